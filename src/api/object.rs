@@ -265,6 +265,12 @@ impl Object {
             obj => serde_json::json!({"metadata": serde_json::to_value(&obj.metadata).unwrap_or_default()})
         );
         self.meta().rest.put_back(&mut json);
+        // The unmodeled fields of an owner reference must not outlive it.
+        if self.meta().owner_references.is_empty()
+            && let Some(Value::Object(metadata)) = json.get_mut("metadata")
+        {
+            metadata.remove("ownerReferences");
+        }
         if let Some(map) = json.as_object_mut() {
             let facts = self.kind().facts();
             map.insert("apiVersion".into(), facts.api_version.into());

@@ -17,7 +17,8 @@ const CLUSTER_IPS: &str = "clusterIPs";
 pub(super) fn apply_defaults(service: &mut Arc<Service>) {
     let raw_spec = service.metadata.rest.get("spec");
     let mut missing = default_fields(service);
-    missing.retain(|(name, _)| raw_spec.and_then(|spec| spec.get(name)).is_none());
+    let is_empty_list = |value: &Value| value.as_array().is_some_and(Vec::is_empty);
+    missing.retain(|(name, _)| raw_spec.and_then(|spec| spec.get(name)).is_none_or(is_empty_list));
     if missing.is_empty() {
         return;
     }

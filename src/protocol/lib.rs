@@ -7,7 +7,8 @@
 //! |---|---|
 //! | `message` | HTTP requests and responses as plain values |
 //! | `schema` | the table of types; unknown fields, type errors, timestamps, empty values |
-//! | `openapi` | OpenAPI v3 documents |
+//! | `normal_form` | defaults, zero values and quantities: how objects are served and compared |
+//! | `openapi`, `openapi_v2` | OpenAPI documents |
 //! | `protobuf` | decoding of request bodies |
 //! | `merge_patch` | JSON merge patches |
 //! | `strategic_merge` | strategic merge patches |
@@ -26,7 +27,9 @@ pub mod kubectl_rules;
 pub mod managed_fields;
 pub mod merge_patch;
 pub mod message;
+pub mod normal_form;
 pub mod openapi;
+pub mod openapi_v2;
 pub mod protobuf;
 pub mod schema;
 pub mod strategic_merge;

@@ -7,7 +7,7 @@ use std::cmp::Reverse;
 
 use prova_engine::api::Kind;
 use prova_protocol::message::{JSON, Response};
-use prova_protocol::openapi;
+use prova_protocol::{openapi, openapi_v2};
 use serde_json::{Value, json};
 
 use crate::served_resources::{self, ServedResource};
@@ -332,8 +332,7 @@ pub(crate) fn serve_root_paths(env: RestContext<'_>) -> Response {
     Response::json(200, &json!({"paths": paths}))
 }
 
-/// Serves `/openapi/v3` and its documents.
-pub(crate) fn serve_open_api_v3(env: RestContext<'_>, path: &[&str]) -> Result<Response, Response> {
+fn open_api_resources(env: RestContext<'_>) -> Vec<openapi::OpenApiResource> {
     let describe = |resource: ServedResource| openapi::OpenApiResource {
         custom_schema: matches!(resource.kind, Kind::Custom(_)).then(|| {
             let schema = resource.definition.as_ref();
@@ -348,8 +347,12 @@ pub(crate) fn serve_open_api_v3(env: RestContext<'_>, path: &[&str]) -> Result<R
         plural: resource.plural,
         namespaced: resource.namespaced,
     };
-    let resources: Vec<_> =
-        served_resources::list_served_resources(env).into_iter().map(describe).collect();
+    served_resources::list_served_resources(env).into_iter().map(describe).collect()
+}
+
+/// Serves `/openapi/v3` and its documents.
+pub(crate) fn serve_open_api_v3(env: RestContext<'_>, path: &[&str]) -> Result<Response, Response> {
+    let resources = open_api_resources(env);
     let document = match path {
         [] => Some(openapi::build_v3_index(&resources)),
         ["api", version] => openapi::build_group_document("", version, &resources),
@@ -361,7 +364,9 @@ pub(crate) fn serve_open_api_v3(env: RestContext<'_>, path: &[&str]) -> Result<R
         .ok_or_else(status_responses::no_such_page)
 }
 
-/// `/openapi/v2`: a document without definitions.
+/// Serves `/openapi/v2`.
+///
+/// Simplified: it has no paths, and its definitions are served only as JSON.
 ///
 /// kubectl requests this document when a kind is missing from OpenAPI v3, and reports "no matches for kind"
 /// only if the request succeeds. An empty protobuf message is encoded as zero bytes.
@@ -371,5 +376,7 @@ pub(crate) fn serve_open_api_v2(env: RestContext<'_>, accept: &str) -> Response 
         return Response { status: 200, content_type, ..Response::default() };
     }
     let info = json!({"title": "Kubernetes", "version": version::git_version(env)});
-    Response::json(200, &json!({"swagger": "2.0", "info": info, "paths": {}, "definitions": {}}))
+    let mut document = json!({"swagger": "2.0", "info": info, "paths": {}});
+    document["definitions"] = openapi_v2::build_definitions(&open_api_resources(env)).into();
+    Response::json(200, &document)
 }

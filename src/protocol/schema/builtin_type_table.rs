@@ -5,6 +5,8 @@
 use std::collections::BTreeMap;
 use std::sync::{LazyLock, OnceLock};
 
+const DEFAULTS: &str = include_str!("../defaults.txt");
+
 static TABLE: LazyLock<TypeTable> =
     LazyLock::new(|| TypeTable::parse(include_str!("../shapes.txt")));
 
@@ -42,6 +44,8 @@ pub struct StructField {
     /// The protobuf field numbers of any enclosing inlined messages, then of this field. Empty if unknown.
     pub(crate) numbers: Vec<u64>,
     marks: &'static str,
+    /// The field's entry in `defaults.txt`.
+    pub(crate) server_default: Option<serde_json::Value>,
 }
 
 /// The type of a field.
@@ -110,7 +114,14 @@ impl StructDefinition {
     fn parse(line: &'static str) -> StructDefinition {
         let mut words = line.split(' ');
         let is_atomic = words.next().is_some_and(|name| name.ends_with(";map=atomic"));
-        let fields: Vec<_> = words.filter_map(StructField::parse).collect();
+        let mut fields: Vec<_> = words.filter_map(StructField::parse).collect();
+        let name = line.split([' ', ';']).next().unwrap_or_default();
+        let defaults = DEFAULTS.lines().find_map(|row| row.strip_prefix(name)?.strip_prefix(' '));
+        for field in &mut fields {
+            let mut entries = defaults.unwrap_or_default().split(' ');
+            let json = entries.find_map(|entry| entry.strip_prefix(field.name)?.strip_prefix('='));
+            field.server_default = json.and_then(|json| serde_json::from_str(json).ok());
+        }
         StructDefinition {
             names: fields.iter().map(|field| field.name).collect(),
             fields,
@@ -125,7 +136,19 @@ impl StructField {
         let (shape, marks) = rest.split_once(';').unwrap_or((rest, ""));
         let numbers =
             marks.split(';').next()?.split('.').filter_map(|number| number.parse().ok()).collect();
-        Some(StructField { name, shape: BuiltinType::parse(shape), numbers, marks })
+        Some(StructField {
+            name,
+            shape: BuiltinType::parse(shape),
+            numbers,
+            marks,
+            server_default: None,
+        })
+    }
+
+    /// Whether a zero value differs from an absent one. This is assumed for a field without a protobuf
+    /// number, whose Go declaration is unknown.
+    pub(crate) fn is_pointer(&self) -> bool {
+        self.numbers.is_empty() || self.has_marker("pointer")
     }
 
     /// Whether the field has a marker such as `required`.
@@ -217,6 +240,16 @@ mod tests {
             assert_resolves(element);
         } else if let BuiltinType::Either(left, right) = shape {
             [left, right].into_iter().for_each(|shape| assert_resolves(shape));
+        }
+    }
+
+    #[test]
+    fn every_default_belongs_to_a_field() {
+        let rows = DEFAULTS.lines().filter(|row| !row.starts_with('#'));
+        for (name, entries) in rows.filter_map(|row| row.split_once(' ')) {
+            let fields = &StructDefinition::by_name(name).expect(name).fields;
+            let found = fields.iter().filter(|field| field.server_default.is_some());
+            assert_eq!(found.count(), entries.split(' ').count(), "{name}");
         }
     }
 

@@ -1,7 +1,7 @@
 //! The schemas of built-in and custom kinds: unknown fields, types, timestamps and empty values.
 
 pub mod builtin_type_table;
-mod omitempty;
+pub(crate) mod omitempty;
 mod schema_cursor;
 mod type_check;
 

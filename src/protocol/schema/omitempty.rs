@@ -24,10 +24,8 @@ pub(super) fn normalize(shape: &BuiltinType, value: &mut Value) {
     }
 }
 
-fn normalize_field(field: &StructField, map: &mut Map<String, Value>) {
-    // Without a protobuf number, the Go declaration is unknown.
-    let is_declared = !field.numbers.is_empty();
-    let is_value = is_declared && !field.has_marker("pointer");
+/// Whether Go encodes the field even if it has its zero value.
+pub(crate) fn is_always_encoded(field: &StructField) -> bool {
     // `omitempty` has no effect on a Go struct.
     let is_go_struct = matches!(
         field.shape,
@@ -37,8 +35,12 @@ fn normalize_field(field: &StructField, map: &mut Map<String, Value>) {
             | BuiltinType::IntOrText
             | BuiltinType::Any
     );
-    let is_printed =
-        field.has_marker("always") || (is_value && is_go_struct && !field.has_marker("omitzero"));
+    field.has_marker("always")
+        || (is_go_struct && !field.is_pointer() && !field.has_marker("omitzero"))
+}
+
+fn normalize_field(field: &StructField, map: &mut Map<String, Value>) {
+    let (is_value, is_printed) = (!field.is_pointer(), is_always_encoded(field));
     if is_printed && map.get(field.name).is_none_or(Value::is_null) {
         map.insert(
             field.name.to_owned(),
@@ -70,7 +72,7 @@ fn zero_value(shape: &BuiltinType) -> Value {
     }
 }
 
-fn is_empty(value: &Value) -> bool {
+pub(crate) fn is_empty(value: &Value) -> bool {
     match value {
         Value::Null => true,
         Value::Bool(flag) => !flag,

@@ -3,7 +3,7 @@
 //! The same rule is used to add a field and to remove it, because the field's value is derived only from
 //! stored fields.
 
-use prova_engine::api::Kind;
+use prova_engine::api::{Kind, Object};
 use serde_json::{Value, json};
 
 /// The `osImage` of simulated nodes. Also marks the rest of `nodeInfo` as generated.
@@ -54,26 +54,37 @@ pub(super) fn convert_derived_fields(kind: Kind, direction: ConversionDirection,
         "PodDisruptionBudget" => |direction, json| {
             direction.apply_to_items(json, "/status/conditions", "message", &"".into());
         },
-        _ => omit_zeros,
+        _ => return,
     };
     rules(direction, json);
 }
 
-/// Removes zero values that represent absent fields in the stored types.
-fn omit_zeros(direction: ConversionDirection, json: &mut Value) {
-    if direction == ConversionDirection::Strip {
-        return;
-    }
-    let has_template = json["spec"]["template"].is_object();
-    let (pointer, name) = match json["kind"].as_str() {
-        Some("Lease") => ("/spec", "leaseDurationSeconds"),
-        // A namespace is deleted without a grace period.
-        Some("Namespace") => ("/metadata", "deletionGracePeriodSeconds"),
-        Some("CronJob") => ("/spec/jobTemplate/spec/template/spec", "priority"),
-        _ if has_template => ("/spec/template/spec", "priority"),
-        _ => return,
+/// Returns the object's JSON without the values that represent absent fields in the stored types. A value
+/// that a client has stated is among the unmodeled fields, and stays.
+pub(super) fn to_json_without_placeholders(object: &Object) -> Value {
+    let mut json = object.to_json();
+    let mut omit = |pointer: &str, name: &str, value: Value| {
+        if object.meta().rest.at(pointer).is_none_or(|stated| stated[name] != value) {
+            ConversionDirection::Strip.apply_field(&mut json, pointer, name, value);
+        }
     };
-    ConversionDirection::Strip.apply_field(json, pointer, name, 0.into());
+    if let Object::Lease(lease) = object {
+        omit("/spec", "leaseDurationSeconds", 0.into());
+        // Leader election writes both fields, and a kubelet neither.
+        if lease.spec.acquire_time.is_none() {
+            omit("/spec", "leaseTransitions", 0.into());
+        }
+    } else if object.kind() == Kind::Namespace {
+        // A namespace is deleted without a grace period.
+        omit("/metadata", "deletionGracePeriodSeconds", 0.into());
+    } else if object.kind() == Kind::CronJob {
+        omit("/spec/jobTemplate/spec", "completionMode", "NonIndexed".into());
+        omit("/spec/jobTemplate/spec", "suspend", false.into());
+        omit("/spec/jobTemplate/spec/template/spec", "priority", 0.into());
+    } else if object.template().is_some() {
+        omit("/spec/template/spec", "priority", 0.into());
+    }
+    json
 }
 
 /// Returns the string at a JSON pointer, or `None` if it is missing or empty.

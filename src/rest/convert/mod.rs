@@ -18,6 +18,7 @@ use std::ops::Range;
 use prova_engine::api::{
     CustomKind, Kind, LabelSelector, Object, json_deserializer, printer_columns,
 };
+use prova_protocol::normal_form;
 use prova_protocol::schema::Schema;
 use prova_protocol::time;
 use serde_json::{Value, json};
@@ -59,9 +60,6 @@ fn canonicalize_timestamp(text: &mut String, is_micro_time: bool) {
 }
 
 /// Normalizes the status's empty values to match Go's JSON encoding.
-///
-/// Simplified: the spec keeps the empty values that it was written with. A client that sends it back
-/// must not change it, because a change of a pod template starts a rollout.
 fn normalize_status(schema: &Schema, json: &mut Value) {
     let Some(fields) = json.as_object_mut() else { return };
     let mut wrapper = Value::Object(fields.remove_entry("status").into_iter().collect());
@@ -72,7 +70,7 @@ fn normalize_status(schema: &Schema, json: &mut Value) {
 /// An object in the served version, with the fields that clients require. Timestamps keep their
 /// microseconds, so that [`from_served`] restores them.
 pub(crate) fn to_served(resource: &ServedResource, object: &Object, time_offset: i64) -> Value {
-    let mut json = object.to_json();
+    let mut json = derived_fields::to_json_without_placeholders(object);
     derived_fields::convert_derived_fields(resource.kind, ConversionDirection::Fill, &mut json);
     defaults::fill_defaults(resource.kind, &mut json);
     api_versions::to_served(resource, &mut json);
@@ -100,7 +98,15 @@ pub(crate) fn from_served(resource: &ServedResource, mut json: Value) -> Result<
     api_versions::from_served(resource, &mut json)?;
     derived_fields::convert_derived_fields(resource.kind, ConversionDirection::Strip, &mut json);
     check_referenced_kinds(resource.kind, &json)?;
-    Object::from_json(resource.kind, json).map_err(|error| error.to_string())
+    let mut object = normal_form::decode_object(resource.kind, json.clone(), &mut |_| {})
+        .map_err(|error| error.to_string())?;
+    let served = derived_fields::to_json_without_placeholders(&object);
+    normal_form::keep_lost_pointers(&mut object, &json, &served);
+    // A Node's default is in its status, and the registry does not default status updates.
+    if resource.kind == Kind::Node {
+        object.complete();
+    }
+    Ok(object)
 }
 
 /// Limits the number of distinct unknown kinds in references, because each one is interned and never freed.

@@ -210,6 +210,9 @@ impl UpdatedObject for ObjectUpdateRequest {
             let cause = build_status_cause("FieldValueInvalid", "metadata.resourceVersion", detail);
             return Err(invalid_status(&route.resource.qualified_name(), &route.name, &[cause]));
         }
+        // The server owns these fields, so `creationTimestamp: null` in a manifest is no change.
+        let (meta, stored) = (object.meta_mut(), current.meta());
+        (meta.creation_timestamp, meta.generation) = (stored.creation_timestamp, stored.generation);
         let mut defaulted = defaulted_object_json(route, &object);
         if !matches!(self.change, UpdateBody::Apply(_)) && self.should_record_manager(&live) {
             let schema = &route.resource.schema;
@@ -220,6 +223,15 @@ impl UpdatedObject for ObjectUpdateRequest {
                 &field_manager(route, now),
             );
             copy_managed_fields(&mut object, &defaulted);
+        }
+        if matches!(self.change, UpdateBody::Apply(_))
+            && route.subresource.is_empty()
+            && !matches!(object, Object::Stored(_))
+        {
+            // Nor is an empty value in place of an allocated one, such as `clusterIP: ""`.
+            let mut prepared = object.clone();
+            prepared.prepare_for_update(current);
+            defaulted = defaulted_object_json(route, &prepared);
         }
         let is_unchanged = without_manager_times(defaulted) == without_manager_times(live);
         Ok(if is_unchanged { current.clone() } else { object })

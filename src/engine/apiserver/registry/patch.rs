@@ -5,6 +5,8 @@
 
 use std::sync::Arc;
 
+use prova_protocol::merge_patch::apply as merge_json_values;
+use prova_protocol::normal_form;
 use serde_json::Value;
 
 use crate::api::conditions::Conditions;
@@ -184,28 +186,30 @@ fn remove_finalizers(object: &mut Object, finalizers: &[Str]) {
 fn merge_patch(current: &Object, patch: &Value) -> Result<WriteOutcome, Status> {
     let mut json = current.to_json();
     merge_json_values(&mut json, patch);
-    let next = Object::from_json(current.kind(), json)
-        .map_err(|error| bad_request(format!("the patch does not fit: {error}")))?;
+    // Components patch Events all the time, and always spell them alike.
+    let next = if matches!(current, Object::Event(_)) {
+        Object::from_json(current.kind(), json)
+    } else {
+        decode_patched(current, &json)
+    };
+    let next = next.map_err(|error| bad_request(format!("the patch does not fit: {error}")))?;
     update(current, &next, ObjectPart::Main)
 }
 
-/// Merges objects by key. `null` removes a key, and any other value replaces it.
-fn merge_json_values(target: &mut Value, patch: &Value) {
-    let Value::Object(changes) = patch else {
-        target.clone_from(patch);
-        return;
-    };
-    if !target.is_object() {
-        *target = Value::Object(serde_json::Map::new());
-    }
-    let Some(fields) = target.as_object_mut() else { return };
-    for (key, change) in changes {
-        if change.is_null() {
-            fields.remove(key);
-        } else {
-            merge_json_values(fields.entry(key.clone()).or_insert(Value::Null), change);
+/// Decodes a patched object, in the stored spelling wherever its meaning is unchanged. A pod template that
+/// has changed is taken as written, so that its hash does not depend on the previous template.
+fn decode_patched(current: &Object, written: &Value) -> Result<Object, serde_json::Error> {
+    let decode = |json| normal_form::decode_object(current.kind(), json, &mut |_| {});
+    let mut json = written.clone();
+    normal_form::use_stored_spelling(current.kind(), &mut json, &current.to_json());
+    if let Some(template) = written.pointer("/spec/template") {
+        let mut defaulted = decode(json.clone())?;
+        defaulted.complete();
+        if defaulted.template() != current.template() {
+            json["spec"]["template"] = template.clone();
         }
     }
+    decode(json)
 }
 
 #[cfg(test)]

@@ -1,5 +1,6 @@
 //! Converts Kubernetes JSON to Prova's API types and lists the ignored fields.
 
+use prova_protocol::normal_form::decode_object;
 use serde_json::{Value as Json, json};
 
 use super::accepted_kinds::AcceptedKind;
@@ -113,7 +114,7 @@ pub(super) fn to_object(
     };
     let mut applied = json.clone();
     nulls.restore(&mut applied);
-    let mut object = Object::read(kind, json, &mut note).map_err(|error| error.to_string())?;
+    let mut object = decode_object(kind, json, &mut note).map_err(|error| error.to_string())?;
     // Admission distinguishes an explicit 0 from unset, but the typed field cannot.
     if let Object::Pod(pod) = &mut object
         && applied["spec"]["priority"] == 0
@@ -129,7 +130,7 @@ pub(super) fn to_object(
 pub(super) fn object_for_validation(row: &AcceptedKind, mut json: Json) -> Result<Object, String> {
     let kind = row.storage_kind();
     convert_to_storage_version(kind, row, &mut json);
-    Object::from_json(kind, json).map_err(|error| error.to_string())
+    decode_object(kind, json, &mut |_| {}).map_err(|error| error.to_string())
 }
 
 /// Adds the last-applied annotation and returns whether it fits. If not, it is omitted, as with `kubectl

@@ -1,0 +1,94 @@
+//! Decodes the zero values that the stored types reject, such as `type: ""`, or cannot hold, such as
+//! `controller: false`.
+
+use prova_api::{Kind, Object, PodTemplateSpec, json_deserializer};
+use serde_json::{Map, Value};
+
+use super::{fields_of, for_each_element, is_unset, set_field, shape_of};
+use crate::schema::builtin_type_table::BuiltinType;
+
+/// Stands in for a custom kind. Only its metadata is typed, so nothing else can be lost.
+static ANY_OBJECT: BuiltinType = BuiltinType::Struct("core.v1.Namespace");
+
+/// Like [`Object::read`], but an optional field that is `""` or 0 counts as absent and so gets its default.
+///
+/// # Errors
+/// The JSON does not match `kind`.
+pub fn decode_object(
+    kind: Kind,
+    mut json: Value,
+    on_unknown: &mut dyn FnMut(&str),
+) -> Result<Object, serde_json::Error> {
+    if let Some(shape) = shape_of(kind) {
+        remove_zero_scalars(shape, &mut json);
+    }
+    Object::read(kind, json, on_unknown)
+}
+
+fn remove_zero_scalars(shape: &BuiltinType, value: &mut Value) {
+    // A pod template stays as it is spelled if it can be read that way, to keep its hash.
+    if shape.name() == "PodTemplateSpec"
+        && json_deserializer::read::<PodTemplateSpec>(value).is_ok()
+    {
+        return;
+    }
+    for_each_element(shape, value, &mut remove_zero_scalars);
+    for field in fields_of(shape, value) {
+        let Some(inner) = value.get_mut(field.name) else { continue };
+        if inner.is_object() || inner.is_array() {
+            remove_zero_scalars(&field.shape, inner);
+        } else if (*inner == "" || *inner == 0)
+            && is_unset(field, inner)
+            && !field.has_marker("always")
+        {
+            set_field(value, field.name, &Value::Null);
+        }
+    }
+}
+
+/// Adds the pointer fields that are in `written` but not in `served` to the object's unmodeled fields.
+///
+/// Simplified: the status, pod specs and lists are left out, because components rewrite them without regard
+/// to unmodeled fields. Owner references are included.
+pub fn keep_lost_pointers(object: &mut Object, written: &Value, served: &Value) {
+    let shape = shape_of(object.kind()).unwrap_or(&ANY_OBJECT);
+    let fields = object.meta().rest.fields().map(|(name, value)| (name.clone(), value.clone()));
+    let mut kept = Value::Object(fields.collect());
+    copy_lost_pointers(shape, written, served, &mut kept);
+    if let Value::Object(fields) = kept {
+        object.meta_mut().rest = fields.into();
+    }
+}
+
+fn copy_lost_pointers(shape: &BuiltinType, written: &Value, served: &Value, kept: &mut Value) {
+    if written == served || served.is_null() || shape.name() == "PodSpec" {
+        return;
+    }
+    if let (BuiltinType::List(shape), Value::Array(items)) = (shape, written)
+        && shape.name() == "OwnerReference"
+    {
+        let mut owners = kept.as_array().cloned().unwrap_or_default();
+        owners.resize(items.len(), Value::Null);
+        for (index, owner) in owners.iter_mut().enumerate() {
+            copy_lost_pointers(shape, &written[index], &served[index], owner);
+        }
+        if !owners.iter().all(Value::is_null) {
+            *kept = owners.into();
+        }
+    }
+    for field in fields_of(shape, written).iter().filter(|field| field.name != "status") {
+        let (written, served) = (&written[field.name], &served[field.name]);
+        let is_scalar = written.is_boolean() || written.is_number() || written.is_string();
+        let mut inner = kept.get(field.name).cloned().unwrap_or_default();
+        if is_scalar && served.is_null() && field.has_marker("pointer") {
+            inner = written.clone();
+        }
+        copy_lost_pointers(&field.shape, written, served, &mut inner);
+        if !inner.is_null() {
+            if kept.is_null() {
+                *kept = Map::new().into();
+            }
+            set_field(kept, field.name, &inner);
+        }
+    }
+}
