@@ -5,8 +5,9 @@
 //! other fields, and those missing from objects built in memory. Lists are copied only if they change, so
 //! pods of one template keep sharing them.
 //!
-//! Simplified: fields that the types do not model, such as `dnsPolicy`, are defaulted on pods but not on
-//! templates.
+//! Defaults that the simulation does not read are added when an object is served; see `normal_form` in
+//! `prova-protocol`.
+//!
 //! Source: kubernetes/kubernetes:pkg/apis/{core/v1,apps/v1,autoscaling/v2,discovery/v1}/defaults.go.
 
 use std::sync::{Arc, LazyLock};
@@ -24,7 +25,7 @@ use super::unsimulated_fields::RawFields;
 use super::well_known_constants::CPU;
 use super::{
     Container, Deployment, EndpointSlice, HorizontalPodAutoscaler, IntOrString, Labels, Namespace,
-    Pod, PodSpec, ReplicaSet, Secret, Service, Str, base64,
+    Pod, PodSpec, PodTemplateSpec, ReplicaSet, Secret, Service, Str, base64,
 };
 
 const TCP: Str = arcstr::literal!("TCP");
@@ -40,6 +41,55 @@ const DEFAULT_UTILIZATION: i32 = 80;
 pub(super) fn apply_pod_defaults(pod: &mut Arc<Pod>) {
     if needs_defaults(&pod.spec) {
         apply_pod_spec_defaults(&mut Arc::make_mut(pod).spec);
+    }
+    if pod.spec.lacks_pod_only_defaults() {
+        Arc::make_mut(pod).spec.apply_pod_only_defaults();
+    }
+}
+
+impl PodSpec {
+    fn lacks_pod_only_defaults(&self) -> bool {
+        let lacks_defaults = |container: &Container| {
+            let resources = &container.resources;
+            resources.limits.keys().any(|name| !resources.requests.contains_key(name))
+                || self.host_network && container.ports.iter().any(|port| port.host_port == 0)
+        };
+        self.termination_grace_period_seconds < 0
+            || self.containers.iter().chain(self.init_containers.iter()).any(lacks_defaults)
+    }
+
+    /// Applies the defaults that a pod gets and its template does not, such as requests from limits.
+    ///
+    /// Source: kubernetes/kubernetes:pkg/apis/core/v1/defaults.go `SetDefaults_Pod`; conversion.go
+    /// `Convert_v1_Pod_To_core_Pod`.
+    fn apply_pod_only_defaults(&mut self) {
+        if self.termination_grace_period_seconds < 0 {
+            self.termination_grace_period_seconds = 1;
+        }
+        let lists = [&mut self.containers, &mut self.init_containers];
+        for container in lists.into_iter().filter(|list| !list.is_empty()).flat_map(Arc::make_mut) {
+            for (name, limit) in &container.resources.limits {
+                container.resources.requests.entry(name.clone()).or_insert(*limit);
+            }
+            for port in &mut container.ports {
+                if self.host_network && port.host_port == 0 {
+                    port.host_port = port.container_port;
+                }
+            }
+        }
+    }
+}
+
+impl PodTemplateSpec {
+    /// Returns the template with the requests and host ports that its pods get by default.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_pod_defaults(&self) -> PodTemplateSpec {
+        let mut template = self.clone();
+        if template.spec.lacks_pod_only_defaults() {
+            template.spec.apply_pod_only_defaults();
+        }
+        template
     }
 }
 
@@ -82,12 +132,7 @@ pub(super) fn preserve_stored_pod_defaults(pod: &mut Pod, stored: &Pod) {
 /// Whether [`apply_pod_spec_defaults`] would change the spec.
 pub(super) fn needs_defaults(spec: &PodSpec) -> bool {
     spec.scheduler_name.is_empty()
-        || spec.termination_grace_period_seconds < 0
-        || spec
-            .containers
-            .iter()
-            .chain(spec.init_containers.iter())
-            .any(|container| container_needs_defaults(container, spec.host_network))
+        || spec.containers.iter().chain(spec.init_containers.iter()).any(container_needs_defaults)
 }
 
 /// Applies defaults to the spec of a pod or template.
@@ -95,29 +140,18 @@ pub(super) fn apply_pod_spec_defaults(spec: &mut PodSpec) {
     if spec.scheduler_name.is_empty() {
         spec.scheduler_name = super::pod::DEFAULT_SCHEDULER;
     }
-    // Simplified: Kubernetes corrects a negative grace period only in pods, not in pod templates.
-    // Source: kubernetes/kubernetes:pkg/apis/core/v1/conversion.go `Convert_v1_Pod_To_core_Pod`.
-    if spec.termination_grace_period_seconds < 0 {
-        spec.termination_grace_period_seconds = 1;
-    }
-    let host = spec.host_network;
     for list in [&mut spec.containers, &mut spec.init_containers] {
-        if list.iter().any(|container| container_needs_defaults(container, host)) {
+        if list.iter().any(container_needs_defaults) {
             for container in Arc::make_mut(list) {
-                apply_container_defaults(container, host);
+                apply_container_defaults(container);
             }
         }
     }
 }
 
-fn container_needs_defaults(container: &Container, host: bool) -> bool {
-    let resources = &container.resources;
+fn container_needs_defaults(container: &Container) -> bool {
     container.image_pull_policy.is_empty()
-        || container
-            .ports
-            .iter()
-            .any(|port| port.protocol.is_empty() || host && port.host_port == 0)
-        || resources.limits.keys().any(|name| !resources.requests.contains_key(name))
+        || container.ports.iter().any(|port| port.protocol.is_empty())
         || container_probes(container).into_iter().flatten().any(probe_needs_defaults)
 }
 
@@ -133,7 +167,7 @@ const fn probe_needs_defaults(probe: &Probe) -> bool {
         || probe.failure_threshold == 0
 }
 
-fn apply_container_defaults(container: &mut Container, host: bool) {
+fn apply_container_defaults(container: &mut Container) {
     if container.image_pull_policy.is_empty() {
         container.image_pull_policy = default_pull_policy(&container.image);
     }
@@ -141,12 +175,6 @@ fn apply_container_defaults(container: &mut Container, host: bool) {
         if port.protocol.is_empty() {
             port.protocol = TCP;
         }
-        if host && port.host_port == 0 {
-            port.host_port = port.container_port;
-        }
-    }
-    for (name, limit) in &container.resources.limits {
-        container.resources.requests.entry(name.clone()).or_insert(*limit);
     }
     let Container { readiness_probe, liveness_probe, startup_probe, .. } = container;
     for probe in [readiness_probe, liveness_probe, startup_probe].into_iter().flatten() {

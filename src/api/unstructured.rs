@@ -96,10 +96,19 @@ impl Unstructured {
         self.metadata.rest.at(pointer)
     }
 
-    /// Defaults the scope of an IngressClass's parameters to `Cluster`.
+    /// Defaults the types of a NetworkPolicy and the scope of an IngressClass's parameters.
     ///
-    /// Source: kubernetes/kubernetes:pkg/apis/networking/v1/defaults.go `SetDefaults_IngressClass`.
+    /// Source: kubernetes/kubernetes:pkg/apis/networking/v1/defaults.go.
     pub(super) fn apply_defaults(this: &mut Arc<Self>) {
+        if this.kind == Kind::NetworkPolicy && this.at("/spec/policyTypes/0").is_none() {
+            let egress = this.at("/spec/egress/0").map(|_| "Egress");
+            let mut spec = this.at("/spec").and_then(Value::as_object).cloned().unwrap_or_default();
+            spec.insert(
+                "policyTypes".to_owned(),
+                std::iter::once("Ingress").chain(egress).collect(),
+            );
+            Arc::make_mut(this).metadata.rest.set("spec", Some(spec.into()));
+        }
         let parameters = this.at("/spec/parameters").filter(|_| this.kind == Kind::IngressClass);
         if parameters.is_some_and(|params| params.is_object() && params.get("scope").is_none()) {
             let rest = &mut Arc::make_mut(this).metadata.rest;

@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use crate::api::ObjectReference;
 use crate::api::conditions::Conditions;
 use crate::api::cron_schedule::Schedule;
+use crate::api::defaulting;
 use crate::api::job::JobSpec;
 use crate::api::kind_behavior::Describe;
 use crate::api::kind_metadata::{KindMetadata, facts};
@@ -184,16 +185,11 @@ impl Describe for CronJob {
         self.spec == other.spec
     }
 
+    /// The defaults of a Job are applied only to the Jobs, not to their template.
     fn complete(this: &mut Arc<Self>) {
-        let mut spec = this.spec.job_template.spec.clone();
-        spec.set_defaults();
-        // Kubernetes does not apply defaults to the Job template, so a template for an Indexed Job must set
-        // `completions`.
-        if spec.completion_mode == crate::api::job::CompletionMode::Indexed {
-            spec.completions = this.spec.job_template.spec.completions;
-        }
-        if spec != this.spec.job_template.spec {
-            Arc::make_mut(this).spec.job_template.spec = spec;
+        if defaulting::needs_defaults(&this.spec.job_template.spec.template.spec) {
+            let template = &mut Arc::make_mut(this).spec.job_template.spec.template;
+            defaulting::apply_pod_spec_defaults(&mut template.spec);
         }
     }
 

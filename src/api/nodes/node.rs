@@ -1,5 +1,7 @@
 //! Nodes: the machines that pods run on.
 
+use std::sync::Arc;
+
 use crate::kernel::OrderedSet;
 
 use serde::{Deserialize, Serialize};
@@ -162,6 +164,14 @@ impl Describe for Node {
     const TYPICAL_SIZE: usize = 3_000;
     // The status is kept on create, because a kubelet registers its node with a status.
     status_with_conditions!();
+
+    /// Source: kubernetes/kubernetes:pkg/apis/core/v1/defaults.go `SetDefaults_NodeStatus`.
+    fn complete(this: &mut Arc<Self>) {
+        if this.status.allocatable.is_empty() && !this.status.capacity.is_empty() {
+            let status = &mut Arc::make_mut(this).status;
+            status.allocatable = status.capacity.clone();
+        }
+    }
 
     fn check(&self, errors: &mut Vec<FieldError>) {
         validation::pod::check_taints(&self.spec.taints, errors);

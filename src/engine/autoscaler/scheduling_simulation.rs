@@ -65,7 +65,7 @@ pub(super) fn subtract_daemon_requests<'d>(
             labels: set.spec.template.metadata.labels.clone(),
             ..ObjectMeta::named(set.metadata.namespace.clone(), set.metadata.name.clone())
         };
-        let spec = set.spec.template.spec.clone();
+        let spec = set.spec.template.with_pod_defaults().spec;
         let pod = Arc::new(Pod { metadata, spec, ..Pod::default() });
         let pod = Arc::new(PodInfo::of(pod));
         // Skip pods that do not fit.

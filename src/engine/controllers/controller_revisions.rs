@@ -7,11 +7,12 @@
 
 use std::sync::Arc;
 
+use prova_protocol::normal_form::is_same_revision_data;
 use serde_json::Value;
 
 use crate::api::{
-    ControllerRevision, Kind, LabelSelector, Labels, Object, ObjectKey, ObjectMeta,
-    PodTemplateSpec, Resource, Str,
+    ControllerRevision, Kind, LabelSelector, Object, ObjectKey, ObjectMeta, PodTemplateSpec,
+    Resource, Str,
 };
 use crate::wire::api::{ApiCall, DeleteOptions, ObjectPart, StatusReason};
 
@@ -34,7 +35,7 @@ pub const LABEL_REVISION: Str = arcstr::literal!("controller-revision-hash");
 #[derive(Clone, Debug)]
 pub struct DesiredRevision {
     data: Arc<Value>,
-    labels: Labels,
+    template: PodTemplateSpec,
     owner: (Kind, ObjectMeta),
     revision: i64,
     collisions: i32,
@@ -188,7 +189,7 @@ impl DesiredRevision {
     ) -> Self {
         DesiredRevision {
             data: Arc::new(ControllerRevision::data_of(template)),
-            labels: template.metadata.labels.clone(),
+            template: template.clone(),
             owner: (kind, owner.clone()),
             revision: 1,
             collisions: collisions.unwrap_or(0),
@@ -199,7 +200,10 @@ impl DesiredRevision {
     pub fn find(mut self, revisions: &[Arc<ControllerRevision>]) -> RevisionLookup {
         let last = revisions.last();
         self.revision = last.map_or(1, |last| last.revision + 1);
-        let matching = revisions.iter().rev().find(|revision| revision.data == self.data);
+        let matching = revisions
+            .iter()
+            .rev()
+            .find(|revision| is_same_revision_data(&revision.data, &self.data));
         match (matching, last) {
             (Some(matching), Some(last)) if matching.data == last.data => {
                 RevisionLookup::There(last.clone(), self.collisions)
@@ -222,12 +226,14 @@ impl DesiredRevision {
     /// Builds the ControllerRevision.
     pub fn object(&self) -> ControllerRevision {
         let (kind, owner) = &self.owner;
-        let json = serde_json::to_vec(&self.data).unwrap_or_default();
+        // As for a ReplicaSet, the hash covers the defaults of the template's pods.
+        let hashed = ControllerRevision::data_of(&self.template.with_pod_defaults());
+        let json = serde_json::to_vec(&hashed).unwrap_or_default();
         let hash = template_hash::hash_template_json(&json, Some(self.collisions));
         let metadata = ObjectMeta {
             name: format!("{}-{hash}", owner.name).into(),
             namespace: owner.namespace.clone(),
-            labels: self.labels.with(LABEL_HASH, hash),
+            labels: self.template.metadata.labels.with(hash_label(*kind), hash),
             annotations: owner.annotations.clone(),
             owner_references: vec![owner_reference(*kind, owner)].into(),
             ..ObjectMeta::default()
@@ -282,5 +288,13 @@ pub fn delete_revision_call(revision: &ControllerRevision) -> ApiCall {
 
 /// The hash in the name of a revision.
 pub fn revision_hash(revision: &ControllerRevision) -> Str {
-    revision.metadata.labels.get(&LABEL_HASH).cloned().unwrap_or_default()
+    let labels = &revision.metadata.labels;
+    labels.get(&LABEL_HASH).or_else(|| labels.get(&LABEL_REVISION)).cloned().unwrap_or_default()
+}
+
+/// The label that holds the hash of a revision whose owner is of this kind.
+///
+/// Source: kubernetes/kubernetes:pkg/controller/daemon/update.go `snapshot`.
+pub(crate) fn hash_label(owner: Kind) -> Str {
+    if owner == Kind::DaemonSet { LABEL_REVISION } else { LABEL_HASH }
 }

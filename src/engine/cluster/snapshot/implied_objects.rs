@@ -15,7 +15,7 @@ use crate::api::{
     Service, ServiceAccount, StatefulSet, Str, Time, Uid, VolumeAttachment, well_known_constants,
 };
 use crate::controllers::attach_detach::{needs_volumes, new_attachment};
-use crate::controllers::controller_revisions::{DesiredRevision, LABEL_HASH, LABEL_REVISION};
+use crate::controllers::controller_revisions::{DesiredRevision, LABEL_REVISION, hash_label};
 use crate::controllers::deployment::template_hash::is_equal_ignoring_hash;
 use crate::controllers::endpoint_slice::changes_since_sync::SyncScope;
 use crate::controllers::endpoint_slice::pods_to_endpoints::{desired_endpoints, has_pod_selector};
@@ -276,7 +276,7 @@ impl InferredHistory<'_> {
         let name = format!("{}{label}", self.name_prefix);
         let prefix = format!("{}-", self.owner.1.name);
         let hash = name.strip_prefix(&prefix).unwrap_or(&name);
-        revision.metadata.labels = revision.metadata.labels.with(LABEL_HASH, hash);
+        revision.metadata.labels = revision.metadata.labels.with(hash_label(self.owner.0), hash);
         revision.metadata.name = name.into();
         revision.revision = i64::try_from(index + 1).unwrap_or(i64::MAX);
         revision

@@ -2,8 +2,10 @@
 
 use std::sync::Arc;
 
+use prova_protocol::normal_form::is_same_revision_data;
+
 use crate::api::well_known_constants::LABEL_POD_TEMPLATE_HASH;
-use crate::api::{Deployment, PodTemplateSpec, ReplicaSet, Str};
+use crate::api::{ControllerRevision, Deployment, PodTemplateSpec, ReplicaSet, Str};
 use crate::kernel::fnv;
 
 use super::replica_counts::compare_by_creation;
@@ -27,8 +29,13 @@ pub fn safe_encode(text: &str) -> String {
 /// Simplified: upstream hashes the printed Go value; this hashes the JSON form (fields in declaration order,
 /// maps sorted) with the same FNV-32a. The hashes therefore differ from a real cluster's, but are equally
 /// stable.
+///
+/// Invariant: the hash covers the defaults of the template's pods. Stored sessions name pods by it.
 pub fn compute_hash(template: &PodTemplateSpec, collisions: Option<i32>) -> Str {
-    hash_template_json(&serde_json::to_vec(template).unwrap_or_default(), collisions)
+    hash_template_json(
+        &serde_json::to_vec(&template.with_pod_defaults()).unwrap_or_default(),
+        collisions,
+    )
 }
 
 /// Hashes a template's JSON and encodes the result for use in names.
@@ -60,9 +67,25 @@ pub fn find_new_replica_set<'a>(
     deployment: &Deployment,
     sets: &'a [Arc<ReplicaSet>],
 ) -> Option<&'a Arc<ReplicaSet>> {
-    sets.iter()
-        .filter(|rs| is_equal_ignoring_hash(&rs.spec.template, &deployment.spec.template))
-        .min_by(|a, b| compare_by_creation(a, b))
+    let find = |is_equal: fn(&PodTemplateSpec, &PodTemplateSpec) -> bool| {
+        sets.iter()
+            .filter(|rs| is_equal(&rs.spec.template, &deployment.spec.template))
+            .min_by(|a, b| compare_by_creation(a, b))
+    };
+    find(is_equal_ignoring_hash).or_else(|| find(is_equal_in_normal_form))
+}
+
+/// Like [`is_equal_ignoring_hash`], but slower: a template that returns may be spelled differently.
+fn is_equal_in_normal_form(a: &PodTemplateSpec, b: &PodTemplateSpec) -> bool {
+    let data = |template: &PodTemplateSpec| {
+        let mut template = template.clone();
+        template.metadata.labels = template.metadata.labels.without(&LABEL_POD_TEMPLATE_HASH);
+        ControllerRevision::data_of(&template)
+    };
+    let mut containers = a.spec.containers.iter().zip(b.spec.containers.iter());
+    containers.all(|(a, b)| a.image == b.image)
+        && a.metadata.annotations == b.metadata.annotations
+        && is_same_revision_data(&data(a), &data(b))
 }
 
 /// All ReplicaSets except `new_rs`.
