@@ -162,6 +162,22 @@ impl ContainerProcess {
         }
     }
 
+    /// Whether runc's own init process exceeds the memory limit, as with `400m` in place of `400Mi`.
+    ///
+    /// Simplified: the threshold is 1 MiB, and the container fails. The real one depends on runc and the
+    /// kernel, and the sandbox already fails if the limit applies to the whole pod.
+    pub(super) const fn is_memory_limit_too_low(&self) -> bool {
+        self.memory_limit < 1 << 20 && !self.known_healthy
+    }
+
+    /// Makes the container end with `StartError` before its program runs.
+    pub(super) fn fail_at_start(&mut self) {
+        let (runs_for, model) = (Some(Span::ZERO), AppModel::clone(&self.model));
+        self.model =
+            Arc::new(AppModel { runs_for, exit_code: 128, ports: Some(Arc::new([])), ..model });
+        self.memory = 0;
+    }
+
     /// Returns the container's memory limit in bytes, or `u64::MAX` if it has none.
     pub(super) fn memory_limit_from_spec(spec: &Container) -> u64 {
         let limit = spec.resources.limits.get(&well_known_constants::MEMORY);

@@ -21,6 +21,8 @@ use crate::programs::shell;
 /// The exit code after SIGKILL: 128 + 9.
 pub(super) const SIGKILLED: i32 = 137;
 
+const START_FAILED: &str = "failed to create containerd task: failed to create shim task: OCI runtime create failed: runc create failed: unable to start container process";
+
 impl Runtime {
     pub(super) fn handle_cri_call(&mut self, cx: &mut Cx<'_>, call: CriCall) {
         if !self.daemon_up {
@@ -145,6 +147,12 @@ impl Runtime {
         if is_healthy {
             process.mark_known_healthy();
         }
+        let behavior = if process.is_memory_limit_too_low() {
+            process.fail_at_start();
+            None
+        } else {
+            behavior
+        };
         let left = self.sandboxes.get(&id).map_or(0, |sandbox| sandbox.tmpfs_bytes_of(index));
         process.memory = process.memory.saturating_add(left);
         if behavior.as_ref().is_some_and(|behavior| behavior.in_vain.is_some()) {
@@ -182,11 +190,16 @@ impl Runtime {
         self.reply(cx, self.config.start_container, reply);
     }
 
-    /// containerd's error if the container's executable cannot be run, otherwise empty.
+    /// containerd's error if the container's process cannot be started, otherwise empty.
     ///
     /// Source: opencontainers/runc:libcontainer/{process_linux,standard_init_linux}.go.
     fn container_start_error(&self, id: ContainerId) -> Str {
         let Some(process) = self.containers.get(&id) else { return Str::new() };
+        if process.is_memory_limit_too_low() {
+            return arcstr::format!(
+                "{START_FAILED}: container init was OOM-killed (memory limit too low?)"
+            );
+        }
         if process.behavior.as_ref().is_none_or(|behavior| behavior.starts) {
             return Str::new();
         }
@@ -205,7 +218,7 @@ impl Runtime {
             "executable file not found in $PATH".to_owned()
         };
         Str::from(format!(
-            "failed to create containerd task: failed to create shim task: OCI runtime create failed: runc create failed: unable to start container process: error during container init: exec: \"{program}\": {reason}"
+            "{START_FAILED}: error during container init: exec: \"{program}\": {reason}"
         ))
     }
 

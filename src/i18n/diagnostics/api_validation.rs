@@ -322,4 +322,13 @@ super::codes! {
                service accounts or persistent volumes, which only the API server knows. Objects other than pods do \
                nothing in the folder either. The kubelet skips such a file and logs the reason only on the machine.";
     }
+    MILLIBYTES = "P0339" {
+        "kesirli bayt değeri: {value} içindeki `m` megabayt değil, baytın binde biri demektir",
+        "fractional byte value: the `m` in {value} means thousandths of a byte, not megabytes";
+        help: "mebibayt için {meant} yazın", "write {meant} for mebibytes";
+        page: "`m` son eki her kaynakta binde bir anlamına gelir: `400m` bellek 0,4 bayttır. API sunucusu bu değeri \
+               uyarı vererek kabul eder, ancak bellek sınırı bu kadar düşük olan bir konteyner hiç başlayamaz.",
+              "The suffix `m` means one thousandth for every resource: `400m` of memory is 0.4 bytes. The API server \
+               accepts the value with a warning, but a container with such a memory limit never starts.";
+    }
 }

@@ -10,6 +10,7 @@ mod cross_object_checks;
 mod document_to_object;
 mod explicit_nulls;
 mod json_to_api_types;
+mod millibytes;
 mod normalize_to_stored_form;
 mod prerequisites;
 pub mod rules;
