@@ -265,7 +265,8 @@ impl<'de> Deserialize<'de> for Uid {
         match (half(0..16), half(16..32)) {
             (Some(high), Some(low)) if digits.len() == 32 => Ok(Uid([high, low])),
             _ if text.is_empty() => Ok(Uid::default()),
-            _ => Err(D::Error::custom("not a uid")),
+            // Kubernetes allows any text. Equal texts give equal UIDs, and the REST layer keeps the text.
+            _ => Ok(Uid::new(crate::kernel::fnv::hash_64(&text).max(1))),
         }
     }
 }
@@ -428,6 +429,7 @@ mod tests {
             let uid = serde_json::from_str::<Uid>(text).expect("a uid");
             assert_eq!(serde_json::to_string(&uid).expect("its text"), text);
         }
-        assert!(serde_json::from_str::<Uid>("\"7\"").is_err());
+        let parse = |text| serde_json::from_str::<Uid>(text).expect("any text is a uid");
+        assert_ne!(parse("\"7\""), parse("\"8\""));
     }
 }

@@ -5,6 +5,8 @@
 //! |---|---|
 //! | `normalization` `list_types` | pruning and defaulting; uniqueness of list items |
 //! | `object_validation` | validation of types, bounds, patterns and required fields |
+//! | `embedded_resources` | the type fields of embedded objects |
+//! | `scale_subresource` | the fields behind `/scale` |
 //! | `cel_rules` | the CEL rules of `x-kubernetes-validations` |
 //! | `cel_values` | objects as CEL values |
 //! | `crd_validation` `printer_column_validation` `conversion_validation` | validation of a CRD itself: names, versions, columns |
@@ -24,11 +26,13 @@ mod conversion_validation;
 mod crd_schema_validation;
 mod crd_update_validation;
 mod crd_validation;
+mod embedded_resources;
 mod field_path_in_schema;
 mod list_types;
 mod normalization;
 mod object_validation;
 mod printer_column_validation;
+mod scale_subresource;
 mod schema_keyword_validation;
 mod structural_schema_check;
 
@@ -44,12 +48,23 @@ use super::validation::FieldError;
 
 pub use crd_update_validation::check as check_change;
 pub(super) use crd_validation::validate_crd as check_schemas;
+#[doc(hidden)]
+pub use normalization::prune_and_default as prune_and_default_json;
+#[doc(hidden)]
+pub use scale_subresource::ScalePaths;
 
 #[doc(hidden)]
 pub use crate::aliases::custom_resources::*;
 
 /// The fields that every object has, regardless of its schema.
 const META_FIELDS: [&str; 3] = ["apiVersion", "kind", "metadata"];
+
+/// The finalizer that keeps a deleted CRD until its objects are gone.
+///
+/// Source: kubernetes/apiextensions-apiserver:pkg/apis/apiextensions/v1/types.go.
+#[doc(hidden)]
+pub const CLEANUP_FINALIZER: super::Str =
+    arcstr::literal!("customresourcecleanup.apiextensions.k8s.io");
 
 /// Whether a kind is validated by a user-supplied CRD.
 pub fn is_defined_by_crd(kind: Kind) -> bool {
@@ -103,6 +118,7 @@ pub fn check(definition: &Unstructured, new: &Object, old: Option<&Object>) -> V
     let (new, old) = (new.to_json(), old.map(Object::to_json));
     let result = object_validation::validate_object(schema, &new, old.as_ref());
     let mut errors = result.errors;
+    embedded_resources::check_type_fields(schema, &new, "", &mut errors);
     let duplicates = |object: &Json| list_types::find_duplicates(schema, object);
     if old.as_ref().is_none_or(|old| duplicates(old).is_empty()) {
         errors.extend(duplicates(&new));

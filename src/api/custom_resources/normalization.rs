@@ -7,7 +7,7 @@ use serde_json::Value as Json;
 use super::{META_FIELDS, child_path};
 
 /// Prunes unknown fields and applies defaults. Returns the paths of the pruned fields.
-pub(super) fn prune_and_default(object: &mut Json, schema: &Json) -> Vec<String> {
+pub fn prune_and_default(object: &mut Json, schema: &Json) -> Vec<String> {
     let mut unknown = Vec::new();
     prune_unknown_fields(object, (Some(schema), false), "", &mut unknown);
     drop_nulls(object, Some(schema));
