@@ -13,12 +13,14 @@
 //! Soft state: owners known to be absent are cached in memory. UIDs are never reused, so the cache only saves
 //! requests.
 //!
-//! Simplified: upstream also keeps virtual nodes for unobserved objects. Custom resources are deleted after
-//! their CRD; upstream makes the CRD wait for them.
+//! Simplified: upstream also keeps virtual nodes for unobserved objects.
 //! Source: kubernetes/kubernetes:pkg/controller/garbagecollector/{garbagecollector,graph_builder}.go.
+
+mod definition_cleanup;
 
 use std::collections::VecDeque;
 
+use crate::api::custom_resources::CLEANUP_FINALIZER;
 use crate::api::{Kind, Object, ObjectKey, ObjectMeta, ObjectReference, OwnerReference, Str, Uid};
 use crate::kernel::OrderedSet;
 use crate::wire::api::{ApiCall, DeleteOptions, DeletionPropagation, Patch, StatusReason};
@@ -59,7 +61,7 @@ pub enum GcTask {
     Delete(ObjectIdentity),
     /// Orphan the object's dependents.
     Orphan(ObjectIdentity),
-    /// Delete the object because its CRD was deleted.
+    /// Delete the object because its CRD is gone. For a terminating CRD, delete its objects first.
     Remove(ObjectIdentity),
 }
 
@@ -174,6 +176,9 @@ impl Controller for GarbageCollector {
                 let calls = dependents.filter_map(|object| remove_owner_reference(&object, id.uid));
                 ReconcilePlan::then(calls.collect(), GcPhase::Orphaning)
             }
+            GcTask::Remove(id) if id.kind == Kind::CustomResourceDefinition => {
+                definition_cleanup::list_instances(view, id)
+            }
             GcTask::Remove(id) => {
                 let options = DeleteOptions { uid: Some(id.uid), ..DeleteOptions::default() };
                 ReconcilePlan::last(vec![ApiCall::Delete {
@@ -194,6 +199,9 @@ impl Controller for GarbageCollector {
     ) -> ReconcilePlan<GcPhase> {
         let (GcTask::Delete(id) | GcTask::Orphan(id) | GcTask::Remove(id)) = key;
         match progress {
+            GcPhase::Fresh if matches!(key, GcTask::Remove(_)) => {
+                definition_cleanup::resume(view, id, &results)
+            }
             GcPhase::Fresh => self.on_object_fetched(view, id, results.into_iter().next()),
             GcPhase::Owners { latest, asked: requested, absent } => {
                 self.on_owners_fetched(view, &latest, (requested, absent), &results)
@@ -356,6 +364,9 @@ fn on_added_or_updated(
         is_awaiting_finalizer(new.meta(), finalizer)
             && !old.is_some_and(|old| is_awaiting_finalizer(old.meta(), finalizer))
     };
+    if begins(&CLEANUP_FINALIZER) && new.kind() == Kind::CustomResourceDefinition {
+        queue.add(GcTask::Remove(identity(new)));
+    }
     if begins(&FINALIZER_ORPHAN) {
         queue.add(GcTask::Orphan(identity(new)));
     } else if begins(&FINALIZER_FOREGROUND) {

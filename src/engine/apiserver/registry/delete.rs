@@ -5,9 +5,10 @@
 
 use std::sync::Arc;
 
+use crate::api::custom_resources::CLEANUP_FINALIZER;
 use crate::api::small_core_kinds::NamespacePhase;
 use crate::api::well_known_constants::DISRUPTION_TARGET;
-use crate::api::{Condition, Object, ObjectMeta, Pod, Str, Time};
+use crate::api::{Condition, Kind, Object, ObjectMeta, Pod, Str, Time};
 use crate::kernel::Span;
 use crate::wire::api::{DeleteOptions, DeletionPropagation, Status};
 
@@ -42,6 +43,9 @@ pub(super) fn delete(
     }
     if !meta.is_terminating() {
         add_finalizers(next.meta_mut(), options.propagation);
+        if current.kind() == Kind::CustomResourceDefinition {
+            begin_definition_cleanup(next.meta_mut(), env.timestamp());
+        }
     }
     let has_finalizers =
         !next.meta().finalizers.is_empty() || !namespace_finalizers(&next).is_empty();
@@ -50,6 +54,24 @@ pub(super) fn delete(
     }
     mark_terminating(&mut next, env, grace);
     if next == *current { Ok(WriteOutcome::Unchanged) } else { Ok(WriteOutcome::Put(next)) }
+}
+
+/// Makes a CRD wait for the deletion of its objects. Its generation does not change.
+///
+/// Source: kubernetes/apiextensions-apiserver:pkg/registry/customresourcedefinition/etcd.go `Delete`.
+fn begin_definition_cleanup(meta: &mut ObjectMeta, now: Time) {
+    meta.deletion_timestamp = Some(now);
+    meta.set_finalizer(&CLEANUP_FINALIZER, true);
+    let mut status = meta.rest.get("status").cloned();
+    if let Some(conditions) =
+        status.as_mut().and_then(|status| status.get_mut("conditions")?.as_array_mut())
+    {
+        conditions.push(serde_json::json!({
+            "type": "Terminating", "status": "True", "lastTransitionTime": now, "reason": "InstanceDeletionPending",
+            "message": "CustomResourceDefinition marked for deletion; CustomResource deletion will begin soon",
+        }));
+    }
+    meta.rest.set("status", status);
 }
 
 /// Deletes an evicted pod and sets its `DisruptionTarget` condition.
