@@ -4,8 +4,8 @@
 //! validation. `kubectl label` does not.
 //!
 //! Simplified: each write reads the CRD from etcd, whereas upstream caches all CRDs. Without a CRD, anything
-//! is accepted. `spec.conversion` is ignored, so fields are the same in all versions. An update never changes
-//! the status, even without a status subresource.
+//! is accepted. `spec.conversion` is ignored, so fields are the same in all versions. Only an external
+//! client's update changes the status of a kind without a status subresource.
 //! Source: kubernetes/apiextensions-apiserver:pkg/apiserver/customresource_handler.go,
 //! pkg/registry/customresource/strategy.go.
 
@@ -14,6 +14,7 @@ use std::sync::Arc;
 use crate::api::validation::FieldError;
 use crate::api::well_known_constants::ANNOTATION_LAST_APPLIED;
 use crate::api::{Kind, Object, ObjectKey, Str, Unstructured, custom_resources};
+use crate::wire::api::{ApiCall, Patch};
 
 use super::admission::{AdmissionStop, Attributes, Operation};
 use super::authenticate::UserClass;
@@ -50,6 +51,10 @@ pub(super) fn prune_and_default(
     if call.operation == Operation::Create {
         if !serves_version(&crd, call.kind) {
             return Err(status_errors::no_such_resource().into());
+        }
+        if crd.metadata.is_terminating() {
+            let detail = "create not allowed while custom resource definition is terminating";
+            return Err(status_errors::forbidden(call.kind, &call.key.name, detail).into());
         }
         if custom_resources::has_status_subresource(&crd, object) {
             object.meta_mut().rest.set("status", None);
@@ -130,19 +135,47 @@ pub(super) fn schema_errors(
     Ok(custom_resources::check(&crd, object, call.old))
 }
 
+/// The result of a controller's write to the `scale` subresource of a custom resource. Returns `None` for any
+/// other request. The CRD must have been prefetched.
+pub(super) fn scale_outcome(call: &Attributes<'_>, request: &ApiCall) -> Option<WriteOutcome> {
+    let ApiCall::Patch { patch, .. } = request else { return None };
+    let Patch::Scale(replicas) = **patch else { return None };
+    let Ok(Some(Object::Stored(crd))) = find_definition(call) else { return None };
+    let paths = custom_resources::ScalePaths::find(&crd, call.old?)?;
+    paths.with_replicas(call.old?, replicas).map(WriteOutcome::Put)
+}
+
+/// The generation after an update. Defaults that the stored object gains on reading do not count, and the
+/// status counts unless it is a subresource.
+fn next_generation(crd: &Unstructured, next: &Object, old: &Object) -> i64 {
+    let mut old = old.clone();
+    custom_resources::prune_and_default(crd, &mut old);
+    let is_same_status = custom_resources::has_status_subresource(crd, next)
+        || next.meta().rest.get("status") == old.meta().rest.get("status");
+    old.meta().generation + i64::from(!is_same_status || !next.same_spec(&old))
+}
+
 /// Prunes, defaults and validates an update, which may turn it into a no-op.
+/// The REST layer has already reported the unknown fields of an external write.
 ///
 /// Errors: returns `Invalid` if validation fails, or any error from [`prune_and_default`].
 pub(super) fn prepare_update(
     call: &Attributes<'_>,
     outcome: &mut WriteOutcome,
+    is_external: bool,
 ) -> Result<(), AdmissionStop> {
     let (WriteOutcome::Put(next), Some(old)) = (&mut *outcome, call.old) else { return Ok(()) };
     if !custom_resources::is_defined_by_crd(call.kind) || call.operation != Operation::Update {
         return Ok(());
     }
     adopt_request_version(call, next)?;
-    prune_and_default(call, next)?;
+    if !is_external {
+        prune_and_default(call, next)?;
+    }
+    if let Some(Object::Stored(crd)) = find_definition(call)? {
+        custom_resources::prune_and_default(&crd, next);
+        next.meta_mut().generation = next_generation(&crd, next, old);
+    }
     let errors = schema_errors(call, next)?;
     if !errors.is_empty() {
         return Err(status_errors::invalid(call.kind, &call.key.name, &errors).into());

@@ -333,14 +333,15 @@ impl ApiServer {
             return Err(status_errors::no_such_resource().into());
         }
         self.ensure_rbac_policy();
-        custom_resource_validation::prefetch_definition(
-            &self.admission_attributes(cx, call, current),
-        )?;
+        let attributes = self.admission_attributes(cx, call, current);
+        custom_resource_validation::prefetch_definition(&attributes)?;
+        let scaled = custom_resource_validation::scale_outcome(&attributes, &call.request.call);
         let now = cx.now();
         let mut env = RegistryEnv { now, rng: cx.chance(UID) };
-        let mut outcome = call.compute_outcome(&mut env, current)?;
+        let mut outcome = scaled.map_or_else(|| call.compute_outcome(&mut env, current), Ok)?;
         let attributes = self.admission_attributes(cx, call, current);
-        custom_resource_validation::prepare_update(&attributes, &mut outcome)?;
+        let is_external = call.external.is_some();
+        custom_resource_validation::prepare_update(&attributes, &mut outcome, is_external)?;
         let mut notes = call.new_plugin_trace(cx);
         let admitted = self.admit_change(&attributes, &mut outcome, &mut notes);
         call.plugin_notes = notes;

@@ -5,7 +5,7 @@
 //!
 //! Soft state: none. The controller keeps nothing in memory between syncs.
 //!
-//! Simplified: the token is a placeholder, since it is never verified.
+//! Simplified: the token is a placeholder, which the HTTP server replaces with a signed one.
 //! Source: kubernetes/kubernetes:pkg/controller/serviceaccount/tokens_controller.go.
 
 use std::sync::Arc;

@@ -4,12 +4,13 @@
 
 use std::sync::Arc;
 
+use crate::api::custom_resources::ScalePaths;
 use crate::api::pod_disruption_budget::{
     DISRUPTION_ALLOWED, PodDisruptionBudgetStatus, SYNC_FAILED,
 };
 use crate::api::{
-    Condition, Deployment, IntOrString, Kind, ObjectKey, OwnerReference, Pod, PodDisruptionBudget,
-    Resource, Str, Time, Uid,
+    Condition, Deployment, IntOrString, Kind, Object, ObjectKey, OwnerReference, Pod,
+    PodDisruptionBudget, Resource, Str, Time, Uid,
 };
 use crate::kernel::{OrderedMap, Span};
 
@@ -182,11 +183,16 @@ pub(super) fn controller_scale(
     {
         return Ok((parent.uid, deployment.spec.replicas));
     }
-    let custom = || controller.to_json().pointer("/spec/replicas")?.as_i64()?.try_into().ok();
-    let is_custom = matches!(owner.kind, Kind::Custom(_));
-    let replicas = if is_custom { custom() } else { controller.replicas() };
-    let (plural, group) = (owner.kind.plural(), owner.kind.group());
+    let (plural, group) = (controller.kind().plural(), owner.kind.group());
     let dot = if group.is_empty() { "" } else { "." };
     let missing = || format!("{plural}{dot}{group} does not implement the scale subresource");
+    if matches!(owner.kind, Kind::Custom(_))
+        && let name = ObjectKey::new("", format!("{plural}.{group}"))
+        && let Some(Object::Stored(crd)) = caches.object(Kind::CustomResourceDefinition, &name)
+    {
+        let paths = ScalePaths::find(&crd, &controller).ok_or_else(missing)?;
+        return Ok((owner.uid, paths.desired_replicas(&controller)?));
+    }
+    let replicas = controller.replicas();
     replicas.map(|replicas| (owner.uid, replicas)).ok_or_else(missing)
 }

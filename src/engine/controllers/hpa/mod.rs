@@ -54,7 +54,7 @@ use super::informers::InformerEvent;
 pub use config::Config;
 use desired_replicas::{ABLE_TO_SCALE, ScaleDecision, ScalingHistory, TargetState};
 use replica_calculator::{CalculatorContext, Tolerances};
-use scale_target::{GetScaleError, TargetScale, get_scale};
+use scale_target::{TargetScale, get_scale};
 use scaling_behavior::BehaviorRules;
 use stabilization::Recommendation;
 
@@ -150,10 +150,7 @@ impl Controller for HorizontalPodAutoscalerController {
         };
         let scale = match get_scale(view.caches, &key.namespace, &scaler.spec.scale_target_ref) {
             Ok(scale) => scale,
-            Err(GetScaleError::Refused(error)) => return on_get_scale_failed(view, scaler, &error),
-            Err(GetScaleError::Unknown) => {
-                return ReconcilePlan::done_until(view.config.hpa.sync_period);
-            }
+            Err(error) => return on_get_scale_failed(view, scaler, &error),
         };
         let mut decision = ScaleDecision::new(scaler, scale.replicas);
         let reason = arcstr::literal!("SucceededGetScale");
@@ -169,6 +166,9 @@ impl Controller for HorizontalPodAutoscalerController {
             return apply_decision(view, key, scaler, decision);
         }
         let selector: &LabelSelector = &scale.selector;
+        if selector.is_empty() {
+            return on_selector_missing(view, scaler, decision);
+        }
         let pods: Vec<Arc<Pod>> =
             view.caches.pods_with(&key.namespace, selector).cloned().collect();
         self.selectors.set_selector(&key.namespace, key.name.clone(), Some(selector));
@@ -325,6 +325,21 @@ fn on_get_scale_failed(
     update_status(view, scaler, decision)
 }
 
+/// A custom resource has no selector until its operator writes one.
+///
+/// Source: as above, `validateAndParseSelector`.
+fn on_selector_missing(
+    view: &ControllerView<'_>,
+    scaler: &Arc<HorizontalPodAutoscaler>,
+    mut decision: ScaleDecision,
+) -> ReconcilePlan<HpaPhase> {
+    decision.desired = scaler.status.desired_replicas;
+    decision.warn(arcstr::literal!("SelectorRequired"), "selector is required");
+    let cause = ("InvalidSelector".into(), "the HPA target's scale is missing a selector".into());
+    decision.set("ScalingActive".into(), ConditionStatus::False, cause, view.now);
+    update_status(view, scaler, decision)
+}
+
 /// Scales the target if needed, otherwise only updates the status.
 fn apply_decision(
     view: &ControllerView<'_>,
@@ -338,7 +353,9 @@ fn apply_decision(
     let target = &scaler.spec.scale_target_ref;
     let target_key = ObjectKey { namespace: key.namespace.clone(), name: target.name.clone() };
     let patch = Box::new(Patch::Scale(decision.desired));
-    let call = ApiCall::Patch { kind: target.kind, key: target_key, patch };
+    // A reference lacks the plural that the CRD declares.
+    let kind = view.caches.served(target.kind).unwrap_or(target.kind);
+    let call = ApiCall::Patch { kind, key: target_key, patch };
     let events = std::mem::take(&mut decision.events);
     ReconcilePlan::then(vec![call], HpaPhase::Scale(Box::new(decision))).saying(events)
 }
