@@ -6,7 +6,7 @@
 use std::io;
 
 use base64::Engine as _;
-use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use base64::engine::general_purpose::{STANDARD, URL_SAFE_NO_PAD};
 use prova_protocol::message::{Credential, JSON, Request, Response};
 use ring::hmac;
 use ring::rand::{SecureRandom as _, SystemRandom};
@@ -94,12 +94,16 @@ impl BearerTokenAuthority {
         &self,
         request: &mut Request,
     ) -> Result<ResponseRewrite, Response> {
-        if request.method != "POST" {
-            return Ok(ResponseRewrite::Unchanged);
-        }
         let path = decoded_path(&request.target);
         let segments: Vec<&str> = path.split('/').filter(|segment| !segment.is_empty()).collect();
         match segments.as_slice() {
+            // Only on reads: permission to create a Secret must not be enough to obtain a token.
+            ["api", "v1", "secrets"] | ["api", "v1", "namespaces", _, "secrets", ..]
+                if request.method == "GET" =>
+            {
+                Ok(ResponseRewrite::SignSecrets)
+            }
+            _ if request.method != "POST" => Ok(ResponseRewrite::Unchanged),
             ["api", "v1", "namespaces", namespace, "serviceaccounts", name, "token"] => {
                 Ok(ResponseRewrite::Sign {
                     subject: format!("system:serviceaccount:{namespace}:{name}"),
@@ -140,17 +144,31 @@ impl BearerTokenAuthority {
         Ok(outbound)
     }
 
+    /// Replaces the placeholder tokens in a Secret, or in a list of Secrets, with signed ones.
+    fn sign_secrets(&self, response: &mut Response) {
+        let Ok(mut body) = serde_json::from_slice::<Value>(&response.body) else { return };
+        let sign = |secret: &mut Value| {
+            let Some(token) = prova_protocol::secret_tokens::unsigned_token(secret) else { return };
+            let signature = URL_SAFE_NO_PAD.encode(hmac::sign(&self.signing_key, token.as_bytes()));
+            secret["data"]["token"] = STANDARD.encode(format!("{token}.{signature}")).into();
+        };
+        sign(&mut body);
+        body.get_mut("items").and_then(Value::as_array_mut).into_iter().flatten().for_each(sign);
+        response.body = Response::json(response.status, &body).body;
+    }
+
     /// Signs the token of a TokenRequest, or puts the client's token back into a TokenReview.
     pub(crate) fn rewrite_response(&self, outbound: ResponseRewrite, response: &mut Response) {
         let field = match &outbound {
             ResponseRewrite::Unchanged => return,
+            ResponseRewrite::SignSecrets => return self.sign_secrets(response),
             ResponseRewrite::Sign { .. } => "/status/token",
             ResponseRewrite::Restore { .. } => "/spec/token",
         };
         let Ok(mut object) = serde_json::from_slice::<Value>(&response.body) else { return };
         let Some(Value::String(token)) = object.pointer_mut(field) else { return };
         match outbound {
-            ResponseRewrite::Unchanged => {}
+            ResponseRewrite::Unchanged | ResponseRewrite::SignSecrets => {}
             ResponseRewrite::Restore { token: original } => *token = original,
             ResponseRewrite::Sign { subject } => {
                 // The caller was authorized only for this service account, regardless of which account
@@ -170,6 +188,7 @@ impl BearerTokenAuthority {
 pub(crate) enum ResponseRewrite {
     Unchanged,
     Sign { subject: String },
+    SignSecrets,
     Restore { token: String },
 }
 

@@ -98,6 +98,27 @@ fn impersonation_and_warning_headers_are_passed_through() {
 }
 
 #[test]
+fn the_token_of_a_secret_is_signed_only_for_a_reader() {
+    use base64::engine::general_purpose::STANDARD;
+    let (mut server, _, client) = start_test_server();
+    let stored = json!({"type": "kubernetes.io/service-account-token", "data": {"token": STANDARD.encode("token-of-a")},
+        "metadata": {"namespace": "n", "name": "s", "annotations": {"kubernetes.io/service-account.name": "a"}}});
+    let [mut read, written] = ["GET", "PUT"].map(|method| {
+        let request = Request::new(method, "/api/v1/namespaces/n/secrets/s");
+        round_trip_request(&mut server, &client, &request, &stored).1
+    });
+    assert_eq!(written, stored);
+    let token = STANDARD.decode(read["data"]["token"].as_str().unwrap()).unwrap();
+    let credential = credential_for_token(&mut server, &client, &String::from_utf8_lossy(&token));
+    assert_eq!(
+        Some(credential),
+        prova_protocol::secret_tokens::unsigned_token(&stored).map(Credential::Token)
+    );
+    prova_protocol::secret_tokens::restore_placeholder(&mut read);
+    assert_eq!(read, stored);
+}
+
+#[test]
 fn service_account_tokens_are_signed_going_out_and_verified_coming_in() {
     let (mut server, _, client) = start_test_server();
     let claims = URL_SAFE_NO_PAD.encode(r#"{"sub":"system:serviceaccount:n:a"}"#);

@@ -32,6 +32,7 @@ pub mod openapi;
 pub mod openapi_v2;
 pub mod protobuf;
 pub mod schema;
+pub mod secret_tokens;
 pub mod strategic_merge;
 pub mod time;
 pub mod yaml;

@@ -2,15 +2,16 @@
 
 use std::sync::Arc;
 
-use prova_engine::api::Str;
+use prova_engine::api::{Kind, ObjectKey, Str};
 use prova_engine::apiserver::ApiServer;
-use prova_engine::kernel::ActorState;
+use prova_engine::kernel::{ActorState, SimTime};
 use prova_engine::wire::api::{Status, StatusReason};
 use prova_engine::wire::credentials::{self, ImpersonatedIdentity, Login};
 use prova_engine::wire::external_writes::{RequestAttributes, UserInfo};
 use prova_intake::scenario::plan::Plan;
 use prova_intake::scenario::steps::Action;
 use prova_protocol::message::{Caller, Credential, Response};
+use prova_protocol::secret_tokens;
 use serde_json::json;
 
 use crate::RestContext;
@@ -62,7 +63,9 @@ pub(crate) fn credentials(
             context_credentials(env.plan, user).ok_or_else(unauthorized)?
         }
         Credential::Token(text) => {
-            let claims = service_account_jwt::decode(text).ok_or_else(unauthorized)?;
+            let claims =
+                service_account_jwt::decode(text).or_else(|| secret_token_claims(env, text));
+            let claims = claims.ok_or_else(unauthorized)?;
             (claims.subject.clone(), login_with(credentials::Credential::Signed(claims)))
         }
         Credential::Anonymous => (ANONYMOUS.into(), login_with(credentials::Credential::Nothing)),
@@ -79,6 +82,26 @@ pub(crate) fn credentials(
         return Err(Response::failure(500, "InternalError", message));
     }
     Ok((subject, login.map(Arc::new)))
+}
+
+/// The claims of a token from a Secret. It never expires, but deleting the Secret revokes it.
+///
+/// Source: kubernetes/kubernetes:pkg/serviceaccount/legacy.go `Validate`.
+fn secret_token_claims(env: RestContext<'_>, token: &str) -> Option<credentials::TokenClaims> {
+    let claims = secret_tokens::decode(token)?;
+    let secret =
+        env.sim.world().find(Kind::Secret, &ObjectKey::new(claims.namespace, claims.secret))?;
+    let is_current = secret_tokens::unsigned_token(&secret.to_json())? == token;
+    let issuer = Str::from(env.sim.world().api_server_at(0)?.service_account_issuer());
+    (is_current && !secret.meta().is_terminating()).then(|| credentials::TokenClaims {
+        audiences: vec![issuer.clone()],
+        issuer,
+        subject: claims.subject.into(),
+        expires: SimTime::MAX,
+        account: None,
+        pod: None,
+        others: Vec::new(),
+    })
 }
 
 fn context_credentials(plan: &Plan, user: &str) -> Option<(Str, Option<Login>)> {

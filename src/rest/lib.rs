@@ -17,6 +17,7 @@
 //! | `selectors` `list_options` | label and field selectors; the other options of lists and watches |
 //! | `read` `watch` | the verbs get, list and watch |
 //! | `render_response` `table_columns` | objects as JSON, as metadata and as Tables |
+//! | `aggregated_roles` | the rules of aggregated ClusterRoles |
 //! | `convert` | conversion between stored objects and their served versions |
 //! | `status_responses` | `Status` responses |
 //! | `reviews` | access and token reviews |
@@ -24,6 +25,7 @@
 //! | `write` | the verbs create, update, patch and delete |
 //! | `pods` | the subresources `log` and `exec` |
 
+mod aggregated_roles;
 mod api_server_reachability;
 mod auth;
 mod content_negotiation;
@@ -65,7 +67,7 @@ pub struct RestContext<'a> {
     pub sim: &'a Sim<Cluster>,
     /// The plan that the simulation was built from.
     pub plan: &'a Plan,
-    /// The offset added to every timestamp in a response, in seconds.
+    /// The offset added to the timestamps that the simulation made, in seconds.
     pub time_offset: i64,
 }
 
@@ -109,6 +111,14 @@ impl ResponseStream {
         match &mut self.0 {
             StreamSource::Watch(watch) => watch.poll(env),
             StreamSource::Log(log) => log.poll(env),
+        }
+    }
+
+    /// The revision that a watch starts from, if etcd has not reached it yet.
+    pub fn awaited_revision(&self) -> Option<i64> {
+        match &self.0 {
+            StreamSource::Watch(watch) => watch.awaited_revision,
+            StreamSource::Log(_) => None,
         }
     }
 

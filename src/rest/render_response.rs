@@ -195,7 +195,11 @@ impl ResponseFormat {
         resource: &ServedResource,
         object: &Object,
     ) -> Value {
-        let served = || convert::to_response_json(resource, object, env.time_offset);
+        let served = || {
+            let mut json = convert::to_response_json(resource, object, env.time_offset);
+            crate::aggregated_roles::fill_rules(env, object, &mut json);
+            json
+        };
         match self.shape {
             ResponseShape::Table => {
                 self.render_row(table_columns::row_cells(env, resource, object), served)
@@ -203,6 +207,17 @@ impl ResponseFormat {
             ResponseShape::Object | ResponseShape::Metadata => {
                 self.apply_shape(self.shape, served())
             }
+        }
+    }
+
+    /// Reduces the object in the response to a write to its metadata, if the client requested that.
+    pub(crate) fn reshape_response(self, response: &mut Response) {
+        if self.shape == ResponseShape::Metadata
+            && let Ok(body) = serde_json::from_slice::<Value>(&response.body)
+            && body["metadata"]["name"].is_string()
+        {
+            response.body =
+                Response::json(response.status, &self.apply_shape(self.shape, body)).body;
         }
     }
 

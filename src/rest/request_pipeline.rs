@@ -67,7 +67,7 @@ fn read(
     target: &RequestInfo,
     request: &Request,
 ) -> Result<RequestOutcome, Response> {
-    let warning = route.resource.deprecation_warning(env);
+    let warnings = route.resource.warnings(env);
     let mut handled = match (target.verb.as_str(), route.subresource.as_str()) {
         (_, "log" | "exec") => pods::handle_pod_subresource(env, &route)?,
         _ if is_connect_subresource(&route) => return Err(status_responses::not_simulated(&route)),
@@ -76,7 +76,7 @@ fn read(
         _ => read::get(env, &route, request)?,
     };
     if let RequestOutcome::Response(response) | RequestOutcome::Stream(response, _) = &mut handled {
-        response.warnings.extend(warning);
+        response.warnings.extend(warnings);
     }
     Ok(handled)
 }

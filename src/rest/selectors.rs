@@ -253,7 +253,9 @@ fn event_field<'a>(event: &'a Event, field: &str) -> Cow<'a, str> {
         "kind" => involved.kind.name().into(),
         "namespace" => involved.namespace.as_str().into(),
         "name" => involved.name.as_str().into(),
-        "uid" if !involved.uid.is_unset() => involved.uid.to_string().into(),
+        "uid" if !involved.uid.is_unset() => {
+            crate::convert::written_values::uid_text(&event.metadata, involved.uid).into()
+        }
         // Use the value that clients see in API responses. See `convert::derived_fields`.
         "uid" if involved.kind == Kind::Node => involved.name.as_str().into(),
         "apiVersion" => involved.kind.api_version().into(),

@@ -23,6 +23,10 @@ pub(crate) struct ServedResource {
     pub(crate) schema: Schema,
     /// For a custom resource, the matching entry in its CRD's `spec.versions`.
     pub(crate) definition: Option<Value>,
+    /// For a custom resource, the schema of the storage version.
+    pub(crate) storage_schema: Option<Value>,
+    /// Whether a real API server would call a conversion webhook to serve this version.
+    needs_conversion_webhook: bool,
     pub(crate) subresources: Vec<&'static str>,
     pub(crate) singular: String,
     pub(crate) list_kind: String,
@@ -86,8 +90,18 @@ impl ServedResource {
         format!("{}{dot}{}", self.plural, self.group)
     }
 
-    /// The warning returned for requests to a deprecated version.
-    pub(crate) fn deprecation_warning(&self, env: RestContext<'_>) -> Option<String> {
+    /// The warnings for every request to this version.
+    pub(crate) fn warnings(&self, env: RestContext<'_>) -> Vec<String> {
+        let unconverted = self.needs_conversion_webhook.then(|| {
+            let name = self.qualified_name();
+            format!(
+                "the conversion webhook of {name} was not called: Prova changes only apiVersion"
+            )
+        });
+        self.deprecation_warning(env).into_iter().chain(unconverted).collect()
+    }
+
+    fn deprecation_warning(&self, env: RestContext<'_>) -> Option<String> {
         if self.kind == Kind::Endpoints && minor_version(env) >= 33 {
             let text =
                 "v1 Endpoints is deprecated in v1.33+; use discovery.k8s.io/v1 EndpointSlice";
@@ -117,6 +131,8 @@ impl ServedResource {
             schema: Schema::built_in(api_version, kind.name())
                 .unwrap_or_else(|| Schema::custom(None)),
             definition: None,
+            storage_schema: None,
+            needs_conversion_webhook: false,
             subresources: listed_in(&SUBRESOURCES).chain(has_status.then_some("status")).collect(),
             singular: kind.name().to_ascii_lowercase(),
             list_kind: format!("{}List", kind.name()),
@@ -137,6 +153,8 @@ impl ServedResource {
         let namespaced = text("/spec/scope") == Some("Namespaced");
         let has_subresource = |name: &&str| definition["subresources"][*name].is_object();
         let api_version = api_version(group, version);
+        let storage =
+            crd.at("/spec/versions")?.as_array()?.iter().find(|entry| entry["storage"] == true);
         Some(ServedResource {
             kind: Kind::Custom(CustomKind::defined(&api_version, kind, plural, namespaced)),
             group: group.to_owned(),
@@ -146,6 +164,11 @@ impl ServedResource {
             namespaced,
             schema: Schema::custom(definition.pointer("/schema/openAPIV3Schema")),
             definition: Some(definition.clone()),
+            storage_schema: storage
+                .and_then(|entry| entry.pointer("/schema/openAPIV3Schema"))
+                .cloned(),
+            needs_conversion_webhook: text("/spec/conversion/strategy") == Some("Webhook")
+                && definition["storage"] != true,
             subresources: ["scale", "status"].into_iter().filter(has_subresource).collect(),
             singular: text("/spec/names/singular").map_or(kind.to_ascii_lowercase(), str::to_owned),
             list_kind: text("/spec/names/listKind").map_or(format!("{kind}List"), str::to_owned),

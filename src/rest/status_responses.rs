@@ -3,11 +3,19 @@
 //! Source: kubernetes/apimachinery:pkg/api/errors/errors.go.
 
 use prova_engine::api::Kind;
+use prova_engine::api::validation::FieldError;
 use prova_engine::wire::api::{Status, StatusReason};
 use prova_protocol::message::Response;
 use serde_json::{Value, json};
 
 use crate::resource_routing::ResourceRoute;
+
+/// The beginnings of the errors that a real API server returns as 500 without a reason.
+const ERRORS_WITHOUT_REASON: [&str; 3] = [
+    "This pod has more than one",
+    "resourceVersion should not be set",
+    "etcdserver: request is too large",
+];
 
 /// Builds a failure `Status` body. `details` may be null.
 pub(crate) fn failure_body(code: u16, reason: &str, message: &str, details: Value) -> Value {
@@ -103,6 +111,26 @@ pub(crate) fn invalid_status(kind: &str, name: &str, causes: &[Value]) -> Status
     Status { cause, ..Status::new(StatusReason::Invalid, message) }
 }
 
+/// Returns an `Invalid` status if there are errors. `kind` is the stored kind of the object.
+pub(crate) fn reject_field_errors(
+    kind: Kind,
+    name: &str,
+    errors: &[FieldError],
+) -> Result<(), Status> {
+    if errors.is_empty() {
+        return Ok(());
+    }
+    let qualified = format!("{}.{}", kind.name(), kind.group());
+    let causes: Vec<Value> = errors.iter().map(field_error_cause).collect();
+    Err(invalid_status(qualified.trim_end_matches('.'), name, &causes))
+}
+
+pub(crate) fn field_error_cause(error: &FieldError) -> Value {
+    let text = error.to_string();
+    let message = text.strip_prefix(&format!("{}: ", error.path)).unwrap_or(&text);
+    build_status_cause(&format!("FieldValue{:?}", error.kind), &error.path, message)
+}
+
 /// Formats causes for a 422 message.
 fn format_causes(causes: &[Value]) -> String {
     let text = |cause: &Value, field: &str| cause[field].as_str().unwrap_or_default().to_owned();
@@ -183,13 +211,14 @@ pub(crate) fn error_response(status: &Status, route: &ResourceRoute) -> Response
         StatusReason::TooManyRequests => {
             json!({"causes": [{"reason": "DisruptionBudget", "message": status.cause.as_str()}]})
         }
-        // Source: kubernetes/kubernetes:pkg/registry/core/pod/storage/eviction.go `Create`.
-        StatusReason::InternalError if message.starts_with("This pod has more than one") => {
-            let mut body = failure_body(code, "", message, Value::Null);
+        StatusReason::InternalError | StatusReason::BadRequest
+            if ERRORS_WITHOUT_REASON.iter().any(|start| message.starts_with(start)) =>
+        {
+            let mut body = failure_body(500, "", message, Value::Null);
             if let Some(fields) = body.as_object_mut() {
                 fields.remove("reason");
             }
-            return Response::json(code, &body);
+            return Response::json(500, &body);
         }
         StatusReason::InternalError => {
             let cause = message.strip_prefix("Internal error occurred: ").unwrap_or(message);
@@ -211,6 +240,7 @@ pub(crate) fn error_response(status: &Status, route: &ResourceRoute) -> Response
 /// write to a missing namespace reports the namespace.
 fn parse_subject(message: &str) -> Option<(&str, &str)> {
     let message = message.strip_prefix("Operation cannot be fulfilled on ").unwrap_or(message);
+    let message = message.strip_prefix("object is being deleted: ").unwrap_or(message);
     let (resource, rest) = message.split_once(' ')?;
     if rest.starts_with("is forbidden") {
         return Some((resource, ""));

@@ -38,6 +38,8 @@ pub(crate) struct WatchStream {
     format: ResponseFormat,
     /// Every change up to this revision has been sent.
     revision: Revision,
+    /// The requested revision, until etcd reaches it.
+    pub(crate) awaited_revision: Option<Revision>,
     /// The key, relative to `prefix`, at which the initial events resume.
     initial_from: Option<String>,
     /// Whether a bookmark marks the end of the existing objects.
@@ -66,6 +68,9 @@ pub(crate) fn open(
     let requested = options.resource_version.filter(|version| *version > 0);
     let sends_initial = options.send_initial_events.unwrap_or(requested.is_none());
     let revision = requested.unwrap_or(newest);
+    if sends_initial && revision > newest {
+        return Err(status_responses::version_too_large_response(revision, newest));
+    }
     let name = ObjectKey::new("", route.resource.qualified_name());
     let definition = route.resource.definition.as_ref();
     let watch = WatchStream {
@@ -74,7 +79,8 @@ pub(crate) fn open(
         resource: route.resource,
         selectors,
         format,
-        revision: if sends_initial { revision.max(newest) } else { revision },
+        revision: if sends_initial { newest } else { revision },
+        awaited_revision: (revision > newest).then_some(revision),
         initial_from: sends_initial.then(String::new),
         marks_initial_end: options.send_initial_events == Some(true) && options.allows_bookmarks,
         bookmark_at: options.allows_bookmarks.then(|| env.sim.now() + BOOKMARK_PERIOD),
@@ -104,6 +110,10 @@ impl WatchStream {
 
     fn advance(&mut self, env: RestContext<'_>, bytes: &mut Vec<u8>) {
         let storage = EtcdReader::new(env);
+        self.awaited_revision.take_if(|awaited| *awaited <= storage.revision);
+        if self.awaited_revision.is_some() {
+            return;
+        }
         if self.revision > storage.revision {
             (*bytes, self.is_closed) = (self.encode_expired_event(), true);
             return;

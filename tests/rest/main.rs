@@ -1,5 +1,6 @@
 //! Tests of the REST API against simulated clusters.
 
+mod client_writes;
 mod defaults;
 #[path = "../dialogue/mod.rs"]
 mod dialogue;

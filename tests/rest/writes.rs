@@ -23,7 +23,7 @@ fn creating_a_deployment_starts_its_pods() {
     let (_, found) = session.get(&format!("{DEPLOYMENTS}/web"));
     assert_eq!(
         (&found["status"]["readyReplicas"], field_managers(&found)),
-        (&json!(2), vec!["test"])
+        (&json!(2), vec!["test", "kube-controller-manager"])
     );
     let (code, duplicate) = session.send("POST", &target, &make_deployment("web", 2));
     assert_eq!((code, &duplicate["reason"]), (409, &json!("AlreadyExists")));

@@ -92,6 +92,8 @@ pub struct ApiServer {
     pub(super) next_etcd_watch: i64,
     /// Responses waiting to be collected by external clients, by request number.
     pub(super) external_results: OrderedMap<u64, ExternalResult>,
+    /// Recorded for the verdict, so it survives a crash.
+    pub(super) uncalled_webhooks: OrderedMap<crate::api::Str, (Kind, crate::api::ObjectKey)>,
     /// Whether the request reports sent to observers include processing stages and changes made by admission.
     /// This setting survives a crash.
     pub(crate) describes_calls: bool,
@@ -129,6 +131,7 @@ impl ApiServer {
             etcd_watches: FixedMap::default(),
             next_etcd_watch: 1,
             external_results: OrderedMap::new(),
+            uncalled_webhooks: OrderedMap::new(),
             describes_calls: true,
         }
         .with_caches()
@@ -174,6 +177,7 @@ impl ApiServer {
             initial_policy: self.initial_policy.take(),
             network: self.network.clone(),
             describes_calls: self.describes_calls,
+            uncalled_webhooks: std::mem::take(&mut self.uncalled_webhooks),
             ..ApiServer::new(self.config.clone(), self.etcd.members())
         };
     }

@@ -4,10 +4,11 @@
 
 use std::sync::Arc;
 
-use crate::api::Str;
+use crate::api::{Kind, ObjectKey, Str};
 use crate::kernel::{Purpose, Slot};
 use crate::wire::Cx;
 use crate::wire::admission_webhook_messages::{AdmissionWebhookCall, ReviewState};
+use crate::wire::api::ApiCall;
 use crate::wire::apiserver_messages::ApiServerTimer;
 use crate::wire::node_machine_messages::{RuntimeIn, TargetEndpoint};
 use crate::wire::pod_network_routes::PodNetworkRoutes;
@@ -31,15 +32,32 @@ pub struct WebhookNetwork {
 }
 
 impl ApiServer {
+    /// The webhooks with a URL and no configured response that matched a write, as `configuration/name`. Each
+    /// comes with the first object that it matched.
+    #[doc(hidden)]
+    pub fn uncalled_webhooks(&self) -> impl Iterator<Item = (&Str, &(Kind, ObjectKey))> {
+        self.uncalled_webhooks.iter()
+    }
+
     /// Calls the admission webhooks for a write request in parallel.
     pub(super) fn call_webhooks(
-        &self,
+        &mut self,
         cx: &mut Cx<'_>,
         (id, call): (u64, &mut InFlightRequest),
         mut webhooks: Vec<WebhookCall>,
     ) {
         let since = cx.now();
         for (index, webhook) in webhooks.iter_mut().enumerate() {
+            if webhook.is_uncalled && !self.uncalled_webhooks.contains_key(&webhook.webhook) {
+                let mut key = call.key.clone();
+                if let (ApiCall::Create { object }, true) =
+                    (&call.request.call, key.name.is_empty())
+                {
+                    key.name = arcstr::format!("{}*", object.meta().generate_name);
+                }
+                self.uncalled_webhooks
+                    .insert(webhook.webhook.clone(), (call.request.call.kind(), key));
+            }
             let latency = webhook.latency;
             if let Some((target, machine)) = self.pick_endpoint(cx, webhook) {
                 let (server, from) = (cx.me(), self.network.address.clone());

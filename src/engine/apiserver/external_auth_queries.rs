@@ -14,6 +14,12 @@ use super::authenticate::{AuthContext, UserIdentity, authenticate_login};
 use super::authorize::{AuthzAttributes, AuthzContext, AuthzResource, MASTERS_GROUP, authorize};
 
 impl ApiServer {
+    /// The issuer, and the default audience, of service account tokens.
+    #[doc(hidden)]
+    pub fn service_account_issuer(&self) -> &str {
+        &self.config.access.service_account_issuer.0
+    }
+
     /// Authenticates credentials and applies impersonation.
     ///
     /// Errors: `Unauthorized`; `Forbidden` when the user may not impersonate.

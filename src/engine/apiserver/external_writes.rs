@@ -10,7 +10,7 @@ use crate::wire::external_writes::{ExternalResult, ExternalWrite};
 use crate::wire::observer_notes::AdmissionNotice;
 
 use super::actor::ApiServer;
-use super::admission::PluginTrace;
+use super::admission::{PluginTrace, WebhookCall};
 use super::in_flight_requests::InFlightRequest;
 use super::registry::{self, RegistryEnv, WriteOutcome};
 
@@ -31,7 +31,9 @@ impl ApiServer {
         let warning = |notice: &AdmissionNotice| {
             if let AdmissionNotice::Warning(text) = notice { Some(text.clone()) } else { None }
         };
-        let warnings = call.notices().filter_map(warning).collect();
+        let uncalled =
+            call.side_effects.webhook_calls.iter().filter_map(WebhookCall::uncalled_warning);
+        let warnings = call.notices().filter_map(warning).chain(uncalled).collect();
         self.external_results.insert(call.request.id, ExternalResult { result, warnings });
         if self.external_results.len() > RESULTS_MAX {
             self.external_results.pop_first();
@@ -75,6 +77,9 @@ impl InFlightRequest {
             if let ApiCall::Update { object, part } = &mut self.request.call {
                 *object = desired;
                 return registry::update_external(current, object, *part, write.includes_status);
+            }
+            if matches!(self.request.call, ApiCall::Bind { .. }) {
+                return registry::apply_change(env, &self.request.call, Some(&desired));
             }
         }
         registry::apply_change(env, &self.request.call, current)

@@ -74,7 +74,19 @@ impl Schema {
     /// Calls `visit` with each timestamp and whether it is a MicroTime. For a custom kind, visits metadata
     /// timestamps and `date-time` strings.
     pub fn visit_times(&self, object: &mut Value, visit: &mut dyn FnMut(&mut String, bool)) {
-        visit_times(self.root(), object, visit);
+        self.visit_times_with_paths(object, &mut |_, text, is_micro_time| {
+            visit(text, is_micro_time)
+        });
+    }
+
+    /// Like [`Schema::visit_times`], but also passes the path. A list item appears in it by its `type`, `name`
+    /// or `key` if it has one, so that the path survives reordering: `/status/conditions/Ready/lastProbeTime`.
+    pub fn visit_times_with_paths(
+        &self,
+        object: &mut Value,
+        visit: &mut dyn FnMut(&str, &mut String, bool),
+    ) {
+        visit_times(self.root(), object, &mut String::new(), visit);
     }
 
     /// Rewrites empty values like a round trip through the Go type: removes `hostNetwork: false` and `labels:
@@ -147,25 +159,38 @@ fn prune(shape: SchemaCursor<'_>, value: &mut Value, path: &mut String, unknown:
 fn visit_times(
     shape: SchemaCursor<'_>,
     value: &mut Value,
-    visit: &mut dyn FnMut(&mut String, bool),
+    path: &mut String,
+    visit: &mut dyn FnMut(&str, &mut String, bool),
 ) {
+    let length = path.len();
     match (shape, value) {
         (SchemaCursor::Unknown, _) => {}
         (SchemaCursor::BuiltIn(BuiltinType::Time(name), _), Value::String(text)) => {
-            visit(text, *name != "Time")
+            visit(path, text, *name != "Time")
         }
         (SchemaCursor::Custom(schema, _), Value::String(text))
             if schema["format"] == "date-time" =>
         {
             let has_fraction = text.contains('.');
-            visit(text, has_fraction);
+            visit(path, text, has_fraction);
         }
         (_, Value::Object(map)) => {
-            map.iter_mut()
-                .for_each(|(key, child)| visit_times(shape.child_or_unknown(key), child, visit));
+            for (key, child) in map {
+                path.extend(["/", key.as_str()]);
+                visit_times(shape.child_or_unknown(key), child, path, visit);
+                path.truncate(length);
+            }
         }
         (_, Value::Array(items)) => {
-            items.iter_mut().for_each(|child| visit_times(shape.item(), child, visit));
+            for (index, child) in items.iter_mut().enumerate() {
+                path.push('/');
+                match ["type", "name", "key"].into_iter().find_map(|key| child[key].as_str()) {
+                    Some(key) => path.push_str(key),
+                    None => path.push_str(&index.to_string()),
+                }
+                visit_times(shape.item(), child, path, visit);
+                path.truncate(length);
+            }
         }
         _ => {}
     }

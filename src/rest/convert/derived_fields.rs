@@ -96,6 +96,13 @@ fn non_empty_string_at(json: &Value, pointer: &str) -> Option<String> {
 fn convert_pod(direction: ConversionDirection, json: &mut Value) {
     for list in ["/status/containerStatuses", "/status/initContainerStatuses"] {
         direction.apply_to_items(json, list, "imageID", &"".into());
+        for status in json.pointer_mut(list).and_then(Value::as_array_mut).into_iter().flatten() {
+            let Some(id) = non_empty_string_at(status, "/containerID") else { continue };
+            // During a back-off, the ID is still that of the container that ended last.
+            let is_waiting = status["state"]["waiting"].is_object();
+            let state = if is_waiting { "/lastState/terminated" } else { "/state/terminated" };
+            direction.apply_field(status, state, "containerID", id.into());
+        }
     }
     for (address, list) in [("/status/podIP", "podIPs"), ("/status/hostIP", "hostIPs")] {
         if let Some(address) = non_empty_string_at(json, address) {

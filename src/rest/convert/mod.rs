@@ -4,6 +4,8 @@
 //! |---|---|
 //! | `derived_fields` | fields that clients expect and the simulation does not store |
 //! | `defaults` | defaults that are served but not stored, and their handling on writes |
+//! | `written_values` | the shift of timestamps; the timestamps and UIDs that clients wrote |
+//! | `status_managers` | the `managedFields` entries of simulated components |
 //! | `api_versions` | `autoscaling/v1` and `events.k8s.io/v1` |
 //!
 //! Simplified: the versions of a custom kind differ only in `apiVersion`, as with the conversion
@@ -12,11 +14,11 @@
 mod api_versions;
 mod defaults;
 mod derived_fields;
-
-use std::ops::Range;
+pub(crate) mod status_managers;
+pub(crate) mod written_values;
 
 use prova_engine::api::{
-    CustomKind, Kind, LabelSelector, Object, json_deserializer, printer_columns,
+    CustomKind, Kind, LabelSelector, Object, custom_resources, json_deserializer, printer_columns,
 };
 use prova_protocol::normal_form;
 use prova_protocol::schema::Schema;
@@ -27,10 +29,6 @@ use self::derived_fields::ConversionDirection;
 use crate::served_resources::ServedResource;
 
 pub(crate) use self::defaults::align_defaults_with_stored as align_defaults;
-
-/// The range of timestamps to shift, in Unix seconds (years 1971 to 9000). Values outside it mean "never" or
-/// "always".
-const SHIFTABLE_TIMES: Range<i64> = 31_536_000..221_845_392_000;
 
 /// Like [`to_served`], but with every `Time` in whole seconds and the status's empty values as a real server
 /// returns them.
@@ -49,6 +47,7 @@ pub(crate) fn to_response_json(
     } else {
         resource.schema.visit_times(&mut json, &mut canonicalize_timestamp);
         normalize_status(&resource.schema, &mut json);
+        status_managers::add_entry(resource, &mut json);
     }
     json
 }
@@ -75,7 +74,8 @@ pub(crate) fn to_served(resource: &ServedResource, object: &Object, time_offset:
     defaults::fill_defaults(resource.kind, &mut json);
     api_versions::to_served(resource, &mut json);
     json["apiVersion"] = resource.api_version().into();
-    shift_times(&resource.schema, &mut json, time_offset);
+    written_values::restore_and_shift(resource, &mut json, time_offset);
+    prune_and_default_on_read(resource, &mut json);
     json
 }
 
@@ -137,22 +137,16 @@ fn check_referenced_kinds(kind: Kind, json: &Value) -> Result<(), String> {
     Ok(())
 }
 
-/// Adds `seconds` to every timestamp, and pads a whole-second `MicroTime` to six decimals.
+/// Applies the current schemas to a custom resource, which may have been stored under older ones.
 ///
-/// Invariant: other fractions and the time zone are preserved, so the fields of a custom resource survive a
-/// round trip unchanged.
-pub(crate) fn shift_times(schema: &Schema, json: &mut Value, seconds: i64) {
-    schema.visit_times(json, &mut |text, is_micro_time| {
-        let Some((clock, suffix)) = text.split_at_checked("2026-01-01T00:00:00".len()) else {
-            return;
-        };
-        let suffix = if is_micro_time && suffix == "Z" { ".000000Z" } else { suffix };
-        let parsed = time::parse(&format!("{clock}Z"));
-        if let Some((at, _)) = parsed.filter(|(at, _)| SHIFTABLE_TIMES.contains(at)) {
-            let shifted = time::format(at.saturating_add(seconds), None);
-            *text = format!("{}{suffix}", shifted.trim_end_matches('Z'));
-        }
-    });
+/// Source: kubernetes/apiextensions-apiserver:pkg/apiserver/customresource_handler.go `GetRESTOptions`.
+fn prune_and_default_on_read(resource: &ServedResource, json: &mut Value) {
+    if let Some(schema) = &resource.storage_schema
+        && custom_resources::is_defined_by_crd(resource.kind)
+    {
+        custom_resources::prune_and_default_json(json, schema);
+        resource.schema.prune(json);
+    }
 }
 
 /// Builds the `autoscaling/v1` Scale for an object. Returns `None` if the resource has no `scale`

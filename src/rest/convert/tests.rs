@@ -58,18 +58,6 @@ fn a_served_object_converts_back_to_the_stored_one() {
 }
 
 #[test]
-fn time_shift_round_trip_preserves_custom_resource_times() {
-    let list = json!({"type": "array", "items": {"type": "string", "format": "date-time"}});
-    let schema = Schema::custom(Some(&json!({"type": "object", "properties": {"at": list}})));
-    let original = json!({"at": ["2027-03-01T10:00:00.5+02:00", "0001-01-01T00:00:00Z", "soon"]});
-    let mut json = original.clone();
-    shift_times(&schema, &mut json, -86_400);
-    assert_eq!(json["at"][0], "2027-02-28T10:00:00.5+02:00");
-    shift_times(&schema, &mut json, 86_400);
-    assert_eq!(json, original);
-}
-
-#[test]
 fn owner_reference_with_overlong_kind_is_rejected() {
     let resource = ServedResource::from_kind(Kind::ConfigMap, "v1");
     let owned_by = |kind: &str| {

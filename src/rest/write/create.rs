@@ -27,7 +27,7 @@ pub(super) fn create(
             request_body::decode_error_message(route, &reason),
         ))
     })?;
-    let mut object = request_body::to_object(route, json).map_err(refuse)?;
+    let mut object = super::client_times::to_recorded_object(route, json, None).map_err(refuse)?;
     let mut defaulted = defaulted_object_json(route, &object);
     managed_fields::update_field_ownership(
         &route.resource.schema,

@@ -23,24 +23,46 @@ pub(super) struct ParsedDeleteOptions {
     pub(super) options: DeleteOptions,
     pub(super) precondition: Option<Arc<dyn UpdatedObject>>,
     pub(super) dry_run: bool,
+    /// Whether the request names a propagation policy.
+    pub(super) has_policy: bool,
 }
 
-/// A `resourceVersion` precondition.
+/// The `preconditions` of a deletion.
 #[derive(Debug)]
-struct ResourceVersionPrecondition(String);
+struct Preconditions(Value);
 
-impl UpdatedObject for ResourceVersionPrecondition {
+impl UpdatedObject for Preconditions {
     fn updated(&self, current: &Object, _: SimTime) -> Result<Object, Status> {
-        let (expected, stored) = (&self.0, current.meta().resource_version);
-        if *expected == stored.to_string() {
-            return Ok(current.clone());
+        let meta = current.meta();
+        for (field, label, stored, event) in [
+            ("uid", "UID", meta.uid.to_string(), "deleted and then recreated"),
+            ("resourceVersion", "ResourceVersion", meta.resource_version.to_string(), "modified"),
+        ] {
+            let Some(expected) = self.0[field].as_str().filter(|expected| *expected != stored)
+            else {
+                continue;
+            };
+            let kind = format!("{}.{}", current.kind().name(), current.kind().group());
+            let (kind, name) = (kind.trim_end_matches('.'), &meta.name);
+            let message = format!(
+                "Operation cannot be fulfilled on {kind} \"{name}\": the {label} in the precondition ({expected}) \
+                 does not match the {label} in record ({stored}). The object might have been {event}"
+            );
+            return Err(Status::new(StatusReason::Conflict, message));
         }
-        let (kind, name) = (current.kind().name(), &current.meta().name);
-        let message = format!(
-            "Operation cannot be fulfilled on {kind} \"{name}\": the ResourceVersion in the precondition ({expected}) does not match the ResourceVersion in record ({stored}). The object might have been modified"
-        );
-        Err(Status::new(StatusReason::Conflict, message))
+        Ok(current.clone())
     }
+}
+
+/// The policy that an object's finalizers request. It applies if the request names none.
+///
+/// Source: kubernetes/apiserver:pkg/registry/generic/registry/store.go `shouldOrphanDependents`.
+fn finalizer_policy(object: &Object) -> Option<DeletionPropagation> {
+    object.meta().finalizers.iter().find_map(|finalizer| match finalizer.as_str() {
+        "orphan" => Some(DeletionPropagation::Orphan),
+        "foregroundDeletion" => Some(DeletionPropagation::Foreground),
+        _ => None,
+    })
 }
 
 pub(super) fn delete(
@@ -49,13 +71,14 @@ pub(super) fn delete(
     request: &Request,
     json: Option<&Value>,
 ) -> Result<WriteRequest, Response> {
-    let ParsedDeleteOptions { options, precondition, dry_run } =
+    let ParsedDeleteOptions { options, precondition, dry_run, has_policy } =
         parse_delete_options(route, json.unwrap_or(&Value::Null))?;
     let kind = route.resource.kind;
-    let call = |key, verb_override| WriteCall {
-        call: ApiCall::Delete { kind, key, options: options.clone() },
-        verb_override,
-        updated: precondition.clone(),
+    let call = |key, verb_override| {
+        let stored = env.sim.world().find(kind, &key).filter(|_| !has_policy);
+        let propagation = stored.as_ref().and_then(finalizer_policy).unwrap_or(options.propagation);
+        let call = ApiCall::Delete { kind, key, options: DeleteOptions { propagation, ..options } };
+        WriteCall { call, verb_override, updated: precondition.clone() }
     };
     let calls = if !route.name.is_empty() {
         vec![call(route.key(), None)]
@@ -96,13 +119,13 @@ pub(super) fn parse_delete_options(
     let preconditions = &body["preconditions"];
     let uid = serde_json::from_value(preconditions["uid"].clone());
     let uid = uid.map_err(|error| bad_request(&format!("preconditions.uid: {error}")))?;
-    let version = preconditions["resourceVersion"].as_str().map(str::to_owned);
     let grace_period_seconds = grace.map(|seconds| seconds.min(MAX_GRACE_SECONDS));
     Ok(ParsedDeleteOptions {
         options: DeleteOptions { grace_period_seconds, uid, propagation },
-        precondition: version.map(|version| {
-            Arc::new(ResourceVersionPrecondition(version)) as Arc<dyn UpdatedObject>
-        }),
+        precondition: preconditions
+            .is_object()
+            .then(|| Arc::new(Preconditions(preconditions.clone())) as Arc<dyn UpdatedObject>),
+        has_policy: orphans.is_some() || text("propagationPolicy").is_some(),
         dry_run: body["dryRun"][0].as_str().map_or(Ok(false), super::parse_dry_run)?,
     })
 }

@@ -27,6 +27,8 @@ pub struct PreparedWrite {
     write: WriteRequest,
     caller: (Str, Option<Arc<Login>>),
     fingerprint: Digest,
+    /// The generation of the object before the write, if it exists.
+    generation: Option<i64>,
 }
 
 /// A write that waits for the API server.
@@ -59,7 +61,9 @@ pub fn prepare(env: RestContext<'_>, request: &Request) -> Result<PreparedWrite,
         let mut fingerprint = Digest::default();
         fingerprint.fold_content(&(&request.method, &request.target, &caller.0));
         fingerprint.fold_str(&String::from_utf8_lossy(&request.body));
-        Ok(PreparedWrite { route: Arc::new(route), write, caller, fingerprint })
+        let current = env.sim.world().find(route.resource.kind, &route.key());
+        let generation = current.map(|object| object.meta().generation);
+        Ok(PreparedWrite { route: Arc::new(route), write, caller, fingerprint, generation })
     };
     prepared().map_err(CompletedWrite::from)
 }
@@ -105,7 +109,7 @@ impl InFlight {
         self.deadline = sim.now() + TIMEOUT;
         self.sent = reachable.or(alive.first().copied()).map(|server| (server, id));
         let Some(server) = reachable else { return };
-        let PreparedWrite { route, write, caller: (user, login), fingerprint } = &self.prepared;
+        let PreparedWrite { route, write, caller: (user, login), fingerprint, .. } = &self.prepared;
         let request = ApiRequest {
             id,
             user: user.clone(),
@@ -150,14 +154,28 @@ impl InFlight {
                     RestWriteOutcome::from_result(sim.world(), &call, ok, is_dry_run),
                 ));
             }
-            Err(status) => return Some(self.complete(sim, RestWriteOutcome::Failure(status))),
+            Err(mut status) => {
+                if status.reason == StatusReason::AlreadyExists
+                    && let Some(stored) = sim.world().find(call.kind(), &call.key())
+                    && stored.meta().is_terminating()
+                {
+                    status.message = format!("object is being deleted: {}", status.message).into();
+                }
+                return Some(self.complete(sim, RestWriteOutcome::Failure(status)));
+            }
         }
         self.send_next_call(sim);
         self.poll(sim)
     }
 
     fn complete(&self, sim: &Sim<Cluster>, outcome: RestWriteOutcome) -> CompletedWrite {
-        let PreparedWrite { route, write, .. } = &self.prepared;
-        CompletedWrite::new(route.clone(), outcome, write.warnings.clone(), sim.now())
+        let PreparedWrite { route, write, generation, .. } = &self.prepared;
+        let mut warnings = write.warnings.clone();
+        if let RestWriteOutcome::Created(object) | RestWriteOutcome::Updated(object) = &outcome
+            && route.subresource.is_empty()
+        {
+            warnings.extend(super::pod_warnings::find(object, *generation));
+        }
+        CompletedWrite::new(route.clone(), outcome, warnings, sim.now())
     }
 }

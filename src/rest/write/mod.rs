@@ -7,18 +7,30 @@
 //! | File | Contents |
 //! |---|---|
 //! | `request_body` | request bodies: media types, YAML, field validation |
+//! | `request_checks` `duplicate_fields` | checks of a request before it is journaled |
+//! | `client_times` | the timestamps in a request |
+//! | `object_checks` `status_updates` | the rules that only external clients can break |
+//! | `json_patches` | JSON patches |
+//! | `pod_warnings` | warnings about pods and pod templates |
 //! | `enum_errors` | errors for unsupported enum values |
 //! | `create` `update` `delete` | the API calls for each verb |
 //! | `subresources` | eviction, binding and token |
 //! | `in_flight` | writes that are awaiting a response |
 //! | `response` | HTTP responses to completed writes |
 
+mod client_times;
 mod create;
 mod delete;
+mod duplicate_fields;
 mod enum_errors;
 mod in_flight;
+mod json_patches;
+mod object_checks;
+mod pod_warnings;
 mod request_body;
+mod request_checks;
 mod response;
+mod status_updates;
 mod subresources;
 mod update;
 
@@ -29,10 +41,10 @@ use prova_engine::wire::external_writes::UpdatedObject;
 use prova_protocol::message::{Request, Response};
 use serde_json::Value;
 
+use crate::RestContext;
 use crate::auth::{self, ANONYMOUS, AccessAttributes};
 use crate::resource_routing::ResourceRoute;
 use crate::status_responses::{bad_request, method_not_allowed};
-use crate::{RestContext, convert};
 
 pub use in_flight::{InFlight, PreparedWrite, prepare};
 pub use request_body::parse_documents;
@@ -92,10 +104,15 @@ fn with_json_body(
     let (content_type, mut json) = request_body::decode(request)?;
     let is_object_body =
         request.method != "DELETE" && subresources::subresource_handler(route).is_none();
-    if let Some(json) = json.as_mut().filter(|json| is_object_body && json.is_object()) {
-        convert::shift_times(&route.resource.schema, json, env.time_offset.saturating_neg());
-    }
+    crate::content_negotiation::negotiate_media_range(&request.accept, |_| true)?;
     let mut target = request.target.clone();
+    if let Some(json) = json.as_mut().filter(|_| is_object_body) {
+        request_checks::check_request(route, request, json)?;
+        client_times::shift_request(env, route, json, &mut target);
+        if route.resource.kind == prova_engine::api::Kind::Secret {
+            prova_protocol::secret_tokens::restore_placeholder(json);
+        }
+    }
     let names_manager = route.query.get("fieldManager").is_some_and(|name| !name.is_empty());
     if is_object_body && !names_manager && content_type != request_body::APPLY_PATCH {
         target.push(if target.contains('?') { '&' } else { '?' });
@@ -163,7 +180,7 @@ fn translate_to_api_calls(
     if let Some(value) = route.query.get("dryRun") {
         write.dry_run |= parse_dry_run(value)?;
     }
-    write.warnings.splice(..0, route.resource.deprecation_warning(env));
+    write.warnings.splice(..0, route.resource.warnings(env));
     Ok(write)
 }
 

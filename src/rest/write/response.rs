@@ -7,11 +7,12 @@ use prova_engine::cluster::Cluster;
 use prova_engine::kernel::SimTime;
 use prova_engine::wire::api::{ApiCall, ApiOk, Status, StatusReason};
 use prova_engine::wire::credentials::TokenClaims;
-use prova_protocol::message::Response;
+use prova_protocol::message::{Request, Response};
 use prova_protocol::time;
 use serde_json::{Value, json};
 
 use crate::auth::service_account_jwt;
+use crate::render_response::ResponseFormat;
 use crate::resource_routing::ResourceRoute;
 use crate::{convert, status_responses};
 
@@ -138,6 +139,21 @@ impl CompletedWrite {
         }
     }
 
+    /// Like [`CompletedWrite::response`], with what depends on the parts of the client's request that are not
+    /// journaled: its `Accept` header and its duplicate fields.
+    pub fn response_to(&self, request: &Request, time_offset: i64) -> Option<Response> {
+        let mut response = self.response(time_offset)?;
+        if let WriteCompletion::Served { route, .. } = &self.0 {
+            if route.query.get("fieldValidation") != Some("Ignore") {
+                response.warnings.extend(super::duplicate_fields::find(&request.body));
+            }
+            if let Ok(format) = ResponseFormat::negotiate(request, &route.query, false) {
+                format.reshape_response(&mut response);
+            }
+        }
+        Some(response)
+    }
+
     /// Returns the HTTP response with `time_offset` added to its timestamps, or `None` if the connection was
     /// refused.
     pub fn response(&self, time_offset: i64) -> Option<Response> {
@@ -152,11 +168,26 @@ impl CompletedWrite {
                     && route.subresource.is_empty()
                 {
                     warnings.extend(ignored_field_warnings(object));
+                    warnings.extend(webhook_warning(object).map(str::to_owned));
                 }
                 Some(Response { warnings, ..response })
             }
         }
     }
+}
+
+/// The warning for an object that registers a webhook that Prova does not call.
+fn webhook_warning(object: &Object) -> Option<&'static str> {
+    let fields = &object.meta().rest;
+    if object.kind() == Kind::CustomResourceDefinition {
+        let warning = "Prova calls no conversion webhook: it changes only apiVersion";
+        return (fields.at("/spec/conversion/strategy")? == "Webhook").then_some(warning);
+    }
+    let webhooks =
+        fields.get("webhooks").filter(|_| !matches!(object.kind(), Kind::Custom(_)))?.as_array()?;
+    let warning = "Prova calls no webhook by URL: it allows every request, \
+                   unless the scenario's cluster.webhooks defines the response";
+    webhooks.iter().any(|webhook| webhook["clientConfig"]["url"].is_string()).then_some(warning)
 }
 
 /// The warnings about fields that have no effect in a headless Service.

@@ -2,10 +2,13 @@
 //!
 //! Source: kubernetes/kubernetes:pkg/registry/core/{pod,serviceaccount}/storage.
 
-use prova_engine::api::Str;
-use prova_engine::kernel::Span;
-use prova_engine::wire::api::ApiCall;
+use std::sync::Arc;
+
+use prova_engine::api::{Labels, Object, Str};
+use prova_engine::kernel::{SimTime, Span};
+use prova_engine::wire::api::{ApiCall, Status};
 use prova_engine::wire::credentials::TokenRequest;
+use prova_engine::wire::external_writes::UpdatedObject;
 use prova_protocol::message::Response;
 use serde_json::Value;
 
@@ -32,11 +35,25 @@ fn create_eviction(route: &ResourceRoute, body: &Value) -> Result<WriteRequest, 
     if body["metadata"]["name"] != route.name.as_str() {
         return Err(bad_request("name in URL does not match name in Eviction object"));
     }
-    let ParsedDeleteOptions { options, precondition, dry_run } =
+    let ParsedDeleteOptions { options, precondition, dry_run, .. } =
         parse_delete_options(route, &body["deleteOptions"])?;
     let call = ApiCall::Evict { pod: route.key(), options };
     let calls = vec![WriteCall { call, verb_override: None, updated: precondition }];
     Ok(WriteRequest { calls, dry_run, warnings: Vec::new() })
+}
+
+/// The annotations of a Binding, which are added to the pod.
+#[derive(Debug)]
+struct BindingAnnotations(Labels);
+
+impl UpdatedObject for BindingAnnotations {
+    fn updated(&self, current: &Object, _: SimTime) -> Result<Object, Status> {
+        let mut pod = current.clone();
+        let kept = current.meta().annotations.iter().filter(|(key, _)| self.0.get(key).is_none());
+        pod.meta_mut().annotations =
+            kept.chain(self.0.iter()).map(|(key, value)| (key.clone(), value.clone())).collect();
+        Ok(pod)
+    }
 }
 
 fn create_binding(route: &ResourceRoute, body: &Value) -> Result<WriteRequest, Response> {
@@ -49,7 +66,16 @@ fn create_binding(route: &ResourceRoute, body: &Value) -> Result<WriteRequest, R
     let uid = serde_json::from_value::<Option<_>>(body["metadata"]["uid"].clone());
     let uid = uid.map_err(|error| bad_request(&format!("metadata.uid: {error}")))?;
     let call = ApiCall::Bind { pod: route.key(), uid: uid.unwrap_or_default(), node: node.into() };
-    Ok(WriteRequest { calls: vec![WriteCall::new(call)], ..WriteRequest::default() })
+    let annotations =
+        serde_json::from_value::<Option<Labels>>(body["metadata"]["annotations"].clone());
+    let annotations =
+        annotations.map_err(|error| bad_request(&format!("metadata.annotations: {error}")))?;
+    let updated =
+        annotations.map(|added| Arc::new(BindingAnnotations(added)) as Arc<dyn UpdatedObject>);
+    Ok(WriteRequest {
+        calls: vec![WriteCall { call, verb_override: None, updated }],
+        ..WriteRequest::default()
+    })
 }
 
 fn create_token(route: &ResourceRoute, body: &Value) -> Result<WriteRequest, Response> {

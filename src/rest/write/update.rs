@@ -14,7 +14,9 @@ use prova_protocol::schema::Schema;
 use prova_protocol::{merge_patch, strategic_merge};
 use serde_json::{Value, json};
 
+use super::client_times::to_recorded_object;
 use super::create::{self, copy_managed_fields, defaulted_object_json, field_manager};
+use super::json_patches::{MAX_DEPTH, apply_json_patch};
 use super::request_body::{self, APPLY_PATCH, JSON_PATCH, MERGE_PATCH, STRATEGIC_MERGE_PATCH};
 use super::{WriteCall, WriteRequest, bad_request, response};
 use crate::resource_routing::ResourceRoute;
@@ -38,10 +40,6 @@ const CREATED_ON_UPDATE: [&str; 10] = [
 
 /// Source: kubernetes/apiserver:pkg/endpoints/handlers/patch.go `maxJSONPatchOperations`.
 const MAX_PATCH_OPERATIONS: usize = 10_000;
-
-/// The largest object that a JSON patch may build by copying.
-/// Source: kubernetes/apiserver:pkg/server/config.go `JSONPatchMaxCopyBytes`.
-const MAX_COPY_BYTES: usize = 3 << 20;
 
 #[derive(Debug)]
 enum UpdateBody {
@@ -84,8 +82,9 @@ pub(super) fn update(
     };
     if current.is_none() && subresource.is_empty() && may_create() {
         if let UpdateBody::Apply(applied) = &update.change {
+            check_no_uid(route, applied).map_err(refuse)?;
             let json = update.apply(None, applied, env.sim.now()).map_err(refuse)?;
-            return request_body::to_object(route, json)
+            return to_recorded_object(route, json, None)
                 .map(create::build_create_request)
                 .map_err(refuse);
         }
@@ -108,6 +107,19 @@ pub(super) fn update(
     };
     let warnings = desired.map(|(_, warnings)| warnings).unwrap_or_default();
     Ok(WriteRequest { calls: vec![call], dry_run: false, warnings })
+}
+
+/// An apply with a UID is meant for that object, so it must not recreate it.
+fn check_no_uid(route: &ResourceRoute, applied: &Value) -> Result<(), Status> {
+    let Some(uid) = applied["metadata"]["uid"].as_str().filter(|uid| !uid.is_empty()) else {
+        return Ok(());
+    };
+    let (resource, name) = (route.resource.qualified_name(), &route.name);
+    let message = format!(
+        "Operation cannot be fulfilled on {resource} {name:?}: uid mismatch: the provided object \
+         specified uid {uid}, and no existing object was found"
+    );
+    Err(Status::new(StatusReason::Conflict, message))
 }
 
 fn list_workload_revisions(env: RestContext<'_>, workload: &Object) -> Vec<Object> {
@@ -204,12 +216,7 @@ impl UpdatedObject for ObjectUpdateRequest {
         let live = convert::to_served(&route.resource, current, 0);
         let (mut desired, _) = self.desired_object(&live, now)?;
         convert::align_defaults(&mut desired, current, &self.revisions);
-        let mut object = request_body::to_object(route, desired)?;
-        if object.meta().resource_version == 0 && matches!(route.resource.kind, Kind::Custom(_)) {
-            let detail = "Invalid value: 0: must be specified for an update";
-            let cause = build_status_cause("FieldValueInvalid", "metadata.resourceVersion", detail);
-            return Err(invalid_status(&route.resource.qualified_name(), &route.name, &[cause]));
-        }
+        let mut object = to_recorded_object(route, desired, Some(current))?;
         // The server owns these fields, so `creationTimestamp: null` in a manifest is no change.
         let (meta, stored) = (object.meta_mut(), current.meta());
         (meta.creation_timestamp, meta.generation) = (stored.creation_timestamp, stored.generation);
@@ -280,15 +287,17 @@ impl ObjectUpdateRequest {
                 self.invalid_field_status("patch", &format!("Invalid value: \"\": {detail}"))
             }
         })?;
+        convert::status_managers::remove_entry(&route.resource, &mut desired, live);
         Ok((self.reset_fields(live, desired), warnings))
     }
 
-    /// A status write changes only the status, and any other write preserves it.
+    /// A status write changes only the status and some metadata. Any other write preserves the status.
     fn reset_fields(&self, live: &Value, mut desired: Value) -> Value {
         if matches!(self.route.subresource.as_str(), "status" | "approval") {
             let mut result = live.clone();
             copy_field(&mut result, &desired, "status");
-            for field in ["resourceVersion", "uid", "managedFields"] {
+            let writable = super::status_updates::writable_metadata(self.route.resource.kind);
+            for field in ["resourceVersion", "uid", "managedFields"].iter().chain(writable) {
                 copy_field(&mut result["metadata"], &desired["metadata"], field);
             }
             return result;
@@ -321,8 +330,7 @@ impl ObjectUpdateRequest {
     }
 
     fn apply(&self, live: Option<&Value>, applied: &Value, now: SimTime) -> Result<Value, Status> {
-        let force =
-            self.route.query.get("force").is_some_and(|value| value.eq_ignore_ascii_case("true"));
+        let force = self.route.query.flag("force") == Some(true);
         let (schema, manager) = (&self.route.resource.schema, field_manager(&self.route, now));
         managed_fields::apply(schema, live, applied, &manager, force).map_err(|error| match error {
             ApplyError::Conflict { message, causes } => {
@@ -372,36 +380,6 @@ impl ObjectUpdateRequest {
         let (kind, name) = (&self.route.resource.kind_name, &self.route.name);
         invalid_status(kind, name, &[build_status_cause("FieldValueInvalid", field, detail)])
     }
-}
-
-/// The nesting limit for a patched object. serde_json also limits nesting when parsing.
-const MAX_DEPTH: usize = 100;
-
-/// Applies a JSON patch. Returns `None` if an operation fails or the object would grow too large.
-fn apply_json_patch(object: &mut Value, operations: &[json_patch::PatchOperation]) -> Option<()> {
-    use json_patch::PatchOperation as Operation;
-    let mut copied = 0;
-    for operation in operations {
-        let (path, value) = match operation {
-            Operation::Add(add) => (add.path.as_str(), &add.value),
-            Operation::Replace(replace) => (replace.path.as_str(), &replace.value),
-            Operation::Copy(copy) => (copy.path.as_str(), object.pointer(copy.from.as_str())?),
-            Operation::Move(moved) => (moved.path.as_str(), object.pointer(moved.from.as_str())?),
-            Operation::Remove(_) | Operation::Test(_) => ("", &Value::Null),
-        };
-        copied += value.to_string().len();
-        if copied > MAX_COPY_BYTES || path.matches('/').count() + nesting_depth(value) > MAX_DEPTH {
-            return None;
-        }
-        json_patch::patch(object, std::slice::from_ref(operation)).ok()?;
-    }
-    Some(())
-}
-
-fn nesting_depth(value: &Value) -> usize {
-    let items = value.as_array().into_iter().flatten();
-    let fields = value.as_object().into_iter().flat_map(|fields| fields.values());
-    items.chain(fields).map(|inner| 1 + nesting_depth(inner)).max().unwrap_or(0)
 }
 
 fn copy_field(into: &mut Value, from: &Value, field: &str) {

@@ -35,8 +35,10 @@ pub struct OpenClientRequests {
     time_offset: i64,
     /// New and blocked requests, oldest first.
     queued: Vec<(u64, Request)>,
-    /// In-flight writes, each with the index of its user action.
-    writes: OrderedMap<u64, usize>,
+    /// In-flight writes, each with the index of its user action and the client's request.
+    writes: OrderedMap<u64, (usize, Request)>,
+    /// The highest etcd revision that a client may have seen, on any branch.
+    highest_revision: i64,
     streams: OrderedMap<u64, ResponseStream>,
     /// The step number that the timeline had reached after the last poll.
     step: u64,
@@ -89,7 +91,18 @@ impl OpenClientRequests {
                 RequestOutcome::Hangs => self.queued.push((id, request)),
                 RequestOutcome::Stream(head, stream) => {
                     outputs.push((id, ClientOutput::Head(head)));
-                    self.streams.insert(id, stream);
+                    // Waiting for a revision from before a rewind would skip the changes that lead to it.
+                    if stream
+                        .awaited_revision()
+                        .is_some_and(|awaited| awaited <= self.highest_revision)
+                    {
+                        outputs.extend([
+                            (id, ClientOutput::Data(stream.expire())),
+                            (id, ClientOutput::End),
+                        ]);
+                    } else {
+                        self.streams.insert(id, stream);
+                    }
                 }
                 RequestOutcome::Write(_) if timeline.run().is_over() => {
                     let message = "the run has ended; go back in time, or give it a later end";
@@ -98,7 +111,7 @@ impl OpenClientRequests {
                 }
                 RequestOutcome::Write(write) => {
                     let action = self.journal_and_run_write(timeline, &write, is_paused);
-                    self.writes.insert(id, action);
+                    self.writes.insert(id, (action, request));
                     self.poll_writes(timeline, &mut outputs);
                 }
             }
@@ -106,6 +119,10 @@ impl OpenClientRequests {
         self.poll_writes(timeline, &mut outputs);
         self.poll_streams(timeline, &mut outputs);
         self.step = timeline.cursor().step;
+        if !outputs.is_empty() {
+            let revision = timeline.run().sim().world().etcd_revision();
+            self.highest_revision = self.highest_revision.max(revision);
+        }
         outputs
     }
 
@@ -128,8 +145,10 @@ impl OpenClientRequests {
 
     fn poll_writes(&mut self, timeline: &Timeline, outputs: &mut Vec<(u64, ClientOutput)>) {
         let run = timeline.run();
-        self.writes.retain(|id, action| {
-            let answer = run.response_for(*action).map(|answer| answer.response(self.time_offset));
+        self.writes.retain(|id, (action, request)| {
+            let answer = run
+                .response_for(*action)
+                .map(|answer| answer.response_to(request, self.time_offset));
             let is_answered = answer.is_some() || run.is_over();
             if is_answered {
                 outputs.push((

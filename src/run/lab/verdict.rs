@@ -7,6 +7,7 @@ mod assumptions;
 pub(crate) mod expectation_subject;
 mod pending_requests;
 mod relevant_caveats;
+mod uncalled_webhooks;
 mod unknown_objects;
 
 use crate::api::{Kind, ObjectKey, Str};
@@ -195,6 +196,7 @@ impl Verdict {
         for caveat in caveats.finish(run, verdict.status) {
             verdict.add_reason(VerdictStatus::Inconclusive, VerdictCause::Caveat(caveat.clone()));
         }
+        uncalled_webhooks::add_caveats(&mut verdict, run);
         verdict
     }
 

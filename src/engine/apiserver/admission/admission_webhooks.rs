@@ -23,7 +23,9 @@ pub(super) struct ValidatingAdmissionWebhook;
 #[derive(Clone, Debug)]
 pub(in super::super) struct WebhookCall {
     /// The names of the configuration and the webhook.
-    webhook: Str,
+    pub(in super::super) webhook: Str,
+    /// Whether the webhook has a URL and the scenario does not define its response.
+    pub(in super::super) is_uncalled: bool,
     is_reinvocation: bool,
     error_prefix: Str,
     /// The candidate pods, each with its node.
@@ -137,6 +139,17 @@ impl Plugin for ValidatingAdmissionWebhook {
 }
 
 impl WebhookCall {
+    /// Tells the client that the write was admitted without this webhook.
+    pub(in super::super) fn uncalled_warning(&self) -> Option<Str> {
+        let name = self.webhook.as_str();
+        (self.is_uncalled && !self.is_reinvocation).then(|| {
+            arcstr::format!(
+                "admission webhook {name:?} was not called: Prova calls no webhook by URL; \
+                 define its response in the scenario's cluster.webhooks"
+            )
+        })
+    }
+
     /// The error message for the client if the call failed.
     fn failure_message(&self) -> Option<String> {
         self.error.as_ref().map(|error| format!("{}: {error}", self.error_prefix))
@@ -161,6 +174,7 @@ fn prepare_call(call: &Attributes<'_>, webhook: &RegisteredWebhook) -> WebhookCa
     };
     WebhookCall {
         webhook: webhook.id.clone(),
+        is_uncalled: webhook.is_uncalled,
         is_reinvocation: call.is_reinvocation,
         error_prefix: webhook.error_prefix(),
         endpoints,

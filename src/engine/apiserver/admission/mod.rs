@@ -105,7 +105,7 @@ pub(super) struct AdmissionSideEffects {
     read: Vec<(Kind, ObjectKey, Option<Object>)>,
     /// The objects that admission had to write before the request could proceed, and that are now stored.
     writes: Vec<(Kind, ObjectKey)>,
-    webhook_calls: Vec<WebhookCall>,
+    pub(super) webhook_calls: Vec<WebhookCall>,
     /// The total time spent waiting for webhooks.
     pub(super) webhook_wait: Span,
 }

@@ -82,6 +82,10 @@ pub(crate) fn update_external(
     if part == ObjectPart::Status || includes_status {
         copy_field("status");
     }
+    if part == ObjectPart::Status {
+        check_preconditions(current, desired)?;
+        copy_client_metadata(&mut base, desired)?;
+    }
     let outcome = match (part, &base, desired) {
         (ObjectPart::Resize, Object::Pod(pod), Object::Pod(resized)) => {
             check_preconditions(current, desired)?;
@@ -95,7 +99,27 @@ pub(crate) fn update_external(
         _ => update(&base, desired, part)?,
     };
     let is_unchanged = matches!(outcome, WriteOutcome::Unchanged);
-    Ok(if is_unchanged && base != *current { WriteOutcome::Put(base) } else { outcome })
+    if !is_unchanged || base == *current {
+        return Ok(outcome);
+    }
+    Ok(if should_delete(&base) { WriteOutcome::Delete(base) } else { WriteOutcome::Put(base) })
+}
+
+/// Copies the metadata of a status update. The REST layer has reset the fields that the kind does not allow.
+fn copy_client_metadata(object: &mut Object, desired: &Object) -> Result<(), Status> {
+    let before = object.clone();
+    let (meta, desired) = (object.meta_mut(), desired.meta());
+    meta.labels = desired.labels.clone();
+    meta.annotations = desired.annotations.clone();
+    meta.finalizers = desired.finalizers.clone();
+    meta.owner_references = desired.owner_references.clone();
+    let errors =
+        if *object == before { Vec::new() } else { validation::validate_update(object, &before) };
+    if errors.is_empty() {
+        Ok(())
+    } else {
+        Err(invalid(before.kind(), &before.meta().name, &errors))
+    }
 }
 
 /// A Deployment's status update also writes its annotations, which hold the revision. Spec and labels are

@@ -6,8 +6,18 @@ use serde_json::Value;
 use super::object_index::ObjectIndex;
 use super::{Caveat, CaveatKind};
 use crate::api::cel::Expression;
-use crate::api::{Kind, LabelSelector, Labels, Object};
+use crate::api::{Kind, LabelSelector, Labels, Object, ObjectKey, ObjectMeta, Unstructured};
 use crate::scenario::manifest::rules_match_create;
+
+impl Caveat {
+    /// The caveat for an object that was written without calling `webhook`, which has a URL.
+    #[doc(hidden)]
+    pub fn uncalled_webhook(webhook: &str, kind: Kind, key: &ObjectKey) -> Caveat {
+        let metadata = ObjectMeta::named(key.namespace.clone(), key.name.clone());
+        let object = Object::Stored(Unstructured { kind, metadata }.into());
+        Caveat::new(&object, &format!("{webhook} (clientConfig.url)"), CaveatKind::Answers)
+    }
+}
 
 /// Returns caveats for objects that an admission webhook or policy in the manifests could reject.
 ///

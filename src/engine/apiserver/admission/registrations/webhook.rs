@@ -34,6 +34,8 @@ pub(in super::super) struct RegisteredWebhook {
     pub(in super::super) ignores_failures: bool,
     /// Whether `reinvocationPolicy` is `IfNeeded`.
     pub(in super::super) is_reinvoked: bool,
+    /// Whether it has a URL and the scenario does not define its response.
+    pub(in super::super) is_uncalled: bool,
     constraints: Constraints,
     conditions: Vec<(Str, Expression)>,
     pub(in super::super) timeout: Span,
@@ -69,6 +71,7 @@ impl RegisteredWebhook {
                 id: arcstr::format!("{configuration}/{name}"),
                 ignores_failures: hook["failurePolicy"] == "Ignore",
                 is_reinvoked: hook["reinvocationPolicy"] == "IfNeeded",
+                is_uncalled: hook["clientConfig"]["url"].is_string() && !models.contains_key(&name),
                 constraints: Constraints::from_json(hook),
                 conditions: named_expressions(hook.get("matchConditions")),
                 timeout: Span::secs(seconds),

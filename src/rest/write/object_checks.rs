@@ -1,0 +1,100 @@
+//! Rules for a written object that components always keep, so that only external writes are checked.
+
+use prova_engine::api::validation::{self, FieldError};
+use prova_engine::api::{Kind, Object};
+use prova_engine::wire::api::{Status, StatusReason};
+use serde_json::Value;
+
+use super::status_updates;
+use crate::convert;
+use crate::resource_routing::ResourceRoute;
+use crate::status_responses::{field_error_cause, invalid_status, reject_field_errors};
+
+/// The default of etcd's `--max-request-bytes`.
+const MAX_STORED_BYTES: usize = 1_572_864;
+
+/// Simplified: only the kinds that are stored as JSON are measured.
+pub(super) fn check_size(route: &ResourceRoute, json: &Value) -> Result<(), Status> {
+    if matches!(route.resource.kind, Kind::Custom(_) | Kind::CustomResourceDefinition)
+        && route.query.get("dryRun").is_none()
+        && json.to_string().len() > MAX_STORED_BYTES
+    {
+        return Err(Status::new(StatusReason::InternalError, "etcdserver: request is too large"));
+    }
+    Ok(())
+}
+
+/// Applies the stricter rules of `events.k8s.io/v1`.
+///
+/// Source: kubernetes/kubernetes:pkg/apis/core/validation/events.go `ValidateEventCreate`.
+pub(super) fn check_create(route: &ResourceRoute, object: &Object) -> Result<(), Status> {
+    if route.resource.group != "events.k8s.io" {
+        return Ok(());
+    }
+    // The API server reports these, after it has generated the name.
+    let common = validation::validate_create(object);
+    let mut errors = validation::validate_create_as(object, &route.resource.api_version());
+    errors.retain(|error| !common.contains(error));
+    reject_field_errors(object.kind(), &object.meta().name, &errors)
+}
+
+/// Source: kubernetes/kubernetes:pkg/registry/*/*/strategy.go `AllowUnconditionalUpdate`.
+fn needs_resource_version(kind: Kind) -> bool {
+    let groups = [
+        "admissionregistration.k8s.io",
+        "apiextensions.k8s.io",
+        "apiregistration.k8s.io",
+        "node.k8s.io",
+        "policy",
+    ];
+    matches!(
+        kind,
+        Kind::Custom(_)
+            | Kind::CSIDriver
+            | Kind::CSINode
+            | Kind::CSIStorageCapacity
+            | Kind::VolumeAttachment
+    ) || groups.contains(&kind.group())
+}
+
+/// Source: kubernetes/apimachinery:pkg/api/validation/objectmeta.go `ValidateObjectMetaAccessorUpdate`.
+pub(super) fn check_update(
+    route: &ResourceRoute,
+    object: &Object,
+    current: &Object,
+) -> Result<(), Status> {
+    let (meta, stored) = (object.meta(), current.meta());
+    if meta.resource_version == 0 && needs_resource_version(route.resource.kind) {
+        let error =
+            FieldError::invalid("metadata.resourceVersion", "0", "must be specified for an update");
+        return Err(invalid_status(
+            &route.resource.qualified_name(),
+            &route.name,
+            &[field_error_cause(&error)],
+        ));
+    }
+    // The conflict takes precedence.
+    if meta.resource_version != 0 && meta.resource_version != stored.resource_version {
+        return Ok(());
+    }
+    let served = |object| convert::to_response_json(&route.resource, object, 0);
+    let mut errors = Vec::new();
+    if !stored.is_terminating() {
+        let detail = "field is immutable";
+        errors.extend(
+            meta.deletion_timestamp
+                .map(|time| FieldError::invalid_json("metadata.deletionTimestamp", &time, detail)),
+        );
+        errors.extend(meta.deletion_grace_period_seconds.map(|seconds| {
+            FieldError::invalid_json("metadata.deletionGracePeriodSeconds", &seconds, detail)
+        }));
+    }
+    if route.subresource == "status" {
+        errors.extend(status_updates::validate(
+            route.resource.kind,
+            &served(object),
+            &served(current),
+        ));
+    }
+    reject_field_errors(route.resource.kind, &route.name, &errors)
+}

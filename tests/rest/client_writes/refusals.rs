@@ -1,0 +1,66 @@
+//! Writes that a real API server refuses.
+
+use super::*;
+use crate::session::{APPLY, CONFIG_MAPS, DEPLOYMENTS, EMPTY, body, make_deployment};
+
+#[test]
+fn invalid_updates_are_refused_with_their_cause() {
+    let mut session = RestSession::new(EMPTY);
+    let jobs = "/apis/batch/v1/namespaces/default/jobs";
+    let mut template = pod("a");
+    template["spec"]["restartPolicy"] = "Never".into();
+    create(
+        &mut session,
+        jobs,
+        &json!({"metadata": {"name": "a"}, "spec": {"suspend": true, "template": template}}),
+    );
+    create(&mut session, DEPLOYMENTS, &make_deployment("a", 0));
+    let failed = json!({"conditions": [{"type": "Failed", "status": "True"}]});
+    for (target, change, cause) in [
+        (format!("{jobs}/a/status"), json!({"status": failed}), "without the FailureTarget"),
+        (
+            format!("{DEPLOYMENTS}/a/status"),
+            json!({"status": {"updatedReplicas": 1}}),
+            "greater than status.replicas",
+        ),
+        (
+            format!("{jobs}/a"),
+            json!({"metadata": {"deletionTimestamp": "2027-01-01T00:00:00Z"}}),
+            "immutable",
+        ),
+        (format!("{jobs}/a?fieldValidation=strict"), json!({}), "fieldValidation: Unsupported"),
+    ] {
+        assert_refused(session.send_as("PATCH", &target, (MERGE, &change)), 422, cause);
+    }
+    let definition = kiln_definition(&json!({}), &json!({}));
+    create(&mut session, DEFINITIONS, &definition);
+    let target = format!("{DEFINITIONS}/kilns.example.com");
+    assert_refused(
+        session.send("PUT", &target, &definition),
+        422,
+        "must be specified for an update",
+    );
+}
+
+#[test]
+fn invalid_creations_are_refused_with_their_cause() {
+    let mut session = RestSession::new(EMPTY);
+    let events = "/apis/events.k8s.io/v1/namespaces/default/events";
+    assert_refused(
+        session.send("POST", events, &json!({"metadata": {"name": "a"}})),
+        422,
+        "eventTime: Required",
+    );
+    let mut gone = make_deployment("a", 0);
+    gone["metadata"]["uid"] = "gone".into();
+    let target = format!("{DEPLOYMENTS}/a?fieldManager=test");
+    assert_refused(session.send_as("PATCH", &target, (APPLY, &gone)), 409, "uid mismatch");
+    let text =
+        br#"{"metadata": {"name": "a"}, "data": {"name": "\"k\": {", "k": "1", "\u006b": "2"}}"#;
+    let [strict, lenient] = ["Strict", "Warn"].map(|mode| {
+        let request = Request::new("POST", format!("{CONFIG_MAPS}?fieldValidation={mode}"));
+        session.send_and_await_response(Request { body: text.to_vec(), ..request })
+    });
+    assert_refused((strict.status, body(&strict)), 400, r#"error: duplicate field "data.k""#);
+    assert_eq!(lenient.warnings, [r#"duplicate field "data.k""#]);
+}
