@@ -164,6 +164,30 @@ impl KnownTimes {
         self.record.values().find(|entry| entry[form] == time)
     }
 
+    /// Whether a timestamp in the body would get the virtual time of a different, recorded one. This
+    /// happens if a client moves a time by exactly as much as the clock has jumped.
+    pub(crate) fn has_collision(
+        &self,
+        resource: &ServedResource,
+        body: &mut Value,
+        time_offset: i64,
+    ) -> bool {
+        let mut has_collision = false;
+        visit_times(resource, body, &mut |path, text, is_micro_time| {
+            let mut time = canonical(text, is_micro_time);
+            // A time that the simulation made may equal a recorded one.
+            let is_simulated = self.times.contains_key(path) && !self.record.contains_key(path);
+            if !is_simulated && !is_set_by_server(path) && time_offset != 0 {
+                let written = time.clone();
+                shift(&mut time, is_micro_time, time_offset.saturating_neg());
+                let earlier =
+                    self.find_entry("virtual", &time).and_then(|entry| entry["written"].as_str());
+                has_collision |= earlier.is_some_and(|earlier| earlier != written);
+            }
+        });
+        has_collision
+    }
+
     /// Converts the timestamps of a request body to virtual times. One that a client wrote earlier gets the
     /// same virtual time again, even after a jump of the clock. Returns whether the body has a new timestamp.
     pub(crate) fn shift_to_virtual(

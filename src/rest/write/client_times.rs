@@ -2,7 +2,7 @@
 
 use prova_engine::api::Object;
 use prova_engine::wire::api::Status;
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use super::json_patches::MAX_DEPTH;
 use super::{object_checks, request_body};
@@ -23,34 +23,41 @@ pub(super) fn shift_request(
 ) {
     let current = env.sim.world().find(route.resource.kind, &route.key());
     let known = KnownTimes::new(&route.resource, current.as_ref());
-    let mut has_new_time = false;
-    let mut shift = |json: &mut Value| {
-        has_new_time |= known.shift_to_virtual(&route.resource, json, env.time_offset);
-    };
-    match body.as_array_mut() {
-        Some(operations) => {
-            for operation in operations {
-                shift_patch_value(operation, &mut shift);
-            }
-        }
-        None => shift(body),
-    }
+    let (mut offset, mut has_new_time) = (env.time_offset, false);
+    visit_body(body, &mut |json| {
+        offset += i64::from(known.has_collision(&route.resource, json, offset))
+    });
+    visit_body(body, &mut |json| {
+        has_new_time |= known.shift_to_virtual(&route.resource, json, offset)
+    });
     if has_new_time {
         target.push(if target.contains('?') { '&' } else { '?' });
-        target.push_str(&format!("{TIME_OFFSET}={}", env.time_offset));
+        target.push_str(&format!("{TIME_OFFSET}={offset}"));
     }
 }
 
-/// Shifts the value of a JSON patch operation. It is nested at its path meanwhile, so that the schema applies.
-fn shift_patch_value(operation: &mut Value, shift: &mut dyn FnMut(&mut Value)) -> Option<()> {
+/// Visits a whole or partial object, or the values of a JSON patch.
+fn visit_body(body: &mut Value, visit: &mut dyn FnMut(&mut Value)) {
+    let Some(operations) = body.as_array_mut() else { return visit(body) };
+    for operation in operations {
+        visit_patch_value(operation, visit);
+    }
+}
+
+/// Visits the value of a JSON patch operation. It is nested at its path meanwhile, so that the schema applies.
+fn visit_patch_value(operation: &mut Value, visit: &mut dyn FnMut(&mut Value)) -> Option<()> {
     let path = operation["path"].as_str().filter(|path| path.matches('/').count() <= MAX_DEPTH)?;
     let steps: Vec<&str> = path.split('/').skip(1).collect();
     let is_index = |step: &str| step == "-" || step.parse::<i64>().is_ok();
     let mut nested = operation.get("value")?.clone();
     for &step in steps.iter().rev() {
-        nested = if is_index(step) { Value::Array(vec![nested]) } else { json!({step: nested}) };
+        nested = if is_index(step) {
+            Value::Array(vec![nested])
+        } else {
+            Value::from_iter([(step, nested)])
+        };
     }
-    shift(&mut nested);
+    visit(&mut nested);
     let value = steps
         .iter()
         .fold(&nested, |outer, step| if is_index(step) { &outer[0] } else { &outer[*step] });

@@ -24,6 +24,14 @@ fn a_lease_keeps_any_time_and_reapplying_it_after_a_jump_writes_nothing() {
         assert_ne!(first["creationTimestamp"], second["creationTimestamp"]);
         assert!(!second.to_string().contains("prova"), "{second}");
     }
+    // Both times fall on the same virtual time.
+    for (offset, time) in
+        [(YEAR, "2028-01-01T00:10:00.000000Z"), (YEAR - 600, "2028-01-01T00:00:00.000000Z")]
+    {
+        session.clients.set_time_offset(offset);
+        let patched = patch(&mut session, target, &json!({"spec": {"renewTime": time}}));
+        assert_eq!(patched["spec"]["renewTime"], time);
+    }
     session.assert_replays();
 }
 
