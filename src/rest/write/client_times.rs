@@ -77,11 +77,12 @@ pub(super) fn to_recorded_object(
     let offset = route.query.get(TIME_OFFSET).and_then(|text| text.parse::<i32>().ok());
     let known = KnownTimes::new(&route.resource, current);
     let record = known.build_record(&route.resource, &mut json, offset.map_or(0, i64::from));
+    let type_field = json["type"].as_str().unwrap_or_default().to_owned();
     let mut object = request_body::to_object(route, json)?;
     written_values::store_record(&mut object, record);
     match current {
         Some(current) => object_checks::check_update(route, &object, current)?,
-        None => object_checks::check_create(route, &object)?,
+        None => object_checks::check_create(route, &object, &type_field)?,
     }
     Ok(object)
 }

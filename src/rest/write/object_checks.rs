@@ -24,10 +24,14 @@ pub(super) fn check_size(route: &ResourceRoute, json: &Value) -> Result<(), Stat
     Ok(())
 }
 
-/// Applies the stricter rules of `events.k8s.io/v1`.
+/// Applies the stricter rules of `events.k8s.io/v1`. `type_field` is the type as written, before it is defaulted.
 ///
 /// Source: kubernetes/kubernetes:pkg/apis/core/validation/events.go `ValidateEventCreate`.
-pub(super) fn check_create(route: &ResourceRoute, object: &Object) -> Result<(), Status> {
+pub(super) fn check_create(
+    route: &ResourceRoute,
+    object: &Object,
+    type_field: &str,
+) -> Result<(), Status> {
     if route.resource.group != "events.k8s.io" {
         return Ok(());
     }
@@ -35,6 +39,9 @@ pub(super) fn check_create(route: &ResourceRoute, object: &Object) -> Result<(),
     let common = validation::validate_create(object);
     let mut errors = validation::validate_create_as(object, &route.resource.api_version());
     errors.retain(|error| !common.contains(error));
+    if type_field.is_empty() {
+        errors.push(FieldError::invalid_text("type", "", "has invalid value: "));
+    }
     reject_field_errors(object.kind(), &object.meta().name, &errors)
 }
 

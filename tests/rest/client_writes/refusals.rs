@@ -49,7 +49,7 @@ fn invalid_creations_are_refused_with_their_cause() {
     assert_refused(
         session.send("POST", events, &json!({"metadata": {"name": "a"}})),
         422,
-        "eventTime: Required",
+        "eventTime: Required value, type: Invalid",
     );
     let mut gone = make_deployment("a", 0);
     gone["metadata"]["uid"] = "gone".into();
