@@ -6,6 +6,7 @@ mod defaults;
 mod dialogue;
 mod kubectl_records;
 mod mutated;
+mod normal_form;
 mod pods;
 mod reads;
 mod session;

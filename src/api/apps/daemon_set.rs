@@ -186,6 +186,10 @@ impl Describe for DaemonSet {
     }
 
     fn prepare_for_update(&mut self, stored: &Self) {
+        // A default that the update omits is no change of the template.
+        if defaulting::needs_defaults(&self.spec.template.spec) {
+            defaulting::apply_pod_spec_defaults(&mut self.spec.template.spec);
+        }
         let changed = self.spec.template != stored.spec.template;
         let generation = stored.template_generation().unwrap_or(0);
         self.set_template_generation(generation + i64::from(changed));

@@ -221,5 +221,12 @@ impl Describe for PersistentVolumeClaim {
             let detail = "field can not be less than status.capacity";
             errors.push(FieldError::forbidden("spec.resources.requests.storage", detail));
         }
+        if self.spec.volume_mode != stored.spec.volume_mode {
+            errors.push(FieldError::invalid_text(
+                "volumeMode",
+                &self.spec.volume_mode,
+                "field is immutable",
+            ));
+        }
     }
 }

@@ -18,6 +18,10 @@ use crate::{RestContext, auth, read};
 /// Grace periods are capped at a century so that the deadline fits the virtual clock.
 const MAX_GRACE_SECONDS: i64 = 100 * 365 * 86_400;
 
+/// Source: kubernetes/kubernetes:pkg/registry/batch/job/storage/storage.go `deleteOptionWarnings`.
+const ORPHANED_PODS_WARNING: &str = "child pods are preserved by default when jobs are deleted; set \
+    propagationPolicy=Background to remove them or set propagationPolicy=Orphan to suppress this warning";
+
 /// The `DeleteOptions` of a request.
 pub(super) struct ParsedDeleteOptions {
     pub(super) options: DeleteOptions,
@@ -90,7 +94,8 @@ pub(super) fn delete(
         let objects = read::list_matching_objects(env, route)?;
         objects.iter().map(|object| call(object.key(), Some(("deletecollection", "")))).collect()
     };
-    Ok(WriteRequest { calls, dry_run, warnings: Vec::new() })
+    let warnings = (kind == Kind::Job && !has_policy).then(|| ORPHANED_PODS_WARNING.to_owned());
+    Ok(WriteRequest { calls, dry_run, warnings: warnings.into_iter().collect() })
 }
 
 /// Reads the options from the body, or else from the query.
