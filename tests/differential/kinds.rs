@@ -58,9 +58,13 @@ pub(crate) const CRD: ResourceKind = cluster_scoped(
 pub(crate) const DEPLOYMENT: ResourceKind = namespaced("Deployment", "apps/v1", "deployments");
 pub(crate) const ENDPOINTS: ResourceKind = namespaced("Endpoints", "v1", "endpoints");
 pub(crate) const EVENT: ResourceKind = namespaced("Event", "v1", "events");
+pub(crate) const INGRESS: ResourceKind = namespaced("Ingress", "networking.k8s.io/v1", "ingresses");
 pub(crate) const JOB: ResourceKind = namespaced("Job", "batch/v1", "jobs");
+pub(crate) const LEASE: ResourceKind = namespaced("Lease", "coordination.k8s.io/v1", "leases");
 pub(crate) const LIMIT_RANGE: ResourceKind = namespaced("LimitRange", "v1", "limitranges");
 pub(crate) const NAMESPACE: ResourceKind = cluster_scoped("Namespace", "v1", "namespaces");
+pub(crate) const NETWORK_POLICY: ResourceKind =
+    namespaced("NetworkPolicy", "networking.k8s.io/v1", "networkpolicies");
 pub(crate) const POD: ResourceKind = namespaced("Pod", "v1", "pods");
 pub(crate) const PRIORITY_CLASS: ResourceKind =
     cluster_scoped("PriorityClass", "scheduling.k8s.io/v1", "priorityclasses");
@@ -68,6 +72,8 @@ pub(crate) const QUOTA: ResourceKind = namespaced("ResourceQuota", "v1", "resour
 pub(crate) const REPLICA_SET: ResourceKind = namespaced("ReplicaSet", "apps/v1", "replicasets");
 pub(crate) const REVISION: ResourceKind =
     namespaced("ControllerRevision", "apps/v1", "controllerrevisions");
+pub(crate) const ROLE_BINDING: ResourceKind =
+    namespaced("RoleBinding", "rbac.authorization.k8s.io/v1", "rolebindings");
 pub(crate) const SECRET: ResourceKind = namespaced("Secret", "v1", "secrets");
 pub(crate) const SERVICE: ResourceKind = namespaced("Service", "v1", "services");
 pub(crate) const SERVICE_ACCOUNT: ResourceKind =

@@ -145,7 +145,7 @@ fn stored_records_are_current_and_cover_all_generators() {
         assert_eq!(situation.steps.len(), record.steps.len(), "{}", record.name);
         listings.insert(situation.format_steps());
     }
-    assert!(listings.len() >= 300, "{} different situations", listings.len());
+    assert!(listings.len() >= 550, "{} different situations", listings.len());
     for generator in &GENERATORS {
         let matching =
             all.iter().filter(|record| record.generator_and_seed().unwrap().0 == generator.name);

@@ -10,15 +10,19 @@ mod custom_resources;
 mod daemon_sets;
 mod deletion;
 mod deployments;
+mod finalizers;
 mod jobs;
 mod patches;
 mod quotas;
 mod replica_sets;
+mod samples;
 mod scheduling;
 mod services;
 mod stateful_sets;
+mod updates;
 mod validation;
 mod volumes;
+mod zero_values;
 
 use serde_json::{Value, json};
 
@@ -42,7 +46,7 @@ const fn generator(
     Generator { name, observed, detail, generate }
 }
 
-pub(crate) static GENERATORS: [Generator; 15] = {
+pub(crate) static GENERATORS: [Generator; 18] = {
     use RecordDetailLevel::{Behavior, Fields, Managers};
     [
         generator("apply", &[], Managers, apply::generate),
@@ -56,6 +60,7 @@ pub(crate) static GENERATORS: [Generator; 15] = {
             deletion::generate,
         ),
         generator("deployments", &[DEPLOYMENT, REPLICA_SET, POD], Behavior, deployments::generate),
+        generator("finalizers", &[CONFIG_MAP], Fields, finalizers::generate),
         generator("jobs", &[JOB, POD], Behavior, jobs::generate),
         generator("patches", &[], Fields, patches::generate),
         generator(
@@ -73,8 +78,10 @@ pub(crate) static GENERATORS: [Generator; 15] = {
             Behavior,
             stateful_sets::generate,
         ),
+        generator("updates", &[REPLICA_SET, REVISION], Fields, updates::generate),
         generator("validation", &[], Fields, validation::generate),
         generator("volumes", &[VOLUME, CLAIM, POD], Behavior, volumes::generate),
+        generator("zero-values", &[REPLICA_SET, REVISION], Fields, zero_values::generate),
     ]
 };
 
