@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use prova_engine::api::{Kind, Object};
+use prova_engine::api::{Kind, Object, ObjectKey};
 use prova_engine::kernel::SimTime;
 use prova_engine::wire::api::{ApiCall, DeleteOptions, DeletionPropagation, Status, StatusReason};
 use prova_engine::wire::external_writes::UpdatedObject;
@@ -69,6 +69,19 @@ fn finalizer_policy(object: &Object) -> Option<DeletionPropagation> {
     })
 }
 
+/// Whether a CRD must wait for one of its objects.
+///
+/// Simplified: any other CRD is removed at once, so that a client can delete and recreate it while the clock is
+/// paused. Saved sessions depend on this.
+fn has_instance_with_finalizer(env: RestContext<'_>, key: &ObjectKey) -> bool {
+    let cluster = env.sim.world();
+    let Some(Object::Stored(crd)) = cluster.find(Kind::CustomResourceDefinition, key) else {
+        return false;
+    };
+    let instances = crd.definition().map(|definition| cluster.stored(definition.kind()));
+    instances.iter().flatten().any(|object| !object.meta().finalizers.is_empty())
+}
+
 pub(super) fn delete(
     env: RestContext<'_>,
     route: &ResourceRoute,
@@ -81,7 +94,11 @@ pub(super) fn delete(
     let call = |key, verb_override| {
         let stored = env.sim.world().find(kind, &key).filter(|_| !has_policy);
         let propagation = stored.as_ref().and_then(finalizer_policy).unwrap_or(options.propagation);
-        let call = ApiCall::Delete { kind, key, options: DeleteOptions { propagation, ..options } };
+        let mut options = DeleteOptions { propagation, ..options };
+        if kind == Kind::CustomResourceDefinition {
+            options.grace_period_seconds = (!has_instance_with_finalizer(env, &key)).then_some(0);
+        }
+        let call = ApiCall::Delete { kind, key, options };
         WriteCall { call, verb_override, updated: precondition.clone() }
     };
     let calls = if !route.name.is_empty() {

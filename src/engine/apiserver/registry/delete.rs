@@ -43,7 +43,10 @@ pub(super) fn delete(
     }
     if !meta.is_terminating() {
         add_finalizers(next.meta_mut(), options.propagation);
-        if current.kind() == Kind::CustomResourceDefinition {
+        // Simplified: without a grace period, a CRD goes at once and its objects follow.
+        if current.kind() == Kind::CustomResourceDefinition
+            && options.grace_period_seconds != Some(0)
+        {
             begin_definition_cleanup(next.meta_mut(), env.timestamp());
         }
     }
