@@ -34,6 +34,8 @@ pub(super) struct ObjectFields {
     pub(super) kind: Kind,
     pub(super) key: ObjectKey,
     pub(super) values: OrderedMap<PathSegments, Value>,
+    /// The requests that the pods of a stored workload get from its limits.
+    pub(super) implied_requests: Vec<(PathSegments, Value)>,
 }
 
 /// Flattens the user-managed objects. The last object with a given name wins.
@@ -81,7 +83,10 @@ impl ObjectFields {
                 }
             }
         }
-        ObjectFields { kind: object.kind(), key: object.key(), values }
+        let is_stored_workload = object.template().is_some() && !object.meta().uid.is_unset();
+        let implied_requests =
+            if is_stored_workload { requests_from_limits(&values) } else { Vec::new() };
+        ObjectFields { kind: object.kind(), key: object.key(), values, implied_requests }
     }
 
     /// Returns the object's display name, such as `deployment/web` or `role/shop/reader`.
@@ -118,6 +123,17 @@ impl ObjectFields {
         }
         prefix.len() <= field.len() && prefix.iter().zip(field).all(|(a, b)| a == "*" || a == b)
     }
+}
+
+/// A request for each limit that has none.
+fn requests_from_limits(values: &OrderedMap<PathSegments, Value>) -> Vec<(PathSegments, Value)> {
+    let request = |(path, value): (&PathSegments, &Value)| {
+        let [parent @ .., list, name] = path.as_slice() else { return None };
+        let path = (list == "limits")
+            .then(|| [parent, &["requests".to_owned(), name.clone()]].concat())?;
+        (!values.contains_key(&path)).then(|| (path, value.clone()))
+    };
+    values.iter().filter_map(request).collect()
 }
 
 /// Splits a path such as `a.b[0].c['d.e/f']` into segments.

@@ -230,6 +230,7 @@ impl FieldRequirement {
             object
                 .values
                 .iter()
+                .chain(object.implied_requests.iter().map(|(field, value)| (field, value)))
                 .any(|(field, value)| object.is_field_under_path(field, &self.path) && fits(value))
         };
         let selected: Vec<&ObjectFields> =
