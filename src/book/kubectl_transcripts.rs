@@ -14,7 +14,7 @@ use crate::texts::{Key as _, Lang};
 
 use super::BookError;
 use super::listings::{
-    BlockAction, BlockCommand, KubectlBlock, Listings, ManifestListing, PageProblem,
+    BlockCommand, KubectlBlock, Listings, ManifestListing, PageProblem, TranscriptCommand,
 };
 use super::scenario_measurements::{load_plan, to_sim_time};
 use super::source_loader::{BookSources, ProjectDirectory, page_name, scenario_file};
@@ -119,8 +119,8 @@ fn run_kubectl_block(
     };
     for command in commands {
         let (exit, output) = match &command.action {
-            BlockAction::Kubectl(args) => run_kubectl(args, &mut fork, &file),
-            BlockAction::Sleep(span) => {
+            TranscriptCommand::Kubectl(args) => run_kubectl(args, &mut fork, &file),
+            TranscriptCommand::Sleep(span) => {
                 fork.seek(fork.run().now() + *span);
                 (Some(0), String::new())
             }

@@ -39,7 +39,7 @@ pub(super) struct KubectlBlock {
 pub(super) struct BlockCommand {
     /// The command as displayed.
     pub(super) text: String,
-    pub(super) action: BlockAction,
+    pub(super) action: TranscriptCommand,
     /// The strings that the output must contain.
     pub(super) expected_output: Vec<String>,
     pub(super) must_fail: bool,
@@ -47,7 +47,7 @@ pub(super) struct BlockCommand {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum BlockAction {
+pub(super) enum TranscriptCommand {
     Kubectl(Vec<String>),
     Sleep(Span),
 }
@@ -137,13 +137,13 @@ fn parse_block(
             last.must_fail |= fails.is_some();
         } else if !text.is_empty() {
             let action = match text.split_once(' ') {
-                Some(("kubectl", _)) => BlockAction::Kubectl(
+                Some(("kubectl", _)) => TranscriptCommand::Kubectl(
                     prova_kubectl::split_shell_words(&text).map_err(|error| (line, error))?,
                 ),
                 Some(("sleep", seconds)) => {
                     let seconds =
                         seconds.trim().parse().ok().filter(|secs| *secs <= SLEEP_MAX_SECS);
-                    BlockAction::Sleep(Span::secs(seconds.ok_or_else(bad)?))
+                    TranscriptCommand::Sleep(Span::secs(seconds.ok_or_else(bad)?))
                 }
                 Some(_) | None => return Err(bad()),
             };
@@ -156,7 +156,7 @@ fn parse_block(
             });
         }
     }
-    if !commands.iter().any(|command| matches!(command.action, BlockAction::Kubectl(_))) {
+    if !commands.iter().any(|command| matches!(command.action, TranscriptCommand::Kubectl(_))) {
         return Err((directive.line, ListingText::NoCommand.text(lang).to_owned()));
     }
     Ok(KubectlBlock { scenario, at, commands, line: directive.line })

@@ -41,7 +41,7 @@ fn parse_records(text: &str) -> Vec<CaseRecord> {
     record::parse(text).unwrap()
 }
 
-fn compare_with_real(actual: &str, allowed: &str) -> Result<String> {
+fn compare_with_real_cluster(actual: &str, allowed: &str) -> Result<String> {
     compare_records(
         &parse_records(REAL),
         &parse_records(actual),
@@ -54,7 +54,7 @@ fn compare_with_real(actual: &str, allowed: &str) -> Result<String> {
 #[test]
 fn identical_records_pass_the_comparison() {
     assert_eq!(
-        compare_with_real(REAL, "").unwrap(),
+        compare_with_real_cluster(REAL, "").unwrap(),
         "1 of 1 situations agree with the real control plane"
     );
 }
@@ -62,7 +62,8 @@ fn identical_records_pass_the_comparison() {
 #[test]
 fn changed_field_is_reported_with_its_path_and_a_repro_command() {
     let report =
-        compare_with_real(&REAL.replace(r#""succeeded":2"#, r#""succeeded":1"#), "").unwrap_err();
+        compare_with_real_cluster(&REAL.replace(r#""succeeded":2"#, r#""succeeded":1"#), "")
+            .unwrap_err();
     let expected = "jobs:1\n  step 4, after PATCH Job/work: Job/work.status.succeeded\n    \
                     real    2\n    Prova   1\n  repeat: again jobs:1\n0 of 1 situations";
     assert!(report.starts_with(expected), "{report}");
@@ -81,25 +82,26 @@ fn comparison_fails_on_changed_event_status_code_or_field_type() {
         ("\"succeeded\":2}}\n", "\"succeeded\":2}}\nPod/extra {}\n", "Pod/extra"),
         ("\"succeeded\":2}}\n", "\"succeeded\":2}}\n> rest\n", "number of steps"),
     ] {
-        let report = compare_with_real(&REAL.replace(from, to), "").unwrap_err();
+        let report = compare_with_real_cluster(&REAL.replace(from, to), "").unwrap_err();
         assert!(report.contains(path), "{path}\n{report}");
     }
-    assert!(compare_with_real("", "").unwrap_err().contains("was not played"));
+    assert!(compare_with_real_cluster("", "").unwrap_err().contains("was not played"));
     assert!(compare_records(&[], &[], AllowedDifferences::parse("").unwrap(), false, "").is_err());
 }
 
 #[test]
 fn allowed_difference_must_match_exactly() {
     assert!(
-        compare_with_real(&REAL.replace("is immutable", "may not change"), OTHER_WORDING).is_ok()
+        compare_with_real_cluster(&REAL.replace("is immutable", "may not change"), OTHER_WORDING)
+            .is_ok()
     );
     let more = REAL.replace("422 Invalid: field is immutable", "400 Invalid: field may not change");
-    assert!(compare_with_real(&more, OTHER_WORDING).unwrap_err().contains("0 of 1"));
+    assert!(compare_with_real_cluster(&more, OTHER_WORDING).unwrap_err().contains("0 of 1"));
 }
 
 #[test]
 fn unused_allowed_difference_fails_only_a_full_run() {
-    let report = compare_with_real(REAL, OTHER_WORDING).unwrap_err();
+    let report = compare_with_real_cluster(REAL, OTHER_WORDING).unwrap_err();
     assert!(report.contains("no longer occurs") && report.contains("The wording of a refusal"));
     let allowed = AllowedDifferences::parse(OTHER_WORDING).unwrap();
     assert!(

@@ -34,7 +34,7 @@ const PREFIX: &str = "/registry/masterleases/";
 const INTERVAL: Span = Span::secs(10);
 /// The lease TTL in seconds. Source: same file, `DefaultEndpointReconcilerTTL`.
 const TTL: i64 = 15;
-/// The request ID for writes to the slice. Their responses are ignored.
+/// The request ID for writes to the `kubernetes` EndpointSlice. Their responses are ignored.
 pub(super) const SLICE_REQUEST_ID: u64 = u64::MAX;
 
 /// Builds the EndpointSlice of the `kubernetes` Service.

@@ -61,7 +61,7 @@ impl Interpreter<'_> {
             return self.apply_errexit(position);
         }
         let localhost = contacted_hosts::implicit_localhost_target(name, arguments)
-            .filter(|_| self.is_localhost_default_host());
+            .filter(|_| self.defaults_to_localhost());
         let mut model = localhost
             .map_or_else(|| model_command(name, arguments, self.stdin), CommandModel::Contacts);
         if let CommandModel::Done { code: code @ None, .. } = &mut model
@@ -110,7 +110,7 @@ impl Interpreter<'_> {
     ///
     /// Simplified: only checked in probes and hooks, because the container's main command may get a host from
     /// its image.
-    fn is_localhost_default_host(&self) -> bool {
+    fn defaults_to_localhost(&self) -> bool {
         let has_host_env = |fs: ContainerFs<'_>| {
             let mut env = fs.container.env.iter();
             !fs.container.env_from.is_empty()

@@ -185,7 +185,7 @@ fn draw_control_plane(
     }
 }
 
-/// Draws the wire from the API server to a kubelet, and the scheduler's result for the node.
+/// Draws the connection from the API server to a kubelet, and the scheduler's result for the node.
 fn draw_kubelet_connection(
     canvas: &mut PictureCanvas<'_>,
     server: CellRect,

@@ -218,7 +218,7 @@ fn replicas_within_range(replicas: i32) -> LimitedReplicas {
     LimitedReplicas { replicas, reason: arcstr::literal!("DesiredWithinRange"), message }
 }
 
-/// Clamps `desired` to the range and the rate policies.
+/// Clamps `desired` to `minReplicas`, `maxReplicas` and the scaling policies.
 pub fn apply_limits(
     (current, desired): (i32, i32),
     range: ReplicaRange,

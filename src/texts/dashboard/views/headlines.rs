@@ -1,6 +1,6 @@
 //! Texts of the headlines above the views.
 //!
-//! On the reference screen, the first sentence may use 62 columns and the second 77.
+//! In an 80-column terminal, the first sentence may use 62 columns and the second 77.
 
 crate::texts! {
     /// Headlines for the log, object, detail and cause views.
