@@ -279,3 +279,26 @@ fn late_response_from_a_removed_member_does_not_depose_the_leader() {
     cluster.deliver(Message { from: NodeId(3), to: NodeId(1), term: 9, body });
     assert_eq!(cluster.node(0).role(), Role::Leader);
 }
+
+#[test]
+fn only_electable_member_overtakes_the_term_of_a_member_that_does_not_know_it() {
+    let mut options = Options::default();
+    options.step_down_on_removal = true;
+    let mut cluster = RaftCluster::with_leader((2, 3), options);
+    // Member 2 stores the entry that adds member 3, but never learns that it is committed.
+    cluster.submit(0, TestCommand::add_voter(3));
+    while cluster.node(0).commit() < 2 {
+        cluster.run_rounds(1);
+    }
+    cluster.run_among(&[1, 3], 16);
+    let remove_leader = [MembershipChange::Remove(NodeId(1))];
+    cluster.submit(0, TestCommand::membership_change(ConfChangeTransition::Auto, &remove_leader));
+    cluster.run_among(&[1, 3], 16);
+    for _ in 0..10 {
+        cluster.with_node(1, Node::campaign);
+        cluster.run_rounds(4);
+    }
+    assert_eq!([1, 2].map(|index| cluster.node(index).term()), [11, 1]);
+    cluster.heal();
+    assert_eq!(cluster.node(2).role(), Role::Leader);
+}

@@ -385,15 +385,26 @@ impl RaftCluster {
 
     /// Ends all faults and asserts that the cluster recovers.
     fn heal(&mut self) {
+        const RANDOM_ROUNDS: usize = 600;
         for index in 0..self.members.len() {
             self.members[index].isolated = false;
             self.restart(index);
         }
         let mut seed = 12_345_u32;
-        for round in 0..600 {
+        for round in 0..RANDOM_ROUNDS << self.members.len() {
+            // Without pre-vote, a vote request with an old term gets no response, so the only electable
+            // member may have to overtake another candidate's term. Random timeouts need unbounded time for
+            // that. After the random rounds, each member in turn therefore gets the shortest timeout, for
+            // as long as all earlier rounds together.
+            let fastest = (round / RANDOM_ROUNDS).checked_ilog2().map(|turn| turn as usize);
             for index in 0..self.members.len() {
                 seed = seed.wrapping_mul(1_664_525).wrapping_add(1_013_904_223);
-                self.tick(index, 1, seed >> 8);
+                let timeout = |choices: u32| match fastest {
+                    None => (seed >> 8) % choices,
+                    Some(fastest) if fastest == index => 0,
+                    Some(_) => choices - 1,
+                };
+                self.with_node(index, |node| node.tick(timeout));
             }
             self.run_rounds(3);
             // Without check-quorum, a leader never learns that it was deposed and removed.
