@@ -103,7 +103,7 @@ pub use timeline::{MarkKind, TimeMarker, Timeline, TimelinePosition};
 #[doc(hidden)]
 pub use verdict::expectation_subject::narrow_to_deciding_part;
 pub use verdict::{
-    Assumption, Verdict, VerdictCause, VerdictReason, VerdictStatus, unconditional_caveat,
+    Assumption, Untested, Verdict, VerdictCause, VerdictReason, VerdictStatus, unconditional_caveat,
 };
 
 #[doc(hidden)]

@@ -8,6 +8,7 @@ pub(crate) mod expectation_subject;
 mod pending_requests;
 mod relevant_caveats;
 mod unknown_objects;
+mod untested;
 
 use crate::api::{Kind, ObjectKey, Str};
 use crate::kernel::{OrderedMap, OrderedSet};
@@ -26,6 +27,7 @@ use super::unfinished_drains::{self, UnfinishedDrain};
 pub use assumptions::Assumption;
 use relevant_caveats::CaveatSelector;
 pub use relevant_caveats::unconditional_caveat;
+pub use untested::Untested;
 
 /// The result of a run or an expectation, ordered from best to worst.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -33,7 +35,7 @@ pub use relevant_caveats::unconditional_caveat;
 pub enum VerdictStatus {
     /// Passed, under the stated assumptions.
     Passed,
-    /// Something that is not simulated could change the result.
+    /// Something that is not simulated could change the result, or a part of the scenario tested nothing.
     Inconclusive,
     /// The run or expectation failed.
     Failed,
@@ -83,6 +85,8 @@ pub enum VerdictCause {
     Caveat(Caveat),
     /// The run was not observed ([`RunOptions::observe`](super::RunOptions::observe)).
     NotObserved,
+    /// A step had no effect, or an expectation had nothing to evaluate.
+    Untested(Untested),
 }
 
 /// Why a run did not pass.
@@ -126,6 +130,14 @@ impl Verdict {
         })
     }
 
+    /// The steps and expectations that tested nothing.
+    pub fn untested(&self) -> impl Iterator<Item = &Untested> {
+        self.reasons.iter().filter_map(|reason| {
+            let VerdictCause::Untested(untested) = &reason.cause else { return None };
+            Some(untested)
+        })
+    }
+
     /// Whether an invariant of the engine was violated.
     pub fn found_a_bug(&self) -> bool {
         self.reasons.iter().any(|reason| matches!(reason.cause, VerdictCause::Invariant(_)))
@@ -143,6 +155,9 @@ impl Verdict {
         let mut unanswered = OrderedMap::new();
         let mut unknown = OrderedSet::new();
         let mut caveats = CaveatSelector::new(run.plan());
+        let untested = untested::find_all(run, outcomes);
+        let empty: OrderedSet<usize> =
+            untested.iter().filter_map(|found| found.expectation).collect();
         for (number, (expected, outcome)) in run.plan().expect.iter().zip(outcomes).enumerate() {
             let status = caveats.evaluate_expectation_status(&expected.value, outcome.is_broken());
             let pending = (status == VerdictStatus::Passed)
@@ -151,16 +166,14 @@ impl Verdict {
             let missing = (status == VerdictStatus::Passed)
                 .then(|| unknown_objects::find_in_expectation(&expected.value, run))
                 .flatten();
-            verdict.add_reason(
-                if pending.is_some() || missing.is_some() {
-                    VerdictStatus::Inconclusive
-                } else {
-                    status
-                },
-                VerdictCause::Expectation(number),
-            );
+            let is_open = pending.is_some() || missing.is_some() || empty.contains(&number);
+            let status = if is_open { VerdictStatus::Inconclusive } else { status };
+            verdict.add_reason(status, VerdictCause::Expectation(number));
             unanswered.extend(pending);
             unknown.extend(missing);
+        }
+        for found in untested {
+            verdict.add_reason(VerdictStatus::Inconclusive, VerdictCause::Untested(found));
         }
         for (kind, key) in unknown {
             verdict.add_reason(VerdictStatus::Inconclusive, VerdictCause::NeverExisted(kind, key));

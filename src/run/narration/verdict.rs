@@ -112,6 +112,7 @@ pub fn reason_lines(
             | VerdictCause::Host(_)
             | VerdictCause::ControlPlane(_)
             | VerdictCause::Caveat(_)
+            | VerdictCause::Untested(_)
             | VerdictCause::NotObserved) => {
                 lines.push((reason.status, describe_cause(other, run, report, lang)))
             }
@@ -201,6 +202,7 @@ pub fn describe_cause(cause: &VerdictCause, run: &Run, report: &RunReport, lang:
         .text(lang)
         .to_owned(),
         VerdictCause::Caveat(caveat) => describe_caveat(caveat, lang),
+        VerdictCause::Untested(untested) => untested.text(lang),
         VerdictCause::NotObserved => VerdictStatusText::NotObserved.text(lang).to_owned(),
     }
 }
@@ -269,8 +271,10 @@ pub fn inconclusive_reason(
         false => matches!(reason.cause, VerdictCause::NeverExisted(..)),
     });
     let other = || other.map(|reason| describe_cause(&reason.cause, run, report, lang));
+    let untested = verdict.untested().find(|untested| untested.expectation == Some(number));
+    let detail = found.map(|caveat| describe_caveat(caveat, lang));
     let detail =
-        found.map(|caveat| describe_caveat(caveat, lang)).or_else(other).unwrap_or_default();
+        detail.or(untested.map(|untested| untested.text(lang))).or_else(other).unwrap_or_default();
     Some(VerdictStatusText::Open.fill(lang, &[("why", detail)]))
 }
 
