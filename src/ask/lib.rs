@@ -28,7 +28,9 @@ use prova_run::{api, cluster, kernel, lab, narration, observe, scenario};
 use prova_texts as texts;
 
 mod answer;
+mod assumptions;
 mod capacity;
+mod criteria;
 mod manifest_values;
 mod outcome;
 mod questions;
@@ -41,6 +43,7 @@ mod trial;
 mod watch;
 
 pub use answer::{AnswerAssumption, QuestionAnswer, RemedyResult};
+pub use criteria::FailOn;
 pub use outcome::{WorkloadImpact, WorkloadResult};
 pub use questions::{QUESTIONS, QuestionSpec};
 pub use script::{FIRST_FAILURE, SIGNATURE, ScenarioScript};

@@ -47,6 +47,7 @@ pub struct AskOptions {
     pub is_full_report: bool,
     pub in_place: bool,
     pub force: bool,
+    pub fail_on: Option<super::FailOn>,
     pub node_time: Option<Span>,
     pub start_time: Option<Span>,
     pub autoscale: Option<u64>,

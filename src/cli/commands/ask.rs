@@ -1,10 +1,12 @@
 //! `prova ask`: answers predefined questions about a cluster dump.
 
 mod arguments;
+mod inputs;
 mod json;
 mod keep;
 mod markdown;
 mod report;
+mod summary;
 mod text;
 
 use std::io::{IsTerminal as _, Write as _};
@@ -13,27 +15,20 @@ use std::sync::mpsc;
 use clap::ArgMatches;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 
-use crate::api::Kind;
 use crate::ask::{
-    AnswerAssumption, AskError, AskInputs, AskProgress, ClusterDumpStudy, QUESTIONS,
-    QuestionAnswer, QuestionSpec, localize,
+    AnswerAssumption, AskError, AskProgress, ClusterDumpStudy, QUESTIONS, QuestionAnswer,
+    QuestionSpec, localize,
 };
 use crate::cli::exit_codes::CliExit;
-use crate::cli::input_sources::InputSources;
 use crate::cli::output::console::CliScreen;
-use crate::cli::output::{folded_diagnostics, progress};
 use crate::cli::run_setup::show_errors;
-use crate::cli::{catalog_option, windows_support};
-use crate::scenario::diagnostic::{Diagnostic, Severity};
-use crate::scenario::load::LoadedDump;
-use crate::scenario::source::{SourceFiles, Sources as _};
 use crate::texts::ask::AskCommandText;
 use crate::texts::cli::CliMessage;
-use crate::texts::diagnostics::cluster_dump::VALUES_DROPPED;
 use crate::texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
 use arguments::{AskArgs, AskFormat};
+use inputs::{LoadedAskInputs, load_inputs};
 use report::{AnswerEntry, AskReport};
 
 use crate::cli::output::file_error::write_error_mapper;
@@ -96,98 +91,6 @@ fn report_error(error: AskError, args: &AskArgs, screen: &mut CliScreen) -> CliE
             CliExit::Invalid
         }
     }
-}
-
-/// The dump, the other input files, and the loader's remarks about the dump.
-struct LoadedAskInputs {
-    dump: LoadedDump,
-    inputs: AskInputs,
-    remarks: Vec<String>,
-    sources: InputSources,
-}
-
-fn load_inputs(args: &AskArgs, screen: &mut CliScreen) -> Result<LoadedAskInputs, CliExit> {
-    let (lang, mut sources) = (screen.lang, InputSources::new(screen.lang));
-    let mut resolve = |paths: &[String]| {
-        sources.resolve_input_names(&windows_support::expand_input_wildcards(paths), lang)
-    };
-    let names = resolve(std::slice::from_ref(&args.dump)).and_then(|names| {
-        Ok((
-            names,
-            resolve(&args.manifest_paths())?,
-            catalog_option::list_catalog_files(&screen.catalog, lang)?,
-        ))
-    });
-    let (names, manifests, catalog) =
-        names.map_err(|error| print_error(&error.0, CliExit::Io, screen))?;
-    let mut inputs = AskInputs { manifests, catalog, ..AskInputs::default() };
-    for name in inputs.manifests.iter().chain(&inputs.catalog) {
-        // The loader reports missing files later.
-        inputs.texts.extend(sources.read(name).ok().map(|text| (name.clone(), text)));
-    }
-    screen.is_json = args.format == AskFormat::Json;
-    let loading = progress::ProgressIndicator::start(CliMessage::Loading, screen);
-    sources.progress = loading.line.clone();
-    let loaded = LoadedDump::read(&names.iter().map(String::as_str).collect::<Vec<_>>(), &sources);
-    drop(loading);
-    let Some(dump) = loaded.value else {
-        show_errors(&loaded.diagnostics, &loaded.files, args.format == AskFormat::Json, screen);
-        return Err(if names.iter().all(|name| sources.read(name).is_ok()) {
-            CliExit::Invalid
-        } else {
-            CliExit::Io
-        });
-    };
-    if let Some((file, line)) = find_truncated_list(&loaded.files) {
-        return Err(print_error(
-            &localize!(lang, AskCommandText::Truncated, file = file, line = line),
-            CliExit::Invalid,
-            screen,
-        ));
-    }
-    if !dump.snapshot().objects.iter().any(|object| object.kind() == Kind::Pod) {
-        // The dump may have pods that failed to parse.
-        let diagnostics = loaded
-            .diagnostics
-            .into_iter()
-            .filter(|diagnostic| diagnostic.severity != Severity::Note);
-        format_remarks(diagnostics.collect(), &loaded.files, lang)
-            .iter()
-            .for_each(|line| screen.error(line));
-        return Err(print_error(
-            &localize!(lang, AskCommandText::NoPods, file = args.dump),
-            CliExit::Invalid,
-            screen,
-        ));
-    }
-    Ok(LoadedAskInputs {
-        dump,
-        inputs,
-        remarks: format_remarks(loaded.diagnostics, &loaded.files, lang),
-        sources,
-    })
-}
-
-/// Formats warnings as normal diagnostics and notes as plain sentences. Omits the note about dropped values,
-/// because the report never shows those values.
-fn format_remarks(diagnostics: Vec<Diagnostic>, files: &SourceFiles, lang: Lang) -> Vec<String> {
-    let (notes, warnings): (Vec<_>, Vec<_>) =
-        diagnostics.into_iter().partition(|diagnostic| diagnostic.severity == Severity::Note);
-    let notes = notes.iter().filter(|diagnostic| diagnostic.code.code != VALUES_DROPPED.code);
-    let mut lines = folded_diagnostics::format_lines(&warnings, files, lang);
-    lines.extend(notes.map(|diagnostic| format!("{}.", diagnostic.message(lang))));
-    lines
-}
-
-/// A dump that is truncated at a line break is still valid YAML, but lacks the final `kind: List` that
-/// kubectl writes.
-fn find_truncated_list(files: &SourceFiles) -> Option<(&str, usize)> {
-    files.iter().find_map(|file| {
-        let mut last = file.text.lines().rev().take_while(|line| !line.starts_with("---"));
-        let is_list = last.clone().any(|line| line.starts_with("items:"));
-        let is_complete = last.any(|line| line.starts_with("kind:") && line.contains("List"));
-        (is_list && !is_complete).then(|| (file.name.as_str(), file.text.lines().count()))
-    })
 }
 
 fn progress_bar(screen: &CliScreen) -> ProgressBar {

@@ -65,6 +65,14 @@ crate::texts! {
             tr: "bu iş yükünü değerlendirmez: namespace/ad ya da namespace/*",
             en: "Do not judge this workload: namespace/name or namespace/*",
         },
+        IgnoreFile {
+            tr: "--ignore adlarını bu dosyadan okur; her satıra bir ad",
+            en: "Read names for --ignore from this file, one on each line",
+        },
+        FailOn {
+            tr: "outage: kısa bir kesinti de başarısızlıktır; lasting: yalnızca kalıcı hasar",
+            en: "outage: even a short outage fails; lasting: only lasting damage does",
+        },
         Keep { tr: "her yanıtı bu klasöre senaryo olarak yazar", en: "Write each answer to this folder as a scenario" },
         Markdown {
             tr: "sonucu bir pull request için Markdown olarak verir",
@@ -242,8 +250,8 @@ crate::texts! {
     /// The assumptions listed with an answer.
     pub enum AssumptionText {
         Judged {
-            tr: "Bir iş yükü, tek bir podu hazır olduğu sürece hizmet veriyor sayılır; çoğunluk (quorum) gereksinimleri ve iş yükleri arasındaki çağrılar bilinmez. Job'lar ve Service'i olmayan düğüm ajanları değerlendirilmez.",
-            en: "A workload serves as long as one pod is ready; quorums and calls between workloads are unknown. Jobs, and node agents without a Service, are not judged.",
+            tr: "Bir iş yükü, bütçesi daha fazlasını istemedikçe tek bir hazır podla hizmet veriyor sayılır; iş yükleri arasındaki çağrılar bilinmez. Service'i olmayan düğüm ajanları değerlendirilmez.",
+            en: "One ready pod is enough for a workload, unless its budget asks for more; calls between workloads are unknown. Node agents without a Service are not judged.",
         },
         Ignored { tr: "Şunlar da değerlendirilmez: {names}.", en: "Nor are {names}." },
         StartsAtOnce {

@@ -2,6 +2,7 @@
 
 mod answers;
 mod command;
+pub mod findings;
 
 pub use answers::{AnswerNoteText, AnswerSummaryText, ProblemText, RemedyText};
 pub use command::{AskCommandText, AskQuestionText, AskReportLabel, AssumptionText};

@@ -9,6 +9,7 @@ use dumps::{CANARY, Dump, cluster_under_upgrade, pod_spec, three_zone_cluster, t
 
 mod dumps;
 mod formats;
+mod judging;
 
 fn dir_with_dump(name: &str, dump: &Dump) -> PathBuf {
     let name = format!("ask-{name}");

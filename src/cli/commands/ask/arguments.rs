@@ -3,7 +3,7 @@
 use clap::{Arg, ArgMatches};
 
 use crate::api::label_selector_parser::Selector;
-use crate::ask::{AskOptions, ClusterDumpStudy, QUESTIONS, QuestionSpec, localize};
+use crate::ask::{AskOptions, ClusterDumpStudy, FailOn, QUESTIONS, QuestionSpec, localize};
 use crate::cli::clap_command_tree::{
     flag, number_option, option, positional_arg, repeatable_option, subcommand, value_name,
 };
@@ -111,6 +111,7 @@ pub(super) fn build_ask_command(lang: Lang, names: (&'static str, &'static str))
     )
     .arg(flag(lang, "in-place", Some("yerinde"), AskCommandText::InPlace))
     .arg(flag(lang, "force", Some("zorla"), AskCommandText::Force))
+    .arg(option(lang, ("fail-on", "basarisiz-say"), "outage", AskCommandText::FailOn))
     .arg(option(lang, ("node-time", "dugum-suresi"), "5m", AskCommandText::NodeTime))
     .arg(option(lang, ("start-time", "acilis-suresi"), "30s", AskCommandText::StartTime))
     .arg(number_option(lang, ("autoscale", "olcekle"), AskCommandText::Autoscale))
@@ -119,6 +120,7 @@ pub(super) fn build_ask_command(lang: Lang, names: (&'static str, &'static str))
     .arg(number_option(lang, ("seeds", "tohumlar"), AskCommandText::Seeds))
     .arg(number_option(lang, ("classes", "siniflar"), AskCommandText::Classes))
     .arg(repeatable_option(lang, ("ignore", "yok-say"), "AD", AskCommandText::Ignore))
+    .arg(option(lang, ("ignore-file", "yok-say-dosyasi"), "DOSYA", AskCommandText::IgnoreFile))
     .arg(
         repeatable_option(lang, ("set", "ayar"), "AD=DEĞER", HelpText::Set)
             .allow_hyphen_values(true),
@@ -205,6 +207,19 @@ fn find_question(
     Ok(spec)
 }
 
+/// The names of `--ignore`, and those in the file of `--ignore-file`, where `#` starts a comment.
+fn read_ignored_names(matches: &ArgMatches) -> Result<Vec<String>, String> {
+    let mut names = string_values(matches, "ignore");
+    if let Some(file) = string_value(matches, "ignore-file") {
+        let text = std::fs::read_to_string(&file)
+            .map_err(|error| format!("--ignore-file {file}: {error}"))?;
+        let lines = text.trim_start_matches('\u{feff}').lines();
+        let lines = lines.filter_map(|line| line.split('#').next());
+        names.extend(lines.flat_map(str::split_whitespace).map(str::to_owned));
+    }
+    Ok(names)
+}
+
 fn parse_options(matches: &ArgMatches, lang: Lang) -> Result<AskOptions, String> {
     let invalid = |option: &str, value: &str, expected: &str| {
         localize!(
@@ -234,7 +249,12 @@ fn parse_options(matches: &ArgMatches, lang: Lang) -> Result<AskOptions, String>
     let selector = |value: String| {
         value.parse::<Selector>().map_err(|_| invalid("selector", &value, "pool=old,zone!=a"))
     };
-    let ignore = string_values(matches, "ignore");
+    let fail_on = |value: String| match value.as_str() {
+        "outage" => Ok(FailOn::Outage),
+        "lasting" => Ok(FailOn::Lasting),
+        other => Err(invalid("fail-on", other, "outage, lasting")),
+    };
+    let ignore = read_ignored_names(matches)?;
     if let Some(name) = ignore.iter().find(|name| name.split('/').count() != 2) {
         return Err(invalid("ignore", name, "shop/web, shop/*"));
     }
@@ -244,6 +264,7 @@ fn parse_options(matches: &ArgMatches, lang: Lang) -> Result<AskOptions, String>
         is_full_report: string_value(matches, "question").is_none(),
         in_place: is_set(matches, "in-place"),
         force: is_set(matches, "force"),
+        fail_on: string_value(matches, "fail-on").map(fail_on).transpose()?,
         node_time: span("node-time")?,
         start_time: span("start-time")?,
         autoscale: count("autoscale", 1_000)?,

@@ -1,0 +1,1 @@
+//! The assumptions of an answer, and which of them could change it.

@@ -1,0 +1,1 @@
+//! The summary by workload with which a report of several answers starts.

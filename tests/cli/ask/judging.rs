@@ -1,0 +1,1 @@
+//! Tests what `prova ask` judges, its remedies and its summary.
