@@ -205,6 +205,41 @@ impl Sources for ExerciseSources<'_> {
     }
 }
 
+/// Adds the catalogue entries that declare the ports and paths of an exercise's images.
+pub(super) struct WithCoursePrograms<'s> {
+    sources: &'s dyn Sources,
+    entries: Vec<String>,
+}
+
+impl<'s> WithCoursePrograms<'s> {
+    pub(super) fn new(exercise: &Exercise, sources: &'s dyn Sources) -> Self {
+        const SHARED: &str = "scenarios/exercises/programs.ron";
+        // A teacher's exercise may use the same image names for other programs.
+        let is_shared = embedded_assets::is_built_in(&exercise.id);
+        let mut entries = Vec::from_iter(is_shared.then(|| SHARED.to_owned()));
+        entries.push(embedded_assets::exercise_file_path(&exercise.id, "programs.ron"));
+        entries.retain(|path| embedded_assets::text(path).is_some());
+        WithCoursePrograms { sources, entries }
+    }
+}
+
+impl Sources for WithCoursePrograms<'_> {
+    fn read(&self, name: &str) -> Result<String, ReadError> {
+        if self.entries.iter().any(|entry| entry == name) {
+            return embedded_assets::EmbeddedSources.read(name);
+        }
+        self.sources.read(name)
+    }
+
+    fn catalog_files(&self) -> Vec<String> {
+        self.entries.clone()
+    }
+
+    fn guessed_encoding(&self, name: &str) -> Option<&'static str> {
+        self.sources.guessed_encoding(name)
+    }
+}
+
 /// Loads the graded files.
 pub(super) fn load_graded_files(
     exercise: &Exercise,
@@ -225,7 +260,7 @@ pub(super) fn load_hidden_scenario(
     disk: &dyn Sources,
 ) -> LoadOutcome<Submission> {
     let sources = ExerciseSources { exercise, disk, scenario: None };
-    let mut loaded = grading::load_scenario(&sources.hidden_scenario_path(), &sources);
+    let mut loaded = grading::load_scenario(exercise, &sources.hidden_scenario_path(), &sources);
     if loaded.value.is_none()
         && !exercise.files.is_empty()
         && !exercise.is_starter_text(&exercise.learner_text(disk))
@@ -318,7 +353,7 @@ pub(super) fn load_legacy_answer(
     name: &str,
     sources: &dyn Sources,
 ) -> LoadOutcome<Submission> {
-    let mut loaded = grading::load_scenario(name, sources);
+    let mut loaded = grading::load_scenario(exercise, name, sources);
     let Some(Submission::Scenario(scenario)) = &mut loaded.value else { return loaded };
     let Ok(mut plan) = load_starter_plan(exercise) else {
         return grading::load_embedded(exercise, "start");

@@ -11,6 +11,7 @@ use crate::narration::{
     expectations, fact_sentence, failure_cause, number_format, observed_values,
 };
 use crate::observe::FactId;
+use crate::scenario::expect::predicate::Predicate;
 use crate::scenario::expect::{Expectation, ExpectationSpec as _};
 use crate::scenario::plan::Plan;
 use crate::scenario::schema::{Scenario, Step};
@@ -21,6 +22,7 @@ use crate::texts::{Key as _, Lang};
 
 use super::exercise_schema::{Exercise, ScenarioPart};
 use super::grading_runs::run_checks_and_rules;
+use super::grading_texts::GradingMessage;
 use super::learner_answers::{self, LearnerAnswers};
 use super::ron_loader::RonLoader;
 use super::{embedded_assets, exercise_files, prediction_checks};
@@ -120,12 +122,17 @@ pub fn load_submission(
         return exercise_files::load_graded_files(exercise, sources);
     }
     if exercise.files.is_empty() {
-        return load_scenario(name, sources);
+        return load_scenario(exercise, name, sources);
     }
     exercise_files::load_legacy_answer(exercise, name, sources)
 }
 
-pub(super) fn load_scenario(name: &str, sources: &dyn Sources) -> LoadOutcome<Submission> {
+pub(super) fn load_scenario(
+    exercise: &Exercise,
+    name: &str,
+    sources: &dyn Sources,
+) -> LoadOutcome<Submission> {
+    let sources = &exercise_files::WithCoursePrograms::new(exercise, sources);
     let LoadOutcome { value, files, diagnostics } = load(&[name], &Overrides::default(), sources);
     let mut reading = RonLoader::default();
     let source =
@@ -146,7 +153,7 @@ pub fn load_embedded(exercise: &Exercise, file: &str) -> LoadOutcome<Submission>
     let mut texts = exercise.reference_texts(file != "start");
     if let Some(first) = texts.first_mut().filter(|_| !is_whole) {
         let Some(text) = exercise.read_asset(file) else {
-            return load_scenario(file, &embedded_assets::EmbeddedSources);
+            return load_scenario(exercise, file, &embedded_assets::EmbeddedSources);
         };
         text.clone_into(first);
     }
@@ -238,7 +245,7 @@ fn check_protected_parts(exercise: &Exercise, learner: &Scenario, lang: Lang) ->
         return Vec::new();
     }
     let path = embedded_assets::exercise_file_path(&exercise.id, "start.ron");
-    let start = load_scenario(&path, &embedded_assets::EmbeddedSources).value;
+    let start = load_scenario(exercise, &path, &embedded_assets::EmbeddedSources).value;
     let Some(Submission::Scenario(start)) = start else { return Vec::new() };
     protected_part_violations(exercise, &start.1, learner, lang)
 }
@@ -376,12 +383,30 @@ pub(super) fn to_check_result(
             let cause = origin.and_then(|(observation, fact)| {
                 failure_cause::describe_cause(fact, observation, lang)
             });
-            let observed = observed_values::describe_observed(observed, lang);
+            let observed = describe_command_result(expectation, run, lang)
+                .unwrap_or_else(|| observed_values::describe_observed(observed, lang));
             let object = object_name
                 .or_else(|| expectations::object_of(expectation).map(ToString::to_string));
             CheckResult { held: false, at: Some(*at), seen: observed, object, cause, fact, ..empty }
         }
     }
+}
+
+/// Explains a failed check of a command that the grader ran, which the learner has never seen.
+fn describe_command_result(expectation: &Expectation, run: &Run, lang: Lang) -> Option<String> {
+    let Expectation::Eventually(window) = expectation else { return None };
+    let Predicate::Answer(spec) = &window.that else { return None };
+    let answers = run.seen()?.answers.iter();
+    let (command, outcome) = answers
+        .filter(|(command, _)| {
+            command.starts_with("kubectl exec") && command.starts_with(spec.to.as_str())
+        })
+        .last()?;
+    let (key, output) = match outcome {
+        Ok(output) => (GradingMessage::OtherOutput, output.as_str()),
+        Err(_) => (GradingMessage::NoOutput, ""),
+    };
+    Some(key.fill(lang, &[("command", command.as_str()), ("output", output)]))
 }
 
 /// Formats a simulation time for `lang`.

@@ -177,7 +177,8 @@ impl GradingRun<'_> {
         let read = |trial: &GradingRun<'_>| {
             let text = trial.scenario_text(exercise, file)?;
             let sources = ExerciseSources { exercise, disk: &disk, scenario: Some(&text) };
-            let loaded = grading::load_scenario(&sources.hidden_scenario_path(), &sources);
+            let loaded =
+                grading::load_scenario(exercise, &sources.hidden_scenario_path(), &sources);
             let errors = ron_loader::render_load_errors(&loaded, exercise.lang);
             let Some(Submission::Scenario(parsed)) = loaded.value else { return Err(errors) };
             Ok(*parsed)

@@ -18,6 +18,7 @@ use super::grading_cases::list_grading_runs;
 use super::grading_texts::GradingMessage;
 use super::object_fields::{self, ObjectFields};
 use super::object_rules::{RuleInputs, describe_first_difference};
+use super::run_verdict_rule;
 
 /// The name of the check that fails when a provided object is redefined.
 const PROVIDED_OBJECTS_CHECK: &str = "given";
@@ -35,7 +36,7 @@ pub(super) fn run_checks_and_rules(
     let wants_evidence =
         exercise.has_rules() && (rotation.is_none() || exercise.incident.is_some());
     let (mut lines, mut evidence) = (OrderedMap::<usize, CheckResult>::new(), None);
-    let mut baseline = None;
+    let (mut baseline, mut objection) = (None, None);
     for trial in list_grading_runs(exercise, rotation) {
         let (checks, gathers) = (trial.checks(exercise), wants_evidence && trial.case.is_none());
         // A later case cannot make a failed check pass.
@@ -50,6 +51,10 @@ pub(super) fn run_checks_and_rules(
             stored_objects(&run)
         });
         let report = run.finish();
+        let is_authored = exercise.has_hidden_scenario() || trial.case.is_some();
+        objection = objection.or_else(|| {
+            Some((run_verdict_rule::find_in_verdict(&run, &report, is_authored, lang)?, trial.name()))
+        });
         for (index, ((number, check), outcome)) in
             checks.into_iter().zip(&report.outcomes).enumerate()
         {
@@ -72,15 +77,7 @@ pub(super) fn run_checks_and_rules(
         }
     }
     let mut lines: Vec<CheckResult> = lines.into_values().collect();
-    if let Some(evidence) = &evidence {
-        lines.extend(exercise.rules.iter().map(|rule| {
-            build_untimed_check_result(
-                &rule.name,
-                &rule.note,
-                rule.that.find_violation(evidence, lang),
-            )
-        }));
-    }
+    lines.extend(evidence.iter().flat_map(|evidence| check_rules(exercise, evidence, lang)));
     if rotation.is_none() && !exercise.files.is_empty() {
         lines.extend(check_redefined_objects(exercise, plan, lang)?);
         baseline = starter_baseline(exercise, plan, seed)?;
@@ -91,7 +88,34 @@ pub(super) fn run_checks_and_rules(
             build_untimed_check_result(name, text.text(lang), Some(observed))
         }));
     }
+    // Beside a failed check, a step that missed is only a consequence.
+    let objection = objection.filter(|_| lines.iter().all(|line| line.held));
+    lines.extend(check_whole_run(exercise, evidence.as_ref(), objection, lang));
     Ok((lines, evidence))
+}
+
+fn check_rules(exercise: &Exercise, evidence: &RuleInputs, lang: Lang) -> Vec<CheckResult> {
+    let results = exercise.rules.iter().map(|rule| {
+        build_untimed_check_result(&rule.name, &rule.note, rule.that.find_violation(evidence, lang))
+    });
+    results.collect()
+}
+
+/// Returns a failure for the learner's objects, or else for `objection`, a verdict's reason and its case.
+fn check_whole_run(
+    exercise: &Exercise,
+    evidence: Option<&RuleInputs>,
+    objection: Option<(String, Option<String>)>,
+    lang: Lang,
+) -> Option<CheckResult> {
+    let found =
+        evidence.and_then(|evidence| run_verdict_rule::find_in_objects(exercise, evidence, lang));
+    let (reason, case) = found.map(|reason| (reason, None)).or(objection)?;
+    let requirement = GradingMessage::RunPasses.text(lang);
+    Some(CheckResult {
+        case,
+        ..build_untimed_check_result(run_verdict_rule::NAME, requirement, Some(reason))
+    })
 }
 
 impl Exercise {

@@ -18,8 +18,8 @@
 //! | `grading` | grades the learner's file |
 //! | `exercise_files` `incident_journal` | the learner's manifests on a hidden scenario; the journal of an incident |
 //! | `grading_runs` `grading_cases` `grading_texts` | grading runs, extra cases and grader messages |
-//! | `object_rules` `object_fields` `access_rules` | rules on the learner's objects, their fields and their permissions |
-//! | `built_in_rules` | default rules for incidents and manifest exercises |
+//! | `object_rules` `object_fields` `equivalent_values` `access_rules` | rules on the learner's objects, their fields and their permissions |
+//! | `built_in_rules` `run_verdict_rule` | default rules for incidents and manifest exercises |
 //! | `exercise_attempt` | the verdict and runs of one attempt |
 //! | `learner_program` | runs an exercise with the learner's program |
 //! | `prediction_checks` | compares predictions with outcomes |
@@ -47,6 +47,7 @@ mod chapter_pieces;
 mod common_mistakes;
 pub mod course_note_corrections;
 pub mod embedded_assets;
+mod equivalent_values;
 pub mod exercise_attempt;
 pub mod exercise_author_checks;
 mod exercise_files;
@@ -77,6 +78,7 @@ pub mod prediction_checks;
 pub mod progress_recovery;
 pub mod quiz;
 pub mod ron_loader;
+mod run_verdict_rule;
 pub mod scenario_translations;
 pub mod solution_variants;
 pub mod topic_to_run_table;

@@ -34,6 +34,7 @@ pub(super) struct ObjectFields {
     pub(super) kind: Kind,
     pub(super) key: ObjectKey,
     pub(super) values: OrderedMap<PathSegments, Value>,
+    pub(super) source: Object,
 }
 
 /// Flattens the user-managed objects. The last object with a given name wins.
@@ -81,7 +82,7 @@ impl ObjectFields {
                 }
             }
         }
-        ObjectFields { kind: object.kind(), key: object.key(), values }
+        ObjectFields { kind: object.kind(), key: object.key(), values, source: object.clone() }
     }
 
     /// Returns the object's display name, such as `deployment/web` or `role/shop/reader`.

@@ -3,12 +3,12 @@
 use serde::Deserialize;
 use serde_json::Value;
 
-use crate::api::Quantity;
 use crate::lab::{Run, holds};
 use crate::scenario::expect::predicate::Predicate;
 use crate::texts::{Key as _, Lang};
 
 use super::access_rules::{AllowedPermissions, RequiredPermissions};
+use super::equivalent_values::{is_equivalent, is_same_value, parse_quantity};
 use super::grading_texts::GradingMessage;
 use super::object_fields::{ObjectFields, PathSegments, format_path};
 
@@ -110,7 +110,7 @@ impl ObjectRule {
         match self {
             ObjectRule::Same(rule) => rule.find_change(evidence, true, lang),
             ObjectRule::Only(rule) => rule.find_change(evidence, rule.paths.is_empty(), lang),
-            ObjectRule::Absent(rule) => rule.find_present(after, lang),
+            ObjectRule::Absent(rule) => rule.find_present(evidence, lang),
             ObjectRule::Has(rule) => rule.find_violation(after, lang),
             ObjectRule::AddsOnly(patterns) => {
                 let new = after.iter().find(|object| {
@@ -144,7 +144,7 @@ impl ObjectRule {
     }
 }
 
-fn find_same_object<'f>(
+pub(super) fn find_same_object<'f>(
     object: &ObjectFields,
     objects: &'f [ObjectFields],
 ) -> Option<&'f ObjectFields> {
@@ -162,8 +162,7 @@ pub(super) fn describe_first_difference(
         return Some(GradingMessage::Missing.fill(lang, &[("object", old.name())]));
     };
     let mut paths = old.values.keys().chain(new.values.keys());
-    let path =
-        paths.find(|path| old.values.get(*path) != new.values.get(*path) && is_relevant(path))?;
+    let path = paths.find(|path| !is_equivalent(old, new, path) && is_relevant(path))?;
     let value = |object: &ObjectFields| {
         object
             .values
@@ -203,14 +202,18 @@ impl FieldSelection {
         })
     }
 
-    fn find_present(&self, objects: &[ObjectFields], lang: Lang) -> Option<String> {
-        let mut selected = objects
+    fn find_present(&self, evidence: &RuleInputs, lang: Lang) -> Option<String> {
+        let mut selected = evidence
+            .after
             .iter()
             .filter(|object| object.matches(&self.of) && object.key.namespace != "kube-system");
         selected.find_map(|object| {
             let field = object.values.keys().find(|field| self.selects_field(object, field))?;
-            let key =
-                if self.paths.is_empty() { GradingMessage::Added } else { GradingMessage::Present };
+            let key = match (self.paths.is_empty(), find_same_object(object, &evidence.before)) {
+                (true, Some(_)) => GradingMessage::StillExists,
+                (true, None) => GradingMessage::Added,
+                (false, _) => GradingMessage::Present,
+            };
             Some(key.fill(lang, &[("object", object.name()), ("path", format_path(field))]))
         })
     }
@@ -221,16 +224,15 @@ impl FieldRequirement {
         let is_less_or_equal = |low: &Value, high: &Value| {
             parse_quantity(low).zip(parse_quantity(high)).is_some_and(|(low, high)| low <= high)
         };
-        let fits = |value: &Value| {
-            self.is.as_ref().is_none_or(|expected| expected == value)
+        let fits = |field: &PathSegments, value: &Value| {
+            self.is.as_ref().is_none_or(|expected| is_same_value(field, expected, value))
                 && self.at_least.as_ref().is_none_or(|min| is_less_or_equal(min, value))
                 && self.at_most.as_ref().is_none_or(|max| is_less_or_equal(value, max))
         };
         let has_value = |object: &&ObjectFields| {
-            object
-                .values
-                .iter()
-                .any(|(field, value)| object.is_field_under_path(field, &self.path) && fits(value))
+            object.values.iter().any(|(field, value)| {
+                object.is_field_under_path(field, &self.path) && fits(field, value)
+            })
         };
         let selected: Vec<&ObjectFields> =
             objects.iter().filter(|object| object.matches(&self.of)).collect();
@@ -241,9 +243,4 @@ impl FieldRequirement {
         let args = [("object", object), ("path", self.path.clone())];
         (!selected.iter().any(has_value)).then(|| key.fill(lang, &args))
     }
-}
-
-/// A number, or a quantity such as `250m` or `1Gi`.
-fn parse_quantity(value: &Value) -> Option<Quantity> {
-    value.as_str().map_or_else(|| value.to_string().parse(), str::parse).ok()
 }

@@ -100,6 +100,10 @@ program! {
     /// Whether the program does not serve HTTP.
     pub(crate) no_http: bool,
     pub(crate) pages: Option<Pages>,
+    /// Whether no argument, variable or mount changes `ports`.
+    pub(crate) fixed_ports: bool,
+    /// The only paths that it answers on `ports`. Empty if unknown.
+    pub(crate) http_paths: Vec<String>,
     pub(crate) depends_on: Option<Dependency>,
     pub(crate) options: Option<OptionsRule>,
     /// The names of the settings that the program accepts. The Redis and PostgreSQL models use them for

@@ -226,7 +226,7 @@ fn print_violation(
     print_detail(screen, VerdictText::Seen.text(lang), &VerdictText::SeenAt.fill(lang, &args));
     let Some(observation) = run.seen() else { return };
     let cause = run_summary::nearest_cause(
-        expectation,
+        &crate::lab::narrow_to_deciding_part(expectation, &violation.seen),
         (violation.at, violation.about.as_ref()),
         observation,
     );

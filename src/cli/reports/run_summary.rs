@@ -177,7 +177,7 @@ fn expectations_json(run: &Run, report: &RunReport, lang: Lang) -> Value {
                     value["seen"] = json!(violation.seen);
                     let cause = run.seen().and_then(|observation| {
                         let id = nearest_cause(
-                            expectation,
+                            &crate::lab::narrow_to_deciding_part(expectation, &violation.seen),
                             (violation.at, violation.about.as_ref()),
                             observation,
                         )?;

@@ -10,6 +10,8 @@ mod admission;
 pub(super) mod client_requests;
 pub(super) mod container_commands;
 pub(super) mod dump_controllers;
+#[doc(hidden)]
+pub mod failing_probes;
 mod host_volumes;
 mod impossible_mounts;
 mod missing_files;
@@ -99,8 +101,18 @@ pub struct Caveat {
 const EXTERNAL_NAME: &str = "spec.externalName";
 
 pub(super) fn find_caveats(catalog: &Catalog, manifests: &[&Manifest]) -> Vec<Caveat> {
-    let declared =
-        || manifests.iter().flat_map(|manifest| &manifest.objects).map(|entry| &entry.object);
+    let entries = manifests.iter().flat_map(|manifest| &manifest.objects);
+    collect_caveats(catalog, &entries.map(|entry| &entry.object).collect::<Vec<_>>(), manifests)
+}
+
+/// The caveats that these objects have as standalone manifests, except those that need their source text.
+#[doc(hidden)]
+pub fn find_object_caveats(catalog: &Catalog, objects: &[&Object]) -> Vec<Caveat> {
+    collect_caveats(catalog, objects, &[])
+}
+
+fn collect_caveats(catalog: &Catalog, given: &[&Object], manifests: &[&Manifest]) -> Vec<Caveat> {
+    let declared = || given.iter().copied();
     let generated =
         simulated_operator_outputs::generated_workloads(&declared().collect::<Vec<_>>());
     let objects = || declared().chain(&generated);

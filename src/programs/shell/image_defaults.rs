@@ -67,10 +67,11 @@ pub fn is_private_lookalike(catalog: &Catalog, container: &Container) -> bool {
 
 fn default_ports(catalog: &Catalog, container: &Container) -> Option<Vec<i32>> {
     let image = &container.image;
-    if may_override_ports(container) || !uses_default_command(container) {
+    let mut program = catalog.mirrored(image);
+    let is_fixed = program.fixed_ports && container.command.is_empty();
+    if !is_fixed && (may_override_ports(container) || !uses_default_command(container)) {
         return None;
     }
-    let mut program = catalog.mirrored(image);
     if program.ports.is_empty()
         && let Some((_, rest)) = image.split_once('/')
     {

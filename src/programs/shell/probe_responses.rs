@@ -5,6 +5,7 @@ use crate::api::pod_probes::Probe;
 use crate::api::{Container, PodSpec};
 use crate::container_index::ContainerIndex;
 use crate::probe_outcome::ProbeOutcome;
+use crate::rules::probe_port;
 use crate::word_list::ContainsName as _;
 
 use super::container_filesystem::ContainerFs;
@@ -24,6 +25,20 @@ pub fn known_probe_failure(
         return Some(ProbeOutcome::NotFound);
     }
     let program = catalog.mirrored(&container.image);
+    let port = probe_port(container, probe);
+    // Another port may belong to another container of the pod.
+    let is_own_port = program.ports.iter().any(|open| Some(i32::from(*open)) == port);
+    if !program.http_paths.is_empty() && is_own_port && container.command.is_empty() {
+        if program.no_tls && (probe.grpc.is_some() || get.is_some_and(|get| get.scheme == "HTTPS"))
+        {
+            return Some(ProbeOutcome::Misunderstood);
+        }
+        // Source: kubernetes/kubernetes:pkg/probe/http/request.go `formatURL`: the first slash is optional.
+        let path = get?.path.split(['?', '#']).next()?.trim_start_matches('/');
+        let is_served =
+            program.http_paths.iter().any(|served| served.trim_start_matches('/') == path);
+        return (!is_served).then_some(ProbeOutcome::NotFound);
+    }
     // A `postStart` command may change what the server returns.
     let is_changed = container.post_start().is_some_and(|hook| hook.exec.is_some());
     if !is_server(catalog, container) || may_override_ports(container) || is_changed {

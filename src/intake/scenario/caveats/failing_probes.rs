@@ -1,0 +1,42 @@
+//! Finds the probes that can never succeed, even if a run ends before they have any effect.
+
+use crate::api::pod_probes::Probe;
+use crate::api::{Container, PodSpec};
+use crate::programs::container_index::ContainerIndex;
+use crate::programs::rules::probe_port;
+use crate::programs::{Catalog, shell};
+
+/// The field of each probe that asks for a closed port, an unknown path or the wrong protocol.
+pub fn find_failing_probes(catalog: &Catalog, spec: &PodSpec) -> Vec<String> {
+    let containers = || spec.init_containers.iter().chain(&*spec.containers);
+    let is_closed = |port: i32| {
+        let is_deaf = |container: &Container| {
+            shell::known_ports(catalog, container).is_some_and(|ports| !ports.contains(&port))
+        };
+        containers().all(is_deaf)
+    };
+    let mut fields = Vec::new();
+    for (index, container) in (0..).map(ContainerIndex).zip(containers()) {
+        let probes = [
+            ("startupProbe", &container.startup_probe),
+            ("readinessProbe", &container.readiness_probe),
+            ("livenessProbe", &container.liveness_probe),
+        ];
+        for (name, probe) in probes {
+            let Some(probe) = probe else { continue };
+            if probe_port(container, probe).is_some_and(is_closed)
+                || asks_the_node(probe) && !spec.host_network
+                || shell::known_probe_failure(catalog, (spec, index), probe).is_some()
+            {
+                fields.push(format!("containers[{}].{name}", container.name));
+            }
+        }
+    }
+    fields
+}
+
+/// The kubelet sends the probe, so a loopback address is the node's.
+fn asks_the_node(probe: &Probe) -> bool {
+    let get = probe.http_get.as_ref();
+    get.is_some_and(|get| ["localhost", "127.0.0.1"].contains(&get.host.as_str()))
+}
