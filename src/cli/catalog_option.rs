@@ -42,7 +42,11 @@ pub(super) fn list_catalog_files(
             let args = [("file", folder.clone()), ("reason", describe_io_error(&error, lang))];
             InputArgError(CliMessage::FileUnreadable.fill(lang, &args))
         })?;
-        names.retain(|name| name.ends_with(".ron") && !Path::new(name).is_dir());
+        // macOS leaves `._NAME` files on other file systems, and editors leave `.#NAME`.
+        let is_hidden =
+            |name: &str| name.rsplit('/').next().is_some_and(|file| file.starts_with('.'));
+        names
+            .retain(|name| name.ends_with(".ron") && !is_hidden(name) && !Path::new(name).is_dir());
         if names.is_empty() {
             return Err(InputArgError(CatalogOptionText::Empty.fill(lang, &[("folder", folder)])));
         }

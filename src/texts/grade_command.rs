@@ -27,6 +27,10 @@ crate::texts! {
             en: "{passed} passed  {failed} failed  ! unreadable  - not handed in  ? not graded",
         },
         NoWork { tr: "`alistirmalar` klasörü yok", en: "has no folder `alistirmalar`" },
+        SeveralWorkspaces {
+            tr: "{graded} klasörü notlandırıldı; şunlarda da `alistirmalar` var, ama notlandırılmadı: {others}",
+            en: "the folder {graded} was graded; these also hold `alistirmalar` and were not: {others}",
+        },
         NotRun {
             tr: "öğrencinin programını çalıştırmak için --run-programs ekleyin",
             en: "add --run-programs to run the student's program",

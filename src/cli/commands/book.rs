@@ -19,6 +19,7 @@ use crate::cli::clap_command_tree::{possible_values, subcommand, value_name};
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::{CliScreen, CliTextStyle};
 use crate::cli::output::file_error::write_error_mapper;
+use crate::cli::output::temporary_dirs;
 use crate::cli::{number_format, shared_options};
 
 pub(super) const VERB: SubcommandSpec =
@@ -126,23 +127,25 @@ fn build(args: &BookArgs, _matches: &ArgMatches, screen: &mut CliScreen) -> CliE
     })
 }
 
+fn unpack_book(screen: &mut CliScreen) -> Result<UnpackedBook, CliExit> {
+    screen.print_info(BookMessage::NoBook.text(screen.lang));
+    let parent = std::env::temp_dir();
+    let unpacked = temporary_dirs::uninterrupted(|dirs| {
+        UnpackedBook::unpack_in(&parent).inspect(|book| dirs.push(book.root().to_owned()))
+    });
+    unpacked
+        .map_err(|error| write_error_mapper(&parent.display().to_string())(error).report(screen))
+}
+
 /// Runs and checks the book. If there are no errors, calls `on_success` with its root and editions.
 fn check_book(
     args: &BookArgs,
     screen: &mut CliScreen,
     on_success: impl FnOnce(&Path, &[&BookSources], &mut CliScreen) -> CliExit,
 ) -> CliExit {
-    let unpacked = if is_checkout() {
-        None
-    } else {
-        screen.print_info(BookMessage::NoBook.text(screen.lang));
-        let parent = std::env::temp_dir();
-        match UnpackedBook::unpack_in(&parent) {
-            Ok(unpacked) => Some(unpacked),
-            Err(error) => {
-                return write_error_mapper(&parent.display().to_string())(error).report(screen);
-            }
-        }
+    let unpacked = match (!is_checkout()).then(|| unpack_book(screen)).transpose() {
+        Ok(unpacked) => unpacked,
+        Err(exit) => return exit,
     };
     let root = unpacked.as_ref().map_or(Path::new("."), UnpackedBook::root);
     let mut book = BookSources::read(root);

@@ -11,6 +11,7 @@ use crate::cli::engine_fingerprint::BuildIdentity;
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::atomic_write;
 use crate::cli::output::console::CliScreen;
+use crate::cli::output::temporary_dirs::uninterrupted;
 use crate::texts::book_command::{BookMessage, SiteMessage};
 use crate::texts::cli::CliMessage;
 use crate::texts::output_files::OutputFileText;
@@ -89,8 +90,9 @@ impl BookSiteTarget {
         let out = &self.folder;
         let (new, old) = (atomic_write::temporary_name(out), atomic_write::temporary_name(out));
         let built = atomic_write::with_parent_dirs(out, || {
-            let built =
-                self.write(root, editions, &new).and_then(|()| replace_dir(&new, out, &old));
+            uninterrupted(|dirs| dirs.push(new.clone()));
+            let written = self.write(root, editions, &new);
+            let built = uninterrupted(|_| written.and_then(|()| replace_dir(&new, out, &old)));
             let _ = std::fs::remove_dir_all(&new);
             built
         });

@@ -92,6 +92,8 @@ fn grade_submissions(matches: &ArgMatches, screen: &mut CliScreen) -> Result<Cli
         screen.write_line(&table::to_json(&ids, &rows, grader.class.is_some()).to_string());
     } else if matches.get_flag("csv") {
         screen.write(&table::to_csv(&ids, &rows));
+        let notices = rows.iter().filter_map(|row| row.student.workspace_notice(lang));
+        notices.for_each(|notice| screen.error(&notice));
     } else {
         table::print_table(&ids, &rows, screen);
     }

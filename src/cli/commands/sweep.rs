@@ -125,7 +125,7 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     if let Some(text) = validate_args(&args, matches, screen.lang) {
         return report_error(&text, CliExit::Usage, screen);
     }
-    screen.is_json = format != SweepFormat::Text;
+    screen.is_json = format == SweepFormat::Json;
     let result = shards::parse_shard_mode(matches, screen).and_then(|mode| match mode {
         ShardMode::Unsharded => run_unsharded(&args, screen),
         ShardMode::Shard(shard, folder) => run_shard(&args, (shard, &folder), screen),

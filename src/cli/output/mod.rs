@@ -8,3 +8,5 @@ pub(super) mod io_error_messages;
 pub(super) mod newer_format_files;
 pub(super) mod owner_only_file;
 pub(super) mod progress;
+pub(super) mod temporary_dirs;
+pub(super) mod termination_signals;

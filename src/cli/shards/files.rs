@@ -12,6 +12,7 @@ use serde_json::Value;
 
 use crate::kernel::Digest;
 use crate::texts::shards::ShardText;
+use crate::texts::version_compatibility::VersionCompatibilityMessage;
 use crate::texts::{Key as _, Lang};
 
 use super::{JobShard, MAX_SHARDS, ShardedJob};
@@ -101,6 +102,21 @@ impl ShardFileError {
     }
 }
 
+/// Refuses a job file of another format, which must be neither misread nor replaced.
+fn check_job_version(file: &Path, text: &str, lang: Lang) -> Result<(), String> {
+    let stored: Value =
+        serde_json::from_str(text.trim_start_matches('\u{feff}')).unwrap_or_default();
+    let Some(found) = stored["schema"].as_str().filter(|schema| *schema != JOB_SCHEMA) else {
+        return Ok(());
+    };
+    let args = [("found", found), ("known", JOB_SCHEMA)];
+    Err(format!(
+        "{}: {}",
+        file.display(),
+        VersionCompatibilityMessage::LaterFormat.fill(lang, &args)
+    ))
+}
+
 /// A job's output directory.
 pub(super) struct ShardDirectory {
     path: PathBuf,
@@ -127,6 +143,7 @@ impl ShardDirectory {
             Err(error) if error.kind() == ErrorKind::AlreadyExists => {
                 let stored = read_text_file::read(&file).map_err(failed)?;
                 if stored != text {
+                    check_job_version(&file, &stored, lang)?;
                     let other = serde_json::from_str::<JobFile<Value>>(&stored).ok();
                     if let Some(other) = other.filter(|other| other.job != identity) {
                         return Err(other_job_message(path, &other.job, &identity, lang));
@@ -158,6 +175,7 @@ impl ShardDirectory {
         let damaged = || no_job(ShardText::Damaged.text(lang));
         let text = read_text_file::read(&file)
             .map_err(|error| no_job(&describe_io_error(&error, lang)))?;
+        check_job_version(&file, &text, lang)?;
         let JobFile::<Value> { job: stored, description, .. } =
             serde_json::from_str(&text).map_err(|_| damaged())?;
         let folder = path.display().to_string();

@@ -30,9 +30,21 @@ pub(super) struct Student {
     /// The student's workspace, which is the directory that contains the `alistirmalar` (exercises)
     /// directory.
     pub(super) workspace: Option<PathBuf>,
+    /// Further workspaces, which are not graded.
+    pub(super) other_workspaces: Vec<PathBuf>,
 }
 
 impl Student {
+    /// Says which workspace is graded, if there are several.
+    pub(super) fn workspace_notice(&self, lang: Lang) -> Option<String> {
+        let graded = self.workspace.as_ref().filter(|_| !self.other_workspaces.is_empty())?;
+        let others: Vec<_> =
+            self.other_workspaces.iter().map(|path| path.to_string_lossy()).collect();
+        let args = [("graded", graded.display().to_string()), ("others", others.join(", "))];
+        let text = GradeCommandText::SeveralWorkspaces.fill(lang, &args);
+        Some(format!("{}: {text}", self.name).replace(char::is_control, " "))
+    }
+
     pub(super) fn has_started(&self, id: &str) -> bool {
         self.workspace.as_ref().is_some_and(|folder| folder.join(WORKSPACE_DIR).join(id).is_dir())
     }
@@ -40,9 +52,10 @@ impl Student {
 
 /// Returns one student per subdirectory, sorted by name.
 pub(super) fn find_students(folder: &Path) -> io::Result<Vec<Student>> {
-    let student = |path: PathBuf| Student {
-        name: path.file_name().unwrap_or_default().to_string_lossy().into_owned(),
-        workspace: find_workspace(&path, MAX_DEPTH),
+    let student = |path: PathBuf| {
+        let mut workspaces = find_workspaces(&path, MAX_DEPTH).into_iter();
+        let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
+        Student { name, workspace: workspaces.next(), other_workspaces: workspaces.collect() }
     };
     Ok(subfolders(folder)?.into_iter().map(student).collect())
 }
@@ -61,12 +74,13 @@ fn subfolders(folder: &Path) -> io::Result<Vec<PathBuf>> {
     Ok(folders)
 }
 
-fn find_workspace(folder: &Path, depth: usize) -> Option<PathBuf> {
-    if folder.join(WORKSPACE_DIR).is_dir() {
-        return Some(folder.to_owned());
+fn find_workspaces(folder: &Path, depth: usize) -> Vec<PathBuf> {
+    let mut found = Vec::from_iter(folder.join(WORKSPACE_DIR).is_dir().then(|| folder.to_owned()));
+    if let Some(depth) = depth.checked_sub(1) {
+        let children = subfolders(folder).unwrap_or_default();
+        found.extend(children.iter().flat_map(|child| find_workspaces(child, depth)));
     }
-    let depth = depth.checked_sub(1)?;
-    subfolders(folder).ok()?.iter().find_map(|child| find_workspace(child, depth))
+    found
 }
 
 /// Runs `prova learn ID --once --json` in a student's directory. Each grade gets its own process, so that one

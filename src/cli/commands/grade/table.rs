@@ -23,8 +23,11 @@ fn passed_count(row: &StudentGrades) -> usize {
 /// Formats the grades in the `prova.class/1` schema.
 pub(super) fn to_json(ids: &[&str], rows: &[StudentGrades], has_class_seeds: bool) -> Value {
     let student = |row: &StudentGrades| {
+        let others = row.student.other_workspaces.iter().map(|path| path.to_string_lossy());
         json!({
             "name": row.student.name, "handed_in": row.student.workspace.is_some(),
+            "folder": row.student.workspace.as_ref().map(|path| path.to_string_lossy()),
+            "other_folders": others.collect::<Vec<_>>(),
             "passed": passed_count(row), "of": ids.len(), "exercises": row.grades,
         })
     };
@@ -99,6 +102,7 @@ pub(super) fn print_table(ids: &[&str], rows: &[StudentGrades], screen: &mut Cli
     let marks = ["passed", "failed"].map(|result| (result, result_symbol(result, screen)));
     screen.write_line(&GradeCommandText::Legend.fill(lang, &marks));
     for (row, name) in rows.iter().zip(&names) {
+        row.student.workspace_notice(lang).iter().for_each(|notice| screen.write_line(notice));
         if row.student.workspace.is_none() {
             screen.write_line(&format!("{name}: {}", GradeCommandText::NoWork.text(lang)));
         }

@@ -66,9 +66,8 @@ impl ScenarioChecker<'_> {
             }
             Ok(_) => return,
         };
-        // Release 0.1.0 accepted `-w` as a key or a value, and its scenarios must still load.
-        let diagnostic =
-            if reason == OUTPUT_FORMAT_ERROR { Diagnostic::warning } else { Diagnostic::error };
+        let still_loads = reason == OUTPUT_FORMAT_ERROR || has_legacy_operand(&command.value);
+        let diagnostic = if still_loads { Diagnostic::warning } else { Diagnostic::error };
         let diagnostic = diagnostic(&contradictions::BAD_ETCDCTL, self.location(command.span));
         self.push_diagnostic(diagnostic.arg("command", command.value.as_str()).arg("why", reason));
     }
@@ -81,4 +80,18 @@ impl ScenarioChecker<'_> {
             self.push_diagnostic(diagnostic.arg("target", target.value.to_string()));
         }
     }
+}
+
+/// Whether only the spelling of a key or value is invalid. Release 0.1.0 split the line at white space and
+/// took every word without `--` as it stood, and its scenarios must still load.
+fn has_legacy_operand(command: &str) -> bool {
+    let words = command.trim().trim_start_matches("etcdctl ").split_whitespace();
+    let (flags, words): (Vec<&str>, Vec<&str>) = words.partition(|word| word.starts_with("--"));
+    let plain = match words.as_slice() {
+        [verb @ ("get" | "del"), _] => format!("{verb} key"),
+        ["put", _, _] => "put key value".to_owned(),
+        _ => return false,
+    };
+    let parses = |line: &str| line.parse::<EtcdctlCommandLine>().is_ok();
+    !parses(command) && parses(&format!("{plain} {}", flags.join(" ")))
 }

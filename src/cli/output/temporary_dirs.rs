@@ -1,0 +1,47 @@
+//! Removes temporary directories when a signal ends the process, which runs no destructors.
+
+#![expect(
+    clippy::disallowed_methods,
+    clippy::disallowed_types,
+    reason = "a second thread cleans up while the first is busy"
+)]
+
+use std::path::PathBuf;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::{Arc, Mutex, Once, PoisonError};
+use std::time::Duration;
+
+use super::termination_signals::termination_signals;
+
+static DIRS: Mutex<Vec<PathBuf>> = Mutex::new(Vec::new());
+/// The first thread may add files during a removal.
+const MAX_REMOVALS: usize = 100;
+
+/// Runs `work`, which may list directories to remove on a signal. A signal waits for it to finish, and after
+/// a signal it does not start.
+pub(crate) fn uninterrupted<T>(work: impl FnOnce(&mut Vec<PathBuf>) -> T) -> T {
+    static WATCHER: Once = Once::new();
+    WATCHER.call_once(|| {
+        let received = Arc::new(AtomicUsize::new(0));
+        let watched = received.clone();
+        if std::thread::Builder::new().spawn(move || clean_up_on_signal(&watched)).is_ok() {
+            for signal in termination_signals() {
+                let number = usize::try_from(signal).unwrap_or_default();
+                let _ = signal_hook::flag::register_usize(signal, received.clone(), number);
+            }
+        }
+    });
+    work(&mut DIRS.lock().unwrap_or_else(PoisonError::into_inner))
+}
+
+fn clean_up_on_signal(received: &AtomicUsize) {
+    while received.load(Ordering::SeqCst) == 0 {
+        std::thread::sleep(Duration::from_millis(50));
+    }
+    let dirs = DIRS.lock().unwrap_or_else(PoisonError::into_inner);
+    let remaining = std::iter::from_fn(|| dirs.iter().find(|dir| dir.exists()));
+    remaining.take(MAX_REMOVALS).for_each(|dir| drop(std::fs::remove_dir_all(dir)));
+    let signal = i32::try_from(received.load(Ordering::SeqCst)).unwrap_or_default();
+    let _ = signal_hook::low_level::emulate_default_handler(signal);
+    signal_hook::low_level::exit(128 + signal);
+}
