@@ -12,7 +12,7 @@ crate::texts! {
         Paused { tr: "saati duraklatılmış olarak başlatır", en: "Start with the clock paused" },
         Port { tr: "127.0.0.1 üzerindeki port; 0 (varsayılan) boş bir port seçer", en: "Port on 127.0.0.1; 0, the default, picks a free one" },
         KubeconfigToWrite { tr: "yazılacak kubeconfig; varsayılan: .prova/kubeconfig", en: "Kubeconfig to write; default: .prova/kubeconfig" },
-        Save { tr: "çıkarken oturumu bu adla senaryo olarak kaydeder", en: "Save the session as this scenario on exit" },
+        Save { tr: "oturumu bu adla senaryo olarak kaydeder; varsayılan: .prova/serve-N.ron", en: "Save the session as this scenario; default: .prova/serve-N.ron" },
         Json { tr: "hazır olunca adresi ve kubeconfig yolunu tek satır JSON olarak yazar", en: "When ready, print the address and the kubeconfig as one line of JSON" },
         Ready {
             tr: "Küme {server} adresinde hazır. Başka bir pencereye şunu yapıştırın:",
@@ -88,6 +88,28 @@ crate::texts! {
             tr: "kubectl'in argümanları -- işaretinden sonra yazılır: prova kubectl first-pod -- get pods",
             en: "the arguments of kubectl come after --: prova kubectl first-pod -- get pods",
         },
+        Resume {
+            tr: "kaydedilmiş bir oturumu sonundan sürdürür; dosya verilmezse .prova içindeki en yenisini",
+            en: "Continue a saved session at its end; without a file, the newest in .prova",
+        },
+        Resumed { tr: "{file} oturumu {now} anından sürüyor", en: "continuing {file} at {now}" },
+        NoSession {
+            tr: ".prova içinde kaydedilmiş oturum yok; dosyayı belirtin: prova serve --resume oturum.ron",
+            en: "there is no saved session in .prova; name its file: prova serve --resume session.ron",
+        },
+        ResumeUsage {
+            tr: "--resume tek bir oturum dosyası (.ron) alır; bildirimleri sunucu başladıktan sonra kubectl ile uygulayın",
+            en: "--resume takes one session file (.ron); apply manifests with kubectl once the server runs",
+        },
+        NotWritten {
+            tr: "{error}; son değişiklikler şimdilik yalnızca bellekte. Yazma yeniden denenecek; başka bir yere kaydetmek için: prova clock save DOSYA",
+            en: "{error}; the latest changes are only in memory for now. Writing is retried; to save elsewhere: prova clock save FILE",
+        },
+        OnlyKubectl {
+            tr: "bir vakada küme yalnızca kubectl ile değiştirilebilir; örnek: prova clock do 'kubectl(\"get pods\")'",
+            en: "in an incident only kubectl may change the cluster; example: prova clock do 'kubectl(\"get pods\")'",
+        },
+        CommandTimedOut { tr: "kubectl {limit} sanal süre sonunda hâlâ bekliyordu", en: "kubectl was still waiting after {limit} of virtual time" },
         StillWaits {
             tr: "kubectl {limit} sanal süre sonunda hâlâ bekliyordu; süreyi --limit ile değiştirebilirsiniz",
             en: "kubectl was still waiting after {limit} of virtual time; --limit changes that",

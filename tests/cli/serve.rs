@@ -17,6 +17,7 @@ use crate::{
 };
 
 mod raw_requests;
+mod sessions;
 
 const CONFIG_MAPS: &str = "/api/v1/namespaces/default/configmaps";
 const SECOND: u64 = 1_000_000_000;

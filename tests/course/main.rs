@@ -1,9 +1,11 @@
 //! The course: exercises, quizzes, the book, its search, and the language of all texts.
 
+mod accidents;
 mod book;
 mod class;
 mod exercises;
 mod figures;
+mod graders;
 mod language;
 mod learn;
 mod manifest_exercises;

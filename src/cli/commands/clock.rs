@@ -75,7 +75,10 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
             Some(saved) => {
                 saved.iter().flatten().for_each(|saved| screen.write_line(&saved.text(lang)))
             }
-            None => screen.write_line(&format_status(&reply, lang)),
+            None => {
+                screen.write(reply["output"].as_str().unwrap_or_default());
+                screen.write_line(&format_status(&reply, lang));
+            }
         },
         Err((error, exit)) => return report_failure(screen, &error, exit),
     }

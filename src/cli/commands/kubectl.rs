@@ -52,7 +52,9 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
             return CliExit::Failed;
         }
     };
-    let (prepared, mut timeline) = match boot_served_cluster::load_timeline(matches, screen) {
+    let files = shared_options::input_paths(matches);
+    let (prepared, mut timeline) = match boot_served_cluster::load_timeline(&files, matches, screen)
+    {
         Ok(opened) => opened,
         Err(exit) => return exit,
     };

@@ -8,20 +8,23 @@ use prova_http::Kubeconfig;
 use serde_json::json;
 
 use crate::lab::Timeline;
+use crate::scenario::load::classify_manifest_name;
 use crate::texts::serve::ServeCommandText;
 use crate::texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
 use crate::cli::clap_command_tree::{flag, option, positional_arg, subcommand, value_name};
 use crate::cli::exit_codes::CliExit;
+use crate::cli::output::atomic_write;
 use crate::cli::output::console::CliScreen;
 use crate::cli::output::io_error_messages::describe_io_error;
 use crate::cli::serving::boot_served_cluster::{self, report_failure};
 use crate::cli::serving::real_time_pacing::{PacingClock, Speed};
-use crate::cli::serving::save_as_scenario::ServedSession;
+use crate::cli::serving::save_as_scenario::{ServedSession, newest_session};
+use crate::cli::serving::session_recorder::SessionRecorder;
 use crate::cli::serving::shutdown_signals::catch_signals;
 use crate::cli::serving::{TimelineServer, kubeconfig_location};
-use crate::cli::shared_options;
+use crate::cli::{number_format, shared_options};
 
 pub(super) const VERB: SubcommandSpec = SubcommandSpec { name: "serve", alias: "sun", define, run };
 
@@ -35,6 +38,13 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
         .arg(port.help(ServeCommandText::Port.text(lang)))
         .arg(kubeconfig_arg(lang, ServeCommandText::KubeconfigToWrite))
         .arg(option(lang, ("save", "kaydet"), "DOSYA", ServeCommandText::Save))
+        .arg(
+            flag(lang, "resume", Some("surdur"), ServeCommandText::Resume)
+                // These would change the past, and with it the pod names that the session's steps use.
+                .conflicts_with_all(
+                    boot_served_cluster::scenario_args(lang).map(|arg| arg.get_id().clone()),
+                ),
+        )
         .arg(flag(lang, "json", None, ServeCommandText::Json))
 }
 
@@ -62,20 +72,23 @@ fn serve(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExit, CliExi
         lang,
     )
     .map_err(|error| report_failure(screen, &error, CliExit::Io))?;
-    let (prepared, mut timeline) = boot_served_cluster::load_timeline(matches, screen)?;
+    let resumed =
+        matches.get_flag("resume").then(|| session_to_resume(matches, screen)).transpose()?;
+    let files =
+        resumed.clone().map_or_else(|| shared_options::input_paths(matches), |file| vec![file]);
+    let (prepared, mut timeline) = boot_served_cluster::load_timeline(&files, matches, screen)?;
     let (session, save) =
         (ServedSession::new(&prepared), shared_options::string_value(matches, "save"));
-    match session.check_can_save(
-        &timeline,
-        &save.clone().unwrap_or_else(|| session.unused_name()),
-        lang,
-    ) {
-        Err(error) if save.is_some() => return Err(report_failure(screen, &error, CliExit::Io)),
-        Err(error) => screen.print_info(&error),
-        Ok(()) => {}
-    }
+    let recorder = create_recorder(&session, &timeline, save, resumed.as_deref(), screen)?;
     prepared.remarks.iter().for_each(|remark| screen.print_info(remark));
-    boot_served_cluster::boot_cluster(&mut timeline);
+    if let Some(file) = resumed {
+        let args =
+            [("file", file), ("now", number_format::format_timestamp(lang, prepared.plan.until))];
+        screen.print_info(&ServeCommandText::Resumed.fill(lang, &args));
+        timeline.seek(prepared.plan.until);
+    } else {
+        boot_served_cluster::boot_cluster(&mut timeline);
+    }
 
     let speed = matches.get_one::<Speed>("speed").copied().unwrap_or(Speed::Times(1));
     let clock = PacingClock::new(speed, matches.get_flag("paused"));
@@ -85,6 +98,7 @@ fn serve(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExit, CliExi
             let args = [("port", port.to_string()), ("reason", describe_io_error(&error, lang))];
             report_failure(screen, &ServeCommandText::CannotListen.fill(lang, &args), CliExit::Io)
         })?;
+    server.recorder = recorder;
     let shutdown = catch_signals();
     kubeconfig_location::write(&path, &config, lang)
         .map_err(|error| report_failure(screen, &error, CliExit::Io))?;
@@ -95,11 +109,50 @@ fn serve(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExit, CliExi
         server.wait();
         server.clock.tick(&mut timeline);
         server.poll(&mut timeline);
+        if let Some(warning) = server.recorder.as_mut().and_then(|recorder| recorder.warning.take())
+        {
+            screen.error(&warning);
+        }
     }
-    let exit = save_on_exit(&server.into_session(), &timeline, save, screen);
+    let exit = save_on_exit(server, &timeline, screen);
     // The process is about to exit, and dropping a large cluster would take seconds.
     std::mem::forget(timeline);
     Ok(exit)
+}
+
+fn session_to_resume(matches: &ArgMatches, screen: &mut CliScreen) -> Result<String, CliExit> {
+    let found = match shared_options::input_paths(matches).as_slice() {
+        [] => newest_session().ok_or((ServeCommandText::NoSession, CliExit::Io)),
+        [file] if classify_manifest_name(file) != Some(true) && !Path::new(file).is_dir() => {
+            Ok(file.clone())
+        }
+        _ => Err((ServeCommandText::ResumeUsage, CliExit::Usage)),
+    };
+    found.map_err(|(text, exit)| report_failure(screen, text.text(screen.lang), exit))
+}
+
+/// Returns `None`, after saying so, if the session cannot be saved and no file was asked for.
+fn create_recorder(
+    session: &ServedSession,
+    timeline: &Timeline,
+    save: Option<String>,
+    resumed: Option<&str>,
+    screen: &mut CliScreen,
+) -> Result<Option<SessionRecorder>, CliExit> {
+    let resolve = |name: &str| atomic_write::resolve_symlinks(Path::new(name));
+    let continues_file = save
+        .as_deref()
+        .zip(resumed)
+        .is_some_and(|(save, resumed)| resolve(save) == resolve(resumed));
+    let name = save.clone().filter(|_| !continues_file).unwrap_or_else(|| session.unused_name());
+    match session.check_can_save(timeline, &name, screen.lang) {
+        Ok(()) => Ok(Some(SessionRecorder::new(save, continues_file, screen.lang))),
+        Err(error) if save.is_some() => Err(report_failure(screen, &error, CliExit::Io)),
+        Err(error) => {
+            screen.print_info(&error);
+            Ok(None)
+        }
+    }
 }
 
 fn print_connection_info(config: &Kubeconfig, path: &Path, json: bool, screen: &mut CliScreen) {
@@ -122,26 +175,25 @@ fn print_connection_info(config: &Kubeconfig, path: &Path, json: bool, screen: &
     screen.flush();
 }
 
-/// Saves the session if `--save` was given or anything changed, and reports it on stderr.
+/// Completes the session's files and reports them on stderr.
 fn save_on_exit(
-    session: &ServedSession,
+    mut server: TimelineServer,
     timeline: &Timeline,
-    save: Option<String>,
     screen: &mut CliScreen,
 ) -> CliExit {
-    if save.is_none() && !session.is_changed(timeline) {
-        return CliExit::Success;
-    }
     let (lang, mut exit) = (screen.lang, CliExit::Success);
-    // If the requested file cannot be written, fall back to the default location.
-    for file in save.into_iter().chain([session.unused_name()]) {
-        match session.save(timeline, &file, lang) {
-            Ok(saved) => {
-                saved.iter().for_each(|saved| screen.print_info(&saved.text(lang)));
-                break;
-            }
-            Err(error) => exit = report_failure(screen, &error, CliExit::Io),
-        }
+    let recorder =
+        server.recorder.take().unwrap_or_else(|| SessionRecorder::new(None, false, lang));
+    let session = server.into_session();
+    let mut saved = recorder.finish(&session, timeline.known());
+    if let Err(error) = &saved {
+        exit = report_failure(screen, error, CliExit::Io);
     }
+    // The other locations may be on another disk.
+    let temporary = std::env::temp_dir().join(format!("prova-serve-{}.ron", std::process::id()));
+    for file in [session.unused_name(), temporary.display().to_string()] {
+        saved = saved.or_else(|_| session.save(timeline, &file, lang));
+    }
+    saved.iter().flatten().for_each(|saved| screen.print_info(&saved.text(lang)));
     exit
 }

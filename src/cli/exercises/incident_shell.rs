@@ -261,6 +261,7 @@ pub(crate) fn serve_incident(exercise: &Exercise, screen: &mut CliScreen) -> Res
                 CliExit::Io,
             )
         })?;
+    server.is_incident = true;
     let shutdown = shutdown_signals::catch_signals();
     kubeconfig_location::write(&path, &config, lang)
         .map_err(|error| report_failure(screen, &error, CliExit::Io))?;

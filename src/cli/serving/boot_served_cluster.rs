@@ -36,21 +36,21 @@ pub(crate) fn scenario_args(lang: Lang) -> impl Iterator<Item = Arg> {
     overrides.chain([shared_options::kustomize_arg(lang)])
 }
 
-/// Loads the files on the command line and returns a timeline at time zero.
+/// Loads `files` with the options on the command line and returns a timeline at time zero.
 ///
 /// Errors: the exit code, after printing the error.
 pub(crate) fn load_timeline(
+    files: &[String],
     matches: &ArgMatches,
     screen: &mut CliScreen,
 ) -> Result<(PreparedPlan, Timeline), CliExit> {
-    let (files, overrides) =
-        (shared_options::input_paths(matches), shared_options::parse_overrides(matches));
+    let overrides = shared_options::parse_overrides(matches);
     let prepared = if files.is_empty() {
         let (name, text) = (EMPTY_SCENARIO.0.to_owned(), EMPTY_SCENARIO.1.to_owned());
         let sources = InputSources::from_recorded_texts(OrderedMap::from([(name.clone(), text)]));
         load_resolved(vec![name], &overrides, sources, false, screen)?
     } else {
-        load_inputs(&files, &overrides, false, screen)?
+        load_inputs(files, &overrides, false, screen)?
     };
     let mut plan = Plan::clone(&prepared.plan);
     plan.until = plan.until.max(END);

@@ -4,10 +4,7 @@ use prova_protocol::message::{Credential, Request, Response};
 use serde_json::{Value, json};
 
 use crate::kernel::{SimTime, Span};
-use crate::lab::{Timeline, UserAction};
-use crate::scenario::check::LiveClusterState;
-use crate::scenario::insert_source_entry::has_comment;
-use crate::scenario::load::{parse_action_with_objects, parse_live_action};
+use crate::lab::Timeline;
 use crate::texts::cli::CliMessage;
 use crate::texts::serve::ServeCommandText;
 use crate::texts::{Key as _, Lang};
@@ -15,7 +12,6 @@ use crate::texts::{Key as _, Lang};
 use super::TimelineServer;
 use super::real_time_pacing::{Speed, advance_one_slice, time_after};
 use super::save_as_scenario::SavedScenarioFile;
-use crate::cli::input_sources::InputSources;
 
 /// The base path of the clock endpoints.
 pub(crate) const CLOCK_PATH: &str = "/prova/v1/clock";
@@ -25,11 +21,11 @@ enum ClockRequest {
     Pause,
     Play(Option<Speed>),
     Goto(SimTime),
-    Do(Box<UserAction>),
+    Do(String),
     Save(String),
 }
 
-fn bad_request(message: String) -> Response {
+pub(super) fn bad_request(message: String) -> Response {
     Response::failure(400, "BadRequest", &message)
 }
 
@@ -48,7 +44,7 @@ impl TimelineServer {
                 .map_err(|error| bad_request(format!("the body is not JSON: {error}")))?;
             let lang = body.get("lang").and_then(Value::as_str).and_then(Lang::from_code);
             let lang = lang.unwrap_or(Lang::En);
-            let command = self.parse_command(request, &body, timeline, lang)?;
+            let command = Self::parse_command(request, &body, timeline, lang)?;
             self.execute(id, command, timeline, lang)
         });
         if let Ok(Some(response)) | Err(response) = response {
@@ -71,7 +67,6 @@ impl TimelineServer {
     }
 
     fn parse_command(
-        &self,
         request: &Request,
         body: &Value,
         timeline: &Timeline,
@@ -100,11 +95,7 @@ impl TimelineServer {
             ("POST", Some("/goto")) => ClockRequest::Goto(
                 SimTime::ZERO + span("time")?.min(timeline.end().since(SimTime::ZERO)),
             ),
-            ("POST", Some("/do")) => {
-                let action =
-                    self.parse_action(text("step")?, timeline, lang).map_err(bad_request)?;
-                ClockRequest::Do(Box::new(action))
-            }
+            ("POST", Some("/do")) => ClockRequest::Do(text("step")?.to_owned()),
             ("POST", Some("/save")) => ClockRequest::Save(text("file")?.to_owned()),
             _ => {
                 let message = format!(
@@ -113,29 +104,6 @@ impl TimelineServer {
                 return Err(Response::failure(404, "NotFound", &message));
             }
         })
-    }
-
-    /// Parses a scenario step and validates it against the current cluster.
-    fn parse_action(
-        &self,
-        step: &str,
-        timeline: &Timeline,
-        lang: Lang,
-    ) -> Result<UserAction, String> {
-        let run = timeline.run();
-        let done = run.actions().iter().map(|(_, action)| &action.action).collect();
-        parse_live_action(
-            step,
-            &LiveClusterState { plan: run.plan(), done, cluster: run.sim().world() },
-            lang,
-        )?;
-        if has_comment(step) {
-            // A comment would hide the rest of its line in the saved session.
-            return Err(ServeCommandText::NoComment.text(lang).to_owned());
-        }
-        let (action, objects) =
-            parse_action_with_objects(step, self.session.name(), &InputSources::new(lang), lang)?;
-        Ok(UserAction { objects, ..UserAction::new(action, step) })
     }
 
     /// Executes a clock command. Returns `None` if the response is deferred until the clock reaches the
@@ -169,11 +137,7 @@ impl TimelineServer {
                 timeline.seek(at);
                 self.on_rewind(timeline);
             }
-            ClockRequest::Do(action) => {
-                if let Some(abandoned) = timeline.act_on_new_branch(*action) {
-                    self.session.keep_branch(&abandoned);
-                }
-            }
+            ClockRequest::Do(step) => return self.do_step(id, &step, timeline, lang),
             ClockRequest::Save(file) => {
                 let saved = self.session.save(timeline, &file, lang);
                 let saved = saved.map_err(|error| Response::failure(409, "Conflict", &error))?;
@@ -182,7 +146,7 @@ impl TimelineServer {
                 return Ok(Some(Response::json(200, &body)));
             }
         }
-        Ok(Some(self.status_response(timeline)))
+        Ok(Some(Response::json(200, &self.status(timeline))))
     }
 
     /// Advances the simulation toward the requested time for one time slice. Watch clients receive all
@@ -196,27 +160,27 @@ impl TimelineServer {
         }
         if is_reached {
             self.jump = None;
-            let status = self.status_response(timeline);
+            let status = Response::json(200, &self.status(timeline));
             self.server.respond(id, status);
         }
     }
 
     /// Invariant: when a client receives this response, the state of the API port (open or closed) matches
     /// the reported time.
-    fn status_response(&mut self, timeline: &Timeline) -> Response {
+    pub(super) fn status(&mut self, timeline: &Timeline) -> Value {
+        self.record(timeline);
         self.sync_listening_state(timeline);
         let now = timeline.run().now();
-        let status = json!({
+        json!({
             "schema": "prova.clock/1",
             "now_ns": now.as_nanos(),
             "furthest_ns": timeline.frontier().at.max(now).as_nanos(),
             "paused": self.clock.is_paused,
             "speed": self.clock.speed.to_string(),
             "steps": timeline.actions().len(),
-            "branches": self.session.branch_count(),
+            "branches": self.session.branches.len(),
             "digest": timeline.run().sim().digest().to_string(),
-        });
-        Response::json(200, &status)
+        })
     }
 }
 

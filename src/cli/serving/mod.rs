@@ -7,7 +7,8 @@
 //! |---|---|
 //! | `mod` | requests between the HTTP server and the timeline; timeouts; the time offset |
 //! | `real_time_pacing` | pacing virtual time against the wall clock |
-//! | `clock_endpoints` | the endpoints under `/prova/v1/` |
+//! | `clock_endpoints` `clock_steps` | the endpoints under `/prova/v1/`; the steps of `clock do` |
+//! | `session_recorder` `growing_scenario` | writing the session as it goes |
 //! | `kubeconfig_location` | writing and finding the kubeconfig |
 //! | `kubectl_driver` `shutdown_signals` | running the built-in kubectl; signals that stop the server |
 //! | `save_as_scenario` `boot_served_cluster` | saving a session and its branches; a timeline without an end |
@@ -16,10 +17,13 @@
 
 pub(super) mod boot_served_cluster;
 pub(super) mod clock_endpoints;
+mod clock_steps;
+mod growing_scenario;
 pub(super) mod kubeconfig_location;
 pub(super) mod kubectl_driver;
 pub(super) mod real_time_pacing;
 pub(super) mod save_as_scenario;
+pub(super) mod session_recorder;
 pub(super) mod shutdown_signals;
 
 use std::collections::BTreeMap;
@@ -32,8 +36,10 @@ use crate::api::meta::EPOCH_UNIX_SECS;
 use crate::kernel::SimTime;
 use crate::lab::{ClientOutput, OpenClientRequests, Timeline};
 
+use clock_steps::RunningCommand;
 use real_time_pacing::PacingClock;
 use save_as_scenario::ServedSession;
+use session_recorder::SessionRecorder;
 
 /// Source: kubernetes/apiserver:pkg/server/config.go `RequestTimeout`.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(60);
@@ -49,6 +55,12 @@ const MAX_EVENTS_PER_POLL: usize = 64;
 pub(super) struct TimelineServer {
     /// Controls whether and how fast simulated time advances. Clients can also change these settings.
     pub(super) clock: PacingClock,
+    /// Invariant: a change is recorded before any client is told of it.
+    pub(super) recorder: Option<SessionRecorder>,
+    /// Whether only API requests may change the cluster, because an incident's journal holds nothing else.
+    pub(super) is_incident: bool,
+    /// The kubectl commands of `clock do`, by request.
+    commands: BTreeMap<u64, RunningCommand>,
     session: ServedSession,
     server: HttpServer,
     clients: OpenClientRequests,
@@ -84,6 +96,9 @@ impl TimelineServer {
         let (server, kubeconfig) = HttpServer::start_https(port, &users)?;
         let mut started = TimelineServer {
             clock,
+            recorder: None,
+            is_incident: false,
+            commands: BTreeMap::new(),
             session,
             server,
             clients: OpenClientRequests::default(),
@@ -102,7 +117,7 @@ impl TimelineServer {
     pub(super) fn wait(&mut self) {
         let is_due =
             |open: &OpenRequest| !open.is_stream && open.since.elapsed() < FAST_POLL_WINDOW;
-        let timeout = if self.jump.is_some() {
+        let timeout = if self.jump.is_some() || self.clock.is_paused && !self.commands.is_empty() {
             Duration::ZERO
         } else if self.open.values().any(is_due) {
             self.clock.sleep_duration().min(Duration::from_millis(1))
@@ -127,6 +142,7 @@ impl TimelineServer {
             }
         }
         self.continue_jump(timeline);
+        self.continue_commands(timeline);
         self.send_responses(timeline);
         self.sync_listening_state(timeline);
         self.expire_requests();
@@ -135,6 +151,7 @@ impl TimelineServer {
     /// Must be called after the timeline is rewound or switches to another branch.
     pub(super) fn on_rewind(&mut self, timeline: &Timeline) {
         self.clients.mark_rewound();
+        self.interrupt_commands();
         self.update_time_offset(timeline);
     }
 
@@ -156,12 +173,18 @@ impl TimelineServer {
     fn cancel(&mut self, id: u64) {
         self.open.remove(&id);
         self.clients.cancel(id);
+        self.commands.remove(&id);
         self.jump.take_if(|(waiting, _)| *waiting == id);
     }
 
     fn send_responses(&mut self, timeline: &mut Timeline) {
         let is_paused = self.clock.is_paused && self.jump.is_none();
-        for (id, output) in self.clients.poll(timeline, is_paused) {
+        let outputs = self.clients.poll(timeline, is_paused);
+        for branch in self.clients.take_branches() {
+            self.session.keep_branch(&branch);
+        }
+        self.record(timeline);
+        for (id, output) in outputs {
             if !matches!(output, ClientOutput::Head(_) | ClientOutput::Data(_)) {
                 self.open.remove(&id);
             }
@@ -176,8 +199,11 @@ impl TimelineServer {
                 ClientOutput::Refused => self.server.abort_connection(id),
             }
         }
-        for branch in self.clients.take_branches() {
-            self.session.keep_branch(&branch);
+    }
+
+    fn record(&mut self, timeline: &Timeline) {
+        if let Some(recorder) = &mut self.recorder {
+            recorder.record(&self.session, timeline.known());
         }
     }
 

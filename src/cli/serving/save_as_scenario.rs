@@ -9,15 +9,16 @@ use serde_json::{Value, json};
 use crate::kernel::{OrderedMap, SimTime};
 use crate::lab::{Run, Timeline};
 use crate::scenario::Overrides;
+use crate::scenario::inline_manifests::inline_scenario;
 use crate::scenario::insert_source_entry::{rebase_paths, with_field};
 use crate::scenario::load::load;
-use crate::scenario::source::{ReadError, Sources as _};
 use crate::scenario::source_from_arguments::{ScenarioSource, scenario_source};
 use crate::texts::cli::CliMessage;
 use crate::texts::serve::ServeCommandText;
 use crate::texts::{Key as _, Lang};
 
-use crate::cli::input_sources::{InputSources, check_extension};
+use super::growing_scenario::format_until;
+use crate::cli::input_sources::{InputSources, check_extension, list_dir};
 use crate::cli::output::file_error::write_error_mapper;
 use crate::cli::output::{atomic_write, owner_only_file};
 use crate::cli::prepared_run::PreparedPlan;
@@ -32,7 +33,7 @@ pub(crate) struct ServedSession {
     /// scenario remains valid.
     until: SimTime,
     /// The latest state of each abandoned branch.
-    branches: Vec<Run>,
+    pub(super) branches: Vec<Run>,
 }
 
 #[derive(Debug, Deserialize, Serialize)]
@@ -62,6 +63,8 @@ impl ServedSession {
         let names: Vec<&str> = prepared.names.iter().map(String::as_str).collect();
         let scenario =
             scenario_source(&names, &prepared.overrides, &prepared.plan, &prepared.sources);
+        let scenario =
+            scenario.map(|source| inline_scenario(source, &prepared.plan, &prepared.sources));
         ServedSession { scenario, until: prepared.plan.until, branches: Vec::new() }
     }
 
@@ -75,15 +78,6 @@ impl ServedSession {
         if !timeline.actions().is_empty() {
             self.branches.push(timeline.known().clone());
         }
-    }
-
-    pub(super) fn branch_count(&self) -> usize {
-        self.branches.len()
-    }
-
-    /// Whether the session has actions or branches beyond the scenario.
-    pub(crate) fn is_changed(&self, timeline: &Timeline) -> bool {
-        !timeline.actions().is_empty() || !self.branches.is_empty()
     }
 
     /// Checks that a session can be saved under this name.
@@ -127,45 +121,68 @@ impl ServedSession {
     ) -> Result<Vec<SavedScenarioFile>, String> {
         self.check_can_save(timeline, file, lang)?;
         let runs = std::iter::once(timeline.known()).chain(&self.branches);
-        let mut saved_files = Vec::new();
         for (run, file) in runs.zip(self.file_names(file)) {
-            let text = self.scenario_text(run, &file, lang)?;
-            owner_only_file::create(Path::new(&file), text.as_bytes()).map_err(|error| {
-                if error.kind() == ErrorKind::AlreadyExists {
-                    CliMessage::FileThere.fill(lang, &[("file", &file)])
-                } else {
-                    write_error_mapper(&file)(error).text(lang)
-                }
-            })?;
-            saved_files.push((run, file, text));
+            self.create_file(run, &file, lang)?;
         }
-        // Running to the end can be slow, so all files are written first.
-        let saved = |(run, file, text): (&Run, String, String)| {
+        Ok(self.describe_files(timeline.known(), self.file_names(file), lang))
+    }
+
+    pub(super) fn create_file(&self, run: &Run, file: &str, lang: Lang) -> Result<(), String> {
+        let text = self.scenario_text(run, file, lang)?;
+        owner_only_file::create(Path::new(file), text.as_bytes()).map_err(|error| {
+            if error.kind() == ErrorKind::AlreadyExists {
+                CliMessage::FileThere.fill(lang, &[("file", file)])
+            } else {
+                write_error_mapper(file)(error).text(lang)
+            }
+        })
+    }
+
+    /// Describes the files of `run` and of the branches. This runs each to its end, which can be slow.
+    pub(super) fn describe_files(
+        &self,
+        run: &Run,
+        files: impl Iterator<Item = String>,
+        lang: Lang,
+    ) -> Vec<SavedScenarioFile> {
+        let describe = |(run, file): (&Run, String)| {
             let mut run = run.clone();
             run.play_until(self.end_time(&run));
-            let valid = is_valid_scenario(&relative_to_cwd(&file), &text, lang);
-            SavedScenarioFile { file, digest: run.sim().digest().to_string(), valid }
+            let loaded = load(
+                &[relative_to_cwd(&file).as_str()],
+                &Overrides::default(),
+                &InputSources::new(lang),
+            );
+            SavedScenarioFile {
+                file,
+                digest: run.sim().digest().to_string(),
+                valid: loaded.value.is_some(),
+            }
         };
-        Ok(saved_files.into_iter().map(saved).collect())
+        std::iter::once(run).chain(&self.branches).zip(files).map(describe).collect()
     }
 
     /// Returns the file names under which the session and its branches are saved.
-    fn file_names(&self, file: &str) -> impl Iterator<Item = String> + use<> {
-        let stem = Path::new(file).with_extension("").to_string_lossy().into_owned();
-        let branches =
-            (1..=self.branches.len()).map(move |number| format!("{stem}-branch-{number}.ron"));
+    fn file_names(&self, file: &str) -> impl Iterator<Item = String> {
+        let branches = (1..=self.branches.len()).map(move |number| branch_name(file, number));
         std::iter::once(file.to_owned()).chain(branches)
     }
 
-    fn end_time(&self, run: &Run) -> SimTime {
-        run.actions().iter().map(|(at, _)| at).fold(run.now().max(self.until), SimTime::max)
+    /// Invariant: `run` is the furthest state of its branch, so it has performed all its actions.
+    pub(super) fn end_time(&self, run: &Run) -> SimTime {
+        run.now().max(self.until)
     }
 
     /// Renders a run as scenario source for `file`.
-    fn scenario_text(&self, run: &Run, file: &str, lang: Lang) -> Result<String, String> {
+    pub(super) fn scenario_text(
+        &self,
+        run: &Run,
+        file: &str,
+        lang: Lang,
+    ) -> Result<String, String> {
         let unsavable = || ServeCommandText::Unsavable.text(lang).to_owned();
         let ScenarioSource { name, text } = self.scenario.as_ref().ok_or_else(unsavable)?;
-        let until = format!("\"{}\"", self.end_time(run).since(SimTime::ZERO));
+        let until = format_until(self.end_time(run));
         let text = with_field(text, &["until"], &until);
         let text = text.and_then(|text| run.actions().written_into(&text)).ok_or_else(unsavable)?;
         let file = relative_to_cwd(file);
@@ -189,12 +206,18 @@ fn format_with_forward_slashes(path: &Path) -> String {
     path.to_string_lossy().replace(std::path::MAIN_SEPARATOR, "/")
 }
 
-fn is_valid_scenario(file: &str, text: &str, lang: Lang) -> bool {
-    let disk = InputSources::new(lang);
-    let sources = |name: &str| -> Result<String, ReadError> {
-        if name == file { Ok(text.to_owned()) } else { disk.read(name) }
-    };
-    load(&[file], &Overrides::default(), &sources).value.is_some()
+pub(super) fn branch_name(file: &str, number: usize) -> String {
+    format!("{}-branch-{number}.ron", Path::new(file).with_extension("").display())
+}
+
+/// The session in `.prova` that was written last.
+pub(crate) fn newest_session() -> Option<String> {
+    let sessions = list_dir(".prova").ok()?.into_iter().filter_map(|name| {
+        let number: u32 = name.strip_prefix(".prova/serve-")?.strip_suffix(".ron")?.parse().ok()?;
+        let metadata = std::fs::metadata(&name).ok().filter(|metadata| metadata.len() > 0)?;
+        Some((metadata.modified().ok(), number, name))
+    });
+    sessions.max().map(|(_, _, name)| name)
 }
 
 /// Creates a session that resolves manifests but cannot be saved. Only the dashboard knows the scenario

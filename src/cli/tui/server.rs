@@ -1,5 +1,6 @@
 //! The server for `:serve`. The dashboard advances the clock, and `prova clock` controls the dashboard.
 
+use crate::course::incident_journal;
 use crate::dashboard::app::App;
 use crate::dashboard::page_model::Role;
 use crate::texts::Key as _;
@@ -50,10 +51,11 @@ impl DashboardServer {
     /// Handles client requests without blocking. Returns whether the screen changed.
     pub(crate) fn poll(&mut self, app: &mut App) -> bool {
         let Some(server) = &mut self.server else { return false };
-        if app.timeline().is_none() {
+        let Some((name, _)) = app.timeline() else {
             self.stop(app);
             return true;
-        }
+        };
+        server.is_incident = name.ends_with(incident_journal::FILE);
         let before = (!app.is_playing(), Speed::Times(app.speed()));
         (server.clock.is_paused, server.clock.speed) = before;
         self.is_busy = app.serve(|timeline, is_rewound| {

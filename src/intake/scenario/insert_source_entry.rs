@@ -117,6 +117,12 @@ pub fn with_nodes(text: &str, count: u32) -> Option<String> {
     with_field(text, &["cluster", "nodes"], &format!("[{counted}]"))
 }
 
+/// The span of the value of a top-level field.
+#[doc(hidden)]
+pub fn field_span(text: &str, name: &str) -> Option<Span> {
+    Some(find_field(&parse_tree(text)?, name)?.span)
+}
+
 fn find_field<'n>(node: &'n SyntaxNode, name: &str) -> Option<&'n SyntaxNode> {
     node.entries().iter().find(|entry| entry.key == name).map(|entry| &entry.value)
 }

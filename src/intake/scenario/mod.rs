@@ -18,7 +18,7 @@
 //! | `settings` | resolves setting names |
 //! | `manifest` | strict parsing of Kubernetes YAML |
 //! | `yaml` `ron` `syntax_tree` `source` `diagnostic` | parsers and diagnostics, re-exported from `prova-syntax` |
-//! | `insert_source_entry` `remove_source_entry` | adds and removes entries in scenario source |
+//! | `insert_source_entry` `remove_source_entry` `inline_manifests` | adds, removes and inlines entries in scenario source |
 //! | `source_from_arguments` | generates scenario source from command-line arguments |
 //! | `caveats` | unsimulated behavior that could change a verdict |
 //!
@@ -32,6 +32,8 @@ pub mod default_scenario;
 pub mod dump;
 pub mod expect;
 pub mod faults;
+#[doc(hidden)]
+pub mod inline_manifests;
 pub mod insert_source_entry;
 pub mod load;
 pub mod manifest;

@@ -149,7 +149,7 @@ fn manifest_reference(name: &str, manifest: &str, sources: &dyn Sources) -> Opti
     Some(format!("{path:?}"))
 }
 
-fn format_inline(text: &str) -> String {
+pub(super) fn format_inline(text: &str) -> String {
     let longest = text.split('"').map(|rest| rest.len() - rest.trim_start_matches('#').len());
     let hashes = "#".repeat(longest.max().unwrap_or(0) + 1);
     format!("inline(r{hashes}\"{text}\"{hashes})")
@@ -176,7 +176,7 @@ fn apply_overrides(text: String, overrides: &Overrides) -> Option<String> {
     })
 }
 
-fn reproduces_plan(source: &ScenarioSource, plan: &Plan, sources: &dyn Sources) -> bool {
+pub(super) fn reproduces_plan(source: &ScenarioSource, plan: &Plan, sources: &dyn Sources) -> bool {
     let read = |name: &str| -> Result<String, ReadError> {
         if name == source.name { Ok(source.text.clone()) } else { sources.read(name) }
     };

@@ -94,11 +94,18 @@ impl UserActions {
     pub fn written_into(&self, scenario: &str) -> Option<String> {
         let mut all: Vec<(SimTime, &UserAction)> = self.iter().collect();
         all.sort_by_key(|(at, _)| *at);
-        let step = |(at, action): (SimTime, &UserAction)| {
-            format!("(at: \"{}\", do: {})", format_seconds(at), action.words)
-        };
-        append_list_entries(scenario, "steps", all.into_iter().map(step))
+        append_list_entries(scenario, "steps", all.into_iter().map(format_step))
     }
+
+    /// The actions from index `number` on, as entries of a scenario's `steps`.
+    #[doc(hidden)]
+    pub fn steps_from(&self, number: usize) -> impl Iterator<Item = String> {
+        self.iter_from(number).map(|(_, at, action)| format_step((at, action)))
+    }
+}
+
+fn format_step((at, action): (SimTime, &UserAction)) -> String {
+    format!("(at: \"{}\", do: {})", format_seconds(at), action.words)
 }
 
 /// Formats a time with nanosecond precision and no trailing zeros: `62.5s`.

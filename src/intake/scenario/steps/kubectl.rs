@@ -31,15 +31,18 @@ struct KubectlStepArgs {
     command: Spanned<String>,
     #[serde(default)]
     stdin: Option<Spanned<ManifestSource>>,
+    /// Stands in for the file that `-f` names.
+    #[serde(default)]
+    contents: Option<Spanned<ManifestSource>>,
 }
 
 impl From<KubectlStepArgs> for RunKubectl {
-    fn from(KubectlStepArgs { command, stdin }: KubectlStepArgs) -> RunKubectl {
+    fn from(KubectlStepArgs { command, stdin, contents }: KubectlStepArgs) -> RunKubectl {
         let args = prova_kubectl::split_shell_words(&command.value).unwrap_or_default();
         let file = manifest_files(&args).into_iter().find(|file| *file != "-");
         let file = file
             .map(|file| Spanned { value: ManifestSource::File(file.into()), span: command.span });
-        RunKubectl { manifest: file.or(stdin), command }
+        RunKubectl { manifest: contents.or(file).or(stdin), command }
     }
 }
 

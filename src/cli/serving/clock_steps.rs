@@ -1,0 +1,164 @@
+//! Performs the steps of `prova clock do`, and reports whether the cluster accepted them.
+
+use prova_protocol::message::Response;
+
+use crate::kernel::{SimTime, Span};
+use crate::lab::{KubectlProgress, KubectlSession, Timeline, UserAction};
+use crate::scenario::check::LiveClusterState;
+use crate::scenario::inline_manifests::inline_step;
+use crate::scenario::insert_source_entry::has_comment;
+use crate::scenario::load::{parse_action, parse_action_with_objects, parse_live_action};
+use crate::scenario::schema::ManifestSource;
+use crate::scenario::steps::Action;
+use crate::texts::serve::ServeCommandText;
+use crate::texts::{Key as _, Lang};
+
+use super::TimelineServer;
+use super::clock_endpoints::bad_request;
+use super::real_time_pacing::{advance_one_slice, time_after};
+use crate::cli::input_sources::InputSources;
+
+/// The virtual time that a command may wait, as for `prova kubectl`.
+const COMMAND_LIMIT: Span = Span::mins(15);
+/// How far a paused clock advances between two polls of a waiting command.
+const POLL_INTERVAL: Span = Span::millis(50);
+
+/// A `kubectl` step. It runs as a client, so its writes are journaled as requests and its reads are not.
+#[derive(Debug)]
+pub(super) struct RunningCommand {
+    session: KubectlSession,
+    manifest: String,
+    deadline: SimTime,
+    lang: Lang,
+}
+
+impl RunningCommand {
+    /// Returns what the command printed once it has ended, as an error if it failed.
+    fn poll(&mut self, timeline: &mut Timeline) -> Option<Result<String, String>> {
+        let failure = loop {
+            match self.session.poll(timeline) {
+                KubectlProgress::Exited(code) => break (code != 0).then(String::new),
+                KubectlProgress::Waiting if timeline.run().now() < self.deadline => return None,
+                KubectlProgress::Waiting => {
+                    let args = [("limit", COMMAND_LIMIT.to_string())];
+                    break Some(ServeCommandText::CommandTimedOut.fill(self.lang, &args));
+                }
+                KubectlProgress::NeedsManifests(name) => {
+                    self.session
+                        .provide_files(Ok(vec![(name, self.manifest.clone().into_bytes())]));
+                }
+                KubectlProgress::NeedsFile(_) | KubectlProgress::NeedsEdit(_) => {
+                    self.session
+                        .provide_files(Err("a step has no input but its manifest".to_owned()));
+                }
+            }
+        };
+        let (stdout, stderr) = self.session.take_output();
+        Some(match failure {
+            Some(reason) => Err([stdout, stderr, reason].concat()),
+            None => Ok([stderr, stdout].concat()),
+        })
+    }
+}
+
+fn step_failed(message: &str) -> Response {
+    Response::failure(422, "Invalid", message.trim_end().trim_start_matches("error: "))
+}
+
+impl TimelineServer {
+    /// Returns `None` if the response is deferred until a command ends.
+    pub(super) fn do_step(
+        &mut self,
+        id: u64,
+        step: &str,
+        timeline: &mut Timeline,
+        lang: Lang,
+    ) -> Result<Option<Response>, Response> {
+        let action = self.parse_step(step, timeline, lang).map_err(bad_request)?;
+        if let Action::Kubectl(kubectl) = &action.action {
+            let args = prova_kubectl::split_shell_words(&kubectl.command.value);
+            let session = args.and_then(|args| KubectlSession::new(&args)).map_err(bad_request)?;
+            let manifest = match kubectl.manifest.as_ref().map(|manifest| &manifest.value) {
+                Some(ManifestSource::Inline(text)) => text.clone(),
+                Some(ManifestSource::File(_) | ManifestSource::Many(_)) | None => {
+                    let documents =
+                        action.objects.iter().map(|object| format!("---\n{}\n", object.to_json()));
+                    documents.collect::<Vec<_>>().concat()
+                }
+            };
+            let deadline = time_after(timeline, COMMAND_LIMIT);
+            self.commands.insert(id, RunningCommand { session, manifest, deadline, lang });
+            return Ok(None);
+        }
+        if self.is_incident {
+            return Err(bad_request(ServeCommandText::OnlyKubectl.text(lang).to_owned()));
+        }
+        let (abandoned, rejection) = timeline.act_and_foresee_rejection(action);
+        abandoned.iter().for_each(|branch| self.session.keep_branch(branch));
+        let status = self.status(timeline);
+        rejection.map_or(Ok(Some(Response::json(200, &status))), |error| Err(step_failed(&error)))
+    }
+
+    /// Parses a step, validates it against the current cluster, and puts its manifest's text into it.
+    fn parse_step(
+        &self,
+        step: &str,
+        timeline: &Timeline,
+        lang: Lang,
+    ) -> Result<UserAction, String> {
+        let run = timeline.run();
+        let done = run.actions().iter().map(|(_, action)| &action.action).collect();
+        parse_live_action(
+            step,
+            &LiveClusterState { plan: run.plan(), done, cluster: run.sim().world() },
+            lang,
+        )?;
+        if has_comment(step) {
+            // A comment would hide the rest of its line in the saved session.
+            return Err(ServeCommandText::NoComment.text(lang).to_owned());
+        }
+        let (scenario, disk) = (self.session.name(), InputSources::new(lang));
+        let (action, objects) = parse_action_with_objects(step, scenario, &disk, lang)?;
+        let step = inline_step(
+            step,
+            &action,
+            scenario,
+            &InputSources::from_recorded_texts(disk.loaded_texts()),
+        );
+        Ok(UserAction { objects, ..UserAction::new(parse_action(&step, lang)?, step) })
+    }
+
+    /// Answers the commands that have ended. A paused clock advances for the others, as it does for a write.
+    pub(super) fn continue_commands(&mut self, timeline: &mut Timeline) {
+        for (id, mut command) in std::mem::take(&mut self.commands) {
+            let outcome = command.poll(timeline);
+            command
+                .session
+                .take_branches()
+                .iter()
+                .for_each(|branch| self.session.keep_branch(branch));
+            let Some(outcome) = outcome else {
+                self.commands.insert(id, command);
+                continue;
+            };
+            let mut status = self.status(timeline);
+            let response = outcome.map(|output| {
+                status["output"] = output.into();
+                Response::json(200, &status)
+            });
+            self.server.respond(id, response.unwrap_or_else(|error| step_failed(&error)));
+        }
+        if self.clock.is_paused && !self.commands.is_empty() {
+            let goal = time_after(timeline, POLL_INTERVAL);
+            advance_one_slice(timeline, goal);
+            self.update_time_offset(timeline);
+        }
+    }
+
+    pub(super) fn interrupt_commands(&mut self) {
+        for id in std::mem::take(&mut self.commands).into_keys() {
+            let message = "the clock went back while this command was running";
+            self.server.respond(id, Response::failure(409, "Conflict", message));
+        }
+    }
+}

@@ -1,0 +1,76 @@
+//! A scenario file to which steps are added in place, at a cost that does not grow with the file.
+//!
+//! The file has blank space at the end of `steps`. A step is written there behind `//`, and overwriting those
+//! two bytes commits it.
+//!
+//! Invariant: wherever the process is killed or a write fails, the file is a complete scenario.
+
+use std::fs::{File, OpenOptions};
+use std::io::{self, ErrorKind, Seek as _, SeekFrom, Write as _};
+use std::ops::Range;
+use std::path::Path;
+
+use crate::kernel::SimTime;
+use crate::scenario::insert_source_entry::field_span;
+
+/// The room for the value of `until`.
+const UNTIL_BYTES: usize = 48;
+const MIN_BLANK_BYTES: usize = 16 * 1024;
+
+/// Creates or replaces a file atomically.
+pub(super) type WriteFile = fn(&Path, &[u8]) -> io::Result<()>;
+
+#[derive(Debug)]
+pub(super) struct GrowingScenario {
+    file: File,
+    until_offset: usize,
+    blank: Range<usize>,
+}
+
+/// The value of a scenario's `until`.
+pub(super) fn format_until(end: SimTime) -> String {
+    format!("\"{}\"", end.since(SimTime::ZERO))
+}
+
+impl GrowingScenario {
+    /// Writes a scenario whose `steps` end with a comma. The blank space is as large as the text, so that all
+    /// rewrites together take linear time.
+    pub(super) fn write(path: &Path, text: &str, write: WriteFile) -> io::Result<GrowingScenario> {
+        let until = field_span(text, "until").ok_or(ErrorKind::InvalidData)?;
+        let (before, after) = (&text[..until.start], &text[until.end..]);
+        let text = format!("{before}{:UNTIL_BYTES$}{after}", &text[until.start..until.end]);
+        let steps = field_span(&text, "steps").ok_or(ErrorKind::InvalidData)?;
+        let (before, after) = text.split_at(text[..steps.end - 1].trim_end().len());
+        let write_with = |size: usize| {
+            write(path, [before, &" ".repeat(size), after].concat().as_bytes()).map(|()| size)
+        };
+        // A nearly full disk may still have room for the text alone.
+        let size = write_with(text.len().max(MIN_BLANK_BYTES)).or_else(|_| write_with(0))?;
+        Ok(GrowingScenario {
+            file: OpenOptions::new().write(true).open(path)?,
+            until_offset: until.start + if until.start > steps.start { size } else { 0 },
+            blank: before.len()..before.len() + size,
+        })
+    }
+
+    pub(super) fn set_until(&mut self, end: SimTime) -> io::Result<()> {
+        self.write_at(self.until_offset, &format!("{:UNTIL_BYTES$}", format_until(end)))
+    }
+
+    /// Errors: the step does not fit into the blank space or on one line, or an I/O error.
+    pub(super) fn push_step(&mut self, step: &str) -> io::Result<()> {
+        let line = format!("\n//      {step},");
+        if line.len() > self.blank.len() || step.contains(['\n', '\r']) {
+            return Err(ErrorKind::InvalidInput.into());
+        }
+        self.write_at(self.blank.start, &line)?;
+        self.write_at(self.blank.start + 1, "  ")?;
+        self.blank.start += line.len();
+        Ok(())
+    }
+
+    fn write_at(&mut self, offset: usize, text: &str) -> io::Result<()> {
+        self.file.seek(SeekFrom::Start(offset as u64))?;
+        self.file.write_all(text.as_bytes())
+    }
+}

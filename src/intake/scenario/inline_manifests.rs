@@ -1,0 +1,78 @@
+//! Replaces references to manifests with their text, so that a session does not depend on files that change.
+
+use super::insert_source_entry::{parse_scenario, strip_bom};
+use super::plan::{Plan, step_manifest};
+use super::schema::ManifestSource;
+use super::source::{Sources, Span, resolve_relative_path};
+use super::source_from_arguments::{ScenarioSource, format_inline, reproduces_plan};
+use super::steps::Action;
+use super::syntax_tree::spanned::Spanned;
+
+/// A part of the source and its new text.
+type Replacement = (Span, String);
+/// Returns the `inline(…)` value for a path.
+type Inliner<'i> = &'i dyn Fn(&str) -> Option<String>;
+
+/// Inlines the manifests and catalogue entries of a scenario. A cluster dump can be huge and stays a file.
+pub fn inline_scenario(
+    source: ScenarioSource,
+    plan: &Plan,
+    sources: &dyn Sources,
+) -> ScenarioSource {
+    let text = strip_bom(&source.text);
+    let Some(scenario) = parse_scenario(text) else { return source };
+    let inline = |path: &str| {
+        let text = sources.read(&resolve_relative_path(&source.name, path)).ok()?;
+        Some(format_inline(&strip_bom(&text).replace("\r\n", "\n")))
+    };
+    let listed = scenario.apply.iter().chain(&scenario.programs);
+    let listed = listed.filter_map(|manifest| inline_source(manifest, &inline));
+    let steps = scenario.steps.iter().map(|step| &step.action);
+    let steps = steps.filter_map(|action| inline_action(&action.value, action.span, &inline));
+    let replacements: Vec<Replacement> = listed.chain(steps).collect();
+    if replacements.is_empty() {
+        return source;
+    }
+    let inlined =
+        ScenarioSource { name: source.name.clone(), text: replace_all(text, replacements) };
+    if reproduces_plan(&inlined, plan, sources) { inlined } else { source }
+}
+
+/// Inlines the manifest of `action`, which was parsed from `text`, without adding a line break.
+pub fn inline_step(text: &str, action: &Action, scenario: &str, sources: &dyn Sources) -> String {
+    let inline = |path: &str| {
+        let text = sources.read(&resolve_relative_path(scenario, path)).ok()?;
+        Some(format!("inline({:?})", strip_bom(&text)))
+    };
+    let text = strip_bom(text);
+    replace_all(text, Vec::from_iter(inline_action(action, Span::new(0, text.len()), &inline)))
+}
+
+fn inline_action(action: &Action, span: Span, inline: Inliner<'_>) -> Option<Replacement> {
+    let (replaced, value) = inline_source(step_manifest(action)?, inline)?;
+    // The command line stays as it is, because `answer` refers to it.
+    if let Action::Kubectl(kubectl) = action
+        && kubectl.command.span == replaced
+    {
+        return Some((span, format!("kubectl({:?}, contents: {value})", kubectl.command.value)));
+    }
+    Some((replaced, value))
+}
+
+fn inline_source(source: &Spanned<ManifestSource>, inline: Inliner<'_>) -> Option<Replacement> {
+    match &source.value {
+        ManifestSource::File(path) => Some((source.span, inline(path)?)),
+        ManifestSource::Many(many) => inline_source(&many.manifest, inline),
+        ManifestSource::Inline(_) => None,
+    }
+}
+
+fn replace_all(text: &str, mut replacements: Vec<Replacement>) -> String {
+    replacements.sort();
+    let (mut result, mut copied) = (String::new(), 0);
+    for (span, replacement) in replacements {
+        result.extend([text.get(copied..span.start).unwrap_or_default(), replacement.as_str()]);
+        copied = span.end;
+    }
+    result + text.get(copied..).unwrap_or_default()
+}

@@ -1,0 +1,125 @@
+//! Sessions that are written while the server runs, `--resume`, and the results of `prova clock do`.
+
+use std::os::unix::fs::MetadataExt as _;
+
+use super::{CONFIG_MAPS, ServerProcess, empty_dir, file_mode, replayed_digest};
+use crate::{process_exit_code, prova, stderr_text};
+
+const SESSION: &str = ".prova/serve-1.ron";
+
+fn config_map(name: &str) -> String {
+    format!(
+        "apiVersion: v1\r\nkind: ConfigMap\r\nmetadata: {{name: {name}}}\r\ndata: {{a: 'ş\"#//'}}\r\n"
+    )
+}
+
+fn has_config_map(server: &ServerProcess, name: &str) -> bool {
+    server.get(&format!("{CONFIG_MAPS}/{name}")).0 == 200
+}
+
+#[test]
+fn killed_server_resumes_with_the_same_digest_and_without_its_manifests() {
+    let dir = empty_dir("serve-killed");
+    let write = |name: &str| std::fs::write(dir.join("map.yaml"), config_map(name)).unwrap();
+    write("first");
+    let steps = r#"steps: [(at: "7s", do: kubectl("apply -f map.yaml"))]"#;
+    let text = format!(r#"(title: "t", apply: ["map.yaml"], {steps}, until: "8s")"#);
+    std::fs::write(dir.join("a.ron"), text).unwrap();
+    let server = ServerProcess::start(dir.clone(), &["a.ron", "--paused"]);
+    for (name, step) in
+        [("second", r#"apply("map.yaml")"#), ("third", r#"kubectl("create -f map.yaml")"#)]
+    {
+        write(name);
+        server.run_clock_command(&["do", step]);
+    }
+    server.run_clock_command(&["goto", "15s"]);
+    server.create_config_map("left", "1");
+    server.run_clock_command(&["goto", "12s"]);
+    server.create_config_map("fourth", "1");
+    let live = server.run_clock_command(&["goto", "20s"]);
+    drop(server);
+    std::fs::remove_file(dir.join("map.yaml")).unwrap();
+    assert_eq!(file_mode(&dir.join(SESSION)), 0o600);
+    assert_eq!(live["digest"], replayed_digest(SESSION, &dir));
+
+    let server = ServerProcess::start(dir.clone(), &["--resume", "--paused"]);
+    let resumed = server.run_clock_command(&[]);
+    assert_eq!((&resumed["now_ns"], &resumed["digest"]), (&live["now_ns"], &live["digest"]));
+    let names = ["first", "second", "third", "fourth", "left"];
+    assert_eq!(names.map(|name| has_config_map(&server, name)), [true, true, true, true, false]);
+    server.create_config_map("fifth", "1");
+    assert!(server.stop().contains(&replayed_digest(".prova/serve-2.ron", &dir)));
+    let server =
+        ServerProcess::start(dir, &["--resume", ".prova/serve-1-branch-1.ron", "--paused"]);
+    assert!(has_config_map(&server, "left"));
+}
+
+#[test]
+fn session_file_is_rewritten_only_when_it_has_doubled() {
+    let dir = empty_dir("serve-linear");
+    let server = ServerProcess::start(dir.clone(), &["--paused"]);
+    let mut files = Vec::new();
+    for number in 0..64 {
+        server.create_config_map(&format!("map-{number}"), &"x".repeat(2_000));
+        files.push(std::fs::metadata(dir.join(SESSION)).unwrap().ino());
+    }
+    files.dedup();
+    assert!((2..=5).contains(&files.len()), "{files:?}");
+    drop(server);
+    let args = ["--resume", SESSION, "--save", SESSION, "--paused"];
+    let server = ServerProcess::start(dir.clone(), &args);
+    assert!(has_config_map(&server, "map-0") && has_config_map(&server, "map-63"));
+    server.create_config_map("same-file", "1");
+    assert!(std::fs::read_to_string(dir.join(SESSION)).unwrap().contains("same-file"));
+}
+
+#[test]
+fn failed_write_is_reported_and_repeated() {
+    let dir = empty_dir("serve-unwritable");
+    let server = ServerProcess::start(dir.clone(), &["--paused", "--save", "out/s.ron"]);
+    std::fs::write(dir.join("out"), "").unwrap();
+    server.create_config_map("kept", "1");
+    std::fs::remove_file(dir.join("out")).unwrap();
+    assert!(server.stop().contains("only in memory"));
+    assert!(std::fs::read_to_string(dir.join("out/s.ron")).unwrap().contains("kept"));
+}
+
+#[test]
+fn resume_refuses_what_is_no_session_or_would_change_its_past() {
+    let dir = empty_dir("serve-no-session");
+    for (args, code, part) in [
+        (&[][..], 6, "no saved session"),
+        (&["a.yaml"], 2, "one session"),
+        (&["--seed", "2"], 2, "--seed"),
+    ] {
+        let output = prova(&[&["serve", "--lang", "en", "--resume"], args].concat(), &dir);
+        assert!(
+            process_exit_code(&output) == code && stderr_text(&output).contains(part),
+            "{output:?}"
+        );
+    }
+}
+
+#[test]
+fn clock_do_shows_the_answer_of_a_command_and_fails_with_it() {
+    let server = ServerProcess::start(empty_dir("serve-answers"), &["--paused"]);
+    for (step, part) in [
+        (r#"kubectl("get pod nobody")"#, "\"nobody\" not found"),
+        (r#"kubectl("wait node/n1 --for=condition=DiskPressure --timeout=2s")"#, "timed out"),
+        (
+            r#"apply(inline("{apiVersion: v1, kind: ConfigMap, metadata: {name: a, namespace: nowhere}}"))"#,
+            "\"nowhere\" not found",
+        ),
+    ] {
+        let output =
+            prova(&["clock", "do", step, "--kubeconfig", ".prova/kubeconfig"], &server.dir);
+        assert!(
+            process_exit_code(&output) == 1 && stderr_text(&output).contains(part),
+            "{output:?}"
+        );
+    }
+    // The error of the `apply` is still to come, and is not this step's.
+    server.run_clock_command(&["do", r#"cordon("n1")"#]);
+    let answer = server.run_clock_command(&["do", r#"kubectl("get node n1 -o name")"#]);
+    assert_eq!(answer["output"], "node/n1\n");
+}
