@@ -92,6 +92,8 @@ pub struct Config {
     pub servers: Arc<[Str]>,
     /// The simulated responses of admission webhooks, by name. Default: all webhooks allow everything.
     pub webhooks: Arc<OrderedMap<Str, WebhookResponseSpec>>,
+    /// What admission did to the pods of the cluster dump. Default: nothing.
+    pub observed_mutations: Option<Arc<super::ObservedMutations>>,
 }
 
 impl Default for Config {
@@ -130,6 +132,7 @@ impl Default for Config {
             trusted: Arc::default(),
             servers: Arc::default(),
             webhooks: Arc::default(),
+observed_mutations: None,
         }
     }
 }

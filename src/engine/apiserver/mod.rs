@@ -81,6 +81,7 @@ mod write_txn_result;
 pub use crate::aliases::apiserver::*;
 
 pub use actor::ApiServer;
+pub use admission::{ObservedMutations, PodEdit, injection_requests};
 pub use admission_webhook_calls::WebhookNetwork;
 pub use authorize::WebhookService;
 pub use bootstrap_objects::bootstrap_objects as first_objects;

@@ -55,7 +55,8 @@ pub use kubernetes_versions::{CHANGED_DEFAULTS, ChangedDefault, KubernetesVersio
 pub use message_dispatch::Cluster;
 pub use queries::ElectionGroup;
 pub use settings_by_flag_name::{Configs, SettingError, settings};
-pub use snapshot::InitialSnapshot;
+pub use crate::apiserver::{ObservedMutations, PodEdit, injection_requests};
+pub use snapshot::{InitialSnapshot, LABEL_RESOURCES_FROM};
 pub use spec::{
     CONTAINERD, CRI_O, ClientLocation, ClusterSpec, DEFAULT_ZONE, GroupSpec, HOST_LINK, ImageSpec,
     NodeSpec, OUTSIDE_LINK, OUTSIDE_ZONE, PODS_MAX, TrafficSpec, ZONE_LINK, ZoneLink,

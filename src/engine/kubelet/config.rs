@@ -207,6 +207,7 @@ pub struct NodeProperties {
     pub stands: bool,
     /// Whether pod networking requires a network agent to have run on the node.
     pub awaits_agent: bool,
+    pub dump: Arc<super::DumpEvidence>,
 }
 
 const OS: Str = arcstr::literal!("linux");
@@ -257,6 +258,7 @@ impl NodeProperties {
             devices: Vec::new(),
             stands: false,
             awaits_agent: false,
+dump: Arc::default(),
         }
     }
 

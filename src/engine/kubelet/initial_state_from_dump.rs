@@ -28,6 +28,7 @@ impl WorkerContext {
             worker.reported_container_status(index).and_then(|status| status.state.waiting.clone());
         let Some(waiting) = waiting else { return };
         let (now, config) = (cx.now(), &self.config);
+        let is_stuck = self.is_stuck_since_dump(worker);
         let record = worker.container_record_mut(index);
         if waiting.reason == CRASH_REASON {
             let limits = (config.crash_back_off_initial, config.crash_back_off_max);
@@ -42,7 +43,7 @@ impl WorkerContext {
             let limits = (config.image_back_off_initial, config.image_back_off_max);
             (0..MAX_BACKOFF_DOUBLINGS).for_each(|_| record.pulls.next(limits, now, now));
             record.pull_failed = now;
-        } else {
+        } else if !is_stuck {
             return;
         }
         record.observed.held_back = Some(waiting);

@@ -13,7 +13,7 @@
 //! | `pod_worker_context` | the API client, runtime client and event recorder shared by all workers |
 //! | `pod_worker_state` | per-pod state |
 //! | `pod_updates` | pod additions, updates and deletions |
-//! | `initial_state_from_dump` | kubelet state restored from a cluster dump |
+//! | `initial_state_from_dump` `dump_evidence` | kubelet state restored from a cluster dump |
 //! | `admission` `unsupported_features` | pod admission; features that a plain Linux node lacks |
 //! | `sync_pod` | computing the next action for a pod |
 //! | `volume_mounts` `config_volume_refresh` | mounting and refreshing ConfigMap and Secret volumes; FailedMount |
@@ -50,6 +50,7 @@ mod config_data_cache;
 mod config_volume_refresh;
 mod container_env_vars;
 mod container_status;
+mod dump_evidence;
 mod eviction_manager;
 pub mod eviction_policy;
 mod go_list_format;
@@ -99,6 +100,7 @@ use crate::wire::kubelet_messages::{KubeletIn, KubeletTimer};
 
 pub use admission::{AdmissionRejection, AdmissionRequests, check_pod_admission};
 pub use compute_pod_phase::{has_any_container_started, is_sidecar, pod_phase};
+pub use dump_evidence::DumpEvidence;
 pub use config::{Config, NodeProperties, SETTINGS};
 pub use container_status::{ObservedContainer, PodStatusContext, container_status};
 use pod_worker_context::{KubeletRequestTag, WorkerContext};

@@ -14,7 +14,7 @@ use super::pod_worker_context::WorkerContext;
 use super::pod_worker_state::{PodStage, PodWorker, StatusWriteState, SyncStep};
 use super::restart_policy::LastRun;
 use super::static_pods::is_mirror;
-use super::unsupported_features::check_os_and_sysctls;
+use super::unsupported_features::{check_os, check_sysctls};
 
 impl Kubelet {
     /// Matches the API server's pods with the runtime's sandboxes once both are known.
@@ -142,7 +142,9 @@ impl Kubelet {
                 check_pod_admission(&worker.pod, &node, used).and(ports)
             }
         };
-        if let Err(rejection) = check_os_and_sysctls(&worker.pod.spec).map_or_else(fits, Err)
+        let (spec, facts) = (&worker.pod.spec, &self.worker_cx.facts);
+        let sysctl = check_sysctls(spec).filter(|error| !facts.dump.disproves(&error.message));
+        if let Err(rejection) = check_os(spec, &facts.labels).or(sysctl).map_or_else(fits, Err)
             && !is_exempt
         {
             worker.stage = PodStage::Stopped;

@@ -1,4 +1,4 @@
-//! Pod features that a plain Linux node cannot run or mount: another operating system, unsafe
+//! Pod features that a plain node cannot run or mount: another operating system, unsafe
 //! sysctls, and volumes whose drivers must be installed.
 //!
 //! Simplified: these fields are read from the pod's untyped fields, since nothing else uses them. Drivers
@@ -6,7 +6,7 @@
 
 use serde_json::{Map, Value};
 
-use crate::api::{PodSpec, Str};
+use crate::api::{Labels, PodSpec, Str};
 
 use super::admission::AdmissionRejection;
 
@@ -59,16 +59,19 @@ const UNSUPPORTED_VOLUME_TYPES: [&str; 9] = [
     "storageos",
 ];
 
-/// Rejects a pod that needs another OS or an unsafe sysctl.
-/// Source: kubernetes/kubernetes:pkg/kubelet/lifecycle/predicate.go, pkg/kubelet/sysctl/allowlist.go.
-pub(super) fn check_os_and_sysctls(spec: &PodSpec) -> Option<AdmissionRejection> {
-    let system = spec.rest.at("/os/name").and_then(Value::as_str);
-    if system.is_some_and(|name| name != "linux") {
-        return Some(AdmissionRejection {
-            reason: "PodOSNotSupported".into(),
-            message: "Failed to admit pod as the OS field doesn't match node OS".into(),
-        });
-    }
+/// Rejects a pod that needs another operating system than the node's.
+/// Source: kubernetes/kubernetes:pkg/kubelet/lifecycle/predicate.go.
+pub(super) fn check_os(spec: &PodSpec, node_labels: &Labels) -> Option<AdmissionRejection> {
+    let system = spec.rest.at("/os/name").and_then(Value::as_str)?;
+    (system != node_labels.get("kubernetes.io/os").map_or("linux", Str::as_str)).then(|| AdmissionRejection {
+        reason: "PodOSNotSupported".into(),
+        message: "Failed to admit pod as the OS field doesn't match node OS".into(),
+    })
+}
+
+/// Rejects a pod that needs an unsafe sysctl.
+/// Source: kubernetes/kubernetes:pkg/kubelet/sysctl/allowlist.go.
+pub(super) fn check_sysctls(spec: &PodSpec) -> Option<AdmissionRejection> {
     let settings = spec.rest.at("/securityContext/sysctls").and_then(Value::as_array);
     let names = settings.into_iter().flatten().filter_map(|sysctl| sysctl.get("name")?.as_str());
     let forbidden = names
@@ -126,7 +129,8 @@ mod tests {
     #[test]
     fn non_linux_pods_and_unsafe_sysctls_are_rejected() {
         let reason = |json: Value| {
-            check_os_and_sysctls(&pod_spec_from_json(json)).map(|reason| reason.reason.to_string())
+            let spec = pod_spec_from_json(json);
+check_os(&spec, &Labels::default()).or(check_sysctls(&spec)).map(|reason| reason.reason.to_string())
         };
         let sysctl =
             |name: &str| json!({"securityContext": {"sysctls": [{"name": name, "value": "1"}]}});

@@ -206,7 +206,7 @@ impl Runtime {
         let is_sidecar = container.is_some_and(|container| container.restart_policy.is_some());
         // A server never exits, even as an init container.
         let exits =
-            !container.is_some_and(|container| shell::is_server(&self.config.catalog, container));
+self.known_healthy.is_injected(pod, index) ||            !container.is_some_and(|container| shell::is_server(&self.config.catalog, container));
         if index.is_init(&pod.spec) && !is_sidecar && exits {
             &apps.init
         } else if pod.spec.restart_policy == RestartPolicy::Always
@@ -228,6 +228,10 @@ impl Runtime {
         index: ContainerIndex,
         (rules, lookups): (&ProxyRules, &ServiceLookupLog),
     ) -> Option<CommandBehavior> {
+        // An injected container is repeated without the files and variables that its command needs.
+        if self.known_healthy.is_injected(pod, index) {
+            return None;
+        }
         let links = |name: &str| {
             let found = linked_service(rules, pod, name);
             if found.is_some() {

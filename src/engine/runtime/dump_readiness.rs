@@ -5,14 +5,18 @@
 use std::sync::Arc;
 
 use crate::api::{Container, Kind, Pod, Str, Uid};
-use crate::kernel::OrderedMap;
+use crate::kernel::{OrderedMap, OrderedSet};
 use crate::wire::cri::ContainerIndex;
 
 use crate::programs::{Catalog, shell};
 
-/// The ready containers of a dump, keyed by controller (or pod) UID and container name.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct KnownHealthyContainers(Arc<OrderedMap<(Uid, Str), ReadyContainer>>);
+pub(crate) struct KnownHealthyContainers {
+    /// The ready containers of a dump, keyed by controller (or pod) UID and container name.
+    ready: Arc<OrderedMap<(Uid, Str), ReadyContainer>>,
+    /// The name and image of each container that admission injects. It works in every pod.
+    injected: Arc<OrderedSet<(Str, Str)>>,
+}
 
 /// A ready pod and the index of the container.
 type ReadyContainer = (Arc<Pod>, usize);
@@ -47,6 +51,7 @@ impl KnownHealthyContainers {
     /// Collects the running, ready containers of these pods.
     pub(crate) fn from_pods<'p>(
         pods: impl Iterator<Item = &'p Arc<Pod>>,
+injected: OrderedSet<(Str, Str)>,
     ) -> KnownHealthyContainers {
         let mut ready = OrderedMap::new();
         for pod in pods.filter(|pod| pod.is_ready()) {
@@ -57,14 +62,22 @@ impl KnownHealthyContainers {
                 }
             }
         }
-        KnownHealthyContainers(Arc::new(ready))
+        KnownHealthyContainers { ready: Arc::new(ready), injected: Arc::new(injected) }
+    }
+
+    pub(super) fn is_injected(&self, pod: &Pod, index: ContainerIndex) -> bool {
+        let container = index.of(&pod.spec).filter(|_| !self.injected.is_empty());
+        container.is_some_and(|new| self.injected.contains(&(new.name.clone(), new.image.clone())))
     }
 
     /// Returns whether a container matches one that was ready in the cluster dump, comparing all fields that
     /// affect startup, probes and memory usage.
     pub(super) fn contains(&self, pod: &Pod, index: ContainerIndex) -> bool {
-        let Some(new) = index.of(&pod.spec).filter(|_| !self.0.is_empty()) else { return false };
-        let ready = self.0.get(&(owner_uid(pod), new.name.clone()));
+        let Some(new) = index.of(&pod.spec).filter(|_| !self.ready.is_empty()) else { return false };
+        if self.is_injected(pod, index) {
+            return !index.is_init(&pod.spec) || new.restart_policy.is_some();
+        }
+        let ready = self.ready.get(&(owner_uid(pod), new.name.clone()));
         ready.and_then(|(pod, position)| containers(pod).nth(*position)).is_some_and(|old| {
             (&old.image, &old.command, &old.args) == (&new.image, &new.command, &new.args)
                 && (&old.ports, &old.resources.limits) == (&new.ports, &new.resources.limits)

@@ -1,14 +1,17 @@
 //! The node's image store and image pulls.
 
-use crate::api::{Str, Uid};
+use std::sync::Arc;
+
+use crate::api::{Labels, Str, Uid};
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
-use crate::programs::reference::{permanent_pull_error, public_pull_error};
+use crate::programs::reference::public_pull_error;
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerIndex, PulledImage, RuntimeReply};
 use crate::wire::node_machine_messages::{RuntimeIn, RuntimeTimer};
 
 use super::Runtime;
 use super::config::{ImageModel, lookup_by_image};
+use super::dump_images::{DumpedImages, is_windows};
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct ImageStore {
@@ -20,6 +23,8 @@ pub(super) struct ImageStore {
     all_failing: bool,
     /// Pulls in progress, by ID.
     pulls: OrderedMap<u32, ImagePull>,
+    dumped: Arc<DumpedImages>,
+    is_on_windows: bool,
 }
 
 #[derive(Clone, Debug)]
@@ -97,6 +102,10 @@ impl ImageStore {
 }
 
 impl Runtime {
+    pub(crate) fn set_image_platform(&mut self, node_labels: &Labels, dumped: Arc<DumpedImages>) {
+        (self.images.is_on_windows, self.images.dumped) = (is_windows(node_labels), dumped);
+    }
+
     /// Returns the reason why an image can never be pulled, if any. Images that the scenario configures are
     /// exempt from this check.
     fn permanent_pull_error(&self, image: &str) -> Option<String> {
@@ -104,7 +113,8 @@ impl Runtime {
             || lookup_by_image(&self.config.apps.by_image, image).is_some();
         let needs_registry = self.config.images.public && !self.images.contains(image);
         let absent = || public_pull_error(image).filter(|_| needs_registry);
-        permanent_pull_error(image).or_else(absent).filter(|_| !is_configured)
+        let error = self.images.dumped.pull_error(image, self.images.is_on_windows);
+ error.or_else(absent).filter(|_| !is_configured)
     }
 
     pub(super) fn send_image_status(

@@ -45,6 +45,7 @@ mod cri_calls;
 mod data_plane;
 mod derive_program_model;
 mod dns_resolver;
+mod dump_images;
 mod dump_readiness;
 mod endpoint_selection;
 mod handler_execution;
@@ -83,6 +84,7 @@ pub use actual_container_state::PodActivity;
 pub use config::{AppModels, Config, ImageModel, ImageOverrides, SETTINGS};
 use container_process::ContainerProcess;
 pub use dns_resolver::DnsLookupMode;
+pub(crate) use dump_images::DumpedImages;
 pub(crate) use dump_readiness::KnownHealthyContainers;
 use image_store::ImageStore;
 #[doc(hidden)]

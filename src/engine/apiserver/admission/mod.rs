@@ -17,6 +17,7 @@ mod limit_ranger;
 mod mutating_admission_policy;
 mod namespace_lifecycle;
 mod node_restriction;
+mod observed_mutations;
 mod persistent_volume_claim_resize;
 mod pod_resize_validator;
 mod pod_security;
@@ -44,6 +45,7 @@ use super::watchcache::KindCache;
 
 pub(super) use admission_webhooks::WebhookCall;
 pub(super) use default_toleration_seconds::Tolerations;
+pub use observed_mutations::{ObservedMutations, PodEdit, injection_requests};
 pub(super) use registrations::{AdmissionRegistrations, KINDS as REGISTRATIONS};
 
 /// The admission operation. Posting a subresource (`binding`, `eviction`) is also a create.
@@ -93,6 +95,7 @@ pub(super) struct AdmissionContext<'a> {
     /// The registered webhooks and policies.
     pub(super) registrations: &'a AdmissionRegistrations,
     pub(super) disabled: &'a PluginNames,
+    pub(super) observed: Option<&'a ObservedMutations>,
     /// The authorization state, for CEL expressions that use `authorizer`.
     pub(super) authorizer: Option<AuthzContext<'a>>,
 }
@@ -230,7 +233,13 @@ pub(super) fn admit(
 ) -> Result<(), AdmissionStop> {
     let reinvocations = reinvocation::ReinvocationTracker::default();
     let call = &Attributes { reinvocations: Some(&reinvocations), ..*call };
-    if run_mutating_pass(call, object.as_deref_mut(), trace)? {
+    let observed = call.context.observed.filter(|_| call.is_object_creation());
+    let submitted = observed.and_then(|_| object.as_deref().cloned());
+    let mut is_changed = run_mutating_pass(call, object.as_deref_mut(), trace)?;
+    if let Some(((observed, submitted), object)) = observed.zip(submitted).zip(object.as_deref_mut()) {
+        is_changed |= observed.admit(call, &submitted, object)?;
+    }
+    if is_changed {
         run_mutating_pass(&Attributes { is_reinvocation: true, ..*call }, object, trace)?;
     }
     Ok(())
@@ -467,6 +476,7 @@ mod tests {
                 registrations: &registrations,
                 disabled: &PluginNames::default(),
                 authorizer: None,
+observed: None,
             },
         })
     }

@@ -40,8 +40,11 @@ impl ActorBuilder<'_> {
         let objects = self.spec.snapshot.iter().flat_map(|snapshot| &snapshot.objects);
         let proxy_is_pod =
             self.has_system_pods() || objects.filter_map(Pod::of).any(|pod| is_kube_proxy(pod));
+        let dump = self.spec.snapshot.clone().unwrap_or_default();
+        let evidence = Arc::new(crate::kubelet::DumpEvidence::new(&dump.objects, dump.stuck_pods.clone()));
+        let images = Arc::new(crate::runtime::DumpedImages::from_objects(&dump.objects));
         let build = |(n, node): (u32, &NodeSpec)| {
-            let facts = Arc::new(self.node_facts(n, node));
+            let facts = Arc::new(NodeProperties { dump: evidence.clone(), ..self.node_facts(n, node) });
             let runtime = facts.runtime;
             let machine = crate::runtime::MachineSpec {
                 node: node.name.clone(),
@@ -63,9 +66,11 @@ impl ActorBuilder<'_> {
                 .with_policies(self.spec.network_policies)
                 .with_ingresses(self.spec.ingresses)
                 .with_gateways(self.spec.gateways);
+            let mut runtime = Runtime::new(runtime_config.clone(), machine);
+            runtime.set_image_platform(&facts.labels, images.clone());
             NodeActors {
                 kubelet: Shared::new(Kubelet::new(kubelet_config.clone(), facts, balancer)),
-                runtime: Shared::new(Runtime::new(runtime_config.clone(), machine)),
+                runtime: Shared::new(runtime),
                 proxy: Shared::new(proxy),
             }
         };
@@ -100,7 +105,11 @@ impl ActorBuilder<'_> {
             node.ephemeral_storage,
             QuantityFormat::BinarySI,
         );
-        for (name, units) in &node.extended {
+        let model = node.labels.get(super::super::LABEL_RESOURCES_FROM).and_then(|host| {
+            let hostname = &well_known_constants::LABEL_HOSTNAME;
+            self.nodes.iter().find(|other| other.labels.get(hostname).unwrap_or(&other.name) == host)
+        });
+        for (name, units) in &model.unwrap_or(node).extended {
             add(name.clone(), *units, QuantityFormat::DecimalSI);
         }
         facts.registers = node.registers;

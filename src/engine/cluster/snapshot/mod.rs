@@ -12,7 +12,7 @@ use std::sync::Arc;
 use crate::api::{
     ConditionStatus, Container, Kind, Node, Object, Pod, Resource, Str, Uid, well_known_constants,
 };
-use crate::apiserver::etcd_keys;
+use crate::apiserver::{ObservedMutations, etcd_keys};
 use crate::etcd::store::MvccStore;
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::kubelet::container_name;
@@ -24,6 +24,9 @@ use super::message_dispatch::Cluster;
 
 pub(super) use implied_objects::stable_uid;
 
+/// The label that gives a new node the extended resources, such as GPUs, of the dumped node with this hostname.
+pub const LABEL_RESOURCES_FROM: &str = "prova/resources-from";
+
 /// The state of an existing cluster from which a run starts.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct InitialSnapshot {
@@ -33,6 +36,12 @@ pub struct InitialSnapshot {
     pub habits: OrderedMap<(Uid, Str), AppModelOverrides>,
     /// Images that cannot be pulled.
     pub lost_images: OrderedSet<Str>,
+    /// The pods that had long failed to start.
+    pub stuck_pods: OrderedSet<Uid>,
+    /// What admission did to the pods, if anything.
+    pub mutations: Option<Arc<ObservedMutations>>,
+    /// The kinds that the dump contains, without those that have only placeholders.
+    pub dumped_kinds: OrderedSet<Kind>,
 }
 
 impl InitialSnapshot {
@@ -92,7 +101,8 @@ impl InitialSnapshot {
         // Trust only pods imported from a real cluster dump, not the system pods of a new cluster. A dump is
         // recognized by its Node objects.
         if self.objects.iter().any(|object| object.kind() == Kind::Node) {
-            let proven = KnownHealthyContainers::from_pods(self.objects.iter().filter_map(Pod::of));
+            let injected = self.mutations.iter().flat_map(|all| all.working_containers.iter()).cloned();
+            let proven = KnownHealthyContainers::from_pods(self.objects.iter().filter_map(Pod::of), injected.collect());
             cluster
                 .nodes
                 .iter_mut()

@@ -1,5 +1,5 @@
 //! Infers program behavior from a dump's container statuses: crash-looping containers keep crashing, unready
-//! ones stay unready, and running jobs keep running.
+//! ones stay unready, stuck pods stay stuck, and running jobs keep running.
 
 use serde::Deserialize as _;
 use serde_json::Value as Json;
@@ -31,6 +31,7 @@ pub(super) struct BehaviorCollector {
     /// The controller of each Job.
     jobs: OrderedMap<Uid, Option<Uid>>,
     missing_images: OrderedSet<Str>,
+    pub(super) stuck_pods: OrderedSet<Uid>,
 }
 
 impl BehaviorCollector {
@@ -52,6 +53,7 @@ impl BehaviorCollector {
             }
         }
         let Some(uid) = uid_at(pod, &["metadata", "uid"]) else { return };
+        self.stuck_pods.extend(is_stuck_before_start(pod, dumped_at).then_some(uid));
         if let Some(owner) = controller {
             *self.pods.entry(owner).or_default() += 1;
         }
@@ -101,6 +103,30 @@ impl BehaviorCollector {
     }
 }
 
+/// Whether the pod has been unready for longer than a start takes.
+fn is_long_unready(pod: &Json, dumped_at: u64) -> bool {
+    let mut conditions = pod["status"]["conditions"].as_array().into_iter().flatten();
+    let ready = conditions.find(|condition| condition["type"] == "Ready");
+    let since = ready.and_then(|condition| timestamp_at(condition, &["lastTransitionTime"]));
+    let since = since.or_else(|| timestamp_at(pod, &["metadata", "creationTimestamp"]));
+    ready.is_none_or(|condition| condition["status"] != "True")
+        && since.is_some_and(|since| dumped_at.saturating_sub(since) > STUCK_AFTER_NANOS)
+}
+
+/// Whether the pod has long waited for a node, a sandbox or a container, and no other inference explains why.
+fn is_stuck_before_start(pod: &Json, dumped_at: u64) -> bool {
+    let is_explained = |status: &Json| {
+        let [reason, message] = ["reason", "message"].map(|field| str_at(status, &["state", "waiting", field]));
+        reason == "CrashLoopBackOff"
+            || IMAGE_PULL_ERRORS.contains(&reason)
+            || reason == "CreateContainerConfigError" && message.ends_with("\" not found")
+            || status["state"]["terminated"]["exitCode"].as_i64().is_some_and(|code| code != 0)
+    };
+    let waits = str_at(pod, &["status", "phase"]) == "Pending"
+        || container_statuses(pod).any(|status| status["state"]["waiting"].is_object());
+    waits && is_long_unready(pod, dumped_at) && !container_statuses(pod).any(is_explained)
+}
+
 /// The run time of a successful container, in nanoseconds.
 fn successful_run_nanos(status: &Json) -> Option<u64> {
     let end = value_at(status, &["state", "terminated"])
@@ -114,8 +140,11 @@ fn infer_behavior(pod: &Json, status: &Json, dumped_at: u64) -> Option<AppModelO
     if value_at(status, &["state", "running"]).is_some_and(Json::is_object) {
         let since = timestamp_at(status, &["state", "running", "startedAt"]).unwrap_or_default();
         let ready = status.get("ready").and_then(Json::as_bool) == Some(true);
-        let stuck = !ready && dumped_at.saturating_sub(since) > STUCK_AFTER_NANOS;
-        let runs_for = ends.then_some(NEVER);
+        // A crash-looping container may be dumped during one of its short runs.
+        let keeps_failing = status["restartCount"].as_u64() > Some(0) && is_long_unready(pod, dumped_at);
+        let stuck = !ready && (keeps_failing || dumped_at.saturating_sub(since) > STUCK_AFTER_NANOS);
+        let is_initializing = str_at(pod, &["status", "phase"]) == "Pending";
+        let runs_for = (ends || stuck && is_initializing).then_some(NEVER);
         let ready_after = stuck.then_some(NEVER);
         let any = ends || stuck;
         return any.then(|| AppModelOverrides {

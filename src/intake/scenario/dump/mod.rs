@@ -11,6 +11,9 @@
 //! | `nodes_to_machines` | converts Nodes to machines |
 //! | `fill_missing_fields` | fields that old servers do not write, or that were stripped |
 //! | `inferred_container_behavior` | infers crashes and run times from container statuses |
+//! | `infer_admission` `pod_template_diff` | infers what admission does to new pods |
+//! | `tool_output` | removes logs, and separates appended lists |
+//! | `reconstruct_owners` | controllers that the dump omits |
 //! | `usage_from_hpa` | CPU and memory that autoscalers have measured |
 //! | `placeholder_objects` | placeholders for referenced objects that the dump omits |
 //! | `link_replica_sets` | links reconstructed ReplicaSets to their Deployments |
@@ -19,6 +22,10 @@
 //! | `missing_volumes` | volumes and storage classes that the dump omits |
 
 mod fill_missing_fields;
+mod infer_admission;
+mod pod_template_diff;
+mod reconstruct_owners;
+mod tool_output;
 mod inferred_container_behavior;
 mod link_replica_sets;
 mod missing_volumes;
@@ -35,7 +42,7 @@ mod usage_from_hpa;
 use std::sync::Arc;
 
 use crate::api::{Kind, Object};
-use crate::cluster::{InitialSnapshot, NodeSpec};
+use crate::cluster::{InitialSnapshot, NodeSpec, ObservedMutations};
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics};
 use crate::scenario::manifest::{Manifest, ManifestObject};
@@ -157,11 +164,14 @@ pub(crate) fn read_dump(
     let (mut done, half) = (0, ids.iter().map(|id| size(files, *id)).sum::<u64>());
     for id in ids {
         let read = |bytes: usize| progress(done + bytes as u64, 2 * half);
+        let documents = files.get(*id).and_then(|file| tool_output::extract_documents(&file.text));
+        let is_rewritten = documents.is_some();
+        documents.into_iter().for_each(|text| files.replace(*id, text));
         let (mut objects, redaction) =
             read_objects::read_dump_objects((files, *id), diagnostics, &read);
         done += size(files, *id);
         redacted += redaction.count;
-        redacted_files.extend((redaction.count > 0).then_some(*id));
+        redacted_files.extend((is_rewritten || redaction.count > 0).then_some(*id));
         let total = objects.len();
         objects.retain(|object| keys.insert((object.kind, object.key.clone())));
         if total > 0 && objects.is_empty() {
@@ -175,18 +185,10 @@ pub(crate) fn read_dump(
     let mut shift = TimestampShift::new(all.iter().map(|object| &object.timestamps));
     let count = all.len() as u64;
     let converted = |done: u64| progress(half + half * done / count, 2 * half);
-    let (mut objects, observed) =
+    let (objects, observed) =
         convert_objects(all, &mut shift, (location, diagnostics), &converted);
-    let (mut habits, lost_images) = observed.finish();
-    usage_from_hpa::infer_usage(&mut objects, &mut habits);
-    let assumed = placeholder_objects::add_placeholders(&mut objects);
-    if !assumed.is_empty() {
-        let note = Diagnostic::note(&texts::ASSUMED_TO_EXIST, location);
-        diagnostics.push(
-            note.arg("count", assumed.len().to_string()).arg("names", format_name_list(&assumed)),
-        );
-    }
-    let mut dump = nodes_to_machines::dump_from_nodes(&objects);
+    let snapshot = build_snapshot(objects, observed, (location, diagnostics));
+    let mut dump = nodes_to_machines::dump_from_nodes(&snapshot.objects);
     let machines = dump.nodes.iter().chain(&dump.control_plane);
     let idle = machines.filter(|node| node.known.is_some() && !node.registers);
     warn_without_kubelet(
@@ -196,8 +198,30 @@ pub(crate) fn read_dump(
     );
     dump.settings
         .insert("kube-controller-manager.wall-clock".to_owned(), shift.format_start_time());
-    dump.snapshot = Arc::new(InitialSnapshot { objects, habits, lost_images });
+    dump.snapshot = Arc::new(snapshot);
     DumpImport { dump, redacted_files, files_to_apply }
+}
+
+/// Adds to the dumped objects what they imply.
+fn build_snapshot(
+    mut objects: Vec<Object>,
+    mut observed: BehaviorCollector,
+    (location, diagnostics): (SourceLocation, &mut Diagnostics),
+) -> InitialSnapshot {
+    let stuck_pods = std::mem::take(&mut observed.stuck_pods);
+    let (mut habits, lost_images) = observed.finish();
+    usage_from_hpa::infer_usage(&mut objects, &mut habits);
+    let dumped_kinds = objects.iter().map(Object::kind).collect();
+    let assumed = placeholder_objects::add_placeholders(&mut objects);
+    if !assumed.is_empty() {
+        let note = Diagnostic::note(&texts::ASSUMED_TO_EXIST, location);
+        diagnostics.push(
+            note.arg("count", assumed.len().to_string()).arg("names", format_name_list(&assumed)),
+        );
+    }
+    let mutations = infer_admission::infer_mutations(&objects, &dumped_kinds);
+    let mutations = (mutations != ObservedMutations::default()).then(|| Arc::new(mutations));
+    InitialSnapshot { objects, habits, lost_images, stuck_pods, mutations, dumped_kinds }
 }
 
 /// Converts the objects one at a time, preserving their order. `progress` receives the number converted.

@@ -20,7 +20,7 @@ type ReferencedKeys = OrderedMap<(Kind, ObjectKey), OrderedSet<Str>>;
 
 /// Adds placeholders for objects that the dump references but omits, and returns their names.
 pub(in crate::scenario) fn add_placeholders(objects: &mut Vec<Object>) -> Vec<String> {
-    let mut generated = reconstruct_owners(objects);
+    let mut generated = super::reconstruct_owners::reconstruct_owners(objects);
     super::link_replica_sets::adopt_replica_sets(&mut generated, objects);
     let existing: OrderedSet<(Kind, ObjectKey)> =
         objects.iter().chain(&generated).map(|object| (object.kind(), object.key())).collect();
@@ -37,11 +37,10 @@ pub(in crate::scenario) fn add_placeholders(objects: &mut Vec<Object>) -> Vec<St
             || *kind == Kind::ServiceAccount && key.name == DEFAULT_SERVICE_ACCOUNT;
         is_built_in || existing.contains(&(*kind, key.clone()))
     };
-    required.retain(|id, _| !exists(id) && !missing.contains(id));
-    let priorities = infer_priority_values(objects);
+    required.retain(|id, _| !exists(id) && !missing.contains(id) && !is_deleted(id, &existing));
     for ((kind, key), keys) in required {
-        let priority = priorities.get(&key.name).copied().unwrap_or_default();
-        generated.extend(Object::from_json(kind, placeholder_json(kind, &key, (&keys, priority))));
+        let user = find_class_user(objects, kind, &key.name);
+        generated.extend(Object::from_json(kind, placeholder_json(kind, &key, (&keys, user))));
     }
     let all: Vec<&Object> = objects.iter().chain(&generated).collect();
     let volumes = super::missing_volumes::generate_missing_storage(&all);
@@ -56,7 +55,7 @@ pub(in crate::scenario) fn add_placeholders(objects: &mut Vec<Object>) -> Vec<St
         let key = ObjectKey::new("", name);
         if !existing.contains(&(Kind::Namespace, key.clone())) {
             names.push(format!("{} {key}", Kind::Namespace));
-            let json = placeholder_json(Kind::Namespace, &key, (&OrderedSet::new(), 0));
+            let json = placeholder_json(Kind::Namespace, &key, (&OrderedSet::new(), None));
             generated.extend(Object::from_json(Kind::Namespace, json));
         }
     }
@@ -70,7 +69,7 @@ pub(in crate::scenario) fn add_placeholders(objects: &mut Vec<Object>) -> Vec<St
 fn placeholder_json(
     kind: Kind,
     key: &ObjectKey,
-    (keys, priority): (&OrderedSet<Str>, i32),
+    (keys, user): (&OrderedSet<Str>, Option<&PodSpec>),
 ) -> Json {
     let uid = Uid::new(fnv::hash_64(&format!("{kind}/{key}")));
     let mut json = json!({"metadata": {
@@ -81,7 +80,8 @@ fn placeholder_json(
     let rest = if matches!(kind, Kind::ConfigMap | Kind::Secret) {
         json!({ "data": data })
     } else if kind == Kind::PriorityClass {
-        json!({ "value": priority })
+        let policy = user.and_then(|spec| spec.rest.get("preemptionPolicy")?.as_str());
+json!({"value": user.map_or(0, |spec| spec.priority), "preemptionPolicy": policy.unwrap_or("PreemptLowerPriority")})
     } else if kind == Kind::PersistentVolumeClaim {
         json!({
             "spec": {"accessModes": ["ReadWriteOnce"], "storageClassName": "", "volumeMode": "Filesystem",
@@ -89,7 +89,8 @@ fn placeholder_json(
             "status": {"phase": "Bound", "accessModes": ["ReadWriteOnce"], "capacity": {"storage": "1Gi"}},
         })
     } else if kind == Kind::RuntimeClass {
-        json!({"handler": "runc"})
+        let overhead = user.map(|spec| spec.overhead.clone()).unwrap_or_default();
+json!({"handler": "runc", "overhead": {"podFixed": overhead}})
     } else if kind == Kind::Namespace {
         json!({"spec": {"finalizers": ["kubernetes"]}, "status": {"phase": "Active"}})
     } else {
@@ -179,10 +180,26 @@ fn collect_other_refs(spec: &PodSpec, namespace: &Str, required: &mut Referenced
     }
 }
 
-/// The value of each PriorityClass, inferred from its pods.
-fn infer_priority_values(objects: &[Object]) -> OrderedMap<Str, i32> {
-    let pods = objects.iter().filter_map(Pod::of).map(|pod| &pod.spec);
-    pods.map(|spec| (spec.priority_class_name.clone(), spec.priority)).collect()
+/// A pod of a PriorityClass or RuntimeClass. Admission has copied the values of the class into it.
+fn find_class_user<'o>(objects: &'o [Object], kind: Kind, name: &str) -> Option<&'o PodSpec> {
+    let mut specs = objects.iter().filter_map(Pod::of).map(|pod| &*pod.spec);
+    if kind == Kind::PriorityClass {
+        specs.find(|spec| spec.priority_class_name == name)
+    } else if kind == Kind::RuntimeClass {
+        specs.find(|spec| spec.rest.get("runtimeClassName").is_some_and(|class| class == name))
+    } else {
+        None
+    }
+}
+
+/// Whether the dump would list the object if it existed: it has other classes of the kind, or the
+/// ServiceAccount or ConfigMap that every namespace has.
+fn is_deleted((kind, key): &(Kind, ObjectKey), existing: &OrderedSet<(Kind, ObjectKey)>) -> bool {
+    let has = |name: &str| existing.contains(&(*kind, ObjectKey::new(key.namespace.clone(), name)));
+    let is_class = matches!(kind, Kind::PriorityClass | Kind::RuntimeClass) && !key.name.starts_with("system-");
+    is_class && existing.iter().any(|(other, _)| other == kind)
+        || *kind == Kind::ServiceAccount && has(&DEFAULT_SERVICE_ACCOUNT)
+        || *kind == Kind::ConfigMap && has(ROOT_CA)
 }
 
 /// ConfigMaps and Secrets that container statuses report as missing.
@@ -203,47 +220,4 @@ fn find_configs_reported_missing(objects: &[Object]) -> OrderedSet<(Kind, Object
         }
     }
     missing
-}
-
-/// Reconstructs omitted ReplicaSets and ReplicationControllers from their pods. References to other missing
-/// built-in owners are removed, so that their dependents are not treated as orphans.
-fn reconstruct_owners(objects: &mut [Object]) -> Vec<Object> {
-    let existing: OrderedSet<Uid> = objects.iter().map(|object| object.meta().uid).collect();
-    let mut generated: OrderedMap<Uid, (Kind, Json)> = OrderedMap::new();
-    for object in objects {
-        let owners = object.meta().owner_references.clone();
-        for owner in owners.into_iter().filter(|owner| !existing.contains(&owner.uid)) {
-            if matches!(owner.kind, Kind::Custom(_)) {
-                continue;
-            }
-            let pod = object.as_kind::<Pod>().filter(|_| owner.controller);
-            let sets = matches!(owner.kind, Kind::ReplicaSet | Kind::ReplicationController);
-            let Some(pod) = pod.filter(|_| sets) else {
-                object.meta_mut().owner_references.retain(|other| other.uid != owner.uid);
-                continue;
-            };
-            let count = i64::from(!pod.is_terminal() && !pod.metadata.is_terminating());
-            if let Some((_, json)) = generated.get_mut(&owner.uid) {
-                let replicas = json["spec"]["replicas"].as_i64().unwrap_or_default() + count;
-                json["spec"]["replicas"] = replicas.into();
-                json["status"]["replicas"] = replicas.into();
-                continue;
-            }
-            let labels = serde_json::to_value(&pod.metadata.labels).unwrap_or_default();
-            let mut spec = object.to_json()["spec"].take();
-            spec.as_object_mut().map(|spec| spec.remove("nodeName"));
-            let of_set = owner.kind == Kind::ReplicaSet;
-            let selector = if of_set { json!({ "matchLabels": labels }) } else { labels.clone() };
-            let meta = object.meta();
-            let json = json!({
-                "metadata": {"name": owner.name.as_str(), "namespace": meta.namespace.as_str(),
-                    "uid": owner.uid.to_string(), "labels": labels, "generation": 1},
-                "spec": {"replicas": count, "selector": selector,
-                    "template": {"metadata": {"labels": labels}, "spec": spec}},
-                "status": {"replicas": count, "observedGeneration": 1},
-            });
-            generated.insert(owner.uid, (owner.kind, json));
-        }
-    }
-    generated.into_values().filter_map(|(kind, json)| Object::from_json(kind, json).ok()).collect()
 }

@@ -2,6 +2,7 @@
 
 use super::redact_secrets::{self, RedactionResult, SecretSpan};
 use super::syntax_tree_to_json::{self, RawObject};
+use crate::api::Kind;
 use crate::scenario::diagnostic::Diagnostics;
 use crate::scenario::source::{FileId, SourceFile, SourceFiles};
 use crate::scenario::syntax_tree::{MapEntry, SyntaxNode};
@@ -13,27 +14,28 @@ pub(super) fn read_dump_objects(
     diagnostics: &mut Diagnostics,
     progress: &dyn Fn(usize),
 ) -> (Vec<RawObject>, RedactionResult) {
-    if let Some(read) = files.get(id).and_then(|file| read_streaming(file, progress)) {
+    let kind = files.get(id).and_then(|file| syntax_tree_to_json::kind_from_path(&file.name));
+    if let Some(read) = files.get(id).and_then(|file| read_streaming(file, kind, progress)) {
         return (read.objects, redact_secrets::redact_source(files, id, &read.secrets));
     }
     let (documents, redaction) = redact_secrets::read_documents(files, id, diagnostics);
     let mut objects = Vec::new();
     for mut document in documents {
-        syntax_tree_to_json::collect_objects(&mut document.root, &mut objects);
+        syntax_tree_to_json::collect_document(&mut document.root, kind, &mut objects);
     }
     (objects, redaction)
 }
 
 /// Reads the file one object at a time, freeing each syntax tree after use. Returns `None` if the file cannot
 /// be streamed.
-fn read_streaming(file: &SourceFile, progress: &dyn Fn(usize)) -> Option<ObjectCollector> {
+fn read_streaming(file: &SourceFile, kind: Option<Kind>, progress: &dyn Fn(usize)) -> Option<ObjectCollector> {
     let mut collected = ObjectCollector::default();
     yaml::read_streaming(file, &mut |piece| {
         let (DocumentPart::Item(_, node) | DocumentPart::Document(node)) = &piece;
         progress(node.span.end);
         match piece {
             DocumentPart::Item(head, item) => collected.add_item(head, item),
-            DocumentPart::Document(root) => collected.add_document(root),
+            DocumentPart::Document(root) => collected.add_document(root, kind),
         }
     })?;
     Some(collected)
@@ -66,13 +68,13 @@ impl ObjectCollector {
         Some(())
     }
 
-    fn add_document(&mut self, mut root: SyntaxNode) -> Option<()> {
+    fn add_document(&mut self, mut root: SyntaxNode, file_kind: Option<Kind>) -> Option<()> {
         let kind = root.get("kind").and_then(SyntaxNode::text);
         if std::mem::take(&mut self.kind_was_unknown) && kind == Some(redact_secrets::SECRET_LIST) {
             return None;
         }
         redact_secrets::redact_tree(&mut root, &mut self.secrets);
-        syntax_tree_to_json::collect_objects(&mut root, &mut self.objects);
+        syntax_tree_to_json::collect_document(&mut root, file_kind, &mut self.objects);
         Some(())
     }
 }

@@ -53,8 +53,31 @@ fn field_mut<'n>(node: &'n mut SyntaxNode, name: &str) -> Option<&'n mut Value> 
     entries.iter_mut().find(|entry| entry.key == name).map(|entry| &mut entry.value.value)
 }
 
-/// Collects the objects in a document, which contains either a single object or a list.
-pub(super) fn collect_objects(root: &mut SyntaxNode, out: &mut Vec<RawObject>) {
+/// The kind that a support bundle stores under this path, such as `nodes.json` or `pods/shop.json`. Secrets are
+/// left out, because they are redacted only if they state their kind.
+pub(super) fn kind_from_path(path: &str) -> Option<Kind> {
+    let (stem, _) = path.rsplit_once('.')?;
+    let kinds = stem.rsplit('/').take(2).filter_map(|part| {
+        let plural = match part {
+            "pvs" => "persistentvolumes".to_owned(),
+            "pvcs" => "persistentvolumeclaims".to_owned(),
+            other => other.replace('-', ""),
+        };
+        Kind::ALL.into_iter().find(|kind| kind.facts().plural == plural)
+    });
+    // The folder decides, since a namespace may be named like a kind.
+    kinds.last().filter(|kind| *kind != Kind::Secret)
+}
+
+/// Collects the objects in a document. The items of a plain array are of `kind` unless they state another.
+pub(super) fn collect_document(root: &mut SyntaxNode, kind: Option<Kind>, out: &mut Vec<RawObject>) {
+    let Value::Seq(items) = &mut root.value else { return collect_objects(root, out) };
+    let (version, name) = kind.map_or(("", ""), |kind| (kind.facts().api_version, kind.name()));
+    items.iter_mut().for_each(|item| collect_list_item((version, &format!("{name}List")), item, out));
+}
+
+/// Collects a single object, or those of a list.
+fn collect_objects(root: &mut SyntaxNode, out: &mut Vec<RawObject>) {
     let [version, kind] =
         ["apiVersion", "kind"].map(|field| str_at(root, &[field]).unwrap_or_default().to_owned());
     match field_mut(root, "items") {

@@ -1,0 +1,56 @@
+//! What the running pods of a cluster dump show about images: their registries exist, and they are built for
+//! the operating system of their nodes.
+
+use crate::api::{Labels, Node, Object, Pod, PodPhase, Resource as _, Str};
+use crate::kernel::OrderedSet;
+use crate::programs::reference::permanent_pull_error;
+
+const WRONG_PLATFORM: &str = "no match for platform in manifest: not found";
+
+#[derive(Debug, Default)]
+pub(crate) struct DumpedImages {
+    registries: OrderedSet<String>,
+    /// Each image, and whether it ran on Windows.
+    platforms: OrderedSet<(Str, bool)>,
+}
+
+pub(super) fn is_windows(node_labels: &Labels) -> bool {
+    node_labels.get("kubernetes.io/os").is_some_and(|name| name == "windows")
+}
+
+fn registry(image: &str) -> &str {
+    image.split('/').next().unwrap_or(image)
+}
+
+impl DumpedImages {
+    pub(crate) fn from_objects(objects: &[Object]) -> DumpedImages {
+        let nodes = objects.iter().filter_map(Node::of).map(|node| &node.metadata);
+        let windows: OrderedSet<&Str> = nodes.filter(|meta| is_windows(&meta.labels)).map(|meta| &meta.name).collect();
+        let mut images = DumpedImages::default();
+        let pods = objects.iter().filter_map(Pod::of);
+        for pod in pods.filter(|pod| matches!(pod.status.phase, PodPhase::Running | PodPhase::Succeeded)) {
+            let is_on_windows = windows.contains(&&pod.spec.node_name);
+            for container in pod.spec.init_containers.iter().chain(&*pod.spec.containers) {
+                if images.platforms.insert((container.image.clone(), is_on_windows)) {
+                    images.registries.insert(registry(&container.image).to_owned());
+                }
+            }
+        }
+        images
+    }
+
+    /// The reason why a node can never pull an image.
+    ///
+    /// Simplified: an image that ran on only one operating system is taken to exist for no other.
+    pub(super) fn pull_error(&self, image: &str, is_on_windows: bool) -> Option<String> {
+        if self.platforms.contains(&(Str::from(image), is_on_windows)) {
+            return None;
+        }
+        if self.platforms.contains(&(Str::from(image), !is_on_windows)) {
+            return Some(WRONG_PLATFORM.to_owned());
+        }
+        permanent_pull_error(image).filter(|error| {
+            if error == WRONG_PLATFORM { !is_on_windows } else { !self.registries.contains(registry(image)) }
+        })
+    }
+}
