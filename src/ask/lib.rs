@@ -66,7 +66,7 @@ macro_rules! localize {
 const MAX_LISTED_NAMES: usize = 4;
 
 /// Formats a list as `a, b, c, d and 3 more`.
-pub(crate) fn format_names<T: ToString>(names: impl IntoIterator<Item = T>, lang: Lang) -> String {
+pub fn format_names<T: ToString>(names: impl IntoIterator<Item = T>, lang: Lang) -> String {
     let mut all: Vec<String> = names.into_iter().map(|name| name.to_string()).collect();
     let more = all.split_off(all.len().min(MAX_LISTED_NAMES)).len();
     let names = all.join(", ");

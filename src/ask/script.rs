@@ -5,8 +5,9 @@
 
 use std::fmt::Write as _;
 
-use crate::api::well_known_constants::{CPU, EPHEMERAL_STORAGE, LABEL_ZONE, MEMORY, PODS};
+use crate::api::well_known_constants::{CPU, EPHEMERAL_STORAGE, LABEL_HOSTNAME, LABEL_ZONE, MEMORY, PODS};
 use crate::api::{Kind, Node, ObjectKey, Quantity, Str};
+use crate::cluster::LABEL_RESOURCES_FROM;
 use crate::kernel::{OrderedMap, SimTime};
 use crate::texts::escaping::is_unprintable;
 
@@ -168,6 +169,12 @@ pub(super) fn build_patch_step(
     format!("kubectl({})", quote_ron_string(&command))
 }
 
+/// The node's GPUs, huge pages and other resources for which a node group has no field.
+pub(super) fn extended_resources(node: &Node) -> Vec<(&Str, i64)> {
+    let all = node.status.capacity.iter().map(|(name, amount)| (name, amount.value()));
+    all.filter(|(name, amount)| *amount > 0 && ![CPU, EPHEMERAL_STORAGE, MEMORY, PODS].contains(name)).collect()
+}
+
 /// Formats a node group that has the same allocatable resources, labels and taints as `template`. `size` is
 /// the group's `count` or `autoscale` field.
 pub(super) fn format_node_group(
@@ -190,11 +197,16 @@ pub(super) fn format_node_group(
     let labels = template.metadata.labels.iter();
     let labels =
         labels.filter(|(key, _)| **key != LABEL_ZONE && !PER_NODE_LABELS.contains(&key.as_str()));
+    // Drivers of local volumes record the node's name in their own labels.
+    let labels = labels.filter(|(_, value)| **value != template.metadata.name);
     let labels = labels.map(|(key, value)| {
         let value =
             zone.filter(|_| key.contains("zone") && Some(value) == template_zone).unwrap_or(value);
         [quote_ron_string(key), quote_ron_string(value)].join(": ")
     });
+    let host = template.metadata.labels.get(&LABEL_HOSTNAME).unwrap_or(&template.metadata.name);
+    let needs_model = !extended_resources(template).is_empty() && template.metadata.labels.get(LABEL_RESOURCES_FROM).is_none();
+    let labels = labels.chain(needs_model.then(|| [LABEL_RESOURCES_FROM, host.as_str()].map(quote_ron_string).join(": ")));
     fields.push(format!("labels: {{{}}}", labels.collect::<Vec<_>>().join(", ")));
     let taints =
         template.spec.taints.iter().filter(|taint| !super::capacity::is_transient_taint(taint));

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use crate::api::well_known_constants::POD_SCHEDULED;
-use crate::api::{Event, Kind, ObjectKey, Pod, PodSpec, Resource as _, Str};
+use crate::api::well_known_constants::{LABEL_HOSTNAME, POD_SCHEDULED};
+use crate::api::{Event, Kind, ObjectKey, PersistentVolume, Pod, PodSpec, Resource as _, Str};
 use crate::kernel::SimTime;
 use crate::narration::object_state::explain_pod_not_ready;
 use crate::narration::shorten_messages::truncate_lines;
@@ -53,6 +53,37 @@ pub(super) fn unschedulable_message(pod: &Pod) -> Option<&Str> {
     let condition = pod.status.conditions.get(&POD_SCHEDULED)?;
     let is_pending = pod.spec.node_name.is_empty() && !pod.metadata.is_terminating();
     (is_pending && condition.reason == "Unschedulable").then_some(&condition.message)
+}
+
+/// Whether the pod is unschedulable, and its node selector or a volume names the node that it needs. No new node
+/// can take such a pod.
+pub(super) fn is_pinned_to_existing_node(pod: &Pod, model: &CommittedState) -> bool {
+    let meta = &pod.metadata;
+    let claims = pod.spec.volumes.iter().filter_map(|volume| volume.claim_of(&meta.name));
+    let claims: Vec<ObjectKey> = claims.map(|name| ObjectKey::new(meta.namespace.clone(), name)).collect();
+    let volumes = model.all(Kind::PersistentVolume).filter_map(PersistentVolume::of);
+    let mut volumes = volumes.filter(|volume| volume.claim().is_some_and(|claim| claims.contains(&claim)));
+    let is_local = |volume: &Arc<PersistentVolume>| {
+        let nodes = super::survey::nodes(model).map(|node| &node.metadata);
+        let mut near = nodes.filter(|node| volume.is_near(&node.name, &node.labels)).peekable();
+        // A copy of the node has all its labels, except those that contain its name.
+        near.peek().is_some() && near.all(|node| {
+            let named = node.labels.iter().filter(|(_, value)| **value == node.name);
+            let labels = named.fold(node.labels.without(&LABEL_HOSTNAME), |labels, (key, _)| labels.without(key));
+            !volume.is_near("new", &labels)
+        })
+    };
+    unschedulable_message(pod).is_some() && (pod.spec.node_selector.get(&LABEL_HOSTNAME).is_some() || volumes.any(is_local))
+}
+
+/// The node labels on which a pod's node selector and required affinity depend.
+pub(super) fn required_label_keys(spec: &PodSpec) -> Vec<Str> {
+    let affinity = serde_json::to_value(&spec.affinity).unwrap_or_default();
+    let required = &affinity["nodeAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"];
+    let terms = required["nodeSelectorTerms"].as_array().into_iter().flatten();
+    let expressions = terms.filter_map(|term| term["matchExpressions"].as_array()).flatten();
+    let keys = expressions.filter_map(|expression| expression["key"].as_str().map(Str::from));
+    keys.chain(spec.node_selector.iter().map(|(key, _)| key.clone())).collect()
 }
 
 /// Finds the reason why a workload lacks pods, if one is visible.

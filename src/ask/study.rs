@@ -1,6 +1,9 @@
 //! The state that all `prova ask` questions share: the loaded cluster dump, the options, and one steady-state
 //! simulation per seed.
 
+mod dump_assumptions;
+mod node_pools;
+
 use std::sync::{Arc, OnceLock};
 
 use crate::api::label_selector_parser::Selector;
@@ -25,7 +28,7 @@ use super::answer::AnswerAssumption;
 use super::script::{
     ScenarioScript, ScriptAction, ScriptStep, format_node_group, quote_ron_string,
 };
-use super::survey::{self, SurveyedWorkload, is_control_plane, zone_of};
+use super::survey::{self, SurveyedWorkload, zone_of};
 use super::trial::AskTrial;
 use super::watch::WorkloadWatch;
 use super::{format_duration, format_names, localize, shortage};
@@ -393,7 +396,9 @@ impl ClusterDumpStudy {
             (nodes, "--autoscale"),
             (flags, "--set"),
         ];
-        entries.into_iter().map(|(text, flag)| AnswerAssumption::new(text, flag)).collect()
+        let standing = entries.into_iter().map(|(text, flag)| AnswerAssumption::new(text, flag));
+        let specific = dump_assumptions::describe_dump(self.snapshot(), lang);
+        specific.into_iter().map(AnswerAssumption::without_flag).chain(standing).collect()
     }
 }
 
@@ -451,15 +456,10 @@ fn base_script(snapshot: &InitialSnapshot, options: &AskOptions) -> ScenarioScri
         script.setup.images = images.iter().map(entry).collect();
     }
     let Some(max) = options.autoscale else { return script };
-    let mut templates: OrderedMap<Option<Str>, &Arc<Node>> = OrderedMap::new();
-    let mut workers: Vec<&Arc<Node>> = nodes().filter(|node| !is_control_plane(node)).collect();
-    workers.sort_by_key(|node| node.spec.taints.len());
-    for node in workers {
-        templates.entry(zone_of(node).cloned()).or_insert(node);
-    }
     let boot = options.node_time.unwrap_or(NODE_BOOT_TIME);
     let size = format!("autoscale: (min: 0, max: {max}, boot: \"{boot}\")");
-    for (number, (zone, template)) in (1..).zip(templates) {
+    for (number, template) in (1..).zip(node_pools::pool_templates(&snapshot.objects)) {
+let zone = zone_of(template).cloned();
         let group =
             format_node_group(&format!("autoscaled{number}-n"), template, zone.as_ref(), &size);
         script.setup.autoscaled.push((zone, group));

@@ -25,7 +25,7 @@ use crate::texts::{Key as _, Lang};
 
 use super::output::io_error_messages::describe_io_error;
 use super::output::progress::ProgressLine;
-use super::read_text_file;
+use super::{dump_folders, read_text_file};
 
 /// The scenario that `prova` runs without arguments.
 pub(super) const DEFAULT_SCENARIO: &str = "node-failure";
@@ -110,6 +110,8 @@ impl InputSources {
                 return Err(InputArgError(
                     CliMessage::Address.fill(lang, &[("file", name.as_str())]),
                 ));
+            } else if Path::new(name).is_dir() && dump_folders::is_tool_output(Path::new(name)) {
+                names.extend(list_dump_folder(name, lang)?);
             } else if Path::new(name).is_dir() {
                 names.extend(list_manifests(name, lang)?);
             } else if is_pipe(name) && classify_manifest_name(name).is_none() {
@@ -123,6 +125,19 @@ impl InputSources {
             } else {
                 names.push(built_in_path(name).ok_or_else(|| not_found_error(name, lang))?);
             }
+        }
+        Ok(names)
+    }
+
+    /// Like `resolve_input_names`, but every directory is searched recursively for the files of a dump.
+    pub(super) fn resolve_dump_names(&mut self, inputs: &[String], lang: Lang) -> Result<Vec<String>, InputArgError> {
+        let mut names = Vec::new();
+        for name in inputs {
+            names.extend(if Path::new(name).is_dir() {
+                list_dump_folder(name, lang)?
+            } else {
+                self.resolve_input_names(std::slice::from_ref(name), lang)?
+            });
         }
         Ok(names)
     }
@@ -292,6 +307,14 @@ fn is_glob_expansion(listed: &[String], present: &[String]) -> bool {
     listed.len() == present.len()
         && name_set(listed) == name_set(present)
         && (listed.is_sorted() || listed.is_sorted_by_key(sort_key))
+}
+
+fn list_dump_folder(name: &str, lang: Lang) -> Result<Vec<String>, InputArgError> {
+    let files = dump_folders::list_dump_files(Path::new(name)).map_err(|error| {
+        let args = [("file", name.to_owned()), ("reason", describe_io_error(&error, lang))];
+        InputArgError(CliMessage::FileUnreadable.fill(lang, &args))
+    })?;
+    if files.is_empty() { list_manifests(name, lang) } else { Ok(files) }
 }
 
 fn list_manifests(name: &str, lang: Lang) -> Result<Vec<String>, InputArgError> {

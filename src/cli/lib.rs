@@ -21,6 +21,7 @@
 //! | `shared_options` `clap_command_tree` | options that commands share; builders for clap |
 //! | `bug_option` `catalog_option` `chapter_argument` | `--bug`, `--catalog` and chapter names |
 //! | `input_sources` | files, stdin, folders and the built-in scenarios |
+//! | `dump_folders` | the files of a cluster dump in nested folders |
 //! | `output` | stdout, stderr, atomic writes and I/O errors |
 //! | `read_text_file` `environment` | text encodings; process arguments and environment variables |
 //! | `engine_fingerprint` `exit_codes` | the build that wrote a recording; the exit codes |
@@ -50,6 +51,7 @@ mod engine_fingerprint;
 mod environment;
 mod exercises;
 mod exit_codes;
+mod dump_folders;
 mod input_sources;
 mod kubectl_files;
 mod output;

@@ -1,6 +1,6 @@
 //! `rollout NAME`: whether a rolling update completes without losing requests.
 
-use crate::api::{IntOrString, Kind, Object, Pod};
+use crate::api::{IntOrString, Kind, Object};
 use crate::ask::answer::{AnswerAssumption, Experiment, QuestionAnswer, answer_experiments};
 use crate::ask::outcome::{ExperimentOutcome, OutcomeMetric};
 use crate::ask::remedy::{ProposedRemedy, RemedyPlanner, propose_scaling};
@@ -17,7 +17,7 @@ use crate::narration::shorten_messages::truncate_lines;
 use crate::scenario::load::parse_predicate;
 use crate::texts::Lang;
 use crate::texts::ask::{
-    AnswerNoteText, AnswerSummaryText, AskQuestionText, AssumptionText, ProblemText,
+    AnswerNoteText, AnswerSummaryText, AskQuestionText, AssumptionText, DumpText, ProblemText,
 };
 
 use super::QuestionSpec;
@@ -248,11 +248,9 @@ impl RolloutExperiment {
         outcome: &mut ExperimentOutcome,
         lang: Lang,
     ) -> ProposedRemedy {
-        let containers = workload
-            .pods
-            .first()
-            .map(|pod: &std::sync::Arc<Pod>| &*pod.spec.containers)
-            .unwrap_or_default();
+        // A patch of the template cannot reach the containers that admission injects.
+        let object = trial.committed_state().get(workload.owner.0, &workload.owner.1);
+        let containers = object.and_then(Object::pod_spec).map(|spec| &*spec.containers).unwrap_or_default();
         let hookless = containers.iter().filter(|container| container.pre_stop().is_none());
         let hookless: Vec<_> = hookless.map(|container| container.name.clone()).collect();
         let is_probed = containers.iter().any(|container| container.readiness_probe.is_some());
@@ -260,8 +258,12 @@ impl RolloutExperiment {
         causes.extend((!hookless.is_empty()).then_some(ProblemText::NoPreStop));
         causes.extend((!is_probed).then_some(ProblemText::NoProbe));
         causes.extend(causes.is_empty().then_some(ProblemText::HookTooShort));
-        let cause =
-            causes.into_iter().map(|text| localize!(lang, text)).collect::<Vec<_>>().join("; ");
+        let mut caveats = trial.run.plan().doubts.iter();
+        let cause = if caveats.any(|caveat| caveat.field.ends_with("preStop")) {
+            localize!(lang, DumpText::HookUnknown)
+        } else {
+            causes.into_iter().map(|text| localize!(lang, text)).collect::<Vec<_>>().join("; ")
+        };
         let service =
             self.service.as_ref().map(|(name, _)| format!("service/{name}")).unwrap_or_default();
         outcome.record_failure(

@@ -38,7 +38,7 @@ pub(super) const VERB: SubcommandSpec =
     SubcommandSpec { name: "ask", alias: "sor", define: arguments::build_ask_command, run };
 
 /// The command that `--how` prints, without the file name.
-const DUMP_COMMAND: &str = "kubectl get ns,nodes,deploy,rs,sts,ds,job,cronjob,po,svc,pdb,hpa,pc,sc,pvc,pv,quota,limits -A -o yaml >";
+const DUMP_COMMAND: &str = "kubectl get ns,nodes,deploy,rs,sts,ds,job,cronjob,po,svc,pdb,hpa,pc,sc,pvc,pv,quota,limits,rc,sa,csinodes,csidrivers,csistoragecapacities,runtimeclasses,mutatingwebhookconfigurations,validatingwebhookconfigurations,validatingadmissionpolicies,validatingadmissionpolicybindings -A -o yaml >";
 
 fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     if matches.get_flag("how") {
@@ -65,7 +65,7 @@ fn print_error(text: &str, exit: CliExit, screen: &mut CliScreen) -> CliExit {
 fn ask_with_junit(args: &AskArgs, screen: &mut CliScreen) -> Result<CliExit, CliExit> {
     let name = args.junit.as_deref().unwrap_or_default();
     let inputs: Vec<String> =
-        [args.dump.clone()].into_iter().chain(args.manifest_paths()).collect();
+        args.dump_paths.iter().cloned().chain(args.manifest_paths()).collect();
     let mut file = output_files::open_junit_file(name, &inputs, screen)?;
     let (exit, xml) = match answer_questions(args, screen) {
         Ok(report) => (report.exit_code(), report.to_junit_xml()),

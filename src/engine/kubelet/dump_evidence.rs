@@ -8,7 +8,7 @@ use super::pod_worker_state::PodWorker;
 use super::unsupported_features::{check_sysctls, mount_error};
 
 /// A pod that is scheduled this early in a run owes its node to no step of the scenario.
-const FIRST_SCHEDULING: Span = Span::secs(2);
+const FIRST_SCHEDULING: Span = Span::secs(5);
 
 #[derive(Debug, Default)]
 pub struct DumpEvidence {

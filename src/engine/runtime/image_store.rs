@@ -56,6 +56,12 @@ pub fn matches_image(pattern: &str, image: &str) -> bool {
 }
 
 impl ImageStore {
+    /// Resets the store to that of a new machine.
+    pub(super) fn clear(&mut self) {
+        let (dumped, is_on_windows) = (self.dumped.clone(), self.is_on_windows);
+        *self = ImageStore { dumped, is_on_windows, ..ImageStore::default() };
+    }
+
     pub(super) fn contains(&self, image: &str) -> bool {
         self.present.contains(image)
     }

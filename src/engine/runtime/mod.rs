@@ -18,7 +18,7 @@
 //! | `handler_specs` | probes and hooks from the container spec |
 //! | `derive_program_model` | program behavior derived from the command, catalog entry and role |
 //! | `sandbox` | pod sandboxes and IP allocation |
-//! | `running_pods_from_dump` `dump_readiness` | pods and container readiness restored from a cluster dump |
+//! | `running_pods_from_dump` `dump_readiness` `dump_images` | pods, container readiness and images restored from a cluster dump |
 //! | `node_usage` `oom_score` `tmpfs_size` | memory and disk pressure |
 //! | `cri_calls` `handler_execution` | CRI call handlers; probes and hooks |
 //! | `steady_probes` | detecting probes that cannot fail and can be skipped |
@@ -234,7 +234,7 @@ impl Runtime {
 
     /// Erases the disk. IDs are still never reused.
     pub fn wipe(&mut self) {
-        self.images = ImageStore::default();
+        self.images.clear();
     }
 
     /// Whether containerd is running. While it is down, containers keep running but cannot be started or

@@ -94,6 +94,14 @@ crate::texts! {
             tr: "{object}: yeni podlar, benzetilmeyen bir denetleyiciyi bekliyor (spec.readinessGates)",
             en: "{object}: new pods wait for a controller that is not simulated (spec.readinessGates)",
         },
+        SchedulingGates {
+            tr: "{object}: yeni podların zamanlanması, benzetilmeyen bir denetleyiciye bağlı (spec.schedulingGates)",
+            en: "{object}: new pods wait for a controller that is not simulated (spec.schedulingGates)",
+        },
+        PreStop {
+            tr: "{object}: preStop kancasının ne kadar sürdüğü bilinmiyor; benzetimde hemen bitiyor",
+            en: "{object}: the duration of the preStop hook is unknown, and the simulation ends it at once",
+        },
         Autoscaler {
             tr: "{object}: kümede, bekleyen podlar için düğüm ekleyebilecek bir ölçekleyici var; dökümde onun sınırları yazmıyor",
             en: "{object}: the cluster has a node autoscaler that could add nodes for Pending pods, and the dump does not show its limits",

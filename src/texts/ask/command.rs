@@ -8,8 +8,8 @@ crate::texts! {
             en: "Ask predefined questions about a dump of your cluster: the answer, its cause and a fix",
         },
         Dump {
-            tr: "küme dökümü: bir dosya, bir klasör ya da `-`; nasıl alınacağını --how gösterir",
-            en: "A dump of the cluster: a file, a folder or `-`; --how shows how to make one",
+            tr: "küme dökümü: dosyalar, klasörler ya da `-`; nasıl alınacağını --how gösterir",
+            en: "A dump of the cluster: files, folders or `-`; --how shows how to make one",
         },
         Question {
             tr: "soru; verilmezse argüman istemeyen bütün sorular sorulur",
@@ -45,8 +45,8 @@ crate::texts! {
             en: "How long a new container takes to get ready; default: 1s",
         },
         Autoscale {
-            tr: "bir küme ölçekleyicisi her bölgeye en çok bu kadar düğüm ekleyebilir",
-            en: "Let a cluster autoscaler add up to this many nodes to each zone",
+            tr: "bir küme ölçekleyicisi her bölgedeki her düğüm havuzuna en çok bu kadar düğüm ekleyebilir",
+            en: "Let a cluster autoscaler add up to this many nodes to each node pool in each zone",
         },
         Rate {
             tr: "güncelleme sırasında saniyedeki istek sayısı; varsayılan: 20",
@@ -264,8 +264,8 @@ crate::texts! {
         },
         NoNewNodes { tr: "Kümeye kendiliğinden düğüm eklenmez.", en: "No autoscaler adds nodes." },
         Autoscaled {
-            tr: "Bir ölçekleyici her bölgeye, oradakilere benzeyen en çok {count} düğüm ekler; her biri {time} içinde açılır.",
-            en: "An autoscaler adds up to {count} node(s) to each zone, like those that are there; each boots in {time}.",
+            tr: "Bir ölçekleyici her bölgedeki her düğüm havuzuna en çok {count} düğüm ekler; her biri {time} içinde açılır.",
+            en: "An autoscaler adds up to {count} node(s) to each node pool in each zone; each boots in {time}.",
         },
         Defaults {
             tr: "Bileşenler Kubernetes {version} sürümünün varsayılan ayarlarıyla çalışır.",

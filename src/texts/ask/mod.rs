@@ -2,10 +2,12 @@
 
 mod answers;
 mod command;
+mod dump;
 pub mod findings;
 
 pub use answers::{AnswerNoteText, AnswerSummaryText, ProblemText, RemedyText};
 pub use command::{AskCommandText, AskQuestionText, AskReportLabel, AssumptionText};
+pub use dump::DumpText;
 
 #[cfg(test)]
 mod tests {
@@ -17,6 +19,7 @@ mod tests {
         assert_all_keys_translated::<AskQuestionText>();
         assert_all_keys_translated::<AssumptionText>();
         assert_all_keys_translated::<RemedyText>();
+        assert_all_keys_translated::<DumpText>();
         assert_all_keys_translated::<AskCommandText>();
         assert_all_keys_translated::<ProblemText>();
         assert_all_keys_translated::<AskReportLabel>();

@@ -7,7 +7,9 @@ use serde_json::{Value, json};
 use crate::{folder, process_exit_code, prova, stderr_text, stdout_text};
 use dumps::{CANARY, Dump, cluster_under_upgrade, pod_spec, three_zone_cluster, two_node_cluster};
 
+mod dump_layouts;
 mod dumps;
+mod fidelity;
 mod formats;
 mod judging;
 

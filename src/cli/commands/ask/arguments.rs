@@ -3,7 +3,7 @@
 use clap::{Arg, ArgMatches};
 
 use crate::api::label_selector_parser::Selector;
-use crate::ask::{AskOptions, ClusterDumpStudy, FailOn, QUESTIONS, QuestionSpec, localize};
+use crate::ask::{AskOptions, ClusterDumpStudy, FailOn, QUESTIONS, QuestionSpec, format_names, localize};
 use crate::cli::clap_command_tree::{
     flag, number_option, option, positional_arg, repeatable_option, subcommand, value_name,
 };
@@ -26,7 +26,9 @@ pub(super) enum AskFormat {
 }
 
 pub(super) struct AskArgs {
+    /// The name of the dump in reports.
     pub(super) dump: String,
+    pub(super) dump_paths: Vec<String>,
     /// The question to answer, or `None` for the full report.
     pub(super) question: Option<&'static QuestionSpec>,
     pub(super) arguments: Vec<String>,
@@ -88,7 +90,7 @@ pub(super) fn build_ask_command(lang: Lang, names: (&'static str, &'static str))
         lang,
         names,
         AskCommandText::About,
-        select_by_language(lang, "DÖKÜM [SORU]", "DUMP [QUESTION]"),
+        select_by_language(lang, "DÖKÜM... [SORU]", "DUMP... [QUESTION]"),
     )
     .after_help(format!("{}{questions}", AskCommandText::Questions.text(lang)))
     .arg(dump.required_unless_present("how"))
@@ -134,8 +136,8 @@ pub(super) fn build_ask_command(lang: Lang, names: (&'static str, &'static str))
 
 /// Parses the arguments. On failure, returns a message about the first invalid argument.
 pub(super) fn parse_ask_args(matches: &ArgMatches, lang: Lang) -> Result<AskArgs, String> {
-    let arguments = string_values(matches, "arguments");
-    let question = string_value(matches, "question")
+    let (dump_paths, question, arguments) = split_positional_args(matches);
+    let question = question
         .map(|name| find_question(&name, arguments.len(), lang))
         .transpose()?;
     let is_given =
@@ -158,13 +160,14 @@ pub(super) fn parse_ask_args(matches: &ArgMatches, lang: Lang) -> Result<AskArgs
             ));
         }
     }
-    let options = parse_options(matches, lang)?;
+    let options = parse_options(matches, question.is_none(), lang)?;
     let cores = std::thread::available_parallelism().map_or(1, usize::from);
     let threads = integer_value(matches, "threads")
         .map_or(0, |count| usize::try_from(count).unwrap_or(usize::MAX));
     let formats = [("json", AskFormat::Json), ("markdown", AskFormat::Markdown)];
     let args = AskArgs {
-        dump: string_value(matches, "dump").unwrap_or_default(),
+        dump: format_names(&dump_paths, lang),
+dump_paths,
         question,
         arguments,
         options,
@@ -176,10 +179,22 @@ pub(super) fn parse_ask_args(matches: &ArgMatches, lang: Lang) -> Result<AskArgs
             .find(|(name, _)| is_set(matches, name))
             .map_or(AskFormat::Text, |entry| entry.1),
     };
-    if args.dump == "-" && args.manifest_paths().contains(&args.dump) {
+    if args.dump_paths.iter().chain(&args.manifest_paths()).filter(|path| *path == "-").count() > 1 {
         return Err(localize!(lang, AskCommandText::BothPiped));
     }
     Ok(args)
+}
+
+/// Splits `DUMP... [QUESTION [ARGUMENT]...]`. A word that is no path counts as a misspelled question.
+fn split_positional_args(matches: &ArgMatches) -> (Vec<String>, Option<String>, Vec<String>) {
+    let is_path = |word: &String| {
+        QUESTIONS.iter().all(|spec| spec.name != word.as_str())
+            && (word == "-" || word.contains(['/', '\\', '.']) || std::path::Path::new(word).exists())
+    };
+    let mut words = string_value(matches, "question").into_iter().chain(string_values(matches, "arguments")).peekable();
+    let mut paths: Vec<String> = string_value(matches, "dump").into_iter().collect();
+    paths.extend(std::iter::from_fn(|| words.next_if(is_path)));
+    (paths, words.next(), words.collect())
 }
 
 fn find_question(
@@ -220,7 +235,7 @@ fn read_ignored_names(matches: &ArgMatches) -> Result<Vec<String>, String> {
     Ok(names)
 }
 
-fn parse_options(matches: &ArgMatches, lang: Lang) -> Result<AskOptions, String> {
+fn parse_options(matches: &ArgMatches, is_full_report: bool, lang: Lang) -> Result<AskOptions, String> {
     let invalid = |option: &str, value: &str, expected: &str| {
         localize!(
             lang,
@@ -261,7 +276,7 @@ fn parse_options(matches: &ArgMatches, lang: Lang) -> Result<AskOptions, String>
     Ok(AskOptions {
         lang,
         selector: string_value(matches, "selector").map(selector).transpose()?,
-        is_full_report: string_value(matches, "question").is_none(),
+        is_full_report,
         in_place: is_set(matches, "in-place"),
         force: is_set(matches, "force"),
         fail_on: string_value(matches, "fail-on").map(fail_on).transpose()?,

@@ -32,10 +32,11 @@ pub(super) fn load_inputs(
     screen: &mut CliScreen,
 ) -> Result<LoadedAskInputs, CliExit> {
     let (lang, mut sources) = (screen.lang, InputSources::new(screen.lang));
+    let names = sources.resolve_dump_names(&windows_support::expand_input_wildcards(&args.dump_paths), lang);
     let mut resolve = |paths: &[String]| {
         sources.resolve_input_names(&windows_support::expand_input_wildcards(paths), lang)
     };
-    let names = resolve(std::slice::from_ref(&args.dump)).and_then(|names| {
+    let names = names.and_then(|names| {
         Ok((
             names,
             resolve(&args.manifest_paths())?,

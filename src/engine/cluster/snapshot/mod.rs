@@ -42,6 +42,8 @@ pub struct InitialSnapshot {
     pub mutations: Option<Arc<ObservedMutations>>,
     /// The kinds that the dump contains, without those that have only placeholders.
     pub dumped_kinds: OrderedSet<Kind>,
+    /// The admission webhooks and policies that were left out, because they depend on something outside the dump.
+    pub external_checks: Vec<String>,
 }
 
 impl InitialSnapshot {

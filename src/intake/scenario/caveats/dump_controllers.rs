@@ -1,6 +1,8 @@
 //! Caveats for unsimulated controllers in a cluster dump: operators, custom schedulers, controllers that set
 //! readiness gate conditions, and node autoscalers.
 
+mod pre_stop_hooks;
+
 use serde_json::Value;
 
 use super::{Caveat, CaveatKind};
@@ -17,14 +19,18 @@ use crate::texts::{Key as _, Lang};
 const OPERATOR: &str = "metadata.ownerReferences";
 const SCHEDULER: &str = "spec.schedulerName";
 const GATES: &str = "spec.readinessGates";
+const SCHEDULING_GATES: &str = "spec.schedulingGates";
+const PRE_STOP: &str = "spec.containers[].lifecycle.preStop";
 const AUTOSCALER: &str = "node autoscaler";
 const CUSTOM_WORKLOAD: &str = "custom workload";
 
 /// The message for each caveat field.
-const CAVEAT_MESSAGES: [(&str, Text); 5] = [
+const CAVEAT_MESSAGES: [(&str, Text); 7] = [
     (OPERATOR, Text::Operator),
     (SCHEDULER, Text::Scheduler),
     (GATES, Text::Gates),
+    (SCHEDULING_GATES, Text::SchedulingGates),
+    (PRE_STOP, Text::PreStop),
     (AUTOSCALER, Text::Autoscaler),
     (CUSTOM_WORKLOAD, Text::CustomWorkload),
 ];
@@ -52,7 +58,8 @@ pub(in crate::scenario) fn find_dump_caveats(plan: &Plan) -> Vec<Caveat> {
         {
             caveats.push(Caveat { client: Some((*client).to_owned()), ..caveat.clone() });
         }
-        caveats.push(caveat);
+        // A hook matters only to the requests that its pod receives.
+        caveats.extend((field != PRE_STOP).then_some(caveat));
     };
     for object in dumped().chain(applied()) {
         let Some(spec) = object.pod_spec() else { continue };
@@ -61,6 +68,14 @@ pub(in crate::scenario) fn find_dump_caveats(plan: &Plan) -> Vec<Caveat> {
         if object.kind() == Kind::Pod && is_operated {
             add(object, OPERATOR);
         } else if owner.is_none() || is_operated {
+            for field in [SCHEDULER, GATES, SCHEDULING_GATES] {
+                if is_set_by_admission(plan, object, field) {
+                    add(object, field);
+                }
+            }
+            if !called.is_empty() && pre_stop_hooks::depends_on_unknown_hook(plan, spec) {
+                add(object, PRE_STOP);
+            }
             if !matches!(spec.scheduler_name.as_str(), "" | "default-scheduler") {
                 add(object, SCHEDULER);
             }
@@ -80,6 +95,12 @@ pub(in crate::scenario) fn find_dump_caveats(plan: &Plan) -> Vec<Caveat> {
         add(object, AUTOSCALER);
     }
     caveats
+}
+
+fn is_set_by_admission(plan: &Plan, workload: &Object, field: &str) -> bool {
+    let mutations = plan.cluster.snapshot.as_ref().and_then(|dump| dump.mutations.as_ref());
+    let edits = mutations.map(|all| all.edits_of(&(workload.kind(), workload.key())));
+    edits.unwrap_or_default().iter().any(|edit| field.strip_prefix("spec.") == Some(edit.field()))
 }
 
 /// The name of each client, with the Service that it calls.

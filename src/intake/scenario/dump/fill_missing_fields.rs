@@ -27,6 +27,9 @@ impl FieldFiller {
     /// Fills in the missing fields in an object's JSON. All pods must be processed before any Node.
     pub(super) fn fill_missing_fields(&mut self, raw: &RawObject, json: &mut Json) {
         set_if_absent(&mut json["metadata"], "uid", uid_or_generated(raw));
+        if raw.kind == Kind::Pod {
+ add_mirror_pod_owner(json);
+}
         self.resolve_owner_uids(&mut json["metadata"]);
         if raw.kind == Kind::Pod && fill_pod_status(json).is_some() {
             self.nodes_with_pods.extend(json["spec"]["nodeName"].as_str().map(str::to_owned));
@@ -48,6 +51,15 @@ impl FieldFiller {
             let generated = || Uid::new(fnv::hash_64(&namespaced)).to_string().into();
             set_if_absent(owner, "uid", uid.unwrap_or_else(generated));
         }
+    }
+}
+
+/// Old kubelets do not name the Node as the owner of a mirror pod.
+fn add_mirror_pod_owner(pod: &mut Json) {
+    let node = &pod["spec"]["nodeName"];
+    if node.is_string() && pod["metadata"]["annotations"]["kubernetes.io/config.mirror"].is_string() {
+        let owners = json!([{"apiVersion": "v1", "kind": "Node", "name": node, "controller": true}]);
+        set_if_absent(&mut pod["metadata"], "ownerReferences", owners);
     }
 }
 

@@ -12,6 +12,7 @@
 //! | `fill_missing_fields` | fields that old servers do not write, or that were stripped |
 //! | `inferred_container_behavior` | infers crashes and run times from container statuses |
 //! | `infer_admission` `pod_template_diff` | infers what admission does to new pods |
+//! | `external_admission` | leaves out webhooks and policies that depend on something outside the dump |
 //! | `tool_output` | removes logs, and separates appended lists |
 //! | `reconstruct_owners` | controllers that the dump omits |
 //! | `usage_from_hpa` | CPU and memory that autoscalers have measured |
@@ -21,6 +22,7 @@
 //! | `share_pod_parts` | deduplicates equal pod fields |
 //! | `missing_volumes` | volumes and storage classes that the dump omits |
 
+mod external_admission;
 mod fill_missing_fields;
 mod infer_admission;
 mod pod_template_diff;
@@ -212,6 +214,7 @@ fn build_snapshot(
     let (mut habits, lost_images) = observed.finish();
     usage_from_hpa::infer_usage(&mut objects, &mut habits);
     let dumped_kinds = objects.iter().map(Object::kind).collect();
+    let external_checks = external_admission::remove_external_checks(&mut objects, &dumped_kinds);
     let assumed = placeholder_objects::add_placeholders(&mut objects);
     if !assumed.is_empty() {
         let note = Diagnostic::note(&texts::ASSUMED_TO_EXIST, location);
@@ -221,7 +224,7 @@ fn build_snapshot(
     }
     let mutations = infer_admission::infer_mutations(&objects, &dumped_kinds);
     let mutations = (mutations != ObservedMutations::default()).then(|| Arc::new(mutations));
-    InitialSnapshot { objects, habits, lost_images, stuck_pods, mutations, dumped_kinds }
+    InitialSnapshot { objects, habits, lost_images, stuck_pods, mutations, dumped_kinds, external_checks }
 }
 
 /// Converts the objects one at a time, preserving their order. `progress` receives the number converted.

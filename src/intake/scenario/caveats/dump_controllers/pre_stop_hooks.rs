@@ -19,7 +19,7 @@ pub(super) fn depends_on_unknown_hook(plan: &Plan, spec: &PodSpec) -> bool {
             matches!(shell::predict_exec(catalog, (spec, index), &exec.command, files, &|_| None), (Some(_), None))
         })
     };
-    plan.steps.iter().all(|step| step.at <= APPLY_AT || matches!(step.action, Action::Restart(_)))
+    plan.steps.iter().all(|step| step.at <= APPLY_AT || matches!(step.action.value, Action::Restart(_)))
         && spec.containers.iter().all(|container| container.ports.is_empty() || container.pre_stop().is_some())
         && (0..u16::MAX).zip(spec.init_containers.iter().chain(&*spec.containers)).any(is_unknown)
 }

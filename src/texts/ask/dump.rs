@@ -1,0 +1,27 @@
+//! What `prova ask` says about the dump itself.
+
+crate::texts! {
+    /// What a dump shows, and what it cannot show.
+    pub enum DumpText {
+        MissingKinds {
+            tr: "Dökümde şu türlerden hiç nesne yok: {names}. Kümede varsa yanıtı değiştirebilirler (prova ask --how).",
+            en: "The dump has no {names}. If the cluster has any, they can change the answer (prova ask --how).",
+        },
+        Mutated {
+            tr: "Kabul denetiminin şu iş yüklerinin podlarına eklediği ({changes}) yeni podlara da eklenir: {names}.",
+            en: "New pods get what admission added ({changes}) to the pods of {names}.",
+        },
+        UnobservedInjection {
+            tr: "Şu ad alanları sidecar eklenmesini istiyor, ama dökümde bunun örneği yok; yeni podlara sidecar eklenmez: {names}.",
+            en: "New pods get no sidecar in these namespaces, which request injection, because no pod of the dump shows one: {names}.",
+        },
+        ExternalChecks {
+            tr: "Sunucusu ya da parametreleri dökümde olmayan şu webhook ve ilkeler her isteği kabul eder: {names}.",
+            en: "These webhooks and policies admit everything, because their servers or parameters are not in the dump: {names}.",
+        },
+        HookUnknown {
+            tr: "preStop kancası hemen biterse istekler kaybolur; gerçekte ne kadar sürdüğü bilinmiyor",
+            en: "requests are lost if the preStop hook ends at once, and its real duration is unknown",
+        },
+    }
+}
