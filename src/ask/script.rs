@@ -5,7 +5,9 @@
 
 use std::fmt::Write as _;
 
-use crate::api::well_known_constants::{CPU, EPHEMERAL_STORAGE, LABEL_HOSTNAME, LABEL_ZONE, MEMORY, PODS};
+use crate::api::well_known_constants::{
+    CPU, EPHEMERAL_STORAGE, LABEL_HOSTNAME, LABEL_ZONE, MEMORY, PODS,
+};
 use crate::api::{Kind, Node, ObjectKey, Quantity, Str};
 use crate::cluster::LABEL_RESOURCES_FROM;
 use crate::kernel::{OrderedMap, SimTime};
@@ -172,7 +174,10 @@ pub(super) fn build_patch_step(
 /// The node's GPUs, huge pages and other resources for which a node group has no field.
 pub(super) fn extended_resources(node: &Node) -> Vec<(&Str, i64)> {
     let all = node.status.capacity.iter().map(|(name, amount)| (name, amount.value()));
-    all.filter(|(name, amount)| *amount > 0 && ![CPU, EPHEMERAL_STORAGE, MEMORY, PODS].contains(name)).collect()
+    all.filter(|(name, amount)| {
+        *amount > 0 && ![CPU, EPHEMERAL_STORAGE, MEMORY, PODS].contains(name)
+    })
+    .collect()
 }
 
 /// Formats a node group that has the same allocatable resources, labels and taints as `template`. `size` is
@@ -205,8 +210,11 @@ pub(super) fn format_node_group(
         [quote_ron_string(key), quote_ron_string(value)].join(": ")
     });
     let host = template.metadata.labels.get(&LABEL_HOSTNAME).unwrap_or(&template.metadata.name);
-    let needs_model = !extended_resources(template).is_empty() && template.metadata.labels.get(LABEL_RESOURCES_FROM).is_none();
-    let labels = labels.chain(needs_model.then(|| [LABEL_RESOURCES_FROM, host.as_str()].map(quote_ron_string).join(": ")));
+    let needs_model = !extended_resources(template).is_empty()
+        && template.metadata.labels.get(LABEL_RESOURCES_FROM).is_none();
+    let labels = labels.chain(
+        needs_model.then(|| [LABEL_RESOURCES_FROM, host.as_str()].map(quote_ron_string).join(": ")),
+    );
     fields.push(format!("labels: {{{}}}", labels.collect::<Vec<_>>().join(", ")));
     let taints =
         template.spec.taints.iter().filter(|taint| !super::capacity::is_transient_taint(taint));

@@ -60,20 +60,27 @@ pub(super) fn unschedulable_message(pod: &Pod) -> Option<&Str> {
 pub(super) fn is_pinned_to_existing_node(pod: &Pod, model: &CommittedState) -> bool {
     let meta = &pod.metadata;
     let claims = pod.spec.volumes.iter().filter_map(|volume| volume.claim_of(&meta.name));
-    let claims: Vec<ObjectKey> = claims.map(|name| ObjectKey::new(meta.namespace.clone(), name)).collect();
+    let claims: Vec<ObjectKey> =
+        claims.map(|name| ObjectKey::new(meta.namespace.clone(), name)).collect();
     let volumes = model.all(Kind::PersistentVolume).filter_map(PersistentVolume::of);
-    let mut volumes = volumes.filter(|volume| volume.claim().is_some_and(|claim| claims.contains(&claim)));
+    let mut volumes =
+        volumes.filter(|volume| volume.claim().is_some_and(|claim| claims.contains(&claim)));
     let is_local = |volume: &Arc<PersistentVolume>| {
         let nodes = super::survey::nodes(model).map(|node| &node.metadata);
         let mut near = nodes.filter(|node| volume.is_near(&node.name, &node.labels)).peekable();
         // A copy of the node has all its labels, except those that contain its name.
-        near.peek().is_some() && near.all(|node| {
-            let named = node.labels.iter().filter(|(_, value)| **value == node.name);
-            let labels = named.fold(node.labels.without(&LABEL_HOSTNAME), |labels, (key, _)| labels.without(key));
-            !volume.is_near("new", &labels)
-        })
+        near.peek().is_some()
+            && near.all(|node| {
+                let named = node.labels.iter().filter(|(_, value)| **value == node.name);
+                let labels = named
+                    .fold(node.labels.without(&LABEL_HOSTNAME), |labels, (key, _)| {
+                        labels.without(key)
+                    });
+                !volume.is_near("new", &labels)
+            })
     };
-    unschedulable_message(pod).is_some() && (pod.spec.node_selector.get(&LABEL_HOSTNAME).is_some() || volumes.any(is_local))
+    unschedulable_message(pod).is_some()
+        && (pod.spec.node_selector.get(&LABEL_HOSTNAME).is_some() || volumes.any(is_local))
 }
 
 /// The node labels on which a pod's node selector and required affinity depend.

@@ -459,7 +459,7 @@ fn base_script(snapshot: &InitialSnapshot, options: &AskOptions) -> ScenarioScri
     let boot = options.node_time.unwrap_or(NODE_BOOT_TIME);
     let size = format!("autoscale: (min: 0, max: {max}, boot: \"{boot}\")");
     for (number, template) in (1..).zip(node_pools::pool_templates(&snapshot.objects)) {
-let zone = zone_of(template).cloned();
+        let zone = zone_of(template).cloned();
         let group =
             format_node_group(&format!("autoscaled{number}-n"), template, zone.as_ref(), &size);
         script.setup.autoscaled.push((zone, group));

@@ -9,7 +9,8 @@ use crate::scenario::normalize_windows_paths::normalize_path;
 use super::read_text_file::read_decoded;
 
 /// Where support bundles and must-gather keep the Nodes.
-const NODE_PATHS: [&str; 2] = ["cluster-resources/nodes.json", "cluster-scoped-resources/core/nodes"];
+const NODE_PATHS: [&str; 2] =
+    ["cluster-resources/nodes.json", "cluster-scoped-resources/core/nodes"];
 /// Files that are large and decide nothing, or that the tools collect only in part. With some of the roles or
 /// flow schemas, the simulation would deny what the cluster allows.
 const SKIPPED: [&str; 9] = [
@@ -51,10 +52,14 @@ pub(super) fn list_dump_files(folder: &Path) -> std::io::Result<Vec<String>> {
         if !visited.insert(current.canonicalize()?) {
             continue;
         }
-        for path in sorted_entries(&current)?.into_iter().filter(|path| is_handmade || !is_skipped(path)) {
+        for path in
+            sorted_entries(&current)?.into_iter().filter(|path| is_handmade || !is_skipped(path))
+        {
             if path.is_dir() {
                 pending.push(path);
-            } else if is_yaml_or_json(&path) && (is_handmade && current == folder || contains_objects(&path, true)) {
+            } else if is_yaml_or_json(&path)
+                && (is_handmade && current == folder || contains_objects(&path, true))
+            {
                 files.push(normalize_path(&path.to_string_lossy()));
             }
         }
@@ -67,10 +72,12 @@ pub(super) fn list_dump_files(folder: &Path) -> std::io::Result<Vec<String>> {
 fn is_skipped(path: &Path) -> bool {
     let name = normalize_path(&path.to_string_lossy());
     // A support bundle names its files after namespaces, and one may be called `events`.
-    let is_namespace = path.ancestors().nth(2).is_some_and(|folder| folder.ends_with("cluster-resources"));
+    let is_namespace =
+        path.ancestors().nth(2).is_some_and(|folder| folder.ends_with("cluster-resources"));
     // must-gather repeats the items of a list in a folder beside it, and the pods beside their logs.
     let is_repeated = path.is_dir()
-        && (Path::new(&format!("{name}.yaml")).is_file() || path.ends_with("pods") && path.with_file_name("core/pods.yaml").is_file());
+        && (Path::new(&format!("{name}.yaml")).is_file()
+            || path.ends_with("pods") && path.with_file_name("core/pods.yaml").is_file());
     is_repeated || !is_namespace && SKIPPED.iter().any(|end| name.ends_with(end))
 }
 
@@ -83,7 +90,9 @@ fn is_yaml_or_json(path: &Path) -> bool {
 /// reports it.
 fn contains_objects(path: &Path, if_unreadable: bool) -> bool {
     let is_exported = |text: &str| {
-        text.contains("metadata") && (text.contains("uid") && text.contains("resourceVersion") || text.contains("creationTimestamp") && text.contains("status"))
+        text.contains("metadata")
+            && (text.contains("uid") && text.contains("resourceVersion")
+                || text.contains("creationTimestamp") && text.contains("status"))
     };
     path.is_file() && read_decoded(path).map_or(if_unreadable, |file| is_exported(&file.text))
 }

@@ -130,7 +130,11 @@ impl InputSources {
     }
 
     /// Like `resolve_input_names`, but every directory is searched recursively for the files of a dump.
-    pub(super) fn resolve_dump_names(&mut self, inputs: &[String], lang: Lang) -> Result<Vec<String>, InputArgError> {
+    pub(super) fn resolve_dump_names(
+        &mut self,
+        inputs: &[String],
+        lang: Lang,
+    ) -> Result<Vec<String>, InputArgError> {
         let mut names = Vec::new();
         for name in inputs {
             names.extend(if Path::new(name).is_dir() {

@@ -250,7 +250,8 @@ impl RolloutExperiment {
     ) -> ProposedRemedy {
         // A patch of the template cannot reach the containers that admission injects.
         let object = trial.committed_state().get(workload.owner.0, &workload.owner.1);
-        let containers = object.and_then(Object::pod_spec).map(|spec| &*spec.containers).unwrap_or_default();
+        let containers =
+            object.and_then(Object::pod_spec).map(|spec| &*spec.containers).unwrap_or_default();
         let hookless = containers.iter().filter(|container| container.pre_stop().is_none());
         let hookless: Vec<_> = hookless.map(|container| container.name.clone()).collect();
         let is_probed = containers.iter().any(|container| container.readiness_probe.is_some());

@@ -19,7 +19,8 @@ const DECIDING_KINDS: [Kind; 9] = [
     Kind::ValidatingWebhookConfiguration,
     Kind::ValidatingAdmissionPolicy,
 ];
-const STORAGE_KINDS: [Kind; 4] = [Kind::PersistentVolumeClaim, Kind::PersistentVolume, Kind::StorageClass, Kind::CSINode];
+const STORAGE_KINDS: [Kind; 4] =
+    [Kind::PersistentVolumeClaim, Kind::PersistentVolume, Kind::StorageClass, Kind::CSINode];
 const DEVICE_KINDS: [Kind; 3] = [Kind::DeviceClass, Kind::ResourceClaim, Kind::ResourceSlice];
 
 pub(super) fn describe_dump(snapshot: &InitialSnapshot, lang: Lang) -> Vec<String> {
@@ -42,7 +43,8 @@ pub(super) fn describe_dump(snapshot: &InitialSnapshot, lang: Lang) -> Vec<Strin
         (DumpText::ExternalChecks, format_names(&snapshot.external_checks, lang)),
     ];
     let lists = lists.into_iter().filter(|(_, names)| !names.is_empty());
-    let mut lines: Vec<String> = lists.map(|(text, names)| localize!(lang, text, names = names)).collect();
+    let mut lines: Vec<String> =
+        lists.map(|(text, names)| localize!(lang, text, names = names)).collect();
     if !workloads.is_empty() {
         let (names, changes) = (format_names(workloads, lang), format_names(changes, lang));
         lines.push(localize!(lang, DumpText::Mutated, names = names, changes = changes));
@@ -52,17 +54,30 @@ pub(super) fn describe_dump(snapshot: &InitialSnapshot, lang: Lang) -> Vec<Strin
 
 /// The kinds that could matter to the dump's pods, and of which it has no object.
 fn missing_kinds(snapshot: &InitialSnapshot) -> Vec<&'static str> {
-    let uses = |test: &dyn Fn(&PodSpec) -> bool| snapshot.objects.iter().filter_map(Object::pod_spec).any(test);
+    let uses = |test: &dyn Fn(&PodSpec) -> bool| {
+        snapshot.objects.iter().filter_map(Object::pod_spec).any(test)
+    };
     let mut kinds = DECIDING_KINDS.to_vec();
-    if uses(&|spec| spec.volumes.iter().any(|volume| volume.persistent_volume_claim.is_some() || !volume.ephemeral.is_none())) {
+    if uses(&|spec| {
+        spec.volumes
+            .iter()
+            .any(|volume| volume.persistent_volume_claim.is_some() || !volume.ephemeral.is_none())
+    }) {
         kinds.extend(STORAGE_KINDS);
     }
     if uses(&|spec| spec.rest.get("resourceClaims").is_some()) {
         kinds.extend(DEVICE_KINDS);
     }
     let placeholders = snapshot.objects.iter().map(Object::kind).filter(|kind| {
-        matches!(kind, Kind::Namespace | Kind::DaemonSet | Kind::StatefulSet | Kind::Job | Kind::RuntimeClass)
+        matches!(
+            kind,
+            Kind::Namespace | Kind::DaemonSet | Kind::StatefulSet | Kind::Job | Kind::RuntimeClass
+        )
     });
     kinds.extend(placeholders.collect::<OrderedSet<Kind>>());
-    kinds.into_iter().filter(|kind| !snapshot.dumped_kinds.contains(kind)).map(|kind| kind.name()).collect()
+    kinds
+        .into_iter()
+        .filter(|kind| !snapshot.dumped_kinds.contains(kind))
+        .map(|kind| kind.name())
+        .collect()
 }

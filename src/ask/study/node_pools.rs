@@ -13,12 +13,14 @@ use crate::kernel::{OrderedMap, OrderedSet};
 /// One worker of each pool in each zone. Nodes form a pool if no pod of the dump can tell them apart: they have
 /// the same size, extended resources, taints and required labels.
 pub(super) fn pool_templates(objects: &[Object]) -> Vec<&Arc<Node>> {
-    let mut keys: OrderedSet<Str> = objects.iter().filter_map(Object::pod_spec).flat_map(required_label_keys).collect();
+    let mut keys: OrderedSet<Str> =
+        objects.iter().filter_map(Object::pod_spec).flat_map(required_label_keys).collect();
     keys.remove(&LABEL_HOSTNAME);
     let mut pools = OrderedMap::new();
     for node in objects.iter().filter_map(Node::of).filter(|node| !is_control_plane(node)) {
         let taints = node.spec.taints.iter().filter(|taint| !is_transient_taint(taint));
-        let taints: Vec<_> = taints.map(|taint| (&taint.key, &taint.value, taint.effect.name())).collect();
+        let taints: Vec<_> =
+            taints.map(|taint| (&taint.key, &taint.value, taint.effect.name())).collect();
         let labels: Vec<_> = keys.iter().map(|key| node.metadata.labels.get(key)).collect();
         let amount = |name: &Str| node.status.capacity.get(name).map_or(0, Quantity::value);
         // Machines of one type report slightly different amounts of memory.

@@ -132,7 +132,7 @@ impl Default for Config {
             trusted: Arc::default(),
             servers: Arc::default(),
             webhooks: Arc::default(),
-observed_mutations: None,
+            observed_mutations: None,
         }
     }
 }

@@ -229,7 +229,7 @@ impl ApiServer {
                 registrations,
                 disabled,
                 validates_resize_fit,
-observed: config.observed_mutations.as_deref(),
+                observed: config.observed_mutations.as_deref(),
                 lists_changes: self.describes_calls,
                 authorizer,
             },

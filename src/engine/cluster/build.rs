@@ -61,7 +61,8 @@ pub fn build(spec: &ClusterSpec, seed: u64) -> Result<Sim<Cluster>, BuildError> 
     configs.apiserver.was_there = spec.snapshot.is_some();
     configs.apiserver.trusted = trusted_users(spec).into_iter().collect();
     configs.apiserver.webhooks = Arc::new(spec.webhooks.clone());
-    configs.apiserver.observed_mutations = spec.snapshot.as_ref().and_then(|dump| dump.mutations.clone());
+    configs.apiserver.observed_mutations =
+        spec.snapshot.as_ref().and_then(|dump| dump.mutations.clone());
     let counts = ActorCounts {
         control_planes: spec.control_planes,
         etcd_members: spec.etcd_members,

@@ -46,6 +46,7 @@ mod snapshot;
 mod spec;
 
 pub use crate::apiserver::{EncryptionConfiguration, EncryptionRule};
+pub use crate::apiserver::{ObservedMutations, PodEdit, injection_requests};
 pub use crate::controllers::WallClock;
 pub use actor_directory::{ActorCounts, ActorRole, ClusterMachine, Directory};
 pub use build::{BuildError, build};
@@ -55,7 +56,6 @@ pub use kubernetes_versions::{CHANGED_DEFAULTS, ChangedDefault, KubernetesVersio
 pub use message_dispatch::Cluster;
 pub use queries::ElectionGroup;
 pub use settings_by_flag_name::{Configs, SettingError, settings};
-pub use crate::apiserver::{ObservedMutations, PodEdit, injection_requests};
 pub use snapshot::{InitialSnapshot, LABEL_RESOURCES_FROM};
 pub use spec::{
     CONTAINERD, CRI_O, ClientLocation, ClusterSpec, DEFAULT_ZONE, GroupSpec, HOST_LINK, ImageSpec,

@@ -258,7 +258,7 @@ impl NodeProperties {
             devices: Vec::new(),
             stands: false,
             awaits_agent: false,
-dump: Arc::default(),
+            dump: Arc::default(),
         }
     }
 

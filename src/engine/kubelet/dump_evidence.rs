@@ -22,9 +22,13 @@ pub struct DumpEvidence {
 impl DumpEvidence {
     pub(crate) fn new(objects: &[Object], stuck_pods: OrderedSet<Uid>) -> DumpEvidence {
         let mut disproved_errors = OrderedSet::new();
-        for spec in objects.iter().filter_map(Pod::of).filter(|pod| pod.is_ready()).map(|pod| &*pod.spec) {
-            disproved_errors.extend(check_sysctls(spec).map(|rejection| rejection.message.to_string()));
-            disproved_errors.extend((0..spec.volumes.len()).filter_map(|index| mount_error(spec, index)));
+        for spec in
+            objects.iter().filter_map(Pod::of).filter(|pod| pod.is_ready()).map(|pod| &*pod.spec)
+        {
+            disproved_errors
+                .extend(check_sysctls(spec).map(|rejection| rejection.message.to_string()));
+            disproved_errors
+                .extend((0..spec.volumes.len()).filter_map(|index| mount_error(spec, index)));
         }
         DumpEvidence { stuck_pods, disproved_errors }
     }

@@ -100,9 +100,9 @@ use crate::wire::kubelet_messages::{KubeletIn, KubeletTimer};
 
 pub use admission::{AdmissionRejection, AdmissionRequests, check_pod_admission};
 pub use compute_pod_phase::{has_any_container_started, is_sidecar, pod_phase};
-pub use dump_evidence::DumpEvidence;
 pub use config::{Config, NodeProperties, SETTINGS};
 pub use container_status::{ObservedContainer, PodStatusContext, container_status};
+pub use dump_evidence::DumpEvidence;
 use pod_worker_context::{KubeletRequestTag, WorkerContext};
 use pod_worker_state::PodWorker;
 pub use probe_thresholds::ProbeOutcomeCounter;

@@ -58,8 +58,8 @@ impl WorkerContext {
             return self.sync(cx, worker);
         }
         if self.is_stuck_since_dump(worker) {
- return self.schedule_next_sync(cx, worker);
-}
+            return self.schedule_next_sync(cx, worker);
+        }
         if worker.sandbox.is_none() {
             if self.warn_if_awaiting_network(cx, worker) {
                 return;

@@ -63,9 +63,11 @@ const UNSUPPORTED_VOLUME_TYPES: [&str; 9] = [
 /// Source: kubernetes/kubernetes:pkg/kubelet/lifecycle/predicate.go.
 pub(super) fn check_os(spec: &PodSpec, node_labels: &Labels) -> Option<AdmissionRejection> {
     let system = spec.rest.at("/os/name").and_then(Value::as_str)?;
-    (system != node_labels.get("kubernetes.io/os").map_or("linux", Str::as_str)).then(|| AdmissionRejection {
-        reason: "PodOSNotSupported".into(),
-        message: "Failed to admit pod as the OS field doesn't match node OS".into(),
+    (system != node_labels.get("kubernetes.io/os").map_or("linux", Str::as_str)).then(|| {
+        AdmissionRejection {
+            reason: "PodOSNotSupported".into(),
+            message: "Failed to admit pod as the OS field doesn't match node OS".into(),
+        }
     })
 }
 
@@ -130,7 +132,9 @@ mod tests {
     fn non_linux_pods_and_unsafe_sysctls_are_rejected() {
         let reason = |json: Value| {
             let spec = pod_spec_from_json(json);
-check_os(&spec, &Labels::default()).or(check_sysctls(&spec)).map(|reason| reason.reason.to_string())
+            check_os(&spec, &Labels::default())
+                .or(check_sysctls(&spec))
+                .map(|reason| reason.reason.to_string())
         };
         let sysctl =
             |name: &str| json!({"securityContext": {"sysctls": [{"name": name, "value": "1"}]}});

@@ -196,7 +196,9 @@ impl WorkerContext {
                 namespace: &pod.metadata.namespace,
                 since,
             };
-            let unsupported = mount_error(&pod.spec, mount.volume).filter(|error| !self.facts.dump.disproves(error)).map(ConfigLookupError::Failed);
+            let unsupported = mount_error(&pod.spec, mount.volume)
+                .filter(|error| !self.facts.dump.disproves(error))
+                .map(ConfigLookupError::Failed);
             match unsupported.map_or_else(|| check_volume(view, (&pod, volume), &self.facts), Err) {
                 Ok(true) => drop(worker.extra_mut().mounts.remove(index)),
                 Err(ConfigLookupError::Unread(source)) => {

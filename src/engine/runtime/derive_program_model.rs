@@ -205,8 +205,9 @@ impl Runtime {
         let container = index.of(&pod.spec);
         let is_sidecar = container.is_some_and(|container| container.restart_policy.is_some());
         // A server never exits, even as an init container.
-        let exits =
-self.known_healthy.is_injected(pod, index) ||            !container.is_some_and(|container| shell::is_server(&self.config.catalog, container));
+        let exits = self.known_healthy.is_injected(pod, index)
+            || !container
+                .is_some_and(|container| shell::is_server(&self.config.catalog, container));
         if index.is_init(&pod.spec) && !is_sidecar && exits {
             &apps.init
         } else if pod.spec.restart_policy == RestartPolicy::Always

@@ -25,10 +25,13 @@ fn registry(image: &str) -> &str {
 impl DumpedImages {
     pub(crate) fn from_objects(objects: &[Object]) -> DumpedImages {
         let nodes = objects.iter().filter_map(Node::of).map(|node| &node.metadata);
-        let windows: OrderedSet<&Str> = nodes.filter(|meta| is_windows(&meta.labels)).map(|meta| &meta.name).collect();
+        let windows: OrderedSet<&Str> =
+            nodes.filter(|meta| is_windows(&meta.labels)).map(|meta| &meta.name).collect();
         let mut images = DumpedImages::default();
         let pods = objects.iter().filter_map(Pod::of);
-        for pod in pods.filter(|pod| matches!(pod.status.phase, PodPhase::Running | PodPhase::Succeeded)) {
+        for pod in
+            pods.filter(|pod| matches!(pod.status.phase, PodPhase::Running | PodPhase::Succeeded))
+        {
             let is_on_windows = windows.contains(&&pod.spec.node_name);
             for container in pod.spec.init_containers.iter().chain(&*pod.spec.containers) {
                 if images.platforms.insert((container.image.clone(), is_on_windows)) {
@@ -50,7 +53,11 @@ impl DumpedImages {
             return Some(WRONG_PLATFORM.to_owned());
         }
         permanent_pull_error(image).filter(|error| {
-            if error == WRONG_PLATFORM { !is_on_windows } else { !self.registries.contains(registry(image)) }
+            if error == WRONG_PLATFORM {
+                !is_on_windows
+            } else {
+                !self.registries.contains(registry(image))
+            }
         })
     }
 }

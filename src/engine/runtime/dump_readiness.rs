@@ -51,7 +51,7 @@ impl KnownHealthyContainers {
     /// Collects the running, ready containers of these pods.
     pub(crate) fn from_pods<'p>(
         pods: impl Iterator<Item = &'p Arc<Pod>>,
-injected: OrderedSet<(Str, Str)>,
+        injected: OrderedSet<(Str, Str)>,
     ) -> KnownHealthyContainers {
         let mut ready = OrderedMap::new();
         for pod in pods.filter(|pod| pod.is_ready()) {
@@ -73,7 +73,9 @@ injected: OrderedSet<(Str, Str)>,
     /// Returns whether a container matches one that was ready in the cluster dump, comparing all fields that
     /// affect startup, probes and memory usage.
     pub(super) fn contains(&self, pod: &Pod, index: ContainerIndex) -> bool {
-        let Some(new) = index.of(&pod.spec).filter(|_| !self.ready.is_empty()) else { return false };
+        let Some(new) = index.of(&pod.spec).filter(|_| !self.ready.is_empty()) else {
+            return false;
+        };
         if self.is_injected(pod, index) {
             return !index.is_init(&pod.spec) || new.restart_policy.is_some();
         }

@@ -120,7 +120,7 @@ impl Runtime {
         let needs_registry = self.config.images.public && !self.images.contains(image);
         let absent = || public_pull_error(image).filter(|_| needs_registry);
         let error = self.images.dumped.pull_error(image, self.images.is_on_windows);
- error.or_else(absent).filter(|_| !is_configured)
+        error.or_else(absent).filter(|_| !is_configured)
     }
 
     pub(super) fn send_image_status(

@@ -23,13 +23,19 @@ fn every_layout_gives_the_same_answer() {
         std::fs::create_dir_all(dir.join(name).parent().unwrap()).unwrap();
         std::fs::write(dir.join(name), text).unwrap();
     };
-    let log = format!("==== START logs for container a of pod b/c ====\n{{\"{CANARY}==== END logs for container a of pod b/c ====\n");
+    let log = format!(
+        "==== START logs for container a of pod b/c ====\n{{\"{CANARY}==== END logs for container a of pod b/c ====\n"
+    );
     for kind in KINDS {
         let (list, plural) = (typed_list(kind), format!("{}s", kind.to_lowercase()));
         let [info, bundle, gather] = if kind == "Node" {
             ["nodes", "nodes", "cluster-scoped-resources/core/nodes/all"].map(str::to_owned)
         } else {
-            [format!("shop/{plural}"), format!("{plural}/shop"), format!("namespaces/shop/core/{plural}")]
+            [
+                format!("shop/{plural}"),
+                format!("{plural}/shop"),
+                format!("namespaces/shop/core/{plural}"),
+            ]
         };
         write(&format!("info/{info}.json"), &list.to_string());
         write(&format!("bundle/cluster-resources/{bundle}.json"), &list["items"].to_string());
@@ -38,10 +44,22 @@ fn every_layout_gives_the_same_answer() {
     write("bundle/cluster-resources/pods-errors.json", "forbidden: {");
     write("info.txt", &KINDS.map(|kind| format!("{:#}\n{log}", typed_list(kind))).concat());
     let answer = |dump: &str| {
-        let output = run_in_english(&format!("ask {dump} lose-zone b --seeds 1 --json --keep kept"), &dir);
-        assert_eq!(process_exit_code(&output), 1, "{dump}: {}{}", stdout_text(&output), stderr_text(&output));
-        assert_eq!(process_exit_code(&run_in_english("run kept/lose-zone-b.ron -q", &dir)), 1, "{dump}");
-        serde_json::from_str::<Value>(&stdout_text(&output)).unwrap()["answers"][0]["summary"].take()
+        let output =
+            run_in_english(&format!("ask {dump} lose-zone b --seeds 1 --json --keep kept"), &dir);
+        assert_eq!(
+            process_exit_code(&output),
+            1,
+            "{dump}: {}{}",
+            stdout_text(&output),
+            stderr_text(&output)
+        );
+        assert_eq!(
+            process_exit_code(&run_in_english("run kept/lose-zone-b.ron -q", &dir)),
+            1,
+            "{dump}"
+        );
+        serde_json::from_str::<Value>(&stdout_text(&output)).unwrap()["answers"][0]["summary"]
+            .take()
     };
     let expected = answer("dump.json");
     for dump in ["info", "bundle", "gather", "info.txt", "info/nodes.json info/shop"] {

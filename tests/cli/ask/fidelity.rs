@@ -31,7 +31,8 @@ fn ask(name: &str, dump: &Dump, question: &str, status: &str) -> Value {
 #[test]
 fn replacements_get_what_admission_added() {
     let term = json!({"topologyKey": "kubernetes.io/hostname", "labelSelector": {"matchLabels": {"app": "web"}}});
-    let affinity = json!({"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [term]}});
+    let affinity =
+        json!({"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [term]}});
     for (admitted, cause) in [
         (with_sidecar("600m"), "Insufficient cpu"),
         (json!({"initContainers": [proxy("2100m")]}), "Insufficient cpu"),
@@ -48,7 +49,8 @@ fn replacements_get_what_admission_added() {
 
 #[test]
 fn an_injected_toleration_opens_a_tainted_node() {
-    let mut dump = cluster(&json!({}), &json!({"tolerations": [{"key": "team", "operator": "Exists"}]}));
+    let mut dump =
+        cluster(&json!({}), &json!({"tolerations": [{"key": "team", "operator": "Exists"}]}));
     dump.patch("new-1", &json!({"spec": {"taints": [{"key": "team", "effect": "NoSchedule"}]}}));
     ask("toleration", &dump, DRAIN, "passed");
 }
@@ -66,7 +68,9 @@ fn a_new_revision_and_a_new_workload_get_the_sidecar() {
     let dir = dir_with_dump("fidelity-new", &cluster(&json!({}), &with_sidecar("600m")));
     let answer = ask_and_verify("rollout shop/web", "failed", &dir);
     assert_contains(&answer["first_break"], "Insufficient cpu");
-    for (labels, status) in [(json!({}), "failed"), (json!({"sidecar.istio.io/inject": "false"}), "passed")] {
+    for (labels, status) in
+        [(json!({}), "failed"), (json!({"sidecar.istio.io/inject": "false"}), "passed")]
+    {
         let metadata = json!({"name": "new", "namespace": "shop", "labels": labels});
         let pod = json!({"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": pod_spec("new", "1500m")});
         std::fs::write(dir.join("new.json"), pod.to_string()).unwrap();
@@ -113,7 +117,10 @@ fn what_runs_in_the_dump_can_run_again() {
     let container = json!({"name": "app", "image": "registry.corp.test/web:1", "imagePullPolicy": "Always",
         "volumeMounts": [{"name": "keys", "mountPath": "/keys"}]});
     let volume = json!({"name": "keys", "csi": {"driver": "secrets-store.csi.k8s.io"}});
-    let mut dump = cluster(&json!({"os": {"name": "windows"}, "containers": [container], "volumes": [volume]}), &json!({}));
+    let mut dump = cluster(
+        &json!({"os": {"name": "windows"}, "containers": [container], "volumes": [volume]}),
+        &json!({}),
+    );
     for node in ["old-1", "new-1"] {
         dump.patch(node, &json!({"metadata": {"labels": {"kubernetes.io/os": "windows"}}}));
     }
@@ -129,7 +136,8 @@ fn what_runs_in_the_dump_can_run_again() {
 fn omitted_controllers_are_reconstructed_from_their_pods() {
     let mut dump = cluster(&json!({}), &json!({}));
     for (kind, name) in [("DaemonSet", "agent"), ("StatefulSet", "cache")] {
-        let owner = json!({"apiVersion": "apps/v1", "kind": kind, "name": name, "controller": true});
+        let owner =
+            json!({"apiVersion": "apps/v1", "kind": kind, "name": name, "controller": true});
         for (number, node) in ["old-1", "new-1"].into_iter().enumerate() {
             let metadata = json!({"labels": {"app": name}, "ownerReferences": [owner]});
             dump.add_pod((&format!("{name}-{number}"), node), &pod_spec(name, "100m"), metadata);

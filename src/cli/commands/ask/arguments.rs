@@ -3,7 +3,9 @@
 use clap::{Arg, ArgMatches};
 
 use crate::api::label_selector_parser::Selector;
-use crate::ask::{AskOptions, ClusterDumpStudy, FailOn, QUESTIONS, QuestionSpec, format_names, localize};
+use crate::ask::{
+    AskOptions, ClusterDumpStudy, FailOn, QUESTIONS, QuestionSpec, format_names, localize,
+};
 use crate::cli::clap_command_tree::{
     flag, number_option, option, positional_arg, repeatable_option, subcommand, value_name,
 };
@@ -137,9 +139,7 @@ pub(super) fn build_ask_command(lang: Lang, names: (&'static str, &'static str))
 /// Parses the arguments. On failure, returns a message about the first invalid argument.
 pub(super) fn parse_ask_args(matches: &ArgMatches, lang: Lang) -> Result<AskArgs, String> {
     let (dump_paths, question, arguments) = split_positional_args(matches);
-    let question = question
-        .map(|name| find_question(&name, arguments.len(), lang))
-        .transpose()?;
+    let question = question.map(|name| find_question(&name, arguments.len(), lang)).transpose()?;
     let is_given =
         |name: &str| matches.value_source(name) == Some(clap::parser::ValueSource::CommandLine);
     for option in QUESTIONS.iter().flat_map(|spec| spec.options).filter(|name| is_given(name)) {
@@ -167,7 +167,7 @@ pub(super) fn parse_ask_args(matches: &ArgMatches, lang: Lang) -> Result<AskArgs
     let formats = [("json", AskFormat::Json), ("markdown", AskFormat::Markdown)];
     let args = AskArgs {
         dump: format_names(&dump_paths, lang),
-dump_paths,
+        dump_paths,
         question,
         arguments,
         options,
@@ -179,7 +179,8 @@ dump_paths,
             .find(|(name, _)| is_set(matches, name))
             .map_or(AskFormat::Text, |entry| entry.1),
     };
-    if args.dump_paths.iter().chain(&args.manifest_paths()).filter(|path| *path == "-").count() > 1 {
+    if args.dump_paths.iter().chain(&args.manifest_paths()).filter(|path| *path == "-").count() > 1
+    {
         return Err(localize!(lang, AskCommandText::BothPiped));
     }
     Ok(args)
@@ -189,9 +190,14 @@ dump_paths,
 fn split_positional_args(matches: &ArgMatches) -> (Vec<String>, Option<String>, Vec<String>) {
     let is_path = |word: &String| {
         QUESTIONS.iter().all(|spec| spec.name != word.as_str())
-            && (word == "-" || word.contains(['/', '\\', '.']) || std::path::Path::new(word).exists())
+            && (word == "-"
+                || word.contains(['/', '\\', '.'])
+                || std::path::Path::new(word).exists())
     };
-    let mut words = string_value(matches, "question").into_iter().chain(string_values(matches, "arguments")).peekable();
+    let mut words = string_value(matches, "question")
+        .into_iter()
+        .chain(string_values(matches, "arguments"))
+        .peekable();
     let mut paths: Vec<String> = string_value(matches, "dump").into_iter().collect();
     paths.extend(std::iter::from_fn(|| words.next_if(is_path)));
     (paths, words.next(), words.collect())
@@ -235,7 +241,11 @@ fn read_ignored_names(matches: &ArgMatches) -> Result<Vec<String>, String> {
     Ok(names)
 }
 
-fn parse_options(matches: &ArgMatches, is_full_report: bool, lang: Lang) -> Result<AskOptions, String> {
+fn parse_options(
+    matches: &ArgMatches,
+    is_full_report: bool,
+    lang: Lang,
+) -> Result<AskOptions, String> {
     let invalid = |option: &str, value: &str, expected: &str| {
         localize!(
             lang,

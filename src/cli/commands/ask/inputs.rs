@@ -32,7 +32,8 @@ pub(super) fn load_inputs(
     screen: &mut CliScreen,
 ) -> Result<LoadedAskInputs, CliExit> {
     let (lang, mut sources) = (screen.lang, InputSources::new(screen.lang));
-    let names = sources.resolve_dump_names(&windows_support::expand_input_wildcards(&args.dump_paths), lang);
+    let names = sources
+        .resolve_dump_names(&windows_support::expand_input_wildcards(&args.dump_paths), lang);
     let mut resolve = |paths: &[String]| {
         sources.resolve_input_names(&windows_support::expand_input_wildcards(paths), lang)
     };

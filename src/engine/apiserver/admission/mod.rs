@@ -236,7 +236,9 @@ pub(super) fn admit(
     let observed = call.context.observed.filter(|_| call.is_object_creation());
     let submitted = observed.and_then(|_| object.as_deref().cloned());
     let mut is_changed = run_mutating_pass(call, object.as_deref_mut(), trace)?;
-    if let Some(((observed, submitted), object)) = observed.zip(submitted).zip(object.as_deref_mut()) {
+    if let Some(((observed, submitted), object)) =
+        observed.zip(submitted).zip(object.as_deref_mut())
+    {
         is_changed |= observed.admit(call, &submitted, object)?;
     }
     if is_changed {
@@ -476,7 +478,7 @@ mod tests {
                 registrations: &registrations,
                 disabled: &PluginNames::default(),
                 authorizer: None,
-observed: None,
+                observed: None,
             },
         })
     }

@@ -47,7 +47,8 @@ pub struct ObservedMutations {
 pub fn injection_requests(labels: &Labels, annotations: &Labels) -> Option<OrderedSet<String>> {
     let (mut requests, mut opts_out) = (OrderedSet::new(), false);
     for (key, value) in labels.iter().chain(annotations.iter()) {
-        let is_switch = ["inject", "injection", "dapr.io/enabled"].iter().any(|end| key.ends_with(end));
+        let is_switch =
+            ["inject", "injection", "dapr.io/enabled"].iter().any(|end| key.ends_with(end));
         if is_switch && matches!(value.as_str(), "false" | "disabled") {
             opts_out = true;
         } else if is_switch || key == "istio.io/rev" {
@@ -61,8 +62,11 @@ impl ObservedMutations {
     /// The workload of a pod's controller: its Deployment or CronJob, or else the controller itself.
     pub fn workload_of(controller: &Object) -> (Kind, ObjectKey) {
         let meta = controller.meta();
-        let parent = meta.controller().filter(|owner| matches!(owner.kind, Kind::Deployment | Kind::CronJob));
-        let (kind, name) = parent.map_or((controller.kind(), &meta.name), |owner| (owner.kind, &owner.name));
+        let parent = meta
+            .controller()
+            .filter(|owner| matches!(owner.kind, Kind::Deployment | Kind::CronJob));
+        let (kind, name) =
+            parent.map_or((controller.kind(), &meta.name), |owner| (owner.kind, &owner.name));
         (kind, ObjectKey::new(meta.namespace.clone(), name.clone()))
     }
 
@@ -72,15 +76,22 @@ impl ObservedMutations {
         edits.or_else(|| self.by_namespace.get(&workload.1.namespace)).map_or(&[], Vec::as_slice)
     }
 
-    fn select_edits(&self, call: &Attributes<'_>, pod: &Pod) -> Result<Vec<&PodEdit>, AdmissionStop> {
+    fn select_edits(
+        &self,
+        call: &Attributes<'_>,
+        pod: &Pod,
+    ) -> Result<Vec<&PodEdit>, AdmissionStop> {
         let meta = &pod.metadata;
         let mut workload = (Kind::Pod, meta.key());
-        if let Some(owner) = meta.controller().filter(|owner| !matches!(owner.kind, Kind::Custom(_))) {
+        if let Some(owner) =
+            meta.controller().filter(|owner| !matches!(owner.kind, Kind::Custom(_)))
+        {
             if owner.kind == Kind::Node {
                 return Ok(Vec::new());
             }
             let key = ObjectKey::new(meta.namespace.clone(), owner.name.clone());
-            workload = call.find_object(owner.kind, key)?.as_ref().map_or(workload, Self::workload_of);
+            workload =
+                call.find_object(owner.kind, key)?.as_ref().map_or(workload, Self::workload_of);
         }
         let mut edits: Vec<&PodEdit> = self.edits_of(&workload).iter().collect();
         let reflected = self.by_workload.get(&workload).map(|(_, requests)| requests);
@@ -89,11 +100,15 @@ impl ObservedMutations {
             edits.retain(|edit| reflected.is_some() || edit.added_container().is_none());
             return Ok(edits);
         };
-        if let Some(namespace) = call.get_cached::<Namespace>(&ObjectKey::new("", meta.namespace.clone())) {
+        if let Some(namespace) =
+            call.get_cached::<Namespace>(&ObjectKey::new("", meta.namespace.clone()))
+        {
             let meta = &namespace.metadata;
-            requests.extend(injection_requests(&meta.labels, &meta.annotations).unwrap_or_default());
+            requests
+                .extend(injection_requests(&meta.labels, &meta.annotations).unwrap_or_default());
         }
-        let new = requests.iter().filter(|request| reflected.is_none_or(|all| !all.contains(*request)));
+        let new =
+            requests.iter().filter(|request| reflected.is_none_or(|all| !all.contains(*request)));
         edits.extend(new.filter_map(|request| self.by_request.get(request)).flatten());
         Ok(edits)
     }
@@ -101,9 +116,16 @@ impl ObservedMutations {
     /// Changes a new pod after the plugins have run. Returns whether it changed.
     ///
     /// Errors: the dump shows that such pods are rejected, or the controller must be read first.
-    pub(super) fn admit(&self, call: &Attributes<'_>, submitted: &Object, object: &mut Object) -> Result<bool, AdmissionStop> {
+    pub(super) fn admit(
+        &self,
+        call: &Attributes<'_>,
+        submitted: &Object,
+        object: &mut Object,
+    ) -> Result<bool, AdmissionStop> {
         let Object::Pod(pod) = submitted else { return Ok(false) };
-        if let Some(message) = pod.metadata.controller().and_then(|owner| self.rejections.get(&owner.uid)) {
+        if let Some(message) =
+            pod.metadata.controller().and_then(|owner| self.rejections.get(&owner.uid))
+        {
             return Err(error_status(StatusReason::Forbidden, message.to_string()).into());
         }
         let edits = self.select_edits(call, pod)?;
@@ -182,7 +204,11 @@ impl PodEdit {
 
 /// Sets a request or a limit. Where the template or a LimitRange now gives another amount, the dump does not
 /// show which one wins, so the larger one is used.
-fn set_amount(container: &mut Json, path: &[String], (declared, from, to): (&Json, &Json, &Json)) -> Option<()> {
+fn set_amount(
+    container: &mut Json,
+    path: &[String],
+    (declared, from, to): (&Json, &Json, &Json),
+) -> Option<()> {
     let amount = |json: &Json| Quantity::deserialize(json).ok().map(|quantity| quantity.nano);
     let is_only_a_default = from.is_null() && !declared.is_null();
     let current = field_mut(container, path).filter(|_| !is_only_a_default)?;
@@ -200,14 +226,26 @@ fn set_amount(container: &mut Json, path: &[String], (declared, from, to): (&Jso
 
 /// Whether two list items are the same container, gate, toleration or spread constraint.
 fn is_same_item(first: &Json, second: &Json) -> bool {
-    let keys = ["name", "conditionType", "key", "operator", "value", "effect", "topologyKey", "whenUnsatisfiable"];
+    let keys = [
+        "name",
+        "conditionType",
+        "key",
+        "operator",
+        "value",
+        "effect",
+        "topologyKey",
+        "whenUnsatisfiable",
+    ];
     keys.iter().all(|key| first[key] == second[key])
 }
 
 fn find_container<'j>(pod: &'j mut Json, name: &str) -> Option<&'j mut Json> {
     let fields = pod.get_mut("spec")?.as_object_mut()?.iter_mut();
     let lists = fields.filter(|(field, _)| CONTAINER_LISTS.contains(&field.as_str()));
-    lists.filter_map(|(_, list)| list.as_array_mut()).flatten().find(|container| container["name"] == name)
+    lists
+        .filter_map(|(_, list)| list.as_array_mut())
+        .flatten()
+        .find(|container| container["name"] == name)
 }
 
 /// The field at `path`, which is created if it is absent.

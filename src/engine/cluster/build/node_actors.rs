@@ -41,10 +41,12 @@ impl ActorBuilder<'_> {
         let proxy_is_pod =
             self.has_system_pods() || objects.filter_map(Pod::of).any(|pod| is_kube_proxy(pod));
         let dump = self.spec.snapshot.clone().unwrap_or_default();
-        let evidence = Arc::new(crate::kubelet::DumpEvidence::new(&dump.objects, dump.stuck_pods.clone()));
+        let evidence =
+            Arc::new(crate::kubelet::DumpEvidence::new(&dump.objects, dump.stuck_pods.clone()));
         let images = Arc::new(crate::runtime::DumpedImages::from_objects(&dump.objects));
         let build = |(n, node): (u32, &NodeSpec)| {
-            let facts = Arc::new(NodeProperties { dump: evidence.clone(), ..self.node_facts(n, node) });
+            let facts =
+                Arc::new(NodeProperties { dump: evidence.clone(), ..self.node_facts(n, node) });
             let runtime = facts.runtime;
             let machine = crate::runtime::MachineSpec {
                 node: node.name.clone(),
@@ -107,7 +109,9 @@ impl ActorBuilder<'_> {
         );
         let model = node.labels.get(super::super::LABEL_RESOURCES_FROM).and_then(|host| {
             let hostname = &well_known_constants::LABEL_HOSTNAME;
-            self.nodes.iter().find(|other| other.labels.get(hostname).unwrap_or(&other.name) == host)
+            self.nodes
+                .iter()
+                .find(|other| other.labels.get(hostname).unwrap_or(&other.name) == host)
         });
         for (name, units) in &model.unwrap_or(node).extended {
             add(name.clone(), *units, QuantityFormat::DecimalSI);

@@ -103,8 +103,12 @@ impl InitialSnapshot {
         // Trust only pods imported from a real cluster dump, not the system pods of a new cluster. A dump is
         // recognized by its Node objects.
         if self.objects.iter().any(|object| object.kind() == Kind::Node) {
-            let injected = self.mutations.iter().flat_map(|all| all.working_containers.iter()).cloned();
-            let proven = KnownHealthyContainers::from_pods(self.objects.iter().filter_map(Pod::of), injected.collect());
+            let injected =
+                self.mutations.iter().flat_map(|all| all.working_containers.iter()).cloned();
+            let proven = KnownHealthyContainers::from_pods(
+                self.objects.iter().filter_map(Pod::of),
+                injected.collect(),
+            );
             cluster
                 .nodes
                 .iter_mut()

@@ -8,9 +8,14 @@ use crate::kernel::OrderedSet;
 
 /// Removes the webhooks that no pod of the cluster serves, such as those of a managed control plane, and the
 /// policies whose parameters were not dumped. Returns their names.
-pub(super) fn remove_external_checks(objects: &mut Vec<Object>, kinds: &OrderedSet<Kind>) -> Vec<String> {
-    let services = objects.iter().filter_map(Service::of).filter(|service| service.spec.selector.is_empty());
-    let without_pods: OrderedSet<ObjectKey> = services.map(|service| service.metadata.key()).collect();
+pub(super) fn remove_external_checks(
+    objects: &mut Vec<Object>,
+    kinds: &OrderedSet<Kind>,
+) -> Vec<String> {
+    let services =
+        objects.iter().filter_map(Service::of).filter(|service| service.spec.selector.is_empty());
+    let without_pods: OrderedSet<ObjectKey> =
+        services.map(|service| service.metadata.key()).collect();
     let text = |json: &Json| json.as_str().unwrap_or_default().to_owned();
     let is_external = |webhook: &Json| {
         let service = &webhook["clientConfig"]["service"];
@@ -22,14 +27,20 @@ pub(super) fn remove_external_checks(objects: &mut Vec<Object>, kinds: &OrderedS
         let kind = object.kind();
         if matches!(kind, Kind::ValidatingAdmissionPolicy | Kind::MutatingAdmissionPolicy) {
             let parameter = text(&object.to_json()["spec"]["paramKind"]["kind"]);
-            let is_complete = parameter.is_empty() || kinds.iter().any(|kind| kind.name() == parameter);
+            let is_complete =
+                parameter.is_empty() || kinds.iter().any(|kind| kind.name() == parameter);
             names.extend((!is_complete).then(|| object.meta().name.to_string()));
             return is_complete;
         }
-        if matches!(kind, Kind::ValidatingWebhookConfiguration | Kind::MutatingWebhookConfiguration) {
+        if matches!(kind, Kind::ValidatingWebhookConfiguration | Kind::MutatingWebhookConfiguration)
+        {
             let mut json = object.to_json();
             let Some(webhooks) = json["webhooks"].as_array_mut() else { return true };
-            names.extend(webhooks.extract_if(.., |webhook| is_external(webhook)).map(|webhook| text(&webhook["name"])));
+            names.extend(
+                webhooks
+                    .extract_if(.., |webhook| is_external(webhook))
+                    .map(|webhook| text(&webhook["name"])),
+            );
             if let Ok(remaining) = Object::from_json(kind, json) {
                 *object = remaining;
             }

@@ -28,8 +28,8 @@ impl FieldFiller {
     pub(super) fn fill_missing_fields(&mut self, raw: &RawObject, json: &mut Json) {
         set_if_absent(&mut json["metadata"], "uid", uid_or_generated(raw));
         if raw.kind == Kind::Pod {
- add_mirror_pod_owner(json);
-}
+            add_mirror_pod_owner(json);
+        }
         self.resolve_owner_uids(&mut json["metadata"]);
         if raw.kind == Kind::Pod && fill_pod_status(json).is_some() {
             self.nodes_with_pods.extend(json["spec"]["nodeName"].as_str().map(str::to_owned));
@@ -57,8 +57,10 @@ impl FieldFiller {
 /// Old kubelets do not name the Node as the owner of a mirror pod.
 fn add_mirror_pod_owner(pod: &mut Json) {
     let node = &pod["spec"]["nodeName"];
-    if node.is_string() && pod["metadata"]["annotations"]["kubernetes.io/config.mirror"].is_string() {
-        let owners = json!([{"apiVersion": "v1", "kind": "Node", "name": node, "controller": true}]);
+    if node.is_string() && pod["metadata"]["annotations"]["kubernetes.io/config.mirror"].is_string()
+    {
+        let owners =
+            json!([{"apiVersion": "v1", "kind": "Node", "name": node, "controller": true}]);
         set_if_absent(&mut pod["metadata"], "ownerReferences", owners);
     }
 }

@@ -10,7 +10,8 @@ use crate::kernel::{OrderedMap, OrderedSet};
 use super::pod_template_diff::diff_pod_and_template;
 
 /// The fields whose changes depend on the workload, even if all workloads of a namespace have the same ones.
-const WORKLOAD_FIELDS: [&str; 5] = ["labels", "readinessGates", "resources", "topologySpreadConstraints", "hostNetwork"];
+const WORKLOAD_FIELDS: [&str; 5] =
+    ["labels", "readinessGates", "resources", "topologySpreadConstraints", "hostNetwork"];
 
 /// Parts of the messages with which pods are rejected, and the kind that lets the simulation decide by itself.
 const REJECTIONS: [(&str, Option<Kind>); 6] = [
@@ -45,15 +46,24 @@ impl Sample {
 /// `kinds` are the kinds that the dump itself contains.
 pub(super) fn infer_mutations(objects: &[Object], kinds: &OrderedSet<Kind>) -> ObservedMutations {
     let templated = objects.iter().filter(|object| object.template().is_some());
-    let controllers: OrderedMap<Uid, &Object> = templated.map(|object| (object.meta().uid, object)).collect();
+    let controllers: OrderedMap<Uid, &Object> =
+        templated.map(|object| (object.meta().uid, object)).collect();
     let mut workloads: OrderedMap<(Kind, ObjectKey), ControlledPods<'_>> = OrderedMap::new();
     for pod in objects.iter().filter_map(Pod::of) {
-        if let Some(controller) = pod.metadata.controller().and_then(|owner| controllers.get(&owner.uid)) {
-            workloads.entry(ObservedMutations::workload_of(controller)).or_default().push((pod, *controller));
+        if let Some(controller) =
+            pod.metadata.controller().and_then(|owner| controllers.get(&owner.uid))
+        {
+            workloads
+                .entry(ObservedMutations::workload_of(controller))
+                .or_default()
+                .push((pod, *controller));
         }
     }
-    let global = objects.iter().filter(|object| matches!(object.kind(), Kind::Namespace | Kind::PriorityClass));
-    let global = global.map(|object| ((object.kind(), object.meta().name.clone()), object)).collect();
+    let global = objects
+        .iter()
+        .filter(|object| matches!(object.kind(), Kind::Namespace | Kind::PriorityClass));
+    let global =
+        global.map(|object| ((object.kind(), object.meta().name.clone()), object)).collect();
     let (mut mutations, mut samples) = (ObservedMutations::default(), Vec::new());
     for pods in workloads.values() {
         let Some(sample) = take_sample(pods, &global) else { continue };
@@ -61,19 +71,25 @@ pub(super) fn infer_mutations(objects: &[Object], kinds: &OrderedSet<Kind>) -> O
             let specs = pods.iter().filter(|(pod, _)| pod.is_ready()).map(|(pod, _)| &pod.spec);
             let all = specs.flat_map(|spec| spec.init_containers.iter().chain(&*spec.containers));
             let working = all.filter(|container| container.name == name);
-            mutations.working_containers.extend(working.map(|container| (container.name.clone(), container.image.clone())));
+            mutations
+                .working_containers
+                .extend(working.map(|container| (container.name.clone(), container.image.clone())));
         }
         samples.push(sample);
     }
     if samples.iter().any(|sample| !sample.edits.is_empty()) {
         generalize(samples, &mut mutations);
     }
-    let rejected = controllers.iter().filter_map(|(uid, object)| Some((*uid, find_rejection(object, kinds)?)));
+    let rejected =
+        controllers.iter().filter_map(|(uid, object)| Some((*uid, find_rejection(object, kinds)?)));
     mutations.rejections = rejected.collect();
     mutations
 }
 
-fn take_sample(pods: &ControlledPods<'_>, global: &OrderedMap<(Kind, Str), &Object>) -> Option<Sample> {
+fn take_sample(
+    pods: &ControlledPods<'_>,
+    global: &OrderedMap<(Kind, Str), &Object>,
+) -> Option<Sample> {
     let created = pods.iter().map(|(pod, _)| pod.metadata.creation_timestamp).max()?;
     let newest = pods.iter().filter(|(pod, _)| pod.metadata.creation_timestamp == created);
     let (pod, controller) = newest.max_by_key(|(pod, _)| {
@@ -85,19 +101,31 @@ fn take_sample(pods: &ControlledPods<'_>, global: &OrderedMap<(Kind, Str), &Obje
         let value = Str::from(to.as_str().unwrap_or_default());
         match (edit.field(), path.last()) {
             // A label that only some pods have, such as a leader's, was set later.
-            ("labels", Some(key)) => pods.iter().all(|(pod, _)| pod.metadata.labels.get(key) == Some(&value)),
+            ("labels", Some(key)) => {
+                pods.iter().all(|(pod, _)| pod.metadata.labels.get(key) == Some(&value))
+            }
             // A default class that has been deleted is no longer assigned.
             ("priorityClassName", _) => global.contains_key(&(Kind::PriorityClass, value)),
             _ => true,
         }
     });
     let template = &controller.template()?.metadata;
-    let requests = injection_requests(&template.labels, &template.annotations).filter(|_| !pod.spec.host_network);
+    let requests = injection_requests(&template.labels, &template.annotations)
+        .filter(|_| !pod.spec.host_network);
     let is_typical = requests.as_ref().is_some_and(|requests| requests.is_empty());
-    let namespace = global.get(&(Kind::Namespace, pod.metadata.namespace.clone())).filter(|_| requests.is_some());
-    let inherited = namespace.and_then(|object| injection_requests(&object.meta().labels, &object.meta().annotations));
+    let namespace = global
+        .get(&(Kind::Namespace, pod.metadata.namespace.clone()))
+        .filter(|_| requests.is_some());
+    let inherited = namespace
+        .and_then(|object| injection_requests(&object.meta().labels, &object.meta().annotations));
     let requests = requests.into_iter().chain(inherited).flatten().collect();
-    Some(Sample { workload: ObservedMutations::workload_of(controller), created, edits, requests, is_typical })
+    Some(Sample {
+        workload: ObservedMutations::workload_of(controller),
+        created,
+        edits,
+        requests,
+        is_typical,
+    })
 }
 
 /// Derives the rules for workloads, namespaces and injection requests.
@@ -107,23 +135,32 @@ fn generalize(mut samples: Vec<Sample>, mutations: &mut ObservedMutations) {
     let mut injected_since: OrderedMap<String, Option<Time>> = OrderedMap::new();
     for sample in samples.iter().filter(|sample| sample.added_containers().next().is_some()) {
         for request in sample.requests.iter() {
-            mutations.by_request.entry(request.clone()).or_insert_with(|| sample.added_containers().cloned().collect());
+            mutations
+                .by_request
+                .entry(request.clone())
+                .or_insert_with(|| sample.added_containers().cloned().collect());
             injected_since.entry(request.clone()).or_insert(sample.created);
         }
     }
     for sample in samples.iter().filter(|sample| sample.is_typical) {
         let general = || sample.edits.iter().filter(|edit| is_general(edit)).cloned().collect();
-        let shared = mutations.by_namespace.entry(sample.workload.1.namespace.clone()).or_insert_with(general);
+        let shared = mutations
+            .by_namespace
+            .entry(sample.workload.1.namespace.clone())
+            .or_insert_with(general);
         shared.retain(|edit| {
             let mut added = sample.added_containers();
-            sample.edits.contains(edit) || added.any(|other| other.added_container() == edit.added_container())
+            sample.edits.contains(edit)
+                || added.any(|other| other.added_container() == edit.added_container())
         });
     }
     for sample in samples {
         // A pod without a sidecar is exempt only if it is newer than those that got one. Otherwise it may
         // predate the request.
         let has_sidecar = sample.added_containers().next().is_some();
-        let is_reflected = |request: &String| has_sidecar || injected_since.get(request).is_none_or(|at| *at < sample.created);
+        let is_reflected = |request: &String| {
+            has_sidecar || injected_since.get(request).is_none_or(|at| *at < sample.created)
+        };
         let reflected = sample.requests.into_iter().filter(is_reflected).collect();
         mutations.by_workload.insert(sample.workload, (sample.edits, reflected));
     }

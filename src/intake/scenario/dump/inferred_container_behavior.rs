@@ -116,7 +116,8 @@ fn is_long_unready(pod: &Json, dumped_at: u64) -> bool {
 /// Whether the pod has long waited for a node, a sandbox or a container, and no other inference explains why.
 fn is_stuck_before_start(pod: &Json, dumped_at: u64) -> bool {
     let is_explained = |status: &Json| {
-        let [reason, message] = ["reason", "message"].map(|field| str_at(status, &["state", "waiting", field]));
+        let [reason, message] =
+            ["reason", "message"].map(|field| str_at(status, &["state", "waiting", field]));
         reason == "CrashLoopBackOff"
             || IMAGE_PULL_ERRORS.contains(&reason)
             || reason == "CreateContainerConfigError" && message.ends_with("\" not found")
@@ -141,8 +142,10 @@ fn infer_behavior(pod: &Json, status: &Json, dumped_at: u64) -> Option<AppModelO
         let since = timestamp_at(status, &["state", "running", "startedAt"]).unwrap_or_default();
         let ready = status.get("ready").and_then(Json::as_bool) == Some(true);
         // A crash-looping container may be dumped during one of its short runs.
-        let keeps_failing = status["restartCount"].as_u64() > Some(0) && is_long_unready(pod, dumped_at);
-        let stuck = !ready && (keeps_failing || dumped_at.saturating_sub(since) > STUCK_AFTER_NANOS);
+        let keeps_failing =
+            status["restartCount"].as_u64() > Some(0) && is_long_unready(pod, dumped_at);
+        let stuck =
+            !ready && (keeps_failing || dumped_at.saturating_sub(since) > STUCK_AFTER_NANOS);
         let is_initializing = str_at(pod, &["status", "phase"]) == "Pending";
         let runs_for = (ends || stuck && is_initializing).then_some(NEVER);
         let ready_after = stuck.then_some(NEVER);

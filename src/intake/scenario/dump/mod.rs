@@ -25,20 +25,20 @@
 mod external_admission;
 mod fill_missing_fields;
 mod infer_admission;
-mod pod_template_diff;
-mod reconstruct_owners;
-mod tool_output;
 mod inferred_container_behavior;
 mod link_replica_sets;
 mod missing_volumes;
 mod nodes_to_machines;
 mod packed_tree;
 pub(super) mod placeholder_objects;
+mod pod_template_diff;
 mod read_objects;
+mod reconstruct_owners;
 mod redact_secrets;
 mod share_pod_parts;
 mod shift_timestamps;
 mod syntax_tree_to_json;
+mod tool_output;
 mod usage_from_hpa;
 
 use std::sync::Arc;
@@ -187,8 +187,7 @@ pub(crate) fn read_dump(
     let mut shift = TimestampShift::new(all.iter().map(|object| &object.timestamps));
     let count = all.len() as u64;
     let converted = |done: u64| progress(half + half * done / count, 2 * half);
-    let (objects, observed) =
-        convert_objects(all, &mut shift, (location, diagnostics), &converted);
+    let (objects, observed) = convert_objects(all, &mut shift, (location, diagnostics), &converted);
     let snapshot = build_snapshot(objects, observed, (location, diagnostics));
     let mut dump = nodes_to_machines::dump_from_nodes(&snapshot.objects);
     let machines = dump.nodes.iter().chain(&dump.control_plane);
@@ -224,7 +223,15 @@ fn build_snapshot(
     }
     let mutations = infer_admission::infer_mutations(&objects, &dumped_kinds);
     let mutations = (mutations != ObservedMutations::default()).then(|| Arc::new(mutations));
-    InitialSnapshot { objects, habits, lost_images, stuck_pods, mutations, dumped_kinds, external_checks }
+    InitialSnapshot {
+        objects,
+        habits,
+        lost_images,
+        stuck_pods,
+        mutations,
+        dumped_kinds,
+        external_checks,
+    }
 }
 
 /// Converts the objects one at a time, preserving their order. `progress` receives the number converted.

@@ -81,7 +81,7 @@ fn placeholder_json(
         json!({ "data": data })
     } else if kind == Kind::PriorityClass {
         let policy = user.and_then(|spec| spec.rest.get("preemptionPolicy")?.as_str());
-json!({"value": user.map_or(0, |spec| spec.priority), "preemptionPolicy": policy.unwrap_or("PreemptLowerPriority")})
+        json!({"value": user.map_or(0, |spec| spec.priority), "preemptionPolicy": policy.unwrap_or("PreemptLowerPriority")})
     } else if kind == Kind::PersistentVolumeClaim {
         json!({
             "spec": {"accessModes": ["ReadWriteOnce"], "storageClassName": "", "volumeMode": "Filesystem",
@@ -90,7 +90,7 @@ json!({"value": user.map_or(0, |spec| spec.priority), "preemptionPolicy": policy
         })
     } else if kind == Kind::RuntimeClass {
         let overhead = user.map(|spec| spec.overhead.clone()).unwrap_or_default();
-json!({"handler": "runc", "overhead": {"podFixed": overhead}})
+        json!({"handler": "runc", "overhead": {"podFixed": overhead}})
     } else if kind == Kind::Namespace {
         json!({"spec": {"finalizers": ["kubernetes"]}, "status": {"phase": "Active"}})
     } else {
@@ -196,7 +196,8 @@ fn find_class_user<'o>(objects: &'o [Object], kind: Kind, name: &str) -> Option<
 /// ServiceAccount or ConfigMap that every namespace has.
 fn is_deleted((kind, key): &(Kind, ObjectKey), existing: &OrderedSet<(Kind, ObjectKey)>) -> bool {
     let has = |name: &str| existing.contains(&(*kind, ObjectKey::new(key.namespace.clone(), name)));
-    let is_class = matches!(kind, Kind::PriorityClass | Kind::RuntimeClass) && !key.name.starts_with("system-");
+    let is_class = matches!(kind, Kind::PriorityClass | Kind::RuntimeClass)
+        && !key.name.starts_with("system-");
     is_class && existing.iter().any(|(other, _)| other == kind)
         || *kind == Kind::ServiceAccount && has(&DEFAULT_SERVICE_ACCOUNT)
         || *kind == Kind::ConfigMap && has(ROOT_CA)

@@ -14,9 +14,16 @@ use crate::cluster::PodEdit;
 use super::reconstruct_owners::{REVISION_LABEL, is_controller_label};
 
 const SPEC_FIELDS: [&str; 7] = [
-    "hostNetwork", "priorityClassName", "resources", "runtimeClassName", "schedulerName", "securityContext", "terminationGracePeriodSeconds",
+    "hostNetwork",
+    "priorityClassName",
+    "resources",
+    "runtimeClassName",
+    "schedulerName",
+    "securityContext",
+    "terminationGracePeriodSeconds",
 ];
-const SPEC_LISTS: [&str; 4] = ["readinessGates", "schedulingGates", "tolerations", "topologySpreadConstraints"];
+const SPEC_LISTS: [&str; 4] =
+    ["readinessGates", "schedulingGates", "tolerations", "topologySpreadConstraints"];
 const CONTAINER_FIELDS: [&str; 3] = ["lifecycle", "ports", "securityContext"];
 /// The fields of an injected container that refer to volumes and objects which a new pod may not have.
 const REFERENCE_FIELDS: [&str; 4] = ["env", "envFrom", "volumeDevices", "volumeMounts"];
@@ -45,17 +52,23 @@ pub(super) fn diff_pod_and_template(pod: &Arc<Pod>, controller: &Object) -> Vec<
     let mut paths: Vec<Vec<&str>> = SPEC_FIELDS.iter().map(|field| vec!["spec", *field]).collect();
     paths.extend(keys(&after["spec"]["nodeSelector"]).map(|key| vec!["spec", "nodeSelector", key]));
     let labels = keys(&after["metadata"]["labels"]).filter(|key| !is_controller_label(key));
-    paths.extend(labels.filter(|key| template.metadata.labels.get(key).is_none()).map(|key| vec!["metadata", "labels", key]));
+    paths.extend(
+        labels
+            .filter(|key| template.metadata.labels.get(key).is_none())
+            .map(|key| vec!["metadata", "labels", key]),
+    );
     for key in keys(&after["spec"]["affinity"]) {
         // The DaemonSet controller pins each pod to its node, and the API server expands `matchLabelKeys`.
-        let is_rewritten = is_daemon && key == "nodeAffinity" || before["spec"]["affinity"][key].to_string().contains("matchLabelKeys");
+        let is_rewritten = is_daemon && key == "nodeAffinity"
+            || before["spec"]["affinity"][key].to_string().contains("matchLabelKeys");
         paths.extend((!is_rewritten).then(|| vec!["spec", "affinity", key]));
     }
     edits.extend(paths.iter().filter_map(|path| diff_field((&before, &after), None, path)));
     for list in SPEC_LISTS {
         for item in items(&after["spec"][list]) {
-            let is_built_in = item["key"].as_str().is_some_and(|key| key.starts_with("node.kubernetes.io/"))
-                && (is_daemon || item["tolerationSeconds"] == DEFAULT_TOLERATION_SECONDS);
+            let is_built_in =
+                item["key"].as_str().is_some_and(|key| key.starts_with("node.kubernetes.io/"))
+                    && (is_daemon || item["tolerationSeconds"] == DEFAULT_TOLERATION_SECONDS);
             if !is_built_in && !items(&before["spec"][list]).contains(item) {
                 edits.push(PodEdit::Add { list, item: item.clone() });
             }
@@ -69,25 +82,39 @@ fn diff_containers(before: &Json, after: &Json) -> Vec<PodEdit> {
     for list in ["initContainers", "containers"] {
         for container in items(&after[list]) {
             let name = container["name"].as_str();
-            let Some(declared) = items(&before[list]).iter().find(|other| other["name"].as_str() == name) else {
+            let Some(declared) =
+                items(&before[list]).iter().find(|other| other["name"].as_str() == name)
+            else {
                 let mut fields = container.as_object().cloned().unwrap_or_default();
                 fields.retain(|field, _| !REFERENCE_FIELDS.contains(&field.as_str()));
                 edits.push(PodEdit::Add { list, item: fields.into() });
                 continue;
             };
-            let mut paths: Vec<Vec<&str>> = CONTAINER_FIELDS.iter().map(|field| vec![*field]).collect();
+            let mut paths: Vec<Vec<&str>> =
+                CONTAINER_FIELDS.iter().map(|field| vec![*field]).collect();
             for part in ["requests", "limits"] {
-                let amount = |json: &Json, key: &str| Quantity::deserialize(&json["resources"][part][key]).ok().map(|amount| amount.nano);
-                let changed = keys(&container["resources"][part]).filter(|key| amount(declared, key) != amount(container, key));
+                let amount = |json: &Json, key: &str| {
+                    Quantity::deserialize(&json["resources"][part][key])
+                        .ok()
+                        .map(|amount| amount.nano)
+                };
+                let changed = keys(&container["resources"][part])
+                    .filter(|key| amount(declared, key) != amount(container, key));
                 paths.extend(changed.map(|key| vec!["resources", part, key]));
             }
-            edits.extend(paths.iter().filter_map(|path| diff_field((declared, container), name, path)));
+            edits.extend(
+                paths.iter().filter_map(|path| diff_field((declared, container), name, path)),
+            );
         }
     }
     edits
 }
 
-fn diff_field((before, after): (&Json, &Json), container: Option<&str>, path: &[&str]) -> Option<PodEdit> {
+fn diff_field(
+    (before, after): (&Json, &Json),
+    container: Option<&str>,
+    path: &[&str],
+) -> Option<PodEdit> {
     let [from, to] = [before, after].map(|json| path.iter().fold(json, |json, key| &json[*key]));
     (from != to && !to.is_null() && *to != json!({})).then(|| PodEdit::Set {
         container: container.map(Str::from),
@@ -102,11 +129,17 @@ fn is_outdated(pod: &Pod, controller: &Object) -> bool {
     let labels = &pod.metadata.labels;
     if let Some(set) = StatefulSet::of(controller) {
         let current = &set.status.update_revision;
-        return !current.is_empty() && labels.get(REVISION_LABEL).is_some_and(|name| name != current);
+        return !current.is_empty()
+            && labels.get(REVISION_LABEL).is_some_and(|name| name != current);
     }
-    let generation = labels.get("pod-template-generation").and_then(|text| text.parse::<i64>().ok());
+    let generation =
+        labels.get("pod-template-generation").and_then(|text| text.parse::<i64>().ok());
     DaemonSet::of(controller).is_some_and(|set| {
-        set.status.updated_number_scheduled == 0 && set.template_generation().zip(generation).is_some_and(|(current, used)| used < current)
+        set.status.updated_number_scheduled == 0
+            && set
+                .template_generation()
+                .zip(generation)
+                .is_some_and(|(current, used)| used < current)
     })
 }
 

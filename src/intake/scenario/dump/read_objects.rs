@@ -28,7 +28,11 @@ pub(super) fn read_dump_objects(
 
 /// Reads the file one object at a time, freeing each syntax tree after use. Returns `None` if the file cannot
 /// be streamed.
-fn read_streaming(file: &SourceFile, kind: Option<Kind>, progress: &dyn Fn(usize)) -> Option<ObjectCollector> {
+fn read_streaming(
+    file: &SourceFile,
+    kind: Option<Kind>,
+    progress: &dyn Fn(usize),
+) -> Option<ObjectCollector> {
     let mut collected = ObjectCollector::default();
     yaml::read_streaming(file, &mut |piece| {
         let (DocumentPart::Item(_, node) | DocumentPart::Document(node)) = &piece;

@@ -70,10 +70,16 @@ pub(super) fn kind_from_path(path: &str) -> Option<Kind> {
 }
 
 /// Collects the objects in a document. The items of a plain array are of `kind` unless they state another.
-pub(super) fn collect_document(root: &mut SyntaxNode, kind: Option<Kind>, out: &mut Vec<RawObject>) {
+pub(super) fn collect_document(
+    root: &mut SyntaxNode,
+    kind: Option<Kind>,
+    out: &mut Vec<RawObject>,
+) {
     let Value::Seq(items) = &mut root.value else { return collect_objects(root, out) };
     let (version, name) = kind.map_or(("", ""), |kind| (kind.facts().api_version, kind.name()));
-    items.iter_mut().for_each(|item| collect_list_item((version, &format!("{name}List")), item, out));
+    items
+        .iter_mut()
+        .for_each(|item| collect_list_item((version, &format!("{name}List")), item, out));
 }
 
 /// Collects a single object, or those of a list.

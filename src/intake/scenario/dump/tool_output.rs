@@ -9,7 +9,10 @@ const CLOSING_LINE: &str = "Cluster info dumped to ";
 /// one file. Returns `None` if the text needs neither.
 pub(super) fn extract_documents(text: &str) -> Option<String> {
     let appended = ["\"\"\napiVersion:", "\"\"\r\napiVersion:"];
-    if !text.contains(LOG_START) && !text.contains(CLOSING_LINE) && !appended.iter().any(|part| text.contains(part)) {
+    if !text.contains(LOG_START)
+        && !text.contains(CLOSING_LINE)
+        && !appended.iter().any(|part| text.contains(part))
+    {
         return None;
     }
     let (mut documents, mut is_log, mut has_version) = (String::new(), false, false);

@@ -14,12 +14,21 @@ pub(super) fn depends_on_unknown_hook(plan: &Plan, spec: &PodSpec) -> bool {
     let is_unknown = |(index, container): (u16, &Container)| {
         let Some(hook) = container.pre_stop() else { return false };
         let index = ContainerIndex(index);
-        hook.http_get.is_some() || hook.exec.as_ref().is_some_and(|exec| {
-            let files = FileChanges::at_start(catalog, spec, index);
-            matches!(shell::predict_exec(catalog, (spec, index), &exec.command, files, &|_| None), (Some(_), None))
-        })
+        hook.http_get.is_some()
+            || hook.exec.as_ref().is_some_and(|exec| {
+                let files = FileChanges::at_start(catalog, spec, index);
+                matches!(
+                    shell::predict_exec(catalog, (spec, index), &exec.command, files, &|_| None),
+                    (Some(_), None)
+                )
+            })
     };
-    plan.steps.iter().all(|step| step.at <= APPLY_AT || matches!(step.action.value, Action::Restart(_)))
-        && spec.containers.iter().all(|container| container.ports.is_empty() || container.pre_stop().is_some())
+    plan.steps
+        .iter()
+        .all(|step| step.at <= APPLY_AT || matches!(step.action.value, Action::Restart(_)))
+        && spec
+            .containers
+            .iter()
+            .all(|container| container.ports.is_empty() || container.pre_stop().is_some())
         && (0..u16::MAX).zip(spec.init_containers.iter().chain(&*spec.containers)).any(is_unknown)
 }
