@@ -2,7 +2,10 @@
 
 use std::sync::Arc;
 
+use crate::api::Str;
+use crate::kernel::SimTime;
 use crate::wire::audit_event::AuditEvent;
+use crate::wire::observer_notes::{RequestLossReason, RequestNote};
 
 use super::committed_state::ObjectChange;
 
@@ -24,6 +27,37 @@ pub enum JournalEntry {
     Etcd,
     /// A container wrote a file.
     File,
+    /// A client's request was served or lost.
+    Request(FinishedRequest),
+}
+
+/// The result of a client's request.
+#[derive(Clone, Debug)]
+pub struct FinishedRequest {
+    pub client: Str,
+    pub sent: SimTime,
+    pub ended: SimTime,
+    /// The name of the pod that the rules selected.
+    pub pod: Option<Str>,
+    pub is_lost: bool,
+    /// Whether the client gave up waiting, for a pod or for DNS.
+    pub timed_out: bool,
+    /// Whether a pod on the client's node served it.
+    pub is_node_local: bool,
+}
+
+impl FinishedRequest {
+    pub(super) fn new(ended: SimTime, request: &RequestNote, is_node_local: bool) -> Self {
+        FinishedRequest {
+            client: request.client.clone(),
+            sent: SimTime::ZERO + ended.since(SimTime::ZERO + request.took),
+            ended,
+            pod: request.pod.as_ref().map(|pod| pod.name.clone()),
+            is_lost: request.lost.is_some(),
+            timed_out: request.lost == Some(RequestLossReason::TimedOut) || request.name_server.is_some(),
+            is_node_local,
+        }
+    }
 }
 
 /// The latest changes, numbered from the beginning of the run.

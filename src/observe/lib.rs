@@ -116,7 +116,7 @@ use crate::kernel::{
 use crate::wire::audit_event::AuditEvent;
 use crate::wire::observer_notes::{AppliedRevision, RaftNote};
 use crate::wire::{Msg, Note};
-use invalidation_journal::{InvalidationJournal, JournalEntry};
+use invalidation_journal::{FinishedRequest, InvalidationJournal, JournalEntry};
 
 #[doc(hidden)]
 pub use crate::aliases::root::*;
@@ -155,6 +155,7 @@ pub struct Observation {
     /// The number of notes that may have changed a predicate's result.
     changes: u64,
     journal: InvalidationJournal,
+    pending_commands: Vec<(SimTime, Str)>,
     alarm: etcd_nospace_alarm::NoSpaceAlarm,
     last_receiver: Slot,
     etcd_checks: Option<Box<EtcdChecks>>,
@@ -184,6 +185,7 @@ impl Observation {
             trail: ChunkedList::default(),
             changes: 0,
             journal: InvalidationJournal::default(),
+pending_commands: Vec::new(),
             alarm: etcd_nospace_alarm::NoSpaceAlarm::default(),
             last_receiver: Slot::OUTSIDE,
             etcd_checks: None,
@@ -211,6 +213,12 @@ impl Observation {
     #[inline]
     pub fn journal(&self) -> &InvalidationJournal {
         &self.journal
+    }
+
+    /// The commands that have no answer yet, each with the time at which it began.
+    #[doc(hidden)]
+    pub fn pending_commands(&self) -> &[(SimTime, Str)] {
+        &self.pending_commands
     }
 
     /// The actor that handled the latest event.
@@ -280,6 +288,15 @@ impl Observation {
         sim.step(self)
     }
 
+    fn record_command(&mut self, at: SimTime, command: &Str, outcome: Option<&Result<Str, Str>>) {
+        self.journal.push(JournalEntry::Command);
+        let Some(outcome) = outcome else { return self.pending_commands.push((at, command.clone())) };
+        self.answers.push((command.clone(), outcome.clone()));
+        if let Some(index) = self.pending_commands.iter().position(|(_, other)| other == command) {
+            self.pending_commands.remove(index);
+        }
+    }
+
     fn process_note(&mut self, record: &NoteRecord<Note>) {
         self.invariants.check_note(record);
         self.metrics.record_note(record);
@@ -290,9 +307,11 @@ impl Observation {
         self.changes += u64::from(may_affect_predicates(&record.note));
         if let Note::Request(request) = &record.note {
             self.flow.record_request(record.at, request, (&self.model, &self.directory));
-            if request.lost.is_none()
-                && service_requests_per_second::is_node_local(request, &self.model, &self.directory)
-            {
+            let is_node_local = request.lost.is_none()
+                && service_requests_per_second::is_node_local(request, &self.model, &self.directory);
+            let finished = FinishedRequest::new(record.at, request, is_node_local);
+            self.journal.push(JournalEntry::Request(finished));
+            if is_node_local {
                 self.metrics.record_node_local_request(request);
             }
             if let Some(pod) = request.pod.as_ref().filter(|_| request.keeps) {
@@ -303,11 +322,8 @@ impl Observation {
             self.disks.record_file_write(&self.model, (pod, container), (path, text));
             self.journal.push(JournalEntry::File);
         }
-        if let Note::Kubectl { command, outcome: Some(outcome) } = &record.note {
-            self.answers.push((command.clone(), outcome.clone()));
-        }
-        if matches!(record.note, Note::Kubectl { .. }) {
-            self.journal.push(JournalEntry::Command);
+        if let Note::Kubectl { command, outcome } = &record.note {
+            self.record_command(record.at, command, outcome.as_ref());
         }
         if matches!(record.note, Note::Leading { .. } | Note::Raft(RaftNote::Role { .. })) {
             self.journal.push(JournalEntry::Leaders);

@@ -40,14 +40,15 @@ roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: view}
 subjects: [{apiGroup: rbac.authorization.k8s.io, kind: User, name: ada}]
 "#;
 
-/// Each step changes the value of some of the [`LEAVES`].
+/// Each step changes the value of some of the [`LEAVES`]. The steps that change the Deployment lie between
+/// whole seconds, because the naive checker does not wait for a command in flight when a window opens.
 const STEPS: &str = r#"
     (at: "12s", do: write(of: "deployment/web", path: "/tmp/a", text: "x")),
     (at: "14s", do: snapshot_save("a")),
-    (at: "15s", do: scale("deployment/web", 4)),
+    (at: "15500ms", do: scale("deployment/web", 4)),
     (at: "18s", do: etcdctl("put k 1")),
     (at: "20s", do: cordon("n1")),
-    (at: "22s", do: set_image("deployment/web", "web:2")),
+    (at: "22500ms", do: set_image("deployment/web", "web:2")),
     (at: "25s", do: uncordon("n1")),
     (at: "27s", do: delete("rolebinding/look")),
     (at: "30s", do: crash(leader(etcd), for: "3s")),

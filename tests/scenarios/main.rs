@@ -6,8 +6,10 @@ mod common;
 mod determinism;
 mod dump_variants;
 mod dumps;
+mod empty_expectations;
 mod growth;
 mod judge;
+mod misspelt_expectations;
 mod rows;
 #[path = "../side_by_side/mod.rs"]
 mod side_by_side;

@@ -4,8 +4,8 @@
 use serde_json::json;
 
 use crate::kernel::SimTime;
-use crate::lab::{Run, build_rbac_policy, check_access, parse_rbac_target};
-use crate::scenario::expect::predicate::AccessCheck;
+use crate::lab::{Run, check_access, find_grants, find_unknown_permission};
+use crate::scenario::expect::predicate::{AccessCheck, WhoCan};
 use crate::texts::Key as _;
 use crate::texts::verdict::ExplainText;
 
@@ -53,8 +53,12 @@ impl PermissionQuery {
     /// Prints the result, based on the current roles and bindings.
     pub(crate) fn print(&self, run: &Run, as_json: bool, screen: &mut CliScreen) -> CliExit {
         let Some(observation) = run.seen() else { return CliExit::Success };
-        if let Some((user, groups)) = self.user.clone() {
-            let PermissionQuery { verb, resource, namespace, .. } = self.clone();
+        let PermissionQuery { verb, resource, namespace, user } = self.clone();
+        // Like kubectl, warn and answer anyway.
+        if let Some(unknown) = find_unknown_permission(&verb, &resource, run) {
+            screen.print_info(&unknown.text(screen.lang));
+        }
+        if let Some((user, groups)) = user {
             let access =
                 AccessCheck { user, verb, resource, namespace, groups, name: String::new() };
             let (allowed, message) = check_access(&access, &observation.model);
@@ -62,9 +66,8 @@ impl PermissionQuery {
             screen.write_line(&if as_json { json.to_string() } else { message });
             return CliExit::Success;
         }
-        let policy = build_rbac_policy(&observation.model);
-        let target = parse_rbac_target(&self.resource);
-        let mut grants = policy.who_can(&self.namespace, (&self.verb, target));
+        let query = WhoCan { verb, resource, namespace, are: Vec::new() };
+        let mut grants = find_grants(&query, &observation.model);
         // List the default bindings last, since users look for their own.
         grants.sort_by_key(|(_, binding)| binding.is_usual());
         if as_json {

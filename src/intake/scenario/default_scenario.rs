@@ -15,7 +15,7 @@ use crate::scenario::expect::predicate::{
     EndpointsPredicate, HasCondition, PodsPredicate, Predicate, Replicas,
 };
 use crate::scenario::expect::sometime::Sometime;
-use crate::scenario::expect::{Expectation, ExpectationSpec as _};
+use crate::scenario::expect::Expectation;
 use crate::scenario::manifest::{Manifest, find_apply_start_indexes};
 use crate::scenario::scalar_types::{Duration, ObjectRef};
 use crate::scenario::schema::{Cluster, ManifestSource, Scalar, Scenario, Step};
@@ -362,13 +362,4 @@ fn job_complete_or_running(of: Spanned<ObjectRef>, has_ttl: bool, can_finish: bo
     let failed = PodsPredicate { phase: Some(PodPhase::Failed), exactly: Some(0), ..pods };
     let progressing = Predicate::All(vec![Predicate::Pods(running), Predicate::Pods(failed)]);
     Predicate::Any(vec![done, progressing])
-}
-
-/// Removes expectations that start after the run ends. A warning has already been reported for them.
-pub(crate) fn drop_expectations_after_end(scenario: &mut Scenario) {
-    let until = scenario.until.value;
-    scenario.expect.retain(|expectation| {
-        let begins = expectation.value.begins();
-        begins < until || begins == Duration::default()
-    });
 }

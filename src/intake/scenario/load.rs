@@ -337,7 +337,6 @@ impl<'s> ScenarioLoader<'s> {
         self.validate_scenario(&scenario, &manifests, &later, id);
         self.report_invisible_character(id);
         let is_bare = scenario.expect.is_empty();
-        default_scenario::drop_expectations_after_end(&mut scenario);
         let all: Vec<&Manifest> = manifests.iter().chain(later.values().flatten()).collect();
         manifest::report_unsimulated_objects(&all, &mut self.diagnostics);
         let caveats = Self::scenario_caveats(&scenario, &all, &catalog, is_bare);

@@ -6,12 +6,14 @@
 
 mod cached_predicate;
 mod expectation_state;
+mod partial_match;
 pub(super) mod predicate_dependencies;
+mod provisional_result;
 mod requests_expectation;
 
 use std::sync::Arc;
 
-use crate::api::{Kind, ObjectKey};
+use crate::api::{Kind, ObjectKey, Str};
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
 use crate::observe::Observation;
 use crate::observe::invalidation_journal::JournalEntry;
@@ -59,6 +61,8 @@ struct DependencyIndex {
     kinds: OrderedSet<Kind>,
     /// All window boundaries with their expectation indices, sorted by time.
     edges: Vec<(SimTime, WindowEdge, usize)>,
+    /// The indices of the `requests` expectations.
+    request_readers: Vec<usize>,
 }
 
 /// Evaluates all expectations of a run.
@@ -79,6 +83,7 @@ impl DependencyIndex {
         let mut index = DependencyIndex::default();
         for (number, case) in cases.iter().enumerate() {
             index.edges.extend(case.window_boundaries().map(|(at, edge)| (at, edge, number)));
+            index.request_readers.extend(case.counts_requests().then_some(number));
             for (watch, leaves) in case.predicates.iter().map(|cached| &cached.leaves).enumerate() {
                 for (leaf, entry) in leaves.iter().enumerate() {
                     for topic in predicate_dependencies::topics_read_by(&entry.predicate) {
@@ -105,7 +110,7 @@ impl DependencyIndex {
                     &mut add,
                 );
             }
-            JournalEntry::Object(_) => {}
+            JournalEntry::Object(_) | JournalEntry::Request(_) => {}
             JournalEntry::Leaders => add(StateTopic::Leaders),
             JournalEntry::Command => add(StateTopic::Commands),
             JournalEntry::Audit(_) => add(StateTopic::Audit),
@@ -150,6 +155,12 @@ impl ExpectationEvaluator {
         let mut stale = Vec::new();
         if let Some(entries) = observation.journal().since(self.position) {
             for entry in entries {
+                if let JournalEntry::Request(request) = entry {
+                    for number in &self.index.request_readers {
+                        self.cases[*number].record_request(request);
+                    }
+                    continue;
+                }
                 for (number, watch, leaf) in self.index.affected_leaves(entry, observation) {
                     let case = &mut self.cases[number];
                     if case.is_open_and_undecided()
@@ -164,7 +175,7 @@ impl ExpectationEvaluator {
             stale.dedup();
         } else {
             for (number, case) in self.cases.iter_mut().enumerate() {
-                case.predicates.iter_mut().for_each(cached_predicate::CachedPredicate::invalidate);
+                case.resynchronize(now, observation);
                 stale.push(number);
             }
         }
@@ -202,6 +213,30 @@ impl ExpectationEvaluator {
     /// Whether the expectation at index `number` has been met and its outcome is final.
     pub(super) fn has_held(&self, number: usize) -> bool {
         self.cases.get(number).is_some_and(ExpectationState::has_held)
+    }
+
+    /// When which object fit a pattern of the expectation at index `number`, while other matches did not.
+    pub(super) fn partial_match(&self, number: usize) -> Option<&(SimTime, Str)> {
+        self.cases.get(number)?.partial_match.as_ref()
+    }
+
+    /// Whether the expectation at index `number` has counted a request.
+    pub(super) fn has_requests(&self, number: usize) -> bool {
+        self.cases.get(number).is_some_and(|case| !case.counters.is_empty())
+    }
+
+    /// Stops counting the requests that begin at `end` or later.
+    pub(super) fn end_request_windows(&mut self, end: SimTime) {
+        for case in self.cases.iter_mut().filter(|case| case.counts_requests()) {
+            case.end = case.end.min(end);
+        }
+    }
+
+    /// Takes over the requests that a copy of this evaluator has counted.
+    pub(super) fn copy_request_counters(&mut self, other: &ExpectationEvaluator) {
+        for (case, other) in self.cases.iter_mut().zip(&other.cases) {
+            case.counters.clone_from(&other.counters);
+        }
     }
 
     /// The number of expectation evaluations so far.

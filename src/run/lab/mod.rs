@@ -92,6 +92,10 @@ pub use predicate_across_seeds::{MultiSeedEvaluation, SeedPredicateIntervals};
 pub use predicate_evaluation::{
     build_rbac_policy, check_access, event_matches, holds, parse_rbac_target,
 };
+#[doc(hidden)]
+pub use predicate_evaluation::access::find_grants;
+#[doc(hidden)]
+pub use verdict::empty_expectations::find_unknown_permission;
 pub use run::{Run, RunOptions, RunReport};
 pub use shrink::shrink;
 pub use state_diff::{

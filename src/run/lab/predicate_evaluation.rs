@@ -3,23 +3,26 @@
 //! A name pattern (`replicaset/web-*`) must match at least one object, and all matches must satisfy the
 //! predicate.
 
+pub(super) mod access;
 pub(super) mod incremental_counts;
+pub(super) mod resource_names;
 pub(super) mod short_labels;
 
-use crate::api::rbac::{RbacPolicy, RbacUser, RequestTarget};
-use crate::api::{Deployment, Kind, Node, Object, ObjectKey, Pod, PodPhase, Str, WorkloadProgress};
+use crate::api::{Deployment, Kind, Node, Object, ObjectKey, Pod, PodPhase, WorkloadProgress};
 use crate::kernel::{OrderedSet, SimTime};
 use crate::observe::{CommittedState, Observation, is_system_pod};
 use crate::scenario::expect::event_filter::EventFilter;
 use crate::scenario::expect::predicate::{
-    AccessCheck, Audited, CommandOutputPredicate, EndpointsPredicate, FieldPredicate,
-    FileContentPredicate, HasCondition, PodsPredicate, Predicate, Replicas, WhoCan,
+    Audited, CommandOutputPredicate, EndpointsPredicate, FieldPredicate,
+    FileContentPredicate, HasCondition, PodsPredicate, Predicate, Replicas,
 };
 use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::target::Election;
 use crate::wire::audit_event::AuditEvent;
 
 use super::cluster_spec::service_key;
+pub use access::{build_rbac_policy, check_access};
+pub use resource_names::parse_rbac_target;
 use incremental_counts::MatchCount;
 use short_labels::predicate_label;
 
@@ -58,7 +61,7 @@ pub fn holds(predicate: &Predicate, observation: &Observation) -> (bool, String)
             (cordoned, format!("unschedulable={cordoned}"))
         }
         Predicate::Can(spec) => check_access(spec, model),
-        Predicate::WhoCan(spec) => check_permitted_subjects(spec, model),
+        Predicate::WhoCan(spec) => access::check_permitted_subjects(spec, model),
         Predicate::Event(filter) => {
             let fits = |event: &crate::api::Event| event_matches(filter, event);
             // Expired Events still count.
@@ -103,10 +106,22 @@ pub(super) fn evaluate_composite(
     match parts.iter().zip(&results).find(|(_, (is_met, _))| *is_met == is_any) {
         Some(deciding) => (is_any, named(deciding)),
         None if is_any => {
-            (false, parts.iter().zip(&results).map(named).collect::<Vec<_>>().join("; "))
+            // Alternatives that differ only in the expected value have observed the same.
+            let mut texts: Vec<String> = parts.iter().zip(&results).map(named).collect();
+            texts.dedup();
+            (false, texts.join("; "))
         }
         None => (true, "all hold".into()),
     }
+}
+
+/// The leaf predicates from left to right, each with the value that helps `predicate` to be `wanted`.
+pub(super) fn signed_leaves(predicate: &Predicate, wanted: bool) -> Vec<(&Predicate, bool)> {
+    if let Predicate::Not(part) = predicate {
+        return signed_leaves(part, !wanted);
+    }
+    let (Predicate::All(parts) | Predicate::Any(parts)) = predicate else { return vec![(predicate, wanted)] };
+    parts.iter().flat_map(|part| signed_leaves(part, wanted)).collect()
 }
 
 /// The result of an `event` predicate.
@@ -136,75 +151,6 @@ fn check_encrypted(target: &ObjectRef, model: &CommittedState) -> (bool, String)
     (found.is_some(), found.map_or_else(|| "readable".to_owned(), ToString::to_string))
 }
 
-/// The current RBAC policy.
-pub fn build_rbac_policy(model: &CommittedState) -> RbacPolicy {
-    let kinds = [Kind::Role, Kind::ClusterRole, Kind::RoleBinding, Kind::ClusterRoleBinding];
-    RbacPolicy::stored(kinds.into_iter().flat_map(|kind| model.all(kind)))
-}
-
-/// Parses an RBAC target: a resource (`pods/log`, `deployments.apps`, `deployments`) or a non-resource URL
-/// (`/healthz`).
-pub fn parse_rbac_target(text: &str) -> RequestTarget<'_> {
-    if text.starts_with('/') {
-        return RequestTarget::Url(text);
-    }
-    let (named, subresource) = text.split_once('/').unwrap_or((text, ""));
-    let find_kind = || Kind::ALL.into_iter().find(|kind| kind.plural() == named);
-    let (resource, group) = match named.split_once('.') {
-        Some(parts) => parts,
-        None => (named, find_kind().map_or("", |kind| kind.group())),
-    };
-    RequestTarget::Resource { group, resource, subresource, name: "" }
-}
-
-/// Checks an RBAC permission, answering `yes` or `no` like `kubectl auth can-i`.
-///
-/// Source of the groups: kubernetes/apiserver:pkg/endpoints/filters/impersonation.go.
-pub fn check_access(spec: &AccessCheck, model: &CommittedState) -> (bool, String) {
-    const MASTERS: &str = "system:masters";
-    let mut groups: Vec<Str> = spec.groups.iter().map(|group| group.as_str().into()).collect();
-    if groups.iter().any(|group| group == MASTERS) {
-        return (true, format!("yes: {MASTERS}"));
-    }
-    let account = spec.user.strip_prefix("system:serviceaccount:");
-    if let Some((namespace, _)) = account.and_then(|rest| rest.split_once(':')) {
-        groups.extend([
-            "system:serviceaccounts".into(),
-            format!("system:serviceaccounts:{namespace}").into(),
-        ]);
-    }
-    let is_authenticated = spec.user != "system:anonymous";
-    groups.push(
-        if is_authenticated { "system:authenticated" } else { "system:unauthenticated" }.into(),
-    );
-    let (namespace, target) = match parse_rbac_target(&spec.resource) {
-        RequestTarget::Resource { group, resource, subresource, .. } => {
-            // A RoleBinding does not apply to cluster-scoped resources, except its own Namespace.
-            let is_resource = |kind: &Kind| kind.plural() == resource && kind.group() == group;
-            let kind =
-                Kind::ALL.into_iter().find(is_resource).filter(|kind| *kind != Kind::Namespace);
-            let in_namespace = kind.is_none_or(|kind| kind.is_namespaced());
-            let target = RequestTarget::Resource { group, resource, subresource, name: &spec.name };
-            (if in_namespace { spec.namespace.as_str() } else { "" }, target)
-        }
-        path @ RequestTarget::Url(_) => ("", path),
-    };
-    let (policy, caller) =
-        (build_rbac_policy(model), RbacUser { name: &spec.user, groups: &groups });
-    let found = policy.allows(caller, namespace, (&spec.verb, target));
-    (found.is_some(), found.map_or("no".to_owned(), |binding| format!("yes: {binding}")))
-}
-
-/// Whether exactly the listed subjects have a permission, ignoring default bindings.
-fn check_permitted_subjects(spec: &WhoCan, model: &CommittedState) -> (bool, String) {
-    let policy = build_rbac_policy(model);
-    let found =
-        policy.who_else_can(&spec.namespace, (&spec.verb, parse_rbac_target(&spec.resource)));
-    let found: OrderedSet<String> = found.into_iter().map(|(subject, _)| subject).collect();
-    let expected: OrderedSet<String> = spec.are.iter().cloned().collect();
-    (found == expected, found.into_iter().collect::<Vec<_>>().join(", "))
-}
-
 /// Whether an Event matches a filter.
 pub fn event_matches(filter: &EventFilter, event: &crate::api::Event) -> bool {
     let involved = &event.involved_object;
@@ -216,7 +162,7 @@ pub fn event_matches(filter: &EventFilter, event: &crate::api::Event) -> bool {
         })
 }
 
-fn matching_objects<'a>(
+pub(super) fn matching_objects<'a>(
     target: &'a ObjectRef,
     model: &'a CommittedState,
 ) -> impl Iterator<Item = &'a Object> {
@@ -305,7 +251,7 @@ fn check_rolled_out(object: &Object) -> Evaluation {
     (done, text)
 }
 
-fn is_within_bounds(
+pub(super) fn is_within_bounds(
     count: u64,
     (min, max, exactly): (Option<u64>, Option<u64>, Option<u64>),
 ) -> bool {
@@ -358,7 +304,7 @@ fn cached_pod_count(
 }
 
 /// Returns the pods that match a reference, or the pods that belong to the matching objects.
-fn pods_of<'a>(target: &ObjectRef, model: &'a CommittedState) -> Vec<&'a Pod> {
+pub(super) fn pods_of<'a>(target: &ObjectRef, model: &'a CommittedState) -> Vec<&'a Pod> {
     if target.kind == Kind::Namespace {
         let in_namespace =
             |pod: &&Pod| target.matches(Kind::Namespace, "", &pod.metadata.namespace);

@@ -3,6 +3,7 @@
 //! Planned actions run before any event at the same time. A clone of a run is a checkpoint, including its
 //! agenda, observation and expectation state.
 
+mod expectation_outcomes;
 mod forget_facts;
 mod in_flight_steps;
 mod initial_applies;
@@ -265,17 +266,6 @@ impl Run {
             return self.make_report();
         }
         RunReport::clone(self.final_report.get_or_init(|| Arc::new(self.make_report())))
-    }
-
-    /// The outcome of each expectation if the run ended now. Cheaper than a full report.
-    #[doc(hidden)]
-    pub fn outcomes(&self) -> Vec<ExpectationOutcome> {
-        let Some(observation) = self.seen() else { return Vec::new() };
-        let mut outcomes = self.evaluator.verdict(self.sim.now(), observation);
-        self.guarantees.iter().for_each(|guarantees| {
-            guarantees.write_outcomes(&self.sim, observation, &mut outcomes)
-        });
-        outcomes
     }
 
     /// The number of expectation evaluations so far.

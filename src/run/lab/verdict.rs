@@ -4,6 +4,7 @@
 //! command must succeed and every applied object must be healthy at the end.
 
 mod assumptions;
+pub(crate) mod empty_expectations;
 pub(crate) mod expectation_subject;
 mod pending_requests;
 mod relevant_caveats;

@@ -2,7 +2,7 @@
 
 /// Source: kubernetes/kubernetes:pkg/kubelet/events/event.go, pkg/kubelet/lifecycle/predicate.go,
 /// pkg/controller/*, pkg/scheduler.
-pub(super) const REASONS: &[&str] = &[
+pub const REASONS: &[&str] = &[
     "AmbiguousSelector",
     "BackOff",
     "BackoffLimitExceeded",

@@ -24,6 +24,8 @@ pub(crate) use all_sections::{check_cluster, check_scenario};
 use contradictory_steps::check_contradictions;
 pub(crate) use flags::apply_set_options;
 pub use interactive_step::LiveClusterState;
+#[doc(hidden)]
+pub use known_event_reasons::REASONS as EVENT_REASONS;
 use name_inventory::initial_node_count;
 pub(crate) use name_inventory::{NameInventory, machine_names, scale_up_node_names};
 pub(crate) use name_resolution::split_namespace_and_name;

@@ -106,6 +106,13 @@ impl FieldPath {
         })
     }
 
+    /// The path to the enclosing map or struct, and the key in it.
+    #[doc(hidden)]
+    pub fn split_last_key(&self) -> Option<(FieldPath, &str)> {
+        let (FieldPathSegment::Key(key), parent) = self.steps.split_last()? else { return None };
+        Some((FieldPath { text: String::new(), steps: parent.to_vec() }, key))
+    }
+
     /// An object that contains only this path, with a null value.
     pub(crate) fn skeleton_object(&self) -> Value {
         self.steps.iter().rev().fold(Value::Null, |value, step| match step {

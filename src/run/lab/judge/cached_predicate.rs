@@ -2,15 +2,16 @@
 
 use std::sync::Arc;
 
-use crate::api::Object;
+use crate::api::{Object, Str};
 use crate::lab::predicate_evaluation::incremental_counts::MatchCount;
 use crate::lab::predicate_evaluation::{
-    Evaluation, evaluate_audit_event, evaluate_composite, event_matches, event_result, holds,
+    Evaluation, evaluate_audit_event, evaluate_composite, event_matches, event_result, holds, signed_leaves,
 };
 use crate::observe::invalidation_journal::JournalEntry;
 use crate::observe::{CommittedState, ObjectChange, Observation};
 use crate::scenario::expect::predicate::Predicate;
 
+use super::partial_match::FittingMatches;
 use super::predicate_dependencies::pattern_of;
 
 #[derive(Clone, Debug)]
@@ -27,6 +28,7 @@ pub(super) struct CachedLeaf {
     /// `None` when the cached result is stale.
     result: Option<Evaluation>,
     tally: Option<MatchCount>,
+    fitting: Option<Box<FittingMatches>>,
 }
 
 impl CachedPredicate {
@@ -36,7 +38,7 @@ impl CachedPredicate {
         evaluate_composite(&predicate, &mut |leaf| {
             let is_root = std::ptr::eq(leaf, predicate.as_ref());
             let predicate = if is_root { predicate.clone() } else { Arc::new(leaf.clone()) };
-            leaves.push(CachedLeaf { predicate, result: None, tally: None });
+            leaves.push(CachedLeaf { predicate, result: None, tally: None, fitting: None });
             Evaluation::default()
         });
         CachedPredicate { predicate, leaves }
@@ -49,9 +51,28 @@ impl CachedPredicate {
         })
     }
 
+    /// Tracks the single matches of the patterns that must not fit for the predicate to be `wanted`.
+    pub(super) fn track_partial_matches(&mut self, wanted: bool) {
+        for (leaf, (predicate, wanted)) in self.leaves.iter_mut().zip(signed_leaves(&self.predicate, wanted)) {
+            leaf.fitting = if wanted { None } else { FittingMatches::new(predicate) };
+        }
+    }
+
+    /// A fitting match, if the predicate would not be `wanted` were one match enough for a pattern.
+    pub(super) fn find_partial_match(&mut self, wanted: bool, observation: &Observation) -> Option<Str> {
+        let first = |leaf: &mut CachedLeaf| leaf.fitting.as_mut()?.first(observation);
+        let name = self.leaves.iter_mut().find_map(first)?;
+        let mut results = self.leaves.iter_mut().map(|leaf| first(leaf).is_some() || leaf.evaluate(observation).0);
+        let (holds, _) = evaluate_composite(&self.predicate, &mut |_| (results.next() == Some(true), String::new()));
+        (holds != wanted).then_some(name)
+    }
+
     /// Drops every cached result.
     pub(super) fn invalidate(&mut self) {
-        self.leaves.iter_mut().for_each(CachedLeaf::invalidate);
+        for leaf in &mut self.leaves {
+            leaf.invalidate();
+            leaf.fitting.iter_mut().for_each(|fitting| fitting.invalidate());
+        }
     }
 }
 
@@ -77,6 +98,7 @@ impl CachedLeaf {
         entry: &JournalEntry,
         model: &CommittedState,
     ) -> bool {
+        self.fitting.iter_mut().for_each(|fitting| fitting.apply_journal_entry(entry));
         if let (Predicate::Audited(spec), JournalEntry::Audit(event)) = (&*self.predicate, entry) {
             return evaluate_audit_event(spec, event)
                 .is_some_and(|result| self.latch_result(result));

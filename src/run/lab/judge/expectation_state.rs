@@ -2,18 +2,20 @@
 
 use std::sync::Arc;
 
-use crate::api::ObjectKey;
+use crate::api::{ObjectKey, Str};
 use crate::kernel::{SimTime, Span};
 use crate::lab::operating_cost::OperatingCost;
 use crate::lab::predicate_evaluation::event_matches;
 use crate::observe::Observation;
+use crate::observe::invalidation_journal::FinishedRequest;
 use crate::scenario::expect::count::{Count, Events};
 use crate::scenario::expect::{Expectation, ExpectationSpec as _};
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::syntax_tree::spanned::Spanned;
 
 use super::cached_predicate::CachedPredicate;
-use super::requests_expectation::{self, RequestCounters};
+use super::provisional_result::ProvisionalResult;
+use super::requests_expectation::RequestCounters;
 use super::{ExpectationFailure, ExpectationOutcome};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -27,7 +29,7 @@ pub(super) struct ExpectationState {
     /// The expectation's definition, which is shared by all checkpoints.
     expectation: Arc<Expectation>,
     start: SimTime,
-    end: SimTime,
+    pub(super) end: SimTime,
     /// The cached predicates. A `before` expectation has two, and a counting expectation has none.
     pub(super) predicates: Vec<CachedPredicate>,
     is_open: bool,
@@ -38,8 +40,11 @@ pub(super) struct ExpectationState {
     since: [Option<SimTime>; 2],
     /// When the predicate last started failing, and the last value observed while failing.
     failing: (SimTime, String),
-    /// The request counters when the window opened.
-    counters: RequestCounters,
+    pub(super) counters: RequestCounters,
+    /// Set while a command in flight can still revoke the outcome of `eventually`.
+    provisional: Option<ProvisionalResult>,
+    /// The first object that would have violated `always` or `never` if one match of a pattern were enough.
+    pub(super) partial_match: Option<(SimTime, Str)>,
 }
 
 impl ExpectationState {
@@ -61,8 +66,12 @@ impl ExpectationState {
             Expectation::Guarantee(_) => (SimTime::MAX, Vec::new()),
             Expectation::Upkeep(spec) => (end(SimTime::ZERO, &spec.until), Vec::new()),
         };
+        let mut predicates: Vec<_> = predicates.into_iter().map(CachedPredicate::new).collect();
+        if let Expectation::Always(_) | Expectation::Never(_) = &expectation {
+            predicates[0].track_partial_matches(matches!(expectation, Expectation::Always(_)));
+        }
         ExpectationState {
-            predicates: predicates.into_iter().map(CachedPredicate::new).collect(),
+            predicates,
             expectation: Arc::new(expectation),
             start,
             end,
@@ -71,6 +80,8 @@ impl ExpectationState {
             since: [None; 2],
             failing: (start, String::new()),
             counters: RequestCounters::default(),
+provisional: None,
+partial_match: None,
         }
     }
 
@@ -101,7 +112,31 @@ impl ExpectationState {
 
     /// Whether changes can still affect the outcome.
     pub(super) fn is_open_and_undecided(&self) -> bool {
-        self.is_open && self.decided.is_none()
+        self.is_open && (self.decided.is_none() || self.provisional.is_some())
+    }
+
+    pub(super) fn counts_requests(&self) -> bool {
+        matches!(self.expectation.as_ref(), Expectation::Requests(_))
+    }
+
+    /// Counts a request that began or ended in the window.
+    pub(super) fn record_request(&mut self, request: &FinishedRequest) {
+        if let Expectation::Requests(spec) = self.expectation.as_ref()
+            && ((self.start..self.end).contains(&request.sent) || (self.start..=self.end).contains(&request.ended))
+        {
+            self.counters.record(spec, request);
+        }
+    }
+
+    /// Recovers from missed journal entries.
+    pub(super) fn resynchronize(&mut self, now: SimTime, observation: &Observation) {
+        self.predicates.iter_mut().for_each(CachedPredicate::invalidate);
+        if let Expectation::Requests(spec) = self.expectation.as_ref()
+            && self.is_open
+            && now <= self.end
+        {
+            self.counters.catch_up(spec, observation);
+        }
     }
 
     pub(super) fn has_held(&self) -> bool {
@@ -110,9 +145,6 @@ impl ExpectationState {
 
     /// Whether the expectation needs details that are not normally recorded for large clusters.
     pub(super) fn needs_details(&self) -> bool {
-        if let Expectation::Requests(spec) = self.expectation.as_ref() {
-            return spec.pods_at_most.or(spec.pods_at_least).is_some();
-        }
         matches!(self.expectation.as_ref(), Expectation::Count(_))
     }
 
@@ -122,26 +154,41 @@ impl ExpectationState {
             WindowEdge::Opens => {
                 self.is_open = true;
                 if let Expectation::Requests(spec) = self.expectation.as_ref() {
-                    self.counters = RequestCounters::capture(spec, observation);
+                    self.counters.open(spec, observation);
                 }
                 self.evaluate(self.start, observation);
             }
+            // The requests in flight still count.
+            WindowEdge::Closes if self.counts_requests() => {}
             // All changes within the time window have already been evaluated, including the last one.
-            WindowEdge::Closes => self.decided = Some(self.outcome(self.end, observation)),
+            WindowEdge::Closes => (self.decided, self.provisional) = (Some(self.outcome(self.end, observation)), None),
         }
     }
 
     pub(super) fn evaluate(&mut self, now: SimTime, observation: &Observation) {
         let Some(watch) = self.predicates.first_mut() else { return };
         let (holds, text) = watch.evaluate(observation);
+        if let Some(result) = &self.provisional {
+            if result.is_final(observation) {
+                self.provisional = None;
+                return;
+            } else if holds || !result.is_outdated(watch, observation) {
+                return;
+            }
+            (self.decided, self.provisional) = (None, None);
+        }
         match self.expectation.as_ref() {
             Expectation::Always(_) | Expectation::Never(_) => {
-                if holds != matches!(self.expectation.as_ref(), Expectation::Always(_)) {
+                let wanted = matches!(self.expectation.as_ref(), Expectation::Always(_));
+                if holds != wanted {
                     self.decided = Some(violation_outcome(now, text));
+                } else if self.partial_match.is_none() {
+                    self.partial_match = watch.find_partial_match(wanted, observation).map(|name| (now, name));
                 }
             }
             Expectation::Eventually(_) if holds => {
-                self.decided = Some(ExpectationOutcome::Held(Some(now)))
+                self.decided = Some(ExpectationOutcome::Held(Some(now)));
+                self.provisional = ProvisionalResult::new(now, watch, observation);
             }
             Expectation::Settles(_) if holds => self.since[0] = self.since[0].or(Some(now)),
             Expectation::Eventually(_) | Expectation::Settles(_) => {
@@ -190,10 +237,7 @@ impl ExpectationState {
             },
             Expectation::Count(spec) => check_event_count(spec, (self.start, at), observation),
             Expectation::Requests(spec) => {
-                // Requests made before the time window opens are not counted.
-                let unopened = (!self.is_open).then(|| RequestCounters::capture(spec, observation));
-                let before = unopened.as_ref().unwrap_or(&self.counters);
-                requests_expectation::describe_violation(spec, (self.start, before), observation)
+self.counters.describe_violation(spec)
                     .map_or(ExpectationOutcome::Held(None), |text| violation_outcome(at, text))
             }
             // Guarantees also need node state, so `Run` overwrites this placeholder.

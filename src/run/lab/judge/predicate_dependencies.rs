@@ -65,7 +65,7 @@ pub(in crate::lab) fn topics_read_by(predicate: &Predicate) -> Vec<StateTopic> {
         },
         Predicate::Can(_) | Predicate::WhoCan(_) => {
             let kinds =
-                [Kind::Role, Kind::ClusterRole, Kind::RoleBinding, Kind::ClusterRoleBinding];
+                [Kind::Role, Kind::ClusterRole, Kind::RoleBinding, Kind::ClusterRoleBinding, Kind::CustomResourceDefinition];
             kinds.map(StateTopic::Kind).to_vec()
         }
         Predicate::Leader(_) => vec![StateTopic::Leaders],

@@ -1,43 +1,37 @@
-//! Evaluates the `requests` expectation by comparing counters at the start and end of its window.
+//! Evaluates the `requests` expectation over the requests that began or ended in its window.
 
 use crate::api::Str;
-use crate::kernel::{OrderedMap, SimTime, Span};
+use crate::kernel::{OrderedMap, OrderedSet, Span};
+use crate::observe::invalidation_journal::FinishedRequest;
 use crate::observe::{LatencyHistogram, Observation};
 use crate::scenario::expect::requests::Requests;
 
-/// The request counters of one client, or of all, at one moment.
+/// The requests of one window.
 #[derive(Clone, Debug, Default)]
 pub(super) struct RequestCounters {
     served: u64,
     lost: u64,
+    /// The numbers of served and lost requests of the run when the window opened.
+    baseline: (u64, u64),
     /// The number of requests served by a pod on the client's own node.
     node_local: u64,
-    latencies: OrderedMap<Str, LatencyHistogram>,
+    /// The pods that responded, if a bound asks for them.
+    pods: OrderedSet<Str>,
+    latencies: OrderedMap<Str, ClientLatency>,
 }
 
-impl RequestCounters {
-    pub(super) fn capture(spec: &Requests, observation: &Observation) -> RequestCounters {
-        let client = client_name(spec);
-        let (served, lost) = observation.metrics.requests_of(client);
-        let clients = observation.metrics.clients.iter();
-        let selected =
-            clients.filter(|(name, _)| client.is_none_or(|client| client == name.as_str()));
-        let latencies = selected.map(|(name, counts)| (name.clone(), counts.latency.clone()));
-        RequestCounters {
-            served,
-            lost,
-            node_local: observation.metrics.near_of(client),
-            latencies: latencies.collect(),
-        }
-    }
+/// The histogram is only for display. The counts decide, because they are exact.
+#[derive(Clone, Debug, Default)]
+struct ClientLatency {
+    histogram: LatencyHistogram,
+    /// The requests that took longer than `p99_at_most` or timed out.
+    too_slow: u64,
+    timed_out: u64,
+}
 
-    /// Returns the highest 99th percentile latency among all clients since the `before` snapshot.
-    fn p99_since(&self, before: &RequestCounters) -> Option<Span> {
-        let p99 = |(name, latency): (&Str, &LatencyHistogram)| match before.latencies.get(name) {
-            Some(earlier) => latency.since(earlier).percentile(99),
-            None => latency.percentile(99),
-        };
-        self.latencies.iter().filter_map(p99).max()
+impl ClientLatency {
+    fn reaches_p99(&self, slowest: u64) -> bool {
+        slowest * 100 > self.histogram.count()
     }
 }
 
@@ -45,39 +39,79 @@ fn client_name(spec: &Requests) -> Option<&str> {
     spec.traffic.as_ref().map(|name| name.value.as_str())
 }
 
-/// Describes the requests since `start` if they violate a bound.
-pub(super) fn describe_violation(
-    spec: &Requests,
-    (start, before): (SimTime, &RequestCounters),
-    observation: &Observation,
-) -> Option<String> {
-    let after = RequestCounters::capture(spec, observation);
-    let (served, lost) = (after.served - before.served, after.lost - before.lost);
-    let (near, p99) = (after.node_local - before.node_local, after.p99_since(before));
-    let pods = observation.metrics.pods_since(client_name(spec), start);
-    let share_of = |part: u64, all: u64| (part * 1_000_000).checked_div(all);
-    // Availability is undefined if there are no requests, and latency is undefined if there are no
-    // responses. A check on an undefined value fails.
-    let share = share_of(served, served + lost);
-    let holds = spec.lost_at_most.is_none_or(|max| lost <= max)
-        && spec.lost_at_least.is_none_or(|min| lost >= min)
-        && spec.availability_at_least.is_none_or(|min| share >= Some(u64::from(min.0)))
-        && spec.pods_at_most.is_none_or(|max| pods <= max)
-        && spec.pods_at_least.is_none_or(|min| pods >= min)
-        && spec.near_at_least.is_none_or(|min| {
-            share_of(near, served).is_some_and(|share| share >= u64::from(min.0))
-        })
-        && spec.p99_at_most.is_none_or(|max| p99.is_some_and(|p99| p99 <= max.0));
-    if holds {
-        return None;
+impl RequestCounters {
+    pub(super) fn open(&mut self, spec: &Requests, observation: &Observation) {
+        self.baseline = observation.metrics.requests_of(client_name(spec));
     }
-    let p99 = p99.map_or("-".into(), |span| span.to_string());
-    let mut text = format!("served {served}, lost {lost}, p99 {p99}");
-    if spec.pods_at_most.or(spec.pods_at_least).is_some() {
-        text.push_str(&format!(", pods {pods}"));
+
+    /// Restores the totals of an open window after journal entries were missed.
+    pub(super) fn catch_up(&mut self, spec: &Requests, observation: &Observation) {
+        let (served, lost) = observation.metrics.requests_of(client_name(spec));
+        self.served = self.served.max(served - self.baseline.0);
+        self.lost = self.lost.max(lost - self.baseline.1);
     }
-    if spec.near_at_least.is_some() {
-        text.push_str(&format!(", near {near}"));
+
+    pub(super) fn is_empty(&self) -> bool {
+        self.served + self.lost == 0
     }
-    Some(text)
+
+    pub(super) fn record(&mut self, spec: &Requests, request: &FinishedRequest) {
+        if client_name(spec).is_some_and(|client| client != request.client.as_str()) {
+            return;
+        }
+        *(if request.is_lost { &mut self.lost } else { &mut self.served }) += 1;
+        self.node_local += u64::from(request.is_node_local);
+        if !request.is_lost && spec.pods_at_most.or(spec.pods_at_least).is_some() {
+            self.pods.extend(request.pod.clone());
+        }
+        // A refused request has no latency: counting it as fast would improve the percentile.
+        if !request.is_lost || request.timed_out && spec.p99_at_most.is_some() {
+            let latency = self.latencies.entry(request.client.clone()).or_default();
+            let took = request.ended.since(request.sent);
+            latency.histogram.add(took);
+            latency.timed_out += u64::from(request.timed_out);
+            latency.too_slow +=
+                u64::from(request.timed_out || spec.p99_at_most.is_some_and(|max| took > max.0));
+        }
+    }
+
+    /// The highest 99th percentile of all clients, rounded up but not beyond a bound that it meets.
+    fn format_p99(&self, met_bound: Option<Span>) -> String {
+        let clients = || self.latencies.values();
+        let p99 = clients().filter_map(|client| client.histogram.percentile(99)).max();
+        let Some(p99) = p99 else { return "-".into() };
+        let is_timeout = clients().any(|client| client.reaches_p99(client.timed_out));
+        format!("{}{}", if is_timeout { ">" } else { "" }, p99.min(met_bound.unwrap_or(p99)))
+    }
+
+    /// Describes the requests if they violate a bound.
+    pub(super) fn describe_violation(&self, spec: &Requests) -> Option<String> {
+        let (served, lost, near) = (self.served, self.lost, self.node_local);
+        let pods = self.pods.len() as u64;
+        let share_of = |part: u64, all: u64| (part * 1_000_000).checked_div(all);
+        // Availability is undefined if there are no requests, and latency is undefined if there are no
+        // responses. A check on an undefined value fails.
+        let share = share_of(served, served + lost);
+        let is_fast = !self.latencies.is_empty()
+            && self.latencies.values().all(|client| !client.reaches_p99(client.too_slow));
+        let holds = spec.lost_at_most.is_none_or(|max| lost <= max)
+            && spec.lost_at_least.is_none_or(|min| lost >= min)
+            && spec.availability_at_least.is_none_or(|min| share >= Some(u64::from(min.0)))
+            && spec.pods_at_most.is_none_or(|max| pods <= max)
+            && spec.pods_at_least.is_none_or(|min| pods >= min)
+            && spec.near_at_least.is_none_or(|min| share_of(near, served) >= Some(u64::from(min.0)))
+            && (spec.p99_at_most.is_none() || is_fast);
+        if holds {
+            return None;
+        }
+        let p99 = self.format_p99(spec.p99_at_most.filter(|_| is_fast).map(|max| max.0));
+        let mut text = format!("served {served}, lost {lost}, p99 {p99}");
+        if spec.pods_at_most.or(spec.pods_at_least).is_some() {
+            text.push_str(&format!(", pods {pods}"));
+        }
+        if spec.near_at_least.is_some() {
+            text.push_str(&format!(", near {near}"));
+        }
+        Some(text)
+    }
 }

@@ -83,7 +83,7 @@ fn deciding_part<'p>(predicate: &'p Predicate, observed: &str) -> Option<&'p Pre
     parts.iter().find_map(|part| deciding_part(part, observed))
 }
 
-fn referenced_object(predicate: &Predicate) -> Option<&ObjectRef> {
+pub(super) fn referenced_object(predicate: &Predicate) -> Option<&ObjectRef> {
     match predicate {
         Predicate::Ready(spec) | Predicate::Available(spec) => Some(&spec.of.value),
         Predicate::RolledOut(spec) | Predicate::Exists(spec) | Predicate::Encrypted(spec) => {

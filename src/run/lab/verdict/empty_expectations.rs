@@ -1,0 +1,129 @@
+//! Finds the expectations that held only because they had nothing to look at.
+//!
+//! Invariant: expectations and predicates are matched exhaustively here and in `predicates`, so a new one
+//! does not compile until it states what it needs to see.
+
+mod known_names;
+mod messages;
+mod object_history;
+mod permissions;
+mod predicates;
+
+use crate::api::Kind;
+use crate::kernel::SimTime;
+use crate::lab::judge::ExpectationOutcome;
+use crate::lab::predicate_evaluation::signed_leaves;
+use crate::lab::run::Run;
+use crate::scenario::expect::count::Events;
+use crate::scenario::expect::guarantee::Property;
+use crate::scenario::expect::predicate::Predicate;
+use crate::scenario::expect::{Expectation, ExpectationSpec as _};
+use crate::scenario::scalar_types::Duration;
+use crate::scenario::syntax_tree::spanned::Spanned;
+
+use super::{Untested, pending_requests, unknown_objects};
+use object_history::ObjectHistory;
+pub use permissions::find_unknown_permission;
+use predicates::{Period, PredicateInputs};
+
+/// Returns the first finding for each expectation that held.
+pub(super) fn find(run: &Run, outcomes: &[ExpectationOutcome]) -> Vec<Untested> {
+    // The implicit expectations of plain manifests are derived from their objects.
+    let Some(history) = ObjectHistory::new(run).filter(|_| !run.plan().is_bare) else {
+        return Vec::new();
+    };
+    let all = run.plan().expect.iter().zip(outcomes).enumerate();
+    all.filter_map(|(number, (Spanned { value: expectation, .. }, outcome))| {
+        let ExpectationOutcome::Held(met_at) = outcome else { return None };
+        let found = check_window(expectation, run)
+            .or_else(|| check_inputs((number, expectation), *met_at, &history))?;
+        // These two have released causes of their own.
+        let is_reported = unknown_objects::find_in_expectation(expectation, run).is_some()
+            || pending_requests::find_overdue_client(expectation, run).is_some();
+        (!is_reported).then(|| found.of_expectation(number))
+    })
+    .collect()
+}
+
+/// The written end of a window that must be watched to its end.
+fn required_end(expectation: &Expectation) -> Option<&Spanned<Duration>> {
+    match expectation {
+        Expectation::Always(spec) | Expectation::Never(spec) => spec.until.as_ref(),
+        // More Events cannot violate a lower bound.
+        Expectation::Count(spec) => spec.at_most.or(spec.exactly).and(spec.until.as_ref()),
+        Expectation::Guarantee(spec) => spec.until.as_ref(),
+        Expectation::Requests(spec) => spec.until.as_ref(),
+        Expectation::Upkeep(spec) => spec.until.as_ref(),
+        Expectation::Eventually(_) | Expectation::Settles(_) | Expectation::Before(_) => None,
+    }
+}
+
+fn check_window(expectation: &Expectation, run: &Run) -> Option<Untested> {
+    let end = run.plan().until.max(run.now()).since(SimTime::ZERO);
+    if run.ends_before_window(expectation) {
+        return Some(messages::WINDOW_AFTER_END.with(&[("from", &expectation.begins()), ("end", &end)]));
+    }
+    let until = required_end(expectation).filter(|until| until.value.0 > end)?;
+    Some(messages::WINDOW_CUT.with(&[("until", &until.value), ("end", &end)]).at(until.span))
+}
+
+fn check_inputs(
+    (number, expectation): (usize, &Expectation),
+    met_at: Option<SimTime>,
+    history: &ObjectHistory<'_>,
+) -> Option<Untested> {
+    let (run, start) = (history.run, SimTime::ZERO + expectation.begins().0);
+    let end = required_end(expectation).map_or(run.now(), |until| SimTime::ZERO + until.value.0);
+    let check = |predicate: &Predicate, wanted: bool, period: Period| {
+        PredicateInputs { history, period, leaves: signed_leaves(predicate, wanted) }.check()
+    };
+    let (window, moment) = (Period::Throughout(start, end), Period::By(met_at.unwrap_or(end)));
+    match expectation {
+        Expectation::Always(spec) | Expectation::Never(spec) => {
+            check(&spec.that, matches!(expectation, Expectation::Always(_)), window).or_else(|| {
+                let (at, name) = run.evaluator().partial_match(number)?;
+                Some(messages::PARTIAL_MATCH.with(&[("at", at), ("name", name)]))
+            })
+        }
+        Expectation::Eventually(spec) => check(&spec.that, true, moment),
+        Expectation::Settles(spec) => check(&spec.that, true, Period::By(end)),
+        Expectation::Before(spec) => {
+            check(&spec.first, true, moment).or_else(|| check(&spec.then, true, Period::By(end)))
+        }
+        Expectation::Count(spec) => {
+            let Events::Event(filter) = &spec.of;
+            check(&Predicate::Event(filter.clone()), spec.at_least.max(spec.exactly) > Some(0), window)
+        }
+        Expectation::Requests(_) => match run.requests_without_result(expectation) {
+            0 => (!run.evaluator().has_requests(number) && run.requests_in_flight(expectation, end) == 0)
+                .then(|| messages::NO_REQUEST.with(&[])),
+            count => Some(messages::REQUESTS_WAITING.with(&[("count", &count)])),
+        },
+        Expectation::Upkeep(spec) => {
+            (spec.downtime_at_most.is_some() && history.observation.metrics.all_requests() == (0, 0))
+                .then(|| messages::NO_REQUEST.with(&[]))
+        }
+        Expectation::Guarantee(spec) => {
+            let kind = missing_subject(spec.property()?, history)?;
+            // A storm lists all guarantees, whichever workloads it drew.
+            let applies = |other: &Spanned<Expectation>| {
+                matches!(&other.value, Expectation::Guarantee(other)
+                    if other.property().and_then(|property| missing_subject(property, history)).is_none())
+            };
+            (!run.plan().expect.iter().any(applies)).then(|| messages::NO_SUBJECT.with(&[("kind", &kind)]))
+        }
+    }
+}
+
+/// The kind that a guarantee is about, if the run had no such object.
+fn missing_subject(property: Property, history: &ObjectHistory<'_>) -> Option<Kind> {
+    let kind = match property {
+        Property::OnePodPerOrdinal => Kind::StatefulSet,
+        Property::BudgetsHonored => Kind::PodDisruptionBudget,
+        Property::NoSurplusPods => Kind::ReplicaSet,
+        Property::EndpointsConverged => Kind::Service,
+        Property::NodeNotOvercommitted => Kind::Node,
+        Property::FinalizersHonored | Property::ReplicasConverged => return None,
+    };
+    history.of_kind(kind).next().is_none().then_some(kind)
+}

@@ -1,0 +1,100 @@
+//! The names that Kubernetes uses even if a run never shows them, as lists separated by spaces.
+
+use crate::api::Kind;
+
+/// Source: kubernetes/kubectl:pkg/cmd/auth/cani.go.
+pub(super) const RESOURCE_VERBS: &str = "get list watch create update patch delete deletecollection use bind \
+    impersonate approve sign escalate attest *";
+pub(super) const URL_VERBS: &str = "get put post head options delete patch *";
+pub(super) const AUDITED_VERBS: &str = "get list watch create update patch delete deletecollection";
+
+pub(super) const TAINTS: &str = "node.kubernetes.io/not-ready node.kubernetes.io/unreachable \
+    node.kubernetes.io/unschedulable node.kubernetes.io/memory-pressure node.kubernetes.io/disk-pressure \
+    node.kubernetes.io/pid-pressure node.kubernetes.io/network-unavailable node.kubernetes.io/out-of-service \
+    node-role.kubernetes.io/control-plane ToBeDeletedByClusterAutoscaler DeletionCandidateOfClusterAutoscaler";
+
+pub(super) const PHASES: [(Kind, &str); 4] = [
+    (Kind::Pod, "Pending Running Succeeded Failed Unknown"),
+    (Kind::Namespace, "Active Terminating"),
+    (Kind::PersistentVolume, "Pending Available Bound Released Failed"),
+    (Kind::PersistentVolumeClaim, "Pending Bound Lost"),
+];
+
+/// The Event reasons that are never about a workload.
+pub(super) const POD_EVENT_REASONS: &str = "BackOff Created Evicted Failed FailedAttachVolume FailedMount \
+    FailedScheduling Killing OOMKilling Preempted Pulled Pulling Scheduled Started TaintManagerEviction Unhealthy";
+
+/// Statuses that `kubectl get pods` prints, and the reason of the Event that comes with each.
+pub(super) const EVENTS_OF_STATUSES: [(&str, &str); 7] = [
+    ("CrashLoopBackOff", "BackOff"),
+    ("CreateContainerConfigError", "Failed"),
+    ("ErrImagePull", "Failed"),
+    ("ImagePullBackOff", "BackOff"),
+    ("OOMKilled", "OOMKilling"),
+    ("Pending", "FailedScheduling"),
+    ("Terminating", "Killing"),
+];
+
+/// The prefixes of the properties of etcd that are checked only on the requests of a load.
+pub(super) const LOAD_PROPERTIES: [&str; 4] = ["linearizability", "serializable-reads", "watch-", "lease-expiry"];
+
+/// The condition types and reasons of each kind, by its name.
+const CONDITIONS: [(&str, &str, &str); 13] = [
+    (
+        "Pod",
+        "Ready ContainersReady Initialized PodScheduled PodReadyToStartContainers DisruptionTarget \
+         PodResizePending PodResizeInProgress",
+        "ContainersNotInitialized ContainersNotReady Deferred DeletionByDeviceTaintManager DeletionByPodGC \
+         DeletionByTaintManager Error EvictionByEvictionAPI Infeasible NodeNotReady PodCompleted PodFailed \
+         PreemptionByScheduler ReadinessGatesNotReady SchedulerError SchedulingGated TerminationByKubelet \
+         Unschedulable",
+    ),
+    (
+        "Node",
+        "Ready MemoryPressure DiskPressure PIDPressure NetworkUnavailable",
+        "KubeletHasDiskPressure KubeletHasInsufficientMemory KubeletHasInsufficientPID KubeletNotReady \
+         NodeStatusNeverUpdated NodeStatusUnknown",
+    ),
+    (
+        "Deployment",
+        "Available Progressing ReplicaFailure",
+        "DeploymentPaused DeploymentResumed FailedCreate FailedDelete FoundNewReplicaSet \
+         MinimumReplicasAvailable MinimumReplicasUnavailable NewReplicaSetAvailable NewReplicaSetCreated \
+         ProgressDeadlineExceeded ReplicaSetCreateError ReplicaSetUpdated",
+    ),
+    ("ReplicaSet", "ReplicaFailure", "FailedCreate FailedDelete"),
+    ("ReplicationController", "ReplicaFailure", "FailedCreate FailedDelete"),
+    (
+        "Job",
+        "Complete Failed FailureTarget SuccessCriteriaMet Suspended",
+        "BackoffLimitExceeded CompletionsReached DeadlineExceeded FailedIndexes JobResumed JobSuspended \
+         MaxFailedIndexesExceeded PodFailurePolicy SuccessPolicy",
+    ),
+    (
+        "HorizontalPodAutoscaler",
+        "AbleToScale ScalingActive ScalingLimited ScaledToZero",
+        "AmbiguousSelector DesiredWithinRange FailedGetContainerResourceMetric FailedGetExternalMetric \
+         FailedGetObjectMetric FailedGetPodsMetric FailedGetResourceMetric FailedGetScale FailedUpdateScale \
+         InvalidMetricSourceType NotScaledToZero ReadyForNewScale ScaleDownLimit ScaleDownStabilized \
+         ScaleUpLimit ScaleUpStabilized ScaledToZero ScalingDisabled SucceededGetScale SucceededRescale \
+         TooFewReplicas TooManyReplicas ValidMetricFound",
+    ),
+    ("PodDisruptionBudget", "DisruptionAllowed", "InsufficientPods SufficientPods SyncFailed"),
+    ("PersistentVolumeClaim", "Resizing FileSystemResizePending", ""),
+    (
+        "Namespace",
+        "NamespaceContentRemaining NamespaceDeletionContentFailure NamespaceDeletionDiscoveryFailure \
+         NamespaceDeletionGroupVersionParsingFailure NamespaceFinalizersRemaining",
+        "ContentDeleted ContentHasNoFinalizers ContentRemoved DiscoveryFailed ParsedGroupVersions \
+         ResourcesDiscovered SomeFinalizersRemain SomeResourcesRemain",
+    ),
+    ("CertificateSigningRequest", "Approved Denied Failed", "AutoApproved"),
+    ("APIService", "Available", "EndpointsNotFound MissingEndpoints Passed ServiceNotFound ServicePortError"),
+    ("Gateway", "Accepted Programmed", "Accepted Invalid ListenersNotValid Pending Programmed"),
+];
+
+/// The condition types and the condition reasons of a kind.
+pub(super) fn conditions_of(kind: Kind) -> (&'static str, &'static str) {
+    let found = CONDITIONS.iter().find(|(name, ..)| *name == kind.name());
+    found.map_or(("", ""), |(_, types, reasons)| (*types, *reasons))
+}

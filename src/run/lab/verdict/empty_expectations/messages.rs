@@ -1,0 +1,139 @@
+//! The codes and texts of findings about expectations.
+
+use std::fmt::Display;
+
+use crate::lab::verdict::Untested;
+use crate::scenario::did_you_mean::find_similar_words;
+use crate::texts::LocalizedText;
+
+pub(super) struct Message(&'static str, LocalizedText);
+
+impl Message {
+    pub(super) fn with(&self, args: &[(&str, &dyn Display)]) -> Untested {
+        let args: Vec<_> = args.iter().map(|(name, value)| (*name, value.to_string())).collect();
+        Untested::new(self.0, |lang| self.1.fill(lang, &args))
+    }
+
+    /// A finding with a likely spelling, unless `name` is among the known ones.
+    pub(super) fn unless_known<'a>(&self, name: &str, known: impl IntoIterator<Item = &'a str>) -> Option<Untested> {
+        let mut others = Vec::new();
+        for candidate in known {
+            if candidate == name {
+                return None;
+            }
+            others.push(candidate);
+        }
+        Some(self.with(&[("name", &name)]).suggest(find_similar_words(name, others)))
+    }
+}
+
+macro_rules! messages {
+    ($($name:ident $code:literal { tr: $tr:literal, en: $en:literal })+) => {
+        $(pub(super) const $name: Message = Message($code, LocalizedText { tr: $tr, en: $en });)+
+    };
+}
+
+messages! {
+    WINDOW_AFTER_END "window-cut" {
+        tr: "pencere {from} anında başlıyor, koşu ise {end} anında bitiyor; koşuyu uzatın",
+        en: "the window begins at {from}, but the run ends at {end}; run longer"
+    }
+    WINDOW_CUT "window-cut" {
+        tr: "pencere {until} anına dek sürüyor, koşu ise {end} anında bitiyor; koşuyu uzatın ya da pencereyi kısaltın",
+        en: "the window lasts until {until}, but the run ends at {end}; run longer, or shorten the window"
+    }
+    NO_REQUEST "no-request" {
+        tr: "pencerede hiç istek gönderilmedi; `traffic` altındaki istemcileri, `start` ve `rate` değerlerini gözden geçirin",
+        en: "no request was sent in the window; check the clients in `traffic`, and their `start` and `rate`"
+    }
+    REQUESTS_WAITING "requests-waiting" {
+        tr: "koşu bittiğinde {count} istek hâlâ yanıt bekliyor; koşuyu uzatın ya da `timeout` değerini kısaltın",
+        en: "{count} request(s) (is|are) still waiting at the end; run longer, or shorten `timeout`"
+    }
+    PARTIAL_MATCH "partial-match" {
+        tr: "{name} {at} anında koşula uydu; beklenti, yalnızca eşleşen nesnelerin hepsi birden uymadığı için tutuyor. \
+             Hepsi için geçerli olması gerekeni `always` ile yazın ya da `pods(of: …, ready: false, at_least: 1)` gibi bir sayım kullanın",
+        en: "{name} did fit at {at}, and the expectation holds only because every match must fit. \
+             Write what must be true of all matches with `always`, or count them, as in `pods(of: …, ready: false, at_least: 1)`"
+    }
+    NO_OBJECT "no-object" {
+        tr: "{name} koşu boyunca hiç var olmadı",
+        en: "{name} never existed in this run"
+    }
+    NO_OBJECT_IN_WINDOW "no-object" {
+        tr: "{name} pencere boyunca yoktu; `from` ve `until` değerlerini gözden geçirin",
+        en: "{name} did not exist during the window; check `from` and `until`"
+    }
+    NO_OBJECT_YET "no-object" {
+        tr: "beklenti {at} anında, {name} henüz yokken tuttu; pencereyi `from` ile daha geç başlatın",
+        en: "the expectation held at {at}, before {name} existed; begin the window later with `from`"
+    }
+    NO_SUBJECT "no-object" {
+        tr: "koşuda bu güvencenin uygulanacağı bir {kind} yok",
+        en: "the run has no {kind} that this guarantee could apply to"
+    }
+    UNKNOWN_CONDITION "unknown-condition" {
+        tr: "bu nesnenin `{name}` türünde bir koşulu yok",
+        en: "this object has no condition of type `{name}`"
+    }
+    UNKNOWN_CONDITION_REASON "unknown-reason" {
+        tr: "bu nesnenin koşullarında `{name}` diye bir neden kullanılmaz",
+        en: "`{name}` is not a reason of this object's conditions"
+    }
+    UNKNOWN_EVENT_REASON "unknown-reason" {
+        tr: "hiçbir bileşen `{name}` nedeniyle olay yazmaz",
+        en: "no component writes an Event with the reason `{name}`"
+    }
+    POD_EVENT "unknown-reason" {
+        tr: "`{name}` olayları iş yükü için değil, pod'ları için yazılır",
+        en: "`{name}` Events are about pods, not about their workload"
+    }
+    UNKNOWN_VERB "unknown-verb" {
+        tr: "`{name}` bilinen bir fiil değil",
+        en: "`{name}` is not a known verb"
+    }
+    UNKNOWN_RESOURCE "unknown-resource" {
+        tr: "kümede `{name}` diye bir kaynak türü yok",
+        en: "the cluster has no resource type `{name}`"
+    }
+    UNKNOWN_SUBRESOURCE "unknown-resource" {
+        tr: "`{name}` diye bir alt kaynak ya da nesne yok",
+        en: "there is no subresource or object `{name}`"
+    }
+    UNKNOWN_TAINT "unknown-name" {
+        tr: "`{name}` lekesini ne Kubernetes ne de bu senaryo koyuyor",
+        en: "neither Kubernetes nor this scenario sets the taint `{name}`"
+    }
+    UNKNOWN_KEY "unknown-name" {
+        tr: "nesnenin hiç `{name}` anahtarı olmadı",
+        en: "the object never had the key `{name}`"
+    }
+    UNKNOWN_PHASE "unknown-name" {
+        tr: "`{name}` diye bir evre yok",
+        en: "there is no phase `{name}`"
+    }
+    UNKNOWN_CONTAINER "unknown-name" {
+        tr: "`{name}` adlı bir konteyner yok",
+        en: "there is no container `{name}`"
+    }
+    UNKNOWN_FILE "unknown-name" {
+        tr: "hiçbir adım `{name}` dosyasını yazmıyor",
+        en: "no step writes the file `{name}`"
+    }
+    NO_COMMAND "no-command" {
+        tr: "`{name}` ile başlayan bir komut çalıştırılmadı",
+        en: "no command began with `{name}`"
+    }
+    NO_READ "no-request" {
+        tr: "hiçbir `etcdctl` komutu `{name}` anahtarını okumadı",
+        en: "no `etcdctl` command read the key `{name}`"
+    }
+    NO_LOAD "no-request" {
+        tr: "`{name}` özelliği `etcd_load` istekleri üzerinde denetlenir; koşuda böyle bir adım yok",
+        en: "`{name}` is checked on the requests of an `etcd_load`, and the run has none"
+    }
+    EMPTY_AUDIT_LOG "no-request" {
+        tr: "denetim günlüğü boş; `audit-policy-file` ayarındaki kuralları gözden geçirin",
+        en: "the audit log is empty; check the rules in `audit-policy-file`"
+    }
+}
