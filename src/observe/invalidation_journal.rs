@@ -54,7 +54,8 @@ impl FinishedRequest {
             ended,
             pod: request.pod.as_ref().map(|pod| pod.name.clone()),
             is_lost: request.lost.is_some(),
-            timed_out: request.lost == Some(RequestLossReason::TimedOut) || request.name_server.is_some(),
+            timed_out: request.lost == Some(RequestLossReason::TimedOut)
+                || request.name_server.is_some(),
             is_node_local,
         }
     }

@@ -185,7 +185,7 @@ impl Observation {
             trail: ChunkedList::default(),
             changes: 0,
             journal: InvalidationJournal::default(),
-pending_commands: Vec::new(),
+            pending_commands: Vec::new(),
             alarm: etcd_nospace_alarm::NoSpaceAlarm::default(),
             last_receiver: Slot::OUTSIDE,
             etcd_checks: None,
@@ -290,7 +290,9 @@ pending_commands: Vec::new(),
 
     fn record_command(&mut self, at: SimTime, command: &Str, outcome: Option<&Result<Str, Str>>) {
         self.journal.push(JournalEntry::Command);
-        let Some(outcome) = outcome else { return self.pending_commands.push((at, command.clone())) };
+        let Some(outcome) = outcome else {
+            return self.pending_commands.push((at, command.clone()));
+        };
         self.answers.push((command.clone(), outcome.clone()));
         if let Some(index) = self.pending_commands.iter().position(|(_, other)| other == command) {
             self.pending_commands.remove(index);
@@ -308,7 +310,11 @@ pending_commands: Vec::new(),
         if let Note::Request(request) = &record.note {
             self.flow.record_request(record.at, request, (&self.model, &self.directory));
             let is_node_local = request.lost.is_none()
-                && service_requests_per_second::is_node_local(request, &self.model, &self.directory);
+                && service_requests_per_second::is_node_local(
+                    request,
+                    &self.model,
+                    &self.directory,
+                );
             let finished = FinishedRequest::new(record.at, request, is_node_local);
             self.journal.push(JournalEntry::Request(finished));
             if is_node_local {

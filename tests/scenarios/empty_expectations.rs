@@ -42,21 +42,26 @@ roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: reader}
 subjects: [{kind: User, name: ada}, {kind: User, name: "system:serviceaccount:ci:robot"}]
 "#;
 
-const CLIENT: &str = r#"name: "users", service: "shop", rate: constant(10), start: "15s", even: true"#;
+const CLIENT: &str =
+    r#"name: "users", service: "shop", rate: constant(10), start: "15s", even: true"#;
 
 /// Runs the rows `EXPECTATION => RESULT` for 40 s of 60 s. A result is a status, or the code of a finding and
 /// its likely spelling.
 fn assert_results(fields: &str, rows: &str) -> RunReport {
-    let rows: Vec<_> = rows.trim().lines().map(|row| row.trim().split_once(" => ").expect("a row")).collect();
+    let rows: Vec<_> =
+        rows.trim().lines().map(|row| row.trim().split_once(" => ").expect("a row")).collect();
     let expect = rows.iter().map(|(expectation, _)| *expectation).collect::<Vec<_>>().join(",\n");
-    let text = format!(r##"(title: "t", until: "60s", apply: [inline(r#"{MANIFEST}"#)], expect: [{expect}], {fields})"##);
+    let text = format!(
+        r##"(title: "t", until: "60s", apply: [inline(r#"{MANIFEST}"#)], expect: [{expect}], {fields})"##
+    );
     let overrides = Overrides { until: Some("40s".into()), ..Overrides::default() };
     let loaded = load(&["t.ron"], &overrides, &InMemorySources::new().with("t.ron", text));
     let plan = loaded.value.unwrap_or_else(|| panic!("{:?}", loaded.diagnostics));
     let report = Run::new(Arc::new(plan), RunOptions::default()).expect("a checked plan").finish();
     let mut wrong = Vec::new();
     for (number, (expectation, expected)) in rows.into_iter().enumerate() {
-        let actual = match report.verdict.untested().find(|found| found.expectation == Some(number)) {
+        let actual = match report.verdict.untested().find(|found| found.expectation == Some(number))
+        {
             Some(found) => {
                 assert!(found.span.is_some(), "{expectation} has no place");
                 format!("{} {}", found.code, found.suggestion.as_deref().unwrap_or_default())
@@ -172,7 +177,9 @@ fn permissions_resolve_resources_as_kubectl_does() {
         settles(that: who_can("get", "deploy", are: ["user/ada", "serviceaccount/ci/robot"])) => passed
         settles(that: any([who_can("get", "po"), who_can("get", "po", are: ["user/ada"])])) => failed"#;
     let report = assert_results("", &rows);
-    let Some(ExpectationOutcome::Broken(failure)) = report.outcomes.last() else { panic!("it held") };
+    let Some(ExpectationOutcome::Broken(failure)) = report.outcomes.last() else {
+        panic!("it held")
+    };
     assert_eq!(failure.seen, "`who_can(get po)`: serviceaccount/ci/robot, user/ada");
 }
 
@@ -185,7 +192,9 @@ fn rolled_out_waits_for_the_command_in_flight() {
         (r#"cordon("n1")"#, "passed"),
     ] {
         assert_results(
-            &format!(r#"steps: [(at: "15s", do: image_pull_failure("shop:2")), (at: "20s", do: {step})]"#),
+            &format!(
+                r#"steps: [(at: "15s", do: image_pull_failure("shop:2")), (at: "20s", do: {step})]"#
+            ),
             &format!(
                 r#"eventually(that: rolled_out("deployment/shop"), from: "20s") => {result}
                 eventually(that: rolled_out("deployment/shop"), from: "19s") => passed"#
@@ -212,7 +221,9 @@ fn percentile_is_exact_and_counts_timeouts() {
 fn request_counts_for_the_window_in_which_it_began() {
     for (timeout, result) in [("2s", "failed"), ("1m", "requests-waiting")] {
         let report = assert_results(
-            &format!(r#"traffic: [({CLIENT}, timeout: "{timeout}")], steps: [(at: "39s", do: hang("deployment/shop"))]"#),
+            &format!(
+                r#"traffic: [({CLIENT}, timeout: "{timeout}")], steps: [(at: "39s", do: hang("deployment/shop"))]"#
+            ),
             &format!(
                 r#"requests(lost_at_most: 0) => {result}
                 requests(lost_at_most: 0, until: "39500ms") => {result}

@@ -14,25 +14,52 @@ use super::common::{self, RepositoryFiles};
 
 /// Every call that takes a name, with its parameters in order.
 const CALLS: [&str; 23] = [
-    "answer to says", "audited user verb of", "available of", "can user verb resource namespace groups name",
-    "condition of kind is reason", "cordoned node", "data of path is container", "encrypted of",
-    "endpoints service", "etcd state", "event reason about kind contains", "exists of", "field of path is",
-    "guarantee name", "holds property", "leader group", "linearizable key without", "pods of phase ready on",
-    "ready of", "requests traffic", "rolled_out of", "tainted node key", "who_can verb resource namespace are",
+    "answer to says",
+    "audited user verb of",
+    "available of",
+    "can user verb resource namespace groups name",
+    "condition of kind is reason",
+    "cordoned node",
+    "data of path is container",
+    "encrypted of",
+    "endpoints service",
+    "etcd state",
+    "event reason about kind contains",
+    "exists of",
+    "field of path is",
+    "guarantee name",
+    "holds property",
+    "leader group",
+    "linearizable key without",
+    "pods of phase ready on",
+    "ready of",
+    "requests traffic",
+    "rolled_out of",
+    "tainted node key",
+    "who_can verb resource namespace are",
 ];
 
 /// The arguments that may be misspelt in an expectation that passes.
 const EXCEPTIONS: [&str; 11] = [
     // Users and groups are not objects, and a permission can name an object that does not exist.
-    "audited user", "can user", "can groups", "can name", "who_can are",
+    "audited user",
+    "can user",
+    "can groups",
+    "can name",
+    "who_can are",
     // Free text.
-    "answer says", "data is", "event contains", "field is", "linearizable without",
+    "answer says",
+    "data is",
+    "event contains",
+    "field is",
+    "linearizable without",
     // Absence is the point.
     "exists of",
 ];
 
 /// Expectations for `first-pod`, with the calls that no built-in scenario has.
-const EXTRA: [&str; 2] = [r#"always(that: holds("election-safety"))"#, r#"eventually(that: available("node/n*"))"#];
+const EXTRA: [&str; 2] =
+    [r#"always(that: holds("election-safety"))"#, r#"eventually(that: available("node/n*"))"#];
 
 /// A built-in scenario with one more expectation at the top of its list.
 struct WithExpectation<'a>(&'a str, &'a str);
@@ -40,7 +67,11 @@ struct WithExpectation<'a>(&'a str, &'a str);
 impl Sources for WithExpectation<'_> {
     fn read(&self, name: &str) -> Result<String, ReadError> {
         let text = RepositoryFiles.read(name)?;
-        Ok(if name == self.0 { text.replacen("expect: [", &format!("expect: [{},", self.1), 1) } else { text })
+        Ok(if name == self.0 {
+            text.replacen("expect: [", &format!("expect: [{},", self.1), 1)
+        } else {
+            text
+        })
     }
 }
 
@@ -82,8 +113,13 @@ fn mutants(signature: &[&str], expectation: &str, start: usize, seed: usize) -> 
     let original = format!("{call}({})", arguments.join(","));
     let mut found = Vec::new();
     for (position, argument) in arguments.iter().enumerate() {
-        let label = argument.trim().split_once(':').map(|(label, _)| label).filter(|label| !label.contains('"'));
-        let parameter = label.or(parameters.get(position).copied()).filter(|name| parameters.contains(name));
+        let label = argument
+            .trim()
+            .split_once(':')
+            .map(|(label, _)| label)
+            .filter(|label| !label.contains('"'));
+        let parameter =
+            label.or(parameters.get(position).copied()).filter(|name| parameters.contains(name));
         let Some((parameter, misspelt)) = parameter.zip(misspell(argument, seed)) else { continue };
         let mut changed = arguments.clone();
         changed[position] = &misspelt;
@@ -91,7 +127,9 @@ fn mutants(signature: &[&str], expectation: &str, start: usize, seed: usize) -> 
         if !EXCEPTIONS.contains(&format!("{call} {parameter}").as_str()) {
             found.push(format!("never(that: {changed})"));
             // Another alternative of `any` may hold in its place.
-            found.extend((!expectation.contains("any(")).then(|| expectation.replace(&original, &changed)));
+            found.extend(
+                (!expectation.contains("any(")).then(|| expectation.replace(&original, &changed)),
+            );
         } else if call == "exists" {
             found.push(format!("eventually(that: {changed})"));
         }
@@ -106,24 +144,34 @@ fn no_expectation_passes_with_a_misspelt_name() {
     for name in common::scenario_names() {
         let text = RepositoryFiles.read(&format!("scenarios/{name}.ron")).expect("a scenario");
         for expectation in &common::load_builtin_plan(&name).expect {
-            written.push((name.clone(), text[expectation.span.start..expectation.span.end].to_owned()));
+            written.push((
+                name.clone(),
+                text[expectation.span.start..expectation.span.end].to_owned(),
+            ));
         }
     }
     let mut chosen = BTreeMap::<&str, Vec<String>>::new();
     for signature in CALLS {
         let signature: Vec<&str> = signature.split(' ').collect();
         let occurrences = written.iter().filter_map(|(name, text)| {
-            let start = text.find(&format!("{}(", signature[0])).filter(|start| !text[..*start].ends_with('_'))?;
-            Some((name, mutants(&signature, text, start, seed))).filter(|(_, found)| !found.is_empty())
+            let start = text
+                .find(&format!("{}(", signature[0]))
+                .filter(|start| !text[..*start].ends_with('_'))?;
+            Some((name, mutants(&signature, text, start, seed)))
+                .filter(|(_, found)| !found.is_empty())
         });
-        let (name, found) = occurrences.cycle().nth(seed * 37 % 1_009).unwrap_or_else(|| panic!("no {signature:?}"));
+        let (name, found) = occurrences
+            .cycle()
+            .nth(seed * 37 % 1_009)
+            .unwrap_or_else(|| panic!("no {signature:?}"));
         chosen.entry(name).or_default().extend(found);
     }
     let (mut passed, mut inconclusive) = (Vec::new(), 0);
     for (name, texts) in chosen {
         let file = format!("scenarios/{name}.ron");
         let accepted = texts.iter().filter_map(|text| {
-            let mut plan = load(&[&file], &Overrides::default(), &WithExpectation(&file, text)).value?;
+            let mut plan =
+                load(&[&file], &Overrides::default(), &WithExpectation(&file, text)).value?;
             Some((text, plan.expect.swap_remove(0)))
         });
         let (texts, expect): (Vec<_>, Vec<_>) = accepted.unzip();
@@ -131,9 +179,15 @@ fn no_expectation_passes_with_a_misspelt_name() {
             continue;
         }
         let plan = Plan { expect, ..Plan::clone(&common::load_builtin_plan(name)) };
-        let verdict = Run::new(Arc::new(plan), RunOptions::default()).expect("a checked plan").finish().verdict;
+        let verdict = Run::new(Arc::new(plan), RunOptions::default())
+            .expect("a checked plan")
+            .finish()
+            .verdict;
         inconclusive += verdict.untested().count();
-        let held = texts.iter().enumerate().filter(|(number, _)| verdict.expectation(*number) == VerdictStatus::Passed);
+        let held = texts
+            .iter()
+            .enumerate()
+            .filter(|(number, _)| verdict.expectation(*number) == VerdictStatus::Passed);
         passed.extend(held.map(|(_, text)| format!("{name}: {text}")));
     }
     assert!(passed.is_empty(), "seed {seed}:\n{}", passed.join("\n"));

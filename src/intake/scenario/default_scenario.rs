@@ -10,12 +10,12 @@ use crate::programs::{Catalog, shell};
 use crate::scenario::caveats::container_commands::is_built_in_name;
 use crate::scenario::caveats::object_index::ObjectIndex;
 use crate::scenario::dump::ClusterDump;
+use crate::scenario::expect::Expectation;
 use crate::scenario::expect::event_filter::EventFilter;
 use crate::scenario::expect::predicate::{
     EndpointsPredicate, HasCondition, PodsPredicate, Predicate, Replicas,
 };
 use crate::scenario::expect::sometime::Sometime;
-use crate::scenario::expect::Expectation;
 use crate::scenario::manifest::{Manifest, find_apply_start_indexes};
 use crate::scenario::scalar_types::{Duration, ObjectRef};
 use crate::scenario::schema::{Cluster, ManifestSource, Scalar, Scenario, Step};

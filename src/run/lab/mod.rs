@@ -89,13 +89,11 @@ pub use parallel_map::each;
 #[doc(hidden)]
 pub use parallel_map::running_seed;
 pub use predicate_across_seeds::{MultiSeedEvaluation, SeedPredicateIntervals};
+#[doc(hidden)]
+pub use predicate_evaluation::access::find_grants;
 pub use predicate_evaluation::{
     build_rbac_policy, check_access, event_matches, holds, parse_rbac_target,
 };
-#[doc(hidden)]
-pub use predicate_evaluation::access::find_grants;
-#[doc(hidden)]
-pub use verdict::empty_expectations::find_unknown_permission;
 pub use run::{Run, RunOptions, RunReport};
 pub use shrink::shrink;
 pub use state_diff::{
@@ -104,6 +102,8 @@ pub use state_diff::{
 pub use sweep::{DistributionSummary, Sample, SweepResult, summarize_distribution, sweep};
 pub use sweep_measurements::{MEASURES, SweepMeasure, find_measure_by_name};
 pub use timeline::{MarkKind, TimeMarker, Timeline, TimelinePosition};
+#[doc(hidden)]
+pub use verdict::empty_expectations::find_unknown_permission;
 #[doc(hidden)]
 pub use verdict::expectation_subject::narrow_to_deciding_part;
 pub use verdict::{

@@ -13,8 +13,8 @@ use crate::kernel::{OrderedSet, SimTime};
 use crate::observe::{CommittedState, Observation, is_system_pod};
 use crate::scenario::expect::event_filter::EventFilter;
 use crate::scenario::expect::predicate::{
-    Audited, CommandOutputPredicate, EndpointsPredicate, FieldPredicate,
-    FileContentPredicate, HasCondition, PodsPredicate, Predicate, Replicas,
+    Audited, CommandOutputPredicate, EndpointsPredicate, FieldPredicate, FileContentPredicate,
+    HasCondition, PodsPredicate, Predicate, Replicas,
 };
 use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::target::Election;
@@ -22,8 +22,8 @@ use crate::wire::audit_event::AuditEvent;
 
 use super::cluster_spec::service_key;
 pub use access::{build_rbac_policy, check_access};
-pub use resource_names::parse_rbac_target;
 use incremental_counts::MatchCount;
+pub use resource_names::parse_rbac_target;
 use short_labels::predicate_label;
 
 /// Whether a predicate holds, and the observed value.
@@ -120,7 +120,9 @@ pub(super) fn signed_leaves(predicate: &Predicate, wanted: bool) -> Vec<(&Predic
     if let Predicate::Not(part) = predicate {
         return signed_leaves(part, !wanted);
     }
-    let (Predicate::All(parts) | Predicate::Any(parts)) = predicate else { return vec![(predicate, wanted)] };
+    let (Predicate::All(parts) | Predicate::Any(parts)) = predicate else {
+        return vec![(predicate, wanted)];
+    };
     parts.iter().flat_map(|part| signed_leaves(part, wanted)).collect()
 }
 

@@ -167,7 +167,7 @@ impl GuaranteeMonitor {
                 | JournalEntry::Leaders
                 | JournalEntry::Audit(_)
                 | JournalEntry::File
-| JournalEntry::Request(_)
+                | JournalEntry::Request(_)
                 | JournalEntry::Etcd => {}
             }
         }

@@ -5,7 +5,8 @@ use std::sync::Arc;
 use crate::api::{Object, Str};
 use crate::lab::predicate_evaluation::incremental_counts::MatchCount;
 use crate::lab::predicate_evaluation::{
-    Evaluation, evaluate_audit_event, evaluate_composite, event_matches, event_result, holds, signed_leaves,
+    Evaluation, evaluate_audit_event, evaluate_composite, event_matches, event_result, holds,
+    signed_leaves,
 };
 use crate::observe::invalidation_journal::JournalEntry;
 use crate::observe::{CommittedState, ObjectChange, Observation};
@@ -53,17 +54,28 @@ impl CachedPredicate {
 
     /// Tracks the single matches of the patterns that must not fit for the predicate to be `wanted`.
     pub(super) fn track_partial_matches(&mut self, wanted: bool) {
-        for (leaf, (predicate, wanted)) in self.leaves.iter_mut().zip(signed_leaves(&self.predicate, wanted)) {
+        for (leaf, (predicate, wanted)) in
+            self.leaves.iter_mut().zip(signed_leaves(&self.predicate, wanted))
+        {
             leaf.fitting = if wanted { None } else { FittingMatches::new(predicate) };
         }
     }
 
     /// A fitting match, if the predicate would not be `wanted` were one match enough for a pattern.
-    pub(super) fn find_partial_match(&mut self, wanted: bool, observation: &Observation) -> Option<Str> {
+    pub(super) fn find_partial_match(
+        &mut self,
+        wanted: bool,
+        observation: &Observation,
+    ) -> Option<Str> {
         let first = |leaf: &mut CachedLeaf| leaf.fitting.as_mut()?.first(observation);
         let name = self.leaves.iter_mut().find_map(first)?;
-        let mut results = self.leaves.iter_mut().map(|leaf| first(leaf).is_some() || leaf.evaluate(observation).0);
-        let (holds, _) = evaluate_composite(&self.predicate, &mut |_| (results.next() == Some(true), String::new()));
+        let mut results = self
+            .leaves
+            .iter_mut()
+            .map(|leaf| first(leaf).is_some() || leaf.evaluate(observation).0);
+        let (holds, _) = evaluate_composite(&self.predicate, &mut |_| {
+            (results.next() == Some(true), String::new())
+        });
         (holds != wanted).then_some(name)
     }
 

@@ -80,8 +80,8 @@ impl ExpectationState {
             since: [None; 2],
             failing: (start, String::new()),
             counters: RequestCounters::default(),
-provisional: None,
-partial_match: None,
+            provisional: None,
+            partial_match: None,
         }
     }
 
@@ -122,7 +122,8 @@ partial_match: None,
     /// Counts a request that began or ended in the window.
     pub(super) fn record_request(&mut self, request: &FinishedRequest) {
         if let Expectation::Requests(spec) = self.expectation.as_ref()
-            && ((self.start..self.end).contains(&request.sent) || (self.start..=self.end).contains(&request.ended))
+            && ((self.start..self.end).contains(&request.sent)
+                || (self.start..=self.end).contains(&request.ended))
         {
             self.counters.record(spec, request);
         }
@@ -161,7 +162,9 @@ partial_match: None,
             // The requests in flight still count.
             WindowEdge::Closes if self.counts_requests() => {}
             // All changes within the time window have already been evaluated, including the last one.
-            WindowEdge::Closes => (self.decided, self.provisional) = (Some(self.outcome(self.end, observation)), None),
+            WindowEdge::Closes => {
+                (self.decided, self.provisional) = (Some(self.outcome(self.end, observation)), None)
+            }
         }
     }
 
@@ -183,7 +186,8 @@ partial_match: None,
                 if holds != wanted {
                     self.decided = Some(violation_outcome(now, text));
                 } else if self.partial_match.is_none() {
-                    self.partial_match = watch.find_partial_match(wanted, observation).map(|name| (now, name));
+                    self.partial_match =
+                        watch.find_partial_match(wanted, observation).map(|name| (now, name));
                 }
             }
             Expectation::Eventually(_) if holds => {
@@ -236,10 +240,10 @@ partial_match: None,
                 }
             },
             Expectation::Count(spec) => check_event_count(spec, (self.start, at), observation),
-            Expectation::Requests(spec) => {
-self.counters.describe_violation(spec)
-                    .map_or(ExpectationOutcome::Held(None), |text| violation_outcome(at, text))
-            }
+            Expectation::Requests(spec) => self
+                .counters
+                .describe_violation(spec)
+                .map_or(ExpectationOutcome::Held(None), |text| violation_outcome(at, text)),
             // Guarantees also need node state, so `Run` overwrites this placeholder.
             Expectation::Guarantee(_) => violation_outcome(at, "not seen".to_owned()),
             Expectation::Upkeep(spec) => {

@@ -31,11 +31,23 @@ fn universal_target(predicate: &mut Predicate) -> Option<&mut ObjectRef> {
         Predicate::Condition(spec) => Some(&mut spec.of.value),
         Predicate::Field(spec) => Some(&mut spec.of.value),
         Predicate::Data(spec) => Some(&mut spec.of.value),
-        Predicate::Pods(_) | Predicate::Exists(_) | Predicate::Endpoints(_) | Predicate::Leader(_)
-        | Predicate::Tainted(_) | Predicate::Cordoned(_) | Predicate::Event(_) | Predicate::Can(_)
-        | Predicate::WhoCan(_) | Predicate::Audited(_) | Predicate::Answer(_)
-        | Predicate::Linearizable(_) | Predicate::Holds(_) | Predicate::Etcd(_)
-        | Predicate::All(_) | Predicate::Any(_) | Predicate::Not(_) => None,
+        Predicate::Pods(_)
+        | Predicate::Exists(_)
+        | Predicate::Endpoints(_)
+        | Predicate::Leader(_)
+        | Predicate::Tainted(_)
+        | Predicate::Cordoned(_)
+        | Predicate::Event(_)
+        | Predicate::Can(_)
+        | Predicate::WhoCan(_)
+        | Predicate::Audited(_)
+        | Predicate::Answer(_)
+        | Predicate::Linearizable(_)
+        | Predicate::Holds(_)
+        | Predicate::Etcd(_)
+        | Predicate::All(_)
+        | Predicate::Any(_)
+        | Predicate::Not(_) => None,
     }
 }
 
@@ -44,8 +56,9 @@ impl FittingMatches {
     pub(super) fn new(predicate: &Predicate) -> Option<Box<FittingMatches>> {
         let mut single = predicate.clone();
         let pattern = universal_target(&mut single)?.clone();
-        (pattern.is_pattern() || matches!(predicate, Predicate::Data(_)))
-            .then(|| Box::new(FittingMatches { pattern, single, fitting: OrderedSet::new(), changed: None }))
+        (pattern.is_pattern() || matches!(predicate, Predicate::Data(_))).then(|| {
+            Box::new(FittingMatches { pattern, single, fitting: OrderedSet::new(), changed: None })
+        })
     }
 
     pub(super) fn invalidate(&mut self) {
@@ -69,7 +82,10 @@ impl FittingMatches {
             self.fitting.clear();
             let (pattern, model) = (&self.pattern, &observation.model);
             if reads_pods {
-                return pods_of(pattern, model).iter().map(|pod| pod.metadata.name.clone()).collect();
+                return pods_of(pattern, model)
+                    .iter()
+                    .map(|pod| pod.metadata.name.clone())
+                    .collect();
             }
             matching_objects(pattern, model).map(|object| object.meta().name.clone()).collect()
         });

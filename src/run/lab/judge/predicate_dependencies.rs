@@ -64,8 +64,13 @@ pub(in crate::lab) fn topics_read_by(predicate: &Predicate) -> Vec<StateTopic> {
             Some(_) | None => vec![StateTopic::Kind(Kind::Event)],
         },
         Predicate::Can(_) | Predicate::WhoCan(_) => {
-            let kinds =
-                [Kind::Role, Kind::ClusterRole, Kind::RoleBinding, Kind::ClusterRoleBinding, Kind::CustomResourceDefinition];
+            let kinds = [
+                Kind::Role,
+                Kind::ClusterRole,
+                Kind::RoleBinding,
+                Kind::ClusterRoleBinding,
+                Kind::CustomResourceDefinition,
+            ];
             kinds.map(StateTopic::Kind).to_vec()
         }
         Predicate::Leader(_) => vec![StateTopic::Leaders],

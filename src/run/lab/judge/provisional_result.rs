@@ -28,7 +28,10 @@ fn generations(predicate: &CachedPredicate, observation: &Observation) -> Vec<i6
         Some(&spec.of.value)
     });
     let objects = targets.flat_map(|target| matching_objects(target, &observation.model));
-    objects.filter(|object| object.template().is_some()).map(|object| object.meta().generation).collect()
+    objects
+        .filter(|object| object.template().is_some())
+        .map(|object| object.meta().generation)
+        .collect()
 }
 
 /// Whether a command that began by `at` may still change a workload.
@@ -40,8 +43,13 @@ fn has_pending_write(at: SimTime, observation: &Observation) -> bool {
 
 impl ProvisionalResult {
     /// Returns `None` if the result is final.
-    pub(super) fn new(at: SimTime, predicate: &CachedPredicate, observation: &Observation) -> Option<Self> {
-        let generations = has_pending_write(at, observation).then(|| generations(predicate, observation))?;
+    pub(super) fn new(
+        at: SimTime,
+        predicate: &CachedPredicate,
+        observation: &Observation,
+    ) -> Option<Self> {
+        let generations =
+            has_pending_write(at, observation).then(|| generations(predicate, observation))?;
         (!generations.is_empty()).then_some(ProvisionalResult { at, generations })
     }
 
@@ -49,7 +57,11 @@ impl ProvisionalResult {
         !has_pending_write(self.at, observation)
     }
 
-    pub(super) fn is_outdated(&self, predicate: &CachedPredicate, observation: &Observation) -> bool {
+    pub(super) fn is_outdated(
+        &self,
+        predicate: &CachedPredicate,
+        observation: &Observation,
+    ) -> bool {
         generations(predicate, observation) != self.generations
     }
 }

@@ -99,7 +99,9 @@ impl RequestCounters {
             && spec.availability_at_least.is_none_or(|min| share >= Some(u64::from(min.0)))
             && spec.pods_at_most.is_none_or(|max| pods <= max)
             && spec.pods_at_least.is_none_or(|min| pods >= min)
-            && spec.near_at_least.is_none_or(|min| share_of(near, served) >= Some(u64::from(min.0)))
+            && spec
+                .near_at_least
+                .is_none_or(|min| share_of(near, served) >= Some(u64::from(min.0)))
             && (spec.p99_at_most.is_none() || is_fast);
         if holds {
             return None;

@@ -16,7 +16,8 @@ pub fn build_rbac_policy(model: &CommittedState) -> RbacPolicy {
 }
 
 fn resolve<'a>(resource: &'a str, model: &'a CommittedState) -> ResolvedTarget<'a> {
-    let objects: Vec<&Object> = DEFINING_KINDS.into_iter().flat_map(|kind| model.all(kind)).collect();
+    let objects: Vec<&Object> =
+        DEFINING_KINDS.into_iter().flat_map(|kind| model.all(kind)).collect();
     ResolvedTarget::new(resource, &objects)
 }
 
@@ -47,7 +48,8 @@ pub fn check_access(spec: &AccessCheck, model: &CommittedState) -> (bool, String
     let resolved = resolve(&spec.resource, model).with_name(&spec.name);
     let (policy, caller) =
         (build_rbac_policy(model), RbacUser { name: &spec.user, groups: &groups });
-    let found = policy.allows(caller, resolved.scope(&spec.namespace), (&spec.verb, resolved.target));
+    let found =
+        policy.allows(caller, resolved.scope(&spec.namespace), (&spec.verb, resolved.target));
     (found.is_some(), found.map_or("no".to_owned(), |binding| format!("yes: {binding}")))
 }
 
@@ -63,7 +65,8 @@ pub(super) fn check_permitted_subjects(spec: &WhoCan, model: &CommittedState) ->
     let (policy, resolved) = (build_rbac_policy(model), resolve(&spec.resource, model));
     let found = policy.who_else_can(resolved.scope(&spec.namespace), (&spec.verb, resolved.target));
     let found: OrderedSet<String> = found.iter().map(|(subject, _)| identity_of(subject)).collect();
-    let expected: OrderedSet<String> = spec.are.iter().map(|subject| identity_of(subject)).collect();
+    let expected: OrderedSet<String> =
+        spec.are.iter().map(|subject| identity_of(subject)).collect();
     (found == expected, found.into_iter().collect::<Vec<_>>().join(", "))
 }
 

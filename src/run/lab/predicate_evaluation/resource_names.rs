@@ -72,9 +72,15 @@ pub(in crate::lab) fn role_rules<'a>(objects: &[&'a Object]) -> Vec<&'a Value> {
 /// The built-in subresources of a resource, and those that a role names.
 pub(in crate::lab) fn subresources_of<'a>(plural: &str, objects: &[&'a Object]) -> Vec<&'a str> {
     let rules = role_rules(objects).into_iter();
-    let in_roles = rules.flat_map(|rule| strings(&rule["resources"])).filter_map(|name| name.split_once('/'));
-    let listed = in_roles.chain(SUBRESOURCES).filter(|(resource, _)| *resource == plural || *resource == "*");
-    listed.flat_map(|(_, names)| names.split(' ')).chain(["status", "scale", "finalizers", "*"]).collect()
+    let in_roles =
+        rules.flat_map(|rule| strings(&rule["resources"])).filter_map(|name| name.split_once('/'));
+    let listed = in_roles
+        .chain(SUBRESOURCES)
+        .filter(|(resource, _)| *resource == plural || *resource == "*");
+    listed
+        .flat_map(|(_, names)| names.split(' '))
+        .chain(["status", "scale", "finalizers", "*"])
+        .collect()
 }
 
 /// The built-in resources, followed by those of the CRDs among `objects`.
@@ -110,7 +116,11 @@ fn custom_resource_type(crd: &Object) -> Option<ResourceType<'_>> {
         kind: None,
         singulars: names["kind"].as_str().into_iter().chain(names["singular"].as_str()).collect(),
         short_names: strings(&names["shortNames"]).collect(),
-        versions: spec["versions"].as_array()?.iter().filter_map(|version| version["name"].as_str()).collect(),
+        versions: spec["versions"]
+            .as_array()?
+            .iter()
+            .filter_map(|version| version["name"].as_str())
+            .collect(),
         is_namespaced: spec["scope"] == "Namespaced",
     })
 }
@@ -122,7 +132,8 @@ fn find_type<'a>(text: &str, objects: &[&'a Object]) -> Option<ResourceType<'a>>
     let (name, group) = lower.split_once('.').unwrap_or((&lower, ""));
     let is_in = |names: &[&str]| names.iter().any(|other| other.eq_ignore_ascii_case(name));
     let full = types.iter().filter(|found| found.plural == name || is_in(&found.singulars));
-    let named: Vec<_> = full.chain(types.iter().filter(|found| is_in(&found.short_names))).collect();
+    let named: Vec<_> =
+        full.chain(types.iter().filter(|found| is_in(&found.short_names))).collect();
     let (version, versioned_group) = group.split_once('.').unwrap_or_default();
     let exact = named.iter().find(|found| {
         found.group == group || found.group == versioned_group && found.versions.contains(&version)
@@ -147,7 +158,10 @@ impl<'a> ResolvedTarget<'a> {
             Some(found) => (found.plural, found.group),
             None => named.split_once('.').unwrap_or((named, "")),
         };
-        ResolvedTarget { target: RequestTarget::Resource { group, resource, subresource, name: "" }, served }
+        ResolvedTarget {
+            target: RequestTarget::Resource { group, resource, subresource, name: "" },
+            served,
+        }
     }
 
     /// Resolves `text` with the given objects of the [`DEFINING_KINDS`]. What follows a built-in kind and a

@@ -44,14 +44,21 @@ impl Run {
     }
 
     /// The number of unfinished requests that began in the expectation's window and before `end`.
-    pub(in crate::lab) fn requests_in_flight(&self, expectation: &Expectation, end: SimTime) -> usize {
+    pub(in crate::lab) fn requests_in_flight(
+        &self,
+        expectation: &Expectation,
+        end: SimTime,
+    ) -> usize {
         let Expectation::Requests(spec) = expectation else { return 0 };
         let until = spec.until.as_ref().map_or(end, |until| end.min(SimTime::ZERO + until.value.0));
         let window = SimTime::ZERO + spec.from.value.0..until;
         let clients = self.sim.world().clients().iter().filter(|traffic| {
             spec.traffic.as_ref().is_none_or(|name| name.value == traffic.client().name.as_str())
         });
-        clients.flat_map(|traffic| traffic.under_way()).filter(|(_, _, sent)| window.contains(sent)).count()
+        clients
+            .flat_map(|traffic| traffic.under_way())
+            .filter(|(_, _, sent)| window.contains(sent))
+            .count()
     }
 
     /// The number of requests from the expectation's window that outlast the grace period too.

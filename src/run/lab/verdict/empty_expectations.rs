@@ -61,7 +61,9 @@ fn required_end(expectation: &Expectation) -> Option<&Spanned<Duration>> {
 fn check_window(expectation: &Expectation, run: &Run) -> Option<Untested> {
     let end = run.plan().until.max(run.now()).since(SimTime::ZERO);
     if run.ends_before_window(expectation) {
-        return Some(messages::WINDOW_AFTER_END.with(&[("from", &expectation.begins()), ("end", &end)]));
+        return Some(
+            messages::WINDOW_AFTER_END.with(&[("from", &expectation.begins()), ("end", &end)]),
+        );
     }
     let until = required_end(expectation).filter(|until| until.value.0 > end)?;
     Some(messages::WINDOW_CUT.with(&[("until", &until.value), ("end", &end)]).at(until.span))
@@ -92,17 +94,21 @@ fn check_inputs(
         }
         Expectation::Count(spec) => {
             let Events::Event(filter) = &spec.of;
-            check(&Predicate::Event(filter.clone()), spec.at_least.max(spec.exactly) > Some(0), window)
+            check(
+                &Predicate::Event(filter.clone()),
+                spec.at_least.max(spec.exactly) > Some(0),
+                window,
+            )
         }
         Expectation::Requests(_) => match run.requests_without_result(expectation) {
-            0 => (!run.evaluator().has_requests(number) && run.requests_in_flight(expectation, end) == 0)
+            0 => (!run.evaluator().has_requests(number)
+                && run.requests_in_flight(expectation, end) == 0)
                 .then(|| messages::NO_REQUEST.with(&[])),
             count => Some(messages::REQUESTS_WAITING.with(&[("count", &count)])),
         },
-        Expectation::Upkeep(spec) => {
-            (spec.downtime_at_most.is_some() && history.observation.metrics.all_requests() == (0, 0))
-                .then(|| messages::NO_REQUEST.with(&[]))
-        }
+        Expectation::Upkeep(spec) => (spec.downtime_at_most.is_some()
+            && history.observation.metrics.all_requests() == (0, 0))
+            .then(|| messages::NO_REQUEST.with(&[])),
         Expectation::Guarantee(spec) => {
             let kind = missing_subject(spec.property()?, history)?;
             // A storm lists all guarantees, whichever workloads it drew.
@@ -110,7 +116,8 @@ fn check_inputs(
                 matches!(&other.value, Expectation::Guarantee(other)
                     if other.property().and_then(|property| missing_subject(property, history)).is_none())
             };
-            (!run.plan().expect.iter().any(applies)).then(|| messages::NO_SUBJECT.with(&[("kind", &kind)]))
+            (!run.plan().expect.iter().any(applies))
+                .then(|| messages::NO_SUBJECT.with(&[("kind", &kind)]))
         }
     }
 }

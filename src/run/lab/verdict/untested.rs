@@ -8,7 +8,7 @@ use crate::texts::{Lang, LocalizedText};
 type Finder = fn(&Run, &[ExpectationOutcome]) -> Vec<Untested>;
 
 /// Every source of findings, in the order in which they are reported.
-const FINDERS: &[Finder] = &[super::empty_expectations::find, ];
+const FINDERS: &[Finder] = &[super::empty_expectations::find];
 
 const WITH_SUGGESTION: LocalizedText = LocalizedText {
     tr: "{text}. Şunu mu demek istediniz: `{name}`?",

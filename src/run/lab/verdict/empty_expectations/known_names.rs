@@ -36,7 +36,8 @@ pub(super) const EVENTS_OF_STATUSES: [(&str, &str); 7] = [
 ];
 
 /// The prefixes of the properties of etcd that are checked only on the requests of a load.
-pub(super) const LOAD_PROPERTIES: [&str; 4] = ["linearizability", "serializable-reads", "watch-", "lease-expiry"];
+pub(super) const LOAD_PROPERTIES: [&str; 4] =
+    ["linearizability", "serializable-reads", "watch-", "lease-expiry"];
 
 /// The condition types and reasons of each kind, by its name.
 const CONDITIONS: [(&str, &str, &str); 13] = [
@@ -89,7 +90,11 @@ const CONDITIONS: [(&str, &str, &str); 13] = [
          ResourcesDiscovered SomeFinalizersRemain SomeResourcesRemain",
     ),
     ("CertificateSigningRequest", "Approved Denied Failed", "AutoApproved"),
-    ("APIService", "Available", "EndpointsNotFound MissingEndpoints Passed ServiceNotFound ServicePortError"),
+    (
+        "APIService",
+        "Available",
+        "EndpointsNotFound MissingEndpoints Passed ServiceNotFound ServicePortError",
+    ),
     ("Gateway", "Accepted Programmed", "Accepted Invalid ListenersNotValid Pending Programmed"),
 ];
 

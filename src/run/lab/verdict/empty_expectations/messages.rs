@@ -15,7 +15,11 @@ impl Message {
     }
 
     /// A finding with a likely spelling, unless `name` is among the known ones.
-    pub(super) fn unless_known<'a>(&self, name: &str, known: impl IntoIterator<Item = &'a str>) -> Option<Untested> {
+    pub(super) fn unless_known<'a>(
+        &self,
+        name: &str,
+        known: impl IntoIterator<Item = &'a str>,
+    ) -> Option<Untested> {
         let mut others = Vec::new();
         for candidate in known {
             if candidate == name {

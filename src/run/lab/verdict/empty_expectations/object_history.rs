@@ -52,8 +52,12 @@ impl<'r> ObjectHistory<'r> {
     }
 
     /// Every known version of the matching objects, each with a time at which the object still existed.
-    pub(super) fn versions<'a>(&'a self, target: &'a ObjectRef) -> impl Iterator<Item = (&'a Object, SimTime)> {
-        let current = matching_objects(target, &self.observation.model).map(|object| (object, SimTime::MAX));
+    pub(super) fn versions<'a>(
+        &'a self,
+        target: &'a ObjectRef,
+    ) -> impl Iterator<Item = (&'a Object, SimTime)> {
+        let current =
+            matching_objects(target, &self.observation.model).map(|object| (object, SimTime::MAX));
         current.chain(self.replaced().filter(move |(object, _)| is_match(target, object)))
     }
 
@@ -62,23 +66,29 @@ impl<'r> ObjectHistory<'r> {
         self.versions(target).any(|(object, last_seen)| {
             let created = object.meta().creation_timestamp.map_or(SimTime::ZERO, |time| time.0);
             // The timestamps of a dump are not those of the run.
-            last_seen >= start && (created <= end || self.dumped().any(|other| is_match(target, other)))
+            last_seen >= start
+                && (created <= end || self.dumped().any(|other| is_match(target, other)))
         })
     }
 
     /// Whether the scenario asked for the object, so that its absence is the cluster's doing.
     pub(super) fn was_requested(&self, target: &ObjectRef) -> bool {
         let plan = self.run.plan();
-        let mut declared = plan.objects.iter().chain(plan.steps.iter().flat_map(|step| &step.objects));
+        let mut declared =
+            plan.objects.iter().chain(plan.steps.iter().flat_map(|step| &step.objects));
         let quoted = format!("\"{}\"", target.name);
-        let mut errors = self.observation.answers.iter().filter_map(|(_, outcome)| outcome.as_ref().err());
+        let mut errors =
+            self.observation.answers.iter().filter_map(|(_, outcome)| outcome.as_ref().err());
         let is_owner = |owner: &Object| {
             target.kind == Kind::Pod
                 && owner.template().is_some()
                 && owner.meta().namespace == target.namespace
-                && target.name.strip_prefix(&format!("{}-", owner.meta().name)).is_some_and(|rest| {
-                    rest == "*" || owner.kind() == Kind::StatefulSet && rest.parse::<u32>().is_ok()
-                })
+                && target.name.strip_prefix(&format!("{}-", owner.meta().name)).is_some_and(
+                    |rest| {
+                        rest == "*"
+                            || owner.kind() == Kind::StatefulSet && rest.parse::<u32>().is_ok()
+                    },
+                )
         };
         declared.any(|object| is_match(target, object) || is_owner(object))
             || errors.any(|error| error.contains(&quoted) && !error.contains("not found"))
@@ -90,19 +100,25 @@ impl<'r> ObjectHistory<'r> {
         for meta in self.of_kind(target.kind).map(Object::meta) {
             let mut add = |name: String| names.insert((name, meta.namespace.to_string()));
             add(format!("{}{}", meta.name, if target.is_pattern() { "*" } else { "" }));
-            for (index, _) in meta.name.match_indices('-').filter(|_| target.is_pattern() || meta.controller().is_some()) {
+            for (index, _) in meta
+                .name
+                .match_indices('-')
+                .filter(|_| target.is_pattern() || meta.controller().is_some())
+            {
                 add(format!("{}*", &meta.name[..=index]));
             }
         }
         let similar = find_similar_words(&target.name, names.iter().map(|(name, _)| name.as_str()));
         let named = names.into_iter().filter(|(name, _)| Some(name) == similar.first());
-        let (name, namespace) = named.min_by_key(|(_, namespace)| *namespace != target.namespace)?;
+        let (name, namespace) =
+            named.min_by_key(|(_, namespace)| *namespace != target.namespace)?;
         Some(ObjectRef { kind: target.kind, namespace, name })
     }
 
     /// The command lines that were started.
     pub(super) fn commands(&self) -> impl Iterator<Item = &str> {
-        let pending = self.observation.pending_commands().iter().map(|(_, command)| command.as_str());
+        let pending =
+            self.observation.pending_commands().iter().map(|(_, command)| command.as_str());
         self.observation.answers.iter().map(|(command, _)| command.as_str()).chain(pending)
     }
 

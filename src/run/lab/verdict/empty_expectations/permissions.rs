@@ -15,13 +15,16 @@ use super::object_history::ObjectHistory;
 /// Reports a verb or a resource that neither Kubernetes nor any CRD or role of the run knows.
 pub fn find_unknown_permission(verb: &str, resource: &str, run: &Run) -> Option<Untested> {
     let history = ObjectHistory::new(run)?;
-    let objects: Vec<&Object> = DEFINING_KINDS.into_iter().flat_map(|kind| history.of_kind(kind)).collect();
+    let objects: Vec<&Object> =
+        DEFINING_KINDS.into_iter().flat_map(|kind| history.of_kind(kind)).collect();
     let resolved = ResolvedTarget::new(resource, &objects);
     let rules = role_rules(&objects);
-    let RequestTarget::Resource { group, resource: plural, subresource, name } = resolved.target else {
+    let RequestTarget::Resource { group, resource: plural, subresource, name } = resolved.target
+    else {
         return UNKNOWN_VERB.unless_known(verb, URL_VERBS.split(' '));
     };
-    let verbs = RESOURCE_VERBS.split(' ').chain(rules.iter().flat_map(|rule| strings(&rule["verbs"])));
+    let verbs =
+        RESOURCE_VERBS.split(' ').chain(rules.iter().flat_map(|rule| strings(&rule["verbs"])));
     if let Some(found) = UNKNOWN_VERB.unless_known(verb, verbs) {
         return Some(found);
     }
@@ -31,16 +34,24 @@ pub fn find_unknown_permission(verb: &str, resource: &str, run: &Run) -> Option<
     });
     if resolved.served.is_none() && plural != "*" && !is_in_role {
         let qualify = |plural: &str, other: &str| {
-            if group.is_empty() || other.is_empty() { plural.to_owned() } else { format!("{plural}.{other}") }
+            if group.is_empty() || other.is_empty() {
+                plural.to_owned()
+            } else {
+                format!("{plural}.{other}")
+            }
         };
-        let known: Vec<String> =
-            resource_types(&objects).iter().map(|found| qualify(found.plural, found.group)).collect();
-        return UNKNOWN_RESOURCE.unless_known(&qualify(plural, group), known.iter().map(String::as_str));
+        let known: Vec<String> = resource_types(&objects)
+            .iter()
+            .map(|found| qualify(found.plural, found.group))
+            .collect();
+        return UNKNOWN_RESOURCE
+            .unless_known(&qualify(plural, group), known.iter().map(String::as_str));
     }
     if let Some(kind) = resolved.served.and_then(|found| found.kind).filter(|_| !name.is_empty()) {
         let in_roles = rules.iter().flat_map(|rule| strings(&rule["resourceNames"]));
         let names = history.of_kind(kind).map(|object| object.meta().name.as_str());
         return UNKNOWN_SUBRESOURCE.unless_known(name, names.chain(in_roles));
     }
-    UNKNOWN_SUBRESOURCE.unless_known(subresource, subresources_of(plural, &objects).into_iter().chain([""]))
+    UNKNOWN_SUBRESOURCE
+        .unless_known(subresource, subresources_of(plural, &objects).into_iter().chain([""]))
 }

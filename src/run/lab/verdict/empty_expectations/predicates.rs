@@ -68,7 +68,8 @@ impl PredicateInputs<'_> {
         let run = self.history.run;
         match (leaf, wanted) {
             (Predicate::Ready(spec) | Predicate::Available(spec), _) => {
-                ((spec.replicas == Some(0)) == wanted).then(|| self.check_object(&spec.of, Need::Name))?
+                ((spec.replicas == Some(0)) == wanted)
+                    .then(|| self.check_object(&spec.of, Need::Name))?
             }
             (Predicate::Pods(spec), _) => self.check_pods(spec, wanted),
             (Predicate::Endpoints(spec), _) => {
@@ -80,8 +81,10 @@ impl PredicateInputs<'_> {
             (Predicate::Can(spec), _) => find_unknown_permission(&spec.verb, &spec.resource, run)
                 .or_else(|| self.check_namespace(&spec.namespace))
                 .or_else(|| self.check_user(&spec.user).filter(|_| !wanted)),
-            (Predicate::WhoCan(spec), _) => find_unknown_permission(&spec.verb, &spec.resource, run)
-                .or_else(|| self.check_namespace(&spec.namespace)),
+            (Predicate::WhoCan(spec), _) => {
+                find_unknown_permission(&spec.verb, &spec.resource, run)
+                    .or_else(|| self.check_namespace(&spec.namespace))
+            }
             (Predicate::Linearizable(spec), true) => self.check_reads(leaf, &spec.key),
             (Predicate::Holds(spec), true) => self.check_load(spec.property.as_ref()?),
             (Predicate::RolledOut(spec), false) => self.check_object(&spec.of, Need::Name),
@@ -97,16 +100,23 @@ impl PredicateInputs<'_> {
                 self.check_object(&spec.of, Need::Content).or_else(|| self.check_file(spec))
             }
             (Predicate::Tainted(spec), false) => self.check_taint(&spec.key),
-            (Predicate::Event(filter), false) => {
-                self.check_reason(filter).or_else(|| self.check_object(filter.about.as_ref()?, Need::Name))
-            }
+            (Predicate::Event(filter), false) => self
+                .check_reason(filter)
+                .or_else(|| self.check_object(filter.about.as_ref()?, Need::Name)),
             (Predicate::Audited(spec), false) => self.check_audit_filter(spec),
             (Predicate::Answer(spec), false) => self.check_command(&spec.to),
             // These cannot have this value without having seen something.
             (
-                Predicate::RolledOut(_) | Predicate::Encrypted(_) | Predicate::Exists(_) | Predicate::Condition(_)
-                | Predicate::Field(_) | Predicate::Data(_) | Predicate::Tainted(_) | Predicate::Event(_)
-                | Predicate::Audited(_) | Predicate::Answer(_),
+                Predicate::RolledOut(_)
+                | Predicate::Encrypted(_)
+                | Predicate::Exists(_)
+                | Predicate::Condition(_)
+                | Predicate::Field(_)
+                | Predicate::Data(_)
+                | Predicate::Tainted(_)
+                | Predicate::Event(_)
+                | Predicate::Audited(_)
+                | Predicate::Answer(_),
                 true,
             )
             | (Predicate::Linearizable(_) | Predicate::Holds(_), false) => None,
@@ -123,8 +133,9 @@ impl PredicateInputs<'_> {
             return self.report_missing(target, need).map(|found| found.at(reference.span));
         }
         let found = match self.period {
-            Period::Throughout(start, end) => (need == Need::Content && !history.existed(target, (start, end)))
-                .then(|| messages::NO_OBJECT_IN_WINDOW.with(&[("name", target)])),
+            Period::Throughout(start, end) => (need == Need::Content
+                && !history.existed(target, (start, end)))
+            .then(|| messages::NO_OBJECT_IN_WINDOW.with(&[("name", target)])),
             Period::By(at) => (!history.existed(target, (SimTime::ZERO, at)))
                 .then(|| messages::NO_OBJECT_YET.with(&[("name", target), ("at", &at)])),
         };
@@ -139,15 +150,18 @@ impl PredicateInputs<'_> {
         }
         let similar = self.history.similar_reference(target);
         let is_mistake = similar.as_ref().is_some_and(|similar| {
-            is_typo(&target.to_string(), &similar.to_string()) || similar.name == format!("{}-*", target.name)
+            is_typo(&target.to_string(), &similar.to_string())
+                || similar.name == format!("{}-*", target.name)
         });
         let found = messages::NO_OBJECT.with(&[("name", target)]);
-        (need != Need::Spelling || is_mistake).then(|| found.suggest(similar.map(|similar| similar.to_string())))
+        (need != Need::Spelling || is_mistake)
+            .then(|| found.suggest(similar.map(|similar| similar.to_string())))
     }
 
     /// Checks a name that need not belong to an object.
     fn check_spelling(&self, target: &ObjectRef) -> Option<Untested> {
-        (!self.history.existed(target, WHOLE_RUN)).then(|| self.report_missing(target, Need::Spelling))?
+        (!self.history.existed(target, WHOLE_RUN))
+            .then(|| self.report_missing(target, Need::Spelling))?
     }
 
     fn check_namespace(&self, namespace: &str) -> Option<Untested> {
@@ -165,17 +179,23 @@ impl PredicateInputs<'_> {
             !matches!(leaf, Predicate::Exists(_)) && referenced_object(leaf) == Some(&target.value)
         });
         match self.period {
-            Period::Throughout(..) | Period::By(_) if is_guard => self.check_object(target, Need::Name),
+            Period::Throughout(..) | Period::By(_) if is_guard => {
+                self.check_object(target, Need::Name)
+            }
             Period::Throughout(..) => None,
             Period::By(_) => self.check_object(target, Need::Spelling),
         }
     }
 
     fn check_pods(&self, spec: &PodsPredicate, wanted: bool) -> Option<Untested> {
-        let accepts = |count| is_within_bounds(count, (spec.at_least, spec.at_most, spec.exactly)) == wanted;
+        let accepts =
+            |count| is_within_bounds(count, (spec.at_least, spec.at_most, spec.exactly)) == wanted;
         let target = spec.of.as_ref().filter(|_| accepts(0))?;
         let is_filtered = spec.phase.is_some() || spec.ready.is_some() || spec.on.is_some();
-        self.check_object(target, if is_filtered || accepts(1) { Need::Name } else { Need::Spelling })
+        self.check_object(
+            target,
+            if is_filtered || accepts(1) { Need::Name } else { Need::Spelling },
+        )
     }
 
     fn check_condition(&self, spec: &HasCondition) -> Option<Untested> {
@@ -185,7 +205,10 @@ impl PredicateInputs<'_> {
             let mut seen = OrderedSet::new();
             for (object, _) in self.history.versions(&spec.of.value) {
                 let json = object.to_json();
-                let lists = [(&json["status"]["conditions"], field), (&json["spec"]["readinessGates"], "conditionType")];
+                let lists = [
+                    (&json["status"]["conditions"], field),
+                    (&json["spec"]["readinessGates"], "conditionType"),
+                ];
                 for (list, field) in lists {
                     let items = list.as_array().into_iter().flatten();
                     seen.extend(items.filter_map(|item| item[field].as_str().map(str::to_owned)));
@@ -193,8 +216,9 @@ impl PredicateInputs<'_> {
             }
             message.unless_known(name, known.split(' ').chain(seen.iter().map(String::as_str)))
         };
-        check(&messages::UNKNOWN_CONDITION, &spec.kind, types, "type")
-            .or_else(|| check(&messages::UNKNOWN_CONDITION_REASON, spec.reason.as_ref()?, reasons, "reason"))
+        check(&messages::UNKNOWN_CONDITION, &spec.kind, types, "type").or_else(|| {
+            check(&messages::UNKNOWN_CONDITION_REASON, spec.reason.as_ref()?, reasons, "reason")
+        })
     }
 
     /// Loading has checked the fields of the path, but neither the keys of maps nor the value.
@@ -212,7 +236,8 @@ impl PredicateInputs<'_> {
                 return None;
             }
             // A struct has fields with similar names, such as `podIP` and `podIPs`.
-            let map = parent.find(&json).as_object().filter(|map| map.values().all(Value::is_string));
+            let map =
+                parent.find(&json).as_object().filter(|map| map.values().all(Value::is_string));
             keys.extend(map.into_iter().flat_map(|map| map.keys().cloned()));
         }
         let found = messages::UNKNOWN_KEY.unless_known(key, keys.iter().map(String::as_str));
@@ -226,11 +251,13 @@ impl PredicateInputs<'_> {
         });
         let paths: Vec<&str> = writes.collect();
         // Another pod may mount the same volume at another path.
-        let has_file_name = paths.iter().any(|path| path.rsplit('/').next() == spec.path.rsplit('/').next());
+        let has_file_name =
+            paths.iter().any(|path| path.rsplit('/').next() == spec.path.rsplit('/').next());
         let unknown = messages::UNKNOWN_FILE.unless_known(&spec.path, paths);
         unknown.filter(|found| !has_file_name || suggests_typo(&spec.path, found)).or_else(|| {
             let pods = self.history.of_kind(Kind::Pod).filter_map(|pod| pod.pod_spec());
-            let containers = pods.flat_map(|pod| pod.containers.iter().chain(pod.init_containers.iter()));
+            let containers =
+                pods.flat_map(|pod| pod.containers.iter().chain(pod.init_containers.iter()));
             let names = containers.map(|container| container.name.as_str());
             messages::UNKNOWN_CONTAINER.unless_known(spec.container.as_ref()?, names)
         })
@@ -241,7 +268,8 @@ impl PredicateInputs<'_> {
         let set = nodes.flat_map(|node| node.spec.taints.iter()).map(|taint| taint.key.as_str());
         let commands = self.history.commands().filter(|command| command.contains(" taint "));
         let attempted = commands.flat_map(|command| command.split([' ', '=', ':']));
-        messages::UNKNOWN_TAINT.unless_known(key, known_names::TAINTS.split(' ').chain(set).chain(attempted))
+        messages::UNKNOWN_TAINT
+            .unless_known(key, known_names::TAINTS.split(' ').chain(set).chain(attempted))
     }
 
     fn check_reason(&self, filter: &EventFilter) -> Option<Untested> {
@@ -250,14 +278,25 @@ impl PredicateInputs<'_> {
         let known = EVENT_REASONS.iter().copied().chain(written);
         if let Some(found) = messages::UNKNOWN_EVENT_REASON.unless_known(reason, known) {
             let event = known_names::EVENTS_OF_STATUSES.iter().find(|(status, _)| status == reason);
-            let suggestion = event.map(|(_, event)| (*event).to_owned()).or(found.suggestion.clone());
+            let suggestion =
+                event.map(|(_, event)| (*event).to_owned()).or(found.suggestion.clone());
             return Some(found.suggest(suggestion).at(*span));
         }
         let is_about_pods = known_names::POD_EVENT_REASONS.split(' ').any(|other| other == reason);
         let about = filter.about.as_ref().filter(|_| is_about_pods)?;
-        let (owner, _) = self.history.versions(&about.value).next().filter(|(owner, _)| owner.template().is_some())?;
-        let pods = reference(Kind::Pod, &about.value.namespace, &format!("{}-*", owner.meta().name));
-        Some(messages::POD_EVENT.with(&[("name", reason)]).suggest([pods.value.to_string()]).at(about.span))
+        let (owner, _) = self
+            .history
+            .versions(&about.value)
+            .next()
+            .filter(|(owner, _)| owner.template().is_some())?;
+        let pods =
+            reference(Kind::Pod, &about.value.namespace, &format!("{}-*", owner.meta().name));
+        Some(
+            messages::POD_EVENT
+                .with(&[("name", reason)])
+                .suggest([pods.value.to_string()])
+                .at(about.span),
+        )
     }
 
     fn check_audit_filter(&self, spec: &Audited) -> Option<Untested> {
@@ -267,9 +306,15 @@ impl PredicateInputs<'_> {
             .or_else(|| self.check_user(spec.user.as_ref()?))
             .or_else(|| {
                 let is_creation = spec.verb.as_deref() == Some("create");
-                self.check_object(spec.of.as_ref()?, if is_creation { Need::Spelling } else { Need::Name })
+                self.check_object(
+                    spec.of.as_ref()?,
+                    if is_creation { Need::Spelling } else { Need::Name },
+                )
             })
-            .or_else(|| (trail.is_empty() && *spec != Audited::default()).then(|| messages::EMPTY_AUDIT_LOG.with(&[])))
+            .or_else(|| {
+                (trail.is_empty() && *spec != Audited::default())
+                    .then(|| messages::EMPTY_AUDIT_LOG.with(&[]))
+            })
     }
 
     fn check_command(&self, prefix: &str) -> Option<Untested> {
@@ -286,12 +331,15 @@ impl PredicateInputs<'_> {
     /// A history without a completed read is trivially linearizable.
     fn check_reads(&self, leaf: &Predicate, key: &str) -> Option<Untested> {
         let commands = self.history.commands().filter(|command| command.starts_with("etcdctl "));
-        let others = commands.flat_map(|command| command.split(' ').skip(2)).filter(|word| *word != key);
-        (holds(leaf, self.history.observation).1 == "not seen").then(|| messages::NO_READ.unless_known(key, others))?
+        let others =
+            commands.flat_map(|command| command.split(' ').skip(2)).filter(|word| *word != key);
+        (holds(leaf, self.history.observation).1 == "not seen")
+            .then(|| messages::NO_READ.unless_known(key, others))?
     }
 
     fn check_load(&self, property: &Spanned<String>) -> Option<Untested> {
-        let needs_load = known_names::LOAD_PROPERTIES.iter().any(|prefix| property.value.starts_with(prefix));
+        let needs_load =
+            known_names::LOAD_PROPERTIES.iter().any(|prefix| property.value.starts_with(prefix));
         (needs_load && !self.history.actions().any(|action| matches!(action, Action::EtcdLoad(_))))
             .then(|| messages::NO_LOAD.with(&[("name", &property.value)]).at(property.span))
     }
