@@ -181,14 +181,14 @@ fn invalid_scenario_exits_with_3_and_shows_the_location() {
 }
 
 #[test]
-fn until_flag_skips_expectations_after_the_end_time() {
+fn until_flag_leaves_later_expectations_inconclusive() {
     let late = r#"eventually(that: ready("deployment/web", 2), from: "25s", note: "sonradan")"#;
     let text = scenario(&format!("{PASSING}, {late}"));
     let dir = dir_with_file("earlier-end", "kisa.ron", &text);
     let short = prova(&["run", "kisa.ron", "--until", "15s", "--json"], &dir);
-    assert_eq!(process_exit_code(&short), 0, "{}{}", stdout_text(&short), stderr_text(&short));
+    assert_eq!(process_exit_code(&short), 7, "{}{}", stdout_text(&short), stderr_text(&short));
     let report: Value = serde_json::from_str(stdout_text(&short).lines().last().unwrap()).unwrap();
-    assert_eq!(report["expectations"].as_array().map(Vec::len), Some(1), "{report}");
+    assert_eq!(report["untested"][0]["code"], "window-cut", "{report}");
     let full = prova(&["run", "kisa.ron", "--json"], &dir);
     let report: Value = serde_json::from_str(stdout_text(&full).lines().last().unwrap()).unwrap();
     assert_eq!(report["expectations"].as_array().map(Vec::len), Some(2), "{report}");
