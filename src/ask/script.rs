@@ -71,10 +71,12 @@ impl ScenarioScript {
     pub fn to_ron(&self, dump: &[String], path: &dyn Fn(&str) -> String) -> String {
         let ScriptSetup { nodes, autoscaled, images, traffic } = &self.setup;
         let until = self.until.map_or_else(|| quote_ron_string(DEFAULT_UNTIL), time_literal);
+        // The dump may already be in the state that a generated step asks for.
+        let notes = format!("{} {}", self.notes, crate::lab::MAY_MISS);
         let mut lines = vec![
             format!("{SIGNATURE}("),
             format!("    title: {},", quote_ron_string(&self.title)),
-            format!("    notes: {},", quote_ron_string(&self.notes)),
+            format!("    notes: {},", quote_ron_string(&notes)),
             format!("    seed: {},", self.seed),
             format!("    until: {until},"),
             "    cluster: (".to_owned(),

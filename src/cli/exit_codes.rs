@@ -19,7 +19,7 @@ pub(super) enum CliExit {
     Bug,
     /// 6: a file cannot be read or written.
     Io,
-    /// 7: something that is not simulated could change the result.
+    /// 7: something that is not simulated could change the result, or something was not tested.
     Inconclusive,
     /// The exit code of the built-in kubectl. For `kubectl exec`, this is the exit code of the executed
     /// command.

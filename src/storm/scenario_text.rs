@@ -1,6 +1,7 @@
 //! Writes a plan as a commented scenario.
 
 use crate::kernel::Span;
+use crate::lab::MAY_MISS;
 use crate::texts::storm::StormScenarioText;
 use crate::texts::{Key as _, Lang};
 
@@ -22,7 +23,7 @@ pub(super) fn write(plan: &StormPlan, annotations: &ScenarioAnnotations) -> Stri
     let comment = |key: StormScenarioText| format!("// {}", key.text(lang));
     let mut fields = vec![
         format!("title: {:?},", annotations.title),
-        format!("notes: {:?},", annotations.notes),
+        format!("notes: {:?},", [annotations.notes.as_str(), MAY_MISS].join(" ")),
         format!("seed: {},", plan.seed),
         format!("until: \"{}\",", ending.until),
         format_block("cluster: (", cluster_lines(plan, lang), "),"),

@@ -31,6 +31,7 @@ mod program;
 mod serve;
 mod storm;
 mod sweep;
+mod untested;
 
 /// Two pods of one Deployment, ready within seconds.
 const MANIFEST: &str = r#"

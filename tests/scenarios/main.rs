@@ -14,6 +14,7 @@ mod rows;
 #[path = "../side_by_side/mod.rs"]
 mod side_by_side;
 mod skip_inspection;
+mod steps;
 mod timeline;
 
 use prova::lab::{ExpectationOutcome, Run, RunOptions};
@@ -40,6 +41,7 @@ fn every_scenario_meets_its_expectations() {
             failures
                 .push(format!("{name}: {} at {}: {}", violation.law, violation.at, violation.seen));
         }
+        failures.extend(report.verdict.untested().map(|found| format!("{name}: {found:?}")));
         assert!(!plan.expect.is_empty(), "{name} expects nothing");
         assert!(!plan.notes.trim().is_empty(), "{name} has no notes");
     }

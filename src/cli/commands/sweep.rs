@@ -258,7 +258,9 @@ fn run_series(
 ) -> Result<Vec<SeedResult>, CliExit> {
     panic_hook::set_sweep_input(&prepared.names, &prepared.overrides);
     let sweep = run_seeds(prepared, seeds, measures, args.threads, screen);
-    sweep.map(SeedResult::from_sweep).map_err(|reason| report_build_error(reason, screen))
+    sweep
+        .map(|sweep| SeedResult::from_sweep(sweep, prepared))
+        .map_err(|reason| report_build_error(reason, screen))
 }
 
 /// Finds the minimal steps that cause the first failure. Its seed is rerun, since shards do not store

@@ -9,6 +9,7 @@ use crate::texts::Lang;
 
 use crate::cli::exit_codes::CliExit;
 use crate::cli::prepared_run::PreparedPlan;
+use crate::cli::reports::untested::FindingLocator;
 use crate::texts::escaping::{escape_xml, escape_xml_content};
 
 /// The start of every report. Only files that start with it are overwritten.
@@ -33,7 +34,8 @@ pub(crate) fn render_run_report(
     lang: Lang,
 ) -> String {
     let verdict = &report.verdict;
-    let describe = |cause: &VerdictCause| words::describe_cause(cause, run, report, lang);
+    let locator = FindingLocator::new(prepared);
+    let describe = |cause: &VerdictCause| locator.describe(cause, run, report, lang);
     let mut cases = Vec::new();
     for (number, expectation) in run.plan().expect.iter().enumerate() {
         let explain = || {
@@ -73,6 +75,9 @@ pub(crate) fn render_run_report(
             format!("assumption.{}", number + 1),
             words::describe_assumption(assumption, lang),
         ));
+    }
+    for (number, remark) in verdict.remarks.iter().enumerate() {
+        properties.push((format!("remark.{}", number + 1), describe(remark)));
     }
     render_document(&run.plan().title, &properties, &cases)
 }

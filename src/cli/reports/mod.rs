@@ -6,3 +6,4 @@ pub(super) mod output_files;
 pub(super) mod print_verdict;
 pub(super) mod recording_format;
 pub(super) mod run_summary;
+pub(super) mod untested;

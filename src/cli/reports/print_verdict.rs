@@ -19,6 +19,7 @@ use crate::texts::verdict::{ComparisonText, VerdictStatusText, VerdictText};
 use crate::cli::output::console::{CliScreen, CliTextStyle};
 use crate::cli::prepared_run::PreparedPlan;
 use crate::cli::reports::run_summary;
+use crate::cli::reports::untested::FindingLocator;
 use crate::cli::{expectations, number_format, observed_values};
 
 const LABEL_WIDTH: usize = 20;
@@ -65,7 +66,7 @@ pub(crate) fn print_report(
     let plan = run.plan();
     print_headline(run, report, screen);
     print_expectations(run, report, screen);
-    print_other_reasons(run, report, screen);
+    print_other_reasons(&FindingLocator::new(prepared), run, report, screen);
     if screen.options.quiet {
         print_row(screen, VerdictText::Digest.text(screen.lang), &report.digest.to_string());
         return;
@@ -168,10 +169,17 @@ fn print_expectations(run: &Run, report: &RunReport, screen: &mut CliScreen) {
 
 /// Prints the reasons for the verdict other than expectations, followed by the verdict's remarks and
 /// assumptions.
-fn print_other_reasons(run: &Run, report: &RunReport, screen: &mut CliScreen) {
+fn print_other_reasons(
+    locator: &FindingLocator<'_>,
+    run: &Run,
+    report: &RunReport,
+    screen: &mut CliScreen,
+) {
     let (lang, verbose) = (screen.lang, screen.options.verbose);
     let mut limiter = LineLimiter::new(!verbose);
-    for (status, text) in words::reason_lines(run, report, lang, verbose) {
+    let lines =
+        words::located_reason_lines(run, report, lang, verbose, &|found| locator.text(found, lang));
+    for (status, text) in lines {
         if limiter.try_add_line(status) {
             print_status_line(status, &text, screen);
         }
@@ -182,7 +190,7 @@ fn print_other_reasons(run: &Run, report: &RunReport, screen: &mut CliScreen) {
     for remark in &remarks[..visible] {
         screen.write_wrapped(
             "  · ",
-            &words::describe_cause(remark, run, report, lang),
+            &locator.describe(remark, run, report, lang),
             CliTextStyle::Warning,
             4,
         );

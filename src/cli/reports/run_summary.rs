@@ -18,6 +18,7 @@ pub(crate) use crate::narration::failure_cause::{describe_cause, nearest_cause};
 use crate::narration::{unfinished_drains, verdict as words};
 
 use crate::cli::prepared_run::PreparedPlan;
+use crate::cli::reports::untested::FindingLocator;
 
 /// The schema identifier of the JSON report.
 const SCHEMA: &str = "prova.report/1";
@@ -83,11 +84,9 @@ pub(crate) fn to_json(prepared: &PreparedPlan, run: &Run, report: &RunReport, la
         | CliExit::Io
         | CliExit::Kubectl(_) => "failed",
     };
-    let violations: Vec<Value> = report
-        .violations
-        .iter()
-        .map(|violation| json!({"law": violation.law, "at_ns": violation.at.as_nanos(), "seen": violation.seen}))
-        .collect();
+    let violations = report.violations.iter().map(|violation| {
+        json!({"law": violation.law, "at_ns": violation.at.as_nanos(), "seen": violation.seen})
+    });
     let bookmarks: Vec<Value> = plan
         .bookmarks
         .iter()
@@ -111,7 +110,7 @@ pub(crate) fn to_json(prepared: &PreparedPlan, run: &Run, report: &RunReport, la
         "digest": report.digest.to_string(),
         "events_delivered": report.delivered,
         "expectations": expectations_json(run, report, lang),
-        "violations": violations,
+        "violations": violations.collect::<Value>(),
         "properties": broken_properties(run, lang),
         "doubts": report.verdict.caveats().map(|caveat| json!({
             "object": caveat.object, "field": caveat.field, "could": words::describe_caveat(caveat, lang),
@@ -121,6 +120,7 @@ pub(crate) fn to_json(prepared: &PreparedPlan, run: &Run, report: &RunReport, la
         "remarks": remarks_json(prepared, run, report, lang),
         "again": prepared.rerun_command(report.seed),
     });
+    add_findings(&mut value, prepared, report, lang);
     if let Some(observation) = run.seen() {
         let remarks = report.verdict.remarks.iter();
         let idle = remarks
@@ -132,6 +132,16 @@ pub(crate) fn to_json(prepared: &PreparedPlan, run: &Run, report: &RunReport, la
         value["not_ready"] = unready_pods_json(observation);
     }
     value
+}
+
+fn add_findings(value: &mut Value, prepared: &PreparedPlan, report: &RunReport, lang: Lang) {
+    let locator = FindingLocator::new(prepared);
+    let remarks = report.verdict.remarks.iter().filter_map(|cause| {
+        let VerdictCause::Untested(finding) = cause else { return None };
+        Some(finding)
+    });
+    value["untested"] = locator.to_json(report.verdict.untested(), lang);
+    value["step_remarks"] = locator.to_json(remarks, lang);
 }
 
 fn drains_json(report: &RunReport) -> Value {

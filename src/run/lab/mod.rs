@@ -7,6 +7,7 @@
 //! | `judge` | evaluates expectations over time |
 //! | `guarantees` | the checkers of Kubernetes' own guarantees |
 //! | `verdict` | passed, failed or inconclusive, with reasons and assumptions |
+//! | `missed_steps` | steps that reached no target or could have no effect |
 //! | `unfinished_drains` | drains that have not finished |
 //! | `final_health` `final_health_without_kubernetes` | final health checks for runs without expectations |
 //! | `predicate_evaluation` `linearizability_check` | predicate evaluation; linearizability of etcd histories |
@@ -44,6 +45,7 @@ mod judge;
 mod kubectl_session;
 mod legacy_wrappers;
 mod linearizability_check;
+mod missed_steps;
 mod operating_cost;
 mod parallel_map;
 mod predicate_across_seeds;
@@ -84,6 +86,8 @@ pub use judge::{ExpectationEvaluator, ExpectationFailure, ExpectationOutcome};
 pub use kubectl_session::{KubectlProgress, KubectlSession};
 #[doc(hidden)]
 pub use legacy_wrappers::{Journal, UserActionEntry, evaluate_across_seeds};
+#[doc(hidden)]
+pub use missed_steps::MAY_MISS;
 pub use operating_cost::OperatingCost;
 pub use parallel_map::each;
 #[doc(hidden)]

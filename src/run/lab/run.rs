@@ -36,7 +36,7 @@ use super::judge::{ExpectationEvaluator, ExpectationOutcome};
 use super::verdict::{Verdict, VerdictStatus};
 use in_flight_steps::InFlightSteps;
 use predicate_bookmarks::PendingBookmarks;
-use scheduled_actions::{AgendaEntry, AgendaPriority};
+use scheduled_actions::{AgendaEntry, AgendaPriority, ExecutionLog};
 
 /// Above this many nodes, only what the verdict needs is recorded, since the history of 150,000 pods would
 /// exhaust memory.
@@ -68,6 +68,7 @@ pub struct Run {
     sim: Sim<Cluster>,
     agenda: OrderedMap<(SimTime, AgendaPriority, u32), AgendaEntry>,
     entries: u32,
+    executed: ExecutionLog,
     active: ActiveFaults,
     observation: Option<Box<Observation>>,
     evaluator: ExpectationEvaluator,
@@ -163,6 +164,7 @@ impl Run {
             sim,
             agenda: OrderedMap::new(),
             entries: 0,
+            executed: ExecutionLog::default(),
             active: ActiveFaults::default(),
             observation,
             evaluator,

@@ -23,6 +23,7 @@ use super::final_health::{
 };
 use super::final_health_without_kubernetes::{HostFailure, failing_clients, host_failures};
 use super::judge::ExpectationOutcome;
+use super::missed_steps::StepFindings;
 use super::run::Run;
 use super::unfinished_drains::{self, UnfinishedDrain};
 pub use assumptions::Assumption;
@@ -173,9 +174,7 @@ impl Verdict {
             unanswered.extend(pending);
             unknown.extend(missing);
         }
-        for found in untested {
-            verdict.add_reason(VerdictStatus::Inconclusive, VerdictCause::Untested(found));
-        }
+        verdict.add_untested(StepFindings::of(run), untested);
         for (kind, key) in unknown {
             verdict.add_reason(VerdictStatus::Inconclusive, VerdictCause::NeverExisted(kind, key));
         }
@@ -219,7 +218,15 @@ impl Verdict {
         }
     }
 
-    /// Without expectations, a blocked drain fails the run, but a slow one does not.
+    /// Nothing happened, so nothing passed: this is the only place where that is decided.
+    fn add_untested(&mut self, steps: StepFindings, expectations: Vec<Untested>) {
+        for found in steps.reasons.into_iter().chain(expectations) {
+            self.add_reason(VerdictStatus::Inconclusive, VerdictCause::Untested(found));
+        }
+        self.remarks.extend(steps.remarks.into_iter().map(VerdictCause::Untested));
+    }
+
+    /// Without expectations, a blocked drain fails the run. A slow one is an unanswered command.
     fn check_drains(&mut self, run: &Run) {
         for drain in run.seen().map(unfinished_drains::unfinished_drains).unwrap_or_default() {
             match (run.plan().is_bare, &drain.why) {

@@ -4,8 +4,8 @@ mod fold_repeats;
 mod unhealthy_objects;
 
 use crate::lab::{
-    Assumption, CommandFailure, ControlPlaneOutage, ExpectationOutcome, Run, RunReport, Verdict,
-    VerdictCause, VerdictReason, VerdictStatus,
+    Assumption, CommandFailure, ControlPlaneOutage, ExpectationOutcome, Run, RunReport, Untested,
+    Verdict, VerdictCause, VerdictReason, VerdictStatus,
 };
 use crate::observe::PropertyViolation;
 use crate::scenario::caveats::{Caveat, CaveatKind};
@@ -91,6 +91,17 @@ pub fn reason_lines(
     lang: Lang,
     in_full: bool,
 ) -> Vec<(VerdictStatus, String)> {
+    located_reason_lines(run, report, lang, in_full, &|untested| untested.text(lang))
+}
+
+/// Like [`reason_lines`], for a front end that can add the place in the scenario file to a finding.
+pub fn located_reason_lines(
+    run: &Run,
+    report: &RunReport,
+    lang: Lang,
+    in_full: bool,
+    locate: &dyn Fn(&Untested) -> String,
+) -> Vec<(VerdictStatus, String)> {
     let mut lines = Vec::new();
     for reason in &report.verdict.reasons {
         match &reason.cause {
@@ -99,6 +110,7 @@ pub fn reason_lines(
                     |detail: String| (reason.status, W::Refused.fill(lang, &[("why", detail)]));
                 lines.extend(fold_repeats::fold_errors(errors, lang).into_iter().map(refused));
             }
+            VerdictCause::Untested(untested) => lines.push((reason.status, locate(untested))),
             VerdictCause::Expectation(_) => {}
             VerdictCause::Caveat(_) if !in_full => {}
             other @ (VerdictCause::Invariant(_)
@@ -112,7 +124,6 @@ pub fn reason_lines(
             | VerdictCause::Host(_)
             | VerdictCause::ControlPlane(_)
             | VerdictCause::Caveat(_)
-            | VerdictCause::Untested(_)
             | VerdictCause::NotObserved) => {
                 lines.push((reason.status, describe_cause(other, run, report, lang)))
             }

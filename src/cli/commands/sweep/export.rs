@@ -34,7 +34,8 @@ fn series_json(series: &SweepSeries, measures: &[&SweepMeasure], lang: Lang) -> 
         })
         .collect();
     let assumes = series.seeds.iter().any(|sample| sample.assumes_dns);
-    let remark = assumes.then(|| VerdictText::DnsAssumed.text(lang));
+    let dns = assumes.then(|| VerdictText::DnsAssumed.text(lang).to_owned());
+    let remarks: Vec<String> = dns.into_iter().chain(series.remarks(lang)).collect();
     let to_object = |(index, measure): (usize, &&SweepMeasure)| {
         let values = series.measure_values(index);
         let mut object = json!({
@@ -47,7 +48,7 @@ fn series_json(series: &SweepSeries, measures: &[&SweepMeasure], lang: Lang) -> 
             "failed": failed,
             "inconclusive": series.inconclusive_seeds(),
             "assumptions": series.assumptions(lang),
-            "remarks": remark.as_slice(),
+            "remarks": remarks,
         });
         if let Some((run, report)) = &rerun {
             object["objected"] = run_summary::to_json(prepared, run, report, lang);
@@ -80,6 +81,12 @@ pub(super) fn print_csv(
         if all_series.iter().any(|series| series.setting.is_some()) { ",setting" } else { "" };
     screen.write_line(&format!("seed,measure,unit,value,expectations_broken,digest{last}"));
     all_series.iter().for_each(|series| print_series_csv_rows(series, measures, screen));
+    // The table has no column for them, so they go to standard error.
+    let lang = screen.lang;
+    all_series
+        .iter()
+        .flat_map(|series| series.remarks(lang))
+        .for_each(|remark| screen.print_info(&remark));
 }
 
 fn print_series_csv_rows(series: &SweepSeries, measures: &[&SweepMeasure], screen: &mut CliScreen) {

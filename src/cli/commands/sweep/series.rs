@@ -6,12 +6,15 @@
 use serde::{Deserialize, Serialize};
 
 use crate::kernel::OrderedSet;
-use crate::lab::{Assumption, Run, RunOptions, RunReport, Sample, SweepResult, VerdictStatus};
+use crate::lab::{
+    Assumption, Run, RunOptions, RunReport, Sample, SweepResult, VerdictCause, VerdictStatus,
+};
 use crate::narration::verdict::describe_assumption;
 use crate::texts::Lang;
 
 use crate::cli::exit_codes::CliExit;
 use crate::cli::prepared_run::PreparedPlan;
+use crate::cli::reports::untested::FindingLocator;
 
 /// The outcome of the run for one seed. The variants are ordered from best to worst.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -24,11 +27,11 @@ enum SeedOutcome {
     InvariantViolated,
 }
 
-/// The text of an assumption in both languages, because the results may be merged with a different language
-/// setting than the shards used.
+/// The text of an assumption or remark in both languages, because the results may be merged with a different
+/// language setting than the shards used.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(rename = "Assumed")]
-struct LocalizedAssumption {
+struct LocalizedNote {
     kind: String,
     tr: String,
     en: String,
@@ -52,16 +55,25 @@ pub(super) struct SeedResult {
     /// The assumptions made by this run, excluding kinds that were already recorded for an earlier seed in
     /// this shard.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    assumptions: Vec<LocalizedAssumption>,
+    assumptions: Vec<LocalizedNote>,
+    /// The commands that did not succeed and the parts that tested nothing, also without repeats.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    remarks: Vec<LocalizedNote>,
 }
 
 impl SeedResult {
-    pub(super) fn from_sweep(sweep: SweepResult) -> Vec<SeedResult> {
+    pub(super) fn from_sweep(sweep: SweepResult, prepared: &PreparedPlan) -> Vec<SeedResult> {
         let mut kinds = OrderedSet::new();
+        let locator = FindingLocator::new(prepared);
         let to_result = |sample: Sample| {
+            let causes = sample.verdict.reasons.iter().map(|reason| &reason.cause);
+            let remarks = causes
+                .chain(&sample.verdict.remarks)
+                .filter_map(|cause| localize_remark(cause, &locator));
+            let remarks = remarks.filter(|remark| kinds.insert(remark.kind.clone())).collect();
             let new =
                 sample.verdict.assumptions.iter().filter(|entry| kinds.insert(variant_name(entry)));
-            let localize = |entry: &Assumption| LocalizedAssumption {
+            let localize = |entry: &Assumption| LocalizedNote {
                 kind: variant_name(entry),
                 tr: describe_assumption(entry, Lang::Tr),
                 en: describe_assumption(entry, Lang::En),
@@ -75,12 +87,37 @@ impl SeedResult {
                 violations: sample.violations,
                 assumes_dns: sample.assumes_dns,
                 assumptions: new.map(localize).collect(),
+                remarks,
                 broken: sample.broken,
                 values: sample.values,
             }
         };
         sweep.samples.into_iter().map(to_result).collect()
     }
+}
+
+/// Remarks about the same place are of one kind, since pod names in their texts vary with the seed.
+fn localize_remark(cause: &VerdictCause, locator: &FindingLocator<'_>) -> Option<LocalizedNote> {
+    if let VerdictCause::Drain(drain) = cause {
+        let kind = format!("drain {}", drain.node);
+        return Some(LocalizedNote { kind, tr: drain.text(Lang::Tr), en: drain.text(Lang::En) });
+    }
+    let VerdictCause::Untested(finding) = cause else { return None };
+    let (tr, en) = (locator.text(finding, Lang::Tr), locator.text(finding, Lang::En));
+    let kind =
+        finding.span.map_or_else(|| en.clone(), |span| format!("{} {}", finding.code, span.start));
+    Some(LocalizedNote { kind, tr, en })
+}
+
+fn first_of_each_kind<'e>(
+    entries: impl Iterator<Item = &'e LocalizedNote>,
+    lang: Lang,
+) -> Vec<String> {
+    let mut kinds = OrderedSet::new();
+    let entries = entries.filter(|entry| kinds.insert(entry.kind.clone()));
+    entries
+        .map(|entry| if lang == Lang::Tr { entry.tr.clone() } else { entry.en.clone() })
+        .collect()
 }
 
 fn seed_outcome(sample: &Sample) -> SeedOutcome {
@@ -160,12 +197,12 @@ impl SweepSeries {
 
     /// The first assumption of each kind, across all seeds.
     pub(super) fn assumptions(&self, lang: Lang) -> Vec<String> {
-        let mut kinds = OrderedSet::new();
-        let entries = self.seeds.iter().flat_map(|result| &result.assumptions);
-        let text = |entry: &LocalizedAssumption| {
-            if lang == Lang::Tr { entry.tr.clone() } else { entry.en.clone() }
-        };
-        entries.filter(|entry| kinds.insert(entry.kind.clone())).map(text).collect()
+        first_of_each_kind(self.seeds.iter().flat_map(|result| &result.assumptions), lang)
+    }
+
+    /// The first remark about each step or expectation, across all seeds.
+    pub(super) fn remarks(&self, lang: Lang) -> Vec<String> {
+        first_of_each_kind(self.seeds.iter().flat_map(|result| &result.remarks), lang)
     }
 }
 

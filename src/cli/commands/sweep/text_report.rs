@@ -109,6 +109,9 @@ fn print_quantiles(stats: &DistributionSummary, divisor: f64, screen: &mut CliSc
 /// Prints each violated expectation with its seeds.
 fn print_failures(prepared: &PreparedPlan, series: &SweepSeries, screen: &mut CliScreen) {
     let lang = screen.lang;
+    for remark in series.remarks(lang) {
+        screen.write_wrapped("· ", &remark, CliTextStyle::Warning, 2);
+    }
     for assumption in series.assumptions(lang) {
         screen.write_wrapped("· ", &assumption, CliTextStyle::Dim, 2);
     }

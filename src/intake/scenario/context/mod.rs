@@ -17,8 +17,8 @@ use std::sync::Arc;
 use crate::api::{Kind, Object, ObjectKey, Pod, Str};
 use crate::cluster::{ActorRole, Backup, Cluster};
 use crate::kernel::{
-    DurationDistribution, EventId, LinkFaultId, LinkSpec, OrderedMap, Sim, SimTime, SiteId, Slot,
-    Span,
+    ActorState, DurationDistribution, EventId, LinkFaultId, LinkSpec, OrderedMap, Sim, SimTime,
+    SiteId, Slot, Span,
 };
 use crate::scenario::faults::{crash, lose_disk};
 use crate::scenario::scalar_types::{Duration, ObjectRef};
@@ -108,6 +108,12 @@ impl<'r> StepContext<'r> {
         resolve_targets::resolve_slots(self.sim, target)
     }
 
+    /// Whether a process is running, paused or crashed.
+    #[doc(hidden)]
+    pub fn state(&self, slot: Slot) -> ActorState {
+        self.sim.state(slot)
+    }
+
     /// Resolves a target to network sites.
     pub fn sites(&self, target: &FaultTarget) -> Vec<SiteId> {
         resolve_targets::resolve_sites(self.sim, target)
@@ -178,6 +184,7 @@ impl<'r> StepContext<'r> {
         target: String,
         pods: Vec<ObjectKey>,
     ) -> EventId {
+        let description = if pods.is_empty() { &crash::NO_TARGET } else { description };
         self.record_fault(description, target, (&[], Vec::new()), pods)
     }
 

@@ -37,7 +37,8 @@ impl Run {
         if let Some(objects) = rest.next() {
             let kubectl = world.directory().slot(ActorRole::Kubectl);
             let command = KubectlCommand::Apply(objects.to_vec());
-            self.sim.inject(kubectl, KubectlIn::Do(Box::new(command)));
+            let event = self.sim.inject(kubectl, KubectlIn::Do(Box::new(command)));
+            self.executed.applies.push(event);
         }
         if rest.next().is_some() {
             self.schedule(at + POLL_INTERVAL, AgendaEntry::Apply(number + 1, at));

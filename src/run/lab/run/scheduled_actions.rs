@@ -1,8 +1,9 @@
 //! Schedules a run's actions: applying manifests, running steps, setting bookmarks and ending faults.
 
-use crate::kernel::SimTime;
+use crate::kernel::{ChunkedList, EventId, SimTime, Span};
 use crate::lab::etcd_properties;
-use crate::scenario::context::DeferredAction;
+use crate::lab::missed_steps::{ExecutedStep, Preconditions};
+use crate::scenario::context::{DeferredAction, StepContext};
 use crate::scenario::plan::APPLY_AT;
 use crate::scenario::steps::Action;
 
@@ -36,6 +37,14 @@ pub(super) enum AgendaPriority {
     Bookmark,
     /// The priority for deferred actions that end or continue earlier steps.
     Later,
+}
+
+/// The parts of the plan that have been executed.
+#[derive(Clone, Debug, Default)]
+pub(super) struct ExecutionLog {
+    steps: ChunkedList<ExecutedStep>,
+    /// The events that started the initial `kubectl apply` commands.
+    pub(super) applies: Vec<EventId>,
 }
 
 impl AgendaEntry {
@@ -83,19 +92,49 @@ impl Run {
         self.agenda.insert((at, due.priority(), self.entries), due);
     }
 
+    pub(in crate::lab) fn executed_steps(&self) -> impl Iterator<Item = &ExecutedStep> {
+        self.executed.steps.iter()
+    }
+
+    pub(in crate::lab) fn initial_applies(&self) -> &[EventId] {
+        &self.executed.applies
+    }
+
+    /// Whether a step has postponed itself and has still not acted.
+    pub(in crate::lab) fn is_retrying(&self, action: &Action) -> bool {
+        self.agenda.values().any(|entry| {
+            matches!(entry, AgendaEntry::Later(DeferredAction::Act(retry)) if **retry == *action)
+        })
+    }
+
+    /// Executes a step of the plan, and records whether it could have an effect.
+    fn execute_step(&mut self, number: usize) -> Vec<(Span, DeferredAction)> {
+        let plan = self.plan.clone();
+        let (step, earlier) = (&plan.steps[number], &plan.steps[..number]);
+        let miss = self.observation.as_ref().and_then(|observation| {
+            let cx = StepContext::new(&mut self.sim, &mut self.active, &[]);
+            Preconditions { cx: &cx, model: &observation.model, plan: &plan, earlier }
+                .find_miss(&step.action.value)
+        });
+        let first = EventId(self.sim.last_event().0 + 1);
+        self.begin_request((&step.action.value, &step.objects), None);
+        let follow_ups = self.step_context(&step.objects).act(&step.action.value);
+        self.executed.steps.push(ExecutedStep {
+            number,
+            events: first..=self.sim.last_event(),
+            miss,
+        });
+        follow_ups
+    }
+
     pub(super) fn execute_next(&mut self) {
         let Some(((at, _, _), due)) = self.agenda.pop_first() else { return };
-        let plan = self.plan.clone();
         let follow_ups = match due {
             AgendaEntry::Apply(number, before) => {
                 self.run_initial_apply(at, (number, before));
                 Vec::new()
             }
-            AgendaEntry::Step(number) => {
-                let step = &plan.steps[number];
-                self.begin_request((&step.action.value, &step.objects), None);
-                self.step_context(&step.objects).act(&step.action.value)
-            }
+            AgendaEntry::Step(number) => self.execute_step(number),
             AgendaEntry::Action(number) => {
                 let entry = self.actions.get(number).expect("a scheduled action exists");
                 self.check_etcd_for(&entry.action);

@@ -27,6 +27,8 @@ pub struct Untested {
     pub span: Option<Span>,
     /// A likely spelling of the name that matched nothing.
     pub suggestion: Option<String>,
+    /// The map key that the finding is about. A plan keeps no spans of keys.
+    key: Option<String>,
     turkish: String,
     english: String,
 }
@@ -36,7 +38,15 @@ impl Untested {
     #[doc(hidden)]
     pub fn new(code: &'static str, text: impl Fn(Lang) -> String) -> Untested {
         let (turkish, english) = (text(Lang::Tr), text(Lang::En));
-        Untested { code, expectation: None, span: None, suggestion: None, turkish, english }
+        Untested {
+            code,
+            expectation: None,
+            span: None,
+            suggestion: None,
+            key: None,
+            turkish,
+            english,
+        }
     }
 
     #[doc(hidden)]
@@ -50,6 +60,16 @@ impl Untested {
     #[must_use]
     pub fn at(self, span: Span) -> Untested {
         Untested { span: Some(span).filter(|span| *span != Span::default()), ..self }
+    }
+
+    pub(in crate::lab) fn at_key(self, key: String) -> Untested {
+        Untested { key: Some(key), ..self }
+    }
+
+    /// The byte offset of the place in the scenario's text.
+    pub fn offset_in(&self, scenario: &str) -> Option<usize> {
+        let key = || scenario.find(&format!("\"{}\":", self.key.as_ref()?));
+        self.span.map(|span| span.start).or_else(key)
     }
 
     /// Keeps the first of the likely spellings.

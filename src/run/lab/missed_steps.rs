@@ -1,0 +1,163 @@
+//! Finds the steps of a plan that reached no target or could have no effect.
+//!
+//! | File | Contents |
+//! |---|---|
+//! | `preconditions` | what each kind of step needs at the time it runs |
+//! | `commands` | commands that found nothing, changed nothing, were refused or got no answer |
+//! | `unused_names` | images, metrics and webhooks that nothing in the run uses |
+//! | `spelling` | likely spellings of a name that matched nothing |
+//! | `messages` | the reasons, in both languages |
+//!
+//! Only the plan's own steps are judged. A user action may miss.
+
+mod commands;
+mod messages;
+mod preconditions;
+mod spelling;
+mod unused_names;
+
+use std::ops::RangeInclusive;
+
+use crate::kernel::{EventId, SimTime};
+use crate::observe::Observation;
+use crate::scenario::plan::{Plan, PlannedStep};
+use crate::scenario::source::Span;
+use crate::scenario::steps::Action;
+use crate::texts::Key as _;
+
+use super::run::Run;
+use super::verdict::Untested;
+use messages::{MissReason, StepText};
+pub(super) use preconditions::Preconditions;
+
+/// The tag that allows a step to have no effect: in its `note`, or in a scenario's `notes` for all steps.
+#[doc(hidden)]
+pub const MAY_MISS: &str = "[may miss]";
+
+/// The titles of the scenarios that storms saved before [`MAY_MISS`] existed.
+const STORM_TITLES: [&str; 2] = ["A storm's violation of ", "Fırtınanın bulduğu ihlal: "];
+
+/// Why a step had no effect.
+#[derive(Clone, Debug)]
+pub(super) struct Miss {
+    reason: MissReason,
+    /// The value of the message's `{name}`.
+    name: String,
+    suggestion: Option<String>,
+}
+
+/// What a run records when it executes a step of its plan.
+#[derive(Clone, Debug)]
+pub(super) struct ExecutedStep {
+    /// The step's index in the plan.
+    pub(super) number: usize,
+    /// The events that the step created, which include the start of each of its commands.
+    pub(super) events: RangeInclusive<EventId>,
+    pub(super) miss: Option<Miss>,
+}
+
+/// The findings about a run's steps.
+#[derive(Default)]
+pub(super) struct StepFindings {
+    /// These make the run inconclusive.
+    pub(super) reasons: Vec<Untested>,
+    /// These are only reported.
+    pub(super) remarks: Vec<Untested>,
+}
+
+impl Miss {
+    fn new(reason: MissReason, name: impl ToString) -> Miss {
+        Miss { reason, name: name.to_string(), suggestion: None }
+    }
+
+    fn suggest(self, names: impl IntoIterator<Item = String>) -> Miss {
+        let suggestion = names.into_iter().next().filter(|name| *name != self.name);
+        Miss { suggestion, ..self }
+    }
+
+    fn to_finding(&self, step: Option<&PlannedStep>) -> Untested {
+        let finding = Untested::new(self.reason.code(), |lang| {
+            in_step(step, self.reason.fill(lang, &[("name", &self.name)]), lang)
+        });
+        finding.at(span_of(step)).suggest(self.suggestion.clone())
+    }
+}
+
+/// Prefixes a message with the step's keyword and time.
+fn in_step(step: Option<&PlannedStep>, text: String, lang: crate::texts::Lang) -> String {
+    let Some(step) = step else { return text };
+    let (word, at) =
+        (step.action.value.word().to_owned(), step.at.since(SimTime::ZERO).to_string());
+    StepText::InStep.fill(lang, &[("step", word), ("at", at), ("text", text)])
+}
+
+fn span_of(step: Option<&PlannedStep>) -> Span {
+    step.map(|step| step.action.span).unwrap_or_default()
+}
+
+impl StepFindings {
+    pub(super) fn of(run: &Run) -> StepFindings {
+        let (plan, mut findings) = (run.plan(), StepFindings::default());
+        let Some(observation) = run.seen() else { return findings };
+        let log = commands::CommandLog::new(run, observation);
+        log.report_initial_commands(&mut findings);
+        for executed in run.executed_steps() {
+            let Some(step) = plan.steps.get(executed.number) else { continue };
+            let miss = log.judge_step(step, executed, &mut findings.remarks);
+            if let Some(miss) = miss.or_else(|| remaining_miss(step, executed, run, observation)) {
+                findings.add(&miss, step, plan);
+            }
+        }
+        if run.is_over() && !all_steps_may_miss(plan) {
+            if let Some(step) =
+                plan.steps.iter().find(|step| step.at > run.now() && !may_miss(step))
+            {
+                let end = run.now().since(SimTime::ZERO);
+                findings.add(&Miss::new(MissReason::AfterTheEnd, end), step, plan);
+            }
+            findings.reasons.extend(unused_names::find_unused_models(plan, observation));
+        }
+        findings
+    }
+
+    fn add(&mut self, miss: &Miss, step: &PlannedStep, plan: &Plan) {
+        if !all_steps_may_miss(plan) && !may_miss(step) {
+            self.reasons.push(miss.to_finding(Some(step)));
+        } else if !all_steps_may_miss(plan) || miss.reason.is_failed_command() {
+            self.remarks.push(miss.to_finding(Some(step)));
+        }
+    }
+}
+
+/// The miss of a step whose commands, if it has any, gave no reason.
+fn remaining_miss(
+    step: &PlannedStep,
+    executed: &ExecutedStep,
+    run: &Run,
+    observation: &Observation,
+) -> Option<Miss> {
+    let action = &step.action.value;
+    // These wait for their containers, so they have missed only if they are still waiting.
+    let waits = matches!(action, Action::ContainerCrash(_) | Action::Write(_));
+    let miss = executed.miss.clone().filter(|_| !waits || run.is_over() && run.is_retrying(action));
+    if miss.is_some() || !run.is_over() {
+        return miss;
+    }
+    // The built-in kubectl reads without delay, and its answer is judged.
+    if step.at == run.now() && !matches!(action, Action::Kubectl(_)) {
+        return Some(Miss::new(MissReason::AtTheEnd, ""));
+    }
+    unused_names::find_unused_in_step(step, run, observation)
+}
+
+fn all_steps_may_miss(plan: &Plan) -> bool {
+    plan.notes.contains(MAY_MISS) || STORM_TITLES.iter().any(|title| plan.title.starts_with(title))
+}
+
+/// Whether the step is tagged, was generated, or was recorded in a live session. A session stamps each action
+/// with the next nanosecond, so this also recognizes the sessions and links of earlier releases.
+fn may_miss(step: &PlannedStep) -> bool {
+    step.note.contains(MAY_MISS)
+        || step.action.span == Span::default()
+        || !step.at.as_nanos().is_multiple_of(1_000)
+}

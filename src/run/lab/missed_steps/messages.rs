@@ -1,0 +1,111 @@
+//! The messages about steps that had no effect.
+
+crate::texts::texts! {
+    /// The frame around a reason.
+    pub(super) enum StepText {
+        InStep { tr: "{at} anındaki `{step}` adımı: {text}", en: "step `{step}` at {at}: {text}" },
+    }
+}
+
+crate::texts::texts! {
+    /// Why a step had no effect.
+    pub(super) enum MissReason {
+        NoTarget { tr: "o anda {name} ile eşleşen bir şey yoktu", en: "nothing matched {name} at that time" },
+        NotRunning { tr: "{name} için çalışan konteyner bulunamadı", en: "found no running container of {name}" },
+        StillWaiting {
+            tr: "{name} için seçilen konteynerlerin hepsi hiçbir zaman birlikte çalışmadı; adım koşunun sonuna kadar bekledi",
+            en: "the selected containers of {name} never all ran, so the step waited until the end",
+        },
+        NoContainer { tr: "podlarda `{name}` adlı konteyner yok", en: "the pods have no container `{name}`" },
+        NoVolume { tr: "podlarda `{name}` adlı birim yok", en: "the pods have no volume `{name}`" },
+        NoTaint { tr: "düğümde `{name}` anahtarlı taint yoktu", en: "the node had no taint with the key `{name}`" },
+        NoProbe {
+            tr: "{name} için readinessProbe tanımlı değil; podlar hazır kalır",
+            en: "{name} has no readinessProbe, so its pods stay ready",
+        },
+        AlreadyDown { tr: "{name} zaten çalışmıyordu", en: "{name} was already not running" },
+        NothingToEnd { tr: "sona erdirilecek bir arıza yoktu: {name}", en: "there was no fault to end: {name}" },
+        SameSides { tr: "iki taraf da aynı makine", en: "both sides are the same machine" },
+        Zero { tr: "`{name}` sıfır olduğu için etkisi yok", en: "it has no effect, because `{name}` is zero" },
+        NoAuthorizer {
+            tr: "kümede yetkilendirme webhook'u yok; `authorization-mode` ayarına Webhook ekleyin",
+            en: "the cluster has no authorization webhook; add Webhook to the setting `authorization-mode`",
+        },
+        ClientStopped { tr: "`{name}` istemcisi zaten durmuştu", en: "the client `{name}` had already stopped" },
+        NoLeader { tr: "etcd'nin çökertilecek bir lideri hiç olmadı", en: "etcd never had a leader to crash" },
+        UnusedImage { tr: "`{name}` imajını kullanan konteyner yok", en: "no container uses the image `{name}`" },
+        NoPull {
+            tr: "arıza sürerken `{name}` imajıyla hiçbir pod başlatılmadı",
+            en: "no pod was started with the image `{name}` while the fault lasted",
+        },
+        UnusedMetric {
+            tr: "`{name}` metriğini okuyan HorizontalPodAutoscaler yok",
+            en: "no HorizontalPodAutoscaler reads the metric `{name}`",
+        },
+        UnusedImageModel {
+            tr: "`images` içindeki `{name}` imajını kullanan konteyner yok",
+            en: "`images` describes `{name}`, which no container uses",
+        },
+        UnusedWebhookModel {
+            tr: "`webhooks` içindeki `{name}` hiçbir yapılandırmada kayıtlı değil",
+            en: "`webhooks` describes `{name}`, which no configuration registers",
+        },
+        AtTheEnd {
+            tr: "koşu aynı anda bittiği için etkisi görülemez; `until` değerini artırın",
+            en: "the run ends at the same instant, before any effect; raise `until`",
+        },
+        AfterTheEnd { tr: "koşu {name} anında bittiği için çalışmadı", en: "it did not run, because the run ends at {name}" },
+        NotFound { tr: "komut hedefini bulamadı: {name}", en: "the command found no target: {name}" },
+        Unchanged { tr: "komut hiçbir şeyi değiştirmedi: {name}", en: "the command changed nothing: {name}" },
+        WaitFailed { tr: "bekleme başarıyla bitmedi: {name}", en: "the wait did not succeed: {name}" },
+        Unanswered { tr: "koşu bittiğinde komut hâlâ sürüyordu: {name}", en: "the command had not finished at the end: {name}" },
+        Refused { tr: "komut başarısız oldu: {name}", en: "the command failed: {name}" },
+    }
+}
+
+impl MissReason {
+    /// The stable name in JSON reports.
+    pub(super) const fn code(self) -> &'static str {
+        match self {
+            Self::NoTarget
+            | Self::NotRunning
+            | Self::StillWaiting
+            | Self::NoContainer
+            | Self::NoVolume
+            | Self::NoTaint
+            | Self::NoAuthorizer
+            | Self::NoLeader
+            | Self::UnusedImage
+            | Self::UnusedMetric
+            | Self::NotFound => "no-target",
+            Self::NoProbe
+            | Self::AlreadyDown
+            | Self::NothingToEnd
+            | Self::SameSides
+            | Self::Zero
+            | Self::ClientStopped
+            | Self::NoPull
+            | Self::Unchanged => "no-effect",
+            Self::UnusedImageModel | Self::UnusedWebhookModel => "unused-model",
+            Self::AtTheEnd | Self::AfterTheEnd => "too-late",
+            Self::WaitFailed => "wait-failed",
+            Self::Unanswered => "unanswered",
+            Self::Refused => "refused",
+        }
+    }
+
+    pub(super) const fn is_failed_command(self) -> bool {
+        matches!(self, Self::NotFound | Self::WaitFailed | Self::Unanswered | Self::Refused)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::texts::assert_all_keys_translated;
+
+    #[test]
+    fn every_message_has_turkish_and_english_text() {
+        assert_all_keys_translated::<super::StepText>();
+        assert_all_keys_translated::<super::MissReason>();
+    }
+}

@@ -1,0 +1,114 @@
+//! Misspells one name in a step of a built-in scenario, for every kind of step. No such run passes.
+//!
+//! `PROVA_MISSPELL_SEED` selects other steps and names.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use prova::kernel::{Purpose, Slot, Stream};
+use prova::lab::{Run, RunOptions};
+use prova::scenario::source::Sources as _;
+use prova::scenario::steps::Action;
+use prova::scenario::{Overrides, load};
+
+use crate::common::{RepositoryFiles, load_builtin_plan, scenario_names};
+
+/// The steps without a name that must refer to something. A user, a group and a key in etcd are free.
+const WITHOUT_NAMES: [&str; 6] = [
+    "use_context",
+    "renew_certificates",
+    "authorization_webhook",
+    "etcdctl",
+    "etcd_load",
+    "election_trial",
+];
+
+/// The free names in other steps, which the step itself introduces: a step's keyword (empty for any), and the
+/// text from which on its names are free.
+const FREE_FROM: [(&str, &str); 10] = [
+    ("", "inline("),
+    ("", ", name:"),
+    ("create_token", "audience:"),
+    ("encryption_config", "providers:"),
+    ("kubectl", "\"create "),
+    ("request", "body:"),
+    ("resize", "{"),
+    ("set_image", ","),
+    ("taint", "key:"),
+    ("write", ","),
+];
+
+/// The offsets in a step's source at which inserting a `9` changes a name or a member's number.
+fn name_offsets(word: &str, source: &str) -> Vec<usize> {
+    let free = FREE_FROM.iter().filter(|(step, _)| step.is_empty() || *step == word);
+    let source =
+        &source[..free.filter_map(|(_, text)| source.find(text)).min().unwrap_or(source.len())];
+    let mut offsets: Vec<usize> =
+        source.match_indices("etcd(").map(|(at, text)| at + text.len()).collect();
+    offsets.extend(source.find("leader(etcd").map(|at| at + "leader(etcd".len()));
+    let quotes: Vec<usize> = source.match_indices('"').map(|(at, _)| at).collect();
+    for pair in quotes.chunks_exact(2) {
+        let literal = &source[pair[0] + 1..pair[1]];
+        // In a command line, the name is the last word before the flags and assignments.
+        let name = literal.split_once('=').and_then(|(before, _)| before.rsplit_once(' '));
+        let name = name.map_or(literal, |(words, _)| words).trim_end_matches(['*', '-']);
+        if name.starts_with(|first: char| !first.is_ascii_digit()) {
+            offsets.push(pair[0] + 1 + name.len());
+        }
+    }
+    offsets
+}
+
+/// The faults of etcd members occur only in the scenarios of these folders.
+fn etcd_scenario_names() -> Vec<String> {
+    let mut names = Vec::new();
+    for folder in ["raft", "bugs"] {
+        let path = format!("{}/scenarios/{folder}", env!("CARGO_MANIFEST_DIR"));
+        for entry in std::fs::read_dir(path).expect("a folder of scenarios").flatten() {
+            let file = entry.file_name().to_string_lossy().into_owned();
+            names.extend(file.strip_suffix(".ron").map(|name| format!("{folder}/{name}")));
+        }
+    }
+    names.sort();
+    names
+}
+
+#[test]
+fn no_scenario_passes_with_a_misspelt_name_in_a_step() {
+    let mut places: BTreeMap<&str, Vec<(String, usize)>> = BTreeMap::new();
+    for name in scenario_names().into_iter().chain(etcd_scenario_names()) {
+        let file = format!("scenarios/{name}.ron");
+        let text = RepositoryFiles.read(&file).expect("a scenario");
+        for step in &load_builtin_plan(&name).steps {
+            let (word, span) = (step.action.value.word(), step.action.span);
+            let offsets = name_offsets(word, &text[span.start..span.end]).into_iter();
+            places
+                .entry(word)
+                .or_default()
+                .extend(offsets.map(|at| (file.clone(), span.start + at)));
+        }
+    }
+    let seed =
+        std::env::var("PROVA_MISSPELL_SEED").map_or(1, |seed| seed.parse().expect("a number"));
+    let mut rng = Stream::new(seed, Slot(0), Purpose::named("misspell"));
+    let mut unnoticed = Vec::new();
+    for word in Action::WORDS.iter().filter(|word| !WITHOUT_NAMES.contains(word)) {
+        let Some(places) = places.get(word).filter(|places| !places.is_empty()) else {
+            unnoticed.push(format!("no scenario has a `{word}` with a name"));
+            continue;
+        };
+        let (file, at) = &places[rng.index(places.len())];
+        let mut text = RepositoryFiles.read(file).expect("a scenario");
+        text.insert(*at, '9');
+        let sources =
+            |name: &str| if name == file { Ok(text.clone()) } else { RepositoryFiles.read(name) };
+        let Some(plan) = load(&[file], &Overrides::default(), &sources).value else { continue };
+        let report = Run::new(Arc::new(plan), RunOptions::default()).expect("a plan").finish();
+        // The step itself must be reported, whether or not an expectation happens to fail too.
+        let mut spans = report.verdict.untested().filter_map(|found| found.span);
+        if report.passed() || !spans.any(|span| (span.start..span.end).contains(at)) {
+            unnoticed.push(format!("{file}:{}: {word}", text[..*at].lines().count()));
+        }
+    }
+    assert!(unnoticed.is_empty(), "seed {seed}: {unnoticed:#?}");
+}

@@ -1,0 +1,4 @@
+//! Steps that test nothing.
+
+mod missed_steps;
+mod misspelt_steps;
