@@ -355,8 +355,8 @@ crate::texts! {
             en: "What the manifests need and the dump leaves out exists: {names}.",
         },
         NoWebhooks {
-            tr: "Dökümde olmayan hiçbir kabul denetimi podları reddetmez ya da büyütmez (yan konteyner eklemez).",
-            en: "No admission webhook or policy outside the dump refuses the pods or adds sidecars to them.",
+            tr: "Kabul denetimi yeni podları yalnızca dökümde görüldüğü biçimde reddeder ya da değiştirir.",
+            en: "Admission refuses or changes the new pods only in the ways that the dump shows.",
         },
     }
 }

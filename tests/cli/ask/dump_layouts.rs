@@ -41,6 +41,8 @@ fn every_layout_gives_the_same_answer() {
         write(&format!("bundle/cluster-resources/{bundle}.json"), &list["items"].to_string());
         write(&format!("gather/image/{gather}.yaml"), &list.to_string());
     }
+    let masked = "- {apiVersion: example.com/v1, kind: Disk, metadata: {name: d, uid: d, resourceVersion: '1'}, ip: ***HIDDEN***}";
+    write("bundle/cluster-resources/custom-resources/disks.yaml", masked);
     write("bundle/cluster-resources/pods-errors.json", "forbidden: {");
     write("info.txt", &KINDS.map(|kind| format!("{:#}\n{log}", typed_list(kind))).concat());
     let answer = |dump: &str| {

@@ -157,6 +157,25 @@ fn the_autoscaler_grows_the_pool_that_has_the_gpus() {
 }
 
 #[test]
+fn pods_with_masked_addresses_are_separate_endpoints() {
+    let mut spec = pod_spec("web", "500m");
+    spec["containers"][0]["lifecycle"] = json!({"preStop": {"sleep": {"seconds": 3}}});
+    spec["containers"][0]["readinessProbe"]["initialDelaySeconds"] = 10.into();
+    let mut dump = cluster(&spec, &json!({}));
+    PODS.iter().for_each(|pod| dump.patch(pod, &json!({"status": {"podIP": "***HIDDEN***"}})));
+    ask("masked", &dump, "rollout shop/web", "passed");
+}
+
+#[test]
+fn a_node_autoscaler_cannot_help_a_pod_that_needs_one_host() {
+    for (selector, status) in [(json!({"pool": "old"}), "inconclusive"), (json!({"kubernetes.io/hostname": "old-1"}), "failed")] {
+        let mut dump = cluster(&json!({"nodeSelector": selector}), &json!({}));
+        dump.patch("new-1", &json!({"metadata": {"labels": {"karpenter.sh/nodepool": "all"}}}));
+        ask("pinned", &dump, DRAIN, status);
+    }
+}
+
+#[test]
 fn a_pre_stop_hook_of_unknown_duration_is_inconclusive() {
     for (command, status) in [("/app/quiesce", "inconclusive"), ("true", "failed")] {
         let mut spec = pod_spec("web", "500m");

@@ -13,6 +13,8 @@ pub(super) struct FieldFiller {
     /// The UID of each object, by kind, namespace and name.
     uids: OrderedMap<String, Json>,
     nodes_with_pods: OrderedSet<String>,
+    /// The number of pods whose masked address has been replaced.
+    masked_pods: u32,
 }
 
 impl FieldFiller {
@@ -21,7 +23,7 @@ impl FieldFiller {
             .iter()
             .map(|raw| (format!("{}/{}", raw.kind, raw.key), uid_or_generated(raw)))
             .collect();
-        FieldFiller { uids, nodes_with_pods: OrderedSet::new() }
+        FieldFiller { uids, nodes_with_pods: OrderedSet::new(), masked_pods: 0 }
     }
 
     /// Fills in the missing fields in an object's JSON. All pods must be processed before any Node.
@@ -29,12 +31,25 @@ impl FieldFiller {
         set_if_absent(&mut json["metadata"], "uid", uid_or_generated(raw));
         if raw.kind == Kind::Pod {
             add_mirror_pod_owner(json);
+            self.replace_masked_address(json);
         }
         self.resolve_owner_uids(&mut json["metadata"]);
         if raw.kind == Kind::Pod && fill_pod_status(json).is_some() {
             self.nodes_with_pods.extend(json["spec"]["nodeName"].as_str().map(str::to_owned));
         } else if raw.kind == Kind::Node {
             fill_node_status(json, self.nodes_with_pods.contains(&raw.key));
+        }
+    }
+
+    /// Anonymizers write one word for all addresses, which would make all pods one endpoint.
+    fn replace_masked_address(&mut self, pod: &mut Json) {
+        let is_masked = |ip: &str| !ip.chars().all(|ch| ch.is_ascii_hexdigit() || ".:".contains(ch));
+        if pod["status"]["podIP"].as_str().is_some_and(is_masked) {
+            self.masked_pods += 1;
+            let [_, second, third, fourth] = self.masked_pods.to_be_bytes();
+            let ip = format!("100.{second}.{third}.{fourth}");
+            pod["status"]["podIPs"] = json!([{"ip": ip}]);
+            pod["status"]["podIP"] = ip.into();
         }
     }
 
