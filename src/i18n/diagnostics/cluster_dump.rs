@@ -40,8 +40,8 @@ super::codes! {
     NOT_A_DUMP = "P0604" {
         "`{file}` bir küme dökümü değil: içinde kayıtlı düğüm yok",
         "`{file}` is not a cluster dump: it holds no registered node";
-        help: "`kubectl get ns,nodes,deploy,rs,sts,ds,job,cronjob,po,svc,pdb,hpa,pc,sc,pvc,pv,quota,limits -A -o yaml > kume.yaml`",
-              "`kubectl get ns,nodes,deploy,rs,sts,ds,job,cronjob,po,svc,pdb,hpa,pc,sc,pvc,pv,quota,limits -A -o yaml > cluster.yaml`";
+        help: "`kubectl get ns,nodes,deploy,rs,sts,ds,job,cronjob,po,svc,pdb,hpa,pc,sc,pvc,pv,quota,limits,rc,sa,csinodes,csidrivers,csistoragecapacities,runtimeclasses,mutatingwebhookconfigurations,validatingwebhookconfigurations,validatingadmissionpolicies,validatingadmissionpolicybindings -A -o yaml > kume.yaml`",
+              "`kubectl get ns,nodes,deploy,rs,sts,ds,job,cronjob,po,svc,pdb,hpa,pc,sc,pvc,pv,quota,limits,rc,sa,csinodes,csidrivers,csistoragecapacities,runtimeclasses,mutatingwebhookconfigurations,validatingwebhookconfigurations,validatingadmissionpolicies,validatingadmissionpolicybindings -A -o yaml > cluster.yaml`";
         page: "`cluster: (from: …)` bir kümenin `kubectl get … -o yaml` ile alınmış dökümünü ister. Makineler \
                dökümdeki düğümlerden kurulur; düğümü olmayan bir dosya bildirim dosyasıdır ve `apply` listesine yazılır.",
               "`cluster: (from: …)` wants a dump of a cluster, taken with `kubectl get … -o yaml`. The machines are \
