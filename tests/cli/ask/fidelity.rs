@@ -168,7 +168,10 @@ fn pods_with_masked_addresses_are_separate_endpoints() {
 
 #[test]
 fn a_node_autoscaler_cannot_help_a_pod_that_needs_one_host() {
-    for (selector, status) in [(json!({"pool": "old"}), "inconclusive"), (json!({"kubernetes.io/hostname": "old-1"}), "failed")] {
+    for (selector, status) in [
+        (json!({"pool": "old"}), "inconclusive"),
+        (json!({"kubernetes.io/hostname": "old-1"}), "failed"),
+    ] {
         let mut dump = cluster(&json!({"nodeSelector": selector}), &json!({}));
         dump.patch("new-1", &json!({"metadata": {"labels": {"karpenter.sh/nodepool": "all"}}}));
         ask("pinned", &dump, DRAIN, status);

@@ -43,7 +43,8 @@ impl FieldFiller {
 
     /// Anonymizers write one word for all addresses, which would make all pods one endpoint.
     fn replace_masked_address(&mut self, pod: &mut Json) {
-        let is_masked = |ip: &str| !ip.chars().all(|ch| ch.is_ascii_hexdigit() || ".:".contains(ch));
+        let is_masked =
+            |ip: &str| !ip.chars().all(|ch| ch.is_ascii_hexdigit() || ".:".contains(ch));
         if pod["status"]["podIP"].as_str().is_some_and(is_masked) {
             self.masked_pods += 1;
             let [_, second, third, fourth] = self.masked_pods.to_be_bytes();

@@ -29,8 +29,14 @@ pub(super) fn extract_documents(text: &str) -> Option<String> {
         }
         // Masked keys must stay distinct, and masked values equal to their copies in other objects.
         let key = line.split_once(": ").map(|(key, _)| key).or(line.trim_end().strip_suffix(':'));
-        let is_key = key.is_some_and(|key| key.trim_start().split(' ').all(|word| word.contains(MASK)));
-        documents.push_str(&line.replace(MASK, &if is_key { format!("hidden{number}") } else { "hidden".to_owned() }));
+        let is_key =
+            key.is_some_and(|key| key.trim_start().split(' ').all(|word| word.contains(MASK)));
+        documents.push_str(
+            &line.replace(
+                MASK,
+                &if is_key { format!("hidden{number}") } else { "hidden".to_owned() },
+            ),
+        );
     }
     // kubectl ends every log, so the dump is cut off. The parser then reports the first log.
     (!is_log).then_some(documents)
