@@ -20,6 +20,7 @@
 //! | `shards` | `--shard` and `--merge`: one job on many machines |
 //! | `shared_options` `clap_command_tree` | options that commands share; builders for clap |
 //! | `bug_option` `catalog_option` `chapter_argument` | `--bug`, `--catalog` and chapter names |
+//! | `skipped_folders` | the subfolders that a folder argument leaves out |
 //! | `input_sources` | files, stdin, folders and the built-in scenarios |
 //! | `dump_folders` | the files of a cluster dump in nested folders |
 //! | `output` | stdout, stderr, atomic writes and I/O errors |
@@ -64,6 +65,7 @@ mod run_setup;
 mod serving;
 mod shards;
 mod shared_options;
+mod skipped_folders;
 mod tui;
 mod windows_support;
 

@@ -12,6 +12,7 @@ use crate::scenario::load::load;
 use crate::scenario::source::SourceFiles;
 use crate::scenario::{Overrides, Plan, render_diagnostics};
 use crate::texts::cli::CliMessage;
+use crate::texts::diagnostics::schema_mismatch::CUSTOM_KIND;
 use crate::texts::diagnostics::unreadable_files as file_texts;
 use crate::texts::minor_commands::MinorCommandText;
 use crate::texts::{Key as _, Lang};
@@ -48,11 +49,22 @@ pub(super) fn load_inputs(
         }
     };
     let overrides = Overrides { folders: fully_listed_folders(inputs), ..overrides.clone() };
-    load_resolved(names, &overrides, sources, json, screen).inspect_err(|_| {
-        if let Some(file) = inputs.iter().find(|name| is_recording(name)) {
-            screen.error(&MinorCommandText::ReplayHint.fill(screen.lang, &[("file", file)]));
+    let mut prepared =
+        load_resolved(names, &overrides, sources, json, screen).inspect_err(|_| {
+            if let Some(file) = inputs.iter().find(|name| is_recording(name)) {
+                screen.error(&MinorCommandText::ReplayHint.fill(screen.lang, &[("file", file)]));
+            }
+        })?;
+    if let Some(note) =
+        super::skipped_folders::skipped_folders_note(inputs, &prepared.names, screen.lang)
+    {
+        // `--quiet` hides remarks, but this one limits what a pass means.
+        if screen.options.quiet {
+            screen.error(&note);
         }
-    })
+        prepared.remarks.push(note);
+    }
+    Ok(prepared)
 }
 
 /// Loads a plan from names that are already resolved.
@@ -78,6 +90,8 @@ pub(super) fn load_resolved(
         return Err(load_exit_code(diagnostics, files, &names));
     };
     let mut remarks = super::output::folded_diagnostics::format_lines(diagnostics, files, lang);
+    // A missing definition fails the run whatever else happens, so it comes first.
+    remarks.sort_by_key(|remark| !remark.contains(CUSTOM_KIND.code));
     remarks.extend(in_cluster_clients_note(&plan, lang));
     remarks.extend(sequential_apply_note(&plan, lang));
     ScenarioTranslations::of(lang).put_into(&mut plan);

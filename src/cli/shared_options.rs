@@ -8,6 +8,7 @@ use clap::{Arg, ArgAction, ArgMatches};
 use crate::scenario::Overrides;
 use crate::scenario::load::KUSTOMIZED;
 use crate::texts::cli::HelpText;
+use crate::texts::diagnostics::charts::ChartText;
 use crate::texts::{Key as _, Lang};
 
 use super::clap_command_tree::{
@@ -17,7 +18,7 @@ use super::input_sources;
 use crate::cli::bug_option;
 
 /// The options that override a scenario's fields; [`parse_overrides`] reads them.
-pub(super) fn override_args(lang: Lang) -> [Arg; 6] {
+pub(super) fn override_args(lang: Lang) -> [Arg; 7] {
     let bug = repeatable_option(lang, ("bug", "kusur"), "AD", HelpText::Bug);
     let help = format!(
         "{}: {}",
@@ -26,6 +27,7 @@ pub(super) fn override_args(lang: Lang) -> [Arg; 6] {
     );
     [
         flag(lang, "create-namespace", Some("ad-alani-yarat"), HelpText::CreateNamespace),
+        flag(lang, "assume-crds", Some("crd-varsay"), ChartText::AssumeCrds),
         number_option(lang, ("seed", "tohum"), HelpText::Seed),
         number_option(lang, ("nodes", "dugum"), HelpText::Nodes),
         option(lang, ("until", "bitis"), "10m", HelpText::Until),
@@ -70,12 +72,13 @@ pub(super) fn parse_overrides(matches: &ArgMatches) -> Overrides {
     let bugs = string_values(matches, "bug")
         .into_iter()
         .filter_map(|name| bug_option::setting_for_bug(&name));
+    let definitions = is_set(matches, "assume-crds").then(|| "assume-crds=true".to_owned());
     Overrides {
         seed: integer_value(matches, "seed"),
         until: string_value(matches, "until"),
         nodes: integer_value(matches, "nodes")
             .map(|count| u32::try_from(count).unwrap_or(u32::MAX)),
-        settings: bugs.chain(string_values(matches, "set")).collect(),
+        settings: bugs.chain(definitions).chain(string_values(matches, "set")).collect(),
         namespaces: is_set(matches, "create-namespace"),
         folders: Vec::new(),
     }

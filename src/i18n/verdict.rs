@@ -194,8 +194,8 @@ crate::texts! {
         AndMore { tr: "{names} ve {count} tane daha", en: "{names} and {count} more" },
         MoreSimilar { tr: "{error} (aynı türden {count} hata daha)", en: "{error} (and {count} more like it)" },
         DefinitionsFirst {
-            tr: "{error}. Önce tanımları (CRD) ayrı bir dosyadan uygulayın: prova run crds.yaml app.yaml",
-            en: "{error}. Apply the definitions first, from a file of their own: prova run crds.yaml app.yaml",
+            tr: "{error}. Önce tanımları (CRD) ayrı bir dosyadan uygulayın: prova run crds.yaml app.yaml. Kümenizde kuruluysalar --assume-crds ekleyin",
+            en: "{error}. Apply the definitions first, from a file of their own: prova run crds.yaml app.yaml. If your cluster has them, add --assume-crds",
         },
         SameConditions { tr: "Makineler, müşteriler, arızalar ve tohum aynı.", en: "Machines, customers, faults and seed are the same." },
         MoreLines { tr: "… ve {count} tane daha (tümü için -v)", en: "… and {count} more (-v shows all)" },

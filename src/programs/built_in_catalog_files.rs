@@ -62,6 +62,7 @@ files! {
     "cp-schema-registry"
     "cp-zookeeper"
     "curl"
+    "custom-resources"
     "debian"
     "deno"
     "descheduler"

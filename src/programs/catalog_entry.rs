@@ -8,6 +8,7 @@ use crate::catalog_rule_types::{
     OptionsRule, Pages, Password, PortSwitch, RemovedNames, RequirementRule, ServiceConflict,
     SetupRule, StartupWrites, TagPorts, UserRule,
 };
+use crate::custom_resource_effects::CustomResourceRule;
 use crate::version_range::ImageVersionRange;
 use crate::word_list::{ContainsName as _, WordList};
 
@@ -48,6 +49,8 @@ macro_rules! program {
             pub(crate) repositories: Vec<String>,
             /// Overrides that apply to only some of these repositories.
             pub(crate) variants: Vec<Program>,
+            /// What the controllers of custom kinds do. These rows do not depend on an image.
+            pub(crate) custom_resources: Vec<CustomResourceRule>,
             $($(#[$doc])* $visibility $name: $kind,)+
         }
 

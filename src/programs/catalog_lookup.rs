@@ -3,8 +3,10 @@
 use std::fmt;
 use std::sync::{Arc, LazyLock};
 
+use crate::api::Kind;
 use crate::built_in_catalog_files::FILES;
 use crate::catalog_entry::Program;
+use crate::custom_resource_effects::CustomResourceRule;
 use crate::kernel::FixedMap;
 use crate::parse_catalog_entry::{self, CatalogEntry};
 use crate::reference::{official_name, repository};
@@ -28,6 +30,7 @@ struct AddedEntries {
 struct RepositoryIndex {
     exact: FixedMap<String, Box<Program>>,
     patterns: Vec<(RepositoryPattern, Program)>,
+    custom_resources: Vec<CustomResourceRule>,
 }
 
 /// A repository name pattern with a `*` wildcard at the start, the end, or both.
@@ -75,6 +78,7 @@ impl RepositoryPattern {
 
 impl RepositoryIndex {
     fn add_program(&mut self, mut entry: Program) {
+        self.custom_resources.append(&mut entry.custom_resources);
         let variants = std::mem::take(&mut entry.variants);
         for name in std::mem::take(&mut entry.repositories) {
             let mut program = entry.clone();
@@ -123,6 +127,12 @@ impl Catalog {
     pub(crate) fn program_for_repository(&self, repository: &str) -> &Program {
         let added = self.added.as_ref().and_then(|added| added.index.find(repository));
         added.or_else(|| BUILT_IN.find(repository)).unwrap_or_else(|| &UNKNOWN)
+    }
+
+    /// The last row about a custom kind. Added entries come after the built-in ones.
+    pub(crate) fn custom_resource_rule(&self, kind: Kind) -> Option<&CustomResourceRule> {
+        let added = self.added.iter().flat_map(|added| &added.index.custom_resources);
+        BUILT_IN.custom_resources.iter().chain(added).rfind(|rule| rule.matches(kind))
     }
 
     /// Returns the catalog entry that describes the program in an image.

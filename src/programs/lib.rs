@@ -8,6 +8,7 @@
 //! | `catalog/*.ron` `built_in_catalog_files` | one entry per program; the list that embeds them |
 //! | `catalog_entry` `catalog_rule_types` `version_range` `word_list` | entry fields, rule types, version ranges and word lists |
 //! | `catalog_lookup` `parse_catalog_entry` | [`Catalog`] lookup; entry parsing and validation |
+//! | `custom_resource_effects` | what the controller of a custom resource probably does |
 //! | `reference` | image reference parsing and pull errors |
 //! | `rules` | rules for memory, ports, users, options and rejected settings |
 //! | `models` | behavior written in Rust, such as nginx's configuration; enabled by [`ProgramModel`] |
@@ -24,6 +25,7 @@ mod catalog_entry;
 mod catalog_lookup;
 mod catalog_rule_types;
 pub mod container_index;
+mod custom_resource_effects;
 pub mod models;
 mod parse_catalog_entry;
 pub mod probe_outcome;
@@ -39,4 +41,5 @@ use prova_kernel as kernel;
 pub use catalog_entry::{Program, ProgramModel};
 pub use catalog_lookup::Catalog;
 pub use catalog_rule_types::{Configuration, ImageUserSpec};
+pub use custom_resource_effects::{ActiveCustomResource, CustomResourceEffect};
 pub use parse_catalog_entry::{CatalogEntry, EntryError, EntryErrorKind};

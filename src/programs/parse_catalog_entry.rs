@@ -58,7 +58,9 @@ pub(crate) fn parse_program(text: &str) -> Result<Program, EntryError> {
         .with_recursion_limit(MAX_DEPTH);
     let program: Program = reader.from_str(text).map_err(|error| to_entry_error(text, error))?;
     let is_unnamed = |program: &Program| program.repositories.is_empty();
-    if is_unnamed(&program) || program.variants.iter().any(is_unnamed) {
+    if is_unnamed(&program) && program.custom_resources.is_empty()
+        || program.variants.iter().any(is_unnamed)
+    {
         let needle = if is_unnamed(&program) { "(" } else { "variants" };
         let offset = offset_in_code(text, needle);
         return Err(EntryError { offset, problem: EntryErrorKind::MissingField("repositories") });
@@ -71,8 +73,11 @@ pub(crate) fn parse_program(text: &str) -> Result<Program, EntryError> {
         return Err(error_at(name, EntryErrorKind::BadRepository));
     }
     for variant in &program.variants {
-        let is_invalid =
-            |name: &&String| !program.repositories.has(name) || !variant.variants.is_empty();
+        let is_invalid = |name: &&String| {
+            !program.repositories.has(name)
+                || !variant.variants.is_empty()
+                || !variant.custom_resources.is_empty()
+        };
         if let Some(name) = variant.repositories.iter().find(is_invalid) {
             return Err(error_at(name, EntryErrorKind::BadVariant));
         }

@@ -2,6 +2,7 @@
 //! many more replicas would fit.
 
 mod headroom;
+mod manifests;
 
 use serde_json::{Value, json};
 
@@ -13,21 +14,20 @@ use crate::ask::outcome::{
     with_pending_pods_check, workload_row,
 };
 use crate::ask::remedy::{RemedyPlanner, propose_quota_increases};
-use crate::ask::script::{
-    ScenarioScript, ScriptAction, ScriptStep, format_object_ref, quote_ron_string,
-};
+use crate::ask::script::{ScriptAction, format_object_ref, quote_ron_string};
 use crate::ask::study::{AskError, ClusterDumpStudy};
 use crate::ask::survey::{SCALABLE, SurveyedWorkload, WorkloadClass};
 use crate::ask::trial::{AskTrial, ExpectationSubject, MAX_WAIT, QUIET_PERIOD, TrialExpectation};
 use crate::ask::{format_names, localize, shortage, survey};
 use crate::kernel::{OrderedSet, Span};
 use crate::lab::{VerdictStatus, each};
+use crate::narration::object_state::explain_pod_not_ready;
 use crate::narration::shorten_messages::truncate_lines;
-use crate::scenario::plan::APPLY_AT;
 use crate::texts::Lang;
 use crate::texts::ask::{
     AnswerNoteText, AnswerSummaryText, AskQuestionText, AssumptionText, ProblemText,
 };
+use crate::texts::diagnostics::charts::ChartText;
 
 use super::QuestionSpec;
 use super::rollout::min_ready_duration;
@@ -51,6 +51,10 @@ const HEADROOM_LIMITS: (usize, usize) = (5, 200);
 struct FitExperiment {
     /// The `FILE` argument.
     name: String,
+    /// The files that have objects to apply.
+    files: Vec<String>,
+    /// What the loader left out of the files or added to them.
+    remarks: Vec<String>,
     objects: Vec<Object>,
     /// Placeholder objects, each with a name, for dependencies of the manifests that are missing from the
     /// cluster dump.
@@ -63,73 +67,8 @@ fn answer_question(
     study: &ClusterDumpStudy,
     arguments: &[String],
 ) -> Result<Vec<QuestionAnswer>, AskError> {
-    let step = |file: &String| ScriptStep {
-        at: APPLY_AT,
-        action: ScriptAction::Apply(file.clone()),
-        note: String::new(),
-    };
-    let steps = study.inputs.manifests.iter().map(step).collect();
-    // Add a placeholder expectation. A plan without expectations would produce warnings intended for a
-    // different type of verdict.
-    let expect = vec!["eventually(that: leader(etcd))".to_owned()];
-    let plan = study.load_plan(&ScenarioScript { steps, expect, ..study.base.clone() })?;
-    let objects: Vec<Object> = plan.steps.iter().flat_map(|step| step.objects.clone()).collect();
-    let custom = plan
-        .doubts
-        .iter()
-        .map(|caveat| caveat.subject())
-        .filter(|subject| matches!(subject.kind, Kind::Custom(_)));
-    let unsimulated = custom
-        .map(|subject| ObjectKey::new(subject.namespace.as_str(), subject.name.as_str()))
-        .collect();
-    let (name, stubs) =
-        (arguments.first().cloned().unwrap_or_default(), build_stubs(study, &objects));
-    let fits = FitExperiment { name, objects, stubs, unsimulated };
+    let fits = FitExperiment::load(study, arguments.first().cloned().unwrap_or_default())?;
     answer_experiments(study, &[fits], study.seed_count(3))
-}
-
-/// Builds empty ConfigMaps, Secrets and ServiceAccounts, and CRDs for undefined custom kinds.
-fn build_stubs(study: &ClusterDumpStudy, objects: &[Object]) -> Vec<(String, Value)> {
-    let empty = study.dump().placeholders_for(objects).into_iter().map(|object| {
-        let (kind, key) = (object.kind(), object.key());
-        let metadata = json!({"name": key.name.as_str(), "namespace": key.namespace.as_str()});
-        let mut json = json!({"apiVersion": "v1", "kind": kind.name(), "metadata": metadata});
-        if let Some(data) = object.to_json().get("data") {
-            json["data"] = data.clone();
-        }
-        (survey::workload_name(&(kind, key)), json)
-    });
-    let all = study.snapshot().objects.iter().chain(objects);
-    let defined =
-        all.filter(|object| object.kind() == Kind::CustomResourceDefinition).map(Object::to_json);
-    let defined: Vec<Value> = defined.map(|mut crd| crd["spec"].take()).collect();
-    let is_defined = |kind: &Kind| {
-        defined
-            .iter()
-            .any(|spec| spec["group"] == kind.group() && spec["names"]["kind"] == kind.name())
-    };
-    let kinds = objects
-        .iter()
-        .map(Object::kind)
-        .filter(|kind| matches!(kind, Kind::Custom(_)) && !is_defined(kind));
-    let definitions = kinds.collect::<OrderedSet<Kind>>().into_iter().map(|kind| {
-        let (group, version) = kind.api_version().split_once('/').unwrap_or_default();
-        let schema = json!({"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": true}});
-        let name = format!("{}.{group}", kind.plural());
-        let json = json!({
-            "apiVersion": "apiextensions.k8s.io/v1",
-            "kind": "CustomResourceDefinition",
-            "metadata": {"name": name, "annotations": {"api-approved.kubernetes.io": "unapproved"}},
-            "spec": {
-                "group": group,
-                "scope": if kind.is_namespaced() { "Namespaced" } else { "Cluster" },
-                "names": {"kind": kind.name(), "plural": kind.plural()},
-                "versions": [{"name": version, "served": true, "storage": true, "schema": schema}],
-            },
-        });
-        (format!("crd/{name}"), json)
-    });
-    empty.chain(definitions).collect()
 }
 
 impl FitExperiment {
@@ -173,8 +112,8 @@ impl FitExperiment {
             let text = documents.map(|json| json.to_string()).collect::<Vec<_>>().join("\n---\n");
             steps.push(ScriptAction::Plain(format!("apply(inline({}))", quote_ron_string(&text))));
         }
-        let files = study.inputs.manifests.iter().cloned().map(ScriptAction::Apply);
-        let count = steps.len() + study.inputs.manifests.len();
+        let files = self.files.iter().cloned().map(ScriptAction::Apply);
+        let count = steps.len() + self.files.len();
         trial.apply_manifests(study, steps.into_iter().chain(files).collect())?;
         trial.run_until_done_or_idle((MAX_WAIT, Span::mins(5)), &mut |trial| {
             trial.command_results(skip, APPLY).count() >= count
@@ -309,10 +248,16 @@ impl FitExperiment {
                 true => localize!(lang, ProblemText::PlacedOf, placed = placed, wanted = desired),
                 false => localize!(lang, ProblemText::RolloutStops),
             };
-            let detail = format!("{text}: {}", shortage.text);
-            outcome.rows.push(workload_row(trial, workload, WorkloadImpact::Degraded, detail));
+            let (text, cause) =
+                describe_failed_pod(trial, workload, lang).unwrap_or((text, shortage.text.clone()));
+            outcome.rows.push(workload_row(
+                trial,
+                workload,
+                WorkloadImpact::Degraded,
+                format!("{text}: {cause}"),
+            ));
             let subject = (shortage.since.unwrap_or(trial.start), workload.name());
-            outcome.record_failure(trial, subject, text, shortage.text.clone());
+            outcome.record_failure(trial, subject, text, cause);
             planner.add_shortage(
                 trial,
                 (&workload.owner, &shortage),
@@ -344,6 +289,18 @@ impl FitExperiment {
         });
         named.map(|object| &object.meta().namespace)
     }
+}
+
+/// The problem and its cause, if the workload is a single pod that found a node and then failed.
+fn describe_failed_pod(
+    trial: &AskTrial,
+    workload: &SurveyedWorkload,
+    lang: Lang,
+) -> Option<(String, String)> {
+    let model = trial.committed_state();
+    let Object::Pod(pod) = model.get(workload.owner.0, &workload.owner.1)? else { return None };
+    pod.is_terminal()
+        .then(|| (localize!(lang, ChartText::PodFails), explain_pod_not_ready(pod, model)))
 }
 
 /// Builds a row for each workload that lost pods to preemption.
@@ -430,6 +387,7 @@ impl Experiment for FitExperiment {
                 localize!(lang, AnswerSummaryText::Preempts, names = format_names(victims, lang))
             );
         }
+        summary.extend(study.inputs.skipped_folders.iter().map(|note| format!(" {note}")));
         outcome.summary = summary;
         if outcome.status != VerdictStatus::Failed && failed.is_empty() && trial.script.seed == 1 {
             let is_scalable = |workload: &&SurveyedWorkload| SCALABLE.contains(&workload.owner.0);
@@ -448,6 +406,7 @@ impl Experiment for FitExperiment {
             .then(|| localize!(study.lang, AssumptionText::Placeholders, names = names));
         stubs
             .into_iter()
+            .chain(self.remarks.iter().cloned())
             .chain([localize!(study.lang, AssumptionText::NoWebhooks)])
             .map(AnswerAssumption::without_flag)
             .collect()

@@ -6,7 +6,9 @@
 use serde_json::{Value, json};
 
 use crate::api::well_known_constants::CPU;
-use crate::api::{HorizontalPodAutoscaler, Kind, ObjectKey, PodSpec, Quantity, Resource as _};
+use crate::api::{
+    HorizontalPodAutoscaler, Kind, Object, ObjectKey, PodSpec, Quantity, Resource as _,
+};
 use crate::ask::answer::{AnswerAssumption, Experiment, QuestionAnswer, answer_experiments};
 use crate::ask::outcome::{
     ExperimentOutcome, OutcomeMetric, recovery_expectations, with_pending_pods_check,
@@ -18,10 +20,12 @@ use crate::ask::survey::{self, SCALABLE, SurveyedWorkload, WorkloadId};
 use crate::ask::trial::{AskTrial, ExpectationSubject, MAX_WAIT, QUIET_PERIOD};
 use crate::ask::{format_duration, localize, shortage};
 use crate::kernel::Span;
+use crate::scenario::caveats::find_unsimulated_scaler;
 use crate::scenario::scalar_types::Rps;
 use crate::texts::ask::{
     AnswerNoteText, AnswerSummaryText, AskCommandText, AskQuestionText, AssumptionText, ProblemText,
 };
+use crate::texts::diagnostics::charts::ChartText;
 use crate::texts::{Lang, localize_decimal};
 
 use super::QuestionSpec;
@@ -114,7 +118,10 @@ fn find_autoscaler(
         let target = &hpa.spec.scale_target_ref;
         hpa.metadata.namespace == key.namespace && target.kind == *kind && target.name == key.name
     });
-    let Some((object, hpa)) = found else { return Err(localize!(lang, ProblemText::NoScaler)) };
+    let Some((object, hpa)) = found else {
+        return Err(describe_unsimulated_scaler(study, workload)
+            .unwrap_or_else(|| localize!(lang, ProblemText::NoScaler)));
+    };
     let no_metrics = |reason: &str| {
         Err(localize!(
             lang,
@@ -170,6 +177,24 @@ fn find_autoscaler(
         ceiling,
         pause,
     })
+}
+
+/// Names what scales the workload through a third-party controller, such as the autoscaler of its Rollout.
+fn describe_unsimulated_scaler(
+    study: &ClusterDumpStudy,
+    workload: &SurveyedWorkload,
+) -> Option<String> {
+    let (lang, trial) = (study.lang, study.settled_trial(1).ok()?);
+    let object = trial.committed_state().get(workload.owner.0, &workload.owner.1)?;
+    let objects: Vec<&Object> = study.snapshot().objects.iter().collect();
+    let (scaler, max) =
+        find_unsimulated_scaler(&trial.run.plan().cluster.catalog, &objects, object)?;
+    let name = format!("{}/{}", scaler.kind(), scaler.key());
+    let mut parts = vec![localize!(lang, ChartText::ScaledIndirectly, scaler = name)];
+    parts.extend(
+        max.map(|max| localize!(lang, ProblemText::AtMaximum, scaler = scaler.key(), count = max)),
+    );
+    Some(parts.join("; "))
 }
 
 /// Parses a number or a quantity into thousandths.
@@ -380,6 +405,10 @@ impl Experiment for LoadSpikeExperiment {
         outcome.add_affected_workloads(&trial, None, lang);
         outcome.rows.retain(|row| row.object != workload.name());
         self.explain_failure(&trial, workload, &mut outcome, lang);
+        if describe_unsimulated_scaler(study, workload).is_some() {
+            // That controller would undo a manual change of the replicas.
+            outcome.remedies.clear();
+        }
         let (before, ready) = (workload.serving.len(), trial.watch.serving_count(&self.owner));
         let load_per_pod = |pods: usize| self.total / pods.max(1) as u64;
         outcome.summary = if outcome.has_failed_workload(workload) {

@@ -160,8 +160,18 @@ const DEFAULT_MEASURES: &[&str] =
     &["recovery-time", "requests-lost", "leaderless-time", "write-gap"];
 
 /// The options that define the job, as opposed to how it is run or displayed.
-const JOB_OPTIONS: &[&str] =
-    &["seeds", "measure", "vary", "seed", "nodes", "until", "set", "bug", "create-namespace"];
+const JOB_OPTIONS: &[&str] = &[
+    "seeds",
+    "measure",
+    "vary",
+    "seed",
+    "nodes",
+    "until",
+    "set",
+    "bug",
+    "create-namespace",
+    "assume-crds",
+];
 
 type SweepMeasureList = Vec<&'static SweepMeasure>;
 

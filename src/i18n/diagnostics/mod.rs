@@ -6,6 +6,7 @@
 use super::{Lang, LocalizedText};
 
 pub mod api_validation;
+pub mod charts;
 pub mod cluster_dump;
 pub mod contradictions;
 pub mod course;
@@ -76,6 +77,7 @@ pub fn all() -> impl Iterator<Item = &'static CodeText> {
         input::ALL,
         ron_syntax::ALL,
         schema_mismatch::ALL,
+        charts::ALL,
         api_validation::ALL,
         unknown_names::ALL,
         component_flags::ALL,
@@ -152,6 +154,7 @@ mod tests {
             assert!(entry.page.tr.chars().count() >= 60, "{}: the page is too short", entry.code);
         }
         assert_all_keys_translated::<schema_mismatch::ValueTypeName>();
+        assert_all_keys_translated::<charts::ChartText>();
         assert_all_keys_translated::<ron_syntax::RonTokenName>();
         assert_all_keys_translated::<component_flags::SettingTypeName>();
         assert_all_keys_translated::<component_flags::SettingOrigin>();

@@ -66,14 +66,16 @@ super::codes! {
     FIELDS_NOT_SIMULATED = "P0210" {
         "{count} alan benzetilmiyor: {fields}", "{count} field(s) (is|are) not simulated: {fields}";
         page: "Kubernetes bu alanları bilir ve Prova onları kabul eder, ama benzetimin gidişini \
-               değiştirmezler (servis hesapları, güvenlik bağlamı, birimler gibi). Her yol, dosya \
+               değiştirmezler (`mountPropagation` gibi). Her yol, dosya \
                başına bir kez sayılır.",
               "Kubernetes knows these fields and Prova accepts them, but they do not affect the simulation \
-               (service accounts, security context, volumes and the like). Each path is listed once per file.";
+               (`mountPropagation`, for example). Each path is listed once per file.";
     }
     CUSTOM_KIND = "P0216" {
-        "`{version}` içindeki `{kind}` özel bir tür; tanımı (CustomResourceDefinition) verilen dosyalarda yok",
-        "`{kind}` of `{version}` is a custom kind, and the files hold no definition of it";
+        "`{version}` içindeki `{kind}` özel bir tür; tanımı (CustomResourceDefinition) verilen dosyalarda yok, bu yüzden boş bir küme onu reddeder",
+        "`{kind}` of `{version}` is a custom kind, and the files hold no definition of it, so a bare cluster refuses it";
+        help: "tanım kümenizde kuruluysa `prova run` komutuna `--assume-crds` ekleyin",
+              "if your cluster has the definition, add `--assume-crds` to `prova run`";
         page: "API grubu Kubernetes'in kendisine ait değil: tür, CustomResourceDefinition ile eklenir \
                (Istio, Argo, cert-manager gibi). Tanım kümede yoksa kubectl nesneyi gönderemez; önce tanımı \
                uygulayın.",
@@ -85,9 +87,11 @@ super::codes! {
         "şu nesneler yalnızca saklanıyor, provada onları işleyen yok: {kinds}",
         "these objects are only stored, nothing in the simulation acts on them: {kinds}";
         page: "Prova bu nesneleri denetler, saklar, listeler ve siler. Gerçek bir kümede onları bir denetleyici, bir \
-               sürücü ya da bir operatör işler; provada bunun karşılığı yoktur. Bu not sonucu değiştirmez.",
+               sürücü ya da bir operatör işler; provada bunun karşılığı yoktur. Pod, düğüm ya da Secret oluşturacak bir özel kaynak \
+               sonucu etkiliyorsa sonuç belirsiz olur.",
               "Prova checks, stores, lists and deletes these objects. On a real cluster a controller, a driver \
-               or an operator acts on them; the simulation has none. This note does not change the verdict.";
+               or an operator acts on them; the simulation has none. Where it matters that a custom resource would create \
+               pods, nodes or a Secret, the verdict is inconclusive.";
     }
     KUSTOMIZATION = "P0217" {
         "bu bir kustomize dosyası; Kubernetes nesnesi değil", "this is a file of kustomize, not an object of Kubernetes";

@@ -9,6 +9,7 @@
 mod admission;
 pub(super) mod client_requests;
 pub(super) mod container_commands;
+pub(super) mod custom_resources;
 pub(super) mod dump_controllers;
 #[doc(hidden)]
 pub mod failing_probes;
@@ -29,6 +30,7 @@ mod service_selectors;
 mod service_target_ports;
 pub(super) mod simulated_operator_outputs;
 mod stateful_set_peer_dns;
+mod unavailable_images;
 pub(super) mod unreadable_dump_objects;
 
 use super::expect::Expectation;
@@ -48,6 +50,10 @@ use object_index::ObjectIndex;
 
 #[doc(hidden)]
 pub use crate::aliases::scenario_caveats::*;
+#[doc(hidden)]
+pub use custom_resources::find_unsimulated_scaler;
+#[doc(hidden)]
+pub use predict_generated_secrets::missing_generated_secrets;
 
 /// How unsimulated behavior could change a verdict.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -356,7 +362,12 @@ impl Caveat {
         if self.is_left_out() {
             return true;
         }
-        if let Some(turns) = self.dump_caveat_affects(expectation, failed) {
+        let rules = [
+            Self::custom_resource_affects,
+            Self::unavailable_image_affects,
+            Self::dump_caveat_affects,
+        ];
+        if let Some(turns) = rules.iter().find_map(|rule| rule(self, expectation, failed)) {
             return turns;
         }
         if self.turn == CaveatKind::Brings && !failed {

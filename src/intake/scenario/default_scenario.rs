@@ -330,6 +330,18 @@ fn job_can_finish(catalog: &Catalog, job: &Job, all: Option<&ObjectIndex<'_>>) -
     })
 }
 
+/// The Job, if `predicate` is the default expectation of one.
+#[doc(hidden)]
+pub fn job_of_default_predicate(predicate: &Predicate) -> Option<&ObjectRef> {
+    let Predicate::Any(parts) = predicate else { return None };
+    let Predicate::All(progressing) = parts.last()? else { return None };
+    let Predicate::Pods(PodsPredicate { of: Some(job), .. }) = progressing.first()? else {
+        return None;
+    };
+    let is_same = |has_ttl| *predicate == job_complete_or_running(job.clone(), has_ttl, true);
+    (is_same(false) || is_same(true)).then_some(&job.value)
+}
+
 /// Builds a predicate that is true if the Job has completed. If `can_finish` is set, it is also true while
 /// the Job has a running pod and no failed pods. A Job with a TTL may be deleted, so its Event is checked
 /// instead.

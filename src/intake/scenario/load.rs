@@ -10,6 +10,7 @@ mod loaded_dump;
 mod program_catalog_entries;
 mod read_source_files;
 mod redacted_diagnostics;
+mod rendered_charts;
 
 use crate::kernel::OrderedMap;
 use crate::programs::Catalog;
@@ -33,6 +34,8 @@ use crate::texts::diagnostics::{unknown_names, unreadable_files as file_texts};
 pub use fragments::{parse_action, parse_action_with_objects, parse_live_action, parse_predicate};
 #[doc(hidden)]
 pub use loaded_dump::LoadedDump;
+#[doc(hidden)]
+pub use rendered_charts::assumed_definitions;
 
 #[doc(hidden)]
 pub use crate::aliases::scenario_load::*;
@@ -208,7 +211,7 @@ impl<'s> ScenarioLoader<'s> {
     fn load_manifests(&mut self, names: &[&str], overrides: &Overrides) -> Vec<Manifest> {
         let mut loaded = self.load_arguments(names, &overrides.folders, 0);
         self.report_empty_files(&loaded);
-        self.add_missing_namespaces(&mut loaded, &OrderedMap::new(), overrides);
+        self.prepare_manifests((&mut loaded, &mut OrderedMap::new()), None, overrides);
         self.cross_check_manifests(&loaded);
         loaded
     }
@@ -256,6 +259,7 @@ impl<'s> ScenarioLoader<'s> {
         }
         self.apply_dump_defaults(&mut scenario.cluster);
         let file = self.apply_overrides(&mut scenario, overrides);
+        self.report_unavailable_images(&manifests, &scenario.cluster);
         let later = self.add_generated_secrets(&catalog, &mut scenario, &manifests);
         self.validate_scenario(&scenario, &manifests, &later, file.unwrap_or_default());
         let all: Vec<&Manifest> = manifests.iter().chain(later.values().flatten()).collect();
@@ -330,7 +334,7 @@ impl<'s> ScenarioLoader<'s> {
         }
         self.report_empty_files(&manifests);
         later.values().for_each(|manifests| self.report_empty_files(manifests));
-        self.add_missing_namespaces(&mut manifests, &later, overrides);
+        self.prepare_manifests((&mut manifests, &mut later), Some(&scenario.cluster), overrides);
         self.cross_check_manifests(&manifests);
         self.apply_overrides(&mut scenario, overrides);
         self.shortened = overrides.until.is_some();

@@ -143,6 +143,7 @@ const fn immediate_exit_model(code: i32) -> CommandModel {
 
 /// Returns the behavior of `name` with `arguments`. `stdin` is true if standard input is open.
 pub(super) fn model_command(name: &str, arguments: &[Argument], stdin: bool) -> CommandModel {
+    let is_own_program = super::image_contents::is_named_like_utility(name);
     let name = name.rsplit('/').next().unwrap_or(name);
     let args = || arguments.iter().flatten().map(String::as_str);
     let has_option = |options: &[&str]| args().any(|argument| options.contains(&argument));
@@ -153,6 +154,7 @@ pub(super) fn model_command(name: &str, arguments: &[Argument], stdin: bool) -> 
         return immediate_exit_model(0);
     }
     match name {
+        _ if is_own_program => CommandModel::Unknown,
         "true" | ":" => immediate_exit_model(0),
         "false" => immediate_exit_model(1),
         "sleep" => model_sleep(arguments),

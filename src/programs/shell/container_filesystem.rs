@@ -345,7 +345,9 @@ impl<'s> ContainerFs<'s> {
         if is_invalid_program_name(name) || self.is_not_executable(name) {
             return Some(false);
         }
-        if self.can_never_have_program(program) {
+        if self.can_never_have_program(program)
+            && !super::image_contents::is_named_like_utility(name)
+        {
             return Some(false);
         }
         if by_path && !PATH.contains(&folder) {

@@ -113,6 +113,21 @@ const ETC_ENTRIES: &str = "\
     selinux services shadow shadow- shells skel ssl ssl1.1 subgid subuid sudoers sysctl.conf \
     sysctl.d systemd terminfo timezone ucf.conf udhcpc udhcpd.conf update-motd.d xattr.conf";
 
+/// The directories in which base images install the standard utilities.
+const UTILITY_DIRECTORIES: &str = "/bin /busybox /sbin /usr/bin /usr/sbin";
+/// Utilities that are often copied or built elsewhere, and whose names no application takes.
+const RELOCATED_UTILITIES: &str = "ash bash dash false perl sh sleep true wget";
+
+/// Whether a path such as `/app/sync` is an image's own program that only shares its name with a standard
+/// utility.
+pub(super) fn is_named_like_utility(path: &str) -> bool {
+    path.rsplit_once('/').is_some_and(|(directory, name)| {
+        !UTILITY_DIRECTORIES.split(' ').any(|standard| standard == directory)
+            && ImageContents::is_standard_utility(name)
+            && !contains_word(RELOCATED_UTILITIES, name)
+    })
+}
+
 impl ImageContents {
     pub(super) fn is_standard_utility(program: &str) -> bool {
         program == "bash" || contains_word(BUSYBOX, program) || contains_word(DEBIAN, program)

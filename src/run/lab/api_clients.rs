@@ -1,5 +1,7 @@
 //! Manages the requests, watches and journaled writes of a timeline's API clients, without using sockets.
 
+mod generated_secrets;
+
 use prova_protocol::message::{Request, Response};
 use prova_rest::{RequestOutcome, ResponseStream};
 
@@ -42,6 +44,7 @@ pub struct OpenClientRequests {
     step: u64,
     is_rewound: bool,
     branches: Vec<Timeline>,
+    secrets: generated_secrets::GeneratedSecrets,
 }
 
 impl OpenClientRequests {
@@ -79,6 +82,7 @@ impl OpenClientRequests {
         let mut outputs = Vec::new();
         if std::mem::take(&mut self.is_rewound) || timeline.cursor().step < self.step {
             self.close_all_after_rewind(&mut outputs);
+            self.secrets.on_rewind();
         }
         for (id, request) in std::mem::take(&mut self.queued) {
             match prova_rest::handle(timeline.run().rest_context(self.time_offset), &request) {
@@ -99,11 +103,17 @@ impl OpenClientRequests {
                 RequestOutcome::Write(write) => {
                     let action = self.journal_and_run_write(timeline, &write, is_paused);
                     self.writes.insert(id, action);
+                    self.secrets.note_write(&write);
                     self.poll_writes(timeline, &mut outputs);
                 }
             }
         }
         self.poll_writes(timeline, &mut outputs);
+        if self.writes.is_empty() {
+            for request in self.secrets.take_requests(timeline.run()) {
+                self.journal_and_run_write(timeline, &request, is_paused);
+            }
+        }
         self.poll_streams(timeline, &mut outputs);
         self.step = timeline.cursor().step;
         outputs

@@ -156,7 +156,7 @@ impl Verdict {
         let mut verdict = Verdict { status: VerdictStatus::Passed, reasons, remarks, assumptions };
         let mut unanswered = OrderedMap::new();
         let mut unknown = OrderedSet::new();
-        let mut caveats = CaveatSelector::new(run.plan());
+        let mut caveats = CaveatSelector::new(run.plan()).restricted_to(run);
         let untested = untested::find_all(run, outcomes);
         let empty: OrderedSet<usize> =
             untested.iter().filter_map(|found| found.expectation).collect();

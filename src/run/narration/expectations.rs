@@ -1,6 +1,7 @@
 //! Describes an expectation in a sentence.
 
 use crate::kernel::Span;
+use crate::scenario::default_scenario::job_of_default_predicate;
 use crate::scenario::expect::count::Events;
 use crate::scenario::expect::event_filter::EventFilter;
 use crate::scenario::expect::predicate::{
@@ -11,6 +12,7 @@ use crate::scenario::expect::requests::Requests;
 use crate::scenario::expect::upkeep::Upkeep;
 use crate::scenario::expect::{Expectation, ExpectationSpec as _};
 use crate::scenario::scalar_types::{Duration, Ratio};
+use crate::texts::diagnostics::charts::ChartText;
 use crate::texts::etcd_properties::EtcdRunMessage;
 use crate::texts::verdict::{ExpectationText, VerdictText};
 use crate::texts::{Key as _, Lang};
@@ -32,7 +34,11 @@ pub fn title(expectation: &Expectation, lang: Lang) -> String {
 pub fn describe_expectation(expectation: &Expectation, lang: Lang) -> String {
     let window = |from: Span, until: Option<Span>| describe_window(from, until, lang);
     let describe = |key: ExpectationText, predicate: &Predicate, window: String| {
-        key.fill(lang, &[("that", describe_predicate(predicate, lang)), ("window", window)])
+        let text = match job_of_default_predicate(predicate) {
+            Some(job) => ChartText::JobSucceeds.fill(lang, &[("object", job.to_string())]),
+            None => describe_predicate(predicate, lang),
+        };
+        key.fill(lang, &[("that", text), ("window", window)])
     };
     let end = |from: Span, within: Option<Span>| within.map(|within| from + within);
     match expectation {

@@ -27,8 +27,9 @@ pub fn rows(object: &Object, model: &CommittedState, lang: Lang) -> Vec<(&'stati
             rows.push((ExplainText::Phase, format_phase(pod)));
             rows.push((ExplainText::Node, text_or_none_label(&pod.spec.node_name, lang)));
             rows.push((ExplainText::Conditions, format_conditions(&pod.status.conditions.0)));
-            let all =
-                describe_containers(pod, lang).chain(pull_error(pod, model).map(str::to_owned));
+            let all = describe_containers(pod, lang).chain(
+                pull_error(pod, model).or_else(|| failed_probe(pod, model)).map(str::to_owned),
+            );
             rows.extend(all.map(|text| (ExplainText::Containers, text)));
         }
         Object::Node(node) => {
@@ -180,6 +181,7 @@ pub fn explain_pod_not_ready(pod: &Pod, model: &CommittedState) -> String {
         init.chain(others).find_map(|(prefix, container)| container_problem(prefix, container))
     {
         let cause = pull_error(pod, model).and_then(|error| error.rsplit(": ").next());
+        let cause = cause.or_else(|| failed_probe(pod, model));
         let cause = cause.map(|cause| format!(" ({cause})")).unwrap_or_default();
         return format!("{}, {problem}{cause}", format_phase(pod));
     }
@@ -198,7 +200,12 @@ pub fn explain_pod_not_ready(pod: &Pod, model: &CommittedState) -> String {
         .or_else(|| condition(&well_known_constants::READY));
     match found {
         Some(found) if !found.reason.is_empty() => {
-            format!("{}, {}: {}", format_phase(pod), found.reason, found.message)
+            let claims =
+                pod.claim_names().map(|name| ObjectKey::new(pod.metadata.namespace.clone(), name));
+            let volumes = claims.filter_map(|key| awaited_volume(&key, model));
+            let causes = volumes.chain(failed_probe(pod, model).map(str::to_owned));
+            let text = format!("{}, {}: {}", format_phase(pod), found.reason, found.message);
+            causes.fold(text, |text, cause| format!("{text} ({cause})"))
         }
         _ => format_phase(pod),
     }
@@ -234,6 +241,37 @@ fn pull_error<'m>(pod: &Pod, model: &'m CommittedState) -> Option<&'m str> {
             && event.message.contains("Failed to pull image")
     });
     failed.max_by_key(|event| event.last_timestamp).map(|event| event.message.as_str())
+}
+
+/// The message about the probe that ended a container's last run. The status shows only an exit code, often 0.
+pub(super) fn failed_probe<'m>(pod: &Pod, model: &'m CommittedState) -> Option<&'m str> {
+    let mut statuses =
+        pod.status.init_container_statuses.iter().chain(&pod.status.container_statuses);
+    statuses.find_map(|status| {
+        let last_run = status.last_state.terminated.as_ref()?;
+        let prefix = format!("Container {} failed ", status.name);
+        let mut events =
+            model.in_namespace(Kind::Event, &pod.metadata.namespace).filter_map(Event::of);
+        let kill = events.find(|event| {
+            event.involved_object.uid == pod.metadata.uid
+                && event.message.starts_with(prefix.as_str())
+                && event.last_timestamp >= Some(last_run.started_at)
+        });
+        kill.map(|event| event.message.as_str())
+    })
+}
+
+/// Names the volume and class of a claim that waits for one particular volume. No Event does.
+pub(super) fn awaited_volume(key: &ObjectKey, model: &CommittedState) -> Option<String> {
+    let Object::PersistentVolumeClaim(claim) = model.get(Kind::PersistentVolumeClaim, key)? else {
+        return None;
+    };
+    let (name, volume, class) = (&key.name, &claim.spec.volume_name, claim.class());
+    let exists = model.get(Kind::PersistentVolume, &ObjectKey::new("", volume.clone())).is_some();
+    let state = if exists { "" } else { " NotFound" };
+    (!claim.is_bound() && !volume.is_empty()).then(|| {
+        format!("pvc/{name}: volumeName \"{volume}\"{state}, storageClassName \"{class}\"")
+    })
 }
 
 /// The latest volume Event for a pod that has no IP yet.

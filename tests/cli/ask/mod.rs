@@ -7,6 +7,7 @@ use serde_json::{Value, json};
 use crate::{folder, process_exit_code, prova, stderr_text, stdout_text};
 use dumps::{CANARY, Dump, cluster_under_upgrade, pod_spec, three_zone_cluster, two_node_cluster};
 
+mod charts;
 mod dump_layouts;
 mod dumps;
 mod fidelity;

@@ -6,6 +6,7 @@ use expected::ExpectedOutcome::{self, Failed, Inconclusive, Passed};
 
 mod accounts;
 mod applies;
+mod charts;
 mod expected;
 mod operators;
 mod outages;

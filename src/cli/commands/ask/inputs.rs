@@ -47,6 +47,11 @@ pub(super) fn load_inputs(
     let (names, manifests, catalog) =
         names.map_err(|error| print_error(&error.0, CliExit::Io, screen))?;
     let mut inputs = AskInputs { manifests, catalog, ..AskInputs::default() };
+    inputs.skipped_folders = crate::cli::skipped_folders::skipped_folders_note(
+        &args.manifest_paths(),
+        &inputs.manifests,
+        lang,
+    );
     for name in inputs.manifests.iter().chain(&inputs.catalog) {
         // The loader reports missing files later.
         inputs.texts.extend(sources.read(name).ok().map(|text| (name.clone(), text)));

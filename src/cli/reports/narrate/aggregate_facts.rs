@@ -348,7 +348,9 @@ impl FactAggregator {
         // In upstream Kubernetes, this Event is not a warning, and it is emitted again on every autoscaler
         // scan.
         let no_scale_up = reason == "NotTriggerScaleUp";
-        let warning = (field(fact, "type") == "Warning" || no_scale_up)
+        // The probe failures of such a pod are left out, so only this Event explains its restart.
+        let is_probe_kill = routine && field(fact, "message").ends_with("probe, will be restarted");
+        let warning = (field(fact, "type") == "Warning" || no_scale_up || is_probe_kill)
             && !REDUNDANT_REASONS.contains(&reason)
             && !(routine && reason == "Unhealthy");
         if !warning && !NOTABLE_REASONS.contains(&reason) && !JOB_REASONS.contains(&(*kind, reason))

@@ -42,6 +42,8 @@ pub struct Config {
     /// Whether to create the `kube-system` pods. Default: [`SYSTEM_PODS`]. Ignored for a cluster loaded from
     /// a snapshot.
     pub system_pods: bool,
+    /// Whether the definitions of custom kinds are installed before the manifests. The loader adds them.
+    pub assume_crds: bool,
 }
 
 /// Whether clusters have system pods by default.
@@ -49,17 +51,25 @@ pub const SYSTEM_PODS: bool = true;
 
 impl Default for Config {
     fn default() -> Self {
-        Config { system_pods: SYSTEM_PODS }
+        Config { system_pods: SYSTEM_PODS, assume_crds: false }
     }
 }
 
 /// The kubeadm settings that a scenario can change.
-pub(super) const SETTINGS: &[Setting<Config>] = &[setting!(
-    Config,
-    system_pods,
-    "system-pods",
-    "Prova: whether kube-proxy, CoreDNS, a network agent and the control plane run as pods"
-)];
+pub(super) const SETTINGS: &[Setting<Config>] = &[
+    setting!(
+        Config,
+        system_pods,
+        "system-pods",
+        "Prova: whether kube-proxy, CoreDNS, a network agent and the control plane run as pods"
+    ),
+    setting!(
+        Config,
+        assume_crds,
+        "assume-crds",
+        "Prova: whether the definitions of custom kinds are taken as installed"
+    ),
+];
 
 /// The offset of the DNS Service's IP in the Service range.
 /// Source: kubernetes/kubernetes:cmd/kubeadm/app/constants/constants.go `GetDNSIP`.

@@ -8,6 +8,7 @@ use serde_json::Value;
 use super::{Caveat, CaveatKind};
 use crate::api::{Kind, Object, PodPhase, Service};
 use crate::kernel::Span;
+use crate::programs::CustomResourceEffect;
 use crate::scenario::check::split_namespace_and_name;
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::predicate::Predicate;
@@ -22,26 +23,21 @@ const GATES: &str = "spec.readinessGates";
 const SCHEDULING_GATES: &str = "spec.schedulingGates";
 const PRE_STOP: &str = "spec.containers[].lifecycle.preStop";
 const AUTOSCALER: &str = "node autoscaler";
-const CUSTOM_WORKLOAD: &str = "custom workload";
 
 /// The message for each caveat field.
-const CAVEAT_MESSAGES: [(&str, Text); 7] = [
+const CAVEAT_MESSAGES: [(&str, Text); 6] = [
     (OPERATOR, Text::Operator),
     (SCHEDULER, Text::Scheduler),
     (GATES, Text::Gates),
     (SCHEDULING_GATES, Text::SchedulingGates),
     (PRE_STOP, Text::PreStop),
     (AUTOSCALER, Text::Autoscaler),
-    (CUSTOM_WORKLOAD, Text::CustomWorkload),
 ];
 
 /// Substrings that identify node autoscalers by name.
 const AUTOSCALER_NAMES: [&str; 2] = ["cluster-autoscaler", "karpenter"];
 /// Source: kubernetes-sigs/karpenter:pkg/apis/v1/labels.go `NodePoolLabelKey`.
 const NODE_POOL: &str = "karpenter.sh/nodepool";
-/// Fields that suggest that a custom resource creates pods.
-const POD_FIELDS: [&str; 6] =
-    ["replicas", "instances", "containers", "template", "resources", "image"];
 /// No controller can change the outcome within a window this short.
 const MIN_CONTROLLER_REACTION_TIME: Span = Span::secs(1);
 
@@ -49,7 +45,7 @@ const MIN_CONTROLLER_REACTION_TIME: Span = Span::secs(1);
 pub(in crate::scenario) fn find_dump_caveats(plan: &Plan) -> Vec<Caveat> {
     let dumped = || plan.cluster.snapshot.iter().flat_map(|dump| &dump.objects);
     let applied = || plan.objects.iter().chain(plan.steps.iter().flat_map(|step| &step.objects));
-    let mut caveats = Vec::new();
+    let mut caveats = super::unavailable_images::unavailable_image_caveats(plan);
     let called = called_services(plan);
     let mut add = |object, field| {
         let caveat = Caveat::new(object, field, CaveatKind::Brings);
@@ -85,13 +81,15 @@ pub(in crate::scenario) fn find_dump_caveats(plan: &Plan) -> Vec<Caveat> {
             }
         }
     }
-    let custom = applied().filter(|object| matches!(object.kind(), Kind::Custom(_)));
-    for object in custom.filter(|object| has_pod_fields(&object.to_json()["spec"])) {
-        add(object, CUSTOM_WORKLOAD);
-    }
-    if let Some(object) =
-        dumped().find(|object| plan.cluster.groups.is_empty() && indicates_node_autoscaler(object))
-    {
+    let creates_nodes = |object: &&Object| {
+        let resource = plan.cluster.catalog.active_custom_resource(object);
+        resource.is_some_and(|resource| resource.effect == CustomResourceEffect::CreatesNodes)
+    };
+    let existing = dumped().find(|object| {
+        plan.cluster.groups.is_empty()
+            && (indicates_node_autoscaler(object) || creates_nodes(object))
+    });
+    if let Some(object) = applied().find(creates_nodes).or(existing) {
         add(object, AUTOSCALER);
     }
     caveats
@@ -126,18 +124,6 @@ fn indicates_node_autoscaler(object: &Object) -> bool {
         || object.kind() == Kind::Node && meta.labels.get(NODE_POOL).is_some()
 }
 
-fn has_pod_fields(spec: &Value) -> bool {
-    let mut stack = vec![spec];
-    while let Some(value) = stack.pop() {
-        if POD_FIELDS.iter().any(|field| value.get(field).is_some()) {
-            return true;
-        }
-        stack.extend(value.as_object().into_iter().flat_map(|fields| fields.values()));
-        stack.extend(value.as_array().into_iter().flatten());
-    }
-    false
-}
-
 fn counts_pending_pods(predicate: &Predicate) -> bool {
     if let Predicate::All(parts) | Predicate::Any(parts) = predicate {
         return parts.iter().any(counts_pending_pods);
@@ -163,16 +149,11 @@ impl Caveat {
             // Pods that receive client requests get a separate caveat for each client.
             return Some(false);
         }
-        if [AUTOSCALER, CUSTOM_WORKLOAD].contains(&field) {
+        if field == AUTOSCALER {
             let (Expectation::Settles(check) | Expectation::Eventually(check)) = expectation else {
                 return Some(false);
             };
-            let concerns = if field == AUTOSCALER {
-                failed
-            } else {
-                self.affects_predicate(&check.that, failed)
-            };
-            return Some(concerns && counts_pending_pods(&check.that));
+            return Some(failed && counts_pending_pods(&check.that));
         }
         let (Expectation::Always(check) | Expectation::Never(check)) = expectation else {
             return None;
@@ -181,9 +162,14 @@ impl Caveat {
         (length <= MIN_CONTROLLER_REACTION_TIME).then_some(false)
     }
 
-    /// The message for a dump controller caveat; `None` for other caveats.
+    /// The message for a caveat about a controller or an image registry; `None` for other caveats.
     #[doc(hidden)]
     pub fn dump_controller_text(&self, objects: &str, lang: Lang) -> Option<String> {
+        if let Some(text) =
+            self.custom_resource_text(objects, lang).or(self.unavailable_image_text(objects, lang))
+        {
+            return Some(text);
+        }
         let has_field = |field: &str| self.turn == CaveatKind::Brings && self.field == field;
         let (_, text) = CAVEAT_MESSAGES.iter().find(|(field, _)| has_field(field))?;
         Some(text.fill(lang, &[("object", objects)]))

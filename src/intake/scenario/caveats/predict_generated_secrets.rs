@@ -1,6 +1,8 @@
 //! Recognizes Secrets that a program in the manifests generates: the certificates of ingress-nginx
 //! and Contour, the password of Argo CD's Redis, and whatever cert-manager issues.
 
+use serde_json::{Value as Json, json};
+
 use super::object_index::ObjectIndex;
 use super::{collect_required_names, role_allows};
 use crate::api::pod_env::EnvVar;
@@ -14,7 +16,8 @@ use crate::programs::models::secret_creating_commands::{
 };
 use crate::programs::{Catalog, ProgramModel};
 use crate::scenario::manifest::{Manifest, ManifestObject};
-use crate::scenario::syntax_tree::{SyntaxNode, Value};
+use crate::scenario::source::{SourceLocation, Span};
+use crate::scenario::syntax_tree::{MapEntry, SyntaxNode, Value};
 
 const PLACEHOLDER_DATA: &str = "made";
 
@@ -92,6 +95,45 @@ pub(in crate::scenario) fn generated_secrets(
         }
     }
     generated
+}
+
+/// The placeholders for the Secrets that programs among a running cluster's `objects` would generate.
+#[doc(hidden)]
+pub fn missing_generated_secrets(
+    catalog: &Catalog,
+    objects: impl Iterator<Item = Object>,
+) -> Vec<Json> {
+    let item = |object: Object| {
+        let json = if object.kind() == Kind::Secret { Json::Null } else { object.to_json() };
+        ManifestObject { object, place: SourceLocation::default(), node: syntax_tree_of(&json) }
+    };
+    let manifest = Manifest { objects: objects.map(item).collect(), ..Manifest::default() };
+    let to_json = |GeneratedSecret { namespace, name, keys }| {
+        let data: serde_json::Map<String, Json> =
+            keys.into_iter().map(|key| (key, PLACEHOLDER_DATA.into())).collect();
+        let metadata = json!({"name": name, "namespace": namespace, "annotations": {PLACEHOLDER_ANNOTATION: ""}});
+        json!({"apiVersion": "v1", "kind": "Secret", "metadata": metadata, "stringData": data})
+    };
+    generated_secrets(catalog, &[&manifest]).into_iter().map(to_json).collect()
+}
+
+/// A syntax tree for an object that has no source text.
+pub(super) fn syntax_tree_of(json: &Json) -> SyntaxNode {
+    let span = Span::default();
+    let entry = |(key, value): (&String, &Json)| MapEntry {
+        key: key.clone(),
+        key_span: span,
+        value: syntax_tree_of(value),
+    };
+    let value = match json {
+        Json::Null => Value::Null,
+        Json::Bool(value) => Value::Bool(*value),
+        Json::Number(number) => number.as_f64().map_or(Value::Null, Value::Float),
+        Json::String(text) => Value::Str(text.clone()),
+        Json::Array(items) => Value::Seq(items.iter().map(syntax_tree_of).collect()),
+        Json::Object(fields) => Value::Map(fields.iter().map(entry).collect()),
+    };
+    SyntaxNode { id: 0, span, value }
 }
 
 /// The (namespace, name) of each Certificate's Secret, if the manifests include cert-manager.

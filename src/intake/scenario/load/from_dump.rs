@@ -1,7 +1,7 @@
 //! Loads a scenario that starts from a cluster dump.
 
 use super::{ScenarioLoader, common_mistake_hints};
-use crate::scenario::caveats::{dump_controllers, unreadable_dump_objects};
+use crate::scenario::caveats::{custom_resources, dump_controllers, unreadable_dump_objects};
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::dump;
 use crate::scenario::manifest::{self, Manifest};
@@ -133,6 +133,7 @@ impl ScenarioLoader<'_> {
                 plan.doubts.extend(dump_controllers::find_dump_caveats(&plan));
             }
         }
+        plan.doubts.extend(custom_resources::custom_resource_caveats(&plan));
         plan
     }
 }

@@ -26,7 +26,8 @@ const SERVER_METADATA: &[&str] = &[
     "selfLink",
 ];
 
-/// Fields that are simulated although the API types have no typed field for them.
+/// Fields that the API types have no typed field for, but that are simulated or have no effect in a real
+/// cluster either.
 const SIMULATED_UNTYPED_FIELDS: &[&str] = &[
     "volumes[].hostPath",
     "volumes[].nfs",
@@ -45,6 +46,25 @@ const SIMULATED_UNTYPED_FIELDS: &[&str] = &[
     "spec.loadBalancerClass",
     "spec.sessionAffinityConfig",
     "spec.trafficDistribution",
+    ".securityContext",
+    "[].appProtocol",
+    "[].stdin",
+    "[].tty",
+    "automountServiceAccountToken",
+    "description",
+    "immutable",
+    "spec.enableServiceLinks",
+    "spec.hostIPC",
+    "spec.hostPID",
+    "spec.hostUsers",
+    "spec.os",
+    "spec.preemptionPolicy",
+    "spec.runtimeClassName",
+    "spec.serviceAccount",
+    "spec.shareProcessNamespace",
+    "template.metadata.creationTimestamp",
+    "template.metadata.name",
+    "template.metadata.namespace",
 ];
 
 /// A file's valid but unsimulated fields.
@@ -59,12 +79,16 @@ impl IgnoredFields {
         if SIMULATED_UNTYPED_FIELDS.iter().any(|suffix| path.ends_with(suffix)) {
             return;
         }
+        let keys: Vec<&str> = path.split('.').collect();
+        // Charts often spell out the default DNS policy, which is the one that is simulated.
+        if root.at(&keys).and_then(SyntaxNode::text) == Some("ClusterFirst") {
+            return;
+        }
         let full_path = format!("{}.{}", kind.name(), path);
         if self.paths.contains(&full_path) {
             return;
         }
         if self.first.is_none() {
-            let keys: Vec<&str> = path.split('.').collect();
             self.first = root.entry(keys[0]).map(|entry| key_span_at(entry, &keys[1..]));
         }
         self.paths.push(full_path);

@@ -1,5 +1,7 @@
 //! Selects the caveats of a plan that could change the result of its run.
 
+mod preconditions;
+
 use crate::api::{Kind, ObjectKey};
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::lab::run::Run;
@@ -30,6 +32,12 @@ impl<'p> CaveatSelector<'p> {
         };
         let deciding = (0..plan.doubts.len()).filter(decides).collect();
         CaveatSelector { plan, deciding, relevant: OrderedSet::new(), failed: OrderedMap::new() }
+    }
+
+    /// Drops the caveats about situations that did not arise in `run`.
+    pub(super) fn restricted_to(mut self, run: &Run) -> Self {
+        self.deciding.retain(|number| preconditions::is_met(&self.plan.doubts[*number], run));
+        self
     }
 
     /// The status of an expectation of the plan.
@@ -131,7 +139,10 @@ impl<'s> CreatedObjects<'s> {
 /// Finds a caveat that makes even a successful run inconclusive. Can be called before the run ends.
 #[doc(hidden)]
 pub fn unconditional_caveat(plan: &Plan) -> Option<&Caveat> {
-    plan.doubts.iter().filter(|caveat| caveat.turn != CaveatKind::Brings).find(|caveat| {
-        plan.is_bare || plan.expect.iter().any(|expected| caveat.turns(&expected.value, false))
-    })
+    plan.doubts
+        .iter()
+        .filter(|caveat| caveat.turn != CaveatKind::Brings && !caveat.is_about_image_pull())
+        .find(|caveat| {
+            plan.is_bare || plan.expect.iter().any(|expected| caveat.turns(&expected.value, false))
+        })
 }

@@ -55,13 +55,7 @@ pub(super) fn describe_unhealthy(
             of_pod(key, reason.unwrap_or_default())
         }
         UnhealthyReason::Again(key) => {
-            let all = pod(key).map(|pod| pod.status.container_statuses.as_slice());
-            let status = all.unwrap_or_default().iter().max_by_key(|status| status.restart_count);
-            let end = status.and_then(|status| status.last_state.terminated.as_ref());
-            let reason = end.map(|end| format!("{}, {}", end.reason, end.exit_code));
-            let count = status.map_or(0, |status| status.restart_count).to_string();
-            let args = [("count", count), ("why", reason.unwrap_or_default())];
-            of_pod(key, VerdictText::StartsAgain.fill(lang, &args))
+            of_pod(key, pod(key).map(|pod| describe_restarts(pod, model, lang)).unwrap_or_default())
         }
         UnhealthyReason::Unnoticed(key) => {
             let node = pod(key).map(|pod| pod.spec.node_name.as_str()).unwrap_or_default();
@@ -90,6 +84,9 @@ pub(super) fn describe_unhealthy(
             VerdictText::NotScaling.fill(lang, &[("why", reason)])
         }
         UnhealthyReason::Unbound { why: reason, .. } => {
+            let volume = object_state::awaited_volume(key, model);
+            let reason =
+                volume.map_or_else(|| reason.to_string(), |volume| format!("{reason} ({volume})"));
             VerdictText::Unbound.fill(lang, &[("why", reason)])
         }
         UnhealthyReason::NoBackend { service, .. } => VerdictText::NoBackend
@@ -107,4 +104,14 @@ pub(super) fn describe_unhealthy(
         }
     };
     format!("{object}: {reason}")
+}
+
+fn describe_restarts(pod: &Pod, model: &CommittedState, lang: Lang) -> String {
+    let status = pod.status.container_statuses.iter().max_by_key(|status| status.restart_count);
+    let end = status.and_then(|status| status.last_state.terminated.as_ref());
+    let mut reason =
+        end.map(|end| format!("{}, {}", end.reason, end.exit_code)).unwrap_or_default();
+    reason.extend(object_state::failed_probe(pod, model).map(|message| format!("; {message}")));
+    let count = status.map_or(0, |status| status.restart_count).to_string();
+    VerdictText::StartsAgain.fill(lang, &[("count", count), ("why", reason)])
 }

@@ -1,0 +1,43 @@
+//! Finds the subfolders whose manifests a folder argument leaves out.
+
+use std::path::Path;
+
+use crate::scenario::load::classify_manifest_name;
+use crate::texts::diagnostics::charts::ChartText;
+use crate::texts::{Key as _, Lang};
+
+use super::input_sources::list_dir;
+
+/// Bounds the search, which symbolic links could make endless.
+const MAX_SEARCHED_FOLDERS: usize = 1_000;
+const MAX_LISTED_FOLDERS: usize = 8;
+
+/// A sentence that names the folders below `inputs` that have manifests of which none is in `loaded`.
+pub(super) fn skipped_folders_note(
+    inputs: &[String],
+    loaded: &[String],
+    lang: Lang,
+) -> Option<String> {
+    let mut folders: Vec<String> =
+        inputs.iter().filter(|name| Path::new(name).is_dir()).cloned().collect();
+    let (mut skipped, mut index) = (Vec::new(), 0);
+    let is_loaded = |path: &String| {
+        loaded.iter().any(|name| name.trim_start_matches("./") == path.trim_start_matches("./"))
+    };
+    while let Some(folder) = folders.get(index).filter(|_| index < MAX_SEARCHED_FOLDERS).cloned() {
+        index += 1;
+        let mut entries = list_dir(&folder).unwrap_or_default();
+        entries.retain(|path| !path.rsplit('/').next().is_some_and(|name| name.starts_with('.')));
+        folders.extend(entries.extract_if(.., |path| Path::new(path).is_dir()));
+        entries.retain(|path| classify_manifest_name(path) == Some(true));
+        if !entries.is_empty() && !entries.iter().any(is_loaded) && !skipped.contains(&folder) {
+            skipped.push(folder);
+        }
+    }
+    if skipped.len() > MAX_LISTED_FOLDERS {
+        let more = skipped.split_off(MAX_LISTED_FOLDERS).len();
+        skipped.push(format!("… (+{more})"));
+    }
+    (!skipped.is_empty())
+        .then(|| ChartText::FoldersLeftOut.fill(lang, &[("names", skipped.join(", "))]))
+}

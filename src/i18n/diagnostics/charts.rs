@@ -1,0 +1,92 @@
+//! Diagnostics and caveats for rendered charts: Helm hooks, custom resources and unavailable images.
+
+use super::codes;
+
+codes! {
+    HOOKS_LEFT_OUT = "P0220" {
+        "`helm install` komutunun oluşturmadığı Helm kancaları (hook) dışarıda bırakıldı: {names}",
+        "Helm hooks that `helm install` does not create are left out: {names}";
+        page: "`helm template`, yalnızca `helm test`, `helm rollback` ya da `helm uninstall` sırasında oluşturulan \
+               nesneleri de yazar. Prova bunları denetler ama uygulamaz. Senaryo bunlardan birini adıyla anıyorsa \
+               (`\"pod/web-test\"`) hepsi uygulanır.",
+              "`helm template` also prints the objects that only `helm test`, `helm rollback` or `helm uninstall` \
+               creates. Prova checks them but does not apply them. If a scenario names one of them \
+               (`\"pod/web-test\"`), all are applied.";
+    }
+    DEFINITIONS_ASSUMED = "P0221" {
+        "şu tanımların (CustomResourceDefinition) kümede bulunduğu varsayıldı: {names}",
+        "these CustomResourceDefinitions are assumed to exist: {names}";
+        page: "`--assume-crds`, dosyalarda tanımı olmayan her özel tür için bütün alanları kabul eden bir tanım \
+               ekler. Bu yüzden o nesnelerin alanları denetlenmez. Denetleyicileri de benzetilmez.",
+              "For each custom kind that the files do not define, `--assume-crds` adds a definition that accepts \
+               every field. So the fields of those objects are not checked. Their controllers are not simulated.";
+    }
+    GENERATED_NAME = "P0222" {
+        "`kubectl apply`, `generateName` kullanan nesneyi reddeder; {kind} burada `kubectl create` ile olduğu gibi oluşturuluyor: {name}",
+        "`kubectl apply` refuses `generateName`; the {kind} is created here as by `kubectl create`, with the name {name}";
+        help: "`kubectl apply` kullanacaksanız `metadata.name` yazın", "to use `kubectl apply`, set `metadata.name`";
+        page: "`kubectl apply` nesneyi adıyla arar; bu yüzden adı olmayan nesneyi uygulayamaz. `kubectl create` \
+               ile gönderilen nesnede API sunucusu öneke beş karakter ekler. Prova da öyle yapar.",
+              "`kubectl apply` looks an object up by its name, so it cannot apply one without a name. With \
+               `kubectl create`, the API server appends five characters to the prefix. Prova does the same.";
+    }
+    IMAGES_UNAVAILABLE = "P0223" {
+        "Prova'nın yerleşik bilgisine göre şu imajlar çekilemez (hiçbir imaj deposuna sorulmadı): {names}",
+        "by Prova's built-in knowledge these images cannot be pulled (no registry was contacted): {names}";
+        help: "düğümleriniz çekebiliyorsa: --set image-registry-public=false",
+              "if your nodes can pull them: --set image-registry-public=false";
+        page: "Prova imajların çekilebildiğini varsayar. Yalnızca adından anlaşılanlar bunun dışındadır: Docker \
+               Hub'dan kaldırılan sürümlü Bitnami etiketleri, eski biçimdeki imajlar, resmî imajların yanlış \
+               yazılmış adları ve `localhost` üzerindeki depolar.",
+              "Prova assumes that images can be pulled, except where the name shows otherwise: versioned Bitnami \
+               tags, which were withdrawn from Docker Hub, images in an obsolete format, misspelled official \
+               images, and registries on `localhost`.";
+    }
+}
+
+crate::texts! {
+    /// Messages about what a chart needs beyond plain Kubernetes.
+    pub enum ChartText {
+        ScalesPods {
+            tr: "{object}: bir iş yükünün kopya sayısını artırabilir; bunu yapacak denetleyici benzetilmiyor",
+            en: "{object}: the controller that would scale the workload up is not simulated",
+        },
+        CreatesNodes {
+            tr: "{object}: bekleyen podlar için düğüm ekleyebilecek denetleyici benzetilmiyor",
+            en: "{object}: the controller that could add nodes for the Pending pods is not simulated",
+        },
+        CreatesSecret {
+            tr: "{object}: podların beklediği Secret'ı oluşturacak denetleyici benzetilmiyor",
+            en: "{object}: the controller that would create the Secret that pods wait for is not simulated",
+        },
+        CreatesDependency {
+            tr: "{object}: başka nesneler, bunun benzetilmeyen denetleyicisinin oluşturacaklarını bekliyor",
+            en: "{object}: other objects wait for what its controller would create, which is not simulated",
+        },
+        UnavailableImage {
+            tr: "{object}: yeni podların imajı, Prova'nın yerleşik bilgisine göre herkese açık imaj deposundan çekilemez (P0223). Düğümleriniz çekebiliyorsa: --set image-registry-public=false",
+            en: "{object}: by Prova's built-in knowledge, the image of the new pods cannot be pulled from a public registry (P0223). If your nodes can pull it: --set image-registry-public=false",
+        },
+        JobSucceeds {
+            tr: "{object} tamamlanmış ya da hiçbir podu başarısız olmadan çalışıyor",
+            en: "{object} complete, or running with no failed pod",
+        },
+        AssumeCrds {
+            tr: "özel türlerin tanımlarını (CRD) kümede kurulu sayar",
+            en: "Assume that the definitions (CRDs) of custom kinds are installed",
+        },
+        FoldersLeftOut {
+            tr: "`kubectl apply -f` gibi Prova da alt klasörleri okumaz; şuralardaki bildirimler denenmedi: {names}.",
+            en: "As with `kubectl apply -f`, subfolders are not read; the manifests in {names} were not tested.",
+        },
+        NothingToApply {
+            tr: "{file} içinde uygulanacak nesne yok (`helm install` komutunun oluşturmadığı kancalar sayılmaz)",
+            en: "{file} has no object to apply (hooks that `helm install` does not create do not count)",
+        },
+        PodFails { tr: "yerleştiriliyor ama başarısız oluyor", en: "is scheduled, but fails" },
+        ScaledIndirectly {
+            tr: "onu {scaler}, benzetilmeyen bir denetleyici aracılığıyla ölçekliyor",
+            en: "{scaler} scales it through a controller that is not simulated",
+        },
+    }
+}

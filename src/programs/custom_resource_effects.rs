@@ -1,0 +1,146 @@
+//! Guesses what the controller of a custom resource would do, from the catalogue or else from the resource's
+//! kind and fields. No such controller is simulated.
+
+use serde::Deserialize;
+use serde_json::Value;
+
+use crate::api::{Kind, Object};
+use crate::catalog_lookup::Catalog;
+
+/// The endings of kinds that describe machines.
+const NODE_KINDS: [&str; 6] =
+    ["machinedeployment", "machinepool", "machineset", "nodeclaim", "nodegroup", "nodepool"];
+/// The endings of kinds that only configure other resources.
+const PASSIVE_KINDS: [&str; 2] = ["secretstore", "template"];
+const POD_COUNT_FIELDS: [&str; 5] =
+    ["instances", "members", "numberOfInstances", "replicaCount", "replicas"];
+const POD_FIELDS: [&str; 6] =
+    ["containers", "image", "imageName", "nodeSets", "podSpec", "podTemplate"];
+const SECRET_FIELDS: [&str; 2] = ["secretName", "writeConnectionSecretToRef"];
+
+/// What the controller of a custom resource probably does.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum CustomResourceEffect {
+    /// It creates pods or workloads.
+    CreatesPods,
+    /// It sets the replicas of a workload.
+    ScalesPods,
+    /// It adds nodes.
+    CreatesNodes,
+    /// It creates a Secret.
+    CreatesSecret,
+    /// It does none of these.
+    Nothing,
+}
+
+/// A row of an entry's `custom_resources`.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct CustomResourceRule {
+    group: String,
+    /// Empty for all kinds of the group.
+    #[serde(default)]
+    kinds: Vec<String>,
+    effect: CustomResourceEffect,
+    #[serde(default)]
+    name_at: Option<String>,
+    #[serde(default)]
+    minimum_at: Option<String>,
+}
+
+impl CustomResourceRule {
+    pub(crate) fn matches(&self, kind: Kind) -> bool {
+        self.group == kind.group()
+            && (self.kinds.is_empty() || self.kinds.iter().any(|name| name == kind.name()))
+    }
+}
+
+/// A custom resource whose controller probably creates or scales something.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct ActiveCustomResource<'o> {
+    /// The resource.
+    pub object: &'o Object,
+    /// Its `spec`.
+    pub spec: &'o Value,
+    /// What its controller does.
+    pub effect: CustomResourceEffect,
+    /// The possible names of the Secret that it creates or of the workload that it scales.
+    pub names: Vec<&'o str>,
+    /// The fewest replicas that it scales to, if known.
+    pub minimum: Option<u64>,
+}
+
+impl Catalog {
+    /// Describes `object`, if it is a custom resource that probably creates or scales something.
+    pub fn active_custom_resource<'o>(
+        &self,
+        object: &'o Object,
+    ) -> Option<ActiveCustomResource<'o>> {
+        let (Object::Stored(stored), Kind::Custom(_)) = (object, object.kind()) else {
+            return None;
+        };
+        let field = |path: &str| stored.at(&format!("/{}", path.replace('.', "/")));
+        let (rule, spec) =
+            (self.custom_resource_rule(stored.kind), field("spec").unwrap_or(&Value::Null));
+        let effect = rule.map_or_else(|| guess_effect(stored.kind, spec), |rule| rule.effect);
+        if effect == CustomResourceEffect::Nothing {
+            return None;
+        }
+        let resource_name = stored.metadata.name.as_str();
+        let target = spec.get("scaleTargetRef").map(|_| "spec.scaleTargetRef.name");
+        let names = match rule.and_then(|rule| rule.name_at.as_deref()).or(target) {
+            Some(path) => vec![field(path).and_then(Value::as_str).unwrap_or(resource_name)],
+            None => descendants(spec).filter_map(Value::as_str).chain([resource_name]).collect(),
+        };
+        let minimum = match rule.and_then(|rule| rule.minimum_at.as_deref()) {
+            Some(path) => field(path).map_or(Some(0), Value::as_u64),
+            None => spec["minReplicas"].as_u64(),
+        };
+        Some(ActiveCustomResource { object, spec, effect, names, minimum })
+    }
+}
+
+/// The general rule, for kinds that the catalogue does not list.
+fn guess_effect(kind: Kind, spec: &Value) -> CustomResourceEffect {
+    let name = kind.name().to_ascii_lowercase();
+    let ends_with_any = |endings: &[&str]| endings.iter().any(|ending| name.ends_with(ending));
+    if ends_with_any(&PASSIVE_KINDS) {
+        CustomResourceEffect::Nothing
+    } else if ends_with_any(&NODE_KINDS) {
+        CustomResourceEffect::CreatesNodes
+    } else if name.contains("secret") {
+        CustomResourceEffect::CreatesSecret
+    } else if spec.get("scaleTargetRef").is_some() {
+        CustomResourceEffect::ScalesPods
+    } else if descendants(spec).any(describes_pods) {
+        CustomResourceEffect::CreatesPods
+    } else if spec.get("minReplicas").is_some() {
+        CustomResourceEffect::ScalesPods
+    } else if SECRET_FIELDS.iter().any(|field| spec.get(field).is_some()) {
+        CustomResourceEffect::CreatesSecret
+    } else {
+        CustomResourceEffect::Nothing
+    }
+}
+
+fn describes_pods(value: &Value) -> bool {
+    let is_positive = |field: &&str| value[*field].as_u64().is_some_and(|count| count > 0);
+    POD_COUNT_FIELDS.iter().any(is_positive)
+        || value["instances"].is_array()
+        || POD_FIELDS.iter().any(|field| value.get(field).is_some())
+        || ["limits", "requests"].iter().any(|field| value["resources"].get(field).is_some())
+}
+
+/// A value and everything nested in it.
+fn descendants(root: &Value) -> impl Iterator<Item = &Value> {
+    let mut stack = vec![root];
+    std::iter::from_fn(move || {
+        let value = stack.pop()?;
+        stack.extend(value.as_object().into_iter().flat_map(|fields| fields.values()));
+        stack.extend(value.as_array().into_iter().flatten());
+        Some(value)
+    })
+}

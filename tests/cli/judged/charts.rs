@@ -1,0 +1,186 @@
+//! Verdicts about rendered charts: Helm hooks, custom resources, and causes that the output must name.
+
+use crate::{MANIFEST, dir_with_file, process_exit_code, prova, stderr_text, stdout_text};
+
+const RUN: &str = "run --lang en --until 90s --nodes 1 --set system-pods=false";
+const SERVICE: &str = "{apiVersion: v1, kind: Service, metadata: {name: db}, spec: {selector: {app: db}, ports: [{port: 80}]}}";
+
+/// Writes the documents to `a.yaml` in the folder of `test`, and asserts the exit code and a part of the output.
+#[track_caller]
+fn assert_run(test: &str, documents: &[&str], args: &str, (exit, part): (i32, &str)) -> String {
+    let dir = dir_with_file(test, "a.yaml", &format!("---\n{}\n", documents.join("\n---\n")));
+    let output = prova(&RUN.split(' ').chain(args.split(' ')).collect::<Vec<_>>(), &dir);
+    let text = stdout_text(&output) + &stderr_text(&output);
+    assert!(
+        process_exit_code(&output) == exit && text.contains(part),
+        "not {exit}, `{part}`:\n{text}"
+    );
+    text
+}
+
+fn custom(group: &str, kind: &str, spec: &str) -> String {
+    format!("{{apiVersion: {group}/v1, kind: {kind}, metadata: {{name: db}}, spec: {{{spec}}}}}")
+}
+
+fn web_with(fields: &str) -> String {
+    MANIFEST.replace("image: \"nginx:1\"", &format!("image: \"shop/web:1\", {fields}"))
+}
+
+fn failing_hook(events: &str) -> String {
+    format!(
+        "{{apiVersion: v1, kind: Pod, metadata: {{name: check, annotations: {{helm.sh/hook: '{events}'}}}}, \
+         spec: {{restartPolicy: Never, containers: [{{name: a, image: busybox, command: ['false']}}]}}}}"
+    )
+}
+
+#[test]
+fn only_hooks_that_an_installation_skips_are_left_out() {
+    let (test, hook) = ("charts-hooks", failing_hook("test"));
+    assert_run(test, &[MANIFEST, &hook], "a.yaml", (0, "left out: pod/check (test hook)"));
+    assert_run(
+        test,
+        &[MANIFEST, &failing_hook("test-success, pre-delete")],
+        "a.yaml",
+        (0, "P0220"),
+    );
+    assert_run(test, &[MANIFEST, &failing_hook("test,post-install")], "a.yaml", (1, "pod/check"));
+    assert_run(test, &[&hook], "a.yaml", (1, "pod/check"));
+    dir_with_file(
+        test,
+        "a.ron",
+        r#"(title: "a", apply: ["a.yaml"], expect: [settles(that: exists("pod/check"))])"#,
+    );
+    assert_run(test, &[MANIFEST, &hook], "a.ron", (0, "pod/check exists"));
+}
+
+#[test]
+fn custom_kind_is_refused_unless_its_definition_is_assumed() {
+    let (test, route) =
+        ("charts-definitions", custom("example.com", "Route", "resources: [a], template: b"));
+    let older = route.replace("/v1", "/v1beta1").replace("db", "old");
+    let text = assert_run(test, &[MANIFEST, SERVICE, &route], "a.yaml", (1, "--assume-crds"));
+    assert!(text.lines().nth(3).unwrap().contains("a bare cluster refuses"), "{text}");
+    assert_run(
+        test,
+        &[MANIFEST, &route, &older],
+        "a.yaml --assume-crds",
+        (0, "assumed to exist: routes.example.com"),
+    );
+}
+
+#[test]
+fn custom_resource_is_inconclusive_only_where_its_controller_matters() {
+    let secret = |name: &str| web_with(&format!("envFrom: [{{secretRef: {{name: {name}}}}}]"));
+    let scaler = |min: u32| {
+        custom(
+            "keda.sh",
+            "ScaledObject",
+            &format!("scaleTargetRef: {{name: web}}, minReplicaCount: {min}"),
+        )
+    };
+    let database = custom("example.com", "Database", "instances: 3");
+    let external = custom("external-secrets.io", "ExternalSecret", "target: {name: keys}");
+    let pool = custom("example.com", "NodePool", "replicas: 3");
+    for (resource, other, expected) in [
+        (&database, SERVICE, (7, "Database/default/db: the controller that would create its pods")),
+        (&database, secret("db-app").as_str(), (7, "other objects wait")),
+        (&database, secret("keys").as_str(), (1, "secret \"keys\" not found")),
+        (&scaler(3), MANIFEST, (7, "ScaledObject/default/db")),
+        (&scaler(2), MANIFEST, (0, "1/1")),
+        (&external, secret("keys").as_str(), (7, "would create the Secret")),
+        (&external, secret("db").as_str(), (1, "secret \"db\" not found")),
+        (
+            &custom("example.com", "VaultSecret", "to: {name: keys}"),
+            secret("keys").as_str(),
+            (7, "VaultSecret/default/db"),
+        ),
+        (&pool, web_with("resources: {requests: {cpu: 90}}").as_str(), (7, "could add nodes")),
+        (&pool, secret("keys").as_str(), (1, "secret \"keys\" not found")),
+    ] {
+        assert_run("charts-effects", &[resource, other], "a.yaml --assume-crds", expected);
+    }
+}
+
+#[test]
+fn catalog_entry_overrides_the_rule_for_custom_resources() {
+    let entry = r#"(custom_resources: [(group: "example.com", effect: nothing),
+        (group: "example.com", kinds: ["Queue"], effect: creates_pods)])"#;
+    dir_with_file("charts-table/entries", "a.ron", entry);
+    let args = "a.yaml --assume-crds --catalog entries";
+    assert_run(
+        "charts-table",
+        &[&custom("example.com", "Queue", "")],
+        args,
+        (7, "Queue/default/db"),
+    );
+    assert_run(
+        "charts-table",
+        &[MANIFEST, &custom("example.com", "Topic", "replicas: 3")],
+        args,
+        (0, "1/1"),
+    );
+}
+
+#[test]
+fn program_outside_the_system_directories_is_not_a_standard_utility() {
+    let test = "charts-utility";
+    assert_run(test, &[&web_with("command: [/srv/bin/sort]")], "a.yaml", (0, "1/1"));
+    assert_run(test, &[&web_with("command: [/usr/bin/sort]")], "a.yaml", (1, "Completed, 0"));
+    let scratch = web_with("command: [/whoami]").replace("shop/web", "traefik/whoami");
+    assert_run(test, &[&scratch], "a.yaml", (0, "1/1"));
+}
+
+#[test]
+fn generated_name_is_explained_and_its_job_is_judged() {
+    let job = "{apiVersion: batch/v1, kind: Job, metadata: {generateName: seed-}, spec: {template: {spec: \
+               {restartPolicy: Never, containers: [{name: a, image: busybox, command: ['true']}]}}}}";
+    let text = assert_run(
+        "charts-name",
+        &[job, job],
+        "a.yaml",
+        (0, "job/seed-00002 complete, or running"),
+    );
+    assert!(text.contains("`kubectl apply` refuses `generateName`"), "{text}");
+}
+
+#[test]
+fn failure_names_the_probe_the_volume_or_the_built_in_knowledge() {
+    let test = "charts-causes";
+    dir_with_file(
+        test,
+        "a.ron",
+        r#"(title: "a", cluster: (images: {"shop/web": (start: "80s", ready: "80s")}), apply: ["a.yaml"])"#,
+    );
+    let probes =
+        web_with("readinessProbe: {tcpSocket: {port: 80}}, livenessProbe: {tcpSocket: {port: 80}}");
+    let text =
+        assert_run(test, &[&probes], "a.ron", (1, "Killing: Container web failed liveness probe"));
+    assert!(text.split_once("Verdict").unwrap().1.contains("failed liveness probe"), "{text}");
+    let claim = "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data}, spec: {volumeName: disk, \
+                 storageClassName: slow, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}";
+    let user = format!(
+        "{MANIFEST}      volumes: [{{name: a, persistentVolumeClaim: {{claimName: data}}}}]"
+    );
+    assert_run(
+        test,
+        &[claim, &user],
+        "a.yaml",
+        (1, r#"volumeName "disk" NotFound, storageClassName "slow""#),
+    );
+    assert_run(
+        test,
+        &[&MANIFEST.replace("nginx:1", "bitnami/nginx:1.2")],
+        "a.yaml",
+        (1, "built-in knowledge"),
+    );
+}
+
+#[test]
+fn subfolders_that_were_not_read_are_named() {
+    dir_with_file("charts-folders/more/deep", "b.yaml", MANIFEST);
+    assert_run("charts-folders", &[MANIFEST], ". -q", (0, "more/deep were not tested"));
+    assert!(
+        !assert_run("charts-folders", &[MANIFEST], ". more/deep", (0, "1/1"))
+            .contains("not tested")
+    );
+}
