@@ -19,10 +19,13 @@ pub(super) const NAME: &str = "run";
 ///
 /// With `is_authored`, the steps and image models are the exercise's. A correct solution may make them
 /// redundant, for example by already having the replicas to which a step scales.
-pub(super) fn find_in_verdict(run: &Run, report: &RunReport, is_authored: bool, lang: Lang) -> Option<String> {
-    let is_redundant = |cause: &VerdictCause| {
-        matches!(cause, VerdictCause::Untested(found) if ["no-effect", "unused-model"].contains(&found.code))
-    };
+pub(super) fn find_in_verdict(
+    run: &Run,
+    report: &RunReport,
+    is_authored: bool,
+    lang: Lang,
+) -> Option<String> {
+    let is_redundant = |cause: &VerdictCause| matches!(cause, VerdictCause::Untested(found) if ["no-effect", "unused-model"].contains(&found.code));
     // Expectations come first among the reasons.
     let mut causes = report.verdict.reasons.iter().map(|reason| &reason.cause);
     let cause = causes.find(|cause| !(is_authored && is_redundant(cause)))?;
@@ -59,10 +62,19 @@ pub(super) fn find_in_objects(
         let is_given = |new: &Caveat| {
             given.iter().any(|old| (&old.object, &old.field) == (&new.object, &new.field))
         };
+        // The exercise vouches for the storage behind its own volumes, also once they come into use.
+        let is_given_storage = |new: &Caveat| {
+            let subject = new.subject();
+            let is_subject = |old: &ObjectFields| {
+                old.kind == subject.kind && old.key.name == subject.name.as_str()
+            };
+            new.turn == CaveatKind::Asks && before.iter().any(is_subject)
+        };
         let objects: Vec<&Object> = submitted().map(|object| &object.source).collect();
         let mut caveats = find_object_caveats(catalog, &objects).into_iter();
-        let caveat =
-            caveats.find(|caveat| caveat.turn != CaveatKind::Brings && !is_given(caveat))?;
+        let caveat = caveats.find(|caveat| {
+            caveat.turn != CaveatKind::Brings && !is_given_storage(caveat) && !is_given(caveat)
+        })?;
         Some(describe_caveat(&caveat, lang))
     };
     let unhealthy_addition = || {
