@@ -1,37 +1,56 @@
 //! Starts a new timeline branch when the user performs an action after rewinding. A write from an API client
-//! has the same effect.
+//! has the same effect. Also looks ahead for the answer to the action.
 
 use crate::api::Str;
 use crate::cluster::Cluster;
 use crate::kernel::{Event, NoteDetailLevel, NoteRecord, Observer, Sim, Span};
+use crate::scenario::steps::Action;
 use crate::wire::{Msg, Note};
 
 use super::action_journal::UserAction;
+use super::run::Run;
 use super::timeline::Timeline;
 
 /// How far a copy of the simulation runs to learn the answer to a command.
 const LOOKAHEAD: Span = Span::secs(1);
 
-/// The errors of the commands that end while it observes.
-struct CommandErrors(Vec<Str>);
+/// The commands that end while it observes, each with its error if it failed.
+struct EndedCommands(Vec<(Str, Option<Str>)>);
 
-impl Observer<Cluster> for CommandErrors {
+impl Observer<Cluster> for EndedCommands {
     fn before(&mut self, _event: &Event<Msg>) {}
 
     fn after(&mut self, _world: &Cluster, notes: &mut Vec<NoteRecord<Note>>) {
         for record in notes.drain(..) {
-            if let Note::Kubectl { outcome: Some(Err(error)), .. } = record.note {
-                self.0.push(error);
+            if let Note::Kubectl { command, outcome: Some(outcome) } = record.note {
+                self.0.push((command, outcome.err()));
             }
         }
     }
 }
 
-fn upcoming_errors(mut sim: Sim<Cluster>) -> Vec<Str> {
-    let (end, mut errors) = (sim.now() + LOOKAHEAD, CommandErrors(Vec::new()));
+fn upcoming_answers(mut sim: Sim<Cluster>) -> Vec<(Str, Option<Str>)> {
+    let (end, mut ended) = (sim.now() + LOOKAHEAD, EndedCommands(Vec::new()));
     sim.observe(NoteDetailLevel::Brief);
-    while sim.next_at().is_some_and(|at| at <= end) && sim.step(&mut errors) {}
-    errors.0
+    while sim.next_at().is_some_and(|at| at <= end) && sim.step(&mut ended) {}
+    ended.0
+}
+
+/// The error of the command that `run` has just begun and `before` has not.
+fn command_error(run: &Run, before: Sim<Cluster>) -> Option<Str> {
+    let mut answers = upcoming_answers(run.sim().clone());
+    for (earlier, _) in upcoming_answers(before) {
+        if let Some(index) = answers.iter().position(|(command, _)| *command == earlier) {
+            answers.remove(index);
+        }
+    }
+    answers.into_iter().find_map(|(_, error)| error)
+}
+
+/// The error of the request that is the last user action.
+fn request_error(mut run: Run) -> Option<Str> {
+    run.play_on(LOOKAHEAD);
+    run.response_for(run.actions().len().checked_sub(1)?)?.error().map(Into::into)
 }
 
 impl Timeline {
@@ -43,11 +62,10 @@ impl Timeline {
         action: UserAction,
     ) -> (Option<Timeline>, Option<Str>) {
         let before = self.run().sim().clone();
+        let is_request = matches!(action.action, Action::Request(_));
         let left = self.act_on_new_branch(action);
-        let mut errors = upcoming_errors(self.run().sim().clone());
-        // Earlier commands may still be waiting for their own errors.
-        let is_rejected = !errors.is_empty() && errors.len() > upcoming_errors(before).len();
-        (left, errors.pop().filter(|_| is_rejected))
+        let run = self.run();
+        (left, if is_request { request_error(run.clone()) } else { command_error(run, before) })
     }
 
     /// Performs an action and drops the user actions after the cursor. Returns the previous timeline if any

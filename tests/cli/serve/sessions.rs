@@ -32,6 +32,9 @@ fn killed_server_resumes_with_the_same_digest_and_without_its_manifests() {
         write(name);
         server.run_clock_command(&["do", step]);
     }
+    // The first policy starts watches that a replay must not start earlier.
+    let policy = "{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: n}, spec: {podSelector: {}}}";
+    server.run_clock_command(&["do", &format!("apply(inline({policy:?}))")]);
     server.run_clock_command(&["goto", "15s"]);
     server.create_config_map("left", "1");
     server.run_clock_command(&["goto", "12s"]);
@@ -104,6 +107,7 @@ fn resume_refuses_what_is_no_session_or_would_change_its_past() {
 fn clock_do_shows_the_answer_of_a_command_and_fails_with_it() {
     let server = ServerProcess::start(empty_dir("serve-answers"), &["--paused"]);
     for (step, part) in [
+        (r#"request("DELETE", "/api/v1/namespaces/default/pods/gone")"#, "\"gone\" not found"),
         (r#"kubectl("get pod nobody")"#, "\"nobody\" not found"),
         (r#"kubectl("wait node/n1 --for=condition=DiskPressure --timeout=2s")"#, "timed out"),
         (
