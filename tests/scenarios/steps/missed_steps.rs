@@ -54,7 +54,6 @@ fn steps<'a>(actions: impl IntoIterator<Item = &'a str>) -> String {
 const EMPTY_STEPS: &str = r#"hang("pod/cart") => mean `deployment/cart`
 container_crash("pod/catr-*") => mean `pod/cart-*`
 delete("pod/catr-*") => mean `pod/cart-*`
-crash(host_of("pod/catr-*")) => mean `pod/cart-*`
 write(of: "deployment/cart", path: "/a", text: "b", container: "mian") => mean `main`
 fill_disk(of: "deployment/cart", by: "1Mi", volume: "cahce") => mean `cache`
 not_ready("deployment/cart") => no readinessProbe
@@ -63,13 +62,13 @@ hang(of: "deployment/cart", for: "0s") => `for` is zero
 memory_leak(of: "deployment/cart", by: "0") => `by` is zero
 recover(node("n1")) => no fault to end
 resume(node("n1")) => no fault to end
+crash(host_of("pod/catr-*")) => mean `pod/cart-*`
 heal() => no fault to end
 untaint(node: "n1", key: "gpu") => no taint
 uncordon("n1") => changed nothing
 scale("deployment/cart", 1) => changed nothing
 set_image("deployment/cart", "store/cart:1") => changed nothing
 apply("m.yaml") => changed nothing
-rollback("deployment/cart") => found no target
 image_pull_failure("store/catr") => mean `store/cart`
 image_pull_failure("store/cart") => no pod was started
 set_metric("queue", 5) => no HorizontalPodAutoscaler
@@ -111,7 +110,7 @@ fn steps_with_an_effect_pass() {
         "recover(scheduler(1))",
     ];
     let verdict = verdict(&format!("{}, {EXPECT}", steps(actions)));
-    assert_eq!((&verdict.reasons, &verdict.remarks), (&vec![], &vec![]));
+    assert_eq!(verdict.reasons, []);
 }
 
 #[test]
@@ -150,6 +149,14 @@ fn expected_absence_passes_and_a_failure_stays_a_failure() {
 }
 
 #[test]
+fn refused_and_skipped_rollbacks_are_remarks() {
+    let rollbacks =
+        steps([r#"rollback("deployment/cart", 9)"#, r#"rollback("deployment/cart", 1)"#]);
+    let verdict = verdict(&format!("{rollbacks}, {EXPECT}"));
+    assert_eq!((verdict.status, verdict.remarks.len()), (VerdictStatus::Passed, 2));
+}
+
+#[test]
 fn misspelt_image_model_is_located() {
     let text = source(r#"cluster: (images: {"store/catr": (exit_code: 1), "store/cart": ()})"#);
     let verdict = judge(&text, &Overrides::default());
@@ -166,7 +173,11 @@ fn tagged_steps_and_user_actions_may_miss() {
     let in_note = format!(r#"steps: [(at: "20s", do: {words}, note: "[may miss]")]"#);
     let in_notes = format!(r#"notes: "[may miss]", {}"#, steps([words]));
     for fields in [in_note, in_notes] {
-        assert_eq!(verdict(&fields).status, VerdictStatus::Passed, "{fields}");
+        assert_eq!(
+            verdict(&format!("{fields}, {EXPECT}")).status,
+            VerdictStatus::Passed,
+            "{fields}"
+        );
     }
     let (text, overrides) = (source(EXPECT), Overrides::default());
     let mut timeline =

@@ -13,14 +13,17 @@ use prova::scenario::{Overrides, load};
 
 use crate::common::{RepositoryFiles, load_builtin_plan, scenario_names};
 
-/// The steps without a name that must refer to something. A user, a group and a key in etcd are free.
-const WITHOUT_NAMES: [&str; 6] = [
+/// The steps without a name that must refer to something. A user, a group and a key in etcd are free, and
+/// the built-in message faults apply to all members.
+const WITHOUT_NAMES: [&str; 8] = [
     "use_context",
     "renew_certificates",
     "authorization_webhook",
     "etcdctl",
     "etcd_load",
     "election_trial",
+    "duplicate_messages",
+    "reorder_messages",
 ];
 
 /// The free names in other steps, which the step itself introduces: a step's keyword (empty for any), and the
@@ -31,7 +34,7 @@ const FREE_FROM: [(&str, &str); 10] = [
     ("create_token", "audience:"),
     ("encryption_config", "providers:"),
     ("kubectl", "\"create "),
-    ("request", "body:"),
+    ("request", "content_type:"),
     ("resize", "{"),
     ("set_image", ","),
     ("taint", "key:"),
@@ -45,6 +48,7 @@ fn name_offsets(word: &str, source: &str) -> Vec<usize> {
         &source[..free.filter_map(|(_, text)| source.find(text)).min().unwrap_or(source.len())];
     let mut offsets: Vec<usize> =
         source.match_indices("etcd(").map(|(at, text)| at + text.len()).collect();
+    offsets.extend(source.find("scheduler(").map(|at| at + "scheduler(".len()));
     offsets.extend(source.find("leader(etcd").map(|at| at + "leader(etcd".len()));
     let quotes: Vec<usize> = source.match_indices('"').map(|(at, _)| at).collect();
     for pair in quotes.chunks_exact(2) {

@@ -21,7 +21,7 @@ use super::{ExecutedStep, Miss, MissReason, StepFindings, in_step, may_miss, spe
 const MAX_ERROR_CHARS: usize = 300;
 
 /// The errors of kubectl and the API server for a name or selector that matches nothing.
-const NOT_FOUND: [&str; 11] = [
+const NOT_FOUND: [&str; 9] = [
     "\" not found",
     "(NotFound)",
     "could not find the requested resource",
@@ -31,8 +31,6 @@ const NOT_FOUND: [&str; 11] = [
     "No resources found",
     "unable to find container",
     "is not valid for pod",
-    "unable to find specified revision",
-    "no rollout history found",
 ];
 
 /// Refusals that may quote one of the errors above, such as a missing ServiceAccount.
@@ -199,10 +197,15 @@ impl<'r> CommandLog<'r> {
         let Some((command, reason)) = problem else {
             let is_empty =
                 |command| self.has_changed_nothing(command, step) && !self.is_expected(command);
-            return commands()
+            let mut miss = commands()
                 .next()
                 .filter(|_| commands().all(is_empty))
                 .map(|first| first.miss(MissReason::Unchanged));
+            // kubectl declines a rollback to the current template, which counts as a refusal.
+            let declined =
+                miss.take_if(|_| commands().all(|command| command.verb() == ["rollout", "undo"]));
+            remarks.extend(declined.map(|miss| miss.to_finding(Some(step))));
+            return miss;
         };
         // Without expectations the error has already failed the run.
         if is_bare && command.error().is_some() && !is_request {

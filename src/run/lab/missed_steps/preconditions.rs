@@ -64,6 +64,8 @@ impl Preconditions<'_> {
 
     fn check(&self, action: &Action) -> Checked {
         match action {
+            // Its end restarts the target, even if that was already down.
+            Action::Crash(step) if step.lasting.is_some() => self.exist([&step.target]),
             Action::Crash(step) => self.not_crashed(&step.target.value),
             Action::StopMember(step) => self.not_crashed(&step.target.value),
             Action::ShutDown(step) => self.not_crashed(&FaultTarget::Node(step.node.clone())),
@@ -166,6 +168,13 @@ impl Preconditions<'_> {
         state: ActorState,
     ) -> Checked {
         self.exist([target])?;
+        // A removed etcd member counts as running, yet `recover` makes it try to join again.
+        let slots = self.cx.processes(&target.value);
+        if state == ActorState::Crashed
+            && slots.iter().any(|slot| self.cx.world().is_shut_out(*slot))
+        {
+            return Ok(());
+        }
         let checked = self.in_state(&target.value, &[state]);
         if target.value.is_late() {
             // It may now resolve to another process than the one that the fault hit.
