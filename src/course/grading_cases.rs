@@ -155,6 +155,12 @@ impl GradingRun<'_> {
         if self.case.is_some_and(|case| !case.edits.is_empty()) {
             self.apply_edits(exercise, &mut plan)?;
         }
+        if self.case.is_some_and(|case| !case.steps.is_empty()) {
+            // The case's steps may take away the targets of the scenario's own. A step without a span may miss.
+            for step in &mut plan.steps {
+                step.action.span = crate::scenario::source::Span::default();
+            }
+        }
         plan.steps.extend(self.steps(exercise, origin)?);
         plan.steps.sort_by_key(|step| step.at);
         let timed = |(_, check): (usize, &CheckLine)| {
