@@ -20,6 +20,7 @@ use std::ops::RangeInclusive;
 
 use crate::kernel::{EventId, SimTime};
 use crate::observe::Observation;
+use crate::scenario::expect::Expectation;
 use crate::scenario::plan::{Plan, PlannedStep};
 use crate::scenario::source::Span;
 use crate::scenario::steps::Action;
@@ -113,7 +114,12 @@ impl StepFindings {
                 plan.steps.iter().find(|step| step.at > run.now() && !may_miss(step))
             {
                 let end = run.now().since(SimTime::ZERO);
-                findings.add(&Miss::new(MissReason::AfterTheEnd, end), step, plan);
+                let list = if depends_on_later_steps(plan) {
+                    &mut findings.reasons
+                } else {
+                    &mut findings.remarks
+                };
+                list.push(Miss::new(MissReason::AfterTheEnd, end).to_finding(Some(step)));
             }
             findings.reasons.extend(unused_names::find_unused_models(plan, observation));
         }
@@ -148,6 +154,13 @@ fn remaining_miss(
         return Some(Miss::new(MissReason::AtTheEnd, ""));
     }
     unused_names::find_unused_in_step(step, run, observation)
+}
+
+/// Once `eventually` or `before` has held, no later step can change that.
+fn depends_on_later_steps(plan: &Plan) -> bool {
+    let mut all = plan.expect.iter().map(|expectation| &expectation.value);
+    plan.is_bare
+        || !all.all(|kind| matches!(kind, Expectation::Eventually(_) | Expectation::Before(_)))
 }
 
 fn all_steps_may_miss(plan: &Plan) -> bool {

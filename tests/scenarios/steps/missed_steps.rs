@@ -120,7 +120,10 @@ fn fault_needs_a_running_target_and_time_to_act() {
     assert_eq!(codes(&verdict(&hang_at("5s"))), ["no-target"]);
     assert_eq!(codes(&verdict(&hang_at("25s"))), ["too-late"]);
     let shortened = Overrides { until: Some("18s".into()), ..Overrides::default() };
-    assert_eq!(codes(&judge(&source(&hang_at("20s")), &shortened)), ["too-late"]);
+    let cut_off = source(&hang_at("20s"));
+    assert_eq!(codes(&judge(&cut_off.replace(EXPECT, ""), &shortened)), ["too-late"]);
+    let already_held = judge(&cut_off, &shortened);
+    assert_eq!((already_held.status, already_held.remarks.len()), (VerdictStatus::Passed, 1));
     let crash = r#"crash(host_of("deployment/cart"))"#;
     let on_dead_node = steps([crash, crash, r#"hang("deployment/cart")"#]);
     assert_eq!(codes(&verdict(&format!("{on_dead_node}, {EXPECT}"))), ["no-effect", "no-target"]);
