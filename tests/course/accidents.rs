@@ -40,7 +40,7 @@ fn catalog_skips_hidden_files() {
 #[test]
 fn etcdctl_operands_of_the_first_release_load_with_a_warning() {
     let dir = test_dir("old-etcdctl");
-    for (line, expected) in [("get it's --prefix", 0), ("del -w", 0), ("put k v --nonsense", 3)] {
+    for (line, expected) in [("get 'tis --prefix", 0), ("del -w", 0), ("put k v --nonsense", 3)] {
         let step = format!(r#"(at: "6s", do: etcdctl("{line}"))"#);
         write_file(&dir, "a.ron", &format!(r#"(title: "t", until: "7s", steps: [{step}])"#));
         let (code, output) = run_prova("check a.ron", &[], &dir);

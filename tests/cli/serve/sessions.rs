@@ -33,7 +33,7 @@ fn killed_server_resumes_with_the_same_digest_and_without_its_manifests() {
         server.run_clock_command(&["do", step]);
     }
     // The first policy starts watches that a replay must not start earlier.
-    let policy = "{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: n}, spec: {podSelector: {}}}";
+    let policy = "{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: p}, spec: {podSelector: {}}}";
     server.run_clock_command(&["do", &format!("apply(inline({policy:?}))")]);
     server.run_clock_command(&["goto", "15s"]);
     server.create_config_map("left", "1");
