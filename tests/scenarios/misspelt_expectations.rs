@@ -57,9 +57,9 @@ const EXCEPTIONS: [&str; 11] = [
     "exists of",
 ];
 
-/// Expectations for `first-pod`, with the calls that no built-in scenario has.
-const EXTRA: [&str; 2] =
-    [r#"always(that: holds("election-safety"))"#, r#"eventually(that: available("node/n*"))"#];
+/// Expectations for `stale-read`, with the calls that no built-in scenario has.
+const EXTRA: [&str; 3] =
+    [r#"always(that: linearizable("/registry/configmaps/default/fiyat"))"#, r#"always(that: holds("election-safety"))"#, r#"eventually(that: available("node/n*"))"#];
 
 /// A built-in scenario with one more expectation at the top of its list.
 struct WithExpectation<'a>(&'a str, &'a str);
@@ -140,7 +140,7 @@ fn mutants(signature: &[&str], expectation: &str, start: usize, seed: usize) -> 
 #[test]
 fn no_expectation_passes_with_a_misspelt_name() {
     let seed: usize = std::env::var("PROVA_SEED").map_or(1, |seed| seed.parse().expect("a number"));
-    let mut written = EXTRA.map(|text| ("first-pod".to_owned(), text.to_owned())).to_vec();
+    let mut written = EXTRA.map(|text| ("stale-read".to_owned(), text.to_owned())).to_vec();
     for name in common::scenario_names() {
         let text = RepositoryFiles.read(&format!("scenarios/{name}.ron")).expect("a scenario");
         for expectation in &common::load_builtin_plan(&name).expect {
