@@ -58,8 +58,11 @@ const EXCEPTIONS: [&str; 11] = [
 ];
 
 /// Expectations for `stale-read`, with the calls that no built-in scenario has.
-const EXTRA: [&str; 3] =
-    [r#"always(that: linearizable("/registry/configmaps/default/fiyat"))"#, r#"always(that: holds("election-safety"))"#, r#"eventually(that: available("node/n*"))"#];
+const EXTRA: [&str; 3] = [
+    r#"always(that: linearizable("/registry/configmaps/default/fiyat"))"#,
+    r#"always(that: holds("election-safety"))"#,
+    r#"eventually(that: available("node/n*"))"#,
+];
 
 /// A built-in scenario with one more expectation at the top of its list.
 struct WithExpectation<'a>(&'a str, &'a str);
