@@ -142,7 +142,7 @@ fn every_predicate_accepts_name_patterns() {
         eventually(that: condition(of: "node/n*", kind: "Ready", is: True)),
         eventually(that: rolled_out("daemonset/kube-system/kube-*")),
         eventually(that: ready("deployment/kube-system/core*")),
-        never(that: field(of: "node/n*", path: "metadata.name", is: "n1"), from: "10s")"#;
+        never(that: field(of: "node/n*", path: "spec.unschedulable", is: true), from: "10s")"#;
     let (exit, text) = run("verdict-patterns", "s.ron", &scenario("", expect), &[]);
     assert_eq!(exit, PASSED, "{text}");
 }
