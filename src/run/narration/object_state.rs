@@ -249,13 +249,15 @@ pub(super) fn failed_probe<'m>(pod: &Pod, model: &'m CommittedState) -> Option<&
         pod.status.init_container_statuses.iter().chain(&pod.status.container_statuses);
     statuses.find_map(|status| {
         let last_run = status.last_state.terminated.as_ref()?;
+        // The kubelet throttles a pod's Events, so an older one counts if a signal could have ended this run too.
+        let may_be_killed = [0, 137, 143].contains(&last_run.exit_code) && last_run.reason != "OOMKilled";
         let prefix = format!("Container {} failed ", status.name);
         let mut events =
             model.in_namespace(Kind::Event, &pod.metadata.namespace).filter_map(Event::of);
         let kill = events.find(|event| {
             event.involved_object.uid == pod.metadata.uid
                 && event.message.starts_with(prefix.as_str())
-                && event.last_timestamp >= Some(last_run.started_at)
+                && (may_be_killed || event.last_timestamp >= Some(last_run.started_at))
         });
         kill.map(|event| event.message.as_str())
     })

@@ -2,7 +2,7 @@
 
 use crate::{MANIFEST, dir_with_file, process_exit_code, prova, stderr_text, stdout_text};
 
-const RUN: &str = "run --lang en --until 90s --nodes 1 --set system-pods=false";
+const RUN: &str = "run --lang en --until 5m --nodes 1 --set system-pods=false";
 const SERVICE: &str = "{apiVersion: v1, kind: Service, metadata: {name: db}, spec: {selector: {app: db}, ports: [{port: 80}]}}";
 
 /// Writes the documents to `a.yaml` in the folder of `test`, and asserts the exit code and a part of the output.
@@ -149,7 +149,7 @@ fn failure_names_the_probe_the_volume_or_the_built_in_knowledge() {
     dir_with_file(
         test,
         "a.ron",
-        r#"(title: "a", cluster: (images: {"shop/web": (start: "80s", ready: "80s")}), apply: ["a.yaml"])"#,
+        r#"(title: "a", cluster: (images: {"shop/web": (start: "9m", ready: "9m")}), apply: ["a.yaml"])"#,
     );
     let probes =
         web_with("readinessProbe: {tcpSocket: {port: 80}}, livenessProbe: {tcpSocket: {port: 80}}");

@@ -50,6 +50,7 @@ const SIMULATED_UNTYPED_FIELDS: &[&str] = &[
     "[].appProtocol",
     "[].stdin",
     "[].tty",
+    "[].workingDir",
     "automountServiceAccountToken",
     "description",
     "immutable",
