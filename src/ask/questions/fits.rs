@@ -250,19 +250,12 @@ impl FitExperiment {
             };
             let (text, cause) =
                 describe_failed_pod(trial, workload, lang).unwrap_or((text, shortage.text.clone()));
-            outcome.rows.push(workload_row(
-                trial,
-                workload,
-                WorkloadImpact::Degraded,
-                format!("{text}: {cause}"),
-            ));
+            let detail = format!("{text}: {cause}");
+            outcome.rows.push(workload_row(trial, workload, WorkloadImpact::Degraded, detail));
             let subject = (shortage.since.unwrap_or(trial.start), workload.name());
             outcome.record_failure(trial, subject, text, cause);
-            planner.add_shortage(
-                trial,
-                (&workload.owner, &shortage),
-                desired.saturating_sub(placed).max(1),
-            );
+            let missing = desired.saturating_sub(placed).max(1);
+            planner.add_shortage(trial, (&workload.owner, &shortage), missing);
         }
         let others = trial
             .survey

@@ -250,7 +250,8 @@ pub(super) fn failed_probe<'m>(pod: &Pod, model: &'m CommittedState) -> Option<&
     statuses.find_map(|status| {
         let last_run = status.last_state.terminated.as_ref()?;
         // The kubelet throttles a pod's Events, so an older one counts if a signal could have ended this run too.
-        let may_be_killed = [0, 137, 143].contains(&last_run.exit_code) && last_run.reason != "OOMKilled";
+        let may_be_killed =
+            [0, 137, 143].contains(&last_run.exit_code) && last_run.reason != "OOMKilled";
         let prefix = format!("Container {} failed ", status.name);
         let mut events =
             model.in_namespace(Kind::Event, &pod.metadata.namespace).filter_map(Event::of);
