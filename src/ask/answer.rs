@@ -2,17 +2,18 @@
 
 use crate::lab::{VerdictStatus, each};
 use crate::texts::Lang;
-use crate::texts::ask::{AnswerNoteText, AssumptionText, RemedyText};
+use crate::texts::ask::{AnswerNoteText, RemedyText};
 
+pub use super::assumptions::AnswerAssumption;
+use super::assumptions::mark_irrelevant_assumptions;
 use super::outcome::{ExperimentOutcome, OutcomeMetric};
-use super::remedy::{ProposedRemedy, merge_changes};
+use super::remedy::search::search_remedy;
+use super::remedy::{ProposedRemedy, SuggestedChange};
 use super::script::ScenarioScript;
 use super::study::{AskError, AskProgress, ClusterDumpStudy};
+use super::survey::SurveyedWorkload;
 use super::trial::{AskTrial, MAX_WAIT, QUIET_PERIOD};
 use super::{format_duration, localize};
-
-/// The maximum number of sets of changes to try when searching for a fix for one failed experiment.
-const MAX_TRIALS: usize = 5;
 
 /// An operation on the cluster whose outcome answers a question.
 pub(super) trait Experiment: Sync {
@@ -32,33 +33,6 @@ pub(super) trait Experiment: Sync {
     fn assumptions(&self, study: &ClusterDumpStudy) -> Vec<AnswerAssumption>;
 }
 
-/// An assumption and the command-line flag that overrides it.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct AnswerAssumption {
-    pub text: String,
-    pub flag: Option<&'static str>,
-}
-
-impl AnswerAssumption {
-    pub(super) fn new(text: String, flag: &'static str) -> AnswerAssumption {
-        AnswerAssumption { text, flag: Some(flag) }
-    }
-
-    /// Creates an assumption stating that each experiment was run with between `min` and `max` random seeds.
-    pub fn for_seed_count(min: u64, max: u64, lang: Lang) -> AnswerAssumption {
-        let text = match max {
-            1 => localize!(lang, AssumptionText::OneSeed),
-            _ if min == max => localize!(lang, AssumptionText::Seeds, count = max),
-            _ => localize!(lang, AssumptionText::SeedsUpTo, least = min, most = max),
-        };
-        AnswerAssumption::new(text, "--seeds")
-    }
-
-    pub fn without_flag(text: String) -> AnswerAssumption {
-        AnswerAssumption { text, flag: None }
-    }
-}
-
 /// The result of searching for a change that makes a failed experiment pass.
 #[derive(Clone, Debug)]
 pub enum RemedyResult {
@@ -69,9 +43,14 @@ pub enum RemedyResult {
     NoneFound {
         trials: usize,
     },
+    /// The changes save the `cured` objects and harm no other, but the experiment still does not pass.
+    Partial {
+        changes: Vec<SuggestedChange>,
+        trials: usize,
+        cured: Vec<String>,
+    },
     Confirmed {
-        /// The machine-readable identifier and the description of each change.
-        changes: Vec<(&'static str, String)>,
+        changes: Vec<SuggestedChange>,
         trials: usize,
         /// The outcome with the changes applied.
         outcome: Box<ExperimentOutcome>,
@@ -92,6 +71,10 @@ pub struct QuestionAnswer {
     /// The minimum and maximum of the outcome's measure across seeds.
     pub range: Option<(u64, u64)>,
     pub remedy: RemedyResult,
+    /// What to do where no command is safe. It is not simulated.
+    pub advice: Vec<String>,
+    /// Whether Prova only guessed that the user wants to know this.
+    pub is_guess: bool,
     pub assumptions: Vec<AnswerAssumption>,
     /// Whether to print a single line, because this is one of many answers.
     pub is_brief: bool,
@@ -126,7 +109,7 @@ impl QuestionAnswer {
     }
 }
 
-fn run_experiment(
+pub(super) fn run_experiment(
     study: &ClusterDumpStudy,
     experiment: &dyn Experiment,
     changes: &[ProposedRemedy],
@@ -138,7 +121,7 @@ fn run_experiment(
     changes.iter().for_each(|change| change.add_nodes_to_script(&mut script));
     let texts: Vec<String> = changes.iter().map(|change| change.describe(lang)).collect();
     let mut trial = study.fork_trial(script)?;
-    let mut has_acted = false;
+    let (mut has_acted, mut harmed) = (false, Vec::new());
     for (step, note) in changes
         .iter()
         .zip(&texts)
@@ -149,10 +132,17 @@ fn run_experiment(
     }
     if has_acted {
         trial.run_until_done_or_idle((QUIET_PERIOD, MAX_WAIT), &mut |_| false);
+        let went_down = |workload: &&SurveyedWorkload| {
+            trial.watch.history(&workload.owner).is_some_and(|record| record.first_down.is_some())
+        };
+        harmed.extend(
+            trial.survey.evaluated_workloads().filter(went_down).map(SurveyedWorkload::name),
+        );
         let earlier = trial.survey.clone();
         trial.prepare_experiment(study, Some(&earlier));
     }
     let mut outcome = experiment.run(study, trial)?;
+    outcome.harmed_by_changes = harmed;
     let changes_note =
         (!texts.is_empty()).then(|| localize!(lang, RemedyText::With, changes = texts.join("; ")));
     let notes: Vec<String> = changes_note.into_iter().chain([outcome.summary.clone()]).collect();
@@ -161,7 +151,7 @@ fn run_experiment(
     Ok(outcome)
 }
 
-fn worst_outcome(outcomes: Vec<ExperimentOutcome>) -> Option<ExperimentOutcome> {
+pub(super) fn worst_outcome(outcomes: Vec<ExperimentOutcome>) -> Option<ExperimentOutcome> {
     // On a tie, the first seed wins.
     outcomes.into_iter().rev().max_by_key(|outcome| (outcome.found_a_bug, outcome.severity()))
 }
@@ -201,7 +191,7 @@ pub(super) fn run_experiments<E: Experiment>(
             RemedyResult::NotNeeded
         };
         let (args, title) = (experiment.args(), experiment.title(study.lang));
-        Some(QuestionAnswer {
+        let mut answer = QuestionAnswer {
             args,
             title,
             outcome,
@@ -210,8 +200,12 @@ pub(super) fn run_experiments<E: Experiment>(
             range,
             remedy,
             assumptions,
+            advice: Vec::new(),
+            is_guess: false,
             is_brief: false,
-        })
+        };
+        mark_irrelevant_assumptions(&mut answer, &study.options);
+        Some(answer)
     };
     Ok(experiments.iter().filter_map(answer).collect())
 }
@@ -223,10 +217,7 @@ pub(super) fn find_remedies<E: Experiment>(
 ) -> Result<(), AskError> {
     let search = |(experiment, answer): (&E, &mut QuestionAnswer)| -> Result<(), AskError> {
         if answer.outcome.status == VerdictStatus::Failed {
-            let seed = answer.outcome.script.seed;
-            let mut search =
-                RemedySearch { study, experiment, seeds: answer.seeds, seed, trials: 0 };
-            answer.remedy = search.find_remedy(answer.outcome.remedies.clone())?;
+            search_remedy(study, experiment, answer)?;
         }
         Ok(())
     };
@@ -242,94 +233,4 @@ pub(super) fn answer_experiments<E: Experiment>(
     let mut answers = run_experiments(study, experiments, seeds)?;
     find_remedies(study, experiments.iter().zip(&mut answers).collect())?;
     Ok(answers)
-}
-
-struct RemedySearch<'s> {
-    study: &'s ClusterDumpStudy,
-    experiment: &'s dyn Experiment,
-    seeds: u64,
-    /// The random seed with which the experiment failed.
-    seed: u64,
-    trials: usize,
-}
-
-impl RemedySearch<'_> {
-    /// Searches for changes that make the experiment pass. Each attempt adds the fixes that the previous
-    /// attempt suggested.
-    fn find_remedy(
-        &mut self,
-        mut candidates: Vec<ProposedRemedy>,
-    ) -> Result<RemedyResult, AskError> {
-        let mut changes = Vec::new();
-        while self.trials < MAX_TRIALS {
-            let before = changes.clone();
-            merge_changes(&mut changes, candidates);
-            if changes == before {
-                break;
-            }
-            let outcome = self.try_changes(&changes)?;
-            if outcome.status == VerdictStatus::Passed {
-                return self.minimize_node_count(changes, outcome);
-            }
-            candidates = outcome.remedies;
-        }
-        Ok(RemedyResult::NoneFound { trials: self.trials })
-    }
-
-    /// Applies the changes and reruns the experiment with the seed that failed. If it now passes, returns the
-    /// worst outcome across all seeds.
-    fn try_changes(&mut self, changes: &[ProposedRemedy]) -> Result<ExperimentOutcome, AskError> {
-        self.trials += 1;
-        let RemedySearch { study, experiment, seed, .. } = *self;
-        (study.progress)(AskProgress::Planned(1));
-        let first = run_experiment(study, experiment, changes, seed)?;
-        if first.status != VerdictStatus::Passed {
-            return Ok(first);
-        }
-        let others: Vec<u64> = (1..=self.seeds).filter(|other| *other != seed).collect();
-        (study.progress)(AskProgress::Planned(others.len() as u64));
-        let others = each(others, |seed| run_experiment(study, experiment, changes, seed));
-        let mut others = others.into_iter().collect::<Result<Vec<_>, _>>()?;
-        others.retain(|outcome| outcome.status != VerdictStatus::Passed);
-        Ok(worst_outcome(others).unwrap_or(first))
-    }
-
-    /// Uses the remaining trials to binary-search for the minimum node count.
-    fn minimize_node_count(
-        &mut self,
-        mut changes: Vec<ProposedRemedy>,
-        mut outcome: ExperimentOutcome,
-    ) -> Result<RemedyResult, AskError> {
-        let (lang, mut too_few, mut with_fewer_nodes) = (self.study.lang, 0, None);
-        while self.trials < MAX_TRIALS {
-            let mut fewer = changes.clone();
-            let counts = fewer.iter_mut().filter_map(|change| {
-                let ProposedRemedy::Nodes { count, .. } = change else { return None };
-                Some(count)
-            });
-            let Some(count) = counts.take(1).find(|count| **count > too_few + 1) else { break };
-            // The estimate is usually close, so try one node fewer first.
-            *count = if self.trials == 1 { *count - 1 } else { (*count + too_few).div_ceil(2) };
-            let count = *count;
-            let result = self.try_changes(&fewer)?;
-            if result.status == VerdictStatus::Passed {
-                (changes, outcome) = (fewer, result);
-            } else {
-                too_few = count;
-                with_fewer_nodes = Some(localize!(
-                    lang,
-                    RemedyText::WithLess,
-                    count = count,
-                    summary = result.summary
-                ));
-            }
-        }
-        let changes = changes.iter().map(|change| (change.id(), change.describe(lang))).collect();
-        Ok(RemedyResult::Confirmed {
-            changes,
-            trials: self.trials,
-            outcome: Box::new(outcome),
-            with_fewer_nodes,
-        })
-    }
 }

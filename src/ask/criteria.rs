@@ -1,5 +1,17 @@
 //! What an experiment must preserve to pass.
 
+pub(super) mod jobs;
+pub(super) mod pod_groups;
+pub(super) mod roles;
+
+use crate::kernel::OrderedSet;
+use crate::texts::ask::findings::FindingText;
+
+use super::localize;
+use super::study::{AskError, ClusterDumpStudy};
+use super::survey::SurveyedWorkload;
+use super::trial::AskTrial;
+
 /// The mildest damage that fails a loss or a drain.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FailOn {
@@ -7,4 +19,31 @@ pub enum FailOn {
     Outage,
     /// Only damage that the cluster does not repair by itself. The default for drains.
     Lasting,
+}
+
+impl ClusterDumpStudy {
+    /// Rejects an `--ignore` name that matches nothing that could be judged.
+    pub fn check_ignored_names(&self) -> Result<(), AskError> {
+        let workloads = self.settled_trial(1)?.survey.workloads.keys().map(|(_, key)| key.clone());
+        let objects = self.snapshot().objects.iter().filter(|object| {
+            pod_groups::KINDS.contains(&object.kind())
+                || object.pod_spec().is_some() && object.meta().controller().is_none()
+        });
+        let keys = workloads.chain(objects.map(|object| object.key()));
+        let known: OrderedSet<String> =
+            keys.flat_map(|key| [format!("{}/*", key.namespace), key.to_string()]).collect();
+        let Some(name) = self.options.ignore.iter().find(|name| !known.contains(*name)) else {
+            return Ok(());
+        };
+        let text = localize!(self.lang, FindingText::NothingToIgnore, name = name);
+        Err(self.unknown_name_error(text, name, known.into_iter().collect()))
+    }
+
+    /// Whether a loss passes although this workload is down until its pods are replaced.
+    pub(super) fn tolerates_outage(&self, workload: &SurveyedWorkload, trial: &AskTrial) -> bool {
+        match self.options.fail_on {
+            Some(level) => level == FailOn::Lasting,
+            None => roles::is_background_add_on(workload, trial.committed_state()),
+        }
+    }
 }

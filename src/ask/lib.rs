@@ -12,6 +12,7 @@
 //! | `questions` | the question registry and one module per question |
 //! | `study` | the loaded dump, the options, and the settled run of each seed |
 //! | `survey` | the workloads of a cluster, and which of them are evaluated |
+//! | `criteria` `assumptions` | what else is judged: Services, budgets and Jobs; what could change an answer |
 //! | `script` | scenario source generation |
 //! | `trial` `watch` | a run that an experiment drives; its ready pods, and whether it has settled |
 //! | `outcome` `shortage` | the result of one run; why a workload lacks pods |
@@ -44,8 +45,9 @@ mod watch;
 
 pub use answer::{AnswerAssumption, QuestionAnswer, RemedyResult};
 pub use criteria::FailOn;
-pub use outcome::{WorkloadImpact, WorkloadResult};
+pub use outcome::{DrainBlocker, ExperimentOutcome, WorkloadImpact, WorkloadResult};
 pub use questions::{QUESTIONS, QuestionSpec};
+pub use remedy::SuggestedChange;
 pub use script::{FIRST_FAILURE, SIGNATURE, ScenarioScript};
 pub use study::{AskError, AskInputs, AskOptions, AskProgress, ClusterDumpStudy};
 

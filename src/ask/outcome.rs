@@ -1,14 +1,15 @@
 //! The result of one run of an experiment.
 
 use crate::api::{Pod, PodPhase};
-use crate::kernel::{SimTime, Span};
+use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
 use crate::lab::{Assumption, RunReport, VerdictStatus, control_plane_outage, holds};
 use crate::narration::verdict as words;
 use crate::scenario::expect::predicate::Predicate;
 use crate::scenario::load::parse_predicate;
 use crate::texts::Lang;
-use crate::texts::ask::{AnswerNoteText, AssumptionText, ProblemText};
+use crate::texts::ask::{AnswerNoteText, AnswerSummaryText, AssumptionText, ProblemText};
 
+use super::criteria::roles::is_single_add_on;
 use super::remedy::ProposedRemedy;
 use super::script::{ScenarioScript, format_object_ref};
 use super::shortage::{self, PodShortage};
@@ -21,6 +22,10 @@ use super::{format_duration, format_names, localize};
 pub enum WorkloadImpact {
     /// The workload has no ready pod at the end.
     Down,
+    /// A Job failed, and does not run again.
+    Failed,
+    /// A budget had fewer healthy pods than it requires.
+    BelowMinimum,
     /// The workload temporarily had no ready pod.
     Interrupted,
     /// The workload has fewer ready pods than desired at the end.
@@ -36,6 +41,8 @@ impl WorkloadImpact {
     pub fn as_str(self) -> &'static str {
         match self {
             WorkloadImpact::Down => "down",
+            WorkloadImpact::Failed => "failed",
+            WorkloadImpact::BelowMinimum => "below-minimum",
             WorkloadImpact::Interrupted => "interrupted",
             WorkloadImpact::Degraded => "short",
             WorkloadImpact::Preempted => "preempted",
@@ -55,6 +62,18 @@ pub struct WorkloadResult {
     pub desired: usize,
     /// The duration of the outage, if the workload recovered.
     pub down_for: Option<Span>,
+}
+
+/// An object that keeps drains from finishing.
+#[derive(Clone, Debug)]
+pub struct DrainBlocker {
+    /// The identifier of the reason in machine-readable output.
+    pub kind: &'static str,
+    pub object: String,
+    /// The workload whose pod cannot be evicted.
+    pub workload: Option<String>,
+    pub nodes: Vec<String>,
+    pub cause: String,
 }
 
 #[derive(Clone, Debug)]
@@ -97,6 +116,11 @@ pub struct ExperimentOutcome {
     pub summary: String,
     pub first_failure: Option<FirstFailure>,
     pub rows: Vec<WorkloadResult>,
+    pub blockers: Vec<DrainBlocker>,
+    /// The affected workloads that look like operators or add-ons with a single replica.
+    pub add_ons: OrderedSet<String>,
+    /// Whether no node is left, so that the outcome says nothing about any one workload.
+    pub is_total_loss: bool,
     pub notes: Vec<String>,
     /// The reasons for the verdict that are unrelated to expectations, such as the use of features that are
     /// not simulated.
@@ -108,6 +132,12 @@ pub struct ExperimentOutcome {
     pub(super) remedies: Vec<ProposedRemedy>,
     /// Identifies what each failed expectation was checking.
     violated: Vec<ExpectationSubject>,
+    /// The worst status of each object's broken expectations.
+    statuses: OrderedMap<String, VerdictStatus>,
+    /// Whether the experiment left pods unschedulable.
+    pub(super) lacks_nodes: bool,
+    /// The workloads that went down while a remedy was applied.
+    pub(super) harmed_by_changes: Vec<String>,
 }
 
 impl ExperimentOutcome {
@@ -117,7 +147,23 @@ impl ExperimentOutcome {
         let verdict = &report.verdict;
         let caveats = words::reason_lines(&trial.run, &report, lang, false);
         let results = trial.subjects.iter().zip(&report.outcomes);
+        let mut statuses = OrderedMap::new();
+        for (index, (subject, result)) in results.clone().enumerate() {
+            let Some(name) = subject.object_name().filter(|_| result.is_broken()) else { continue };
+            let worst = statuses.entry(name).or_insert(VerdictStatus::Passed);
+            *worst = verdict.expectation(index).max(*worst);
+        }
+        let lacks_nodes = trial.committed_state().of::<Pod>().any(|pod| {
+            shortage::unschedulable_message(pod).is_some()
+                && !trial.watch.initially_unready.contains(&pod.metadata.uid)
+        });
         ExperimentOutcome {
+            statuses,
+            lacks_nodes,
+            harmed_by_changes: Vec::new(),
+            blockers: Vec::new(),
+            add_ons: OrderedSet::new(),
+            is_total_loss: false,
             status: verdict.status,
             found_a_bug: verdict.found_a_bug(),
             summary: String::new(),
@@ -189,37 +235,51 @@ impl ExperimentOutcome {
         until_back: Option<ProblemText>,
         lang: Lang,
     ) {
-        self.rows.extend(
-            trial
-                .survey
-                .evaluated_workloads()
-                .filter_map(|workload| assess_impact(trial, workload, until_back, lang)),
-        );
-        self.rows.sort_by_key(|row| (row.state, std::cmp::Reverse(row.down_for)));
+        for workload in trial.survey.evaluated_workloads() {
+            let Some(row) = assess_impact(trial, workload, until_back, lang) else { continue };
+            self.add_ons.extend(is_single_add_on(workload).then(|| workload.name()));
+            self.rows.push(row);
+        }
+        self.rows.sort_by_key(|row| {
+            (row.state, self.add_ons.contains(&row.object), std::cmp::Reverse(row.down_for))
+        });
     }
 
-    /// Adds a note about the Jobs that had pods on the affected nodes.
-    pub(super) fn note_affected_jobs(
-        &mut self,
-        trial: &AskTrial,
-        is_affected: &dyn Fn(&str) -> bool,
+    /// Adds a row after those that are as bad or worse.
+    pub(super) fn add_row(&mut self, row: WorkloadResult) {
+        self.rows.insert(self.rows.partition_point(|other| other.state <= row.state), row);
+    }
+
+    /// How the damage to an object, or the drain that it blocks, counts towards the verdict.
+    pub fn status_of(&self, object: &str) -> VerdictStatus {
+        // Without a control plane no status changes, so no expectation about a workload breaks.
+        let is_stranded = self.stops_control_plane()
+            && self.objects_in_states(&[WorkloadImpact::Down]).contains(&object);
+        let default = if is_stranded { self.status } else { VerdictStatus::Passed };
+        self.statuses.get(object).copied().unwrap_or(default)
+    }
+
+    pub fn stops_control_plane(&self) -> bool {
+        self.is_violated(&ExpectationSubject::ControlPlane)
+    }
+
+    /// The objects because of which the experiment does not pass.
+    pub(super) fn failing_objects(&self) -> OrderedSet<&str> {
+        let names = self.statuses.keys().chain(self.rows.iter().map(|row| &row.object));
+        names
+            .map(String::as_str)
+            .filter(|name| self.status_of(name) != VerdictStatus::Passed)
+            .collect()
+    }
+
+    /// A sentence that names the objects in a state, if there are any.
+    pub(super) fn describe_state(
+        &self,
+        state: WorkloadImpact,
+        text: AnswerSummaryText,
         lang: Lang,
-    ) {
-        let jobs = trial
-            .survey
-            .workloads
-            .values()
-            .filter(|workload| workload.class == WorkloadClass::Batch);
-        let affected = jobs
-            .filter(|workload| workload.pods.iter().any(|pod| is_affected(&pod.spec.node_name)));
-        let names: Vec<String> = affected.map(SurveyedWorkload::name).collect();
-        if !names.is_empty() {
-            self.notes.push(localize!(
-                lang,
-                AnswerNoteText::JobsHit,
-                names = format_names(names, lang)
-            ));
-        }
+    ) -> Option<String> {
+        describe_objects(&self.objects_in_states(&[state]), text, lang)
     }
 
     pub(super) fn objects_in_states(&self, states: &[WorkloadImpact]) -> Vec<&str> {
@@ -230,14 +290,14 @@ impl ExperimentOutcome {
     /// A sort key: a greater value is a worse outcome.
     pub(super) fn severity(&self) -> (VerdictStatus, [usize; 4], i128) {
         let count = |state| self.objects_in_states(&[state]).len();
-        let halts = usize::from(self.is_violated(&ExpectationSubject::ControlPlane));
+        let halts = usize::from(self.stops_control_plane());
         let measure = self.measure.map_or(0, |(metric, value)| {
             i128::from(value) * if metric == OutcomeMetric::NodesRemoved { -1 } else { 1 }
         });
         (
             self.status,
             [
-                count(WorkloadImpact::Down),
+                count(WorkloadImpact::Down) + self.blockers.len(),
                 halts,
                 count(WorkloadImpact::Interrupted),
                 count(WorkloadImpact::Degraded),
@@ -245,6 +305,16 @@ impl ExperimentOutcome {
             measure,
         )
     }
+}
+
+/// A sentence that names the objects, if there are any.
+pub(super) fn describe_objects(
+    names: &[&str],
+    text: AnswerSummaryText,
+    lang: Lang,
+) -> Option<String> {
+    (!names.is_empty())
+        .then(|| localize!(lang, text, count = names.len(), names = format_names(names, lang)))
 }
 
 /// Describes an assumption. Image names are omitted, because they differ between runs and a report lists each
@@ -291,6 +361,10 @@ fn assess_impact(
     let shortage = (is_short || ready == 0)
         .then(|| shortage::diagnose_shortage(trial, workload, lang))
         .flatten();
+    // Without a control plane every workload has the same reason, which the answer states once.
+    let is_halted =
+        until_back.is_some() && ready == 0 && control_plane_outage(&trial.run).is_some();
+    let shortage = shortage.filter(|_| !is_halted);
     let with_reason = |text: String| match &shortage {
         Some(shortage) => format!("{text}: {}", shortage.text),
         None => text,
@@ -304,9 +378,7 @@ fn assess_impact(
     if ready == 0 {
         let since = record.down_since.unwrap_or(trial.start);
         let is_transient = shortage.as_ref().is_none_or(|shortage| shortage.is_transient);
-        let text = if is_transient
-            && (until_back.is_none() || control_plane_outage(&trial.run).is_none())
-        {
+        let text = if is_transient && !is_halted {
             localize!(
                 lang,
                 ProblemText::StillDown,

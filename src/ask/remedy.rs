@@ -1,27 +1,28 @@
 //! The fixed list of changes that may make a failed experiment pass.
 
+pub(super) mod commands;
+pub(super) mod safety;
+pub(super) mod search;
+
+use std::mem::discriminant;
 use std::sync::Arc;
 
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use crate::api::{
     HorizontalPodAutoscaler, Kind, Node, ObjectKey, Pod, Quantity, Resource as _, Str,
 };
 use crate::observe::CommittedState;
-use crate::texts::Lang;
-use crate::texts::ask::RemedyText;
+use crate::texts::ask::findings::AdviceText;
 
 use super::capacity::{self, MilliResources};
-use super::script::{ScenarioScript, build_patch_step, format_node_group, format_object_ref};
+use super::script::{ScenarioScript, ScriptAction, format_node_group};
 use super::shortage::{PodShortage, UNBOUND_CLAIM, hard_spread_constraints};
 use super::survey::{
     self, SurveyedWorkload, WorkloadId, is_control_plane, natural_sort_key, zone_of,
 };
 use super::trial::AskTrial;
-use super::{format_names, localize};
-
-/// How long a proposed preStop hook sleeps, in seconds.
-const PRE_STOP_SECONDS: u32 = 5;
+pub use commands::SuggestedChange;
 
 /// A node from the cluster dump to use as a template for new nodes, and the zone in which to create them.
 type NodeBlueprint = (Arc<Node>, Option<Str>);
@@ -44,9 +45,9 @@ pub(super) enum ProposedRemedy {
         hpa: ObjectKey,
         count: usize,
     },
+    /// Lets the budget allow one eviction at a time.
     Budget {
         key: ObjectKey,
-        max_unavailable: i32,
     },
     /// Lets the budget allow the eviction of pods that are not ready.
     EvictUnhealthy {
@@ -66,6 +67,35 @@ pub(super) enum ProposedRemedy {
         owner: WorkloadId,
         containers: Vec<Str>,
     },
+    /// Adds a spread constraint on the topology `key` for the pods of `selector`.
+    AddSpread {
+        owner: WorkloadId,
+        key: &'static str,
+        selector: Value,
+    },
+    /// Lets a rolling update stop one old pod before its replacement is scheduled.
+    MaxUnavailable {
+        owner: WorkloadId,
+    },
+    /// Creates a budget that lets the pods of `selector` go one at a time.
+    AddBudget {
+        key: ObjectKey,
+        selector: String,
+    },
+    /// Deletes a budget whose pods another one protects.
+    DeleteBudget {
+        key: ObjectKey,
+    },
+    /// Stands in for a change that would be unsafe, or that only the user can work out.
+    Advice {
+        text: AdviceText,
+        object: String,
+    },
+    /// A change that `controller` would revert.
+    Reverted {
+        change: Box<ProposedRemedy>,
+        controller: String,
+    },
 }
 
 impl ProposedRemedy {
@@ -79,82 +109,55 @@ impl ProposedRemedy {
             ProposedRemedy::Quota { .. } => "quota",
             ProposedRemedy::Spread { .. } => "spread",
             ProposedRemedy::PreStop { .. } => "pre-stop",
+            ProposedRemedy::AddSpread { .. } => "add-spread",
+            ProposedRemedy::MaxUnavailable { .. } => "max-unavailable",
+            ProposedRemedy::AddBudget { .. } => "add-budget",
+            ProposedRemedy::DeleteBudget { .. } => "delete-budget",
+            ProposedRemedy::Advice { .. } | ProposedRemedy::Reverted { .. } => "advice",
         }
     }
 
-    /// Identifies what is changed. A later change with the same target replaces this one.
-    fn target_key(&self) -> (&'static str, String) {
-        let name = match self {
-            ProposedRemedy::Nodes { templates, .. } => templates
-                .iter()
-                .map(|(node, _)| node.metadata.name.as_str())
-                .min()
-                .unwrap_or_default()
-                .to_owned(),
-            ProposedRemedy::Replicas { owner, .. }
+    /// The object that is changed.
+    fn target(&self) -> Option<WorkloadId> {
+        Some(match self {
+            ProposedRemedy::Nodes { .. } | ProposedRemedy::Advice { .. } => return None,
+            ProposedRemedy::Replicas { hpa: Some((hpa, _)), .. }
+            | ProposedRemedy::MaxReplicas { hpa, .. } => {
+                (Kind::HorizontalPodAutoscaler, hpa.clone())
+            }
+            ProposedRemedy::Replicas { owner, hpa: None, .. }
             | ProposedRemedy::Spread { owner, .. }
-            | ProposedRemedy::PreStop { owner, .. } => survey::workload_name(owner),
-            ProposedRemedy::MaxReplicas { hpa: key, .. } | ProposedRemedy::Budget { key, .. } => {
-                key.to_string()
-            }
-            ProposedRemedy::EvictUnhealthy { key } => format!("{key} unhealthy"),
-            ProposedRemedy::Quota { key, resource, .. } => format!("{key} {resource}"),
-        };
-        (self.id(), name)
+            | ProposedRemedy::AddSpread { owner, .. }
+            | ProposedRemedy::MaxUnavailable { owner }
+            | ProposedRemedy::PreStop { owner, .. } => owner.clone(),
+            ProposedRemedy::Budget { key, .. }
+            | ProposedRemedy::AddBudget { key, .. }
+            | ProposedRemedy::DeleteBudget { key }
+            | ProposedRemedy::EvictUnhealthy { key } => (Kind::PodDisruptionBudget, key.clone()),
+            ProposedRemedy::Quota { key, .. } => (Kind::ResourceQuota, key.clone()),
+            ProposedRemedy::Reverted { change, .. } => return change.target(),
+        })
     }
 
-    pub(super) fn describe(&self, lang: Lang) -> String {
-        match self {
-            ProposedRemedy::Nodes { templates, count } => {
-                let describe = |(node, zone): &NodeBlueprint| match zone {
-                    Some(zone) if Some(zone) != zone_of(node) => {
-                        localize!(
-                            lang,
-                            RemedyText::LikeInZone,
-                            node = node.metadata.name,
-                            zone = zone
-                        )
-                    }
-                    Some(_) | None => node.metadata.name.to_string(),
-                };
-                let templates = format_names(templates.iter().take(*count).map(describe), lang);
-                localize!(lang, RemedyText::Nodes, count = count, likes = templates)
-            }
-            ProposedRemedy::Replicas { owner, hpa: None, count } => {
-                localize!(
-                    lang,
-                    RemedyText::Replicas,
-                    object = survey::workload_name(owner),
-                    count = count
-                )
-            }
-            ProposedRemedy::Replicas { hpa: Some((key, _)), count, .. } => {
-                localize!(lang, RemedyText::MinReplicas, scaler = key, count = count)
-            }
-            ProposedRemedy::MaxReplicas { hpa, count } => {
-                localize!(lang, RemedyText::MaxReplicas, scaler = hpa, count = count)
-            }
-            ProposedRemedy::Budget { key, max_unavailable } => {
-                localize!(lang, RemedyText::Budget, budget = key, count = max_unavailable)
-            }
-            ProposedRemedy::EvictUnhealthy { key } => {
-                localize!(lang, RemedyText::Unhealthy, budget = key)
-            }
-            ProposedRemedy::Quota { key, resource, hard } => {
-                localize!(lang, RemedyText::Quota, quota = key, resource = resource, amount = hard)
-            }
-            ProposedRemedy::Spread { owner, .. } => {
-                localize!(lang, RemedyText::Spread, object = survey::workload_name(owner))
-            }
-            ProposedRemedy::PreStop { owner, .. } => {
-                localize!(
-                    lang,
-                    RemedyText::PreStop,
-                    object = survey::workload_name(owner),
-                    seconds = PRE_STOP_SECONDS
-                )
-            }
+    /// Whether both change the same thing, so that the later one replaces the earlier.
+    fn has_same_target(&self, other: &ProposedRemedy) -> bool {
+        use ProposedRemedy::{Advice, Nodes, Quota};
+        if let (Nodes { templates: left, .. }, Nodes { templates: right, .. }) = (self, other) {
+            let first =
+                |all: &[NodeBlueprint]| all.iter().map(|entry| entry.0.metadata.name.clone()).min();
+            return first(left) == first(right);
         }
+        let differs = matches!(self, Advice { .. }) && self != other
+            || matches!((self, other), (Quota { resource: left, .. }, Quota { resource: right, .. }) if left != right);
+        !differs && discriminant(self) == discriminant(other) && self.target() == other.target()
+    }
+
+    fn is_advice(&self) -> bool {
+        matches!(self, ProposedRemedy::Advice { .. } | ProposedRemedy::Reverted { .. })
+    }
+
+    pub(super) fn is_adding_nodes(&self) -> bool {
+        matches!(self, ProposedRemedy::Nodes { .. })
     }
 
     /// Adds the change's new nodes, if any, to a scenario.
@@ -166,64 +169,12 @@ impl ProposedRemedy {
             script.setup.nodes.push(format_node_group(&name, template, zone.as_ref(), &size));
         }
     }
-
-    /// The scenario step that applies the change, unless it is part of the setup.
-    pub(super) fn to_scenario_step(&self) -> Option<String> {
-        let merge =
-            |kind, key, spec: Value| build_patch_step(kind, key, "merge", &json!({ "spec": spec }));
-        Some(match self {
-            ProposedRemedy::Nodes { .. } => return None,
-            ProposedRemedy::Replicas { owner, hpa: None, count } => {
-                format!("scale({}, {count})", format_object_ref(owner.0, &owner.1))
-            }
-            ProposedRemedy::Replicas { hpa: Some((key, max)), count, .. } => {
-                let spec = json!({"minReplicas": count, "maxReplicas": max.max(count)});
-                merge(Kind::HorizontalPodAutoscaler, key, spec)
-            }
-            ProposedRemedy::MaxReplicas { hpa, count } => {
-                merge(Kind::HorizontalPodAutoscaler, hpa, json!({ "maxReplicas": count }))
-            }
-            ProposedRemedy::Budget { key, max_unavailable } => {
-                let spec = json!({"minAvailable": null, "maxUnavailable": max_unavailable});
-                merge(Kind::PodDisruptionBudget, key, spec)
-            }
-            ProposedRemedy::EvictUnhealthy { key } => {
-                let spec = json!({"unhealthyPodEvictionPolicy": "AlwaysAllow"});
-                merge(Kind::PodDisruptionBudget, key, spec)
-            }
-            ProposedRemedy::Quota { key, resource, hard } => {
-                merge(Kind::ResourceQuota, key, json!({"hard": { resource.as_str(): hard }}))
-            }
-            ProposedRemedy::Spread { owner, rules } => {
-                let loosen = |index: &usize| {
-                    let path = format!(
-                        "/spec/template/spec/topologySpreadConstraints/{index}/whenUnsatisfiable"
-                    );
-                    json!({"op": "add", "path": path, "value": "ScheduleAnyway"})
-                };
-                build_patch_step(
-                    owner.0,
-                    &owner.1,
-                    "json",
-                    &rules.iter().map(loosen).collect::<Value>(),
-                )
-            }
-            ProposedRemedy::PreStop { owner, containers } => {
-                let hook = json!({"preStop": {"sleep": {"seconds": PRE_STOP_SECONDS}}});
-                let with_hook = |name: &Str| json!({"name": name.as_str(), "lifecycle": hook});
-                let containers: Value = containers.iter().map(with_hook).collect();
-                let body = json!({"spec": {"template": {"spec": {"containers": containers}}}});
-                build_patch_step(owner.0, &owner.1, "strategic", &body)
-            }
-        })
-    }
 }
 
 /// Merges changes by target: node counts are added up, and other changes are replaced.
 pub(super) fn merge_changes(existing: &mut Vec<ProposedRemedy>, additions: Vec<ProposedRemedy>) {
     for mut change in additions {
-        let Some(previous) =
-            existing.iter_mut().find(|previous| previous.target_key() == change.target_key())
+        let Some(previous) = existing.iter_mut().find(|previous| previous.has_same_target(&change))
         else {
             existing.push(change);
             continue;
@@ -290,6 +241,18 @@ pub(super) fn propose_quota_increases(
     requested.split(',').zip(used.split(',')).filter_map(raise).collect()
 }
 
+/// Whether a rolling update waits for an extra pod that cannot share a node with the old ones.
+fn is_surge_deadlocked(trial: &AskTrial, owner: &WorkloadId, shortage: &PodShortage) -> bool {
+    let desired = survey::desired_replicas(owner, trial.committed_state()).unwrap_or(0);
+    // An applied manifest would overwrite the patched strategy.
+    let applies =
+        trial.script.steps.iter().any(|step| matches!(step.action, ScriptAction::Apply(_)));
+    owner.0 == Kind::Deployment
+        && !applies
+        && (2..=trial.watch.serving_count(owner)).contains(&desired)
+        && ["anti-affinity", "free ports"].iter().any(|part| shortage.message.contains(part))
+}
+
 /// Collects the proposed changes for workloads that have too few pods. Any new nodes are shared among all
 /// pending pods.
 #[derive(Debug, Default)]
@@ -325,7 +288,10 @@ impl RemedyPlanner {
         let is_spread = shortage.message.contains("topology spread") && !rules.is_empty();
         let can_patch =
             trial.survey.workloads.contains_key(owner) && survey::SCALABLE.contains(&owner.0);
-        if is_spread && can_patch && capacity::count_fitting_pods(&pod.spec, trial) >= count {
+        if is_surge_deadlocked(trial, owner, shortage) {
+            self.add_changes([ProposedRemedy::MaxUnavailable { owner: owner.clone() }]);
+        } else if is_spread && can_patch && capacity::count_fitting_pods(&pod.spec, trial) >= count
+        {
             self.add_changes([ProposedRemedy::Spread { owner: owner.clone(), rules }]);
         } else if owner.0 != Kind::DaemonSet && !shortage.message.contains(UNBOUND_CLAIM) {
             self.pending.push((pod.clone(), count.max(1)));
@@ -362,7 +328,7 @@ impl RemedyPlanner {
             let count = capacity::count_nodes_needed(&empty, pods).max(min);
             self.add_changes([ProposedRemedy::Nodes { templates, count }]);
         }
-        self.changes
+        self.changes.into_iter().map(|change| safety::replace_if_unsafe(change, trial)).collect()
     }
 
     /// For each zone, selects a template node such that the pod would fit on a new copy of it. Schedulable

@@ -9,7 +9,7 @@ use crate::observe::{CommittedState, Observation};
 
 use super::script::{ScenarioScript, ScriptAction, ScriptStep, quote_ron_string, time_literal};
 use super::study::{AskError, ClusterDumpStudy};
-use super::survey::{WorkloadId, WorkloadSurvey};
+use super::survey::{WorkloadId, WorkloadSurvey, workload_name};
 use super::watch::WorkloadWatch;
 
 /// The interval at which the run is checked and steps are taken.
@@ -26,11 +26,26 @@ pub(super) const MAX_WAIT: Span = Span::hours(2);
 /// Identifies what an expectation checks.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum ExpectationSubject {
+    /// A workload, a Service or a budget.
     Workload(WorkloadId),
+    /// The expectation checks a drain that the named object blocks.
+    Blocker(String),
     ControlPlane,
     /// The expectation checks a command that the experiment runs.
     Command,
     Requests,
+}
+
+impl ExpectationSubject {
+    pub(super) fn object_name(&self) -> Option<String> {
+        match self {
+            ExpectationSubject::Workload(id) => Some(workload_name(id)),
+            ExpectationSubject::Blocker(name) => Some(name.clone()),
+            ExpectationSubject::ControlPlane
+            | ExpectationSubject::Command
+            | ExpectationSubject::Requests => None,
+        }
+    }
 }
 
 /// An expectation in scenario syntax, with its subject.
@@ -195,6 +210,24 @@ impl AskTrial {
     ) -> Result<(), AskError> {
         (self.subjects, self.script.expect) = expectations.into_iter().unzip();
         self.run.replace_expectations(study.load_plan(&self.script)?);
+        Ok(())
+    }
+
+    /// Repeats the run from `initial`, so that `always` expectations that were set later see all of it.
+    pub(super) fn replay_from(
+        &mut self,
+        study: &ClusterDumpStudy,
+        initial: &AskTrial,
+    ) -> Result<(), AskError> {
+        let mut replay = initial.clone();
+        replay.run.replace_expectations(study.load_plan(&self.script)?);
+        for step in self.script.steps.iter().skip(initial.script.steps.len()) {
+            let ScriptAction::Plain(source) = &step.action else { continue };
+            replay.run_for(step.at.saturating_sub(TICK).since(replay.now()));
+            replay.schedule_step(study, source.clone(), String::new())?;
+        }
+        replay.run_for(self.now().since(replay.now()));
+        self.run = replay.run;
         Ok(())
     }
 

@@ -1,5 +1,5 @@
-//! The `drain-all` question: determines how long a node-by-node upgrade takes, and which node and
-//! PodDisruptionBudget block it.
+//! The `drain-all` question: determines how long a node-by-node upgrade takes, and what blocks
+//! it.
 
 use std::sync::Arc;
 
@@ -8,7 +8,7 @@ use crate::api::well_known_constants::CPU;
 use crate::api::{Node, Str};
 use crate::ask::answer::{AnswerAssumption, Experiment, QuestionAnswer, answer_experiments};
 use crate::ask::capacity::is_transient_taint;
-use crate::ask::outcome::{ExperimentOutcome, OutcomeMetric, must_recover};
+use crate::ask::outcome::{ExperimentOutcome, OutcomeMetric, describe_objects, must_recover};
 use crate::ask::script::quote_ron_string;
 use crate::ask::study::{AskError, ClusterDumpStudy};
 use crate::ask::survey::{SurveyedWorkload, is_control_plane, is_ready, natural_sort_key};
@@ -21,13 +21,13 @@ use crate::texts::ask::{
 };
 
 use super::QuestionSpec;
-use super::drains::{self, StuckDrain};
+use super::drains::{self, DrainResults};
 
 pub(super) const QUESTION: QuestionSpec = QuestionSpec {
     name: "drain-all",
     arguments: &[],
     about: AskQuestionText::DrainAll,
-    options: &["selector", "in-place", "force"],
+    options: &["selector", "in-place", "force", "fail-on"],
     failure_is_risk: true,
     ask: answer_question,
 };
@@ -61,7 +61,14 @@ fn answer_question(
     {
         upgrades.insert(0, plan_upgrade(study, Some(&pool), false)?);
     }
-    answer_experiments(study, &upgrades, study.seed_count(3))
+    let mut answers = answer_experiments(study, &upgrades, study.seed_count(3))?;
+    if let [guess, _] = answers.as_mut_slice() {
+        (guess.is_guess, guess.is_brief) = (true, true);
+        let hint =
+            localize!(study.lang, AnswerSummaryText::Guessed, question = guess.args.join(" "));
+        guess.outcome.summary = format!("{} {hint}", guess.outcome.summary);
+    }
+    Ok(answers)
 }
 
 /// Returns the oldest node pool if a newer pool with the same node size and taints appears to replace it.
@@ -122,43 +129,71 @@ fn plan_upgrade(
 }
 
 impl Upgrade {
-    fn format_summary(
+    /// Drains every node, also after one that is stuck, so that one answer lists all blockers.
+    fn drain_nodes(
         &self,
+        study: &ClusterDumpStudy,
+        trial: &mut AskTrial,
+    ) -> Result<DrainResults, AskError> {
+        let mut results = DrainResults::default();
+        drains::delete_waived_budgets(study, trial)?;
+        for node in &self.nodes {
+            let (name, before) = (&node.metadata.name, trial.clone());
+            let mut stuck = drains::drain_node(study, trial, name)?;
+            if let Some(drain) = stuck.as_ref().filter(|drain| drain.is_retrying) {
+                // Repeat the drain with a timeout. Otherwise it would go on evicting beside the next one.
+                let timeout = trial.now().since(drain.started_at);
+                *trial = before;
+                if let Some(Ok(_)) = drains::run_drain(study, trial, name, Some(timeout))? {
+                    stuck = None;
+                }
+            }
+            results.add(name, stuck);
+            if let Some(downtime) = self.downtime.filter(|_| !node.spec.unschedulable) {
+                trial.run_for(Span::secs(downtime.as_secs()).saturating_sub(TICK));
+                trial.schedule_step(
+                    study,
+                    format!("uncordon({})", quote_ron_string(name)),
+                    String::new(),
+                )?;
+                trial.run_for(TICK);
+            }
+        }
+        Ok(results)
+    }
+
+    fn describe_blockers(
+        &self,
+        results: &DrainResults,
+        outcome: &ExperimentOutcome,
+        lang: Lang,
+    ) -> Option<String> {
+        let (stuck, first) = results.deciding_blocker(outcome)?;
+        let (node, budget, all) = (&stuck.node, &first.id.1, self.nodes.len());
+        let number = self.nodes.iter().position(|other| other.metadata.name == *node)? + 1;
+        let is_budget = first.blocker.kind == "budget";
+        let text =
+            if is_budget { AnswerSummaryText::StuckOnBudget } else { AnswerSummaryText::Stuck };
+        let mut parts =
+            vec![localize!(lang, text, node = node, number = number, all = all, budget = budget)];
+        let others = outcome.blockers.iter().map(|blocker| blocker.object.as_str());
+        let others: Vec<&str> = others.filter(|name| *name != first.blocker.object).collect();
+        parts.extend(describe_objects(&others, AnswerSummaryText::MoreBlockers, lang));
+        Some(parts.join(" "))
+    }
+
+    fn describe_end(
         trial: &AskTrial,
         outcome: &ExperimentOutcome,
-        end: Result<Span, (usize, &StuckDrain)>,
+        elapsed: Span,
         lang: Lang,
     ) -> String {
-        let elapsed = match end {
-            Ok(elapsed) => format_duration(elapsed, lang),
-            Err((done, stuck)) => {
-                let (node, number, total) = (&stuck.node, done + 1, self.nodes.len());
-                return match drains::blocking_budgets(trial, node)
-                    .first()
-                    .filter(|_| stuck.is_retrying())
-                {
-                    Some((budget, _)) => {
-                        let budget = budget.metadata.key();
-                        localize!(
-                            lang,
-                            AnswerSummaryText::StuckOnBudget,
-                            node = node,
-                            number = number,
-                            all = total,
-                            budget = budget
-                        )
-                    }
-                    None => localize!(
-                        lang,
-                        AnswerSummaryText::Stuck,
-                        node = node,
-                        number = number,
-                        all = total
-                    ),
-                };
-            }
+        let text = if outcome.blockers.is_empty() {
+            AnswerSummaryText::Drained
+        } else {
+            AnswerSummaryText::MayFinish
         };
-        let mut parts = vec![localize!(lang, AnswerSummaryText::Drained, time = elapsed)];
+        let mut parts = vec![localize!(lang, text, time = format_duration(elapsed, lang))];
         let is_short = |workload: &&SurveyedWorkload| {
             must_recover(trial, workload)
                 && trial.watch.serving_count(&workload.owner)
@@ -180,7 +215,7 @@ impl Upgrade {
                 names = format_names(degraded, lang)
             ));
         }
-        parts.extend(drains::describe_interruptions(outcome, lang));
+        parts.extend(drains::describe_side_effects(outcome, lang));
         parts.join(" ")
     }
 }
@@ -217,37 +252,19 @@ impl Experiment for Upgrade {
         mut trial: AskTrial,
     ) -> Result<ExperimentOutcome, AskError> {
         let lang = study.lang;
-        let names: Vec<Str> = self.nodes.iter().map(|node| node.metadata.name.clone()).collect();
-        let (mut done, mut stuck) = (0, None);
-        for node in &self.nodes {
-            stuck = drains::drain_node(study, &mut trial, &node.metadata.name)?;
-            if stuck.is_some() {
-                break;
-            }
-            done += 1;
-            if let Some(downtime) = self.downtime.filter(|_| !node.spec.unschedulable) {
-                trial.run_for(Span::secs(downtime.as_secs()).saturating_sub(TICK));
-                trial.schedule_step(
-                    study,
-                    format!("uncordon({})", quote_ron_string(&node.metadata.name)),
-                    String::new(),
-                )?;
-                trial.run_for(TICK);
-            }
-        }
+        let initial = trial.clone();
+        let results = self.drain_nodes(study, &mut trial)?;
         let elapsed = trial.elapsed_at(trial.now());
-        if !stuck.as_ref().is_some_and(StuckDrain::is_retrying) {
-            trial.run_until_settled();
-        }
-        let (drained, rest) = names.split_at(done);
-        let mut outcome = drains::evaluate_drains(study, &mut trial, drained, stuck.as_ref())?;
-        let upcoming =
-            if self.downtime.is_some() { rest.get(..1).unwrap_or_default() } else { rest };
-        drains::explain_failure(&trial, &mut outcome, stuck.as_ref(), upcoming, lang);
-        let end = stuck.as_ref().map_or(Ok(elapsed), |stuck| Err((done, stuck)));
-        outcome.summary = self.format_summary(&trial, &outcome, end, lang);
+        trial.run_until_settled();
+        let mut outcome = drains::evaluate_drains(study, (&initial, &mut trial), &results)?;
+        let cordoned = results.stuck.iter().filter(|_| self.downtime.is_none());
+        let upcoming: Vec<Str> = cordoned.map(|stuck| stuck.node.clone()).collect();
+        drains::explain_failure(&trial, &mut outcome, &results, &upcoming, lang);
+        outcome.summary = self
+            .describe_blockers(&results, &outcome, lang)
+            .unwrap_or_else(|| Upgrade::describe_end(&trial, &outcome, elapsed, lang));
         outcome.measure =
-            stuck.is_none().then(|| (OutcomeMetric::DurationSeconds, elapsed.as_secs()));
+            results.stuck.is_empty().then(|| (OutcomeMetric::DurationSeconds, elapsed.as_secs()));
         if self.downtime.is_none() && self.selector.is_none() {
             outcome.notes.push(localize!(lang, AnswerNoteText::NoNodeLeft));
         }

@@ -1,38 +1,105 @@
 //! Drains one node, and explains a drain that does not finish.
 
-use std::sync::Arc;
+mod blockers;
 
-use crate::api::{IntOrString, Kind, Pod, PodDisruptionBudget, Resource as _, Str};
+use crate::api::{Kind, ObjectKey, Pod, PodDisruptionBudget, Resource as _, Str};
 use crate::ask::answer::AnswerAssumption;
 use crate::ask::capacity::is_daemon_or_static_pod;
-use crate::ask::outcome::{
-    ExperimentOutcome, WorkloadImpact, recovery_expectations, with_pending_pods_check,
-};
-use crate::ask::remedy::{ProposedRemedy, RemedyPlanner, propose_scaling};
-use crate::ask::script::quote_ron_string;
+use crate::ask::criteria::pod_groups::{PodGroup, find_pod_groups};
+use crate::ask::criteria::{FailOn, jobs};
+use crate::ask::outcome::{DrainBlocker, ExperimentOutcome, WorkloadImpact, recovery_expectations};
+use crate::ask::remedy::safety::{advise, propose_redundancy};
+use crate::ask::remedy::{ProposedRemedy, RemedyPlanner, merge_changes};
+use crate::ask::script::{format_object_ref, quote_ron_string};
 use crate::ask::study::{AskError, ClusterDumpStudy};
 use crate::ask::survey::{SurveyedWorkload, WorkloadClass, resolve_pod_workload};
-use crate::ask::trial::{AskTrial, ExpectationSubject, MAX_WAIT, QUIET_PERIOD, TICK};
+use crate::ask::trial::{
+    AskTrial, ExpectationSubject, MAX_WAIT, QUIET_PERIOD, TICK, TrialExpectation,
+};
 use crate::ask::{format_names, localize, shortage};
-use crate::kernel::SimTime;
-use crate::narration::shorten_messages::truncate_lines;
+use crate::kernel::{OrderedSet, SimTime, Span};
+use crate::lab::VerdictStatus;
 use crate::observe::CommittedState;
 use crate::texts::Lang;
+use crate::texts::ask::findings::{AdviceText, FindingText};
 use crate::texts::ask::{AnswerNoteText, AnswerSummaryText, AssumptionText, ProblemText};
+
+use blockers::{BlockerDiagnosis, diagnose_drain};
 
 /// A drain that failed or has not finished.
 #[derive(Clone, Debug)]
 pub(super) struct StuckDrain {
     pub(super) node: Str,
     pub(super) started_at: SimTime,
-    /// kubectl's error, if the drain failed.
-    error: Option<Str>,
+    /// Whether kubectl was still waiting, rather than giving up.
+    pub(super) is_retrying: bool,
+    diagnoses: Vec<BlockerDiagnosis>,
 }
 
-impl StuckDrain {
-    /// Whether kubectl is still retrying evictions.
-    pub(super) fn is_retrying(&self) -> bool {
-        self.error.is_none()
+/// The drains of one experiment.
+#[derive(Default)]
+pub(super) struct DrainResults {
+    pub(super) drained: Vec<Str>,
+    pub(super) stuck: Vec<StuckDrain>,
+    /// What the question expects besides.
+    pub(super) expectations: Vec<TrialExpectation>,
+}
+
+impl DrainResults {
+    pub(super) fn add(&mut self, node: &Str, stuck: Option<StuckDrain>) {
+        self.drained.extend(stuck.is_none().then(|| node.clone()));
+        self.stuck.extend(stuck);
+    }
+
+    fn diagnoses(&self) -> impl Iterator<Item = (&StuckDrain, &BlockerDiagnosis)> {
+        self.stuck.iter().flat_map(|stuck| stuck.diagnoses.iter().map(move |entry| (stuck, entry)))
+    }
+
+    /// The first blocker among those that count as much as the verdict.
+    pub(super) fn deciding_blocker(
+        &self,
+        outcome: &ExperimentOutcome,
+    ) -> Option<(&StuckDrain, &BlockerDiagnosis)> {
+        self.diagnoses()
+            .find(|(_, entry)| outcome.status_of(&entry.blocker.object) == outcome.status)
+    }
+
+    /// Lists each blocker once, with all the nodes that it blocks.
+    fn merge_blockers(&self) -> Vec<DrainBlocker> {
+        let mut merged: Vec<DrainBlocker> = Vec::new();
+        for (stuck, BlockerDiagnosis { blocker, .. }) in self.diagnoses() {
+            let node = stuck.node.to_string();
+            let is_same = |other: &&mut DrainBlocker| {
+                (&other.object, other.kind) == (&blocker.object, blocker.kind)
+            };
+            match merged.iter_mut().find(is_same) {
+                Some(known) if known.nodes.contains(&node) => {}
+                Some(known) => known.nodes.push(node),
+                None => merged.push(DrainBlocker { nodes: vec![node], ..blocker.clone() }),
+            }
+        }
+        merged
+    }
+
+    fn build_expectations(&self, trial: &AskTrial, lang: Lang) -> Vec<TrialExpectation> {
+        let finishes = |node: &Str, awaits: Option<&String>| {
+            let answer =
+                format!("answer(to: {}, failed: false)", quote_ron_string(&drain_command(node)));
+            let condition =
+                awaits.map_or(answer.clone(), |pods| format!("all([{answer}, {pods}])"));
+            let note = localize!(lang, AnswerNoteText::Drained, node = node);
+            trial.format_expectation("eventually", &condition, &note)
+        };
+        let drained =
+            self.drained.iter().map(|node| (ExpectationSubject::Command, finishes(node, None)));
+        let stuck = self.diagnoses().map(|(stuck, entry)| {
+            let subject = ExpectationSubject::Blocker(entry.blocker.object.clone());
+            (subject, finishes(&stuck.node, entry.awaits.as_ref()))
+        });
+        let mut all: Vec<TrialExpectation> =
+            drained.chain(stuck).chain(self.expectations.clone()).collect();
+        all.dedup();
+        all
     }
 }
 
@@ -40,29 +107,44 @@ fn drain_command(node: &str) -> String {
     format!("kubectl drain {node} ")
 }
 
-/// Drains a node and waits until the drain finishes or stops making progress.
+/// Runs `kubectl drain` until it ends or stops making progress, and returns its result if it has one.
+pub(super) fn run_drain(
+    study: &ClusterDumpStudy,
+    trial: &mut AskTrial,
+    node: &Str,
+    timeout: Option<Span>,
+) -> Result<Option<Result<Str, Str>>, AskError> {
+    let mut flags = if study.options.force { ", force: true" } else { "" }.to_owned();
+    flags.extend(timeout.map(|span| format!(", timeout: \"{}s\"", span.as_secs())));
+    let step =
+        format!("drain(node: {}, delete_emptydir_data: true{flags})", quote_ron_string(node));
+    let (skip, command) = (trial.result_count(), drain_command(node));
+    trial.schedule_step(study, step, String::new())?;
+    let quiet = QUIET_PERIOD + timeout.unwrap_or(Span::ZERO);
+    trial.run_until_done_or_idle((quiet, MAX_WAIT + quiet), &mut |trial| {
+        trial.command_results(skip, &command).next().is_some()
+    });
+    Ok(trial.command_results(skip, &command).next().cloned())
+}
+
+/// Drains a node, and finds the blockers if that does not succeed.
 pub(super) fn drain_node(
     study: &ClusterDumpStudy,
     trial: &mut AskTrial,
     node: &Str,
 ) -> Result<Option<StuckDrain>, AskError> {
-    let force = if study.options.force { ", force: true" } else { "" };
-    let step =
-        format!("drain(node: {}, delete_emptydir_data: true{force})", quote_ron_string(node));
-    let (skip, started_at, command) =
-        (trial.result_count(), trial.now() + TICK, drain_command(node));
-    trial.schedule_step(study, step, String::new())?;
-    trial.run_until_done_or_idle((QUIET_PERIOD, MAX_WAIT), &mut |trial| {
-        trial.command_results(skip, &command).next().is_some()
-    });
-    Ok(match trial.command_results(skip, &command).next() {
-        Some(Ok(_)) => None,
-        answer => Some(StuckDrain {
-            node: node.clone(),
-            started_at,
-            error: answer.and_then(|result| result.clone().err()),
-        }),
-    })
+    let started_at = trial.now() + TICK;
+    let error = match run_drain(study, trial, node, None)? {
+        Some(Ok(_)) => return Ok(None),
+        Some(Err(error)) => {
+            // A budget that only waits for the pods of the previous node is no blocker.
+            trial.run_until_settled();
+            Some(error)
+        }
+        None => None,
+    };
+    let diagnoses = diagnose_drain(study, trial, node, error.as_ref());
+    Ok(Some(StuckDrain { node: node.clone(), started_at, is_retrying: error.is_none(), diagnoses }))
 }
 
 /// The pods that draining the node must evict.
@@ -70,76 +152,100 @@ pub(super) fn evictable_pods<'m>(node: &Str, model: &'m CommittedState) -> Vec<&
     model.pods_on(node).filter(|pod| !is_daemon_or_static_pod(pod) && !pod.is_terminal()).collect()
 }
 
-/// The PodDisruptionBudgets that block evictions from a node, each with the blocked pod's workload.
-pub(super) fn blocking_budgets<'t>(
-    trial: &'t AskTrial,
-    node: &Str,
-) -> Vec<(&'t Arc<PodDisruptionBudget>, &'t SurveyedWorkload)> {
-    let model = trial.committed_state();
-    let blocker = |pod: &Pod| {
-        let budgets = model.in_namespace(Kind::PodDisruptionBudget, &pod.metadata.namespace);
-        let mut budgets = budgets.filter_map(PodDisruptionBudget::of);
-        let budget =
-            budgets.find(|budget| budget.status.disruptions_allowed == 0 && budget.selects(pod))?;
-        Some((budget, trial.survey.workloads.get(&resolve_pod_workload(pod, model).0)?))
+/// The budgets that only select pods of operators whose workloads the user ignores.
+fn waived_budgets(study: &ClusterDumpStudy) -> Vec<ObjectKey> {
+    let Ok(model) = study.settled_trial(1).map(AskTrial::committed_state) else {
+        return Vec::new();
     };
-    evictable_pods(node, model)
-        .into_iter()
-        .filter(|pod| !pod.metadata.is_terminating())
-        .filter_map(blocker)
+    let is_waived = |budget: &&PodDisruptionBudget| {
+        let pods = model.in_namespace(Kind::Pod, &budget.metadata.namespace).filter_map(Pod::of);
+        let mut owners = pods
+            .filter(|pod| budget.selects(pod))
+            .map(|pod| resolve_pod_workload(pod, model).0)
+            .peekable();
+        owners.peek().is_some()
+            && owners.all(|(kind, key)| matches!(kind, Kind::Custom(_)) && study.is_ignored(&key))
+    };
+    model
+        .of::<PodDisruptionBudget>()
+        .filter(is_waived)
+        .map(|budget| budget.metadata.key())
         .collect()
 }
 
-/// Evaluates whether the drains finished and the workloads ended as healthy as they started.
-pub(super) fn evaluate_drains(
+/// Stands in for the ignored operators, which would keep their budgets satisfied.
+pub(super) fn delete_waived_budgets(
     study: &ClusterDumpStudy,
     trial: &mut AskTrial,
-    drained: &[Str],
-    stuck: Option<&StuckDrain>,
-) -> Result<ExperimentOutcome, AskError> {
-    let lang = study.lang;
-    let finishes = |node: &Str| {
-        format!("answer(to: {}, failed: false)", quote_ron_string(&drain_command(node)))
-    };
-    let expectation = |node: &Str, condition: &str| {
-        (
-            ExpectationSubject::Command,
-            trial.format_expectation(
-                "eventually",
-                condition,
-                &localize!(lang, AnswerNoteText::Drained, node = node),
-            ),
-        )
-    };
-    let mut expectations: Vec<_> =
-        drained.iter().map(|node| expectation(node, &finishes(node))).collect();
-    if let Some(StuckDrain { node, error, .. }) = stuck {
-        // If a PodDisruptionBudget is waiting for replacement pods, add an expectation for those pods too,
-        // so that the verdict takes their dependencies into account.
-        let is_waiting = |workload: &SurveyedWorkload| {
-            workload.class == WorkloadClass::Operated
-                || trial.watch.serving_count(&workload.owner)
-                    < workload.required_pod_count(trial.committed_state())
+) -> Result<(), AskError> {
+    for key in waived_budgets(study) {
+        let note = localize!(study.lang, FindingText::OperatorWorks, names = key);
+        let Some(step) = (ProposedRemedy::DeleteBudget { key }).to_scenario_step() else {
+            continue;
         };
-        let blockers = blocking_budgets(trial, node);
-        let awaits_replacements =
-            error.is_none() && blockers.iter().all(|(_, workload)| is_waiting(workload));
-        let recovery = blockers.first().filter(|_| awaits_replacements).map(|(_, workload)| {
-            with_pending_pods_check(trial, workload, workload.recovered_predicate())
-        });
-        let condition = recovery.map_or_else(
-            || finishes(node),
-            |recovery| format!("all([{}, {recovery}])", finishes(node)),
-        );
-        expectations.push(expectation(node, &condition));
+        trial.schedule_step(study, step, note)?;
+        trial.run_for(TICK);
     }
+    Ok(())
+}
+
+fn keeps_serving_expectation(
+    trial: &AskTrial,
+    workload: &SurveyedWorkload,
+    lang: Lang,
+) -> TrialExpectation {
+    let mut condition = workload.any_ready_predicate();
+    if workload.has_workload_object() {
+        // A terminating pod may still be Ready, but it gets no requests and its ReplicaSet does not count it.
+        let owner = format_object_ref(workload.owner.0, &workload.owner.1);
+        condition = format!("all([{condition}, ready(of: {owner}, replicas: 1)])");
+    }
+    let note = localize!(lang, AnswerNoteText::KeepsServing, object = workload.name());
+    (
+        ExpectationSubject::Workload(workload.owner.clone()),
+        trial.format_expectation("always", &condition, &note),
+    )
+}
+
+/// Evaluates whether the drains finished and the workloads ended as healthy as they started. `initial` is
+/// the trial before the first drain.
+pub(super) fn evaluate_drains(
+    study: &ClusterDumpStudy,
+    (initial, trial): (&AskTrial, &mut AskTrial),
+    results: &DrainResults,
+) -> Result<ExperimentOutcome, AskError> {
+    let (lang, fails_on_outage) = (study.lang, study.options.fail_on == Some(FailOn::Outage));
+    let mut expectations = results.build_expectations(trial, lang);
     let is_force_deleted =
         |workload: &SurveyedWorkload| study.options.force && workload.class == WorkloadClass::Bare;
     expectations.extend(recovery_expectations(trial, &is_force_deleted, lang));
+    let stuck = results.stuck.iter().map(|stuck| &stuck.node);
+    let nodes: Vec<Str> = results.drained.iter().chain(stuck).cloned().collect();
+    let damaged = jobs::find_damaged_jobs(study, trial, &nodes);
+    let damaged = damaged.iter().filter(|job| job.fails_drain(study));
+    expectations.extend(damaged.map(|job| job.build_expectation(trial, lang)));
+    let mut services: Vec<PodGroup> = Vec::new();
+    if fails_on_outage {
+        let workloads =
+            trial.survey.evaluated_workloads().filter(|workload| !is_force_deleted(workload));
+        expectations
+            .extend(workloads.map(|workload| keeps_serving_expectation(trial, workload, lang)));
+        services.extend(find_pod_groups(study, initial).into_iter().filter(PodGroup::is_service));
+        let lost = OrderedSet::new();
+        expectations
+            .extend(services.iter().map(|group| group.build_expectation(study, trial, &lost)));
+    }
     trial.set_expectations(study, expectations)?;
+    if fails_on_outage {
+        trial.replay_from(study, initial)?;
+    }
     let mut outcome = ExperimentOutcome::from_trial(trial, lang);
     outcome.add_affected_workloads(trial, None, lang);
-    outcome.note_affected_jobs(trial, &|node| drained.iter().any(|name| name == node), lang);
+    outcome.blockers = results.merge_blockers();
+    jobs::record_jobs(study, trial, &nodes, &mut outcome);
+    for service in &services {
+        service.record_impact(trial, &mut outcome, lang);
+    }
     Ok(outcome)
 }
 
@@ -147,106 +253,77 @@ pub(super) fn evaluate_drains(
 pub(super) fn explain_failure(
     trial: &AskTrial,
     outcome: &mut ExperimentOutcome,
-    stuck: Option<&StuckDrain>,
+    results: &DrainResults,
     upcoming: &[Str],
     lang: Lang,
 ) {
     let (model, mut planner) = (trial.committed_state(), RemedyPlanner::default());
-    let failed: Vec<&SurveyedWorkload> = trial
-        .survey
-        .evaluated_workloads()
-        .filter(|workload| outcome.has_failed_workload(workload))
-        .collect();
-    for workload in failed {
-        let shortage = outcome.record_shortage(trial, workload, lang);
-        let pods = shortage::active_pods(workload, model);
-        let later = pods.iter().filter(|pod| upcoming.contains(&pod.spec.node_name)).count();
-        planner.add_shortage(
-            trial,
-            (&workload.owner, &shortage),
-            shortage.unschedulable.len() + later,
-        );
-    }
-    if let Some(stuck) = stuck {
-        // Report the stuck drain as the first failure, and earlier problems as its cause.
-        outcome.first_failure = None;
-        let (text, cause) = explain_stuck_drain(trial, stuck, &mut planner, lang);
-        outcome.record_failure(
-            trial,
-            (stuck.started_at + TICK, format!("node/{}", stuck.node)),
-            text,
-            cause,
-        );
-    }
-    outcome.remedies = planner.into_changes(trial);
-}
-
-fn explain_stuck_drain(
-    trial: &AskTrial,
-    stuck: &StuckDrain,
-    planner: &mut RemedyPlanner,
-    lang: Lang,
-) -> (String, String) {
-    let model = trial.committed_state();
-    if let Some(error) = &stuck.error {
-        let reason =
-            error.split_once("due to error: ").map_or(error.as_str(), |(_, reason)| reason);
-        let reason = reason.replacen("cannot delete cannot delete", "cannot delete", 1);
-        return (localize!(lang, ProblemText::DrainFails), truncate_lines(&reason));
-    }
-    let mut explanation = None;
-    for (budget, workload) in blocking_budgets(trial, &stuck.node) {
-        let (key, status) = (budget.metadata.key(), &budget.status);
-        let is_degraded =
-            trial.watch.serving_count(&workload.owner) < workload.required_pod_count(model);
-        let shortage = shortage::diagnose_shortage(trial, workload, lang)
-            .filter(|_| status.current_healthy < status.expected_pods);
-        // Suggest scaling up, because relaxing the PodDisruptionBudget would allow the workload's only pod
-        // to be evicted.
-        let scale_up = (workload.desired == 1
-            && matches!(budget.spec.min_available, Some(IntOrString::Int(1))))
-        .then(|| propose_scaling(workload, 2, model))
-        .flatten();
-        let is_on_node = |pod: &&Arc<Pod>| pod.spec.node_name == stuck.node;
-        let pods = shortage::active_pods(workload, model);
-        if pods.into_iter().filter(is_on_node).any(|pod| !pod.is_ready()) {
-            planner.add_changes([ProposedRemedy::EvictUnhealthy { key: key.clone() }]);
-        } else if !is_degraded {
-            let max_unavailable = (status.expected_pods - status.current_healthy).max(0) + 1;
-            planner.add_changes(
-                scale_up.or(Some(ProposedRemedy::Budget { key: key.clone(), max_unavailable })),
+    let decides = |workload: &&SurveyedWorkload| {
+        outcome.has_failed_workload(workload)
+            && outcome.status_of(&workload.name()) == outcome.status
+    };
+    for workload in trial.survey.workloads.values().filter(decides).collect::<Vec<_>>() {
+        let went_down = trial.watch.history(&workload.owner).and_then(|record| record.first_down);
+        let is_back =
+            trial.watch.serving_count(&workload.owner) >= workload.required_pod_count(model);
+        if workload.class == WorkloadClass::Batch {
+            planner.add_changes([advise(AdviceText::WaitForJob, workload.name())]);
+        } else if let Some(at) = went_down.filter(|_| is_back) {
+            let (text, cause) = (
+                localize!(lang, ProblemText::NoReadyPod),
+                localize!(lang, FindingText::LastPodEvicted),
+            );
+            outcome.record_failure(trial, (at, workload.name()), text, cause);
+            planner.add_changes(propose_redundancy(workload, None, trial));
+        } else {
+            let shortage = outcome.record_shortage(trial, workload, lang);
+            let pods = shortage::active_pods(workload, model);
+            let later = pods.iter().filter(|pod| upcoming.contains(&pod.spec.node_name)).count();
+            planner.add_shortage(
+                trial,
+                (&workload.owner, &shortage),
+                shortage.unschedulable.len() + later,
             );
         }
-        let (healthy, needed) = (status.current_healthy, status.desired_healthy);
-        let numbers = localize!(
-            lang,
-            ProblemText::BudgetNumbers,
-            healthy = healthy,
-            all = status.expected_pods,
-            needed = needed
-        );
-        let cause = match shortage {
-            Some(shortage) => format!("{numbers}; {}: {}", workload.name(), shortage.text),
-            None => format!("{numbers}; {}", localize!(lang, ProblemText::BudgetNeverAllows)),
-        };
-        explanation
-            .get_or_insert((localize!(lang, ProblemText::BudgetRefuses, budget = key), cause));
     }
-    explanation.unwrap_or_else(|| {
-        let pods = evictable_pods(&stuck.node, model).into_iter().map(|pod| pod.metadata.key());
-        (
-            localize!(lang, ProblemText::DrainHangs),
-            localize!(lang, ProblemText::PodsStay, pods = format_names(pods, lang)),
-        )
-    })
+    if let Some((stuck, entry)) = results.deciding_blocker(outcome) {
+        // Report the stuck drain as the first failure, and earlier problems as its cause.
+        outcome.first_failure = None;
+        let text = match entry.blocker.kind {
+            "budget" => localize!(lang, ProblemText::BudgetRefuses, budget = entry.id.1),
+            _ if stuck.is_retrying => localize!(lang, ProblemText::DrainHangs),
+            _ => localize!(lang, ProblemText::DrainFails),
+        };
+        let at = (stuck.started_at + TICK, format!("node/{}", stuck.node));
+        outcome.record_failure(trial, at, text, entry.blocker.cause.clone());
+    }
+    let remedies = results.diagnoses().flat_map(|(_, entry)| entry.remedies.clone());
+    let (mut nodes, others): (Vec<_>, Vec<_>) = remedies.partition(ProposedRemedy::is_adding_nodes);
+    outcome.lacks_nodes |= !nodes.is_empty();
+    planner.add_changes(others);
+    outcome.remedies = planner.into_changes(trial);
+    // The estimate at the end covers all nodes, but it is missing if the drained nodes came back.
+    nodes.truncate(usize::from(!outcome.remedies.iter().any(ProposedRemedy::is_adding_nodes)));
+    merge_changes(&mut outcome.remedies, nodes);
 }
 
-/// Lists the workloads that were temporarily down.
-pub(super) fn describe_interruptions(outcome: &ExperimentOutcome, lang: Lang) -> Option<String> {
-    let names = outcome.objects_in_states(&[WorkloadImpact::Interrupted]);
-    let (count, names) = (names.len(), format_names(&names, lang));
-    (count > 0)
-        .then(|| localize!(lang, AnswerSummaryText::TemporarilyDown, count = count, names = names))
+/// Lists the Jobs that failed or are stranded, and the workloads that were temporarily down.
+pub(super) fn describe_side_effects(outcome: &ExperimentOutcome, lang: Lang) -> Vec<String> {
+    let mut stranded = outcome.objects_in_states(&[WorkloadImpact::Degraded]);
+    stranded.retain(|name| {
+        (name.starts_with("job/") || name.starts_with("cronjob/"))
+            && outcome.status_of(name) != VerdictStatus::Passed
+    });
+    let sentences = [
+        outcome.describe_state(WorkloadImpact::Failed, AnswerSummaryText::JobsFail, lang),
+        crate::ask::outcome::describe_objects(&stranded, AnswerSummaryText::NotPlaced, lang),
+        outcome.describe_state(
+            WorkloadImpact::Interrupted,
+            AnswerSummaryText::TemporarilyDown,
+            lang,
+        ),
+    ];
+    sentences.into_iter().flatten().collect()
 }
 
 /// The assumptions that all drains share.
@@ -257,6 +334,12 @@ pub(super) fn drain_assumptions(study: &ClusterDumpStudy) -> Vec<AnswerAssumptio
     if study.count_objects(Kind::PodDisruptionBudget) == 0 {
         assumptions
             .push(AnswerAssumption::new(localize!(study.lang, AssumptionText::NoBudgets), "--how"));
+    }
+    let waived = waived_budgets(study);
+    if !waived.is_empty() {
+        let names = format_names(waived, study.lang);
+        let text = localize!(study.lang, FindingText::OperatorWorks, names = names);
+        assumptions.push(AnswerAssumption::new(text, "--ignore"));
     }
     assumptions
 }

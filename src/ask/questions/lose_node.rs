@@ -8,11 +8,13 @@ use crate::ask::answer::{
     AnswerAssumption, QuestionAnswer, answer_experiments, find_remedies, run_experiments,
 };
 use crate::ask::capacity::MilliResources;
+use crate::ask::criteria::pod_groups::find_pod_groups;
 use crate::ask::study::{AskError, ClusterDumpStudy};
 use crate::ask::survey::{
-    SurveyedWorkload, WorkloadClass, WorkloadId, WorkloadSurvey, is_control_plane, is_ready,
-    natural_sort_key, zone_of,
+    SurveyedWorkload, WorkloadClass, WorkloadId, is_control_plane, is_ready, natural_sort_key,
+    zone_of,
 };
+use crate::ask::trial::AskTrial;
 use crate::ask::{format_names, localize};
 use crate::kernel::OrderedMap;
 use crate::lab::VerdictStatus;
@@ -25,7 +27,7 @@ pub(super) const QUESTION: QuestionSpec = QuestionSpec {
     name: "lose-node",
     arguments: &["[AD]"],
     about: AskQuestionText::LoseNode,
-    options: &["classes"],
+    options: &["classes", "fail-on"],
     failure_is_risk: true,
     ask: answer_question,
 };
@@ -52,6 +54,8 @@ struct WorkloadFootprint {
 struct NodeLossRisk {
     /// The number of workloads whose serving pods are all on this node.
     sole_host_count: usize,
+    /// The number of Services and budgets that fall below their minimum without this node.
+    broken_groups: usize,
     is_control_plane: bool,
     /// Whether the replacement for one of the node's pods could preempt another pod.
     may_preempt: bool,
@@ -77,20 +81,27 @@ fn answer_question(
 
 fn ask_for_all_nodes(study: &ClusterDumpStudy) -> Result<Vec<QuestionAnswer>, AskError> {
     let lang = study.lang;
-    let mut classes = group_equivalent_nodes(study, &study.settled_trial(1)?.survey);
+    let mut classes = group_equivalent_nodes(study, study.settled_trial(1)?);
     classes.sort_by_key(|(risk, _)| Reverse(*risk));
     let limit =
         usize::try_from(study.options.classes.unwrap_or(DEFAULT_CLASS_LIMIT)).unwrap_or(usize::MAX);
-    // Before reporting that any node can be lost safely, simulate every node class whose loss could take a
-    // workload down.
-    let is_decided = classes.first().is_some_and(|(risk, _)| risk.sole_host_count > 0);
-    let risky = classes
-        .iter()
-        .filter(|(risk, _)| !is_decided && (risk.is_control_plane || risk.may_preempt));
-    let (total, simulated) = (classes.len(), limit.max(risky.count()).min(classes.len()));
-    let skipped = classes.split_off(simulated);
-    let losses: Vec<NodeLoss> = classes.into_iter().map(|(_, loss)| loss).collect();
-    let answers = run_experiments(study, &losses, study.seed_count(1))?;
+    let total = classes.len();
+    let mut skipped = classes.split_off(limit.min(total));
+    let mut losses: Vec<NodeLoss> = classes.into_iter().map(|(_, loss)| loss).collect();
+    let mut answers = run_experiments(study, &losses, study.seed_count(1))?;
+    // Before reporting that any node can be lost safely, simulate every node class whose loss could fail.
+    if answers.iter().all(|answer| answer.outcome.status != VerdictStatus::Failed) {
+        let risky: Vec<_>;
+        (risky, skipped) = skipped.into_iter().partition(|(risk, _)| {
+            risk.sole_host_count + risk.broken_groups > 0
+                || risk.is_control_plane
+                || risk.may_preempt
+        });
+        let risky: Vec<NodeLoss> = risky.into_iter().map(|(_, loss)| loss).collect();
+        answers.extend(run_experiments(study, &risky, study.seed_count(1))?);
+        losses.extend(risky);
+    }
+    let simulated = losses.len();
     let mut pairs: Vec<(&NodeLoss, QuestionAnswer)> = losses.iter().zip(answers).collect();
     pairs.sort_by_key(|(_, answer)| Reverse(answer.outcome.severity()));
     find_remedies(
@@ -105,7 +116,10 @@ fn ask_for_all_nodes(study: &ClusterDumpStudy) -> Result<Vec<QuestionAnswer>, As
     for (index, answer) in answers.iter_mut().enumerate() {
         answer.is_brief =
             index >= DETAILED_ANSWERS || answer.outcome.status == VerdictStatus::Passed;
-        answer.assumptions.insert(0, AnswerAssumption::new(assumption.clone(), "--classes"));
+        let classes = AnswerAssumption::new(assumption.clone(), "--classes");
+        answer
+            .assumptions
+            .insert(0, AnswerAssumption { is_relevant: simulated < total, ..classes });
     }
     let critical = skipped
         .iter()
@@ -128,8 +142,9 @@ fn ask_for_all_nodes(study: &ClusterDumpStudy) -> Result<Vec<QuestionAnswer>, As
 /// Groups equivalent nodes. For each group, only the failure of its first node is simulated.
 fn group_equivalent_nodes(
     study: &ClusterDumpStudy,
-    survey: &WorkloadSurvey,
+    trial: &AskTrial,
 ) -> Vec<(NodeLossRisk, NodeLoss)> {
+    let (survey, groups) = (&trial.survey, find_pod_groups(study, trial));
     let lowest = survey
         .evaluated_workloads()
         .flat_map(|workload| &workload.serving)
@@ -162,12 +177,18 @@ fn group_equivalent_nodes(
         let (mut risk, mut footprints) = on_node.remove(&node.metadata.name).unwrap_or_default();
         risk.is_control_plane = is_control_plane(node);
         footprints.sort();
+        let broken = groups.iter().filter(|group| {
+            group.count_survivors(|other| *other == node.metadata.name) < group.minimum
+        });
+        let broken: Vec<&WorkloadId> = broken.map(|group| &group.id).collect();
+        risk.broken_groups = broken.len();
         let key = (
             zone_of(node),
             MilliResources::from_node_allocatable(node),
             node.spec.unschedulable,
             risk,
             footprints,
+            broken,
         );
         let index: usize = *indices.entry(key).or_insert(classes.len());
         match classes.get_mut(index) {

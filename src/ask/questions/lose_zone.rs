@@ -18,7 +18,7 @@ pub(super) const QUESTION: QuestionSpec = QuestionSpec {
     name: "lose-zone",
     arguments: &["[AD]"],
     about: AskQuestionText::LoseZone,
-    options: &[],
+    options: &["fail-on"],
     failure_is_risk: true,
     ask: answer_question,
 };
@@ -53,5 +53,8 @@ fn answer_question(
     let losses: Vec<NodeLoss> = zones.into_iter().map(loss).collect();
     let mut results = answer_experiments(study, &losses, study.seed_count(3))?;
     results.sort_by_key(|answer| Reverse(answer.outcome.severity()));
+    for answer in &mut results {
+        answer.is_brief = study.options.is_full_report && answer.outcome.is_total_loss;
+    }
     Ok(results)
 }

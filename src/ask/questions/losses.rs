@@ -4,16 +4,24 @@ use std::sync::Arc;
 
 use crate::api::{Kind, Node, ObjectKey, Pod, Resource as _, Str};
 use crate::ask::answer::{AnswerAssumption, Experiment};
-use crate::ask::outcome::{ExperimentOutcome, OutcomeMetric, WorkloadImpact};
-use crate::ask::remedy::{RemedyPlanner, propose_scaling};
+use crate::ask::criteria::pod_groups::{PodGroup, find_pod_groups};
+use crate::ask::criteria::{FailOn, jobs};
+use crate::ask::outcome::{
+    ExperimentOutcome, OutcomeMetric, WorkloadImpact, describe_objects, with_pending_pods_check,
+};
+use crate::ask::remedy::safety::{advise, propose_redundancy};
+use crate::ask::remedy::{ProposedRemedy, RemedyPlanner, propose_scaling};
 use crate::ask::script::{ScenarioScript, format_object_ref, quote_ron_string, time_literal};
 use crate::ask::study::{AskError, ClusterDumpStudy};
-use crate::ask::survey::{SurveyedWorkload, WorkloadId, is_control_plane, is_ready, nodes};
+use crate::ask::survey::{
+    SurveyedWorkload, WorkloadId, is_control_plane, is_ready, nodes, workload_name,
+};
 use crate::ask::trial::{AskTrial, ExpectationSubject, QUIET_PERIOD, TICK, TrialExpectation};
 use crate::ask::{format_duration, format_names, localize, shortage};
 use crate::kernel::{OrderedSet, Span};
 use crate::lab::{VerdictStatus, control_plane_outage};
 use crate::texts::Lang;
+use crate::texts::ask::findings::{AdviceText, FindingText};
 use crate::texts::ask::{
     AnswerNoteText, AnswerSummaryText, AskQuestionText, AssumptionText, ProblemText,
 };
@@ -78,11 +86,19 @@ impl NodeLoss {
     /// have a pod on another node.
     fn build_expectations(
         &self,
+        study: &ClusterDumpStudy,
         trial: &AskTrial,
         (lost, strict): (&OrderedSet<Str>, Option<&WorkloadId>),
-        lang: Lang,
+        groups: &[PodGroup],
     ) -> Vec<TrialExpectation> {
+        let lang = study.lang;
         let keeps_serving = |workload: &SurveyedWorkload| {
+            if study.tolerates_outage(workload, trial) {
+                let note = localize!(lang, FindingText::ServesAgain, object = workload.name());
+                let condition =
+                    with_pending_pods_check(trial, workload, workload.any_ready_predicate());
+                return trial.format_expectation("settles", &condition, &note);
+            }
             let condition = if strict == Some(&workload.owner) {
                 ready_on_other_node_predicate(trial, workload, lost)
             } else if !workload.has_workload_object()
@@ -113,6 +129,7 @@ impl NodeLoss {
             .map(|workload| {
                 (ExpectationSubject::Workload(workload.owner.clone()), keeps_serving(workload))
             })
+            .chain(groups.iter().map(|group| group.build_expectation(study, trial, lost)))
             .collect();
         let mut expect = |operator, condition: &str, note| {
             expectations.push((
@@ -181,12 +198,21 @@ impl NodeLoss {
         {
             trial.schedule_step(study, format!("crash({target})"), String::new())?;
         }
-        trial.set_expectations(study, self.build_expectations(&trial, (&lost, strict), lang))?;
+        let groups = find_pod_groups(study, &trial);
+        let expect = |trial: &mut AskTrial| {
+            let expectations = self.build_expectations(study, trial, (&lost, strict), &groups);
+            trial.set_expectations(study, expectations)
+        };
+        expect(&mut trial)?;
         trial.mark_nodes_lost(&names);
         let detected = self.wait_for_detection(&mut trial);
         if detected.is_some() {
             let limit = OBSERVATION_TIMEOUT + Span::secs(10).saturating_mul(names.len() as u64);
             trial.run_until_done_or_idle((QUIET_PERIOD, limit), &mut |_| false);
+        }
+        if study.options.fail_on == Some(FailOn::Lasting) {
+            // Only the end counts, and only now is it known which pods a node autoscaler could save.
+            expect(&mut trial)?;
         }
         let mut outcome = ExperimentOutcome::from_trial(&trial, lang);
         let until_back = if self.zone.is_some() {
@@ -195,7 +221,7 @@ impl NodeLoss {
             ProblemText::UntilNodeIsBack
         };
         outcome.add_affected_workloads(&trial, Some(until_back), lang);
-        self.explain_failure(&trial, &lost, &mut outcome, lang);
+        self.explain_failure(&trial, (&lost, &groups), &mut outcome, lang);
         let mut serving = trial.survey.evaluated_workloads().flat_map(|workload| &workload.serving);
         if let Some(span) =
             detected.filter(|_| serving.any(|pod| lost.contains(&pod.spec.node_name)))
@@ -206,7 +232,7 @@ impl NodeLoss {
                 time = format_duration(span, lang)
             ));
         }
-        outcome.note_affected_jobs(&trial, &|node| lost.contains(node), lang);
+        jobs::record_jobs(study, &trial, &names, &mut outcome);
         let longest = outcome.rows.iter().filter_map(|row| row.down_for).max();
         outcome.measure =
             longest.map(|span| (OutcomeMetric::OutageSeconds, span.as_millis().div_ceil(1_000)));
@@ -214,21 +240,105 @@ impl NodeLoss {
         Ok(outcome)
     }
 
+    /// The node label across whose values pods must be spread to survive this loss.
+    fn topology_key(&self) -> &'static str {
+        const ZONE: &str = "topology.kubernetes.io/zone";
+        match self.zone {
+            None => "kubernetes.io/hostname",
+            Some(_) if self.nodes.iter().any(|node| node.metadata.labels.get(ZONE).is_some()) => {
+                ZONE
+            }
+            Some(_) => "failure-domain.beta.kubernetes.io/zone",
+        }
+    }
+
+    /// Finds the first failure and possible remedies.
     fn explain_failure(
         &self,
         trial: &AskTrial,
-        lost: &OrderedSet<Str>,
+        (lost, groups): (&OrderedSet<Str>, &[PodGroup]),
         outcome: &mut ExperimentOutcome,
         lang: Lang,
     ) {
         let mut planner = RemedyPlanner::default();
         planner.lost_zone.clone_from(&self.zone);
-        let fails = |workload: &&SurveyedWorkload| {
-            outcome.has_failed_workload(workload)
-                || are_all_serving_pods_lost(workload, |node| lost.contains(node))
+        if outcome.stops_control_plane() {
+            let all = nodes(trial.committed_state()).filter(|node| is_control_plane(node)).count();
+            let count = self.nodes.iter().filter(|node| is_control_plane(node)).count();
+            let cause = localize!(lang, ProblemText::ControlPlaneLost, count = count, all = all);
+            let object = localize!(lang, ProblemText::ControlPlane);
+            outcome.record_failure(
+                trial,
+                (trial.start, object),
+                localize!(lang, ProblemText::Stops),
+                cause,
+            );
+            outcome.notes.push(localize!(lang, AnswerNoteText::NothingMoves));
+            planner.add_changes([advise(AdviceText::ControlPlane, self.target_name().to_string())]);
+        }
+        self.explain_outages(trial, lost, (&mut *outcome, &mut planner), lang);
+        for group in groups.iter().filter(|group| group.record_impact(trial, outcome, lang)) {
+            planner.add_changes(self.propose_for_group(trial, (lost, group), lang));
+        }
+        outcome.is_total_loss = nodes(trial.committed_state())
+            .all(|node| trial.watch.dead_nodes.contains(&node.metadata.name));
+        outcome.remedies = if outcome.is_total_loss {
+            vec![advise(AdviceText::NodesElsewhere, self.target_name().to_string())]
+        } else {
+            planner.into_changes(trial)
         };
-        let failed: Vec<&SurveyedWorkload> =
+    }
+
+    fn propose_for_group(
+        &self,
+        trial: &AskTrial,
+        (lost, group): (&OrderedSet<Str>, &PodGroup),
+        lang: Lang,
+    ) -> Vec<ProposedRemedy> {
+        let Some(workload) = group.workload.as_ref().and_then(|id| trial.survey.workloads.get(id))
+        else {
+            let text =
+                if group.is_service() { AdviceText::FailOver } else { AdviceText::SpreadMembers };
+            return vec![advise(text, workload_name(&group.id))];
+        };
+        let mut planner = RemedyPlanner::default();
+        planner.lost_zone.clone_from(&self.zone);
+        let survivors = group.count_survivors(|node| lost.contains(node));
+        let missing = group.minimum.saturating_sub(survivors);
+        let shortage = shortage::diagnose_shortage(trial, workload, lang)
+            .filter(|shortage| !shortage.unschedulable.is_empty());
+        let mut rules =
+            group.pods.iter().take(1).flat_map(|pod| shortage::hard_spread_constraints(&pod.spec));
+        let is_spread = rules.any(|(_, key)| key == self.topology_key());
+        if let Some(shortage) = shortage {
+            planner.add_shortage(trial, (&workload.owner, &shortage), missing);
+        } else if !is_spread && 2 * survivors < group.pods.len() {
+            planner.add_changes(propose_redundancy(workload, Some(self.topology_key()), trial));
+        } else if workload.owner.0 == Kind::StatefulSet {
+            planner.add_changes([advise(AdviceText::SpreadMembers, workload_name(&group.id))]);
+        } else {
+            planner.add_changes(propose_scaling(
+                workload,
+                workload.desired + missing,
+                trial.committed_state(),
+            ));
+        }
+        planner.into_changes(trial)
+    }
+
+    fn explain_outages(
+        &self,
+        trial: &AskTrial,
+        lost: &OrderedSet<Str>,
+        (outcome, planner): (&mut ExperimentOutcome, &mut RemedyPlanner),
+        lang: Lang,
+    ) {
+        let fails = |workload: &&SurveyedWorkload| {
+            outcome.status_of(&workload.name()) != VerdictStatus::Passed
+        };
+        let mut failed: Vec<&SurveyedWorkload> =
             trial.survey.evaluated_workloads().filter(fails).collect();
+        failed.sort_by_cached_key(|workload| outcome.add_ons.contains(&workload.name()));
         // If several workloads fail at the same time, prefer to report one that does not recover.
         let (down, recovered): (Vec<_>, Vec<_>) = failed
             .into_iter()
@@ -238,11 +348,7 @@ impl NodeLoss {
             let shortage = shortage::diagnose_shortage(trial, workload, lang)
                 .filter(|_| record.serving.is_empty());
             let cause = if are_all_serving_pods_lost(workload, |node| lost.contains(node)) {
-                planner.add_changes(propose_scaling(
-                    workload,
-                    workload.desired + 1,
-                    trial.committed_state(),
-                ));
+                planner.add_changes(propose_redundancy(workload, Some(self.topology_key()), trial));
                 let nodes: OrderedSet<&Str> =
                     workload.serving.iter().map(|pod| &pod.spec.node_name).collect();
                 let nodes = format_names(nodes, lang);
@@ -269,26 +375,6 @@ impl NodeLoss {
                 localize!(lang, ProblemText::NoReadyPod),
                 cause,
             );
-        }
-        if outcome.is_violated(&ExpectationSubject::ControlPlane) {
-            let control_plane =
-                nodes(trial.committed_state()).filter(|node| is_control_plane(node));
-            let (total, lost_count) = (
-                control_plane.count(),
-                self.nodes.iter().filter(|node| is_control_plane(node)).count(),
-            );
-            let cause =
-                localize!(lang, ProblemText::ControlPlaneLost, count = lost_count, all = total);
-            let object = localize!(lang, ProblemText::ControlPlane);
-            outcome.record_failure(
-                trial,
-                (trial.start, object),
-                localize!(lang, ProblemText::Stops),
-                cause,
-            );
-            outcome.notes.push(localize!(lang, AnswerNoteText::NothingMoves));
-        } else {
-            outcome.remedies = planner.into_changes(trial);
         }
     }
 }
@@ -328,7 +414,9 @@ impl Experiment for NodeLoss {
         let mut victims = survey
             .evaluated_workloads()
             .filter(|workload| are_all_serving_pods_lost(workload, |node| names.contains(node)));
-        let Some(victim) = victims.find(|workload| workload.has_workload_object()) else {
+        let Some(victim) = victims.find(|workload| {
+            workload.has_workload_object() && !study.tolerates_outage(workload, &trial)
+        }) else {
             return self.crash_nodes(study, trial, None);
         };
         // A replacement pod may become ready before the node failure is detected, or may depend on something
@@ -354,27 +442,26 @@ impl Experiment for NodeLoss {
 }
 
 fn format_summary(outcome: &ExperimentOutcome, lang: Lang) -> String {
-    let describe = |text, names: Vec<&str>| {
-        (!names.is_empty())
-            .then(|| localize!(lang, text, count = names.len(), names = format_names(&names, lang)))
-    };
-    let halts = outcome
-        .is_violated(&ExpectationSubject::ControlPlane)
-        .then(|| localize!(lang, AnswerSummaryText::ControlPlaneStops));
-    let down = describe(
-        AnswerSummaryText::GoDown,
-        outcome.objects_in_states(&[WorkloadImpact::Down, WorkloadImpact::Interrupted]),
-    );
-    if halts.is_some() || down.is_some() {
-        return halts.into_iter().chain(down).collect::<Vec<_>>().join(" ");
-    }
-    let short = describe(
-        AnswerSummaryText::StayUnderReplicated,
-        outcome.objects_in_states(&[WorkloadImpact::Degraded]),
-    );
-    [localize!(lang, AnswerSummaryText::AllServe)]
-        .into_iter()
-        .chain(short)
-        .collect::<Vec<_>>()
-        .join(" ")
+    use AnswerSummaryText as Text;
+    let outages = outcome.objects_in_states(&[WorkloadImpact::Down, WorkloadImpact::Interrupted]);
+    let (tolerated, down): (Vec<&str>, Vec<&str>) =
+        outages.iter().copied().partition(|name| outcome.status_of(name) == VerdictStatus::Passed);
+    let (services, down): (Vec<&str>, Vec<&str>) =
+        down.into_iter().partition(|name| name.starts_with("service/"));
+    let is_serving = outages.is_empty() && outcome.status != VerdictStatus::Failed;
+    let sentences = [
+        outcome.is_total_loss.then(|| localize!(lang, Text::NoNodeSurvives)),
+        outcome.stops_control_plane().then(|| localize!(lang, Text::ControlPlaneStops)),
+        is_serving.then(|| localize!(lang, Text::AllServe)),
+        describe_objects(&down, Text::GoDown, lang),
+        describe_objects(&services, Text::LoseEndpoints, lang),
+        outcome.describe_state(WorkloadImpact::BelowMinimum, Text::BelowBudgets, lang),
+        describe_objects(&tolerated, Text::ComeBack, lang)
+            .filter(|_| outcome.status != VerdictStatus::Failed),
+        outcome.describe_state(WorkloadImpact::Failed, Text::JobsFail, lang),
+        outcome
+            .describe_state(WorkloadImpact::Degraded, Text::StayUnderReplicated, lang)
+            .filter(|_| down.is_empty()),
+    ];
+    sentences.into_iter().flatten().collect::<Vec<_>>().join(" ")
 }

@@ -6,33 +6,35 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 
 use crate::api::well_known_constants::{CPU, MEMORY};
-use crate::api::{Node, Pod, Str};
+use crate::api::{Kind, Node, ObjectKey, Pod, PodPhase, Str};
 use crate::ask::answer::{AnswerAssumption, Experiment, QuestionAnswer, answer_experiments};
 use crate::ask::capacity::{self, MilliResources};
+use crate::ask::criteria::pod_groups::find_pod_groups;
+use crate::ask::criteria::{FailOn, jobs};
 use crate::ask::outcome::{
     ExperimentOutcome, OutcomeMetric, WorkloadImpact, must_recover, workload_row,
 };
-use crate::ask::remedy::ProposedRemedy;
-use crate::ask::script::quote_ron_string;
+use crate::ask::script::{format_object_ref, quote_ron_string};
 use crate::ask::study::{AskError, ClusterDumpStudy};
 use crate::ask::survey::{self, WorkloadClass, is_control_plane, is_ready, natural_sort_key};
-use crate::ask::trial::{AskTrial, MAX_WAIT, QUIET_PERIOD, TICK};
+use crate::ask::trial::{AskTrial, ExpectationSubject, MAX_WAIT, QUIET_PERIOD, TICK};
 use crate::ask::{format_names, localize, shortage};
 use crate::kernel::OrderedSet;
 use crate::texts::Lang;
+use crate::texts::ask::findings::FindingText;
 use crate::texts::ask::{
     AnswerNoteText, AnswerSummaryText, AskCommandText, AskQuestionText, AssumptionText, ProblemText,
 };
 
 use super::QuestionSpec;
-use super::drains::{self, StuckDrain, evictable_pods};
+use super::drains::{self, DrainResults, StuckDrain, evictable_pods};
 use super::losses::are_all_serving_pods_lost;
 
 pub(super) const QUESTION: QuestionSpec = QuestionSpec {
     name: "remove-nodes",
     arguments: &[],
     about: AskQuestionText::RemoveNodes,
-    options: &["selector", "force"],
+    options: &["selector", "force", "fail-on"],
     failure_is_risk: false,
     ask: answer_question,
 };
@@ -150,8 +152,73 @@ fn try_drain(
         && fork.run_until_done_or_idle((QUIET_PERIOD, MAX_WAIT), &mut |fork| {
             has_recovered(fork, study)
         })
-        && evictable_pods(node, fork.committed_state()).is_empty();
+        && evictable_pods(node, fork.committed_state()).is_empty()
+        && !is_drain_harmful(study, (trial, &mut fork), node);
     Ok((fork, stuck, succeeded))
+}
+
+/// Whether a finished drain damaged a Job, or caused an outage that `--fail-on` forbids.
+fn is_drain_harmful(
+    study: &ClusterDumpStudy,
+    (before, after): (&AskTrial, &mut AskTrial),
+    node: &Str,
+) -> bool {
+    let is_job_pod =
+        |pod: &Pod| pod.metadata.controller().is_some_and(|owner| owner.kind == Kind::Job);
+    if evictable_pods(node, before.committed_state()).into_iter().any(is_job_pod) {
+        // A Job replaces its pod only after a back-off.
+        after.run_for(QUIET_PERIOD);
+    }
+    let has_outage = || {
+        let workloads = after
+            .survey
+            .evaluated_workloads()
+            .filter(|workload| workload.class != WorkloadClass::Bare);
+        workloads
+            .filter_map(|workload| after.watch.history(&workload.owner))
+            .any(|record| record.first_down.is_some())
+            || find_pod_groups(study, before).iter().any(|group| {
+                group.is_service() && group.count_survivors(|other| other == node) == 0
+            })
+    };
+    let damaged = jobs::find_damaged_jobs(study, after, std::slice::from_ref(node));
+    damaged.iter().any(|job| job.fails_drain(study))
+        || study.options.fail_on == Some(FailOn::Outage) && has_outage()
+}
+
+/// Finds a pod that is not judged but has no other node, and a predicate that would hold if it had one.
+fn find_unmoved_pod(
+    before: &AskTrial,
+    after: &AskTrial,
+    node: &Str,
+) -> Option<(ObjectKey, String)> {
+    let model = after.committed_state();
+    if let returned @ [pod, ..] = evictable_pods(node, model).as_slice() {
+        let count = model.pods_on(node).count() - returned.len();
+        let source = quote_ron_string(&format!("node/{node}"));
+        return Some((pod.metadata.key(), format!("pods(of: {source}, at_most: {count})")));
+    }
+    let pending = || model.of::<Pod>().filter(|pod| pod.status.phase == PodPhase::Pending);
+    if let Some(pod) =
+        pending().find(|pod| !after.watch.initially_unready.contains(&pod.metadata.uid))
+    {
+        let namespace = &pod.metadata.namespace;
+        let count = pending().filter(|other| other.metadata.namespace == *namespace).count() - 1;
+        let source = quote_ron_string(&format!("namespace/{namespace}"));
+        return Some((
+            pod.metadata.key(),
+            format!("pods(of: {source}, phase: Pending, at_most: {count})"),
+        ));
+    }
+    let is_operated = |pod: &&Pod| {
+        pod.metadata.controller().is_some_and(|owner| matches!(owner.kind, Kind::Custom(_)))
+    };
+    let key = evictable_pods(node, before.committed_state())
+        .into_iter()
+        .find(is_operated)?
+        .metadata
+        .key();
+    Some((key.clone(), format!("ready({})", format_object_ref(Kind::Pod, &key))))
 }
 
 /// Whether the node hosts the last pod of a workload that cannot be rescheduled.
@@ -231,7 +298,7 @@ impl NodeRemovalExperiment {
     fn explain_none_removable(
         &self,
         study: &ClusterDumpStudy,
-        trial: &AskTrial,
+        (initial, trial): (&AskTrial, &AskTrial),
     ) -> Result<ExperimentOutcome, AskError> {
         let lang = study.lang;
         let node = self
@@ -242,19 +309,26 @@ impl NodeRemovalExperiment {
         let node = node.cloned().unwrap_or_default();
         let (mut trial, stuck, _) = try_drain(study, trial, &node)?;
         trial.run_until_settled();
-        let drained: Vec<Str> = stuck.is_none().then(|| node.clone()).into_iter().collect();
-        let mut outcome = drains::evaluate_drains(study, &mut trial, &drained, stuck.as_ref())?;
+        let mut results = DrainResults::default();
+        results.add(&node, stuck);
+        let mut outcome = drains::evaluate_drains(study, (initial, &mut trial), &results)?;
         if outcome.status == crate::lab::VerdictStatus::Passed {
-            // The removal is blocked by a Job or by a pod that returns to the node, rather than by one of
-            // the evaluated workloads.
-            return Err(AskError::NotApplicable(localize!(
-                lang,
-                AskCommandText::NothingRemovable,
-                node = node
-            )));
+            let Some((pod, condition)) = find_unmoved_pod(initial, &trial, &node) else {
+                let text = localize!(lang, AskCommandText::NothingRemovable, node = node);
+                return Err(AskError::NotApplicable(text));
+            };
+            let note = localize!(lang, AnswerNoteText::Drained, node = node);
+            let expectation = trial.format_expectation("settles", &condition, &note);
+            results.expectations.push((ExpectationSubject::Command, expectation));
+            outcome = drains::evaluate_drains(study, (initial, &mut trial), &results)?;
+            let (text, cause) = (
+                localize!(lang, FindingText::IsNeeded),
+                localize!(lang, FindingText::NoOtherNode, pod = pod),
+            );
+            outcome.record_failure(&trial, (trial.start, format!("node/{node}")), text, cause);
         }
-        drains::explain_failure(&trial, &mut outcome, stuck.as_ref(), &[], lang);
-        outcome.remedies.retain(|remedy| !matches!(remedy, ProposedRemedy::Nodes { .. }));
+        drains::explain_failure(&trial, &mut outcome, &results, &[], lang);
+        outcome.remedies.retain(|remedy| !remedy.is_adding_nodes());
         outcome.summary = localize!(lang, AnswerSummaryText::NoneRemovable, node = node);
         outcome.measure = Some((OutcomeMetric::NodesRemoved, 0));
         Ok(outcome)
@@ -276,6 +350,8 @@ impl Experiment for NodeRemovalExperiment {
         mut trial: AskTrial,
     ) -> Result<ExperimentOutcome, AskError> {
         let (lang, mut removed) = (study.lang, Vec::<Str>::new());
+        let initial = trial.clone();
+        drains::delete_waived_budgets(study, &mut trial)?;
         let likely = self.estimate_removable_nodes(&trial);
         if likely.len() >= MIN_BATCH_SIZE {
             (trial, removed) = drain_node_batch(study, trial, &likely)?;
@@ -293,11 +369,12 @@ impl Experiment for NodeRemovalExperiment {
             }
         }
         if removed.is_empty() {
-            return self.explain_none_removable(study, &trial);
+            return self.explain_none_removable(study, (&initial, &trial));
         }
         trial.run_until_settled();
-        let mut outcome = drains::evaluate_drains(study, &mut trial, &removed, None)?;
-        drains::explain_failure(&trial, &mut outcome, None, &[], lang);
+        let results = DrainResults { drained: removed.clone(), ..DrainResults::default() };
+        let mut outcome = drains::evaluate_drains(study, (&initial, &mut trial), &results)?;
+        drains::explain_failure(&trial, &mut outcome, &results, &[], lang);
         outcome.remedies.clear();
         removed.sort_by_key(|node| natural_sort_key(node));
         add_moved_workloads(&trial, &removed, &mut outcome, lang);
@@ -309,7 +386,7 @@ impl Experiment for NodeRemovalExperiment {
             all = total,
             names = removed.join(", ")
         );
-        let parts = [removable].into_iter().chain(drains::describe_interruptions(&outcome, lang));
+        let parts = [removable].into_iter().chain(drains::describe_side_effects(&outcome, lang));
         outcome.summary = parts.collect::<Vec<_>>().join(" ");
         outcome.measure = Some((OutcomeMetric::NodesRemoved, removed.len() as u64));
         outcome.notes.push(localize!(lang, AnswerNoteText::NoReserve));

@@ -123,6 +123,7 @@ fn answer_questions(args: &AskArgs, screen: &mut CliScreen) -> Result<AskReport,
     let study = study.map_err(|error| report_error(error, args, screen))?;
     let mut report = AskReport::new(&args.dump, &study, screen.lang);
     report.remarks = remarks.into_iter().map(AnswerAssumption::without_flag).collect();
+    study.check_ignored_names().map_err(|error| report_error(error, args, screen))?;
     let mut pool = |threads| {
         let built = rayon::ThreadPoolBuilder::new().num_threads(threads).build();
         built.map_err(|error| print_error(&error.to_string(), CliExit::Bug, screen))
@@ -144,27 +145,24 @@ fn answer_questions(args: &AskArgs, screen: &mut CliScreen) -> Result<AskReport,
                 return Err(report_error(error, args, screen));
             }
         };
-        let printed = report.entries.len();
         for answer in answers {
             let saved = saver
                 .as_mut()
                 .map(|saver| bar.suspend(|| saver.save(&answer, &study, screen)))
                 .transpose()?;
-            let affects_exit_code = question.failure_is_risk || args.question.is_some();
+            let affects_exit_code =
+                question.failure_is_risk && !answer.is_guess || args.question.is_some();
             report.entries.push(AnswerEntry {
                 answer,
                 saved: saved.unwrap_or_default(),
                 affects_exit_code,
             });
         }
-        if args.format == AskFormat::Text {
-            bar.suspend(|| text::print_answers(&report, printed, screen));
-        }
         Ok(())
     })?;
     bar.finish_and_clear();
     match args.format {
-        AskFormat::Text => text::print_footer(&report, screen),
+        AskFormat::Text => text::print_report(&report, screen),
         AskFormat::Markdown => {
             screen.write(&markdown::render_markdown(&report, screen.options.verbose))
         }

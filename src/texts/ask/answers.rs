@@ -9,6 +9,29 @@ crate::texts! {
             en: "{count} workload(s) (stays|stay) short of replicas: {names}.",
         },
         GoDown { tr: "{count} iş yükü duruyor: {names}.", en: "{count} workload(s) (goes|go) down: {names}." },
+        LoseEndpoints {
+            tr: "{count} Service bütün uç noktalarını kaybediyor: {names}.",
+            en: "{count} Service(s) (loses|lose) all endpoints: {names}.",
+        },
+        BelowBudgets {
+            tr: "{count} bütçenin alt sınırı karşılanmıyor: {names}.",
+            en: "The minimum of {count} budget(s) is not met: {names}.",
+        },
+        ComeBack {
+            tr: "{count} iş yükü, podları yenilenene kadar duruyor: {names}.",
+            en: "{count} workload(s) (pauses|pause) until replaced: {names}.",
+        },
+        JobsFail {
+            tr: "{count} Job kalıcı olarak başarısız oluyor: {names}.",
+            en: "{count} Job(s) (fails|fail) for good: {names}.",
+        },
+        NoNodeSurvives { tr: "Geriye hiç düğüm kalmıyor.", en: "No other node is left." },
+        MoreBlockers { tr: "{count} engel daha var: {names}.", en: "{count} more blocker(s): {names}." },
+        MayFinish { tr: "Boşaltmalar bitebilir.", en: "The drains may finish." },
+        Guessed {
+            tr: "Bu havuzun kaldırılacağı yalnızca bir tahmindir ve çıkış kodunu etkilemez; kaldırılacaksa `{question}` sorusunu sorun.",
+            en: "That this pool is to go is only a guess, which does not affect the exit code; if it is, ask `{question}`.",
+        },
         ControlPlaneStops { tr: "Kontrol düzlemi duruyor.", en: "The control plane stops." },
         StuckOnBudget {
             tr: "{budget} bütçesi boşaltmayı {node} düğümünde ({number}/{all}) durduruyor.",
@@ -267,6 +290,10 @@ crate::texts! {
             en: "Pods on other nodes keep running, but none is replaced, and the dead pods go on getting requests.",
         },
         JobsHit { tr: "Yarıda kalan işler: {names}.", en: "Jobs that are interrupted: {names}." },
+        OperatedPodsHit {
+            tr: "Operatörlerine bırakılan, değerlendirilmeyen podlar: {names}.",
+            en: "Left to their operators, and not judged: {names}.",
+        },
         MoreCriticalNodes {
             tr: "Oynanmayan şu düğümler de bir iş yükünün bütün hazır podlarını taşıyor: {names}.",
             en: "These nodes were not simulated, but also hold all ready pods of a workload: {names}.",
@@ -348,6 +375,31 @@ crate::texts! {
             tr: "{object} podlarına {seconds} s bekleyen bir preStop kancası ekleyin",
             en: "give {object} a preStop hook that sleeps for {seconds} s",
         },
+        AddSpread {
+            tr: "{object} podlarını {key} etiketine göre yayın",
+            en: "spread the pods of {object} over {key}",
+        },
+        MaxUnavailable {
+            tr: "{object} için kayan güncellemede maxUnavailable: 1 kullanın",
+            en: "set the rolling update of {object} to maxUnavailable: 1",
+        },
+        AddBudget {
+            tr: "maxUnavailable: 1 ile {budget} bütçesini oluşturun",
+            en: "create budget {budget} with maxUnavailable: 1",
+        },
+        DeleteBudget {
+            tr: "{budget} bütçesini silin; podlarını başka bir bütçe de koruyor",
+            en: "delete budget {budget}, whose pods another budget protects too",
+        },
+        Reverted {
+            tr: "{change}; ancak bunu {controller} üzerinden yapın, yoksa değişiklik geri alınır",
+            en: "{change}, but through {controller}, which would revert a direct change",
+        },
+        Partial {
+            tr: "İkinci bir koşuda bu yalnızca şunların sorununu giderdi: {names}.",
+            en: "In a second run, this solved the problem only for {names}.",
+        },
+        Untested { tr: "Denenmedi: {advice}.", en: "Untested: {advice}." },
         With { tr: "Şu değişiklikle: {changes}.", en: "With this change: {changes}." },
         Confirmed { tr: "İkinci bir koşuyla doğrulandı: {summary}", en: "Confirmed by a second run: {summary}" },
         WithLess { tr: "{count} düğüm yetmiyor: {summary}", en: "{count} node(s) (is|are) too few: {summary}" },

@@ -1,11 +1,15 @@
 //! The report of `prova ask` as Markdown, for a pull request.
 
-use crate::ask::{WorkloadResult, localize};
+use crate::ask::localize;
 use crate::texts::Key as _;
 use crate::texts::ask::AskReportLabel;
+use crate::texts::ask::findings::WorkloadSummaryText;
 
-use super::report::{AskReport, LabeledLines};
-use super::text::{append_flag_hint, flatten_to_one_line, row_icon, status_icon, truncate_rows};
+use super::report::{AnswerEntry, AskReport, LabeledLines};
+use super::summary::{MAX_SUMMARY_ROWS, WorkloadSummary};
+use super::text::{
+    MAX_ROWS, append_flag_hint, flatten_to_one_line, row_icon, status_icon, truncate_rows,
+};
 
 /// Escapes text so that it cannot become markup, HTML, a link, a mention or an issue reference.
 fn escape_markdown(text: &str) -> String {
@@ -25,45 +29,65 @@ fn escape_markdown(text: &str) -> String {
     out.replace("://", ":<!-- -->//").replace("www.", "www<!-- -->.")
 }
 
+/// A table whose first column holds the icons, or nothing if there are no rows.
+fn render_table<'t>(
+    head: &[&str],
+    rows: impl Iterator<Item = (&'t str, Vec<&'t str>)>,
+) -> Option<String> {
+    let line = |(icon, cells): (&str, Vec<&str>)| {
+        let cells: Vec<String> = cells.into_iter().map(escape_markdown).collect();
+        format!("| {icon} | {} |", cells.join(" | "))
+    };
+    let (lines, rule) = (rows.map(line).collect::<Vec<_>>().join("\n"), "---|".repeat(head.len()));
+    (!lines.is_empty()).then(|| format!("| | {} |\n|---|{rule}\n{lines}", head.join(" | ")))
+}
+
+fn render_summary(report: &AskReport, is_verbose: bool) -> Vec<String> {
+    let summary = WorkloadSummary::new(report);
+    let (rows, more) = truncate_rows(&summary.rows, MAX_SUMMARY_ROWS, is_verbose, report);
+    let mut head = vec![WorkloadSummaryText::Heading.text(report.lang)];
+    head.extend(summary.questions.iter().map(String::as_str));
+    let rows = rows.iter().map(|row| (row_icon(Some(row.status())).0, summary.cells(row)));
+    [report.format_totals()].into_iter().chain(render_table(&head, rows)).chain(more).collect()
+}
+
+fn render_answer(report: &AskReport, entry: &AnswerEntry, is_verbose: bool) -> Vec<String> {
+    let (lang, answer, commands) = (report.lang, &entry.answer, entry.commands());
+    let (icon, title) = (status_icon(answer.outcome.status).0, escape_markdown(&answer.title));
+    let verdict = escape_markdown(&entry.format_verdict(lang));
+    if answer.is_brief && !is_verbose {
+        return vec![format!("{icon} **{title}** {verdict}")];
+    }
+    let item = |(label, lines): LabeledLines| {
+        let prose = lines.iter().filter(|line| !commands.contains(line));
+        let prose: Vec<String> = prose.map(|line| escape_markdown(line)).collect();
+        format!("- **{}:** {}", label.text(lang), prose.join("<br>"))
+    };
+    let parts = entry.failure_details(lang).into_iter().chain(entry.additional_details(lang));
+    let mut blocks = vec![
+        format!("### {icon} {title}"),
+        verdict,
+        parts.map(item).collect::<Vec<_>>().join("\n"),
+    ];
+    // Every line starts with `kubectl`, so none can close the fence.
+    let lines: Vec<String> = commands.iter().map(|line| flatten_to_one_line(line)).collect();
+    blocks.extend((!lines.is_empty()).then(|| format!("```sh\n{}\n```", lines.join("\n"))));
+    let (rows, max) = (entry.rows(lang), MAX_ROWS + answer.outcome.blockers.len());
+    let (rows, more) = truncate_rows(&rows, max, is_verbose, report);
+    let head =
+        [AskReportLabel::Workload, AskReportLabel::WhatHappens].map(|label| label.text(lang));
+    let rows = rows.iter().map(|row| (row_icon(row.status).0, vec![row.object, row.text.as_str()]));
+    blocks.extend(render_table(&head, rows).into_iter().chain(more));
+    blocks
+}
+
 pub(super) fn render_markdown(report: &AskReport, is_verbose: bool) -> String {
     let lang = report.lang;
     let mut blocks = vec![format!("## {}", escape_markdown(&report.title()))];
-    blocks.extend((report.entries.len() > 1).then(|| report.format_totals()));
-    for entry in &report.entries {
-        let (icon, title) =
-            (status_icon(entry.answer.outcome.status).0, escape_markdown(&entry.answer.title));
-        let verdict = escape_markdown(&entry.format_verdict(lang));
-        if entry.answer.is_brief && !is_verbose {
-            blocks.push(format!("{icon} **{title}** {verdict}"));
-            continue;
-        }
-        blocks.extend([format!("### {icon} {title}"), verdict]);
-        let item = |(label, lines): LabeledLines| {
-            let lines: Vec<String> = lines.iter().map(|line| escape_markdown(line)).collect();
-            format!("- **{}:** {}", label.text(lang), lines.join("<br>"))
-        };
-        let parts = entry.failure_details(lang).into_iter().chain(entry.additional_details(lang));
-        blocks.push(parts.map(item).collect::<Vec<_>>().join("\n"));
-        let (rows, more) = truncate_rows(&entry.answer.outcome.rows, is_verbose, report);
-        if !rows.is_empty() {
-            let head = [AskReportLabel::Workload, AskReportLabel::WhatHappens]
-                .map(|label| label.text(lang))
-                .join(" | ");
-            let row = |row: &WorkloadResult| {
-                format!(
-                    "\n| {} | {} | {} |",
-                    row_icon(row).0,
-                    escape_markdown(&row.object),
-                    escape_markdown(&row.text)
-                )
-            };
-            blocks.push(format!(
-                "| | {head} |\n|---|---|---|{}",
-                rows.iter().map(row).collect::<String>()
-            ));
-        }
-        blocks.extend(more);
+    if report.entries.len() > 1 {
+        blocks.extend(render_summary(report, is_verbose));
     }
+    blocks.extend(report.entries.iter().flat_map(|entry| render_answer(report, entry, is_verbose)));
     let skipped = report.skipped.iter();
     blocks.extend(skipped.map(|(name, reason)| {
         escape_markdown(&localize!(lang, AskReportLabel::Skipped, question = name, why = reason))
@@ -73,7 +97,7 @@ pub(super) fn render_markdown(report: &AskReport, is_verbose: bool) -> String {
         .iter()
         .map(|(object, text)| escape_markdown(&format!("{object}: {text}")));
     let assumptions = report
-        .assumptions()
+        .visible_assumptions(is_verbose)
         .into_iter()
         .map(|assumption| append_flag_hint(&assumption, &escape_markdown(&assumption.text), "`"));
     let lists: [(_, Vec<String>); 2] = [

@@ -2,12 +2,14 @@
 
 use crate::api::Kind;
 use crate::ask::{
-    AnswerAssumption, ClusterDumpStudy, QuestionAnswer, RemedyResult, format_duration, localize,
+    AnswerAssumption, ClusterDumpStudy, QuestionAnswer, RemedyResult, SuggestedChange,
+    WorkloadImpact, format_duration, format_names, localize,
 };
 use crate::cli::exit_codes::CliExit;
 use crate::kernel::Span;
 use crate::lab::VerdictStatus;
 use crate::texts::Lang;
+use crate::texts::ask::findings::{FindingText, WorkloadSummaryText};
 use crate::texts::ask::{AskReportLabel, RemedyText};
 use crate::texts::escaping::shell_quote;
 
@@ -87,18 +89,30 @@ impl AskReport {
         for assumption in
             self.entries.iter().flat_map(|entry| &entry.answer.assumptions).chain(&self.remarks)
         {
-            if !unique.contains(assumption) {
-                unique.push(assumption.clone());
+            match unique.iter_mut().find(|known| known.text == assumption.text) {
+                Some(known) => known.is_relevant |= assumption.is_relevant,
+                None => unique.push(assumption.clone()),
             }
         }
         let seeds = || self.entries.iter().map(|entry| entry.answer.seeds);
         if let Some((min, max)) = seeds().min().zip(seeds().max()) {
-            let seeds = AnswerAssumption::for_seed_count(min, max, self.lang);
+            let mut seeds = AnswerAssumption::for_seed_count(min, max, self.lang);
+            seeds.is_relevant =
+                unique.iter().any(|known| known.flag == seeds.flag && known.is_relevant);
             unique.retain(|assumption| assumption.flag != seeds.flag);
             unique.push(seeds);
         }
         unique.sort_by_key(|assumption| assumption.flag.is_none());
         unique
+    }
+
+    /// The assumptions that could change an answer, and a line that counts the others.
+    pub(super) fn visible_assumptions(&self, is_verbose: bool) -> Vec<AnswerAssumption> {
+        let (mut visible, hidden): (Vec<_>, Vec<_>) =
+            self.assumptions().into_iter().partition(|entry| is_verbose || entry.is_relevant);
+        let more = localize!(self.lang, WorkloadSummaryText::MoreAssumptions, count = hidden.len());
+        visible.extend((!hidden.is_empty()).then(|| AnswerAssumption::without_flag(more)));
+        visible
     }
 
     pub(super) fn format_totals(&self) -> String {
@@ -132,9 +146,12 @@ impl AskReport {
                 format!("{}: {}", localize!(self.lang, label), text.join("; "))
             }));
             lines.extend(
-                entry.answer.outcome.rows.iter().map(|row| format!("{}: {}", row.object, row.text)),
+                entry.rows(self.lang).iter().map(|row| format!("{}: {}", row.object, row.text)),
             );
-            (entry.answer.args.join(" "), entry.answer.outcome.status, lines.join("\n"))
+            // A test viewer shows a skipped case as harmless, which an inconclusive answer is not.
+            let has_passed = entry.answer.outcome.status == VerdictStatus::Passed;
+            let status = if has_passed { VerdictStatus::Passed } else { VerdictStatus::Failed };
+            (entry.answer.args.join(" "), status, lines.join("\n"))
         };
         let cases = self.entries.iter().filter(|entry| entry.affects_exit_code).map(case).collect();
         let properties = (1..)
@@ -147,6 +164,13 @@ impl AskReport {
             cases,
         )
     }
+}
+
+pub(super) struct ReportRow<'a> {
+    /// How the damage counts towards the verdict, or `None` if there is no damage.
+    pub(super) status: Option<VerdictStatus>,
+    pub(super) object: &'a str,
+    pub(super) text: String,
 }
 
 pub(super) type LabeledLines = (AskReportLabel, Vec<String>);
@@ -185,28 +209,82 @@ impl AnswerEntry {
             parts.push((AskReportLabel::Cause, vec![first.cause.clone()]));
         }
         parts.push((AskReportLabel::NotSimulated, outcome.caveats.clone()));
-        let remedy = match &self.answer.remedy {
-            RemedyResult::NotNeeded => Vec::new(),
-            RemedyResult::NotTried => {
-                vec![localize!(lang, RemedyText::NotTried, question = self.answer.args.join(" "))]
-            }
-            RemedyResult::NoneFound { trials: 0 } => vec![localize!(lang, RemedyText::NoneApplies)],
-            RemedyResult::NoneFound { trials } => {
-                vec![localize!(lang, RemedyText::NoneFound, count = trials)]
-            }
-            RemedyResult::Confirmed { changes, outcome, with_fewer_nodes, .. } => {
-                let confirmed = localize!(lang, RemedyText::Confirmed, summary = outcome.summary);
-                changes
-                    .iter()
-                    .map(|(_, text)| text.clone())
-                    .chain([confirmed])
-                    .chain(with_fewer_nodes.clone())
-                    .collect()
-            }
-        };
-        parts.push((AskReportLabel::Change, remedy));
+        parts.push((AskReportLabel::Change, self.remedy_lines(lang)));
         parts.retain(|(_, lines)| lines.iter().any(|line| !line.is_empty()));
         parts
+    }
+
+    /// The kubectl commands of the remedy. Each is also a line of [`Self::failure_details`].
+    pub(super) fn commands(&self) -> Vec<&String> {
+        self.changes().iter().filter_map(|change| change.command.as_ref()).collect()
+    }
+
+    fn changes(&self) -> &[SuggestedChange] {
+        match &self.answer.remedy {
+            RemedyResult::Confirmed { changes, .. } | RemedyResult::Partial { changes, .. } => {
+                changes
+            }
+            RemedyResult::NotNeeded | RemedyResult::NotTried | RemedyResult::NoneFound { .. } => {
+                &[]
+            }
+        }
+    }
+
+    fn remedy_lines(&self, lang: Lang) -> Vec<String> {
+        let QuestionAnswer { remedy, advice, args, .. } = &self.answer;
+        let changes = self.changes().iter();
+        let mut lines: Vec<String> = changes
+            .flat_map(|change| [&change.text].into_iter().chain(&change.command))
+            .cloned()
+            .collect();
+        match remedy {
+            RemedyResult::NotNeeded => {}
+            RemedyResult::NotTried => {
+                lines.push(localize!(lang, RemedyText::NotTried, question = args.join(" ")))
+            }
+            RemedyResult::NoneFound { .. } if !advice.is_empty() => {}
+            RemedyResult::NoneFound { trials: 0 } => {
+                lines.push(localize!(lang, RemedyText::NoneApplies))
+            }
+            RemedyResult::NoneFound { trials } => {
+                lines.push(localize!(lang, RemedyText::NoneFound, count = trials))
+            }
+            RemedyResult::Partial { cured, .. } => {
+                lines.push(localize!(lang, RemedyText::Partial, names = format_names(cured, lang)))
+            }
+            RemedyResult::Confirmed { outcome, with_fewer_nodes, .. } => {
+                lines.push(localize!(lang, RemedyText::Confirmed, summary = outcome.summary));
+                lines.extend(with_fewer_nodes.clone());
+            }
+        }
+        lines
+            .extend(advice.iter().map(|text| localize!(lang, RemedyText::Untested, advice = text)));
+        lines
+    }
+
+    /// The blockers, then the affected objects.
+    pub(super) fn rows(&self, lang: Lang) -> Vec<ReportRow<'_>> {
+        let outcome = &self.answer.outcome;
+        let blockers = outcome.blockers.iter().map(|blocker| {
+            let mut text =
+                localize!(lang, FindingText::Blocks, nodes = format_names(&blocker.nodes, lang));
+            if outcome.first_failure.as_ref().is_none_or(|first| first.cause != blocker.cause) {
+                text = format!("{text}: {}", blocker.cause);
+            }
+            ReportRow {
+                status: Some(outcome.status_of(&blocker.object)),
+                object: &blocker.object,
+                text,
+            }
+        });
+        let workloads = outcome.rows.iter().map(|row| {
+            let is_harmed = !matches!(row.state, WorkloadImpact::Moved | WorkloadImpact::Placed);
+            let status = is_harmed.then(|| outcome.status_of(&row.object));
+            ReportRow { status, object: &row.object, text: row.text.clone() }
+        });
+        let mut rows: Vec<ReportRow<'_>> = workloads.collect();
+        rows.sort_by_key(|row| std::cmp::Reverse(row.status));
+        blockers.chain(rows).collect()
     }
 
     /// The variation between seeds, the notes, and the commands that open the saved scenarios.

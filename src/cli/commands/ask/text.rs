@@ -2,26 +2,28 @@
 
 use unicode_width::UnicodeWidthStr as _;
 
-use crate::ask::{AnswerAssumption, WorkloadImpact, WorkloadResult, localize};
+use crate::ask::{AnswerAssumption, localize};
 use crate::cli::output::console::{CliScreen, CliTextStyle};
 use crate::lab::VerdictStatus;
 use crate::texts::Key as _;
 use crate::texts::ask::AskReportLabel;
+use crate::texts::ask::findings::WorkloadSummaryText;
 
 use super::report::{AnswerEntry, AskReport, LabeledLines};
+use super::summary::{MAX_SUMMARY_ROWS, WorkloadSummary};
 
 /// The number of list rows shown without `-v`.
-const MAX_ROWS: usize = 10;
+pub(super) const MAX_ROWS: usize = 10;
 const LABEL_WIDTH: usize = 15;
 
 /// Returns the rows to show, and a line that says how many rows were omitted.
 pub(super) fn truncate_rows<'t, T>(
     rows: &'t [T],
+    max: usize,
     is_verbose: bool,
     report: &AskReport,
 ) -> (&'t [T], Option<String>) {
-    let (visible, rest) =
-        rows.split_at(if is_verbose { rows.len() } else { rows.len().min(MAX_ROWS) });
+    let (visible, rest) = rows.split_at(if is_verbose { rows.len() } else { rows.len().min(max) });
     (
         visible,
         (!rest.is_empty())
@@ -40,11 +42,12 @@ pub(super) fn status_icon(status: VerdictStatus) -> (&'static str, CliTextStyle)
         .map_or(("✖", CliTextStyle::Bad), |entry| entry.1)
 }
 
-pub(super) fn row_icon(row: &WorkloadResult) -> (&'static str, CliTextStyle) {
-    match row.state {
-        WorkloadImpact::Down | WorkloadImpact::Interrupted => ("✖", CliTextStyle::Bad),
-        WorkloadImpact::Degraded | WorkloadImpact::Preempted => ("▲", CliTextStyle::Warning),
-        WorkloadImpact::Moved | WorkloadImpact::Placed => ("●", CliTextStyle::Good),
+/// The icon of an object whose damage counts as `status`, or that has none.
+pub(super) fn row_icon(status: Option<VerdictStatus>) -> (&'static str, CliTextStyle) {
+    match status {
+        None => ("●", CliTextStyle::Good),
+        Some(VerdictStatus::Passed) => ("▲", CliTextStyle::Warning),
+        Some(status) => status_icon(status),
     }
 }
 
@@ -63,22 +66,57 @@ fn print_item(head: &str, text: &str, screen: &mut CliScreen) {
     screen.write_wrapped(head, &flatten_to_one_line(text), CliTextStyle::Plain, 4);
 }
 
-/// Prints the dump's summary and existing problems.
-fn print_header(report: &AskReport, screen: &mut CliScreen) {
+pub(super) fn print_report(report: &AskReport, screen: &mut CliScreen) {
     if !screen.options.quiet {
         screen
             .write_line(&screen.styled(&flatten_to_one_line(&report.title()), CliTextStyle::Bold));
+        if report.entries.len() > 1 {
+            screen.write_line(&report.format_totals());
+            print_summary(report, screen);
+        }
         print_already_broken(report, screen);
     }
+    print_answers(report, screen);
+    print_footer(report, screen);
 }
 
-/// Prints the answers starting at index `from`.
-pub(super) fn print_answers(report: &AskReport, from: usize, screen: &mut CliScreen) {
-    if from == 0 {
-        print_header(report, screen);
+fn print_summary(report: &AskReport, screen: &mut CliScreen) {
+    let (summary, lang) = (WorkloadSummary::new(report), report.lang);
+    let (rows, more) =
+        truncate_rows(&summary.rows, MAX_SUMMARY_ROWS, screen.options.verbose, report);
+    if rows.is_empty() {
+        if report.status() == VerdictStatus::Passed {
+            screen.write_line(WorkloadSummaryText::NothingAffected.text(lang));
+        }
+        return;
     }
+    let questions = summary.questions.iter().map(String::as_str);
+    let head: Vec<&str> =
+        [WorkloadSummaryText::Heading.text(lang)].into_iter().chain(questions).collect();
+    let table: Vec<Vec<&str>> = rows.iter().map(|row| summary.cells(row)).collect();
+    let width = |column: usize| {
+        table.iter().chain([&head]).filter_map(|cells| Some(cells.get(column)?.width())).max()
+    };
+    let widths: Vec<usize> = (0..head.len()).filter_map(width).collect();
+    let align = |cells: &[&str]| {
+        let padded = cells
+            .iter()
+            .zip(&widths)
+            .map(|(cell, width)| flatten_to_one_line(cell) + &" ".repeat(width - cell.width()));
+        padded.collect::<Vec<_>>().join("  ").trim_end().to_owned()
+    };
+    let indent = if screen.options.plain { "" } else { "  " };
+    screen.write_line(&format!("\n{indent}{}", screen.styled(&align(&head), CliTextStyle::Bold)));
+    for (row, cells) in rows.iter().zip(&table) {
+        let line = icon_prefix(row_icon(Some(row.status())), screen) + &align(cells);
+        screen.write_line(&line);
+    }
+    more.iter().for_each(|line| screen.write_line(&format!("{indent}{line}")));
+}
+
+fn print_answers(report: &AskReport, screen: &mut CliScreen) {
     let mut follows_brief = false;
-    for entry in report.entries.iter().skip(from) {
+    for entry in &report.entries {
         let is_brief = screen.options.quiet || entry.answer.is_brief && !screen.options.verbose;
         if !(screen.options.quiet || is_brief && follows_brief) {
             screen.write_line("");
@@ -101,7 +139,8 @@ pub(super) fn print_answers(report: &AskReport, from: usize, screen: &mut CliScr
 }
 
 fn print_already_broken(report: &AskReport, screen: &mut CliScreen) {
-    let (visible, more) = truncate_rows(&report.already_broken, screen.options.verbose, report);
+    let (visible, more) =
+        truncate_rows(&report.already_broken, MAX_ROWS, screen.options.verbose, report);
     if !visible.is_empty() {
         screen.write_line(&format!(
             "\n{}",
@@ -125,20 +164,22 @@ fn print_details(report: &AskReport, entry: &AnswerEntry, screen: &mut CliScreen
             for line in lines {
                 let pad = " ".repeat(LABEL_WIDTH.saturating_sub(label.width()));
                 let head = format!("  {}{pad}", screen.styled(label, CliTextStyle::Dim));
-                screen.write_wrapped(
-                    &head,
-                    &flatten_to_one_line(&line),
-                    CliTextStyle::Plain,
-                    LABEL_WIDTH + 2,
-                );
+                let text = flatten_to_one_line(&line);
+                if entry.commands().contains(&&line) {
+                    // A wrapped command could not be pasted into a shell.
+                    screen.write_line(&format!("{head}  {text}"));
+                } else {
+                    screen.write_wrapped(&head, &text, CliTextStyle::Plain, LABEL_WIDTH + 2);
+                }
                 label = "";
             }
         }
     };
     print(entry.failure_details(report.lang), screen);
-    let (rows, more) = truncate_rows(&entry.answer.outcome.rows, screen.options.verbose, report);
+    let (rows, max) = (entry.rows(report.lang), MAX_ROWS + entry.answer.outcome.blockers.len());
+    let (rows, more) = truncate_rows(&rows, max, screen.options.verbose, report);
     for row in rows {
-        let head = format!("  {}", icon_prefix(row_icon(row), screen));
+        let head = format!("  {}", icon_prefix(row_icon(row.status), screen));
         print_item(&head, &format!("{}: {}", row.object, row.text), screen);
     }
     more.iter().for_each(|line| screen.write_line(&format!("  {line}")));
@@ -149,8 +190,8 @@ pub(super) fn append_flag_hint(assumption: &AnswerAssumption, text: &str, mark: 
     assumption.flag.map_or_else(|| text.to_owned(), |flag| format!("{text} ({mark}{flag}{mark})"))
 }
 
-/// Prints the skipped questions, the assumptions and the totals.
-pub(super) fn print_footer(report: &AskReport, screen: &mut CliScreen) {
+/// Prints the skipped questions and the assumptions.
+fn print_footer(report: &AskReport, screen: &mut CliScreen) {
     let lang = report.lang;
     if screen.options.quiet {
         return;
@@ -169,14 +210,8 @@ pub(super) fn print_footer(report: &AskReport, screen: &mut CliScreen) {
         screen.styled(AskReportLabel::Assumptions.text(lang), CliTextStyle::Bold)
     ));
     let bullet = if screen.options.plain { "  " } else { "  · " };
-    for assumption in report.assumptions() {
+    for assumption in report.visible_assumptions(screen.options.verbose) {
         print_item(bullet, &append_flag_hint(&assumption, &assumption.text, ""), screen);
-    }
-    if report.entries.len() > 1 {
-        screen.write_line(&format!(
-            "\n{}",
-            screen.styled(&report.format_totals(), CliTextStyle::Bold)
-        ));
     }
     if report.status() != VerdictStatus::Passed
         && report.entries.iter().all(|entry| entry.saved.scenario.is_none())

@@ -1,0 +1,167 @@
+//! The sentence and the kubectl command of each remedy.
+//!
+//! Invariant: the command that is shown is the one that the confirming run executed.
+
+use serde_json::{Value, json};
+
+use crate::api::{Kind, Str};
+use crate::ask::script::quote_ron_string;
+use crate::ask::survey::{WorkloadId, workload_name, zone_of};
+use crate::ask::{format_names, localize};
+use crate::texts::Lang;
+use crate::texts::ask::RemedyText;
+
+use super::{NodeBlueprint, ProposedRemedy};
+
+/// How long a proposed preStop hook sleeps, in seconds.
+const PRE_STOP_SECONDS: u32 = 5;
+
+/// A change as a report shows it.
+#[derive(Clone, Debug)]
+pub struct SuggestedChange {
+    /// The identifier in machine-readable output.
+    pub kind: &'static str,
+    pub text: String,
+    /// The changed object. Adding nodes has neither an object nor a command.
+    pub object: Option<String>,
+    pub command: Option<String>,
+}
+
+/// Quotes a word for a POSIX shell, as a `kubectl` step does on every platform.
+fn quote(word: &str) -> String {
+    if word.chars().all(|ch| ch.is_ascii_alphanumeric() || "-./=,".contains(ch)) {
+        return word.to_owned();
+    }
+    format!("'{}'", word.replace('\'', r"'\''"))
+}
+
+/// `matchLabelKeys` keeps the old pods of a rollout out of the count. `nodeTaintsPolicy` does the same for
+/// lost and cordoned nodes, so that the rule does not keep replacements Pending.
+fn spread_constraint(owner: &WorkloadId, key: &str, selector: &Value) -> Value {
+    let mut rule = json!({"maxSkew": 1, "topologyKey": key, "whenUnsatisfiable": "DoNotSchedule",
+        "nodeTaintsPolicy": "Honor", "labelSelector": selector});
+    if owner.0 == Kind::Deployment {
+        rule["matchLabelKeys"] = json!(["pod-template-hash"]);
+    }
+    rule
+}
+
+fn describe_blueprint((node, zone): &NodeBlueprint, lang: Lang) -> String {
+    match zone.as_ref().filter(|zone| Some(*zone) != zone_of(node)) {
+        Some(zone) => {
+            localize!(lang, RemedyText::LikeInZone, node = node.metadata.name, zone = zone)
+        }
+        None => node.metadata.name.to_string(),
+    }
+}
+
+impl ProposedRemedy {
+    pub(crate) fn describe(&self, lang: Lang) -> String {
+        let object = self.target().as_ref().map(workload_name).unwrap_or_default();
+        match self {
+            Self::Nodes { templates, count } => {
+                let names =
+                    templates.iter().take(*count).map(|entry| describe_blueprint(entry, lang));
+                localize!(lang, RemedyText::Nodes, count = count, likes = format_names(names, lang))
+            }
+            Self::Replicas { hpa: None, count, .. } => {
+                localize!(lang, RemedyText::Replicas, object = object, count = count)
+            }
+            Self::Replicas { hpa: Some((key, _)), count, .. } => {
+                localize!(lang, RemedyText::MinReplicas, scaler = key, count = count)
+            }
+            Self::MaxReplicas { hpa, count } => {
+                localize!(lang, RemedyText::MaxReplicas, scaler = hpa, count = count)
+            }
+            Self::Budget { key } => localize!(lang, RemedyText::Budget, budget = key, count = 1),
+            Self::EvictUnhealthy { key } => localize!(lang, RemedyText::Unhealthy, budget = key),
+            Self::Quota { key, resource, hard } => {
+                localize!(lang, RemedyText::Quota, quota = key, resource = resource, amount = hard)
+            }
+            Self::Spread { .. } => localize!(lang, RemedyText::Spread, object = object),
+            Self::PreStop { .. } => {
+                localize!(lang, RemedyText::PreStop, object = object, seconds = PRE_STOP_SECONDS)
+            }
+            Self::AddSpread { key, .. } => {
+                localize!(lang, RemedyText::AddSpread, object = object, key = key)
+            }
+            Self::MaxUnavailable { .. } => {
+                localize!(lang, RemedyText::MaxUnavailable, object = object)
+            }
+            Self::AddBudget { key, .. } => localize!(lang, RemedyText::AddBudget, budget = key),
+            Self::DeleteBudget { key } => localize!(lang, RemedyText::DeleteBudget, budget = key),
+            Self::Advice { text, object } => localize!(lang, *text, names = object),
+            Self::Reverted { change, controller } => {
+                let change = change.describe(lang);
+                localize!(lang, RemedyText::Reverted, change = change, controller = controller)
+            }
+        }
+    }
+
+    fn kubectl_arguments(&self) -> Option<String> {
+        let (kind, key) = self.target()?;
+        let kind = kind.name().to_ascii_lowercase();
+        let object = format!("{kind} {} -n {}", quote(&key.name), quote(&key.namespace));
+        let patch = |format: &str, body: Value| {
+            format!("patch {object} --type={format} -p {}", quote(&body.to_string()))
+        };
+        let merge = |spec: Value| patch("merge", json!({ "spec": spec }));
+        let patch_pods =
+            |spec: Value| patch("strategic", json!({"spec": {"template": {"spec": spec}}}));
+        Some(match self {
+            Self::Nodes { .. } | Self::Advice { .. } | Self::Reverted { .. } => return None,
+            Self::Replicas { hpa: None, count, .. } => format!("scale {object} --replicas={count}"),
+            Self::Replicas { hpa: Some((_, max)), count, .. } => {
+                merge(json!({"minReplicas": count, "maxReplicas": max.max(count)}))
+            }
+            Self::MaxReplicas { count, .. } => merge(json!({ "maxReplicas": count })),
+            Self::Budget { .. } => merge(json!({"minAvailable": null, "maxUnavailable": 1})),
+            Self::EvictUnhealthy { .. } => {
+                merge(json!({"unhealthyPodEvictionPolicy": "AlwaysAllow"}))
+            }
+            Self::Quota { resource, hard, .. } => {
+                merge(json!({"hard": { resource.as_str(): hard }}))
+            }
+            Self::Spread { rules, .. } => {
+                let loosen = |index: &usize| {
+                    let path = format!(
+                        "/spec/template/spec/topologySpreadConstraints/{index}/whenUnsatisfiable"
+                    );
+                    json!({"op": "add", "path": path, "value": "ScheduleAnyway"})
+                };
+                patch("json", rules.iter().map(loosen).collect())
+            }
+            Self::PreStop { containers, .. } => {
+                let hook = json!({"preStop": {"sleep": {"seconds": PRE_STOP_SECONDS}}});
+                let with_hook = |name: &Str| json!({"name": name.as_str(), "lifecycle": hook});
+                let containers: Value = containers.iter().map(with_hook).collect();
+                patch_pods(json!({ "containers": containers }))
+            }
+            Self::AddSpread { owner, key, selector } => {
+                let rule = spread_constraint(owner, key, selector);
+                patch_pods(json!({"topologySpreadConstraints": [rule]}))
+            }
+            Self::MaxUnavailable { .. } => {
+                merge(json!({"strategy": {"rollingUpdate": {"maxUnavailable": 1}}}))
+            }
+            Self::AddBudget { selector, .. } => {
+                format!("create {object} --selector={} --max-unavailable=1", quote(selector))
+            }
+            Self::DeleteBudget { .. } => format!("delete {object}"),
+        })
+    }
+
+    /// The scenario step that applies the change, unless it is part of the setup.
+    pub(crate) fn to_scenario_step(&self) -> Option<String> {
+        Some(format!("kubectl({})", quote_ron_string(&self.kubectl_arguments()?)))
+    }
+
+    pub(super) fn to_suggestion(&self, lang: Lang) -> SuggestedChange {
+        SuggestedChange {
+            kind: self.id(),
+            text: self.describe(lang),
+            object: self.target().as_ref().map(workload_name),
+            command: self.kubectl_arguments().map(|arguments| format!("kubectl {arguments}")),
+        }
+    }
+}

@@ -1,0 +1,131 @@
+//! Chooses how to make a workload redundant, and replaces changes that pass in the simulation but would
+//! harm a real cluster with advice.
+
+use serde_json::Value;
+
+use crate::api::{Kind, Object, ObjectKey};
+use crate::ask::criteria::roles::{has_volume_claim, is_database, is_single_add_on};
+use crate::ask::survey::{SurveyedWorkload, WorkloadClass, workload_name};
+use crate::ask::trial::AskTrial;
+use crate::ask::{format_names, localize};
+use crate::kernel::OrderedMap;
+use crate::texts::Lang;
+use crate::texts::ask::findings::AdviceText;
+
+use super::{ProposedRemedy, propose_scaling};
+
+/// Source: kubernetes/kubernetes:cluster/addons/addon-manager/README.md.
+const ADD_ON_MODE: &str = "addonmanager.kubernetes.io/mode";
+
+pub(crate) fn advise(text: AdviceText, object: String) -> ProposedRemedy {
+    ProposedRemedy::Advice { text, object }
+}
+
+fn workload_json(workload: &SurveyedWorkload, trial: &AskTrial) -> Value {
+    let object = trial.committed_state().get(workload.owner.0, &workload.owner.1);
+    object.map(Object::to_json).unwrap_or_default()
+}
+
+/// The change that keeps a workload from losing its pods together: to the loss of one domain of
+/// `topology_key`, or without a key, to a drain.
+pub(crate) fn propose_redundancy(
+    workload: &SurveyedWorkload,
+    topology_key: Option<&'static str>,
+    trial: &AskTrial,
+) -> Option<ProposedRemedy> {
+    if workload.class != WorkloadClass::Replicated {
+        let is_bare = workload.class == WorkloadClass::Bare;
+        return is_bare.then(|| advise(AdviceText::AddController, workload.name()));
+    }
+    if workload.desired == 1 {
+        return propose_scaling(workload, 2, trial.committed_state());
+    }
+    if workload.serving.len() < 2 {
+        return workload.impaired.map(|_| advise(AdviceText::RepairFirst, workload.name()));
+    }
+    let (owner, selector) =
+        (workload.owner.clone(), workload_json(workload, trial)["spec"]["selector"].clone());
+    if let Some(key) = topology_key {
+        return Some(ProposedRemedy::AddSpread { owner, key, selector });
+    }
+    let labels = selector["matchLabels"].as_object()?.iter();
+    let labels =
+        labels.map(|(name, value)| format!("{name}={}", value.as_str().unwrap_or_default()));
+    let (key, selector) = (owner.1, labels.collect::<Vec<_>>().join(","));
+    let model = trial.committed_state();
+    let mut budgets = model.of::<crate::api::PodDisruptionBudget>();
+    Some(match budgets.find(|budget| workload.pods.iter().any(|pod| budget.selects(pod))) {
+        Some(budget) => ProposedRemedy::Budget { key: budget.metadata.key() },
+        None => ProposedRemedy::AddBudget { key, selector },
+    })
+}
+
+/// Why a change to a workload is unsafe, as the advice to give instead.
+fn find_objection(change: &ProposedRemedy, trial: &AskTrial) -> Option<ProposedRemedy> {
+    use ProposedRemedy::{AddSpread, PreStop, Replicas, Spread};
+    let (Replicas { owner, .. }
+    | AddSpread { owner, .. }
+    | Spread { owner, .. }
+    | PreStop { owner, .. }) = change
+    else {
+        return None;
+    };
+    let workload = trial.survey.workloads.get(owner)?;
+    let is_recreated = workload_json(workload, trial)["spec"]["strategy"]["type"] == "Recreate";
+    let objections = if let Replicas { hpa, .. } = change {
+        // An autoscaler that may add replicas shows that they are safe.
+        let is_unproven = hpa.as_ref().is_none_or(|(_, max)| *max < 2);
+        let is_exclusive = is_recreated && workload.desired == 1;
+        [
+            (is_unproven && is_single_add_on(workload), AdviceText::AddOn),
+            (is_unproven && (is_database(workload) || is_exclusive), AdviceText::Database),
+        ]
+    } else {
+        let is_single_set = owner.0 == Kind::StatefulSet && workload.desired == 1;
+        [
+            (
+                matches!(change, AddSpread { .. }) && has_volume_claim(workload),
+                AdviceText::MoveData,
+            ),
+            (is_recreated || is_single_set, AdviceText::RestartsAll),
+        ]
+    };
+    objections.into_iter().find(|entry| entry.0).map(|entry| advise(entry.1, workload.name()))
+}
+
+/// The controller that would revert a change to its object.
+fn find_controller(change: &ProposedRemedy, trial: &AskTrial) -> Option<String> {
+    let (kind, key) = change.target()?;
+    let meta = trial.committed_state().get(kind, &key)?.meta();
+    let owner = meta.controller().map(|owner| {
+        workload_name(&(owner.kind, ObjectKey::new(key.namespace.clone(), owner.name.clone())))
+    });
+    let is_reconciled =
+        meta.labels.get(ADD_ON_MODE).is_some_and(|mode| mode.as_str() == "Reconcile");
+    owner.or_else(|| is_reconciled.then(|| "kube-addon-manager".to_owned()))
+}
+
+pub(super) fn replace_if_unsafe(change: ProposedRemedy, trial: &AskTrial) -> ProposedRemedy {
+    let change = find_objection(&change, trial).unwrap_or(change);
+    match find_controller(&change, trial).filter(|_| !change.is_advice()) {
+        Some(controller) => ProposedRemedy::Reverted { change: Box::new(change), controller },
+        None => change,
+    }
+}
+
+/// One line for each kind of advice, however many objects it concerns.
+pub(super) fn describe_advice(advice: &[ProposedRemedy], lang: Lang) -> Vec<String> {
+    let mut objects: OrderedMap<AdviceText, Vec<&String>> = OrderedMap::new();
+    let mut lines = Vec::new();
+    for entry in advice {
+        if let ProposedRemedy::Advice { text, object } = entry {
+            objects.entry(*text).or_default().push(object);
+        } else {
+            lines.push(entry.describe(lang));
+        }
+    }
+    let grouped = objects
+        .into_iter()
+        .map(|(text, names)| localize!(lang, text, names = format_names(names, lang)));
+    grouped.chain(lines).collect()
+}
