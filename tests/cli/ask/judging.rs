@@ -3,7 +3,10 @@
 use serde_json::{Value, json};
 
 use super::dumps::{Dump, pod_spec, two_node_cluster};
-use super::{ask_and_verify, assert_contains, dir_with_dump, find_workload, run_in_english, suggested_changes};
+use super::{
+    ask_and_verify, assert_contains, dir_with_dump, find_workload, run_in_english,
+    suggested_changes,
+};
 use crate::{process_exit_code, stderr_text, stdout_text};
 
 const UPGRADE: &str = "drain-all --in-place --node-time 5s";
@@ -25,7 +28,8 @@ fn operator_reference(kind: &str, name: &str) -> Value {
 /// Adds an operator's pod to each node, under a budget that needs two of them.
 fn add_brokers(dump: &mut Dump) {
     for node in ["n-1", "n-2", "n-3"] {
-        let metadata = json!({"labels": {"app": "bus"}, "ownerReferences": operator_reference("Bus", "bus")});
+        let metadata =
+            json!({"labels": {"app": "bus"}, "ownerReferences": operator_reference("Bus", "bus")});
         dump.add_pod((&format!("bus-{node}"), node), &pod_spec("bus", "100m"), metadata);
     }
     dump.add_pdb("bus", json!({"minAvailable": 2}));
@@ -44,7 +48,8 @@ fn add_job(dump: &mut Dump, (name, node): (&str, &str), cpu: &str, retries: u32)
 
 fn blockers(answer: &Value) -> Value {
     let all = answer["blockers"].as_array().unwrap().iter();
-    all.map(|entry| json!([entry["kind"], entry["object"], entry["nodes"], entry["status"]])).collect()
+    all.map(|entry| json!([entry["kind"], entry["object"], entry["nodes"], entry["status"]]))
+        .collect()
 }
 
 #[test]
@@ -67,7 +72,10 @@ fn loss_fails_below_the_minimum_of_a_budget() {
     let dir = dir_with_dump("minimum", &dump);
     let answer = ask_and_verify("lose-node n-1", "failed", &dir);
     assert_eq!(find_workload(&answer, "poddisruptionbudget/shop/web")["state"], "below-minimum");
-    assert_eq!(suggested_changes(&answer), ["spread the pods of deployment/shop/web over kubernetes.io/hostname"]);
+    assert_eq!(
+        suggested_changes(&answer),
+        ["spread the pods of deployment/shop/web over kubernetes.io/hostname"]
+    );
     ask_and_verify("lose-node n-2", "passed", &dir);
     ask_and_verify("lose-node n-1 --fail-on lasting", "passed", &dir);
 }
@@ -145,7 +153,11 @@ fn operators_budget_is_inconclusive_until_its_workload_is_ignored() {
     assert_contains(&answer["assumptions"], "block no drain: shop/bus");
     let typo = run_in_english("ask dump.json --ignore shop/buss", &dir);
     assert_eq!(process_exit_code(&typo), 2);
-    assert!(stderr_text(&typo).contains("`--ignore shop/buss` matches no"), "{}", stderr_text(&typo));
+    assert!(
+        stderr_text(&typo).contains("`--ignore shop/buss` matches no"),
+        "{}",
+        stderr_text(&typo)
+    );
 }
 
 #[test]
@@ -156,7 +168,10 @@ fn overlapping_budgets_are_named_and_the_looser_one_is_deleted() {
     dump.add_object(("policy/v1", "PodDisruptionBudget", "old"), json!({ "spec": spec }));
     let answer = ask_and_verify(UPGRADE, "failed", &dir_with_dump("overlap", &dump));
     assert_contains(&answer["first_break"]["cause"], "shop/old, shop/web");
-    assert_eq!(answer["change"]["changes"][0]["command"], "kubectl delete poddisruptionbudget old -n shop");
+    assert_eq!(
+        answer["change"]["changes"][0]["command"],
+        "kubectl delete poddisruptionbudget old -n shop"
+    );
 }
 
 #[test]
@@ -164,7 +179,8 @@ fn remedy_never_lets_the_only_ready_pod_go() {
     let mut dump = cluster(&[("web", &["n-1"])]);
     dump.add_pdb("web", json!({"maxUnavailable": 0}));
     let answer = ask_and_verify(UPGRADE, "failed", &dir_with_dump("only-pod", &dump));
-    let expected = ["scale deployment/shop/web to 2 replicas", "set budget shop/web to maxUnavailable: 1"];
+    let expected =
+        ["scale deployment/shop/web to 2 replicas", "set budget shop/web to maxUnavailable: 1"];
     assert_eq!(suggested_changes(&answer), expected);
 }
 
@@ -172,11 +188,18 @@ fn remedy_never_lets_the_only_ready_pod_go() {
 fn databases_operators_and_owned_workloads_get_advice_instead_of_replicas() {
     let names = ["web", "postgres", "backup-operator", "owned"];
     let mut dump = cluster(&names.map(|name| (name, &["n-1"][..])));
-    dump.patch("owned", &json!({"metadata": {"ownerReferences": operator_reference("App", "top")}}));
+    dump.patch(
+        "owned",
+        &json!({"metadata": {"ownerReferences": operator_reference("App", "top")}}),
+    );
     let answer = ask_and_verify("lose-node n-1", "failed", &dir_with_dump("advice", &dump));
     assert_eq!(answer["change"]["cured"], json!(["deployment/shop/web"]), "{answer:#}");
     assert_eq!(answer["change"]["changes"].as_array().unwrap().len(), 1);
-    for part in ["scaled: deployment/shop/postgres", "once: deployment/shop/backup-operator", "through app/shop/top"] {
+    for part in [
+        "scaled: deployment/shop/postgres",
+        "once: deployment/shop/backup-operator",
+        "through app/shop/top",
+    ] {
         assert_contains(&answer["advice"], part);
     }
 }
@@ -188,7 +211,10 @@ fn operator_that_nothing_calls_may_pause_during_a_loss() {
     ask_and_verify("lose-node n-1", "failed", &dir);
     let text = dump.to_json_string().replace(r#""port": 80,"#, r#""port": 80, "name": "metrics","#);
     std::fs::write(dir.join("dump.json"), text).unwrap();
-    assert_contains(&ask_and_verify("lose-node n-1", "passed", &dir)["summary"], "pauses until replaced");
+    assert_contains(
+        &ask_and_verify("lose-node n-1", "passed", &dir)["summary"],
+        "pauses until replaced",
+    );
     ask_and_verify("lose-node n-1 --fail-on outage", "failed", &dir);
 }
 
@@ -198,8 +224,12 @@ fn rollout_that_anti_affinity_deadlocks_gets_max_unavailable() {
     let apart = json!({"affinity": {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [term]}}});
     let mut dump = cluster(&[]);
     dump.add_deployment(("web", "100m"), &["n-1", "n-2", "n-3"], &apart);
-    let answer = ask_and_verify("rollout shop/web --rate 2", "failed", &dir_with_dump("deadlock", &dump));
-    assert_eq!(suggested_changes(&answer)[0], "set the rolling update of deployment/shop/web to maxUnavailable: 1");
+    let answer =
+        ask_and_verify("rollout shop/web --rate 2", "failed", &dir_with_dump("deadlock", &dump));
+    assert_eq!(
+        suggested_changes(&answer)[0],
+        "set the rolling update of deployment/shop/web to maxUnavailable: 1"
+    );
 }
 
 #[test]
@@ -207,21 +237,32 @@ fn guessed_pool_migration_does_not_decide_the_exit_code() {
     let mut dump = Dump::with_nodes(&[("old-1", "a"), ("old-2", "b"), ("new-1", "a")]);
     dump.add_deployment(("web", "3"), &["old-1", "old-2"], &json!({}));
     dump.patch("new-1", &json!({"metadata": {"creationTimestamp": "2026-05-02T00:00:00Z"}}));
-    let output = run_in_english("ask dump.json --seeds 1 --node-time 5s -q", &dir_with_dump("guess", &dump));
+    let output =
+        run_in_english("ask dump.json --seeds 1 --node-time 5s -q", &dir_with_dump("guess", &dump));
     let text = stdout_text(&output);
-    assert!(text.lines().any(|line| line.contains("? No.") && line.contains("only a guess")), "{text}");
+    assert!(
+        text.lines().any(|line| line.contains("? No.") && line.contains("only a guess")),
+        "{text}"
+    );
     assert_eq!(process_exit_code(&output), 0, "{text}");
 }
 
 #[test]
 fn report_starts_with_the_workloads_and_hides_assumptions_that_change_nothing() {
     let dir = dir_with_dump("summary", &cluster(&[("web", &["n-1"])]));
-    let report = |flag: &str| stdout_text(&run_in_english(&format!("ask dump.json lose-node{flag}"), &dir));
+    let report =
+        |flag: &str| stdout_text(&run_in_english(&format!("ask dump.json lose-node{flag}"), &dir));
     for text in [report(""), report(" --markdown")] {
         let (summary, answers) = text.split_once("Can I").unwrap();
-        assert!(summary.contains("deployment/shop/web") && summary.contains("down 6 min"), "{text}");
+        assert!(
+            summary.contains("deployment/shop/web") && summary.contains("down 6 min"),
+            "{text}"
+        );
         assert!(answers.contains("kubectl scale deployment web -n shop --replicas=2\n"), "{text}");
-        assert!(answers.contains("--fail-on lasting") && !answers.contains("--autoscale"), "{text}");
+        assert!(
+            answers.contains("--fail-on lasting") && !answers.contains("--autoscale"),
+            "{text}"
+        );
     }
     assert!(report(" -v").contains("--autoscale"));
 }
