@@ -396,12 +396,10 @@ pub(super) fn to_check_result(
 fn describe_command_result(expectation: &Expectation, run: &Run, lang: Lang) -> Option<String> {
     let Expectation::Eventually(window) = expectation else { return None };
     let Predicate::Answer(spec) = &window.that else { return None };
-    let answers = run.seen()?.answers.iter();
-    let (command, outcome) = answers
-        .filter(|(command, _)| {
-            command.starts_with("kubectl exec") && command.starts_with(spec.to.as_str())
-        })
-        .last()?;
+    let mut answers = run.seen()?.answers.iter();
+    let (command, outcome) = answers.rfind(|(command, _)| {
+        command.starts_with("kubectl exec") && command.starts_with(spec.to.as_str())
+    })?;
     let (key, output) = match outcome {
         Ok(output) => (GradingMessage::OtherOutput, output.as_str()),
         Err(_) => (GradingMessage::NoOutput, ""),

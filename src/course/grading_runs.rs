@@ -53,7 +53,10 @@ pub(super) fn run_checks_and_rules(
         let report = run.finish();
         let is_authored = exercise.has_hidden_scenario() || trial.case.is_some();
         objection = objection.or_else(|| {
-            Some((run_verdict_rule::find_in_verdict(&run, &report, is_authored, lang)?, trial.name()))
+            Some((
+                run_verdict_rule::find_in_verdict(&run, &report, is_authored, lang)?,
+                trial.name(),
+            ))
         });
         for (index, ((number, check), outcome)) in
             checks.into_iter().zip(&report.outcomes).enumerate()

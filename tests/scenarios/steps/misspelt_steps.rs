@@ -1,6 +1,6 @@
 //! Misspells one name in a step of a built-in scenario, for every kind of step. No such run passes.
 //!
-//! `PROVA_MISSPELL_SEED` selects other steps and names.
+//! `PROVA_SEED` selects other steps and names.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -78,6 +78,7 @@ fn etcd_scenario_names() -> Vec<String> {
 }
 
 #[test]
+#[expect(clippy::disallowed_methods, reason = "the environment selects the seed")]
 fn no_scenario_passes_with_a_misspelt_name_in_a_step() {
     let mut places: BTreeMap<&str, Vec<(String, usize)>> = BTreeMap::new();
     for name in scenario_names().into_iter().chain(etcd_scenario_names()) {
@@ -92,8 +93,7 @@ fn no_scenario_passes_with_a_misspelt_name_in_a_step() {
                 .extend(offsets.map(|at| (file.clone(), span.start + at)));
         }
     }
-    let seed =
-        std::env::var("PROVA_MISSPELL_SEED").map_or(1, |seed| seed.parse().expect("a number"));
+    let seed = std::env::var("PROVA_SEED").map_or(1, |seed| seed.parse().expect("a number"));
     let mut rng = Stream::new(seed, Slot(0), Purpose::named("misspell"));
     let mut unnoticed = Vec::new();
     for word in Action::WORDS.iter().filter(|word| !WITHOUT_NAMES.contains(word)) {

@@ -63,7 +63,7 @@ impl ScenarioLoader<'_> {
         let Some(first) = hooks.first() else { return };
         let scenario = self.files.iter().next().filter(|file| looks_like_scenario(&file.text));
         let mut names = Vec::new();
-        for ManifestObject { object, .. } in hooks.iter().copied() {
+        for ManifestObject { object, .. } in &hooks {
             let (kind, key) = (object.kind().name().to_ascii_lowercase(), object.key());
             let references = [format!("\"{kind}/{key}\""), format!("\"{kind}/{}\"", key.name)];
             if scenario

@@ -187,11 +187,11 @@ impl Preconditions<'_> {
     fn follows_its_fault(&self, action: &Action) -> Checked {
         let StepEffect::Ends { what: ended, whom: target } = action.effect() else { return Ok(()) };
         let begins = |step: &PlannedStep| {
-            let StepEffect::Begins { what, whom, .. } = step.action.value.effect() else {
+            let StepEffect::Begins { what, whom: affected, .. } = step.action.value.effect() else {
                 return matches!(step.action.value, Action::ElectionTrial(_));
             };
-            let is_dynamic = whom.starts_with("leader(") || whom.starts_with("host_of(");
-            what == ended && (target.is_empty() || whom == target || is_dynamic)
+            let is_dynamic = affected.starts_with("leader(") || affected.starts_with("host_of(");
+            what == ended && (target.is_empty() || affected == target || is_dynamic)
         };
         let name = if target.is_empty() { "*" } else { target.as_str() };
         require(self.earlier.iter().any(begins), MissReason::NothingToEnd, name)
