@@ -79,6 +79,29 @@ fn a_new_revision_and_a_new_workload_get_the_sidecar() {
 }
 
 #[test]
+fn annotations_affect_only_the_sidecar_of_their_injector() {
+    let mut admitted = with_sidecar("600m");
+    admitted["containers"][1]["name"] = "istio-proxy".into();
+    let mut dump = cluster(&json!({}), &admitted);
+    let namespace =
+        json!({"metadata": {"namespace": "", "labels": {"istio-injection": "enabled"}}});
+    dump.add_object(("v1", "Namespace", "shop"), namespace);
+    let dir = dir_with_dump("fidelity-annotations", &dump);
+    for (cpu, annotations, status) in [
+        ("1500m", json!({"sidecar.istio.io/inject": "false"}), "passed"),
+        ("1500m", json!({"vault.hashicorp.com/agent-inject": "false"}), "failed"),
+        ("1500m", json!({"linkerd.io/inject": "disabled"}), "failed"),
+        ("500m", json!({}), "passed"),
+        ("500m", json!({"sidecar.istio.io/proxyCPU": "2"}), "failed"),
+    ] {
+        let metadata = json!({"name": "new", "namespace": "shop", "annotations": annotations});
+        let pod = json!({"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": pod_spec("new", cpu)});
+        std::fs::write(dir.join("new.json"), pod.to_string()).unwrap();
+        ask_and_verify("fits new.json", status, &dir);
+    }
+}
+
+#[test]
 fn a_pod_that_has_long_been_stuck_does_not_serve() {
     for (node, since, status) in [
         ("new-1", "2026-04-28T00:00:00Z", "failed"),

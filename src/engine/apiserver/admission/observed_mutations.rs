@@ -16,6 +16,19 @@ use super::super::status_errors::error_status;
 use super::{AdmissionStop, Attributes};
 
 const CONTAINER_LISTS: [&str; 2] = ["initContainers", "containers"];
+const MESHES: [&str; 4] = ["consul", "istio", "kuma", "linkerd"];
+/// These inject only when a pod asks for it, so their `false` removes no container.
+const OPT_IN_INJECTORS: [&str; 2] = ["dapr.io/", "vault.hashicorp.com/"];
+/// Each sidecar's name, and the pod annotations that set its CPU and memory requests.
+///
+/// Source: Istio, "Resource Annotations"; Linkerd, "Proxy Configuration".
+const SIDECAR_REQUESTS: [(&str, [&str; 2]); 2] = [
+    ("istio-proxy", ["sidecar.istio.io/proxyCPU", "sidecar.istio.io/proxyMemory"]),
+    (
+        "linkerd-proxy",
+        ["config.linkerd.io/proxy-cpu-request", "config.linkerd.io/proxy-memory-request"],
+    ),
+];
 
 /// One change to a pod's JSON.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -50,12 +63,31 @@ pub fn injection_requests(labels: &Labels, annotations: &Labels) -> Option<Order
         let is_switch =
             ["inject", "injection", "dapr.io/enabled"].iter().any(|end| key.ends_with(end));
         if is_switch && matches!(value.as_str(), "false" | "disabled") {
-            opts_out = true;
+            opts_out |= !OPT_IN_INJECTORS.iter().any(|domain| key.starts_with(domain));
         } else if is_switch || key == "istio.io/rev" {
             requests.insert(format!("{key}={value}"));
         }
     }
     (!opts_out || !requests.is_empty()).then_some(requests)
+}
+
+/// Whether a namespace's injection request is for a mesh that the pod has no injection switch for.
+fn is_for_another_mesh(request: &str, pod: &Pod) -> bool {
+    let mut entries = pod.metadata.labels.iter().chain(pod.metadata.annotations.iter());
+    let mesh = MESHES.iter().find(|mesh| request.contains(**mesh));
+    mesh.is_some_and(|mesh| !entries.any(|(key, _)| key.contains(*mesh) && key.contains("inject")))
+}
+
+/// Raises the requests of injected sidecars to what the pod's annotations ask for.
+fn resize_sidecars(annotations: &Labels, pod: &mut Json) {
+    for (name, keys) in SIDECAR_REQUESTS {
+        let Some(sidecar) = find_container(pod, name) else { continue };
+        for (resource, key) in ["cpu", "memory"].into_iter().zip(keys) {
+            let Some(amount) = annotations.get(key) else { continue };
+            let path = ["resources", "requests", resource].map(String::from);
+            set_amount(sidecar, &path, (&Json::Null, &Json::Null, &json!(amount.as_str())));
+        }
+    }
 }
 
 impl ObservedMutations {
@@ -96,16 +128,21 @@ impl ObservedMutations {
         let mut edits: Vec<&PodEdit> = self.edits_of(&workload).iter().collect();
         let reflected = self.by_workload.get(&workload).map(|(_, requests)| requests);
         let requests = injection_requests(&meta.labels, &meta.annotations);
-        let Some(mut requests) = requests.filter(|_| !pod.spec.host_network) else {
+        let opts_out = requests.is_none();
+        if opts_out || pod.spec.host_network {
             edits.retain(|edit| reflected.is_some() || edit.added_container().is_none());
+        }
+        if pod.spec.host_network {
             return Ok(edits);
-        };
+        }
+        let mut requests = requests.unwrap_or_default();
         if let Some(namespace) =
             call.get_cached::<Namespace>(&ObjectKey::new("", meta.namespace.clone()))
         {
-            let meta = &namespace.metadata;
-            requests
-                .extend(injection_requests(&meta.labels, &meta.annotations).unwrap_or_default());
+            let inherited =
+                injection_requests(&namespace.metadata.labels, &namespace.metadata.annotations);
+            let applies = |request: &String| !opts_out || is_for_another_mesh(request, pod);
+            requests.extend(inherited.into_iter().flatten().filter(applies));
         }
         let new =
             requests.iter().filter(|request| reflected.is_none_or(|all| !all.contains(*request)));
@@ -136,6 +173,7 @@ impl ObservedMutations {
         for edit in edits {
             edit.apply(&mut submitted, &mut json);
         }
+        resize_sidecars(&pod.metadata.annotations, &mut json);
         let edited = Object::from_json(Kind::Pod, json).map_err(|error| {
             error_status(StatusReason::InternalError, format!("Internal error occurred: {error}"))
         })?;
