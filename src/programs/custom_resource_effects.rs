@@ -12,8 +12,17 @@ const NODE_KINDS: [&str; 6] =
     ["machinedeployment", "machinepool", "machineset", "nodeclaim", "nodegroup", "nodepool"];
 /// The endings of kinds that only configure other resources.
 const PASSIVE_KINDS: [&str; 2] = ["secretstore", "template"];
-const POD_COUNT_FIELDS: [&str; 5] =
-    ["instances", "members", "numberOfInstances", "replicaCount", "replicas"];
+const POD_COUNT_FIELDS: [&str; 9] = [
+    "clusterSize",
+    "instances",
+    "members",
+    "nodes",
+    "numberOfInstances",
+    "replicaCount",
+    "replicas",
+    "servers",
+    "workers",
+];
 const POD_FIELDS: [&str; 6] =
     ["containers", "image", "imageName", "nodeSets", "podSpec", "podTemplate"];
 const SECRET_FIELDS: [&str; 2] = ["secretName", "writeConnectionSecretToRef"];

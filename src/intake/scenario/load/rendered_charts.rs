@@ -136,9 +136,10 @@ impl ScenarioLoader<'_> {
         for item in manifests.iter().flat_map(|manifest| &manifest.objects) {
             let Some(spec) = item.object.pod_spec() else { continue };
             let containers = spec.init_containers.iter().chain(&*spec.containers);
-            for container in
-                containers.filter(|container| public_pull_error(&container.image).is_some())
-            {
+            // A name with other characters is invalid, and has its own warning.
+            for container in containers.filter(|container| {
+                container.image.is_ascii() && public_pull_error(&container.image).is_some()
+            }) {
                 images.insert(container.image.to_string());
                 location = location.or(Some(item.place));
             }
