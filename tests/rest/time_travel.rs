@@ -72,7 +72,8 @@ fn rejected_kubectl_step_fails_the_run_but_rejected_request_does_not() {
             .verdict
             .status
     };
-    assert_eq!(status(r#"request("DELETE", "/api/v1/nodes/none")"#), VerdictStatus::Passed);
+    assert_eq!(status(r#"request("DELETE", "/api/v1/nodes/none")"#), VerdictStatus::Inconclusive);
+    assert_eq!(status(r#"request("DELETE", "/api/v1/namespaces/default")"#), VerdictStatus::Passed);
     assert_eq!(status(r#"kubectl("delete node none")"#), VerdictStatus::Failed);
 }
 
