@@ -416,6 +416,10 @@ pub(super) fn with_pending_pods_check(
     let is_new = |pod: &Pod| !trial.watch.initially_unready.contains(&pod.metadata.uid);
     let is_affected =
         pods.iter().any(|pod| is_new(pod) && shortage::unschedulable_message(pod).is_some());
+    let is_pinned = |pod: &Pod| {
+        is_new(pod) && shortage::is_pinned_to_existing_node(pod, trial.committed_state())
+    };
+    let is_affected = is_affected && !pods.iter().any(|pod| is_pinned(pod));
     let is_met = |parsed: Predicate| holds(&parsed, trial.observation()).0;
     if !is_affected || parse_predicate(&condition, Lang::En).is_ok_and(is_met) {
         return condition;

@@ -1,6 +1,6 @@
 //! Running Jobs that fail for good, or find no other node, when they lose a pod.
 
-use crate::api::{Kind, ObjectKey, PodPhase, Str};
+use crate::api::{Kind, Object, ObjectKey, Pod, PodPhase, Str};
 use crate::ask::outcome::{ExperimentOutcome, WorkloadImpact, workload_row};
 use crate::ask::script::format_object_ref;
 use crate::ask::study::ClusterDumpStudy;
@@ -19,10 +19,10 @@ use super::FailOn;
 /// Source: kubernetes/api:batch/v1/types.go, the constants `JobReason…`.
 const FAILURE_REASONS: [&str; 2] = ["BackoffLimitExceeded", "PodFailurePolicy"];
 
-pub(crate) struct DamagedJob {
+struct DamagedJob {
     /// The Job, or its CronJob.
-    pub(crate) workload: SurveyedWorkload,
-    pub(crate) state: WorkloadImpact,
+    workload: SurveyedWorkload,
+    state: WorkloadImpact,
     cause: String,
     /// A predicate that would hold without the damage.
     condition: String,
@@ -32,20 +32,23 @@ fn affected_workloads<'t>(
     trial: &'t AskTrial,
     nodes: &'t [Str],
 ) -> impl Iterator<Item = &'t SurveyedWorkload> {
+    // A budget may have kept a pod on its node.
+    let is_hit = move |pod: &Pod| {
+        let (node, current) =
+            (&pod.spec.node_name, trial.committed_state().get(Kind::Pod, &pod.metadata.key()));
+        nodes.contains(node)
+            && (trial.watch.dead_nodes.contains(node)
+                || current.is_none_or(|pod| pod.meta().is_terminating()))
+    };
     trial.survey.workloads.values().filter(move |workload| {
-        workload.class == WorkloadClass::Batch
-            && workload.pods.iter().any(|pod| nodes.contains(&pod.spec.node_name))
+        workload.class == WorkloadClass::Batch && workload.pods.iter().any(|pod| is_hit(pod))
     })
 }
 
 /// Finds the damage to the dump's Jobs that had a pod on `nodes`.
-pub(crate) fn find_damaged_jobs(
-    study: &ClusterDumpStudy,
-    trial: &AskTrial,
-    nodes: &[Str],
-) -> Vec<DamagedJob> {
-    let is_dumped = |key: &ObjectKey| {
-        study.snapshot().objects.iter().any(|job| job.kind() == Kind::Job && job.key() == *key)
+fn find_damaged_jobs(study: &ClusterDumpStudy, trial: &AskTrial, nodes: &[Str]) -> Vec<DamagedJob> {
+    let find_job = |key: ObjectKey| {
+        study.snapshot().objects.iter().find(|job| job.kind() == Kind::Job && job.key() == key)
     };
     let judged =
         affected_workloads(trial, nodes).filter(|workload| !study.is_ignored(&workload.owner.1));
@@ -55,11 +58,38 @@ pub(crate) fn find_damaged_jobs(
             .filter_map(|pod| pod.metadata.controller())
             .map(|owner| ObjectKey::new(workload.owner.1.namespace.clone(), owner.name.clone()))
             .collect();
-        keys.into_iter()
-            .filter(is_dumped)
-            .find_map(|key| assess_job(trial, workload, &key, study.lang))
+        keys.into_iter().filter_map(find_job).find_map(|job| {
+            assess_job(trial, workload, &job.key(), study.lang)
+                .or_else(|| assess_last_attempt(trial, workload, job, study.lang))
+        })
     });
     damaged.collect()
+}
+
+/// A stopped pod has not done its work, even if the simulated program exits with 0 on SIGTERM.
+fn assess_last_attempt(
+    trial: &AskTrial,
+    workload: &SurveyedWorkload,
+    job: &Object,
+    lang: Lang,
+) -> Option<DamagedJob> {
+    let json = job.to_json();
+    let has_retry =
+        json["status"]["failed"].as_u64().unwrap_or(0) < json["spec"]["backoffLimit"].as_u64()?;
+    if has_retry || !json["spec"]["podFailurePolicy"].is_null() {
+        return None;
+    }
+    let condition = workload.pods.iter().find_map(|pod| {
+        pod.metadata.controller().filter(|owner| owner.name == job.meta().name)?;
+        let name = format_object_ref(Kind::Pod, &pod.metadata.key());
+        let killed =
+            parse_predicate(&format!("event(reason: \"Killing\", about: {name})"), lang).ok()?;
+        let is_stopped = trial.watch.dead_nodes.contains(&pod.spec.node_name)
+            || holds(&killed, trial.observation()).0;
+        is_stopped.then(|| format!("ready({name})"))
+    })?;
+    let cause = localize!(lang, FindingText::NoRetryLeft, reason = FAILURE_REASONS[0]);
+    Some(DamagedJob { workload: workload.clone(), state: WorkloadImpact::Failed, cause, condition })
 }
 
 fn assess_job(
@@ -92,19 +122,24 @@ fn assess_job(
     Some(DamagedJob { workload, state: WorkloadImpact::Degraded, cause, condition })
 }
 
-impl DamagedJob {
-    /// Whether the damage fails a drain. A CronJob's next run makes up for a failed one.
-    pub(crate) fn fails_drain(&self, study: &ClusterDumpStudy) -> bool {
-        self.workload.owner.0 != Kind::CronJob
-            || self.state != WorkloadImpact::Failed
+/// A broken expectation for each damaged Job that fails the answer. A CronJob's next run makes up for a
+/// failed one.
+pub(crate) fn build_expectations(
+    study: &ClusterDumpStudy,
+    trial: &AskTrial,
+    nodes: &[Str],
+) -> Vec<TrialExpectation> {
+    let decides = |job: &DamagedJob| {
+        job.workload.owner.0 != Kind::CronJob
+            || job.state != WorkloadImpact::Failed
             || study.options.fail_on == Some(FailOn::Outage)
-    }
-
-    pub(crate) fn build_expectation(&self, trial: &AskTrial, lang: Lang) -> TrialExpectation {
-        let note = localize!(lang, FindingText::JobContinues, object = self.workload.name());
-        let subject = ExpectationSubject::Workload(self.workload.owner.clone());
-        (subject, trial.format_expectation("settles", &self.condition, &note))
-    }
+    };
+    let expectation = |job: DamagedJob| {
+        let note = localize!(study.lang, FindingText::JobContinues, object = job.workload.name());
+        let subject = ExpectationSubject::Workload(job.workload.owner);
+        (subject, trial.format_expectation("settles", &job.condition, &note))
+    };
+    find_damaged_jobs(study, trial, nodes).into_iter().filter(decides).map(expectation).collect()
 }
 
 /// Adds a row for each damaged Job, and a note about the other pods on `nodes` that run to completion.

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::api::{Kind, Pod, PodDisruptionBudget, Resource as _, Str};
+use crate::api::{Kind, Pod, PodDisruptionBudget, Resource as _, Service, Str};
 use crate::ask::outcome::{ExperimentOutcome, WorkloadImpact, WorkloadResult};
 use crate::ask::script::format_object_ref;
 use crate::ask::study::ClusterDumpStudy;
@@ -13,7 +13,7 @@ use crate::kernel::{OrderedMap, OrderedSet};
 use crate::texts::Lang;
 use crate::texts::ask::findings::FindingText;
 
-use super::FailOn;
+use super::{FailOn, roles};
 
 pub(crate) const KINDS: [Kind; 2] = [Kind::Service, Kind::PodDisruptionBudget];
 
@@ -75,7 +75,12 @@ pub(crate) fn find_pod_groups(study: &ClusterDumpStudy, trial: &AskTrial) -> Vec
         });
         judged.clone().next()?;
         let whole = judged.find(|(workload, count)| *count == workload.serving.len());
-        (minimum > usize::from(whole.is_some())).then(|| PodGroup {
+        // An add-on that may pause does not vouch for its budget, or for a Service that it shares.
+        let is_implied = whole.is_some_and(|entry| {
+            Service::of(object).is_some_and(|service| roles::is_for_metrics(service))
+                || !roles::is_background_add_on(entry.0, trial.committed_state())
+        });
+        (minimum > usize::from(is_implied)).then(|| PodGroup {
             id,
             pods,
             minimum,
@@ -157,11 +162,12 @@ impl PodGroup {
         let (object, desired) = (workload_name(&self.id), self.minimum);
         let text = localize!(lang, text, ready = ready, needed = desired);
         if is_violated {
-            let pods = self
+            let lost = self
                 .pods
                 .iter()
-                .map(|pod| format!("{} ({})", pod.metadata.name, pod.spec.node_name));
-            let cause = localize!(lang, FindingText::Selects, pods = format_names(pods, lang));
+                .filter(|pod| self.is_service() || dead.contains(&pod.spec.node_name));
+            let pods = lost.map(|pod| format!("{} ({})", pod.metadata.name, pod.spec.node_name));
+            let cause = localize!(lang, FindingText::DependsOn, pods = format_names(pods, lang));
             outcome.record_failure(trial, (trial.start, object.clone()), text.clone(), cause);
         }
         outcome.add_row(WorkloadResult { object, state, text, ready, desired, down_for: None });

@@ -2,9 +2,9 @@
 
 use serde_json::Value;
 
-use crate::api::Kind;
 use crate::api::well_known_constants::NS_KUBE_SYSTEM;
-use crate::ask::survey::{SurveyedWorkload, WorkloadClass};
+use crate::api::{Kind, Pod, Service};
+use crate::ask::survey::{SurveyedWorkload, WorkloadClass, resolve_pod_workload};
 use crate::observe::CommittedState;
 
 const DATABASE_WORDS: &str = "cassandra clickhouse cockroach couchdb database elasticsearch etcd influxdb \
@@ -66,7 +66,7 @@ pub(crate) fn is_single_add_on(workload: &SurveyedWorkload) -> bool {
             || has_word(workload, "autoscaler external operator"))
 }
 
-/// Whether the workload is a single add-on that nothing can call except for its metrics. This decides
+/// Whether the workload is a single add-on on which no Service depends, except for metrics. This decides
 /// verdicts, so it needs more evidence than [`is_single_add_on`].
 pub(crate) fn is_background_add_on(workload: &SurveyedWorkload, model: &CommittedState) -> bool {
     is_single_add_on(workload)
@@ -74,7 +74,14 @@ pub(crate) fn is_background_add_on(workload: &SurveyedWorkload, model: &Committe
         && !is_database(workload)
         && !has_port(workload, |port| port["hostPort"].as_u64().is_some_and(|number| number > 0))
         && workload.services(model).iter().all(|service| {
-            let ports = &service.spec.ports;
-            !ports.is_empty() && ports.iter().all(|port| port.name.ends_with("metrics"))
+            let pods = model.pods_of(Kind::Service, &service.metadata.key());
+            let is_peer =
+                |pod: &&Pod| pod.is_ready() && resolve_pod_workload(pod, model).0 != workload.owner;
+            is_for_metrics(service) || pods.iter().any(is_peer)
         })
+}
+
+pub(crate) fn is_for_metrics(service: &Service) -> bool {
+    let ports = &service.spec.ports;
+    !ports.is_empty() && ports.iter().all(|port| port.name.ends_with("metrics"))
 }

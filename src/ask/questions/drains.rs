@@ -221,9 +221,7 @@ pub(super) fn evaluate_drains(
     expectations.extend(recovery_expectations(trial, &is_force_deleted, lang));
     let stuck = results.stuck.iter().map(|stuck| &stuck.node);
     let nodes: Vec<Str> = results.drained.iter().chain(stuck).cloned().collect();
-    let damaged = jobs::find_damaged_jobs(study, trial, &nodes);
-    let damaged = damaged.iter().filter(|job| job.fails_drain(study));
-    expectations.extend(damaged.map(|job| job.build_expectation(trial, lang)));
+    expectations.extend(jobs::build_expectations(study, trial, &nodes));
     let mut services: Vec<PodGroup> = Vec::new();
     if fails_on_outage {
         let workloads =

@@ -175,15 +175,11 @@ impl NodeLoss {
         is_detected(trial).then(|| trial.elapsed_at(trial.now()))
     }
 
-    /// Powers the nodes off and runs until the cluster has settled.
-    fn crash_nodes(
+    fn schedule_crashes(
         &self,
         study: &ClusterDumpStudy,
-        mut trial: AskTrial,
-        strict: Option<&WorkloadId>,
-    ) -> Result<ExperimentOutcome, AskError> {
-        let (lang, names) = (study.lang, self.node_names());
-        let lost: OrderedSet<Str> = names.iter().cloned().collect();
+        trial: &mut AskTrial,
+    ) -> Result<(), AskError> {
         // The `zone` target excludes control plane nodes.
         let has_workers = self.nodes.iter().any(|node| !is_control_plane(node));
         let zone = self
@@ -198,21 +194,37 @@ impl NodeLoss {
         {
             trial.schedule_step(study, format!("crash({target})"), String::new())?;
         }
+        Ok(())
+    }
+
+    /// Powers the nodes off and runs until the cluster has settled.
+    fn crash_nodes(
+        &self,
+        study: &ClusterDumpStudy,
+        mut trial: AskTrial,
+        strict: Option<&WorkloadId>,
+    ) -> Result<ExperimentOutcome, AskError> {
+        let (lang, names) = (study.lang, self.node_names());
+        let lost: OrderedSet<Str> = names.iter().cloned().collect();
+        let initial = study.options.fail_on.map(|_| trial.clone());
+        self.schedule_crashes(study, &mut trial)?;
         let groups = find_pod_groups(study, &trial);
-        let expect = |trial: &mut AskTrial| {
-            let expectations = self.build_expectations(study, trial, (&lost, strict), &groups);
-            trial.set_expectations(study, expectations)
-        };
-        expect(&mut trial)?;
+        let build =
+            |trial: &AskTrial| self.build_expectations(study, trial, (&lost, strict), &groups);
+        trial.set_expectations(study, build(&trial))?;
         trial.mark_nodes_lost(&names);
         let detected = self.wait_for_detection(&mut trial);
         if detected.is_some() {
             let limit = OBSERVATION_TIMEOUT + Span::secs(10).saturating_mul(names.len() as u64);
             trial.run_until_done_or_idle((QUIET_PERIOD, limit), &mut |_| false);
         }
-        if study.options.fail_on == Some(FailOn::Lasting) {
-            // Only the end counts, and only now is it known which pods a node autoscaler could save.
-            expect(&mut trial)?;
+        if let Some(initial) = initial {
+            // Only now is it known which Jobs fail, and which pods a node autoscaler could save.
+            let jobs = jobs::build_expectations(study, &trial, &names);
+            trial.set_expectations(study, [build(&trial), jobs].concat())?;
+            if study.options.fail_on == Some(FailOn::Outage) {
+                trial.replay_from(study, &initial)?;
+            }
         }
         let mut outcome = ExperimentOutcome::from_trial(&trial, lang);
         let until_back = if self.zone.is_some() {

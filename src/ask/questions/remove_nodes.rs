@@ -181,8 +181,7 @@ fn is_drain_harmful(
                 group.is_service() && group.count_survivors(|other| other == node) == 0
             })
     };
-    let damaged = jobs::find_damaged_jobs(study, after, std::slice::from_ref(node));
-    damaged.iter().any(|job| job.fails_drain(study))
+    !jobs::build_expectations(study, after, std::slice::from_ref(node)).is_empty()
         || study.options.fail_on == Some(FailOn::Outage) && has_outage()
 }
 
@@ -210,12 +209,14 @@ fn find_unmoved_pod(
             format!("pods(of: {source}, phase: Pending, at_most: {count})"),
         ));
     }
-    let is_operated = |pod: &&Pod| {
-        pod.metadata.controller().is_some_and(|owner| matches!(owner.kind, Kind::Custom(_)))
+    let is_unreplaced = |pod: &&Pod| {
+        pod.metadata
+            .controller()
+            .is_some_and(|owner| matches!(owner.kind, Kind::Job | Kind::Custom(_)))
     };
     let key = evictable_pods(node, before.committed_state())
         .into_iter()
-        .find(is_operated)?
+        .find(is_unreplaced)?
         .metadata
         .key();
     Some((key.clone(), format!("ready({})", format_object_ref(Kind::Pod, &key))))

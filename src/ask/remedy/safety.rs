@@ -81,12 +81,10 @@ fn find_objection(change: &ProposedRemedy, trial: &AskTrial) -> Option<ProposedR
             (is_unproven && (is_database(workload) || is_exclusive), AdviceText::Database),
         ]
     } else {
+        let has_data = has_volume_claim(workload) || is_database(workload);
         let is_single_set = owner.0 == Kind::StatefulSet && workload.desired == 1;
         [
-            (
-                matches!(change, AddSpread { .. }) && has_volume_claim(workload),
-                AdviceText::MoveData,
-            ),
+            (matches!(change, AddSpread { .. }) && has_data, AdviceText::MoveData),
             (is_recreated || is_single_set, AdviceText::RestartsAll),
         ]
     };

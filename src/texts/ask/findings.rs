@@ -28,10 +28,7 @@ crate::texts! {
             tr: "kaybedilenler yenilenene kadar istediği {needed} sağlıklı poda ulaşamıyor",
             en: "lacks the {needed} healthy pod(s) that it requires until the lost ones are replaced",
         },
-        Selects {
-            tr: "seçtiği hazır podlar yalnızca şunlar: {pods}",
-            en: "the only ready pods that it selects are {pods}",
-        },
+        DependsOn { tr: "şu podlara bağımlı: {pods}", en: "it depends on {pods}" },
         JobContinues { tr: "{object} çalışmayı sürdürebiliyor", en: "{object} can continue" },
         JobFails { tr: "kalıcı olarak başarısız oluyor", en: "fails for good" },
         JobWaits { tr: "çalışmayı sürdüremiyor", en: "cannot continue" },

@@ -38,6 +38,11 @@ fn add_brokers(dump: &mut Dump) {
 fn add_job(dump: &mut Dump, (name, node): (&str, &str), cpu: &str, retries: u32) {
     let (labels, mut spec) = (json!({"job": name}), pod_spec(name, cpu));
     spec["restartPolicy"] = "Never".into();
+    if retries > 0 {
+        // A program with a port is taken for a server, which exits with 0 on SIGTERM.
+        let container = spec["containers"][0].as_object_mut().unwrap();
+        container.retain(|name, _| name != "ports" && name != "readinessProbe");
+    }
     let job = json!({"status": {"active": 1}, "spec": {"backoffLimit": retries, "manualSelector": true,
         "selector": {"matchLabels": labels}, "template": {"metadata": {"labels": labels}, "spec": spec}}});
     let uid = dump.add_object(("batch/v1", "Job", name), job)["metadata"]["uid"].clone();
@@ -101,7 +106,7 @@ fn fail_on_outage_fails_a_drain_that_evicts_all_pods_at_once() {
 }
 
 #[test]
-fn drain_fails_only_for_a_job_that_is_not_retried() {
+fn only_a_job_that_is_not_retried_fails_the_answer() {
     let mut dump = cluster(&[]);
     add_job(&mut dump, ("once", "n-1"), "1", 0);
     add_job(&mut dump, ("again", "n-1"), "1", 6);
@@ -109,6 +114,8 @@ fn drain_fails_only_for_a_job_that_is_not_retried() {
     let answer = ask_and_verify(UPGRADE, "failed", &dir);
     assert_contains(&answer["summary"], "1 Job fails for good: job/shop/once.");
     ask_and_verify(&format!("{UPGRADE} --ignore shop/once"), "passed", &dir);
+    let answer = ask_and_verify("lose-node n-1 --fail-on outage", "failed", &dir);
+    assert_eq!(answer["first_break"]["object"], "job/shop/once");
 }
 
 #[test]

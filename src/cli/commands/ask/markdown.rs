@@ -8,7 +8,7 @@ use crate::texts::ask::findings::WorkloadSummaryText;
 use super::report::{AnswerEntry, AskReport, LabeledLines};
 use super::summary::{MAX_SUMMARY_ROWS, WorkloadSummary};
 use super::text::{
-    MAX_ROWS, append_flag_hint, flatten_to_one_line, row_icon, status_icon, truncate_rows,
+    MAX_ROWS, answer_icon, append_flag_hint, flatten_to_one_line, row_icon, truncate_rows,
 };
 
 /// Escapes text so that it cannot become markup, HTML, a link, a mention or an issue reference.
@@ -53,7 +53,7 @@ fn render_summary(report: &AskReport, is_verbose: bool) -> Vec<String> {
 
 fn render_answer(report: &AskReport, entry: &AnswerEntry, is_verbose: bool) -> Vec<String> {
     let (lang, answer, commands) = (report.lang, &entry.answer, entry.commands());
-    let (icon, title) = (status_icon(answer.outcome.status).0, escape_markdown(&answer.title));
+    let (icon, title) = (answer_icon(entry).0, escape_markdown(&answer.title));
     let verdict = escape_markdown(&entry.format_verdict(lang));
     if answer.is_brief && !is_verbose {
         return vec![format!("{icon} **{title}** {verdict}")];

@@ -116,9 +116,9 @@ impl AskReport {
     }
 
     pub(super) fn format_totals(&self) -> String {
-        let count = |status| {
-            self.entries.iter().filter(|entry| entry.answer.outcome.status == status).count()
-        };
+        let entries = || self.entries.iter().filter(|entry| !entry.answer.is_guess);
+        let count =
+            |status| entries().filter(|entry| entry.answer.outcome.status == status).count();
         let (yes, no, inconclusive) = (
             count(VerdictStatus::Passed),
             count(VerdictStatus::Failed),
@@ -127,7 +127,7 @@ impl AskReport {
         localize!(
             self.lang,
             AskReportLabel::Total,
-            all = self.entries.len(),
+            all = entries().count(),
             yes = yes,
             no = no,
             open = inconclusive

@@ -31,7 +31,14 @@ pub(super) fn truncate_rows<'t, T>(
     )
 }
 
-pub(super) fn status_icon(status: VerdictStatus) -> (&'static str, CliTextStyle) {
+/// An answer that does not affect the exit code is at most a warning.
+pub(super) fn answer_icon(entry: &AnswerEntry) -> (&'static str, CliTextStyle) {
+    let status = entry.answer.outcome.status;
+    let is_warning = status == VerdictStatus::Failed && !entry.affects_exit_code;
+    if is_warning { ("▲", CliTextStyle::Warning) } else { status_icon(status) }
+}
+
+fn status_icon(status: VerdictStatus) -> (&'static str, CliTextStyle) {
     let icons = [
         (VerdictStatus::Passed, ("✔", CliTextStyle::Good)),
         (VerdictStatus::Inconclusive, ("?", CliTextStyle::Warning)),
@@ -122,7 +129,7 @@ fn print_answers(report: &AskReport, screen: &mut CliScreen) {
             screen.write_line("");
         }
         follows_brief = is_brief;
-        let prefix = icon_prefix(status_icon(entry.answer.outcome.status), screen);
+        let prefix = icon_prefix(answer_icon(entry), screen);
         let (title, verdict) = (
             flatten_to_one_line(&entry.answer.title),
             flatten_to_one_line(&entry.format_verdict(report.lang)),
