@@ -226,7 +226,10 @@ fn check_replicas(spec: &Replicas, model: &CommittedState, available: bool) -> E
 
 fn is_ready(object: &Object) -> bool {
     if let Object::Pod(pod) = object {
-        return pod.is_well();
+        // On a lost node the container statuses stay ready, and only the pod's condition changes.
+        let has_exited =
+            pod.status.container_statuses.iter().any(|status| status.state.terminated.is_some());
+        return pod.is_ready() || pod.is_well() && (has_exited || pod.is_terminal());
     }
     let Object::Node(node) = object else { return false };
     node.status.conditions.is_true(&crate::api::well_known_constants::READY)

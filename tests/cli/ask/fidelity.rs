@@ -166,7 +166,10 @@ fn omitted_controllers_are_reconstructed_from_their_pods() {
             dump.add_pod((&format!("{name}-{number}"), node), &pod_spec(name, "100m"), metadata);
         }
     }
-    assert_contains(&ask("owners", &dump, DRAIN, "passed")["workloads"], "statefulset/shop/cache");
+    let answer = ask("owners", &dump, DRAIN, "passed");
+    assert_contains(&answer["assumptions"], "DaemonSet shop/agent, StatefulSet shop/cache");
+    dump.patch("new-1", &json!({"spec": {"unschedulable": true}}));
+    assert_contains(&ask("owners", &dump, DRAIN, "failed")["workloads"], "statefulset/shop/cache");
 }
 
 #[test]
