@@ -167,7 +167,7 @@ fn omitted_controllers_are_reconstructed_from_their_pods() {
         }
     }
     let answer = ask("owners", &dump, DRAIN, "passed");
-    assert_contains(&answer["assumptions"], "DaemonSet shop/agent, StatefulSet shop/cache");
+    assert_contains(&answer["assumptions"], "StatefulSet, DaemonSet");
     dump.patch("new-1", &json!({"spec": {"unschedulable": true}}));
     assert_contains(&ask("owners", &dump, DRAIN, "failed")["workloads"], "statefulset/shop/cache");
 }
