@@ -4,12 +4,14 @@
 //! |---|---|
 //! | `preconditions` | what each kind of step needs at the time it runs |
 //! | `commands` | commands that found nothing, changed nothing, were refused or got no answer |
+//! | `absent_targets` | objects and revisions that a command names and that never existed |
 //! | `unused_names` | images, metrics and webhooks that nothing in the run uses |
 //! | `spelling` | likely spellings of a name that matched nothing |
 //! | `messages` | the reasons, in both languages |
 //!
 //! Only the plan's own steps are judged. A user action may miss.
 
+mod absent_targets;
 mod commands;
 mod messages;
 mod preconditions;
@@ -107,6 +109,10 @@ impl StepFindings {
             let miss = log.judge_step(step, executed, &mut findings.remarks);
             if let Some(miss) = miss.or_else(|| remaining_miss(step, executed, run, observation)) {
                 findings.add(&miss, step, plan);
+            } else if is_unobserved_fault(step, plan) {
+                findings
+                    .remarks
+                    .push(Miss::new(MissReason::AfterAllWindows, "").to_finding(Some(step)));
             }
         }
         if run.is_over() && !all_steps_may_miss(plan) {
@@ -128,6 +134,11 @@ impl StepFindings {
 
     fn add(&mut self, miss: &Miss, step: &PlannedStep, plan: &Plan) {
         if !all_steps_may_miss(plan) && !may_miss(step) {
+            let mut miss = miss.clone();
+            // Applying twice is the usual test of idempotence.
+            if miss.reason == MissReason::Unchanged && !step.objects.is_empty() {
+                miss.reason = MissReason::UnchangedManifest;
+            }
             self.reasons.push(miss.to_finding(Some(step)));
         } else if !all_steps_may_miss(plan) || miss.reason.is_failed_command() {
             self.remarks.push(miss.to_finding(Some(step)));
@@ -154,6 +165,26 @@ fn remaining_miss(
         return Some(Miss::new(MissReason::AtTheEnd, ""));
     }
     unused_names::find_unused_in_step(step, run, observation)
+}
+
+/// Whether the step is a fault that begins after the window of every expectation has closed.
+fn is_unobserved_fault(step: &PlannedStep, plan: &Plan) -> bool {
+    let has_closed = |expectation: &Expectation| {
+        let (base, length) = match expectation {
+            Expectation::Always(spec) | Expectation::Never(spec) => (SimTime::ZERO, &spec.until),
+            Expectation::Eventually(spec) => (SimTime::ZERO + spec.from.value.0, &spec.within),
+            Expectation::Count(spec) => (SimTime::ZERO, &spec.until),
+            Expectation::Requests(spec) => (SimTime::ZERO, &spec.until),
+            Expectation::Guarantee(spec) => (SimTime::ZERO, &spec.until),
+            Expectation::Upkeep(spec) => (SimTime::ZERO, &spec.until),
+            Expectation::Settles(_) | Expectation::Before(_) => return false,
+        };
+        length.as_ref().is_some_and(|length| base + length.value.0 <= step.at)
+    };
+    let is_exempt =
+        plan.is_bare || plan.expect.is_empty() || all_steps_may_miss(plan) || may_miss(step);
+    let is_fault = step.action.value.written().is_some();
+    is_fault && !is_exempt && plan.expect.iter().all(|expectation| has_closed(&expectation.value))
 }
 
 /// Once `eventually` or `before` has held, no later step can change that.

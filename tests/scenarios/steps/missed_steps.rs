@@ -45,6 +45,16 @@ fn codes(verdict: &Verdict) -> Vec<&str> {
     verdict.untested().map(|found| found.code).collect()
 }
 
+fn remarks_of_pass(fields: &str) -> Vec<&'static str> {
+    let verdict = verdict(fields);
+    assert_eq!(verdict.reasons, []);
+    let code = |remark: &VerdictCause| {
+        let VerdictCause::Untested(found) = remark else { return None };
+        Some(found.code)
+    };
+    verdict.remarks.iter().filter_map(code).collect()
+}
+
 fn steps<'a>(actions: impl IntoIterator<Item = &'a str>) -> String {
     let step = |(index, action)| format!(r#"(at: "{}ms", do: {action})"#, 15_000 + 200 * index);
     format!("steps: [{}]", actions.into_iter().enumerate().map(step).collect::<Vec<_>>().join(", "))
@@ -68,7 +78,19 @@ untaint(node: "n1", key: "gpu") => no taint
 uncordon("n1") => changed nothing
 scale("deployment/cart", 1) => changed nothing
 set_image("deployment/cart", "store/cart:1") => changed nothing
-apply("m.yaml") => changed nothing
+apply("m.yaml") => write `[may miss]`
+slow_disk(etcd(1), "0s") => `fsync` is zero
+slow_disk(node("n1"), "1s") => hosts no etcd member
+rollback("deployment/cart", 9) => found no target
+rollback("deployment/cart") => found no target
+etcdctl("member remove etcd-7") => found no target
+kubectl("delete pod -l app=catr -o name") => changed nothing
+kubectl("patch deployment cart -p {") => without sending it
+kubectl("scale deployment cart --replicas=-1") => without sending it
+kubectl("drain n2 --pod-selector app=catr") => found no target
+kubectl("wait --for=delete pod/cart") => found no target
+kubectl("wait --for delete pod -l app=catr") => found no target
+kubectl("wait --for=delete deploy cart -n kube-system") => found no target
 image_pull_failure("store/catr") => mean `store/cart`
 image_pull_failure("store/cart") => no pod was started
 set_metric("queue", 5) => no HorizontalPodAutoscaler
@@ -104,6 +126,14 @@ fn steps_with_an_effect_pass() {
         r#"container_crash(of: "pod/late")"#,
         r#"kubectl("run late --image=store/late")"#,
         r#"kubectl("delete pod gone --ignore-not-found")"#,
+        r#"kubectl("create configmap old")"#,
+        r#"kubectl("label configmap old a=b -o name")"#,
+        r#"kubectl("delete configmap -l a=b -o name")"#,
+        r#"kubectl("wait --for delete cm old --timeout 1s")"#,
+        r#"kubectl("wait --for=delete configmaps -l 'a in (b)'")"#,
+        r#"kubectl("create configmap refused --as=guest")"#,
+        r#"slow_disk(control_plane(1), "5ms")"#,
+        r#"slow_disk(etcd(1), "0s")"#,
         r#"cordon("n1")"#,
         r#"uncordon("n1")"#,
         "crash(leader(scheduler))",
@@ -127,6 +157,11 @@ fn fault_needs_a_running_target_and_time_to_act() {
     let crash = r#"crash(host_of("deployment/cart"))"#;
     let on_dead_node = steps([crash, crash, r#"hang("deployment/cart")"#]);
     assert_eq!(codes(&verdict(&format!("{on_dead_node}, {EXPECT}"))), ["no-effect", "no-target"]);
+    for (duration, expected) in [("1s", &[][..]), ("1h", &["no-effect"][..])] {
+        let again = format!(r#"crash(node("n1"), for: "{duration}")"#);
+        let twice = steps([r#"crash(node("n1"))"#, again.as_str()]);
+        assert_eq!(codes(&verdict(&format!("{twice}, {EXPECT}"))), expected);
+    }
 }
 
 #[test]
@@ -152,11 +187,32 @@ fn expected_absence_passes_and_a_failure_stays_a_failure() {
 }
 
 #[test]
-fn refused_and_skipped_rollbacks_are_remarks() {
-    let rollbacks =
-        steps([r#"rollback("deployment/cart", 9)"#, r#"rollback("deployment/cart", 1)"#]);
-    let verdict = verdict(&format!("{rollbacks}, {EXPECT}"));
-    assert_eq!((verdict.status, verdict.remarks.len()), (VerdictStatus::Passed, 2));
+fn tolerated_misses_are_remarks() {
+    let undo = r#"rollback("deployment/cart", 1)"#;
+    // The first is skipped, and the second renumbers the revision that the third asks for.
+    let actions = steps([
+        undo,
+        r#"set_image("deployment/cart", "store/cart:2")"#,
+        undo,
+        undo,
+        r#"kubectl("delete pod gone --ignore-not-found")"#,
+    ]);
+    assert_eq!(
+        remarks_of_pass(&format!("{actions}, {EXPECT}")),
+        ["no-effect", "refused", "no-effect"]
+    );
+}
+
+#[test]
+fn fault_after_every_window_is_a_remark() {
+    let hang = steps([r#"hang("deployment/cart")"#]);
+    let until = |end: &str| {
+        remarks_of_pass(&format!(
+            r#"{hang}, expect: [always(that: exists("deployment/cart"), from: "10s", until: "{end}")]"#
+        ))
+    };
+    assert_eq!(until("15s"), ["too-late"]);
+    assert!(until("16s").is_empty());
 }
 
 #[test]

@@ -15,16 +15,22 @@ use crate::common::{RepositoryFiles, load_builtin_plan, scenario_names};
 
 /// The steps without a name that must refer to something. A user, a group and a key in etcd are free, and
 /// the built-in message faults apply to all members.
-const WITHOUT_NAMES: [&str; 8] = [
+const WITHOUT_NAMES: [&str; 7] = [
     "use_context",
     "renew_certificates",
     "authorization_webhook",
-    "etcdctl",
     "etcd_load",
     "election_trial",
     "duplicate_messages",
     "reorder_messages",
 ];
+
+/// The loader rejects many misspellings. This many must get past it, or the verdict would go untested.
+const MIN_JUDGED: usize = 8;
+
+/// The kind of a command with a label selector, and the scenario that has such commands.
+const SELECTOR: &str = "kubectl -l";
+const WITH_SELECTORS: &str = "exercises/05-x-geri-gelen-pod/stage";
 
 /// The free names in other steps, which the step itself introduces: a step's keyword (empty for any), and the
 /// text from which on its names are free.
@@ -41,8 +47,15 @@ const FREE_FROM: [(&str, &str); 10] = [
     ("write", ","),
 ];
 
-/// The offsets in a step's source at which inserting a `9` changes a name or a member's number.
+/// The offsets in a step's source at which inserting a `9` changes a name, a selector's value or a member's number.
 fn name_offsets(word: &str, source: &str) -> Vec<usize> {
+    if word == "etcdctl" {
+        let commands = ["member remove etcd-", "member promote etcd-", "move-leader etcd-"];
+        return commands.iter().filter_map(|text| Some(source.find(text)? + text.len())).collect();
+    }
+    if let Some(flag) = source.find(" -l ") {
+        return source[flag..].find('=').map(|at| flag + at + 1).into_iter().collect();
+    }
     let free = FREE_FROM.iter().filter(|(step, _)| step.is_empty() || *step == word);
     let source =
         &source[..free.filter_map(|(_, text)| source.find(text)).min().unwrap_or(source.len())];
@@ -81,22 +94,26 @@ fn etcd_scenario_names() -> Vec<String> {
 #[expect(clippy::disallowed_methods, reason = "the environment selects the seed")]
 fn no_scenario_passes_with_a_misspelt_name_in_a_step() {
     let mut places: BTreeMap<&str, Vec<(String, usize)>> = BTreeMap::new();
-    for name in scenario_names().into_iter().chain(etcd_scenario_names()) {
+    for name in
+        scenario_names().into_iter().chain(etcd_scenario_names()).chain([WITH_SELECTORS.to_owned()])
+    {
         let file = format!("scenarios/{name}.ron");
         let text = RepositoryFiles.read(&file).expect("a scenario");
         for step in &load_builtin_plan(&name).steps {
             let (word, span) = (step.action.value.word(), step.action.span);
             let offsets = name_offsets(word, &text[span.start..span.end]).into_iter();
+            let kind = if text[span.start..span.end].contains(" -l ") { SELECTOR } else { word };
             places
-                .entry(word)
+                .entry(kind)
                 .or_default()
                 .extend(offsets.map(|at| (file.clone(), span.start + at)));
         }
     }
     let seed = std::env::var("PROVA_SEED").map_or(1, |seed| seed.parse().expect("a number"));
     let mut rng = Stream::new(seed, Slot(0), Purpose::named("misspell"));
-    let mut unnoticed = Vec::new();
-    for word in Action::WORDS.iter().filter(|word| !WITHOUT_NAMES.contains(word)) {
+    let (mut unnoticed, mut judged) = (Vec::new(), Vec::new());
+    for word in Action::WORDS.iter().chain(&[SELECTOR]).filter(|word| !WITHOUT_NAMES.contains(word))
+    {
         let Some(places) = places.get(word).filter(|places| !places.is_empty()) else {
             unnoticed.push(format!("no scenario has a `{word}` with a name"));
             continue;
@@ -107,6 +124,7 @@ fn no_scenario_passes_with_a_misspelt_name_in_a_step() {
         let sources =
             |name: &str| if name == file { Ok(text.clone()) } else { RepositoryFiles.read(name) };
         let Some(plan) = load(&[file], &Overrides::default(), &sources).value else { continue };
+        judged.push(*word);
         let report = Run::new(Arc::new(plan), RunOptions::default()).expect("a plan").finish();
         // The step itself must be reported, whether or not an expectation happens to fail too.
         let mut spans = report.verdict.untested().filter_map(|found| found.span);
@@ -115,4 +133,8 @@ fn no_scenario_passes_with_a_misspelt_name_in_a_step() {
         }
     }
     assert!(unnoticed.is_empty(), "seed {seed}: {unnoticed:#?}");
+    assert!(
+        judged.len() >= MIN_JUDGED && judged.contains(&SELECTOR),
+        "seed {seed}: only {judged:?} reached a verdict"
+    );
 }

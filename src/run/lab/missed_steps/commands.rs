@@ -16,12 +16,16 @@ use crate::scenario::plan::PlannedStep;
 use crate::scenario::steps::{Action, FaultDescription, fault_description};
 use crate::wire::{FaultEffect, Note};
 
+use super::absent_targets::Arguments;
 use super::{ExecutedStep, Miss, MissReason, StepFindings, in_step, may_miss, spelling};
 
 const MAX_ERROR_CHARS: usize = 300;
 
-/// The errors of kubectl and the API server for a name or selector that matches nothing.
-const NOT_FOUND: [&str; 9] = [
+/// The errors of kubectl, the API server and etcd for a name or selector that matches nothing.
+const NOT_FOUND: [&str; 12] = [
+    "member not found",
+    "bad leader transferee",
+    "no rollout history found",
     "\" not found",
     "(NotFound)",
     "could not find the requested resource",
@@ -35,6 +39,12 @@ const NOT_FOUND: [&str; 9] = [
 
 /// Refusals that may quote one of the errors above, such as a missing ServiceAccount.
 const REFUSALS: [&str; 3] = ["is forbidden", "webhook \"", "is invalid"];
+
+/// Marks the errors in which kubectl rewords a response, or declines because of the cluster's state.
+const CLUSTER_ERRORS: [&str; 6] =
+    ["server", "onnection", "failed to ", "failed: ", "paused deployment", PRUNED_OR_UNKNOWN];
+
+const PRUNED_OR_UNKNOWN: &str = "unable to find specified revision";
 
 /// What kubectl prints for an object that it leaves as it is.
 const UNCHANGED: [&str; 7] = [
@@ -53,9 +63,25 @@ const WRITING_VERBS: [&str; 12] = [
     "taint", "uncordon",
 ];
 
-/// The global flags of kubectl whose value may be a separate word.
-const FLAGS_WITH_VALUE: [&str; 6] =
-    ["-n", "--namespace", "--as", "--as-group", "--context", "--request-timeout"];
+/// The global flags of kubectl, and those of `wait` and `rollout undo`, whose value may be a separate word.
+pub(super) const FLAGS_WITH_VALUE: [&str; 16] = [
+    "-n",
+    "--namespace",
+    "--as",
+    "--as-group",
+    "--context",
+    "--request-timeout",
+    "--for",
+    "--timeout",
+    "-l",
+    "--selector",
+    "--field-selector",
+    "-f",
+    "--filename",
+    "-o",
+    "--output",
+    "--to-revision",
+];
 
 struct Command<'r> {
     line: &'r str,
@@ -202,9 +228,11 @@ impl<'r> CommandLog<'r> {
                 .filter(|_| commands().all(is_empty))
                 .map(|first| first.miss(MissReason::Unchanged));
             // kubectl declines a rollback to the current template, which counts as a refusal.
-            let declined =
-                miss.take_if(|_| commands().all(|command| command.verb() == ["rollout", "undo"]));
-            remarks.extend(declined.map(|miss| miss.to_finding(Some(step))));
+            let is_tolerated = |command: &Command<'_>| {
+                command.verb() == ["rollout", "undo"] || command.has_flag(&["--ignore-not-found"])
+            };
+            let tolerated = miss.take_if(|_| commands().all(is_tolerated));
+            remarks.extend(tolerated.map(|miss| miss.to_finding(Some(step))));
             return miss;
         };
         // Without expectations the error has already failed the run.
@@ -240,6 +268,9 @@ impl<'r> CommandLog<'r> {
             };
             return self.run.is_over().then_some(reason);
         }
+        if self.has_unknown_target(command) {
+            return Some(MissReason::NotFound);
+        }
         let is_not_found = |line: &str| {
             NOT_FOUND.iter().any(|text| line.contains(text))
                 && !REFUSALS.iter().any(|text| line.contains(text))
@@ -250,16 +281,48 @@ impl<'r> CommandLog<'r> {
             MissReason::NotFound
         } else if command.is_wait() {
             MissReason::WaitFailed
+        } else if matches!(action, Action::Kubectl(_)) && self.is_client_error(command) {
+            MissReason::NotSent
         } else {
             MissReason::Refused
         })
     }
 
+    /// The misses that the answer alone does not show.
+    fn has_unknown_target(&self, command: &Command<'_>) -> bool {
+        let Some((_, outcome)) = command.answer else { return false };
+        let arguments = || Arguments::parse(command.line);
+        match outcome {
+            Err(error) => {
+                error.contains(PRUNED_OR_UNKNOWN)
+                    && arguments().names_unknown_revision(self.run, self.observation)
+            }
+            Ok(_) if command.is_wait() => {
+                arguments().awaits_unknown_deletion(self.run, self.observation)
+            }
+            Ok(output) => {
+                command.has_flag(&["--pod-selector"])
+                    && !output.contains("evicting pod ")
+                    && !output.contains("pod/")
+            }
+        }
+    }
+
+    /// Whether kubectl itself gave up. Reads take no simulated time, but a write that was sent does.
+    fn is_client_error(&self, command: &Command<'_>) -> bool {
+        let Some((end, Err(error))) = command.answer else { return false };
+        let time = |id: FactId| self.observation.facts.get(id).map(|fact| fact.at);
+        error.starts_with("error: ")
+            && time(command.start) == time(end)
+            && !REFUSALS.iter().chain(&CLUSTER_ERRORS).any(|text| error.contains(text))
+    }
+
     fn has_changed_nothing(&self, command: &Command<'_>, step: &PlannedStep) -> bool {
         let Some((end, Ok(output))) = command.answer else { return false };
         let [verb, _] = command.verb();
+        // A template may print nothing for an object that did change.
         if !WRITING_VERBS.contains(&verb)
-            || command.has_flag(&["--ignore-not-found", "--dry-run", "-o", "--output"])
+            || command.has_flag(&["--dry-run", "jsonpath", "-ojsonpath"])
         {
             return false;
         }

@@ -25,6 +25,10 @@ crate::texts::texts! {
         },
         AlreadyDown { tr: "{name} zaten çalışmıyordu", en: "{name} was already not running" },
         NothingToEnd { tr: "sona erdirilecek bir arıza yoktu: {name}", en: "there was no fault to end: {name}" },
+        NoEtcdDisk {
+            tr: "{name} üzerinde etcd üyesi yok; bu arıza yalnızca etcd'nin diskini yavaşlatır",
+            en: "{name} hosts no etcd member, and this fault slows only the disk of etcd",
+        },
         SameSides { tr: "iki taraf da aynı makine", en: "both sides are the same machine" },
         Zero { tr: "`{name}` sıfır olduğu için etkisi yok", en: "it has no effect, because `{name}` is zero" },
         NoAuthorizer {
@@ -55,8 +59,17 @@ crate::texts::texts! {
             en: "the run ends at the same instant, before any effect; raise `until`",
         },
         AfterTheEnd { tr: "koşu {name} anında bittiği için çalışmadı", en: "it did not run, because the run ends at {name}" },
+        AfterAllWindows {
+            tr: "arıza başladığında bütün beklentilerin zaman aralığı sona ermişti",
+            en: "the fault begins after the window of every expectation has closed",
+        },
         NotFound { tr: "komut hedefini bulamadı: {name}", en: "the command found no target: {name}" },
         Unchanged { tr: "komut hiçbir şeyi değiştirmedi: {name}", en: "the command changed nothing: {name}" },
+        UnchangedManifest {
+            tr: "komut hiçbir şeyi değiştirmedi: {name}; amaç buysa adımın `note` alanına `[may miss]` yazın",
+            en: "the command changed nothing: {name}; if that is intended, write `[may miss]` in the step's `note`",
+        },
+        NotSent { tr: "kubectl komutu kümeye göndermeden reddetti: {name}", en: "kubectl rejected the command without sending it: {name}" },
         WaitFailed { tr: "bekleme başarıyla bitmedi: {name}", en: "the wait did not succeed: {name}" },
         Unanswered { tr: "koşu bittiğinde komut hâlâ sürüyordu: {name}", en: "the command had not finished at the end: {name}" },
         Refused { tr: "komut başarısız oldu: {name}", en: "the command failed: {name}" },
@@ -85,9 +98,12 @@ impl MissReason {
             | Self::Zero
             | Self::ClientStopped
             | Self::NoPull
+            | Self::NoEtcdDisk
+            | Self::NotSent
+            | Self::UnchangedManifest
             | Self::Unchanged => "no-effect",
             Self::UnusedImageModel | Self::UnusedWebhookModel => "unused-model",
-            Self::AtTheEnd | Self::AfterTheEnd => "too-late",
+            Self::AtTheEnd | Self::AfterTheEnd | Self::AfterAllWindows => "too-late",
             Self::WaitFailed => "wait-failed",
             Self::Unanswered => "unanswered",
             Self::Refused => "refused",
@@ -95,7 +111,10 @@ impl MissReason {
     }
 
     pub(super) const fn is_failed_command(self) -> bool {
-        matches!(self, Self::NotFound | Self::WaitFailed | Self::Unanswered | Self::Refused)
+        matches!(
+            self,
+            Self::NotFound | Self::NotSent | Self::WaitFailed | Self::Unanswered | Self::Refused
+        )
     }
 }
 

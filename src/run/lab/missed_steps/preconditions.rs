@@ -6,14 +6,17 @@
 use std::sync::Arc;
 
 use crate::api::{Kind, Object, ObjectKey, Pod};
+use crate::cluster::ActorRole;
 use crate::kernel::{ActorState, OrderedSet, SimTime};
 use crate::observe::CommittedState;
 use crate::runtime::PodActivity;
 use crate::scenario::context::StepContext;
 use crate::scenario::did_you_mean::find_similar_words;
+use crate::scenario::faults::crash::Crash;
 use crate::scenario::faults::fill_disk::FillDisk;
 use crate::scenario::faults::not_ready::NotReady;
 use crate::scenario::faults::partition::Partition;
+use crate::scenario::faults::slow_disk::SlowDisk;
 use crate::scenario::faults::slow_link::SlowLink;
 use crate::scenario::plan::{Plan, PlannedStep};
 use crate::scenario::scalar_types::ObjectRef;
@@ -64,9 +67,7 @@ impl Preconditions<'_> {
 
     fn check(&self, action: &Action) -> Checked {
         match action {
-            // Its end restarts the target, even if that was already down.
-            Action::Crash(step) if step.lasting.is_some() => self.exist([&step.target]),
-            Action::Crash(step) => self.not_crashed(&step.target.value),
+            Action::Crash(step) => self.crash(step),
             Action::StopMember(step) => self.not_crashed(&step.target.value),
             Action::ShutDown(step) => self.not_crashed(&FaultTarget::Node(step.node.clone())),
             Action::Pause(step) => self.in_state(&step.target.value, &[ActorState::Running]),
@@ -75,7 +76,7 @@ impl Preconditions<'_> {
             Action::Heal(_) => self.follows_its_fault(action),
             Action::Partition(step) => self.partition(step),
             Action::SlowLink(step) => self.slow_link(step),
-            Action::SlowDisk(step) => self.exist([&step.target]),
+            Action::SlowDisk(step) => self.slow_disk(step),
             Action::TornWrite(step) => self.exist([&step.target]),
             Action::CorruptDisk(step) => self.exist([&step.target]),
             Action::FullEtcdDisk(step) => self.exist([&step.target]),
@@ -155,6 +156,26 @@ impl Preconditions<'_> {
 
     fn not_crashed(&self, target: &FaultTarget) -> Checked {
         self.in_state(target, &[ActorState::Running, ActorState::Paused])
+    }
+
+    fn crash(&self, step: &Crash) -> Checked {
+        // An end within the run restarts the target, even if that was already down.
+        if step.lasting.is_some_and(|duration| self.cx.now() + duration.0 < self.plan.until) {
+            return self.exist([&step.target]);
+        }
+        self.not_crashed(&step.target.value)
+    }
+
+    fn slow_disk(&self, step: &SlowDisk) -> Checked {
+        self.exist([&step.target])?;
+        let mut slots = self.cx.processes(&step.target.value).into_iter();
+        let has_member = slots
+            .any(|slot| matches!(self.cx.world().directory().role(slot), Some(ActorRole::Etcd(_))));
+        require(has_member, MissReason::NoEtcdDisk, &step.target)?;
+        // A sync time of zero ends an earlier delay.
+        let ends_delay =
+            self.earlier.iter().any(|step| matches!(step.action.value, Action::SlowDisk(_)));
+        nonzero("fsync", !step.fsync.0.is_zero() || ends_delay)
     }
 
     fn messages(&self, target: Option<&Spanned<FaultTarget>>, share: u32) -> Checked {

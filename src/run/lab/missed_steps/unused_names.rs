@@ -144,7 +144,7 @@ fn names_in<'r>(
 }
 
 /// Every object that the plan declares or that existed during the run, with repeats.
-fn all_objects<'r>(
+pub(super) fn all_objects<'r>(
     plan: &'r Plan,
     observation: &'r Observation,
 ) -> impl Iterator<Item = &'r Object> {
