@@ -97,6 +97,9 @@ fn missing_object_is_inconclusive_unless_its_absence_is_the_point() {
         never(that: ready("pod/single"), from: "30s") => passed
         settles(that: not(exists("pod/single"))) => passed
         never(that: exists("pod/intruder")) => passed
+        eventually(that: not(exists("pod/shop-*")), within: "500ms") => passed
+        eventually(that: not(exists("pod/shop-*")), within: "30s") => no-object
+        eventually(that: not(exists("pod/snigle")), within: "500ms") => no-object pod/single
         always(that: pods(of: "pod/intruder-*", exactly: 0)) => passed
         eventually(that: ready("pod/snigle")) => failed"#,
     );
@@ -114,6 +117,13 @@ fn unknown_name_is_inconclusive() {
         never(that: event(reason: "OOMKilled")) => unknown-reason OOMKilling
         never(that: event(reason: "BackOff", about: "deployment/shop")) => unknown-reason pod/shop-*
         never(that: event(reason: "BackOff", about: "pod/shop-*")) => passed
+        never(that: event(reason: "ScalingReplicaSet", about: "pod/shop-*")) => unknown-reason
+        count(of: event(reason: "FailedCreate", about: "deployment/shop"), at_most: 0) => unknown-reason
+        never(that: event(reason: "FailedCreate", about: "replicaset/shop-*")) => passed
+        never(that: field("pod/single", "spec.containers[1].image", "shop:2")) => unknown-name
+        never(that: field("pod/single", "spec.containers[0].args[0]", "x")) => unknown-name
+        never(that: field("pod/single", "spec.containers[0].image", "shop:2")) => passed
+        never(that: field("pod/single", "metadata.ownerReferences[0].kind", "ReplicaSet")) => passed
         never(that: tainted("n1", "node.kubernetes.io/notready")) => unknown-name node.kubernetes.io/not-ready
         never(that: tainted("n1", "node.kubernetes.io/not-ready"), from: "20s") => passed
         never(that: field("pod/single", "status.phase", "Faild")) => unknown-name Failed
@@ -153,6 +163,8 @@ fn never_is_inconclusive_if_only_some_matches_of_a_pattern_fit() {
         r#"
         never(that: condition("pod/shop-*", "Ready", False), from: "20s") => partial-match
         always(that: not(field("pod/*", "metadata.name", "single")), from: "20s") => partial-match
+        settles(that: not(field("pod/*", "metadata.name", "single"))) => partial-match
+        settles(that: not(field("pod/*", "status.phase", "Pending"))) => passed
         never(that: condition("pod/shop-*", "Ready", False), from: "20s", until: "24s") => passed
         never(that: all([cordoned("n1"), condition("pod/shop-*", "Ready", False)])) => passed
         eventually(that: not(ready("pod/shop-*")), from: "20s") => passed
@@ -170,6 +182,8 @@ fn permissions_resolve_resources_as_kubectl_does() {
         never(that: can("ada", "list", "/healthz")) => unknown-verb
         never(that: can("ada", "get", "secerts")) => unknown-resource secrets
         never(that: can("ada", "get", "pods/logs")) => unknown-resource log
+        never(that: can("bob", "get", "pods/snigle")) => unknown-resource single
+        never(that: can("ada", "get", "secrets/master-key")) => passed
         never(that: can("ada", "get", "pods", "defualt")) => no-object namespace/default
         always(that: who_can("get", "deployments.aps")) => unknown-resource deployments.apps
         never(that: any([can("ada", "get", "no"), can("ada", "get", "po/exec"), can("bob", "water", "cx")])) => passed
@@ -233,4 +247,33 @@ fn request_counts_for_the_window_in_which_it_began() {
         );
         assert_eq!(report.end, prova::kernel::SimTime::from_secs(40));
     }
+}
+
+#[test]
+fn rolled_out_does_not_pass_on_a_write_that_is_late_or_lost() {
+    let update = r#"set_image("deployment/shop", "shop:2")"#;
+    for (fault, step, result) in [
+        (r#"slow_disk(etcd(1), "2s")"#, update, "failed"),
+        ("pause(apiserver(1))", update, "old-spec"),
+        ("pause(apiserver(1))", r#"cordon("n1")"#, "passed"),
+    ] {
+        assert_results(
+            &format!(r#"steps: [(at: "24s", do: {fault}), (at: "25s", do: {step})]"#),
+            &format!(
+                r#"eventually(that: rolled_out("deployment/shop"), from: "25s", within: "1s") => {result}"#
+            ),
+        );
+    }
+}
+
+#[test]
+fn percentile_needs_a_bound_on_losses_if_many_requests_are_refused() {
+    assert_results(
+        &format!(r#"traffic: [({CLIENT})], steps: [(at: "25s", do: scale("deployment/shop", 0))]"#),
+        r#"
+        requests(p99_at_most: "1s") => requests-lost
+        requests(p99_at_most: "1s", until: "24s") => passed
+        requests(p99_at_most: "1s", lost_at_most: 500) => passed
+        requests(p99_at_most: "1s", availability_at_least: 0.1) => passed"#,
+    );
 }

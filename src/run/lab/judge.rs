@@ -220,6 +220,20 @@ impl ExpectationEvaluator {
         self.cases.get(number)?.partial_match.as_ref()
     }
 
+    /// A command that was updating a workload when the expectation at index `number` held, and did not succeed.
+    pub(super) fn unconfirmed_update(
+        &self,
+        number: usize,
+        observation: &Observation,
+    ) -> Option<&Str> {
+        self.cases.get(number)?.pending_updates.first_unconfirmed(observation)
+    }
+
+    /// A client with too few latencies for the expectation at index `number`, with its lost and total requests.
+    pub(super) fn unmeasured_client(&self, number: usize) -> Option<(&Str, u64, u64)> {
+        self.cases.get(number)?.counters.unmeasured_client()
+    }
+
     /// Whether the expectation at index `number` has counted a request.
     pub(super) fn has_requests(&self, number: usize) -> bool {
         self.cases.get(number).is_some_and(|case| !case.counters.is_empty())

@@ -14,7 +14,7 @@ use crate::scenario::scalar_types::Duration;
 use crate::scenario::syntax_tree::spanned::Spanned;
 
 use super::cached_predicate::CachedPredicate;
-use super::provisional_result::ProvisionalResult;
+use super::provisional_result::{PendingUpdates, ProvisionalResult};
 use super::requests_expectation::RequestCounters;
 use super::{ExpectationFailure, ExpectationOutcome};
 
@@ -43,7 +43,8 @@ pub(super) struct ExpectationState {
     pub(super) counters: RequestCounters,
     /// Set while a command in flight can still revoke the outcome of `eventually`.
     provisional: Option<ProvisionalResult>,
-    /// The first object that would have violated `always` or `never` if one match of a pattern were enough.
+    pub(super) pending_updates: PendingUpdates,
+    /// The first object that would have violated the expectation if one match of a pattern were enough.
     pub(super) partial_match: Option<(SimTime, Str)>,
 }
 
@@ -67,8 +68,10 @@ impl ExpectationState {
             Expectation::Upkeep(spec) => (end(SimTime::ZERO, &spec.until), Vec::new()),
         };
         let mut predicates: Vec<_> = predicates.into_iter().map(CachedPredicate::new).collect();
-        if let Expectation::Always(_) | Expectation::Never(_) = &expectation {
-            predicates[0].track_partial_matches(matches!(expectation, Expectation::Always(_)));
+        if let Expectation::Always(_) | Expectation::Never(_) | Expectation::Settles(_) =
+            &expectation
+        {
+            predicates[0].track_partial_matches(!matches!(expectation, Expectation::Never(_)));
         }
         ExpectationState {
             predicates,
@@ -81,6 +84,7 @@ impl ExpectationState {
             failing: (start, String::new()),
             counters: RequestCounters::default(),
             provisional: None,
+            pending_updates: PendingUpdates::default(),
             partial_match: None,
         }
     }
@@ -162,9 +166,8 @@ impl ExpectationState {
             // The requests in flight still count.
             WindowEdge::Closes if self.counts_requests() => {}
             // All changes within the time window have already been evaluated, including the last one.
-            WindowEdge::Closes => {
-                (self.decided, self.provisional) = (Some(self.outcome(self.end, observation)), None)
-            }
+            // A provisional result stays so, because its write can arrive after the window.
+            WindowEdge::Closes => self.decided = Some(self.outcome(self.end, observation)),
         }
     }
 
@@ -179,6 +182,10 @@ impl ExpectationState {
                 return;
             }
             (self.decided, self.provisional) = (None, None);
+            if now > self.end {
+                self.decided = Some(violation_outcome(self.end, text));
+                return;
+            }
         }
         match self.expectation.as_ref() {
             Expectation::Always(_) | Expectation::Never(_) => {
@@ -193,8 +200,16 @@ impl ExpectationState {
             Expectation::Eventually(_) if holds => {
                 self.decided = Some(ExpectationOutcome::Held(Some(now)));
                 self.provisional = ProvisionalResult::new(now, watch, observation);
+                self.pending_updates = PendingUpdates::new(watch, observation);
             }
-            Expectation::Settles(_) if holds => self.since[0] = self.since[0].or(Some(now)),
+            Expectation::Settles(_) if holds => {
+                self.since[0] = self.since[0].or(Some(now));
+                // A match may fit for a while, as long as that ends by the deadline.
+                if now <= self.end || self.partial_match.is_none() {
+                    self.partial_match =
+                        watch.find_partial_match(true, observation).map(|name| (now, name));
+                }
+            }
             Expectation::Eventually(_) | Expectation::Settles(_) => {
                 let began = if self.since[0].take().is_some() { now } else { self.failing.0 };
                 self.failing = (began, text);

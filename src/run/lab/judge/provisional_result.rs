@@ -2,6 +2,7 @@
 //!
 //! A step at 40 s reaches etcd some milliseconds later, so a window from 40 s still opens on the old template.
 
+use crate::api::Str;
 use crate::kernel::SimTime;
 use crate::lab::predicate_evaluation::matching_objects;
 use crate::observe::Observation;
@@ -11,6 +12,10 @@ use super::cached_predicate::CachedPredicate;
 
 /// The words of commands that can last long and change no workload's spec.
 const WAITING_COMMANDS: [&str; 6] = ["delete", "drain", "etcdctl", "get", "status", "wait"];
+
+/// The words of commands that are meant to change a spec.
+const UPDATING_COMMANDS: [&str; 7] =
+    ["apply", "patch", "replace", "restart", "scale", "set", "undo"];
 
 /// The moment at which a predicate became true, and the generations of its workloads then.
 #[derive(Clone, Debug)]
@@ -63,5 +68,54 @@ impl ProvisionalResult {
         observation: &Observation,
     ) -> bool {
         generations(predicate, observation) != self.generations
+    }
+}
+
+/// The commands that were updating a predicate's workloads when it became true.
+#[derive(Clone, Debug, Default)]
+pub(super) struct PendingUpdates {
+    commands: Vec<Str>,
+    /// The number of commands that had finished by then.
+    answered: usize,
+}
+
+/// Whether a command line may update a workload whose spec the leaf compares with its status.
+fn may_update(command: &str, leaf: &Predicate, observation: &Observation) -> bool {
+    let target = if let Predicate::RolledOut(spec) = leaf {
+        &spec.of.value
+    } else if let Predicate::Ready(spec) | Predicate::Available(spec) = leaf
+        && spec.replicas.is_none()
+    {
+        &spec.of.value
+    } else {
+        return false;
+    };
+    let has_word = |word: &str| command.split([' ', '/', ',']).any(|other| other == word);
+    // With these flags, the command line need not name all its objects.
+    let is_unnamed = ["-f", "-k", "-l", "--all"].into_iter().any(has_word);
+    UPDATING_COMMANDS.into_iter().any(has_word)
+        && matching_objects(target, &observation.model).any(|object| {
+            object.template().is_some() && (is_unnamed || has_word(object.meta().name.as_str()))
+        })
+}
+
+impl PendingUpdates {
+    pub(super) fn new(predicate: &CachedPredicate, observation: &Observation) -> Self {
+        let pending = observation.pending_commands().iter().map(|(_, command)| command);
+        let updates = pending.filter(|command| {
+            predicate
+                .leaves
+                .iter()
+                .any(|leaf| may_update(command.as_str(), &leaf.predicate, observation))
+        });
+        PendingUpdates { commands: updates.cloned().collect(), answered: observation.answers.len() }
+    }
+
+    /// The first command that has failed or is still unanswered.
+    pub(super) fn first_unconfirmed(&self, observation: &Observation) -> Option<&Str> {
+        self.commands.iter().find(|command| {
+            let mut answers = observation.answers.iter().skip(self.answered);
+            answers.find(|(other, _)| other == *command).is_none_or(|(_, result)| result.is_err())
+        })
     }
 }

@@ -18,6 +18,8 @@ pub(super) struct RequestCounters {
     /// The pods that responded, if a bound asks for them.
     pods: OrderedSet<Str>,
     latencies: OrderedMap<Str, ClientLatency>,
+    /// The number of each client's requests that were lost without a latency, if a bound asks for latencies.
+    unmeasured: OrderedMap<Str, u64>,
 }
 
 /// The histogram is only for display. The counts decide, because they are exact.
@@ -72,7 +74,18 @@ impl RequestCounters {
             latency.timed_out += u64::from(request.timed_out);
             latency.too_slow +=
                 u64::from(request.timed_out || spec.p99_at_most.is_some_and(|max| took > max.0));
+        } else if spec.p99_at_most.is_some() {
+            *self.unmeasured.entry(request.client.clone()).or_default() += 1;
         }
+    }
+
+    /// A client that lost over 1 % of its requests without a latency, with their number and its total.
+    pub(super) fn unmeasured_client(&self) -> Option<(&Str, u64, u64)> {
+        self.unmeasured.iter().find_map(|(client, &lost)| {
+            let total =
+                lost + self.latencies.get(client).map_or(0, |latency| latency.histogram.count());
+            (lost * 100 > total).then_some((client, lost, total))
+        })
     }
 
     /// The highest 99th percentile of all clients, rounded up but not beyond a bound that it meets.

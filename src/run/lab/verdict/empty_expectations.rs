@@ -17,6 +17,7 @@ use crate::lab::run::Run;
 use crate::scenario::expect::count::Events;
 use crate::scenario::expect::guarantee::Property;
 use crate::scenario::expect::predicate::Predicate;
+use crate::scenario::expect::requests::Requests;
 use crate::scenario::expect::{Expectation, ExpectationSpec as _};
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::syntax_tree::spanned::Spanned;
@@ -79,18 +80,27 @@ fn check_inputs(
     let check = |predicate: &Predicate, wanted: bool, period: Period| {
         PredicateInputs { history, period, leaves: signed_leaves(predicate, wanted) }.check()
     };
-    let (window, moment) = (Period::Throughout(start, end), Period::By(met_at.unwrap_or(end)));
+    let (window, at) = (Period::Throughout(start, end), met_at.unwrap_or(end));
+    let by = |at| Period::By { at, deadline: end };
+    let partial_match = || {
+        let (at, name) = run.evaluator().partial_match(number)?;
+        Some(messages::PARTIAL_MATCH.with(&[("at", at), ("name", name)]))
+    };
     match expectation {
         Expectation::Always(spec) | Expectation::Never(spec) => {
-            check(&spec.that, matches!(expectation, Expectation::Always(_)), window).or_else(|| {
-                let (at, name) = run.evaluator().partial_match(number)?;
-                Some(messages::PARTIAL_MATCH.with(&[("at", at), ("name", name)]))
+            check(&spec.that, matches!(expectation, Expectation::Always(_)), window)
+                .or_else(partial_match)
+        }
+        Expectation::Eventually(spec) => {
+            let deadline = spec.within.as_ref().map_or(end, |within| start + within.value.0);
+            check(&spec.that, true, Period::By { at, deadline }).or_else(|| {
+                let command = run.evaluator().unconfirmed_update(number, history.observation)?;
+                Some(messages::OLD_SPEC.with(&[("at", &at), ("name", command)]))
             })
         }
-        Expectation::Eventually(spec) => check(&spec.that, true, moment),
-        Expectation::Settles(spec) => check(&spec.that, true, Period::By(end)),
+        Expectation::Settles(spec) => check(&spec.that, true, by(end)).or_else(partial_match),
         Expectation::Before(spec) => {
-            check(&spec.first, true, moment).or_else(|| check(&spec.then, true, Period::By(end)))
+            check(&spec.first, true, by(at)).or_else(|| check(&spec.then, true, by(end)))
         }
         Expectation::Count(spec) => {
             let Events::Event(filter) = &spec.of;
@@ -100,9 +110,9 @@ fn check_inputs(
                 window,
             )
         }
-        Expectation::Requests(_) => match run.requests_without_result(expectation) {
-            0 => (!run.evaluator().has_requests(number)
-                && run.requests_in_flight(expectation, end) == 0)
+        Expectation::Requests(spec) => match run.requests_without_result(expectation) {
+            0 if run.evaluator().has_requests(number) => check_latencies(number, spec, run),
+            0 => (run.requests_in_flight(expectation, end) == 0)
                 .then(|| messages::NO_REQUEST.with(&[])),
             count => Some(messages::REQUESTS_WAITING.with(&[("count", &count)])),
         },
@@ -120,6 +130,15 @@ fn check_inputs(
                 .then(|| messages::NO_SUBJECT.with(&[("kind", &kind)]))
         }
     }
+}
+
+/// A percentile says nothing about refused requests, so many of them need a bound of their own.
+fn check_latencies(number: usize, spec: &Requests, run: &Run) -> Option<Untested> {
+    if spec.lost_at_most.or(spec.lost_at_least).is_some() || spec.availability_at_least.is_some() {
+        return None;
+    }
+    let (name, lost, total) = run.evaluator().unmeasured_client(number)?;
+    Some(messages::REQUESTS_LOST.with(&[("name", name), ("lost", &lost), ("total", &total)]))
 }
 
 /// The kind that a guarantee is about, if the run had no such object.

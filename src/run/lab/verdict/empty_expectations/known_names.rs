@@ -24,6 +24,73 @@ pub(super) const PHASES: [(Kind, &str); 4] = [
 pub(super) const POD_EVENT_REASONS: &str = "BackOff Created Evicted Failed FailedAttachVolume FailedMount \
     FailedScheduling Killing OOMKilling Preempted Pulled Pulling Scheduled Started TaintManagerEviction Unhealthy";
 
+/// Kinds, and the Event reasons that are about them. A reason that is listed at all has all its kinds listed.
+const EVENT_SUBJECTS: [(&str, &str); 16] = [
+    ("Pod", POD_EVENT_REASONS),
+    (
+        "Pod",
+        "DeadlineExceeded DeviceTaintManagerEviction ErrImageNeverPull FailedBinding FailedKillPod \
+         FailedPostStartHook FailedPreStopHook FailedResourceClaimCreation InspectFailed \
+         MultiplePodDisruptionBudgets NetworkNotReady NodeAffinity NodeNotReady NodePorts NotTriggerScaleUp \
+         OutOfcpu OutOfmemory OutOfpods PodOSNotSupported ResizeCompleted ResizeDeferred ResizeError \
+         ResizeInfeasible ResizeStarted SandboxChanged SuccessfulAttachVolume SysctlForbidden \
+         TaintToleration TriggeredScaleUp",
+    ),
+    (
+        "Node",
+        "DeletingNode EvictionThresholdMet NodeAllocatableEnforced NodeHasDiskPressure \
+         NodeHasInsufficientMemory NodeHasInsufficientPID NodeHasNoDiskPressure NodeHasSufficientMemory \
+         NodeHasSufficientPID NodeNotReady NodeNotSchedulable NodeReady NodeSchedulable OOMKilling Rebooted \
+         RegisteredNode RemovingNode Starting",
+    ),
+    ("Node Pod ConfigMap", "ScaleDown ScaleDownEmpty ScaleDownFailed"),
+    ("Deployment", "DeploymentRollback ReplicaSetCreateError ScalingReplicaSet SelectingAll"),
+    (
+        "ReplicaSet ReplicationController StatefulSet DaemonSet Job CronJob",
+        "FailedCreate FailedDelete SuccessfulCreate SuccessfulDelete",
+    ),
+    ("StatefulSet", "FailedUpdate SuccessfulUpdate"),
+    ("DaemonSet", "FailedDaemonPod SelectingAll SucceededDaemonPod"),
+    (
+        "Job",
+        "BackoffLimitExceeded Completed DeadlineExceeded FailedIndexes MaxFailedIndexesExceeded \
+         PodFailurePolicy Resumed Suspended TooManySucceededPods",
+    ),
+    (
+        "CronJob",
+        "InvalidSchedule JobAlreadyActive MissSchedule MissingJob SawCompletedJob TooManyMissedTimes \
+         UnexpectedJob UnparseableSchedule",
+    ),
+    (
+        "HorizontalPodAutoscaler",
+        "AmbiguousSelector FailedComputeMetricsReplicas FailedGetContainerResourceMetric \
+         FailedGetExternalMetric FailedGetObjectMetric FailedGetPodsMetric FailedGetResourceMetric \
+         FailedGetScale FailedRescale InvalidMetricSourceType SuccessfulRescale",
+    ),
+    ("PodDisruptionBudget", "CalculateExpectedPodCountFailed NoPods UnmanagedPods"),
+    (
+        "Service",
+        "DeletedLoadBalancer DeletingLoadBalancer EnsuredLoadBalancer EnsuringLoadBalancer \
+         FailedToUpdateEndpointSlices TopologyAwareHintsDisabled TopologyAwareHintsEnabled",
+    ),
+    (
+        "PersistentVolumeClaim",
+        "ClaimLost ClaimMisbound ExternalProvisioning FailedBinding Provisioning ProvisioningFailed \
+         ProvisioningSucceeded Resizing VolumeMismatch VolumeResizeSuccessful WaitForFirstConsumer \
+         WaitForPodScheduled",
+    ),
+    ("PersistentVolume", "VolumeFailedDelete VolumeMismatch"),
+    ("Lease", "LeaderElection"),
+];
+
+/// The kinds that get Events with this reason. Empty if they are not known.
+pub(super) fn event_subjects(reason: &str) -> Vec<&'static str> {
+    let rows = EVENT_SUBJECTS
+        .iter()
+        .filter(|(_, reasons)| reasons.split(' ').any(|other| other == reason));
+    rows.flat_map(|(kinds, _)| kinds.split(' ')).collect()
+}
+
 /// Statuses that `kubectl get pods` prints, and the reason of the Event that comes with each.
 pub(super) const EVENTS_OF_STATUSES: [(&str, &str); 7] = [
     ("CrashLoopBackOff", "BackOff"),

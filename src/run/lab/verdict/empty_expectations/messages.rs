@@ -54,6 +54,18 @@ messages! {
         tr: "koşu bittiğinde {count} istek hâlâ yanıt bekliyor; koşuyu uzatın ya da `timeout` değerini kısaltın",
         en: "{count} request(s) (is|are) still waiting at the end; run longer, or shorten `timeout`"
     }
+    REQUESTS_LOST "requests-lost" {
+        tr: "`{name}` istemcisinin {total} isteğinden {lost} tanesi gecikmesi ölçülemeden kayboldu ve `p99_at_most` bunları saymıyor; \
+             `lost_at_most` ya da `availability_at_least` ekleyin",
+        en: "the client `{name}` lost {lost} of {total} requests without a latency, which `p99_at_most` does not count; \
+             add `lost_at_most` or `availability_at_least`"
+    }
+    OLD_SPEC "old-spec" {
+        tr: "beklenti {at} anında, `{name}` komutu sürerken tuttu ve komut başarıyla bitmedi; sonuç eski tanıma ait olabilir. \
+             Amacınız buysa `always` kullanın",
+        en: "the expectation held at {at} while `{name}` was in flight, and that command did not succeed, so the result may be \
+             about the old spec. If that is the point, use `always`"
+    }
     PARTIAL_MATCH "partial-match" {
         tr: "{name} {at} anında koşula uydu; beklenti, yalnızca eşleşen nesnelerin hepsi birden uymadığı için tutuyor. \
              Hepsi için geçerli olması gerekeni `always` ile yazın ya da `pods(of: …, ready: false, at_least: 1)` gibi bir sayım kullanın",
@@ -92,6 +104,10 @@ messages! {
         tr: "`{name}` olayları iş yükü için değil, pod'ları için yazılır",
         en: "`{name}` Events are about pods, not about their workload"
     }
+    EVENT_OF_OTHER_KIND "unknown-reason" {
+        tr: "`{name}` olayları {kind} için değil, {kinds} için yazılır; `about` değerini gözden geçirin",
+        en: "`{name}` Events are about {kinds}, not about {kind}; check `about`"
+    }
     UNKNOWN_VERB "unknown-verb" {
         tr: "`{name}` bilinen bir fiil değil",
         en: "`{name}` is not a known verb"
@@ -111,6 +127,10 @@ messages! {
     UNKNOWN_KEY "unknown-name" {
         tr: "nesnenin hiç `{name}` anahtarı olmadı",
         en: "the object never had the key `{name}`"
+    }
+    UNKNOWN_INDEX "unknown-name" {
+        tr: "nesnenin hiç `{name}` öğesi olmadı; liste öğeleri 0'dan başlayarak sayılır",
+        en: "the object never had the item `{name}`; list indices begin at 0"
     }
     UNKNOWN_PHASE "unknown-name" {
         tr: "`{name}` diye bir evre yok",

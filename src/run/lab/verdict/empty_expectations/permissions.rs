@@ -11,6 +11,7 @@ use crate::lab::verdict::Untested;
 use super::known_names::{RESOURCE_VERBS, URL_VERBS};
 use super::messages::{UNKNOWN_RESOURCE, UNKNOWN_SUBRESOURCE, UNKNOWN_VERB};
 use super::object_history::ObjectHistory;
+use super::predicates::suggests_typo;
 
 /// Reports a verb or a resource that neither Kubernetes nor any CRD or role of the run knows.
 pub fn find_unknown_permission(verb: &str, resource: &str, run: &Run) -> Option<Untested> {
@@ -50,7 +51,9 @@ pub fn find_unknown_permission(verb: &str, resource: &str, run: &Run) -> Option<
     if let Some(kind) = resolved.served.and_then(|found| found.kind).filter(|_| !name.is_empty()) {
         let in_roles = rules.iter().flat_map(|rule| strings(&rule["resourceNames"]));
         let names = history.of_kind(kind).map(|object| object.meta().name.as_str());
-        return UNKNOWN_SUBRESOURCE.unless_known(name, names.chain(in_roles));
+        // RBAC also decides on objects that do not exist, so only a probable typo is reported.
+        let found = UNKNOWN_SUBRESOURCE.unless_known(name, names.chain(in_roles));
+        return found.filter(|found| suggests_typo(name, found));
     }
     UNKNOWN_SUBRESOURCE
         .unless_known(subresource, subresources_of(plural, &objects).into_iter().chain([""]))

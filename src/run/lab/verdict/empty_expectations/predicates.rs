@@ -14,6 +14,7 @@ use crate::lab::verdict::Untested;
 use crate::lab::verdict::expectation_subject::referenced_object;
 use crate::scenario::check::EVENT_REASONS;
 use crate::scenario::expect::event_filter::EventFilter;
+use crate::scenario::expect::field_path::FieldPath;
 use crate::scenario::expect::predicate::{
     Audited, FieldPredicate, FileContentPredicate, HasCondition, PodsPredicate, Predicate,
 };
@@ -30,7 +31,7 @@ const WHOLE_RUN: (SimTime, SimTime) = (SimTime::ZERO, SimTime::MAX);
 #[derive(Clone, Copy)]
 pub(super) enum Period {
     Throughout(SimTime, SimTime),
-    By(SimTime),
+    By { at: SimTime, deadline: SimTime },
 }
 
 /// What a predicate needs of its object.
@@ -55,7 +56,7 @@ fn reference(kind: Kind, namespace: &str, name: &str) -> Spanned<ObjectRef> {
     Spanned::bare(ObjectRef { kind, namespace: namespace.to_owned(), name: name.to_owned() })
 }
 
-fn suggests_typo(name: &str, found: &Untested) -> bool {
+pub(super) fn suggests_typo(name: &str, found: &Untested) -> bool {
     found.suggestion.as_ref().is_some_and(|similar| is_typo(name, similar))
 }
 
@@ -93,15 +94,22 @@ impl PredicateInputs<'_> {
             (Predicate::Condition(spec), false) => {
                 self.check_object(&spec.of, Need::Content).or_else(|| self.check_condition(spec))
             }
-            (Predicate::Field(spec), false) => self
-                .check_object(&spec.of, Need::Content)
-                .or_else(|| Some(self.check_field(spec)?.at(spec.path.span))),
+            (Predicate::Field(spec), false) => {
+                self.check_object(&spec.of, Need::Content).or_else(|| {
+                    Some(
+                        self.check_indices(spec)
+                            .or_else(|| self.check_field(spec))?
+                            .at(spec.path.span),
+                    )
+                })
+            }
             (Predicate::Data(spec), false) => {
                 self.check_object(&spec.of, Need::Content).or_else(|| self.check_file(spec))
             }
             (Predicate::Tainted(spec), false) => self.check_taint(&spec.key),
             (Predicate::Event(filter), false) => self
                 .check_reason(filter)
+                .or_else(|| self.check_event_subject(filter))
                 .or_else(|| self.check_object(filter.about.as_ref()?, Need::Name)),
             (Predicate::Audited(spec), false) => self.check_audit_filter(spec),
             (Predicate::Answer(spec), false) => self.check_command(&spec.to),
@@ -136,7 +144,14 @@ impl PredicateInputs<'_> {
             Period::Throughout(start, end) => (need == Need::Content
                 && !history.existed(target, (start, end)))
             .then(|| messages::NO_OBJECT_IN_WINDOW.with(&[("name", target)])),
-            Period::By(at) => (!history.existed(target, (SimTime::ZERO, at)))
+            // A window that ends before the object appears states its absence on purpose.
+            Period::By { deadline, .. }
+                if need == Need::Spelling
+                    && !history.existed(target, (SimTime::ZERO, deadline)) =>
+            {
+                None
+            }
+            Period::By { at, .. } => (!history.existed(target, (SimTime::ZERO, at)))
                 .then(|| messages::NO_OBJECT_YET.with(&[("name", target), ("at", &at)])),
         };
         found.map(|found| found.at(reference.span))
@@ -179,11 +194,11 @@ impl PredicateInputs<'_> {
             !matches!(leaf, Predicate::Exists(_)) && referenced_object(leaf) == Some(&target.value)
         });
         match self.period {
-            Period::Throughout(..) | Period::By(_) if is_guard => {
+            Period::Throughout(..) | Period::By { .. } if is_guard => {
                 self.check_object(target, Need::Name)
             }
             Period::Throughout(..) => None,
-            Period::By(_) => self.check_object(target, Need::Spelling),
+            Period::By { .. } => self.check_object(target, Need::Spelling),
         }
     }
 
@@ -219,6 +234,23 @@ impl PredicateInputs<'_> {
         check(&messages::UNKNOWN_CONDITION, &spec.kind, types, "type").or_else(|| {
             check(&messages::UNKNOWN_CONDITION_REASON, spec.reason.as_ref()?, reasons, "reason")
         })
+    }
+
+    /// Reports the first list item on the path that no version of the object had.
+    fn check_indices(&self, spec: &FieldPredicate) -> Option<Untested> {
+        let text = spec.path.value.to_string();
+        let mut prefixes =
+            text.match_indices(']').map(|(end, _)| FieldPath::from(text[..=end].to_owned()));
+        let missing = prefixes.find(|path| {
+            let mut versions = self.history.versions(&spec.of.value);
+            path.split_last_key().is_none()
+                && versions.all(|(object, _)| path.find(&object.to_json()).is_null())
+        })?;
+        // If another object has this very value there, such as an injected sidecar, its absence is the point.
+        let is_elsewhere = self.history.of_kind(spec.of.value.kind).any(|other| {
+            spec.path.value.find(&other.to_json()).as_str() == Some(spec.is.0.as_str())
+        });
+        (!is_elsewhere).then(|| messages::UNKNOWN_INDEX.with(&[("name", &missing)]))
     }
 
     /// Loading has checked the fields of the path, but neither the keys of maps nor the value.
@@ -297,6 +329,25 @@ impl PredicateInputs<'_> {
                 .suggest([pods.value.to_string()])
                 .at(about.span),
         )
+    }
+
+    fn check_event_subject(&self, filter: &EventFilter) -> Option<Untested> {
+        let (reason, about) = (&filter.reason.as_ref()?.value, filter.about.as_ref()?);
+        let (kind, kinds) = (about.value.kind, known_names::event_subjects(reason));
+        if kinds.is_empty() || kinds.contains(&kind.name()) {
+            return None;
+        }
+        // A scenario can write Events of its own.
+        let metrics = &self.history.observation.metrics;
+        let written = metrics.events_between(SimTime::ZERO, SimTime::MAX, |event| {
+            event.reason == *reason && event.involved_object.kind == kind
+        });
+        let found = messages::EVENT_OF_OTHER_KIND.with(&[
+            ("name", reason),
+            ("kind", &kind),
+            ("kinds", &kinds.join(", ")),
+        ]);
+        (written == 0).then(|| found.at(about.span))
     }
 
     fn check_audit_filter(&self, spec: &Audited) -> Option<Untested> {
