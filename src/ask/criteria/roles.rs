@@ -40,6 +40,27 @@ pub(crate) fn has_volume_claim(workload: &SurveyedWorkload) -> bool {
     volumes.any(|volume| volume.persistent_volume_claim.is_some())
 }
 
+/// Whether a container may write to a volume such as `hostPath` or `nfs`, which outlives the pod.
+///
+/// Simplified: every source that Prova does not model counts, because the model cannot tell them apart.
+pub(crate) fn has_writable_inline_volume(workload: &SurveyedWorkload) -> bool {
+    workload.pods.iter().any(|pod| {
+        let containers = pod.spec.containers.iter();
+        containers.flat_map(|container| container.volume_mounts.iter()).any(|mount| {
+            !mount.read_only
+                && pod.spec.volumes.iter().any(|volume| {
+                    volume.name == mount.name
+                        && volume.empty_dir.is_none()
+                        && volume.secret.is_none()
+                        && volume.config_map.is_none()
+                        && volume.projected.is_none()
+                        && volume.persistent_volume_claim.is_none()
+                        && volume.ephemeral.is_none()
+                })
+        })
+    })
+}
+
 /// Whether one more replica would probably be a separate copy of the data.
 pub(crate) fn is_database(workload: &SurveyedWorkload) -> bool {
     let is_database_port = |port: &Value| {

@@ -4,7 +4,9 @@
 use serde_json::Value;
 
 use crate::api::{Kind, Object, ObjectKey};
-use crate::ask::criteria::roles::{has_volume_claim, is_database, is_single_add_on};
+use crate::ask::criteria::roles::{
+    has_volume_claim, has_writable_inline_volume, is_database, is_single_add_on,
+};
 use crate::ask::survey::{SurveyedWorkload, WorkloadClass, workload_name};
 use crate::ask::trial::AskTrial;
 use crate::ask::{format_names, localize};
@@ -75,7 +77,8 @@ fn find_objection(change: &ProposedRemedy, trial: &AskTrial) -> Option<ProposedR
     let objections = if let Replicas { hpa, .. } = change {
         // An autoscaler that may add replicas shows that they are safe.
         let is_unproven = hpa.as_ref().is_none_or(|(_, max)| *max < 2);
-        let is_exclusive = is_recreated && workload.desired == 1;
+        let is_exclusive =
+            workload.desired == 1 && (is_recreated || has_writable_inline_volume(workload));
         [
             (is_unproven && is_single_add_on(workload), AdviceText::AddOn),
             (is_unproven && (is_database(workload) || is_exclusive), AdviceText::Database),

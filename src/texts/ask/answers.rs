@@ -55,7 +55,7 @@ crate::texts! {
         },
         Removable {
             tr: "{all} düğümden {count} tanesi birlikte çıkarılabilir: {names}.",
-            en: "{count} of {all} nodes can go together: {names}.",
+            en: "{count} of {all} nodes can be removed: {names}.",
         },
         NoneRemovable {
             tr: "Bütün düğümler gerekli; en uygun aday {node}.",

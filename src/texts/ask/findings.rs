@@ -89,7 +89,7 @@ crate::texts! {
             en: "add nodes outside {names}, and spread the pods over them",
         },
         Database {
-            tr: "{names} veri tutuyor gibi görünüyor; ölçeklemek yerine programın kendi replikasyonunu kurun ya da kesintiyi planlayın",
+            tr: "{names} veri tutuyor gibi görünüyor; ölçeklemek yerine programın kendi veri çoğaltma düzenini kurun ya da kesintiyi planlayın",
             en: "set up replication, or plan for the downtime, of what seems to hold data and cannot just be scaled: {names}",
         },
         MoveData {
@@ -131,7 +131,7 @@ crate::texts! {
         },
         AddOn {
             tr: "tek kopya çalışan operatör ve eklentilerin duraklamasını kabul edin (--ignore) ya da belgelerine bakın: {names}",
-            en: "accept the pause (--ignore), or see the manual, of what seems to be an operator or add-on that runs once: {names}",
+            en: "accept the pause (--ignore) or check the documentation before scaling; probably an operator or add-on that runs once: {names}",
         },
     }
 }

@@ -8,7 +8,7 @@ pub(super) const CANARY: &str = "canary-must-never-be-shown";
 const TIMESTAMP: &str = "2026-05-01T00:00:00Z";
 
 #[derive(Default)]
-pub(super) struct Dump(Vec<Value>);
+pub(super) struct Dump(pub(super) Vec<Value>);
 
 /// Recursively merges `overrides` into `base`.
 fn merge(base: &mut Value, overrides: &Value) {

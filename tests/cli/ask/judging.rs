@@ -212,6 +212,22 @@ fn databases_operators_and_owned_workloads_get_advice_instead_of_replicas() {
 }
 
 #[test]
+fn single_replica_is_scaled_only_if_its_host_path_is_read_only() {
+    let mut dump = cluster(&[("reader", &["n-1"]), ("writer", &["n-1"])]);
+    for object in &mut dump.0 {
+        let is_reader = object["metadata"]["name"].as_str().unwrap().starts_with("reader");
+        let path = if object["kind"] == "Pod" { "/spec" } else { "/spec/template/spec" };
+        let Some(spec) = object.pointer_mut(path) else { continue };
+        spec["volumes"] = json!([{"name": "data", "hostPath": {"path": "/srv"}}]);
+        spec["containers"][0]["volumeMounts"] =
+            json!([{"name": "data", "mountPath": "/data", "readOnly": is_reader}]);
+    }
+    let answer = ask_and_verify("lose-node n-1", "failed", &dir_with_dump("host-path", &dump));
+    assert_eq!(answer["change"]["cured"], json!(["deployment/shop/reader"]), "{answer:#}");
+    assert_contains(&answer["advice"], "scaled: deployment/shop/writer");
+}
+
+#[test]
 fn operator_that_nothing_calls_may_pause_during_a_loss() {
     let dump = cluster(&[("backup-operator", &["n-1"])]);
     let dir = dir_with_dump("pause", &dump);

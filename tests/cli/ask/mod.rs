@@ -356,7 +356,7 @@ fn anti_affinity_limits_the_number_of_removable_nodes() {
     let apart = json!({"affinity": {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [term]}}});
     dump.add_deployment(("web", "500m"), &["n-1", "n-2", "n-3"], &apart);
     let answer = ask_and_verify("remove-nodes", "passed", &dir_with_dump("together", &dump));
-    assert_contains(&answer["summary"], "5 of 8 nodes can go together");
+    assert_contains(&answer["summary"], "5 of 8 nodes can be removed");
 }
 
 #[test]
