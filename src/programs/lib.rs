@@ -32,6 +32,8 @@ pub mod probe_outcome;
 pub mod reference;
 pub mod rules;
 pub mod shell;
+#[doc(hidden)]
+pub mod sidecar_injectors;
 mod version_range;
 mod word_list;
 

@@ -10,25 +10,13 @@ use serde_json::{Value as Json, json};
 
 use crate::api::{Kind, Labels, Namespace, Object, ObjectKey, Pod, Quantity, Str, Uid};
 use crate::kernel::{OrderedMap, OrderedSet};
+use crate::programs::sidecar_injectors::{MESHES, OPT_IN_INJECTORS, SIDECAR_REQUESTS};
 use crate::wire::api::StatusReason;
 
 use super::super::status_errors::error_status;
 use super::{AdmissionStop, Attributes};
 
 const CONTAINER_LISTS: [&str; 2] = ["initContainers", "containers"];
-const MESHES: [&str; 4] = ["consul", "istio", "kuma", "linkerd"];
-/// These inject only when a pod asks for it, so their `false` removes no container.
-const OPT_IN_INJECTORS: [&str; 2] = ["dapr.io/", "vault.hashicorp.com/"];
-/// Each sidecar's name, and the pod annotations that set its CPU and memory requests.
-///
-/// Source: Istio, "Resource Annotations"; Linkerd, "Proxy Configuration".
-const SIDECAR_REQUESTS: [(&str, [&str; 2]); 2] = [
-    ("istio-proxy", ["sidecar.istio.io/proxyCPU", "sidecar.istio.io/proxyMemory"]),
-    (
-        "linkerd-proxy",
-        ["config.linkerd.io/proxy-cpu-request", "config.linkerd.io/proxy-memory-request"],
-    ),
-];
 
 /// One change to a pod's JSON.
 #[derive(Clone, Debug, PartialEq, Eq)]
