@@ -175,6 +175,10 @@ crate::texts! {
             tr: "İmajların var olduğu ve çekilebildiği varsayıldı: {names}",
             en: "It is assumed that the images exist and can be pulled: {names}",
         },
+        NoSidecarAssumed {
+            tr: "Şunların istediği sidecar konteynerleri eklenmedi; gerçek podlar daha çok kaynak isteyebilir ya da reddedilebilir: {requests}",
+            en: "The sidecars that these ask for were not injected; real pods may need more resources or be rejected: {requests}",
+        },
         StorageAssumed {
             tr: "Kümenin dışındaki depolamanın (NFS, iSCSI, Fibre Channel) var olduğu ve bağlanabildiği varsayıldı.",
             en: "It is assumed that storage outside the cluster (NFS, iSCSI, Fibre Channel) exists and can be mounted.",

@@ -247,6 +247,9 @@ pub fn describe_assumption(assumption: &Assumption, lang: Lang) -> String {
         Assumption::ExternalStorageExists => {
             VerdictStatusText::StorageAssumed.text(lang).to_owned()
         }
+        Assumption::NoSidecarIsInjected { requests } => {
+            VerdictStatusText::NoSidecarAssumed.fill(lang, &[("requests", requests.join(", "))])
+        }
         Assumption::DnsResolves => W::DnsAssumed.text(lang).to_owned(),
         Assumption::ImagesCanBePulled { named, count } => {
             let names = fold_repeats::format_name_list(

@@ -184,3 +184,15 @@ fn subfolders_that_were_not_read_are_named() {
             .contains("not tested")
     );
 }
+
+#[test]
+fn verdict_names_a_sidecar_that_was_requested_but_not_injected() {
+    for (value, is_named) in [("enabled", true), ("disabled", false)] {
+        let namespace = format!(
+            "{{apiVersion: v1, kind: Namespace, metadata: {{name: shop, annotations: {{linkerd.io/inject: {value}}}}}}}"
+        );
+        let text =
+            assert_run("charts-sidecar", &[&namespace, MANIFEST], "a.yaml -q", (0, "Verdict"));
+        assert_eq!(text.contains("rejected: linkerd.io/inject="), is_named, "{text}");
+    }
+}

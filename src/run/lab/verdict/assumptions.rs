@@ -4,6 +4,7 @@ use serde_json::Value;
 
 use crate::api::pod_status::ContainerStatus;
 use crate::api::{Kind, Object, Pod, PodSpec, Str};
+use crate::cluster::injection_requests;
 use crate::kernel::OrderedSet;
 use crate::lab::run::Run;
 use crate::observe::is_system_pod;
@@ -30,12 +31,38 @@ pub enum Assumption {
     DnsResolves,
     /// The servers and disks referenced by volumes exist and can be mounted.
     ExternalStorageExists,
+    /// No sidecar is injected, although a namespace or a pod asks for it.
+    NoSidecarIsInjected {
+        /// The labels and annotations that request injection, as `key=value`.
+        requests: Vec<String>,
+    },
 }
 
 pub(super) fn collect_assumptions(run: &Run) -> Vec<Assumption> {
     let dns = run.sim().world().assumes_dns().then_some(Assumption::DnsResolves);
     let storage = has_external_storage(run).then_some(Assumption::ExternalStorageExists);
-    dns.into_iter().chain(storage).chain(image_assumption(run)).collect()
+    dns.into_iter()
+        .chain(storage)
+        .chain(sidecar_assumption(run))
+        .chain(image_assumption(run))
+        .collect()
+}
+
+/// Names the injection requests of the applied objects, except those whose effect a cluster dump shows.
+fn sidecar_assumption(run: &Run) -> Option<Assumption> {
+    let plan = run.plan();
+    let observed = plan.cluster.snapshot.as_ref().and_then(|snapshot| snapshot.mutations.as_ref());
+    let applied = plan.objects.iter().chain(plan.steps.iter().flat_map(|step| &step.objects));
+    let requests = applied.filter_map(|object| match object.template() {
+        Some(template) => {
+            injection_requests(&template.metadata.labels, &template.metadata.annotations)
+        }
+        None => injection_requests(&object.meta().labels, &object.meta().annotations),
+    });
+    let mut requests: OrderedSet<String> = requests.flatten().collect();
+    requests.retain(|request| observed.is_none_or(|all| !all.by_request.contains_key(request)));
+    let requests: Vec<String> = requests.into_iter().collect();
+    (!requests.is_empty()).then_some(Assumption::NoSidecarIsInjected { requests })
 }
 
 /// Returns whether the run has a volume that uses external storage and is not already reported by a caveat.
