@@ -5,7 +5,7 @@
 //!
 //! Invariant: wherever the process is killed or a write fails, the file is a complete scenario.
 
-use std::fs::{File, OpenOptions};
+use std::fs::{File, Metadata, OpenOptions};
 use std::io::{self, ErrorKind, Seek as _, SeekFrom, Write as _};
 use std::ops::Range;
 use std::path::Path;
@@ -51,6 +51,12 @@ impl GrowingScenario {
             until_offset: until.start + if until.start > steps.start { size } else { 0 },
             blank: before.len()..before.len() + size,
         })
+    }
+
+    /// Whether `path` still names the open file. Size and modification time identify it on every platform.
+    pub(super) fn is_at(&self, path: &Path) -> bool {
+        let identity = |metadata: Metadata| (metadata.len(), metadata.modified().ok());
+        self.file.metadata().map(identity).ok() == path.metadata().map(identity).ok()
     }
 
     pub(super) fn set_until(&mut self, end: SimTime) -> io::Result<()> {

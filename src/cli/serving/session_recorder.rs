@@ -89,6 +89,15 @@ impl SessionRecorder {
     }
 
     fn write_changes(&mut self, session: &ServedSession, run: &Run) -> Result<(), String> {
+        // A deleted file is created again. One that the user has replaced is left to them.
+        if self
+            .file
+            .as_ref()
+            .zip(self.name.as_ref())
+            .is_some_and(|(file, name)| !file.is_at(Path::new(name)))
+        {
+            (self.file, self.owns_file) = (None, false);
+        }
         let current = (run.actions().len(), session.end_time(run));
         let is_same_branch = self.branch_files.len() == session.branches.len();
         let is_appended = self.file.as_mut().filter(|_| is_same_branch).is_some_and(|file| {

@@ -127,3 +127,20 @@ fn clock_do_shows_the_answer_of_a_command_and_fails_with_it() {
     let answer = server.run_clock_command(&["do", r#"kubectl("get node n1 -o name")"#]);
     assert_eq!(answer["output"], "node/n1\n");
 }
+
+#[test]
+fn deleted_session_file_is_written_again_and_a_replaced_one_is_kept() {
+    let dir = empty_dir("serve-deleted");
+    let read = |name: &str| std::fs::read_to_string(dir.join(name)).unwrap();
+    let server = ServerProcess::start(dir.clone(), &["--paused"]);
+    server.create_config_map("first", "1");
+    std::fs::remove_file(dir.join(SESSION)).unwrap();
+    server.create_config_map("second", "1");
+    assert!(read(SESSION).contains("first") && read(SESSION).contains("second"));
+    std::fs::write(dir.join("edited"), "// edited").unwrap();
+    std::fs::rename(dir.join("edited"), dir.join(SESSION)).unwrap();
+    server.create_config_map("third", "1");
+    server.stop();
+    assert_eq!(read(SESSION), "// edited");
+    assert!(["first", "third"].iter().all(|name| read(".prova/serve-2.ron").contains(name)));
+}
