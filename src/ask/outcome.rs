@@ -122,6 +122,8 @@ pub struct ExperimentOutcome {
     /// Whether no node is left, so that the outcome says nothing about any one workload.
     pub is_total_loss: bool,
     pub notes: Vec<String>,
+    /// The note about pods that were left to their operators.
+    pub not_judged: Option<String>,
     /// The reasons for the verdict that are unrelated to expectations, such as the use of features that are
     /// not simulated.
     pub caveats: Vec<String>,
@@ -170,6 +172,7 @@ impl ExperimentOutcome {
             first_failure: None,
             rows: Vec::new(),
             notes: Vec::new(),
+            not_judged: None,
             caveats: caveats.into_iter().map(|(_, text)| text).collect(),
             measure: None,
             script: ScenarioScript { until: Some(trial.now()), ..trial.script.clone() },

@@ -164,10 +164,11 @@ pub(crate) fn record_jobs(
     let (operated, jobs): (Vec<_>, Vec<_>) = affected_workloads(trial, nodes)
         .filter(|workload| damaged.iter().all(|job| job.workload.owner != workload.owner))
         .partition(|workload| matches!(workload.owner.0, Kind::Custom(_)));
-    for (text, all) in
-        [(AnswerNoteText::JobsHit, jobs), (AnswerNoteText::OperatedPodsHit, operated)]
-    {
+    let note = |text: AnswerNoteText, all: &[&SurveyedWorkload]| {
         let names = format_names(all.iter().map(|workload| workload.name()), lang);
-        outcome.notes.extend((!all.is_empty()).then(|| localize!(lang, text, names = names)));
-    }
+        (!all.is_empty()).then(|| localize!(lang, text, names = names))
+    };
+    outcome.not_judged = note(AnswerNoteText::OperatedPodsHit, &operated);
+    outcome.notes.extend(note(AnswerNoteText::JobsHit, &jobs));
+    outcome.notes.extend(outcome.not_judged.clone());
 }

@@ -62,6 +62,15 @@ pub(crate) fn propose_redundancy(
     })
 }
 
+/// The minor Kubernetes version of the oldest node in the dump.
+fn oldest_minor_version(trial: &AskTrial) -> Option<u32> {
+    let minor = |object: &Object| {
+        let Object::Node(node) = object else { return None };
+        node.status.node_info.kubelet_version.split('.').nth(1)?.parse().ok()
+    };
+    trial.run.plan().cluster.snapshot.as_ref()?.objects.iter().filter_map(minor).min()
+}
+
 /// Why a change to a workload is unsafe, as the advice to give instead.
 fn find_objection(change: &ProposedRemedy, trial: &AskTrial) -> Option<ProposedRemedy> {
     use ProposedRemedy::{AddSpread, PreStop, Replicas, Spread};
@@ -91,7 +100,19 @@ fn find_objection(change: &ProposedRemedy, trial: &AskTrial) -> Option<ProposedR
             (is_recreated || is_single_set, AdviceText::RestartsAll),
         ]
     };
-    objections.into_iter().find(|entry| entry.0).map(|entry| advise(entry.1, workload.name()))
+    // Source: the feature gates MatchLabelKeysInPodTopologySpread and PodLifecycleSleepAction, which are on
+    // by default from 1.27 and 1.30.
+    let is_older_than =
+        |minor: u32| oldest_minor_version(trial).is_some_and(|oldest| oldest < minor);
+    let unsupported = [
+        (matches!(change, AddSpread { .. }) && is_older_than(27), AdviceText::AntiAffinity),
+        (matches!(change, PreStop { .. }) && is_older_than(30), AdviceText::PreStopCommand),
+    ];
+    objections
+        .into_iter()
+        .chain(unsupported)
+        .find(|entry| entry.0)
+        .map(|entry| advise(entry.1, workload.name()))
 }
 
 /// The controller that would revert a change to its object.

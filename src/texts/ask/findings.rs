@@ -112,6 +112,14 @@ crate::texts! {
             tr: "{names} için kesinti planlayın ya da birkaç kopyayla kayan güncelleme kullanın; şablondaki her değişiklik bütün podları durduruyor",
             en: "plan for downtime, or use rolling updates with several replicas: any change to the template stops all pods of {names}",
         },
+        AntiAffinity {
+            tr: "{names} podlarını tercihli bir podAntiAffinity kuralıyla dağıtın",
+            en: "spread the pods of {names} with a preferred podAntiAffinity rule",
+        },
+        PreStopCommand {
+            tr: "{names} için `sleep 5` komutunu çalıştıran bir preStop kancası ekleyin",
+            en: "add a preStop hook that runs `sleep 5` to {names}",
+        },
         WaitForJob { tr: "{names} bitene kadar bekleyin", en: "wait for the end of {names}" },
         AddController {
             tr: "{names} yerine bir Deployment ya da StatefulSet kullanın",

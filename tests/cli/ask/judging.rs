@@ -289,3 +289,15 @@ fn report_starts_with_the_workloads_and_hides_assumptions_that_change_nothing() 
     }
     assert!(report(" -v").contains("--autoscale"));
 }
+
+#[test]
+fn remedy_uses_no_field_that_the_version_of_the_dump_lacks() {
+    let dump = cluster(&[("web", &["n-1", "n-1"])]);
+    let dir = dir_with_dump("old-version", &dump);
+    assert_contains(&ask_and_verify("lose-node n-1", "failed", &dir)["change"], "matchLabelKeys");
+    std::fs::write(dir.join("dump.json"), dump.to_json_string().replace("v1.33.4", "v1.24.1"))
+        .unwrap();
+    let answer = ask_and_verify("lose-node n-1", "failed", &dir);
+    assert!(!answer.to_string().contains("matchLabelKeys"), "{answer:#}");
+    assert_contains(&answer["advice"], "podAntiAffinity");
+}

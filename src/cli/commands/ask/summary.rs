@@ -50,15 +50,19 @@ pub(super) struct WorkloadSummary {
     pub(super) questions: Vec<String>,
     /// The affected objects, worst first.
     pub(super) rows: Vec<SummaryRow>,
+    total_losses: OrderedMap<String, Finding>,
 }
 
 impl WorkloadSummary {
     pub(super) fn new(report: &AskReport) -> WorkloadSummary {
-        let mut questions = Vec::new();
+        let (mut questions, mut total_losses) = (Vec::new(), OrderedMap::new());
         let mut rows: OrderedMap<String, SummaryRow> = OrderedMap::new();
         for entry in report.entries.iter().filter(|entry| entry.affects_exit_code) {
             let question = entry.answer.args.first().cloned().unwrap_or_default();
             for (object, rank, finding) in list_findings(&entry.answer.outcome, report.lang) {
+                if entry.answer.outcome.is_total_loss {
+                    total_losses.insert(question.clone(), finding.clone());
+                }
                 let findings = OrderedMap::new();
                 let row =
                     rows.entry(object.clone()).or_insert(SummaryRow { object, rank, findings });
@@ -78,13 +82,17 @@ impl WorkloadSummary {
                 row.findings.values().max().map(|worst| worst.impact.0),
             )
         });
-        WorkloadSummary { questions, rows }
+        WorkloadSummary { questions, rows, total_losses }
     }
 
     /// The object's name, and a cell for each question.
-    pub(super) fn cells<'s>(&self, row: &'s SummaryRow) -> Vec<&'s str> {
+    pub(super) fn cells<'s>(&'s self, row: &'s SummaryRow) -> Vec<&'s str> {
         let cell = |question: &String| {
-            row.findings.get(question).map_or("-", |finding| finding.text.as_str())
+            // The loss of the whole cluster has one row, but affects every object.
+            row.findings
+                .get(question)
+                .or_else(|| self.total_losses.get(question))
+                .map_or("-", |finding| finding.text.as_str())
         };
         [row.object.as_str()].into_iter().chain(self.questions.iter().map(cell)).collect()
     }

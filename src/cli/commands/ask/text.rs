@@ -136,6 +136,11 @@ fn print_answers(report: &AskReport, screen: &mut CliScreen) {
         );
         if is_brief {
             screen.write_wrapped(&prefix, &format!("{title} {verdict}"), CliTextStyle::Plain, 2);
+            // A "yes" must not hide what it left out.
+            let outcome = &entry.answer.outcome;
+            if let Some(note) = outcome.not_judged.as_ref().filter(|_| !screen.options.quiet) {
+                print_item("  ", note, screen);
+            }
         } else {
             screen.write_wrapped(&prefix, &title, CliTextStyle::Bold, 2);
             screen.write_wrapped("  ", &verdict, CliTextStyle::Plain, 2);
