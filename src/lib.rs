@@ -59,7 +59,7 @@ pub use prova_run::{
 #[doc(hidden)]
 pub use prova_texts::{self as texts, texts};
 
-/// The former name of [`format_kubectl_step`].
+/// The former name of [`kubectl`].
 #[doc(hidden)]
 pub mod operator {
     pub use prova_run::kubectl::UserCommands as Operator;
