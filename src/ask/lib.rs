@@ -12,6 +12,7 @@
 //! | `questions` | the question registry and one module per question |
 //! | `study` | the loaded dump, the options, and the settled run of each seed |
 //! | `survey` | the workloads of a cluster, and which of them are evaluated |
+//! | `criteria` `assumptions` | what else is judged: Services, budgets and Jobs; what could change an answer |
 //! | `script` | scenario source generation |
 //! | `trial` `watch` | a run that an experiment drives; its ready pods, and whether it has settled |
 //! | `outcome` `shortage` | the result of one run; why a workload lacks pods |
@@ -28,7 +29,9 @@ use prova_run::{api, cluster, kernel, lab, narration, observe, scenario};
 use prova_texts as texts;
 
 mod answer;
+mod assumptions;
 mod capacity;
+mod criteria;
 mod manifest_values;
 mod outcome;
 mod questions;
@@ -41,8 +44,10 @@ mod trial;
 mod watch;
 
 pub use answer::{AnswerAssumption, QuestionAnswer, RemedyResult};
-pub use outcome::{WorkloadImpact, WorkloadResult};
+pub use criteria::FailOn;
+pub use outcome::{DrainBlocker, ExperimentOutcome, WorkloadImpact, WorkloadResult};
 pub use questions::{QUESTIONS, QuestionSpec};
+pub use remedy::SuggestedChange;
 pub use script::{FIRST_FAILURE, SIGNATURE, ScenarioScript};
 pub use study::{AskError, AskInputs, AskOptions, AskProgress, ClusterDumpStudy};
 
@@ -63,7 +68,7 @@ macro_rules! localize {
 const MAX_LISTED_NAMES: usize = 4;
 
 /// Formats a list as `a, b, c, d and 3 more`.
-pub(crate) fn format_names<T: ToString>(names: impl IntoIterator<Item = T>, lang: Lang) -> String {
+pub fn format_names<T: ToString>(names: impl IntoIterator<Item = T>, lang: Lang) -> String {
     let mut all: Vec<String> = names.into_iter().map(|name| name.to_string()).collect();
     let more = all.split_off(all.len().min(MAX_LISTED_NAMES)).len();
     let names = all.join(", ");

@@ -20,7 +20,9 @@
 //! | `shards` | `--shard` and `--merge`: one job on many machines |
 //! | `shared_options` `clap_command_tree` | options that commands share; builders for clap |
 //! | `bug_option` `catalog_option` `chapter_argument` | `--bug`, `--catalog` and chapter names |
+//! | `skipped_folders` | the subfolders that a folder argument leaves out |
 //! | `input_sources` | files, stdin, folders and the built-in scenarios |
+//! | `dump_folders` | the files of a cluster dump in nested folders |
 //! | `output` | stdout, stderr, atomic writes and I/O errors |
 //! | `read_text_file` `environment` | text encodings; process arguments and environment variables |
 //! | `engine_fingerprint` `exit_codes` | the build that wrote a recording; the exit codes |
@@ -45,6 +47,7 @@ mod catalog_option;
 mod chapter_argument;
 mod clap_command_tree;
 mod commands;
+mod dump_folders;
 mod editor_command;
 mod engine_fingerprint;
 mod environment;
@@ -62,6 +65,7 @@ mod run_setup;
 mod serving;
 mod shards;
 mod shared_options;
+mod skipped_folders;
 mod tui;
 mod windows_support;
 

@@ -34,6 +34,7 @@ pub(super) struct ObjectFields {
     pub(super) kind: Kind,
     pub(super) key: ObjectKey,
     pub(super) values: OrderedMap<PathSegments, Value>,
+    pub(super) source: Object,
     /// The requests that the pods of a stored workload get from its limits.
     pub(super) implied_requests: Vec<(PathSegments, Value)>,
 }
@@ -86,7 +87,13 @@ impl ObjectFields {
         let is_stored_workload = object.template().is_some() && !object.meta().uid.is_unset();
         let implied_requests =
             if is_stored_workload { requests_from_limits(&values) } else { Vec::new() };
-        ObjectFields { kind: object.kind(), key: object.key(), values, implied_requests }
+        ObjectFields {
+            kind: object.kind(),
+            key: object.key(),
+            values,
+            source: object.clone(),
+            implied_requests,
+        }
     }
 
     /// Returns the object's display name, such as `deployment/web` or `role/shop/reader`.

@@ -175,6 +175,10 @@ crate::texts! {
             tr: "İmajların var olduğu ve çekilebildiği varsayıldı: {names}",
             en: "It is assumed that the images exist and can be pulled: {names}",
         },
+        NoSidecarAssumed {
+            tr: "Şunların istediği sidecar konteynerleri eklenmedi; gerçek podlar daha çok kaynak isteyebilir ya da reddedilebilir: {requests}",
+            en: "The sidecars that these ask for were not injected; real pods may need more resources or be rejected: {requests}",
+        },
         StorageAssumed {
             tr: "Kümenin dışındaki depolamanın (NFS, iSCSI, Fibre Channel) var olduğu ve bağlanabildiği varsayıldı.",
             en: "It is assumed that storage outside the cluster (NFS, iSCSI, Fibre Channel) exists and can be mounted.",
@@ -194,8 +198,8 @@ crate::texts! {
         AndMore { tr: "{names} ve {count} tane daha", en: "{names} and {count} more" },
         MoreSimilar { tr: "{error} (aynı türden {count} hata daha)", en: "{error} (and {count} more like it)" },
         DefinitionsFirst {
-            tr: "{error}. Önce tanımları (CRD) ayrı bir dosyadan uygulayın: prova run crds.yaml app.yaml",
-            en: "{error}. Apply the definitions first, from a file of their own: prova run crds.yaml app.yaml",
+            tr: "{error}. Önce tanımları (CRD) ayrı bir dosyadan uygulayın: prova run crds.yaml app.yaml. Kümenizde kuruluysalar --assume-crds ekleyin",
+            en: "{error}. Apply the definitions first, from a file of their own: prova run crds.yaml app.yaml. If your cluster has them, add --assume-crds",
         },
         SameConditions { tr: "Makineler, müşteriler, arızalar ve tohum aynı.", en: "Machines, customers, faults and seed are the same." },
         MoreLines { tr: "… ve {count} tane daha (tümü için -v)", en: "… and {count} more (-v shows all)" },

@@ -8,6 +8,7 @@ use crate::catalog_rule_types::{
     OptionsRule, Pages, Password, PortSwitch, RemovedNames, RequirementRule, ServiceConflict,
     SetupRule, StartupWrites, TagPorts, UserRule,
 };
+use crate::custom_resource_effects::CustomResourceRule;
 use crate::version_range::ImageVersionRange;
 use crate::word_list::{ContainsName as _, WordList};
 
@@ -48,6 +49,8 @@ macro_rules! program {
             pub(crate) repositories: Vec<String>,
             /// Overrides that apply to only some of these repositories.
             pub(crate) variants: Vec<Program>,
+            /// What the controllers of custom kinds do. These rows do not depend on an image.
+            pub(crate) custom_resources: Vec<CustomResourceRule>,
             $($(#[$doc])* $visibility $name: $kind,)+
         }
 
@@ -100,6 +103,10 @@ program! {
     /// Whether the program does not serve HTTP.
     pub(crate) no_http: bool,
     pub(crate) pages: Option<Pages>,
+    /// Whether no argument, variable or mount changes `ports`.
+    pub(crate) fixed_ports: bool,
+    /// The only paths that it answers on `ports`. Empty if unknown.
+    pub(crate) http_paths: Vec<String>,
     pub(crate) depends_on: Option<Dependency>,
     pub(crate) options: Option<OptionsRule>,
     /// The names of the settings that the program accepts. The Redis and PostgreSQL models use them for

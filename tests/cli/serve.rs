@@ -16,7 +16,9 @@ use crate::{
     MANIFEST, PASSING, folder, process_exit_code, prova, scenario, stderr_text, stdout_text,
 };
 
+mod generated_secrets;
 mod raw_requests;
+mod sessions;
 
 const CONFIG_MAPS: &str = "/api/v1/namespaces/default/configmaps";
 const SECOND: u64 = 1_000_000_000;

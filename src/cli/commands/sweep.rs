@@ -125,7 +125,7 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     if let Some(text) = validate_args(&args, matches, screen.lang) {
         return report_error(&text, CliExit::Usage, screen);
     }
-    screen.is_json = format != SweepFormat::Text;
+    screen.is_json = format == SweepFormat::Json;
     let result = shards::parse_shard_mode(matches, screen).and_then(|mode| match mode {
         ShardMode::Unsharded => run_unsharded(&args, screen),
         ShardMode::Shard(shard, folder) => run_shard(&args, (shard, &folder), screen),
@@ -160,8 +160,18 @@ const DEFAULT_MEASURES: &[&str] =
     &["recovery-time", "requests-lost", "leaderless-time", "write-gap"];
 
 /// The options that define the job, as opposed to how it is run or displayed.
-const JOB_OPTIONS: &[&str] =
-    &["seeds", "measure", "vary", "seed", "nodes", "until", "set", "bug", "create-namespace"];
+const JOB_OPTIONS: &[&str] = &[
+    "seeds",
+    "measure",
+    "vary",
+    "seed",
+    "nodes",
+    "until",
+    "set",
+    "bug",
+    "create-namespace",
+    "assume-crds",
+];
 
 type SweepMeasureList = Vec<&'static SweepMeasure>;
 
@@ -258,7 +268,9 @@ fn run_series(
 ) -> Result<Vec<SeedResult>, CliExit> {
     panic_hook::set_sweep_input(&prepared.names, &prepared.overrides);
     let sweep = run_seeds(prepared, seeds, measures, args.threads, screen);
-    sweep.map(SeedResult::from_sweep).map_err(|reason| report_build_error(reason, screen))
+    sweep
+        .map(|sweep| SeedResult::from_sweep(sweep, prepared))
+        .map_err(|reason| report_build_error(reason, screen))
 }
 
 /// Finds the minimal steps that cause the first failure. Its seed is rerun, since shards do not store

@@ -18,7 +18,7 @@
 //! | `handler_specs` | probes and hooks from the container spec |
 //! | `derive_program_model` | program behavior derived from the command, catalog entry and role |
 //! | `sandbox` | pod sandboxes and IP allocation |
-//! | `running_pods_from_dump` `dump_readiness` | pods and container readiness restored from a cluster dump |
+//! | `running_pods_from_dump` `dump_readiness` `dump_images` | pods, container readiness and images restored from a cluster dump |
 //! | `node_usage` `oom_score` `tmpfs_size` | memory and disk pressure |
 //! | `cri_calls` `handler_execution` | CRI call handlers; probes and hooks |
 //! | `steady_probes` | detecting probes that cannot fail and can be skipped |
@@ -45,6 +45,7 @@ mod cri_calls;
 mod data_plane;
 mod derive_program_model;
 mod dns_resolver;
+mod dump_images;
 mod dump_readiness;
 mod endpoint_selection;
 mod handler_execution;
@@ -83,6 +84,7 @@ pub use actual_container_state::PodActivity;
 pub use config::{AppModels, Config, ImageModel, ImageOverrides, SETTINGS};
 use container_process::ContainerProcess;
 pub use dns_resolver::DnsLookupMode;
+pub(crate) use dump_images::DumpedImages;
 pub(crate) use dump_readiness::KnownHealthyContainers;
 use image_store::ImageStore;
 #[doc(hidden)]
@@ -232,7 +234,7 @@ impl Runtime {
 
     /// Erases the disk. IDs are still never reused.
     pub fn wipe(&mut self) {
-        self.images = ImageStore::default();
+        self.images.clear();
     }
 
     /// Whether containerd is running. While it is down, containers keep running but cannot be started or

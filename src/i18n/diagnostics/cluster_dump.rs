@@ -40,8 +40,8 @@ super::codes! {
     NOT_A_DUMP = "P0604" {
         "`{file}` bir küme dökümü değil: içinde kayıtlı düğüm yok",
         "`{file}` is not a cluster dump: it holds no registered node";
-        help: "`kubectl get ns,nodes,deploy,rs,sts,ds,job,cronjob,po,svc,pdb,hpa,pc,sc,pvc,pv,quota,limits -A -o yaml > kume.yaml`",
-              "`kubectl get ns,nodes,deploy,rs,sts,ds,job,cronjob,po,svc,pdb,hpa,pc,sc,pvc,pv,quota,limits -A -o yaml > cluster.yaml`";
+        help: "`kubectl get ns,nodes,deploy,rs,sts,ds,job,cronjob,po,svc,pdb,hpa,pc,sc,pvc,pv,quota,limits,rc,sa,csinodes,csidrivers,csistoragecapacities,runtimeclasses,mutatingwebhookconfigurations,validatingwebhookconfigurations,validatingadmissionpolicies,validatingadmissionpolicybindings -A -o yaml > kume.yaml`",
+              "`kubectl get ns,nodes,deploy,rs,sts,ds,job,cronjob,po,svc,pdb,hpa,pc,sc,pvc,pv,quota,limits,rc,sa,csinodes,csidrivers,csistoragecapacities,runtimeclasses,mutatingwebhookconfigurations,validatingwebhookconfigurations,validatingadmissionpolicies,validatingadmissionpolicybindings -A -o yaml > cluster.yaml`";
         page: "`cluster: (from: …)` bir kümenin `kubectl get … -o yaml` ile alınmış dökümünü ister. Makineler \
                dökümdeki düğümlerden kurulur; düğümü olmayan bir dosya bildirim dosyasıdır ve `apply` listesine yazılır.",
               "`cluster: (from: …)` wants a dump of a cluster, taken with `kubectl get … -o yaml`. The machines are \
@@ -93,6 +93,14 @@ crate::texts! {
         Gates {
             tr: "{object}: yeni podlar, benzetilmeyen bir denetleyiciyi bekliyor (spec.readinessGates)",
             en: "{object}: new pods wait for a controller that is not simulated (spec.readinessGates)",
+        },
+        SchedulingGates {
+            tr: "{object}: yeni podların zamanlanması, benzetilmeyen bir denetleyiciye bağlı (spec.schedulingGates)",
+            en: "{object}: new pods wait for a controller that is not simulated (spec.schedulingGates)",
+        },
+        PreStop {
+            tr: "{object}: preStop kancasının ne kadar sürdüğü bilinmiyor; benzetimde hemen bitiyor",
+            en: "{object}: the duration of the preStop hook is unknown, and the simulation ends it at once",
         },
         Autoscaler {
             tr: "{object}: kümede, bekleyen podlar için düğüm ekleyebilecek bir ölçekleyici var; dökümde onun sınırları yazmıyor",

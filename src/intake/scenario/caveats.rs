@@ -9,7 +9,10 @@
 mod admission;
 pub(super) mod client_requests;
 pub(super) mod container_commands;
+pub(super) mod custom_resources;
 pub(super) mod dump_controllers;
+#[doc(hidden)]
+pub mod failing_probes;
 mod host_volumes;
 mod impossible_mounts;
 mod missing_files;
@@ -27,6 +30,7 @@ mod service_selectors;
 mod service_target_ports;
 pub(super) mod simulated_operator_outputs;
 mod stateful_set_peer_dns;
+mod unavailable_images;
 pub(super) mod unreadable_dump_objects;
 
 use super::expect::Expectation;
@@ -46,6 +50,10 @@ use object_index::ObjectIndex;
 
 #[doc(hidden)]
 pub use crate::aliases::scenario_caveats::*;
+#[doc(hidden)]
+pub use custom_resources::find_unsimulated_scaler;
+#[doc(hidden)]
+pub use predict_generated_secrets::missing_generated_secrets;
 
 /// How unsimulated behavior could change a verdict.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -99,8 +107,18 @@ pub struct Caveat {
 const EXTERNAL_NAME: &str = "spec.externalName";
 
 pub(super) fn find_caveats(catalog: &Catalog, manifests: &[&Manifest]) -> Vec<Caveat> {
-    let declared =
-        || manifests.iter().flat_map(|manifest| &manifest.objects).map(|entry| &entry.object);
+    let entries = manifests.iter().flat_map(|manifest| &manifest.objects);
+    collect_caveats(catalog, &entries.map(|entry| &entry.object).collect::<Vec<_>>(), manifests)
+}
+
+/// The caveats that these objects have as standalone manifests, except those that need their source text.
+#[doc(hidden)]
+pub fn find_object_caveats(catalog: &Catalog, objects: &[&Object]) -> Vec<Caveat> {
+    collect_caveats(catalog, objects, &[])
+}
+
+fn collect_caveats(catalog: &Catalog, given: &[&Object], manifests: &[&Manifest]) -> Vec<Caveat> {
+    let declared = || given.iter().copied();
     let generated =
         simulated_operator_outputs::generated_workloads(&declared().collect::<Vec<_>>());
     let objects = || declared().chain(&generated);
@@ -344,7 +362,12 @@ impl Caveat {
         if self.is_left_out() {
             return true;
         }
-        if let Some(turns) = self.dump_caveat_affects(expectation, failed) {
+        let rules = [
+            Self::custom_resource_affects,
+            Self::unavailable_image_affects,
+            Self::dump_caveat_affects,
+        ];
+        if let Some(turns) = rules.iter().find_map(|rule| rule(self, expectation, failed)) {
             return turns;
         }
         if self.turn == CaveatKind::Brings && !failed {

@@ -10,12 +10,12 @@ use crate::programs::{Catalog, shell};
 use crate::scenario::caveats::container_commands::is_built_in_name;
 use crate::scenario::caveats::object_index::ObjectIndex;
 use crate::scenario::dump::ClusterDump;
+use crate::scenario::expect::Expectation;
 use crate::scenario::expect::event_filter::EventFilter;
 use crate::scenario::expect::predicate::{
     EndpointsPredicate, HasCondition, PodsPredicate, Predicate, Replicas,
 };
 use crate::scenario::expect::sometime::Sometime;
-use crate::scenario::expect::{Expectation, ExpectationSpec as _};
 use crate::scenario::manifest::{Manifest, find_apply_start_indexes};
 use crate::scenario::scalar_types::{Duration, ObjectRef};
 use crate::scenario::schema::{Cluster, ManifestSource, Scalar, Scenario, Step};
@@ -330,6 +330,18 @@ fn job_can_finish(catalog: &Catalog, job: &Job, all: Option<&ObjectIndex<'_>>) -
     })
 }
 
+/// The Job, if `predicate` is the default expectation of one.
+#[doc(hidden)]
+pub fn job_of_default_predicate(predicate: &Predicate) -> Option<&ObjectRef> {
+    let Predicate::Any(parts) = predicate else { return None };
+    let Predicate::All(progressing) = parts.last()? else { return None };
+    let Predicate::Pods(PodsPredicate { of: Some(job), .. }) = progressing.first()? else {
+        return None;
+    };
+    let is_same = |has_ttl| *predicate == job_complete_or_running(job.clone(), has_ttl, true);
+    (is_same(false) || is_same(true)).then_some(&job.value)
+}
+
 /// Builds a predicate that is true if the Job has completed. If `can_finish` is set, it is also true while
 /// the Job has a running pod and no failed pods. A Job with a TTL may be deleted, so its Event is checked
 /// instead.
@@ -362,13 +374,4 @@ fn job_complete_or_running(of: Spanned<ObjectRef>, has_ttl: bool, can_finish: bo
     let failed = PodsPredicate { phase: Some(PodPhase::Failed), exactly: Some(0), ..pods };
     let progressing = Predicate::All(vec![Predicate::Pods(running), Predicate::Pods(failed)]);
     Predicate::Any(vec![done, progressing])
-}
-
-/// Removes expectations that start after the run ends. A warning has already been reported for them.
-pub(crate) fn drop_expectations_after_end(scenario: &mut Scenario) {
-    let until = scenario.until.value;
-    scenario.expect.retain(|expectation| {
-        let begins = expectation.value.begins();
-        begins < until || begins == Duration::default()
-    });
 }

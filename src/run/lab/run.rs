@@ -3,6 +3,7 @@
 //! Planned actions run before any event at the same time. A clone of a run is a checkpoint, including its
 //! agenda, observation and expectation state.
 
+mod expectation_outcomes;
 mod forget_facts;
 mod in_flight_steps;
 mod initial_applies;
@@ -35,7 +36,7 @@ use super::judge::{ExpectationEvaluator, ExpectationOutcome};
 use super::verdict::{Verdict, VerdictStatus};
 use in_flight_steps::InFlightSteps;
 use predicate_bookmarks::PendingBookmarks;
-use scheduled_actions::{AgendaEntry, AgendaPriority};
+use scheduled_actions::{AgendaEntry, AgendaPriority, ExecutionLog};
 
 /// Above this many nodes, only what the verdict needs is recorded, since the history of 150,000 pods would
 /// exhaust memory.
@@ -67,6 +68,7 @@ pub struct Run {
     sim: Sim<Cluster>,
     agenda: OrderedMap<(SimTime, AgendaPriority, u32), AgendaEntry>,
     entries: u32,
+    executed: ExecutionLog,
     active: ActiveFaults,
     observation: Option<Box<Observation>>,
     evaluator: ExpectationEvaluator,
@@ -162,6 +164,7 @@ impl Run {
             sim,
             agenda: OrderedMap::new(),
             entries: 0,
+            executed: ExecutionLog::default(),
             active: ActiveFaults::default(),
             observation,
             evaluator,
@@ -265,17 +268,6 @@ impl Run {
             return self.make_report();
         }
         RunReport::clone(self.final_report.get_or_init(|| Arc::new(self.make_report())))
-    }
-
-    /// The outcome of each expectation if the run ended now. Cheaper than a full report.
-    #[doc(hidden)]
-    pub fn outcomes(&self) -> Vec<ExpectationOutcome> {
-        let Some(observation) = self.seen() else { return Vec::new() };
-        let mut outcomes = self.evaluator.verdict(self.sim.now(), observation);
-        self.guarantees.iter().for_each(|guarantees| {
-            guarantees.write_outcomes(&self.sim, observation, &mut outcomes)
-        });
-        outcomes
     }
 
     /// The number of expectation evaluations so far.

@@ -4,11 +4,13 @@
 //! command must succeed and every applied object must be healthy at the end.
 
 mod assumptions;
+pub(crate) mod empty_expectations;
 pub(crate) mod expectation_subject;
 mod pending_requests;
 mod relevant_caveats;
 mod uncalled_webhooks;
 mod unknown_objects;
+mod untested;
 
 use crate::api::{Kind, ObjectKey, Str};
 use crate::kernel::{OrderedMap, OrderedSet};
@@ -22,11 +24,13 @@ use super::final_health::{
 };
 use super::final_health_without_kubernetes::{HostFailure, failing_clients, host_failures};
 use super::judge::ExpectationOutcome;
+use super::missed_steps::StepFindings;
 use super::run::Run;
 use super::unfinished_drains::{self, UnfinishedDrain};
 pub use assumptions::Assumption;
 use relevant_caveats::CaveatSelector;
 pub use relevant_caveats::unconditional_caveat;
+pub use untested::Untested;
 
 /// The result of a run or an expectation, ordered from best to worst.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -34,7 +38,7 @@ pub use relevant_caveats::unconditional_caveat;
 pub enum VerdictStatus {
     /// Passed, under the stated assumptions.
     Passed,
-    /// Something that is not simulated could change the result.
+    /// Something that is not simulated could change the result, or a part of the scenario tested nothing.
     Inconclusive,
     /// The run or expectation failed.
     Failed,
@@ -84,6 +88,8 @@ pub enum VerdictCause {
     Caveat(Caveat),
     /// The run was not observed ([`RunOptions::observe`](super::RunOptions::observe)).
     NotObserved,
+    /// A step had no effect, or an expectation had nothing to evaluate.
+    Untested(Untested),
 }
 
 /// Why a run did not pass.
@@ -127,6 +133,14 @@ impl Verdict {
         })
     }
 
+    /// The steps and expectations that tested nothing.
+    pub fn untested(&self) -> impl Iterator<Item = &Untested> {
+        self.reasons.iter().filter_map(|reason| {
+            let VerdictCause::Untested(untested) = &reason.cause else { return None };
+            Some(untested)
+        })
+    }
+
     /// Whether an invariant of the engine was violated.
     pub fn found_a_bug(&self) -> bool {
         self.reasons.iter().any(|reason| matches!(reason.cause, VerdictCause::Invariant(_)))
@@ -143,7 +157,10 @@ impl Verdict {
         let mut verdict = Verdict { status: VerdictStatus::Passed, reasons, remarks, assumptions };
         let mut unanswered = OrderedMap::new();
         let mut unknown = OrderedSet::new();
-        let mut caveats = CaveatSelector::new(run.plan());
+        let mut caveats = CaveatSelector::new(run.plan()).restricted_to(run);
+        let untested = untested::find_all(run, outcomes);
+        let empty: OrderedSet<usize> =
+            untested.iter().filter_map(|found| found.expectation).collect();
         for (number, (expected, outcome)) in run.plan().expect.iter().zip(outcomes).enumerate() {
             let status = caveats.evaluate_expectation_status(&expected.value, outcome.is_broken());
             let pending = (status == VerdictStatus::Passed)
@@ -152,17 +169,13 @@ impl Verdict {
             let missing = (status == VerdictStatus::Passed)
                 .then(|| unknown_objects::find_in_expectation(&expected.value, run))
                 .flatten();
-            verdict.add_reason(
-                if pending.is_some() || missing.is_some() {
-                    VerdictStatus::Inconclusive
-                } else {
-                    status
-                },
-                VerdictCause::Expectation(number),
-            );
+            let is_open = pending.is_some() || missing.is_some() || empty.contains(&number);
+            let status = if is_open { VerdictStatus::Inconclusive } else { status };
+            verdict.add_reason(status, VerdictCause::Expectation(number));
             unanswered.extend(pending);
             unknown.extend(missing);
         }
+        verdict.add_untested(StepFindings::of(run), untested);
         for (kind, key) in unknown {
             verdict.add_reason(VerdictStatus::Inconclusive, VerdictCause::NeverExisted(kind, key));
         }
@@ -207,7 +220,15 @@ impl Verdict {
         }
     }
 
-    /// Without expectations, a blocked drain fails the run, but a slow one does not.
+    /// Nothing happened, so nothing passed: this is the only place where that is decided.
+    fn add_untested(&mut self, steps: StepFindings, expectations: Vec<Untested>) {
+        for found in steps.reasons.into_iter().chain(expectations) {
+            self.add_reason(VerdictStatus::Inconclusive, VerdictCause::Untested(found));
+        }
+        self.remarks.extend(steps.remarks.into_iter().map(VerdictCause::Untested));
+    }
+
+    /// Without expectations, a blocked drain fails the run. A slow one is an unanswered command.
     fn check_drains(&mut self, run: &Run) {
         for drain in run.seen().map(unfinished_drains::unfinished_drains).unwrap_or_default() {
             match (run.plan().is_bare, &drain.why) {

@@ -4,8 +4,8 @@ mod fold_repeats;
 mod unhealthy_objects;
 
 use crate::lab::{
-    Assumption, CommandFailure, ControlPlaneOutage, ExpectationOutcome, Run, RunReport, Verdict,
-    VerdictCause, VerdictReason, VerdictStatus,
+    Assumption, CommandFailure, ControlPlaneOutage, ExpectationOutcome, Run, RunReport, Untested,
+    Verdict, VerdictCause, VerdictReason, VerdictStatus,
 };
 use crate::observe::PropertyViolation;
 use crate::scenario::caveats::{Caveat, CaveatKind};
@@ -91,6 +91,17 @@ pub fn reason_lines(
     lang: Lang,
     in_full: bool,
 ) -> Vec<(VerdictStatus, String)> {
+    located_reason_lines(run, report, lang, in_full, &|untested| untested.text(lang))
+}
+
+/// Like [`reason_lines`], for a front end that can add the place in the scenario file to a finding.
+pub fn located_reason_lines(
+    run: &Run,
+    report: &RunReport,
+    lang: Lang,
+    in_full: bool,
+    locate: &dyn Fn(&Untested) -> String,
+) -> Vec<(VerdictStatus, String)> {
     let mut lines = Vec::new();
     for reason in &report.verdict.reasons {
         match &reason.cause {
@@ -99,6 +110,7 @@ pub fn reason_lines(
                     |detail: String| (reason.status, W::Refused.fill(lang, &[("why", detail)]));
                 lines.extend(fold_repeats::fold_errors(errors, lang).into_iter().map(refused));
             }
+            VerdictCause::Untested(untested) => lines.push((reason.status, locate(untested))),
             VerdictCause::Expectation(_) => {}
             VerdictCause::Caveat(_) if !in_full => {}
             other @ (VerdictCause::Invariant(_)
@@ -201,6 +213,7 @@ pub fn describe_cause(cause: &VerdictCause, run: &Run, report: &RunReport, lang:
         .text(lang)
         .to_owned(),
         VerdictCause::Caveat(caveat) => describe_caveat(caveat, lang),
+        VerdictCause::Untested(untested) => untested.text(lang),
         VerdictCause::NotObserved => VerdictStatusText::NotObserved.text(lang).to_owned(),
     }
 }
@@ -233,6 +246,9 @@ pub fn describe_assumption(assumption: &Assumption, lang: Lang) -> String {
     match assumption {
         Assumption::ExternalStorageExists => {
             VerdictStatusText::StorageAssumed.text(lang).to_owned()
+        }
+        Assumption::NoSidecarIsInjected { requests } => {
+            VerdictStatusText::NoSidecarAssumed.fill(lang, &[("requests", requests.join(", "))])
         }
         Assumption::DnsResolves => W::DnsAssumed.text(lang).to_owned(),
         Assumption::ImagesCanBePulled { named, count } => {
@@ -269,8 +285,10 @@ pub fn inconclusive_reason(
         false => matches!(reason.cause, VerdictCause::NeverExisted(..)),
     });
     let other = || other.map(|reason| describe_cause(&reason.cause, run, report, lang));
+    let untested = verdict.untested().find(|untested| untested.expectation == Some(number));
+    let detail = found.map(|caveat| describe_caveat(caveat, lang));
     let detail =
-        found.map(|caveat| describe_caveat(caveat, lang)).or_else(other).unwrap_or_default();
+        detail.or(untested.map(|untested| untested.text(lang))).or_else(other).unwrap_or_default();
     Some(VerdictStatusText::Open.fill(lang, &[("why", detail)]))
 }
 

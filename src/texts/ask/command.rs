@@ -8,8 +8,8 @@ crate::texts! {
             en: "Ask predefined questions about a dump of your cluster: the answer, its cause and a fix",
         },
         Dump {
-            tr: "küme dökümü: bir dosya, bir klasör ya da `-`; nasıl alınacağını --how gösterir",
-            en: "A dump of the cluster: a file, a folder or `-`; --how shows how to make one",
+            tr: "küme dökümü: dosyalar, klasörler ya da `-`; nasıl alınacağını --how gösterir",
+            en: "A dump of the cluster: files, folders or `-`; --how shows how to make one",
         },
         Question {
             tr: "soru; verilmezse argüman istemeyen bütün sorular sorulur",
@@ -45,8 +45,8 @@ crate::texts! {
             en: "How long a new container takes to get ready; default: 1s",
         },
         Autoscale {
-            tr: "bir küme ölçekleyicisi her bölgeye en çok bu kadar düğüm ekleyebilir",
-            en: "Let a cluster autoscaler add up to this many nodes to each zone",
+            tr: "bir küme ölçekleyicisi her bölgedeki her düğüm havuzuna en çok bu kadar düğüm ekleyebilir",
+            en: "Let a cluster autoscaler add up to this many nodes to each node pool in each zone",
         },
         Rate {
             tr: "güncelleme sırasında saniyedeki istek sayısı; varsayılan: 20",
@@ -64,6 +64,14 @@ crate::texts! {
         Ignore {
             tr: "bu iş yükünü değerlendirmez: namespace/ad ya da namespace/*",
             en: "Do not judge this workload: namespace/name or namespace/*",
+        },
+        IgnoreFile {
+            tr: "--ignore adlarını bu dosyadan okur; her satıra bir ad",
+            en: "Read names for --ignore from this file, one on each line",
+        },
+        FailOn {
+            tr: "outage: kısa bir kesinti de başarısızlıktır; lasting: yalnızca kalıcı hasar",
+            en: "outage: even a short outage fails; lasting: only lasting damage does",
         },
         Keep { tr: "her yanıtı bu klasöre senaryo olarak yazar", en: "Write each answer to this folder as a scenario" },
         Markdown {
@@ -242,8 +250,8 @@ crate::texts! {
     /// The assumptions listed with an answer.
     pub enum AssumptionText {
         Judged {
-            tr: "Bir iş yükü, tek bir podu hazır olduğu sürece hizmet veriyor sayılır; çoğunluk (quorum) gereksinimleri ve iş yükleri arasındaki çağrılar bilinmez. Job'lar ve Service'i olmayan düğüm ajanları değerlendirilmez.",
-            en: "A workload serves as long as one pod is ready; quorums and calls between workloads are unknown. Jobs, and node agents without a Service, are not judged.",
+            tr: "Bir iş yükü, bütçesi daha fazlasını istemedikçe tek bir hazır podla hizmet veriyor sayılır; iş yükleri arasındaki çağrılar bilinmez. Service'i olmayan düğüm ajanları değerlendirilmez.",
+            en: "One ready pod is enough for a workload, unless its budget asks for more; calls between workloads are unknown. Node agents without a Service are not judged.",
         },
         Ignored { tr: "Şunlar da değerlendirilmez: {names}.", en: "Nor are {names}." },
         StartsAtOnce {
@@ -256,8 +264,8 @@ crate::texts! {
         },
         NoNewNodes { tr: "Kümeye kendiliğinden düğüm eklenmez.", en: "No autoscaler adds nodes." },
         Autoscaled {
-            tr: "Bir ölçekleyici her bölgeye, oradakilere benzeyen en çok {count} düğüm ekler; her biri {time} içinde açılır.",
-            en: "An autoscaler adds up to {count} node(s) to each zone, like those that are there; each boots in {time}.",
+            tr: "Bir ölçekleyici her bölgedeki her düğüm havuzuna en çok {count} düğüm ekler; her biri {time} içinde açılır.",
+            en: "An autoscaler adds up to {count} node(s) to each node pool in each zone; each boots in {time}.",
         },
         Defaults {
             tr: "Bileşenler Kubernetes {version} sürümünün varsayılan ayarlarıyla çalışır.",
@@ -347,8 +355,8 @@ crate::texts! {
             en: "What the manifests need and the dump leaves out exists: {names}.",
         },
         NoWebhooks {
-            tr: "Dökümde olmayan hiçbir kabul denetimi podları reddetmez ya da büyütmez (yan konteyner eklemez).",
-            en: "No admission webhook or policy outside the dump refuses the pods or adds sidecars to them.",
+            tr: "Kabul denetimi yeni podları yalnızca dökümde görüldüğü biçimde reddeder ya da değiştirir.",
+            en: "Admission refuses or changes the new pods only in the ways that the dump shows.",
         },
     }
 }

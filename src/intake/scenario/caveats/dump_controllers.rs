@@ -1,11 +1,14 @@
 //! Caveats for unsimulated controllers in a cluster dump: operators, custom schedulers, controllers that set
 //! readiness gate conditions, and node autoscalers.
 
+mod pre_stop_hooks;
+
 use serde_json::Value;
 
 use super::{Caveat, CaveatKind};
 use crate::api::{Kind, Object, PodPhase, Service};
 use crate::kernel::Span;
+use crate::programs::CustomResourceEffect;
 use crate::scenario::check::split_namespace_and_name;
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::predicate::Predicate;
@@ -17,25 +20,24 @@ use crate::texts::{Key as _, Lang};
 const OPERATOR: &str = "metadata.ownerReferences";
 const SCHEDULER: &str = "spec.schedulerName";
 const GATES: &str = "spec.readinessGates";
+const SCHEDULING_GATES: &str = "spec.schedulingGates";
+const PRE_STOP: &str = "spec.containers[].lifecycle.preStop";
 const AUTOSCALER: &str = "node autoscaler";
-const CUSTOM_WORKLOAD: &str = "custom workload";
 
 /// The message for each caveat field.
-const CAVEAT_MESSAGES: [(&str, Text); 5] = [
+const CAVEAT_MESSAGES: [(&str, Text); 6] = [
     (OPERATOR, Text::Operator),
     (SCHEDULER, Text::Scheduler),
     (GATES, Text::Gates),
+    (SCHEDULING_GATES, Text::SchedulingGates),
+    (PRE_STOP, Text::PreStop),
     (AUTOSCALER, Text::Autoscaler),
-    (CUSTOM_WORKLOAD, Text::CustomWorkload),
 ];
 
 /// Substrings that identify node autoscalers by name.
 const AUTOSCALER_NAMES: [&str; 2] = ["cluster-autoscaler", "karpenter"];
 /// Source: kubernetes-sigs/karpenter:pkg/apis/v1/labels.go `NodePoolLabelKey`.
 const NODE_POOL: &str = "karpenter.sh/nodepool";
-/// Fields that suggest that a custom resource creates pods.
-const POD_FIELDS: [&str; 6] =
-    ["replicas", "instances", "containers", "template", "resources", "image"];
 /// No controller can change the outcome within a window this short.
 const MIN_CONTROLLER_REACTION_TIME: Span = Span::secs(1);
 
@@ -43,7 +45,7 @@ const MIN_CONTROLLER_REACTION_TIME: Span = Span::secs(1);
 pub(in crate::scenario) fn find_dump_caveats(plan: &Plan) -> Vec<Caveat> {
     let dumped = || plan.cluster.snapshot.iter().flat_map(|dump| &dump.objects);
     let applied = || plan.objects.iter().chain(plan.steps.iter().flat_map(|step| &step.objects));
-    let mut caveats = Vec::new();
+    let mut caveats = super::unavailable_images::unavailable_image_caveats(plan);
     let called = called_services(plan);
     let mut add = |object, field| {
         let caveat = Caveat::new(object, field, CaveatKind::Brings);
@@ -52,7 +54,8 @@ pub(in crate::scenario) fn find_dump_caveats(plan: &Plan) -> Vec<Caveat> {
         {
             caveats.push(Caveat { client: Some((*client).to_owned()), ..caveat.clone() });
         }
-        caveats.push(caveat);
+        // A hook matters only to the requests that its pod receives.
+        caveats.extend((field != PRE_STOP).then_some(caveat));
     };
     for object in dumped().chain(applied()) {
         let Some(spec) = object.pod_spec() else { continue };
@@ -61,6 +64,14 @@ pub(in crate::scenario) fn find_dump_caveats(plan: &Plan) -> Vec<Caveat> {
         if object.kind() == Kind::Pod && is_operated {
             add(object, OPERATOR);
         } else if owner.is_none() || is_operated {
+            for field in [SCHEDULER, GATES, SCHEDULING_GATES] {
+                if is_set_by_admission(plan, object, field) {
+                    add(object, field);
+                }
+            }
+            if !called.is_empty() && pre_stop_hooks::depends_on_unknown_hook(plan, spec) {
+                add(object, PRE_STOP);
+            }
             if !matches!(spec.scheduler_name.as_str(), "" | "default-scheduler") {
                 add(object, SCHEDULER);
             }
@@ -70,16 +81,24 @@ pub(in crate::scenario) fn find_dump_caveats(plan: &Plan) -> Vec<Caveat> {
             }
         }
     }
-    let custom = applied().filter(|object| matches!(object.kind(), Kind::Custom(_)));
-    for object in custom.filter(|object| has_pod_fields(&object.to_json()["spec"])) {
-        add(object, CUSTOM_WORKLOAD);
-    }
-    if let Some(object) =
-        dumped().find(|object| plan.cluster.groups.is_empty() && indicates_node_autoscaler(object))
-    {
+    let creates_nodes = |object: &&Object| {
+        let resource = plan.cluster.catalog.active_custom_resource(object);
+        resource.is_some_and(|resource| resource.effect == CustomResourceEffect::CreatesNodes)
+    };
+    let existing = dumped().find(|object| {
+        plan.cluster.groups.is_empty()
+            && (indicates_node_autoscaler(object) || creates_nodes(object))
+    });
+    if let Some(object) = applied().find(creates_nodes).or(existing) {
         add(object, AUTOSCALER);
     }
     caveats
+}
+
+fn is_set_by_admission(plan: &Plan, workload: &Object, field: &str) -> bool {
+    let mutations = plan.cluster.snapshot.as_ref().and_then(|dump| dump.mutations.as_ref());
+    let edits = mutations.map(|all| all.edits_of(&(workload.kind(), workload.key())));
+    edits.unwrap_or_default().iter().any(|edit| field.strip_prefix("spec.") == Some(edit.field()))
 }
 
 /// The name of each client, with the Service that it calls.
@@ -103,18 +122,6 @@ fn indicates_node_autoscaler(object: &Object) -> bool {
     let is_named = || AUTOSCALER_NAMES.iter().any(|name| meta.name.contains(name));
     object.kind() == Kind::Deployment && object.replicas() != Some(0) && is_named()
         || object.kind() == Kind::Node && meta.labels.get(NODE_POOL).is_some()
-}
-
-fn has_pod_fields(spec: &Value) -> bool {
-    let mut stack = vec![spec];
-    while let Some(value) = stack.pop() {
-        if POD_FIELDS.iter().any(|field| value.get(field).is_some()) {
-            return true;
-        }
-        stack.extend(value.as_object().into_iter().flat_map(|fields| fields.values()));
-        stack.extend(value.as_array().into_iter().flatten());
-    }
-    false
 }
 
 fn counts_pending_pods(predicate: &Predicate) -> bool {
@@ -142,16 +149,11 @@ impl Caveat {
             // Pods that receive client requests get a separate caveat for each client.
             return Some(false);
         }
-        if [AUTOSCALER, CUSTOM_WORKLOAD].contains(&field) {
+        if field == AUTOSCALER {
             let (Expectation::Settles(check) | Expectation::Eventually(check)) = expectation else {
                 return Some(false);
             };
-            let concerns = if field == AUTOSCALER {
-                failed
-            } else {
-                self.affects_predicate(&check.that, failed)
-            };
-            return Some(concerns && counts_pending_pods(&check.that));
+            return Some(failed && counts_pending_pods(&check.that));
         }
         let (Expectation::Always(check) | Expectation::Never(check)) = expectation else {
             return None;
@@ -160,9 +162,14 @@ impl Caveat {
         (length <= MIN_CONTROLLER_REACTION_TIME).then_some(false)
     }
 
-    /// The message for a dump controller caveat; `None` for other caveats.
+    /// The message for a caveat about a controller or an image registry; `None` for other caveats.
     #[doc(hidden)]
     pub fn dump_controller_text(&self, objects: &str, lang: Lang) -> Option<String> {
+        if let Some(text) =
+            self.custom_resource_text(objects, lang).or(self.unavailable_image_text(objects, lang))
+        {
+            return Some(text);
+        }
         let has_field = |field: &str| self.turn == CaveatKind::Brings && self.field == field;
         let (_, text) = CAVEAT_MESSAGES.iter().find(|(field, _)| has_field(field))?;
         Some(text.fill(lang, &[("object", objects)]))
