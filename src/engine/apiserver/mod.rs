@@ -34,7 +34,7 @@
 //! | `config` | the flags and their defaults |
 //! | `flag_types` | value types of flags |
 //!
-//! Imports: kernel, api, wire
+//! Imports: kernel, api, programs, wire
 //! Layer: 3
 
 mod actor;
