@@ -82,7 +82,6 @@ apply("m.yaml") => write `[may miss]`
 slow_disk(etcd(1), "0s") => `fsync` is zero
 slow_disk(node("n1"), "1s") => hosts no etcd member
 rollback("deployment/cart", 9) => found no target
-rollback("deployment/cart") => found no target
 etcdctl("member remove etcd-7") => found no target
 kubectl("delete pod -l app=catr -o name") => changed nothing
 kubectl("patch deployment cart -p {") => without sending it

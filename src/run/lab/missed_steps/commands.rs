@@ -22,10 +22,9 @@ use super::{ExecutedStep, Miss, MissReason, StepFindings, in_step, may_miss, spe
 const MAX_ERROR_CHARS: usize = 300;
 
 /// The errors of kubectl, the API server and etcd for a name or selector that matches nothing.
-const NOT_FOUND: [&str; 12] = [
+const NOT_FOUND: [&str; 11] = [
     "member not found",
     "bad leader transferee",
-    "no rollout history found",
     "\" not found",
     "(NotFound)",
     "could not find the requested resource",
