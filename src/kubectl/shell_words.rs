@@ -4,7 +4,7 @@
 /// or `k`.
 ///
 /// ```
-/// let words = prova_kubectl::split("kubectl get pods -l 'app in (a, b)'");
+/// let words = prova_kubectl::split_shell_words("kubectl get pods -l 'app in (a, b)'");
 /// assert_eq!(words.unwrap(), ["get", "pods", "-l", "app in (a, b)"]);
 /// ```
 ///
