@@ -199,7 +199,7 @@ fn apply_probe_defaults(probe: &mut Probe) {
 /// change, so it is always pulled.
 ///
 /// Source: kubernetes/kubernetes:pkg/util/parsers/parsers.go `ParseImageName`.
-fn default_pull_policy(image: &str) -> Str {
+pub(super) fn default_pull_policy(image: &str) -> Str {
     let (name, has_digest) = image.split_once('@').map_or((image, false), |(name, _)| (name, true));
     let name = name.rsplit('/').next().unwrap_or(name);
     let tag = name.split_once(':').map(|(_, tag)| tag);

@@ -1,6 +1,7 @@
 //! Tests of the REST API against simulated clusters.
 
 mod client_writes;
+mod container_changes;
 mod defaults;
 #[path = "../dialogue/mod.rs"]
 mod dialogue;

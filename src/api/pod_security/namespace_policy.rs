@@ -121,9 +121,8 @@ pub fn label_errors(labels: &Labels, before: Option<&Labels>) -> Vec<FieldError>
     if unchanged { Vec::new() } else { errors }
 }
 
-/// Whether an update changes an image, the only change that requires checking a pod again.
+/// Whether an update changes an image or adds an ephemeral container. Only then is a pod checked again.
 ///
-/// Simplified: ephemeral containers are never added.
 /// Source: `isSignificantPodUpdate`.
 pub fn has_image_changes(pod: &Pod, before: &Pod) -> bool {
     let differ = |new: &[Container], before: &[Container]| {
@@ -132,6 +131,7 @@ pub fn has_image_changes(pod: &Pod, before: &Pod) -> bool {
     };
     differ(&pod.spec.containers, &before.spec.containers)
         || differ(&pod.spec.init_containers, &before.spec.init_containers)
+        || pod.spec.ephemeral_containers() != before.spec.ephemeral_containers()
 }
 
 /// Returns warnings about existing pods when a namespace's policy becomes stricter. `reasons` is empty for a

@@ -1,6 +1,7 @@
 //! The Pod and the parts of its spec and status.
 
 pub(super) mod env_var_resolution;
+mod ephemeral_containers;
 pub mod pod;
 pub mod pod_affinity;
 pub(super) mod pod_columns;

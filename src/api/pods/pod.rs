@@ -180,7 +180,7 @@ impl PodSpec {
         }
         let mut guaranteed = true;
         let mut has_resources = false;
-        for container in self.containers.iter().chain(self.init_containers.iter()) {
+        for container in self.regular_containers().iter().chain(self.init_containers.iter()) {
             let resources = &container.resources;
             for name in ["cpu", "memory"] {
                 let request = resources.requests.get(name).filter(|amount| amount.nano > 0);

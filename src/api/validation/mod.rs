@@ -15,7 +15,7 @@
 //! | `affinity` `container_resources` `security_context` | parts of a pod |
 //! | `container_fields` `container_handlers` `probe_targets` `host_ports` `env` `volume_mounts` | container fields |
 //! | `pod_host` `pod_dns` `pod_level_fields` `security_annotations` `pod_volumes` `vendor_volume_sources` | pod fields |
-//! | `pod_update` | pod updates |
+//! | `pod_update` `ephemeral_containers` | pod updates |
 //! | `windows_pods` | Windows pods |
 //! | `pod_resize` | in-place pod resize |
 //! | `pod_cross_field` | consistency across a pod's fields |
@@ -54,6 +54,7 @@ mod dra_objects;
 mod driver_objects;
 mod endpoints;
 mod env;
+mod ephemeral_containers;
 pub(super) mod event;
 mod field_error;
 mod field_rule_engine;
@@ -99,6 +100,8 @@ use serde_json::Value;
 
 use super::Object;
 
+#[doc(hidden)]
+pub use ephemeral_containers::validate_ephemeral_containers;
 pub use field_error::{ErrorType, FieldError};
 pub use older_version_rules::{ValidationGates, validate_for_older_version};
 pub use pod_resize::validate_resize;

@@ -58,6 +58,14 @@ impl InFlightRequest {
         self.external.as_ref().is_some_and(|write| write.dry_run)
     }
 
+    /// The subresource that admission sees. Ephemeral containers arrive as an update of the whole pod.
+    pub(super) fn admission_subresource(&self) -> &'static str {
+        match self.request.spelled {
+            Some((_, registry::EPHEMERAL_CONTAINERS)) => registry::EPHEMERAL_CONTAINERS,
+            Some(_) | None => self.request.call.subresource(),
+        }
+    }
+
     /// Returns an empty plugin trace if an observer or external client needs one. External clients get their
     /// warnings from it.
     pub(super) fn new_plugin_trace(&self, cx: &Cx<'_>) -> PluginTrace {
@@ -74,8 +82,12 @@ impl InFlightRequest {
             && let Some(updated) = &write.updated
         {
             let desired = updated.updated(current, env.now)?;
+            let subresource = self.admission_subresource();
             if let ApiCall::Update { object, part } = &mut self.request.call {
                 *object = desired;
+                if subresource == registry::EPHEMERAL_CONTAINERS {
+                    return registry::update_ephemeral_containers(current, object);
+                }
                 return registry::update_external(current, object, *part, write.includes_status);
             }
             if matches!(self.request.call, ApiCall::Bind { .. }) {

@@ -213,7 +213,7 @@ impl ApiServer {
             Some(AuthzContext { access, policy, initial_policy, webhook_cache, caches, now });
         Attributes {
             operation: Operation::from_call(request),
-            subresource: request.subresource(),
+            subresource: call.admission_subresource(),
             kind: request.kind(),
             key: &call.key,
             user: call.identity.as_ref(),
@@ -400,7 +400,11 @@ impl ApiServer {
         if let (Some(next), Some(before), Some(stored)) = (next.as_deref(), &before, call.old)
             && !next.same(before)
         {
-            let mut errors = validation::validate_update(next, stored);
+            let mut errors = if call.subresource == super::registry::EPHEMERAL_CONTAINERS {
+                validation::validate_ephemeral_containers(next, stored)
+            } else {
+                validation::validate_update(next, stored)
+            };
             errors.extend(custom_resource_validation::schema_errors(call, next)?);
             if !errors.is_empty() {
                 return Err(status_errors::invalid(call.kind, &call.key.name, &errors).into());

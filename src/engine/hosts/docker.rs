@@ -234,7 +234,7 @@ impl Docker {
                 let (index, attempt) = (SOLE_CONTAINER, 0);
                 self.call_runtime(
                     cx,
-                    CriCall::CreateContainer { sandbox, index, attempt, given: None },
+                    CriCall::CreateContainer { sandbox, index, attempt, given: None, spec: None },
                 );
             }
             RuntimeReply::Created { container, .. } => {

@@ -57,7 +57,7 @@ pub fn pod_phase(
             });
         }
     }
-    for container in &*spec.containers {
+    for container in spec.regular_containers() {
         let restarts = |code| should_restart_after_exit(spec, container, code);
         counts.count_regular_container(
             find_status(&statuses.container_statuses, container),

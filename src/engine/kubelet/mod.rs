@@ -26,6 +26,7 @@
 //! | `network_readiness` | pod network readiness |
 //! | `pod_termination` | graceful pod termination, with preStop |
 //! | `eviction_policy` `eviction_manager` | node-pressure eviction |
+//! | `container_changes` | changed images; ephemeral containers |
 //! | `resize` | in-place pod resize |
 //! | `restart_all_containers` | `RestartAllContainers`, triggered by a container's restart rule |
 //! | `node_shutdown` | graceful node shutdown |
@@ -48,6 +49,7 @@ mod compute_pod_phase;
 mod config;
 mod config_data_cache;
 mod config_volume_refresh;
+mod container_changes;
 mod container_env_vars;
 mod container_status;
 mod dump_evidence;
@@ -399,6 +401,10 @@ impl Kubelet {
     ) {
         let Some(worker) = self.pods.get_mut(&pod) else { return };
         action(&mut self.worker_cx, cx, worker);
+        if worker.has_container_changes && worker.stage == pod_worker_state::PodStage::Active {
+            worker.has_container_changes = false;
+            self.worker_cx.sync(cx, worker);
+        }
         if self.worker_cx.clean_up_if_finished(cx, worker) {
             self.worker_cx.clean_up_mirror(cx, worker);
             self.pods.remove(&pod);

@@ -115,7 +115,7 @@ fn containers_ready_condition(spec: &PodSpec, status: &PodStatus) -> Condition {
     for container in spec.init_containers.iter().filter(|container| is_sidecar(container)) {
         classify(container, find_status(&status.init_container_statuses, container));
     }
-    for container in &*spec.containers {
+    for container in spec.regular_containers() {
         classify(container, find_status(&status.container_statuses, container));
     }
     match status.phase {

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::api::{Pod, PodPhase, Time, Uid};
+use crate::api::{Pod, PodPhase, PodSpec, Time, Uid};
 use crate::client::{Delta, EventDetails};
 use crate::kernel::Shared;
 use crate::wire::Cx;
@@ -89,6 +89,7 @@ impl Kubelet {
         let uid = pod.metadata.uid;
         if let Some(worker) = self.pods.get_mut(&uid) {
             if pod.metadata.resource_version > worker.pod.metadata.resource_version {
+                let pod = pod.expand_ephemeral_containers();
                 // Another client changed the status. The kubelet learns of its own writes from the response.
                 let foreign = matches!(worker.patch, StatusWriteState::None)
                     && worker.pod.status != pod.status;
@@ -188,7 +189,7 @@ impl WorkerContext {
         worker.sandbox = Some((info.id, info.ip.clone()));
         self.track_mounted_files(cx, worker);
         for container in &info.containers {
-            self.adopt_container(worker, container);
+            self.adopt_container(worker, container, &info.spec);
         }
         for index in worker.container_indexes() {
             // Before 1.35, a restarted kubelet resets readiness, which briefly removes pods with probes from
@@ -227,7 +228,12 @@ impl WorkerContext {
         }
     }
 
-    fn adopt_container(&mut self, worker: &mut PodWorker, container: &ContainerInfo) {
+    fn adopt_container(
+        &mut self,
+        worker: &mut PodWorker,
+        container: &ContainerInfo,
+        spec: &PodSpec,
+    ) {
         if usize::from(container.index.0) >= worker.records.len() {
             return;
         }
@@ -241,6 +247,7 @@ impl WorkerContext {
             record.observed.before = record.last_exit();
         }
         record.container = Some(container.id);
+        record.image = container.index.of(spec).map(|container| container.image.clone());
         record.observed.attempt = container.attempt;
         record.observed.newest = LastRun::Known(container.state);
         record.observed.id = id;

@@ -21,13 +21,15 @@ use super::volume_mounts::PendingMount;
 
 #[derive(Clone, Debug)]
 pub(super) struct PodWorker {
-    /// The latest version from the API server.
+    /// The latest version from the API server, with its ephemeral containers expanded.
     pub(super) pod: Arc<Pod>,
     pub(super) requests: AdmissionRequests,
     pub(super) stage: PodStage,
     pub(super) step: SyncStep,
     /// Something changed during the current step, so the pod must be synced again.
     pub(super) needs_resync: bool,
+    /// An update has changed an image or added an ephemeral container, and no sync has been requested yet.
+    pub(super) has_container_changes: bool,
     /// Whether the pod was removed from the API server.
     pub(super) deleted: bool,
     pub(super) sandbox: Option<(SandboxId, Str)>,
@@ -118,6 +120,10 @@ pub(super) enum StatusWriteState {
 pub(super) struct ContainerRecord {
     /// The ID of the most recent run.
     pub(super) container: Option<ContainerId>,
+    /// The image of the most recent run.
+    pub(super) image: Option<Str>,
+    /// The image that the backoffs and the start in progress refer to.
+    pub(super) desired_image: Option<Str>,
     pub(super) observed: ObservedContainer,
     /// The ID of the previous run, retained until the next restart.
     pub(super) previous: Option<ContainerId>,
@@ -131,7 +137,7 @@ pub(super) struct ContainerRecord {
     pub(super) pull_requested_at: SimTime,
     /// When to retry starting the container.
     pub(super) retry_at: SimTime,
-    /// The container was killed for a resize and restarts regardless of the restart policy.
+    /// The container was killed for a resize or a new image, and restarts regardless of the restart policy.
     pub(super) force_restart: bool,
     /// Whether all of the pod's containers are being restarted. If so, this container's last run is ignored
     /// until its next run is observed.
@@ -186,6 +192,7 @@ impl PodWorker {
     }
 
     pub(super) fn new(pod: Arc<Pod>, now: SimTime) -> Self {
+        let pod = pod.expand_ephemeral_containers();
         let count = pod.spec.init_containers.len() + pod.spec.containers.len();
         let seen_at = pod.status.start_time.map_or(now, |time| time.0);
         let resize = ResizeState::from_status(&pod);
@@ -199,6 +206,7 @@ impl PodWorker {
             stage: PodStage::Active,
             step: SyncStep::Idle,
             needs_resync: false,
+            has_container_changes: false,
             deleted: false,
             sandbox: None,
             records: vec![ContainerRecord::default(); count].into_boxed_slice(),

@@ -52,7 +52,7 @@ fn pod_level_resources(spec: &PodSpec) -> Option<Value> {
 }
 
 fn container_resources(spec: &PodSpec) -> Box<[ResourceRequirements]> {
-    let all = spec.init_containers.iter().chain(&*spec.containers);
+    let all = spec.init_containers.iter().chain(spec.regular_containers());
     all.map(|container| container.resources.clone()).collect()
 }
 
@@ -66,7 +66,7 @@ impl ResizeState {
             (container_resources(&pod.spec), container_resources(&pod.spec));
         let status = &pod.status;
         let all = || status.init_container_statuses.iter().chain(&status.container_statuses);
-        let containers = pod.spec.init_containers.iter().chain(&*pod.spec.containers);
+        let containers = pod.spec.init_containers.iter().chain(pod.spec.regular_containers());
         for (position, container) in containers.enumerate() {
             let Some(status) = all().find(|status| status.name == container.name) else { continue };
             let Some(current) = status.resources.get() else { continue };
@@ -144,7 +144,8 @@ impl PodWorker {
             self.update_from_mirror(&pod);
             return false;
         }
-        let old = std::mem::replace(&mut self.pod, pod);
+        let old = std::mem::replace(&mut self.pod, pod.expand_ephemeral_containers());
+        self.detect_container_changes(&old.spec);
         let same = |left: &Arc<[Container]>, right: &Arc<[Container]>| Arc::ptr_eq(left, right);
         let (before, now) = (&old.spec, &self.pod.spec);
         let same_containers = same(&before.containers, &now.containers)
@@ -200,8 +201,8 @@ impl PodWorker {
     ) -> Option<Arc<Container>> {
         let position = usize::from(index.0);
         let Some(resize) = self.resize_state_mut() else { return container };
-        resize.actual[position] = resize.allocated[position].clone();
-        let resources = resize.allocated[position].clone();
+        let Some(resources) = resize.allocated.get(position).cloned() else { return container };
+        resize.actual[position] = resources.clone();
         container.map(|container| Arc::new(Container { resources, ..Container::clone(&container) }))
     }
 }
@@ -283,7 +284,8 @@ fn resources_json(pod: &Pod, error: &str) -> String {
     };
     let error =
         if error.is_empty() { String::new() } else { format!(",\"error\":{}", json!(error)) };
-    let (containers, generation) = (list(&mut spec.containers.iter()), pod.metadata.generation);
+    let (containers, generation) =
+        (list(&mut spec.regular_containers().iter()), pod.metadata.generation);
     format!("{{{first}\"containers\":[{containers}],\"generation\":{generation}{error}}}")
 }
 
@@ -352,7 +354,8 @@ impl WorkerContext {
             resize.allocated[position] != resize.actual[position]
                 || resize.pod_level[0] != resize.pod_level[1]
         };
-        let changed: Vec<ContainerIndex> = worker.container_indexes().filter(differs).collect();
+        let changed: Vec<ContainerIndex> =
+            worker.regular_and_init_indexes().filter(differs).collect();
         if changed.is_empty() {
             self.finish_resize(cx, worker);
             return false;
@@ -411,7 +414,7 @@ impl WorkerContext {
         resize.progress = Some(Str::new());
         resize.pod_level[1] = resize.pod_level[0].clone();
         let resize = resize.clone();
-        for index in worker.container_indexes() {
+        for index in worker.regular_and_init_indexes() {
             if !worker.container_record(index).is_running() {
                 continue;
             }

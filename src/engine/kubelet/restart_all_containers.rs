@@ -3,7 +3,7 @@
 //! All containers are killed with no grace period or hooks. Then the init containers run again, followed by
 //! the regular ones.
 //!
-//! Simplified: the `AllContainersRestarting` pod condition is not set.
+//! Simplified: the `AllContainersRestarting` pod condition is not set, and ephemeral containers keep running.
 //! Source: kubernetes/enhancements:keps/sig-node/5532-restart-all-containers-on-container-exits.
 
 use crate::client::EventDetails;
@@ -25,7 +25,7 @@ impl WorkerContext {
         worker: &mut PodWorker,
     ) -> bool {
         if worker.container_indexes().any(|index| triggers_restart_all(worker, index)) {
-            for index in worker.container_indexes() {
+            for index in worker.regular_and_init_indexes() {
                 self.reset_container(cx, worker, index);
             }
         }
@@ -48,7 +48,9 @@ impl WorkerContext {
 /// Whether the container has just exited with a code that matches a `RestartAllContainers` rule.
 fn triggers_restart_all(worker: &PodWorker, index: ContainerIndex) -> bool {
     let (spec, record) = (&worker.pod.spec, worker.container_record(index));
-    let ended = record.exit_time_and_code().filter(|_| !record.reset && !record.launched);
+    let ended = record
+        .exit_time_and_code()
+        .filter(|_| !record.reset && !record.force_restart && !record.launched);
     ended.zip(index.of(spec)).is_some_and(|((_, code), container)| {
         matching_rule_action(spec, container, code) == Some("RestartAllContainers")
     })

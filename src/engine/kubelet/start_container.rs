@@ -14,7 +14,8 @@ use crate::wire::cri::{ContainerId, ContainerIndex, CriCall, PulledImage, RunSta
 
 use super::pod_worker_context::WorkerContext;
 use super::pod_worker_state::{PodWorker, SyncStep};
-use super::sync_pod::container_name_at;
+use super::restart_policy::should_restart;
+use super::sync_pod::{container_name_at, restart_policy_of};
 use crate::programs::reference;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -60,6 +61,7 @@ impl WorkerContext {
         worker: &mut PodWorker,
         index: ContainerIndex,
     ) {
+        worker.track_desired_image(index);
         let Some(container) = index.of(&worker.pod.spec) else { return };
         let image = container.image.clone();
         if let Err(error) = reference::validate_reference(&image) {
@@ -86,6 +88,9 @@ impl WorkerContext {
     ) {
         if worker.step != SyncStep::Image(index) {
             return;
+        }
+        if worker.track_desired_image(index) {
+            return self.begin_container_start(cx, worker, index);
         }
         let Some(container) = index.of(&worker.pod.spec) else { return };
         let image = container.image.clone();
@@ -143,6 +148,9 @@ impl WorkerContext {
         if worker.step != SyncStep::Pull(index) {
             return;
         }
+        if worker.track_desired_image(index) {
+            return self.begin_container_start(cx, worker, index);
+        }
         let now = cx.now();
         let Some(image) = index.of(&worker.pod.spec).map(|spec| spec.image.clone()) else { return };
         match result {
@@ -199,9 +207,14 @@ impl WorkerContext {
         (index, retry_at): (ContainerIndex, SimTime),
         (reason, message): (&'static str, String),
     ) {
+        let policy = restart_policy_of(worker, index);
         let record = worker.container_record_mut(index);
+        // A new image overrides the restart policy for one attempt only.
+        record.force_restart &= record.reset || !record.is_outdated();
+        let is_retried =
+            record.force_restart || should_restart(record.observed.newest, policy, false);
         let (reason, message) = (Str::from(reason), Str::from(message));
-        record.observed.held_back = Some(ContainerStateWaiting { reason, message });
+        record.observed.held_back = is_retried.then_some(ContainerStateWaiting { reason, message });
         record.retry_at = retry_at;
         self.report_status(cx, worker, false);
         self.continue_sync(cx, worker);
@@ -215,6 +228,9 @@ impl WorkerContext {
         (index, resolved): (ContainerIndex, Option<Arc<Container>>),
     ) {
         let Some((sandbox, _)) = worker.sandbox else { return };
+        if worker.track_desired_image(index) {
+            return self.begin_container_start(cx, worker, index);
+        }
         let restarts =
             worker.reported_container_status(index).map_or(0, |status| status.restart_count);
         let limits = (self.config.crash_back_off_initial, self.config.crash_back_off_max);
@@ -231,7 +247,13 @@ impl WorkerContext {
         let resolved = worker.with_allocated_resources(index, resolved);
         self.call_runtime(
             cx,
-            CriCall::CreateContainer { sandbox, index, attempt, given: resolved },
+            CriCall::CreateContainer {
+                sandbox,
+                index,
+                attempt,
+                given: resolved,
+                spec: Some(worker.pod.spec.clone()),
+            },
         );
     }
 
@@ -249,6 +271,7 @@ impl WorkerContext {
             self.call_runtime(cx, CriCall::RemoveContainer(oldest));
         }
         record.previous = record.container.replace(container);
+        record.image.clone_from(&record.desired_image);
         record.launched = true;
         (record.stopping, record.force_restart) = (false, false);
         let message = format!("Created container: {}", container_name_at(worker, index));

@@ -16,6 +16,7 @@ use crate::wire::kubelet_messages::{KubeletIn, KubeletTimer};
 use super::Kubelet;
 use super::admission::AdmissionRejection;
 use super::compute_pod_phase::{has_any_container_started, pod_phase};
+use super::container_changes::separate_ephemeral_statuses;
 use super::container_status::{PodStatusContext, container_status, unknown_termination_state};
 use super::pod_status::{has_succeeded, kubelet_conditions, set_conditions};
 use super::pod_updates::is_terminal_phase;
@@ -67,13 +68,13 @@ impl WorkerContext {
         // Allocate only the capacity needed, because every stored version of the pod keeps its own list of
         // container statuses.
         status.container_statuses.reserve_exact(pod.spec.containers.len());
-        for index in worker.container_indexes() {
+        for index in worker.regular_and_init_indexes() {
             self.add_container_status(worker, index, &mut status);
         }
         status.phase = pod_phase(&pod.spec, &status, terminal, has_any_container_started(&status));
         if is_terminal_phase(status.phase)
             && !terminal
-            && worker.records.iter().any(|record| record.reset)
+            && (worker.records.iter().any(|record| record.reset) || worker.is_replacing_container())
         {
             // Keep the previously reported phase, because the containers were stopped only so that they can
             // be restarted.
@@ -113,6 +114,9 @@ impl WorkerContext {
         }
         let sandbox = worker.sandbox.is_some() && worker.stage != PodStage::Stopped;
         set_conditions(pod, &mut status, sandbox, now);
+        for index in worker.ephemeral_indexes() {
+            status.container_statuses.extend(worker.ephemeral_container_status(index));
+        }
         status
     }
 
@@ -131,6 +135,9 @@ impl WorkerContext {
         let record = worker.container_record(index);
         let previous = worker.reported_container_status(index);
         let mut current = container_status(container, previous, &record.observed, pod);
+        if let Some(image) = record.image.as_ref().filter(|image| **image != current.image) {
+            current.image = image.clone();
+        }
         let is_init = index.is_init(spec);
         let running = current.state.running.is_some();
         current.started = Some(running && record.started);
@@ -179,7 +186,7 @@ impl WorkerContext {
             return;
         };
         let meta = &worker.pod.metadata;
-        let sent = Pod {
+        let mut sent = Pod {
             metadata: ObjectMeta {
                 uid,
                 ..ObjectMeta::named(meta.namespace.clone(), meta.name.clone())
@@ -193,6 +200,7 @@ impl WorkerContext {
             },
             spec: worker.pod.spec.clone(),
         };
+        separate_ephemeral_statuses(&mut sent);
         let patch = Box::new(ApiPatch::Status(Object::Pod(Arc::new(sent))));
         let call = ApiCall::Patch { kind: Kind::Pod, key: meta.key(), patch };
         self.client.call(cx, KubeletRequestTag::Status(meta.uid), call);

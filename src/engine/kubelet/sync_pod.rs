@@ -45,6 +45,7 @@ impl WorkerContext {
         if finished || self.enforce_active_deadline(cx, worker) {
             return self.begin_termination(cx, worker);
         }
+        self.restart_changed_containers(cx, worker);
         for record in &mut worker.records {
             record.tried = false;
         }
@@ -180,7 +181,7 @@ impl WorkerContext {
 /// (`keepCount`).
 fn only_sidecars_remain(worker: &PodWorker) -> bool {
     let spec = &worker.pod.spec;
-    let mut others = worker.container_indexes().filter(|index| !index.is_init(spec));
+    let mut others = worker.regular_and_init_indexes().filter(|index| !index.is_init(spec));
     others.all(|index| {
         let record = worker.container_record(index);
         record.exit_time_and_code().is_some()
@@ -202,6 +203,9 @@ pub(super) fn container_name_at(worker: &PodWorker, index: ContainerIndex) -> St
 
 /// Returns the next container to start, skipping those already tried in this sync.
 fn next_container_to_start(worker: &PodWorker) -> Option<ContainerIndex> {
+    if let Some(index) = worker.next_ephemeral_container_to_start() {
+        return Some(index);
+    }
     let spec = &worker.pod.spec;
     let is_init = |index: &ContainerIndex| index.is_init(spec);
     let should_start = |index: &ContainerIndex, policy: RestartPolicy| {
@@ -209,15 +213,15 @@ fn next_container_to_start(worker: &PodWorker) -> Option<ContainerIndex> {
         !record.is_running_or_starting()
             && (record.force_restart || should_restart(record.observed.newest, policy, false))
     };
-    let mut indexes = worker.container_indexes();
+    let mut indexes = worker.regular_and_init_indexes();
     let was_created = |index: ContainerIndex| {
         let record = worker.container_record(index);
         record.container.is_some() && !(record.reset && record.force_restart)
     };
     let initialized =
-        worker.container_indexes().any(|index| !is_init(&index) && was_created(index));
+        worker.regular_and_init_indexes().any(|index| !is_init(&index) && was_created(index));
     if !initialized {
-        for index in worker.container_indexes().filter(is_init) {
+        for index in worker.regular_and_init_indexes().filter(is_init) {
             let record = worker.container_record(index);
             let done = if worker.is_sidecar(index) {
                 record.is_running() && record.started
@@ -239,7 +243,7 @@ fn next_container_to_start(worker: &PodWorker) -> Option<ContainerIndex> {
 }
 
 /// A container's effective restart policy. Not used for init containers that succeeded.
-fn restart_policy_of(worker: &PodWorker, index: ContainerIndex) -> RestartPolicy {
+pub(super) fn restart_policy_of(worker: &PodWorker, index: ContainerIndex) -> RestartPolicy {
     let spec = &worker.pod.spec;
     let code = worker.container_record(index).exit_time_and_code().map(|(_, code)| code);
     index

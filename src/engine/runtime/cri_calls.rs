@@ -40,8 +40,11 @@ impl Runtime {
                 self.send_image_status(cx, (pod, index), &image)
             }
             CriCall::PullImage { pod, index, image } => self.pull_image(cx, (pod, index), image),
-            CriCall::CreateContainer { sandbox, index, attempt, given: resolved } => {
+            CriCall::CreateContainer { sandbox, index, attempt, given: resolved, spec } => {
                 self.wake_probes(cx, sandbox);
+                if let Some((sandbox, spec)) = self.sandboxes.get_mut(&sandbox).zip(spec) {
+                    sandbox.update_container(index, &spec);
+                }
                 if let Some(resolved) = resolved {
                     self.set_resolved_container(sandbox, index, &resolved);
                 }
@@ -318,6 +321,7 @@ impl Runtime {
             pod: sandbox.pod.metadata.uid,
             ip: sandbox.ip.clone(),
             ready: sandbox.ready,
+            spec: sandbox.pod.spec.clone(),
             containers: sandbox
                 .containers
                 .iter()

@@ -214,7 +214,9 @@ impl Runtime {
             let portless = handler_specs::has_no_declared_ports(spec);
             let mut portless =
                 running().filter(|(_, process)| portless && process.model.ports.is_none());
-            portless.find(|(_, process)| !process.index.is_init(spec))
+            let start = spec.init_containers.len();
+            let regular = start..start + spec.regular_containers().len();
+            portless.find(|(_, process)| regular.contains(&usize::from(process.index.0)))
         };
         named.or_else(first).map(|(id, _)| id)
     }

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::api::{Pod, Str};
+use crate::api::{Container, Pod, PodSpec, Str};
 use crate::kernel::{OrderedMap, Shared, Span};
 use crate::wire::cri::{ContainerId, ContainerIndex, SandboxId};
 
@@ -27,6 +27,28 @@ pub(super) struct Sandbox {
 }
 
 impl Sandbox {
+    /// Takes a container's new image from the pod's current spec, or adds the new ephemeral containers.
+    pub(super) fn update_container(&mut self, index: ContainerIndex, current: &PodSpec) {
+        let old = &self.pod.spec;
+        let spec = match (index.of(old), index.of(current)) {
+            (Some(container), Some(Container { image, .. })) if container.image != *image => {
+                let container = Container { image: image.clone(), ..container.clone() };
+                old.with_container(usize::from(index.0), container)
+            }
+            (None, Some(_)) => {
+                let added = current.containers.iter().skip(old.containers.len());
+                let containers = old.containers.iter().chain(added).cloned().collect();
+                let mut spec = PodSpec { containers, ..PodSpec::clone(old) };
+                for field in ["containers", "ephemeralContainers"] {
+                    spec.rest.set(field, current.rest.get(field).cloned());
+                }
+                spec
+            }
+            (Some(_), _) | (None, None) => return,
+        };
+        Arc::make_mut(&mut self.pod).spec = spec.into();
+    }
+
     /// The tmpfs bytes still charged to a restarted container, which can cause a repeated OOM kill.
     ///
     /// Simplified: tmpfs usage is charged to the container that wrote the data, rather than to the pod.

@@ -47,6 +47,8 @@ pub enum CriCall {
         attempt: u32,
         /// The container with its environment resolved, if that differs from the spec.
         given: Option<Arc<Container>>,
+        /// The pod's current spec, which may have a new image or more ephemeral containers than the sandbox's.
+        spec: Option<Shared<PodSpec>>,
     },
     /// Starts a container's process. The reply is [`RuntimeReply::Started`].
     StartContainer(ContainerId),
@@ -142,6 +144,8 @@ pub struct SandboxInfo {
     pub ready: bool,
     /// Its containers, oldest first.
     pub containers: Vec<ContainerInfo>,
+    /// The spec from which the newest run of each container was created.
+    pub spec: Shared<PodSpec>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

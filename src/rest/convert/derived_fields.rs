@@ -94,7 +94,11 @@ fn non_empty_string_at(json: &Value, pointer: &str) -> Option<String> {
 
 /// Simplified: images have no digest, so `imageID` is empty.
 fn convert_pod(direction: ConversionDirection, json: &mut Value) {
-    for list in ["/status/containerStatuses", "/status/initContainerStatuses"] {
+    for list in [
+        "/status/containerStatuses",
+        "/status/initContainerStatuses",
+        "/status/ephemeralContainerStatuses",
+    ] {
         direction.apply_to_items(json, list, "imageID", &"".into());
         for status in json.pointer_mut(list).and_then(Value::as_array_mut).into_iter().flatten() {
             let Some(id) = non_empty_string_at(status, "/containerID") else { continue };

@@ -21,17 +21,18 @@ pub(super) fn select_container<'p>(
 ) -> Result<(ContainerIndex, &'p str), Response> {
     let all = pod.spec.init_containers.iter().chain(pod.spec.containers.iter());
     let names: Vec<&str> = all.map(|container| container.name.as_str()).collect();
-    let requested = match (query.get("container").unwrap_or_default(), &*pod.spec.containers) {
-        ("", [only]) => only.name.as_str(),
-        ("", _) => {
-            return Err(status_responses::bad_request(&format!(
-                "a container name must be specified for pod {}, choose one of: [{}]",
-                pod.metadata.name,
-                names.join(" ")
-            )));
-        }
-        (name, _) => name,
-    };
+    let requested =
+        match (query.get("container").unwrap_or_default(), pod.spec.regular_containers()) {
+            ("", [only]) => only.name.as_str(),
+            ("", _) => {
+                return Err(status_responses::bad_request(&format!(
+                    "a container name must be specified for pod {}, choose one of: [{}]",
+                    pod.metadata.name,
+                    names.join(" ")
+                )));
+            }
+            (name, _) => name,
+        };
     let found = (0..=u16::MAX).map(ContainerIndex).zip(names).find(|(_, name)| *name == requested);
     found.ok_or_else(|| {
         let pod = &pod.metadata.name;

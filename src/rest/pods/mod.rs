@@ -40,6 +40,7 @@ pub(crate) fn handle_pod_subresource(
     let object = EtcdReader::new(env).get(Kind::Pod, &route.key());
     let pod = object.as_ref().and_then(|object| object.as_kind::<Pod>());
     let pod = pod.ok_or_else(|| status_responses::not_found("pods", &route.name))?;
+    let pod = &pod.clone().expand_ephemeral_containers();
     if route.subresource == "log" {
         log::handle_log_request(env, pod, &route.query)
     } else {

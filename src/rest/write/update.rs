@@ -146,10 +146,7 @@ fn target_part(route: &ResourceRoute) -> Result<(&'static str, ObjectPart), Resp
         "scale" => ("scale", ObjectPart::Scale),
         "finalize" => ("finalize", ObjectPart::Finalize),
         "resize" => ("resize", ObjectPart::Resize),
-        "ephemeralcontainers" => {
-            let message = "ephemeral containers are not simulated";
-            return Err(bad_request(message));
-        }
+        "ephemeralcontainers" => ("ephemeralcontainers", ObjectPart::Main),
         _ => return Err(super::method_not_allowed()),
     })
 }
@@ -298,6 +295,14 @@ impl ObjectUpdateRequest {
             copy_field(&mut result, &desired, "status");
             let writable = super::status_updates::writable_metadata(self.route.resource.kind);
             for field in ["resourceVersion", "uid", "managedFields"].iter().chain(writable) {
+                copy_field(&mut result["metadata"], &desired["metadata"], field);
+            }
+            return result;
+        }
+        if self.route.subresource == "ephemeralcontainers" {
+            let mut result = live.clone();
+            copy_field(&mut result["spec"], &desired["spec"], "ephemeralContainers");
+            for field in ["resourceVersion", "uid", "managedFields"] {
                 copy_field(&mut result["metadata"], &desired["metadata"], field);
             }
             return result;

@@ -31,7 +31,7 @@ use crate::wire::api::{ApiCall, Status};
 use super::status_errors::not_found;
 
 pub(super) use create::create;
-pub(super) use update::update_external;
+pub(super) use update::{EPHEMERAL_CONTAINERS, update_ephemeral_containers, update_external};
 
 /// The clock and random stream for registry functions.
 pub(super) struct RegistryEnv<'a> {

@@ -105,6 +105,12 @@ fn node_mut(object: &mut Object) -> Result<&mut Node, Status> {
 /// Copies the status from `desired`. Existing conditions that `desired` does not include are kept.
 fn merge_status(next: &mut Object, current: &Object, desired: &Object) {
     next.take_status(desired);
+    if let (Object::Pod(next), Object::Pod(desired)) = (&mut *next, desired) {
+        let statuses = desired.ephemeral_container_statuses();
+        if !statuses.is_empty() {
+            Arc::make_mut(next).set_ephemeral_container_statuses(&statuses);
+        }
+    }
     let Some(existing) = current.conditions() else { return };
     // Fast path: the patch usually repeats all existing conditions in order, so its list can be shared.
     let covers_existing = |newer: &Conditions| {

@@ -105,6 +105,38 @@ pub(crate) fn update_external(
     Ok(if should_delete(&base) { WriteOutcome::Delete(base) } else { WriteOutcome::Put(base) })
 }
 
+/// The name of the subresource.
+pub(crate) const EPHEMERAL_CONTAINERS: &str = "ephemeralcontainers";
+
+/// Updates a pod's ephemeral containers and `managedFields`, and ignores every other change.
+///
+/// Simplified: new containers always go to the end of the list, because nodes identify them by index.
+/// Source: kubernetes/kubernetes:pkg/registry/core/pod/strategy.go `podEphemeralContainersStrategy`.
+pub(crate) fn update_ephemeral_containers(
+    current: &Object,
+    desired: &Object,
+) -> Result<WriteOutcome, Status> {
+    check_preconditions(current, desired)?;
+    let (Object::Pod(stored), Object::Pod(desired)) = (current, desired) else {
+        return Err(no_such_resource());
+    };
+    let (old, mut containers) =
+        (stored.spec.ephemeral_containers(), desired.spec.ephemeral_containers().to_vec());
+    containers.sort_by_key(|new| old.iter().take_while(|old| old["name"] != new["name"]).count());
+    let mut pod = Pod::clone(stored);
+    pod.spec.set_ephemeral_containers(containers);
+    pod.metadata.rest.set("metadata", desired.metadata.rest.get("metadata").cloned());
+    if pod.spec != stored.spec {
+        pod.metadata.generation += 1;
+    }
+    let next = Object::from(pod);
+    let errors = validation::validate_ephemeral_containers(&next, current);
+    if !errors.is_empty() {
+        return Err(invalid(Kind::Pod, &stored.metadata.name, &errors));
+    }
+    Ok(if next == *current { WriteOutcome::Unchanged } else { WriteOutcome::Put(next) })
+}
+
 /// Copies the metadata of a status update. The REST layer has reset the fields that the kind does not allow.
 fn copy_client_metadata(object: &mut Object, desired: &Object) -> Result<(), Status> {
     let before = object.clone();
