@@ -10,6 +10,7 @@ mod empty_expectations;
 mod growth;
 mod judge;
 mod misspelt_expectations;
+mod nonexistent_images;
 mod rows;
 #[path = "../side_by_side/mod.rs"]
 mod side_by_side;

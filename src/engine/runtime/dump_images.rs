@@ -3,7 +3,7 @@
 
 use crate::api::{Labels, Node, Object, Pod, PodPhase, Resource as _, Str};
 use crate::kernel::OrderedSet;
-use crate::programs::reference::permanent_pull_error;
+use crate::programs::reference::{nonexistent_image_error, permanent_pull_error};
 
 const WRONG_PLATFORM: &str = "no match for platform in manifest: not found";
 
@@ -12,6 +12,8 @@ pub(crate) struct DumpedImages {
     registries: OrderedSet<String>,
     /// Each image, and whether it ran on Windows.
     platforms: OrderedSet<(Str, bool)>,
+    /// Whether the scenario says that its nodes can pull images that no public registry has.
+    has_private_mirror: bool,
 }
 
 pub(super) fn is_windows(node_labels: &Labels) -> bool {
@@ -23,11 +25,11 @@ fn registry(image: &str) -> &str {
 }
 
 impl DumpedImages {
-    pub(crate) fn from_objects(objects: &[Object]) -> DumpedImages {
+    pub(crate) fn from_objects(objects: &[Object], has_private_mirror: bool) -> DumpedImages {
         let nodes = objects.iter().filter_map(Node::of).map(|node| &node.metadata);
         let windows: OrderedSet<&Str> =
             nodes.filter(|meta| is_windows(&meta.labels)).map(|meta| &meta.name).collect();
-        let mut images = DumpedImages::default();
+        let mut images = DumpedImages { has_private_mirror, ..DumpedImages::default() };
         let pods = objects.iter().filter_map(Pod::of);
         for pod in
             pods.filter(|pod| matches!(pod.status.phase, PodPhase::Running | PodPhase::Succeeded))
@@ -51,6 +53,12 @@ impl DumpedImages {
         }
         if self.platforms.contains(&(Str::from(image), !is_on_windows)) {
             return Some(WRONG_PLATFORM.to_owned());
+        }
+        if let Some(error) = nonexistent_image_error(image).filter(|_| !self.has_private_mirror) {
+            return Some(format!(
+                "{error} [prova] If this image exists, declare it in the scenario's cluster with \
+                 images: {{\"{image}\": ()}}, or pass --set image-registry-public=false"
+            ));
         }
         permanent_pull_error(image).filter(|error| {
             if error == WRONG_PLATFORM {

@@ -2,8 +2,11 @@
 //!
 //! Source: distribution/reference:reference.go.
 
+mod popular_images;
 mod validate_image_reference;
 
+#[doc(hidden)]
+pub use popular_images::nonexistent_image_error;
 pub use validate_image_reference::validate_reference;
 
 #[doc(hidden)]
@@ -84,6 +87,11 @@ const SCHEMA1_IMAGES: &[(&str, &str, (u32, u32))] = &[
 /// Source: pulumi/pulumi-kubernetes pull request 3917, kubernetes/kubernetes issue 123146,
 /// kubernetes/autoscaler pull request 7675, GoogleCloudPlatform/runtimes-common pull request 835.
 const SCHEMA1_TAGS: &str = "pause:2.0 pause:3.0 redis:e2e redis:v1 stress:v1 ubuntu-slim:0.1";
+
+const DOCKER_HUB_HOSTS: [&str; 4] = ["", "docker.io", "index.docker.io", "registry-1.docker.io"];
+/// Docker Hub does not distinguish a missing repository from a private one.
+const ACCESS_DENIED: &str = "pull access denied, repository does not exist or may require authorization: \
+    server message: insufficient_scope: authorization failed";
 
 /// Tags that most official images have.
 const COMMON_TAGS: [&str; 5] = ["alpine", "bookworm", "latest", "slim", "stable"];
@@ -195,8 +203,7 @@ pub fn public_pull_error(image: &str) -> Option<String> {
                 .to_owned(),
         );
     }
-    let is_docker_hub =
-        ["", "docker.io", "index.docker.io", "registry-1.docker.io"].contains(&host);
+    let is_docker_hub = DOCKER_HUB_HOSTS.contains(&host);
     // Versioned tags of these images were removed in 2025 (bitnami/containers issue 83267).
     let is_removed = repository.starts_with("bitnami/") && tag != "latest" && !tag.contains(':');
     let has_tag_typo =
@@ -220,11 +227,7 @@ pub fn public_pull_error(image: &str) -> Option<String> {
         !repository.contains('/') && !is_official && !is_preloaded && has_name_typo();
     let is_marked_nonexistent =
         NONEXISTENT_MARKERS.iter().any(|marker| repository.contains(marker));
-    (is_marked_nonexistent || is_docker_hub && is_misspelled).then(|| {
-        "pull access denied, repository does not exist or may require authorization: server message: \
-         insufficient_scope: authorization failed"
-            .to_owned()
-    })
+    (is_marked_nonexistent || is_docker_hub && is_misspelled).then(|| ACCESS_DENIED.to_owned())
 }
 
 /// Adds the implicit `library/` owner to official images.

@@ -43,7 +43,13 @@ impl ActorBuilder<'_> {
         let dump = self.spec.snapshot.clone().unwrap_or_default();
         let evidence =
             Arc::new(crate::kubelet::DumpEvidence::new(&dump.objects, dump.stuck_pods.clone()));
-        let images = Arc::new(crate::runtime::DumpedImages::from_objects(&dump.objects));
+        let has_private_mirror = self
+            .spec
+            .settings
+            .iter()
+            .any(|(name, value)| name.ends_with("image-registry-public") && value == "false");
+        let images =
+            Arc::new(crate::runtime::DumpedImages::from_objects(&dump.objects, has_private_mirror));
         let build = |(n, node): (u32, &NodeSpec)| {
             let facts =
                 Arc::new(NodeProperties { dump: evidence.clone(), ..self.node_facts(n, node) });
