@@ -69,6 +69,11 @@ pub fn complete(words: &[String], names: &dyn Fn(&str, &str) -> Vec<String>) -> 
     candidates
 }
 
+/// Whether `word` is a command of kubectl, built in or not.
+pub fn is_verb(word: &str) -> bool {
+    verbs::resolve_subcommand("", word).is_some() || verbs::is_unsupported(word)
+}
+
 fn find_flag(flags: &[Flag], word: &str) -> Option<Flag> {
     let is_short = |flag: &Flag| flag.short.is_some_and(|short| word == format!("-{short}"));
     flags.iter().copied().find(|flag| word.strip_prefix("--") == Some(flag.name) || is_short(flag))

@@ -16,7 +16,7 @@ use serde_json::Value;
 
 use crate::argument_parser::KubectlArgs;
 use crate::error::{Error, Result, VerbResultExt, fail};
-use crate::invocation_state_machine::{IoReply, IoRequest};
+use crate::invocation_state_machine::{Environment, IoReply, IoRequest};
 use crate::resource_discovery::Discovery;
 
 /// The state that an invocation keeps between steps.
@@ -25,6 +25,7 @@ pub(crate) struct ReplayState {
     started_nanos: i64,
     log: Vec<ReplayEntry>,
     pub(crate) discovery: Option<Arc<Discovery>>,
+    pub(crate) environment: Environment,
     warnings: BTreeSet<String>,
 }
 

@@ -18,6 +18,15 @@ pub struct Invocation {
     exit_code: Option<i32>,
 }
 
+/// What a command inherits from the shell that runs it.
+#[derive(Clone, Debug, Default)]
+pub struct Environment {
+    /// The text of the last [`IoRequest::SaveConfig`].
+    pub kubeconfig: Option<String>,
+    /// Whether standard input is the user's, and not a pipe or a file.
+    pub is_terminal: bool,
+}
+
 /// The output since the previous step, and the next I/O request.
 #[derive(Clone, Debug, PartialEq)]
 pub struct InvocationStep {
@@ -48,6 +57,23 @@ pub enum IoRequest {
     File(String),
     /// Let the user edit this text, and parse the result. The driver replies with `Documents` or `Failed`.
     Edit(String),
+    /// Read from the open stream or from standard input. The driver replies with `Data`, `End` or
+    /// `Interrupt`, and if input is wanted also with `Input` or `InputEnd`.
+    Interact { wants_input: bool },
+    /// Write bytes that may not be text to standard output. The driver replies with `Done`.
+    WriteStdout(Vec<u8>),
+    /// Read a file, or all files under a directory. The driver replies with `Files` or `Failed`.
+    ReadTree(String),
+    /// Write a file and create its parent directories. The driver replies with `Done` or `Failed`.
+    WriteFile { path: String, bytes: Vec<u8> },
+    /// Keep this kubeconfig for later commands. The driver replies with `Done` or `Failed`.
+    SaveConfig(String),
+    /// Forward a local port until the command ends. The driver sends each HTTP request as the body of
+    /// `forward`, or without one to the API server. It replies with `Done` or `Failed`.
+    Listen { port: u16, forward: Option<Request> },
+    /// Wait for a forwarded connection. The driver replies with `Connection`, or with `Failed` if the API
+    /// server could not forward it.
+    Accept,
     /// The command has ended with this exit code.
     Exit(i32),
 }
@@ -73,6 +99,18 @@ pub enum IoReply {
     Documents(Vec<(String, Value)>),
     /// The content of a file.
     Bytes(Vec<u8>),
+    /// Files by their path under the directory. A single file has an empty path.
+    Files(Vec<(String, Vec<u8>)>),
+    /// Data from standard input.
+    Input(Vec<u8>),
+    /// Standard input has ended.
+    InputEnd,
+    /// The user pressed Ctrl-C.
+    Interrupt,
+    /// A client has connected to this local port.
+    Connection(u16),
+    /// The request succeeded.
+    Done,
     /// The request failed. The message is printed after `error: `.
     Failed(String),
 }
@@ -86,6 +124,13 @@ impl Invocation {
     pub fn new(args: &[String]) -> Result<Invocation, String> {
         let arguments = Arc::new(KubectlArgs::parse(args)?);
         Ok(Invocation { arguments, replay: ReplayState::default(), exit_code: None })
+    }
+
+    /// Sets what the command inherits from its shell.
+    #[must_use]
+    pub fn with_environment(mut self, environment: Environment) -> Invocation {
+        self.replay.environment = environment;
+        self
     }
 
     /// Runs the command until its next I/O request. The first call must pass [`IoReply::Start`].

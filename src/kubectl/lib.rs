@@ -38,6 +38,6 @@ mod watch;
 
 use prova_protocol::json_field_access;
 
-pub use completion::complete;
-pub use invocation_state_machine::{Invocation, InvocationStep, IoReply, IoRequest};
+pub use completion::{complete, is_verb};
+pub use invocation_state_machine::{Environment, Invocation, InvocationStep, IoReply, IoRequest};
 pub use shell_words::split_shell_words;

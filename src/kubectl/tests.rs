@@ -313,6 +313,13 @@ fn no_verb_panics_or_hangs_on_malformed_responses() {
                     IoRequest::Read { .. }
                     | IoRequest::Sleep { .. }
                     | IoRequest::File(_)
+                    | IoRequest::Interact { .. }
+                    | IoRequest::WriteStdout(_)
+                    | IoRequest::ReadTree(_)
+                    | IoRequest::WriteFile { .. }
+                    | IoRequest::SaveConfig(_)
+                    | IoRequest::Listen { .. }
+                    | IoRequest::Accept
                     | IoRequest::Exit(_) => IoReply::TimedOut,
                 });
             }

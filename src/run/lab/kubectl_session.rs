@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use prova_kubectl::{Invocation, IoReply, IoRequest};
+use prova_kubectl::{Environment, Invocation, IoReply, IoRequest};
 use prova_protocol::message::{Request, Response};
 
 use crate::api::meta::EPOCH_UNIX_SECS;
@@ -39,8 +39,10 @@ pub struct KubectlSession {
     last_request: u64,
     stream: Option<u64>,
     stream_data: VecDeque<IoReply>,
-    stdout: String,
+    stdout: Vec<u8>,
     stderr: String,
+    /// Whether the caller answers [`KubectlSession::shell_request`].
+    has_shell: bool,
 }
 
 #[derive(Debug)]
@@ -52,6 +54,8 @@ enum SessionState {
     Reading(Option<SimTime>),
     Sleeping(SimTime),
     Blocked(KubectlProgress),
+    /// Waiting for [`KubectlSession::reply`].
+    AskingShell(IoRequest),
 }
 
 impl KubectlSession {
@@ -66,9 +70,42 @@ impl KubectlSession {
             last_request: 0,
             stream: None,
             stream_data: VecDeque::new(),
-            stdout: String::new(),
+            stdout: Vec::new(),
+            has_shell: false,
             stderr: String::new(),
         })
+    }
+
+    /// Runs the command in a shell, which must answer [`KubectlSession::shell_request`].
+    #[must_use]
+    pub fn in_shell(self, environment: Environment) -> KubectlSession {
+        let invocation = self.invocation.with_environment(environment);
+        KubectlSession { invocation, has_shell: true, ..self }
+    }
+
+    /// What a waiting command needs from its shell: input, files or a port.
+    pub fn shell_request(&self) -> Option<&IoRequest> {
+        if let SessionState::AskingShell(request) = &self.state { Some(request) } else { None }
+    }
+
+    /// Answers [`KubectlSession::shell_request`].
+    pub fn reply(&mut self, reply: IoReply) {
+        self.state = SessionState::Ready(reply);
+    }
+
+    /// Answers [`KubectlSession::shell_request`] for a caller without input, files and ports.
+    pub fn decline(&mut self) {
+        self.state = match self.shell_request() {
+            None => return,
+            Some(IoRequest::Interact { wants_input: true }) => {
+                SessionState::Ready(IoReply::InputEnd)
+            }
+            Some(IoRequest::Interact { wants_input: false }) => SessionState::Reading(None),
+            Some(_) => {
+                let message = "this command needs a shell around it; run it in `prova shell`";
+                SessionState::Ready(IoReply::Failed(message.to_owned()))
+            }
+        };
     }
 
     /// Runs the command until it blocks. Only writes advance the clock.
@@ -77,10 +114,13 @@ impl KubectlSession {
             if let SessionState::Blocked(progress) = &self.state {
                 return progress.clone();
             }
+            if !self.has_shell {
+                self.decline();
+            }
             let Some(answer) = self.poll_reply(timeline) else { return KubectlProgress::Waiting };
             let now = timeline.run().now();
             let step = self.invocation.resume(unix_nanos(now), answer);
-            self.stdout.push_str(&step.stdout);
+            self.stdout.extend(step.stdout.as_bytes());
             self.stderr.push_str(&step.stderr);
             self.state = match step.need {
                 IoRequest::Send(request) => self.send(request, now),
@@ -99,6 +139,16 @@ impl KubectlSession {
                 }
                 IoRequest::File(path) => SessionState::Blocked(KubectlProgress::NeedsFile(path)),
                 IoRequest::Edit(text) => SessionState::Blocked(KubectlProgress::NeedsEdit(text)),
+                IoRequest::WriteStdout(bytes) => {
+                    self.stdout.extend(bytes);
+                    SessionState::Ready(IoReply::Done)
+                }
+                request @ (IoRequest::Interact { .. }
+                | IoRequest::ReadTree(_)
+                | IoRequest::WriteFile { .. }
+                | IoRequest::SaveConfig(_)
+                | IoRequest::Listen { .. }
+                | IoRequest::Accept) => SessionState::AskingShell(request),
                 IoRequest::Exit(code) => SessionState::Blocked(KubectlProgress::Exited(code)),
             };
         }
@@ -115,6 +165,7 @@ impl KubectlSession {
             ) => files.and_then(parse_documents),
             SessionState::Blocked(KubectlProgress::Waiting | KubectlProgress::Exited(_))
             | SessionState::Ready(_)
+            | SessionState::AskingShell(_)
             | SessionState::Sent(_)
             | SessionState::Reading(_)
             | SessionState::Sleeping(_) => return,
@@ -124,6 +175,12 @@ impl KubectlSession {
 
     /// Takes the stdout and stderr written since the last call.
     pub fn take_output(&mut self) -> (String, String) {
+        let (stdout, stderr) = self.take_raw_output();
+        (String::from_utf8_lossy(&stdout).into_owned(), stderr)
+    }
+
+    /// Like [`KubectlSession::take_output`], for a pipe or a file.
+    pub fn take_raw_output(&mut self) -> (Vec<u8>, String) {
         (std::mem::take(&mut self.stdout), std::mem::take(&mut self.stderr))
     }
 
@@ -161,7 +218,8 @@ impl KubectlSession {
                 self.stream_data.pop_front().or(timeout)
             }
             SessionState::Sleeping(until) => has_passed(until).then_some(IoReply::Slept),
-            SessionState::Sent(_) | SessionState::Blocked(_) => None,
+            SessionState::AskingShell(IoRequest::Interact { .. }) => self.stream_data.pop_front(),
+            SessionState::Sent(_) | SessionState::Blocked(_) | SessionState::AskingShell(_) => None,
         }
     }
 }

@@ -112,7 +112,18 @@ impl KubectlStep {
                         self.documents.iter().map(|document| (file.clone(), document.clone()));
                     StepWaitState::Ready(IoReply::Documents(documents.collect()))
                 }
-                IoRequest::File(_) | IoRequest::Edit(_) => StepWaitState::Ready(IoReply::Failed(
+                IoRequest::Interact { wants_input: true } => {
+                    StepWaitState::Ready(IoReply::InputEnd)
+                }
+                IoRequest::Interact { wants_input: false } => StepWaitState::Data(None),
+                IoRequest::WriteStdout(_) => StepWaitState::Ready(IoReply::Done),
+                IoRequest::File(_)
+                | IoRequest::Edit(_)
+                | IoRequest::ReadTree(_)
+                | IoRequest::WriteFile { .. }
+                | IoRequest::SaveConfig(_)
+                | IoRequest::Listen { .. }
+                | IoRequest::Accept => StepWaitState::Ready(IoReply::Failed(
                     "a step has no input but its manifest".to_owned(),
                 )),
             };
