@@ -46,6 +46,21 @@ const POD_TEMPLATE: ColumnList = &[
     }),
 ];
 const ENDPOINTS: ColumnList = &[NAME, Column::new("Endpoints", format_endpoints), AGE];
+const API_SERVICE: ColumnList = &[
+    NAME,
+    Column::new("Service", |obj, _| match string_at(obj, "/spec/service/name") {
+        "" => "Local".to_owned(),
+        name => format!("{}/{name}", string_at(obj, "/spec/service/namespace")),
+    }),
+    Column::new("Available", |obj, _| {
+        let Some(condition) = find_condition(obj, "Available") else { return "Unknown".to_owned() };
+        match (str_field(condition, "status"), str_field(condition, "reason")) {
+            (status @ "True", _) | (status, "") => status.to_owned(),
+            (status, reason) => format!("{status} ({reason})"),
+        }
+    }),
+    AGE,
+];
 const INGRESS: ColumnList = &[
     NAME,
     Column::new("Class", |obj, _| {
@@ -223,6 +238,7 @@ fn columns_for_kind(kind: Kind) -> ColumnList {
     match kind {
         Kind::PodTemplate => POD_TEMPLATE,
         Kind::Endpoints => ENDPOINTS,
+        Kind::APIService => API_SERVICE,
         Kind::Ingress => INGRESS,
         Kind::IngressClass => INGRESS_CLASS,
         Kind::NetworkPolicy => NETWORK_POLICY,

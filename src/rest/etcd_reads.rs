@@ -42,7 +42,11 @@ impl<'a> EtcdReader<'a> {
         key: &ObjectKey,
         revision: Revision,
     ) -> Option<&'a KeyValue> {
-        self.versions.get_at(&etcd_keys::key(kind, key), revision).map(|kv| &**kv)
+        self.pair_at(&etcd_keys::key(kind, key), revision)
+    }
+
+    pub(crate) fn pair_at(self, key: &str, revision: Revision) -> Option<&'a KeyValue> {
+        self.versions.get_at(key, revision).map(|kv| &**kv)
     }
 
     /// Whether any object of this kind exists.

@@ -18,6 +18,7 @@
 //! | `read` `watch` | the verbs get, list and watch |
 //! | `render_response` `table_columns` | objects as JSON, as metadata and as Tables |
 //! | `aggregated_roles` | the rules of aggregated ClusterRoles |
+//! | `derived` | Endpoints, the metrics server's objects and the control plane's flags |
 //! | `convert` | conversion between stored objects and their served versions |
 //! | `status_responses` | `Status` responses |
 //! | `reviews` | access and token reviews |
@@ -30,6 +31,7 @@ mod api_server_reachability;
 mod auth;
 mod content_negotiation;
 mod convert;
+mod derived;
 mod discovery;
 mod etcd_reads;
 mod health;

@@ -3,10 +3,12 @@
 //! Source: kubernetes.io/docs/reference/using-api/api-concepts, "Semantics for get and list".
 
 use prova_engine::api::Object;
+use prova_engine::apiserver::etcd_keys;
 use prova_engine::wire::etcd::{KeyValue, Revision};
 use prova_protocol::message::{Request, Response};
 use serde_json::{Value, json};
 
+use crate::derived::Collection;
 use crate::etcd_reads::{self, EtcdReader};
 use crate::list_options::{self, ContinueToken, ListOptions};
 use crate::render_response::ResponseFormat;
@@ -29,7 +31,10 @@ pub(crate) fn get(
         }
         None | Some(_) => {}
     }
-    let object = storage.get(route.resource.kind, &route.key());
+    let kind = route.resource.kind;
+    let pair =
+        Collection::new(env, kind).get(&etcd_keys::key(kind, &route.key()), storage.revision);
+    let object = pair.as_deref().and_then(etcd_reads::decode_object);
     let object = object.ok_or_else(|| {
         status_responses::not_found(&route.resource.qualified_name(), &route.name)
     })?;
@@ -58,8 +63,10 @@ pub(crate) fn list(
     let prefix = etcd_reads::collection_prefix(route);
     let start = options.next_page.as_ref().map_or("", |page| &page.start);
     let range = etcd_reads::range_from(&prefix, start);
-    let mut selected = storage.range(&range, revision).filter(|pair| is_selected(pair, &selectors));
-    let page = selected.by_ref().take(options.limit).filter_map(etcd_reads::decode_object);
+    let pairs = Collection::new(env, route.resource.kind).range(&range, revision);
+    let mut selected = pairs.filter(|pair| is_selected(pair, &selectors));
+    let page =
+        selected.by_ref().take(options.limit).filter_map(|pair| etcd_reads::decode_object(&pair));
     let objects: Vec<Object> = page.collect();
     let mut metadata = json!({"resourceVersion": revision.to_string()});
     if let Some(next) = selected.next() {

@@ -198,6 +198,7 @@ impl ResponseFormat {
         let served = || {
             let mut json = convert::to_response_json(resource, object, env.time_offset);
             crate::aggregated_roles::fill_rules(env, object, &mut json);
+            crate::derived::control_plane_flags::fill_command(env, object, &mut json);
             json
         };
         match self.shape {

@@ -9,7 +9,7 @@ use crate::auth::{self, AuthenticatedUser};
 use crate::request_info::RequestInfo;
 use crate::resource_routing::{self, ResourceRoute};
 use crate::{
-    RequestOutcome, RestContext, content_negotiation, discovery, health, pods, read,
+    RequestOutcome, RestContext, content_negotiation, derived, discovery, health, pods, read,
     resource_metrics, reviews, status_responses, version, watch,
 };
 
@@ -35,6 +35,11 @@ fn dispatch(env: RestContext<'_>, request: &Request) -> Result<RequestOutcome, R
     let is_write =
         |route: &ResourceRoute| request.method != "GET" && !is_connect_subresource(route);
     match route {
+        Ok(route) if is_write(&route) && derived::is_only_derived(env, &route) => {
+            auth::authorize(env, &user, &target.access_attributes())?;
+            let request = derived::convert_write(&route, request)?;
+            write(env, resource_routing::resolve(env, &request)?, &request)
+        }
         // The simulated API server authorizes a write when it arrives there.
         Ok(route) if is_write(&route) => write(env, route, request),
         Ok(route) => {

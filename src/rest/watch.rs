@@ -10,6 +10,7 @@ use prova_protocol::message::{JSON, Request, Response};
 use serde_json::{Value, json};
 
 use crate::api_server_reachability::{self, ApiConnectivity};
+use crate::derived::Collection;
 use crate::etcd_reads::{self, EtcdReader};
 use crate::list_options::ListOptions;
 use crate::read::is_selected;
@@ -142,13 +143,13 @@ impl WatchStream {
 
     fn send_existing_objects(&mut self, env: RestContext<'_>, start: &str, bytes: &mut Vec<u8>) {
         let range = etcd_reads::range_from(&self.prefix, start);
-        for pair in EtcdReader::new(env).range(&range, self.revision) {
+        for pair in Collection::new(env, self.resource.kind).range(&range, self.revision) {
             if bytes.len() >= CHUNK_SIZE {
                 self.initial_from = pair.key.strip_prefix(&self.prefix).map(str::to_owned);
                 return;
             }
-            if is_selected(pair, &self.selectors) {
-                self.send(env, "ADDED", etcd_reads::decode_object(pair), bytes);
+            if is_selected(&pair, &self.selectors) {
+                self.send(env, "ADDED", etcd_reads::decode_object(&pair), bytes);
             }
         }
         if self.marks_initial_end {
@@ -158,6 +159,7 @@ impl WatchStream {
 
     fn send_changes(&mut self, env: RestContext<'_>, bytes: &mut Vec<u8>) {
         let storage = EtcdReader::new(env);
+        let collection = Collection::new(env, self.resource.kind);
         for change in storage.changes_after(self.revision) {
             if bytes.len() >= CHUNK_SIZE && change.mod_revision > self.revision {
                 return;
@@ -168,17 +170,14 @@ impl WatchStream {
                 self.is_closed = true;
                 return;
             }
-            if !change.key.starts_with(&self.prefix) {
-                continue;
-            }
-            let before =
-                storage.previous_version(change).filter(|pair| is_selected(pair, &self.selectors));
-            let (event, pair) = match (before, is_selected(change, &self.selectors)) {
-                (None, false) => continue,
-                (None, true) => ("ADDED", change),
-                (Some(_), true) => ("MODIFIED", change),
-                (Some(before), false) => ("DELETED", before),
-            };
+            let versions = collection.effect_of(change, &self.prefix);
+            let (event, pair) =
+                match versions.map(|pair| pair.filter(|pair| is_selected(pair, &self.selectors))) {
+                    [None, None] => continue,
+                    [None, Some(after)] => ("ADDED", after),
+                    [Some(_), Some(after)] => ("MODIFIED", after),
+                    [Some(before), None] => ("DELETED", before),
+                };
             self.send(env, event, pair.value.object_at(change.mod_revision), bytes);
         }
         self.revision = storage.revision;

@@ -3,6 +3,7 @@
 mod client_writes;
 mod container_changes;
 mod defaults;
+mod derived;
 #[path = "../dialogue/mod.rs"]
 mod dialogue;
 mod kubectl_records;

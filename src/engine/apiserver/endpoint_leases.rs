@@ -5,8 +5,8 @@
 //! short lease, reads all such keys and writes the addresses to the EndpointSlice.
 //!
 //! Simplified: a single server keeps no key, because no peer could see it expire. A new cluster's slice
-//! starts with all servers. A restarted server rejoins after ten seconds, not immediately. No `Endpoints`
-//! object is written.
+//! starts with all servers. A restarted server rejoins after ten seconds, not immediately. The REST layer
+//! derives the `Endpoints` object from the slice.
 //! Source: kubernetes/kubernetes:pkg/controlplane/reconcilers/{lease,endpointsadapter}.go.
 
 use crate::api::service::{

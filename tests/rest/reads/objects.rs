@@ -22,7 +22,11 @@ fn built_in_objects_match_their_schemas_and_tables() {
         let target = format!("/{root}/{version}/{}", kind.plural());
         let schema = Schema::built_in(version, kind.name()).expect("a schema");
         let (list, table) = (cluster.get(&target), cluster.get_as(&target, TABLE));
-        assert_eq!(items(&list["items"]).len(), cluster.run.sim().world().stored(kind).len());
+        // Each Service here has Endpoints, and the metrics server has two objects.
+        let source = if kind == Kind::Endpoints { Kind::Service } else { kind };
+        let derived = usize::from(matches!(kind, Kind::Deployment | Kind::APIService));
+        let count = cluster.run.sim().world().stored(source).len() + derived;
+        assert_eq!(items(&list["items"]).len(), count, "{target}");
         for (item, row) in items(&list["items"]).iter().zip(items(&table["rows"])) {
             assert_eq!(schema.prune(&mut item.clone()), [""; 0], "{target}");
             assert_eq!(schema.check_types(item), Ok(()), "{target}");

@@ -171,7 +171,10 @@ pub(super) fn kube_dns_service(address: &Str) -> Arc<Service> {
         "kubernetes.io/name": "CoreDNS",
     });
     let json = json!({
-        "metadata": {"namespace": "kube-system", "name": "kube-dns", "labels": labels},
+        "metadata": {
+            "namespace": "kube-system", "name": "kube-dns", "labels": labels,
+            "creationTimestamp": crate::api::Time::default(),
+        },
         "spec": {
             "clusterIP": address,
             "selector": {"k8s-app": "kube-dns"},

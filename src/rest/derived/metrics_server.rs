@@ -1,0 +1,89 @@
+//! Derives the metrics server's Deployment and APIService if the add-on is installed.
+//!
+//! Simplified: the process runs on a machine of its own, so the Deployment has no ReplicaSet and no pod. No
+//! fault reaches that machine, so both objects are always available.
+//! Source: kubernetes-sigs/metrics-server:manifests/base/{deployment,apiservice}.yaml.
+
+use prova_engine::api::{Kind, Object, ObjectKey, Time};
+use prova_engine::apiserver::etcd_keys;
+use prova_engine::wire::etcd::{Key, KeyValue};
+use serde_json::{Value, json};
+
+use super::control_plane_flags::setting_flags;
+use crate::RestContext;
+use crate::resource_metrics::{GROUP, VERSION};
+
+const NAME: &str = "metrics-server";
+const NAMESPACE: &str = "kube-system";
+
+fn object_key(kind: Kind) -> Option<ObjectKey> {
+    if kind == Kind::Deployment {
+        return Some(ObjectKey::new(NAMESPACE, NAME));
+    }
+    (kind == Kind::APIService).then(|| ObjectKey::new("", format!("{VERSION}.{GROUP}")))
+}
+
+/// The key of the metrics server's object of this kind.
+pub(super) fn key(kind: Kind) -> Option<Key> {
+    Some(etcd_keys::key(kind, &object_key(kind)?))
+}
+
+/// A cluster from a dump, or without system pods, has only the objects that were given to it.
+fn has_objects(env: RestContext<'_>) -> bool {
+    let cluster = &env.plan.cluster;
+    env.sim.world().metrics_server().is_some()
+        && cluster.snapshot.is_none()
+        && cluster.settings.get("kubeadm.system-pods").is_none_or(|value| value != "false")
+}
+
+pub(super) fn derive(env: RestContext<'_>, kind: Kind, key: &Key) -> Option<KeyValue> {
+    let name =
+        object_key(kind).filter(|name| etcd_keys::key(kind, name) == *key && has_objects(env))?;
+    let mut json = if kind == Kind::Deployment { deployment(env) } else { api_service() };
+    json["metadata"] = json!({
+        "namespace": name.namespace, "name": name.name, "labels": {"k8s-app": NAME},
+        "uid": super::stable_uid(key), "creationTimestamp": Time::default(),
+        "generation": i32::from(kind == Kind::Deployment),
+    });
+    let mut object = Object::from_json(kind, json).ok()?;
+    object.complete();
+    Some(super::key_value(key, object, 1))
+}
+
+fn available_condition((reason, message): (&str, &str)) -> Value {
+    json!({
+        "type": "Available", "status": "True",
+        "reason": reason, "message": message, "lastTransitionTime": Time::default(),
+    })
+}
+
+fn deployment(env: RestContext<'_>) -> Value {
+    let cause = ("MinimumReplicasAvailable", "Deployment has minimum availability.");
+    let container = json!({
+        "name": NAME, "image": "registry.k8s.io/metrics-server/metrics-server:v0.8.0",
+        "args": setting_flags(env, NAME), "ports": [{"name": "https", "containerPort": 10250}],
+    });
+    let labels = json!({"k8s-app": NAME});
+    json!({
+        "spec": {
+            "replicas": 1, "selector": {"matchLabels": labels},
+            "template": {"metadata": {"labels": labels}, "spec": {"containers": [container]}},
+        },
+        "status": {
+            "observedGeneration": 1, "replicas": 1, "updatedReplicas": 1, "readyReplicas": 1,
+            "availableReplicas": 1,
+            "conditions": [available_condition(cause)],
+        },
+    })
+}
+
+fn api_service() -> Value {
+    let cause = ("Passed", "all checks passed");
+    json!({
+        "spec": {
+            "group": GROUP, "version": VERSION, "groupPriorityMinimum": 100, "versionPriority": 100,
+            "insecureSkipTLSVerify": true, "service": {"namespace": NAMESPACE, "name": NAME, "port": 443},
+        },
+        "status": {"conditions": [available_condition(cause)]},
+    })
+}
