@@ -1,9 +1,13 @@
 //! CertificateSigningRequest: requesting, approving and signing a client certificate.
 //!
-//! Simplified: requests and certificates are readable text, not base64-encoded PEM. There are no keys or
-//! signatures.
+//! Simplified: the requests and certificates of simulated kubelets are readable text, not base64-encoded PEM.
 //!
 //! Source: kubernetes/api:certificates/v1/types.go.
+
+#[doc(hidden)]
+pub mod signers;
+#[doc(hidden)]
+pub mod x509;
 
 use std::sync::Arc;
 

@@ -11,14 +11,15 @@ use std::time::Duration;
 use hyper::server::conn::http1;
 use hyper::service::service_fn;
 use hyper_util::rt::{TokioIo, TokioTimer};
+use prova_protocol::message::Credential;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore};
 use tokio::time::{Sleep, sleep, timeout};
-use tokio_rustls::TlsAcceptor;
 
 use crate::request_handler::{ServerState, serve};
 use crate::server_limits;
+use crate::tls_certificates::ServerTls;
 
 /// A signal with which another task can close a connection.
 #[derive(Debug, Default)]
@@ -35,7 +36,7 @@ impl CloseSignal {
 /// State shared by the connections of one port.
 #[derive(Clone)]
 pub(crate) struct Acceptor {
-    tls: Option<TlsAcceptor>,
+    tls: Option<ServerTls>,
     shared: Arc<ServerState>,
     connections: Arc<Semaphore>,
 }
@@ -48,7 +49,7 @@ impl fmt::Debug for Acceptor {
 
 impl Acceptor {
     pub(crate) fn new(
-        tls: Option<TlsAcceptor>,
+        tls: Option<ServerTls>,
         shared: Arc<ServerState>,
         connections: usize,
     ) -> Self {
@@ -67,12 +68,16 @@ impl Acceptor {
             let (tls, shared) = (self.tls.clone(), self.shared.clone());
             tokio::spawn(async move {
                 let Some(tls) = tls else {
-                    return serve_connection(Box::new(socket), shared).await;
+                    return serve_connection(Box::new(socket), shared, Some(Credential::Anonymous))
+                        .await;
                 };
                 if let Ok(Ok(stream)) =
-                    timeout(server_limits::HANDSHAKE_TIMEOUT, tls.accept(socket)).await
+                    timeout(server_limits::HANDSHAKE_TIMEOUT, tls.acceptor.accept(socket)).await
                 {
-                    serve_connection(Box::new(stream), shared).await;
+                    let certificate = stream.get_ref().1.peer_certificates().and_then(<[_]>::first);
+                    let peer = certificate
+                        .map_or(Some(Credential::Anonymous), |der| tls.clients.authenticate(der));
+                    serve_connection(Box::new(stream), shared, peer).await;
                 }
             });
         }
@@ -84,11 +89,17 @@ trait Transport: AsyncRead + AsyncWrite + Unpin + Send {}
 
 impl<T: AsyncRead + AsyncWrite + Unpin + Send> Transport for T {}
 
-async fn serve_connection(transport: Box<dyn Transport>, shared: Arc<ServerState>) {
+/// `peer` is the credential of the client's certificate, or `None` if the certificate is not trusted.
+async fn serve_connection(
+    transport: Box<dyn Transport>,
+    shared: Arc<ServerState>,
+    peer: Option<Credential>,
+) {
     let hangup = Arc::new(CloseSignal::default());
     let handle = hangup.clone();
-    let service =
-        service_fn(move |request| Box::pin(serve(request, shared.clone(), handle.clone())));
+    let service = service_fn(move |request| {
+        Box::pin(serve(request, shared.clone(), handle.clone(), peer.clone()))
+    });
     let mut connection = http1::Builder::new()
         .timer(TokioTimer::new())
         .header_read_timeout(server_limits::IDLE_TIMEOUT)

@@ -199,7 +199,7 @@ fn token_subject(signed: &str) -> Option<String> {
 }
 
 /// The path of a target, percent-decoded as the router will see it.
-fn decoded_path(target: &str) -> String {
+pub(crate) fn decoded_path(target: &str) -> String {
     let mut pieces = target.split('?').next().unwrap_or_default().split('%');
     let mut bytes = pieces.next().unwrap_or_default().as_bytes().to_vec();
     for piece in pieces {

@@ -5,6 +5,7 @@ use std::net::SocketAddr;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use prova_api::certificate_signing_request::x509::encode_pem;
 use serde_json::Value;
 
 /// The name of the cluster and of the extension that marks a kubeconfig as ours. Unlike a comment,
@@ -36,10 +37,7 @@ impl Kubeconfig {
         authority: &[u8],
         users: Vec<(String, String)>,
     ) -> Self {
-        let lines: Vec<String> = authority.chunks(48).map(|line| STANDARD.encode(line)).collect();
-        let lines = lines.join("\n");
-        let authority =
-            format!("-----BEGIN CERTIFICATE-----\n{lines}\n-----END CERTIFICATE-----\n");
+        let authority = encode_pem("CERTIFICATE", authority);
         let [server, clock] = [address, control].map(|addr| format!("https://{addr}"));
         Kubeconfig { server, clock, authority, users }
     }

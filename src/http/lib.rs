@@ -12,6 +12,7 @@
 //! | `response_body` | response bodies and the backlog of a stream |
 //! | `exec_websocket` | the WebSocket protocol of `pods/exec` |
 //! | `tls_certificates` `bearer_tokens` | the certificate authority; bearer tokens and signatures |
+//! | `certificate_signer` `client_certificates` | signing users' certificates; authenticating with them |
 //! | `kubeconfig` `loopback_client` | the file that clients read; a blocking client |
 //! | `server_limits` | all server limits |
 //!
@@ -20,6 +21,8 @@
 
 mod accept_connections;
 mod bearer_tokens;
+mod certificate_signer;
+mod client_certificates;
 mod exec_websocket;
 mod kubeconfig;
 mod listening_port;

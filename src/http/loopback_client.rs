@@ -7,7 +7,8 @@ use std::time::Duration;
 
 use prova_protocol::message::{Request, Response};
 use rustls::pki_types::pem::PemObject as _;
-use rustls::pki_types::{CertificateDer, ServerName};
+use rustls::pki_types::{CertificateDer, PrivatePkcs8KeyDer, ServerName};
+use rustls::sign::{CertifiedKey, SingleCertAndKey};
 use rustls::{ClientConfig, ClientConnection, RootCertStore, StreamOwned};
 
 use crate::kubeconfig::Kubeconfig;
@@ -63,6 +64,18 @@ impl LoopbackClient {
             token,
             timeout: Some(server_limits::IDLE_TIMEOUT),
         })
+    }
+
+    /// Presents a client certificate from now on. Both arguments are DER, the key in PKCS #8.
+    ///
+    /// Errors: `InvalidData` when the key cannot be read.
+    pub fn set_certificate(&mut self, certificate: &[u8], key: &[u8]) -> io::Result<()> {
+        let tls = Arc::make_mut(&mut self.tls);
+        let key = PrivatePkcs8KeyDer::from(key.to_vec()).into();
+        let key = tls.crypto_provider().key_provider.load_private_key(key).map_err(invalid_data)?;
+        let certified = CertifiedKey::new(vec![certificate.to_vec().into()], key);
+        tls.client_auth_cert_resolver = Arc::new(SingleCertAndKey::from(certified));
+        Ok(())
     }
 
     /// Sends a request and reads its whole response. The request's `caller` is not sent.

@@ -18,6 +18,8 @@ use tokio::time::timeout;
 
 use crate::accept_connections::CloseSignal;
 use crate::bearer_tokens::BearerTokenAuthority;
+use crate::certificate_signer::{check_request_signature, is_about_signing_requests};
+use crate::client_certificates::first_credential;
 use crate::response_body::{BodyChunk, ResponseBody};
 use crate::server::CONTROL_PREFIX;
 use crate::{exec_websocket, server_limits};
@@ -74,6 +76,8 @@ pub(crate) enum OwnerMessage {
 pub(crate) struct ClientReplyChannel {
     pub(crate) answer: oneshot::Sender<OwnerResponse>,
     pub(crate) hangup: Arc<CloseSignal>,
+    /// Whether the response may have certificates to sign.
+    pub(crate) has_certificates: bool,
     /// The request's quota permits. The thread that owns the server releases them, so its queue stays bounded
     /// even if clients disconnect immediately.
     _permits: [OwnedSemaphorePermit; 2],
@@ -109,9 +113,10 @@ pub(crate) async fn serve(
     request: http::Request<Incoming>,
     shared: Arc<ServerState>,
     hangup: Arc<CloseSignal>,
+    peer: Option<Credential>,
 ) -> Result<http::Response<ResponseBody>, Infallible> {
     let (head, mut body) = request.into_parts();
-    let answered = handle_request(head, &mut body, &shared, hangup).await;
+    let answered = handle_request(head, &mut body, &shared, hangup, peer).await;
     if answered.is_err() {
         let _ = timeout(server_limits::HANDSHAKE_TIMEOUT, discard_body(&mut body)).await;
     }
@@ -123,8 +128,9 @@ async fn handle_request(
     body: &mut Incoming,
     shared: &ServerState,
     hangup: Arc<CloseSignal>,
+    peer: Option<Credential>,
 ) -> Result<http::Response<ResponseBody>, Response> {
-    let mut request = parse_request_head(&head, &shared.tokens)?;
+    let mut request = parse_request_head(&head, &shared.tokens, peer)?;
     let credential = &request.caller.credential;
     let pool = if *credential == Credential::Anonymous {
         &shared.anonymous
@@ -142,11 +148,19 @@ async fn handle_request(
     let byte_permits =
         read.map_err(|_| Response::failure(408, "Timeout", "the body took too long"))??;
     let outbound = shared.tokens.rewrite_request(&mut request)?;
+    let has_certificates = is_about_signing_requests(&request);
+    if has_certificates && request.caller.credential != Credential::Anonymous {
+        check_request_signature(&request)?;
+    }
 
     let id = shared.next_id.fetch_add(1, Ordering::Relaxed);
     let (answer, answered) = oneshot::channel();
-    let reply =
-        ClientReplyChannel { answer, hangup: hangup.clone(), _permits: [slot, byte_permits] };
+    let reply = ClientReplyChannel {
+        answer,
+        hangup: hangup.clone(),
+        has_certificates,
+        _permits: [slot, byte_permits],
+    };
     let _ = shared.owner.send(OwnerMessage::Request(id, Box::new(request), reply));
     let mut departure = DisconnectGuard(Some((id, shared.owner.clone())));
     match answered.await {
@@ -183,14 +197,15 @@ pub(crate) fn header_values(headers: &HeaderMap, name: &str) -> Vec<String> {
 
 /// The request without its body.
 ///
-/// Errors: 401 for an unknown token.
+/// Errors: 401 for an unknown token or certificate.
 fn parse_request_head(
     head: &http::request::Parts,
     tokens: &BearerTokenAuthority,
+    peer: Option<Credential>,
 ) -> Result<Request, Response> {
     let first =
         |name: &str| header_values(&head.headers, name).into_iter().next().unwrap_or_default();
-    let credential = tokens.authenticate(&first("authorization"));
+    let credential = first_credential(peer, tokens.authenticate(&first("authorization")));
     let caller = Caller {
         credential: credential
             .ok_or_else(|| Response::failure(401, "Unauthorized", "Unauthorized"))?,

@@ -11,10 +11,10 @@ use std::time::Duration;
 
 use prova_protocol::message::{Request, Response};
 use tokio::sync::{Notify, oneshot};
-use tokio_rustls::TlsAcceptor;
 
 use crate::accept_connections::{Acceptor, CloseSignal};
 use crate::bearer_tokens::BearerTokenAuthority;
+use crate::certificate_signer::CertificateSigner;
 use crate::kubeconfig::Kubeconfig;
 use crate::listening_port::ListeningPort;
 use crate::request_handler::{
@@ -22,6 +22,7 @@ use crate::request_handler::{
 };
 use crate::response_body::StreamSender;
 use crate::server_limits;
+use crate::tls_certificates::ServerTls;
 
 /// The administrator's requests under this path do not count toward the bound on requests, so that
 /// the clock can be driven while the simulated control plane hangs.
@@ -45,11 +46,19 @@ pub struct HttpServer {
     control: Option<ListeningPort>,
     messages: Receiver<OwnerMessage>,
     pending: BTreeMap<u64, ClientReplyChannel>,
-    streams: BTreeMap<u64, (StreamSender, Arc<CloseSignal>)>,
+    streams: BTreeMap<u64, OpenStream>,
+    signer: Option<CertificateSigner>,
     all_backlogs: Arc<AtomicUsize>,
     dropped: VecDeque<u64>,
     stop: Arc<Notify>,
     thread: Option<JoinHandle<()>>,
+}
+
+#[derive(Debug)]
+struct OpenStream {
+    feed: StreamSender,
+    hangup: Arc<CloseSignal>,
+    has_certificates: bool,
 }
 
 impl HttpServer {
@@ -58,11 +67,12 @@ impl HttpServer {
     ///
     /// Errors: the port cannot be bound, random number generation fails, or a thread cannot be spawned.
     pub fn start_https(port: u16, users: &[String]) -> io::Result<(HttpServer, Kubeconfig)> {
-        let (config, authority) = crate::tls_certificates::generate_tls_config()?;
+        let (tls, signer) = crate::tls_certificates::generate_tls_config()?;
         let (tokens, issued) = BearerTokenAuthority::generate(users)?;
-        let server = HttpServer::start(port, Some(&Arc::new(config).into()), tokens)?;
+        let mut server = HttpServer::start(port, Some(&tls), tokens)?;
         let control = server.control.as_ref().unwrap_or(&server.port).address;
-        let kubeconfig = Kubeconfig::new(server.address(), control, &authority, issued);
+        let kubeconfig = Kubeconfig::new(server.address(), control, &signer.root, issued);
+        server.signer = Some(signer);
         Ok((server, kubeconfig))
     }
 
@@ -75,7 +85,7 @@ impl HttpServer {
 
     fn start(
         port: u16,
-        tls: Option<&TlsAcceptor>,
+        tls: Option<&ServerTls>,
         tokens: BearerTokenAuthority,
     ) -> io::Result<HttpServer> {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
@@ -103,6 +113,7 @@ impl HttpServer {
             messages,
             pending: BTreeMap::new(),
             streams: BTreeMap::new(),
+            signer: None,
             all_backlogs: Arc::default(),
             dropped: VecDeque::new(),
             stop,
@@ -112,6 +123,13 @@ impl HttpServer {
 
     pub fn address(&self) -> SocketAddr {
         self.port.address
+    }
+
+    /// Sets how many seconds the clients' clock is ahead of the virtual one, for the dates in certificates.
+    pub fn set_time_offset(&mut self, seconds: i64) {
+        if let Some(signer) = &mut self.signer {
+            signer.time_offset = seconds;
+        }
     }
 
     /// Opens or closes the port before returning. The control port and open connections are unaffected. If
@@ -144,8 +162,11 @@ impl HttpServer {
         }
     }
 
-    pub fn respond(&mut self, id: u64, response: Response) {
+    pub fn respond(&mut self, id: u64, mut response: Response) {
         if let Some(reply) = self.pending.remove(&id) {
+            if let Some(signer) = self.signer.as_mut().filter(|_| reply.has_certificates) {
+                signer.sign_body(&mut response.body);
+            }
             send_owner_response(reply.answer, OwnerResponse::Full(response));
         }
     }
@@ -162,14 +183,22 @@ impl HttpServer {
             );
         }
         let (feed, chunks) = StreamSender::new(self.all_backlogs.clone());
-        self.streams.insert(id, (feed, reply.hangup));
+        self.streams.insert(
+            id,
+            OpenStream { feed, hangup: reply.hangup, has_certificates: reply.has_certificates },
+        );
         send_owner_response(reply.answer, OwnerResponse::Stream(head, chunks));
     }
 
     /// Sends a chunk of a streaming response. A client that lags too far behind is dropped, and
     /// [`ServerEvent::Closed`] is emitted.
-    pub fn send_chunk(&mut self, id: u64, bytes: Vec<u8>) {
-        let Some((feed, hangup)) = self.streams.get_mut(&id) else { return };
+    pub fn send_chunk(&mut self, id: u64, mut bytes: Vec<u8>) {
+        let Some(OpenStream { feed, hangup, has_certificates }) = self.streams.get_mut(&id) else {
+            return;
+        };
+        if let Some(signer) = self.signer.as_mut().filter(|_| *has_certificates) {
+            signer.sign_body(&mut bytes);
+        }
         if !bytes.is_empty() && !feed.try_send_chunk(bytes) {
             hangup.close();
             self.streams.remove(&id);
@@ -186,7 +215,7 @@ impl HttpServer {
     pub fn abort_connection(&mut self, id: u64) {
         if let Some(reply) = self.pending.remove(&id) {
             send_owner_response(reply.answer, OwnerResponse::Refused);
-        } else if let Some((_, hangup)) = self.streams.remove(&id) {
+        } else if let Some(OpenStream { hangup, .. }) = self.streams.remove(&id) {
             hangup.close();
         }
     }

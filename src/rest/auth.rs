@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use prova_engine::api::certificate_signing_request::signers;
 use prova_engine::api::{Kind, ObjectKey, Str};
 use prova_engine::apiserver::ApiServer;
 use prova_engine::kernel::{ActorState, SimTime};
@@ -63,10 +64,13 @@ pub(crate) fn credentials(
             context_credentials(env.plan, user).ok_or_else(unauthorized)?
         }
         Credential::Token(text) => {
-            let claims =
-                service_account_jwt::decode(text).or_else(|| secret_token_claims(env, text));
-            let claims = claims.ok_or_else(unauthorized)?;
-            (claims.subject.clone(), login_with(credentials::Credential::Signed(claims)))
+            let verified = certificate_credentials(text).or_else(|| {
+                let claims =
+                    service_account_jwt::decode(text).or_else(|| secret_token_claims(env, text))?;
+                Some((claims.subject.clone(), credentials::Credential::Signed(claims)))
+            });
+            let (subject, credential) = verified.ok_or_else(unauthorized)?;
+            (subject, login_with(credential))
         }
         Credential::Anonymous => (ANONYMOUS.into(), login_with(credentials::Credential::Nothing)),
     };
@@ -82,6 +86,19 @@ pub(crate) fn credentials(
         return Err(Response::failure(500, "InternalError", message));
     }
     Ok((subject, login.map(Arc::new)))
+}
+
+/// The subject and credential of a client certificate that the HTTP server has verified.
+fn certificate_credentials(text: &str) -> Option<(Str, credentials::Credential)> {
+    let (subject, not_after) = signers::decode_credential(text)?;
+    let name = format!("/CN={}", subject.common_name).into();
+    let certificate = credentials::Certificate {
+        user: subject.common_name.into(),
+        groups: subject.organizations.iter().map(Str::from).collect(),
+        issuer: credentials::CLUSTER_CA,
+        not_after,
+    };
+    Some((name, credentials::Credential::Certificate(certificate)))
 }
 
 /// The claims of a token from a Secret. It never expires, but deleting the Secret revokes it.

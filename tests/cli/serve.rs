@@ -16,6 +16,7 @@ use crate::{
     MANIFEST, PASSING, folder, process_exit_code, prova, scenario, stderr_text, stdout_text,
 };
 
+mod client_certificates;
 mod generated_secrets;
 mod raw_requests;
 mod sessions;

@@ -239,6 +239,7 @@ impl TimelineServer {
         if offset.abs_diff(self.time_offset) > MAX_DRIFT_SECS {
             self.time_offset = offset;
             self.clients.set_time_offset(offset);
+            self.server.set_time_offset(offset);
         }
     }
 }

@@ -1,9 +1,8 @@
-//! The CSR approver and signer for kubelet client certificates: two independent controllers.
+//! The approver of kubelet client certificates and the signer of approved CSRs: two independent controllers.
 //! Without them a kubelet's request stays pending and its certificate expires.
 //!
 //! Simplified: there is no `SubjectAccessReview`, since kubeadm binds the group `system:nodes` to the role
-//! `system:certificates.k8s.io:certificatesigningrequests:selfnodeclient`. Requests for other signers are
-//! never signed, and old requests are not cleaned up.
+//! `system:certificates.k8s.io:certificatesigningrequests:selfnodeclient`. Old requests are not cleaned up.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/certificates/{approver/sarapprove,signer/signer}.go.
 
@@ -11,6 +10,7 @@ use std::sync::Arc;
 
 use serde_json::{Value, json};
 
+use crate::api::certificate_signing_request::signers::{self, CertificatePlaceholder};
 use crate::api::certificate_signing_request::{
     BACKDATE, certificate_expiry, has_condition, is_self_node_client_csr, issue_certificate,
 };
@@ -124,18 +124,37 @@ impl Controller for CertificateSigner {
     }
 
     fn reconcile(&mut self, view: &ControllerView<'_>, key: &ObjectKey) -> ReconcilePlan<()> {
-        let Some(request) = unsigned_kubelet_csr(view, key) else { return ReconcilePlan::done() };
-        if !has_condition(&request, "Approved") || has_condition(&request, "Failed") {
+        let Some(Object::Stored(request)) =
+            view.caches.object(Kind::CertificateSigningRequest, key)
+        else {
+            return ReconcilePlan::done();
+        };
+        let is_issued = request.at("/status/certificate").is_some_and(|text| text != "");
+        let has = |condition| has_condition(&request, condition);
+        if is_issued || !has("Approved") || has("Denied") || has("Failed") {
             return ReconcilePlan::done();
         }
-        let validity = view.config.cluster_signing_duration;
+        let spec = request.at("/spec").unwrap_or(&Value::Null);
+        let longest = view.config.cluster_signing_duration;
+        let requested =
+            spec["expirationSeconds"].as_u64().filter(|seconds| *seconds <= longest.as_secs());
+        let validity = requested.map_or(longest, Span::secs);
         let validity =
             if validity < SHORT_VALIDITY { validity } else { validity.saturating_sub(BACKDATE) };
-        plan_status_field_update(
-            &request,
-            "certificate",
-            issue_certificate(&request, Time(view.now.0 + validity)).into(),
-        )
+        let not_after = Time(view.now.0 + validity);
+        let certificate = match signers::check_request(spec) {
+            Some(Ok(())) => CertificatePlaceholder { issued: view.now, not_after }.encode(),
+            Some(Err(message)) => {
+                let failed = json!({"type": "Failed", "status": "True", "reason": "SignerValidationFailure",
+                    "message": message, "lastUpdateTime": view.now, "lastTransitionTime": view.now});
+                let conditions = request.at("/status/conditions").and_then(Value::as_array);
+                let conditions = conditions.into_iter().flatten().cloned().chain([failed]);
+                return plan_status_field_update(&request, "conditions", conditions.collect());
+            }
+            None if is_self_node_client_csr(&request) => issue_certificate(&request, not_after),
+            None => return ReconcilePlan::done(),
+        };
+        plan_status_field_update(&request, "certificate", certificate.into())
     }
 }
 

@@ -74,6 +74,7 @@ pub(super) fn to_recorded_object(
     current: Option<&Object>,
 ) -> Result<Object, Status> {
     object_checks::check_size(route, &json)?;
+    super::certificate_requests::prepare(route, &mut json, current)?;
     let offset = route.query.get(TIME_OFFSET).and_then(|text| text.parse::<i32>().ok());
     let known = KnownTimes::new(&route.resource, current);
     let record = known.build_record(&route.resource, &mut json, offset.map_or(0, i64::from));

@@ -9,7 +9,7 @@
 //! | `request_body` | request bodies: media types, YAML, field validation |
 //! | `request_checks` `duplicate_fields` | checks of a request before it is journaled |
 //! | `client_times` | the timestamps in a request |
-//! | `object_checks` `status_updates` | the rules that only external clients can break |
+//! | `object_checks` `status_updates` `certificate_requests` | the rules that only external clients can break |
 //! | `json_patches` | JSON patches |
 //! | `pod_warnings` | warnings about pods and pod templates |
 //! | `enum_errors` | errors for unsupported enum values |
@@ -18,6 +18,7 @@
 //! | `in_flight` | writes that are awaiting a response |
 //! | `response` | HTTP responses to completed writes |
 
+mod certificate_requests;
 mod client_times;
 mod create;
 mod delete;

@@ -11,6 +11,7 @@
 
 mod admission_webhooks;
 mod apply_mutations;
+mod certificates;
 mod default_storage_class;
 mod default_toleration_seconds;
 mod limit_ranger;
@@ -192,6 +193,9 @@ const PLUGINS: &[NamedPlugin] = &[
     ),
     ("PersistentVolumeClaimResize", &persistent_volume_claim_resize::PersistentVolumeClaimResize),
     ("RuntimeClass", &runtime_class::RuntimeClass),
+    ("CertificateApproval", &certificates::SignerPermission("approve")),
+    ("CertificateSigning", &certificates::SignerPermission("sign")),
+    ("CertificateSubjectRestriction", &certificates::SubjectRestriction),
     ("PodResizeValidator", &pod_resize_validator::PodResizeValidator),
     ("MutatingAdmissionPolicy", &mutating_admission_policy::MutatingAdmissionPolicy),
     ("MutatingAdmissionWebhook", &admission_webhooks::MutatingAdmissionWebhook),

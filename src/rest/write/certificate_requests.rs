@@ -1,0 +1,137 @@
+//! What a client may write in a CertificateSigningRequest and its subresources `approval` and `status`.
+//!
+//! Source: kubernetes/kubernetes:pkg/registry/certificates/certificates/strategy.go,
+//! pkg/apis/certificates/validation/validation.go.
+
+use prova_engine::api::certificate_signing_request::signers::{
+    CertificatePlaceholder, virtual_expiry,
+};
+use prova_engine::api::certificate_signing_request::x509::decode_pem_field;
+use prova_engine::api::validation::FieldError;
+use prova_engine::api::{Kind, Object};
+use prova_engine::wire::api::Status;
+use serde_json::{Value, json};
+
+use crate::resource_routing::ResourceRoute;
+use crate::status_responses::reject_field_errors;
+
+const LEGACY_SIGNER: &str = "kubernetes.io/legacy-unknown";
+const CONDITIONS: &str = "status.conditions";
+const CERTIFICATE: &str = "status.certificate";
+
+/// Resets the fields that this write cannot change, and validates the others. Ignores other kinds.
+pub(super) fn prepare(
+    route: &ResourceRoute,
+    json: &mut Value,
+    current: Option<&Object>,
+) -> Result<(), Status> {
+    if route.resource.kind != Kind::CertificateSigningRequest || !json.is_object() {
+        return Ok(());
+    }
+    let mut errors = Vec::new();
+    if let Some(old) = current.map(Object::to_json) {
+        json["spec"] = old["spec"].clone();
+        if !route.subresource.is_empty() {
+            let (new, old) = (&json["status"], &old["status"]);
+            let is_approval = route.subresource == "approval";
+            let conditions = updated_conditions(new, old, is_approval, &mut errors);
+            let written = if is_approval { old } else { new };
+            let certificate =
+                updated_certificate(&written["certificate"], &old["certificate"], &mut errors);
+            json["status"] = json!({"conditions": conditions, "certificate": certificate});
+        }
+    } else {
+        json["status"] = json!({});
+        if json["spec"]["signerName"] == LEGACY_SIGNER {
+            let detail = "the legacy signerName is not allowed via this API version";
+            errors.push(FieldError::invalid_text("spec.signerName", LEGACY_SIGNER, detail));
+        }
+    }
+    reject_field_errors(
+        route.resource.kind,
+        json["metadata"]["name"].as_str().unwrap_or_default(),
+        &errors,
+    )
+}
+
+fn updated_conditions(
+    new: &Value,
+    old: &Value,
+    is_approval: bool,
+    errors: &mut Vec<FieldError>,
+) -> Vec<Value> {
+    let [mut new, old] =
+        [new, old].map(|status| status["conditions"].as_array().cloned().unwrap_or_default());
+    check_conditions(&new, errors);
+    for name in ["Approved", "Denied", "Failed"] {
+        let before = old.iter().find(|condition| condition["type"] == name);
+        let is_writable = is_approval || name == "Failed";
+        let mut forbid = |verb: &str| {
+            errors.push(FieldError::forbidden(
+                CONDITIONS,
+                &format!("updates may not {verb} a condition of type {name:?}"),
+            ));
+        };
+        match (before, new.iter_mut().find(|condition| condition["type"] == name)) {
+            (Some(_), None) => forbid("remove"),
+            (None, Some(_)) if !is_writable => forbid("add"),
+            (Some(before), Some(after)) if !is_writable => after.clone_from(before),
+            (_, Some(_)) | (None, None) => {}
+        }
+    }
+    // Simplified: upstream fills both times from its clock.
+    for condition in new.iter_mut().filter(|condition| condition.is_object()) {
+        if condition["lastTransitionTime"].is_null() {
+            condition["lastTransitionTime"] = condition["lastUpdateTime"].clone();
+        }
+    }
+    new
+}
+
+fn check_conditions(conditions: &[Value], errors: &mut Vec<FieldError>) {
+    let mut seen = std::collections::BTreeSet::new();
+    for (index, condition) in conditions.iter().enumerate() {
+        let path = |field: &str| format!("{CONDITIONS}[{index}].{field}");
+        let [name, status] =
+            ["type", "status"].map(|field| condition[field].as_str().unwrap_or_default());
+        if name.is_empty() {
+            errors.push(FieldError::required(path("type"), ""));
+        }
+        let is_decision = matches!(name, "Approved" | "Denied");
+        let allowed: &[&str] =
+            if is_decision || name == "Failed" { &["True"] } else { &["False", "True", "Unknown"] };
+        if status.is_empty() {
+            errors.push(FieldError::required(path("status"), ""));
+        } else if !allowed.contains(&status) {
+            errors.push(FieldError::not_supported(path("status"), status, allowed));
+        }
+        if !seen.insert(name) {
+            errors.push(FieldError::duplicate(path("type"), name));
+        } else if is_decision && seen.contains("Approved") && seen.contains("Denied") {
+            let detail = "Approved and Denied conditions are mutually exclusive";
+            errors.push(FieldError::invalid_text(CONDITIONS, name, detail));
+        }
+    }
+}
+
+fn updated_certificate(new: &Value, old: &Value, errors: &mut Vec<FieldError>) -> Value {
+    let [new_text, old_text] = [new, old].map(|field| field.as_str().unwrap_or_default());
+    let certificate = decode_pem_field(new, "CERTIFICATE");
+    // A client writes back the certificate that it was served in place of the placeholder.
+    let expiry = certificate.as_deref().and_then(virtual_expiry);
+    let is_served = CertificatePlaceholder::decode(old)
+        .is_some_and(|stored| expiry == Some(stored.not_after.0));
+    if is_served || new_text == old_text {
+        return old.clone();
+    }
+    if !old_text.is_empty() {
+        errors.push(FieldError::forbidden(
+            CERTIFICATE,
+            "updates may not modify existing certificate content",
+        ));
+    } else if certificate.is_none() || CertificatePlaceholder::decode(new).is_some() {
+        let detail = "must contain at least one CERTIFICATE PEM block";
+        errors.push(FieldError::invalid_text(CERTIFICATE, "<certificate data>", detail));
+    }
+    new.clone()
+}
