@@ -13,6 +13,7 @@ use std::path::{Path, PathBuf};
 const LAYERS: &[(&str, u32)] = &[
     ("kernel", 0),
     ("raft", 0),
+    ("shell", 0),
     ("texts", 0),
     ("api", 1),
     ("programs", 1),

@@ -16,7 +16,7 @@
 //! | `container_index` `probe_outcome` | a container's index in its pod; probe outcomes |
 //!
 //! Layer: 1
-//! Imports: kernel, api
+//! Imports: kernel, api, shell
 
 #[doc(hidden)]
 pub mod aliases;

@@ -1,0 +1,184 @@
+//! The options of `sh` and `set`, and the reading of scripts and typed lines.
+
+use std::sync::Arc;
+
+use super::{Frame, Scope, Shell, error};
+use crate::command::{Context, Input, Outcome, Step, Stop};
+use crate::limits::MAX_VARIABLE_BYTES;
+use crate::process_table::Body;
+use crate::syntax::{Node, SyntaxError, parse_line};
+
+/// `pipefail` has no letter of its own.
+pub(super) const PIPEFAIL: char = '|';
+const LONG_OPTIONS: [(&str, char); 9] = [
+    ("allexport", 'a'),
+    ("errexit", 'e'),
+    ("errtrace", 'E'),
+    ("noclobber", 'C'),
+    ("noexec", 'n'),
+    ("noglob", 'f'),
+    ("nounset", 'u'),
+    ("pipefail", PIPEFAIL),
+    ("xtrace", 'x'),
+];
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct LineReader {
+    /// The lines of an incomplete command.
+    pub(super) text: String,
+    /// The end of an open here-document, before which parsing again is pointless.
+    delimiter: Option<String>,
+    has_prompted: bool,
+}
+
+/// Starts `sh` or `bash`.
+pub(crate) fn start(cx: &mut Context, arguments: &[String]) -> Outcome {
+    let (name, pid) = (cx.current().argv[0].as_str().into(), cx.current().pid);
+    let scope =
+        Scope { name, pid, started_at: cx.now(), is_bash: cx.name() == "bash", ..Scope::default() };
+    let mut shell = Shell { scope, random: cx.random_seed(), ..Shell::default() };
+    shell.initialize_variables(cx)?;
+    let mut operands = shell.set_options(cx, arguments, "cils")?.unwrap_or_default().iter();
+    if shell.has_option('c') {
+        let script = operands.next().ok_or_else(|| error("-c requires an argument"))?;
+        shell.push(Frame::Script(script.as_str().into(), 0));
+        operands.next().into_iter().for_each(|name| shell.scope.name = name.as_str().into());
+    } else if !shell.has_option('s')
+        && let Some(path) = operands.next()
+    {
+        shell.scope.name = path.as_str().into();
+        // With a frame left to run, the last command does not replace the shell.
+        shell.push(Frame::List([].into(), 0));
+        shell.push(Frame::Script(read_script(cx, path)?, 0));
+    } else {
+        if shell.has_option('i') || cx.is_terminal(0) {
+            (cx.process().is_interactive, cx.process().group) = (true, pid);
+            shell.set_option('i', true);
+        }
+        shell.push(Frame::Lines(LineReader::default()));
+    }
+    shell.scope.arguments = operands.as_slice().into();
+    cx.next_body = Some(Body::Shell(shell.into()));
+    Ok(Step::Continue)
+}
+
+pub(super) fn read_script(cx: &mut Context, path: &str) -> Result<Arc<str>, Stop> {
+    let bytes = cx.known(path, cx.files.read(&cx.absolute(path)))?;
+    let bytes = bytes.map_err(|reason| error(format!("can't open '{path}': {reason}")))?;
+    cx.charge(bytes.len());
+    Ok(String::from_utf8_lossy(&bytes).into())
+}
+
+impl Shell {
+    pub(super) fn set_option(&mut self, flag: char, is_on: bool) {
+        self.scope.options.retain(|other| other != flag);
+        self.scope.options.extend(is_on.then_some(flag));
+    }
+
+    /// Returns the operands, unless there are neither operands nor `--`.
+    pub(super) fn set_options<'a>(
+        &mut self,
+        cx: &Context,
+        arguments: &'a [String],
+        more_letters: &str,
+    ) -> Result<Option<&'a [String]>, Stop> {
+        let mut words = arguments.iter();
+        loop {
+            let operands = words.as_slice();
+            let Some(word) = words.next() else { return Ok(None) };
+            let letters = match word.strip_prefix(['-', '+']) {
+                None => return Ok(Some(operands)),
+                Some("-" | "") => return Ok(Some(words.as_slice())),
+                Some("-login" | "-norc" | "-noprofile") => continue,
+                Some(letters) => letters,
+            };
+            for mut flag in letters.chars() {
+                if flag == 'o' {
+                    let name = words.next().map_or("", String::as_str);
+                    let option = LONG_OPTIONS.iter().find(|option| option.0 == name);
+                    flag = option.ok_or_else(|| cx.unsupported(format!("-o {name}")))?.1;
+                } else if !more_letters.contains(flag)
+                    && LONG_OPTIONS.iter().all(|option| option.1 != flag)
+                {
+                    return Err(cx.unsupported(word));
+                }
+                self.set_option(flag, word.starts_with('-'));
+            }
+        }
+    }
+
+    /// Runs the next line. Lines before a syntax error have their effect.
+    pub(super) fn continue_script(
+        &mut self,
+        cx: &mut Context,
+        text: &Arc<str>,
+        offset: usize,
+    ) -> Result<(), Stop> {
+        let (node, rest) =
+            parse_line(&text[offset..], false).map_err(|reason| self.syntax_error(cx, &reason))?;
+        let end = text.len() - rest.len();
+        cx.charge(4 * (end - offset));
+        if !rest.trim_start().is_empty() {
+            self.push(Frame::Script(text.clone(), end));
+        }
+        self.run_line(cx, node);
+        Ok(())
+    }
+
+    fn run_line(&mut self, cx: &Context, node: Node) {
+        if let Node::List(nodes) = node
+            && (!self.has_option('n') || cx.current().is_interactive)
+        {
+            self.continue_list(nodes, 0);
+        }
+    }
+
+    fn syntax_error(&self, cx: &Context, reason: &SyntaxError) -> Stop {
+        // Bash has more syntax, such as `select` and `@(a|b)`, so the script may well be right.
+        let may_be_bash = self.scope.is_bash && !cx.current().is_interactive;
+        if *reason == SyntaxError::TooDeep
+            || may_be_bash && matches!(reason, SyntaxError::Unexpected(_))
+        {
+            return cx.unsupported(format!("({reason})"));
+        }
+        error(reason.to_string())
+    }
+
+    pub(super) fn read_commands(&mut self, cx: &mut Context, mut reader: LineReader) -> Outcome {
+        if cx.current().is_interactive && !std::mem::replace(&mut reader.has_prompted, true) {
+            cx.prompt(!reader.text.is_empty());
+        }
+        let line = match cx.read_line() {
+            Input::Data(line) => String::from_utf8_lossy(&line).into_owned(),
+            Input::End if reader.text.is_empty() => return Ok(Step::Continue),
+            Input::End => String::new(),
+            Input::Pending => {
+                self.push(Frame::Lines(reader));
+                return Ok(Step::Wait(None));
+            }
+        };
+        let (mut text, may_continue) = (reader.text, line.ends_with('\n'));
+        text.push_str(&line);
+        let parsed = match reader.delimiter {
+            Some(end) if may_continue && !line.contains(&end) => {
+                Err(SyntaxError::OpenHereDocument(end))
+            }
+            Some(_) | None => {
+                cx.charge(text.len());
+                parse_line(&text, may_continue).map(|(node, _)| node)
+            }
+        };
+        let may_continue = may_continue && text.len() <= MAX_VARIABLE_BYTES;
+        let delimiter = match parsed {
+            Err(SyntaxError::OpenHereDocument(end)) if may_continue => Some(end),
+            Err(SyntaxError::Incomplete(_)) if may_continue => None,
+            parsed => {
+                self.push(Frame::Lines(LineReader::default()));
+                self.run_line(cx, parsed.map_err(|reason| self.syntax_error(cx, &reason))?);
+                return Ok(Step::Continue);
+            }
+        };
+        self.push(Frame::Lines(LineReader { text, delimiter, has_prompted: false }));
+        Ok(Step::Continue)
+    }
+}

@@ -1,0 +1,42 @@
+//! A POSIX shell with processes, files and common commands, on a virtual clock. It behaves as BusyBox's `sh`.
+//!
+//! A [`ProcessTable`] is a state machine without clock, disk or network. Its owner calls
+//! [`ProcessTable::run`] with a [`Host`] and handles the [`Event`]s. A clone is a checkpoint.
+//!
+//! | File | Contents |
+//! |---|---|
+//! | `host` | what the owner of a process table provides and receives |
+//! | `limits` | the limits on memory and work |
+//! | `syntax` | the parser and its syntax tree |
+//! | `arithmetic` `pattern` | arithmetic expressions; glob patterns |
+//! | `evaluator` | the shell: expansion, control flow, builtins |
+//! | `process_table` | sessions, scheduling, signals |
+//! | `streams` | file descriptors, pipes and open files |
+//! | `command` | the interface that commands implement |
+//! | `utilities` | the commands that concern processes, and `echo`, `printf` and `test` |
+//! | `commands` | the commands that concern files, text and the network |
+//! | `files` | volumes, mounts and permissions |
+//! | `network` | requests and replies |
+//!
+//! Layer: 0
+//! Imports: nothing
+
+pub mod arithmetic;
+mod command;
+pub mod commands;
+mod evaluator;
+pub mod files;
+mod host;
+pub mod limits;
+pub mod network;
+pub mod pattern;
+mod process_table;
+mod streams;
+pub mod syntax;
+mod utilities;
+
+pub use files::{Files, Mount, User, Volume};
+pub use host::{Event, Flavour, Host, Lookup, NotSimulated, Pid, Progress, Spawn, Stdin, Stream, signals};
+pub use network::{NetworkReply, NetworkRequest};
+pub use process_table::ProcessTable;
+pub use utilities::is_simulated;

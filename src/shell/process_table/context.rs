@@ -1,0 +1,381 @@
+//! A running process's access to the table and the host: its system calls.
+
+use std::sync::Arc;
+
+use super::{Body, Process, ProcessTable, Revision, Variables};
+use crate::command::{Input, Step, Stop};
+use crate::files::{FileError, Files, absolute_path};
+use crate::host::{Event, Flavour, Host, Lookup, NotSimulated, Pid};
+use crate::limits::{
+    BYTES_PER_STEP, MAX_BUFFER_BYTES, MAX_OUTPUT_BYTES, MAX_PROCESSES, MAX_STEP_WORK_BYTES,
+    PIPE_BYTES, STEPS_PER_REQUEST,
+};
+use crate::network::{NetworkReply, NetworkRequest};
+use crate::streams::{Buffer, BufferId, Descriptor};
+
+const NANOS_PER_SECOND: u64 = 1_000_000_000;
+
+pub(crate) struct Context<'a> {
+    pub(crate) files: Files<'a>,
+    pub(crate) hostname: &'a str,
+    pub(crate) flavour: Flavour,
+    pub(crate) table: &'a mut ProcessTable,
+    /// The name of the builtin that the shell is running.
+    pub(crate) builtin: Option<String>,
+    /// Replaces the body of the process after this step.
+    pub(crate) next_body: Option<Body>,
+    pub(crate) write_error: Option<Stop>,
+    /// The process has done something that keeps a loop from being parked.
+    pub(crate) has_effect: bool,
+    pub(super) has_broken_pipe: bool,
+    pub(super) lookup: &'a dyn Fn(&str) -> Lookup,
+    pub(super) index: usize,
+    pub(super) work_bytes: usize,
+    now: u64,
+    epoch_seconds: i64,
+}
+
+impl<'a> Context<'a> {
+    pub(super) fn new(table: &'a mut ProcessTable, index: usize, host: &'a mut Host) -> Self {
+        Self {
+            files: Files {
+                volumes: host.files.volumes,
+                mounts: host.files.mounts,
+                user: host.files.user,
+            },
+            hostname: host.hostname,
+            flavour: host.flavour,
+            table,
+            builtin: None,
+            next_body: None,
+            write_error: None,
+            has_effect: false,
+            has_broken_pipe: false,
+            lookup: host.lookup,
+            index,
+            work_bytes: 0,
+            now: host.now,
+            epoch_seconds: host.epoch_seconds,
+        }
+    }
+
+    pub(crate) fn current(&self) -> &Process {
+        &self.table.processes[self.index]
+    }
+
+    pub(crate) fn process(&mut self) -> &mut Process {
+        &mut self.table.processes[self.index]
+    }
+
+    pub(crate) fn variables(&mut self) -> &mut Variables {
+        &mut self.process().env.variables
+    }
+
+    /// The command's base name.
+    pub(crate) fn name(&self) -> &str {
+        let path = self.builtin.as_ref().or(self.current().argv.first());
+        path.and_then(|path| path.rsplit('/').next()).unwrap_or_default()
+    }
+
+    pub(crate) fn cwd(&self) -> &str {
+        &self.current().env.cwd
+    }
+
+    pub(crate) fn umask(&self) -> u32 {
+        self.current().env.umask
+    }
+
+    pub(crate) fn absolute(&self, path: &str) -> String {
+        absolute_path(self.cwd(), path)
+    }
+
+    /// The value of an exported variable.
+    pub(crate) fn env(&self, name: &str) -> Option<&str> {
+        self.current()
+            .env
+            .variables
+            .entry(name)
+            .filter(|variable| variable.is_exported)?
+            .value
+            .as_deref()
+    }
+
+    /// Virtual nanoseconds, for deadlines only.
+    pub(crate) fn now(&self) -> u64 {
+        self.now
+    }
+
+    /// Unix seconds and nanoseconds. A loop that reads the clock is never parked.
+    pub(crate) fn unix_time(&mut self) -> (i64, u32) {
+        self.has_effect = true;
+        let nanos = u32::try_from(self.now % NANOS_PER_SECOND).unwrap_or_default();
+        (self.epoch_seconds.saturating_add_unsigned(self.now / NANOS_PER_SECOND), nanos)
+    }
+
+    /// A seed that differs between hosts, instants and calls.
+    pub(crate) fn random_seed(&mut self) -> u64 {
+        self.table.random_count += 1;
+        let mix = |seed: u64, byte: u8| (seed ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3);
+        self.hostname.bytes().fold(self.now ^ (self.table.random_count << 40), mix)
+    }
+
+    /// Reads what standard input has.
+    pub(crate) fn read(&mut self) -> Input {
+        self.read_at_most(PIPE_BYTES)
+    }
+
+    pub(crate) fn read_at_most(&mut self, max: usize) -> Input {
+        self.read_from(0, Some(max.clamp(1, PIPE_BYTES)))
+    }
+
+    /// Reads one line with its line end, which the last line and an overlong one lack.
+    pub(crate) fn read_line(&mut self) -> Input {
+        self.read_from(0, None)
+    }
+
+    pub(crate) fn read_from(&mut self, fd: u16, max: Option<usize>) -> Input {
+        let input = match self.current().env.descriptors.get(&fd) {
+            Some(Descriptor::Zero) => Input::Data(vec![0; max.unwrap_or(MAX_BUFFER_BYTES)]),
+            Some(&Descriptor::Reader(id)) => {
+                let input =
+                    self.table.buffers.get_mut(&id).map_or(Input::End, |buffer| buffer.read(max));
+                self.process().wait.input = (input == Input::Pending).then_some(id);
+                input
+            }
+            Some(_) | None => Input::End,
+        };
+        if let Input::Data(bytes) = &input {
+            self.charge(bytes.len());
+        }
+        input
+    }
+
+    /// Never fails or blocks: errors and full pipes take effect after the step.
+    pub(crate) fn print(&mut self, bytes: impl AsRef<[u8]>) {
+        self.write(1, bytes.as_ref());
+    }
+
+    pub(crate) fn eprint(&mut self, bytes: impl AsRef<[u8]>) {
+        self.write(2, bytes.as_ref());
+    }
+
+    /// Prints `NAME: message` to standard error.
+    pub(crate) fn warn(&mut self, message: impl AsRef<str>) {
+        self.eprint(format!("{}: {}\n", self.name(), message.as_ref()));
+    }
+
+    pub(super) fn write(&mut self, fd: u16, bytes: &[u8]) {
+        self.charge(bytes.len());
+        if bytes.is_empty() || self.current().has_exited || self.has_broken_pipe {
+            return;
+        }
+        if let Err(error) = self.try_write(fd, bytes)
+            && fd == 1
+        {
+            self.write_error = Some(Stop::Failed(1, format!("write error: {error}")));
+        }
+    }
+
+    fn try_write(&mut self, fd: u16, bytes: &[u8]) -> Result<(), String> {
+        match self.current().env.descriptors.get(&fd).cloned() {
+            Some(Descriptor::Null | Descriptor::Zero) => {}
+            Some(Descriptor::Reader(_)) | None => return Err("Bad file descriptor".into()),
+            Some(Descriptor::Writer(id)) => {
+                let pipe = self.table.buffers.get_mut(&id).filter(|pipe| pipe.has_reader);
+                self.has_broken_pipe = pipe.is_none();
+                pipe.ok_or("Broken pipe")?.write(bytes);
+                self.process().wait.output = Some(id);
+            }
+            Some(Descriptor::File(path)) => {
+                let (now, _) = self.unix_time();
+                self.files.append(&path, bytes, now).map_err(|error| error.to_string())?;
+            }
+            Some(Descriptor::Output(session, stream)) => {
+                self.has_effect = true;
+                let (instant, before) = self.current().written;
+                let total =
+                    bytes.len().saturating_add(if instant == self.now { before } else { 0 });
+                if total > MAX_OUTPUT_BYTES && fd == 1 && !self.current().is_interactive {
+                    return Err(format!(
+                        "more than {} MiB of output at once",
+                        MAX_OUTPUT_BYTES >> 20
+                    ));
+                }
+                self.process().written = (self.now, total);
+                self.table.emit(session, stream, bytes);
+            }
+        }
+        Ok(())
+    }
+
+    /// The error for a feature of this command that is not simulated.
+    pub(crate) fn unsupported(&self, feature: impl AsRef<str>) -> Stop {
+        NotSimulated::Feature { command: self.name().into(), feature: feature.as_ref().into() }
+            .into()
+    }
+
+    /// Separates an unknown result, which stops the script, from an ordinary error.
+    pub(crate) fn known<T>(
+        &self,
+        path: &str,
+        result: Result<T, FileError>,
+    ) -> Result<Result<T, FileError>, Stop> {
+        if matches!(result, Err(FileError::Unknown)) {
+            return Err(NotSimulated::File(self.absolute(path)).into());
+        }
+        Ok(result)
+    }
+
+    pub(crate) fn is_terminal(&self, fd: u8) -> bool {
+        self.table.is_terminal(self.current().pid, fd)
+    }
+
+    /// Counts work on this many bytes. Standard input and output are counted already.
+    pub(crate) fn charge(&mut self, bytes: usize) {
+        self.work_bytes = self.work_bytes.saturating_add(bytes);
+    }
+
+    /// For work that can grow faster than its input.
+    pub(crate) fn charge_within_limit(&mut self, bytes: usize) -> Result<(), Stop> {
+        self.charge(bytes);
+        if self.work_bytes > MAX_STEP_WORK_BYTES {
+            return Err(Stop::Failed(2, "the expansion takes too much work".into()));
+        }
+        Ok(())
+    }
+
+    /// Makes the following [`Step::Wait`] end when a file changes.
+    pub(crate) fn watch_files(&mut self) {
+        self.process().wait.revision = Some(self.revision());
+    }
+
+    pub(crate) fn revision(&self) -> Revision {
+        (self.files.version(), self.table.signal_count)
+    }
+
+    /// Stands in for all further iterations of a loop, each of which takes `period`, until something changes.
+    pub(crate) fn park(&mut self, period: u64) -> Step {
+        self.watch_files();
+        self.process().wait.period = Some(period);
+        Step::Wait((period > 0).then(|| self.now.saturating_add(period)))
+    }
+
+    /// Grows with each effect of the session and each transfer through this process's descriptors.
+    pub(crate) fn activity(&mut self) -> u64 {
+        let (session, has_effect) = (self.current().session, std::mem::take(&mut self.has_effect));
+        let session = self.table.sessions.entry(session).or_default();
+        session.effects += u64::from(has_effect);
+        let effects = session.effects;
+        let transfers = self.current().env.descriptors.values().filter_map(|descriptor| {
+            let (Descriptor::Reader(id) | Descriptor::Writer(id)) = descriptor else { return None };
+            Some(self.table.buffers.get(id)?.transfers)
+        });
+        effects + transfers.sum::<u64>()
+    }
+
+    /// Sends a request, and forgets the previous one.
+    pub(crate) fn send(&mut self, request: NetworkRequest) {
+        self.table.last_id += 1;
+        let id = self.table.last_id;
+        (self.process().request, self.process().reply) = (Some(id), None);
+        self.ask_owner(Event::Network { session: self.current().session, id, request });
+    }
+
+    pub(super) fn ask_owner(&mut self, event: Event) {
+        self.has_effect = true;
+        self.charge(STEPS_PER_REQUEST * BYTES_PER_STEP);
+        self.table.events.push(event);
+    }
+
+    pub(crate) fn reply(&mut self) -> Option<NetworkReply> {
+        self.process().reply.take()
+    }
+
+    pub(crate) fn prompt(&mut self, continuation: bool) {
+        let (session, cwd) = (self.current().session, self.cwd().to_owned());
+        self.table.events.push(Event::Prompt { session, continuation, cwd });
+    }
+
+    /// Sets or closes a descriptor, and returns what it was.
+    pub(crate) fn set_descriptor(
+        &mut self,
+        fd: u16,
+        new: Option<Descriptor>,
+    ) -> Option<Descriptor> {
+        self.table.needs_sweep = true;
+        let descriptors = &mut self.process().env.descriptors;
+        match new {
+            Some(new) => descriptors.insert(fd, new),
+            None => descriptors.remove(&fd),
+        }
+    }
+
+    pub(crate) fn pipe(&mut self) -> BufferId {
+        self.table.add_buffer(Buffer::new(Arc::default(), true))
+    }
+
+    pub(crate) fn reader(&mut self, bytes: Arc<Vec<u8>>) -> Result<Descriptor, Stop> {
+        let held: usize =
+            self.table.buffers.values().map(|buffer| buffer.unread().len() + PIPE_BYTES).sum();
+        if held > 8 * MAX_BUFFER_BYTES {
+            return Err(Stop::Failed(1, "Too many open files".into()));
+        }
+        self.charge(bytes.len() / 8);
+        Ok(Descriptor::Reader(self.table.add_buffer(Buffer::new(bytes, false))))
+    }
+
+    pub(crate) fn fork(&mut self, body: Body) -> Result<&mut Process, Stop> {
+        let count = self.table.processes.len();
+        if count >= MAX_PROCESSES {
+            let message = format!(
+                "can't fork: Resource temporarily unavailable (at most {MAX_PROCESSES} processes)"
+            );
+            return Err(Stop::Failed(2, message));
+        }
+        self.charge((2 + count / 2) * BYTES_PER_STEP);
+        let pid = self.table.next_pid();
+        let Process { pid: parent, session, group, repetition, ref argv, ref env, .. } =
+            *self.current();
+        let (argv, mut env) = (argv.clone(), env.clone());
+        env.traps.retain(|_, action| action.is_empty());
+        self.table.processes.push(Process {
+            pid,
+            parent,
+            session,
+            group,
+            argv,
+            env,
+            body,
+            repetition,
+            turn: self.table.turns,
+            ..Process::default()
+        });
+        Ok(&mut self.table.processes[count])
+    }
+
+    pub(crate) fn spawn(&mut self, argv: Vec<String>) -> Result<&mut Process, Stop> {
+        let child = self.fork(Body::Starting)?;
+        child.argv = argv.into();
+        Ok(child)
+    }
+
+    /// Replaces this process's program.
+    pub(crate) fn exec(&mut self, argv: &[String]) -> Step {
+        self.next_body = Some(Body::Starting);
+        self.table.needs_sweep = true;
+        let process = self.process();
+        (process.argv, process.is_interactive) = (argv.into(), false);
+        process.env.traps.retain(|_, action| action.is_empty());
+        process.saved_descriptors.clear();
+        Step::Continue
+    }
+
+    pub(crate) fn exit_code(&mut self, child: Pid) -> Option<i32> {
+        self.process().exit_codes.remove(&child)
+    }
+
+    pub(crate) fn kill(&mut self, pid: Pid, signal: u8) {
+        self.has_effect = true;
+        self.table.deliver(pid, signal, Some(self.current().session));
+    }
+}

@@ -1,0 +1,380 @@
+//! The processes of one container or workstation.
+//!
+//! | File | Contents |
+//! |---|---|
+//! | `process` | the state of one process |
+//! | `scheduler` | which process runs, and the budget of steps |
+//! | `termination` | signals and exits |
+//! | `context` | a running process's access to the table and the host |
+//! | `program_lookup` | finds and starts programs and scripts |
+
+mod context;
+mod process;
+mod program_lookup;
+mod scheduler;
+mod termination;
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+pub(crate) use context::Context;
+use process::External;
+pub(crate) use process::{Body, Environment, Process, Revision, Variable, Variables};
+
+use crate::command::Input;
+use crate::evaluator::Shell;
+use crate::host::{Event, NotSimulated, Pid, Spawn, Stdin, Stream, signals};
+use crate::limits::{BURST_STEPS, MAX_BUFFER_BYTES, STEPS_PER_SECOND};
+use crate::network::NetworkReply;
+use crate::streams::{Buffer, BufferId, Descriptor};
+
+/// Linux's highest process ID.
+const MAX_PID: Pid = 1 << 22;
+
+/// The processes of one container or workstation. After any method that changes it, call [`Self::run`].
+#[derive(Clone, Debug, Default)]
+pub struct ProcessTable {
+    /// Oldest first.
+    pub(crate) processes: Vec<Process>,
+    sessions: BTreeMap<Pid, Session>,
+    buffers: BTreeMap<BufferId, Buffer>,
+    /// A descriptor has been closed since the buffers' readers and writers were last counted.
+    needs_sweep: bool,
+    events: Vec<Event>,
+    last_pid: Pid,
+    turns: u64,
+    /// For buffers and requests.
+    last_id: u64,
+    signal_count: u64,
+    random_count: u64,
+}
+
+#[derive(Clone, Debug, Default)]
+struct Session {
+    input: BufferId,
+    stdin: Stdin,
+    /// The remaining budget. One expensive step can make it negative.
+    steps: i64,
+    refilled_at: u64,
+    /// Counts the actions that keep a loop from being parked, such as output or reading the clock.
+    effects: u64,
+}
+
+impl ProcessTable {
+    /// A container's table. Its first process is PID 1, which ignores the signals that it does not trap.
+    pub fn new() -> Self {
+        Self::default()
+    }
+
+    /// A table in which no process is PID 1.
+    pub fn without_init() -> Self {
+        Self { last_pid: 1, ..Self::default() }
+    }
+
+    /// Starts a session.
+    pub fn spawn(&mut self, spawn: Spawn) -> Pid {
+        let pid = self.next_pid();
+        let mut buffer = Buffer::new(Arc::default(), spawn.stdin != Stdin::Closed);
+        buffer.is_terminal = spawn.stdin == Stdin::Terminal;
+        let input = self.add_buffer(buffer);
+        self.sessions.insert(
+            pid,
+            Session { input, stdin: spawn.stdin, steps: BURST_STEPS, ..Session::default() },
+        );
+        let output = |stream| Descriptor::Output(pid, stream);
+        let mut env = Environment {
+            cwd: crate::files::absolute_path("/", &format!("/{}", spawn.cwd)).into(),
+            umask: 0o022,
+            descriptors: [
+                (0, Descriptor::Reader(input)),
+                (1, output(Stream::Stdout)),
+                (2, output(Stream::Stderr)),
+            ]
+            .into(),
+            ..Environment::default()
+        };
+        spawn.env.iter().for_each(|(name, value)| env.variables.export(name, value));
+        let argv = spawn.argv.into();
+        self.processes.push(Process {
+            pid,
+            session: pid,
+            group: pid,
+            argv,
+            env,
+            ..Process::default()
+        });
+        pid
+    }
+
+    /// Adds a process such as nginx, which `ps` shows and `kill` can signal. [`Self::external_exit`] ends it.
+    pub fn spawn_opaque(&mut self, argv: Vec<String>) -> Pid {
+        let pid = self.spawn(Spawn { argv, ..Spawn::default() });
+        self.make_opaque(pid);
+        pid
+    }
+
+    /// Makes the expansion of these variables not simulated. If the image may set more, the same goes for every
+    /// unset variable in upper case that is expanded without a default.
+    pub fn set_unknown_variables(
+        &mut self,
+        session: Pid,
+        names: &[String],
+        image_may_set_more: bool,
+    ) {
+        let Some(process) = self.process_mut(session) else { return };
+        process.env.variables.is_incomplete = image_may_set_more;
+        for name in names {
+            let unknown = Variable {
+                value: Some("…".into()),
+                is_exported: true,
+                is_unknown: true,
+                is_read_only: false,
+            };
+            process.env.variables.replace(name, Some(unknown));
+        }
+    }
+
+    /// Too much unread input ends the session.
+    pub fn write_stdin(&mut self, session: Pid, bytes: &[u8]) {
+        // A typed line runs even if a background job has used up the budget and the clock is paused.
+        self.grant_steps(session, BURST_STEPS);
+        let Some(input) = self.input_mut(session).filter(|input| input.has_writer) else { return };
+        if input.unread().len() + bytes.len() > MAX_BUFFER_BYTES {
+            let message = format!("sh: more than {} MiB of unread input\n", MAX_BUFFER_BYTES >> 20);
+            self.emit(session, Stream::Stderr, message.as_bytes());
+            return self.kill_session(session);
+        }
+        input.write(bytes);
+    }
+
+    /// On a terminal this is Ctrl-D, which ends the input of one reader.
+    pub fn close_stdin(&mut self, session: Pid) {
+        let Some(input) = self.input_mut(session) else { return };
+        input.has_end_mark = true;
+        input.has_writer &= input.is_terminal;
+    }
+
+    /// Ctrl-C: discards unread input and interrupts the foreground processes.
+    pub fn interrupt(&mut self, session: Pid) {
+        self.input_mut(session).into_iter().for_each(Buffer::clear);
+        let group = self.foreground(session);
+        self.signal_all(|process| process.group == group, signals::INT);
+    }
+
+    /// The client has gone. Only a terminal sends a signal, which background jobs survive.
+    pub fn hang_up(&mut self, session: Pid) {
+        let group = self.foreground(session);
+        let Some(input) = self.input_mut(session) else { return };
+        input.has_writer = false;
+        if input.is_terminal {
+            self.signal_all(|process| [group, session].contains(&process.group), signals::HUP);
+        }
+    }
+
+    /// Kills all processes of the session.
+    pub fn kill_session(&mut self, session: Pid) {
+        self.signal_all(|process| process.session == session, signals::KILL);
+    }
+
+    /// Sends a signal from outside the container, so `KILL` ends PID 1 too.
+    pub fn signal(&mut self, pid: Pid, signal: u8) {
+        self.signal_all(|process| process.pid == pid, signal);
+    }
+
+    /// Answers [`Event::Network`]. A late answer is dropped.
+    pub fn answer(&mut self, id: u64, reply: NetworkReply) {
+        if let Some(process) = self.processes.iter_mut().find(|process| process.request == Some(id))
+        {
+            (process.request, process.reply) = (None, Some(reply));
+            (process.wait.is_blocked, process.wait.is_urgent) = (false, true);
+        }
+    }
+
+    pub fn is_reading_stdin(&self, session: Pid) -> bool {
+        let Some(session) = self.sessions.get(&session) else { return false };
+        self.live().any(|process| process.wait.input == Some(session.input))
+    }
+
+    /// Whether the session's shell waits for a new command, as opposed to the rest of one.
+    pub fn is_waiting_for_command(&self, session: Pid) -> bool {
+        self.is_reading_stdin(session)
+            && self.shell(session).is_some_and(Shell::is_between_commands)
+    }
+
+    /// `$?` of the session's shell.
+    pub fn last_status(&self, session: Pid) -> Option<i32> {
+        self.shell(session).map(Shell::status)
+    }
+
+    /// Whether any process of the session lives, in the background too.
+    pub fn has_processes(&self, session: Pid) -> bool {
+        self.live().any(|process| process.session == session)
+    }
+
+    pub fn process_count(&self) -> usize {
+        self.live().count()
+    }
+
+    /// Whether a process of the session waits for time to pass, other than for a request's timeout.
+    pub fn is_sleeping(&self, session: Pid) -> bool {
+        self.live().any(|process| {
+            process.session == session && process.wait.until.is_some() && process.request.is_none()
+        })
+    }
+
+    pub fn is_opaque(&self, pid: Pid) -> bool {
+        self.process(pid).is_some_and(|process| {
+            matches!(process.body, Body::External(External { is_opaque: true, .. }))
+        })
+    }
+
+    /// Whether the process was started with `&`, so that Ctrl-C does not reach it.
+    pub fn is_background(&self, pid: Pid) -> bool {
+        self.process(pid).is_some_and(|process| {
+            process.group != self.foreground(process.session)
+                || process.env.traps.get(&signals::INT).is_some_and(|action| action.is_empty())
+        })
+    }
+
+    pub fn cwd(&self, pid: Pid) -> Option<&str> {
+        Some(&self.process(pid)?.env.cwd)
+    }
+
+    /// Whether the descriptor is the session's input or output, as opposed to a pipe or a file.
+    pub fn is_session_stream(&self, pid: Pid, fd: u8) -> bool {
+        self.session_of_stream(pid, fd).is_some()
+    }
+
+    pub fn is_terminal(&self, pid: Pid, fd: u8) -> bool {
+        self.session_of_stream(pid, fd).is_some_and(|session| session.stdin == Stdin::Terminal)
+    }
+
+    /// Takes the input that an external program has so far, and tells whether it has ended. If not, run the
+    /// table and ask again. Too much input ends the program.
+    pub fn external_stdin(&mut self, pid: Pid) -> (Vec<u8>, bool) {
+        let descriptor = self.process(pid).and_then(|process| process.env.descriptors.get(&0));
+        let Some(&Descriptor::Reader(id)) = descriptor else { return (Vec::new(), true) };
+        let mut bytes = Vec::new();
+        let has_ended = loop {
+            match self
+                .buffers
+                .get_mut(&id)
+                .map_or(Input::End, |buffer| buffer.read(Some(usize::MAX)))
+            {
+                Input::Data(more) => bytes.extend(more),
+                Input::Pending => break false,
+                Input::End => break true,
+            }
+        };
+        let Some(Process { body: Body::External(external), wait, .. }) = self.process_mut(pid)
+        else {
+            return (bytes, true);
+        };
+        wait.input = (!has_ended).then_some(id);
+        external.read_bytes += bytes.len();
+        if external.read_bytes > MAX_BUFFER_BYTES {
+            self.external_output(pid, Stream::Stderr, b"out of memory\n");
+            self.external_exit(pid, 1);
+            self.events.push(Event::Cancelled { pid });
+            return (Vec::new(), false);
+        }
+        (bytes, has_ended)
+    }
+
+    pub fn external_output(&mut self, pid: Pid, stream: Stream, bytes: &[u8]) {
+        self.update_external(pid, |external| external.output.push((stream, bytes.to_vec())));
+    }
+
+    pub fn external_exit(&mut self, pid: Pid, code: i32) {
+        self.update_external(pid, |external| external.result = Some(Ok(code)));
+    }
+
+    /// Ends an external program whose result is unknown.
+    pub fn external_not_simulated(&mut self, pid: Pid, what: NotSimulated) {
+        self.update_external(pid, |external| external.result = Some(Err(what)));
+    }
+
+    fn update_external(&mut self, pid: Pid, update: impl FnOnce(&mut External)) {
+        if let Some(Process { body: Body::External(external), wait, .. }) = self.process_mut(pid) {
+            (wait.is_blocked, wait.is_urgent) = (false, true);
+            update(external);
+        }
+    }
+
+    pub(crate) fn live(&self) -> impl Iterator<Item = &Process> {
+        self.processes.iter().filter(|process| !process.has_exited)
+    }
+
+    pub(crate) fn process(&self, pid: Pid) -> Option<&Process> {
+        self.live().find(|process| process.pid == pid)
+    }
+
+    fn process_mut(&mut self, pid: Pid) -> Option<&mut Process> {
+        self.processes.iter_mut().find(|process| process.pid == pid && !process.has_exited)
+    }
+
+    /// The innermost interactive shell, or else the session's first process.
+    fn foreground(&self, session: Pid) -> Pid {
+        let shells =
+            self.live().filter(|process| process.session == session && process.is_interactive);
+        shells.last().map_or(session, |shell| shell.pid)
+    }
+
+    fn shell(&self, session: Pid) -> Option<&Shell> {
+        let Body::Shell(shell) = &self.process(self.foreground(session))?.body else { return None };
+        Some(shell)
+    }
+
+    fn session_of_stream(&self, pid: Pid, fd: u8) -> Option<&Session> {
+        let process = self.process(pid)?;
+        let descriptor = process.env.descriptors.get(&fd.into())?;
+        self.sessions.get(&process.session).filter(|session| {
+            *descriptor == Descriptor::Reader(session.input)
+                || matches!(descriptor, Descriptor::Output(..))
+        })
+    }
+
+    fn input_mut(&mut self, session: Pid) -> Option<&mut Buffer> {
+        self.buffers.get_mut(&self.sessions.get(&session)?.input)
+    }
+
+    fn signal_all(&mut self, is_target: impl Fn(&Process) -> bool, signal: u8) {
+        let targets = self.live().filter(|process| is_target(process));
+        for (pid, session) in
+            targets.map(|process| (process.pid, process.session)).collect::<Vec<_>>()
+        {
+            self.grant_steps(session, 10 * STEPS_PER_SECOND);
+            self.deliver(pid, signal, None);
+        }
+    }
+
+    fn grant_steps(&mut self, session: Pid, steps: i64) {
+        self.sessions.entry(session).and_modify(|session| session.steps = session.steps.max(steps));
+    }
+
+    fn next_pid(&mut self) -> Pid {
+        loop {
+            self.last_pid = if self.last_pid < MAX_PID { self.last_pid + 1 } else { 2 };
+            if self.process(self.last_pid).is_none() && !self.sessions.contains_key(&self.last_pid)
+            {
+                return self.last_pid;
+            }
+        }
+    }
+
+    fn add_buffer(&mut self, buffer: Buffer) -> BufferId {
+        self.last_id += 1;
+        self.needs_sweep = true;
+        self.buffers.insert(self.last_id, buffer);
+        self.last_id
+    }
+
+    fn emit(&mut self, to: Pid, on: Stream, more: &[u8]) {
+        if let Some(Event::Output { session, stream, bytes }) = self.events.last_mut()
+            && (*session, *stream) == (to, on)
+        {
+            return bytes.extend_from_slice(more);
+        }
+        self.events.push(Event::Output { session: to, stream: on, bytes: more.to_vec() });
+    }
+}

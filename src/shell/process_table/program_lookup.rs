@@ -1,0 +1,136 @@
+//! Finds and starts programs and scripts.
+
+use super::process::External;
+use super::{Body, Context};
+use crate::command::{Outcome, Step, Stop};
+use crate::files::{Access, Content, FileError};
+use crate::host::{Event, Flavour, Lookup, NotSimulated};
+use crate::utilities::find;
+
+/// Where the image's programs are.
+const PROGRAM_DIRECTORIES: [&str; 6] =
+    ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"];
+
+impl Context<'_> {
+    /// A file with known contents and this name in a directory of `PATH`.
+    pub(crate) fn search_path(&self, name: &str, access: Access) -> Option<String> {
+        let path = self.current().env.variables.get("PATH").filter(|_| !name.contains('/'))?;
+        path.split(':').take(64).map(|directory| format!("{directory}/{name}")).find(|path| {
+            let inode = self.files.access(&self.absolute(path), access);
+            inode.is_ok_and(|inode| matches!(inode.content, Content::File(_)))
+        })
+    }
+
+    /// The answer of the host, unless the name is the path of an ordinary file.
+    fn installed(&self, name: &str) -> Option<Lookup> {
+        let Some((directory, base)) = name.rsplit_once('/') else {
+            return Some((self.lookup)(name));
+        };
+        let (lookup, content) =
+            ((self.lookup)(base), self.files.stat(&self.absolute(name)).map(|inode| inode.content));
+        let is_standard =
+            PROGRAM_DIRECTORIES.contains(&directory) && !matches!(content, Ok(Content::File(_)));
+        let is_elsewhere = lookup == Lookup::External
+            && name.starts_with('/')
+            && content == Err(FileError::Unknown);
+        (is_standard || is_elsewhere).then_some(lookup)
+    }
+
+    /// The path of a program, if it exists.
+    pub(crate) fn locate(&self, name: &str) -> Result<Option<String>, Stop> {
+        if let Some(path) = self.search_path(name, Access::Execute) {
+            return Ok(Some(path));
+        }
+        let directory = match self.installed(name) {
+            None => {
+                let inode =
+                    self.known(name, self.files.access(&self.absolute(name), Access::Execute))?;
+                return Ok(inode.is_ok_and(|inode| inode.is_file()).then(|| name.into()));
+            }
+            Some(Lookup::Missing) => return Ok(None),
+            Some(Lookup::External) => "/usr/local/bin",
+            Some(Lookup::Simulated) if name.rsplit('/').next().and_then(find).is_some() => {
+                if self.flavour == Flavour::Gnu { "/usr/bin" } else { "/bin" }
+            }
+            Some(Lookup::Simulated | Lookup::Unknown) => {
+                return Err(NotSimulated::Program(vec![name.into()]).into());
+            }
+        };
+        Ok(Some(crate::files::absolute_path(directory, name)))
+    }
+
+    pub(super) fn start_program(&mut self) -> Outcome {
+        let argv = self.current().argv.clone();
+        let Some((name, arguments)) = argv.split_first().filter(|(name, _)| !name.is_empty())
+        else {
+            return self.fail_to_start("", FileError::NotFound);
+        };
+        if let Some(path) = self.search_path(name, Access::Execute) {
+            return self.start_script(&path, arguments);
+        }
+        match (self.installed(name), find(self.name())) {
+            (None, _) => self.start_script(name, arguments),
+            (Some(Lookup::Missing), _) => self.fail_to_start(name, FileError::NotFound),
+            (Some(Lookup::Simulated), Some(start)) => start(self, arguments),
+            (Some(Lookup::Simulated | Lookup::Unknown), _) => {
+                Err(NotSimulated::Program(argv.to_vec()).into())
+            }
+            (Some(Lookup::External), _) => {
+                let process = self.current();
+                let env = process
+                    .env
+                    .variables
+                    .exported()
+                    .map(|(name, value)| (name.into(), value.into()))
+                    .collect();
+                let (session, pid, cwd) = (process.session, process.pid, self.cwd().into());
+                self.ask_owner(Event::External { session, pid, argv: argv.to_vec(), env, cwd });
+                self.next_body = Some(Body::External(External::default()));
+                Ok(Step::Wait(None))
+            }
+        }
+    }
+
+    fn start_script(&mut self, name: &str, arguments: &[String]) -> Outcome {
+        let path = self.absolute(name);
+        let bytes =
+            match self.files.access(&path, Access::Execute).and_then(|_| self.files.read(&path)) {
+                Ok(bytes) if !bytes.starts_with(b"\x7fELF") => bytes,
+                Err(FileError::Unknown) if !name.starts_with('/') => {
+                    return Err(NotSimulated::File(path).into());
+                }
+                Ok(_) | Err(FileError::Unknown) => {
+                    return Err(NotSimulated::Program(self.current().argv.to_vec()).into());
+                }
+                Err(error) => return self.fail_to_start(name, error),
+            };
+        let head = String::from_utf8_lossy(&bytes[..bytes.len().min(256)]);
+        let interpreter = head.split('\n').next().and_then(|line| line.strip_prefix("#!"));
+        // Source: execve(2). A shell runs such a file itself, but the container runtime does not.
+        if interpreter.is_none() && self.is_started_by_runtime() {
+            self.eprint(format!("exec {name}: exec format error\n"));
+            return Ok(Step::Exit(255));
+        }
+        let words = interpreter.unwrap_or("sh").split([' ', '\t']).filter(|word| !word.is_empty());
+        let argv: Vec<String> =
+            words.chain([name]).map(str::to_owned).chain(arguments.to_vec()).collect();
+        if self.installed(&argv[0]).is_none()
+            || self.search_path(&argv[0], Access::Execute).is_some()
+        {
+            return Err(NotSimulated::Program(argv).into());
+        }
+        self.charge(argv.iter().map(|word| word.len() + 8).sum());
+        Ok(self.exec(&argv))
+    }
+
+    fn is_started_by_runtime(&self) -> bool {
+        self.current().parent == 0 && self.env("SHLVL").is_none()
+    }
+
+    fn fail_to_start(&mut self, name: &str, error: FileError) -> Outcome {
+        let is_missing = matches!(error, FileError::NotFound | FileError::NotDirectory);
+        let reason = if is_missing { "not found" } else { "Permission denied" };
+        self.eprint(format!("sh: {name}: {reason}\n"));
+        Ok(Step::Exit(if is_missing { 127 } else { 126 }))
+    }
+}

@@ -1,0 +1,164 @@
+//! Runs processes in turn, within each session's budget of steps.
+//!
+//! Commands take no virtual time. The budget is a token bucket, so an endless computation does.
+
+use super::process::Wait;
+use super::{Body, Context, Process, ProcessTable, Revision};
+use crate::command::{Outcome, Step, Stop};
+use crate::host::{Host, Progress, Stream, signals};
+use crate::limits::{BURST_STEPS, BYTES_PER_STEP, STEPS_PER_SECOND};
+use crate::streams::Buffer;
+
+const NANOS_PER_STEP: u64 = 1_000_000_000 / STEPS_PER_SECOND.unsigned_abs();
+/// How long a process runs before the next one does.
+const STEPS_PER_TURN: i64 = 250;
+
+impl ProcessTable {
+    /// Runs until every process is blocked. All of it happens at `host.now`: to catch up, call this once for
+    /// each [`Progress::wake_at`].
+    pub fn run(&mut self, host: &mut Host) -> Progress {
+        for session in self.sessions.values_mut() {
+            let steps = host.now.saturating_sub(session.refilled_at) / NANOS_PER_STEP;
+            // A session that has run dry waits for a second's worth, however often the table is run.
+            let total = session.steps.saturating_add_unsigned(steps);
+            if session.steps > 0 || total >= STEPS_PER_SECOND {
+                session.steps = total.min(BURST_STEPS);
+                session.refilled_at += steps * NANOS_PER_STEP;
+            }
+        }
+        loop {
+            self.sweep();
+            self.wake(host.now, (host.files.version(), self.signal_count));
+            let ready = self.processes.iter().enumerate().filter(|(_, process)| {
+                self.is_ready(process) && (process.wait.is_urgent || self.steps_left(process) > 0)
+            });
+            let Some((index, _)) = ready.min_by_key(|(_, process)| process.turn) else {
+                return self.progress();
+            };
+            self.turns += 1;
+            self.processes[index].turn = self.turns;
+            self.take_turn(index, host);
+        }
+    }
+
+    fn steps_left(&self, process: &Process) -> i64 {
+        self.sessions.get(&process.session).map_or(0, |session| session.steps)
+    }
+
+    fn is_ready(&self, process: &Process) -> bool {
+        let is_held =
+            process.wait.output.and_then(|id| self.buffers.get(&id)).is_some_and(Buffer::is_full);
+        !(process.wait.is_blocked || process.is_stopped || process.has_exited || is_held)
+    }
+
+    fn wake(&mut self, now: u64, revision: Revision) {
+        for Process { wait, .. } in
+            self.processes.iter_mut().filter(|process| process.wait.is_blocked)
+        {
+            if wait.revision.take_if(|seen| *seen != revision).is_some() {
+                match (wait.period.take(), &mut wait.until) {
+                    // The parked loop continues in the iteration that it would have reached.
+                    (Some(period @ 1..), Some(until)) => {
+                        *until = until
+                            .saturating_add(now.saturating_sub(*until).div_ceil(period) * period);
+                    }
+                    (_, _) => wait.is_blocked = false,
+                }
+            }
+            wait.is_urgent = wait.period.is_none() && wait.until.is_some_and(|until| until <= now);
+            let has_input =
+                wait.input.is_some_and(|id| self.buffers.get(&id).is_none_or(Buffer::has_news));
+            wait.is_blocked &= !wait.is_urgent && !has_input;
+        }
+    }
+
+    fn progress(&mut self) -> Progress {
+        let mut progress =
+            Progress { events: std::mem::take(&mut self.events), ..Progress::default() };
+        for process in self.processes.iter().filter(|process| !process.is_stopped) {
+            let wait = &process.wait;
+            let starved = self.sessions.get(&process.session).filter(|_| self.is_ready(process));
+            let refill = starved.map(|session| {
+                session
+                    .refilled_at
+                    .saturating_add(session.steps.abs_diff(STEPS_PER_SECOND) * NANOS_PER_STEP)
+            });
+            let timer = wait
+                .until
+                .filter(|until| wait.is_blocked && wait.period.is_none() && *until < u64::MAX);
+            progress.wake_at = [progress.wake_at, refill, timer].into_iter().flatten().min();
+            progress.is_busy |= starved.is_some() || wait.period == Some(0);
+            progress.watches_files |= wait.revision.is_some();
+        }
+        progress
+    }
+
+    fn take_turn(&mut self, index: usize, host: &mut Host) {
+        let allowed = self.steps_left(&self.processes[index]).min(STEPS_PER_TURN);
+        let mut cx = Context::new(self, index, host);
+        let mut used = 0;
+        loop {
+            cx.process().wait = Wait::default();
+            let outcome = cx.step();
+            cx.conclude(outcome);
+            let work = std::mem::take(&mut cx.work_bytes) / BYTES_PER_STEP;
+            used += 1 + i64::try_from(work).map_or(BURST_STEPS, |work| work.min(BURST_STEPS));
+            if used >= allowed || !cx.table.is_ready(cx.current()) {
+                break;
+            }
+        }
+        let (session, has_effect) = (cx.current().session, cx.has_effect);
+        self.sessions.entry(session).and_modify(|session| {
+            session.steps = (session.steps - used).max(-BURST_STEPS);
+            session.effects += u64::from(has_effect);
+        });
+    }
+}
+
+impl Context<'_> {
+    fn step(&mut self) -> Outcome {
+        let mut body = std::mem::take(&mut self.process().body);
+        let outcome = match &mut body {
+            Body::Starting => self.start_program(),
+            Body::Shell(shell) => shell.step(self),
+            Body::Command(command) => command.step(self),
+            Body::External(external) => {
+                for (stream, bytes) in external.output.drain(..) {
+                    self.write(if stream == Stream::Stdout { 1 } else { 2 }, &bytes);
+                }
+                external
+                    .result
+                    .clone()
+                    .map_or(Ok(Step::Wait(None)), |result| Ok(Step::Exit(result?)))
+            }
+        };
+        self.process().body = self.next_body.take().unwrap_or(body);
+        outcome
+    }
+
+    fn conclude(&mut self, outcome: Outcome) {
+        let (pid, now) = (self.current().pid, self.now());
+        if std::mem::take(&mut self.has_broken_pipe) {
+            self.table.deliver(pid, signals::PIPE, None);
+        }
+        let is_unknown = matches!(outcome, Err(Stop::NotSimulated(_)));
+        let is_shell = matches!(self.current().body, Body::Shell(_));
+        match self.write_error.take().filter(|_| !is_unknown && !is_shell).map_or(outcome, Err) {
+            Err(Stop::NotSimulated(what)) => self.table.stop_not_simulated(self.index, what),
+            Err(Stop::Failed(code, message)) => {
+                self.warn(message);
+                self.table.exit(pid, code);
+            }
+            Ok(Step::Exit(code)) => self.table.exit(pid, code & 0xff),
+            Ok(Step::Continue) => {}
+            Ok(Step::Wait(until)) => {
+                let wait = &mut self.process().wait;
+                (wait.is_blocked, wait.until) = (until.is_none_or(|until| until > now), until);
+            }
+            Ok(Step::Become(command)) => {
+                self.process().body = Body::Command(command);
+                self.process().wait.is_urgent = true;
+            }
+        }
+    }
+}

@@ -1,0 +1,130 @@
+//! Signals and the end of processes.
+
+use super::process::{External, Wait};
+use super::{Body, Process, ProcessTable};
+use crate::host::signals::{CONT, INT, KILL, QUIT, STOP, TERM};
+use crate::host::{Event, NotSimulated, Pid};
+use crate::limits::MAX_PROCESSES;
+use crate::streams::Descriptor;
+
+/// The null signal, `CHLD`, `CONT`, `URG` and `WINCH`. Source: signal(7).
+const HARMLESS_SIGNALS: [u8; 5] = [0, 17, CONT, 23, 28];
+/// The status of a command that is not simulated: the shell's "cannot execute".
+const NOT_SIMULATED_STATUS: i32 = 126;
+const KILLED_STATUS: i32 = 137;
+
+impl ProcessTable {
+    /// `sender` is the sending session, if the signal comes from inside.
+    pub(crate) fn deliver(&mut self, pid: Pid, signal: u8, sender: Option<Pid>) {
+        // Source: pid_namespaces(7): PID 1 gets only the signals that it handles, and these two from outside.
+        let is_forced = [KILL, STOP].contains(&signal);
+        if signal == 0 || pid == 1 && is_forced && sender.is_some() {
+            return;
+        }
+        self.signal_count += 1;
+        let is_opaque = self.is_opaque(pid);
+        let Some(session) = self.process(pid).map(|process| process.session) else { return };
+        if sender.is_some_and(|sender| sender != session || is_opaque) {
+            self.events.push(Event::Signalled { pid, signal, is_opaque });
+        }
+        let Some(process) = self.process_mut(pid) else { return };
+        process.is_stopped &= signal != CONT;
+        if let Some(action) = process.env.traps.get(&signal).filter(|_| !is_forced) {
+            if !action.is_empty() {
+                process.pending_signals.insert(signal);
+                process.wait.is_blocked = false;
+            }
+        } else if process.is_interactive && [INT, QUIT, TERM].contains(&signal) {
+            if signal == INT {
+                process.abandon = Some(128 + i32::from(INT));
+                process.wait.is_blocked = false;
+            }
+        } else if is_forced || pid != 1 && !is_opaque && !HARMLESS_SIGNALS.contains(&signal) {
+            // `STOP`, `TSTP`, `TTIN` and `TTOU`.
+            process.is_stopped = (STOP..STOP + 4).contains(&signal);
+            if !process.is_stopped {
+                self.exit(pid, 128 + i32::from(signal));
+            }
+        }
+    }
+
+    pub(super) fn exit(&mut self, pid: Pid, code: i32) {
+        let Some(process) = self.process_mut(pid) else { return };
+        process.has_exited = true;
+        let (parent, session) = (process.parent, process.session);
+        if matches!(process.body, Body::External(External { is_opaque: false, result: None, .. })) {
+            self.events.push(Event::Cancelled { pid });
+        }
+        self.needs_sweep = true;
+        if let Some(parent) = self.process_mut(parent) {
+            if parent.exit_codes.len() > 2 * MAX_PROCESSES {
+                parent.exit_codes.pop_first();
+            }
+            parent.exit_codes.insert(pid, code);
+            parent.wait.is_blocked = false;
+        }
+        if pid == session {
+            self.events.push(Event::Exited { session, code });
+            self.input_mut(session).into_iter().for_each(|input| input.has_writer = false);
+        }
+        if pid == 1 {
+            self.exit_all(&|_| true, KILLED_STATUS);
+        }
+    }
+
+    fn exit_all(&mut self, is_target: &dyn Fn(&Process) -> bool, code: i32) {
+        let pids: Vec<Pid> =
+            self.live().filter(|process| is_target(process)).map(|process| process.pid).collect();
+        pids.into_iter().for_each(|pid| self.exit(pid, code));
+    }
+
+    /// Ends every process that could act on the unknown result of this one.
+    pub(super) fn stop_not_simulated(&mut self, index: usize, what: NotSimulated) {
+        let Process { session, group, .. } = self.processes[index];
+        self.events.push(Event::NotSimulated { session, what });
+        let is_target = |process: &Process| {
+            process.group == group && process.pid != 1 && !process.is_interactive
+        };
+        self.exit_all(&is_target, NOT_SIMULATED_STATUS);
+        match self.process_mut(group) {
+            Some(shell) if shell.is_interactive => {
+                shell.abandon = Some(NOT_SIMULATED_STATUS);
+                shell.wait.is_blocked = false;
+            }
+            Some(_) => self.make_opaque(group),
+            None => {}
+        }
+    }
+
+    pub(super) fn make_opaque(&mut self, pid: Pid) {
+        let Some(process) = self.process_mut(pid) else { return };
+        process.body = Body::External(External { is_opaque: true, ..External::default() });
+        process.wait = Wait { is_blocked: true, ..Wait::default() };
+        process.env.traps.clear();
+    }
+
+    /// Removes what has ended, and finds out which pipes still have a reader and a writer.
+    pub(super) fn sweep(&mut self) {
+        if !std::mem::take(&mut self.needs_sweep) {
+            return;
+        }
+        self.processes.retain(|process| !process.has_exited);
+        self.sessions.retain(|id, _| self.processes.iter().any(|process| process.session == *id));
+        for (id, buffer) in &mut self.buffers {
+            buffer.has_reader = false;
+            buffer.has_writer &= self.sessions.values().any(|session| session.input == *id);
+        }
+        for process in &self.processes {
+            let saved =
+                process.saved_descriptors.iter().filter_map(|(_, descriptor)| descriptor.as_ref());
+            for descriptor in process.env.descriptors.values().chain(saved) {
+                if let Descriptor::Reader(id) = descriptor {
+                    self.buffers.entry(*id).and_modify(|buffer| buffer.has_reader = true);
+                } else if let Descriptor::Writer(id) = descriptor {
+                    self.buffers.entry(*id).and_modify(|buffer| buffer.has_writer = true);
+                }
+            }
+        }
+        self.buffers.retain(|_, buffer| buffer.has_reader || buffer.has_writer);
+    }
+}

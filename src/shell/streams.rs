@@ -1,0 +1,99 @@
+//! File descriptors, and the buffers behind pipes, here-documents, files being read and a session's input.
+
+use std::sync::Arc;
+
+use crate::command::Input;
+use crate::host::{Pid, Stream};
+use crate::limits::{MAX_BUFFER_BYTES, PIPE_BYTES};
+
+pub(crate) type BufferId = u64;
+
+/// What a file descriptor refers to.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Descriptor {
+    Null,
+    Zero,
+    /// Simplified: a file is read as it was when it was opened.
+    Reader(BufferId),
+    Writer(BufferId),
+    /// The output of a session.
+    Output(Pid, Stream),
+    /// Simplified: every write appends to the file that has this path at the time.
+    File(Arc<str>),
+}
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Buffer {
+    bytes: Arc<Vec<u8>>,
+    offset: usize,
+    /// This many unread bytes are known to hold no line end.
+    scanned: usize,
+    pub(crate) has_reader: bool,
+    pub(crate) has_writer: bool,
+    pub(crate) is_terminal: bool,
+    /// Ctrl-D was typed, which ends the input of one reader.
+    pub(crate) has_end_mark: bool,
+    /// Counts reads and writes.
+    pub(crate) transfers: u64,
+}
+
+impl Buffer {
+    pub(crate) fn new(bytes: Arc<Vec<u8>>, has_writer: bool) -> Self {
+        Self { bytes, has_reader: true, has_writer, ..Self::default() }
+    }
+
+    pub(crate) fn unread(&self) -> &[u8] {
+        &self.bytes[self.offset..]
+    }
+
+    /// Whether a reader that has found nothing should try again.
+    pub(crate) fn has_news(&self) -> bool {
+        self.unread().len() > self.scanned || !self.has_writer || self.has_end_mark
+    }
+
+    pub(crate) fn is_full(&self) -> bool {
+        self.has_reader && self.unread().len() - self.scanned >= PIPE_BYTES
+    }
+
+    pub(crate) fn write(&mut self, bytes: &[u8]) {
+        let stored = Arc::make_mut(&mut self.bytes);
+        if self.offset > stored.len() / 2 {
+            stored.drain(..std::mem::take(&mut self.offset));
+        }
+        stored.extend_from_slice(bytes);
+        self.transfers += 1;
+    }
+
+    pub(crate) fn clear(&mut self) {
+        (self.bytes, self.offset, self.scanned) = Default::default();
+    }
+
+    /// Reads at most `max` bytes, or waits for a whole line if there is no maximum.
+    pub(crate) fn read(&mut self, max: Option<usize>) -> Input {
+        let unread = self.unread();
+        let is_ending = !self.has_writer || self.has_end_mark;
+        let line = || {
+            unread[self.scanned..]
+                .iter()
+                .position(|byte| *byte == b'\n')
+                .map(|end| self.scanned + end + 1)
+        };
+        let length = match max {
+            // A terminal hands over one line at a time.
+            Some(max) if self.is_terminal => line().unwrap_or(unread.len()).min(max),
+            Some(max) => unread.len().min(max),
+            None if is_ending || unread.len() >= MAX_BUFFER_BYTES => line().unwrap_or(unread.len()),
+            None => line().unwrap_or(0),
+        };
+        if length == 0 {
+            self.scanned = unread.len();
+            self.transfers += u64::from(std::mem::take(&mut self.has_end_mark));
+            return if is_ending { Input::End } else { Input::Pending };
+        }
+        let bytes = unread[..length].to_vec();
+        self.offset += length;
+        self.scanned = 0;
+        self.transfers += 1;
+        Input::Data(bytes)
+    }
+}
