@@ -1,0 +1,138 @@
+//! `diff`: compares two files line by line.
+
+use std::ops::Range;
+
+use super::support::*;
+
+/// Above this, everything between the common start and end is one change.
+const MAX_TABLE_CELLS: usize = 4 << 20;
+
+/// The old lines and the new lines that replace them.
+type Change = (Range<usize>, Range<usize>);
+
+pub(super) fn start(cx: &mut Context, args: &[String]) -> Outcome {
+    let options = Options::parse(cx, args, "u|unified U= q|brief s|report-identical-files")?;
+    let [left, right] = <[String; 2]>::try_from(options.operands.clone())
+        .map_err(|_| Stop::Failed(2, "expected two files".into()))?;
+    if is_directory(cx, &left) || is_directory(cx, &right) {
+        return Err(cx.unsupported("DIRECTORY"));
+    }
+    let context = options.count("U")?.or((options.has("u") || !is_gnu(cx)).then_some(3));
+    let mut contents = Vec::new();
+    filter(options.operands.clone(), Unit::File, move |cx, item| {
+        if let Item::Data(bytes) = item {
+            contents.push(bytes.to_vec());
+        }
+        let [old, new] = &contents[..] else { return Ok(Flow::More) };
+        let report = match (str::from_utf8(old), str::from_utf8(new)) {
+            _ if old == new && options.has("s") && (left != right || is_gnu(cx)) => {
+                format!("Files {left} and {right} are identical\n")
+            }
+            _ if old == new => String::new(),
+            (Ok(old), Ok(new))
+                if !options.has("q") && !old.contains('\0') && !new.contains('\0') =>
+            {
+                cx.charge(
+                    old.lines().count().saturating_mul(new.lines().count()).min(MAX_TABLE_CELLS),
+                );
+                match context.map(to_usize) {
+                    Some(context) => {
+                        format!("--- {left}\n+++ {right}\n{}", unified_diff(old, new, context))
+                    }
+                    None => normal_diff(old, new),
+                }
+            }
+            _ => format!("Files {left} and {right} differ\n"),
+        };
+        cx.print(report);
+        exit(old == new).map(Flow::Leave)
+    })
+}
+
+/// The hunks of a unified diff, without the `---` and `+++` lines. Empty if the texts are equal.
+pub fn unified_diff(old: &str, new: &str, context: usize) -> String {
+    let [old, new] = [old, new].map(|text| text.split_inclusive('\n').collect::<Vec<_>>());
+    let span = |start: usize, end: usize| match end - start {
+        0 => format!("{start},0"),
+        1 => end.to_string(),
+        count => format!("{},{count}", start + 1),
+    };
+    let mut result = String::new();
+    for hunk in changes(&old, &new)
+        .chunk_by(|left, right| right.0.start - left.0.end <= context.saturating_mul(2))
+    {
+        let (first, last) = (&hunk[0], &hunk[hunk.len() - 1]);
+        let (before, after) = (context.min(first.0.start), context.min(old.len() - last.0.end));
+        let mut position = first.0.start - before;
+        let new_span = span(first.1.start - before, last.1.end + after);
+        result += &format!("@@ -{} +{new_span} @@\n", span(position, last.0.end + after));
+        for (removed, added) in hunk {
+            result += &marked(" ", &old[position..removed.start]);
+            result += &(marked("-", &old[removed.clone()]) + &marked("+", &new[added.clone()]));
+            position = removed.end;
+        }
+        result += &marked(" ", &old[position..position + after]);
+    }
+    result
+}
+
+fn normal_diff(old: &str, new: &str) -> String {
+    let [old, new] = [old, new].map(|text| text.split_inclusive('\n').collect::<Vec<_>>());
+    let span = |range: &Range<usize>| match range.len() {
+        0 | 1 => range.end.to_string(),
+        _ => format!("{},{}", range.start + 1, range.end),
+    };
+    let mut result = String::new();
+    for (removed, added) in changes(&old, &new) {
+        let (action, separator) = match (removed.len(), added.len()) {
+            (0, _) => ('a', ""),
+            (_, 0) => ('d', ""),
+            _ => ('c', "---\n"),
+        };
+        result += &format!("{}{action}{}\n", span(&removed), span(&added));
+        result += &(marked("< ", &old[removed]) + separator + &marked("> ", &new[added]));
+    }
+    result
+}
+
+fn marked(mark: &str, lines: &[&str]) -> String {
+    let end =
+        |line: &str| if line.ends_with('\n') { "" } else { "\n\\ No newline at end of file\n" };
+    lines.iter().flat_map(|line| [mark, line, end(line)]).collect()
+}
+
+/// The changes around a longest common subsequence.
+fn changes(old: &[&str], new: &[&str]) -> Vec<Change> {
+    let start = old.iter().zip(new).take_while(|(old, new)| old == new).count();
+    let (old, new) = (&old[start..], &new[start..]);
+    let end = old.iter().rev().zip(new.iter().rev()).take_while(|(old, new)| old == new).count();
+    let (rows, columns) = (old.len() - end, new.len() - end);
+    if (rows + 1).saturating_mul(columns + 1) > MAX_TABLE_CELLS {
+        return vec![(start..start + rows, start..start + columns)];
+    }
+    let mut common = vec![0_u16; (rows + 1) * (columns + 1)];
+    let cell = |row: usize, column: usize| row * (columns + 1) + column;
+    for row in (0..rows).rev() {
+        for column in (0..columns).rev() {
+            let diagonal = common[cell(row + 1, column + 1)] + u16::from(old[row] == new[column]);
+            common[cell(row, column)] =
+                diagonal.max(common[cell(row + 1, column)]).max(common[cell(row, column + 1)]);
+        }
+    }
+    let (mut result, mut row, mut column) = (Vec::new(), 0, 0);
+    while row < rows || column < columns {
+        let from = (row, column);
+        while old[..rows].get(row) != new[..columns].get(column) {
+            if row < rows && common[cell(row + 1, column)] == common[cell(row, column)] {
+                row += 1;
+            } else {
+                column += 1;
+            }
+        }
+        if from != (row, column) {
+            result.push((start + from.0..start + row, start + from.1..start + column));
+        }
+        (row, column) = (row + 1, column + 1);
+    }
+    result
+}

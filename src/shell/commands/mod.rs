@@ -1,0 +1,86 @@
+//! The commands that concern files, text and the network.
+//!
+//! Each command is the file of its name and one line in `find`. `support` has what they share: the
+//! option parser, the input of filters, file access, regular expressions, archives and HTTP.
+//! Formats follow BusyBox 1.35. The common GNU options work in every flavour.
+
+mod awk;
+mod awk_syntax;
+mod base64;
+mod basename;
+mod cat;
+mod chmod;
+mod cp;
+mod curl;
+mod cut;
+mod date;
+mod diff;
+mod grep;
+mod head;
+mod hostname;
+pub(crate) mod id;
+mod ls;
+mod mkdir;
+mod mv;
+mod nc;
+mod nslookup;
+mod ping;
+mod rm;
+mod sed;
+mod seq;
+mod sort;
+mod support;
+mod tail;
+mod tar;
+mod tee;
+mod touch;
+mod tr;
+mod uniq;
+mod wc;
+mod wget;
+mod whoami;
+
+pub use diff::unified_diff;
+pub use support::archive::{pack_archive, unpack_archive};
+
+use crate::command::Start;
+
+/// The command with this name.
+pub(crate) fn find(name: &str) -> Option<Start> {
+    Some(match name {
+        "awk" => awk::start,
+        "base64" => base64::start,
+        "basename" => basename::start,
+        "cat" => cat::start,
+        "chmod" => chmod::start,
+        "cp" => cp::start,
+        "curl" => curl::start,
+        "cut" => cut::start,
+        "date" => date::start,
+        "diff" => diff::start,
+        "grep" | "egrep" => grep::start,
+        "head" => head::start,
+        "hostname" => hostname::start,
+        "id" => id::start,
+        "ls" => ls::start,
+        "mkdir" => mkdir::start,
+        "mv" => mv::start,
+        "nc" => nc::start,
+        "nslookup" => nslookup::start,
+        "ping" => ping::start,
+        "rm" => rm::start,
+        "sed" => sed::start,
+        "seq" => seq::start,
+        "sort" => sort::start,
+        "tail" => tail::start,
+        "tar" => tar::start,
+        "tee" => tee::start,
+        "touch" => touch::start,
+        "tr" => tr::start,
+        "uniq" => uniq::start,
+        "wc" => wc::start,
+        "wget" => wget::start,
+        "whoami" => whoami::start,
+        _ => return None,
+    })
+}

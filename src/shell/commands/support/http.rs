@@ -1,0 +1,109 @@
+//! The URLs, requests and response heads of `curl` and `wget`.
+
+use super::{Context, NetworkRequest, SECOND_NANOS, Stop};
+
+/// When the kernel gives up connecting. Source: tcp(7), `tcp_syn_retries`.
+pub(crate) const CONNECT_TIMEOUT_NANOS: u64 = 127 * SECOND_NANOS;
+
+pub(crate) type Headers = Vec<(String, String)>;
+
+#[derive(Clone, Default)]
+pub(crate) struct Url {
+    pub(crate) tls: bool,
+    /// The host and the port as typed.
+    pub(crate) authority: String,
+    pub(crate) host: String,
+    pub(crate) port: u16,
+    pub(crate) path: String,
+}
+
+impl Url {
+    /// `None` if the URL is malformed.
+    pub(crate) fn parse(cx: &Context, text: &str) -> Result<Option<Self>, Stop> {
+        let text = text.split('#').next().unwrap_or(text);
+        let (scheme, rest) = text
+            .split_once("://")
+            .filter(|(scheme, _)| !scheme.contains('/'))
+            .unwrap_or(("http", text));
+        let (authority, path) = rest.split_at(rest.find(['/', '?']).unwrap_or(rest.len()));
+        let tls = scheme.eq_ignore_ascii_case("https");
+        if !(tls || scheme.eq_ignore_ascii_case("http")) || authority.contains(['@', '[']) {
+            return Err(cx.unsupported(text));
+        }
+        let (host, port) = authority.split_once(':').unwrap_or((authority, ""));
+        let port =
+            if port.is_empty() { Some(if tls { 443 } else { 80 }) } else { port.parse().ok() };
+        let path = format!("/{}", path.strip_prefix('/').unwrap_or(path));
+        let is_valid = !host.is_empty() && !text.contains(char::is_whitespace);
+        Ok(port.filter(|_| is_valid).map(|port| Self {
+            tls,
+            authority: authority.into(),
+            host: host.into(),
+            port,
+            path,
+        }))
+    }
+
+    pub(crate) fn with_path(&self, path: &str) -> String {
+        format!("http{}://{}{path}", if self.tls { "s" } else { "" }, self.authority)
+    }
+
+    /// The last segment of the path.
+    pub(crate) fn file_name(&self) -> Option<&str> {
+        self.path.rsplit('/').next().filter(|name| !name.is_empty())
+    }
+
+    /// The absolute URL that a response redirects to.
+    pub(crate) fn redirect(&self, status: u16, headers: &Headers) -> Option<String> {
+        let location = header(headers, "Location").filter(|_| (300..400).contains(&status))?;
+        let base =
+            if location.starts_with('/') { "" } else { self.path.trim_end_matches(|ch| ch != '/') };
+        Some(if location.contains("://") {
+            location.to_owned()
+        } else {
+            self.with_path(base) + location
+        })
+    }
+
+    /// `Host` and the `NAME: VALUE` lines. A line replaces earlier ones, or removes them if it has no value.
+    pub(crate) fn headers(&self, lines: &[&str]) -> Headers {
+        let mut headers = vec![("Host".to_owned(), self.authority.clone())];
+        for (name, value) in lines.iter().filter_map(|line| line.split_once(':')) {
+            match headers.iter_mut().find(|(known, _)| known.eq_ignore_ascii_case(name)) {
+                Some((_, old)) => *old = value.trim().to_owned(),
+                None => headers.push((name.to_owned(), value.trim().to_owned())),
+            }
+        }
+        headers.retain(|(_, value)| !value.is_empty());
+        headers
+    }
+
+    pub(crate) fn request(&self, method: &str, headers: Headers) -> NetworkRequest {
+        let Self { tls, host, port, path, .. } = self.clone();
+        NetworkRequest::Http { host, port, tls, method: method.to_owned(), path, headers }
+    }
+}
+
+pub(crate) fn header<'h>(headers: &'h Headers, name: &str) -> Option<&'h str> {
+    headers
+        .iter()
+        .find(|(known, _)| known.eq_ignore_ascii_case(name))
+        .map(|(_, value)| value.as_str())
+}
+
+/// Source: RFC 9110, section 15.
+pub(crate) fn status_line(status: u16) -> String {
+    const KNOWN: &str = "200 OK,201 Created,202 Accepted,204 No Content,301 Moved Permanently,302 Found,\
+        304 Not Modified,307 Temporary Redirect,308 Permanent Redirect,400 Bad Request,\
+        401 Unauthorized,403 Forbidden,404 Not Found,405 Method Not Allowed,409 Conflict,\
+        500 Internal Server Error,502 Bad Gateway,503 Service Unavailable,504 Gateway Timeout";
+    let code = format!("{status} ");
+    format!("HTTP/1.1 {}", KNOWN.split(',').find(|known| known.starts_with(&code)).unwrap_or(&code))
+}
+
+/// The first line, the headers and an empty line, each between `prefix` and `end`.
+pub(crate) fn format_head(first: &str, headers: &Headers, prefix: &str, end: &str) -> String {
+    let lines: String =
+        headers.iter().map(|(name, value)| format!("{prefix}{name}: {value}{end}")).collect();
+    format!("{prefix}{first}{end}{lines}{prefix}{end}")
+}

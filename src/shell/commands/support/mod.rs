@@ -1,0 +1,97 @@
+//! The code that commands share. Each command imports it as a whole.
+
+pub(super) mod archive;
+mod file_access;
+pub(super) mod http;
+mod input;
+mod options;
+pub(super) mod posix_regex;
+
+pub(super) use file_access::*;
+pub(super) use input::{Flow, Item, Unit, filter, lines, without_newline};
+pub(super) use options::Options;
+
+pub(super) use crate::command::{Context, Input, Outcome, Step, Stop, resume};
+pub(super) use crate::files::{Content, Device, FileError, Inode};
+pub(super) use crate::host::{Flavour, NotSimulated};
+use crate::limits::MAX_BUFFER_BYTES;
+pub(super) use crate::network::{NetworkReply, NetworkRequest};
+
+pub(super) const SECOND_NANOS: u64 = 1_000_000_000;
+
+pub(super) fn is_gnu(cx: &Context) -> bool {
+    cx.flavour == Flavour::Gnu
+}
+
+/// Ends the command with a message and exit code 1.
+pub(super) fn failure(message: impl Into<String>) -> Stop {
+    Stop::Failed(1, message.into())
+}
+
+pub(super) fn exit(is_success: bool) -> Outcome {
+    Ok(Step::Exit(i32::from(!is_success)))
+}
+
+pub(super) fn print_line(cx: &mut Context, line: impl AsRef<[u8]>) {
+    cx.print([line.as_ref(), b"\n"].concat());
+}
+
+/// Fails if a command may not hold this much in memory.
+pub(super) fn check_memory(size_bytes: usize) -> Result<(), Stop> {
+    if size_bytes > MAX_BUFFER_BYTES { Err(failure("out of memory")) } else { Ok(()) }
+}
+
+/// Saturates, so that a large count acts the same on 32 bits.
+pub(super) fn to_usize(count: u64) -> usize {
+    usize::try_from(count).unwrap_or(usize::MAX)
+}
+
+/// The decimal number at the start of a text, if any.
+pub(super) fn leading_number(text: &str) -> Option<f64> {
+    let text = text.trim_start();
+    let size = text.bytes().take(64).take_while(|byte| b"0123456789+-.".contains(byte)).count();
+    (1..=size).rev().find_map(|end| text[..end].parse().ok())
+}
+
+/// The character that a backslash and `ch` stand for.
+pub(super) fn escaped(ch: char) -> char {
+    "abtnvfr".chars().zip('\x07'..).find(|(name, _)| *name == ch).map_or(ch, |(_, control)| control)
+}
+
+/// Sends a request and continues with its reply, or with `TimedOut` at the deadline.
+pub(super) fn exchange(
+    cx: &mut Context,
+    request: NetworkRequest,
+    timeout_nanos: u64,
+    mut finish: impl FnMut(&mut Context, NetworkReply) -> Outcome + Clone + Send + Sync + 'static,
+) -> Outcome {
+    // Source: resolv.conf(5), the default of `timeout`.
+    let resolver_deadline = cx.now().saturating_add(5 * SECOND_NANOS);
+    let mut deadline = cx.now().saturating_add(timeout_nanos);
+    let mut at_deadline = NetworkReply::TimedOut { address: String::new() };
+    cx.send(request);
+    resume(move |cx| {
+        match cx.reply() {
+            Some(NetworkReply::NotSimulated(what)) => return Err(NotSimulated::Host(what).into()),
+            Some(reply @ NetworkReply::TimedOut { .. }) => at_deadline = reply,
+            Some(reply @ NetworkReply::NoServer) => {
+                (at_deadline, deadline) = (reply, deadline.min(resolver_deadline))
+            }
+            Some(reply) => return finish(cx, reply),
+            None => {}
+        }
+        if cx.now() < deadline {
+            Ok(Step::Wait(Some(deadline)))
+        } else {
+            finish(cx, at_deadline.clone())
+        }
+    })
+}
+
+/// Continues at a later time.
+pub(super) fn at_time(
+    time: u64,
+    mut finish: impl FnMut(&mut Context) -> Outcome + Clone + Send + Sync + 'static,
+) -> Outcome {
+    resume(move |cx| if cx.now() < time { Ok(Step::Wait(Some(time))) } else { finish(cx) })
+}

@@ -1,0 +1,442 @@
+//! The file system of a process: volumes, mounts and permission checks.
+//!
+//! Simplified: `..` is resolved lexically. New files get the umask 022, which callers may correct.
+
+mod volume;
+
+use std::collections::BTreeSet;
+use std::fmt;
+use std::sync::Arc;
+
+pub use volume::{Content, Inode, Volume};
+
+/// Why a file operation failed. Displayed as the C library's `strerror` text.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum FileError {
+    /// `ENOENT`.
+    NotFound,
+    /// `ENOTDIR`.
+    NotDirectory,
+    /// `EISDIR`.
+    IsDirectory,
+    /// `EEXIST`.
+    Exists,
+    /// `ENOTEMPTY`.
+    NotEmpty,
+    /// `EACCES`.
+    Denied,
+    /// `EPERM`.
+    NotPermitted,
+    /// `EROFS`.
+    ReadOnly,
+    /// `EBUSY`: the path is a mount point.
+    Busy,
+    /// `ENAMETOOLONG`.
+    NameTooLong,
+    /// `EFBIG`: the simulator's limit for one file.
+    TooLarge,
+    /// `ENOSPC`: the simulator's limit for one volume.
+    NoSpace,
+    /// The result depends on the image's files. Callers report it as not simulated.
+    Unknown,
+}
+
+impl fmt::Display for FileError {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str(match self {
+            Self::NotFound => "No such file or directory",
+            Self::NotDirectory => "Not a directory",
+            Self::IsDirectory => "Is a directory",
+            Self::Exists => "File exists",
+            Self::NotEmpty => "Directory not empty",
+            Self::Denied => "Permission denied",
+            Self::NotPermitted => "Operation not permitted",
+            Self::ReadOnly => "Read-only file system",
+            Self::Busy => "Device or resource busy",
+            Self::NameTooLong => "File name too long",
+            Self::TooLarge => "File too large",
+            Self::NoSpace => "No space left on device",
+            Self::Unknown => "Not simulated",
+        })
+    }
+}
+
+/// A device file. Whoever holds the process's streams serves it; [`Files`] only knows that it exists.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Device {
+    /// `/dev/null`.
+    Null,
+    /// `/dev/zero`.
+    Zero,
+    /// `/dev/stdin`.
+    Stdin,
+    /// `/dev/stdout`.
+    Stdout,
+    /// `/dev/stderr`.
+    Stderr,
+}
+
+impl Device {
+    /// The device at an absolute path.
+    pub fn at(path: &str) -> Option<Self> {
+        match path.strip_prefix("/dev/")? {
+            "null" => Some(Self::Null),
+            "zero" => Some(Self::Zero),
+            "stdin" | "fd/0" => Some(Self::Stdin),
+            "stdout" | "fd/1" => Some(Self::Stdout),
+            "stderr" | "fd/2" => Some(Self::Stderr),
+            _ => None,
+        }
+    }
+}
+
+/// Places a volume, or one file or directory of it, in the file system.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Mount {
+    /// The absolute mount point; `/` for the root file system.
+    pub path: String,
+    /// An index into [`Files::volumes`].
+    pub volume: usize,
+    /// The mounted path within the volume, which must exist; empty for its root.
+    pub sub_path: String,
+    /// Whether writes fail.
+    pub read_only: bool,
+}
+
+/// The credentials of a process. The default is root.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct User {
+    /// The user ID.
+    pub uid: u32,
+    /// The primary group.
+    pub gid: u32,
+    /// The supplementary groups.
+    pub groups: Vec<u32>,
+}
+
+/// A kind of access, as its permission bit.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Access {
+    /// `r`.
+    Read = 4,
+    /// `w`.
+    Write = 2,
+    /// `x`.
+    Execute = 1,
+}
+
+impl User {
+    fn check(&self, inode: &Inode, access: Access) -> Result<(), FileError> {
+        let bits = if self.uid == 0 {
+            6 | u32::from(inode.is_directory() || inode.mode & 0o111 != 0)
+        } else if self.uid == inode.uid {
+            inode.mode >> 6
+        } else if self.gid == inode.gid || self.groups.contains(&inode.gid) {
+            inode.mode >> 3
+        } else {
+            inode.mode
+        };
+        if bits & access as u32 == 0 { Err(FileError::Denied) } else { Ok(()) }
+    }
+
+    fn owns(&self, inode: &Inode) -> bool {
+        self.uid == 0 || self.uid == inode.uid
+    }
+}
+
+/// The absolute, normalized form of a path. An empty path stays empty, and names no file.
+pub fn absolute_path(cwd: &str, path: &str) -> String {
+    if path.is_empty() {
+        return String::new();
+    }
+    let mut names = Vec::new();
+    let base = if path.starts_with('/') { "" } else { cwd };
+    for name in base.split('/').chain(path.split('/')) {
+        match name {
+            "" | "." => {}
+            ".." => drop(names.pop()),
+            _ => names.push(name),
+        }
+    }
+    format!("/{}", names.join("/"))
+}
+
+fn parent(path: &str) -> &str {
+    path.rfind('/').map_or("", |end| &path[..end.max(1)])
+}
+
+/// The rest of `path` if it is `directory` or below it.
+pub(crate) fn relative_to<'p>(path: &'p str, directory: &str) -> Option<&'p str> {
+    let rest = path.strip_prefix(directory.trim_end_matches('/'))?;
+    if rest.is_empty() { Some(rest) } else { rest.strip_prefix('/') }
+}
+
+/// One user's view of the mounted volumes. Every path is a result of [`absolute_path`], and `now`
+/// is in Unix seconds.
+#[derive(Debug)]
+pub struct Files<'a> {
+    /// The volumes that the mounts refer to.
+    pub volumes: &'a mut [Volume],
+    /// The mounts, in any order. The parents of a mount point exist implicitly.
+    pub mounts: &'a [Mount],
+    /// Whose permissions apply.
+    pub user: &'a User,
+}
+
+impl<'a> Files<'a> {
+    /// A number that changes whenever a mounted volume does.
+    pub fn version(&self) -> u64 {
+        let mounted = self.mounts.iter().filter_map(|mount| self.volumes.get(mount.volume));
+        mounted.map(Volume::version).sum()
+    }
+
+    /// The inode at a path.
+    pub fn stat(&self, path: &str) -> Result<Inode, FileError> {
+        if self.user.uid != 0 {
+            for (end, _) in path.match_indices('/').skip(1) {
+                let Ok(inode) = self.lookup(&path[..end]) else { break };
+                if inode.is_directory() {
+                    self.user.check(&inode, Access::Execute)?;
+                }
+            }
+        }
+        self.lookup(path)
+    }
+
+    /// The inode at a path, if the user has this access to it.
+    pub fn access(&self, path: &str, access: Access) -> Result<Inode, FileError> {
+        let inode = self.stat(path)?;
+        if access == Access::Write && inode.content != Content::Device {
+            self.locate_writable(path)?;
+        }
+        self.user.check(&inode, access).map(|()| inode)
+    }
+
+    /// The bytes of a regular file or of `/dev/null`.
+    pub fn read(&self, path: &str) -> Result<Arc<Vec<u8>>, FileError> {
+        match self.access(path, Access::Read)?.content {
+            Content::File(bytes) => Ok(bytes),
+            Content::Device if Device::at(path) == Some(Device::Null) => Ok(Arc::default()),
+            Content::ImageFile | Content::Device => Err(FileError::Unknown),
+            Content::Directory | Content::ImageDirectory => Err(FileError::IsDirectory),
+        }
+    }
+
+    /// The sorted names in a directory.
+    pub fn list(&self, path: &str) -> Result<Vec<String>, FileError> {
+        match self.access(path, Access::Read)?.content {
+            Content::Directory => Ok(self.known_names(path)),
+            Content::ImageDirectory => Err(FileError::Unknown),
+            Content::File(_) | Content::ImageFile | Content::Device => Err(FileError::NotDirectory),
+        }
+    }
+
+    /// The sorted names that are known to be in a directory, which may be one of the image.
+    pub fn known_names(&self, path: &str) -> Vec<String> {
+        let Ok((mount, key)) = self.locate(path) else { return Vec::new() };
+        let stored = self.volumes[mount.volume].descendants(&key).into_iter().map(|(key, _)| key);
+        let mounted = self.mounts.iter().filter_map(|mount| relative_to(&mount.path, path));
+        let names: BTreeSet<_> =
+            stored.chain(mounted).filter_map(|rest| rest.split('/').next()).collect();
+        names.into_iter().filter(|name| !name.is_empty()).map(str::to_owned).collect()
+    }
+
+    /// Creates or replaces a regular file. Bytes for a device are discarded.
+    pub fn write(&mut self, path: &str, bytes: &[u8], now: i64) -> Result<(), FileError> {
+        let content = Content::File(Arc::new(bytes.to_vec()));
+        match self.access(path, Access::Write) {
+            Ok(inode) if inode.is_directory() => Err(FileError::IsDirectory),
+            Ok(inode) if inode.is_file() => {
+                self.store(path, Inode { content, mtime: now, ..inode })
+            }
+            Ok(_) => Ok(()),
+            Err(FileError::NotFound | FileError::Unknown) => self.create(path, content, now),
+            Err(error) => Err(error),
+        }
+    }
+
+    /// Appends to a regular file, creating it if necessary. If the image may have the file, the
+    /// write succeeds and its bytes stay unknown.
+    pub fn append(&mut self, path: &str, bytes: &[u8], now: i64) -> Result<(), FileError> {
+        let size_bytes = match self.access(path, Access::Write).map(|inode| inode.content) {
+            Ok(Content::File(old)) => old.len() + bytes.len(),
+            Ok(Content::ImageFile) => return self.touch(path, now),
+            Err(FileError::Unknown) => return self.create(path, Content::ImageFile, now),
+            Ok(_) | Err(_) => return self.write(path, bytes, now),
+        };
+        if !bytes.is_empty() {
+            let (index, key) = self.locate_writable(path)?;
+            self.volumes[index].check_space(&key, size_bytes)?;
+            self.volumes[index].extend(&key, bytes, now);
+        }
+        Ok(())
+    }
+
+    /// Sets the modification time, creating an empty file if necessary.
+    pub fn touch(&mut self, path: &str, now: i64) -> Result<(), FileError> {
+        let Ok(inode) = self.stat(path) else { return self.append(path, &[], now) };
+        if !self.user.owns(&inode) {
+            self.access(path, Access::Write)?;
+        }
+        self.store(path, Inode { mtime: now, ..inode })
+    }
+
+    /// Creates one directory. Simplified: the image is assumed not to have it already.
+    pub fn create_directory(&mut self, path: &str, now: i64) -> Result<(), FileError> {
+        match self.stat(path) {
+            Ok(_) => Err(FileError::Exists),
+            Err(_) => self.create(path, Content::Directory, now),
+        }
+    }
+
+    /// Creates a directory and its missing parents.
+    pub fn create_directories(&mut self, path: &str, now: i64) -> Result<(), FileError> {
+        for end in path.match_indices('/').skip(1).map(|(end, _)| end).chain([path.len()]) {
+            let prefix = &path[..end];
+            match self.stat(prefix) {
+                Ok(inode) if inode.is_directory() || end < path.len() => {}
+                // If the image has the directory, the command needs no permission.
+                Err(FileError::Unknown) => {
+                    self.create(prefix, Content::ImageDirectory, now)
+                        .map_err(|_| FileError::Unknown)?;
+                }
+                Ok(_) | Err(_) => self.create_directory(prefix, now)?,
+            }
+        }
+        Ok(())
+    }
+
+    /// Changes the permission bits.
+    pub fn set_mode(&mut self, path: &str, mode: u32) -> Result<(), FileError> {
+        let inode = self.stat(path)?;
+        self.locate_writable(path)?;
+        if !self.user.owns(&inode) {
+            return Err(FileError::NotPermitted);
+        }
+        self.store(path, Inode { mode: mode & 0o7777, ..inode })
+    }
+
+    /// Removes a file, or a directory without known entries. A path that the image may have is
+    /// absent afterwards.
+    pub fn remove(&mut self, path: &str) -> Result<(), FileError> {
+        let (index, key) = self.check_unlink(path)?;
+        if !self.known_names(path).is_empty() {
+            return Err(FileError::NotEmpty);
+        }
+        self.volumes[index].check_space(&key, 0)?;
+        self.volumes[index].remove(&key);
+        Ok(())
+    }
+
+    /// Moves a file or a tree, also between volumes.
+    pub fn rename(&mut self, from: &str, to: &str) -> Result<(), FileError> {
+        let inode = self.stat(from)?;
+        if relative_to(to, from).is_some() {
+            return if from == to { Ok(()) } else { Err(FileError::NotPermitted) };
+        }
+        let (index, key) = self.check_unlink(from)?;
+        self.writable_parent(to)?;
+        match self.stat(to).map(|old| (inode.is_directory(), old.is_directory())) {
+            Ok((false, true)) => return Err(FileError::IsDirectory),
+            Ok((true, false)) => return Err(FileError::NotDirectory),
+            Ok(_) => self.remove(to)?,
+            Err(_) => {}
+        }
+        let source = self.volumes[index].clone();
+        self.store(to, inode)?;
+        for (rest, inode) in source.descendants(&key) {
+            self.store(&format!("{to}/{rest}"), inode.clone())?;
+        }
+        self.volumes[index].remove(&key);
+        Ok(())
+    }
+
+    /// The innermost mount that holds a path, and the path within its volume.
+    fn locate(&self, path: &str) -> Result<(&'a Mount, String), FileError> {
+        let usable = self.mounts.iter().filter(|mount| mount.volume < self.volumes.len());
+        usable
+            .filter_map(|mount| Some((mount, relative_to(path, &mount.path)?)))
+            .max_by_key(|(mount, _)| mount.path.len())
+            .filter(|_| !path.is_empty())
+            .map(|(mount, rest)| (mount, format!("{}/{rest}", mount.sub_path.trim_matches('/'))))
+            .ok_or(FileError::NotFound)
+    }
+
+    fn locate_writable(&self, path: &str) -> Result<(usize, String), FileError> {
+        let (mount, key) = self.locate(path)?;
+        if mount.read_only { Err(FileError::ReadOnly) } else { Ok((mount.volume, key)) }
+    }
+
+    fn lookup(&self, path: &str) -> Result<Inode, FileError> {
+        if path.len() > crate::limits::MAX_PATH_BYTES {
+            return Err(FileError::NameTooLong);
+        }
+        if Device::at(path).is_some() {
+            return Ok(Inode::new(Content::Device, 0o666));
+        }
+        let (mount, key) = self.locate(path)?;
+        match self.volumes[mount.volume].get(&key) {
+            Ok(inode) => Ok(inode.clone()),
+            Err(error) if !self.holds_mount(path) => Err(error),
+            Err(FileError::Unknown) => Ok(Inode::new(Content::ImageDirectory, 0o755)),
+            Err(_) => Ok(Inode::new(Content::Directory, 0o755)),
+        }
+    }
+
+    fn holds_mount(&self, path: &str) -> bool {
+        self.mounts.iter().any(|mount| relative_to(&mount.path, path).is_some())
+    }
+
+    fn writable_parent(&self, path: &str) -> Result<Inode, FileError> {
+        if !self.stat(parent(path))?.is_directory() {
+            return Err(FileError::NotDirectory);
+        }
+        self.access(parent(path), Access::Execute)?;
+        self.access(parent(path), Access::Write)
+    }
+
+    fn check_unlink(&self, path: &str) -> Result<(usize, String), FileError> {
+        let inode = match self.stat(path) {
+            Err(FileError::Unknown) if self.user.uid == 0 => {
+                return self.locate_writable(path).map_err(|_| FileError::Unknown);
+            }
+            result => result?,
+        };
+        let directory = self.writable_parent(path)?;
+        if self.holds_mount(path) {
+            Err(FileError::Busy)
+        } else if directory.mode & 0o1000 != 0
+            && !self.user.owns(&inode)
+            && !self.user.owns(&directory)
+        {
+            Err(FileError::NotPermitted)
+        } else {
+            self.locate_writable(path)
+        }
+    }
+
+    fn create(&mut self, path: &str, content: Content, now: i64) -> Result<(), FileError> {
+        // A write to one of these talks to the kernel.
+        let is_special = ["/proc/", "/sys/", "/dev/"].iter().any(|root| path.starts_with(root));
+        if is_special && self.stat(path) == Err(FileError::Unknown) {
+            return Err(FileError::Unknown);
+        }
+        let directory = self.writable_parent(path)?;
+        let setgid = directory.mode & 0o2000;
+        let gid = if setgid == 0 { self.user.gid } else { directory.gid };
+        let mut inode = Inode { content, uid: self.user.uid, gid, mode: 0o644, mtime: now };
+        if inode.is_directory() {
+            inode.mode = 0o755 | setgid;
+        }
+        self.store(path, inode)
+    }
+
+    fn store(&mut self, path: &str, inode: Inode) -> Result<(), FileError> {
+        if inode.content != Content::Device {
+            let (index, key) = self.locate_writable(path)?;
+            self.volumes[index].check_space(&key, inode.bytes().len())?;
+            self.volumes[index].insert(&key, inode);
+        }
+        Ok(())
+    }
+}

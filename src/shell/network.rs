@@ -1,0 +1,112 @@
+//! The requests that network commands send, and the replies that the shell's owner gives.
+//!
+//! A command keeps its own timeout, so the owner may leave a request unanswered.
+
+/// One operation on the simulated network. A `host` is a name or an IP address.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum NetworkRequest {
+    /// A DNS query with the search list applied, or a reverse query if `name` is an IP address.
+    Resolve {
+        /// The name as typed.
+        name: String,
+    },
+    /// Opens and closes a TCP connection.
+    Connect {
+        /// The destination.
+        host: String,
+        /// The destination port.
+        port: u16,
+    },
+    /// One HTTP request. Simplified: no server reads a request's body, so none is sent.
+    Http {
+        /// The destination.
+        host: String,
+        /// The destination port.
+        port: u16,
+        /// Whether the scheme is `https`.
+        tls: bool,
+        /// The method, such as `GET`.
+        method: String,
+        /// The path with its query.
+        path: String,
+        /// The headers, which include `Host` and `User-Agent`.
+        headers: Vec<(String, String)>,
+    },
+    /// One ICMP echo request, answered with [`NetworkReply::Connected`].
+    Ping {
+        /// The destination.
+        host: String,
+    },
+}
+
+/// A DNS resource record.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct NameRecord {
+    /// The fully qualified name without the final dot; for `PTR`, the IP address.
+    pub name: String,
+    /// `A`, `CNAME`, `SRV` or `PTR`.
+    pub kind: &'static str,
+    /// The address or the target name.
+    pub data: String,
+}
+
+/// The outcome of a [`NetworkRequest`]. An `address` is the IP address that the host resolved to.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum NetworkReply {
+    /// `CNAME` records, then `A` and `SRV` records, and optionally a `PTR` record for each address.
+    Records(Vec<NameRecord>),
+    /// The connection was accepted, or the ping answered.
+    Connected {
+        /// The resolved address.
+        address: String,
+    },
+    /// An HTTP response.
+    Http {
+        /// The resolved address.
+        address: String,
+        /// The status code.
+        status: u16,
+        /// The response headers.
+        headers: Vec<(String, String)>,
+        /// The response body.
+        body: Vec<u8>,
+    },
+    /// The name does not exist (NXDOMAIN).
+    NoName,
+    /// No DNS server answers.
+    NoServer,
+    /// The connection was refused.
+    Refused {
+        /// The resolved address.
+        address: String,
+    },
+    /// The packets are dropped. May be sent at once: the command still waits for its timeout.
+    TimedOut {
+        /// The resolved address.
+        address: String,
+    },
+    /// The outcome is unknown, for example for a host outside the cluster. Holds the subject.
+    NotSimulated(String),
+}
+
+impl NetworkReply {
+    /// The address of `host`, or `host` itself if the reply has none. `None` if it did not resolve.
+    pub(crate) fn address<'a>(&'a self, host: &'a str) -> Option<&'a str> {
+        match self {
+            Self::Connected { address }
+            | Self::Http { address, .. }
+            | Self::Refused { address }
+            | Self::TimedOut { address } => Some(if address.is_empty() { host } else { address }),
+            Self::Records(_) | Self::NoName | Self::NoServer | Self::NotSimulated(_) => None,
+        }
+    }
+
+    /// The `strerror` text of a failed connection.
+    pub(crate) fn connect_error(&self) -> &'static str {
+        if matches!(self, Self::Refused { .. }) {
+            "Connection refused"
+        } else {
+            "Connection timed out"
+        }
+    }
+}
