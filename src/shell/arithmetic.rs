@@ -36,7 +36,7 @@ pub fn evaluate(text: &str, variables: &mut dyn Variables) -> Result<i64, &'stat
 struct Evaluator<'a> {
     rest: &'a str,
     variables: &'a mut dyn Variables,
-    depth: usize,
+    depth: u32,
     indirect_bytes: &'a mut usize,
     /// Inside the operand that `&&`, `||` or `?:` does not evaluate.
     is_skipping: bool,

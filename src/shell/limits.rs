@@ -19,7 +19,7 @@ pub const MAX_OUTPUT_BYTES: usize = 8 << 20;
 /// The processes of one table.
 pub const MAX_PROCESSES: usize = 128;
 /// The nesting of commands, quotes and parentheses in a script's text.
-pub const MAX_SYNTAX_DEPTH: usize = 64;
+pub const MAX_SYNTAX_DEPTH: u32 = 60;
 /// The nesting of commands at run time, which recursive functions reach.
 pub const MAX_STACK_FRAMES: usize = 1_000;
 /// The steps that a session may take without virtual time passing. A simple command takes about three.

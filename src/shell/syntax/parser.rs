@@ -33,7 +33,7 @@ pub(crate) fn parse_line(text: &str, may_continue: bool) -> Parsed<(Node, &str)>
 
 pub(super) struct Parser<'a> {
     pub(super) rest: &'a str,
-    pub(super) depth: usize,
+    pub(super) depth: u32,
     /// Whether more lines may follow the text.
     pub(super) may_continue: bool,
     /// The here-documents that start on the next line.
@@ -41,7 +41,7 @@ pub(super) struct Parser<'a> {
 }
 
 impl<'a> Parser<'a> {
-    pub(super) fn new(rest: &'a str, depth: usize) -> Self {
+    pub(super) fn new(rest: &'a str, depth: u32) -> Self {
         Self { rest, depth, may_continue: false, pending: Vec::new() }
     }
 

@@ -112,11 +112,7 @@ impl<'a> Parser<'a> {
         Ok(Some(if let Some(text) = self.double_parentheses() {
             Part::Arithmetic(self.expression(text)?)
         } else if self.strip("(") {
-            let outer = std::mem::take(&mut self.pending);
-            let body = self.block(")")?;
-            self.pending.splice(..0, outer);
-            let text = self.since(start);
-            Part::Substitution { source: text[1..text.len() - 1].into(), body }
+            self.substitution()?
         } else if self.strip("{") {
             let variable = self.braced_variable(quoting)?;
             let is_whole = self.word("}", Quoting::Double)?.parts.is_empty();
@@ -139,6 +135,24 @@ impl<'a> Parser<'a> {
         } else {
             return Ok(None);
         }))
+    }
+
+    /// Parses what follows `$(`.
+    fn substitution(&mut self) -> Parsed<Part> {
+        let (start, outer) = (self.rest, std::mem::take(&mut self.pending));
+        let body = self.block(")");
+        self.pending.splice(..0, outer);
+        if body == Err(SyntaxError::TooDeep)
+            && let Some(end) = closing_parenthesis(start)
+        {
+            // Only its output is unknown: the rest of the script can still be predicted.
+            self.rest = &start[end + 1..];
+            return Ok(Part::Unsupported("$($(…))".into()));
+        }
+        Ok(Part::Substitution {
+            body: body?,
+            source: self.since(start).strip_suffix(')').unwrap_or_default().into(),
+        })
     }
 
     fn braced_variable(&mut self, quoting: Quoting) -> Parsed<Option<Part>> {
@@ -183,11 +197,7 @@ impl<'a> Parser<'a> {
     /// Reads `((…))`, provided that its two closing parentheses are adjacent.
     pub(super) fn double_parentheses(&mut self) -> Option<&'a str> {
         let text = self.rest.strip_prefix("((")?;
-        let mut depth = 0;
-        let end = text.find(|ch| {
-            depth += i64::from(ch == '(') - i64::from(ch == ')');
-            depth < 0
-        })?;
+        let end = closing_parenthesis(text)?;
         self.rest = text[end..].strip_prefix("))")?;
         Some(&text[..end])
     }
@@ -223,4 +233,13 @@ impl<'a> Parser<'a> {
         }
         Ok(())
     }
+}
+
+/// The position of the first unmatched `)`, without regard to quotes.
+fn closing_parenthesis(text: &str) -> Option<usize> {
+    let mut depth = 0;
+    text.find(|ch| {
+        depth += i64::from(ch == '(') - i64::from(ch == ')');
+        depth < 0
+    })
 }

@@ -51,7 +51,7 @@ impl Test<'_, '_> {
             .is_some()
     }
 
-    fn junction(&mut self, is_or: bool, depth: usize) -> Result<bool, Stop> {
+    fn junction(&mut self, is_or: bool, depth: u32) -> Result<bool, Stop> {
         let operator =
             [["-a", "-o"], ["&&", "||"]][usize::from(self.is_extended)][usize::from(is_or)];
         let (was_skipping, mut is_decided) = (self.is_skipping, false);
@@ -66,7 +66,7 @@ impl Test<'_, '_> {
         }
     }
 
-    fn primary(&mut self, depth: usize) -> Result<bool, Stop> {
+    fn primary(&mut self, depth: u32) -> Result<bool, Stop> {
         let is_unary = |word: &str| matches!(word.as_bytes(), [b'-', flag] if b"bcdefghknprstuvwxzGLOS".contains(flag));
         let words = self.rest;
         let (holds, length) = match *words {
