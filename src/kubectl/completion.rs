@@ -1,4 +1,6 @@
-//! Completion of verbs, flags, resource types and names.
+//! Completion of verbs, flags, resource types, names and field paths.
+
+use prova_protocol::schema::builtin_type_table::{self, BuiltinType, StructDefinition};
 
 use crate::argument_parser::{Flag, find_verb};
 use crate::verbs::{self, Verb};
@@ -54,6 +56,8 @@ pub fn complete(words: &[String], names: &dyn Fn(&str, &str) -> Vec<String>) -> 
         values.iter().map(|value| format!("{name}={value}")).collect()
     } else if last.starts_with('-') {
         flags.iter().filter(|flag| flag.is_built_in).map(|f| format!("--{}", f.name)).collect()
+    } else if path == "explain" && operands.is_empty() {
+        complete_field_path(last).unwrap_or_default()
     } else if let Some((kind, _)) = last.split_once('/') {
         names(to_plural(kind), namespace).iter().map(|name| format!("{kind}/{name}")).collect()
     } else {
@@ -106,6 +110,33 @@ fn complete_operand(
         (Some("TYPE"), [kind, ..]) if !kind.contains('/') => names(to_plural(kind)),
         _ => Vec::new(),
     }
+}
+
+/// Completes `TYPE.FIELD...` for a built-in kind. A candidate that has fields itself ends with a dot.
+fn complete_field_path(typed: &str) -> Option<Vec<String>> {
+    let Some((parent, _)) = typed.rsplit_once('.') else {
+        return resource_aliases()
+            .map(|mut aliases| Some(format!("{}.", aliases.next()?)))
+            .collect();
+    };
+    let mut words = parent.split('.');
+    let type_name = words.next()?.to_lowercase();
+    let mut kinds = builtin_type_table::kinds().iter();
+    let kind = kinds.find(|row| to_plural(&row.kind.to_lowercase()) == to_plural(&type_name))?;
+    let definition = words.try_fold(kind.shape.as_struct()?, |definition, word| {
+        element_struct(&definition.field(word)?.shape)
+    })?;
+    let candidates = definition.names.iter().zip(&definition.fields).map(|(name, field)| {
+        format!("{parent}.{name}{}", element_struct(&field.shape).map_or("", |_| "."))
+    });
+    Some(candidates.collect())
+}
+
+fn element_struct(shape: &BuiltinType) -> Option<&'static StructDefinition> {
+    if let BuiltinType::List(element) | BuiltinType::Map(element) = shape {
+        return element_struct(element);
+    }
+    shape.as_struct()
 }
 
 fn resource_aliases() -> impl Iterator<Item = std::str::Split<'static, char>> {

@@ -26,6 +26,8 @@ pub(crate) struct ReplayState {
     log: Vec<ReplayEntry>,
     pub(crate) discovery: Option<Arc<Discovery>>,
     pub(crate) environment: Environment,
+    /// Whether `explain` translates its descriptions.
+    pub(crate) is_turkish: bool,
     warnings: BTreeSet<String>,
 }
 

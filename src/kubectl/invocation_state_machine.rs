@@ -133,6 +133,11 @@ impl Invocation {
         self
     }
 
+    /// Chooses Turkish for the descriptions of `explain`. All other output is always English.
+    pub fn set_turkish(&mut self, is_turkish: bool) {
+        self.replay.is_turkish = is_turkish;
+    }
+
     /// Runs the command until its next I/O request. The first call must pass [`IoReply::Start`].
     pub fn resume(&mut self, now_unix_nanos: i64, answer: IoReply) -> InvocationStep {
         if let Some(code) = self.exit_code {

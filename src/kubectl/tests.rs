@@ -263,7 +263,7 @@ fn exec_ends_with_the_exit_code_of_the_command() {
 fn unsupported_commands_suggest_prova_serve() {
     for line in [
         "port-forward a 80",
-        "explain pods",
+        "proxy",
         "apply -k .",
         "run a --image=b -it",
         "get pods --kubeconfig=x",

@@ -9,6 +9,7 @@
 //! | `schema` | the table of types; unknown fields, type errors, timestamps, empty values |
 //! | `normal_form` | defaults, zero values and quantities: how objects are served and compared |
 //! | `openapi`, `openapi_v2` | OpenAPI documents |
+//! | `field_docs` | descriptions and enumerations, for `kubectl explain` |
 //! | `protobuf` | decoding of request bodies |
 //! | `merge_patch` | JSON merge patches |
 //! | `strategic_merge` | strategic merge patches |
@@ -20,6 +21,7 @@
 //! | `time` | RFC 3339 and ages |
 //! | `go_formatting` | Go-compatible value formatting |
 
+pub mod field_docs;
 pub mod go_formatting;
 pub mod json_field_access;
 pub mod jsonpath;

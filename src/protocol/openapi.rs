@@ -1,10 +1,11 @@
 //! OpenAPI v3 documents, for `kubectl explain`, client-side apply and validation.
 //!
-//! Simplified: built-in types have no descriptions and no enums, and operations list only the
+//! Simplified: only common fields have descriptions, and operations list only the
 //! parameters that clients look for.
 
 use serde_json::{Map, Value, json};
 
+use crate::field_docs::{self, ANY_KIND, WHOLE_TYPE};
 use crate::schema::builtin_type_table::{BuiltinType, StructDefinition, StructField};
 use crate::schema::{self, SchemaCursor};
 
@@ -28,10 +29,11 @@ pub struct OpenApiResource {
 
 /// The response to `GET /openapi/v3`. Clients cache a document by the hash in its URL.
 pub fn build_v3_index(resources: &[OpenApiResource]) -> Value {
-    const SEED: u64 = fnv1a_hash(0xcbf2_9ce4_8422_2325, env!("CARGO_PKG_VERSION").as_bytes());
+    let sources = [env!("CARGO_PKG_VERSION"), field_docs::DESCRIPTIONS, field_docs::ENUMS];
+    let seed = sources.map(str::as_bytes).into_iter().fold(0xcbf2_9ce4_8422_2325, fnv1a_hash);
     let mut hashes = std::collections::BTreeMap::new();
     for resource in resources {
-        let digest = hashes.entry(base_path(resource)).or_insert(SEED);
+        let digest = hashes.entry(base_path(resource)).or_insert(seed);
         *digest = fnv1a_hash(*digest, format!("{resource:?}").as_bytes());
     }
     let entry = |(path, hash): (String, u64)| {
@@ -200,9 +202,10 @@ impl Schemas {
         };
         // Insert a placeholder first, because types may be recursive.
         self.0.insert(name.clone(), Value::Null);
-        let mut schema = json!({"type": "object"});
+        let mut schema = field_docs::annotate(json!({"type": "object"}), short, WHOLE_TYPE);
         for field in &definition.fields {
-            schema["properties"][field.name] = self.field_schema(field);
+            schema["properties"][field.name] =
+                field_docs::annotate(self.field_schema(field), short, field.name);
         }
         let required = definition.fields.iter().filter(|field| field.has_marker("required"));
         let required: Vec<_> = required.map(|field| field.name).collect();
@@ -278,12 +281,11 @@ impl Schemas {
         let open = json!({"type": "object", "x-kubernetes-preserve-unknown-fields": true});
         let mut schema = resource.custom_schema.clone().filter(Value::is_object).unwrap_or(open);
         let mut properties = schema["properties"].as_object().cloned().unwrap_or_default();
-        properties.insert("apiVersion".to_owned(), self.type_schema(&BuiltinType::Text));
-        properties.insert("kind".to_owned(), self.type_schema(&BuiltinType::Text));
-        properties.insert(
-            "metadata".to_owned(),
-            self.type_schema(&BuiltinType::Struct("meta.v1.ObjectMeta")),
-        );
+        let (text, metadata) = (&BuiltinType::Text, &BuiltinType::Struct("meta.v1.ObjectMeta"));
+        for (field, shape) in [("apiVersion", text), ("kind", text), ("metadata", metadata)] {
+            let schema = field_docs::annotate(self.type_schema(shape), ANY_KIND, field);
+            properties.insert(field.to_owned(), schema);
+        }
         schema["properties"] = properties.into();
         // A custom kind must not overwrite a built-in type that other schemas reference.
         self.0.entry(name.clone()).or_insert(schema);

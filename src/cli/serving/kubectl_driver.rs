@@ -26,6 +26,7 @@ pub(crate) fn run_session(
     (limit, read): (Span, &dyn Fn(&str) -> KubectlFileResult),
     screen: &mut CliScreen,
 ) -> CliExit {
+    session.set_lang(screen.lang);
     let deadline = time_after(timeline, limit);
     loop {
         let progress = session.poll(timeline);

@@ -13,6 +13,7 @@ mod drain;
 mod edit;
 mod events;
 mod exec;
+mod explain;
 mod expose;
 mod get;
 mod label;
@@ -78,6 +79,7 @@ pub(crate) const VERBS: &[Verb] = &[
     set::ENV,
     set::RESOURCES,
     set::SERVICE_ACCOUNT,
+    explain::VERB,
     get::VERB,
     edit::VERB,
     delete::VERB,
@@ -127,7 +129,6 @@ pub(crate) const UNSUPPORTED: &[&str] = &[
     "cp",
     "debug",
     "diff",
-    "explain",
     "kustomize",
     "options",
     "plugin",

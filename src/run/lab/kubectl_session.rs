@@ -7,6 +7,7 @@ use prova_protocol::message::{Request, Response};
 
 use crate::api::meta::EPOCH_UNIX_SECS;
 use crate::kernel::{SimTime, Span};
+use crate::texts::Lang;
 
 use super::api_clients::{ClientOutput, OpenClientRequests};
 use super::timeline::Timeline;
@@ -106,6 +107,12 @@ impl KubectlSession {
                 SessionState::Ready(IoReply::Failed(message.to_owned()))
             }
         };
+    }
+
+    /// Sets the language of the descriptions that `explain` prints. The default is English.
+    #[doc(hidden)]
+    pub fn set_lang(&mut self, lang: Lang) {
+        self.invocation.set_turkish(lang == Lang::Tr);
     }
 
     /// Runs the command until it blocks. Only writes advance the clock.

@@ -186,6 +186,7 @@ impl KubectlPrompt {
             return true;
         }
         let Some(session) = &mut ui.session else { return true };
+        running.session.set_lang(lang);
         let mut progress = KubectlProgress::Waiting;
         let changes = session.with_timeline_mut(&running.branch_name, |timeline| {
             progress = running.session.poll(timeline);
@@ -297,7 +298,7 @@ impl KubectlPrompt {
         let (Some(first), Some(last)) = (candidates.first(), candidates.last()) else { return };
         let shared = first.chars().zip(last.chars()).take_while(|(left, right)| left == right);
         let mut word: String = shared.map(|(ch, _)| ch).collect();
-        if candidates.len() == 1 && !word.ends_with('=') {
+        if candidates.len() == 1 && !word.ends_with(['=', '.']) {
             word.push(' ');
         }
         if candidates.len() > 1 && word == typed {
