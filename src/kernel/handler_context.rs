@@ -185,6 +185,15 @@ impl<M: Message, N: From<KernelNote>> Cx<'_, M, N> {
         link.is_some_and(|link| link.loss_ppm == 0 && link.latency + link.jitter <= span)
     }
 
+    /// The latency of a link without its jitter, which needs no random draw. `None` across a partition.
+    #[doc(hidden)]
+    pub fn base_latency(&mut self, (from, to): (Slot, Slot)) -> Option<Span> {
+        if from == to {
+            return Some(Span::ZERO);
+        }
+        self.core.links.link_between(from, to).map(|link| link.latency)
+    }
+
     fn dispatch(&mut self, to: ActorId, msg: M, delivery: DeliveryOutcome) {
         let pair = (self.me, to);
         let now = self.core.now;
