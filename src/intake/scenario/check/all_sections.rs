@@ -307,7 +307,10 @@ fn check_capacity(scenario: &Scenario, manifests: &[&Manifest], check: &mut Scen
         let Some(spec) = object.pod_spec() else { continue };
         used_pods += replicas;
         for container in spec.containers.iter() {
-            let request = |name: &str| container.resources.requests.get(name);
+            let request = |name: &str| {
+                // A pod's request defaults to its limit.
+                container.resources.requests.get(name).or(container.resources.limits.get(name))
+            };
             used_cpu +=
                 replicas * request("cpu").map_or(0, |amount| i128::from(amount.milli_value()));
             used_memory +=
