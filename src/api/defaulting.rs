@@ -62,7 +62,7 @@ impl PodSpec {
     ///
     /// Source: kubernetes/kubernetes:pkg/apis/core/v1/defaults.go `SetDefaults_Pod`; conversion.go
     /// `Convert_v1_Pod_To_core_Pod`.
-    fn apply_pod_only_defaults(&mut self) {
+    pub(super) fn apply_pod_only_defaults(&mut self) {
         if self.termination_grace_period_seconds < 0 {
             self.termination_grace_period_seconds = 1;
         }

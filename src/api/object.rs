@@ -322,6 +322,21 @@ impl Object {
         dispatch!(self, obj => obj.pod_spec().map(|(_, spec)| spec), _obj => None)
     }
 
+    /// Gives templates the defaults of their pods and Jobs, for the setting `legacy-templates`.
+    #[doc(hidden)]
+    pub fn apply_legacy_template_defaults(&mut self) {
+        if self.template().is_none() {
+            return;
+        }
+        if let Object::CronJob(cron_job) = self {
+            Arc::make_mut(cron_job).spec.job_template.spec.set_defaults();
+        }
+        if let Some(spec) = dispatch!(self, obj => Arc::make_mut(obj).pod_spec_mut(), _obj => None)
+        {
+            spec.apply_pod_only_defaults();
+        }
+    }
+
     /// Returns the desired replica count, for kinds with a `scale` subresource.
     pub fn replicas(&self) -> Option<i32> {
         dispatch!(self, obj => obj.replicas(), _obj => None)

@@ -175,6 +175,10 @@ crate::texts! {
             tr: "İmajların var olduğu ve çekilebildiği varsayıldı: {names}",
             en: "It is assumed that the images exist and can be pulled: {names}",
         },
+        LegacyTemplatesAssumed {
+            tr: "Kayıtlı pod adları geçerli kalsın diye şablonlar Prova 0.2.0'daki gibi işlendi: limit değişince kaynak talebi değişmez. Kubernetes'in davranışı için: --set legacy-templates=false",
+            en: "To keep stored pod names valid, templates were handled as in Prova 0.2.0: a request does not follow a changed limit. For the behavior of Kubernetes: --set legacy-templates=false",
+        },
         NoSidecarAssumed {
             tr: "Şunların istediği sidecar konteynerleri eklenmedi; gerçek podlar daha çok kaynak isteyebilir ya da reddedilebilir: {requests}",
             en: "The sidecars that these ask for were not injected; real pods may need more resources or be rejected: {requests}",

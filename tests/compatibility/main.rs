@@ -18,6 +18,7 @@ mod folder;
 mod former;
 mod later;
 mod paths;
+mod pod_names;
 #[path = "../common/program.rs"]
 mod program;
 mod recordings;

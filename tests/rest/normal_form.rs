@@ -63,6 +63,13 @@ fn requests_of_pods_follow_a_lowered_limit() {
 }
 
 #[test]
+fn recorded_change_of_a_limit_replays_under_the_current_rules() {
+    let mut session = session_applying(&workloads(), &[]);
+    assert_eq!(session.run_kubectl("set resources deployment/web --limits=cpu=200m").0, 0);
+    session.assert_replays();
+}
+
+#[test]
 fn applying_another_spelling_creates_no_revision() {
     let respelled =
         workloads().replace(r#""hostPID":false"#, r#""restartPolicy":"""#).replace("tty", "stdin");

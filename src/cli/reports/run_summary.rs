@@ -160,14 +160,12 @@ fn remarks_json(prepared: &PreparedPlan, run: &Run, report: &RunReport, lang: La
         .remarks
         .iter()
         .filter(|cause| matches!(cause, VerdictCause::ControlPlane(_)));
-    let dns = report
-        .verdict
-        .assumptions
-        .iter()
-        .filter(|assumption| **assumption == Assumption::DnsResolves);
+    let assumed = report.verdict.assumptions.iter().filter(|assumption| {
+        matches!(assumption, Assumption::DnsResolves | Assumption::LegacyTemplates)
+    });
     let texts = prepared.remarks.iter().cloned();
     let texts = texts.chain(halted.map(|cause| words::describe_cause(cause, run, report, lang)));
-    texts.chain(dns.map(|assumption| words::describe_assumption(assumption, lang))).collect()
+    texts.chain(assumed.map(|assumption| words::describe_assumption(assumption, lang))).collect()
 }
 
 fn expectations_json(run: &Run, report: &RunReport, lang: Lang) -> Value {

@@ -31,6 +31,8 @@ pub struct Config {
     pub event_ttl: Span,
     /// The default toleration for a not-ready node, in seconds. Default: 300.
     pub default_not_ready_toleration_seconds: i64,
+    /// Whether pod templates are defaulted and compared as in Prova 0.2.0, which decides the names of pods.
+    pub legacy_templates: bool,
     /// The default toleration for an unreachable node, in seconds. Default: 300.
     pub default_unreachable_toleration_seconds: i64,
     /// The interval between etcd compactions. Zero disables them. Default: 5 min.
@@ -107,6 +109,7 @@ impl Default for Config {
             max_mutating_requests_inflight: 200,
             event_ttl: Span::hours(1),
             default_not_ready_toleration_seconds: 300,
+            legacy_templates: false,
             default_unreachable_toleration_seconds: 300,
             etcd_compaction_interval: Span::mins(5),
             etcd_healthcheck_timeout: Span::secs(2),
@@ -186,6 +189,12 @@ pub const SETTINGS: &[Setting<Config>] = &[
         "event-ttl",
         "kubernetes/kubernetes:pkg/controlplane/apiserver/options/options.go",
         "1s"
+    ),
+    setting!(
+        Config,
+        legacy_templates,
+        "legacy-templates",
+        "Prova: whether pod templates are defaulted and compared as in release 0.2.0"
     ),
     setting!(
         Config,

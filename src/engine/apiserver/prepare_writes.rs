@@ -142,6 +142,9 @@ impl ApiServer {
             return Err(status_errors::no_such_resource().into());
         }
         self.config.gates.drop_disabled(&mut object);
+        if self.config.legacy_templates {
+            object.apply_legacy_template_defaults();
+        }
         object.complete();
         let key = object.key();
         let attributes = Attributes { key: &key, ..self.admission_attributes(cx, call, None) };
@@ -339,7 +342,10 @@ impl ApiServer {
         let scaled = custom_resource_validation::scale_outcome(&attributes, &call.request.call);
         let now = cx.now();
         let mut env = RegistryEnv { now, rng: cx.chance(UID) };
-        let mut outcome = scaled.map_or_else(|| call.compute_outcome(&mut env, current), Ok)?;
+        let legacy = current.filter(|_| self.config.legacy_templates);
+        let legacy = legacy.and_then(|current| registry::legacy_patch(current, &call.request.call));
+        let outcome = scaled.map(Ok).or(legacy);
+        let mut outcome = outcome.unwrap_or_else(|| call.compute_outcome(&mut env, current))?;
         let attributes = self.admission_attributes(cx, call, current);
         let is_external = call.external.is_some();
         custom_resource_validation::prepare_update(&attributes, &mut outcome, is_external)?;

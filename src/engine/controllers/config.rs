@@ -51,6 +51,8 @@ pub struct Config {
     /// (since 1.37).
     /// Source: kubernetes/kubernetes:pkg/features/kube_features.go.
     pub max_unavailable_stateful_set: bool,
+    /// The API server's `legacy-templates`: another spelling of a template is a new revision.
+    pub legacy_templates: bool,
     /// The number of ResourceQuota workers. Default: 5.
     pub concurrent_resource_quota_syncs: u32,
     /// The interval between full recalculations of quota usage. Default: 5 min.
@@ -87,6 +89,7 @@ impl Default for Config {
         Config {
             kube_api_qps: 20,
             kube_api_burst: 30,
+            legacy_templates: false,
             leader_elect: true,
             leader_elect_lease_duration: Span::secs(15),
             leader_elect_renew_deadline: Span::secs(10),

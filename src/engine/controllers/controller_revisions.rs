@@ -36,6 +36,8 @@ pub const LABEL_REVISION: Str = arcstr::literal!("controller-revision-hash");
 pub struct DesiredRevision {
     data: Arc<Value>,
     template: PodTemplateSpec,
+    /// Whether another spelling of the template needs a new revision.
+    legacy_templates: bool,
     owner: (Kind, ObjectMeta),
     revision: i64,
     collisions: i32,
@@ -120,6 +122,7 @@ impl RevisionSearch {
         RevisionSearch::on_revisions_claimed(
             AdoptionState::begin(claims, (owner.kind, owner.meta)),
             owner,
+            view.config.legacy_templates,
         )
     }
 
@@ -129,6 +132,7 @@ impl RevisionSearch {
             RevisionSearch::Claim(claiming) => RevisionSearch::on_revisions_claimed(
                 claiming.answered((owner.kind, owner.meta), answers),
                 owner,
+                false,
             ),
             RevisionSearch::Seek(revisions, pending) => {
                 RevisionSearch::on_revision_lookup_result(revisions, pending.answered(answers))
@@ -139,6 +143,7 @@ impl RevisionSearch {
     fn on_revisions_claimed(
         claimed: AdoptionProgress<ControllerRevision>,
         owner: &RevisionOwner<'_>,
+        legacy_templates: bool,
     ) -> RevisionSearchStep {
         let mut revisions = match claimed {
             AdoptionProgress::Failed => return RevisionSearchStep::Failed,
@@ -148,9 +153,9 @@ impl RevisionSearch {
             AdoptionProgress::Owned(revisions) => revisions,
         };
         sort_revisions(&mut revisions);
-        let lookup =
-            DesiredRevision::new((owner.kind, owner.meta), owner.template, owner.collisions)
-                .find(&revisions);
+        let desired =
+            DesiredRevision::new((owner.kind, owner.meta), owner.template, owner.collisions);
+        let lookup = DesiredRevision { legacy_templates, ..desired }.find(&revisions);
         RevisionSearch::on_revision_lookup_result(revisions, lookup)
     }
 
@@ -190,6 +195,7 @@ impl DesiredRevision {
         DesiredRevision {
             data: Arc::new(ControllerRevision::data_of(template)),
             template: template.clone(),
+            legacy_templates: false,
             owner: (kind, owner.clone()),
             revision: 1,
             collisions: collisions.unwrap_or(0),
@@ -203,6 +209,7 @@ impl DesiredRevision {
         let matching = revisions
             .iter()
             .rev()
+            .filter(|revision| !self.legacy_templates || revision.data == self.data)
             .find(|revision| is_same_revision_data(&revision.data, &self.data));
         match (matching, last) {
             (Some(matching), Some(last)) if matching.data == last.data => {

@@ -30,6 +30,16 @@ codes! {
               "`kubectl apply` looks an object up by its name, so it cannot apply one without a name. With \
                `kubectl create`, the API server appends five characters to the prefix. Prova does the same.";
     }
+    APPLIED_AS_WRITTEN = "P0229" {
+        "senaryo, üretilmiş bir ad kullanıyor ({name}); Helm kancaları ve `generateName` yazıldığı gibi uygulanıyor",
+        "the scenario uses a generated name ({name}), so Helm hooks and `generateName` are applied as written";
+        help: "test kancalarını dışarıda bırakıp adları numaralandırmak için `adapt-charts` ayarını `true` yapın",
+              "to leave out test hooks and number the names, set `adapt-charts` to `true`";
+        page: "Bir podun adındaki son beş karakter, ondan önce oluşturulan nesnelere bağlıdır. Bir nesne dışarıda \
+               bırakılırsa ya da başka bir ad alırsa, senaryonun andığı podun adı da değişir.",
+              "The last five characters of a pod's name depend on the objects that were created before it. Leaving \
+               out or renaming an object would rename the pod that the scenario refers to.";
+    }
     IMAGES_UNAVAILABLE = "P0223" {
         "Prova'nın yerleşik bilgisine göre şu imajlar çekilemez (hiçbir imaj deposuna sorulmadı): {names}",
         "by Prova's built-in knowledge these images cannot be pulled (no registry was contacted): {names}";

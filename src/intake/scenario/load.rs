@@ -170,6 +170,8 @@ struct ScenarioLoader<'s> {
     diagnostics: Diagnostics,
     /// Whether `--until` overrides the end time.
     shortened: bool,
+    /// Whether a hook was left out or a name was generated.
+    has_adapted_charts: bool,
     extras: ScenarioExtras<'s>,
     /// The imported cluster dump and its file names.
     dump: Option<(ClusterDump, Vec<String>)>,
@@ -186,6 +188,7 @@ impl<'s> ScenarioLoader<'s> {
             files,
             diagnostics,
             shortened,
+            has_adapted_charts: false,
             extras,
             dump,
             cached_texts: OrderedMap::new(),
@@ -334,7 +337,7 @@ impl<'s> ScenarioLoader<'s> {
         }
         self.report_empty_files(&manifests);
         later.values().for_each(|manifests| self.report_empty_files(manifests));
-        self.prepare_manifests((&mut manifests, &mut later), Some(&scenario.cluster), overrides);
+        self.prepare_manifests((&mut manifests, &mut later), Some(&scenario), overrides);
         self.cross_check_manifests(&manifests);
         self.apply_overrides(&mut scenario, overrides);
         self.shortened = overrides.until.is_some();
@@ -385,6 +388,7 @@ impl<'s> ScenarioLoader<'s> {
         scenario: &mut Scenario,
         overrides: &Overrides,
     ) -> Option<FileId> {
+        self.record_adapted_charts(&mut scenario.cluster);
         overrides::apply_overrides(scenario, overrides, (&mut self.files, &mut self.diagnostics))
     }
 

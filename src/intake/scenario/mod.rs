@@ -20,6 +20,7 @@
 //! | `yaml` `ron` `syntax_tree` `source` `diagnostic` | parsers and diagnostics, re-exported from `prova-syntax` |
 //! | `insert_source_entry` `remove_source_entry` `inline_manifests` | adds, removes and inlines entries in scenario source |
 //! | `source_from_arguments` | generates scenario source from command-line arguments |
+//! | `generated_names` | finds the names of pods and ReplicaSets in steps and expectations |
 //! | `caveats` | unsimulated behavior that could change a verdict |
 //!
 //! Imports: api, programs, cluster, controllers, hosts, kernel, runtime, texts, wire, etcd
@@ -32,6 +33,8 @@ pub mod default_scenario;
 pub mod dump;
 pub mod expect;
 pub mod faults;
+#[doc(hidden)]
+pub mod generated_names;
 #[doc(hidden)]
 pub mod inline_manifests;
 pub mod insert_source_entry;

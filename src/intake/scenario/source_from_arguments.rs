@@ -9,6 +9,7 @@ use crate::kernel::SimTime;
 use crate::scenario::default_scenario::PUBLIC_REGISTRY_SETTING;
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::predicate::Predicate;
+use crate::scenario::generated_names::ADAPT_CHARTS;
 use crate::scenario::insert_source_entry::{
     append_list_entry, with_field, with_nodes, with_setting,
 };
@@ -76,6 +77,10 @@ pub fn scenario_source(
         with_setting(&text, PUBLIC_REGISTRY_SETTING, "true")?
     } else {
         text
+    };
+    let text = match plan.cluster.settings.get(ADAPT_CHARTS) {
+        Some(value) => with_setting(&text, ADAPT_CHARTS, value)?,
+        None => text,
     };
     let text = apply_overrides(text, overrides)?;
     let source = ScenarioSource { name, text };

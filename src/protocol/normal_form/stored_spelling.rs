@@ -23,21 +23,40 @@ const HASHED_DEFAULTS: [&str; 4] = ["divisor", "expirationSeconds", "service", "
 pub fn use_stored_spelling(kind: Kind, desired: &mut Value, stored: &Value) {
     let is_storage_version = desired["apiVersion"] == stored["apiVersion"];
     let Some(shape) = shape_of(kind).filter(|_| is_storage_version) else { return };
-    respell(shape, desired, stored, METADATA_AND_STATUS);
+    respell(shape, desired, stored, METADATA_AND_STATUS, Scope::AllFields);
     if kind == Kind::ControllerRevision
         && let Some(desired) = desired.pointer_mut(REVISION_TEMPLATE)
         && let Some(stored) = stored.pointer(REVISION_TEMPLATE)
     {
-        respell(&POD_TEMPLATE, desired, stored, &[]);
+        respell(&POD_TEMPLATE, desired, stored, &[], Scope::AllFields);
     }
 }
 
-fn respell(shape: &BuiltinType, desired: &mut Value, stored: &Value, skipped: &[&str]) {
+/// Like [`use_stored_spelling`] for a pod template, but zero values and quantities stay as they are written.
+pub fn use_stored_defaults(template: &mut Value, stored: &Value) {
+    respell(&POD_TEMPLATE, template, stored, &[], Scope::Defaults);
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum Scope {
+    AllFields,
+    Defaults,
+}
+
+fn respell(
+    shape: &BuiltinType,
+    desired: &mut Value,
+    stored: &Value,
+    skipped: &[&str],
+    scope: Scope,
+) {
     if let (BuiltinType::List(shape), Value::Array(items)) = (shape, &mut *desired) {
-        return respell_items(shape, items, stored);
+        return respell_items(shape, items, stored, scope);
     }
     if let (BuiltinType::Map(shape), Value::Object(map)) = (shape, &mut *desired) {
-        return map.iter_mut().for_each(|(key, value)| respell(shape, value, &stored[key], &[]));
+        return map
+            .iter_mut()
+            .for_each(|(key, value)| respell(shape, value, &stored[key], &[], scope));
     }
     for field in fields_of(shape, desired).iter().filter(|field| !skipped.contains(&field.name)) {
         let (parent, old) = (&*desired, &stored[field.name]);
@@ -46,19 +65,21 @@ fn respell(shape: &BuiltinType, desired: &mut Value, stored: &Value, skipped: &[
             continue;
         }
         // A new struct loses only its defaults, which the client may have copied from a response.
-        let may_change = !stored.is_null()
-            || applicable_default(shape, field, old, parent).is_some()
+        let may_change = scope == Scope::AllFields && !stored.is_null()
+            || [old, new]
+                .iter()
+                .any(|value| applicable_default(shape, field, value, parent).is_some())
                 && !HASHED_DEFAULTS.contains(&field.name);
         if may_change && is_field_equal(shape, field, [(new, parent), (old, parent)]) {
             set_field(desired, field.name, old);
         } else if let Some(new) = desired.get_mut(field.name) {
-            respell(&field.shape, new, old, &[]);
+            respell(&field.shape, new, old, &[], scope);
         }
     }
 }
 
 /// Items are matched by name, or by position if they have none.
-fn respell_items(shape: &BuiltinType, items: &mut [Value], stored: &Value) {
+fn respell_items(shape: &BuiltinType, items: &mut [Value], stored: &Value, scope: Scope) {
     let stored_items = stored.as_array().into_iter().flatten();
     let by_name: BTreeMap<_, _> =
         stored_items.filter_map(|old| Some((old["name"].as_str()?, old))).collect();
@@ -67,6 +88,6 @@ fn respell_items(shape: &BuiltinType, items: &mut [Value], stored: &Value) {
         let same_index =
             stored.get(index).filter(|old| old["name"].as_str().unwrap_or_default() == name);
         let old = same_index.or_else(|| by_name.get(name).copied());
-        respell(shape, item, old.unwrap_or(&Value::Null), &[]);
+        respell(shape, item, old.unwrap_or(&Value::Null), &[], scope);
     }
 }

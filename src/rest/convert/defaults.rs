@@ -31,7 +31,12 @@ pub(super) fn fill_defaults(kind: Kind, json: &mut Value) {
 ///
 /// A pod spec that is equivalent to one in `revisions` is aligned with that revision instead, so that a
 /// rollback finds its ReplicaSet or ControllerRevision.
-pub(crate) fn align_defaults_with_stored(json: &mut Value, stored: &Object, revisions: &[Object]) {
+pub(crate) fn align_defaults_with_stored(
+    json: &mut Value,
+    stored: &Object,
+    revisions: &[Object],
+    legacy_templates: bool,
+) {
     let (kind, mut model) = (stored.kind(), stored.to_json());
     let at = pod_spec_pointer(kind);
     if !revisions.is_empty()
@@ -45,7 +50,12 @@ pub(crate) fn align_defaults_with_stored(json: &mut Value, stored: &Object, revi
     {
         *spec = earlier;
     }
+    let written = json.pointer("/spec/template").filter(|_| legacy_templates).cloned();
     normal_form::use_stored_spelling(kind, json, &model);
+    if let Some(mut template) = written {
+        normal_form::use_stored_defaults(&mut template, &model["spec"]["template"]);
+        json["spec"]["template"] = template;
+    }
     if kind == Kind::Job
         && [&*json, &model].iter().all(|job| job["spec"][MANUAL_SELECTOR] != true)
         && let Some(Value::Object(spec)) = json.get_mut("spec")

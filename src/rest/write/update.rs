@@ -57,6 +57,7 @@ struct ObjectUpdateRequest {
     change: UpdateBody,
     /// The ReplicaSets or ControllerRevisions of a workload.
     revisions: Vec<Object>,
+    legacy_templates: bool,
 }
 
 pub(super) fn update(
@@ -72,7 +73,8 @@ pub(super) fn update(
     let workload = current.as_ref().filter(|_| subresource.is_empty());
     let revisions =
         workload.map(|workload| list_workload_revisions(env, workload)).unwrap_or_default();
-    let update = ObjectUpdateRequest { route: route.clone(), change, revisions };
+    let legacy_templates = env.plan.has_legacy_templates();
+    let update = ObjectUpdateRequest { route: route.clone(), change, revisions, legacy_templates };
     // An unauthorized caller must not learn whether the object exists, so let the API server reject the
     // update.
     let may_create = || {
@@ -211,9 +213,15 @@ impl UpdatedObject for ObjectUpdateRequest {
     fn updated(&self, current: &Object, now: SimTime) -> Result<Object, Status> {
         let route = &self.route;
         let live = convert::to_served(&route.resource, current, 0);
-        let (mut desired, _) = self.desired_object(&live, now)?;
-        convert::align_defaults(&mut desired, current, &self.revisions);
+        let legacy = self.legacy_desired_object(current, &live, now);
+        let is_legacy = legacy.is_some();
+        let (mut desired, _) = legacy.map_or_else(|| self.desired_object(&live, now), Ok)?;
+        convert::align_defaults(&mut desired, current, &self.revisions, is_legacy);
         let mut object = to_recorded_object(route, desired, Some(current))?;
+        if self.legacy_templates && object.template().is_some() {
+            object.apply_legacy_template_defaults();
+            object.complete();
+        }
         // The server owns these fields, so `creationTimestamp: null` in a manifest is no change.
         let (meta, stored) = (object.meta_mut(), current.meta());
         (meta.creation_timestamp, meta.generation) = (stored.creation_timestamp, stored.generation);
@@ -237,12 +245,28 @@ impl UpdatedObject for ObjectUpdateRequest {
             prepared.prepare_for_update(current);
             defaulted = defaulted_object_json(route, &prepared);
         }
-        let is_unchanged = without_manager_times(defaulted) == without_manager_times(live);
+        let is_unchanged = without_manager_times(defaulted) == without_manager_times(live)
+            && (!is_legacy || object.template() == current.template());
         Ok(if is_unchanged { current.clone() } else { object })
     }
 }
 
 impl ObjectUpdateRequest {
+    /// Under `legacy-templates`, a change applies to the template as it is stored, not to its normal form.
+    fn legacy_desired_object(
+        &self,
+        current: &Object,
+        live: &Value,
+        now: SimTime,
+    ) -> Option<(Value, Vec<String>)> {
+        if !self.legacy_templates || self.revisions.is_empty() {
+            return None;
+        }
+        let mut live = live.clone();
+        copy_field(&mut live["spec"], &current.to_json()["spec"], "template");
+        self.desired_object(&live, now).ok()
+    }
+
     /// Whether an update records its field manager. A `Scale` inherits only the `managedFields` entries that
     /// own the replica count, and an object without entries is not tracked until it is first applied.
     ///

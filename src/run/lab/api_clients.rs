@@ -144,7 +144,7 @@ impl OpenClientRequests {
         is_paused: bool,
     ) -> usize {
         self.branches.extend(timeline.drop_later_actions());
-        let step = SendRequest::of(request);
+        let step = timeline.run().mark_template_rules(SendRequest::of(request));
         let (action, words) = (timeline.actions().len(), step.written());
         timeline.act(UserAction::new(Action::Request(step), words));
         let end = timeline.end();

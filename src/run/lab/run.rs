@@ -8,6 +8,7 @@ mod forget_facts;
 mod in_flight_steps;
 mod initial_applies;
 mod kubectl_step;
+mod legacy_templates;
 mod predicate_bookmarks;
 mod scheduled_actions;
 mod skip_inspection;
@@ -116,6 +117,10 @@ impl Run {
     ///
     /// Errors: the cluster cannot be built, which never happens for a validated plan.
     pub fn new(plan: Arc<Plan>, options: RunOptions) -> Result<Run, BuildError> {
+        Run::boot(legacy_templates::resolve(plan, options.seed), options)
+    }
+
+    fn boot(plan: Arc<Plan>, options: RunOptions) -> Result<Run, BuildError> {
         let seed = options.seed.unwrap_or(plan.seed);
         let spec = build_cluster_spec(&plan);
         let mut sim = build(&spec, seed)?;

@@ -250,6 +250,9 @@ pub fn describe_assumption(assumption: &Assumption, lang: Lang) -> String {
         Assumption::NoSidecarIsInjected { requests } => {
             VerdictStatusText::NoSidecarAssumed.fill(lang, &[("requests", requests.join(", "))])
         }
+        Assumption::LegacyTemplates => {
+            VerdictStatusText::LegacyTemplatesAssumed.text(lang).to_owned()
+        }
         Assumption::DnsResolves => W::DnsAssumed.text(lang).to_owned(),
         Assumption::ImagesCanBePulled { named, count } => {
             let names = fold_repeats::format_name_list(

@@ -31,6 +31,7 @@ use crate::wire::api::{ApiCall, Status};
 use super::status_errors::not_found;
 
 pub(super) use create::create;
+pub(super) use patch::legacy_patch;
 pub(super) use update::{EPHEMERAL_CONTAINERS, update_ephemeral_containers, update_external};
 
 /// The clock and random stream for registry functions.

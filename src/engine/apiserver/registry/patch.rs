@@ -12,7 +12,7 @@ use serde_json::Value;
 use crate::api::conditions::Conditions;
 use crate::api::pod_resize::is_resize_condition;
 use crate::api::{Condition, Labels, Node, Object, OwnerReference, Str, Taint, Uid};
-use crate::wire::api::{ObjectPart, Patch, Status};
+use crate::wire::api::{ApiCall, ObjectPart, Patch, Status};
 
 use super::super::status_errors::{bad_request, no_such_resource, uid_conflict};
 use super::WriteOutcome;
@@ -200,6 +200,20 @@ fn merge_patch(current: &Object, patch: &Value) -> Result<WriteOutcome, Status> 
     };
     let next = next.map_err(|error| bad_request(format!("the patch does not fit: {error}")))?;
     update(current, &next, ObjectPart::Main)
+}
+
+/// The result of a workload's merge patch under `legacy-templates`. `None` for any other call.
+pub(crate) fn legacy_patch(
+    current: &Object,
+    call: &ApiCall,
+) -> Option<Result<WriteOutcome, Status>> {
+    let ApiCall::Patch { patch, .. } = call else { return None };
+    let (Patch::Merge(patch), Some(_)) = (&**patch, current.template()) else { return None };
+    let mut json = current.to_json();
+    merge_json_values(&mut json, patch);
+    let mut next = Object::from_json(current.kind(), json).ok()?;
+    next.apply_legacy_template_defaults();
+    Some(update(current, &next, ObjectPart::Main))
 }
 
 /// Decodes a patched object, in the stored spelling wherever its meaning is unchanged. A pod template that

@@ -44,6 +44,8 @@ pub struct Config {
     pub system_pods: bool,
     /// Whether the definitions of custom kinds are installed before the manifests. The loader adds them.
     pub assume_crds: bool,
+    /// Whether the loader leaves out Helm's test hooks and numbers objects that have only `generateName`.
+    pub adapt_charts: bool,
 }
 
 /// Whether clusters have system pods by default.
@@ -51,7 +53,7 @@ pub const SYSTEM_PODS: bool = true;
 
 impl Default for Config {
     fn default() -> Self {
-        Config { system_pods: SYSTEM_PODS, assume_crds: false }
+        Config { system_pods: SYSTEM_PODS, assume_crds: false, adapt_charts: true }
     }
 }
 
@@ -68,6 +70,12 @@ pub(super) const SETTINGS: &[Setting<Config>] = &[
         assume_crds,
         "assume-crds",
         "Prova: whether the definitions of custom kinds are taken as installed"
+    ),
+    setting!(
+        Config,
+        adapt_charts,
+        "adapt-charts",
+        "Prova: whether Helm's test hooks are left out and generateName gets a number"
     ),
 ];
 

@@ -44,6 +44,8 @@ pub struct DeploymentSync {
     pub(super) events: Vec<PendingEvent>,
     /// Whether to requeue in order to check the progress deadline.
     is_rolling_out: bool,
+    /// Whether another spelling of the template needs a new ReplicaSet.
+    legacy_templates: bool,
 }
 
 /// One step of a sync. Most steps make at most one call.
@@ -98,6 +100,7 @@ impl DeploymentSync {
             current_step: DeploymentStep::ChooseStrategy,
             events: Vec::new(),
             is_rolling_out: false,
+            legacy_templates: view.config.legacy_templates,
         };
         if deployment.spec.selector.is_empty() {
             let message =
@@ -251,6 +254,11 @@ impl DeploymentSync {
 
     pub(super) fn split_new_and_old(&self) -> (Option<Arc<ReplicaSet>>, Vec<Arc<ReplicaSet>>) {
         let new_rs = template_hash::find_new_replica_set(&self.deployment, &self.sets).cloned();
+        let template = &self.deployment.spec.template;
+        let new_rs = new_rs.filter(|rs| {
+            !self.legacy_templates
+                || template_hash::is_equal_ignoring_hash(&rs.spec.template, template)
+        });
         let old = template_hash::find_old_replica_sets(&self.sets, new_rs.as_ref());
         (new_rs, old)
     }

@@ -58,9 +58,8 @@ pub fn parse_action_with_objects(
     let Some(apply) = step_manifest(&parsed) else { return Ok((parsed, Vec::new())) };
     let mut loader = ScenarioLoader::new(sources);
     let id = loader.files.add(INPUT_NAME, text);
-    let mut manifests = loader.load_apply_entry((scenario, id), apply);
+    let manifests = loader.load_apply_entry((scenario, id), apply);
     loader.report_empty_files(&manifests);
-    loader.leave_out_hooks(&mut manifests.iter_mut().collect::<Vec<_>>());
     if loader.diagnostics.has_errors() {
         return Err(first_error(loader.diagnostics, &loader.files, lang));
     }

@@ -10,8 +10,9 @@ use crate::programs::reference::public_pull_error;
 use crate::scenario::default_scenario::PUBLIC_REGISTRY_SETTING;
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::dump::format_name_list;
+use crate::scenario::generated_names::{ADAPT_CHARTS, find_generated_names};
 use crate::scenario::manifest::{Manifest, ManifestObject};
-use crate::scenario::schema::Cluster;
+use crate::scenario::schema::{Cluster, Scenario};
 use crate::scenario::settings;
 use crate::texts::diagnostics::charts;
 
@@ -34,30 +35,72 @@ const MAX_PREFIX_LENGTH: usize = 58;
 type StepManifests = OrderedMap<usize, Vec<Manifest>>;
 
 impl ScenarioLoader<'_> {
-    /// Turns the loaded manifests into those that are applied. `cluster` is the scenario's, if there is one.
+    /// Turns the loaded manifests into those that are applied.
     pub(super) fn prepare_manifests(
         &mut self,
         (first, later): (&mut Vec<Manifest>, &mut StepManifests),
-        cluster: Option<&Cluster>,
+        scenario: Option<&Scenario>,
         overrides: &Overrides,
     ) {
+        let cluster = scenario.map(|scenario| &scenario.cluster);
+        // A recorded step, whose time is no whole microsecond, applies what it applied in its live session.
+        let is_planned = |index: usize| {
+            let step = scenario.and_then(|scenario| scenario.steps.get(index));
+            step.is_some_and(|step| step.at.value.0.as_nanos().is_multiple_of(1_000))
+        };
+        let planned = later.iter_mut().filter(|(index, _)| is_planned(**index));
         let mut all: Vec<&mut Manifest> =
-            first.iter_mut().chain(later.values_mut().flatten()).collect();
+            first.iter_mut().chain(planned.flat_map(|(_, manifests)| manifests)).collect();
         // If hooks are all that was given, they are what should be tested.
         let has_others =
             all.iter().flat_map(|manifest| &manifest.objects).any(|item| !is_other_hook(item));
-        if has_others || cluster.is_some() {
-            self.leave_out_hooks(&mut all);
+        let adapts = setting_value(ADAPT_CHARTS, cluster, overrides);
+        if adapts.unwrap_or_else(|| !self.must_keep_names(scenario, &all)) {
+            if has_others || cluster.is_some() {
+                self.leave_out_hooks(&mut all);
+            }
+            self.generate_names(&mut all);
         }
-        self.generate_names(&mut all);
         self.add_missing_namespaces(first, later, overrides);
         if is_enabled("assume-crds", cluster, overrides) && !self.diagnostics.has_errors() {
             self.install_definitions_first(first, later);
         }
     }
 
+    /// Whether adapting the manifests would rename a pod that the scenario refers to. Reports it if so.
+    fn must_keep_names(
+        &mut self,
+        scenario: Option<&Scenario>,
+        manifests: &[&mut Manifest],
+    ) -> bool {
+        let items = || manifests.iter().flat_map(|manifest| &manifest.objects);
+        let adapted =
+            items().find(|item| is_other_hook(item) || item.object.meta().name.is_empty());
+        let (Some(scenario), Some(adapted)) = (scenario, adapted) else { return false };
+        let actions: Vec<_> = scenario.steps.iter().map(|step| &step.action).collect();
+        let names = find_generated_names(&(actions, &scenario.expect, &scenario.bookmarks));
+        // A word of the manifests, such as `web-https`, only looks generated.
+        let declared: OrderedSet<String> =
+            items().flat_map(|item| find_generated_names(&item.object.to_json())).collect();
+        let Some(name) = names.into_iter().find(|name| !declared.contains(name)) else {
+            return false;
+        };
+        self.diagnostics
+            .push(Diagnostic::note(&charts::APPLIED_AS_WRITTEN, adapted.place).arg("name", name));
+        true
+    }
+
+    /// Makes `adapt-charts` explicit, so that it stays on in a saved session whose steps name pods.
+    pub(super) fn record_adapted_charts(&self, cluster: &mut Cluster) {
+        if self.has_adapted_charts {
+            for assignment in settings::resolve(ADAPT_CHARTS, "true").into_iter().flatten() {
+                settings::override_setting(&mut cluster.settings, assignment);
+            }
+        }
+    }
+
     /// Removes the hooks that `helm install` does not create, unless the scenario refers to one.
-    pub(super) fn leave_out_hooks(&mut self, manifests: &mut [&mut Manifest]) {
+    fn leave_out_hooks(&mut self, manifests: &mut [&mut Manifest]) {
         let items = manifests.iter().flat_map(|manifest| &manifest.objects);
         let hooks: Vec<&ManifestObject> = items.filter(|item| is_other_hook(item)).collect();
         let Some(first) = hooks.first() else { return };
@@ -77,6 +120,7 @@ impl ScenarioLoader<'_> {
         }
         let note = Diagnostic::note(&charts::HOOKS_LEFT_OUT, first.place);
         self.diagnostics.push(note.arg("names", format_name_list(&names)));
+        self.has_adapted_charts = true;
         for manifest in manifests {
             manifest.objects.retain(|item| !is_other_hook(item));
         }
@@ -92,6 +136,7 @@ impl ScenarioLoader<'_> {
             let prefix: String =
                 node.text().unwrap_or_default().chars().take(MAX_PREFIX_LENGTH).collect();
             let name = format!("{prefix}{number:05}");
+            self.has_adapted_charts = true;
             item.place.span = node.span;
             item.object.meta_mut().name = name.as_str().into();
             let warning = Diagnostic::warning(&charts::GENERATED_NAME, item.place);
@@ -163,13 +208,17 @@ fn is_other_hook(item: &ManifestObject) -> bool {
 
 /// Whether the scenario or the command line turns a setting on.
 fn is_enabled(flag: &str, cluster: Option<&Cluster>, overrides: &Overrides) -> bool {
+    setting_value(flag, cluster, overrides) == Some(true)
+}
+
+fn setting_value(flag: &str, cluster: Option<&Cluster>, overrides: &Overrides) -> Option<bool> {
     let mut values =
         cluster.map(|cluster| settings::engine_values(&cluster.settings)).unwrap_or_default();
     for assignment in &overrides.settings {
         let (name, value) = settings::split_assignment(assignment);
         settings::assign_setting(&mut values, name, value);
     }
-    values.iter().any(|(name, value)| name.ends_with(flag) && value == "true")
+    values.iter().find(|(name, _)| name.ends_with(flag)).map(|(_, value)| value == "true")
 }
 
 /// Builds a schemaless CustomResourceDefinition, by name, for each custom kind in `applied` that neither list

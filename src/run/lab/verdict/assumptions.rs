@@ -36,12 +36,15 @@ pub enum Assumption {
         /// The labels and annotations that request injection, as `key=value`.
         requests: Vec<String>,
     },
+    /// The setting `legacy-templates`, which keeps the pod names of 0.2.0, does not change the result.
+    LegacyTemplates,
 }
 
 pub(super) fn collect_assumptions(run: &Run) -> Vec<Assumption> {
     let dns = run.sim().world().assumes_dns().then_some(Assumption::DnsResolves);
     let storage = has_external_storage(run).then_some(Assumption::ExternalStorageExists);
     dns.into_iter()
+        .chain(run.plan().has_legacy_templates().then_some(Assumption::LegacyTemplates))
         .chain(storage)
         .chain(sidecar_assumption(run))
         .chain(image_assumption(run))
