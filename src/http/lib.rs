@@ -10,7 +10,7 @@
 //! | `accept_connections` | accepting connections, TLS handshakes, stalled sockets |
 //! | `request_handler` | one request: headers, body, waiting for the answer |
 //! | `response_body` | response bodies and the backlog of a stream |
-//! | `exec_websocket` | the WebSocket protocol of `pods/exec` |
+//! | `streaming` | the upgraded connections of `exec`, `attach` and `port-forward` |
 //! | `tls_certificates` `bearer_tokens` | the certificate authority; bearer tokens and signatures |
 //! | `certificate_signer` `client_certificates` | signing users' certificates; authenticating with them |
 //! | `kubeconfig` `loopback_client` | the file that clients read; a blocking client |
@@ -23,7 +23,6 @@ mod accept_connections;
 mod bearer_tokens;
 mod certificate_signer;
 mod client_certificates;
-mod exec_websocket;
 mod kubeconfig;
 mod listening_port;
 mod loopback_client;
@@ -31,6 +30,7 @@ mod request_handler;
 mod response_body;
 mod server;
 pub mod server_limits;
+mod streaming;
 #[cfg(test)]
 mod tests;
 mod tls_certificates;

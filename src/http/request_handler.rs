@@ -11,7 +11,7 @@ use std::sync::mpsc::Sender;
 use hyper::body::{Body as _, Incoming};
 use hyper::header::{self, HeaderMap, HeaderValue};
 use hyper::{StatusCode, http};
-use prova_protocol::message::{Caller, Credential, EXEC_RESULT, Request, Response};
+use prova_protocol::message::{Caller, Credential, Request, Response};
 use tokio::sync::mpsc::UnboundedReceiver;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot};
 use tokio::time::timeout;
@@ -22,7 +22,8 @@ use crate::certificate_signer::{check_request_signature, is_about_signing_reques
 use crate::client_certificates::first_credential;
 use crate::response_body::{BodyChunk, ResponseBody};
 use crate::server::CONTROL_PREFIX;
-use crate::{exec_websocket, server_limits};
+use crate::server_limits;
+use crate::streaming::PendingUpgrade;
 
 /// A rejected body is drained up to this size, because a client that is still sending does not read the
 /// response.
@@ -61,6 +62,35 @@ impl ServerState {
             anonymous: pool(server_limits::MAX_ANONYMOUS_REQUESTS, server_limits::MAX_BODY_BYTES),
             control: pool(server_limits::MAX_ANONYMOUS_REQUESTS, server_limits::MAX_BODY_BYTES),
         }
+    }
+
+    async fn ask_owner(
+        &self,
+        request: Request,
+        hangup: Arc<CloseSignal>,
+        permits: [OwnedSemaphorePermit; 2],
+    ) -> (OwnerResponse, DisconnectGuard) {
+        let id = self.next_id.fetch_add(1, Ordering::Relaxed);
+        let (answer, answered) = oneshot::channel();
+        let has_certificates = is_about_signing_requests(&request);
+        let reply = ClientReplyChannel { answer, hangup, has_certificates, _permits: permits };
+        let _ = self.owner.send(OwnerMessage::Request(id, Box::new(request), reply));
+        let mut departure = DisconnectGuard(Some((id, self.owner.clone())));
+        let answer = answered.await.unwrap_or(OwnerResponse::Refused);
+        departure.0.take_if(|_| matches!(answer, OwnerResponse::Full(_)));
+        (answer, departure)
+    }
+
+    /// Such a client cannot retry, so its request waits for the quota instead of getting 429.
+    pub(crate) async fn ask_for_upgraded_client(
+        &self,
+        request: Request,
+    ) -> Option<(OwnerResponse, DisconnectGuard)> {
+        let RequestQuota { requests, bytes } = &self.authenticated;
+        let slot = requests.clone().acquire_owned().await.ok()?;
+        let size =
+            bytes.clone().acquire_many_owned(request.body.len().try_into().ok()?).await.ok()?;
+        Some(self.ask_owner(request, Arc::default(), [slot, size]).await)
     }
 }
 
@@ -126,7 +156,7 @@ pub(crate) async fn serve(
 async fn handle_request(
     mut head: http::request::Parts,
     body: &mut Incoming,
-    shared: &ServerState,
+    shared: &Arc<ServerState>,
     hangup: Arc<CloseSignal>,
     peer: Option<Credential>,
 ) -> Result<http::Response<ResponseBody>, Response> {
@@ -148,34 +178,24 @@ async fn handle_request(
     let byte_permits =
         read.map_err(|_| Response::failure(408, "Timeout", "the body took too long"))??;
     let outbound = shared.tokens.rewrite_request(&mut request)?;
-    let has_certificates = is_about_signing_requests(&request);
-    if has_certificates && request.caller.credential != Credential::Anonymous {
+    if is_about_signing_requests(&request) && request.caller.credential != Credential::Anonymous {
         check_request_signature(&request)?;
     }
 
-    let id = shared.next_id.fetch_add(1, Ordering::Relaxed);
-    let (answer, answered) = oneshot::channel();
-    let reply = ClientReplyChannel {
-        answer,
-        hangup: hangup.clone(),
-        has_certificates,
-        _permits: [slot, byte_permits],
-    };
-    let _ = shared.owner.send(OwnerMessage::Request(id, Box::new(request), reply));
-    let mut departure = DisconnectGuard(Some((id, shared.owner.clone())));
-    match answered.await {
-        Ok(OwnerResponse::Full(mut response)) => {
-            departure.0 = None;
-            if response.content_type == EXEC_RESULT {
-                return exec_websocket::upgrade_to_websocket(&mut head, &response.body);
+    let upgrade = PendingUpgrade::begin(&mut head, &mut request, shared);
+    let (answer, departure) = shared.ask_owner(request, hangup.clone(), [slot, byte_permits]).await;
+    match answer {
+        OwnerResponse::Full(mut response) => {
+            if let Some(upgrade) = upgrade.filter(|_| response.status == 200) {
+                return upgrade.complete(&response);
             }
             shared.tokens.rewrite_response(outbound, &mut response);
             Ok(full_response(response))
         }
-        Ok(OwnerResponse::Stream(head, chunks)) => {
+        OwnerResponse::Stream(head, chunks) => {
             Ok(build_http_response(&head, ResponseBody::Stream { chunks, _departure: departure }))
         }
-        Ok(OwnerResponse::Refused) | Err(_) => {
+        OwnerResponse::Refused => {
             hangup.close();
             std::future::pending().await
         }

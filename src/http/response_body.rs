@@ -20,7 +20,7 @@ const LAG_BYTES: usize = 64 << 10;
 /// server's total backlog.
 #[derive(Debug)]
 pub(crate) struct BodyChunk {
-    bytes: Vec<u8>,
+    pub(crate) bytes: Vec<u8>,
     counted: usize,
     backlogs: [Arc<AtomicUsize>; 2],
 }

@@ -26,6 +26,12 @@ pub const MAX_STREAMS: usize = 256;
 pub const MAX_BACKLOG_BYTES: usize = 4 << 20;
 /// The maximum unsent bytes of all streams before lagging clients are dropped.
 pub const MAX_TOTAL_BACKLOG_BYTES: usize = 64 << 20;
+/// The largest WebSocket message or SPDY frame.
+pub const MAX_FRAME_BYTES: usize = 1 << 20;
+/// The maximum input of one `exec` or `attach` session, all of which is journaled.
+pub const MAX_SESSION_INPUT_BYTES: usize = 16 << 20;
+/// The maximum number of open connections of one `port-forward`.
+pub const MAX_FORWARDED_CONNECTIONS: usize = 256;
 /// The timeout for completing a TLS handshake or closing a WebSocket.
 pub const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(10);
 /// How long a connection may go without a complete request head. Go clients close idle connections

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use prova_protocol::message::{Credential, EXEC_RESULT, JSON, Request, Response};
+use prova_protocol::message::{Credential, JSON, Request, Response};
 use serde_json::{Value, json};
 
 use crate::loopback_client::read_head;
@@ -13,13 +13,13 @@ use crate::{HttpServer, Kubeconfig, LoopbackClient, ServerEvent, server_limits};
 
 const TIMEOUT: Duration = Duration::from_secs(60);
 
-fn start_test_server() -> (HttpServer, Kubeconfig, LoopbackClient) {
+pub(crate) fn start_test_server() -> (HttpServer, Kubeconfig, LoopbackClient) {
     let (server, config) = HttpServer::start_https(0, &["admin".into(), "ayşe: x".into()]).unwrap();
     let client = LoopbackClient::new(&config).unwrap();
     (server, config, client)
 }
 
-fn next_request(server: &mut HttpServer) -> (u64, Request) {
+pub(crate) fn next_request(server: &mut HttpServer) -> (u64, Request) {
     match server.wait_for_event(TIMEOUT) {
         Some(ServerEvent::Request(id, request)) => (id, *request),
         other => panic!("{other:?}"),
@@ -52,11 +52,11 @@ fn credential_for_token(
 }
 
 /// Sends a GET with these header lines and leaves the response unread.
-fn send_raw_get(
+pub(crate) fn send_raw_get(
     client: &LoopbackClient,
     target: &str,
     headers: &str,
-) -> BufReader<impl std::io::Read + use<>> {
+) -> BufReader<impl std::io::Read + std::io::Write + use<>> {
     let mut stream = client.connect().unwrap();
     let token = &client.token;
     write!(stream, "GET {target} HTTP/1.1\r\nAuthorization: Bearer {token}\r\n{headers}\r\n")
@@ -247,29 +247,6 @@ fn control_port_stays_available_while_the_api_port_is_closed() {
         server.set_listening(true);
         assert_eq!(round_trip_request(&mut server, &client, &request, &json!(round)).1, round);
     }
-}
-
-#[test]
-fn exec_uses_websocket_frames_and_rejects_spdy() {
-    let (mut server, _, client) = start_test_server();
-    let mut exec = |headers: &str| {
-        let mut stream = send_raw_get(&client, "/exec?stdout=true&stderr=1", headers);
-        let result = Response::json(200, &json!({"stdout": "a", "stderr": "b", "exitCode": 2}));
-        let id = next_request(&mut server).0;
-        server.respond(id, Response { content_type: EXEC_RESULT.into(), ..result });
-        (read_head(&mut stream).unwrap().status, stream)
-    };
-    let (status, mut stream) = exec(
-        "Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Key: a2V5\r\n\
-         Sec-WebSocket-Protocol: v4.channel.k8s.io\r\n",
-    );
-    let mut frames = [0; 8];
-    stream.read_exact(&mut frames).unwrap();
-    assert_eq!((status, &frames), (101, b"\x82\x02\x01a\x82\x02\x02b"));
-    let (status, mut stream) = exec("Connection: Upgrade\r\nUpgrade: SPDY/3.1\r\n");
-    let mut body = String::new();
-    stream.read_line(&mut body).unwrap();
-    assert!(status == 400 && body.contains("SPDY is not simulated"), "{status} {body}");
 }
 
 #[test]

@@ -1,0 +1,204 @@
+//! The terminal of a session: echo, line editing and history. Only whole lines enter the simulation.
+//!
+//! Simplified: keys other than Ctrl-C wait, unechoed, until a program reads. There is no completion.
+
+use std::collections::VecDeque;
+use std::fmt::Write as _;
+
+use unicode_width::UnicodeWidthChar as _;
+
+/// Further characters are dropped. Source: torvalds/linux:drivers/tty/n_tty.c `N_TTY_BUF_SIZE`.
+const MAX_LINE_CHARS: usize = 4095;
+const MAX_HISTORY_LINES: usize = 256;
+const MAX_KEY_BYTES: usize = 16;
+const CTRL_C: u8 = 3;
+
+#[derive(Debug, PartialEq, Eq)]
+pub(super) enum TerminalInput {
+    Line(String),
+    Interrupt,
+    EndOfFile,
+}
+
+#[derive(Debug, Default)]
+pub(super) struct LineEditor {
+    /// Whether a program waits for input.
+    pub(super) is_reading: bool,
+    /// The number of columns, or zero if it is unknown.
+    pub(super) width: usize,
+    typed: VecDeque<u8>,
+    is_interrupted: bool,
+    is_closed: bool,
+    is_after_return: bool,
+    /// The output since the last newline.
+    prompt: Vec<char>,
+    line: Vec<char>,
+    cursor: usize,
+    /// Earlier lines, newest first.
+    history: VecDeque<Vec<char>>,
+    /// How many lines back the one that is shown lies.
+    recalled: usize,
+}
+
+impl LineEditor {
+    pub(super) fn type_keys(&mut self, mut keys: &[u8]) {
+        if let Some(at) = keys.iter().rposition(|key| *key == CTRL_C) {
+            (keys, self.is_interrupted) = (&keys[at + 1..], true);
+            self.typed.clear();
+        }
+        self.typed.extend(keys);
+    }
+
+    /// After the keys so far, a program reads the end of the file.
+    pub(super) const fn close(&mut self) {
+        self.is_closed = true;
+    }
+
+    /// Converts a program's output for a terminal in raw mode.
+    pub(super) fn display(&mut self, output: &[u8]) -> Vec<u8> {
+        let lines: Vec<&[u8]> = output.split(|byte| *byte == b'\n').collect();
+        if lines.len() > 1 {
+            self.prompt.clear();
+        }
+        self.prompt.extend(String::from_utf8_lossy(lines[lines.len() - 1]).chars());
+        self.prompt.truncate(MAX_LINE_CHARS);
+        lines.join(&b"\r\n"[..])
+    }
+
+    /// Processes keys up to the next input for the program. Returns what to echo, and that input.
+    pub(super) fn edit(&mut self) -> (String, Option<TerminalInput>) {
+        let (shown, shown_cursor) = (self.line.clone(), self.cursor);
+        let (mut input, mut is_cleared) =
+            (std::mem::take(&mut self.is_interrupted).then_some(TerminalInput::Interrupt), false);
+        while self.is_reading && input.is_none() {
+            let Some(key) = self.next_key() else {
+                input = std::mem::take(&mut self.is_closed).then_some(TerminalInput::EndOfFile);
+                break;
+            };
+            is_cleared |= key == "\x0c";
+            input = self.press(&key);
+        }
+        if input.is_some() {
+            self.cursor = self.line.len();
+        }
+        let mut echo = self.redraw((&shown, shown_cursor), is_cleared);
+        if let Some(input) = &input {
+            echo += match input {
+                TerminalInput::Interrupt => "^C\r\n",
+                TerminalInput::EndOfFile if self.prompt.is_empty() => "",
+                TerminalInput::Line(_) | TerminalInput::EndOfFile => "\r\n",
+            };
+            (self.prompt, self.line, self.cursor, self.recalled, self.is_reading) =
+                Default::default();
+        }
+        (echo, input)
+    }
+
+    /// Takes a character or an escape sequence, once all of it has arrived.
+    fn next_key(&mut self) -> Option<String> {
+        let start: Vec<u8> = self.typed.iter().copied().take(MAX_KEY_BYTES).collect();
+        let length = match start.as_slice() {
+            [] | [0x1b] => return None,
+            [0x1b, b'[' | b'O', rest @ ..] => rest
+                .iter()
+                .position(|byte| !(0x20..0x40).contains(byte))
+                .map_or(MAX_KEY_BYTES, |at| at + 3),
+            [0x1b, b'b' | b'f', ..] | [0xc2..=0xdf, ..] => 2,
+            [0xe0..=0xef, ..] => 3,
+            [0xf0..=0xf4, ..] => 4,
+            _ => 1,
+        };
+        let key = String::from_utf8_lossy(start.get(..length)?).into_owned();
+        self.typed.drain(..length);
+        Some(key)
+    }
+
+    fn press(&mut self, key: &str) -> Option<TerminalInput> {
+        let is_after_return = std::mem::replace(&mut self.is_after_return, key == "\r");
+        let (cursor, end) = (self.cursor, self.line.len());
+        let (left, right) = (cursor.saturating_sub(1), end.min(cursor + 1));
+        let starts_word = |at: &usize| self.line[at - 1] == ' ' && self.line[*at] != ' ';
+        let word_before = || (1..cursor).rfind(starts_word).unwrap_or(0);
+        match key {
+            "\n" if is_after_return => {}
+            "\r" | "\n" => {
+                if end > 0 && self.history.front() != Some(&self.line) {
+                    self.history.push_front(self.line.clone());
+                    self.history.truncate(MAX_HISTORY_LINES);
+                }
+                return Some(TerminalInput::Line(self.line.iter().chain(&['\n']).collect()));
+            }
+            "\x04" if end == 0 => return Some(TerminalInput::EndOfFile),
+            "\x04" | "\x1b[3~" => self.delete(cursor, right),
+            "\x08" | "\x7f" => self.delete(left, cursor),
+            "\x0b" => self.delete(cursor, end),
+            "\x15" => self.delete(0, cursor),
+            "\x17" => self.delete(word_before(), cursor),
+            "\x01" | "\x1b[H" | "\x1bOH" | "\x1b[1~" => self.cursor = 0,
+            "\x05" | "\x1b[F" | "\x1bOF" | "\x1b[4~" => self.cursor = end,
+            "\x02" | "\x1b[D" | "\x1bOD" => self.cursor = left,
+            "\x06" | "\x1b[C" | "\x1bOC" => self.cursor = right,
+            "\x1bb" | "\x1b[1;5D" => self.cursor = word_before(),
+            "\x1bf" | "\x1b[1;5C" => {
+                self.cursor = (cursor + 1..end).find(starts_word).unwrap_or(end)
+            }
+            "\x10" | "\x1b[A" | "\x1bOA" if self.recalled < self.history.len() => {
+                self.recall(self.recalled + 1)
+            }
+            "\x0e" | "\x1b[B" | "\x1bOB" if self.recalled > 0 => self.recall(self.recalled - 1),
+            _ => {
+                let character =
+                    key.chars().next().filter(|first| *first == '\t' || !first.is_control());
+                self.line.insert(cursor, character.filter(|_| end < MAX_LINE_CHARS)?);
+                self.cursor += 1;
+            }
+        }
+        None
+    }
+
+    fn delete(&mut self, from: usize, to: usize) {
+        self.line.drain(from..to);
+        self.cursor = from;
+    }
+
+    fn recall(&mut self, age: usize) {
+        self.line = age.checked_sub(1).map(|index| self.history[index].clone()).unwrap_or_default();
+        (self.recalled, self.cursor) = (age, self.line.len());
+    }
+
+    /// The row and column after the prompt and `text`.
+    fn position(&self, text: &[char]) -> (usize, usize) {
+        let columns: usize =
+            self.prompt.iter().chain(text).map(|character| character.width().unwrap_or(1)).sum();
+        columns.checked_div(self.width).map_or((0, columns), |row| (row, columns % self.width))
+    }
+
+    /// What turns the line that is shown, with its cursor, into the current one.
+    fn redraw(&self, (shown, cursor): (&[char], usize), is_cleared: bool) -> String {
+        let is_appended =
+            cursor == shown.len() && self.cursor == self.line.len() && self.line.starts_with(shown);
+        let up = |rows: usize| "\x1b[A".repeat(rows) + "\r";
+        let prompt: String = self.prompt.iter().collect();
+        let (mut echo, from) = match () {
+            () if is_cleared => (format!("\x1b[H\x1b[J{prompt}"), 0),
+            () if self.line == shown && self.cursor == cursor => return String::new(),
+            () if is_appended => (String::new(), cursor),
+            () => (format!("{}\x1b[J{prompt}", up(self.position(&shown[..cursor]).0)), 0),
+        };
+        echo.extend(
+            self.line[from..]
+                .iter()
+                .map(|character| if *character == '\t' { ' ' } else { *character }),
+        );
+        let ((last_row, last_column), (row, column)) =
+            (self.position(&self.line), self.position(&self.line[..self.cursor]));
+        // A terminal wraps only when the next character comes.
+        if last_row > 0 && last_column == 0 {
+            echo += " \r";
+        }
+        if self.cursor < self.line.len() {
+            let _ = write!(echo, "{}\x1b[{}G", up(last_row - row), column + 1);
+        }
+        echo
+    }
+}
