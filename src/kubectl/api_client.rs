@@ -1,6 +1,6 @@
 //! Requests to the API server.
 
-use prova_protocol::message::{Caller, Credential, JSON, Request, Response};
+use prova_protocol::message::{Caller, JSON, Request, Response};
 use serde_json::{Value, json};
 
 use crate::argument_parser::DryRun;
@@ -9,6 +9,7 @@ use crate::error::{Error, Result, fail};
 use crate::go_formatting::{quote, url_encode};
 use crate::invocation_state_machine::{IoReply, IoRequest};
 use crate::json_field_access::JsonFieldAccess;
+use crate::kubeconfig::{SERVER, connection_refused};
 
 pub(crate) const MERGE_PATCH: &str = "application/merge-patch+json";
 pub(crate) const STRATEGIC_PATCH: &str = "application/strategic-merge-patch+json";
@@ -75,27 +76,19 @@ fn error_from_response(response: &Response) -> Error {
 }
 
 impl Context<'_> {
-    fn caller(&self) -> Caller {
-        let credential = match (self.args.get_str("token"), self.args.get_str("context")) {
-            ("", "") => Credential::CurrentContext,
-            ("", context) => Credential::Context(context.to_owned()),
-            (token, _) => {
-                Credential::Token(crate::go_formatting::join(token.split('.').take(2), "."))
-            }
-        };
+    pub(crate) fn caller(&self) -> Result<Caller> {
+        let credential = self.credential()?;
         let groups = self.args.get_all("as-group").into_iter().map(str::to_owned);
         let impersonate_user = self.args.get_str("as").to_owned();
-        Caller { credential, impersonate_user, impersonate_groups: groups.collect() }
+        Ok(Caller { credential, impersonate_user, impersonate_groups: groups.collect() })
     }
 
     /// Sends a request as `IoRequest::Send` or `IoRequest::Open`, without retrying if it fails.
     fn send_once(&mut self, request: &Request, need: fn(Request) -> IoRequest) -> Result<Response> {
-        let (caller, user_agent) = (self.caller(), format!("kubectl/{VERSION} (prova)"));
+        let (caller, user_agent) = (self.caller()?, format!("kubectl/{VERSION} (prova)"));
         let answer = self.request_io(|| need(Request { caller, user_agent, ..request.clone() }))?;
         if *answer == IoReply::Refused {
-            let text = "The connection to the server 127.0.0.1:6443 was refused - did you specify \
-                        the right host or port?";
-            return Err(Error::Exit(text.to_owned(), 1));
+            return Err(connection_refused(SERVER));
         }
         let IoReply::Response(response) = &*answer else { return Err(unexpected_reply_error()) };
         response.warnings.iter().for_each(|warning| self.warn(warning));

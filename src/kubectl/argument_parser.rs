@@ -1,6 +1,8 @@
 //! Parses command-line arguments into a subcommand, flags and operands, with the same error messages as
 //! kubectl.
 
+use serde_json::Value;
+
 use crate::error::{Error, Result, fail, not_built_in_message};
 use crate::go_formatting::{parse_duration, quote};
 use crate::verbs::{self, Verb};
@@ -74,7 +76,7 @@ fn parse_bool(text: &str) -> Option<bool> {
 }
 
 /// A parsed command line.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct KubectlArgs {
     /// The full name of the subcommand, such as `rollout status`, or of the command group, such as `rollout`.
     pub(crate) path: String,
@@ -85,6 +87,8 @@ pub(crate) struct KubectlArgs {
     /// The number of operands before `--`.
     pub(crate) dash: Option<usize>,
     flags: Vec<(Flag, String)>,
+    /// The kubeconfig, which has the defaults of some flags. Null until `kubectl config` has saved one.
+    pub(crate) kubeconfig: Value,
 }
 
 /// Extracts the subcommand path from a command line. Flags may appear before and between its words.
@@ -123,8 +127,14 @@ impl KubectlArgs {
             rest.insert(0, "--help");
         }
         let verb = verbs::find_verb_by_path(&path);
-        let mut args =
-            KubectlArgs { path, verb, operands: Vec::new(), dash: None, flags: Vec::new() };
+        let mut args = KubectlArgs {
+            path,
+            verb,
+            operands: Vec::new(),
+            dash: None,
+            flags: Vec::new(),
+            kubeconfig: Value::Null,
+        };
         let parsed = args.parse_flags_and_operands(&rest);
         let unknown = args.operands.first().filter(|word| match verb {
             None => true,
@@ -238,7 +248,8 @@ impl KubectlArgs {
     }
 
     pub(crate) fn namespace(&self) -> &str {
-        crate::go_formatting::non_empty_or(self.get_str("namespace"), "default")
+        let fallback = self.context()["namespace"].as_str().unwrap_or("default");
+        crate::go_formatting::non_empty_or(self.get_str("namespace"), fallback)
     }
 
     /// The namespace to list in; empty with `--all-namespaces`.

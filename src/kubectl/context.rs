@@ -28,6 +28,8 @@ pub(crate) struct ReplayState {
     pub(crate) environment: Environment,
     /// Whether `explain` translates its descriptions.
     pub(crate) is_turkish: bool,
+    /// The users of the initial kubeconfig; the current one is first.
+    pub(crate) users: Vec<String>,
     warnings: BTreeSet<String>,
 }
 

@@ -129,8 +129,15 @@ impl Invocation {
     /// Sets what the command inherits from its shell.
     #[must_use]
     pub fn with_environment(mut self, environment: Environment) -> Invocation {
+        let kubeconfig = environment.kubeconfig.as_deref().and_then(|text| text.parse().ok());
+        Arc::make_mut(&mut self.arguments).kubeconfig = kubeconfig.unwrap_or_default();
         self.replay.environment = environment;
         self
+    }
+
+    /// Names the users of the initial kubeconfig, with the current one first.
+    pub fn set_users(&mut self, users: Vec<String>) {
+        self.replay.users = users;
     }
 
     /// Chooses Turkish for the descriptions of `explain`. All other output is always English.
@@ -178,7 +185,8 @@ impl Invocation {
             files.push(source.split_once('=').map_or(source, |(_, path)| path));
         }
         let output = args.get_str("output");
-        let templates = ["jsonpath-file=", "custom-columns-file="];
+        let templates =
+            ["jsonpath-file=", "custom-columns-file=", "go-template-file=", "templatefile="];
         files.extend(templates.iter().filter_map(|format| output.strip_prefix(format)));
         files.into_iter().map(str::to_owned).collect()
     }

@@ -9,8 +9,9 @@
 //! | `shell_words`, `argument_parser` | from a line to words, and from words to a verb with flags |
 //! | `help`, `completion` | texts and candidates, both derived from the list of verbs |
 //! | `api_client`, `resource_discovery`, `watch` | requests, resource types and streams |
+//! | `kubeconfig` | contexts, and the namespace and credential that follow from them |
 //! | `object_selection` | the objects that arguments, selectors and files name |
-//! | `output_formats`, `table_output`, `tab_writer` | output formats and column layout |
+//! | `output_formats`, `go_template`, `table_output`, `tab_writer` | output formats and column layout |
 //! | `error` | errors and their messages |
 //! | `label_selector_text`, `quantity`, `go_formatting` | helpers for values |
 //! | `verbs/` | one file or folder for each verb, and the list of them |
@@ -21,8 +22,10 @@ mod completion;
 mod context;
 mod error;
 mod go_formatting;
+mod go_template;
 mod help;
 mod invocation_state_machine;
+mod kubeconfig;
 mod label_selector_text;
 mod object_selection;
 mod output_formats;
@@ -40,4 +43,5 @@ use prova_protocol::json_field_access;
 
 pub use completion::{complete, is_verb};
 pub use invocation_state_machine::{Environment, Invocation, InvocationStep, IoReply, IoRequest};
+pub use kubeconfig::in_cluster_kubeconfig;
 pub use shell_words::split_shell_words;

@@ -7,6 +7,7 @@ use crate::argument_parser::{DryRun, KubectlArgs};
 use crate::context::Context;
 use crate::error::{Result, fail, not_built_in_message};
 use crate::go_formatting::{non_empty_or, quote};
+use crate::go_template;
 use crate::json_field_access::{JsonFieldAccess, go_json};
 use crate::resource_discovery::qualified_name;
 
@@ -24,6 +25,7 @@ pub(crate) enum PrintFormat {
     Name,
     Json,
     Yaml,
+    GoTemplate(String),
     JsonPath(String),
     JsonPathAsJson(String),
 }
@@ -77,7 +79,10 @@ impl Printer {
             "name" => PrintFormat::Name,
             "json" => PrintFormat::Json,
             "yaml" => PrintFormat::Yaml,
-            "jsonpath" | "jsonpath-file" | "jsonpath-as-json" if template.is_empty() => {
+            "jsonpath" | "jsonpath-file" | "jsonpath-as-json" | "go-template" | "template"
+            | "go-template-file" | "templatefile"
+                if template.is_empty() =>
+            {
                 return fail("template format specified but no template given");
             }
             "jsonpath" => PrintFormat::JsonPath(template.to_owned()),
@@ -85,12 +90,11 @@ impl Printer {
             "jsonpath-file" => {
                 PrintFormat::JsonPath(String::from_utf8_lossy(&cx.read_file(template)?).into())
             }
-            "" | "go-template" | "go-template-file" | "template" | "templatefile" | "kyaml" => {
-                return fail(not_built_in_message(&format!(
-                    "-o {}",
-                    non_empty_or(name, "go-template")
-                )));
+            "" | "go-template" | "template" => PrintFormat::GoTemplate(template.to_owned()),
+            "go-template-file" | "templatefile" => {
+                PrintFormat::GoTemplate(String::from_utf8_lossy(&cx.read_file(template)?).into())
             }
+            "kyaml" => return fail(not_built_in_message("-o kyaml")),
             _ => return fail(unknown_format_message(args)),
         };
         if args.get("dry-run") == Some("unchanged") {
@@ -160,6 +164,9 @@ impl Printer {
             PrintFormat::Name => names(""),
             PrintFormat::Json => to_pretty_json(&visible(), self.is_typed),
             PrintFormat::Yaml => yaml::to_string(&visible()),
+            PrintFormat::GoTemplate(template) => {
+                go_template::render(template, object, self.allows_missing_keys)?
+            }
             PrintFormat::JsonPath(template) => {
                 jsonpath::render_template(template, object, self.allows_missing_keys)
                     .map_err(|error| format_template_error(template, &error))?

@@ -262,10 +262,10 @@ fn exec_ends_with_the_exit_code_of_the_command() {
 #[test]
 fn unsupported_commands_suggest_prova_serve() {
     for line in [
-        "port-forward a 80",
-        "proxy",
+        "config unset a",
+        "kustomize",
         "apply -k .",
-        "run a --image=b -it",
+        "run a --image=b --force",
         "get pods --kubeconfig=x",
         "set subject a",
     ] {
@@ -341,10 +341,9 @@ fn every_verb_has_help_and_no_duplicate_flags() {
                 .stdout
                 .starts_with(verb.summary)
         );
-        // As in kubectl, the `--user` flag for creating a role binding shadows the global flag of the same
-        // name.
+        // As in kubectl, some verbs have flags that shadow these global ones.
         let mut flags = Flag::for_verb(Some(verb));
-        flags.retain(|flag| flag.name != "user");
+        flags.retain(|flag| !["user", "cluster", "profile"].contains(&flag.name));
         for flag in &flags {
             let same = flags.iter().filter(|other| {
                 other.name == flag.name || flag.short.is_some() && other.short == flag.short
@@ -361,7 +360,7 @@ fn completion_offers_verbs_flags_types_and_names() {
         complete(&words, &|resource, namespace| vec![format!("{resource}-in-{namespace}")])
             .join(" ")
     };
-    assert_eq!(completions("de"), "delete describe");
+    assert_eq!(completions("de"), "debug delete describe");
     assert_eq!(completions("rollout re"), "restart resume");
     assert_eq!(completions("get pods --show-l"), "--show-labels");
     assert_eq!(completions("get dep"), "deployments");

@@ -3,9 +3,6 @@
 //! `.ci/record-kubectl` writes the recordings. Each command runs on a copy of the timeline, while the
 //! original replays the real kubectl's writes.
 
-#[path = "explain.rs"]
-mod explain;
-
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 

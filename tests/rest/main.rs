@@ -6,7 +6,9 @@ mod defaults;
 mod derived;
 #[path = "../dialogue/mod.rs"]
 mod dialogue;
+mod explain;
 mod kubectl_records;
+mod kubectl_verbs;
 mod mutated;
 mod normal_form;
 mod pods;

@@ -30,8 +30,8 @@ pub(super) const VERB: Verb = Verb {
     run,
 };
 
-const APPLY_PATCH: &str = "application/apply-patch+yaml";
-const CLIENT_SIDE_MANAGER: &str = "kubectl-client-side-apply";
+pub(super) const APPLY_PATCH: &str = "application/apply-patch+yaml";
+pub(super) const CLIENT_SIDE_MANAGER: &str = "kubectl-client-side-apply";
 
 const CONFLICT_ADVICE: &str =
     "Please review the fields above--they currently have other managers. Here
@@ -188,7 +188,7 @@ fn client_side_apply(
     }
 }
 
-fn three_way_patch(
+pub(super) fn three_way_patch(
     item: &ResourceInfo,
     modified: &Value,
     current: &Value,

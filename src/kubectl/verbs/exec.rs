@@ -1,14 +1,8 @@
-//! Implements `kubectl exec` for a single command that reads no input.
+//! `kubectl exec`.
 
-use prova_protocol::message::{EXEC_RESULT, Request};
-
-use crate::api_client::with_query;
 use crate::context::Context;
-use crate::error::{Error, Result, fail};
-use crate::go_formatting::url_encode;
-use crate::json_field_access::JsonFieldAccess;
-use crate::object_selection::SelectOptions;
-use crate::resource_discovery;
+use crate::error::{Result, fail};
+use crate::verbs::remote_command::{RemoteCommand, Streams, check_exit_code};
 use crate::verbs::{Verb, target_pod};
 
 pub(super) const VERB: Verb = Verb {
@@ -33,41 +27,7 @@ fn run(cx: &mut Context<'_>) -> Result {
         (_, []) => return fail("you must specify at least one command for the container"),
         ([target, ..], command) => (target, command),
     };
-    let selection = cx.select_all(SelectOptions::by_name(&target_pod::pod_operand(target)))?;
-    let mut pod = selection.items.first().map(|item| item.object.clone()).unwrap_or_default();
-    if pod["kind"] != "Pod" {
-        pod = target_pod::find_pods(cx, &pod, "attach to", 60)?.swap_remove(0);
-    }
-    if target_pod::is_finished(&pod) {
-        let phase = pod.str_at("status.phase");
-        return fail(format!(
-            "cannot exec into a container in a completed pod; current phase is {phase}"
-        ));
-    }
-    let container = match args.get_str("container") {
-        "" => target_pod::default_container(cx, &pod, args.is_flag_enabled("quiet")),
-        name => name,
-    };
-    if args.is_flag_enabled("tty")
-        && args.is_flag_enabled("stdin")
-        && !args.is_flag_enabled("quiet")
-    {
-        cx.eprintln("Unable to use a TTY - input is not a terminal or the right kind of file");
-    }
-    let params: Vec<_> = command.iter().map(|arg| format!("command={}", url_encode(arg))).collect();
-    let path = format!(
-        "{}/exec?{}",
-        resource_discovery::resource_path("v1", "pods", pod.namespace(), pod.name()),
-        params.join("&")
-    );
-    let target =
-        with_query(&path, &[("container", container), ("stderr", "true"), ("stdout", "true")]);
-    let result =
-        cx.send(Request { accept: EXEC_RESULT.to_owned(), ..Request::new("POST", target) })?;
-    cx.print(result.str_at("stdout"))?;
-    cx.eprint(result.str_at("stderr"));
-    match i32::try_from(result.i64_at("exitCode")).unwrap_or(1) {
-        0 => Ok(()),
-        code => Err(Error::Exit(format!("command terminated with exit code {code}"), code)),
-    }
+    let (pod, container) = &target_pod::find_container(cx, target, "exec into")?;
+    let streams = Streams::choose(cx, args.is_flag_enabled("stdin"), args.is_flag_enabled("tty"));
+    check_exit_code(RemoteCommand { pod, container, command, streams }.run(cx)?.0)
 }

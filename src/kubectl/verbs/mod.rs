@@ -3,12 +3,17 @@
 mod annotate;
 mod api_resources;
 mod apply;
+mod attach;
 mod auth;
 mod autoscale;
+mod config;
 mod cordon;
+mod cp;
 mod create;
+mod debug;
 mod delete;
 mod describe;
+mod diff;
 mod drain;
 mod edit;
 mod events;
@@ -20,6 +25,8 @@ mod label;
 mod logs;
 mod mutation_helpers;
 mod patch;
+mod port_forward;
+mod remote_command;
 mod replace;
 mod rollout;
 mod run;
@@ -99,10 +106,16 @@ pub(crate) const VERBS: &[Verb] = &[
     taint::VERB,
     describe::VERB,
     logs::VERB,
+    attach::VERB,
     exec::VERB,
+    port_forward::VERB,
+    port_forward::PROXY,
+    cp::VERB,
+    debug::VERB,
     auth::CAN_I,
     auth::WHOAMI,
     events::VERB,
+    diff::VERB,
     apply::VERB,
     patch::VERB,
     replace::VERB,
@@ -111,6 +124,18 @@ pub(crate) const VERBS: &[Verb] = &[
     annotate::VERB,
     api_resources::RESOURCES,
     api_resources::VERSIONS,
+    config::CLUSTER_INFO,
+    config::VIEW,
+    config::CURRENT_CONTEXT,
+    config::GET_CONTEXTS,
+    config::GET_CLUSTERS,
+    config::GET_USERS,
+    config::USE_CONTEXT,
+    config::SET_CONTEXT,
+    config::SET_CREDENTIALS,
+    config::RENAME_CONTEXT,
+    config::DELETE_CONTEXT,
+    config::DELETE_USER,
     version::VERB,
 ];
 
@@ -120,20 +145,17 @@ pub(crate) const UNSUPPORTED: &[&str] = &[
     "apply edit-last-applied",
     "apply set-last-applied",
     "apply view-last-applied",
-    "attach",
     "auth reconcile",
     "certificate",
-    "cluster-info",
+    "cluster-info dump",
     "completion",
-    "config",
-    "cp",
-    "debug",
-    "diff",
+    "config delete-cluster",
+    "config set",
+    "config set-cluster",
+    "config unset",
     "kustomize",
     "options",
     "plugin",
-    "port-forward",
-    "proxy",
     "set selector",
     "set subject",
 ];

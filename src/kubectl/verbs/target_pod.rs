@@ -1,4 +1,4 @@
-//! Selects the target pod and container for `logs` and `exec`.
+//! Selects the target pod and container for `logs`, `exec` and similar verbs.
 
 use std::cmp::Reverse;
 
@@ -11,6 +11,7 @@ use crate::context::Context;
 use crate::error::{Result, fail};
 use crate::go_formatting::{SECOND_NANOS, join, quote};
 use crate::json_field_access::JsonFieldAccess;
+use crate::object_selection::SelectOptions;
 use crate::{label_selector_text, resource_discovery};
 
 const DEFAULT_CONTAINER: &str = "kubectl.kubernetes.io/default-container";
@@ -42,6 +43,49 @@ pub(super) fn go_type_name(object: &Value) -> String {
 /// Converts a `POD` or `TYPE/NAME` argument to an operand for object selection.
 pub(super) fn pod_operand(arg: &str) -> [String; 1] {
     [if arg.contains('/') { arg.to_owned() } else { format!("pods/{arg}") }]
+}
+
+pub(super) fn pod_path(pod: &Value) -> String {
+    resource_discovery::resource_path("v1", "pods", pod.namespace(), pod.name())
+}
+
+/// The object that `POD` or `TYPE/NAME` names.
+pub(super) fn find_object(cx: &mut Context<'_>, target: &str) -> Result<Value> {
+    let selection = cx.select_all(SelectOptions::by_name(&pod_operand(target)))?;
+    Ok(selection.items.first().map(|item| item.object.clone()).unwrap_or_default())
+}
+
+/// A pod itself, or the best pod of a workload or Service.
+pub(super) fn first_pod(cx: &mut Context<'_>, object: &Value) -> Result<Value> {
+    if object["kind"] == "Pod" {
+        return Ok(object.clone());
+    }
+    Ok(find_pods(cx, object, "attach to", 60)?.swap_remove(0))
+}
+
+/// The pod for `POD` or `TYPE/NAME`, and the name of the container to enter.
+pub(super) fn find_container(
+    cx: &mut Context<'_>,
+    target: &str,
+    action: &str,
+) -> Result<(Value, String)> {
+    let object = find_object(cx, target)?;
+    let pod = first_pod(cx, &object)?;
+    choose_container(cx, &pod, action).map(|container| (pod, container))
+}
+
+/// The value of `--container`, or the default container. Fails if the pod has finished.
+pub(super) fn choose_container(cx: &mut Context<'_>, pod: &Value, action: &str) -> Result<String> {
+    let (args, phase) = (cx.args, pod.str_at("status.phase"));
+    if is_finished(pod) {
+        return fail(format!(
+            "cannot {action} a container in a completed pod; current phase is {phase}"
+        ));
+    }
+    Ok(match args.get_str("container") {
+        "" => default_container(cx, pod, args.is_flag_enabled("quiet")).to_owned(),
+        name => name.to_owned(),
+    })
 }
 
 /// The pods of a workload or Service, best candidate first. Waits until at least one exists.

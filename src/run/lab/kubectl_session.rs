@@ -10,6 +10,7 @@ use crate::kernel::{SimTime, Span};
 use crate::texts::Lang;
 
 use super::api_clients::{ClientOutput, OpenClientRequests};
+use super::run::Run;
 use super::timeline::Timeline;
 
 /// The request timeout. Source: kubernetes/apiserver:pkg/server/config.go `RequestTimeout`.
@@ -126,6 +127,9 @@ impl KubectlSession {
             }
             let Some(answer) = self.poll_reply(timeline) else { return KubectlProgress::Waiting };
             let now = timeline.run().now();
+            if answer == IoReply::Start {
+                self.invocation.set_users(kubeconfig_users(timeline.run()));
+            }
             let step = self.invocation.resume(unix_nanos(now), answer);
             self.stdout.extend(step.stdout.as_bytes());
             self.stderr.push_str(&step.stderr);
@@ -231,7 +235,15 @@ impl KubectlSession {
     }
 }
 
-fn parse_documents(files: Vec<(String, Vec<u8>)>) -> Result<IoReply, String> {
+/// The users of the initial kubeconfig, with the scenario's current one first.
+pub(super) fn kubeconfig_users(run: &Run) -> Vec<String> {
+    let (subject, _) = run.rest_context(0).sim.world().kubectl_credentials();
+    let mut users = prova_rest::kubeconfig_users(run.plan());
+    users.sort_by_key(|user| subject.rsplit("/CN=").next() != Some(user));
+    users
+}
+
+pub(super) fn parse_documents(files: Vec<(String, Vec<u8>)>) -> Result<IoReply, String> {
     let mut all = Vec::new();
     for (name, bytes) in files {
         let documents = prova_rest::parse_documents(&name, bytes);

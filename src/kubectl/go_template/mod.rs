@@ -1,0 +1,189 @@
+//! Go templates for `-o go-template`: fields, variables, pipelines, `if`, `with` and `range`.
+//!
+//! Source: golang/go:src/text/template/exec.go.
+
+mod functions;
+mod parser;
+
+use prova_protocol::go_formatting::format_value;
+use serde_json::Value;
+
+use crate::go_formatting::quote;
+use functions::is_truthy;
+use parser::{Node, Operand, Pipeline};
+
+/// The limit on the bytes that a template may copy or print, which bounds its time and memory.
+const WORK_MAX_BYTES: usize = 256 << 20;
+
+pub(crate) fn render(
+    template: &str,
+    object: &Value,
+    allows_missing_keys: bool,
+) -> Result<String, String> {
+    let nodes = parser::parse(template)
+        .map_err(|error| format!("error parsing template {template}, {error}"))?;
+    let variables = vec![("$", object.clone())];
+    let mut state = State { variables, output: String::new(), work_bytes: 0, allows_missing_keys };
+    match state.run(&nodes, object) {
+        Ok(()) => Ok(state.output),
+        Err(error) => Err(format!("error executing template {}: {error}", quote(template))),
+    }
+}
+
+struct State<'a> {
+    /// The variables in scope, innermost last.
+    variables: Vec<(&'a str, Value)>,
+    output: String,
+    work_bytes: usize,
+    allows_missing_keys: bool,
+}
+
+fn size_bytes(value: &Value) -> usize {
+    let fields = value.as_object().into_iter().flat_map(|fields| fields.values());
+    let children: usize =
+        fields.chain(value.as_array().into_iter().flatten()).map(size_bytes).sum();
+    32 + value.as_str().map_or(children, str::len)
+}
+
+impl<'a> State<'a> {
+    fn charge(&mut self, bytes: usize) -> Result<(), String> {
+        self.work_bytes += bytes;
+        if self.work_bytes > WORK_MAX_BYTES {
+            Err("the template does too much work".to_owned())
+        } else {
+            Ok(())
+        }
+    }
+
+    fn run(&mut self, nodes: &[Node<'a>], dot: &Value) -> Result<(), String> {
+        for node in nodes {
+            match node {
+                Node::Text(text) => {
+                    self.charge(text.len() + 32)?;
+                    self.output += text;
+                }
+                Node::Action(pipeline) => {
+                    let value = self.evaluate(pipeline, dot)?;
+                    self.bind(pipeline, &[&value])?;
+                    if pipeline.variables.is_empty() {
+                        self.output += &if value.is_null() {
+                            "<no value>".to_owned()
+                        } else {
+                            format_value(&value)
+                        };
+                    }
+                }
+                Node::Block { keyword, head, body, otherwise } => {
+                    let (scope, value) = (self.variables.len(), self.evaluate(head, dot)?);
+                    self.bind(head, &[&value])?;
+                    match *keyword {
+                        _ if !is_truthy(&value) => self.run(otherwise, dot)?,
+                        "if" => self.run(body, dot)?,
+                        "with" => self.run(body, &value)?,
+                        _ => self.range(head, body, &value)?,
+                    }
+                    self.variables.truncate(scope);
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn range(
+        &mut self,
+        head: &Pipeline<'a>,
+        body: &[Node<'a>],
+        value: &Value,
+    ) -> Result<(), String> {
+        if !value.is_array() && !value.is_object() {
+            return Err(format!("range can't iterate over {}", format_value(value)));
+        }
+        let items = (0_u64..).map(Value::from).zip(value.as_array().into_iter().flatten());
+        let fields = value.as_object().into_iter().flatten();
+        for (key, item) in items.chain(fields.map(|(key, item)| (key.as_str().into(), item))) {
+            let scope = self.variables.len();
+            self.bind(head, &[&key, item])?;
+            self.run(body, item)?;
+            self.variables.truncate(scope);
+        }
+        Ok(())
+    }
+
+    /// Sets the pipeline's last variable to the last value, and so on.
+    fn bind(&mut self, pipeline: &Pipeline<'a>, values: &[&Value]) -> Result<(), String> {
+        for (name, value) in pipeline.variables.iter().rev().zip(values.iter().rev()) {
+            if pipeline.is_assignment {
+                *self.variable(name)? = (*value).clone();
+            } else {
+                self.variables.push((name, (*value).clone()));
+            }
+        }
+        Ok(())
+    }
+
+    fn variable(&mut self, name: &str) -> Result<&mut Value, String> {
+        let found = self.variables.iter_mut().rfind(|(candidate, _)| *candidate == name);
+        found.map(|(_, value)| value).ok_or_else(|| format!("undefined variable {}", quote(name)))
+    }
+
+    fn evaluate(&mut self, pipeline: &Pipeline<'a>, dot: &Value) -> Result<Value, String> {
+        let mut piped = None;
+        for command in &pipeline.commands {
+            piped = Some(match &command[..] {
+                [Operand::Function(name), operands @ ..] => {
+                    self.call(name, operands, dot, piped)?
+                }
+                [operand] if piped.is_none() => self.operand(operand, dot)?,
+                [..] => return Err("can't give argument to non-function".to_owned()),
+            });
+        }
+        Ok(piped.unwrap_or_default())
+    }
+
+    fn call(
+        &mut self,
+        name: &str,
+        operands: &[Operand<'a>],
+        dot: &Value,
+        piped: Option<Value>,
+    ) -> Result<Value, String> {
+        let mut arguments = Vec::new();
+        for operand in operands {
+            let value = self.operand(operand, dot)?;
+            if matches!((name, is_truthy(&value)), ("and", false) | ("or", true)) {
+                return Ok(value);
+            }
+            arguments.push(value);
+        }
+        arguments.extend(piped);
+        let result = functions::call(name, &arguments)
+            .map_err(|error| format!("error calling {name}: {error}"))?;
+        self.charge(size_bytes(&result)).map(|()| result)
+    }
+
+    fn operand(&mut self, operand: &Operand<'a>, dot: &Value) -> Result<Value, String> {
+        let is_lenient = self.allows_missing_keys;
+        let value = match operand {
+            Operand::Literal(value) => value.clone(),
+            Operand::Function(name) => self.call(name, &[], dot, None)?,
+            Operand::Field("", path) => field(dot, path, is_lenient)?,
+            Operand::Field(name, path) => field(self.variable(name)?, path, is_lenient)?,
+            Operand::Group(pipeline, path) => {
+                field(&self.evaluate(pipeline, dot)?, path, is_lenient)?
+            }
+        };
+        self.charge(size_bytes(&value)).map(|()| value)
+    }
+}
+
+fn field(mut value: &Value, path: &str, allows_missing_keys: bool) -> Result<Value, String> {
+    for name in path.split('.').filter(|name| !name.is_empty()) {
+        if !value.is_object() && !value.is_null() {
+            return Err(format!("can't evaluate field {name} in type interface {{}}"));
+        } else if value.get(name).is_none() && !allows_missing_keys {
+            return Err(format!("map has no entry for key {}", quote(name)));
+        }
+        value = &value[name];
+    }
+    Ok(value.clone())
+}

@@ -1,0 +1,168 @@
+//! The client side of `pods/exec` and `pods/attach`: relays input and output until the process exits.
+
+use base64::Engine;
+use base64::prelude::BASE64_STANDARD;
+use prova_protocol::message::{EXEC_RESULT, JSON, Request};
+use serde_json::{Value, json};
+
+use crate::api_client::{decode_json_body, with_query};
+use crate::context::Context;
+use crate::error::{Error, Result, VerbResultExt, fail};
+use crate::go_formatting::url_encode;
+use crate::invocation_state_machine::{IoReply, IoRequest};
+use crate::json_field_access::JsonFieldAccess;
+use crate::verbs::target_pod::pod_path;
+
+const NO_TERMINAL: &str = "Unable to use a TTY - input is not a terminal or the right kind of file";
+
+/// The exit code of a process that Ctrl-C has ended.
+const INTERRUPTED: i32 = 130;
+
+pub(super) struct RemoteCommand<'a> {
+    pub(super) pod: &'a Value,
+    pub(super) container: &'a str,
+    /// Empty to attach to the container's own process.
+    pub(super) command: &'a [String],
+    pub(super) streams: Streams<'a>,
+}
+
+/// What the process's standard input and output are connected to.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Streams<'a> {
+    OutputOnly,
+    Piped,
+    Terminal,
+    /// The input is these bytes, and the output is returned instead of printed.
+    Captured(&'a [u8]),
+}
+
+#[derive(Clone, Default)]
+struct Relay {
+    partial_line: Vec<u8>,
+    captured: Vec<u8>,
+    /// Input is taken only while the process reads, so that it does not swallow the user's next commands.
+    wants_input: bool,
+}
+
+impl Streams<'_> {
+    /// Falls back to a pipe if a terminal is wanted and there is none.
+    pub(super) fn choose(cx: &mut Context<'_>, has_stdin: bool, wants_tty: bool) -> Self {
+        if !has_stdin {
+            return Streams::OutputOnly;
+        } else if wants_tty && cx.replay.environment.is_terminal {
+            return Streams::Terminal;
+        } else if wants_tty && !cx.args.is_flag_enabled("quiet") {
+            cx.eprintln(NO_TERMINAL);
+        }
+        Streams::Piped
+    }
+}
+
+pub(super) fn check_exit_code(code: i32) -> Result {
+    match code {
+        0 => Ok(()),
+        _ => Err(Error::Exit(format!("command terminated with exit code {code}"), code)),
+    }
+}
+
+fn input_body(bytes: &[u8]) -> Value {
+    match str::from_utf8(bytes) {
+        Ok(text) if !text.contains('\0') => json!({"stdin": text}),
+        Ok(_) | Err(_) => json!({"stdinBase64": BASE64_STANDARD.encode(bytes)}),
+    }
+}
+
+fn post(cx: &mut Context<'_>, target: &str, body: &Value) -> Result<Value> {
+    let request = Request { accept: EXEC_RESULT.to_owned(), ..Request::new("POST", target) };
+    cx.send(if body.is_null() { request } else { request.with_body(JSON, body) })
+}
+
+impl RemoteCommand<'_> {
+    /// Returns the exit code and the captured output.
+    pub(super) fn run(&self, cx: &mut Context<'_>) -> Result<(i32, Vec<u8>)> {
+        let subresource = if self.command.is_empty() { "attach" } else { "exec" };
+        let path = format!("{}/{subresource}", pod_path(self.pod));
+        let mut body = Value::Null;
+        let streams = match self.streams {
+            Streams::OutputOnly | Streams::Captured([]) => "stderr=true&stdout=true",
+            Streams::Piped => "stderr=true&stdin=true&stdout=true",
+            Streams::Terminal => "stdin=true&stdout=true&tty=true",
+            Streams::Captured(input) => {
+                body = input_body(input);
+                body["eof"] = true.into();
+                "stderr=true&stdin=true&stdout=true"
+            }
+        };
+        let command: String =
+            self.command.iter().map(|word| format!("command={}&", url_encode(word))).collect();
+        let target = format!("{path}?{command}container={}&{streams}", url_encode(self.container));
+        let (result, mut relay) = (post(cx, &target, &body)?, Relay::default());
+        if !result.has_value_at("session") {
+            return Ok((self.receive(cx, &mut relay, &result)?.unwrap_or(1), relay.captured));
+        }
+        let session = with_query(&path, &[("session", &result.display_at("session"))]);
+        cx.send_with_retries(&Request::new("GET", &session), IoRequest::Open)?;
+        cx.repeat_until_done(relay, |cx, relay| {
+            let code = self.relay_once(cx, relay, &session)?;
+            Ok(code.map(|code| (code, std::mem::take(&mut relay.captured))))
+        })
+    }
+
+    fn relay_once(
+        &self,
+        cx: &mut Context<'_>,
+        relay: &mut Relay,
+        session: &str,
+    ) -> Result<Option<i32>> {
+        let reply = cx.request_io(|| IoRequest::Interact { wants_input: relay.wants_input })?;
+        let body = if let IoReply::Data(bytes) = &*reply {
+            relay.partial_line.extend(bytes);
+            for line in
+                std::mem::take(&mut relay.partial_line).split_inclusive(|byte| *byte == b'\n')
+            {
+                if !line.ends_with(b"\n") {
+                    relay.partial_line.extend(line);
+                } else if let Some(code) = self.receive(cx, relay, &decode_json_body(line)?)? {
+                    return Ok(Some(code));
+                }
+            }
+            return Ok(None);
+        } else if let IoReply::Input(bytes) = &*reply {
+            input_body(bytes)
+        } else if *reply == IoReply::InputEnd {
+            json!({"eof": true})
+        } else if *reply != IoReply::Interrupt {
+            return fail("lost connection to pod");
+        } else if self.streams == Streams::Terminal {
+            json!({"interrupt": true})
+        } else {
+            drop(post(cx, session, &json!({"hangUp": true})).catch_failure()?);
+            return Err(Error::Exit(String::new(), INTERRUPTED));
+        };
+        relay.wants_input = false;
+        // If the process has just exited, the stream will say so.
+        post(cx, session, &body).ignore_not_found().map(|_| None)
+    }
+
+    /// Prints one message from the server, and returns its exit code if it has one.
+    fn receive(
+        &self,
+        cx: &mut Context<'_>,
+        relay: &mut Relay,
+        message: &Value,
+    ) -> Result<Option<i32>> {
+        let binary = BASE64_STANDARD.decode(message.str_at("stdoutBase64")).unwrap_or_default();
+        if let Streams::Captured(_) = self.streams {
+            relay.captured.extend(message.str_at("stdout").bytes().chain(binary));
+        } else if binary.is_empty() {
+            cx.print(message.str_at("stdout"))?;
+        } else {
+            cx.request_io(|| IoRequest::WriteStdout(binary))?;
+        }
+        cx.eprint(message.str_at("stderr"));
+        cx.print(message.str_at("prompt"))?;
+        relay.wants_input |= message.is_true("reading")
+            && matches!(self.streams, Streams::Piped | Streams::Terminal);
+        Ok(message["exitCode"].as_i64().map(|code| i32::try_from(code).unwrap_or(1)))
+    }
+}
