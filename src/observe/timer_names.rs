@@ -44,6 +44,7 @@ pub(super) fn timer_name(msg: &Msg) -> &'static str {
         Msg::Kubelet(KubeletIn::Timer(timer)) => kubelet_timer_name(timer),
         Msg::Metrics(MetricsIn::Timer(_)) => "scrape",
         Msg::Proxy(ProxyIn::Sync(_)) => "rules",
+        Msg::Runtime(RuntimeIn::Process(message)) if message.is_timer() => "run processes",
         Msg::Runtime(RuntimeIn::Timer(timer)) => match timer {
             RuntimeTimer::Exit(..) => "exit",
             RuntimeTimer::Done(..) => "served",

@@ -7,6 +7,7 @@ mod derived;
 #[path = "../dialogue/mod.rs"]
 mod dialogue;
 mod explain;
+mod inside_pods;
 mod kubectl_records;
 mod kubectl_verbs;
 mod mutated;

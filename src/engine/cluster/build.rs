@@ -338,6 +338,7 @@ impl ActorBuilder<'_> {
                 .collect(),
             nodes,
             proxy_cache: CacheUpdateMemo::default(),
+            processes: super::container_processes::SharedProcessState::default(),
             assumes_dns: false,
             clients: self.build_clients()?,
             hosts: self.build_manual_hosts(),

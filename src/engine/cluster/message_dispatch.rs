@@ -48,6 +48,7 @@ pub struct Cluster {
     pub(super) nodes: Vec<NodeActors>,
     /// The state shared by all proxies.
     pub(super) proxy_cache: CacheUpdateMemo,
+    pub(super) processes: super::container_processes::SharedProcessState,
     /// See [`Cluster::assumes_dns`].
     pub(super) assumes_dns: bool,
     pub(super) clients: Vec<TrafficGenerator>,
@@ -220,9 +221,7 @@ impl World for Cluster {
                 let lookups = self.decide_dns_lookup_mode(cx, n, &dial);
                 self.nodes[n as usize].runtime.dial(cx, &dial, lookups);
             }
-            (Msg::Runtime(msg), ActorRole::Runtime(n)) => {
-                self.nodes[n as usize].runtime.handle(cx, from, msg);
-            }
+            (Msg::Runtime(msg), ActorRole::Runtime(n)) => self.deliver_to_runtime(cx, from, n, msg),
             (Msg::Scheduler(msg), ActorRole::Scheduler(n)) => {
                 self.schedulers[n as usize].handle(cx, from, msg);
             }
@@ -320,7 +319,10 @@ impl World for Cluster {
             ActorRole::Scheduler(n) => self.schedulers[n as usize].crash(),
             ActorRole::Controllers(n) => self.controllers[n as usize].crash(),
             ActorRole::Kubelet(n) => self.nodes[n as usize].kubelet.crash(),
-            ActorRole::Runtime(n) => self.nodes[n as usize].runtime.crash(),
+            ActorRole::Runtime(n) => {
+                self.processes.external_programs_revision += 1;
+                self.nodes[n as usize].runtime.crash();
+            }
             ActorRole::Proxy(n) => self.nodes[n as usize].proxy.crash(),
             ActorRole::Traffic(n) => self.clients[n as usize].crash(),
             ActorRole::Autoscaler => {

@@ -12,6 +12,7 @@
 //! | `actor_directory` | the component and machine of each slot |
 //! | `build` | builds the actors from a specification |
 //! | `message_dispatch` | exhaustive message dispatch |
+//! | `container_processes` | network storage; programs in containers that a higher layer runs |
 //! | `dns_lookup_shortcut` | the choice between simulated and direct DNS lookups |
 //! | `sleeping_probes` | waking sleeping probes before a pause |
 //! | `note_detail` | the level of detail in observer notes |
@@ -29,6 +30,7 @@
 mod actor_directory;
 mod build;
 mod cloud_provider_wiring;
+mod container_processes;
 mod dns_lookup_shortcut;
 mod etcd_data;
 mod external_apiserver_access;

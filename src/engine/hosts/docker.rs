@@ -256,6 +256,7 @@ impl Docker {
             RuntimeReply::Changed { .. }
             | RuntimeReply::SandboxStopped { .. }
             | RuntimeReply::Probed { .. }
+            | RuntimeReply::ProbeFailed { .. }
             | RuntimeReply::ProbeSteady { .. }
             | RuntimeReply::ProbesMayFail { .. }
             | RuntimeReply::LastWords { .. }

@@ -7,13 +7,14 @@
 //! pkg/kubelet/kubelet.go `syncFrequency`.
 
 use crate::api::pod_volumes::Volume;
-use crate::api::{Kind, ObjectKey, Pod, Str};
+use crate::api::{Kind, ObjectKey, PersistentVolumeClaim, Pod, Resource as _, Str};
 use crate::kernel::{SimTime, Span};
+use crate::wire::process_messages::{ProcessMessage, VolumeSources, referenced_objects};
 use crate::wire::{Cx, Note};
 
 use super::Kubelet;
 use super::config_data_cache::{CachedObject, ConfigCache, ConfigRef};
-use super::pod_worker_context::WorkerContext;
+use super::pod_worker_context::{CRI_LATENCY, WorkerContext};
 use super::pod_worker_state::PodWorker;
 use super::volume_mounts::needs_api_objects;
 
@@ -42,14 +43,20 @@ struct MountedObject {
     version: Option<u64>,
 }
 
-fn referenced_objects(volume: &Volume) -> impl Iterator<Item = (Kind, &Str)> {
-    let map = volume.config_map.iter().map(|source| (Kind::ConfigMap, &source.name));
-    let secret = volume.secret.iter().map(|source| (Kind::Secret, &source.secret_name));
-    let projected = volume.projected.iter().flat_map(|source| &source.sources).flat_map(|source| {
-        let map = source.config_map.iter().map(|source| (Kind::ConfigMap, &source.name));
-        map.chain(source.secret.iter().map(|source| (Kind::Secret, &source.name)))
-    });
-    map.chain(secret).chain(projected)
+fn has_downward_api(pod: &Pod) -> bool {
+    let volumes = pod.spec.rest.get("volumes").and_then(serde_json::Value::as_array);
+    volumes
+        .into_iter()
+        .flatten()
+        .any(|volume| volume.get("downwardAPI").or(volume.get("projected")).is_some())
+}
+
+/// Whether a pod's update changes its downward API files, which the kubelet rewrites at once.
+pub(super) fn changes_downward_api(old: &Pod, new: &Pod) -> bool {
+    let (before, after) = (&old.metadata, &new.metadata);
+    !new.spec.volumes.is_empty()
+        && (before.labels != after.labels || before.annotations != after.annotations)
+        && has_downward_api(new)
 }
 
 fn cached_resource_version(sources: &ConfigCache, source: &ConfigRef) -> Option<u64> {
@@ -100,6 +107,35 @@ impl Kubelet {
 }
 
 impl WorkerContext {
+    /// Gives the machine the objects that a pod's volumes are made from.
+    pub(super) fn write_volumes(&self, cx: &mut Cx<'_>, worker: &PodWorker) {
+        let (pod, mut objects) = (&worker.pod, Vec::new());
+        let is_update = worker.sandbox.is_some() && has_downward_api(pod);
+        if !is_update && !pod.spec.volumes.iter().any(needs_api_objects) {
+            return;
+        }
+        let cached = |kind: Kind, namespace: &str, name: &str| {
+            let source = ConfigRef { kind, key: ObjectKey::new(namespace, name) };
+            let CachedObject::Object(object) = self.sources.get(&source, SimTime::ZERO)? else {
+                return None;
+            };
+            Some(object.clone())
+        };
+        let namespace = &pod.metadata.namespace;
+        let references = pod.spec.volumes.iter().flat_map(referenced_objects);
+        objects.extend(references.filter_map(|(kind, name)| cached(kind, namespace, name)));
+        for claim in pod
+            .claim_names()
+            .filter_map(|name| cached(Kind::PersistentVolumeClaim, namespace, &name))
+        {
+            let name = PersistentVolumeClaim::of(&claim).map(|claim| &claim.spec.volume_name);
+            objects.extend(name.and_then(|name| cached(Kind::PersistentVolume, "", name)));
+            objects.push(claim);
+        }
+        let sources = VolumeSources { pod: pod.clone(), objects };
+        cx.hand_over(self.facts.runtime, CRI_LATENCY, ProcessMessage::SetUpVolumes(sources.into()));
+    }
+
     /// Starts the periodic refresh once the pod's volumes are mounted.
     pub(super) fn track_mounted_files(&mut self, cx: &mut Cx<'_>, worker: &mut PodWorker) {
         if !worker.pod.spec.volumes.iter().any(needs_api_objects) {
@@ -134,17 +170,21 @@ impl WorkerContext {
 
     /// Rewrites the files whose objects have changed.
     pub(super) fn refresh_mounted_files(&self, cx: &mut Cx<'_>, worker: &mut PodWorker) {
-        let pod = worker.pod.metadata.key();
+        let (pod, mut has_changed) = (worker.pod.metadata.key(), false);
         let files = worker.extra.as_deref_mut().and_then(|extra| extra.files.as_mut());
         for mounted in files.into_iter().flat_map(|files| &mut files.mounted) {
             let Some(version) = cached_resource_version(&self.sources, &mounted.source) else {
                 continue;
             };
+            has_changed |= mounted.version != Some(version);
             if mounted.version.replace(version).is_some_and(|old| old != version) {
                 let source = (mounted.source.kind, mounted.source.key.clone());
                 let (pod, volume) = (pod.clone(), mounted.volume.clone());
                 cx.note(|| Note::Files { pod, volume, source });
             }
+        }
+        if has_changed {
+            self.write_volumes(cx, worker);
         }
     }
 }

@@ -325,7 +325,11 @@ impl Kubelet {
                 self.notify_worker(cx, pod, error, WorkerContext::on_resized);
             }
             RuntimeReply::Probed { pod, container, probe, outcome } => {
-                let result = (container, probe, outcome);
+                let result = (container, probe, outcome, crate::api::Str::new());
+                self.notify_worker(cx, pod, result, WorkerContext::on_probe_result);
+            }
+            RuntimeReply::ProbeFailed { pod, container, probe, output } => {
+                let result = (container, probe, crate::wire::cri::ProbeOutcome::Unhealthy, output);
                 self.notify_worker(cx, pod, result, WorkerContext::on_probe_result);
             }
             RuntimeReply::ProbeSteady { pod, container, probe, at } => {

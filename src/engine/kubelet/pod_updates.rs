@@ -93,8 +93,13 @@ impl Kubelet {
                 // Another client changed the status. The kubelet learns of its own writes from the response.
                 let foreign = matches!(worker.patch, StatusWriteState::None)
                     && worker.pod.status != pod.status;
+                let is_relabeled =
+                    super::config_volume_refresh::changes_downward_api(&worker.pod, &pod);
                 if worker.update_pod(pod) {
                     self.worker_cx.resizes.insert(uid);
+                }
+                if is_relabeled {
+                    self.worker_cx.write_volumes(cx, worker);
                 }
                 self.with_worker(cx, uid, |worker_cx, cx, worker| {
                     worker_cx.on_pod_updated(cx, worker, foreign)

@@ -184,7 +184,7 @@ impl WorkerContext {
         &mut self,
         cx: &mut Cx<'_>,
         worker: &mut PodWorker,
-        (container, kind, outcome): (ContainerId, ProbeKind, ProbeOutcome),
+        (container, kind, outcome, output): (ContainerId, ProbeKind, ProbeOutcome, Str),
     ) {
         let Some(index) = worker.find_container_index(container) else { return };
         let Some(probe) = self.probe_spec(worker, index, kind).cloned() else { return };
@@ -202,7 +202,7 @@ impl WorkerContext {
         let success = outcome == ProbeOutcome::Success;
         let result = counters.get_mut(kind).observe(kind, &probe, success);
         if !success {
-            let message = probe_failure_message(worker, index, kind, outcome);
+            let message = probe_failure_message(worker, index, kind, outcome) + output.trim_end();
             self.record_event(cx, &worker.pod, EventDetails::warning("Unhealthy", message));
         }
         match (kind, result) {
@@ -266,7 +266,7 @@ const fn probe_name(kind: ProbeKind) -> &'static str {
 }
 
 /// The Event message for a failed probe.
-/// Simplified: command output is not included, and a probe without a handler is treated as HTTP.
+/// Simplified: a probe without a handler is treated as HTTP.
 fn probe_failure_message(
     worker: &PodWorker,
     index: ContainerIndex,

@@ -27,6 +27,9 @@ pub(super) struct ContainerProcess {
     pub(super) model: Arc<AppModel>,
     /// The behavior derived from the container's command.
     pub(super) behavior: Option<Box<CommandBehavior>>,
+    pub(super) mode: CommandMode,
+    /// Whether a script computes without a pause.
+    pub(super) is_busy: bool,
     /// The Services that existed when the container was created, which determine its environment variables.
     /// They are kept only while the command is waiting for a Service.
     pub(super) service_links: Option<Arc<ProxyRules>>,
@@ -63,6 +66,17 @@ pub(super) struct ContainerProcess {
     pub(super) done: Timer,
     pub(super) queue: VecDeque<QueuedRequest>,
     work: CpuUsage,
+}
+
+/// How a container's command is simulated.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum CommandMode {
+    /// The shell does not run it.
+    Opaque,
+    /// The shell runs it and decides how the container ends.
+    Evaluated,
+    /// The shell runs it or a part of it, but the model decides how the container ends.
+    Predicted,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -123,6 +137,8 @@ impl ContainerProcess {
             attempt,
             model,
             behavior: None,
+            mode: CommandMode::Opaque,
+            is_busy: false,
             service_links: None,
             awaited: Vec::new(),
             informers: Vec::new(),
@@ -256,7 +272,18 @@ impl ContainerProcess {
     pub(super) fn set_background_cpu(&mut self, now: SimTime, milli: u64) {
         self.work.background_used = self.work.background_cpu_time(now);
         self.work.background_since = now;
-        self.work.background = milli + self.model.idle_cpu_milli;
+        self.work.background = milli + self.base_cpu_milli();
+    }
+
+    /// A loop without a pause takes one core.
+    fn base_cpu_milli(&self) -> u64 {
+        self.model.idle_cpu_milli.max(if self.is_busy { 1000 } else { 0 })
+    }
+
+    pub(super) fn set_busy(&mut self, now: SimTime, is_busy: bool) {
+        let extra = self.work.background.saturating_sub(self.base_cpu_milli());
+        self.is_busy = is_busy;
+        self.set_background_cpu(now, extra);
     }
 
     /// Queues a request. Returns its completion time, or `None` if it gets no response.

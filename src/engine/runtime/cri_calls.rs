@@ -15,7 +15,8 @@ use crate::wire::observer_notes::RequestLossReason;
 use crate::wire::traffic_client_messages::TrafficIn;
 
 use super::Runtime;
-use super::container_process::{ContainerProcess, PlannedExit};
+use super::container_process::{CommandMode, ContainerProcess, PlannedExit};
+use super::processes::HandlerKind;
 use crate::programs::shell;
 
 /// The exit code after SIGKILL: 128 + 9.
@@ -60,10 +61,14 @@ impl Runtime {
                 self.resize(cx, sandbox, (&spec, &now));
             }
             CriCall::Probe { container, probe, timeout } => {
-                self.run_probe(cx, container, (probe, timeout));
+                if self.start_handler(cx, container, HandlerKind::Probe(probe), timeout).is_none() {
+                    self.run_probe(cx, container, (probe, timeout));
+                }
             }
             CriCall::RunHook { container, hook, timeout } => {
-                self.run_hook(cx, container, (hook, timeout));
+                if self.start_handler(cx, container, HandlerKind::Hook(hook), timeout).is_none() {
+                    self.run_hook(cx, container, (hook, timeout), Span::ZERO);
+                }
             }
             CriCall::ListPodSandbox => self.send_sandbox_list(cx),
             CriCall::ListPodSandboxStats => self.send_sandbox_stats(cx),
@@ -101,6 +106,7 @@ impl Runtime {
     }
 
     fn remove_sandbox(&mut self, id: SandboxId) {
+        self.remove_pod_processes(id);
         if let Some(sandbox) = self.sandboxes.remove(&id) {
             for container in &sandbox.containers {
                 self.containers.remove(container);
@@ -178,6 +184,7 @@ impl Runtime {
         process.mark_running(since);
         let pod = process.pod;
         self.fail_on_port_conflict(id);
+        self.start_command(cx, id, since);
         self.schedule_natural_exit(cx, id, since);
         self.record_awaited_service(cx, id);
         // The Service that the container is waiting for may have become available since the container was
@@ -246,10 +253,7 @@ impl Runtime {
         } else {
             PlannedExit { at: now + timeout, code: SIGKILLED, oom: false }
         };
-        // A second call can only shorten the wait.
-        if process.end.is_none_or(|planned| end.at < planned.at) {
-            self.schedule_exit(cx, id, end);
-        }
+        self.terminate(cx, id, end, timeout);
     }
 
     pub(super) fn schedule_exit(&mut self, cx: &mut Cx<'_>, id: ContainerId, end: PlannedExit) {
@@ -289,6 +293,7 @@ impl Runtime {
         let pod = process.pod;
         let is_natural_exit = |behavior: &&shell::CommandBehavior| matches!(behavior.end, shell::ProcessEnd::Exits(_, code) if code == end.code);
         let message = process.behavior.as_deref().filter(is_natural_exit);
+        let message = message.filter(|_| process.mode != CommandMode::Evaluated);
         let message = message.and_then(|behavior| behavior.last_words.clone());
         for request in std::mem::take(&mut process.queue) {
             let (request, client) = (request.number, request.client);
@@ -298,7 +303,8 @@ impl Runtime {
             );
         }
         self.notify_proxy(cx, id, false);
-        if let Some(message) = message {
+        let written = self.end_shell(cx, id, end.code);
+        if let Some(message) = message.or(written) {
             self.notify_kubelet(
                 cx,
                 RuntimeReply::LastWords { pod, container: id, code: end.code, words: message },
@@ -308,6 +314,7 @@ impl Runtime {
     }
 
     fn remove_container(&mut self, id: ContainerId) {
+        self.remove_shell(id);
         if let Some(process) = self.containers.remove(&id)
             && let Some(sandbox) = self.sandboxes.get_mut(&process.sandbox)
         {

@@ -18,7 +18,7 @@ use crate::wire::{Cx, Note};
 
 use super::Runtime;
 use super::config::lookup_by_image;
-use super::container_process::PlannedExit;
+use super::container_process::{CommandMode, PlannedExit};
 use super::dns_resolver::{LAME_DUCK, is_cluster_dns};
 use super::endpoint_selection::EndpointSelection;
 use super::program_model_cache::{DerivedProgram, ServiceLookupLog};
@@ -174,7 +174,7 @@ impl Runtime {
 
     /// Returns the model overrides for a container. Overrides set for the pod take precedence over those set
     /// for its controller.
-    fn owner_overrides(&self, pod: &Pod, container: &Str) -> Option<&AppModelOverrides> {
+    pub(super) fn owner_overrides(&self, pod: &Pod, container: &Str) -> Option<&AppModelOverrides> {
         let overrides = &self.config.apps.by_owner;
         if overrides.is_empty() {
             return None;
@@ -445,8 +445,12 @@ impl Runtime {
             let end =
                 PlannedExit { at: since + full, code: super::cri_calls::SIGKILLED, oom: true };
             self.schedule_exit(cx, id, end);
+        } else if process.mode == CommandMode::Evaluated {
+            // The shell reports the exit.
         } else if let Some(runs_for) = runs_for {
-            self.schedule_exit(cx, id, PlannedExit { at: since + runs_for, code, oom: false });
+            let at = since + runs_for;
+            let at = if process.mode == CommandMode::Predicted { at.max(cx.now()) } else { at };
+            self.schedule_exit(cx, id, PlannedExit { at, code, oom: false });
         } else if !process.terminating {
             process.exit.stop();
             process.end = None;

@@ -16,7 +16,10 @@ use super::steady_probes::MAX_STEADY_LATENCY;
 use crate::programs::shell::{self, FileChanges, ServiceDependency, ServiceLookup};
 
 impl Runtime {
-    fn process_and_sandbox(&self, id: ContainerId) -> Option<(&ContainerProcess, &Sandbox)> {
+    pub(super) fn process_and_sandbox(
+        &self,
+        id: ContainerId,
+    ) -> Option<(&ContainerProcess, &Sandbox)> {
         let process = self.containers.get(&id)?;
         Some((process, self.sandboxes.get(&process.sandbox)?))
     }
@@ -132,11 +135,13 @@ impl Runtime {
         (!running.any(|process| may_listen(process))).then_some(false)
     }
 
+    /// Predicts a hook that began `elapsed` ago.
     pub(super) fn run_hook(
         &self,
         cx: &mut Cx<'_>,
         container: ContainerId,
         (hook, timeout): (HookKind, Span),
+        elapsed: Span,
     ) {
         let Some((process, sandbox)) = self.process_and_sandbox(container) else { return };
         let spec: &PodSpec = &sandbox.pod.spec;
@@ -172,7 +177,7 @@ impl Runtime {
         let (duration, outcome) =
             if late { (timeout, ProbeOutcome::TimedOut) } else { (duration, outcome) };
         let reply = RuntimeReply::HookEnded { pod: process.pod, container, hook, outcome };
-        self.reply(cx, self.config.call + duration, reply);
+        self.reply(cx, self.config.call + duration.saturating_sub(elapsed), reply);
     }
 }
 

@@ -1,7 +1,7 @@
 //! Simulates the parts of a node that Kubernetes components run on top of: containerd, the container
 //! processes, and the kernel's packet rules.
 //!
-//! Programs are not executed. Each process is described by an `AppModel`: its startup time, shutdown time and
+//! Only shell scripts are executed. Each program is described by an `AppModel`: its startup time, shutdown time and
 //! cost per request. CPU usage is derived from the requests served, which queue at the CPU limit.
 //!
 //! A crash of this actor is a crash of the machine: containers and rules are lost, and images stay on disk.
@@ -12,6 +12,8 @@
 //! |---|---|
 //! | `actual_container_state` | the machine's actual state, for observers |
 //! | `pod_inspection` | containers and the network, for `logs` and `exec` |
+//! | `processes` | the shell, files and logs inside containers |
+//! | `pod_requests` | network requests of the shell's commands |
 //! | `config` | latencies, images, behaviour of applications |
 //! | `image_store` | the image store and pulls |
 //! | `container_process` | one container: lifecycle, work, CPU, queue |
@@ -59,6 +61,8 @@ mod network_policy_enforcement;
 mod node_usage;
 mod oom_score;
 mod pod_inspection;
+mod pod_requests;
+mod processes;
 mod program_model_cache;
 mod resize;
 mod running_pods_from_dump;
@@ -93,6 +97,11 @@ pub use kube_proxy_lifetime::is_kube_proxy;
 pub use node_usage::NodeResourceLimits;
 #[doc(hidden)]
 pub use pod_inspection::{ConnectionOutcome, ContainerRun};
+#[doc(hidden)]
+pub use processes::{
+    ExternalProgram, FileContent, LogCursor, LogLine, MAX_CATCH_UP_ROUNDS, MAX_LOG_BYTES, Session,
+    SessionOutput,
+};
 use sandbox::Sandbox;
 
 #[doc(hidden)]
@@ -137,6 +146,7 @@ pub struct Runtime {
     known_healthy: KnownHealthyContainers,
     sandboxes: OrderedMap<SandboxId, Shared<Sandbox>>,
     containers: OrderedMap<ContainerId, Shared<ContainerProcess>>,
+    processes: processes::NodeProcesses,
     /// Containers that wait for a Service to become reachable.
     awaiting_service: OrderedSet<ContainerId>,
     /// The sandboxes that have a probe that is expected to keep succeeding, with their pod UIDs.
@@ -166,6 +176,7 @@ impl Runtime {
             known_healthy: KnownHealthyContainers::default(),
             sandboxes: OrderedMap::new(),
             containers: OrderedMap::new(),
+            processes: processes::NodeProcesses::default(),
             awaiting_service: OrderedSet::new(),
             steady: OrderedMap::new(),
             lets_probes_sleep: true,
@@ -193,6 +204,7 @@ impl Runtime {
     pub fn handle(&mut self, cx: &mut Cx<'_>, from: Slot, msg: RuntimeIn) {
         match msg {
             RuntimeIn::Cri(call) => self.handle_cri_call(cx, call),
+            RuntimeIn::Process(message) => self.handle_process_message(cx, *message),
             RuntimeIn::Rules(rules) => self.write_rules(cx, rules),
             RuntimeIn::Dial(dial) => self.dial(cx, &dial, DnsLookupMode::Travel),
             RuntimeIn::Query(query) => self.serve_dns_query(cx, query),
@@ -219,6 +231,7 @@ impl Runtime {
 
     /// Simulates a power loss. Only on-disk state survives.
     pub fn crash(&mut self) {
+        self.crash_processes();
         self.sandboxes.clear();
         self.containers.clear();
         self.awaiting_service.clear();
@@ -235,6 +248,7 @@ impl Runtime {
     /// Erases the disk. IDs are still never reused.
     pub fn wipe(&mut self) {
         self.images.clear();
+        self.processes = processes::NodeProcesses::default();
     }
 
     /// Whether containerd is running. While it is down, containers keep running but cannot be started or

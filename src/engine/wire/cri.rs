@@ -209,6 +209,9 @@ pub enum RuntimeReply {
     },
     /// The result of a probe.
     Probed { pod: Uid, container: ContainerId, probe: ProbeKind, outcome: ProbeOutcome },
+    /// An exec probe exited with an error after printing `output`.
+    #[doc(hidden)]
+    ProbeFailed { pod: Uid, container: ContainerId, probe: ProbeKind, output: Str },
     /// A hook finished or timed out.
     HookEnded { pod: Uid, container: ContainerId, hook: HookKind, outcome: ProbeOutcome },
     /// All sandboxes and their containers.

@@ -30,6 +30,7 @@
 //! | `apiserver_balancer_messages` | messages to the API servers' load balancer |
 //! | `external_writes` | writes of clients outside the simulation |
 //! | `pod_api_calls` | API requests of programs in pods |
+//! | `process_messages` | sessions, processes and volumes inside containers |
 //! | `subresource_names` | subresources, as URLs and RBAC rules spell them |
 //! | `msg` | the enum of all components' messages |
 //!
@@ -68,6 +69,8 @@ pub mod node_machine_messages;
 pub mod observer_notes;
 pub mod pod_api_calls;
 pub mod pod_network_routes;
+#[doc(hidden)]
+pub mod process_messages;
 pub mod request_hop;
 pub mod scheduler_messages;
 pub mod setting_definition;

@@ -49,6 +49,9 @@ pub enum RuntimeIn {
     CheckHealth(ObjectKey),
     /// The result of a container's API requests.
     Listed(ContainerId, InformerGroup, ListOutcome),
+    /// Concerns the processes or files inside a container.
+    #[doc(hidden)]
+    Process(Box<super::process_messages::ProcessMessage>),
     /// Injects or clears a fault.
     Fault(Box<RuntimeFault>),
     Timer(RuntimeTimer),
@@ -60,6 +63,8 @@ pub enum RuntimeIn {
 #[derive(Clone, Debug, Default)]
 pub struct ProxyRules {
     services: SharedMap<ObjectKey, Arc<ServiceRules>>,
+    /// The keys of `services`, which cannot be listed.
+    keys: crate::kernel::SortedMap<ObjectKey, ()>,
     /// The total number of endpoints, ready or not.
     endpoints: usize,
     /// Changes whenever the underlying objects change.
@@ -77,6 +82,11 @@ impl ProxyRules {
         self.services.get(service).map(AsRef::as_ref)
     }
 
+    /// The rules of every Service.
+    pub fn services(&self) -> impl Iterator<Item = &ServiceRules> {
+        self.keys.keys().filter_map(|key| self.get(key))
+    }
+
     /// Like `get`, but returns the `Arc`.
     pub fn shared(&self, service: &ObjectKey) -> Option<&Arc<ServiceRules>> {
         self.services.get(service)
@@ -85,10 +95,16 @@ impl ProxyRules {
     /// Sets a Service's rules; `None` removes them.
     pub fn set(&mut self, service: &ObjectKey, rules: Option<ServiceRules>) {
         let endpoints = rules.as_ref().map_or(0, |rules| rules.endpoints);
+        let is_set = rules.is_some();
         let before = match rules {
             Some(rules) => self.services.insert(service.clone(), Arc::new(rules)),
             None => self.services.remove(service),
         };
+        if !is_set {
+            self.keys.remove(service);
+        } else if before.is_none() {
+            self.keys.insert(service.clone(), ());
+        }
         self.endpoints += endpoints;
         self.endpoints -= before.map_or(0, |before| before.endpoints);
     }
@@ -291,6 +307,7 @@ impl RuntimeIn {
     pub fn label(&self) -> &'static str {
         match self {
             RuntimeIn::Cri(call) => call.label(),
+            RuntimeIn::Process(message) => message.label(),
             RuntimeIn::Rules(_) => "Rules",
             RuntimeIn::Dial(_) => "Dial",
             RuntimeIn::Query(_) => "DnsQuery",
@@ -313,6 +330,7 @@ impl RuntimeIn {
         }
         match self {
             RuntimeIn::Cri(call) => call.digest(digest),
+            RuntimeIn::Process(message) => message.digest(digest),
             RuntimeIn::Rules(rules) => digest.fold(rules.fingerprint << 8 | 0xa1),
             RuntimeIn::Dial(dial) => digest.fold(dial.request << 8 | 0xa2),
             RuntimeIn::Serve(serve) => digest.fold(serve.request << 8 | 0xa3),

@@ -32,7 +32,7 @@ pub(super) const PATH: [&str; 6] =
     ["/bin", "/sbin", "/usr/bin", "/usr/sbin", "/usr/local/bin", "/usr/local/sbin"];
 /// The standard top-level directories.
 /// Source: refspecs.linuxfoundation.org/FHS_3.0.
-const ROOT_DIRS: &str =
+pub(super) const ROOT_DIRS: &str =
     "bin boot dev etc home lib lib64 media mnt opt proc root run sbin srv sys tmp usr var";
 /// Top-level directories that are empty in every image.
 const EMPTY_ROOT_DIRS: &str = "boot media mnt srv tmp";
@@ -79,7 +79,7 @@ impl<'s> ContainerFs<'s> {
         self.catalog.mirrored(&self.container.image)
     }
 
-    fn image_contents(&self) -> Option<&'s ImageContents> {
+    pub(super) fn image_contents(&self) -> Option<&'s ImageContents> {
         let contents = self.program_or_mirror().contents.as_ref();
         contents
             .filter(|_| !super::image_defaults::is_private_lookalike(self.catalog, self.container))

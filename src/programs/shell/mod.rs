@@ -17,6 +17,7 @@
 //! | `required_startup_files` | required files |
 //! | `program_argument_checks` `service_env_conflicts` | invalid, required and conflicting settings |
 //! | `container_filesystem` `image_contents` | a container's executables and files |
+//! | `container_image` | the command, environment, user and root file system for the simulated shell |
 //! | `failures_after_startup` | programs that fail after startup |
 //! | `probe_responses` `known_health_ports` | probe responses and health ports of well-known servers |
 //! | `script_stdout` `termination_message` | a script's output; the termination message |
@@ -34,6 +35,7 @@ mod command_duration_models;
 mod command_results;
 mod contacted_hosts;
 mod container_filesystem;
+mod container_image;
 mod control_flow;
 mod daemonizing_servers;
 mod endless_loop_transcript;
@@ -73,6 +75,8 @@ use crate::kernel::Span;
 
 use command_duration_models::Argument;
 use container_filesystem::ContainerFs;
+#[doc(hidden)]
+pub use container_image::{ContainerImage, Launch, MainProgram, is_plain_sleep};
 use environment::Environment;
 #[doc(hidden)]
 pub use exec::{ClusterCommandRunner, ExecOutput, execute};
@@ -433,7 +437,8 @@ fn sigterm_response(
 pub const TERMINATED: i32 = 143;
 
 /// Whether the container shares the PID namespace of the pod or the node.
-fn has_shared_pid_namespace(spec: &PodSpec) -> bool {
+#[doc(hidden)]
+pub fn has_shared_pid_namespace(spec: &PodSpec) -> bool {
     ["shareProcessNamespace", "hostPID"]
         .iter()
         .any(|field| spec.rest.get(field).and_then(serde_json::Value::as_bool) == Some(true))

@@ -5,20 +5,17 @@ use std::sync::Arc;
 use prova_engine::api::Pod;
 use prova_engine::api::pod_status::ContainerState;
 use prova_engine::kernel::{SimTime, Span};
+use prova_engine::runtime::{LogCursor, LogLine};
 use prova_engine::wire::cri::{ContainerId, RunState};
 use prova_protocol::message::Response;
 use prova_protocol::time;
 
-use super::command_inputs::{ContainerInputs, unix_seconds};
 use super::container::{self, KubeletUnreachableReason};
-use super::log_lines::{ContainerLog, TimedLogLine};
+use crate::auth::service_account_jwt::unix_seconds;
 use crate::resource_routing::QueryParams;
 use crate::{
     RequestOutcome, ResponseStream, RestContext, StreamChunk, StreamSource, status_responses,
 };
-
-/// The maximum number of lines in one response or chunk.
-const MAX_LINES: usize = 50_000;
 
 #[derive(Clone, Debug)]
 struct LogFormat {
@@ -37,9 +34,7 @@ pub(crate) struct LogFollower {
     format: LogFormat,
     /// The log contents at the time of the request.
     backlog: Option<StreamChunk>,
-    /// Every line up to this moment has been sent.
-    sent_until: SimTime,
-    next: Option<SimTime>,
+    cursor: LogCursor,
 }
 
 pub(super) fn handle_log_request(
@@ -62,21 +57,21 @@ pub(super) fn handle_log_request(
     let (attempt, id) = select_attempt(pod, name, query.flag("previous") == Some(true))?;
     let runs = container::container_runs(runtime, pod, index).into_iter();
     let mut runs = runs.filter(|run| i64::from(run.attempt) <= attempt && runtime.daemon_up());
-    let Some(inputs) = runs.find_map(|run| ContainerInputs::new(env, pod, run)) else {
+    let mut cursor = LogCursor::default();
+    let Some((run, lines)) =
+        runs.find_map(|run| Some((run, runtime.read_log(env.sim.now(), run.id, &mut cursor)?)))
+    else {
         let message = format!("unable to retrieve container logs for {id}");
         return Ok(RequestOutcome::Response(status_responses::text_response(200, message)));
     };
-    let ContainerLog { mut lines, closing, next, .. } = ContainerLog::from_inputs(env, &inputs);
-    let has_ended = !closing.is_empty();
-    lines.extend(closing);
+    let has_ended = matches!(run.state, RunState::Exited { .. });
     let bytes = format.format_tail_lines(env, &lines, tail);
     let head = status_responses::text_response(200, "");
     if query.flag("follow") != Some(true) {
         return Ok(RequestOutcome::Response(Response { body: bytes, ..head }));
     }
     let backlog = Some(StreamChunk { bytes, is_last: has_ended || format.bytes_left == 0 });
-    let (run, sent_until) = (inputs.run.id, env.sim.now());
-    let follow = LogFollower { pod: pod.clone(), run, format, backlog, sent_until, next };
+    let follow = LogFollower { pod: pod.clone(), run: run.id, format, backlog, cursor };
     Ok(RequestOutcome::Stream(head, ResponseStream(StreamSource::Log(Box::new(follow)))))
 }
 
@@ -175,7 +170,7 @@ fn has_log(state: &ContainerState) -> bool {
 
 /// Converts virtual time to the Unix seconds and nanoseconds that clients see.
 fn to_unix_time(env: RestContext<'_>, at: SimTime) -> (i64, u32) {
-    (unix_seconds(env, at), u32::try_from(at.as_nanos() % 1_000_000_000).unwrap_or(0))
+    (unix_seconds(at, env.time_offset), u32::try_from(at.as_nanos() % 1_000_000_000).unwrap_or(0))
 }
 
 impl LogFormat {
@@ -183,11 +178,11 @@ impl LogFormat {
     fn format_tail_lines(
         &mut self,
         env: RestContext<'_>,
-        lines: &[TimedLogLine],
+        lines: &[LogLine],
         tail: usize,
     ) -> Vec<u8> {
         let mut bytes = Vec::new();
-        for (at, text) in lines.iter().skip(lines.len().saturating_sub(tail.min(MAX_LINES))) {
+        for (at, text) in lines.iter().skip(lines.len().saturating_sub(tail)) {
             let (seconds, nanos) = to_unix_time(env, *at);
             if self.since.is_some_and(|since| (seconds, nanos) < since) {
                 continue;
@@ -196,7 +191,7 @@ impl LogFormat {
                 let timestamp = time::format(seconds, None);
                 bytes.extend(format!("{}.{nanos:09}Z ", timestamp.trim_end_matches('Z')).bytes());
             }
-            bytes.extend(text.bytes());
+            bytes.extend(text);
         }
         bytes.truncate(self.bytes_left);
         self.bytes_left -= bytes.len();
@@ -212,23 +207,19 @@ impl LogFollower {
             return backlog;
         }
         let end = StreamChunk { bytes: Vec::new(), is_last: true };
-        let runs = match container::connect_to_kubelet(env, &self.pod) {
-            Ok(runtime) => runtime.container_runs(&self.pod),
+        let runtime = match container::connect_to_kubelet(env, &self.pod) {
+            Ok(runtime) => runtime,
             Err(KubeletUnreachableReason::TimedOut) => return StreamChunk::default(),
             Err(KubeletUnreachableReason::MachineDown | KubeletUnreachableReason::KubeletDown) => {
                 return end;
             }
         };
+        let runs = runtime.container_runs(&self.pod);
         let Some(run) = runs.into_iter().find(|run| run.id == self.run) else { return end };
         let has_ended = matches!(run.state, RunState::Exited { .. });
-        if !has_ended && self.next.is_none_or(|next| env.sim.now() < next) {
-            return StreamChunk::default();
-        }
-        let Some(inputs) = ContainerInputs::new(env, &self.pod, run) else { return end };
-        let ContainerLog { mut lines, closing, next, .. } = ContainerLog::from_inputs(env, &inputs);
-        lines.retain(|(at, _)| *at > self.sent_until);
-        lines.extend(closing);
-        (self.sent_until, self.next) = (env.sim.now(), next);
+        let Some(lines) = runtime.read_log(env.sim.now(), self.run, &mut self.cursor) else {
+            return end;
+        };
         let bytes = self.format.format_tail_lines(env, &lines, usize::MAX);
         StreamChunk { bytes, is_last: has_ended || self.format.bytes_left == 0 }
     }

@@ -6,7 +6,7 @@
 //! |---|---|
 //! | `container` | the container that a request names, and the connection to its kubelet |
 //! | `command_inputs` | the inputs of a container's command: downward API, Services, the date |
-//! | `log` `log_lines` | log options and streaming; log contents |
+//! | `log` | log options and streaming |
 //! | `exec` | the options of `exec`, and the programs that need the cluster |
 //! | `files` `volumes` `written_files` | `cat` and `ls`; files of API objects; files that scripts wrote |
 //! | `dns` `network` `http_clients` | name resolution and `nslookup`; connections; `wget` and `curl` |
@@ -18,7 +18,6 @@ mod exec;
 mod files;
 mod http_clients;
 mod log;
-mod log_lines;
 mod network;
 mod volumes;
 mod written_files;

@@ -73,7 +73,7 @@ impl RuntimeReply {
             RuntimeReply::Changed { .. } => "ContainerChanged",
             RuntimeReply::LastWords { .. } => "LastWords",
             RuntimeReply::Resized { .. } => "ContainerResized",
-            RuntimeReply::Probed { .. } => "ProbeResult",
+            RuntimeReply::Probed { .. } | RuntimeReply::ProbeFailed { .. } => "ProbeResult",
             RuntimeReply::HookEnded { .. } => "HookEnded",
             RuntimeReply::List(_) => "SandboxList",
             RuntimeReply::Stats(_) => "Stats",
@@ -114,6 +114,7 @@ impl RuntimeReply {
             RuntimeReply::Probed { container, outcome, .. } => {
                 u64::from(container.0) << 16 | (*outcome as u64) << 8 | 8
             }
+            RuntimeReply::ProbeFailed { container, .. } => u64::from(container.0) << 8 | 19,
             RuntimeReply::HookEnded { container, hook, outcome, .. } => {
                 let bits = (*hook as u64) << 4 | *outcome as u64;
                 u64::from(container.0) << 16 | bits << 8 | 13

@@ -1,0 +1,82 @@
+//! Connects the processes of all machines: network storage, and the programs that run outside the engine.
+
+use prova_shell::Volume;
+
+use crate::api::{Object, Str};
+use crate::kernel::{OrderedMap, OrderedSet, Shared, Slot, Span};
+use crate::runtime::{ExternalProgram, Runtime};
+use crate::wire::Cx;
+use crate::wire::node_machine_messages::RuntimeIn;
+use crate::wire::process_messages::ProcessMessage;
+
+use super::actor_directory::ActorRole;
+use super::message_dispatch::Cluster;
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct SharedProcessState {
+    storage: Shared<OrderedMap<Str, NetworkStorage>>,
+    pub(super) external_programs_revision: u64,
+}
+
+/// A PersistentVolume. Simplified: every machine sees a write at once, even across a partition.
+#[derive(Clone, Debug, Default)]
+struct NetworkStorage {
+    /// `None` until the first write.
+    files: Option<Volume>,
+    /// The nodes that have mounted it.
+    nodes: OrderedSet<u32>,
+}
+
+impl Cluster {
+    pub(super) fn deliver_to_runtime(
+        &mut self,
+        cx: &mut Cx<'_>,
+        from: Slot,
+        node: u32,
+        msg: RuntimeIn,
+    ) {
+        if let RuntimeIn::Process(message) = &msg
+            && let ProcessMessage::RunCommand(container) | ProcessMessage::Start { container, .. } =
+                **message
+            && self.hosts.is_none()
+        {
+            let keys = self.nodes[node as usize].runtime.unread_objects(container);
+            let objects: Vec<Object> =
+                keys.iter().filter_map(|(kind, key)| self.find(*kind, key)).collect();
+            self.nodes[node as usize].runtime.provide_objects(container, &objects);
+        }
+        let runtime: &mut Runtime = &mut self.nodes[node as usize].runtime;
+        runtime.handle(cx, from, msg);
+        let Some(changes) = runtime.take_shared_changes() else { return };
+        self.processes.external_programs_revision += u64::from(changes.has_external_programs);
+        for (name, written) in changes.storage {
+            let storage = self.processes.storage.entry(name.clone()).or_default();
+            storage.nodes.insert(node);
+            let is_write = written.is_some();
+            storage.files = written.or(storage.files.take());
+            let Some(files) = &storage.files else { continue };
+            for other in storage.nodes.iter().filter(|other| (**other != node) == is_write) {
+                if self.nodes[*other as usize].runtime.set_storage(&name, files) {
+                    let slot = self.directory.slot(ActorRole::Runtime(*other));
+                    cx.hand_over(slot, Span::ZERO, ProcessMessage::StorageChanged(name.clone()));
+                }
+            }
+        }
+    }
+
+    /// The running programs that a higher layer executes, with the address of each one's container runtime.
+    #[doc(hidden)]
+    pub fn external_programs(&self) -> Vec<(Slot, ExternalProgram)> {
+        let on_nodes = (0..).zip(&self.nodes).flat_map(|(number, node)| {
+            let slot = self.directory.slot(ActorRole::Runtime(number));
+            node.runtime.external_programs().map(move |program| (slot, program.clone()))
+        });
+        on_nodes.collect()
+    }
+
+    /// A number that changes whenever [`Cluster::external_programs`] does.
+    #[doc(hidden)]
+    pub const fn external_programs_revision(&self) -> u64 {
+        self.processes.external_programs_revision
+    }
+}

@@ -1,0 +1,366 @@
+//! Creates a container's shell: its environment, its mounts and the files that the kubelet writes.
+
+use std::sync::Arc;
+
+use prova_shell::files::{Content, FileError, Inode, absolute_path};
+use prova_shell::{Mount, NotSimulated, ProcessTable, Spawn, Volume};
+use serde_json::Value;
+
+use crate::api::service::dns_service_key;
+use crate::api::{Container, Kind, Pod, Service};
+use crate::kernel::{Shared, SimTime};
+use crate::programs::shell::{CommandBehavior, ContainerImage, Launch, MainProgram, ProcessEnd};
+use crate::runtime::Runtime;
+use crate::runtime::sandbox::Sandbox;
+use crate::wire::Cx;
+use crate::wire::cri::{ContainerId, ContainerIndex};
+
+use super::log::Log;
+use super::mentions;
+use super::pod_processes::{ContainerSetup, ContainerShell, PodProcesses, Schedule, unix_seconds};
+use super::projected_volumes::{Projection, is_projected, resource_value};
+use super::storage::{allow_unknown_files, is_storage};
+
+/// Source: kubernetes/kubernetes:plugin/pkg/admission/serviceaccount/admission.go.
+pub(super) const SERVICE_ACCOUNT_PATH: &str = "/var/run/secrets/kubernetes.io/serviceaccount";
+/// Source: kubernetes/kubernetes:cmd/kubeadm/app/apis/kubeadm/v1beta4/defaults.go `DefaultClusterDNSIP`.
+const DEFAULT_NAMESERVER: &str = "10.96.0.10";
+/// Simplified: beyond this many Services, only those that the container mentions have variables.
+const MAX_LINKED_SERVICES: usize = 100;
+/// Words with which a loop that is predicted to be endless may still end, or reach out of its pod.
+const EFFECT_WORDS: &str = "break curl eval exec exit kill kubectl nc nslookup ping return set source test timeout until wget";
+
+pub(super) fn termination_message_path(image: ContainerImage<'_>) -> &str {
+    image
+        .field("terminationMessagePath")
+        .as_str()
+        .filter(|path| path.len() > 1)
+        .unwrap_or("/dev/termination-log")
+}
+
+fn items(value: Option<&Value>) -> impl Iterator<Item = &Value> {
+    value.and_then(Value::as_array).into_iter().flatten()
+}
+
+/// Source: kubernetes/kubernetes:pkg/kubelet/kubelet_pods.go `managedHostsFileContent`.
+fn hosts_file(sandbox: &Sandbox, hostname: &str) -> String {
+    let (spec, namespace) = (&sandbox.pod.spec, &sandbox.pod.metadata.namespace);
+    let subdomain =
+        spec.rest.get("subdomain").and_then(Value::as_str).filter(|name| !name.is_empty());
+    let full_name = subdomain
+        .map(|subdomain| format!("{hostname}.{subdomain}.{namespace}.svc.cluster.local\t"));
+    let mut text = format!(
+        "# Kubernetes-managed hosts file.\n127.0.0.1\tlocalhost\n::1\tlocalhost ip6-localhost ip6-loopback\n\
+         fe00::0\tip6-localnet\nfe00::0\tip6-mcastprefix\nfe00::1\tip6-allnodes\nfe00::2\tip6-allrouters\n\
+         {}\t{}{hostname}\n",
+        sandbox.ip,
+        full_name.unwrap_or_default()
+    );
+    for (position, alias) in items(spec.rest.get("hostAliases")).enumerate() {
+        let words: Vec<&str> = alias
+            .get("ip")
+            .into_iter()
+            .chain(items(alias.get("hostnames")))
+            .filter_map(Value::as_str)
+            .collect();
+        let heading = if position == 0 { "\n# Entries added by HostAliases.\n" } else { "" };
+        text.extend([heading, &words.join("\t"), "\n"]);
+    }
+    text
+}
+
+/// Returns `None` if the pod inherits the node's file, which is unknown.
+///
+/// Source: kubernetes/kubernetes:pkg/kubelet/network/dns/dns.go `GetPodDNS`.
+fn resolv_conf(pod: &Pod, nameserver: &str) -> Option<String> {
+    let domain = format!("{}.svc.cluster.local", pod.metadata.namespace);
+    let (mut searches, mut servers, mut options) =
+        match pod.spec.rest.get("dnsPolicy").and_then(Value::as_str) {
+            Some("None") => (Vec::new(), Vec::new(), Vec::new()),
+            Some("Default") => return None,
+            None | Some("ClusterFirst") if pod.spec.host_network => return None,
+            Some(_) | None => (
+                vec![domain.as_str(), "svc.cluster.local", "cluster.local"],
+                vec![nameserver],
+                vec!["ndots:5".to_owned()],
+            ),
+        };
+    searches.extend(items(pod.spec.rest.at("/dnsConfig/searches")).filter_map(Value::as_str));
+    servers.extend(items(pod.spec.rest.at("/dnsConfig/nameservers")).filter_map(Value::as_str));
+    for option in items(pod.spec.rest.at("/dnsConfig/options")) {
+        let name = option["name"].as_str().unwrap_or_default();
+        options.retain(|other| other.split(':').next() != Some(name));
+        options.push(
+            option["value"]
+                .as_str()
+                .map_or_else(|| name.to_owned(), |value| format!("{name}:{value}")),
+        );
+    }
+    let lines = [
+        ("search", searches.join(" ")),
+        ("nameserver", servers.join("\nnameserver ")),
+        ("options", options.join(" ")),
+    ];
+    Some(
+        lines
+            .iter()
+            .filter(|(_, text)| !text.is_empty())
+            .flat_map(|(key, text)| [*key, " ", text, "\n"])
+            .collect(),
+    )
+}
+
+/// Whether a script is an endless loop that nothing outside its pod can notice.
+fn is_self_contained(pod: &Pod, behavior: Option<&CommandBehavior>, argv: &[String]) -> bool {
+    let containers = pod.spec.init_containers.iter().chain(&*pod.spec.containers);
+    let mut probes = containers
+        .flat_map(|container| container.readiness_probe.iter().chain(&container.liveness_probe));
+    behavior.is_some_and(|behavior| behavior.is_sure && behavior.end == ProcessEnd::Never)
+        && !probes.any(|probe| probe.exec.is_some())
+        && !mentions(argv, EFFECT_WORDS)
+        && argv.iter().all(|word| {
+            let mut conditions = word.split("while ").skip(1);
+            !(word.starts_with('-') && word.contains('e'))
+                && conditions.all(|rest| {
+                    ["true", ":", "sleep"].iter().any(|always| rest.starts_with(always))
+                })
+        })
+}
+
+impl Runtime {
+    /// Returns `None` unless the container is running.
+    pub(super) fn create_shell(&mut self, cx: &mut Cx<'_>, id: ContainerId) -> Option<()> {
+        let process = self.containers.get(&id)?.clone();
+        let (since, sandbox) =
+            (process.running_since()?, self.sandboxes.get(&process.sandbox)?.clone());
+        let (config, index) = (self.config.clone(), process.index);
+        let image = ContainerImage::new(&config.catalog, &sandbox.pod, index)?;
+        let resolved = self.with_downward_api(&sandbox, image.container());
+        let Launch { spawn, is_known, unknown_variables, has_image_variables } =
+            image.launch(&resolved, &self.linked_services(&sandbox.pod, &resolved, since));
+        let program = process.main_program(image);
+        let mut pod = self.processes.pods.remove(&process.sandbox).unwrap_or_default();
+        let mut mounts = self.mount_own_files(&mut pod, (&sandbox, index, image), program, since);
+        self.mount_volumes(&mut pod, (&sandbox, index, image), (&spawn, since), &mut mounts);
+        let (mut table, mut schedule) = (ProcessTable::new(), Schedule::default());
+        let mut log = Shared::new(Log::new(since, (&config.catalog, image), program));
+        let unknown = (program == MainProgram::Script && !is_known)
+            .then(|| NotSimulated::Program(spawn.argv.clone()));
+        if program == MainProgram::Script && is_known {
+            let pid = table.spawn(spawn.clone());
+            table.set_unknown_variables(pid, &unknown_variables, has_image_variables);
+            schedule.is_self_contained = !pod.volume_indexes.keys().any(|name| is_storage(name))
+                && is_self_contained(&sandbox.pod, process.behavior.as_deref(), &spawn.argv);
+        } else {
+            table.spawn_opaque(spawn.argv.clone());
+            unknown
+                .iter()
+                .for_each(|what| log.not_simulated(since, (&config.catalog, image), what));
+        }
+        schedule.wake_by(cx.now());
+        let (user, hostname, flavour) = (image.user(), image.hostname(), image.flavour());
+        let setup = Arc::new(ContainerSetup {
+            pod: sandbox.pod.clone(),
+            index,
+            spawn,
+            mounts,
+            unknown_variables,
+            has_image_variables,
+            user,
+            hostname,
+            flavour,
+        });
+        let shell = ContainerShell {
+            setup,
+            table,
+            log,
+            schedule,
+            handlers: Vec::new(),
+            is_modified: false,
+            is_incomplete: false,
+            predicted_stop: None,
+        };
+        pod.containers.insert(id, shell);
+        self.processes.pods.insert(process.sandbox, pod);
+        unknown.iter().for_each(|what| self.fall_back_to_prediction(cx, id, what));
+        Some(())
+    }
+
+    /// Resolves the variables that depend on the node, and drops the optional ones whose key is missing.
+    fn with_downward_api(&self, sandbox: &Sandbox, original: &Container) -> Container {
+        let (mut container, spec) = (original.clone(), &sandbox.pod.spec);
+        container.env.retain_mut(|variable| {
+            let Some(from) = variable.value_from.clone() else { return true };
+            let value = match from.field_ref.as_ref().map(|selector| selector.field_path.as_str()) {
+                Some("status.podIP" | "status.podIPs") => Some(sandbox.ip.clone()),
+                Some("status.hostIP" | "status.hostIPs") => Some(self.machine.address.clone()),
+                Some("spec.serviceAccountName") => Some(spec.service_account_name.clone()),
+                Some(_) | None => from.resource_field_ref.as_ref().and_then(|field| {
+                    resource_value(&self.machine, spec, Some(original), field).map(Into::into)
+                }),
+            };
+            if let Some(value) = value {
+                (variable.value, variable.value_from) = (value, None);
+            }
+            let key = from.config_map_key_ref.as_ref().or(from.secret_key_ref.as_ref());
+            key.is_none_or(|selector| selector.optional != Some(true))
+        });
+        container
+    }
+
+    /// The Services in the environment of a container that started at `since`.
+    ///
+    /// Source: kubernetes/kubernetes:pkg/kubelet/kubelet_pods.go `getServiceEnvVarMap`.
+    /// Simplified: a Service is missing if it was deleted before anything entered the container.
+    fn linked_services(
+        &self,
+        pod: &Pod,
+        container: &Container,
+        since: SimTime,
+    ) -> Vec<Arc<Service>> {
+        let has_links = pod.spec.rest.get("enableServiceLinks") != Some(&Value::Bool(false));
+        let words = container
+            .command
+            .iter()
+            .chain(&container.args)
+            .chain(container.env.iter().map(|variable| &variable.value));
+        let mut services = Vec::new();
+        for service in self.rules.services().map(|rules| &rules.service) {
+            let meta = &service.metadata;
+            let is_mentioned = || {
+                let name = meta.name.to_ascii_uppercase().replace('-', "_");
+                words.clone().any(|word| word.contains(&name))
+            };
+            if meta.namespace == "default" && meta.name == "kubernetes" {
+                services.insert(0, service.clone());
+            } else if has_links
+                && meta.namespace == pod.metadata.namespace
+                && !(service.spec.cluster_ip.is_empty() || service.spec.is_headless())
+                && meta
+                    .creation_timestamp
+                    .is_none_or(|created| created.is_past() || created.0 <= since)
+                && (services.len() < MAX_LINKED_SERVICES || is_mentioned())
+            {
+                services.push(service.clone());
+            }
+        }
+        services
+    }
+
+    /// Mounts a fresh root file system, the termination message file and `/dev/shm`.
+    fn mount_own_files(
+        &self,
+        pod: &mut PodProcesses,
+        (sandbox, index, image): Target<'_>,
+        program: MainProgram,
+        since: SimTime,
+    ) -> Vec<Mount> {
+        let (mtime, hostname) = (unix_seconds(since), image.hostname());
+        let mut root = image.root_volume(mtime);
+        let dns = self.rules.get(&dns_service_key());
+        let resolver = resolv_conf(
+            &sandbox.pod,
+            dns.map_or(DEFAULT_NAMESERVER, |rules| &rules.service.spec.cluster_ip),
+        );
+        let files = [
+            ("etc/hostname", Some(format!("{hostname}\n"))),
+            ("etc/hosts", Some(hosts_file(sandbox, &hostname))),
+            ("etc/resolv.conf", resolver),
+        ];
+        for (path, text) in files {
+            let inode = text
+                .map_or(Inode::new(Content::ImageFile, 0o644), |text| Inode::file(text.as_bytes()));
+            root.insert(path, Inode { mtime, ..inode });
+        }
+        root.insert("dev/termination-log", Inode { mtime, mode: 0o666, ..Inode::file(&[]) });
+        root.insert("dev/shm", Inode { mtime, ..Inode::new(Content::Directory, 0o1777) });
+        root.remove("var/run/secrets");
+        if program == MainProgram::Unknown {
+            allow_unknown_files(&mut root, "", 0);
+        }
+        let volume = pod.replace_volume(&format!("root/{}", index.0), root);
+        let mount = |path: &str, sub_path: &str, read_only| Mount {
+            path: absolute_path("/", path),
+            volume,
+            sub_path: sub_path.to_owned(),
+            read_only,
+        };
+        vec![
+            mount("/", "", image.field("securityContext/readOnlyRootFilesystem") == true),
+            mount(termination_message_path(image), "dev/termination-log", false),
+            mount("/dev/shm", "dev/shm", false),
+        ]
+    }
+
+    /// Source: kubernetes/kubernetes:pkg/kubelet/kubelet_pods.go `makeMounts`.
+    fn mount_volumes(
+        &mut self,
+        pod: &mut PodProcesses,
+        (sandbox, index, image): Target<'_>,
+        (spawn, since): (&Spawn, SimTime),
+        mounts: &mut Vec<Mount>,
+    ) {
+        const AUTOMOUNT: &str = "automountServiceAccountToken";
+        let (spec, mtime) = (&sandbox.pod.spec, unix_seconds(since));
+        let account = pod.objects.iter().find(|object| object.kind() == Kind::ServiceAccount);
+        let automount = spec.rest.get(AUTOMOUNT).and_then(Value::as_bool);
+        if automount.or_else(|| account?.to_json()[AUTOMOUNT].as_bool()) != Some(false) {
+            let files =
+                Projection { machine: &self.machine, pod: &sandbox.pod, objects: &[], mtime }
+                    .service_account();
+            let volume = pod.replace_volume(&format!("token/{}", index.0), files);
+            mounts.push(Mount {
+                path: SERVICE_ACCOUNT_PATH.to_owned(),
+                volume,
+                sub_path: String::new(),
+                read_only: true,
+            });
+        }
+        for (number, mount) in image.container().volume_mounts.iter().enumerate() {
+            let Some(position) = spec.volumes.iter().position(|volume| volume.name == mount.name)
+            else {
+                continue;
+            };
+            let mut volume = self.open_volume(pod, &sandbox.pod, position, mtime);
+            let sub_path = match image.field(&format!("volumeMounts/{number}/subPathExpr")).as_str()
+            {
+                Some(text) => spawn.env.iter().fold(text.to_owned(), |text, (name, value)| {
+                    if text.len() > prova_shell::limits::MAX_PATH_BYTES {
+                        text
+                    } else {
+                        text.replace(&format!("$({name})"), value)
+                    }
+                }),
+                None => mount.sub_path.to_string(),
+            };
+            let sub_path = absolute_path("/", &sub_path).trim_matches('/').to_owned();
+            let is_projected = is_projected(spec, position);
+            if is_projected && !sub_path.is_empty() {
+                // A `subPath` mount keeps the file that was there when its container started.
+                volume = pod.replace_volume(
+                    &format!("subPath/{}/{number}", index.0),
+                    pod.volumes[volume].clone(),
+                );
+            }
+            create_sub_path(&mut pod.volumes[volume], &sub_path);
+            let claim = spec.volumes[position].persistent_volume_claim.as_ref();
+            let read_only =
+                mount.read_only || is_projected || claim.is_some_and(|claim| claim.read_only);
+            let path = absolute_path("/", &mount.mount_path);
+            mounts.retain(|other| other.path != path);
+            mounts.push(Mount { path, volume, sub_path, read_only });
+        }
+    }
+}
+
+/// The container that is being set up.
+type Target<'a> = (&'a Sandbox, ContainerIndex, ContainerImage<'a>);
+
+/// A missing `subPath` becomes a directory with the permissions of the volume.
+fn create_sub_path(volume: &mut Volume, path: &str) {
+    if volume.get(path) == Err(FileError::NotFound)
+        && let Ok(root) = volume.get("").cloned()
+    {
+        volume.insert(path, root);
+    }
+}

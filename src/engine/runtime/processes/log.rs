@@ -1,0 +1,219 @@
+//! Container logs.
+//!
+//! Invariant: a line that no container printed begins with `[prova]`.
+
+use prova_shell::NotSimulated;
+
+use crate::kernel::{Shared, SimTime};
+use crate::programs::Catalog;
+use crate::programs::shell::{ContainerImage, MainProgram, ProcessEnd};
+use crate::runtime::Runtime;
+use crate::runtime::container_process::ContainerProcess;
+use crate::runtime::cri_calls::SIGKILLED;
+use crate::wire::Cx;
+use crate::wire::cri::{ContainerId, RunState};
+
+use super::pod_processes::PodProcesses;
+
+/// At this size, the older half of a log is dropped.
+pub const MAX_LOG_BYTES: usize = 512 << 10;
+/// Source: containerd/containerd:internal/cri/config/config_unix.go `MaxContainerLogLineSize`.
+const MAX_LINE_BYTES: usize = 16 << 10;
+
+/// A line with its line break, and the time at which it was completed.
+pub type LogLine = (SimTime, Vec<u8>);
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Log {
+    /// The complete lines, followed by an incomplete one.
+    bytes: Vec<u8>,
+    /// The time and the end offset of each complete line.
+    lines: Vec<(SimTime, usize)>,
+    dropped_lines: u64,
+}
+
+/// A reader's position in a log. The default is the beginning.
+#[derive(Clone, Debug, Default)]
+pub struct LogCursor {
+    next_line: u64,
+    /// The pod as run up to the last read, so that following a log repeats no work.
+    pod: Option<Shared<PodProcesses>>,
+}
+
+/// Says what is not simulated, in one line.
+pub(super) fn describe(what: &NotSimulated) -> String {
+    let subject = match what {
+        NotSimulated::Program(_) => "the program ",
+        NotSimulated::File(_) => "the content of ",
+        NotSimulated::Host(_) => "the response of ",
+        NotSimulated::Feature { .. } => "",
+    };
+    format!("{subject}{what} is not simulated").replace(char::is_control, " ")
+}
+
+impl Log {
+    /// The log of a container that has just started.
+    pub(super) fn new(
+        at: SimTime,
+        source: (&Catalog, ContainerImage<'_>),
+        program: MainProgram,
+    ) -> Log {
+        let mut log = Log::default();
+        log.notice(at, "container started");
+        if matches!(program, MainProgram::KnownServer | MainProgram::Unknown) {
+            match program_lines(source) {
+                Some(lines) => log.write(at, lines.as_bytes()),
+                None => log.notice(at, "output that is not simulated"),
+            }
+        }
+        log
+    }
+
+    pub(super) fn not_simulated(
+        &mut self,
+        at: SimTime,
+        _source: (&Catalog, ContainerImage<'_>),
+        what: &NotSimulated,
+    ) {
+        self.notice(
+            at,
+            &format!("{}; the container's behavior is predicted from here on", describe(what)),
+        );
+    }
+
+    pub(super) fn notice(&mut self, at: SimTime, text: &str) {
+        self.complete_line(at);
+        self.write(at, format!("[prova] {text}\n").as_bytes());
+    }
+
+    fn complete_line(&mut self, at: SimTime) {
+        if self.bytes.last().is_some_and(|byte| *byte != b'\n') {
+            self.write(at, b"\n");
+        }
+    }
+
+    fn start_of(&self, line: usize) -> usize {
+        line.checked_sub(1).and_then(|before| self.lines.get(before)).map_or(0, |(_, end)| *end)
+    }
+
+    pub(super) fn write(&mut self, at: SimTime, bytes: &[u8]) {
+        for part in bytes
+            .split_inclusive(|byte| *byte == b'\n')
+            .flat_map(|line| line.chunks(MAX_LINE_BYTES))
+        {
+            self.bytes.extend_from_slice(part);
+            if part.ends_with(b"\n")
+                || self.bytes.len() - self.start_of(self.lines.len()) >= MAX_LINE_BYTES
+            {
+                self.lines.push((at, self.bytes.len()));
+            }
+            if self.bytes.len() > MAX_LOG_BYTES {
+                let count = self.lines.partition_point(|(_, end)| *end <= MAX_LOG_BYTES / 2);
+                let size = self.start_of(count);
+                self.bytes.drain(..size);
+                self.lines.drain(..count);
+                self.lines.iter_mut().for_each(|(_, end)| *end -= size);
+                self.dropped_lines += count as u64;
+            }
+        }
+    }
+
+    /// The container's own output among the last `count` lines.
+    pub(super) fn tail(&self, count: usize) -> Vec<u8> {
+        let bytes = &self.bytes[self.start_of(self.lines.len().saturating_sub(count))..];
+        let lines = bytes.split_inclusive(|byte| *byte == b'\n');
+        lines.filter(|line| !line.starts_with(b"[prova] ")).flatten().copied().collect()
+    }
+
+    fn read(&self, next_line: &mut u64) -> Vec<LogLine> {
+        let omitted = self.lines.first().filter(|_| *next_line < self.dropped_lines);
+        let omitted = omitted.map(|(at, _)| {
+            (*at, b"[prova] output omitted: the log is at its size limit\n".to_vec())
+        });
+        let first =
+            usize::try_from(next_line.saturating_sub(self.dropped_lines)).unwrap_or(usize::MAX);
+        *next_line = self.dropped_lines + self.lines.len() as u64;
+        let lines = self.lines.iter().enumerate().skip(first);
+        let lines =
+            lines.map(|(line, (at, end))| (*at, self.bytes[self.start_of(line)..*end].to_vec()));
+        omitted.into_iter().chain(lines).collect()
+    }
+
+    /// Adds the lines that say how a container ended.
+    fn close(&mut self, process: &ContainerProcess, image: ContainerImage<'_>) {
+        let RunState::Exited { at, code, oom, .. } = process.state else { return };
+        let failure = process.behavior.as_deref().filter(|behavior| {
+            behavior.starts
+                && matches!(behavior.end, ProcessEnd::Exits(_, predicted) if predicted == code)
+                && image.main_program() != MainProgram::Script
+        });
+        if let Some(lines) = failure.and_then(|behavior| image.failure_lines(behavior)) {
+            self.write(at, lines.as_bytes());
+        }
+        let end = match code {
+            _ if !process.can_start() => "could not start its command",
+            _ if oom => "was killed for exceeding its memory (OOMKilled)",
+            SIGKILLED => "was killed",
+            _ => "exited",
+        };
+        self.notice(at, &format!("container {end}, exit code {code}"));
+    }
+}
+
+/// The lines that a known server prints when it starts.
+fn program_lines(_source: (&Catalog, ContainerImage<'_>)) -> Option<String> {
+    None
+}
+
+impl Runtime {
+    /// The lines of a container's log from the cursor up to `now`. `None` if it has not started.
+    #[doc(hidden)]
+    pub fn read_log(
+        &self,
+        now: SimTime,
+        id: ContainerId,
+        cursor: &mut LogCursor,
+    ) -> Option<Vec<LogLine>> {
+        let (process, image, catalog) =
+            (self.containers.get(&id)?, self.image_of(id)?, &self.config.catalog);
+        let since = match process.state {
+            RunState::Running { since } | RunState::Exited { since, .. } if since <= now => since,
+            RunState::Created | RunState::Running { .. } | RunState::Exited { .. } => return None,
+        };
+        let current = self.processes.pods.get(&process.sandbox);
+        if cursor.pod.as_ref().map(|pod| pod.revision) != current.map(|pod| pod.revision) {
+            cursor.pod = current.cloned();
+        }
+        if let Some(pod) = cursor.pod.as_mut().filter(|pod| pod.next_due(now).is_some()) {
+            pod.advance(catalog, now);
+        }
+        let mut log = match cursor.pod.as_ref().and_then(|pod| pod.containers.get(&id)) {
+            Some(shell) => shell.log.clone(),
+            None if process.can_start() => {
+                Shared::new(Log::new(since, (catalog, image), process.main_program(image)))
+            }
+            None => Shared::new(Log::default()),
+        };
+        if !process.is_running() {
+            log.close(process, image);
+        }
+        Some(log.read(&mut cursor.next_line))
+    }
+
+    /// Adds a server's line about a request to its log.
+    #[doc(hidden)]
+    pub fn append_log(&mut self, cx: &mut Cx<'_>, id: ContainerId, line: &str) {
+        self.enter(cx, id);
+        self.processes.logged_requests += 1;
+        if let Some(shell) = self.shell_mut(id) {
+            shell.log.write(cx.now(), line.as_bytes());
+            shell.log.complete_line(cx.now());
+        }
+    }
+
+    /// How many requests the servers of this machine have logged.
+    #[doc(hidden)]
+    pub const fn logged_requests(&self) -> u64 {
+        self.processes.logged_requests
+    }
+}

@@ -1,0 +1,67 @@
+//! The processes, files and logs inside containers.
+//!
+//! The shell runs a container's command and decides how the container ends. From the first thing that it
+//! cannot simulate, the prediction of `programs` decides. A container without a script has no state here
+//! until a session, probe, hook or request enters it.
+//!
+//! | File | Contents |
+//! |---|---|
+//! | `pod_processes` | the shells and volumes of one pod, and running them up to a time |
+//! | `lifecycle` | starting, signalling and ending a container's command |
+//! | `events` | messages, timers, and the effects of processes on the cluster |
+//! | `handlers` | exec probes and hooks |
+//! | `sessions` | `exec` and `attach`; programs that run outside the engine |
+//! | `container_setup` | a new container's environment, mounts and files in `/etc` |
+//! | `projected_volumes` | the files of ConfigMaps, Secrets, the downward API and tokens |
+//! | `storage` | writable volumes, and those that outlive a pod |
+//! | `log` | container logs |
+
+mod container_setup;
+mod events;
+mod handlers;
+mod lifecycle;
+mod log;
+mod pod_processes;
+mod projected_volumes;
+mod sessions;
+mod storage;
+
+use prova_shell::Volume;
+
+use crate::api::Str;
+use crate::kernel::{OrderedMap, Shared};
+use crate::wire::cri::SandboxId;
+use crate::wire::process_messages::{ProcessId, SessionId};
+
+pub(super) use handlers::HandlerKind;
+pub use log::{LogCursor, LogLine, MAX_LOG_BYTES};
+pub use pod_processes::MAX_CATCH_UP_ROUNDS;
+pub use sessions::{ExternalProgram, Session, SessionOutput};
+pub use storage::FileContent;
+
+/// The processes and files of one machine.
+#[derive(Clone, Debug, Default)]
+pub(super) struct NodeProcesses {
+    pods: OrderedMap<SandboxId, Shared<pod_processes::PodProcesses>>,
+    sessions: OrderedMap<SessionId, Shared<Session>>,
+    externals: OrderedMap<ProcessId, ExternalProgram>,
+    /// The volumes that survive a reboot, by storage name.
+    storage: OrderedMap<Str, Volume>,
+    logged_requests: u64,
+    changes: Option<Box<SharedChanges>>,
+}
+
+/// Changes that concern more than one machine. The cluster collects them after each event.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct SharedChanges {
+    /// The network storage that was attached (`None`) or written.
+    pub(crate) storage: Vec<(Str, Option<Volume>)>,
+    pub(crate) has_external_programs: bool,
+}
+
+/// Whether a command's text contains one of these space-separated words.
+fn mentions(argv: &[impl AsRef<str>], words: &str) -> bool {
+    let mut all =
+        argv.iter().flat_map(|text| text.as_ref().split(|ch: char| !ch.is_ascii_alphanumeric()));
+    all.any(|word| words.split(' ').any(|wanted| wanted == word))
+}

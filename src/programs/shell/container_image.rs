@@ -1,0 +1,290 @@
+//! What the simulated shell needs to know of a container: its command, environment, user and image files.
+
+use std::sync::Arc;
+
+use prova_shell::files::{Content, Inode};
+use prova_shell::{Flavour, Lookup, Spawn, Stdin, User, Volume};
+use serde_json::{Value, json};
+
+use crate::Catalog;
+use crate::ImageUserSpec;
+use crate::api::{Container, Pod, PodSpec, Service, Str};
+use crate::catalog_rule_types::BaseImage;
+use crate::container_index::ContainerIndex;
+use crate::reference::{contains_word, tag};
+use crate::rules::default_user;
+
+use super::container_filesystem::{ContainerFs, ROOT_DIRS, is_within_dir};
+use super::environment::{Environment, host_name};
+use super::image_contents::is_named_like_utility;
+use super::image_defaults::{effective_command, is_server};
+use super::service_env_vars::service_env_variables;
+use super::{CommandBehavior, ServiceDependency};
+
+/// Source: containerd/containerd:pkg/oci/spec.go `defaultUnixEnv`.
+const DEFAULT_PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+/// Source: buildroot/buildroot:system/skeleton/etc/passwd, which docker-library/busybox copies.
+const BUSYBOX_USERS: &str = "root:x:0:0:root:/root:/bin/sh\ndaemon:x:1:1:daemon:/usr/sbin:/bin/false\n\
+    bin:x:2:2:bin:/bin:/bin/false\nsys:x:3:3:sys:/dev:/bin/false\nsync:x:4:100:sync:/bin:/bin/sync\n\
+    mail:x:8:8:mail:/var/spool/mail:/bin/false\nwww-data:x:33:33:www-data:/var/www:/bin/false\n\
+    operator:x:37:37:Operator:/var:/bin/false\nnobody:x:65534:65534:nobody:/home:/bin/false\n";
+/// Simplified: the ID of every user that an image gives by name.
+const NAMED_USER_ID: u32 = 1000;
+
+/// What a container's first process is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum MainProgram {
+    /// The shell can begin to run it.
+    Script,
+    /// A single `sleep`, whose prediction is exact.
+    Sleep,
+    /// The server of an image whose files are known.
+    KnownServer,
+    Unknown,
+}
+
+/// A container's command and environment, as far as they are known.
+#[derive(Clone, Debug)]
+pub struct Launch {
+    pub spawn: Spawn,
+    /// Whether every argument is known.
+    pub is_known: bool,
+    pub unknown_variables: Vec<String>,
+    /// Whether there may be further variables, such as the image's.
+    pub has_image_variables: bool,
+}
+
+/// A container together with the catalogue's knowledge of its image.
+#[derive(Clone, Copy, Debug)]
+pub struct ContainerImage<'p> {
+    fs: ContainerFs<'p>,
+    pod: &'p Pod,
+    index: ContainerIndex,
+}
+
+impl<'p> ContainerImage<'p> {
+    pub fn new(catalog: &'p Catalog, pod: &'p Pod, index: ContainerIndex) -> Option<Self> {
+        Some(ContainerImage { fs: ContainerFs::new(catalog, &pod.spec, index)?, pod, index })
+    }
+
+    pub const fn container(&self) -> &'p Container {
+        self.fs.container
+    }
+
+    /// The container's list in the pod spec, and its position there.
+    fn position(&self) -> (&'static str, usize) {
+        let index = usize::from(self.index.0);
+        let regular = index.checked_sub(self.pod.spec.init_containers.len());
+        regular.map_or(("initContainers", index), |index| ("containers", index))
+    }
+
+    /// A field that `Container` does not model, by its path; `null` if it is absent.
+    pub fn field(&self, path: &str) -> &'p Value {
+        let (list, index) = self.position();
+        self.pod.spec.rest.at(&format!("/{list}/{index}/{path}")).unwrap_or(&Value::Null)
+    }
+
+    pub fn main_program(&self) -> MainProgram {
+        let container = self.container();
+        // The default command of a language's image is its interpreter, which only the prediction treats as `sh`.
+        let is_interpreter = container.command.is_empty()
+            && container.args.is_empty()
+            && self.fs.image_contents().is_some_and(|image| !image.executables.is_empty());
+        match effective_command(self.fs.catalog, container).filter(|_| !is_interpreter) {
+            Some(argv) if is_plain_sleep(&argv) => MainProgram::Sleep,
+            Some(argv) if self.can_run(&argv) => MainProgram::Script,
+            Some(_) | None
+                if self.fs.has_known_contents() && is_server(self.fs.catalog, container) =>
+            {
+                MainProgram::KnownServer
+            }
+            Some(_) | None => MainProgram::Unknown,
+        }
+    }
+
+    /// Whether a command's program is a simulated one, or may be a mounted script.
+    pub fn can_run(&self, argv: &[Str]) -> bool {
+        let Some(path) = argv.first().filter(|path| !self.lacks(path)) else { return false };
+        let name = path.rsplit('/').next().unwrap_or_default();
+        (name == "kubectl" || prova_shell::is_simulated(name)) && !is_named_like_utility(path)
+            || path.contains('/') && self.fs.is_mounted(path)
+    }
+
+    /// Whether the image is known to lack a program.
+    pub fn lacks(&self, program: &str) -> bool {
+        self.fs.has_program(program) == Some(false)
+    }
+
+    pub fn lookup(&self, name: &str) -> Lookup {
+        match name {
+            _ if self.lacks(name) => Lookup::Missing,
+            "kubectl" => Lookup::External,
+            _ => Lookup::Simulated,
+        }
+    }
+
+    pub fn flavour(&self) -> Flavour {
+        let tag = tag(&self.container().image);
+        match self.fs.image_contents().map(|image| image.base) {
+            Some(BaseImage::Busybox) if tag.starts_with("1.28") => Flavour::Busybox128,
+            Some(BaseImage::Debian | BaseImage::BuildpackDeps) if !tag.contains("alpine") => {
+                Flavour::Gnu
+            }
+            Some(_) | None => Flavour::Busybox,
+        }
+    }
+
+    pub fn hostname(&self) -> String {
+        host_name(&self.pod.metadata, &self.pod.spec)
+            .unwrap_or_else(|| self.pod.spec.node_name.to_string())
+    }
+
+    /// Source: kubernetes.io/docs/tasks/configure-pod-container/security-context.
+    pub fn user(&self) -> User {
+        let field = |name: &str| self.index.secured(&self.pod.spec, name);
+        let id = |value: &Value| u32::try_from(value.as_u64()?).ok();
+        let default = match default_user(self.fs.catalog, &self.container().image) {
+            None | Some(ImageUserSpec::Root) => 0,
+            Some(ImageUserSpec::Name(_)) => NAMED_USER_ID,
+            Some(ImageUserSpec::Uid(uid)) => *uid,
+        };
+        let more = field("supplementalGroups").and_then(Value::as_array).into_iter().flatten();
+        User {
+            uid: field("runAsUser").and_then(id).unwrap_or(default),
+            gid: field("runAsGroup").and_then(id).unwrap_or(0),
+            groups: field("fsGroup").into_iter().chain(more).filter_map(id).collect(),
+        }
+    }
+
+    /// How the first process starts. `resolved` is the container
+    /// with the values of the downward API, and `services` are those in its environment.
+    pub fn launch(&self, resolved: &Container, services: &[Arc<Service>]) -> Launch {
+        let find = |name: &str| {
+            services.iter().rev().find(|service| service.metadata.name == name).cloned()
+        };
+        let pod = (&self.pod.metadata, &*self.pod.spec);
+        let environment = Environment::for_container(self.fs.catalog, resolved, pod, Some(&find));
+        let home = if self.user().uid == 0 { "/root" } else { "/" };
+        let defaults = [("PATH", DEFAULT_PATH), ("HOSTNAME", &self.hostname()), ("HOME", home)]
+            .map(|(name, value)| (name.to_owned(), value.to_owned()));
+        let mut env = defaults.to_vec();
+        env.extend(services.iter().flat_map(|service| service_env_variables(service)));
+        env.retain(|(name, _)| !environment.variables.contains_key(name));
+        let mut unknown_variables = Vec::new();
+        for (name, value) in environment.variables.iter() {
+            match value {
+                Some(value) => env.push((name.clone(), value.clone())),
+                None => unknown_variables.push(name.clone()),
+            }
+        }
+        let words = effective_command(self.fs.catalog, resolved).unwrap_or_else(|| {
+            let name = crate::reference::repository(&resolved.image).rsplit('/').next();
+            name.map(Str::from).into_iter().chain(resolved.args.iter().cloned()).collect()
+        });
+        let argv: Vec<String> = environment.expand_command(&words).into_iter().flatten().collect();
+        let stdin = match (self.field("tty") == true, self.field("stdin") == true) {
+            (true, _) => Stdin::Terminal,
+            (false, true) => Stdin::Open,
+            (false, false) => Stdin::Closed,
+        };
+        let (is_known, cwd) =
+            (argv.len() == words.len(), self.fs.working_dir().unwrap_or_default());
+        let has_image_variables =
+            environment.has_more || !self.fs.has_no_variables() || services.is_empty();
+        Launch {
+            spawn: Spawn { argv, env, cwd, stdin },
+            is_known,
+            unknown_variables,
+            has_image_variables,
+        }
+    }
+
+    /// The root file system at the container's start. Where the image is unknown, so are its permissions,
+    /// and every user may write.
+    pub fn root_volume(&self, mtime: i64) -> Volume {
+        let image = self.fs.image_contents();
+        let inode = |content, mode| Inode { mtime, ..Inode::new(content, mode) };
+        let directory = |path: &str| {
+            let is_empty = self.fs.has_known_contents()
+                && contains_word("/ boot media mnt srv tmp", path)
+                || self.fs.has_no_variables() && contains_word("home opt root", path);
+            let mode = match path {
+                "tmp" | "var/tmp" => 0o1777,
+                _ if image.is_none() => 0o777,
+                "root" => 0o700,
+                _ => 0o755,
+            };
+            let is_empty = is_empty || path.ends_with("tmp");
+            inode(if is_empty { Content::Directory } else { Content::ImageDirectory }, mode)
+        };
+        let mut root = Volume::new(directory("/"));
+        let is_busybox = image.is_some_and(|image| image.base == BaseImage::Busybox);
+        let standard = if is_busybox {
+            "bin dev etc home lib lib64 proc root sys tmp usr var"
+        } else {
+            ROOT_DIRS
+        };
+        for path in standard.split(' ').chain(["usr/bin", "var/tmp"]) {
+            root.insert(path, directory(path));
+        }
+        for path in image.into_iter().flat_map(|image| &image.top_level) {
+            let content =
+                if path.ends_with(".sh") { Content::ImageFile } else { Content::ImageDirectory };
+            root.insert(path, inode(content, 0o777));
+        }
+        if is_busybox {
+            root.insert("etc", inode(Content::Directory, 0o755));
+            root.insert("etc/network", directory("etc/network"));
+            root.insert("etc/passwd", Inode { mtime, ..Inode::file(BUSYBOX_USERS.as_bytes()) });
+            for name in ["group", "localtime", "mtab", "nsswitch.conf", "shadow"] {
+                root.insert(&format!("etc/{name}"), inode(Content::ImageFile, 0o644));
+            }
+        } else {
+            root.insert("var/log", directory("var/log"));
+        }
+        if let Some(path) = self.fs.working_dir().filter(|path| root.get(path).is_err()) {
+            let is_new = self.fs.has_file(&path) == Some(false);
+            root.insert(&path, if is_new { directory("/") } else { directory(&path) });
+        }
+        root
+    }
+
+    /// Whether the image's known server may write to a volume that is mounted at `path`.
+    pub fn server_may_write(&self, path: &str, is_shared: bool) -> bool {
+        let is_document_root = path.split('/').any(|name| contains_word("htdocs html www", name));
+        let is_data = ["/var", "/run"].iter().any(|directory| is_within_dir(path, directory))
+            || self.fs.image_contents().is_some_and(|image| {
+                image.top_level.iter().any(|top| is_within_dir(path, &format!("/{top}")))
+            })
+            || self.container().env.iter().any(|variable| is_within_dir(&variable.value, path));
+        !is_document_root && (is_shared || is_data)
+    }
+
+    /// The lines with which a known program explains its predicted failure.
+    pub fn failure_lines(&self, behavior: &CommandBehavior) -> Option<String> {
+        // The prediction words them only for a termination message.
+        let (mut spec, (list, index)) = (PodSpec::clone(&self.pod.spec), self.position());
+        let mut containers =
+            spec.rest.get(list).and_then(Value::as_array).cloned().unwrap_or_default();
+        containers.resize(containers.len().max(index + 1), Value::Null);
+        let mut fields = containers[index].as_object().cloned().unwrap_or_default();
+        fields.insert("terminationMessagePolicy".to_owned(), json!("FallbackToLogsOnError"));
+        containers[index] = fields.into();
+        spec.rest.set(list, Some(containers.into()));
+        let lookup =
+            |need: &ServiceDependency| behavior.heard.iter().find(|(other, _)| other == need)?.1;
+        let again = super::predict_behavior(
+            self.fs.catalog,
+            (&spec, self.index),
+            &self.pod.metadata,
+            &lookup,
+        )?;
+        Some(again.last_words?.trim_matches(['…', '\n']).to_owned())
+    }
+}
+
+/// Whether a command is `sleep` with one valid duration.
+pub fn is_plain_sleep(argv: &[Str]) -> bool {
+    matches!(argv, [name, time] if contains_word("sleep /bin/sleep", name)
+        && (time == "infinity" || time.parse::<u32>().is_ok()))
+}
