@@ -2,8 +2,8 @@
 //!
 //! Source: bash(1), ARITHMETIC EVALUATION.
 
+use crate::grammar::{is_name, is_name_char};
 use crate::limits::MAX_SYNTAX_DEPTH;
-use crate::syntax::{is_name, is_name_char};
 
 /// The variables that an expression reads and assigns.
 pub trait Variables {

@@ -7,7 +7,7 @@
 //! |---|---|
 //! | `host` | what the owner of a process table provides and receives |
 //! | `limits` | the limits on memory and work |
-//! | `syntax` | the parser and its syntax tree |
+//! | `grammar` | the parser and its syntax tree |
 //! | `arithmetic` `pattern` | arithmetic expressions; glob patterns |
 //! | `evaluator` | the shell: expansion, control flow, builtins |
 //! | `process_table` | sessions, scheduling, signals |
@@ -26,17 +26,19 @@ mod command;
 pub mod commands;
 mod evaluator;
 pub mod files;
+pub mod grammar;
 mod host;
 pub mod limits;
 pub mod network;
 pub mod pattern;
 mod process_table;
 mod streams;
-pub mod syntax;
 mod utilities;
 
 pub use files::{Files, Mount, User, Volume};
-pub use host::{Event, Flavour, Host, Lookup, NotSimulated, Pid, Progress, Spawn, Stdin, Stream, signals};
+pub use host::{
+    Event, Flavour, Host, Lookup, NotSimulated, Pid, Progress, Spawn, Stdin, Stream, signals,
+};
 pub use network::{NetworkReply, NetworkRequest};
 pub use process_table::ProcessTable;
 pub use utilities::is_simulated;

@@ -2,7 +2,7 @@
 //!
 //! Simplified: the search list always applies, and its domains that lack the name are not reported.
 
-use std::net::Ipv4Addr;
+use core::net::Ipv4Addr;
 
 use super::support::*;
 use crate::network::NameRecord;

@@ -104,7 +104,7 @@ fn replace_file(
     text: &str,
 ) -> Result<(), FileError> {
     let (path, mode) = (cx.absolute(name), stat(cx, name)?.mode);
-    let temporary = format!("{path}.sedXXXXXX");
+    let temporary = format!("{path}.sed-temporary");
     write_file(cx, &temporary, text.as_bytes(), false)?;
     cx.files.set_mode(&temporary, mode)?;
     let backup = cx.files.rename(&path, &cx.absolute(&format!("{path}{backup_suffix}")));

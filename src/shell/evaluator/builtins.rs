@@ -8,9 +8,9 @@ use super::variables::{DECLARATIONS, list_variables};
 use super::{Cleanup, Frame, Shell, error};
 use crate::command::{Context, Outcome, Step, Stop};
 use crate::files::{Access, FileError};
+use crate::grammar::quote;
 use crate::host::{NotSimulated, signals};
 use crate::limits::MAX_DEFINITIONS;
-use crate::syntax::quote;
 use crate::utilities::{self, Options};
 
 /// Their errors end a script, and assignments before them last.

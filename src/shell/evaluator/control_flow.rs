@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use super::{Cleanup, Expanded, Frame, Scope, Shell, error};
 use crate::command::{Context, Step};
+use crate::grammar::{Node, WhileLoop, Word};
 use crate::host::Pid;
 use crate::limits::MAX_DEFINITIONS;
 use crate::pattern::Pattern;
 use crate::process_table::{Environment, Revision};
-use crate::syntax::{Node, WhileLoop, Word};
 use crate::utilities::test;
 
 #[derive(Clone, Debug)]

@@ -6,8 +6,8 @@ use super::variables::check_size;
 use super::{Expanded, Interruption, Shell, error};
 use crate::arithmetic;
 use crate::command::{Context, Stop};
+use crate::grammar::{Modifier, Part, Word, is_name};
 use crate::pattern::Pattern;
-use crate::syntax::{Modifier, Part, Word, is_name};
 
 /// Variables that a real shell maintains and this one does not, besides those that start with `BASH`.
 const UNSUPPORTED_VARIABLES: &str =

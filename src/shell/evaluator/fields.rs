@@ -2,9 +2,9 @@
 
 use super::variables::check_size;
 use crate::command::{Context, Stop};
+use crate::grammar::{Part, Word};
 use crate::limits::BYTES_PER_STEP;
 use crate::pattern::Pattern;
-use crate::syntax::{Part, Word};
 
 pub(super) const DEFAULT_IFS: &str = " \t\n";
 

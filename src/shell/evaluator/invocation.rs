@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use super::{Frame, Scope, Shell, error};
 use crate::command::{Context, Input, Outcome, Step, Stop};
+use crate::grammar::{Node, SyntaxError, parse_line};
 use crate::limits::MAX_VARIABLE_BYTES;
 use crate::process_table::Body;
-use crate::syntax::{Node, SyntaxError, parse_line};
 
 /// `pipefail` has no letter of its own.
 pub(super) const PIPEFAIL: char = '|';

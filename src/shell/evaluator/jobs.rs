@@ -5,11 +5,11 @@ use std::sync::Arc;
 use super::invocation::PIPEFAIL;
 use super::{Frame, Shell, error};
 use crate::command::{Context, Input, Outcome, Step, Stop};
+use crate::grammar::Node;
 use crate::host::{Pid, signals};
 use crate::limits::{MAX_PROCESSES, MAX_VARIABLE_BYTES, PIPE_BYTES};
 use crate::process_table::Body;
 use crate::streams::Descriptor;
-use crate::syntax::Node;
 
 /// Where the shell reads a command substitution. No redirection can name it.
 const CAPTURE_FD: u16 = 256;

@@ -27,10 +27,10 @@ use std::sync::Arc;
 pub(crate) use invocation::start;
 
 use crate::command::{Context, Outcome, Step, Stop};
+use crate::grammar::Node;
 use crate::host::Pid;
 use crate::limits::MAX_STACK_FRAMES;
 use crate::process_table::Variable;
-use crate::syntax::Node;
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Shell {

@@ -4,7 +4,7 @@ use super::fields::{DEFAULT_IFS, separators};
 use super::variables::check_size;
 use super::{Frame, Shell, builtins, error};
 use crate::command::{Context, Input, Outcome, Step, Stop};
-use crate::syntax::is_name;
+use crate::grammar::is_name;
 use crate::utilities::{Options, parse_duration};
 
 #[derive(Clone, Debug)]

@@ -5,9 +5,9 @@ use super::variables::DECLARATIONS;
 use super::{Cleanup, Expanded, Frame, Shell};
 use crate::command::{Context, Outcome, Step, Stop};
 use crate::files::{Device, FileError};
+use crate::grammar::{Node, Redirect, RedirectKind, SimpleCommand, Word, is_name_char, quote};
 use crate::host::Stream;
 use crate::streams::Descriptor;
-use crate::syntax::{Node, Redirect, RedirectKind, SimpleCommand, Word, is_name_char, quote};
 
 impl Shell {
     pub(super) fn start_simple(

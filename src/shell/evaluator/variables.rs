@@ -5,9 +5,9 @@ use std::sync::Arc;
 use super::fields::DEFAULT_IFS;
 use super::{Cleanup, Frame, Shell, error};
 use crate::command::{Context, Stop};
+use crate::grammar::{is_name, quote};
 use crate::limits::MAX_VARIABLE_BYTES;
 use crate::process_table::Variable;
-use crate::syntax::{is_name, quote};
 use crate::utilities::Options;
 
 pub(super) const DECLARATIONS: &str = "export local readonly declare typeset";

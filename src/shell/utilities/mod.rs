@@ -29,7 +29,7 @@ pub(crate) fn find(name: &str) -> Option<Start> {
         "pwd" => |cx, _| print_and_exit(cx, format!("{}\n", cx.cwd())),
         "clear" => |cx, _| print_and_exit(cx, "\x1b[H\x1b[J"),
         "arch" => |cx, _| processes::uname(cx, &["-m".into()]),
-        "busybox" | "nohup" => processes::wrapper,
+        "nohup" => processes::nohup,
         "echo" => printf::echo,
         "printf" => printf::printf,
         "test" | "[" => test::test,

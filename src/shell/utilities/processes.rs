@@ -213,15 +213,13 @@ pub(super) fn which(cx: &mut Context, arguments: &[String]) -> Outcome {
     Ok(Step::Exit(status))
 }
 
-/// `busybox COMMAND` and `nohup COMMAND`. Simplified: there is no `nohup.out`.
-pub(super) fn wrapper(cx: &mut Context, arguments: &[String]) -> Outcome {
+/// Simplified: there is no `nohup.out`.
+pub(super) fn nohup(cx: &mut Context, arguments: &[String]) -> Outcome {
     let command = Options::parse(cx, arguments, "")?.operands;
     if command.is_empty() {
-        return Err(cx.unsupported("--help"));
+        return Err(failure("missing operand"));
     }
-    if cx.name() == "nohup" {
-        cx.process().env.traps.insert(signals::HUP, "".into());
-    }
+    cx.process().env.traps.insert(signals::HUP, "".into());
     Ok(cx.exec(command))
 }
 

@@ -1,6 +1,6 @@
 //! The option parser, in the style of `getopt_long`.
 
-use std::time::Duration;
+use core::time::Duration;
 
 use super::{Context, Stop, failure};
 

@@ -1,6 +1,6 @@
 //! The shell's language.
 
-use prova_shell::syntax::quote;
+use prova_shell::grammar::quote;
 use prova_shell::{NotSimulated, Stdin};
 
 use crate::harness::{Container, run};

@@ -2,8 +2,8 @@
 
 use proptest::prelude::*;
 use prova_shell::Stdin;
+use prova_shell::grammar::{SyntaxError, parse_script, quote};
 use prova_shell::limits::MAX_PROCESSES;
-use prova_shell::syntax::{SyntaxError, parse_script, quote};
 
 use crate::harness::{Container, run};
 
