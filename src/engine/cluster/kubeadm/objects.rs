@@ -170,9 +170,10 @@ pub(super) fn kube_dns_service(address: &Str) -> Arc<Service> {
         "kubernetes.io/cluster-service": "true",
         "kubernetes.io/name": "CoreDNS",
     });
+    let uid = super::stable_uid(Kind::Service, &super::dns_service_key());
     let json = json!({
         "metadata": {
-            "namespace": "kube-system", "name": "kube-dns", "labels": labels,
+            "namespace": "kube-system", "name": "kube-dns", "uid": uid, "labels": labels,
             "creationTimestamp": crate::api::Time::default(),
         },
         "spec": {
