@@ -28,8 +28,8 @@ fn total_size(data: &Labels) -> usize {
 }
 
 /// Returns the decoded size of base64 data.
-const fn decoded_len(encoded_len: usize) -> usize {
-    encoded_len / 4 * 3
+fn decoded_size(data: &Labels) -> usize {
+    data.iter().map(|(_, value)| value.trim_end_matches('=').len() * 3 / 4).sum()
 }
 
 pub(crate) fn check_config_map(map: &ConfigMap, errors: &mut Vec<FieldError>) {
@@ -39,7 +39,7 @@ pub(crate) fn check_config_map(map: &ConfigMap, errors: &mut Vec<FieldError>) {
         let detail = "duplicate of key present in binaryData";
         errors.push(FieldError::invalid_text(format!("data[{key}]"), key, detail));
     }
-    if total_size(&map.data) + decoded_len(total_size(&map.binary_data)) > MAX_DATA_BYTES {
+    if total_size(&map.data) + decoded_size(&map.binary_data) > MAX_DATA_BYTES {
         errors.push(FieldError::too_long("", MAX_DATA_BYTES));
     }
 }
@@ -82,7 +82,7 @@ fn check_docker_config(secret: &Secret, key: &str, errors: &mut Vec<FieldError>)
 
 pub(crate) fn check_secret(secret: &Secret, errors: &mut Vec<FieldError>) {
     check_keys(&secret.data, "data", errors);
-    if decoded_len(total_size(&secret.data)) > MAX_DATA_BYTES {
+    if decoded_size(&secret.data) > MAX_DATA_BYTES {
         errors.push(FieldError::too_long("data", MAX_DATA_BYTES));
     }
     let has_key = |key: &str| secret.data.get(key).is_some();

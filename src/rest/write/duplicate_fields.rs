@@ -1,7 +1,11 @@
-//! Finds the keys that occur twice in one object of a JSON text. Parsing keeps only the last value.
+//! Finds the keys that occur twice in one object of a JSON or YAML text. Parsing keeps only the last value.
 
 use std::collections::BTreeSet;
 
+use prova_i18n::diagnostics::yaml_syntax::YAML_DUPLICATE_KEY;
+use prova_syntax::diagnostic::{Diagnostic, Diagnostics};
+use prova_syntax::source::{FileId, SourceFile};
+use prova_syntax::yaml;
 use serde_json::Value;
 
 /// Limits on the messages, which may become headers.
@@ -14,10 +18,12 @@ enum Scope {
     List { index: usize },
 }
 
-/// Returns messages such as `duplicate field "data.a"`, or none if the body is not JSON.
+/// Returns messages such as `duplicate field "data.a"`.
 pub(super) fn find(body: &[u8]) -> Vec<String> {
     if serde_json::from_slice::<Value>(body).is_err() {
-        return Vec::new();
+        // Protobuf starts with this magic number.
+        let text = str::from_utf8(body).ok().filter(|text| !text.starts_with("k8s\0"));
+        return text.map(find_in_yaml).unwrap_or_default();
     }
     let (mut scopes, mut messages) = (Vec::new(), Vec::new());
     let (mut rest, mut last_string) = (body, String::new());
@@ -47,6 +53,17 @@ pub(super) fn find(body: &[u8]) -> Vec<String> {
     }
     messages.dedup();
     messages
+}
+
+fn find_in_yaml(text: &str) -> Vec<String> {
+    let (file, mut diagnostics) = (SourceFile::new("body", text), Diagnostics::new());
+    drop(yaml::parse_yaml_documents(&file, (FileId::default(), file.whole()), &mut diagnostics));
+    let message = |found: &Diagnostic| {
+        let key: String = file.slice(found.place.span).chars().take(MAX_PATH_CHARS).collect();
+        format!("key {key:?} already set in map")
+    };
+    let duplicates = diagnostics.iter().filter(|found| found.code.code == YAML_DUPLICATE_KEY.code);
+    duplicates.take(MAX_MESSAGES).map(message).collect()
 }
 
 fn format_path(scopes: &[Scope]) -> String {

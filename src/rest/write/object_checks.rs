@@ -13,12 +13,23 @@ use crate::status_responses::{field_error_cause, invalid_status, reject_field_er
 /// The default of etcd's `--max-request-bytes`.
 const MAX_STORED_BYTES: usize = 1_572_864;
 
-/// Simplified: only the kinds that are stored as JSON are measured.
+fn string_bytes(json: &Value) -> usize {
+    match json {
+        Value::String(text) => text.len(),
+        Value::Array(items) => items.iter().map(string_bytes).sum(),
+        Value::Object(fields) => fields.values().map(string_bytes).sum(),
+        Value::Null | Value::Bool(_) | Value::Number(_) => 0,
+    }
+}
+
+/// Simplified: of a kind that is stored as protobuf, only the strings count.
 pub(super) fn check_size(route: &ResourceRoute, json: &Value) -> Result<(), Status> {
-    if matches!(route.resource.kind, Kind::Custom(_) | Kind::CustomResourceDefinition)
-        && route.query.get("dryRun").is_none()
-        && json.to_string().len() > MAX_STORED_BYTES
-    {
+    let kind = route.resource.kind;
+    let is_json = matches!(kind, Kind::Custom(_) | Kind::CustomResourceDefinition);
+    let size = if is_json { json.to_string().len() } else { string_bytes(json) };
+    // Validation reports the lower limit of these kinds.
+    let has_own_limit = matches!(kind, Kind::ConfigMap | Kind::Secret);
+    if size > MAX_STORED_BYTES && !has_own_limit && route.query.get("dryRun").is_none() {
         return Err(Status::new(StatusReason::InternalError, "etcdserver: request is too large"));
     }
     Ok(())

@@ -1,7 +1,7 @@
-//! The API server's warnings about a pod or a pod template.
+//! The API server's warnings about a pod, a pod template or a claim.
 //!
 //! Simplified: there are none for annotations, volume plugins, host ports and pod affinity.
-//! Source: kubernetes/kubernetes:pkg/api/pod/warnings.go.
+//! Source: kubernetes/kubernetes:pkg/api/pod/warnings.go, pkg/api/persistentvolumeclaim/util.go.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,6 +13,9 @@ const MAX_WARNINGS: usize = 50;
 
 /// The warnings for a written object. An update gets them only if it changes a workload's spec.
 pub(super) fn find(object: &Object, previous_generation: Option<i64>) -> Vec<String> {
+    if object.kind() == Kind::PersistentVolumeClaim {
+        return fractional_byte_warnings(&object.to_json()["spec"], "spec", "storage");
+    }
     let is_pod = object.kind() == Kind::Pod;
     let is_known =
         previous_generation.is_some_and(|previous| is_pod || previous == object.meta().generation);
@@ -109,17 +112,20 @@ fn scheduling_warnings(spec: &Value, path: &str) -> Vec<String> {
     warnings
 }
 
+fn fractional_byte_warnings(parent: &Value, path: &str, resource: &str) -> Vec<String> {
+    let warning = |list: &str| {
+        let value = &parent["resources"][list][resource];
+        let bytes = value.as_str()?.parse::<Quantity>().ok()?;
+        let detail = format!("fractional byte value {value} is invalid, must be an integer");
+        (bytes.nano % 1_000_000_000 != 0)
+            .then(|| format!("{path}.resources.{list}[{resource}]: {detail}"))
+    };
+    ["limits", "requests"].into_iter().filter_map(warning).collect()
+}
+
 fn check_container(container: &Value, path: &str, warnings: &mut Vec<String>) {
     for resource in ["memory", "ephemeral-storage"] {
-        for list in ["limits", "requests"] {
-            let value = &container["resources"][list][resource];
-            let quantity = value.as_str().and_then(|text| text.parse::<Quantity>().ok());
-            if quantity.is_some_and(|bytes| bytes.nano % 1_000_000_000 != 0) {
-                warnings.push(format!(
-                    "{path}.resources.{list}[{resource}]: fractional byte value {value} is invalid, must be an integer"
-                ));
-            }
-        }
+        warnings.extend(fractional_byte_warnings(container, path, resource));
     }
     for (path, variable) in repeated_items(container, path, ("env", "name")) {
         let [name, value] =

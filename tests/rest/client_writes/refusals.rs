@@ -64,3 +64,26 @@ fn invalid_creations_are_refused_with_their_cause() {
     assert_refused((strict.status, body(&strict)), 400, r#"error: duplicate field "data.k""#);
     assert_eq!(lenient.warnings, [r#"duplicate field "data.k""#]);
 }
+
+#[test]
+fn duplicate_keys_in_yaml_are_refused_under_strict_validation() {
+    let response = RestSession::new(EMPTY).send_and_await_response(Request {
+        body: b"metadata: {name: a}\ndata: {k: a, k: b}".to_vec(),
+        content_type: "application/yaml".to_owned(),
+        ..Request::new("POST", format!("{CONFIG_MAPS}?fieldValidation=Strict"))
+    });
+    assert_refused((response.status, body(&response)), 400, r#"key "k" already set"#);
+}
+
+#[test]
+fn size_limits_count_stored_bytes() {
+    let mut session = RestSession::new(EMPTY);
+    let secrets = "/api/v1/namespaces/default/secrets";
+    let secret =
+        |size: usize| json!({"metadata": {"name": "a"}, "stringData": {"k": "x".repeat(size)}});
+    assert_refused(session.send("POST", secrets, &secret((1 << 20) + 1)), 422, "Too long");
+    create(&mut session, secrets, &secret(1 << 20));
+    let mut large = pod("a");
+    large["spec"]["containers"][0]["args"] = json!(["x".repeat(1_600_000)]);
+    assert_refused(session.send("POST", PODS, &large), 500, "request is too large");
+}

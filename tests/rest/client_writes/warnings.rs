@@ -39,3 +39,12 @@ fn a_write_that_matches_a_webhook_with_a_url_makes_the_verdict_inconclusive() {
     assert_eq!(verdict.status, VerdictStatus::Inconclusive);
     assert!(verdict.caveats().any(|caveat| caveat.object == "ConfigMap/default/b"));
 }
+
+#[test]
+fn a_claim_in_millibytes_gets_a_warning() {
+    let claim = json!({"metadata": {"name": "a"},
+        "spec": {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "500m"}}}});
+    let claims = "/api/v1/namespaces/default/persistentvolumeclaims";
+    let warnings = create_warnings(&mut RestSession::new(EMPTY), claims, &claim);
+    assert!(warnings.contains(r#"requests[storage]: fractional byte value "500m""#), "{warnings}");
+}
