@@ -43,9 +43,9 @@ mod usage_from_hpa;
 
 use std::sync::Arc;
 
-use crate::api::{Kind, Object};
+use crate::api::{Kind, Object, ObjectKey, Uid};
 use crate::cluster::{InitialSnapshot, NodeSpec, ObservedMutations};
-use crate::kernel::{OrderedMap, OrderedSet};
+use crate::kernel::{OrderedMap, OrderedSet, fnv};
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics};
 use crate::scenario::manifest::{Manifest, ManifestObject};
 use crate::scenario::schema::{Cluster, Scalar};
@@ -203,12 +203,20 @@ pub(crate) fn read_dump(
     DumpImport { dump, redacted_files, files_to_apply }
 }
 
+/// Whether an object is the Deployment that `prova serve` shows for its add-on. It has no pod, and must not
+/// get one.
+fn is_simulated_metrics_server(object: &Object) -> bool {
+    let uid = Uid::new(fnv::hash_64("/registry/deployments/kube-system/metrics-server"));
+    object.meta().uid == uid && object.key() == ObjectKey::new("kube-system", "metrics-server")
+}
+
 /// Adds to the dumped objects what they imply.
 fn build_snapshot(
     mut objects: Vec<Object>,
     mut observed: BehaviorCollector,
     (location, diagnostics): (SourceLocation, &mut Diagnostics),
 ) -> InitialSnapshot {
+    objects.retain(|object| !is_simulated_metrics_server(object));
     let stuck_pods = std::mem::take(&mut observed.stuck_pods);
     let (mut habits, lost_images) = observed.finish();
     usage_from_hpa::infer_usage(&mut objects, &mut habits);
