@@ -1,6 +1,8 @@
 //! Endpoints, the metrics server's objects and the control plane's flags.
 
 use prova::lab::ClientOutput;
+use prova::scenario::source::InMemorySources;
+use prova::scenario::{Overrides, load};
 use prova_protocol::kubectl_rules::LAST_APPLIED;
 use prova_protocol::message::Request;
 use serde_json::{Value, json};
@@ -73,7 +75,7 @@ fn endpoints_group_pods_by_port_and_readiness() {
     assert_prints(&mut session, "get ep kubernetes", ":6443");
     assert_prints(&mut session, "get ep -n kube-system", ":53");
     assert_prints(&mut session, "get svc -n kube-system", "9153/TCP 90s");
-    assert_prints(&mut session, "delete ep web", "change the Service or its pods");
+    assert_prints(&mut session, "get svc kube-dns -n kube-system -o yaml", "uid:");
     assert_prints(&mut session, "delete ep web --as nobody", "Forbidden");
 }
 
@@ -157,4 +159,43 @@ fn control_plane_pods_show_the_settings_as_flags() {
         assert!(flags.contains(flag), "{flag}: {flags}");
     }
     assert!(!flags.contains("write-cost") && !flags.contains("event-ttl"), "{flags}");
+}
+
+#[test]
+fn managed_endpoints_accept_writes_and_go_with_their_service() {
+    let mut session = RestSession::new(EMPTY);
+    create_service(&mut session, "web", &json!({"app": "web"}));
+    session.advance(5);
+    let (collection, target) = (format!("{CORE}/endpoints"), format!("{CORE}/endpoints/web"));
+    assert_eq!(session.send("POST", &collection, &json!({"metadata": {"name": "web"}})).0, 409);
+    let stale = json!({"metadata": {"name": "web", "resourceVersion": "1"}});
+    assert_eq!(session.send("PUT", &target, &stale).0, 409);
+    let (code, output) = session.run_kubectl("delete ep web --timeout=5s");
+    assert!(code == 0 && output.contains("deleted"), "{output}");
+    assert_prints(&mut session, "label ep web tier=front", "labeled");
+    assert_prints(&mut session, "annotate ep web note=kept", "annotated");
+    assert_prints(&mut session, "get ep -l tier=front", "web <none>");
+    create_pod(&mut session, "ready", ("http", 80), &json!([]));
+    session.advance(40);
+    assert_prints(&mut session, "get ep -l tier=front", "No resources found");
+    let (_, patched) = session.send_as("PATCH", &target, (MERGE, &json!({})));
+    assert_eq!(patched["metadata"]["annotations"]["note"], "kept");
+    assert_eq!(patched["subsets"][0]["addresses"][0]["targetRef"]["name"], "ready");
+    let patch = Request::new("PATCH", &target).with_body(MERGE, &json!({"subsets": null}));
+    assert!(session.send_and_await_response(patch).warnings.concat().contains("has no effect"));
+    kubectl(&mut session, "delete svc web");
+    session.advance(5);
+    assert_eq!(session.get(&target).0, 404);
+    session.assert_replays();
+}
+
+#[test]
+fn dump_of_a_simulated_cluster_loads_without_the_metrics_server() {
+    let dump = RestSession::new(EMPTY).run_kubectl("get nodes,deploy,rs,pods -A -o yaml").1;
+    assert!(dump.contains("name: metrics-server"));
+    let sources = InMemorySources::new().with("dump.yaml", dump);
+    let plan = load(&["dump.yaml"], &Overrides::default(), &sources).value.expect("a plan");
+    let objects = &plan.cluster.snapshot.as_ref().expect("a snapshot").objects;
+    let has = |name: &str| objects.iter().any(|object| object.meta().name == name);
+    assert!(has("coredns") && !has("metrics-server"));
 }

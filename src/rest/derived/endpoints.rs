@@ -42,7 +42,7 @@ pub(super) fn affected_key(storage: EtcdReader<'_>, change: &KeyValue) -> Option
 }
 
 /// Returns `None` unless the control plane manages the Endpoints. Of a stored object, only the identity and
-/// the annotations are kept.
+/// the annotations are kept, and its labels until the Service or a slice changes.
 pub(super) fn derive(storage: EtcdReader<'_>, key: &Key, revision: Revision) -> Option<KeyValue> {
     let pair = storage.pair_at(&convert_key(key, Kind::Endpoints, Kind::Service)?, revision)?;
     let service = pair.value.as_object()?.as_kind::<Service>()?;
@@ -65,7 +65,9 @@ pub(super) fn derive(storage: EtcdReader<'_>, key: &Key, revision: Revision) -> 
             newest = newest.max(pair.mod_revision);
         }
     }
-    let mut object = match storage.pair_at(key, revision) {
+    let stored = storage.pair_at(key, revision);
+    let is_synced = stored.is_none_or(|stored| stored.mod_revision < newest);
+    let mut object = match stored {
         Some(stored) => {
             // An update of a stored object is compared with its stored version.
             newest = stored.mod_revision;
@@ -80,7 +82,9 @@ pub(super) fn derive(storage: EtcdReader<'_>, key: &Key, revision: Revision) -> 
         }
     };
     let subsets = subsets(&slices, !spec.ports.is_empty());
-    object.meta_mut().labels = labels(service);
+    if is_synced {
+        object.meta_mut().labels = labels(service);
+    }
     object.meta_mut().rest.set("subsets", (!subsets.is_empty()).then(|| subsets.into()));
     Some(super::key_value(key, object, newest))
 }
@@ -145,9 +149,13 @@ fn subset(endpoints: &[&Endpoint], ports: &[&EndpointPort]) -> Value {
         let selected = endpoints.iter().filter(|endpoint| endpoint.conditions.ready == ready);
         selected
             .map(|endpoint| {
+                let mut target = json!(endpoint.target_ref);
+                if let Some(fields) = target.as_object_mut() {
+                    fields.remove("apiVersion");
+                }
                 without_empty_fields(json!({
                     "ip": endpoint.addresses.first(), "hostname": endpoint.hostname,
-                    "nodeName": endpoint.node_name, "targetRef": endpoint.target_ref,
+                    "nodeName": endpoint.node_name, "targetRef": target,
                 }))
             })
             .collect()

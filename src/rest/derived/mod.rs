@@ -14,7 +14,7 @@ mod metrics_server;
 use std::borrow::Cow;
 use std::collections::BTreeSet;
 
-use prova_engine::api::{Kind, Object, Uid};
+use prova_engine::api::{Kind, Object, ObjectKey, Uid};
 use prova_engine::apiserver::etcd_keys;
 use prova_engine::kernel::fnv;
 use prova_engine::wire::etcd::{self, Key, KeyRange, KeyValue, Revision};
@@ -22,7 +22,7 @@ use prova_protocol::kubectl_rules::LAST_APPLIED;
 use prova_protocol::message::{JSON, Request, Response};
 use serde_json::Value;
 
-use crate::etcd_reads::EtcdReader;
+use crate::etcd_reads::{EtcdReader, decode_object};
 use crate::resource_routing::ResourceRoute;
 use crate::{RestContext, status_responses};
 
@@ -96,8 +96,18 @@ fn key_value(key: &Key, object: Object, revision: Revision) -> KeyValue {
     }
 }
 
-fn stable_uid(text: &str) -> Uid {
+pub(crate) fn stable_uid(text: &str) -> Uid {
     Uid::new(fnv::hash_64(text))
+}
+
+/// The Endpoints that clients see, if the control plane manages them.
+pub(crate) fn managed_endpoints(env: RestContext<'_>, key: &ObjectKey) -> Option<Object> {
+    let storage = EtcdReader::new(env);
+    decode_object(&endpoints::derive(
+        storage,
+        &etcd_keys::key(Kind::Endpoints, key),
+        storage.revision,
+    )?)
 }
 
 /// Whether a route names an object that is derived and not stored.
@@ -108,13 +118,15 @@ pub(crate) fn is_only_derived(env: RestContext<'_>, route: &ResourceRoute) -> bo
         && Collection::new(env, kind).get(&key, storage.revision).is_some()
 }
 
-/// Converts a write to a derived object. A manifest that is applied over it creates a stored object.
+/// Converts a write to an object of the metrics server. A manifest that is applied over it is stored.
 ///
 /// Errors: 400 for any other write, which would have no effect.
 pub(crate) fn convert_write(route: &ResourceRoute, request: &Request) -> Result<Request, Response> {
     let body: Value = serde_json::from_slice(&request.body).unwrap_or_default();
     let is_main = route.subresource.is_empty();
-    if is_main && request.content_type.starts_with("application/apply-patch") {
+    if route.resource.kind == Kind::Endpoints
+        || is_main && request.content_type.starts_with("application/apply-patch")
+    {
         return Ok(request.clone());
     }
     let annotation = &body["metadata"]["annotations"][LAST_APPLIED];
@@ -129,13 +141,9 @@ pub(crate) fn convert_write(route: &ResourceRoute, request: &Request) -> Result<
         let (method, target) = ("POST".to_owned(), format!("{collection}?{query}"));
         return Ok(Request { method, target, ..request.clone() }.with_body(JSON, &manifest));
     }
-    let source = if route.resource.kind == Kind::Endpoints {
-        "its Service; change the Service or its pods instead"
-    } else {
-        "the metrics_server add-on; change the scenario's addons or settings instead"
-    };
     let (resource, name) = (route.resource.qualified_name(), &route.name);
     Err(status_responses::bad_request(&format!(
-        "changing {resource} {name:?} is not simulated: Prova derives it from {source}"
+        "changing {resource} {name:?} is not simulated: Prova derives it from the metrics_server add-on; \
+         change the scenario's addons or settings instead"
     )))
 }

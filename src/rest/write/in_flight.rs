@@ -12,8 +12,8 @@ use prova_engine::wire::credentials::Login;
 use prova_engine::wire::external_writes::{ExternalResult, ExternalWrite};
 use prova_protocol::message::{Request, Response};
 
-use super::response::{CompletedWrite, RestWriteOutcome};
-use super::{WriteCall, WriteRequest};
+use super::response::{CompletedWrite, RestWriteOutcome, failure_response};
+use super::{WriteCall, WriteRequest, managed_endpoints};
 use crate::resource_routing::{self, ResourceRoute};
 use crate::{RestContext, auth};
 
@@ -29,6 +29,8 @@ pub struct PreparedWrite {
     fingerprint: Digest,
     /// The generation of the object before the write, if it exists.
     generation: Option<i64>,
+    /// The object before the write, if it is derived and not stored.
+    derived: Option<Object>,
 }
 
 /// A write that waits for the API server.
@@ -57,13 +59,23 @@ pub fn prepare(env: RestContext<'_>, request: &Request) -> Result<PreparedWrite,
     let prepared = || -> Result<PreparedWrite, Response> {
         let route = resource_routing::resolve(env, request)?;
         let caller = auth::credentials(env, &request.caller)?;
-        let write = super::translate_to_api_calls(env, &route, request)?;
+        let mut write = super::translate_to_api_calls(env, &route, request)?;
+        let verb = super::request_verb(&route, &request.method);
+        let derived = managed_endpoints::adapt(env, verb, &mut write)
+            .map_err(|status| failure_response(&status, &route))?;
         let mut fingerprint = Digest::default();
         fingerprint.fold_content(&(&request.method, &request.target, &caller.0));
         fingerprint.fold_str(&String::from_utf8_lossy(&request.body));
         let current = env.sim.world().find(route.resource.kind, &route.key());
         let generation = current.map(|object| object.meta().generation);
-        Ok(PreparedWrite { route: Arc::new(route), write, caller, fingerprint, generation })
+        Ok(PreparedWrite {
+            route: Arc::new(route),
+            write,
+            caller,
+            fingerprint,
+            generation,
+            derived,
+        })
     };
     prepared().map_err(CompletedWrite::from)
 }
@@ -169,7 +181,11 @@ impl InFlight {
     }
 
     fn complete(&self, sim: &Sim<Cluster>, outcome: RestWriteOutcome) -> CompletedWrite {
-        let PreparedWrite { route, write, generation, .. } = &self.prepared;
+        let PreparedWrite { route, write, generation, derived, .. } = &self.prepared;
+        let outcome = match derived {
+            Some(served) => managed_endpoints::client_outcome(served, outcome),
+            None => outcome,
+        };
         let mut warnings = write.warnings.clone();
         if let RestWriteOutcome::Created(object) | RestWriteOutcome::Updated(object) = &outcome
             && route.subresource.is_empty()

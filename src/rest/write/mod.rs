@@ -11,10 +11,11 @@
 //! | `client_times` | the timestamps in a request |
 //! | `object_checks` `status_updates` `certificate_requests` | the rules that only external clients can break |
 //! | `json_patches` | JSON patches |
-//! | `pod_warnings` | warnings about pods and pod templates |
+//! | `pod_warnings` | warnings about pods, pod templates and claims |
 //! | `enum_errors` | errors for unsupported enum values |
 //! | `create` `update` `delete` | the API calls for each verb |
 //! | `subresources` | eviction, binding and token |
+//! | `managed_endpoints` | writes to Endpoints that are derived on read |
 //! | `in_flight` | writes that are awaiting a response |
 //! | `response` | HTTP responses to completed writes |
 
@@ -26,6 +27,7 @@ mod duplicate_fields;
 mod enum_errors;
 mod in_flight;
 mod json_patches;
+mod managed_endpoints;
 mod object_checks;
 mod pod_warnings;
 mod request_body;
@@ -92,7 +94,12 @@ pub(crate) fn normalize_for_journal(
     }
     let normalized = with_json_body(env, &route, request).and_then(|normalized| {
         let route = crate::resource_routing::resolve(env, &normalized)?;
-        translate_to_api_calls(env, &route, &normalized).map(|_| normalized)
+        let write = translate_to_api_calls(env, &route, &normalized)?;
+        if request.method == "POST" {
+            managed_endpoints::check_create(env, &write)
+                .map_err(|status| response::failure_response(&status, &route))?;
+        }
+        Ok(normalized)
     });
     normalized.map_err(|malformed| allowed.err().unwrap_or(malformed))
 }
@@ -140,16 +147,19 @@ fn default_field_manager(user_agent: &str) -> String {
 }
 
 /// Source: kubernetes/apiserver:pkg/endpoints/request/requestinfo.go.
-fn access_attributes<'a>(route: &'a ResourceRoute, method: &str) -> AccessAttributes<'a> {
-    let verb = match method {
+fn request_verb(route: &ResourceRoute, method: &str) -> &'static str {
+    match method {
         "POST" => "create",
         "PUT" => "update",
         "PATCH" => "patch",
         _ if route.name.is_empty() => "deletecollection",
         _ => "delete",
-    };
+    }
+}
+
+fn access_attributes<'a>(route: &'a ResourceRoute, method: &str) -> AccessAttributes<'a> {
     AccessAttributes {
-        verb,
+        verb: request_verb(route, method),
         group: &route.resource.group,
         resource: &route.resource.plural,
         subresource: &route.subresource,

@@ -97,7 +97,7 @@ impl RestWriteOutcome {
     }
 }
 
-fn already_exists_status(kind: Kind, stored: &Object) -> Status {
+pub(super) fn already_exists_status(kind: Kind, stored: &Object) -> Status {
     let dot = if kind.group().is_empty() { "" } else { "." };
     let (plural, group, name) = (kind.plural(), kind.group(), &stored.meta().name);
     let message = format!("{plural}{dot}{group} \"{name}\" already exists");

@@ -1,0 +1,126 @@
+//! Writes to the Endpoints of a Service with a selector, which are derived on read until a client changes them.
+//!
+//! Simplified: the first change stores the object, with a new UID and its Service as the owner. A real
+//! controller restores deleted Endpoints at once; here they never go.
+//! Source: kubernetes/kubernetes:pkg/controller/endpoint/endpoints_controller.go `onEndpointsDelete`.
+
+use std::sync::Arc;
+
+use prova_engine::api::{Kind, Object, OwnerReference};
+use prova_engine::kernel::SimTime;
+use prova_engine::wire::api::{ApiCall, Status, StatusReason};
+use prova_engine::wire::external_writes::UpdatedObject;
+
+use super::response::{RestWriteOutcome, already_exists_status};
+use super::{WriteCall, WriteRequest};
+use crate::{RestContext, derived};
+
+const SUBSETS_WARNING: &str = "the change of subsets has no effect: Prova derives them from the Service's \
+    selector; remove the selector to manage them yourself";
+const RESTORED_WARNING: &str = "the Endpoints of a Service with a selector are restored at once";
+
+/// Applies a change to the object that clients see, because the stored addresses are outdated.
+#[derive(Debug)]
+struct UpdateOfServed {
+    served: Object,
+    change: Arc<dyn UpdatedObject>,
+}
+
+impl UpdatedObject for UpdateOfServed {
+    fn updated(&self, current: &Object, now: SimTime) -> Result<Object, Status> {
+        let is_latest = self.served.meta().resource_version == current.meta().resource_version;
+        self.change.updated(if is_latest { &self.served } else { current }, now)
+    }
+}
+
+fn served_object(env: RestContext<'_>, write: &WriteRequest) -> Option<Object> {
+    let [WriteCall { call, .. }] = write.calls.as_slice() else { return None };
+    (call.kind() == Kind::Endpoints).then(|| derived::managed_endpoints(env, &call.key()))?
+}
+
+/// Errors: a `POST` names derived Endpoints.
+pub(super) fn check_create(env: RestContext<'_>, write: &WriteRequest) -> Result<(), Status> {
+    served_object(env, write)
+        .map_or(Ok(()), |served| Err(already_exists_status(Kind::Endpoints, &served)))
+}
+
+/// Rewrites the call of an update, patch or deletion. Returns the object if it is not stored.
+///
+/// Errors: the change does not apply to the object, or a precondition fails.
+pub(super) fn adapt(
+    env: RestContext<'_>,
+    verb: &'static str,
+    write: &mut WriteRequest,
+) -> Result<Option<Object>, Status> {
+    let served =
+        served_object(env, write).filter(|_| matches!(verb, "update" | "patch" | "delete"));
+    let (Some(served), Some(call)) = (served, write.calls.first_mut()) else { return Ok(None) };
+    let desired = match (&call.updated, &call.call) {
+        (Some(change), _) => change.updated(&served, env.sim.now()),
+        (None, ApiCall::Create { object }) => Ok(object.clone()),
+        (None, _) => Ok(served.clone()),
+    };
+    let subsets = |object: &Object| object.meta().rest.get("subsets").cloned();
+    if verb == "delete" {
+        write.warnings.push(RESTORED_WARNING.to_owned());
+    } else if desired.as_ref().is_ok_and(|desired| subsets(desired) != subsets(&served)) {
+        write.warnings.push(SUBSETS_WARNING.to_owned());
+    }
+    if env.sim.world().find(Kind::Endpoints, &served.key()).is_some() {
+        if let Some(change) = call.updated.take() {
+            call.updated = Some(Arc::new(UpdateOfServed { served, change }));
+        }
+        return Ok(None);
+    }
+    let desired = desired?;
+    if verb != "delete" {
+        let object = to_new_object(env, desired, &served)?;
+        *call = WriteCall {
+            verb_override: Some((verb, "")),
+            ..WriteCall::new(ApiCall::Create { object })
+        };
+    }
+    Ok(Some(served))
+}
+
+fn to_new_object(
+    env: RestContext<'_>,
+    mut object: Object,
+    served: &Object,
+) -> Result<Object, Status> {
+    let meta = object.meta_mut();
+    if ![0, served.meta().resource_version].contains(&std::mem::take(&mut meta.resource_version)) {
+        let message = format!(
+            "Operation cannot be fulfilled on endpoints \"{}\": the object has been modified; please apply \
+             your changes to the latest version and try again",
+            meta.name
+        );
+        return Err(Status::new(StatusReason::Conflict, message));
+    }
+    // The garbage collector stands in for the controller, which deletes the Endpoints with their Service.
+    let owner = env.sim.world().find(Kind::Service, &served.key()).map(|service| OwnerReference {
+        kind: Kind::Service,
+        name: service.meta().name.clone(),
+        uid: service.meta().uid,
+        controller: false,
+        block_owner_deletion: false,
+    });
+    let owners: Vec<_> = meta.owner_references.iter().cloned().chain(owner).collect();
+    meta.owner_references = owners.into();
+    Ok(object)
+}
+
+/// The outcome for a client, to whom the object existed before the write.
+pub(super) fn client_outcome(served: &Object, outcome: RestWriteOutcome) -> RestWriteOutcome {
+    if let RestWriteOutcome::Created(object) = outcome {
+        return RestWriteOutcome::Updated(object);
+    }
+    if !matches!(&outcome, RestWriteOutcome::Failure(status) if status.reason == StatusReason::NotFound)
+    {
+        return outcome;
+    }
+    // kubectl waits until the object under this name has another UID than the deleted one.
+    let mut deleted = served.clone();
+    deleted.meta_mut().uid = derived::stable_uid(&served.meta().uid.to_string());
+    RestWriteOutcome::Deleted(deleted)
+}
