@@ -36,15 +36,6 @@ impl<'a> EtcdReader<'a> {
         decode_object(self.versions.get_at(&etcd_keys::key(kind, key), self.revision)?)
     }
 
-    pub(crate) fn key_value_at(
-        self,
-        kind: Kind,
-        key: &ObjectKey,
-        revision: Revision,
-    ) -> Option<&'a KeyValue> {
-        self.pair_at(&etcd_keys::key(kind, key), revision)
-    }
-
     pub(crate) fn pair_at(self, key: &str, revision: Revision) -> Option<&'a KeyValue> {
         self.versions.get_at(key, revision).map(|kv| &**kv)
     }

@@ -24,7 +24,8 @@
 //! | `reviews` | access and token reviews |
 //! | `resource_metrics` | `metrics.k8s.io` |
 //! | `write` | the verbs create, update, patch and delete |
-//! | `pods` | the subresources `log` and `exec` |
+//! | `pods` | the subresources `log`, `exec` and `attach` |
+//! | `journaled_requests` | sending a journaled request into the simulation |
 
 mod aggregated_roles;
 mod api_server_reachability;
@@ -35,6 +36,7 @@ mod derived;
 mod discovery;
 mod etcd_reads;
 mod health;
+mod journaled_requests;
 mod list_options;
 mod pods;
 mod read;
@@ -59,8 +61,9 @@ use prova_protocol::message::{Request, Response};
 
 pub use api_server_reachability::is_listening;
 pub use auth::kubeconfig_users;
+pub use journaled_requests::{InFlight, PreparedWrite, prepare};
 pub use request_pipeline::handle;
-pub use write::{CompletedWrite, InFlight, PreparedWrite, parse_documents, prepare};
+pub use write::{CompletedWrite, parse_documents};
 
 /// The cluster state used to serve requests.
 #[derive(Clone, Copy)]
@@ -96,6 +99,7 @@ pub struct ResponseStream(StreamSource);
 enum StreamSource {
     Watch(Box<watch::WatchStream>),
     Log(Box<pods::LogFollower>),
+    Session(Box<pods::SessionFollower>),
 }
 
 /// The next part of a streamed response.
@@ -113,6 +117,7 @@ impl ResponseStream {
         match &mut self.0 {
             StreamSource::Watch(watch) => watch.poll(env),
             StreamSource::Log(log) => log.poll(env),
+            StreamSource::Session(session) => session.poll(env),
         }
     }
 
@@ -120,7 +125,7 @@ impl ResponseStream {
     pub fn awaited_revision(&self) -> Option<i64> {
         match &self.0 {
             StreamSource::Watch(watch) => watch.awaited_revision,
-            StreamSource::Log(_) => None,
+            StreamSource::Log(_) | StreamSource::Session(_) => None,
         }
     }
 
@@ -129,6 +134,7 @@ impl ResponseStream {
         match &self.0 {
             StreamSource::Watch(watch) => watch.encode_expired_event(),
             StreamSource::Log(_) => Vec::new(),
+            StreamSource::Session(_) => pods::SessionFollower::expire(),
         }
     }
 }

@@ -31,6 +31,9 @@ pub fn handle(env: RestContext<'_>, request: &Request) -> RequestOutcome {
 fn dispatch(env: RestContext<'_>, request: &Request) -> Result<RequestOutcome, Response> {
     let user = auth::authenticate(env, &request.caller)?;
     let target = RequestInfo::parse(request);
+    if pods::is_session_request(&target) {
+        return pods::handle_session_request(env, &target, request);
+    }
     let route = resource_routing::resolve_target(env, &target);
     let is_write =
         |route: &ResourceRoute| request.method != "GET" && !is_connect_subresource(route);
@@ -55,7 +58,7 @@ fn dispatch(env: RestContext<'_>, request: &Request) -> Result<RequestOutcome, R
 
 /// Whether a subresource connects to a container, a node or a Service.
 fn is_connect_subresource(route: &ResourceRoute) -> bool {
-    matches!(route.subresource.as_str(), "attach" | "exec" | "log" | "portforward" | "proxy")
+    matches!(route.subresource.as_str(), "log" | "portforward" | "proxy")
 }
 
 fn write(
@@ -74,7 +77,7 @@ fn read(
 ) -> Result<RequestOutcome, Response> {
     let warnings = route.resource.warnings(env);
     let mut handled = match (target.verb.as_str(), route.subresource.as_str()) {
-        (_, "log" | "exec") => pods::handle_pod_subresource(env, &route)?,
+        (_, "log") => pods::handle_log(env, &route)?,
         _ if is_connect_subresource(&route) => return Err(status_responses::not_simulated(&route)),
         ("watch", _) => watch::open(env, route, request)?,
         ("list", _) => read::list(env, &route, request)?,

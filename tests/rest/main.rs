@@ -6,6 +6,7 @@ mod defaults;
 mod derived;
 #[path = "../dialogue/mod.rs"]
 mod dialogue;
+mod exec_sessions;
 mod explain;
 mod inside_pods;
 mod kubectl_records;

@@ -251,7 +251,7 @@ fn date_prints_the_virtual_time() {
     assert_eq!(seconds(&mut session), before + 90);
     assert_kubectl(&mut session, "exec p -- date", 0, "Thu Jan  1 00:0");
     assert_kubectl(&mut session, "exec p -- date soon", 1, "date: invalid date 'soon'");
-    assert_kubectl(&mut session, "exec p -- date +%j", 1, "date +%j is not simulated");
+    assert_kubectl(&mut session, "exec p -- date +%j", 0, "001");
 }
 
 #[test]
@@ -263,7 +263,7 @@ fn exec_accepts_stdin_for_a_command_that_ignores_it() {
         |command: &str| session.get(&format!("{PODS}/p/exec?stdin=true&command={command}"));
     assert_eq!(exec("hostname").1["stdout"], "p\n");
     for reader in ["cat", "cat&command=-", "sh", "grep&command=a"] {
-        assert_eq!(exec(reader).0, 400, "{reader}");
+        assert!(exec(reader).1["session"].is_u64(), "{reader}");
     }
 }
 
@@ -324,7 +324,7 @@ fn containers_share_files_through_a_volume() {
     session.advance(40);
     assert_eq!(kubectl_output(&mut session, "exec p -c main -- cat /data/a"), "one\ntwo\n");
     assert_kubectl(&mut session, "exec p -c main -- ls /data", 0, "a\nb\n");
-    assert_kubectl(&mut session, "exec p -c main -- cat /data/b", 1, "not simulated");
+    assert_kubectl(&mut session, "exec p -c main -- cat /data/b", 126, "not simulated");
 }
 
 #[test]
@@ -374,21 +374,19 @@ fn a_network_policy_drops_a_request() {
 }
 
 #[test]
-fn unsupported_exec_command_lists_the_supported_ones() {
+fn exec_tells_an_unsimulated_command_from_a_missing_one() {
     let mut session = RestSession::new(EMPTY);
     run_script(&mut session, "p", "sleep 9999");
     session.advance(40);
-    for command in
-        ["ps", "sh", "sh -c 'echo a > /tmp/a'", "sh -c 'echo $RANDOM'", "cat /etc/passwd"]
-    {
-        assert_kubectl(&mut session, &format!("exec p -- {command}"), 1, "exec can run env");
+    for command in ["uptime", "sh -c 'uptime 2>/dev/null || true'"] {
+        assert_kubectl(&mut session, &format!("exec p -- {command}"), 126, "[prova] ");
     }
-    assert_kubectl(&mut session, "exec p -- curl web", 127, "executable file not found");
+    assert_kubectl(&mut session, "exec p -- curl web", 1, "executable file not found");
     assert_kubectl(
         &mut session,
         "exec p -- sh -c 'echo a; exit 4; echo b'",
         4,
         "a\ncommand terminated",
     );
-    assert_eq!(session.get(&format!("{PODS}/p/exec?command=env&tty=true")).0, 400);
+    assert_eq!(session.get(&format!("{PODS}/p/exec?command=env&tty=true")).1["exitCode"], 0);
 }

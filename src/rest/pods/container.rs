@@ -75,6 +75,18 @@ pub(super) fn connect_to_kubelet<'a>(
     }
 }
 
+/// Like [`connect_to_kubelet`], with the errors of the streaming subresources.
+pub(super) fn dial_backend<'a>(env: RestContext<'a>, pod: &Pod) -> Result<&'a Runtime, Response> {
+    if pod.spec.node_name.is_empty() {
+        let message = format!("pod {} does not have a host assigned", pod.metadata.name);
+        return Err(status_responses::bad_request(&message));
+    }
+    let endpoint = kubelet_endpoint(env, pod)?;
+    connect_to_kubelet(env, pod).map_err(|reason| {
+        backend_error(&format!("error dialing backend: {}", reason.dial_error(&endpoint)))
+    })
+}
+
 impl KubeletUnreachableReason {
     /// Go's error for the connection to the kubelet at `endpoint`.
     pub(super) fn dial_error(self, endpoint: &str) -> String {

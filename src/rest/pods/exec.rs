@@ -1,116 +1,178 @@
-//! Implements the `exec` subresource. It runs a single command, which only reads the simulation state and
-//! takes no virtual time.
+//! The requests of the subresources `exec` and `attach`: starting a session, sending input, reading output.
+//!
+//! Source: kubernetes/kubernetes:pkg/registry/core/pod/rest/subresources.go.
 
-use std::cell::{Cell, OnceCell};
+use std::sync::Arc;
 
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
 use prova_engine::api::Pod;
-use prova_engine::programs::shell::{self, ExecOutput, FileChanges};
+use prova_engine::kernel::fnv;
 use prova_engine::runtime::Runtime;
+use prova_engine::shell::Stdin;
 use prova_engine::wire::cri::RunState;
-use prova_protocol::message::{EXEC_RESULT, Response};
-use serde_json::json;
+use prova_engine::wire::process_messages::{ProcessMessage, SessionId};
+use prova_protocol::message::{JSON, Request, Response};
+use serde_json::Value;
 
-use super::command_inputs::{ContainerInputs, format_date, unix_seconds};
-use super::files::FileSystem;
-use super::{container, dns, http_clients};
-use crate::resource_routing::QueryParams;
-use crate::{RestContext, status_responses};
+use super::container;
+use super::session_call::SessionCall;
+use super::session_output::SessionFollower;
+use crate::auth::{self, AccessAttributes};
+use crate::request_info::RequestInfo;
+use crate::status_responses::{self, bad_request};
+use crate::{RequestOutcome, ResponseStream, RestContext, StreamSource, resource_routing};
 
-/// The container that a command runs in.
-pub(super) struct ExecContext<'a> {
-    pub(super) env: RestContext<'a>,
-    /// The pod as stored in etcd.
-    pub(super) pod: &'a Pod,
-    pub(super) runtime: &'a Runtime,
-    pub(super) inputs: ContainerInputs<'a>,
-    /// How many connections the command has opened.
-    pub(super) connections: Cell<u64>,
-    files: OnceCell<FileSystem>,
+/// The low bits of a runtime's session ID, which tie it to the pod and subresource that were authorized.
+const SCOPE_BITS: u32 = 18;
+
+pub(crate) fn is_session_request(target: &RequestInfo) -> bool {
+    target.group.is_empty()
+        && target.plural == "pods"
+        && matches!(target.subresource.as_str(), "exec" | "attach")
 }
 
-pub(super) fn handle_exec_request(
+/// Answers a request that changes nothing, and returns any other to be journaled.
+pub(crate) fn handle_session_request(
     env: RestContext<'_>,
-    pod: &Pod,
-    query: &QueryParams,
-) -> Result<Response, Response> {
-    let (index, name) = container::select_container(pod, query)?;
-    if pod.spec.node_name.is_empty() {
-        let name = &pod.metadata.name;
-        return Err(status_responses::bad_request(&format!(
-            "pod {name} does not have a host assigned"
-        )));
+    target: &RequestInfo,
+    request: &Request,
+) -> Result<RequestOutcome, Response> {
+    // kubectl asks with GET and then with POST, so `create` suffices for both.
+    // Simplified: `get` alone allows only what changes nothing.
+    let may_create = authorize(env, target, request, "create");
+    if may_create.is_err() {
+        authorize(env, target, request, &target.verb)?;
     }
-    let command: Vec<&str> = query.get_all("command").collect();
-    if command.is_empty() {
-        return Err(status_responses::bad_request(
-            "you must specify at least one command for the container",
-        ));
+    let (pod, call) = parse_call(env, target, request)?;
+    let is_start = target.query.get("session").is_none();
+    if !is_start && request.method == "GET" {
+        let head = Response { status: 200, content_type: JSON.to_owned(), ..Response::default() };
+        let follower = Box::new(SessionFollower::new(pod, call.id));
+        return Ok(RequestOutcome::Stream(head, ResponseStream(StreamSource::Session(follower))));
     }
-    // Some clients always attach standard input. No simulated command reads it.
-    if query.flag("tty") == Some(true) {
-        return Err(not_simulated_response("a session with a terminal (-t)"));
+    let answer =
+        if is_start { call.try_without_changes(env.sim) } else { call.answer_if_idle(env.sim) };
+    if let Some(response) = answer {
+        return Ok(RequestOutcome::Response(response));
     }
-    let endpoint = container::kubelet_endpoint(env, pod)?;
-    let runtime = container::connect_to_kubelet(env, pod).map_err(|reason| {
-        container::backend_error(&format!(
-            "error dialing backend: {}",
-            reason.dial_error(&endpoint)
+    may_create?;
+    if target.query.get("dryRun").is_some() {
+        return Ok(RequestOutcome::Response(Response::json(200, &serde_json::json!({}))));
+    }
+    Ok(RequestOutcome::Write(Request {
+        content_type: JSON.to_owned(),
+        body: request.body.clone(),
+        caller: request.caller.clone(),
+        ..Request::new("POST", request.target.as_str())
+    }))
+}
+
+/// Translates a journaled request. It is authorized again, because a scenario's author may have written it.
+pub(crate) fn prepare_session_call(
+    env: RestContext<'_>,
+    target: &RequestInfo,
+    request: &Request,
+) -> Result<SessionCall, Response> {
+    authorize(env, target, request, "create")?;
+    Ok(parse_call(env, target, request)?.1)
+}
+
+fn authorize(
+    env: RestContext<'_>,
+    target: &RequestInfo,
+    request: &Request,
+    verb: &str,
+) -> Result<(), Response> {
+    let user = auth::authenticate(env, &request.caller)?;
+    auth::authorize(env, &user, &AccessAttributes { verb, ..target.access_attributes() })
+}
+
+fn parse_call(
+    env: RestContext<'_>,
+    target: &RequestInfo,
+    request: &Request,
+) -> Result<(Arc<Pod>, SessionCall), Response> {
+    let pod = super::find_pod(env, &resource_routing::resolve_target(env, target)?)?;
+    let runtime = container::dial_backend(env, &pod)?;
+    let scope =
+        fnv::hash_64(&format!("{}/{}/{}", target.namespace, target.name, target.subresource));
+    let id = |number: u64| SessionId(number << SCOPE_BITS | scope & ((1 << SCOPE_BITS) - 1));
+    let exists = |number: &u64| runtime.session(id(*number)).is_some();
+    let mut messages = Vec::new();
+    let number = if let Some(text) = target.query.get("session") {
+        text.parse()
+            .ok()
+            .filter(exists)
+            .ok_or_else(|| status_responses::not_found("sessions", text))?
+    } else {
+        // Saved steps name this number, so it depends only on the request and its time. The hash separates
+        // the sessions that start in one instant.
+        let hash =
+            fnv::hash_64(&format!("{}{}", request.target, String::from_utf8_lossy(&request.body)));
+        let first = env.sim.now().as_nanos() / 1_000_000 * 1_000 + hash % 1_000;
+        let number = (first..u64::MAX).find(|number| !exists(number)).unwrap_or(first);
+        messages.push(start_message(runtime, &pod, target, id(number), !request.body.is_empty())?);
+        number
+    };
+    messages.extend(input_messages(id(number), &request.body).map_err(|reason| {
+        bad_request(&format!(
+            "{reason}: the body is a JSON object with the text stdin or stdinBase64, and the booleans eof, interrupt and hangUp"
         ))
-    })?;
+    })?);
+    let node = pod.spec.node_name.clone();
+    Ok((pod, SessionCall { node, number, id: id(number), messages, sent_at: env.sim.now() }))
+}
+
+fn start_message(
+    runtime: &Runtime,
+    pod: &Pod,
+    target: &RequestInfo,
+    session: SessionId,
+    has_input: bool,
+) -> Result<ProcessMessage, Response> {
+    let (query, is_exec) = (&target.query, target.subresource == "exec");
+    let (index, name) = container::select_container(pod, query)?;
+    let command: Vec<String> =
+        query.get_all("command").filter(|_| is_exec).map(str::to_owned).collect();
+    if is_exec && command.is_empty() {
+        return Err(bad_request("you must specify at least one command for the container"));
+    }
     let mut runs = container::container_runs(runtime, pod, index).into_iter();
     let run = runs.find(|run| matches!(run.state, RunState::Running { .. }) && runtime.daemon_up());
-    let inputs = run
-        .and_then(|run| ContainerInputs::new(env, pod, run))
-        .ok_or_else(|| container::backend_error(&format!("container not found ({name:?})")))?;
-    let age = env.sim.now().since(inputs.started);
-    let changes =
-        inputs.run.behavior.map_or_else(FileChanges::default, |behavior| behavior.files.after(age));
-    let (connections, files) = (Cell::new(0), OnceCell::new());
-    let context = ExecContext { env, pod, runtime, inputs, connections, files };
-    let host = |name: &str, arguments: &[&str]| context.run(name, arguments);
-    let result = shell::execute(context.inputs.target_container(), changes, &command, &host);
-    let ExecOutput { stdout, stderr, code } =
-        result.map_err(|part| not_simulated_response(&part))?;
-    let response =
-        Response::json(200, &json!({"stdout": stdout, "stderr": stderr, "exitCode": code}));
-    Ok(Response { content_type: EXEC_RESULT.to_owned(), ..response })
+    let run =
+        run.ok_or_else(|| container::backend_error(&format!("container not found ({name:?})")))?;
+    let stdin = match (query.flag("stdin").unwrap_or(has_input), query.flag("tty") == Some(true)) {
+        (false, _) => Stdin::Closed,
+        (true, false) => Stdin::Open,
+        (true, true) => Stdin::Terminal,
+    };
+    Ok(ProcessMessage::Start { session, container: run.id, command, stdin })
 }
 
-fn not_simulated_response(part: &str) -> Response {
-    status_responses::bad_request(&format!(
-        "{part} is not simulated: Prova runs no real containers. exec can run env, printenv, \
-         hostname, echo, printf, cat and ls of mounted files, nslookup, wget and curl, also \
-         within sh -c, without -i and -t"
-    ))
-}
-
-impl ExecContext<'_> {
-    /// Errors: returns the unsupported part of the command if the command cannot be fully simulated.
-    fn run(&self, name: &str, arguments: &[&str]) -> Result<ExecOutput, String> {
-        let files = || self.files.get_or_init(|| FileSystem::for_container(self));
-        match name {
-            "cat" => files().run_cat(arguments),
-            "ls" => files().run_ls(arguments),
-            "date" => self.run_date(arguments),
-            "nslookup" => dns::run_nslookup(self, arguments),
-            "wget" => http_clients::run_wget(self, arguments),
-            "curl" => http_clients::run_curl(self, arguments),
-            _ => Err(format!("the command {name:?}")),
-        }
+fn input_messages(session: SessionId, body: &[u8]) -> Result<Vec<ProcessMessage>, String> {
+    if body.is_empty() {
+        return Ok(Vec::new());
     }
-
-    /// Simplified: always uses UTC and ignores `TZ`.
-    fn run_date(&self, arguments: &[&str]) -> Result<ExecOutput, String> {
-        let now = unix_seconds(self.env, self.env.sim.now());
-        match arguments {
-            [] | ["-u"] => Ok(ExecOutput::success(format!("{}\n", format_date(now)))),
-            ["+%s"] | ["-u", "+%s"] => Ok(ExecOutput::success(format!("{now}\n"))),
-            // `date` treats an argument that is not a format string as the time to set, which must be
-            // numeric.
-            [word] if word.bytes().all(|byte| byte.is_ascii_alphabetic()) => {
-                Ok(ExecOutput::failure(1, format!("date: invalid date '{word}'\n")))
+    let fields: serde_json::Map<String, Value> =
+        serde_json::from_slice(body).map_err(|error| error.to_string())?;
+    let mut bytes = Vec::new();
+    for (name, value) in &fields {
+        match (name.as_str(), value.as_str()) {
+            ("stdin", Some(text)) => bytes.extend(text.bytes()),
+            ("stdinBase64", Some(text)) => {
+                bytes.extend(STANDARD.decode(text).map_err(|error| format!("{name}: {error}"))?)
             }
-            _ => Err(format!("date {}", arguments.join(" "))),
+            ("eof" | "interrupt" | "hangUp", _) if value.is_boolean() => {}
+            _ => return Err(format!("invalid field {name:?}")),
         }
     }
+    let is_set = |name: &str| fields.get(name).is_some_and(|value| *value == true);
+    let messages = [
+        (!bytes.is_empty()).then_some(ProcessMessage::Input(session, bytes)),
+        is_set("interrupt").then_some(ProcessMessage::Interrupt(session)),
+        is_set("eof").then_some(ProcessMessage::CloseInput(session)),
+        is_set("hangUp").then_some(ProcessMessage::HangUp(session)),
+    ];
+    Ok(messages.into_iter().flatten().collect())
 }

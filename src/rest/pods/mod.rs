@@ -1,26 +1,21 @@
-//! The subresources `log` and `exec` of pods.
+//! The subresources `log`, `exec` and `attach` of pods.
 //!
 //! Invariant: a line that no container printed begins with `[prova]`.
 //!
 //! | File | Contents |
 //! |---|---|
 //! | `container` | the container that a request names, and the connection to its kubelet |
-//! | `command_inputs` | the inputs of a container's command: downward API, Services, the date |
 //! | `log` | log options and streaming |
-//! | `exec` | the options of `exec`, and the programs that need the cluster |
-//! | `files` `volumes` `written_files` | `cat` and `ls`; files of API objects; files that scripts wrote |
-//! | `dns` `network` `http_clients` | name resolution and `nslookup`; connections; `wget` and `curl` |
+//! | `exec` | the requests of `exec` and `attach` sessions |
+//! | `session_call` `session_output` | delivering them to a node, on a clone or for real; their output |
 
-mod command_inputs;
 mod container;
-mod dns;
 mod exec;
-mod files;
-mod http_clients;
 mod log;
-mod network;
-mod volumes;
-mod written_files;
+mod session_call;
+mod session_output;
+
+use std::sync::Arc;
 
 use prova_engine::api::{Kind, Pod};
 use prova_protocol::message::Response;
@@ -29,20 +24,23 @@ use crate::etcd_reads::EtcdReader;
 use crate::resource_routing::ResourceRoute;
 use crate::{RequestOutcome, RestContext, status_responses};
 
+pub(crate) use exec::{handle_session_request, is_session_request, prepare_session_call};
 pub(crate) use log::LogFollower;
+pub(crate) use session_call::SessionCall;
+pub(crate) use session_output::SessionFollower;
 
-/// Handles an authorized request for `pods/log` or `pods/exec`.
-pub(crate) fn handle_pod_subresource(
+/// Handles an authorized request for `pods/log`.
+pub(crate) fn handle_log(
     env: RestContext<'_>,
     route: &ResourceRoute,
 ) -> Result<RequestOutcome, Response> {
+    log::handle_log_request(env, &find_pod(env, route)?, &route.query)
+}
+
+/// The pod of a route, with its ephemeral containers among the others.
+fn find_pod(env: RestContext<'_>, route: &ResourceRoute) -> Result<Arc<Pod>, Response> {
     let object = EtcdReader::new(env).get(Kind::Pod, &route.key());
     let pod = object.as_ref().and_then(|object| object.as_kind::<Pod>());
     let pod = pod.ok_or_else(|| status_responses::not_found("pods", &route.name))?;
-    let pod = &pod.clone().expand_ephemeral_containers();
-    if route.subresource == "log" {
-        log::handle_log_request(env, pod, &route.query)
-    } else {
-        exec::handle_exec_request(env, pod, &route.query).map(RequestOutcome::Response)
-    }
+    Ok(pod.clone().expand_ephemeral_containers())
 }

@@ -22,7 +22,7 @@ const TIMEOUT: Span = Span::secs(65);
 
 /// A write that is ready to be sent.
 #[derive(Clone, Debug)]
-pub struct PreparedWrite {
+pub(crate) struct PreparedWrite {
     route: Arc<ResourceRoute>,
     write: WriteRequest,
     caller: (Str, Option<Arc<Login>>),
@@ -35,7 +35,7 @@ pub struct PreparedWrite {
 
 /// A write that waits for the API server.
 #[derive(Clone, Debug)]
-pub struct InFlight {
+pub(crate) struct InFlight {
     prepared: PreparedWrite,
     /// The pending calls. Only the first has been sent.
     calls: VecDeque<WriteCall>,
@@ -51,7 +51,10 @@ pub struct InFlight {
 /// Translates a journaled request into API calls.
 ///
 /// Errors: the response for a malformed request or a resource that is not currently served.
-pub fn prepare(env: RestContext<'_>, request: &Request) -> Result<PreparedWrite, CompletedWrite> {
+pub(crate) fn prepare(
+    env: RestContext<'_>,
+    request: &Request,
+) -> Result<PreparedWrite, CompletedWrite> {
     let env = RestContext { time_offset: 0, ..env };
     if !env.sim.world().api_servers_by_health().iter().any(|(slot, _)| is_alive(env.sim, *slot)) {
         return Err(CompletedWrite::connection_refused());
@@ -86,7 +89,7 @@ fn is_alive(sim: &Sim<Cluster>, slot: Slot) -> bool {
 
 impl PreparedWrite {
     /// The object to create or update. For an update, only its kind and name are set.
-    pub fn object(&self) -> Option<&Object> {
+    pub(crate) fn object(&self) -> Option<&Object> {
         self.write.calls.iter().find_map(|call| {
             if let ApiCall::Create { object } | ApiCall::Update { object, .. } = &call.call {
                 Some(object)
@@ -98,7 +101,7 @@ impl PreparedWrite {
 
     /// Sends the first call, as a consequence of `cause`.
     #[must_use]
-    pub fn submit(mut self, sim: &mut Sim<Cluster>, cause: EventId) -> InFlight {
+    pub(crate) fn submit(mut self, sim: &mut Sim<Cluster>, cause: EventId) -> InFlight {
         let calls = std::mem::take(&mut self.write.calls).into();
         let (deadline, deleted) = (sim.now(), Vec::new());
         let mut write = InFlight { prepared: self, calls, cause, sent: None, deadline, deleted };
@@ -138,7 +141,7 @@ impl InFlight {
 
     /// Returns the result once the write completes. Call this after every event, so that each API call of a
     /// collection request is sent at the same time in a replay as in the original run.
-    pub fn poll(&mut self, sim: &mut Sim<Cluster>) -> Option<CompletedWrite> {
+    pub(crate) fn poll(&mut self, sim: &mut Sim<Cluster>) -> Option<CompletedWrite> {
         if self.calls.is_empty() {
             let deleted = std::mem::take(&mut self.deleted);
             return Some(self.complete(sim, RestWriteOutcome::Collection(deleted)));

@@ -49,7 +49,7 @@ use crate::auth::{self, ANONYMOUS, AccessAttributes};
 use crate::resource_routing::ResourceRoute;
 use crate::status_responses::{bad_request, method_not_allowed};
 
-pub use in_flight::{InFlight, PreparedWrite, prepare};
+pub(crate) use in_flight::{InFlight, PreparedWrite, prepare};
 pub use request_body::parse_documents;
 pub use response::CompletedWrite;
 

@@ -58,8 +58,8 @@ pub struct CompletedWrite(WriteCompletion);
 enum WriteCompletion {
     /// No API server was running, or it crashed before responding.
     ConnectionRefused,
-    /// The request never reached an API server.
-    Malformed(Response),
+    /// The request was malformed, or was not for API objects.
+    Direct(Response),
     Served {
         route: Arc<ResourceRoute>,
         outcome: RestWriteOutcome,
@@ -106,7 +106,7 @@ pub(super) fn already_exists_status(kind: Kind, stored: &Object) -> Status {
 
 impl From<Response> for CompletedWrite {
     fn from(response: Response) -> CompletedWrite {
-        CompletedWrite(WriteCompletion::Malformed(response))
+        CompletedWrite(WriteCompletion::Direct(response))
     }
 }
 
@@ -128,7 +128,8 @@ impl CompletedWrite {
     pub fn error(&self) -> Option<String> {
         match &self.0 {
             WriteCompletion::ConnectionRefused => Some("connection refused".to_owned()),
-            WriteCompletion::Malformed(response) => {
+            WriteCompletion::Direct(response) if response.status < 400 => None,
+            WriteCompletion::Direct(response) => {
                 let status: Value = serde_json::from_slice(&response.body).unwrap_or_default();
                 Some(status["message"].as_str().unwrap_or_default().to_owned())
             }
@@ -159,7 +160,7 @@ impl CompletedWrite {
     pub fn response(&self, time_offset: i64) -> Option<Response> {
         match &self.0 {
             WriteCompletion::ConnectionRefused => None,
-            WriteCompletion::Malformed(response) => Some(response.clone()),
+            WriteCompletion::Direct(response) => Some(response.clone()),
             WriteCompletion::Served { route, outcome, warnings, at } => {
                 let response = render(route, outcome, *at, time_offset);
                 let mut warnings = warnings.clone();

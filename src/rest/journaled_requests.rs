@@ -1,0 +1,65 @@
+//! Sends a journaled request into the simulation and waits for its result, both live and in replays.
+
+use prova_engine::api::Object;
+use prova_engine::cluster::Cluster;
+use prova_engine::kernel::{EventId, Sim};
+use prova_protocol::message::Request;
+
+use crate::pods::{self, SessionCall};
+use crate::request_info::RequestInfo;
+use crate::write::{self, CompletedWrite};
+use crate::{RestContext, is_listening};
+
+/// A request that is ready to be sent.
+#[derive(Clone, Debug)]
+pub struct PreparedWrite(Call<write::PreparedWrite>);
+
+/// A request that waits for its result.
+#[derive(Clone, Debug)]
+pub struct InFlight(Call<write::InFlight>);
+
+#[derive(Clone, Debug)]
+enum Call<Write> {
+    /// A write of API objects.
+    Api(Box<Write>),
+    /// The start of an `exec` or `attach` session, or its input.
+    Session(SessionCall),
+}
+
+/// Translates a journaled request into messages.
+///
+/// Errors: the response to a request that cannot enter the simulation.
+pub fn prepare(env: RestContext<'_>, request: &Request) -> Result<PreparedWrite, CompletedWrite> {
+    let target = RequestInfo::parse(request);
+    Ok(PreparedWrite(if pods::is_session_request(&target) && is_listening(env) {
+        Call::Session(pods::prepare_session_call(env, &target, request)?)
+    } else {
+        Call::Api(Box::new(write::prepare(env, request)?))
+    }))
+}
+
+impl PreparedWrite {
+    /// The object to create or update. For an update, only its kind and name are set.
+    pub fn object(&self) -> Option<&Object> {
+        if let Call::Api(write) = &self.0 { write.object() } else { None }
+    }
+
+    /// Sends the request, as a consequence of `cause`.
+    #[must_use]
+    pub fn submit(self, sim: &mut Sim<Cluster>, cause: EventId) -> InFlight {
+        InFlight(match self.0 {
+            Call::Api(write) => Call::Api(Box::new(write.submit(sim, cause))),
+            Call::Session(call) => Call::Session(call.submit(sim, cause)),
+        })
+    }
+}
+
+impl InFlight {
+    /// Returns the result once there is one. Call this after every event, so that a replay is the same.
+    pub fn poll(&mut self, sim: &mut Sim<Cluster>) -> Option<CompletedWrite> {
+        match &mut self.0 {
+            Call::Api(write) => write.poll(sim),
+            Call::Session(call) => call.poll(sim).map(CompletedWrite::from),
+        }
+    }
+}
