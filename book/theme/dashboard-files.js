@@ -275,12 +275,18 @@ spec:
     const text = event.clipboardData.getData("text/plain");
     const isScenario = /^\s*(\/\/.*\n\s*)*(#!\[|(Scenario\s*)?\(\s*(\/\/|\w+\s*:))/.test(text.slice(0, 20_000));
     const isManifest = /^[ \t-]*apiVersion\s*:/m.test(text) || /^\s*\{[^]*"apiVersion"/.test(text);
-    const files = isScenario || isManifest ? [new File([text], `${words.pasted}.${isScenario ? "ron" : "yaml"}`)] : [...event.clipboardData.files];
+    // A manifest in a here-document belongs to its command.
+    const isForShell = frame()?.reading || (frame()?.prompt && /^[^\s#][^:\n]*<<-?\s*['"\\]?\w/m.test(text));
+    const files = (isScenario || isManifest) && !isForShell ? [new File([text], `${words.pasted}.${isScenario ? "ron" : "yaml"}`)] : [...event.clipboardData.files];
     if (files.length > 0) {
       event.preventDefault();
       document.querySelector("dialog[open]")?.close();
       add(files, "drop");
-    } else if (!event.target.closest?.("input, dialog")) send({ input: { paste: text } });
+    } else if (!event.target.closest?.("input, dialog") || (event.target.id === "line" && text.includes("\n"))) {
+      // A text field would join the lines.
+      event.preventDefault();
+      send({ input: { paste: text } });
+    }
   });
 
   return { edit, repair, download, changed, follow, exportAll, hasChanges };

@@ -5,6 +5,22 @@ use std::process::Command;
 
 use crate::cli::windows_support;
 
+/// Commonly installed editors, easiest first.
+pub(crate) const DEFAULT_EDITORS: &[&str] =
+    if cfg!(windows) { &["notepad.exe"] } else { &["nano", "vi"] };
+
+pub(crate) fn find_installed_program(names: &[&str]) -> Option<String> {
+    let path = std::env::var_os("PATH")?;
+    let is_on_path =
+        |name: &&&str| std::env::split_paths(&path).any(|dir| dir.join(**name).is_file());
+    names.iter().find(is_on_path).map(|name| (*name).to_owned())
+}
+
+pub(crate) fn configured_editor() -> Option<String> {
+    let env_var = |name: &str| std::env::var_os(name)?.into_string().ok();
+    ["VISUAL", "EDITOR"].into_iter().filter_map(env_var).find(|editor| !editor.trim().is_empty())
+}
+
 /// Builds the editor command. `editor` is a path, possibly with spaces, or a shell command as in git: `code
 /// --wait`, `'/opt/my editor' -n`.
 pub(crate) fn build_editor_command(editor: &str, file: &str) -> Command {

@@ -69,13 +69,16 @@ pub(crate) fn read_file(name: &str) -> KubectlFileResult {
 pub(crate) fn edit_text(text: &str) -> KubectlFileResult {
     let default = if cfg!(windows) { "notepad" } else { "vi" };
     let program = ["KUBE_EDITOR", "EDITOR"].into_iter().find_map(env_var);
-    let program = program.unwrap_or_else(|| default.to_owned());
+    edit_with(program.as_deref().unwrap_or(default), "yaml", text)
+}
+
+pub(crate) fn edit_with(program: &str, extension: &str, text: &str) -> KubectlFileResult {
     let path =
-        atomic_write::temporary_name(&std::env::temp_dir().join("edit")).with_extension("yaml");
+        atomic_write::temporary_name(&std::env::temp_dir().join("edit")).with_extension(extension);
     let name = path.to_string_lossy().into_owned();
     owner_only_file::create_in_place(&path, text.as_bytes())
         .map_err(|error| read_error_message(&name, &error))?;
-    let files = match editor_command::build_editor_command(&program, &name).status() {
+    let files = match editor_command::build_editor_command(program, &name).status() {
         Ok(status) if status.success() => read_manifest_files(&name),
         Ok(_) => Err(format!("there was a problem with the editor {program:?}")),
         Err(_) => Err(format!("unable to launch the editor {program:?}")),

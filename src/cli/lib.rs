@@ -13,7 +13,7 @@
 //! | `tui` | the dashboard in a terminal |
 //! | `exercises` | the learner's files, and grading |
 //! | `serving` | a timeline behind the HTTP server or the built-in kubectl |
-//! | `kubectl_files` `editor_command` | the files that kubectl reads; the user's editor |
+//! | `shell_files` `kubectl_files` `editor_command` | the files of the shell and of kubectl; the user's editor |
 //! | `run_setup` | loading a plan and starting its run |
 //! | `reports` | narration, verdicts, JUnit files and recordings |
 //! | `prepared_run` `run_playback_loop` | a loaded plan; the loop that runs it |
@@ -65,6 +65,7 @@ mod run_setup;
 mod serving;
 mod shards;
 mod shared_options;
+mod shell_files;
 mod skipped_folders;
 mod tui;
 mod windows_support;

@@ -26,6 +26,7 @@
 //! | `key_press` `default_key_bindings` | terminal-independent key presses; the table of default bindings |
 //! | `effective_keymap` `key_bindings_parser` | the effective keymap; the user's key bindings file |
 //! | `app` | application state and event handling |
+//! | `workstation` | the student's shell, which `prova shell` shares |
 //! | `hosting` | effect handling shared by the terminal and the browser |
 //! | `screen_model` | the semantic model of a whole screen |
 //! | `theme` `color_palette` | the styles of text roles; the colours of the picture |
@@ -73,6 +74,8 @@ pub mod selectable_lines;
 pub mod theme;
 pub mod view_context;
 pub mod views;
+#[doc(hidden)]
+pub mod workstation;
 
 #[doc(hidden)]
 pub use crate::aliases::dashboard::*;

@@ -10,7 +10,7 @@ use crate::texts::escaping::escape_unprintable;
 use crate::texts::{Key as _, Lang};
 
 use super::lesson_card::{CardPlacement, LessonCard};
-use super::screen_model::{Focus, Screen};
+use super::screen_model::{Console, Focus, Screen};
 use super::screen_reader::{SpokenLine, describe_page_with_targets};
 use super::selectable_lines::LineSelection;
 
@@ -114,17 +114,7 @@ fn collect_sentences(screen: &Screen) -> Vec<ScreenSentence> {
         }
     }
     if let Some(console) = &screen.console {
-        lines.push(plain(format!("{}:", console.title)));
-        lines.extend(console.latest.iter().cloned().map(plain));
-        let typed = format!("{}{}{}", console.input.0, console.input.1, console.placeholder);
-        lines.extend((!typed.is_empty()).then(|| plain(format!("kubectl: {typed}"))));
-        lines.push(plain(
-            console
-                .status
-                .as_deref()
-                .unwrap_or(KubectlPromptText::ScreenReaderHint.text(lang))
-                .into(),
-        ));
+        lines.extend(console_lines(console, lang).into_iter().map(plain));
         return lines;
     }
     // Pictures and diagrams already include their headline.
@@ -181,4 +171,17 @@ fn describe_step(card: &LessonCard, lang: Lang) -> String {
 
 fn collapse_whitespace(text: &str) -> String {
     text.split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+fn console_lines(console: &Console, lang: Lang) -> Vec<String> {
+    let mut lines = vec![format!("{}:", console.title)];
+    lines.extend(console.latest.iter().cloned());
+    let typed = format!("{}{}{}", console.input.0, console.input.1, console.placeholder);
+    if !typed.is_empty() || console.is_reading {
+        lines.push(format!("{}{typed}", console.label));
+    }
+    let hint =
+        (!console.is_reading).then(|| KubectlPromptText::ScreenReaderHint.text(lang).to_owned());
+    lines.extend(console.status.clone().or(hint));
+    lines
 }

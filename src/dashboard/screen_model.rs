@@ -86,6 +86,10 @@ pub struct Console {
     pub rows: Vec<Text>,
     /// The latest command and its full output, unwrapped.
     pub latest: Vec<String>,
+    /// The text before the input line.
+    pub label: String,
+    /// Whether the input line continues a command or goes to a program, so that its spaces matter.
+    pub is_reading: bool,
     /// The input line before and after the cursor.
     pub input: (String, String),
     /// The text shown in the empty input line, such as a suggested command.

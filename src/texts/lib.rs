@@ -25,6 +25,8 @@ pub mod output_files;
 pub mod serve;
 pub mod settings_command;
 pub mod shards;
+#[doc(hidden)]
+pub mod shell;
 pub mod storm;
 pub mod sweep_panics;
 pub mod sweep_plots;

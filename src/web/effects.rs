@@ -9,7 +9,7 @@ use prova_run::scenario::load::classify_manifest_name;
 use prova_run::scenario::text_encoding::decode;
 use prova_texts::Key as _;
 use prova_texts::dashboard::exercise_panel::ExercisePanelText;
-use prova_texts::dashboard::kubectl::KubectlPromptText;
+use prova_texts::shell::ShellText;
 
 use crate::host::BrowserHost;
 use crate::moments::inline_files;
@@ -18,6 +18,8 @@ use crate::store::{BrowserSources, file_name};
 use crate::texts::WebMessage;
 
 pub(crate) const KUBECTL_EDIT_FILE: &str = "kubectl-edit.yaml";
+/// Marks a file of the shell in the editor.
+pub(crate) const SHELL_FILE_PREFIX: &str = "./";
 /// The maximum size of a stored session. Browsers allow about 5 MiB per site, and that space is needed for
 /// the learner's files.
 const SESSION_BYTES_MAX: usize = 128 << 10;
@@ -61,17 +63,22 @@ impl BrowserHost {
             HostEffect::Journal { file, text } => self.store.store_with_starter_files(&file, &text),
             HostEffect::Apply(source) => self.apply_source(&source),
             HostEffect::Save { name, .. } => self.download_current_branch(file_name(&name)),
-            HostEffect::ReadManifests(name) if name == "-" => {
-                self.app.provide(Err(KubectlPromptText::NoStdin.text(lang).to_owned()));
+            HostEffect::ListFolder(name) => self.app.provide(Ok(self.list_folder(&name))),
+            HostEffect::WriteFile { name, bytes, .. } => self.write_shell_file(name, bytes),
+            HostEffect::EditFile { name, text, .. } => {
+                self.outputs.push(PageCommand::EditObject {
+                    name: format!("{SHELL_FILE_PREFIX}{name}"),
+                    text,
+                });
             }
             HostEffect::ReadManifests(name) => self.app.provide(self.read_manifests(&name)),
             HostEffect::ReadFile(name) => {
                 let file = self.read_file(&name).map(|bytes| vec![(name.clone(), bytes)]);
                 self.app.provide(file.ok_or_else(|| not_found_message(&name)));
             }
-            HostEffect::EditText(text) => {
-                self.outputs.push(PageCommand::EditObject { name: KUBECTL_EDIT_FILE, text })
-            }
+            HostEffect::EditText(text) => self
+                .outputs
+                .push(PageCommand::EditObject { name: KUBECTL_EDIT_FILE.to_owned(), text }),
             HostEffect::Serve | HostEffect::StopServing => {
                 self.app.tell(Role::Warning, WebMessage::Serve.text(lang));
             }
@@ -121,6 +128,35 @@ impl BrowserHost {
         };
         let files = exercise.starter_files().into_iter().map(document).collect();
         self.outputs.push(PageCommand::Edit { name, files });
+    }
+
+    fn list_folder(&self, folder: &str) -> Vec<(String, Vec<u8>)> {
+        let prefix = if folder == "." { String::new() } else { format!("{folder}/") };
+        let names = self
+            .store
+            .names()
+            .filter_map(|name| name.strip_prefix(&prefix)?.split_inclusive('/').next());
+        names.map(|name| (name.to_owned(), Vec::new())).collect()
+    }
+
+    /// Stores a file of the open exercise, and downloads any other.
+    fn write_shell_file(&mut self, name: String, bytes: Vec<u8>) {
+        let Ok(text) = String::from_utf8(bytes) else {
+            return self.app.provide(Err(ShellText::NotText.text(self.lang()).to_owned()));
+        };
+        // Grading opens another run, which would stop a command that still waits for this answer.
+        self.app.provide(Ok(Vec::new()));
+        if self
+            .grader
+            .exercise
+            .as_ref()
+            .is_some_and(|exercise| name.starts_with(&workspace_path(exercise, "")))
+        {
+            return self.write_and_grade_file(&name, &text);
+        }
+        self.outputs
+            .push(PageCommand::Download { name: file_name(&name).to_owned(), text: text.clone() });
+        self.store.dropped.insert(name, text.into_bytes());
     }
 
     /// Reads a file for kubectl, falling back to the open exercise's folder.

@@ -59,6 +59,7 @@ pub(crate) fn render_frame(app: &mut App, hits: &mut Vec<ClickableRegion>) -> Va
         "picture": is_picture_main_content(&screen),
         "typing": is_typing,
         "prompt": app.is_at_prompt(),
+        "reading": screen.console.as_ref().is_some_and(|console| console.is_reading),
         "exercise": app.current_exercise_id(),
         "run": run_status_json(app, &screen),
     })

@@ -20,7 +20,7 @@ use prova_run::scenario::{Overrides, load};
 use prova_texts::Key as _;
 use prova_texts::escaping::shell_quote;
 
-use crate::effects::KUBECTL_EDIT_FILE;
+use crate::effects::{KUBECTL_EDIT_FILE, SHELL_FILE_PREFIX};
 use crate::host::BrowserHost;
 use crate::moments::inline_files;
 use crate::progress::progress_file_for;
@@ -129,6 +129,11 @@ impl BrowserHost {
 
     /// Reports diagnostics for unsaved text.
     pub(crate) fn validate_text(&mut self, name: &str, text: &str) {
+        let name = match name.strip_prefix(SHELL_FILE_PREFIX).map(classify_manifest_name) {
+            None => name,
+            Some(Some(true)) => KUBECTL_EDIT_FILE,
+            Some(_) => return self.outputs.push(PageCommand::Diagnostics { found: Vec::new() }),
+        };
         let everything = self.all_sources();
         let sources =
             |file: &str| if file == name { Ok(text.to_owned()) } else { everything.read(file) };

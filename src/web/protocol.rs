@@ -148,9 +148,9 @@ pub(crate) enum PageCommand {
         name: String,
         text: String,
     },
-    /// Opens an object in the editor for `kubectl edit`.
+    /// Opens an object in the editor for `kubectl edit`, or a file for `vi`.
     EditObject {
-        name: &'static str,
+        name: String,
         text: String,
     },
     Download {

@@ -29,6 +29,7 @@ mod packaging;
 mod program;
 #[cfg(unix)]
 mod serve;
+mod shell;
 mod storm;
 mod sweep;
 mod untested;

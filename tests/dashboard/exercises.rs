@@ -167,6 +167,9 @@ fn entering_a_prediction_saves_it_and_enables_playback() {
             | HostEffect::Serve
             | HostEffect::Journal { .. }
             | HostEffect::StopServing
+            | HostEffect::ListFolder(_)
+            | HostEffect::WriteFile { .. }
+            | HostEffect::EditFile { .. }
             | HostEffect::Write { .. }
             | HostEffect::Save { .. } => None,
         });

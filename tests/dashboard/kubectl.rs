@@ -136,6 +136,33 @@ fn kubectl_prompt_requests_files_from_host_and_escapes_control_characters() {
 }
 
 #[test]
+fn pasted_lines_run_in_turn_and_files_rewind_with_the_cluster() {
+    let mut app = open_prompt((80, 24));
+    app.paste("sleep 90\nget nodes | grep -c NotReady > /tmp/count\ncat <<EOF\n  $(cat /tmp/count) down\n");
+    assert_contains(&screen_text(&mut app), "> ▏");
+    keys(&mut app, "space : enter");
+    assert_contains(&run(&mut app, "EOF"), "\n  1 down\n :\n");
+    keys(&mut app, ": goto space 40s enter");
+    assert_contains(&run(&mut app, "cat /tmp/count"), "No such file");
+    keys(&mut app, ": goto space 125s enter");
+    assert_contains(&run(&mut app, "cat /tmp/count"), "\n1\n");
+    assert_eq!((app.effects(), app.done()), (Vec::new(), None));
+}
+
+#[test]
+fn interrupt_ends_a_loop_and_drops_the_lines_behind_it() {
+    let mut app = open_prompt((80, 24));
+    app.paste("word=kept\nwhile true; do sleep 0.1; done\nword=lost\n");
+    assert_contains(&plain_text(&mut app), "the clock is paused");
+    app.press(KeyPress::ctrl('c'));
+    run(&mut app, "watch kubectl get nodes");
+    keys(&mut app, ": goto space 40s enter");
+    assert_eq!(plain_text(&mut app).matches("STATUS").count(), 1);
+    keys(&mut app, "esc");
+    assert_contains(&run(&mut app, "echo is $word"), "is kept");
+}
+
+#[test]
 fn action_menu_shows_the_kubectl_command_for_non_fault_actions() {
     let mut app = open("node-failure", English::options());
     keys(&mut app, "g 110s enter 1 down down down down m");

@@ -240,6 +240,9 @@ fn saved_session_replays_to_the_same_digest() {
         | HostEffect::EditText(_)
         | HostEffect::Serve
         | HostEffect::StopServing
+        | HostEffect::ListFolder(_)
+        | HostEffect::WriteFile { .. }
+        | HostEffect::EditFile { .. }
         | HostEffect::Write { .. }
         | HostEffect::Journal { .. }
         | HostEffect::Answer { .. } => None,

@@ -100,7 +100,7 @@ fn typing_closes_hint_and_switching_exercise_clears_console() {
     app.resize(80, 100);
     let text = screen_text(&mut app);
     assert!(
-        text.contains("kubectl❯") && !text.contains("$ ipucu") && !text.contains("kubectl version"),
+        text.contains("$ ▏") && !text.contains("$ ipucu") && !text.contains("kubectl version"),
         "{text}"
     );
 }

@@ -2,7 +2,10 @@
 //!
 //! The output of the built-in kubectl is always in English, to match the real kubectl.
 
+use std::io::{IsTerminal as _, stdin};
+
 use clap::{Arg, ArgMatches};
+use prova_kubectl::Environment;
 
 use crate::kernel::{SimTime, Span};
 use crate::lab::KubectlSession;
@@ -15,24 +18,26 @@ use crate::cli::clap_command_tree::{option, positional_arg, subcommand};
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::{CliScreen, print_stderr};
 use crate::cli::serving::boot_served_cluster::{self, report_failure};
-use crate::cli::serving::kubectl_driver::{read_manifests, run_session};
+use crate::cli::serving::kubectl_driver::run_session;
 use crate::cli::serving::real_time_pacing::time_after;
 use crate::cli::shared_options;
 
 pub(super) const VERB: SubcommandSpec = SubcommandSpec { name: "kubectl", alias: "k", define, run };
 
 /// How long a command may wait, in simulated time, if `--limit` is not given.
-const DEFAULT_TIMEOUT: Span = Span::mins(15);
+pub(super) const DEFAULT_TIMEOUT: Span = Span::mins(15);
+
+pub(super) fn span_arg(arg: Arg) -> Arg {
+    arg.value_parser(|text: &str| text.parse::<Span>().map_err(|_| text.to_owned()))
+}
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
-    let span =
-        |arg: Arg| arg.value_parser(|text: &str| text.parse::<Span>().map_err(|_| text.to_owned()));
     let args = positional_arg(lang, "words", "KOMUT", ServeCommandText::KubectlArgs);
     subcommand(lang, names, ServeCommandText::KubectlAbout, "[DOSYA…] [--at 2m] -- get pods")
         .arg(positional_arg(lang, "files", "DOSYA", ServeCommandText::Files).num_args(1..))
         .arg(args.num_args(1..).last(true))
-        .arg(span(option(lang, ("at", "an"), "2m30s", HelpText::At)))
-        .arg(span(option(lang, ("limit", "sinir"), "15m", ServeCommandText::KubectlLimit)))
+        .arg(span_arg(option(lang, ("at", "an"), "2m30s", HelpText::At)))
+        .arg(span_arg(option(lang, ("limit", "sinir"), "15m", ServeCommandText::KubectlLimit)))
         .args(boot_served_cluster::scenario_args(lang))
 }
 
@@ -46,7 +51,9 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
         );
     }
     let mut session = match KubectlSession::new(&args) {
-        Ok(session) => session,
+        Ok(session) => {
+            session.in_shell(Environment { kubeconfig: None, is_terminal: stdin().is_terminal() })
+        }
         Err(error) => {
             print_stderr(&error);
             return CliExit::Failed;
@@ -61,12 +68,8 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     let span = |name: &str| matches.get_one::<Span>(name).copied();
     let at = span("at").unwrap_or(prepared.plan.until.since(SimTime::ZERO));
     timeline.seek(time_after(&timeline, at));
-    let exit = run_session(
-        &mut session,
-        &mut timeline,
-        (span("limit").unwrap_or(DEFAULT_TIMEOUT), &read_manifests),
-        screen,
-    );
+    let exit =
+        run_session(&mut session, &mut timeline, span("limit").unwrap_or(DEFAULT_TIMEOUT), screen);
     // The process is about to exit, and dropping a large cluster would take seconds.
     std::mem::forget(timeline);
     exit

@@ -167,7 +167,7 @@ fn dispatch(args: &LearnArgs, screen: &mut CliScreen) -> Result<CliExit, CliExit
         return Ok(print_solution(&exercise, &progress, screen));
     }
     if !args.kubectl_args.is_empty() {
-        return incident_shell::run_command(&exercise, &args.kubectl_args, None, screen);
+        return incident_shell::run_command(&exercise, &args.kubectl_args, screen);
     }
     let attempt = GradingOptions { is_attempt: true, line_mode: false };
     if args.serve {

@@ -28,6 +28,7 @@ mod replay;
 mod run;
 mod serve;
 mod settings;
+mod shell;
 pub(super) mod storm;
 mod sweep;
 mod usage_errors;
@@ -55,6 +56,7 @@ pub(super) const SUBCOMMANDS: &[SubcommandSpec] = &[
     serve::VERB,
     clock::VERB,
     kubectl::VERB,
+    shell::VERB,
     new::VERB,
     learn::VERB,
     quiz::VERB,

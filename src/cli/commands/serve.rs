@@ -120,7 +120,10 @@ fn serve(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExit, CliExi
     Ok(exit)
 }
 
-fn session_to_resume(matches: &ArgMatches, screen: &mut CliScreen) -> Result<String, CliExit> {
+pub(super) fn session_to_resume(
+    matches: &ArgMatches,
+    screen: &mut CliScreen,
+) -> Result<String, CliExit> {
     let found = match shared_options::input_paths(matches).as_slice() {
         [] => newest_session().ok_or((ServeCommandText::NoSession, CliExit::Io)),
         [file] if classify_manifest_name(file) != Some(true) && !Path::new(file).is_dir() => {

@@ -1,21 +1,20 @@
-//! Runs kubectl commands or a server for an exercise, outside the dashboard.
+//! Runs the student's shell or a server for an exercise, outside the dashboard.
 //!
-//! Each command replays the incident's journal and then appends to it, so no other state needs to be stored.
+//! The incident's journal is replayed and then appended to, so no other state needs to be stored.
 
-use std::io::ErrorKind;
+use std::io::{ErrorKind, IsTerminal as _, stdin};
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 use crate::course::embedded_assets::WorkspaceSources;
-use crate::course::exercise_revision::workspace_path;
-use crate::course::grading_texts::GradingMessage;
 use crate::course::incident_journal::{
     self, COMMAND_DURATION, MAX_TIME, strip_trailing_clock_line,
 };
 use crate::course::{Exercise, Submission, load_submission, ron_loader};
+use crate::dashboard::workstation::{Status, Workstation, join_words};
 use crate::kernel::{SimTime, Span};
-use crate::lab::{KubectlSession, RunOptions, Timeline};
+use crate::lab::{RunOptions, Timeline};
 use crate::texts::Key as _;
 use crate::texts::dashboard::kubectl::KubectlPromptText;
 use crate::texts::incidents::IncidentText;
@@ -31,17 +30,20 @@ use crate::cli::output::io_error_messages::describe_io_error;
 use crate::cli::read_text_file;
 use crate::cli::serving::boot_served_cluster::report_failure;
 use crate::cli::serving::real_time_pacing::{PacingClock, Speed, time_after};
+use crate::cli::serving::shell_driver::ShellDriver;
 use crate::cli::serving::{
-    TimelineServer, kubeconfig_location, kubectl_driver, save_as_scenario, shutdown_signals,
+    TimelineServer, kubeconfig_location, save_as_scenario, shutdown_signals,
 };
 
 /// The timeout of one command, in simulated time.
 const COMMAND_TIMEOUT: Span = Span::mins(5);
 
 /// An exercise's cluster, in the state in which the learner left it.
-struct ExerciseCluster<'e> {
-    exercise: &'e Exercise,
-    timeline: Timeline,
+pub(crate) struct ExerciseCluster {
+    exercise: Exercise,
+    shell: ShellDriver,
+    /// The line that the shell is running, for the journal's comment.
+    command: String,
     journal: String,
     /// The simulated time that is recorded in the journal.
     clock: SimTime,
@@ -49,11 +51,12 @@ struct ExerciseCluster<'e> {
     recorded: usize,
 }
 
-impl<'e> ExerciseCluster<'e> {
-    fn open(
-        exercise: &'e Exercise,
+impl ExerciseCluster {
+    pub(crate) fn open(
+        exercise: &Exercise,
+        is_interactive: bool,
         screen: &mut CliScreen,
-    ) -> Result<ExerciseCluster<'e>, CliExit> {
+    ) -> Result<ExerciseCluster, CliExit> {
         learner_workspace::create_files(exercise).map_err(|error| error.report(screen))?;
         let (lang, disk) = (screen.lang, InputSources::new(screen.lang));
         // Read the journal first, so that `record` detects a change made before it is replayed.
@@ -76,7 +79,83 @@ impl<'e> ExerciseCluster<'e> {
         let mut timeline = Timeline::new(live, RunOptions { seed: None, observe: false })
             .map_err(|error| report_invalid_exercise(&error.to_string(), screen))?;
         timeline.seek(clock);
-        Ok(ExerciseCluster { exercise, timeline, journal, clock, recorded: 0 })
+        let workstation = Workstation::new(lang, Some(exercise), is_interactive);
+        let shell = ShellDriver { workstation, timeline, session: None, is_input_shared: false };
+        Ok(ExerciseCluster {
+            exercise: exercise.clone(),
+            shell,
+            command: String::new(),
+            journal,
+            clock,
+            recorded: 0,
+        })
+    }
+
+    /// Whether the next line continues a command or goes to a program.
+    pub(crate) fn is_reading(&self) -> bool {
+        self.shell.workstation.status() == Status::Reading
+    }
+
+    /// Runs a line of the line mode; `None` is the end of the input. Returns whether the shell has exited.
+    ///
+    /// Errors: the same as for [`run_command`].
+    pub(crate) fn run_line(
+        &mut self,
+        line: Option<&str>,
+        screen: &mut CliScreen,
+    ) -> Result<bool, CliExit> {
+        // Another window may have added to the journal.
+        if !self.is_reading()
+            && self.exercise.learner_text(&InputSources::new(screen.lang)) != self.journal
+        {
+            let reopened = ExerciseCluster::open(&self.exercise, true, screen)?;
+            let old = std::mem::replace(self, reopened);
+            self.shell.workstation = old.shell.workstation;
+            self.shell.workstation.on_rewind(true);
+        }
+        if self.is_too_late(screen) {
+            return Ok(false);
+        }
+        self.shell.is_input_shared = true;
+        match line.map(|line| self.shell.workstation.enter_line(line.trim_end_matches('\r'))) {
+            Some(line) if self.command.is_empty() => self.command = line,
+            Some(_) => {}
+            None => self.shell.workstation.end_input(),
+        }
+        let status = self.shell.run_until_input(COMMAND_TIMEOUT, screen);
+        if !self.is_reading() || self.shell.timeline.actions().len() > self.recorded {
+            self.finish_command(screen)?;
+        }
+        if self.is_reading() && stdin().is_terminal() {
+            screen.write(self.shell.workstation.prompt().unwrap_or_default());
+        }
+        Ok(matches!(status, Some(Status::Exited(_))))
+    }
+
+    fn is_too_late(&self, screen: &mut CliScreen) -> bool {
+        if self.clock >= MAX_TIME {
+            report_failure(
+                screen,
+                &incident_journal::time_limit_message(screen.lang),
+                CliExit::Failed,
+            );
+        }
+        self.clock >= MAX_TIME
+    }
+
+    /// Lets the time of typing pass, and records the command.
+    fn finish_command(&mut self, screen: &mut CliScreen) -> Result<bool, CliExit> {
+        let (command, timeline) = (std::mem::take(&mut self.command), &mut self.shell.timeline);
+        if command
+            .split_whitespace()
+            .next()
+            .is_some_and(|word| word != "sleep" && !word.starts_with('#'))
+        {
+            timeline.seek(time_after(timeline, COMMAND_DURATION));
+        }
+        let is_unchanged =
+            timeline.run().now() == self.clock && timeline.actions().len() == self.recorded;
+        Ok(is_unchanged || self.update_journal(&command, screen)?)
     }
 
     /// Records the new API requests and the current simulated time in the incident's journal file.
@@ -87,7 +166,7 @@ impl<'e> ExerciseCluster<'e> {
         if self.exercise.incident.is_none() {
             return Ok(true);
         }
-        let (actions, now) = (self.timeline.actions(), self.timeline.run().now());
+        let (actions, now) = (self.shell.timeline.actions(), self.shell.timeline.run().now());
         let new = actions.iter().skip(self.recorded);
         let text =
             incident_journal::append_requests(&self.journal, command, new, (self.clock, now));
@@ -136,103 +215,29 @@ fn save_journal(file: &str, expected: &str, text: &str) -> std::io::Result<Optio
     }
 }
 
-/// Resolves a `-f` path against the current directory, then against the exercise's directory.
-pub(crate) fn resolve_manifest_path(exercise: &Exercise, name: &str) -> String {
-    let local = workspace_path(exercise, name);
-    if !Path::new(name).exists() && Path::new(&local).exists() { local } else { name.to_owned() }
-}
-
-/// Runs one kubectl command or `sleep`. `-f -` reads `input`, or standard input if it is `None`.
+/// Runs one command of the shell, which may leave out `kubectl`.
 ///
 /// Errors: the exit code, after reporting a failure to read or write the exercise's files.
 pub(crate) fn run_command(
     exercise: &Exercise,
     args: &[String],
-    input: Option<&str>,
     screen: &mut CliScreen,
 ) -> Result<CliExit, CliExit> {
-    let (lang, mut cluster) = (screen.lang, ExerciseCluster::open(exercise, screen)?);
-    let args = match args {
-        [first, rest @ ..] if first == "kubectl" || first == "k" => rest,
-        _ => args,
-    };
-    if cluster.clock >= MAX_TIME {
-        return Ok(report_failure(
-            screen,
-            &incident_journal::time_limit_message(lang),
-            CliExit::Failed,
-        ));
+    let mut cluster = ExerciseCluster::open(exercise, false, screen)?;
+    if cluster.is_too_late(screen) {
+        return Ok(CliExit::Failed);
     }
-    let (exit, duration) = match args {
-        [sleep, span @ ..] if sleep == "sleep" => {
-            match incident_journal::parse_sleep_duration(&span.concat()) {
-                Some(span) if span < MAX_TIME.since(cluster.clock) => (CliExit::Success, span),
-                Some(_) => {
-                    return Ok(report_failure(
-                        screen,
-                        &incident_journal::time_limit_message(lang),
-                        CliExit::Usage,
-                    ));
-                }
-                None => {
-                    return Ok(report_failure(
-                        screen,
-                        GradingMessage::InvalidDuration.text(lang),
-                        CliExit::Usage,
-                    ));
-                }
-            }
+    cluster.command = join_words(args);
+    // Input that the command leaves unread must not run as commands.
+    cluster.shell.workstation.enter_line(&format!("{}; exit", cluster.command));
+    let mut read_input = || {
+        if stdin().is_terminal() {
+            return stdin().lines().next()?.ok();
         }
-        _ => {
-            let read = |name: &str| match input.filter(|_| name == "-") {
-                Some(text) => Ok(vec![("STDIN".to_owned(), text.into())]),
-                None => kubectl_driver::read_manifests(&resolve_manifest_path(exercise, name)),
-            };
-            let mut session = match KubectlSession::new(args) {
-                Ok(session) => session,
-                Err(error) => {
-                    screen.error(&error);
-                    return Ok(CliExit::Failed);
-                }
-            };
-            let timeline = &mut cluster.timeline;
-            (
-                kubectl_driver::run_session(
-                    &mut session,
-                    timeline,
-                    (COMMAND_TIMEOUT, &read),
-                    screen,
-                ),
-                COMMAND_DURATION,
-            )
-        }
+        read_text_file::read_stdin().ok().map(|input| input.text).filter(|text| !text.is_empty())
     };
-    cluster.timeline.seek(time_after(&cluster.timeline, duration));
-    let is_recorded = cluster.update_journal(&format!("kubectl {}", args.join(" ")), screen)?;
-    Ok(if is_recorded { exit } else { CliExit::Io })
-}
-
-/// Runs an input line. A here-document consumes the following lines.
-///
-/// Errors: the same as for [`run_command`].
-pub(crate) fn run_line(
-    exercise: &Exercise,
-    line: &str,
-    following: impl Iterator<Item = String>,
-    screen: &mut CliScreen,
-) -> Result<CliExit, CliExit> {
-    let (line, input) = match incident_journal::split_heredoc(line) {
-        Some((line, end)) => {
-            let body = following.take_while(|line| line.trim() != end);
-            (line, body.map(|line| line + "\n").collect())
-        }
-        None => (line, String::new()),
-    };
-    match prova_kubectl::split_shell_words(line) {
-        Ok(args) if args.is_empty() => Ok(CliExit::Success),
-        Ok(args) => run_command(exercise, &args, Some(&input), screen),
-        Err(error) => Ok(report_failure(screen, &error, CliExit::Usage)),
-    }
+    let exit = cluster.shell.run_script(&mut read_input, COMMAND_TIMEOUT, screen);
+    Ok(if cluster.finish_command(screen)? { exit } else { CliExit::Io })
 }
 
 /// Serves the incident's cluster in real time until the process is interrupted. Each write request is
@@ -248,11 +253,11 @@ pub(crate) fn serve_incident(exercise: &Exercise, screen: &mut CliScreen) -> Res
     }
     let path = kubeconfig_location::resolve_destination(kubeconfig_location::DEFAULT_PATH, lang)
         .map_err(|error| report_failure(screen, &error, CliExit::Io))?;
-    let mut cluster = ExerciseCluster::open(exercise, screen)?;
+    let mut cluster = ExerciseCluster::open(exercise, false, screen)?;
     let session =
-        save_as_scenario::create_unsavable_session(&exercise.desk_file(), &cluster.timeline);
+        save_as_scenario::create_unsavable_session(&exercise.desk_file(), &cluster.shell.timeline);
     let clock = PacingClock::new(Speed::Times(1), false);
-    let (mut server, config) = TimelineServer::start(0, &cluster.timeline, clock, session)
+    let (mut server, config) = TimelineServer::start(0, &cluster.shell.timeline, clock, session)
         .map_err(|error| {
             report_failure(
                 screen,
@@ -270,14 +275,14 @@ pub(crate) fn serve_incident(exercise: &Exercise, screen: &mut CliScreen) -> Res
     screen.print_info(&IncidentText::Served.fill(lang, &[("file", exercise.desk_file())]));
     while !shutdown.load(Ordering::SeqCst) {
         server.wait();
-        server.clock.tick(&mut cluster.timeline);
-        server.poll(&mut cluster.timeline);
+        server.clock.tick(&mut cluster.shell.timeline);
+        server.poll(&mut cluster.shell.timeline);
         // Rewinding the clock must not undo recorded actions.
-        if cluster.timeline.run().now() < cluster.clock {
-            cluster.timeline.seek(cluster.clock);
-            server.on_rewind(&cluster.timeline);
+        if cluster.shell.timeline.run().now() < cluster.clock {
+            cluster.shell.timeline.seek(cluster.clock);
+            server.on_rewind(&cluster.shell.timeline);
         }
-        if cluster.timeline.actions().len() > cluster.recorded
+        if cluster.shell.timeline.actions().len() > cluster.recorded
             && !cluster.update_journal("", screen)?
         {
             return Err(CliExit::Io);

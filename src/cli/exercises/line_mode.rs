@@ -14,10 +14,12 @@ use crate::texts::course::CourseMessage;
 use crate::texts::incidents::IncidentText;
 use crate::texts::learn_line_mode::LineModeText;
 use crate::texts::learner_program::LearnerProgramMessage;
+use crate::texts::shell::ShellText;
 use crate::texts::{Key as _, Lang, fold_case_and_diacritics};
 
+use crate::cli::exercises::incident_shell::ExerciseCluster;
 use crate::cli::exercises::learn_subcommands::{self, GradingOptions};
-use crate::cli::exercises::{incident_shell, learner_workspace, watcher};
+use crate::cli::exercises::{learner_workspace, watcher};
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::{CliScreen, CliTextStyle};
 
@@ -110,6 +112,8 @@ pub(crate) struct LineModeSession<'p> {
     is_interactive: bool,
     /// Whether the previous input line requested a reset. Repeating the request confirms it.
     confirm_reset: bool,
+    /// An incident's cluster and shell, from the first command on.
+    cluster: Option<ExerciseCluster>,
 }
 
 impl<'p> LineModeSession<'p> {
@@ -130,6 +134,7 @@ impl<'p> LineModeSession<'p> {
             exit,
             is_interactive,
             confirm_reset,
+            cluster: None,
         };
         session.open_exercise(screen)?;
         Ok(session)
@@ -160,12 +165,23 @@ impl<'p> LineModeSession<'p> {
             }
             match lines.recv_timeout(POLL_INTERVAL) {
                 Ok(line) if self.is_cluster_command(&line) => {
-                    incident_shell::run_line(&self.exercise, &line, lines.iter(), screen)?;
+                    let cluster = self
+                        .cluster
+                        .take()
+                        .map_or_else(|| ExerciseCluster::open(&self.exercise, true, screen), Ok)?;
+                    ended = self.cluster.insert(cluster).run_line(Some(&line), screen)?;
                 }
                 Ok(line) => {
                     ended = self.handle_line(&line, screen)?;
                 }
-                Err(RecvTimeoutError::Disconnected) => ended = true,
+                Err(RecvTimeoutError::Disconnected) => {
+                    if let Some(cluster) =
+                        self.cluster.as_mut().filter(|cluster| cluster.is_reading())
+                    {
+                        cluster.run_line(None, screen)?;
+                    }
+                    ended = true;
+                }
                 Err(RecvTimeoutError::Timeout) => {}
             }
             // Also grade the file if it was saved just before the input ended.
@@ -184,7 +200,9 @@ impl<'p> LineModeSession<'p> {
 
     /// Whether an input line is a command to run against the cluster in an incident exercise.
     fn is_cluster_command(&self, line: &str) -> bool {
-        self.exercise.incident.is_some() && (line.trim().is_empty() || parse_action(line).is_none())
+        self.cluster.as_ref().is_some_and(ExerciseCluster::is_reading)
+            || self.exercise.incident.is_some()
+                && (line.trim().is_empty() || parse_action(line).is_none())
     }
 
     /// Executes one input line. Returns `true` to quit.
@@ -220,7 +238,12 @@ impl<'p> LineModeSession<'p> {
             LineAction::Solution => {
                 learn_subcommands::print_solution(&self.exercise, self.progress, screen);
             }
-            LineAction::Help => print_help(screen),
+            LineAction::Help => {
+                print_help(screen);
+                if self.exercise.incident.is_some() {
+                    screen.write_line(ShellText::Help.text(screen.lang));
+                }
+            }
             LineAction::Quit => return Ok(true),
         }
         Ok(false)
@@ -278,13 +301,14 @@ impl<'p> LineModeSession<'p> {
             screen.write_line(&LearnerProgramMessage::InTerminal.fill(screen.lang, &[("id", id)]));
             return Ok(());
         }
-        self.exercise = next;
+        (self.exercise, self.cluster) = (next, None);
         screen.write_line("");
         self.open_exercise(screen)
     }
 
     fn reset(&mut self, screen: &mut CliScreen) -> Result<(), CliExit> {
         learn_subcommands::reset_exercise_files(&self.exercise, screen)?;
+        self.cluster = None;
         // Restoring the starter file does not count as an attempt. The file is graded when the learner saves
         // it or requests grading.
         self.last_graded = watcher::file_stamp(&self.exercise);

@@ -137,15 +137,6 @@ impl ExerciseWatcher {
         self.open.iter_mut().for_each(|open| open.modified = file_stamp(&open.exercise));
     }
 
-    /// Resolves a `-f` path, which may be in the open exercise's directory.
-    pub(crate) fn resolve_manifest_path(&self, name: &str) -> String {
-        let path = self
-            .open
-            .as_ref()
-            .map(|open| super::incident_shell::resolve_manifest_path(&open.exercise, name));
-        path.unwrap_or_else(|| name.to_owned())
-    }
-
     /// Checks for a new save and forwards grading events. Returns whether a redraw is needed.
     pub(crate) fn poll(&mut self, app: &mut App) -> bool {
         let mut dirty = false;

@@ -1,7 +1,9 @@
 //! Runs a command of the built-in kubectl against a timeline, and prints its output.
 
 use std::io;
-use std::io::Write as _;
+use std::io::{Read as _, Write as _};
+
+use prova_kubectl::{IoReply, IoRequest};
 
 use crate::kernel::Span;
 use crate::lab::{KubectlProgress, KubectlSession, Timeline};
@@ -18,12 +20,13 @@ use crate::cli::{kubectl_files, read_text_file};
 
 /// The simulated time between two polls of a waiting command.
 const POLL_INTERVAL: Span = Span::millis(50);
+const INPUT_CHUNK_BYTES: usize = 64 << 10;
 
-/// Runs a command until it exits or has waited for `limit`. `read` loads the files for `-f`.
+/// Runs a command until it exits or has waited for `limit`.
 pub(crate) fn run_session(
     session: &mut KubectlSession,
     timeline: &mut Timeline,
-    (limit, read): (Span, &dyn Fn(&str) -> KubectlFileResult),
+    limit: Span,
     screen: &mut CliScreen,
 ) -> CliExit {
     session.set_lang(screen.lang);
@@ -41,9 +44,21 @@ pub(crate) fn run_session(
             KubectlProgress::Exited(code) => {
                 return CliExit::Kubectl(u8::try_from(code).unwrap_or(1));
             }
-            KubectlProgress::NeedsManifests(name) => session.provide_files(read(&name)),
+            KubectlProgress::NeedsManifests(name) => session.provide_files(read_manifests(&name)),
             KubectlProgress::NeedsFile(name) => session.provide_files(read_file(&name)),
             KubectlProgress::NeedsEdit(text) => session.provide_files(edit_text(&text)),
+            KubectlProgress::Waiting
+                if session.shell_request() == Some(&IoRequest::Interact { wants_input: true }) =>
+            {
+                let mut input = vec![0; INPUT_CHUNK_BYTES];
+                let count = io::stdin().read(&mut input).unwrap_or(0);
+                session.reply(if count == 0 {
+                    IoReply::InputEnd
+                } else {
+                    IoReply::Input(input[..count].to_vec())
+                });
+            }
+            KubectlProgress::Waiting if session.shell_request().is_some() => session.decline(),
             KubectlProgress::Waiting if timeline.run().now() >= deadline => {
                 let text =
                     ServeCommandText::StillWaits.fill(screen.lang, &[("limit", limit.to_string())]);
@@ -57,7 +72,7 @@ pub(crate) fn run_session(
 }
 
 /// Reads the target of `-f`: standard input, a file, or the manifests in a directory.
-pub(crate) fn read_manifests(name: &str) -> KubectlFileResult {
+fn read_manifests(name: &str) -> KubectlFileResult {
     if name != "-" {
         return kubectl_files::read_manifest_files(name);
     }

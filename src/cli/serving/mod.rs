@@ -11,6 +11,7 @@
 //! | `session_recorder` `growing_scenario` | writing the session as it goes |
 //! | `kubeconfig_location` | writing and finding the kubeconfig |
 //! | `kubectl_driver` `shutdown_signals` | running the built-in kubectl; signals that stop the server |
+//! | `shell_driver` | running the student's shell |
 //! | `save_as_scenario` `boot_served_cluster` | saving a session and its branches; a timeline without an end |
 
 #![expect(clippy::disallowed_types, reason = "clients use the wall clock")]
@@ -24,6 +25,7 @@ pub(super) mod kubectl_driver;
 pub(super) mod real_time_pacing;
 pub(super) mod save_as_scenario;
 pub(super) mod session_recorder;
+pub(super) mod shell_driver;
 pub(super) mod shutdown_signals;
 
 use std::collections::BTreeMap;

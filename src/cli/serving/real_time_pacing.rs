@@ -64,7 +64,7 @@ impl PacingClock {
     }
 
     /// How long the caller may sleep before the next tick.
-    pub(super) fn sleep_duration(&self) -> Duration {
+    pub(crate) fn sleep_duration(&self) -> Duration {
         if self.is_paused {
             PAUSED_SLEEP
         } else if self.backlog.is_zero() {
@@ -101,7 +101,7 @@ pub(crate) fn time_after(timeline: &Timeline, span: Span) -> SimTime {
 }
 
 /// Runs toward `goal` for one time slice. Returns whether it was reached or passed.
-pub(super) fn advance_one_slice(timeline: &mut Timeline, goal: SimTime) -> bool {
+pub(crate) fn advance_one_slice(timeline: &mut Timeline, goal: SimTime) -> bool {
     let started = Instant::now();
     // A write may have moved the clock beyond the goal, and seeking would then go back.
     while timeline.run().now() <= goal && !timeline.go_on(SeekTarget::Time(goal), STEPS_PER_CHECK) {

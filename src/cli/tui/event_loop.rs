@@ -37,6 +37,7 @@ use crate::cli::output::io_error_messages::describe_io_error;
 use crate::cli::output::progress::ProgressIndicator;
 use crate::cli::prepared_run::PreparedPlan;
 use crate::cli::run_setup::load_inputs;
+use crate::cli::shell_files::edit_file;
 use crate::cli::tui::colour_depth::{ColourDepth, colour_depth};
 use crate::cli::tui::exit_signals::ExitSignal;
 use crate::cli::tui::file_effects::{HostAction, TerminalHost};
@@ -288,6 +289,10 @@ fn run_event_loop(
             HostAction::Continue => continue,
             HostAction::Quit => break,
             HostAction::Edit(file) => open_file_in_editor(app, &file, &guard)?,
+            HostAction::EditFile { program, name, text } => {
+                let lang = app.look().lang;
+                app.provide(guard.with_released(|| edit_file(&program, &name, &text, lang))?);
+            }
             HostAction::EditText(text) => app.provide(guard.with_released(|| edit_text(&text))?),
         }
         signal.clear_interrupt();

@@ -1,7 +1,7 @@
 //! Executes the effects that the dashboard requests of its host: writing, watching and editing
 //! files, and serving.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
 use std::io::ErrorKind;
 use std::path::Path;
 
@@ -11,7 +11,6 @@ use crate::dashboard::page_model::Role;
 use crate::texts::Key as _;
 use crate::texts::cli::CliMessage;
 use crate::texts::dashboard::exercise_panel::ExercisePanelText;
-use crate::texts::dashboard::kubectl::KubectlPromptText;
 use crate::texts::output_files::OutputFileText;
 use crate::texts::version_compatibility::VersionCompatibilityMessage;
 
@@ -23,7 +22,9 @@ use crate::cli::output::console::CliScreen;
 use crate::cli::output::file_error::{FileAccessError, write_error_mapper};
 use crate::cli::tui::server::DashboardServer;
 use crate::cli::tui::session_files::{self, SESSION_FILE, SessionAutosave};
-use crate::cli::{input_sources, kubectl_files};
+use crate::cli::{input_sources, kubectl_files, shell_files};
+
+const MAX_LOADS_PER_FRAME: usize = 100;
 
 /// The event loop's next action.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -34,6 +35,12 @@ pub(crate) enum HostAction {
     Edit(String),
     /// Open this text in an editor and pass the result to kubectl.
     EditText(String),
+    /// The same for a file of the shell.
+    EditFile {
+        program: String,
+        name: String,
+        text: String,
+    },
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -78,8 +85,13 @@ impl TerminalHost {
     /// Executes the dashboard's pending effects and returns the event loop's next action.
     pub(crate) fn execute_effects(&mut self, app: &mut App) -> HostAction {
         let mut next = HostAction::Continue;
+        let mut loads = 0..MAX_LOADS_PER_FRAME;
         self.save_course_state(app);
-        for effect in app.effects() {
+        let (lang, mut effects) = (app.look().lang, VecDeque::from(app.effects()));
+        while let Some(effect) = effects.pop_front() {
+            // `ls -l` asks for one file after another, which should not take a frame each.
+            let is_load = matches!(effect, HostEffect::ListFolder(_) | HostEffect::ReadFile(_))
+                && loads.next().is_some();
             match effect {
                 HostEffect::Quit => next = HostAction::Quit,
                 HostEffect::Sit(id) => self.watch.open_exercise(&id, app),
@@ -104,19 +116,26 @@ impl TerminalHost {
                     self.write_answer(app, &file, (&name, &value))
                 }
                 HostEffect::Save { name, text } => self.save(app, &name, &text),
-                HostEffect::ReadManifests(name) if name == "-" => {
-                    app.provide(Err(KubectlPromptText::NoStdin.text(app.look().lang).to_owned()));
+                HostEffect::ListFolder(name) => app.provide(shell_files::list_folder(&name, lang)),
+                HostEffect::WriteFile { name, bytes, replace } => {
+                    app.provide(shell_files::write_file(&name, &bytes, replace, lang))
                 }
-                HostEffect::ReadManifests(name) => app.provide(kubectl_files::read_manifest_files(
-                    &self.watch.resolve_manifest_path(&name),
-                )),
+                HostEffect::EditFile { program, name, text } if next == HostAction::Continue => {
+                    next = HostAction::EditFile { program, name, text };
+                }
+                HostEffect::ReadManifests(name) => {
+                    app.provide(kubectl_files::read_manifest_files(&name))
+                }
                 HostEffect::ReadFile(name) => app.provide(kubectl_files::read_file(&name)),
                 HostEffect::EditText(text) if next == HostAction::Continue => {
                     next = HostAction::EditText(text)
                 }
-                HostEffect::EditText(_) => {}
+                HostEffect::EditText(_) | HostEffect::EditFile { .. } => {}
                 HostEffect::Serve => self.server.start(app),
                 HostEffect::StopServing => self.server.stop(app),
+            }
+            if is_load {
+                effects.extend(app.effects());
             }
         }
         next

@@ -8,4 +8,5 @@ pub(super) mod open_in_editor;
 pub(super) mod plain_text_mode;
 pub(super) mod server;
 pub(super) mod session_files;
+pub(super) mod shell_terminal;
 pub(super) mod terminal_setup;

@@ -6,23 +6,15 @@ use crate::texts::Key as _;
 use crate::texts::cli::IoErrorText;
 use crate::texts::dashboard::exercise_panel::ExercisePanelText;
 
-use crate::cli::editor_command::build_editor_command;
+use crate::cli::editor_command::{
+    DEFAULT_EDITORS, build_editor_command, configured_editor, find_installed_program,
+};
 use crate::cli::output::io_error_messages::describe_io_error;
 use crate::cli::tui::terminal_setup::TerminalGuard;
 
 /// The exit codes with which a shell reports a missing or non-executable program.
 const LAUNCH_FAILURES: [(i32, IoErrorText); 2] =
     [(127, IoErrorText::NotFound), (126, IoErrorText::Denied)];
-
-/// Commonly installed editors, easiest first.
-const DEFAULT_EDITORS: &[&str] = if cfg!(windows) { &["notepad.exe"] } else { &["nano", "vi"] };
-
-fn find_installed_program(names: &[&str]) -> Option<String> {
-    let path = std::env::var_os("PATH")?;
-    let is_on_path =
-        |name: &&&str| std::env::split_paths(&path).any(|dir| dir.join(**name).is_file());
-    names.iter().find(is_on_path).map(|name| (*name).to_owned())
-}
 
 /// Opens the file in the learner's editor. Failures are shown in the dashboard.
 ///
@@ -33,10 +25,8 @@ pub(crate) fn open_file_in_editor(
     terminal: &TerminalGuard,
 ) -> std::io::Result<()> {
     let lang = app.look().lang;
-    let env_var = |name: &str| std::env::var_os(name)?.into_string().ok();
-    let mut editors = ["VISUAL", "EDITOR"].into_iter().filter_map(env_var);
-    let configured = editors.find(|editor| !editor.trim().is_empty());
-    let Some(editor) = configured.or_else(|| find_installed_program(DEFAULT_EDITORS)) else {
+    let Some(editor) = configured_editor().or_else(|| find_installed_program(DEFAULT_EDITORS))
+    else {
         app.tell(Role::Unknown, ExercisePanelText::NoEditor.fill(lang, &[("file", file)]));
         return Ok(());
     };

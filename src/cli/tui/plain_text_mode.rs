@@ -19,6 +19,7 @@ use crate::kernel::Span;
 use crate::texts::cli::CliMessage;
 use crate::texts::dashboard::exercise_panel::ExercisePanelText;
 use crate::texts::dashboard::kubectl::KubectlPromptText;
+use crate::texts::shell::ShellText;
 use crate::texts::{Key as _, fold_case_and_diacritics};
 
 use crate::cli::exit_codes::CliExit;
@@ -37,7 +38,15 @@ pub(crate) fn run_plain_mode(app: &mut App, screen: &mut CliScreen) -> CliExit {
     screen.flush();
     let mut host = TerminalHost::new();
     while let Some(line) = next_line(app, &mut host) {
-        handle_line(app, line.trim(), screen);
+        // A here-document keeps its indentation and its empty lines.
+        if app.is_at_prompt()
+            && line != "esc"
+            && app.screen().console.is_some_and(|console| console.is_reading)
+        {
+            app.paste(&format!("{line}\n"));
+        } else {
+            handle_line(app, line.trim(), screen);
+        }
         while app.is_chasing() {
             app.tick(TICK_DURATION);
         }
@@ -88,6 +97,9 @@ fn execute_effects(app: &mut App, host: &mut TerminalHost) -> bool {
                     Role::Unknown,
                     ExercisePanelText::NoScreenToLend.fill(lang, &[("file", file)]),
                 );
+            }
+            HostAction::EditFile { .. } => {
+                app.provide(Err(ShellText::NoEditor.text(app.look().lang).into()))
             }
             HostAction::EditText(_) => {
                 app.provide(Err(KubectlPromptText::NoEditor.text(app.look().lang).into()))

@@ -7,7 +7,6 @@ use crate::dashboard::screen_model::console_height_and_panel_fit;
 use crate::kernel::Span;
 use crate::texts::dashboard::general::DashboardText;
 
-use super::kubectl_prompt::PromptRequest;
 use super::lessons::{KeyOutcome, LessonNavigator};
 use super::prompt_overlay::{PromptKind, PromptOverlay};
 use super::{App, HostEffect};
@@ -87,7 +86,9 @@ impl App {
     pub fn paste(&mut self, text: &str) {
         self.kubectl.dismiss_text_overlay(&mut self.ui);
         if self.kubectl.has_keyboard_focus(&self.ui) {
-            return self.kubectl.paste_text(text);
+            self.kubectl.paste_text(text);
+            self.poll_kubectl();
+            return;
         }
         for ch in text.chars().filter(|ch| !ch.is_control()) {
             if self.ui.overlay.is_some() {
@@ -119,10 +120,9 @@ impl App {
 
     fn handle_kubectl_key(&mut self, press: KeyPress) {
         let height = self.output_row_count();
-        match self.kubectl.handle_key(&mut self.ui, press, height) {
-            Some(PromptRequest::Command(command)) => self.command(command),
-            Some(PromptRequest::Run(line)) => self.run_kubectl(&line),
-            None => {}
+        self.kubectl.prepare_shell(&self.ui, self.exercises.exercise());
+        if let Some(command) = self.kubectl.handle_key(&mut self.ui, press, height) {
+            self.command(command);
         }
     }
 
@@ -131,19 +131,16 @@ impl App {
         while self.is_chasing() {
             self.tick(Span::ZERO);
         }
-        if self.lessons.run_builtin_or_fill_prompt(&mut self.ui, &mut self.kubectl, line) {
-            self.handle_kubectl_key(KeyPress::of(Key::Enter));
-        }
+        self.kubectl.clear_line();
+        self.kubectl.queue_line(line);
     }
 
     /// Runs a command line, stopping any running command. The `kubectl` prefix is optional.
     pub(super) fn run_kubectl(&mut self, line: &str) {
-        let line = self.kubectl.accept_line(line);
-        if !self.exercises.run_incident_builtin(&mut self.ui, &mut self.kubectl, line)
-            && self.kubectl.start_command(line)
-        {
-            self.poll_kubectl();
-        }
+        self.kubectl.stop_command();
+        self.poll_kubectl();
+        self.kubectl.queue_line(line);
+        self.poll_kubectl();
     }
 
     /// Passes the files requested by an effect to kubectl as `(name, contents)` pairs, or the read error.
@@ -154,9 +151,18 @@ impl App {
 
     /// Polls the running command at the cursor's time. Returns true if the screen changed.
     pub(super) fn poll_kubectl(&mut self) -> bool {
-        let has_changed = self.kubectl.poll_command(&mut self.ui);
-        self.exercises.update_incident(&mut self.ui, &self.kubectl);
-        has_changed
+        let App { ui, kubectl, exercises, .. } = self;
+        kubectl.prepare_shell(ui, exercises.exercise());
+        let mut has_changed = false;
+        loop {
+            has_changed |= kubectl.poll_command(ui);
+            exercises.update_incident(ui, kubectl);
+            let Some(line) = kubectl.next_line(ui) else { return has_changed };
+            if !exercises.run_incident_builtin(ui, kubectl, line.trim()) {
+                kubectl.enter_line(&line);
+            }
+            has_changed = true;
+        }
     }
 
     /// The rows between the prompt's title and its input line.

@@ -11,7 +11,7 @@
 //! | File | Contents |
 //! |---|---|
 //! | `ui_state` | the shared state: display options, open scenario, overlay, effects |
-//! | `kubectl_prompt` | the kubectl prompt |
+//! | `kubectl_prompt` | the prompt of the student's shell |
 //! | `exercises` | exercises and incidents |
 //! | `lessons` | the guided path and the course overview |
 //! | `input_routing` `host_api` | routing of input, and of the host's calls, to these parts |
@@ -147,6 +147,12 @@ pub enum HostEffect {
     Serve,
     /// Close the server, and call [`App::on_server_stopped`].
     StopServing,
+    /// Call [`App::provide`] with the names in this folder. A folder's name ends with a slash.
+    ListFolder(String),
+    /// Write a file of the shell inside the working folder, and call [`App::provide`] with the outcome.
+    WriteFile { name: String, bytes: Vec<u8>, replace: bool },
+    /// Like `EditText`, for a file of the shell. `program` is the editor that the user named.
+    EditFile { program: String, name: String, text: String },
 }
 
 /// The state of the dashboard.
@@ -243,7 +249,9 @@ impl App {
 
     /// Whether work is in progress, so the host should tick again soon even without input.
     pub fn is_busy(&self) -> bool {
-        self.ui.session.as_ref().is_some_and(|session| session.is_busy()) || self.is_chasing()
+        self.ui.session.as_ref().is_some_and(|session| session.is_busy())
+            || self.is_chasing()
+            || self.kubectl.is_busy()
     }
 
     /// Returns the current branch as scenario source for the file `file_name`, or `None` if nothing was

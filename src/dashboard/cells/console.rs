@@ -10,8 +10,6 @@ use super::picture::FooterLayout;
 use super::screen_chrome::truncate_start;
 use super::styled_line::{StyledLine, display_width};
 
-const LABEL: &str = "kubectl❯ ";
-
 impl ScreenRenderer<'_> {
     /// Draws everything above the key bar while the prompt is open.
     pub(super) fn draw_body_with_console(&mut self, console: &Console, area: Rect) {
@@ -44,17 +42,17 @@ impl ScreenRenderer<'_> {
         for (text, row) in console.rows.iter().zip(output.rows()) {
             self.draw_line(row, &StyledLine::from_text(text), None);
         }
-        let (before, after) = &console.input;
+        let ((before, after), label) = (&console.input, console.label.as_str());
         // Keep some of the text after the cursor visible.
         let available_width = available_width.saturating_sub(
-            display_width(LABEL) + 1 + display_width(after).min(available_width / 4),
+            display_width(label) + 1 + display_width(after).min(available_width / 4),
         );
         let line = match &console.status {
             Some(status) => Text::state(Role::Waiting, status, self.screen.ascii),
-            None if !console.placeholder.is_empty() => Text::new(Role::Act, LABEL)
+            None if !console.placeholder.is_empty() => Text::new(Role::Act, label)
                 .and(Role::Key, "▏")
                 .and(Role::Faint, console.placeholder.as_str()),
-            None => Text::new(Role::Act, LABEL)
+            None => Text::new(Role::Act, label)
                 .and(Role::Strong, truncate_start(before, available_width))
                 .and(Role::Key, "▏")
                 .and(Role::Strong, after.as_str()),

@@ -42,7 +42,8 @@ impl ForkChange {
 
 impl Timeline {
     /// Drops the user actions after the cursor. Returns the previous timeline if any were dropped.
-    pub(super) fn drop_later_actions(&mut self) -> Option<Timeline> {
+    #[doc(hidden)]
+    pub fn drop_later_actions(&mut self) -> Option<Timeline> {
         let cursor = self.cursor();
         let first_later = self.actions().iter().position(|(at, _)| at > cursor.at)?;
         let (previous, earlier) = (self.clone(), self.actions().actions_until(cursor.at));

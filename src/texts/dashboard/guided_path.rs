@@ -89,8 +89,6 @@ crate::texts! {
             en: "Enter runs the suggested command. You can also type your own.",
         },
         Slept { tr: "(sanal saatte {span} geçti)", en: "({span} of virtual time passed)" },
-        SleepUsage { tr: "sleep bir süre ister: sleep 10", en: "sleep takes a duration: sleep 10" },
-        CatUsage { tr: "Bu bölümün dosyaları: {names}", en: "This chapter's files: {names}" },
         PromptDone { tr: "Enter: derse devam", en: "Enter: continue the lesson" },
         PromptClosed { tr: "Komutlarınızın ardından küme böyle görünüyor.", en: "This is the cluster after your commands." },
 

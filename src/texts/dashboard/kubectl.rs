@@ -6,8 +6,8 @@ crate::texts! {
     pub enum KubectlPromptText {
         Title { tr: "kubectl · {at} · {state}", en: "kubectl · {at} · {state}" },
         Welcome {
-            tr: "Komutlar, bulunduğunuz andaki kümede çalışır. Deneyin: get pods -o wide",
-            en: "Commands run against the cluster at the current moment. Try: get pods -o wide",
+            tr: "Komutlar, bulunduğunuz andaki kümede çalışır. Deneyin: k get pods · help",
+            en: "Commands run against the cluster at the current moment. Try: k get pods · help",
         },
         InExercise {
             tr: "Burada yaptıklarınız ayrı bir dalda kalır; yalnızca dosyanız değerlendirilir.",
@@ -44,10 +44,6 @@ crate::texts! {
         ScreenReaderHint {
             tr: "Bir kubectl komutu yazın; boş satır istemi kapatır.",
             en: "Type a kubectl command; an empty line closes the prompt.",
-        },
-        NoStdin {
-            tr: "istemde standart girdi yoktur; -f için bir dosya adı verin",
-            en: "the prompt has no standard input; give -f the name of a file",
         },
         NoEditor {
             tr: "düz kipte düzenleyici açılamaz; patch ya da apply -f kullanın",

@@ -83,6 +83,18 @@ fn kubectl_applies_a_dropped_file_and_edits_an_object() {
 }
 
 #[test]
+fn shell_edits_the_exercise_file_and_downloads_others() {
+    let mut page = TestPage::open("exercise=09-a");
+    page.press_button("kubectl");
+    page.enter_line("echo *.yaml > ~/list.txt; save ~/list.txt");
+    assert!(expect_string(&page.take_output("download")["text"]).contains("servis.yaml"));
+    page.enter_line("vi servis.yaml");
+    assert!(expect_string(&page.take_output("edit_object")["text"]).contains("kind: Service"));
+    page.send(json!({"edited": exercise_file(EXERCISE, "solution/servis.yaml")}));
+    assert_eq!(stored_progress(&page).state(EXERCISE), ExerciseState::Done);
+}
+
+#[test]
 fn lesson_position_survives_a_reload() {
     let mut page = TestPage::open("lesson=2");
     page.press_key("x");

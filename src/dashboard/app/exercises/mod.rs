@@ -36,6 +36,10 @@ impl Exercises {
         self.exercise_session.is_some()
     }
 
+    pub(super) fn exercise(&self) -> Option<&crate::course::Exercise> {
+        self.exercise_session.as_ref().map(|session| &session.exercise)
+    }
+
     pub(super) fn close_exercise(&mut self) {
         self.exercise_session = None;
     }

@@ -4,7 +4,6 @@
 
 use std::sync::Arc;
 
-use crate::course::grading_texts::GradingMessage;
 use crate::course::{Submission, incident_journal};
 use crate::dashboard::app::HostEffect;
 use crate::dashboard::app::kubectl_prompt::KubectlPrompt;
@@ -15,6 +14,7 @@ use crate::dashboard::exercise_panel::GradingStatus;
 use crate::dashboard::page_model::{Role, Text};
 use crate::dashboard::picture::Headline;
 use crate::dashboard::screen_model::Focus;
+use crate::dashboard::workstation::with_kubectl;
 use crate::kernel::{SimTime, Span};
 use crate::texts::incidents::IncidentText;
 use crate::texts::{Key as _, fold_case_and_diacritics};
@@ -28,7 +28,6 @@ const UNLOCK_VIEWS_HINT_LEVEL: u64 = 3;
 const INITIAL_RUN_LENGTH: Span = Span::mins(30);
 /// The clock pauses this long after the last command, because grading replays the whole run.
 const IDLE_TIMEOUT: Span = Span::mins(2);
-const MAX_SLEEP: Span = Span::mins(10);
 
 /// Commands that modify the run without kubectl or switch to another run.
 const FORBIDDEN_COMMANDS: [Command; 6] = [
@@ -201,7 +200,7 @@ impl Exercises {
         kubectl.print(Role::Faint, IncidentText::AtPrompt.text(ui.display.lang));
     }
 
-    /// Runs `check`, `hint`, `task` or `sleep`. Returns false for a kubectl command.
+    /// Runs `check`, `hint`, or `task`. Returns false for a line of the shell.
     pub(crate) fn run_incident_builtin(
         &mut self,
         ui: &mut UiState,
@@ -212,31 +211,24 @@ impl Exercises {
             return false;
         }
         self.resume_incident(ui);
-        let (lang, (word, rest)) = (ui.display.lang, line.split_once(' ').unwrap_or((line, "")));
+        let word = line.split(' ').next().filter(|_| !kubectl.is_reading()).unwrap_or_default();
         let word = fold_case_and_diacritics(word);
-        if !["check", "denetle", "hint", "ipucu", "task", "gorev", "sleep"].contains(&word.as_str())
-        {
-            self.exercise_session
-                .iter_mut()
-                .for_each(|session| session.journal.command = format!("kubectl {line}"));
+        if !["check", "denetle", "hint", "ipucu", "task", "gorev"].contains(&word.as_str()) {
+            let journal = self.exercise_session.as_mut().map(|session| &mut session.journal);
+            if let Some(journal) =
+                journal.filter(|journal| !kubectl.is_reading() || journal.command.is_empty())
+            {
+                journal.command = with_kubectl(line);
+            }
             return false;
         }
         kubectl.echo_command(line);
-        match (word.as_str(), incident_journal::parse_sleep_duration(rest), &mut ui.session) {
-            ("check" | "denetle", ..) => {
-                kubectl.print(Role::Faint, IncidentText::Checking.text(lang));
+        match word.as_str() {
+            "check" | "denetle" => {
+                kubectl.print(Role::Faint, IncidentText::Checking.text(ui.display.lang));
                 self.record_incident(ui, true);
             }
-            ("hint" | "ipucu", ..) => self.show_next_hint(ui),
-            ("sleep", Some(span), Some(session)) => {
-                let at = (session.now() + span.min(MAX_SLEEP)).min(session.timeline().end());
-                session.timeline_mut().seek(at);
-                self.resume_incident(ui);
-                self.record_incident(ui, false);
-            }
-            ("sleep", ..) => {
-                kubectl.print_course_text(Role::Warning, GradingMessage::InvalidDuration.text(lang))
-            }
+            "hint" | "ipucu" => self.show_next_hint(ui),
             _ => self.print_task(ui, kubectl),
         }
         true
@@ -267,9 +259,10 @@ impl Exercises {
     }
 
     /// Records new writes and pauses an idle clock. Called after each key press, tick and request.
-    pub(crate) fn update_incident(&mut self, ui: &mut UiState, kubectl: &KubectlPrompt) {
+    pub(crate) fn update_incident(&mut self, ui: &mut UiState, kubectl: &mut KubectlPrompt) {
+        let has_slept = std::mem::take(&mut kubectl.has_slept);
         let (are_views_locked, is_used) =
-            (self.are_views_locked(), ui.is_served() || kubectl.has_running_command());
+            (self.are_views_locked(), ui.is_served() || has_slept || kubectl.has_running_command());
         let (Some(session), Some(exercise_session)) = (&mut ui.session, &mut self.exercise_session)
         else {
             return;
@@ -289,7 +282,7 @@ impl Exercises {
             journal.typed_at = session.now();
             session.playing &= is_used;
         }
-        if session.timeline().actions().len() > journal.recorded {
+        if has_slept || session.timeline().actions().len() > journal.recorded {
             self.record_incident(ui, false);
         }
     }

@@ -71,7 +71,8 @@ impl Exercises {
 
     /// Whether the open exercise is solved and no overlay or prompt would consume Enter.
     pub(crate) fn can_advance_from_exercise(&self, ui: &UiState, kubectl: &KubectlPrompt) -> bool {
-        let is_typing = kubectl.has_keyboard_focus(ui) && !kubectl.input_line().is_empty();
+        let is_typing = kubectl.has_keyboard_focus(ui)
+            && (kubectl.is_reading() || !kubectl.input_line().is_empty());
         self.is_solved() && ui.overlay.is_none() && !is_typing
     }
 

@@ -1,25 +1,29 @@
-//! The kubectl prompt: key handling, completion and command execution.
+//! The prompt of the student's shell: keys, output and the clock.
 
-use crate::api::Kind;
+use std::collections::VecDeque;
+
+use crate::course::Exercise;
 use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::key_press::{Key, KeyPress};
 use crate::dashboard::page_model::Role;
 use crate::dashboard::screen_model::{Console, KeyHint};
-use crate::lab::{KubectlProgress, KubectlSession};
+use crate::dashboard::workstation::{
+    HostFiles, LineEditor, Output, Status, Workstation, screen_text,
+};
+use crate::kernel::Span;
+use crate::narration::number_format::compact_duration;
 use crate::texts::Key as _;
 use crate::texts::dashboard::general::DashboardText;
+use crate::texts::dashboard::guided_path::GuidedPathText;
 use crate::texts::dashboard::kubectl::KubectlPromptText;
+use crate::texts::escaping::escape_unprintable;
 
-use super::HostEffect;
 use super::lend_timeline_to_clients::ClientPosition;
 use super::ui_state::UiState;
-use line_editor::{LineEditor, strip_last_word};
 use scrollback::Scrollback;
 
-mod line_editor;
 mod scrollback;
 
-const MAX_COMPLETIONS: usize = 60;
 /// The length of the command prefix used as a branch name.
 const BRANCH_NAME_CHARS: usize = 40;
 /// The dashboard commands that stay available while a kubectl command is waiting. Other key presses are
@@ -43,47 +47,67 @@ pub(super) struct KubectlPrompt {
     greeted: Option<usize>,
     editor: LineEditor,
     output: Scrollback,
-    running: Option<RunningCommand>,
-}
-
-/// A request from the prompt to the dashboard.
-pub(super) enum PromptRequest {
-    Command(Command),
-    /// Run this command line.
-    Run(String),
-}
-
-#[derive(Debug)]
-struct RunningCommand {
-    session: KubectlSession,
+    /// Started when the prompt first opens.
+    shell: Option<Workstation>,
+    /// The exercise that the shell belongs to.
+    exercise_id: Option<String>,
+    /// Lines that wait for their turn.
+    queued: VecDeque<String>,
     branch_name: String,
-    /// The timeline position at the last poll, or `None` before the first poll.
-    position: Option<ClientPosition>,
-    /// Whether the command is waiting for [`App::provide`].
-    needs_host: bool,
+    /// The count of opened scenarios and the timeline position at the last poll.
+    position: Option<(usize, ClientPosition)>,
+    /// The time that the running command has skipped.
+    slept: Span,
+    /// Set when such a command ends, so that an incident records the time.
+    pub(super) has_slept: bool,
 }
 
 impl KubectlPrompt {
     /// Hides the prompt and stops its command.
     pub(super) fn close(&mut self) {
-        (self.is_open, self.running) = (false, None);
+        self.is_open = false;
+        self.stop_command();
     }
 
-    /// Closes the prompt and clears its output and input.
+    /// Closes the prompt and clears its output, input and files.
     pub(super) fn reset(&mut self) {
         self.close();
-        (self.greeted, self.output) = (None, Scrollback::default());
+        (self.greeted, self.output, self.shell) = (None, Scrollback::default(), None);
         self.editor.take_line();
     }
 
+    fn status(&self) -> Status {
+        self.shell.as_ref().map_or(Status::Ready, Workstation::status)
+    }
+
+    /// Whether a command runs that wants no input.
     pub(super) fn has_running_command(&self) -> bool {
-        self.running.is_some()
+        !matches!(self.status(), Status::Ready | Status::Reading)
     }
 
-    /// Opens an empty prompt and suppresses the welcome message for this run.
-    pub(super) fn open_without_greeting(&mut self, opened: usize) {
-        (self.is_open, self.greeted, self.output) = (true, Some(opened), Scrollback::default());
-        self.editor.take_line();
+    /// Whether the next line continues a command or goes to a program.
+    pub(super) fn is_reading(&self) -> bool {
+        self.status() == Status::Reading
+    }
+
+    pub(super) fn needs_clock(&self) -> bool {
+        matches!(self.status(), Status::Waiting(_))
+    }
+
+    pub(super) fn is_busy(&self) -> bool {
+        self.status() == Status::Busy
+    }
+
+    /// Opens an empty prompt with these files, and suppresses the welcome message for this run.
+    pub(super) fn open_with_files<'a>(
+        &mut self,
+        ui: &UiState,
+        files: impl Iterator<Item = (&'a str, &'a str)>,
+    ) {
+        self.reset();
+        (self.is_open, self.greeted, self.exercise_id) = (true, Some(ui.open_count), None);
+        let shell = self.shell.insert(Workstation::new(ui.display.lang, None, true));
+        files.for_each(|(name, text)| shell.add_file(name, text));
     }
 
     pub(super) fn input_line(&self) -> String {
@@ -94,7 +118,7 @@ impl KubectlPrompt {
         self.editor.take_line();
     }
 
-    /// Echoes a command other than kubectl.
+    /// Echoes a command that does not go to the shell.
     pub(super) fn echo_command(&mut self, line: &str) {
         self.output.begin_command();
         self.print(Role::Strong, &format!("$ {line}"));
@@ -139,105 +163,154 @@ impl KubectlPrompt {
         }
     }
 
-    /// Stops the running command and adds the line to the history. Returns it without `kubectl`.
-    pub(super) fn accept_line<'a>(&mut self, line: &'a str) -> &'a str {
-        self.interrupt_command();
-        let (first, rest) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
-        let line = if matches!(first, "kubectl" | "k") { rest.trim_start() } else { line };
-        self.editor.add_to_history(line);
-        line
+    pub(super) fn queue_line(&mut self, line: &str) {
+        self.queued.push_back(line.to_owned());
     }
 
-    /// Starts kubectl with these arguments. Returns false if they are invalid.
-    pub(super) fn start_command(&mut self, line: &str) -> bool {
-        let echo = format!("kubectl {line}");
-        self.echo_command(&echo);
-        let words =
-            prova_kubectl::split_shell_words(&echo).map_err(|error| format!("error: {error}"));
-        match words.and_then(|words| KubectlSession::new(&words)) {
-            Ok(session) => {
-                let branch_name = echo.chars().take(BRANCH_NAME_CHARS).collect();
-                self.running = Some(RunningCommand {
-                    session,
-                    branch_name,
-                    position: None,
-                    needs_host: false,
-                });
-            }
-            Err(error) => self.output.print_line(Role::Warning, &error),
+    /// Takes the line whose turn has come, and adds it to the history.
+    pub(super) fn next_line(&mut self, ui: &UiState) -> Option<String> {
+        ui.client_position().filter(|_| !self.has_running_command())?;
+        self.queued.pop_front().inspect(|line| self.editor.add_to_history(line))
+    }
+
+    pub(super) fn enter_line(&mut self, line: &str) {
+        let Some(shell) = &mut self.shell else { return };
+        let label = shell.prompt().unwrap_or_default().to_owned();
+        let line = shell.enter_line(line);
+        if label != "> " {
+            self.branch_name = line.chars().take(BRANCH_NAME_CHARS).collect();
+            self.output.begin_command();
         }
-        self.has_running_command()
+        self.print(Role::Strong, &format!("{label}{line}"));
     }
 
-    pub(super) fn provide_files(&mut self, files: Result<Vec<(String, Vec<u8>)>, String>) {
-        if let Some(running) = &mut self.running {
-            running.session.provide_files(files);
-            running.needs_host = false;
+    pub(super) fn provide_files(&mut self, files: HostFiles) {
+        if let Some(shell) = &mut self.shell {
+            shell.provide(files);
         }
     }
 
+    /// Gives the open prompt a shell that belongs to this exercise.
+    pub(super) fn prepare_shell(&mut self, ui: &UiState, exercise: Option<&Exercise>) {
+        let id = exercise.map(|exercise| &exercise.id);
+        if self.exercise_id.as_ref() != id {
+            (self.shell, self.exercise_id) = (None, id.cloned());
+        }
+        if self.is_open {
+            let lang = ui.display.lang;
+            self.shell.get_or_insert_with(|| Workstation::new(lang, exercise, true)).lang = lang;
+        }
+    }
+
+    /// Runs the shell at the cursor, which `sleep` moves. Returns whether the screen changed.
     pub(super) fn poll_command(&mut self, ui: &mut UiState) -> bool {
-        let lang = ui.display.lang;
-        let is_ready = ui.client_position().is_some();
-        let running = self.running.take_if(|running| is_ready && !running.needs_host);
-        let Some(mut running) = running else { return false };
-        if running.position.is_some_and(|before| ui.is_rewound_since(before)) {
-            self.output.print_line(Role::Warning, KubectlPromptText::Rewound.text(lang));
-            return true;
+        let (before, mut has_changed) = (std::mem::discriminant(&self.status()), false);
+        while ui.client_position().is_some() {
+            self.follow_rewind(ui);
+            has_changed |= self.poll_shell(ui);
+            self.position = ui.client_position().map(|position| (ui.open_count, position));
+            let session =
+                ui.session.as_mut().filter(|session| session.now() < session.timeline().end());
+            let (Status::Sleeping(until), Some(session)) = (self.status(), session) else { break };
+            let (until, was_playing) = (until.min(session.timeline().end()), session.playing);
+            self.slept += until.since(session.now());
+            session.go_to_time(until);
+            (session.playing, has_changed) = (was_playing, true);
         }
-        let Some(session) = &mut ui.session else { return true };
-        running.session.set_lang(lang);
-        let mut progress = KubectlProgress::Waiting;
-        let changes = session.with_timeline_mut(&running.branch_name, |timeline| {
-            progress = running.session.poll(timeline);
-            // The first write discards all later actions, so there is at most one branch.
-            running.session.take_branches().pop()
-        });
-        let (output, (stdout, stderr)) = (&mut self.output, running.session.take_output());
-        if changes.has_branched {
-            let number = (session.current + 1).to_string();
-            output.print_line(
-                Role::Mark,
-                &KubectlPromptText::Branched.fill(lang, &[("number", number)]),
+        if self.status() == Status::Ready && !self.slept.is_zero() {
+            self.has_slept = true;
+            let span = compact_duration(ui.display.lang, std::mem::take(&mut self.slept));
+            self.print(
+                Role::Faint,
+                &GuidedPathText::Slept.fill(ui.display.lang, &[("span", span)]),
             );
         }
-        output.write(Role::Plain, &stdout);
-        output.write(Role::Warning, &stderr);
-        let effect = match progress {
-            KubectlProgress::Exited(_) => return true,
-            KubectlProgress::Waiting => None,
-            KubectlProgress::NeedsManifests(name) => Some(HostEffect::ReadManifests(name)),
-            KubectlProgress::NeedsFile(name) => Some(HostEffect::ReadFile(name)),
-            KubectlProgress::NeedsEdit(text) => Some(HostEffect::EditText(text)),
-        };
-        (running.position, running.needs_host) = (ui.client_position(), effect.is_some());
-        ui.effects.extend(effect);
-        self.running = Some(running);
-        changes.has_written || !stdout.is_empty() || !stderr.is_empty()
+        has_changed || before != std::mem::discriminant(&self.status())
     }
 
-    pub(super) fn interrupt_command(&mut self) {
-        if self.running.take().is_some() {
+    fn follow_rewind(&mut self, ui: &UiState) {
+        let position = self.position.filter(|(_, before)| ui.is_rewound_since(*before));
+        let (Some((opened, _)), Some(shell)) = (position, &mut self.shell) else { return };
+        if !shell.is_idle() {
+            self.output.print_line(Role::Warning, KubectlPromptText::Rewound.text(ui.display.lang));
+            self.queued.clear();
+        }
+        shell.on_rewind(opened != ui.open_count);
+    }
+
+    fn poll_shell(&mut self, ui: &mut UiState) -> bool {
+        let shell = self.shell.as_mut().filter(|shell| !shell.is_idle());
+        let (Some(shell), Some(session)) = (shell, &mut ui.session) else { return false };
+        let changes = session.with_timeline_mut(&self.branch_name, |timeline| {
+            shell.poll(timeline);
+            // The first write discards all later actions, so there is at most one branch.
+            shell.take_branches().pop()
+        });
+        if changes.has_branched {
+            let args = [("number", (session.current + 1).to_string())];
+            self.output
+                .print_line(Role::Mark, &KubectlPromptText::Branched.fill(ui.display.lang, &args));
+        }
+        ui.effects.extend(shell.take_effect());
+        let outputs = shell.take_output();
+        for output in &outputs {
+            match output {
+                Output::Stdout(bytes) => self.output.write(Role::Plain, &screen_text(bytes)),
+                Output::Stderr(bytes) => self.output.write(Role::Warning, &screen_text(bytes)),
+                Output::Note(text) => self.output.print_line(Role::Mark, text),
+                Output::Clear => self.output = Scrollback::default(),
+                Output::Redraw => self.output.erase_output(),
+            }
+        }
+        if let Status::Exited(_) = shell.status() {
+            shell.restart_shell();
+            self.close();
+        }
+        changes.has_written || !outputs.is_empty()
+    }
+
+    /// Ends the running command, and drops the lines behind it.
+    pub(super) fn stop_command(&mut self) {
+        self.queued.clear();
+        self.slept = Span::ZERO;
+        if let Some(shell) = self.shell.as_mut().filter(|shell| shell.status() != Status::Ready) {
+            shell.stop_command();
             self.output.print_line(Role::Faint, "^C");
         }
     }
 
-    /// Handles a key press. `height` is the number of visible output rows.
+    /// Handles a key press, or returns the dashboard command that it stands for. `height` is the number of
+    /// visible output rows.
     pub(super) fn handle_key(
         &mut self,
         ui: &mut UiState,
         press: KeyPress,
         height: usize,
-    ) -> Option<PromptRequest> {
+    ) -> Option<Command> {
         let is_interrupt = press.key == Key::Esc || press.plain() == KeyPress::ctrl('c');
         let (is_waiting, is_empty) = (self.has_running_command(), self.editor.is_empty());
         let page = isize::try_from(height.saturating_sub(1).max(1)).unwrap_or(1);
         // No command starts with a space or a colon, so on an empty line these keys remain shortcuts.
-        let is_shortcut = press.ctrl || is_empty && matches!(press.typed(), Some(' ' | ':'));
+        let is_shortcut = press.ctrl
+            || is_empty && !self.is_reading() && matches!(press.typed(), Some(' ' | ':'));
         let command =
             ui.keys.command_of(press).filter(|command| COMMANDS_WHILE_WAITING.contains(command));
-        if is_interrupt && is_waiting {
-            self.interrupt_command();
+        let is_in_command = is_waiting || self.is_reading() && is_empty;
+        if is_interrupt && is_in_command {
+            if matches!(self.status(), Status::Sleeping(_)) {
+                ui.set_playing(false);
+            }
+            if press.key == Key::Esc || self.status() == Status::NeedsHost {
+                self.stop_command();
+            } else {
+                self.queued.clear();
+                self.print(Role::Faint, "^C");
+                self.shell.iter_mut().for_each(Workstation::interrupt);
+            }
+        } else if press.plain() == KeyPress::ctrl('d') && is_empty && !is_waiting {
+            self.shell.iter_mut().for_each(Workstation::end_input);
+        } else if press.key == Key::Enter && (!is_empty || self.is_reading()) {
+            self.queued.push_back(self.editor.take_line());
         } else if is_interrupt && is_empty {
             self.close();
         } else if is_interrupt {
@@ -245,11 +318,9 @@ impl KubectlPrompt {
         } else if matches!(press.key, Key::PageUp | Key::PageDown) {
             self.scroll_output(if press.key == Key::PageUp { page } else { -page });
         } else if let Some(command) = command.filter(|_| is_waiting || is_shortcut) {
-            return Some(PromptRequest::Command(command));
+            return Some(command);
         } else if is_waiting {
             ui.notify(Role::Unknown, KubectlPromptText::StillRuns.text(ui.display.lang));
-        } else if press.key == Key::Enter {
-            return self.submit_kubectl_line();
         } else if press.key == Key::Tab {
             self.complete_word(ui);
         } else {
@@ -258,62 +329,21 @@ impl KubectlPrompt {
         None
     }
 
-    /// Inserts pasted text as a single line without running it.
+    /// Inserts pasted text. Its complete lines run in turn.
     pub(super) fn paste_text(&mut self, text: &str) {
-        let text = text.replace("\r\n", "\n").replace('\r', "\n").replace("\\\n", "");
-        let chars = text.chars().map(|ch| if ch.is_control() { ' ' } else { ch });
-        self.editor.before.extend(chars);
+        self.queued.extend(self.editor.paste(text));
     }
 
     pub(super) fn scroll_output(&mut self, rows: isize) {
         self.output.scroll(rows);
     }
 
-    fn submit_kubectl_line(&mut self) -> Option<PromptRequest> {
-        match self.editor.take_line().trim() {
-            "" => {}
-            "clear" => self.output = Scrollback::default(),
-            "exit" => self.close(),
-            line => return Some(PromptRequest::Run(line.to_owned())),
-        }
-        None
-    }
-
-    /// Completes the word before the cursor to the candidates' common prefix, or else lists them.
     fn complete_word(&mut self, ui: &UiState) {
-        let Some(session) = &ui.session else { return };
-        let line = &mut self.editor.before;
-        let start = strip_last_word(line).len();
-        let (head, typed) = line.split_at(start);
-        let Ok(mut words) = prova_kubectl::split_shell_words(head) else { return };
-        words.push(typed.to_owned());
-        let names = |resource: &str, namespace: &str| -> Vec<String> {
-            let Ok(kind) = resource.parse::<Kind>() else { return Vec::new() };
-            let keys = session.observation().model.keys(kind);
-            let keys = keys.filter(|key| !kind.is_namespaced() || key.namespace == namespace);
-            keys.map(|key| key.name.to_string()).collect()
-        };
-        let candidates = prova_kubectl::complete(&words, &names);
-        // The candidates are sorted, so the first and last determine the common prefix.
-        let (Some(first), Some(last)) = (candidates.first(), candidates.last()) else { return };
-        let shared = first.chars().zip(last.chars()).take_while(|(left, right)| left == right);
-        let mut word: String = shared.map(|(ch, _)| ch).collect();
-        if candidates.len() == 1 && !word.ends_with(['=', '.']) {
-            word.push(' ');
-        }
-        if candidates.len() > 1 && word == typed {
-            let listed = &candidates[..candidates.len().min(MAX_COMPLETIONS)];
+        let (Some(session), Some(shell)) = (&ui.session, &self.shell) else { return };
+        if let Some(list) = shell.complete(&mut self.editor.before, session.timeline().run()) {
             self.output.begin_command();
-            self.output.print_line(Role::Faint, &listed.join("  "));
-            if listed.len() < candidates.len() {
-                let args = [("count", (candidates.len() - listed.len()).to_string())];
-                self.output.print_line(
-                    Role::Faint,
-                    &KubectlPromptText::MoreCandidates.fill(ui.display.lang, &args),
-                );
-            }
+            self.output.print_line(Role::Faint, &list);
         }
-        line.replace_range(start.., &word);
     }
 
     /// Builds the prompt's view model.
@@ -338,7 +368,8 @@ impl KubectlPrompt {
             ("state", state.text(lang).trim_end_matches([' ', '·']).to_owned()),
         ];
         let mut title = KubectlPromptText::Title.fill(lang, &args);
-        let KubectlPrompt { editor, output, running, .. } = &*self;
+        let KubectlPrompt { editor, output, shell, .. } = &*self;
+        let printable = |text: &str| escape_unprintable(text).replace('\t', " ");
         if output.rows_below() > 0 {
             let below = KubectlPromptText::Scrolled
                 .fill(lang, &[("count", output.rows_below().to_string())]);
@@ -348,9 +379,13 @@ impl KubectlPrompt {
             title,
             rows,
             latest: output.latest_command_lines(),
-            input: (editor.before.clone(), editor.after.clone()),
-            placeholder: placeholder.filter(|_| editor.is_empty()).unwrap_or_default(),
-            status: running.is_some().then(|| ui.words().text(status)),
+            label: printable(shell.as_ref().and_then(Workstation::prompt).unwrap_or("$ ")),
+            is_reading: self.is_reading(),
+            input: (printable(&editor.before), printable(&editor.after)),
+            placeholder: placeholder
+                .filter(|_| editor.is_empty() && !self.is_reading())
+                .unwrap_or_default(),
+            status: self.has_running_command().then(|| ui.words().text(status)),
         })
     }
 
@@ -369,6 +404,13 @@ impl KubectlPrompt {
                 fact,
                 Some(scroll),
             ]
+        } else if self.is_reading() {
+            let keys = [
+                ("Enter", KubectlPromptText::BarRun),
+                ("↑↓", KubectlPromptText::BarHistory),
+                ("Esc", KubectlPromptText::BarStop),
+            ];
+            keys.map(|(key, text)| Some(ui.fixed_key_hint(key, text))).into()
         } else {
             vec![
                 Some(ui.fixed_key_hint("Enter", KubectlPromptText::BarRun)),

@@ -31,6 +31,12 @@ impl Scrollback {
         (self.latest, self.rows_below) = (0, 0);
     }
 
+    /// Erases the latest command's output, but not its echo.
+    pub(super) fn erase_output(&mut self) {
+        self.lines.truncate(self.lines.len().saturating_sub(self.latest.saturating_sub(1)));
+        (self.latest, self.is_unfinished) = (self.latest.min(1), false);
+    }
+
     /// Prints a dashboard message on a separate line.
     pub(super) fn print_line(&mut self, role: Role, text: &str) {
         self.is_unfinished = false;

@@ -12,8 +12,6 @@ use crate::dashboard::key_press::{Key, KeyPress};
 use crate::dashboard::lesson_card::{CardPlacement, Paragraph};
 use crate::dashboard::page_model::{Role, Text};
 use crate::kernel::Span;
-use crate::narration::number_format;
-use crate::scenario::scalar_types::Duration;
 use crate::texts::Key as _;
 use crate::texts::dashboard::guided_path::GuidedPathText;
 
@@ -65,7 +63,7 @@ impl LessonNavigator {
         self.step_commands()?;
         let line =
             self.suggested_command().unwrap_or(GuidedPathText::PromptDone.text(ui.display.lang));
-        Some(strip_kubectl_prefix(line).to_owned())
+        Some(line.to_owned())
     }
 
     /// Starts a separate run for each block of commands, as in the book.
@@ -81,7 +79,10 @@ impl LessonNavigator {
         session.branches.iter_mut().for_each(|branch| branch.origin = None);
         session.is_scratch = true;
         guide.phase = WatchPhase::Finding { plays: false };
-        kubectl.open_without_greeting(ui.open_count);
+        let names = guide.lesson.manifests.iter().map(|(name, _)| name.as_str());
+        let files = names
+            .filter_map(|name| Some((name, guide.lesson.find_manifest(name, commands.manifests)?)));
+        kubectl.open_with_files(ui, files);
         print_commentary(ui, kubectl, &commands.before);
         kubectl.print(Role::Faint, GuidedPathText::TryIt.text(ui.display.lang));
     }
@@ -109,7 +110,8 @@ impl LessonNavigator {
         };
         state.has_typed |= !typed.is_empty();
         match (press.key, suggested) {
-            (Key::Enter, _) if is_waiting && state.enter_stops => cx.kubectl.interrupt_command(),
+            _ if cx.kubectl.is_reading() => return KeyOutcome::Ignored,
+            (Key::Enter, _) if is_waiting && state.enter_stops => cx.kubectl.stop_command(),
             (Key::Enter, _) if is_waiting => {
                 state.enter_stops = true;
                 play_at_speed(cx.ui, FAST_FORWARD_SPEED);
@@ -128,62 +130,17 @@ impl LessonNavigator {
                         .eq(strip_kubectl_prefix(&line).split_whitespace())
                 };
                 state.done += usize::from(suggested.as_ref().is_some_and(is_same));
+                let follows = line.contains("logs") && line.contains(" -f");
+                state.enter_stops = follows || line.contains(" -w") || line.contains("watch");
                 return KeyOutcome::Entered(line.trim().to_owned());
             }
             (Key::Right | Key::Tab, Some(line)) if typed.is_empty() && !is_waiting => {
-                cx.kubectl.paste_text(strip_kubectl_prefix(&line));
+                cx.kubectl.paste_text(&line);
             }
             (Key::Backspace, _) if !state.has_typed && !is_waiting => self.go_to_previous_page(cx),
             _ => return KeyOutcome::Ignored,
         }
         KeyOutcome::Handled
-    }
-
-    /// Runs `sleep`, `cat` or `ls`. For any other line, fills the prompt and returns true; the caller must
-    /// submit it.
-    pub(crate) fn run_builtin_or_fill_prompt(
-        &mut self,
-        ui: &mut UiState,
-        kubectl: &mut KubectlPrompt,
-        line: &str,
-    ) -> bool {
-        let lang = ui.display.lang;
-        kubectl.clear_line();
-        match line.split_once(' ').unwrap_or((line, "")) {
-            ("sleep", span) => {
-                kubectl.echo_command(line);
-                let span = span
-                    .trim()
-                    .parse::<Duration>()
-                    .or_else(|_| format!("{}s", span.trim()).parse());
-                let (Ok(Duration(span)), Some(session)) = (span, &mut ui.session) else {
-                    kubectl.print(Role::Warning, GuidedPathText::SleepUsage.text(lang));
-                    return false;
-                };
-                let span = span.min(session.timeline().end().since(session.now()));
-                session.go_to_time(session.now() + span);
-                let args = [("span", number_format::compact_duration(lang, span))];
-                kubectl.print(Role::Faint, &GuidedPathText::Slept.fill(lang, &args));
-            }
-            ("cat" | "ls", name) => {
-                kubectl.echo_command(line);
-                let manifests = self.guide.iter().flat_map(|guide| &guide.lesson.manifests);
-                let names: Vec<&str> = manifests.map(|(name, _)| name.as_str()).collect();
-                let listed = GuidedPathText::CatUsage.fill(lang, &[("names", names.join(" "))]);
-                let text = self.find_chapter_manifest(name.trim()).unwrap_or(listed);
-                kubectl.print(Role::Plain, text.trim_end());
-            }
-            _ => {
-                kubectl.paste_text(line);
-                let follows = line.contains("logs") && line.contains(" -f");
-                let never_ends = follows || line.contains(" -w") || line.contains(" --watch");
-                if let Some(guide) = &mut self.guide {
-                    guide.kubectl_step.enter_stops = never_ends;
-                }
-                return true;
-            }
-        }
-        false
     }
 
     /// Returns the chapter's manifest with this file name.
@@ -213,14 +170,16 @@ impl LessonNavigator {
         kubectl: &mut KubectlPrompt,
     ) -> bool {
         self.provide_manifests(ui, kubectl);
-        let (is_waiting, is_seeking) = (kubectl.has_running_command(), self.is_seeking(ui));
+        let (is_waiting, is_seeking) = (kubectl.needs_clock(), self.is_seeking(ui));
         let Some(guide) = self.guide.as_mut().filter(|_| !is_seeking) else { return false };
         let (lesson, state) = (Arc::clone(&guide.lesson), &mut guide.kubectl_step);
         let Some(LessonStep::Kubectl(commands)) = lesson.steps.get(guide.step) else {
             return false;
         };
         let has_changed = std::mem::replace(&mut state.is_playing, is_waiting) != is_waiting;
-        let is_over = !is_waiting && state.done == commands.lines.len() && state.comments == 0;
+        let is_over = !kubectl.has_running_command()
+            && state.done == commands.lines.len()
+            && state.comments == 0;
         if has_changed && is_waiting {
             play_at_speed(ui, WAITING_SPEED);
         } else if let Some(session) = ui.session.as_mut().filter(|_| has_changed) {
@@ -252,7 +211,7 @@ fn play_at_speed(ui: &mut UiState, speed: u32) {
     }
 }
 
-/// Removes the leading `kubectl` from a command, because the prompt already displays it.
+/// Removes the leading `kubectl` from a command, because it is optional.
 fn strip_kubectl_prefix(line: &str) -> &str {
     let line = line.trim_start();
     line.strip_prefix("kubectl ").or_else(|| line.strip_prefix("k ")).unwrap_or(line)

@@ -5,11 +5,11 @@ use crate::dashboard::key_press::{Key, KeyPress};
 const MAX_HISTORY_LINES: usize = 500;
 
 #[derive(Debug, Default)]
-pub(super) struct LineEditor {
+pub struct LineEditor {
     /// The text before the cursor.
-    pub(super) before: String,
+    pub before: String,
     /// The text after the cursor.
-    pub(super) after: String,
+    pub after: String,
     /// Previous lines, oldest first.
     history: Vec<String>,
     /// The index of the recalled history entry, and the line that the user was typing before recalling it.
@@ -17,18 +17,18 @@ pub(super) struct LineEditor {
 }
 
 impl LineEditor {
-    pub(super) fn is_empty(&self) -> bool {
+    pub fn is_empty(&self) -> bool {
         self.before.is_empty() && self.after.is_empty()
     }
 
     /// Empties the line and returns it.
-    pub(super) fn take_line(&mut self) -> String {
+    pub fn take_line(&mut self) -> String {
         self.recalled = None;
         std::mem::take(&mut self.before) + &std::mem::take(&mut self.after)
     }
 
-    pub(super) fn add_to_history(&mut self, line: &str) {
-        if self.history.last().is_none_or(|last| last != line) {
+    pub fn add_to_history(&mut self, line: &str) {
+        if !line.trim().is_empty() && self.history.last().is_none_or(|last| last != line) {
             self.history.push(line.to_owned());
         }
         if self.history.len() > MAX_HISTORY_LINES {
@@ -36,14 +36,28 @@ impl LineEditor {
         }
     }
 
+    /// Inserts text at the cursor, and takes the lines that it completes.
+    pub fn paste(&mut self, text: &str) -> Vec<String> {
+        let mut lines = Vec::new();
+        for ch in text.replace("\r\n", "\n").chars() {
+            match ch {
+                '\n' | '\r' => lines.push(std::mem::take(&mut self.before)),
+                _ => self.before.push(if ch.is_control() && ch != '\t' { ' ' } else { ch }),
+            }
+        }
+        lines
+    }
+
     /// Handles readline-style editing keys.
-    pub(super) fn handle_key(&mut self, press: KeyPress) {
+    pub fn handle_key(&mut self, press: KeyPress) {
         match (press.key, press.ctrl) {
             (Key::Letter(ch), false) => self.before.push(ch),
             (Key::Backspace, _) | (Key::Letter('h'), true) => {
                 self.before.pop();
             }
-            (Key::Delete, _) => self.after = self.after.chars().skip(1).collect(),
+            (Key::Delete, _) | (Key::Letter('d'), true) => {
+                self.after = self.after.chars().skip(1).collect()
+            }
             (Key::Left, _) => {
                 if let Some(ch) = self.before.pop() {
                     self.after.insert(0, ch);

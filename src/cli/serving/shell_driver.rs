@@ -1,0 +1,149 @@
+//! Runs the student's shell against a timeline, outside the dashboard.
+
+use std::io::{IsTerminal as _, Write as _};
+
+use crate::dashboard::app::HostEffect;
+use crate::dashboard::workstation::{HostFiles, Output, Status, Workstation, screen_text};
+use crate::kernel::Span;
+use crate::lab::Timeline;
+use crate::texts::Key as _;
+use crate::texts::escaping::escape_unprintable;
+use crate::texts::shell::ShellText;
+
+use super::boot_served_cluster::report_failure;
+use super::real_time_pacing::time_after;
+use super::save_as_scenario::ServedSession;
+use crate::cli::editor_command::configured_editor;
+use crate::cli::exit_codes::CliExit;
+use crate::cli::output::console::CliScreen;
+use crate::cli::{kubectl_files, shell_files};
+
+#[derive(Debug)]
+pub(crate) struct ShellDriver {
+    pub(crate) workstation: Workstation,
+    pub(crate) timeline: Timeline,
+    /// `None` in an exercise.
+    pub(crate) session: Option<ServedSession>,
+    /// Whether another thread reads standard input, and would take an editor's keys.
+    pub(crate) is_input_shared: bool,
+}
+
+pub(crate) fn exit_with(code: i32) -> CliExit {
+    if code == 0 { CliExit::Success } else { CliExit::Kubectl(u8::try_from(code).unwrap_or(1)) }
+}
+
+impl ShellDriver {
+    pub(crate) fn poll(&mut self) -> Status {
+        let status = self.workstation.poll(&mut self.timeline);
+        for branch in self.workstation.take_branches() {
+            self.session.iter_mut().for_each(|session| session.keep_branch(&branch));
+        }
+        status
+    }
+
+    pub(crate) fn execute(&mut self, effect: HostEffect, screen: &mut CliScreen) {
+        let lang = screen.lang;
+        let can_edit = if std::io::stdin().is_terminal() {
+            !self.is_input_shared
+        } else {
+            configured_editor().is_some()
+        };
+        let answer = match (effect, can_edit) {
+            (HostEffect::ReadManifests(name), _) => kubectl_files::read_manifest_files(&name),
+            (HostEffect::ReadFile(name), _) => kubectl_files::read_file(&name),
+            (HostEffect::ListFolder(name), _) => shell_files::list_folder(&name, lang),
+            (HostEffect::WriteFile { name, bytes, replace }, _) => {
+                shell_files::write_file(&name, &bytes, replace, lang)
+            }
+            (HostEffect::Save { name, .. }, _) => self.save(&name, screen),
+            (HostEffect::EditText(text), _) => kubectl_files::edit_text(&text),
+            (HostEffect::EditFile { program, name, text }, true) => {
+                shell_files::edit_file(&program, &name, &text, lang)
+            }
+            _ => Err(ShellText::NoEditor.text(lang).to_owned()),
+        };
+        self.workstation.provide(answer);
+    }
+
+    /// Writes the session as a scenario.
+    pub(crate) fn save(&self, file: &str, screen: &mut CliScreen) -> HostFiles {
+        let lang = screen.lang;
+        let session = self.session.as_ref().ok_or(ShellText::NoSession.text(lang))?;
+        session
+            .save(&self.timeline, file, lang)?
+            .iter()
+            .for_each(|saved| screen.print_info(&saved.text(lang)));
+        Ok(Vec::new())
+    }
+
+    /// Runs at full speed until the shell wants input or has exited. A line that still waits after `limit` is
+    /// reported and stopped, and gives `None`.
+    pub(crate) fn run_until_input(
+        &mut self,
+        limit: Span,
+        screen: &mut CliScreen,
+    ) -> Option<Status> {
+        let mut deadline = time_after(&self.timeline, limit);
+        loop {
+            let status = self.poll();
+            self.print_output(screen);
+            let now = self.timeline.run().now();
+            match status {
+                Status::Ready | Status::Reading | Status::Exited(_) => return Some(status),
+                Status::NeedsHost => {
+                    let effect = self.workstation.take_effect()?;
+                    self.execute(effect, screen);
+                }
+                Status::Busy | Status::Sleeping(_) | Status::Waiting(_) if now >= deadline => {
+                    let text =
+                        ShellText::StillWaits.fill(screen.lang, &[("limit", limit.to_string())]);
+                    report_failure(screen, &text, CliExit::Failed);
+                    self.workstation.stop_command();
+                    return None;
+                }
+                Status::Busy => {}
+                Status::Sleeping(until) => {
+                    deadline = (deadline + until.since(now)).min(self.timeline.end());
+                    self.timeline.seek(until.min(deadline));
+                }
+                Status::Waiting(until) => self.timeline.seek(until.min(deadline)),
+            }
+        }
+    }
+
+    /// Feeds lines to the shell, each when it is wanted, and returns the exit code.
+    pub(crate) fn run_script(
+        &mut self,
+        next_line: &mut dyn FnMut() -> Option<String>,
+        limit: Span,
+        screen: &mut CliScreen,
+    ) -> CliExit {
+        loop {
+            match self.run_until_input(limit, screen) {
+                None => return CliExit::Failed,
+                Some(Status::Exited(code)) => return exit_with(code),
+                Some(_) => match next_line() {
+                    Some(line) => {
+                        drop(self.workstation.enter_line(line.trim_end_matches(['\r', '\n'])))
+                    }
+                    None => self.workstation.end_input(),
+                },
+            }
+        }
+    }
+
+    fn print_output(&mut self, screen: &mut CliScreen) {
+        for output in self.workstation.take_output() {
+            match output {
+                Output::Stdout(bytes) => screen.write(&screen_text(&bytes)),
+                Output::Stderr(bytes) => {
+                    let _ = std::io::stderr()
+                        .write_all(escape_unprintable(&screen_text(&bytes)).as_bytes());
+                }
+                Output::Note(text) => screen.error(&text),
+                Output::Clear | Output::Redraw => {}
+            }
+            screen.flush();
+        }
+    }
+}

@@ -1,0 +1,48 @@
+//! The disk and the editor, as the student's shell reaches them.
+
+use std::io::ErrorKind;
+use std::path::Path;
+
+use crate::dashboard::workstation::HostFiles;
+use crate::texts::shell::ShellText;
+use crate::texts::{Key as _, Lang};
+
+use crate::cli::editor_command::{DEFAULT_EDITORS, configured_editor, find_installed_program};
+use crate::cli::kubectl_files::edit_with;
+use crate::cli::output::atomic_write;
+use crate::cli::output::io_error_messages::describe_io_error;
+
+/// Lists files and folders. Reading anything else, such as a named pipe, could block.
+pub(crate) fn list_folder(name: &str, lang: Lang) -> HostFiles {
+    let entries = std::fs::read_dir(name).map_err(|error| describe_io_error(&error, lang))?;
+    let names = entries.flatten().filter_map(|entry| {
+        let (name, path) = (entry.file_name().into_string().ok()?, entry.path());
+        if path.is_dir() { Some(name + "/") } else { path.is_file().then_some(name) }
+    });
+    Ok(names.map(|name| (name, Vec::new())).collect())
+}
+
+/// Writes inside the working folder. No symbolic link is followed, because it may lead out.
+pub(crate) fn write_file(name: &str, bytes: &[u8], replace: bool, lang: Lang) -> HostFiles {
+    let path = Path::new(name);
+    if !atomic_write::is_contained_path(name) || path.ancestors().any(Path::is_symlink) {
+        return Err(ShellText::LeavesFolder.text(lang).to_owned());
+    }
+    let write = if replace { atomic_write::replace_file } else { atomic_write::create_new_file };
+    match write(path, bytes) {
+        Ok(()) => Ok(Vec::new()),
+        Err(error) if error.kind() == ErrorKind::AlreadyExists => {
+            Err(ShellText::Exists.text(lang).to_owned())
+        }
+        Err(error) => Err(describe_io_error(&error, lang)),
+    }
+}
+
+/// Edits a copy of a file in the user's editor, or else in `program` or another installed one.
+pub(crate) fn edit_file(program: &str, name: &str, text: &str, lang: Lang) -> HostFiles {
+    let editor = configured_editor()
+        .or_else(|| find_installed_program(&[&[program], DEFAULT_EDITORS].concat()));
+    let extension = name.rsplit_once('.').map(|(_, extension)| extension);
+    let extension = extension.filter(|text| text.chars().all(|ch| ch.is_ascii_alphanumeric()));
+    edit_with(&editor.ok_or(ShellText::NoEditor.text(lang))?, extension.unwrap_or("txt"), text)
+}

@@ -1,0 +1,227 @@
+//! `prova shell` in a terminal: line editing, Ctrl-C, and a clock that runs while the user types.
+
+use std::collections::VecDeque;
+use std::io::{self, Write as _, stdout};
+use std::sync::atomic::Ordering;
+use std::time::Duration;
+
+use crossterm::cursor::{MoveTo, MoveToColumn, MoveUp};
+use crossterm::event::{self, DisableBracketedPaste, EnableBracketedPaste, Event, KeyEventKind};
+use crossterm::terminal::{self, Clear, ClearType};
+use crossterm::{execute, queue};
+use unicode_width::UnicodeWidthChar as _;
+
+use crate::dashboard::app::HostEffect;
+use crate::dashboard::key_press::{Key, KeyPress};
+use crate::dashboard::workstation::{LineEditor, Output, Status, screen_text};
+use crate::texts::Key as _;
+use crate::texts::escaping::escape_unprintable;
+use crate::texts::shell::ShellText;
+
+use super::terminal_setup::convert_key;
+use crate::cli::output::console::CliScreen;
+use crate::cli::serving::real_time_pacing::{PacingClock, advance_one_slice};
+use crate::cli::serving::shell_driver::ShellDriver;
+use crate::cli::serving::shutdown_signals::catch_signals;
+
+/// Keeps the terminal in raw mode until it is dropped.
+#[derive(Default)]
+struct LineTerminal {
+    editor: LineEditor,
+    /// Lines that were typed or pasted before their turn.
+    lines: VecDeque<String>,
+    /// The input line on the screen: the text before and after the cursor, and the cursor's row in it.
+    drawn: Option<(String, String, u16)>,
+    /// Whether the output ends without a newline.
+    is_mid_line: bool,
+}
+
+fn set_raw_mode(is_raw: bool) -> io::Result<()> {
+    // The legacy Windows console has no bracketed paste.
+    if is_raw {
+        let _ = execute!(stdout(), EnableBracketedPaste);
+        terminal::enable_raw_mode()
+    } else {
+        let _ = execute!(stdout(), DisableBracketedPaste);
+        terminal::disable_raw_mode()
+    }
+}
+
+impl Drop for LineTerminal {
+    fn drop(&mut self) {
+        let _ = self.start_line();
+        let _ = set_raw_mode(false);
+    }
+}
+
+/// Runs the shell until it exits, and returns its exit code.
+///
+/// Errors: terminal I/O failed.
+pub(crate) fn run_in_terminal(
+    shell: &mut ShellDriver,
+    mut clock: PacingClock,
+    screen: &mut CliScreen,
+) -> io::Result<i32> {
+    let (mut terminal, shutdown, mut warned) =
+        (LineTerminal::default(), catch_signals(), String::new());
+    set_raw_mode(true)?;
+    while !shutdown.load(Ordering::SeqCst) {
+        let (status, mut timeout) = (shell.poll(), Duration::ZERO);
+        shell.workstation.take_output().into_iter().try_for_each(|output| terminal.show(output))?;
+        match status {
+            Status::Exited(code) => {
+                let files = shell.workstation.unsaved_files().join(" ");
+                if files.is_empty() || files == warned {
+                    return Ok(code);
+                }
+                terminal.show(Output::Note(
+                    ShellText::Unsaved.fill(screen.lang, &[("files", &files)]),
+                ))?;
+                warned = files;
+                shell.workstation.restart_shell();
+            }
+            Status::NeedsHost => match shell.workstation.take_effect() {
+                Some(
+                    effect @ (HostEffect::EditFile { .. }
+                    | HostEffect::EditText(_)
+                    | HostEffect::Save { .. }),
+                ) => {
+                    set_raw_mode(false)?;
+                    shell.execute(effect, screen);
+                    // Ctrl-C was meant for the editor.
+                    shutdown.store(false, Ordering::SeqCst);
+                    set_raw_mode(true)?;
+                }
+                effect => effect.into_iter().for_each(|effect| shell.execute(effect, screen)),
+            },
+            Status::Busy => {}
+            Status::Sleeping(until) => _ = advance_one_slice(&mut shell.timeline, until),
+            Status::Ready | Status::Reading if !terminal.lines.is_empty() => {
+                terminal.submit(shell)?
+            }
+            Status::Ready | Status::Reading | Status::Waiting(_) => {
+                terminal.draw_input(shell.workstation.prompt())?;
+                clock.tick(&mut shell.timeline);
+                timeout = clock.sleep_duration();
+            }
+        }
+        stdout().flush()?;
+        if event::poll(timeout)? {
+            match event::read()? {
+                Event::Key(key) if key.kind != KeyEventKind::Release => {
+                    convert_key(key).map_or(Ok(()), |press| terminal.handle_key(press, shell))?;
+                }
+                Event::Paste(text) => {
+                    let lines = terminal.editor.paste(&text);
+                    terminal.lines.extend(lines);
+                }
+                Event::Key(_)
+                | Event::FocusGained
+                | Event::FocusLost
+                | Event::Mouse(_)
+                | Event::Resize(..) => {}
+            }
+        }
+    }
+    Ok(130)
+}
+
+impl LineTerminal {
+    fn handle_key(&mut self, press: KeyPress, shell: &mut ShellDriver) -> io::Result<()> {
+        let prompt = shell.workstation.prompt().map(str::to_owned);
+        match (press.key, press.ctrl) {
+            (Key::Enter, _) | (Key::Letter('j'), true) => {
+                self.lines.push_back(self.editor.take_line())
+            }
+            (Key::Letter('c'), true) => {
+                let line = self.editor.take_line();
+                self.lines.clear();
+                shell.workstation.interrupt();
+                self.print(&format!("{}{line}^C\n", prompt.unwrap_or_default()))?;
+            }
+            (Key::Letter('d'), true) if self.editor.is_empty() && prompt.is_some() => {
+                shell.workstation.end_input();
+                self.print(&format!("{}\n", prompt.unwrap_or_default()))?;
+            }
+            (Key::Letter('l'), true) => self.show(Output::Clear)?,
+            (Key::Tab, _) => {
+                let list =
+                    shell.workstation.complete(&mut self.editor.before, shell.timeline.run());
+                list.map_or(Ok(()), |list| self.show(Output::Note(list)))?;
+            }
+            _ => self.editor.handle_key(press),
+        }
+        Ok(())
+    }
+
+    fn submit(&mut self, shell: &mut ShellDriver) -> io::Result<()> {
+        let line = self.lines.pop_front().unwrap_or_default();
+        let prompt = shell.workstation.prompt().unwrap_or_default().to_owned();
+        self.editor.add_to_history(&line);
+        self.show(Output::Note(prompt + &shell.workstation.enter_line(&line)))
+    }
+
+    fn show(&mut self, output: Output) -> io::Result<()> {
+        match output {
+            Output::Stdout(bytes) | Output::Stderr(bytes) => self.print(&screen_text(&bytes)),
+            Output::Note(text) => self.start_line().and_then(|()| self.print(&(text + "\n"))),
+            Output::Clear | Output::Redraw => {
+                (self.drawn, self.is_mid_line) = (None, false);
+                queue!(stdout(), Clear(ClearType::All), MoveTo(0, 0))
+            }
+        }
+    }
+
+    /// Prints in place of the input line, which is drawn again later.
+    fn print(&mut self, text: &str) -> io::Result<()> {
+        if let Some((_, _, row)) = self.drawn.take() {
+            move_cursor(row, 0)?;
+            queue!(stdout(), Clear(ClearType::FromCursorDown))?;
+        }
+        self.is_mid_line = text.chars().next_back().map_or(self.is_mid_line, |last| last != '\n');
+        stdout().write_all(escape_unprintable(text).replace('\n', "\r\n").as_bytes())
+    }
+
+    fn start_line(&mut self) -> io::Result<()> {
+        self.print(if self.is_mid_line { "\n" } else { "" })
+    }
+
+    fn draw_input(&mut self, prompt: Option<&str>) -> io::Result<()> {
+        let Some(prompt) = prompt else { return self.print("") };
+        let printable = |text: &str| escape_unprintable(text).replace('\t', " ");
+        let (before, after) =
+            (printable(&format!("{prompt}{}", self.editor.before)), printable(&self.editor.after));
+        if self.drawn.as_ref().is_some_and(|drawn| (&drawn.0, &drawn.1) == (&before, &after)) {
+            return Ok(());
+        }
+        self.start_line()?;
+        // The space makes a full row wrap, so that the cursor has a cell.
+        write!(stdout(), "{before}{after} ")?;
+        let columns =
+            terminal::size().ok().map(|size| size.0).filter(|columns| *columns > 1).unwrap_or(80);
+        let ((row, column), (last_row, _)) =
+            (cell_after(&before, columns), cell_after(&format!("{before}{after}"), columns));
+        self.drawn = Some((before, after, row));
+        move_cursor(last_row - row, column)
+    }
+}
+
+fn move_cursor(rows_up: u16, column: u16) -> io::Result<()> {
+    if rows_up > 0 {
+        queue!(stdout(), MoveUp(rows_up))?;
+    }
+    queue!(stdout(), MoveToColumn(column))
+}
+
+/// The row and column of the cell that follows a wrapped text.
+fn cell_after(text: &str, columns: u16) -> (u16, u16) {
+    let widths = text.chars().map(|ch| u16::try_from(ch.width().unwrap_or(0)).unwrap_or(1));
+    let (row, end) = widths.chain([1]).fold((0_u16, 0), |(row, used), width| {
+        if width > columns.saturating_sub(used) {
+            (row.saturating_add(1), width)
+        } else {
+            (row, used + width)
+        }
+    });
+    (row, end - 1)
+}

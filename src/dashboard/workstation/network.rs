@@ -1,0 +1,149 @@
+//! The workstation's requests to the cluster, and the ports that kubectl forwards.
+
+use std::collections::BTreeMap;
+use std::task::Poll;
+
+use prova_kubectl::IoReply;
+use prova_protocol::message::{Request, Response};
+use prova_shell::{NetworkReply, NetworkRequest, Pid};
+
+use crate::lab::{ClientOutput, OpenClientRequests, Timeline};
+
+use super::Workstation;
+
+const LOOPBACK: &str = "127.0.0.1";
+
+fn encode_request(_: &NetworkRequest) -> Request {
+    Request::new("GET", "/version")
+}
+
+fn decode_reply(_: &Response) -> NetworkReply {
+    NetworkReply::NotSimulated("curl".to_owned())
+}
+
+#[derive(Debug, Default)]
+pub(super) struct Network {
+    clients: OpenClientRequests,
+    /// The requests in flight, each with the local port that it went through.
+    pending: BTreeMap<u64, Option<u16>>,
+    listeners: BTreeMap<u16, Listener>,
+}
+
+#[derive(Debug)]
+struct Listener {
+    pid: Pid,
+    /// `None` for `kubectl proxy`.
+    forward: Option<Request>,
+    /// What kubectl has yet to learn.
+    backlog: Vec<IoReply>,
+}
+
+impl Network {
+    pub(super) fn is_waiting(&self) -> bool {
+        !self.pending.is_empty()
+    }
+
+    pub(super) fn listen(&mut self, pid: Pid, port: u16, forward: Option<Request>) -> IoReply {
+        if self.listeners.contains_key(&port) {
+            return IoReply::Failed(format!(
+                "listen tcp4 {LOOPBACK}:{port}: bind: address already in use"
+            ));
+        }
+        self.listeners.insert(port, Listener { pid, forward, backlog: Vec::new() });
+        IoReply::Done
+    }
+
+    pub(super) fn accept(&mut self, pid: Pid) -> Poll<IoReply> {
+        let listener = self
+            .listeners
+            .values_mut()
+            .find(|listener| listener.pid == pid && !listener.backlog.is_empty());
+        listener.map_or(Poll::Pending, |listener| Poll::Ready(listener.backlog.remove(0)))
+    }
+
+    pub(super) fn close_ports(&mut self, pid: Pid) {
+        self.listeners.retain(|_, listener| listener.pid != pid);
+    }
+}
+
+impl Listener {
+    fn relay(&mut self, response: Response) -> NetworkReply {
+        let address = LOOPBACK.to_owned();
+        if self.forward.is_none() {
+            let headers = vec![("Content-Type".to_owned(), response.content_type)];
+            return NetworkReply::Http {
+                address,
+                status: response.status,
+                headers,
+                body: response.body,
+            };
+        }
+        let reply = decode_reply(&response);
+        if let NetworkReply::Http { status, headers, body, .. } = reply {
+            NetworkReply::Http { address, status, headers, body }
+        } else if let NetworkReply::Refused { .. } = reply {
+            // Source: kubernetes/client-go:tools/portforward/portforward.go `ErrLostConnectionToPod`.
+            self.backlog.push(IoReply::Failed("lost connection to pod".to_owned()));
+            NetworkReply::Refused { address }
+        } else {
+            reply
+        }
+    }
+}
+
+impl Workstation {
+    pub(super) fn send_request(&mut self, id: u64, request: &NetworkRequest) {
+        let (host, port) = match request {
+            NetworkRequest::Connect { host, port } | NetworkRequest::Http { host, port, .. } => {
+                (host, Some(*port))
+            }
+            NetworkRequest::Resolve { name: host } | NetworkRequest::Ping { host } => (host, None),
+        };
+        let local_port = port.filter(|_| {
+            ["localhost", LOOPBACK, "0.0.0.0", "::1", "[::1]"].contains(&host.as_str())
+        });
+        let (mut encoded, address) = (encode_request(request), LOOPBACK.to_owned());
+        if let Some(port) = local_port {
+            let Some(listener) = self.network.listeners.get_mut(&port) else {
+                return self.table.answer(id, NetworkReply::Refused { address });
+            };
+            listener.backlog.push(IoReply::Connection(port));
+            let NetworkRequest::Http { method, path, .. } = request else {
+                return self.table.answer(id, NetworkReply::Connected { address });
+            };
+            encoded = match &listener.forward {
+                Some(forward) => Request {
+                    body: encoded.body,
+                    content_type: encoded.content_type,
+                    ..forward.clone()
+                },
+                None => Request::new(method, path),
+            };
+        }
+        self.network.pending.insert(id, local_port);
+        self.network.clients.enqueue_request(id, encoded);
+    }
+
+    /// Returns whether a request was answered.
+    pub(super) fn poll_network(&mut self, timeline: &mut Timeline) -> bool {
+        let Network { clients, pending, listeners } = &mut self.network;
+        let count = pending.len();
+        for (id, output) in if count == 0 { Vec::new() } else { clients.poll(timeline, true) } {
+            let Some(port) = pending.remove(&id) else { continue };
+            clients.cancel(id);
+            let reply = match (output, port.and_then(|port| listeners.get_mut(&port))) {
+                (ClientOutput::Response(response), Some(listener)) => listener.relay(response),
+                (ClientOutput::Response(response), None) => decode_reply(&response),
+                (ClientOutput::Refused, _) => {
+                    NetworkReply::Refused { address: LOOPBACK.to_owned() }
+                }
+                (ClientOutput::Head(_) | ClientOutput::Data(_) | ClientOutput::End, _) => {
+                    NetworkReply::NotSimulated("?watch, ?follow".to_owned())
+                }
+            };
+            self.table.answer(id, reply);
+        }
+        self.branches.extend(clients.take_branches());
+        pending.len() != count
+    }
+}

@@ -1,0 +1,42 @@
+//! Says in the course's language what is not simulated, and what to do instead.
+
+use prova_shell::NotSimulated;
+
+use crate::texts::shell::ShellText;
+use crate::texts::{Key as _, Lang};
+
+/// How the built-in kubectl ends a refusal.
+const KUBECTL_REFUSAL: &str = " is not built in; use kubectl with `prova serve`";
+
+pub(super) fn describe(what: &NotSimulated, lang: Lang) -> String {
+    let subject = what.to_string();
+    let advice = match what {
+        NotSimulated::Feature { .. } => ShellText::UseCommonOptions,
+        NotSimulated::File(_) => ShellText::UseWorkingFolder,
+        NotSimulated::Host(_) => ShellText::UseClusterAddress,
+        NotSimulated::Program(_) => match subject.as_str() {
+            "jq" | "yq" => ShellText::UseJsonPath,
+            "docker" | "podman" | "crictl" | "nerdctl" => ShellText::UsePods,
+            "helm" | "kustomize" => ShellText::UseRenderedManifests,
+            "minikube" | "kind" | "kubeadm" | "ssh" | "systemctl" | "journalctl" => {
+                ShellText::UseNodeObjects
+            }
+            "less" | "more" => ShellText::UseHead,
+            _ => ShellText::UseHelp,
+        },
+    };
+    ShellText::NotSimulated.fill(lang, &[("what", subject.as_str()), ("advice", advice.text(lang))])
+}
+
+/// Rewords the refusals in kubectl's error output. A plain `prova serve` would be another cluster.
+pub(super) fn translate_kubectl(stderr: &str, is_incident: bool, lang: Lang) -> String {
+    let text = if is_incident { ShellText::NotBuiltInIncident } else { ShellText::NotBuiltIn };
+    let translate = |line: &str| match line.split_once(KUBECTL_REFUSAL) {
+        Some((what, rest)) => format!(
+            "[prova] {}{rest}",
+            text.fill(lang, &[("what", what.trim_start_matches("error: "))])
+        ),
+        None => line.to_owned(),
+    };
+    stderr.split_inclusive('\n').map(translate).collect()
+}

@@ -1,0 +1,137 @@
+//! `prova shell`, and the same shell in an incident's line mode.
+
+use std::fs;
+use std::io::Write as _;
+use std::path::{Path, PathBuf};
+use std::process::Stdio;
+
+use crate::{folder, process_exit_code, prova, stderr_text, stdout_text};
+
+fn empty_folder(name: &str) -> PathBuf {
+    let name = format!("shell-{name}");
+    fs::remove_dir_all(folder(&name)).unwrap();
+    folder(&name)
+}
+
+/// Returns the exit code, stdout and stderr.
+fn run(args: &str, script: &str, dir: &Path) -> (i32, String, String) {
+    let mut command = crate::program::command();
+    command
+        .args(args.split(' '))
+        .current_dir(dir)
+        .env("PROVA_LANG", "en")
+        .env("VISUAL", "echo edited >>");
+    let mut child = command
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .stderr(Stdio::piped())
+        .spawn()
+        .unwrap();
+    child.stdin.take().unwrap().write_all(script.as_bytes()).unwrap();
+    let output = child.wait_with_output().unwrap();
+    (process_exit_code(&output), stdout_text(&output), stderr_text(&output))
+}
+
+/// Returns stderr.
+#[track_caller]
+fn assert_prints(args: &str, script: &str, dir: &Path, expected: &str) -> String {
+    let (code, stdout, stderr) = run(args, script, dir);
+    assert_eq!((code, stdout.as_str()), (0, expected), "{stderr}");
+    stderr
+}
+
+#[test]
+fn kubectl_works_in_pipes_here_documents_and_substitutions() {
+    let script = "word=tea
+cat <<EOF | k apply -f -
+apiVersion: v1
+kind: Secret
+metadata:
+  name: menu
+stringData: {drink: $word}
+EOF
+echo \"is $(kubectl get secret menu -o jsonpath='{.data.drink}' | base64 -d)\"
+mkdir all; kubectl create cm one --dry-run=client -o yaml > all/one.yaml
+kubectl apply -f all -o name | xargs kubectl get -o name
+kubectl get cm two 2>/dev/null || exit 7
+echo unreachable";
+    let (code, stdout, stderr) = run("shell", script, &empty_folder("pipes"));
+    assert_eq!((code, &*stdout, &*stderr), (7, "secret/menu created\nis tea\nconfigmap/one\n", ""));
+}
+
+#[test]
+fn working_folder_is_readable_and_changes_only_by_save() {
+    let dir = empty_folder("files");
+    fs::create_dir(dir.join("sub")).unwrap();
+    for name in ["a.txt", "b.txt", "c.txt", "sub/d.txt"] {
+        fs::write(dir.join(name), format!("{name}\n")).unwrap();
+    }
+    let script = "echo more >> a.txt\nmv b.txt moved.txt\nrm c.txt\nmkdir -p sub\ncat *.txt sub/*
+echo new > sub/new.txt; save sub/new.txt\nsave a.txt || echo kept";
+    let stderr = assert_prints("shell", script, &dir, "a.txt\nmore\nb.txt\nsub/d.txt\nkept\n");
+    assert!(stderr.contains("save -f"), "{stderr}");
+    let on_disk = ["a.txt", "b.txt", "c.txt", "moved.txt", "sub/new.txt"]
+        .map(|name| fs::read_to_string(dir.join(name)).unwrap_or_default());
+    assert_eq!(on_disk, ["a.txt\n", "b.txt\n", "c.txt\n", "", "new\n"]);
+}
+
+#[test]
+fn sleep_and_watch_take_virtual_time_up_to_the_limit() {
+    let script = "start=$(date +%s); sleep 1m30s; echo $(($(date +%s) - start))
+timeout 5 watch -t echo tick\nkubectl get pods -w\necho unreachable";
+    let (code, stdout, stderr) = run("shell --limit 10s", script, &empty_folder("time"));
+    assert_eq!((code, stdout.as_str()), (1, "90\ntick\ntick\ntick\n"), "{stderr}");
+    assert!(stderr.contains("still waiting after 10s"), "{stderr}");
+}
+
+#[test]
+fn refusals_are_translated_and_name_a_way_on() {
+    let script = "kubectl plugin list\ndocker ps 2>/dev/null || echo guessed";
+    let (code, stdout, stderr) = run("shell --lang tr", script, &empty_folder("refusals"));
+    assert_eq!((code, stdout.as_str()), (126, ""));
+    for part in ["yerleşik kubectl'de yok", "prova serve", "`docker` benzetilmiyor", "kubectl run"]
+    {
+        assert!(stderr.contains(part), "{stderr}");
+    }
+}
+
+#[cfg(unix)]
+#[test]
+fn incident_writes_files_only_in_its_folder_and_journals_requests() {
+    let dir = empty_folder("incident");
+    let exercise = dir.join("alistirmalar/05-x-geri-gelen-pod");
+    fs::create_dir_all(&exercise).unwrap();
+    std::os::unix::fs::symlink(&dir, exercise.join("link")).unwrap();
+    let script =
+        "cat > notes.txt <<EOF\nq\n  h\nEOF\nvi notes.txt\ncreate cm notes --from-file=notes.txt
+for file in ../out ~/out link/out journal.txt; do echo forged > $file; done\nq\n";
+    let (_, _, stderr) = run("learn 05-x --line", script, &dir);
+    assert!(stderr.contains("symbolic link"), "{stderr}");
+    assert!(!dir.join("out").exists() && !dir.join("alistirmalar/out").exists());
+    let notes = "q\n  h\nedited\n";
+    assert_eq!(fs::read_to_string(exercise.join("notes.txt")).unwrap(), notes);
+    assert_prints("learn 05-x -- get cm notes -o jsonpath={.data.*}", "", &dir, notes);
+}
+
+#[test]
+fn saved_session_replays_and_resumes_without_what_was_rewound() {
+    let dir = empty_folder("rewind");
+    let script =
+        "k create cm early > early\nsleep 10\nk create cm late > late\nrewind 5; sleep 10; ls";
+    let stderr = assert_prints("shell --save s.ron", script, &dir, "early\n");
+    assert_replays(&stderr, "s.ron", &dir);
+    assert_prints(
+        "shell --resume s.ron",
+        "k get cm early late -o name --ignore-not-found",
+        &dir,
+        "configmap/early\n",
+    );
+}
+
+#[track_caller]
+fn assert_replays(stderr: &str, file: &str, dir: &PathBuf) {
+    let digest =
+        stderr.split("(digest ").nth(1).and_then(|rest| rest.split(')').next()).expect(stderr);
+    let replayed = stdout_text(&prova(&["run", file, "--json"], dir));
+    assert!(replayed.contains(&format!("\"digest\":\"{digest}\"")), "{digest}: {replayed}");
+}
