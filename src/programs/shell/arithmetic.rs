@@ -1,29 +1,49 @@
-//! Shell arithmetic in `$(( … ))`, `((…))` and `let`: integers, variables and assignments.
-//!
-//! Source: bash(1), ARITHMETIC EVALUATION. Simplified: no bitwise operators, exponentiation or `?:`.
+//! Shell arithmetic over variables whose values may be unknown.
+
+use prova_shell::arithmetic::{Variables, evaluate};
+use prova_shell::grammar::{Expression, Part, Word, is_name_char};
 
 use super::interpreter::Interpreter;
-use super::lexer::is_name_char;
 
-/// Expressions with more characters are not evaluated.
-const MAX_EXPRESSION_LEN: usize = 256;
-/// The nesting limit for expressions.
-const MAX_DEPTH: u32 = 20;
-/// Ordered from lowest to highest precedence.
-const BINARY_OPERATORS: &[&[&str]] =
-    &[&["||"], &["&&"], &["==", "!="], &["<=", ">=", "<", ">"], &["+", "-"], &["*", "/", "%"]];
+/// Longer expressions are not evaluated.
+const MAX_EXPRESSION_BYTES: usize = 512;
+
+impl Variables for Interpreter<'_> {
+    fn get(&mut self, name: &str) -> Option<String> {
+        let text = self.variables.get(name)?.as_deref()?;
+        Some(if text.is_empty() { 0 } else { text.parse::<i64>().ok()? }.to_string())
+    }
+
+    fn set(&mut self, name: &str, value: i64) -> Option<()> {
+        self.set_variable(name, Some(value.to_string()));
+        Some(())
+    }
+}
 
 impl Interpreter<'_> {
-    /// Evaluates an arithmetic expression. Returns `None` if any operand is unknown.
+    /// Evaluates `$((…))` or `((…))`. Returns `None` if any operand is unknown.
+    pub(super) fn expand_arithmetic(&mut self, expression: &Expression) -> Option<i64> {
+        let text = self.substitute_numbers(&expression.word);
+        // An expansion that is left in the text makes the evaluation fail.
+        self.eval_arithmetic(text.as_ref().unwrap_or(&expression.source))
+    }
+
+    fn substitute_numbers(&mut self, word: &Word) -> Option<String> {
+        let texts = word.parts.iter().map(|part| match part {
+            Part::Text(text) => Some(text.clone()),
+            Part::Quoted(inner) => self.substitute_numbers(inner),
+            Part::Variable { name, modifier } => self.get(name).filter(|_| modifier.is_none()),
+            Part::Substitution { .. } | Part::Arithmetic(_) | Part::Unsupported(_) => None,
+        });
+        texts.collect()
+    }
+
+    /// Evaluates expanded text. Returns `None` if any operand is unknown.
     pub(super) fn eval_arithmetic(&mut self, text: &str) -> Option<i64> {
-        let chars: Vec<char> = text.chars().filter(|ch| !ch.is_whitespace()).collect();
-        let value = if chars.len() > MAX_EXPRESSION_LEN {
-            None
-        } else {
-            let mut parser = ArithmeticParser { chars, position: 0, depth: 0, interpreter: self };
-            let value = parser.eval_binary(0);
-            value.filter(|_| parser.position == parser.chars.len())
-        };
+        let value = (1..=MAX_EXPRESSION_BYTES)
+            .contains(&text.len())
+            .then(|| evaluate(text, self).ok())
+            .flatten();
         if value.is_none() && (text.contains('=') || text.contains("++") || text.contains("--")) {
             // Variables that the expression may assign become unknown.
             let names = text.split(|ch| !is_name_char(ch));
@@ -32,123 +52,5 @@ impl Interpreter<'_> {
             changed.into_iter().for_each(|name| self.set_variable(name, None));
         }
         value
-    }
-}
-
-/// A recursive-descent evaluator for arithmetic expressions.
-struct ArithmeticParser<'p, 's> {
-    chars: Vec<char>,
-    position: usize,
-    depth: u32,
-    interpreter: &'p mut Interpreter<'s>,
-}
-
-impl ArithmeticParser<'_, '_> {
-    fn consume_operator(&mut self, op: &str) -> bool {
-        let rest = self.chars.get(self.position..).unwrap_or_default();
-        let found =
-            rest.len() >= op.len() && op.chars().zip(rest).all(|(left, right)| left == *right);
-        self.position += if found { op.len() } else { 0 };
-        found
-    }
-
-    fn eval_binary(&mut self, level: usize) -> Option<i64> {
-        let Some(ops) = BINARY_OPERATORS.get(level) else { return self.eval_operand() };
-        let mut value = self.eval_binary(level + 1)?;
-        while let Some(op) = ops.iter().find(|op| self.consume_operator(op)) {
-            let rhs = self.eval_binary(level + 1)?;
-            value = match *op {
-                "||" => i64::from(value != 0 || rhs != 0),
-                "&&" => i64::from(value != 0 && rhs != 0),
-                "==" => i64::from(value == rhs),
-                "!=" => i64::from(value != rhs),
-                "<=" => i64::from(value <= rhs),
-                ">=" => i64::from(value >= rhs),
-                "<" => i64::from(value < rhs),
-                ">" => i64::from(value > rhs),
-                "+" => value.checked_add(rhs)?,
-                "-" => value.checked_sub(rhs)?,
-                "*" => value.checked_mul(rhs)?,
-                "/" => value.checked_div(rhs)?,
-                _ => value.checked_rem(rhs)?,
-            };
-        }
-        Some(value)
-    }
-
-    fn eval_operand(&mut self) -> Option<i64> {
-        self.depth += 1;
-        let value = if self.depth > MAX_DEPTH { None } else { self.eval_unary() };
-        self.depth -= 1;
-        value
-    }
-
-    fn eval_unary(&mut self) -> Option<i64> {
-        for (op, delta) in [("++", 1), ("--", -1)] {
-            if self.consume_operator(op) {
-                let name = self.parse_name();
-                let value = self.operand_value(&name)?.checked_add(delta)?;
-                self.interpreter.set_variable(&name, Some(value.to_string()));
-                return Some(value);
-            }
-        }
-        if self.consume_operator("-") {
-            return self.eval_operand()?.checked_neg();
-        }
-        if self.consume_operator("!") {
-            return self.eval_operand().map(|value| i64::from(value == 0));
-        }
-        if self.consume_operator("(") {
-            let value = self.eval_binary(0)?;
-            return self.consume_operator(")").then_some(value);
-        }
-        let braced = self.consume_operator("$") && self.consume_operator("{");
-        let name = self.parse_name();
-        if name.is_empty() || braced && !self.consume_operator("}") {
-            return None;
-        }
-        self.eval_assignment(&name)
-    }
-
-    fn parse_name(&mut self) -> String {
-        let rest = self.chars.get(self.position..).unwrap_or_default();
-        let name: String = rest.iter().take_while(|ch| is_name_char(**ch)).collect();
-        self.position += name.len();
-        name
-    }
-
-    fn operand_value(&self, name: &str) -> Option<i64> {
-        let variable = self.interpreter.variables.get(name).map(|value| value.as_deref());
-        let text = variable.unwrap_or(Some(name))?;
-        if text.is_empty() { Some(0) } else { text.parse().ok() }
-    }
-
-    /// Evaluates a number, a variable or an assignment: `i`, `i++`, `i += 2`, `i = 3`.
-    fn eval_assignment(&mut self, name: &str) -> Option<i64> {
-        for (op, delta) in [("++", 1), ("--", -1)] {
-            if self.consume_operator(op) {
-                let value = self.operand_value(name)?;
-                self.interpreter.set_variable(name, Some(value.checked_add(delta)?.to_string()));
-                return Some(value);
-            }
-        }
-        let ops = ["+=", "-=", "*=", "/=", "%="];
-        let op = ops.into_iter().find(|op| self.consume_operator(op));
-        let is_equal =
-            self.chars.get(self.position..).is_some_and(|rest| rest.starts_with(&['=', '=']));
-        if op.is_none() && (is_equal || !self.consume_operator("=")) {
-            return self.operand_value(name);
-        }
-        let rhs = self.eval_binary(0)?;
-        let value = match op {
-            None => rhs,
-            Some("+=") => self.operand_value(name)?.checked_add(rhs)?,
-            Some("-=") => self.operand_value(name)?.checked_sub(rhs)?,
-            Some("*=") => self.operand_value(name)?.checked_mul(rhs)?,
-            Some("/=") => self.operand_value(name)?.checked_div(rhs)?,
-            Some(_) => self.operand_value(name)?.checked_rem(rhs)?,
-        };
-        self.interpreter.set_variable(name, Some(value.to_string()));
-        Some(value)
     }
 }

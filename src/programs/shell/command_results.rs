@@ -1,5 +1,7 @@
 //! The outcomes of the programs that a script runs.
 
+use prova_shell::grammar::{is_name_char, parse_script};
+
 use crate::kernel::Span;
 
 use super::builtins::MAX_DEPTH;
@@ -9,8 +11,6 @@ use super::command_duration_models::{
 use super::container_filesystem::{ContainerFs, is_invalid_program_name};
 use super::daemonizing_servers::{Daemonizes, daemon_behavior, listen_port};
 use super::interpreter::{CommandPosition, Interpreter, ShellFlow, ShellOptions, Termination};
-use super::lexer::is_name_char;
-use super::parser::parse_script;
 use super::program_argument_checks::{self, ProgramInvocation};
 use super::script_stdout::value_if_fully_known;
 use super::{ServiceDependency, contacted_hosts, required_privileges, required_startup_files};
@@ -69,7 +69,6 @@ impl Interpreter<'_> {
         {
             *code = self.python_exit_code(arguments);
         }
-        self.record_program(name, arguments);
         self.print_command_output(name, arguments, &model);
         // Check the required input file before applying any writes.
         if let CommandModel::RequiresFile(file, code) = &model
@@ -301,9 +300,7 @@ impl Interpreter<'_> {
             return self.run_unknown_program(position);
         }
         self.depth += 1;
-        self.forks += u32::from(timeout.is_some());
         let flow = self.run_command(words, position);
-        self.forks -= u32::from(timeout.is_some());
         self.depth -= 1;
         let Some(timeout) = timeout else { return flow };
         if matches!(flow, ShellFlow::End(Termination::Never | Termination::Unknown))
@@ -318,8 +315,8 @@ impl Interpreter<'_> {
 
     pub(super) fn run_script(&mut self, script: &str, position: CommandPosition) -> ShellFlow {
         match parse_script(script) {
-            Some(node) => self.run_node(&node, position),
-            None => self.run_unknown_program(position),
+            Ok(node) => self.run_node(&node, position),
+            Err(_) => self.run_unknown_program(position),
         }
     }
 

@@ -23,8 +23,6 @@ pub(super) struct ContainerFs<'s> {
     spec: &'s PodSpec,
     index: ContainerIndex,
     pub(super) container: &'s Container,
-    /// Whether a client reads the container's log.
-    pub(super) is_log_read: bool,
 }
 
 /// The default search path for executables.
@@ -62,11 +60,7 @@ impl<'s> ContainerFs<'s> {
         spec: &'s PodSpec,
         index: ContainerIndex,
     ) -> Option<Self> {
-        Some(ContainerFs { catalog, spec, index, container: index.of(spec)?, is_log_read: false })
-    }
-
-    pub(super) const fn with_log_read(self, is_log_read: bool) -> Self {
-        ContainerFs { is_log_read, ..self }
+        Some(ContainerFs { catalog, spec, index, container: index.of(spec)? })
     }
 
     /// The catalogue entry of the container's image.

@@ -1,25 +1,24 @@
 //! Interprets a script's loops and case statements.
 
+use prova_shell::grammar::{Node, WhileLoop, Word};
+
 use super::command_duration_models::Argument;
-use super::endless_loop_transcript::WhileLoop;
 use super::interpreter::{CommandPosition, Interpreter, MAX_STEPS, ShellFlow, Termination};
-use super::lexer::ShellWord;
-use super::parser::{ShellNode, can_exit_loop, is_constant_condition};
 use super::script_stdout::value_if_fully_known;
-use super::transcript::CommandEffect;
+use super::syntax_analysis::{can_exit_loop, is_constant_condition};
 
 /// The maximum length of a word or pattern. Pattern matching is skipped for longer input.
 const MAX_PATTERN_LEN: usize = 256;
 
 /// Whether a loop continues after an iteration.
-pub(super) enum LoopControl {
+enum LoopControl {
     Continue,
     Exit(ShellFlow),
 }
 
 impl ShellFlow {
     /// Converts the result of a loop body into the loop's next action.
-    pub(super) fn loop_control(self) -> LoopControl {
+    fn loop_control(self) -> LoopControl {
         match self {
             ShellFlow::Next | ShellFlow::Continue(0 | 1) => LoopControl::Continue,
             ShellFlow::Break(0 | 1) => LoopControl::Exit(ShellFlow::Next),
@@ -34,32 +33,29 @@ impl Interpreter<'_> {
     /// Runs `while`, `until`, or `for ((…))`, which evaluates `step` after each iteration.
     pub(super) fn run_loop(
         &mut self,
-        until: bool,
-        (parts, step): (&(ShellNode, ShellNode), Option<&str>),
+        WhileLoop { until, test, body, step }: &WhileLoop,
         position: CommandPosition,
     ) -> ShellFlow {
         let inner = CommandPosition { last: false, ..position };
-        let is_fixed = matches!(&parts.0, ShellNode::List(nodes) if is_constant_condition(nodes));
+        let is_fixed = matches!(test, Node::List(nodes) if is_constant_condition(nodes));
         let mut iterations = 0;
         loop {
             let before = (self.changes, self.files.changes.len(), self.jobs.len());
-            let flow = self.run_node(&parts.0, CommandPosition { last: false, is_condition: true });
+            let flow = self.run_node(test, CommandPosition { last: false, is_condition: true });
             if flow != ShellFlow::Next {
                 return flow;
             }
-            let continues = self.status.map(|code| (code == 0) != until);
+            let continues = self.status.map(|code| (code == 0) != *until);
             if continues == Some(false) {
                 self.status = Some(0);
                 return ShellFlow::Next;
             }
-            self.forks += u32::from(continues.is_none());
-            let flow = self.run_node(&parts.1, inner);
-            self.forks -= u32::from(continues.is_none());
+            let flow = self.run_node(body, inner);
             if let LoopControl::Exit(flow) = flow.loop_control() {
                 return flow;
             }
             if let Some(step) = step {
-                let _ = self.eval_arithmetic(step);
+                let _ = self.expand_arithmetic(step);
             }
             iterations += 1;
             if continues.is_none() {
@@ -71,16 +67,15 @@ impl Interpreter<'_> {
             }
             // If no state changed, the next iteration is identical.
             let is_unchanged = before == (self.changes, self.files.changes.len(), self.jobs.len());
-            let never_exits = is_fixed && self.functions.is_empty() && !can_exit_loop(&parts.1);
+            let never_exits = is_fixed && self.functions.is_empty() && !can_exit_loop(body);
             if never_exits || is_unchanged && iterations > 1 {
-                return self.continue_loop(WhileLoop { until, parts, step }, true, position);
+                return ShellFlow::End(Termination::Never);
             }
             if self.steps > MAX_STEPS || iterations > MAX_STEPS {
-                let in_function = |body: &std::sync::Arc<ShellNode>| can_exit_loop(body);
-                self.uncertain |= !is_fixed
-                    || can_exit_loop(&parts.1)
-                    || self.functions.values().any(in_function);
-                return self.continue_loop(WhileLoop { until, parts, step }, false, position);
+                let in_function = |body: &std::sync::Arc<Node>| can_exit_loop(body);
+                self.uncertain |=
+                    !is_fixed || can_exit_loop(body) || self.functions.values().any(in_function);
+                return ShellFlow::End(Termination::Never);
             }
         }
     }
@@ -88,8 +83,8 @@ impl Interpreter<'_> {
     pub(super) fn run_for_each(
         &mut self,
         name: &str,
-        words: &[ShellWord],
-        (body, position): (&ShellNode, CommandPosition),
+        words: &[Word],
+        (body, position): (&Node, CommandPosition),
     ) -> ShellFlow {
         for value in self.expand_loop_items(words) {
             if value.is_none() {
@@ -102,7 +97,6 @@ impl Interpreter<'_> {
             }
             if self.steps > MAX_STEPS {
                 self.uncertain = true;
-                self.record_effect(CommandEffect::Truncated);
                 return ShellFlow::End(Termination::Never);
             }
         }
@@ -112,7 +106,7 @@ impl Interpreter<'_> {
     pub(super) fn run_case(
         &mut self,
         value: &Argument,
-        arms: &[(Vec<ShellWord>, ShellNode)],
+        arms: &[(Vec<Word>, Node)],
         position: CommandPosition,
     ) -> ShellFlow {
         for (number, (patterns, body)) in arms.iter().enumerate() {
@@ -132,7 +126,7 @@ impl Interpreter<'_> {
     fn run_uncertain_arm(
         &mut self,
         value: &Argument,
-        (body, rest): (&ShellNode, &[(Vec<ShellWord>, ShellNode)]),
+        (body, rest): (&Node, &[(Vec<Word>, Node)]),
         position: CommandPosition,
     ) -> ShellFlow {
         if self.depth > super::builtins::MAX_DEPTH {
@@ -155,7 +149,7 @@ impl Interpreter<'_> {
     }
 
     /// Whether `value` matches any of `patterns`, if known.
-    fn matches_any(&mut self, value: &Argument, patterns: &[ShellWord]) -> Option<bool> {
+    fn matches_any(&mut self, value: &Argument, patterns: &[Word]) -> Option<bool> {
         let mut result = Some(false);
         for pattern in patterns {
             let pattern = self.expand_word(pattern);
@@ -186,40 +180,5 @@ pub(super) fn glob_match(text: &str, pattern: &str) -> Option<bool> {
     if text.len() > MAX_PATTERN_LEN || pattern.len() > MAX_PATTERN_LEN {
         return None;
     }
-    let (text, pattern): (Vec<char>, Vec<char>) =
-        (text.chars().collect(), pattern.chars().collect());
-    let (mut text_pos, mut pattern_pos) = (0, 0);
-    // The position of the last `*` and the end of the text that it matches.
-    let mut star = None;
-    while text_pos < text.len() {
-        if pattern.get(pattern_pos) == Some(&'*') {
-            star = Some((pattern_pos, text_pos));
-            pattern_pos += 1;
-        } else if let Some(length) = match_char(text[text_pos], &pattern[pattern_pos..]) {
-            text_pos += 1;
-            pattern_pos += length;
-        } else if let Some((star_pos, reach)) = star {
-            star = Some((star_pos, reach + 1));
-            (pattern_pos, text_pos) = (star_pos + 1, reach + 1);
-        } else {
-            return Some(false);
-        }
-    }
-    Some(pattern[pattern_pos..].iter().all(|ch| *ch == '*'))
-}
-
-/// The length of the first pattern element, if it matches the character.
-fn match_char(ch: char, pattern: &[char]) -> Option<usize> {
-    match pattern.first()? {
-        '?' => Some(1),
-        '[' if pattern.contains(&']') => {
-            let end = pattern.iter().skip(2).position(|member| *member == ']')? + 2;
-            let negated = matches!(pattern[1], '!' | '^');
-            let set = &pattern[1 + usize::from(negated)..end];
-            let range = |window: &[char]| window[1] == '-' && (window[0]..=window[2]).contains(&ch);
-            let in_set = set.contains(&ch) || set.windows(3).any(range);
-            (in_set != negated).then_some(end + 1)
-        }
-        literal => (*literal == ch).then_some(1),
-    }
+    Some(prova_shell::pattern::matches(&pattern.replace('\\', r"\\"), text))
 }

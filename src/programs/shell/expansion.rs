@@ -1,10 +1,10 @@
 //! Evaluates a script's words, tests and arithmetic, as far as their values are known.
 
+use prova_shell::grammar::{Modifier, Node, Part, Word, is_name_char};
+
 use super::command_duration_models::{Argument, CommandModel, contains_word, model_command};
 use super::control_flow::glob_match;
 use super::interpreter::{Interpreter, MAX_STEPS};
-use super::lexer::{ShellWord, VariableFallback, WordPart, is_name_char};
-use super::parser::{ShellNode, parse_script};
 use super::script_stdout::{UNKNOWN_WORD, value_if_fully_known};
 use super::service_env_vars::may_be_service_variable;
 
@@ -27,19 +27,34 @@ const BYTES_PER_STEP: usize = 4 << 10;
 
 impl Interpreter<'_> {
     /// The value of a word, if it is known.
-    pub(super) fn expand_word(&mut self, word: &ShellWord) -> Argument {
+    pub(super) fn expand_word(&mut self, word: &Word) -> Argument {
+        let text = self.expand_parts(word)?;
+        // Long strings count against the step budget.
+        self.steps += u32::try_from(text.len() / BYTES_PER_STEP).unwrap_or(MAX_STEPS);
+        (text.len() < BYTES_PER_STEP || self.steps <= MAX_STEPS).then_some(text)
+    }
+
+    fn expand_parts(&mut self, word: &Word) -> Argument {
         let mut text = String::new();
         for part in &word.parts {
             match part {
-                WordPart::Text(literal) => text.push_str(literal),
-                WordPart::Variable { name, default } => {
-                    let value = self.expand_variable(name, default.as_deref())?;
+                Part::Text(literal) => text.push_str(literal),
+                Part::Quoted(inner) => text.push_str(&self.expand_parts(inner)?),
+                Part::Variable {
+                    name,
+                    modifier:
+                        default @ (None | Some(Modifier::Fallback { operator: '-' | '=' | '?', .. })),
+                } => {
+                    let value = self.expand_variable(name, default.as_ref())?;
                     if value.contains(UNKNOWN_WORD) {
                         self.record_unknown_value(format!("${name}"));
                     }
                     text.push_str(&value);
                 }
-                WordPart::Trimmed { name, pattern, at_end, longest } => {
+                Part::Variable {
+                    name,
+                    modifier: Some(Modifier::Trim { pattern, at_end, longest }),
+                } if !pattern.is_quoted() => {
                     let (value, pattern) =
                         (self.expand_variable(name, None), self.expand_word(pattern));
                     match trim_pattern((value_if_fully_known(&value), pattern), *at_end, *longest) {
@@ -47,8 +62,8 @@ impl Interpreter<'_> {
                         None => return self.record_unknown_value(format!("${name}")),
                     }
                 }
-                WordPart::CommandSubstitution(script) => {
-                    match self.expand_command_substitution(script) {
+                Part::Substitution { source: script, body } => {
+                    match self.expand_command_substitution(script, body) {
                         Some(printed) if printed.contains(UNKNOWN_WORD) => {
                             self.record_unknown_value(format!("$({})", script.trim()));
                             text.push_str(&printed);
@@ -57,19 +72,19 @@ impl Interpreter<'_> {
                         None => return self.record_unknown_value(format!("$({})", script.trim())),
                     }
                 }
-                WordPart::Arithmetic(expr) => match self.eval_arithmetic(expr) {
+                Part::Arithmetic(expr) => match self.expand_arithmetic(expr) {
                     Some(value) => text.push_str(&value.to_string()),
-                    None => return self.record_unknown_value(format!("$(({}))", expr.trim())),
+                    None => {
+                        return self.record_unknown_value(format!("$(({}))", expr.source.trim()));
+                    }
                 },
-                WordPart::Unsupported => return None,
+                Part::Variable { .. } | Part::Unsupported(_) => return None,
             }
             if text.len() > MAX_VALUE_BYTES {
                 return None;
             }
         }
-        // Long strings count against the step budget.
-        self.steps += u32::try_from(text.len() / BYTES_PER_STEP).unwrap_or(MAX_STEPS);
-        (text.len() < BYTES_PER_STEP || self.steps <= MAX_STEPS).then_some(text)
+        Some(text)
     }
 
     /// Records the first unknown value in the current command and returns `None`.
@@ -79,32 +94,32 @@ impl Interpreter<'_> {
     }
 
     /// Expands a shell variable. A variable that is not set here may still be defined by the container image.
-    fn expand_variable(&mut self, name: &str, default: Option<&VariableFallback>) -> Argument {
+    fn expand_variable(&mut self, name: &str, default: Option<&Modifier>) -> Argument {
         let stored = match name {
             "?" => return self.status.map(|code| code.to_string()),
             "!" => return Some(self.jobs_started.to_string()),
             _ => self.variables.get(name).cloned(),
         };
         let is_unset = stored.is_none() && self.is_unset(name);
-        let Some(default) = default else {
+        let Some(&Modifier::Fallback { operator, for_empty, ref word }) = default else {
             self.expansion_failed |= is_unset && self.options.nounset;
             let stored = stored.flatten().or_else(|| is_unset.then(String::new));
             return stored.or_else(|| self.record_unknown_value(format!("${name}")));
         };
         match stored {
             // The image may define the variable, so it is not treated as missing.
-            None if self.has_more || default.is_error && !is_unset => {
+            None if self.has_more || operator == '?' && !is_unset => {
                 self.record_unknown_value(format!("${name}"))
             }
             Some(None) => self.record_unknown_value(format!("${name}")),
-            Some(Some(value)) if !value.is_empty() || !default.for_empty => Some(value),
-            None | Some(Some(_)) if default.is_error => {
+            Some(Some(value)) if !value.is_empty() || !for_empty => Some(value),
+            None | Some(Some(_)) if operator == '?' => {
                 self.expansion_failed = true;
                 None
             }
             None | Some(Some(_)) => {
-                let value = self.expand_word(&default.word);
-                if default.assigns {
+                let value = self.expand_word(word);
+                if operator == '=' {
                     self.set_variable(name, value.clone());
                 }
                 value
@@ -134,9 +149,9 @@ impl Interpreter<'_> {
     }
 
     /// Expands a word and splits unquoted values on whitespace.
-    pub(super) fn expand_fields(&mut self, word: &ShellWord, into: &mut Vec<Argument>) {
+    pub(super) fn expand_fields(&mut self, word: &Word, into: &mut Vec<Argument>) {
         let is_split =
-            !word.quoted && word.parts.iter().any(|part| !matches!(part, WordPart::Text(_)));
+            !word.is_quoted() && word.parts.iter().any(|part| !matches!(part, Part::Text(_)));
         match self.expand_word(word) {
             Some(text) if is_split => {
                 into.extend(text.split_whitespace().map(|word| Some(word.to_owned())));
@@ -146,23 +161,23 @@ impl Interpreter<'_> {
     }
 
     /// The output of a command, if known.
-    fn expand_command_substitution(&mut self, script: &str) -> Argument {
+    fn expand_command_substitution(&mut self, script: &str, body: &Node) -> Argument {
         let has_budget = self.steps <= MAX_STEPS;
-        self.known_command_output(script)
-            .or_else(|| self.run_substitution(&has_budget.then(|| parse_script(script))??))
+        self.known_command_output(script, body)
+            .or_else(|| self.run_substitution(has_budget.then_some(body)?))
     }
 
     /// The output of the few supported commands that print container information or do arithmetic.
-    fn known_command_output(&mut self, script: &str) -> Argument {
+    fn known_command_output(&mut self, script: &str, body: &Node) -> Argument {
         // Nested command substitutions are not evaluated.
         if script.contains("$(") || script.contains('`') {
             return None;
         }
-        let Some(ShellNode::List(nodes)) = parse_script(script) else { return None };
-        if let Some(code) = self.http_status_output(script, &nodes) {
+        let Node::List(nodes) = body else { return None };
+        if let Some(code) = self.http_status_output(script, nodes) {
             return code;
         }
-        let [ShellNode::SimpleCommand(command)] = nodes.as_slice() else { return None };
+        let [Node::Simple(command)] = &**nodes else { return None };
         let words: Option<Vec<String>> =
             command.words.iter().map(|word| self.expand_word(word)).collect();
         let words = words?;
@@ -170,7 +185,6 @@ impl Interpreter<'_> {
         match words.as_slice() {
             ["echo", rest @ ..] => Some(rest.join(" ")),
             ["expr", expr @ ..] => Some(self.eval_arithmetic(&expr.join(" "))?.to_string()),
-            ["date"] => self.recorder.map(|recorder| (recorder.date)(self.elapsed)),
             ["seq", last] => format_sequence("1", last),
             ["seq", first, last] => format_sequence(first, last),
             // Simulated nodes run Linux on x86-64.
@@ -191,13 +205,13 @@ impl Interpreter<'_> {
     /// other commands, `Some(None)` if the status is unknown.
     ///
     /// Simplified: every reachable server returns 200.
-    fn http_status_output(&mut self, script: &str, nodes: &[ShellNode]) -> Option<Argument> {
+    fn http_status_output(&mut self, script: &str, nodes: &[Node]) -> Option<Argument> {
         let (first, is_piped) = match nodes {
-            [ShellNode::Pipe(parts)] => (parts.first()?, true),
+            [Node::Pipe(parts)] => (parts.first()?, true),
             [first] => (first, false),
             _ => return None,
         };
-        let ShellNode::SimpleCommand(command) = first else { return None };
+        let Node::Simple(command) = first else { return None };
         let words: Vec<Argument> =
             command.words.iter().map(|word| self.expand_word(word)).collect();
         let (Some(name), arguments) = words.split_first()? else { return None };
@@ -216,7 +230,7 @@ impl Interpreter<'_> {
     }
 
     /// Expands the word list of a `for` loop. An unknown word counts as one item.
-    pub(super) fn expand_loop_items(&mut self, words: &[ShellWord]) -> Vec<Argument> {
+    pub(super) fn expand_loop_items(&mut self, words: &[Word]) -> Vec<Argument> {
         let mut items = Vec::new();
         for word in words {
             let Some(text) = self.expand_word(word) else {
@@ -227,7 +241,7 @@ impl Interpreter<'_> {
             let range = braces.and_then(|range| range.split_once(".."));
             let range = range.and_then(|(first, last)| format_sequence(first, last));
             let text = range.unwrap_or(text);
-            if word.quoted {
+            if word.is_quoted() {
                 items.push(Some(text));
             } else {
                 items.extend(text.split_whitespace().map(|item| Some(item.to_owned())));

@@ -5,16 +5,17 @@
 
 use std::sync::Arc;
 
+use prova_shell::grammar::{Node, SimpleCommand};
+
 use crate::api::Str;
 use crate::kernel::{OrderedMap, Span};
 
 use super::builtins::MAX_DEPTH;
 use super::command_duration_models::{Argument, contains_word};
 use super::container_filesystem::ContainerFs;
-use super::parser::{ShellNode, SimpleCommand};
 use super::script_stdout::CapturedOutput;
 use super::stress_resource_usage::StressLoad;
-use super::transcript::CommandEffectRecorder;
+use super::syntax_analysis::Redirections;
 use super::{FileChanges, NOT_STARTED, ServiceDependency, ServiceLookup};
 
 /// How a script terminates.
@@ -97,10 +98,6 @@ pub(super) struct Interpreter<'s> {
     pub(super) termination_message: Option<Str>,
     /// Captured output, or `None` if it is not needed.
     pub(super) output: Option<CapturedOutput>,
-    /// Records output and file writes. Only set when a client requests them.
-    pub(super) recorder: Option<&'s CommandEffectRecorder<'s>>,
-    /// The number of enclosing blocks whose execution or timing is uncertain.
-    pub(super) forks: u32,
     pub(super) elapsed: Span,
     /// The exit status of the last command, if known.
     pub(super) status: Option<i32>,
@@ -128,7 +125,7 @@ pub(super) struct Interpreter<'s> {
     pub(super) load: StressLoad,
     /// The duration of the longest foreground command, which delays a `trap` handler.
     pub(super) longest: Span,
-    pub(super) functions: OrderedMap<String, Arc<ShellNode>>,
+    pub(super) functions: OrderedMap<String, Arc<Node>>,
     pub(super) jobs: Vec<BackgroundJob>,
     pub(super) jobs_started: usize,
     pub(super) options: ShellOptions,
@@ -169,8 +166,6 @@ impl<'s> Interpreter<'s> {
             stdin,
             termination_message: None,
             output: None,
-            recorder: None,
-            forks: 0,
             elapsed: Span::ZERO,
             status: Some(0),
             variables: OrderedMap::new(),
@@ -230,7 +225,7 @@ impl<'s> Interpreter<'s> {
         }
     }
 
-    pub(super) fn run_node(&mut self, node: &ShellNode, position: CommandPosition) -> ShellFlow {
+    pub(super) fn run_node(&mut self, node: &Node, position: CommandPosition) -> ShellFlow {
         if self.depth > MAX_DEPTH {
             self.uncertain = true;
             return self.run_unknown_program(position);
@@ -241,39 +236,48 @@ impl<'s> Interpreter<'s> {
         flow
     }
 
-    fn dispatch_node(&mut self, node: &ShellNode, position: CommandPosition) -> ShellFlow {
+    fn dispatch_node(&mut self, node: &Node, position: CommandPosition) -> ShellFlow {
         match node {
-            ShellNode::SimpleCommand(command) => self.run_simple_command(command, position),
-            ShellNode::Test(words) => {
+            Node::Simple(command) => self.run_simple_command(command, position),
+            Node::Test(words) => {
                 self.clear_unknown_inputs();
-                let words: Vec<Argument> =
-                    words.iter().map(|word| self.expand_word(word)).collect();
+                // An operator makes the result of the test unknown.
+                let words: Vec<Argument> = words
+                    .iter()
+                    .map(|word| match word.as_literal() {
+                        Some("&&" | "||" | "(" | ")" | "<" | ">") => None,
+                        Some(_) | None => self.expand_word(word),
+                    })
+                    .collect();
                 self.status = self.eval_test(&words);
                 self.apply_errexit(position)
             }
-            ShellNode::Arithmetic(expr) => {
+            Node::Arithmetic(expr) => {
                 self.clear_unknown_inputs();
-                self.status = self.eval_arithmetic(expr).map(|value| i32::from(value == 0));
+                self.status = self.expand_arithmetic(expr).map(|value| i32::from(value == 0));
                 self.apply_errexit(position)
             }
-            ShellNode::List(nodes) => self.run_list(nodes, position),
-            ShellNode::Chain(first, rest) => self.run_and_or(first, rest, position),
-            ShellNode::Not(node) => {
+            Node::List(nodes) => self.run_list(nodes, position),
+            Node::Chain(first, rest) => self.run_and_or(first, rest, position),
+            Node::Not(node) => {
                 let flow = self.run_node(node, CommandPosition { last: false, is_condition: true });
                 self.status = self.status.map(|code| i32::from(code == 0));
                 flow
             }
-            ShellNode::Pipe(nodes) => self.run_pipeline(nodes, position),
-            ShellNode::Background(node) => self.run_in_background(node),
-            ShellNode::Subshell(node) => {
+            Node::Pipe(nodes) => self.run_pipeline(nodes, position),
+            Node::Background(node, _) => self.run_in_background(node),
+            Node::Subshell(node) => {
                 self.run_in_subshell(position, |shell| shell.run_node(node, position))
             }
-            ShellNode::Redirected(node) => {
+            Node::Redirected(node, redirects) => {
+                let redirections = Redirections::of(redirects);
+                if !redirections.moves_stdout() && !redirections.merges_stderr {
+                    return self.dispatch_node(node, position);
+                }
                 self.print_unknown_placeholder();
-                self.record_change("/");
                 self.run_uncaptured(|shell| shell.run_node(node, position))
             }
-            ShellNode::If(parts) => {
+            Node::If(parts) => {
                 let flow =
                     self.run_node(&parts.0, CommandPosition { last: false, is_condition: true });
                 if flow != ShellFlow::Next {
@@ -285,18 +289,16 @@ impl<'s> Interpreter<'s> {
                 };
                 self.branch_on_status(|shell| shell.run_node(&parts.1, position), otherwise)
             }
-            ShellNode::While { until, parts, step } => {
-                self.run_loop(*until, (parts, step.as_deref()), position)
-            }
-            ShellNode::For { name, words, body } => {
+            Node::While(definition) => self.run_loop(definition, position),
+            Node::For { name, words, body } => {
                 self.run_for_each(name, words, (body, CommandPosition { last: false, ..position }))
             }
-            ShellNode::Case { word, arms } => {
+            Node::Case { word, arms } => {
                 let value = self.expand_word(word);
                 self.run_case(&value, arms, position)
             }
-            ShellNode::Function { name, body } => {
-                self.functions.insert(name.clone(), Arc::clone(body));
+            Node::Function { name, body } => {
+                self.functions.insert(name.to_string(), Arc::clone(body));
                 self.status = Some(0);
                 ShellFlow::Next
             }
@@ -306,8 +308,8 @@ impl<'s> Interpreter<'s> {
     /// Runs a list such as `a && b || c`.
     fn run_and_or(
         &mut self,
-        first: &ShellNode,
-        rest: &[(bool, ShellNode)],
+        first: &Node,
+        rest: &[(bool, Node)],
         position: CommandPosition,
     ) -> ShellFlow {
         // A command is still treated as the script's last command if it is followed only by `||` fallbacks.
@@ -334,7 +336,7 @@ impl<'s> Interpreter<'s> {
         flow
     }
 
-    fn run_list(&mut self, nodes: &[ShellNode], position: CommandPosition) -> ShellFlow {
+    fn run_list(&mut self, nodes: &[Node], position: CommandPosition) -> ShellFlow {
         for (index, node) in nodes.iter().enumerate() {
             let last = position.last && index + 1 == nodes.len();
             let flow = self.run_node(node, CommandPosition { last, ..position });
@@ -358,7 +360,6 @@ impl<'s> Interpreter<'s> {
         }
         let depends_on = self.unknown_value.clone().filter(|_| !self.assumes_success);
         let unknown_command = self.unknown_command.clone();
-        self.forks += 1;
         let mut other = self.clone();
         let shared = self.alternative_exits.len();
         let then_flow = on_success(self);
@@ -366,8 +367,6 @@ impl<'s> Interpreter<'s> {
         other.steps = self.steps;
         let else_flow = on_failure(&mut other);
         self.steps = other.steps;
-        self.forks -= 1;
-        other.forks = self.forks;
         let uncertain = self.uncertain || other.uncertain;
         (self.uncertain, other.uncertain) = (uncertain, uncertain);
         let more = other.alternative_exits.split_off(shared.min(other.alternative_exits.len()));
@@ -438,7 +437,8 @@ impl<'s> Interpreter<'s> {
             self.set_variable(name, value);
         }
         let mut writes_message = false;
-        for file in &command.writes {
+        let redirections = Redirections::of(&command.redirects);
+        for file in &redirections.writes {
             if let Some(file) = self.expand_word(file) {
                 if self.is_file_creation_blocked(&file) {
                     // The redirection fails, so the command does not run.
@@ -446,10 +446,7 @@ impl<'s> Interpreter<'s> {
                     return self.apply_errexit(position);
                 }
                 writes_message |= self.is_termination_message_path(&file);
-                self.record_file_open(command, &file);
                 self.files.record_change(file, self.elapsed, true);
-            } else {
-                self.record_change("/");
             }
         }
         if command.words.is_empty() && !self.expansion_failed {
@@ -470,11 +467,12 @@ impl<'s> Interpreter<'s> {
             self.termination_message =
                 Some(super::termination_message::message_from_command(&words));
         }
-        if self.is_captured(command) {
-            return self
-                .run_captured(command.merges_stderr, |shell| shell.run_command(&words, position));
+        if self.is_captured(&redirections) {
+            return self.run_captured(redirections.merges_stderr, |shell| {
+                shell.run_command(&words, position)
+            });
         }
-        let flow = self.run_redirected(command, &words, position);
+        let flow = self.run_uncaptured(|shell| shell.run_command(&words, position));
         if words.len() == 1 && words[0].as_deref() == Some("exec") {
             // A bare `exec` redirects all later output.
             self.output = None;

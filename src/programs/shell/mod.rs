@@ -6,7 +6,7 @@
 //!
 //! | File | Contents |
 //! |---|---|
-//! | `lexer` `parser` `arithmetic` | lexer, parser, arithmetic |
+//! | `syntax_analysis` `arithmetic` | the use of the parser and the arithmetic of `prova-shell` |
 //! | `environment` `service_env_vars` | a program's environment; Service environment variables |
 //! | `interpreter` `control_flow` `subshell` `builtins` `expansion` | the interpreter: time, results, exits |
 //! | `command_duration_models` `command_results` | models of well-known commands, and their outcomes |
@@ -21,7 +21,6 @@
 //! | `failures_after_startup` | programs that fail after startup |
 //! | `probe_responses` `known_health_ports` | probe responses and health ports of well-known servers |
 //! | `script_stdout` `termination_message` | a script's output; the termination message |
-//! | `transcript` `endless_loop_transcript` `exec` | recorded output and file writes for `kubectl logs`; `kubectl exec` commands |
 //! | `python_exit_codes` | exit codes of small Python programs |
 //! | `daemonizing_servers` | servers that daemonize |
 //! | `skipped_entrypoint_failures` | servers started without their image's entrypoint |
@@ -38,9 +37,7 @@ mod container_filesystem;
 mod container_image;
 mod control_flow;
 mod daemonizing_servers;
-mod endless_loop_transcript;
 mod environment;
-mod exec;
 mod exits_without_command;
 mod expansion;
 mod failures_after_startup;
@@ -48,10 +45,8 @@ mod image_contents;
 mod image_defaults;
 mod interpreter;
 mod known_health_ports;
-mod lexer;
 mod localhost_bound_servers;
 mod new_volume_failures;
-mod parser;
 mod probe_responses;
 mod program_argument_checks;
 mod python_exit_codes;
@@ -63,10 +58,10 @@ mod service_env_vars;
 mod skipped_entrypoint_failures;
 mod stress_resource_usage;
 mod subshell;
+mod syntax_analysis;
 mod termination_message;
 #[cfg(test)]
 mod tests;
-mod transcript;
 
 use crate::Catalog;
 use crate::api::{ObjectMeta, PodSpec, Str};
@@ -78,8 +73,6 @@ use container_filesystem::ContainerFs;
 #[doc(hidden)]
 pub use container_image::{ContainerImage, Launch, MainProgram, is_plain_sleep};
 use environment::Environment;
-#[doc(hidden)]
-pub use exec::{ClusterCommandRunner, ExecOutput, execute};
 pub use failures_after_startup::runtime_probe_failure;
 pub use image_defaults::{
     first_arg_is_operand, is_long_running, is_private_lookalike, is_server, known_ports,
@@ -90,13 +83,11 @@ pub use known_health_ports::{
     is_port_opened_by_options, is_serving_health_checks as answers_health,
 };
 pub use localhost_bound_servers::is_bound_only_to_localhost;
-#[doc(hidden)]
-pub use parser::MAX_DEPTH as NESTING_MAX;
 pub use probe_responses::known_probe_failure;
+#[doc(hidden)]
+pub use prova_shell::limits::{self, MAX_SYNTAX_DEPTH as NESTING_MAX};
 pub use service_env_vars::ServiceLinks;
 pub use stress_resource_usage::StressLoad;
-#[doc(hidden)]
-pub use transcript::{CommandEffect, CommandTranscript, TargetContainer, record_transcript};
 
 /// Returns whether a Service resolves or responds, or `None` if unknown.
 pub type ServiceLookup<'s> = &'s dyn Fn(&ServiceDependency) -> Option<bool>;
@@ -247,21 +238,9 @@ pub fn predict_behavior_with_links(
     meta: &ObjectMeta,
     (lookup, links): (ServiceLookup<'_>, Option<ServiceLinks<'_>>),
 ) -> Option<CommandBehavior> {
-    interpret_command(catalog, (spec, index), meta, (lookup, links), None)
-}
-
-/// Interprets a container's command, sending its output and file writes to `recorder`.
-fn interpret_command(
-    catalog: &Catalog,
-    (spec, index): (&PodSpec, ContainerIndex),
-    meta: &ObjectMeta,
-    (lookup, links): (ServiceLookup<'_>, Option<ServiceLinks<'_>>),
-    recorder: Option<&transcript::CommandEffectRecorder<'_>>,
-) -> Option<CommandBehavior> {
     let container = index.of(spec)?;
     let environment = Environment::for_container(catalog, container, (meta, spec), links);
-    let is_log = recorder.is_some();
-    let fs = ContainerFs::new(catalog, spec, index).map(|fs| fs.with_log_read(is_log));
+    let fs = ContainerFs::new(catalog, spec, index);
     let refused = required_privileges::privilege_failure(catalog, spec, index);
     let misconfigured = || exits_without_command::invalid_settings_failure(fs?, &environment);
     let fails = || skipped_entrypoint_failures::direct_start_failure(fs?);
@@ -281,13 +260,8 @@ fn interpret_command(
     };
     let mut shell = Interpreter::new(lookup, image_defaults::has_stdin(spec, index));
     shell.fs = fs;
-    if let Some(recorder) = recorder {
-        recorder.has_command.set(true);
-        shell.recorder = Some(recorder);
-    }
     let log = script_stdout::CapturedOutput {
         includes_stderr: true,
-        is_log,
         ..script_stdout::CapturedOutput::default()
     };
     shell.output = termination_message::should_capture_log(fs).then_some(log);

@@ -6,9 +6,11 @@
 //! Source: pubs.opengroup.org/onlinepubs/9799919799/utilities/V3_chap02.html, 2.6.3; getent(1);
 //! redis.io/docs/latest/commands/ping.
 
+use prova_shell::grammar::Node;
+
 use super::command_duration_models::{Argument, CommandModel, contains_word};
 use super::interpreter::{CommandPosition, Interpreter, ShellFlow, Termination};
-use super::parser::{ShellNode, SimpleCommand};
+use super::syntax_analysis::Redirections;
 
 /// A placeholder for unknown, possibly empty output.
 pub(super) const UNKNOWN_OUTPUT: char = '…';
@@ -25,8 +27,6 @@ const MAX_OUTPUT_BYTES: usize = 8 << 10;
 pub(super) struct CapturedOutput {
     pub(super) text: String,
     pub(super) includes_stderr: bool,
-    /// Whether output is sent to a transcript instead of `text`.
-    pub(super) is_log: bool,
 }
 
 impl CapturedOutput {
@@ -73,9 +73,7 @@ pub(super) fn echo_output(arguments: &[Argument]) -> String {
 
 impl Interpreter<'_> {
     pub(super) fn print(&mut self, text: &str) {
-        if self.is_logging() {
-            self.record_print(text);
-        } else if let Some(output) = &mut self.output {
+        if let Some(output) = &mut self.output {
             output.append(text);
         }
     }
@@ -104,9 +102,6 @@ impl Interpreter<'_> {
             return;
         }
         let words: Vec<Option<&str>> = arguments.iter().map(Option::as_deref).collect();
-        if let Some(text) = self.recorded_output(name.rsplit('/').next().unwrap_or(name), &words) {
-            return self.print(&text);
-        }
         let answers =
             if let CommandModel::Contacts(need) = model { (self.lookup)(need) } else { None };
         let is_verbose =
@@ -152,9 +147,9 @@ impl Interpreter<'_> {
         flow
     }
 
-    pub(super) fn is_captured(&self, command: &SimpleCommand) -> bool {
+    pub(super) fn is_captured(&self, redirections: &Redirections<'_>) -> bool {
         let includes_stderr = self.output.as_ref().is_some_and(|output| output.includes_stderr);
-        !command.to_file && (includes_stderr || !command.to_stderr)
+        !redirections.to_file && (includes_stderr || !redirections.to_stderr)
     }
 
     /// Keeps the common prefix of two branches' output. `same_flow` is true if both continue at the same
@@ -175,9 +170,9 @@ impl Interpreter<'_> {
     }
 
     /// The output of a pipeline stage for `input`, if known.
-    pub(super) fn apply_pipe_filter(&mut self, node: &ShellNode, input: &str) -> Option<String> {
-        let ShellNode::SimpleCommand(command) = node else { return None };
-        if input.contains(UNKNOWN_OUTPUT) || command.to_file || command.to_stderr {
+    pub(super) fn apply_pipe_filter(&mut self, node: &Node, input: &str) -> Option<String> {
+        let Node::Simple(command) = node else { return None };
+        if input.contains(UNKNOWN_OUTPUT) || Redirections::of(&command.redirects).moves_stdout() {
             return None;
         }
         let words: Vec<String> =
@@ -193,7 +188,7 @@ impl Interpreter<'_> {
 
     /// Evaluates `$(…)` if it is certain to exit and all its output is known. Time advances only in that
     /// case.
-    pub(super) fn run_substitution(&mut self, node: &ShellNode) -> Argument {
+    pub(super) fn run_substitution(&mut self, node: &Node) -> Argument {
         let mut inner = Box::new(self.clone());
         (inner.output, inner.alternative_exits) = (Some(CapturedOutput::default()), Vec::new());
         (inner.uncertain, inner.expansion_failed) = (false, false);

@@ -7,10 +7,10 @@
 
 use std::sync::Arc;
 
+use prova_shell::grammar::is_name_char;
+
 use crate::api::service::{ServicePort, ServiceSpec};
 use crate::api::{Container, Service};
-
-use super::lexer::is_name_char;
 
 /// Looks up, by name, a Service whose variables are injected into the container.
 pub type ServiceLinks<'s> = &'s dyn Fn(&str) -> Option<Arc<Service>>;

@@ -1,20 +1,20 @@
 //! Parts of a script that run in their own process: subshells, pipelines, background jobs.
 
+use prova_shell::grammar::{Node, Word};
+
 use super::command_duration_models::{Argument, contains_word};
 use super::interpreter::{
     BackgroundJob, CommandPosition, Interpreter, PossibleExit, ShellFlow, Termination,
 };
-use super::lexer::ShellWord;
-use super::parser::ShellNode;
 use super::script_stdout::CapturedOutput;
 
 /// The exit code after SIGKILL: 128 + 9.
 const KILLED: i32 = 137;
 
 /// Whether the command is `grep` without `-v`, which fails on empty input.
-fn is_non_inverted_grep(node: &ShellNode) -> bool {
-    let ShellNode::SimpleCommand(command) = node else { return false };
-    let mut words = command.words.iter().map(ShellWord::as_literal);
+fn is_non_inverted_grep(node: &Node) -> bool {
+    let Node::Simple(command) = node else { return false };
+    let mut words = command.words.iter().map(Word::as_literal);
     let is_search =
         words.next().flatten().is_some_and(|arg| contains_word("egrep fgrep grep", arg));
     let inverts = |arg: &str| arg.starts_with('-') && !arg.starts_with("--") && arg.contains('v');
@@ -47,19 +47,15 @@ impl Interpreter<'_> {
     }
 
     /// Runs a pipeline. It finishes when its last command exits, unless an earlier command runs forever.
-    pub(super) fn run_pipeline(
-        &mut self,
-        nodes: &[ShellNode],
-        position: CommandPosition,
-    ) -> ShellFlow {
+    pub(super) fn run_pipeline(&mut self, nodes: &[Node], position: CommandPosition) -> ShellFlow {
         let (start, mut end, mut blocked) = (self.elapsed, self.elapsed, None);
         let (mut failed, mut is_silent) = (Some(0), false);
         let (outer, mut piped) = (self.output.take(), None::<String>);
         for (index, node) in nodes.iter().enumerate() {
             self.elapsed = start;
             self.output = outer.as_ref().map(|_| CapturedOutput::default());
-            let writes_yes = matches!(node, ShellNode::SimpleCommand(command)
-                if command.words.first().and_then(ShellWord::as_literal) == Some("yes"));
+            let writes_yes = matches!(node, Node::Simple(command)
+                if command.words.first().and_then(Word::as_literal) == Some("yes"));
             let flow = self.run_isolated(|shell| shell.run_node(node, position));
             let printed = self.output.take().map(|output| output.text);
             piped = piped.and_then(|input| self.apply_pipe_filter(node, &input)).or(printed);
@@ -92,9 +88,8 @@ impl Interpreter<'_> {
         self.apply_errexit(position)
     }
 
-    pub(super) fn run_in_background(&mut self, node: &ShellNode) -> ShellFlow {
+    pub(super) fn run_in_background(&mut self, node: &Node) -> ShellFlow {
         let mut job = self.clone();
-        job.forks += 1;
         let flow = job.run_node(node, CommandPosition { last: true, is_condition: true });
         let exit = PossibleExit {
             after: job.elapsed,

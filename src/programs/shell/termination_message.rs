@@ -28,11 +28,10 @@ impl Interpreter<'_> {
     }
 }
 
-/// Whether the policy is `FallbackToLogsOnError` or a client reads the log.
+/// Whether the policy is `FallbackToLogsOnError`.
 pub(super) fn should_capture_log(fs: Option<ContainerFs<'_>>) -> bool {
     fs.is_some_and(|fs| {
-        fs.is_log_read
-            || fs.untyped_field("terminationMessagePolicy") == Some("FallbackToLogsOnError")
+        fs.untyped_field("terminationMessagePolicy") == Some("FallbackToLogsOnError")
     })
 }
 
