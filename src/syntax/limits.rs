@@ -4,6 +4,8 @@
 //! the memory. `book/manual/limits.md` lists them; a test compares it with [`ALL`]. Kubernetes' own limits
 //! are defined with its validation rules.
 
+use crate::programs::shell::limits as shell;
+
 /// Declares the limits and [`ALL`], the list of them.
 macro_rules! limits {
     ($($(#[$doc:meta])+ $name:ident: $type:ty = $value:expr;)+) => {
@@ -36,6 +38,20 @@ limits! {
     /// The maximum nesting depth of a container's shell script. Code that is nested more deeply is not
     /// interpreted.
     SHELL_DEPTH: u32 = crate::programs::shell::NESTING_MAX;
+    // These are defined and documented in `prova-shell`.
+    #[doc(hidden)] SHELL_FILE_BYTES: usize = shell::MAX_FILE_BYTES;
+    #[doc(hidden)] SHELL_VOLUME_BYTES: usize = shell::MAX_VOLUME_BYTES;
+    #[doc(hidden)] SHELL_VOLUME_FILES: usize = shell::MAX_VOLUME_FILES;
+    #[doc(hidden)] SHELL_PATH_BYTES: usize = shell::MAX_PATH_BYTES;
+    #[doc(hidden)] SHELL_BUFFER_BYTES: usize = shell::MAX_BUFFER_BYTES;
+    #[doc(hidden)] SHELL_OUTPUT_BYTES: usize = shell::MAX_OUTPUT_BYTES;
+    #[doc(hidden)] SHELL_VARIABLE_BYTES: usize = shell::MAX_VARIABLE_BYTES;
+    #[doc(hidden)] SHELL_STEP_WORK_BYTES: usize = shell::MAX_STEP_WORK_BYTES;
+    #[doc(hidden)] SHELL_DEFINITIONS: usize = shell::MAX_DEFINITIONS;
+    #[doc(hidden)] SHELL_STACK_FRAMES: usize = shell::MAX_STACK_FRAMES;
+    #[doc(hidden)] SHELL_PROCESSES: usize = shell::MAX_PROCESSES;
+    #[doc(hidden)] SHELL_BURST_STEPS: i64 = shell::BURST_STEPS;
+    #[doc(hidden)] SHELL_STEPS_PER_SECOND: i64 = shell::STEPS_PER_SECOND;
     /// The maximum number of manifest copies that a `many` entry can generate.
     COPIES: u64 = 100_000;
     /// The maximum total size in bytes of the manifests that a `many` entry generates.
