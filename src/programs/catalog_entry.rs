@@ -9,6 +9,7 @@ use crate::catalog_rule_types::{
     SetupRule, StartupWrites, TagPorts, UserRule,
 };
 use crate::custom_resource_effects::CustomResourceRule;
+use crate::servers::Server;
 use crate::version_range::ImageVersionRange;
 use crate::word_list::{ContainsName as _, WordList};
 
@@ -107,6 +108,8 @@ program! {
     pub(crate) fixed_ports: bool,
     /// The only paths that it answers on `ports`. Empty if unknown.
     pub(crate) http_paths: Vec<String>,
+    /// What it answers and logs. The last server that the container's command starts applies.
+    pub(crate) servers: Vec<Server>,
     pub(crate) depends_on: Option<Dependency>,
     pub(crate) options: Option<OptionsRule>,
     /// The names of the settings that the program accepts. The Redis and PostgreSQL models use them for

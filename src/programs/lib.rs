@@ -12,6 +12,7 @@
 //! | `reference` | image reference parsing and pull errors |
 //! | `rules` | rules for memory, ports, users, options and rejected settings |
 //! | `models` | behavior written in Rust, such as nginx's configuration; enabled by [`ProgramModel`] |
+//! | `servers` | what known servers answer and log |
 //! | `shell` | a shell model that predicts how a container's command exits |
 //! | `container_index` `probe_outcome` | a container's index in its pod; probe outcomes |
 //!
@@ -31,6 +32,8 @@ mod parse_catalog_entry;
 pub mod probe_outcome;
 pub mod reference;
 pub mod rules;
+#[doc(hidden)]
+pub mod servers;
 pub mod shell;
 #[doc(hidden)]
 pub mod sidecar_injectors;

@@ -5,6 +5,7 @@ use prova_engine::cluster::Cluster;
 use prova_engine::kernel::{EventId, Sim};
 use prova_protocol::message::Request;
 
+use crate::network::{self, OutsideRequest, PendingReply};
 use crate::pods::{self, SessionCall};
 use crate::request_info::RequestInfo;
 use crate::write::{self, CompletedWrite};
@@ -12,18 +13,20 @@ use crate::{RestContext, is_listening};
 
 /// A request that is ready to be sent.
 #[derive(Clone, Debug)]
-pub struct PreparedWrite(Call<write::PreparedWrite>);
+pub struct PreparedWrite(Call<write::PreparedWrite, OutsideRequest>);
 
 /// A request that waits for its result.
 #[derive(Clone, Debug)]
-pub struct InFlight(Call<write::InFlight>);
+pub struct InFlight(Call<write::InFlight, PendingReply>);
 
 #[derive(Clone, Debug)]
-enum Call<Write> {
+enum Call<Write, Network> {
     /// A write of API objects.
     Api(Box<Write>),
     /// The start of an `exec` or `attach` session, or its input.
     Session(SessionCall),
+    /// A request to a server in a pod.
+    Network(Network),
 }
 
 /// Translates a journaled request into messages.
@@ -33,6 +36,8 @@ pub fn prepare(env: RestContext<'_>, request: &Request) -> Result<PreparedWrite,
     let target = RequestInfo::parse(request);
     Ok(PreparedWrite(if pods::is_session_request(&target) && is_listening(env) {
         Call::Session(pods::prepare_session_call(env, &target, request)?)
+    } else if network::is_network_request(&target) {
+        Call::Network(OutsideRequest::prepare(env, request)?)
     } else {
         Call::Api(Box::new(write::prepare(env, request)?))
     }))
@@ -49,6 +54,7 @@ impl PreparedWrite {
     pub fn submit(self, sim: &mut Sim<Cluster>, cause: EventId) -> InFlight {
         InFlight(match self.0 {
             Call::Api(write) => Call::Api(Box::new(write.submit(sim, cause))),
+            Call::Network(call) => Call::Network(call.submit(sim, cause)),
             Call::Session(call) => Call::Session(call.submit(sim, cause)),
         })
     }
@@ -59,6 +65,7 @@ impl InFlight {
     pub fn poll(&mut self, sim: &mut Sim<Cluster>) -> Option<CompletedWrite> {
         match &mut self.0 {
             Call::Api(write) => write.poll(sim),
+            Call::Network(call) => call.poll(sim).map(CompletedWrite::from),
             Call::Session(call) => call.poll(sim).map(CompletedWrite::from),
         }
     }

@@ -24,6 +24,7 @@
 //! | `reviews` | access and token reviews |
 //! | `resource_metrics` | `metrics.k8s.io` |
 //! | `write` | the verbs create, update, patch and delete |
+//! | `network` | requests from outside to servers in pods: `proxy`, `portforward`, the workstation |
 //! | `pods` | the subresources `log`, `exec` and `attach` |
 //! | `journaled_requests` | sending a journaled request into the simulation |
 
@@ -38,6 +39,7 @@ mod etcd_reads;
 mod health;
 mod journaled_requests;
 mod list_options;
+pub mod network;
 mod pods;
 mod read;
 mod render_response;

@@ -6,6 +6,7 @@ use prova_protocol::message::{Request, Response};
 
 use crate::api_server_reachability::{self, ApiConnectivity};
 use crate::auth::{self, AuthenticatedUser};
+use crate::network;
 use crate::request_info::RequestInfo;
 use crate::resource_routing::{self, ResourceRoute};
 use crate::{
@@ -15,6 +16,11 @@ use crate::{
 
 /// Handles a request without modifying the cluster.
 pub fn handle(env: RestContext<'_>, request: &Request) -> RequestOutcome {
+    // Node ports and load balancers work while the control plane is down.
+    if request.target == network::WORKSTATION_PATH {
+        return network::handle(env, &RequestInfo::parse(request), request)
+            .unwrap_or_else(RequestOutcome::Response);
+    }
     match api_server_reachability::api_connectivity(env) {
         ApiConnectivity::Refused => return RequestOutcome::Refused,
         ApiConnectivity::Hangs => return RequestOutcome::Hangs,
@@ -33,6 +39,9 @@ fn dispatch(env: RestContext<'_>, request: &Request) -> Result<RequestOutcome, R
     let target = RequestInfo::parse(request);
     if pods::is_session_request(&target) {
         return pods::handle_session_request(env, &target, request);
+    }
+    if network::is_network_request(&target) {
+        return network::handle(env, &target, request);
     }
     let route = resource_routing::resolve_target(env, &target);
     let is_write =

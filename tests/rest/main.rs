@@ -13,6 +13,7 @@ mod kubectl_records;
 mod kubectl_verbs;
 mod mutated;
 mod normal_form;
+mod pod_network;
 mod pods;
 mod reads;
 mod session;

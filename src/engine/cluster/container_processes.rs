@@ -1,11 +1,12 @@
 //! Connects the processes of all machines: network storage, and the programs that run outside the engine.
 
-use prova_shell::Volume;
+use prova_shell::{NetworkReply, Volume};
 
 use crate::api::{Object, Str};
 use crate::kernel::{OrderedMap, OrderedSet, Shared, Slot, Span};
 use crate::runtime::{ExternalProgram, Runtime};
 use crate::wire::Cx;
+use crate::wire::cri::ContainerId;
 use crate::wire::node_machine_messages::RuntimeIn;
 use crate::wire::process_messages::ProcessMessage;
 
@@ -16,6 +17,8 @@ use super::message_dispatch::Cluster;
 pub(super) struct SharedProcessState {
     storage: Shared<OrderedMap<Str, NetworkStorage>>,
     pub(super) external_programs_revision: u64,
+    /// The replies that clients outside the cluster have not collected yet.
+    pub(super) outside_replies: OrderedMap<u64, NetworkReply>,
 }
 
 /// A PersistentVolume. Simplified: every machine sees a write at once, even across a partition.
@@ -28,6 +31,31 @@ struct NetworkStorage {
 }
 
 impl Cluster {
+    pub(super) fn route_process(
+        &mut self,
+        cx: &mut Cx<'_>,
+        from: Slot,
+        role: ActorRole,
+        message: ProcessMessage,
+    ) {
+        if let ProcessMessage::Network(message) = message {
+            self.deliver_network_message(cx, from, role, *message);
+        } else if let ActorRole::Runtime(node) = role {
+            self.deliver_to_runtime(cx, from, node, RuntimeIn::Process(Box::new(message)));
+        }
+    }
+
+    /// The container whose files a message needs.
+    fn entered_container(&self, node: u32, message: &ProcessMessage) -> Option<ContainerId> {
+        if let ProcessMessage::RunCommand(container) | ProcessMessage::Start { container, .. } =
+            message
+        {
+            return Some(*container);
+        }
+        let ProcessMessage::Network(message) = message else { return None };
+        self.nodes[node as usize].runtime.server_of(message)
+    }
+
     pub(super) fn deliver_to_runtime(
         &mut self,
         cx: &mut Cx<'_>,
@@ -36,8 +64,7 @@ impl Cluster {
         msg: RuntimeIn,
     ) {
         if let RuntimeIn::Process(message) = &msg
-            && let ProcessMessage::RunCommand(container) | ProcessMessage::Start { container, .. } =
-                **message
+            && let Some(container) = self.entered_container(node, message)
             && self.hosts.is_none()
         {
             let keys = self.nodes[node as usize].runtime.unread_objects(container);

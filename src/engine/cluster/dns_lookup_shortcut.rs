@@ -19,8 +19,13 @@ use super::message_dispatch::Cluster;
 const NEGLIGIBLE_LATENCY: Span = Span::millis(5);
 
 impl Cluster {
+    pub(super) fn dial(&mut self, cx: &mut Cx<'_>, node: u32, dial: &DialRequest) {
+        let lookups = self.decide_dns_lookup_mode(cx, node, dial);
+        self.nodes[node as usize].runtime.dial(cx, dial, lookups);
+    }
+
     /// Decides whether the current node must send DNS queries for a connection.
-    pub(super) fn decide_dns_lookup_mode(
+    fn decide_dns_lookup_mode(
         &mut self,
         cx: &mut Cx<'_>,
         node: u32,
@@ -48,7 +53,7 @@ impl Cluster {
         if all_answer { DnsLookupMode::AreAnswered } else { DnsLookupMode::Travel }
     }
 
-    fn is_on_control_plane(&self, slot: Slot) -> bool {
+    pub(super) fn is_on_control_plane(&self, slot: Slot) -> bool {
         let is_server =
             |slot: &Slot| matches!(self.directory.role(*slot), Some(ActorRole::ApiServer(_)));
         self.directory.machine_of(slot).is_some_and(|machine| machine.slots.iter().any(is_server))

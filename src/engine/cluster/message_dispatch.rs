@@ -161,6 +161,9 @@ impl World for Cluster {
     fn deliver(&mut self, cx: &mut Cx<'_>, event: Event<Msg>) {
         let from = event.from.slot;
         match (event.msg, self.actor_role(event.to.slot)) {
+            (Msg::Runtime(RuntimeIn::Process(msg)), role) => {
+                self.route_process(cx, from, role, *msg)
+            }
             (msg, role @ (ActorRole::Kubectl | ActorRole::Kubelet(_))) if self.hosts.is_some() => {
                 self.deliver_without_kubernetes(cx, from, (msg, role));
             }
@@ -217,10 +220,7 @@ impl World for Cluster {
                 }
                 self.nodes[n as usize].proxy.handle(cx, (from, msg), &mut self.proxy_cache);
             }
-            (Msg::Runtime(RuntimeIn::Dial(dial)), ActorRole::Runtime(n)) => {
-                let lookups = self.decide_dns_lookup_mode(cx, n, &dial);
-                self.nodes[n as usize].runtime.dial(cx, &dial, lookups);
-            }
+            (Msg::Runtime(RuntimeIn::Dial(dial)), ActorRole::Runtime(n)) => self.dial(cx, n, &dial),
             (Msg::Runtime(msg), ActorRole::Runtime(n)) => self.deliver_to_runtime(cx, from, n, msg),
             (Msg::Scheduler(msg), ActorRole::Scheduler(n)) => {
                 self.schedulers[n as usize].handle(cx, from, msg);

@@ -19,6 +19,7 @@
 //! | `cloud_provider_wiring` | cloud-provisioned machines |
 //! | `kubeadm` | the workloads in `kube-system` |
 //! | `snapshot` | starting from an existing cluster |
+//! | `pod_network` | routing of the requests of commands and outside clients |
 //! | `queries` | read-only queries over the cluster |
 //! | `rest_layer_accessors` | read access for the REST layer: etcd revisions, API servers, metrics |
 //! | `external_apiserver_access` | the API servers, for clients outside the simulation |
@@ -38,6 +39,7 @@ mod kubeadm;
 mod kubernetes_versions;
 mod message_dispatch;
 mod note_detail;
+mod pod_network;
 mod queries;
 mod rest_layer_accessors;
 mod settings_by_flag_name;

@@ -304,6 +304,15 @@ impl ContainerProcess {
         Some(done_at)
     }
 
+    /// Adds the work of a command's request, and returns the time until its response. The catalogue's CPU time
+    /// applies unless the scenario has changed the model's.
+    pub(super) fn work_on_request(&mut self, now: SimTime, known_cpu: Option<Span>) -> Span {
+        let modeled = self.model.cpu_per_request;
+        let cpu =
+            known_cpu.filter(|_| modeled == AppModel::default().cpu_per_request).unwrap_or(modeled);
+        self.work.enqueue_cpu_work(now, cpu).since(now) + self.model.wait_per_request
+    }
+
     /// The latency and outcome of a probe.
     pub(super) fn probe(
         &self,

@@ -96,7 +96,7 @@ pub use image_store::matches_image;
 pub use kube_proxy_lifetime::is_kube_proxy;
 pub use node_usage::NodeResourceLimits;
 #[doc(hidden)]
-pub use pod_inspection::{ConnectionOutcome, ContainerRun};
+pub use pod_inspection::ContainerRun;
 #[doc(hidden)]
 pub use processes::{
     ExternalProgram, FileContent, LogCursor, LogLine, MAX_CATCH_UP_ROUNDS, MAX_LOG_BYTES, Session,

@@ -7,7 +7,6 @@ use crate::kernel::{SimTime, Span};
 use crate::programs::Catalog;
 use crate::programs::shell::{self, CommandBehavior, ServiceDependency};
 use crate::wire::cri::{ContainerId, ContainerIndex, RunState};
-use crate::wire::network_policy_table::ConnectionSource;
 use crate::wire::node_machine_messages::{ProxyRules, ServiceRules, TargetEndpoint};
 
 use super::Runtime;
@@ -47,18 +46,6 @@ impl ContainerRun<'_> {
             .and_then(|behavior| behavior.heard.iter().find(|(other, _)| other == need));
         result.map_or((need.service != shell::LOCALHOST).then_some(true), |(_, found)| *found)
     }
-}
-
-/// The outcome of a connection at the destination machine.
-#[doc(hidden)]
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ConnectionOutcome {
-    /// The program responds.
-    Answered,
-    /// Nothing listens on the port.
-    Refused,
-    /// There is no response, because a NetworkPolicy drops the connection or the program is hung.
-    Unanswered,
 }
 
 impl Runtime {
@@ -104,9 +91,10 @@ impl Runtime {
         &self,
         rules: &ServiceRules,
         port: i32,
+        is_external: bool,
     ) -> Option<Vec<(TargetEndpoint, Str)>> {
         let origin = NodeTopology { node: &self.machine.node, zone: &self.machine.zone };
-        let endpoints = EndpointSelection::reachable_from(rules, port, (origin, false));
+        let endpoints = EndpointSelection::reachable_from(rules, port, (origin, is_external));
         let is_dropped = endpoints.count == 0 && EndpointSelection::for_port(rules, port).count > 0;
         (!is_dropped).then(|| {
             endpoints.targets_with_nodes().map(|(target, node)| (target, node.clone())).collect()
@@ -117,8 +105,10 @@ impl Runtime {
     /// resolved from the node's rules.
     #[doc(hidden)]
     pub fn dns_pods(&self) -> Option<Vec<(TargetEndpoint, Str)>> {
-        let endpoints =
-            self.rules.get(&dns_service_key()).and_then(|rules| self.reachable_endpoints(rules, 0));
+        let endpoints = self
+            .rules
+            .get(&dns_service_key())
+            .and_then(|rules| self.reachable_endpoints(rules, 0, false));
         self.config.asks_dns.then(|| endpoints.unwrap_or_default())
     }
 
@@ -131,26 +121,5 @@ impl Runtime {
     ) -> Option<&ProxyRules> {
         let (_, hangs, rules) = self.dns_server_state(now, server)?;
         (!hangs).then_some(rules)
-    }
-
-    /// The outcome that a connection to a pod on this machine would have.
-    #[doc(hidden)]
-    pub fn arrival(
-        &self,
-        now: SimTime,
-        target: &TargetEndpoint,
-        from: &ConnectionSource,
-    ) -> ConnectionOutcome {
-        let sandbox = self.sandboxes.values().find(|sandbox| sandbox.has_address(target));
-        if sandbox.is_some_and(|sandbox| self.ingress_denial(&sandbox.pod, target, from).is_some())
-        {
-            return ConnectionOutcome::Unanswered;
-        }
-        match self.find_target_container(target).filter(|(_, _, process)| process.is_listening(now))
-        {
-            None => ConnectionOutcome::Refused,
-            Some((_, _, process)) if process.hangs => ConnectionOutcome::Unanswered,
-            Some(_) => ConnectionOutcome::Answered,
-        }
     }
 }

@@ -149,7 +149,7 @@ impl Runtime {
     /// while a local pod is ready.
     ///
     /// Source: kubernetes/kubernetes:pkg/proxy/healthcheck/service_health.go.
-    pub(super) fn health_check_result(&self, service: &ObjectKey) -> Option<bool> {
+    pub(crate) fn health_check_result(&self, service: &ObjectKey) -> Option<bool> {
         let target = self.rules.get(service)?;
         let balanced = target.service.ingress().next().is_some();
         let endpoints = || {

@@ -22,6 +22,7 @@
 //! | `credentials` | credentials and impersonation |
 //! | `stats_summary` | the stats summary of a node and its pods |
 //! | `observer_notes` | facts for the observers |
+//! | `network_messages` | the network requests of commands, and their replies |
 //! | `network_policy_table` | a node's NetworkPolicy table |
 //! | `etcd_restore_losses` | the changes lost in an etcd restore |
 //! | `pod_network_routes` | the machine of each node name |
@@ -64,6 +65,8 @@ pub mod kubectl_messages;
 pub mod kubelet_messages;
 pub mod manual_deployment_messages;
 pub mod metrics_server_messages;
+#[doc(hidden)]
+pub mod network_messages;
 pub mod network_policy_table;
 pub mod node_machine_messages;
 pub mod observer_notes;

@@ -10,6 +10,7 @@ use crate::kernel::{Digest, TimerToken};
 
 use super::Msg;
 use super::cri::{ContainerId, SandboxId};
+use super::network_messages::NetworkMessage;
 use super::node_machine_messages::RuntimeIn;
 
 /// Identifies an `exec` or `attach` session. The client chooses it.
@@ -51,6 +52,7 @@ pub enum ProcessMessage {
     Wake(SandboxId, TimerToken),
     /// Another pod has written to the storage with this name.
     StorageChanged(Str),
+    Network(Box<NetworkMessage>),
 }
 
 /// What a pod's volumes are made from.
@@ -98,6 +100,7 @@ impl ProcessMessage {
             | Self::ExternalExit(..)
             | Self::ExternalNotSimulated(..)
             | Self::RunCommand(_)
+            | Self::Network(_)
             | Self::Wake(..) => "RunProcess",
         }
     }
@@ -122,6 +125,7 @@ impl ProcessMessage {
             Self::SetUpVolumes(sources) => fold(0xd8, sources.pod.metadata.uid.bits(), &[]),
             Self::RunCommand(container) => fold(0xd9, container.0.into(), &[]),
             Self::Wake(sandbox, _) => fold(0xda, sandbox.0.into(), &[]),
+            Self::Network(message) => message.digest(digest),
             Self::StorageChanged(name) => fold(0xdb, 0, name.as_bytes()),
         }
     }

@@ -11,8 +11,10 @@ use crate::ImageUserSpec;
 use crate::api::{Container, Pod, PodSpec, Service, Str};
 use crate::catalog_rule_types::BaseImage;
 use crate::container_index::ContainerIndex;
+use crate::kernel::SimTime;
 use crate::reference::{contains_word, tag};
 use crate::rules::default_user;
+use crate::servers::{ServerProcess, document_root};
 
 use super::container_filesystem::{ContainerFs, ROOT_DIRS, is_within_dir};
 use super::environment::{Environment, host_name};
@@ -246,7 +248,36 @@ impl<'p> ContainerImage<'p> {
             let is_new = self.fs.has_file(&path) == Some(false);
             root.insert(&path, if is_new { directory("/") } else { directory(&path) });
         }
+        if let Some((path, index)) = document_root(self.fs.catalog, &self.container().image) {
+            root.insert(path, directory(path));
+            if let Some(index) = index {
+                root.insert(
+                    &format!("{path}/index.html"),
+                    Inode { mtime, ..Inode::file(index.as_bytes()) },
+                );
+            }
+        }
         root
+    }
+
+    /// The lines with which a known server starts, unless it is predicted to fail.
+    pub fn startup_log(
+        &self,
+        catalog: &Catalog,
+        now: SimTime,
+        executable: Option<&str>,
+    ) -> Option<String> {
+        let lines = ServerProcess { catalog, pod: self.pod, container: self.container(), now }
+            .startup_log(executable)?;
+        let behavior = super::predict_behavior(
+            catalog,
+            (&self.pod.spec, self.index),
+            &self.pod.metadata,
+            &|_| None,
+        );
+        behavior
+            .is_none_or(|behavior| !matches!(behavior.end, super::ProcessEnd::Exits(..)))
+            .then_some(lines)
     }
 
     /// Whether the image's known server may write to a volume that is mounted at `path`.

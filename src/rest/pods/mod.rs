@@ -44,3 +44,10 @@ fn find_pod(env: RestContext<'_>, route: &ResourceRoute) -> Result<Arc<Pod>, Res
     let pod = pod.ok_or_else(|| status_responses::not_found("pods", &route.name))?;
     Ok(pod.clone().expand_ephemeral_containers())
 }
+
+/// Fails as the API server does when it cannot connect to a pod's kubelet.
+pub(crate) fn check_kubelet_connection(env: RestContext<'_>, pod: &Pod) -> Result<(), Response> {
+    let Err(reason) = container::connect_to_kubelet(env, pod) else { return Ok(()) };
+    let error = reason.dial_error(&container::kubelet_endpoint(env, pod)?);
+    Err(container::backend_error(&format!("error dialing backend: {error}")))
+}

@@ -61,7 +61,7 @@ impl Log {
         let mut log = Log::default();
         log.notice(at, "container started");
         if matches!(program, MainProgram::KnownServer | MainProgram::Unknown) {
-            match program_lines(source) {
+            match source.1.startup_log(source.0, at, None) {
                 Some(lines) => log.write(at, lines.as_bytes()),
                 None => log.notice(at, "output that is not simulated"),
             }
@@ -72,9 +72,15 @@ impl Log {
     pub(super) fn not_simulated(
         &mut self,
         at: SimTime,
-        _source: (&Catalog, ContainerImage<'_>),
+        (catalog, image): (&Catalog, ContainerImage<'_>),
         what: &NotSimulated,
     ) {
+        if let NotSimulated::Program(argv) = what
+            && let Some(lines) = image.startup_log(catalog, at, argv.first().map(String::as_str))
+        {
+            self.complete_line(at);
+            return self.write(at, lines.as_bytes());
+        }
         self.notice(
             at,
             &format!("{}; the container's behavior is predicted from here on", describe(what)),
@@ -158,11 +164,6 @@ impl Log {
         };
         self.notice(at, &format!("container {end}, exit code {code}"));
     }
-}
-
-/// The lines that a known server prints when it starts.
-fn program_lines(_source: (&Catalog, ContainerImage<'_>)) -> Option<String> {
-    None
 }
 
 impl Runtime {

@@ -138,7 +138,7 @@ impl StepAction for SendRequest {
         if !["POST", "PUT", "PATCH", "DELETE"].contains(&self.method.value.as_str()) {
             reject(&self.method, "POST, PUT, PATCH, DELETE".to_owned());
         }
-        if !self.path.value.starts_with("/api") {
+        if !self.path.value.starts_with("/api") && self.path.value != "/prova/network" {
             reject(&self.path, "/api/v1/…, /apis/…".to_owned());
         }
         if let Some(body) = &self.body

@@ -1,0 +1,244 @@
+//! Routes the requests of commands in pods, and of clients outside the cluster, by the rules on the nodes.
+//!
+//! | File | Contents |
+//! |---|---|
+//! | `name_resolution` | the hosts file, the search list and the cluster's DNS |
+//!
+//! Simplified: an endpoint is chosen at random even under IPVS, and session affinity never expires.
+
+mod name_resolution;
+
+use prova_shell::network::{NetworkReply, NetworkRequest};
+
+use crate::api::{Kind, ObjectKey, Service, Str};
+use crate::kernel::{Purpose, Slot, Span, fnv};
+use crate::runtime::Runtime;
+use crate::wire::Cx;
+use crate::wire::network_messages::{Exchange, LOOPBACK, NetworkMessage, Requester, tcp_endpoint};
+use crate::wire::node_machine_messages::{RuntimeIn, TargetEndpoint};
+use crate::wire::process_messages::ProcessMessage;
+
+use super::actor_directory::ActorRole;
+use super::message_dispatch::Cluster;
+
+const ENDPOINT_STREAM: Purpose = Purpose::named("command endpoint");
+/// How many replies wait for clients outside the cluster.
+const MAX_OUTSIDE_REPLIES: usize = 256;
+
+/// A pod's port and its node, or the reply of a request that reaches no pod.
+type Route = Result<(TargetEndpoint, Str), NetworkReply>;
+
+/// The routing of one request.
+struct Router<'a, 'c> {
+    cluster: &'a Cluster,
+    cx: &'a mut Cx<'c>,
+    exchange: Exchange,
+    /// The machine of the calling pod; `None` outside the cluster.
+    local: Option<&'a Runtime>,
+    assumes_dns: bool,
+}
+
+impl Cluster {
+    /// Removes and returns the reply to a client outside the cluster.
+    #[doc(hidden)]
+    pub fn take_outside_reply(&mut self, id: u64) -> Option<NetworkReply> {
+        self.processes.outside_replies.remove(&id)
+    }
+
+    pub(super) fn deliver_network_message(
+        &mut self,
+        cx: &mut Cx<'_>,
+        from: Slot,
+        role: ActorRole,
+        message: NetworkMessage,
+    ) {
+        let node = if let ActorRole::Runtime(number) = role { Some(number) } else { None };
+        if let NetworkMessage::Route(exchange) = message {
+            let local = node.map(|node| &*self.nodes[node as usize].runtime);
+            let mut router = Router { cluster: self, cx, exchange, local, assumes_dns: false };
+            let route = router.route();
+            let assumes_dns = router.assumes_dns;
+            router.send(route);
+            self.assumes_dns |= assumes_dns;
+        } else if let NetworkMessage::Reply(Requester::Outside(id), reply) = message {
+            self.processes.outside_replies.insert(id, reply);
+            if self.processes.outside_replies.len() > MAX_OUTSIDE_REPLIES {
+                self.processes.outside_replies.pop_first();
+            }
+        } else if let Some(node) = node {
+            let message = ProcessMessage::Network(Box::new(message));
+            self.deliver_to_runtime(cx, from, node, RuntimeIn::Process(Box::new(message)));
+        }
+    }
+}
+
+fn is_address(host: &str) -> bool {
+    host.split('.').count() == 4 && host.split('.').all(|octet| octet.parse::<u8>().is_ok())
+}
+
+impl<'a> Router<'a, '_> {
+    fn machines(&self) -> impl Iterator<Item = &'a Runtime> + use<'a> {
+        self.cluster.nodes.iter().map(|node| &*node.runtime)
+    }
+
+    /// Whether packets pass in both directions between the client and a running node.
+    fn can_reach(&mut self, node: &str) -> bool {
+        let client = self.cx.me();
+        self.cluster.runtime_of(node).is_some_and(|machine| {
+            self.cx.is_up(machine)
+                && [(client, machine), (machine, client)]
+                    .into_iter()
+                    .all(|pair| self.cx.base_latency(pair).is_some())
+        })
+    }
+
+    fn not_simulated(&self) -> NetworkReply {
+        NetworkReply::NotSimulated(self.exchange.destination().0.to_owned())
+    }
+
+    /// The time is mixed in, because an `exec` that changes nothing leaves the random stream as it was.
+    fn choose<T>(&mut self, items: Vec<T>, is_sticky: bool) -> Option<T> {
+        let draw =
+            (!is_sticky).then(|| self.cx.chance(ENDPOINT_STREAM).bits() ^ self.cx.now().as_nanos());
+        let hash = fnv::hash_64(&format!("{} {draw:?}", self.exchange.source));
+        let index = usize::try_from(hash >> 32).ok()?.checked_rem(items.len())?;
+        items.into_iter().nth(index)
+    }
+
+    fn send(mut self, route: Route) {
+        let route = route.and_then(|(target, node)| {
+            let machine = self.cluster.runtime_of(&node).ok_or_else(|| self.not_simulated())?;
+            let is_denied =
+                self.local.is_some_and(|local| local.denies_egress(&self.exchange, &target));
+            if is_denied || !self.can_reach(&node) {
+                Err(self.exchange.timed_out())
+            } else {
+                Ok((machine, target))
+            }
+        });
+        match route {
+            Ok((machine, target)) => self.exchange.forward(self.cx, machine, target),
+            Err(reply) => self.exchange.reply(self.cx, Span::ZERO, reply),
+        }
+    }
+
+    fn route(&mut self) -> Route {
+        let (host, port) = self.exchange.destination();
+        let host = host.to_ascii_lowercase();
+        if self.cluster.hosts.is_some() || self.cluster.nodes.is_empty() {
+            return Err(self.not_simulated());
+        }
+        if matches!(self.exchange.request, NetworkRequest::Resolve { .. }) {
+            return Err(NetworkReply::Records(self.query(&host)?));
+        }
+        let (address, service) = self.resolve_host(&host)?;
+        self.exchange.address.clone_from(&address);
+        if address.starts_with("127.") || address == "0.0.0.0" {
+            let (pod, local) =
+                self.exchange.pod.clone().zip(self.local).ok_or_else(|| self.exchange.refused())?;
+            let pod_ip = std::mem::replace(&mut self.exchange.source, LOOPBACK.into());
+            return Ok((
+                tcp_endpoint(pod.metadata.key(), &pod_ip, port.unwrap_or(0)),
+                local.machine().node.clone(),
+            ));
+        }
+        match (service, self.local) {
+            (Some(service), Some(local)) => self.route_service(local, (&service, port), false),
+            (Some(service), None) => self.route_load_balancer(&service, port),
+            (None, _) => self.route_address(&address, port),
+        }
+    }
+
+    fn route_address(&mut self, address: &str, port: Option<i32>) -> Route {
+        let stored = self.cluster.stored(Kind::Service);
+        let services = || stored.iter().filter_map(|object| object.as_kind::<Service>());
+        if let Some(machine) = self.machines().find(|machine| machine.machine().address == address)
+        {
+            if !self.can_reach(&machine.machine().node) {
+                return Err(self.exchange.timed_out());
+            }
+            let port =
+                port.ok_or_else(|| NetworkReply::Connected { address: address.to_owned() })?;
+            let node_port = services().find_map(|service| {
+                let entry =
+                    service.spec.ports.iter().find(|entry| entry.node_port == port && port != 0)?;
+                Some((service.metadata.key(), entry.port))
+            });
+            if let Some((service, port)) = node_port {
+                return self.route_service(machine, (&service, Some(port)), true);
+            }
+            // Outside the range of node ports, one of the node's own programs may listen.
+            let is_closed = self.local.is_none() || (30_000..=32_767).contains(&port);
+            let target = machine.find_host_port(port).ok_or_else(|| {
+                if is_closed { self.exchange.refused() } else { self.not_simulated() }
+            })?;
+            return Ok((target, machine.machine().node.clone()));
+        }
+        if let Some(service) =
+            services().find(|service| service.ingress().any(|ingress| ingress == address))
+        {
+            return self.route_load_balancer(&service.metadata.key(), port);
+        }
+        let service = services().find(|service| service.spec.cluster_ip == address);
+        let pod = self.machines().find_map(|machine| Some((machine.pod_at(address)?, machine)));
+        let is_in_pod_range = self.machines().any(|machine| {
+            let prefix = machine.machine().pod_prefix.as_str();
+            !prefix.is_empty() && address.starts_with(prefix)
+        });
+        match (self.local, service, pod) {
+            (Some(local), Some(service), _) => {
+                self.route_service(local, (&service.metadata.key(), port), false)
+            }
+            (Some(_), None, Some((pod, machine))) => Ok((
+                tcp_endpoint(pod.metadata.key(), address, port.unwrap_or(0)),
+                machine.machine().node.clone(),
+            )),
+            (_, None, None) if !is_in_pod_range => Err(self.not_simulated()),
+            // No pod has the address, or the client has no route into the cluster.
+            (None, ..) | (_, None, None) => Err(self.exchange.timed_out()),
+        }
+    }
+
+    /// Simplified: the load balancer knows at once which nodes pass its health check.
+    fn route_load_balancer(&mut self, service: &ObjectKey, port: Option<i32>) -> Route {
+        let healthy =
+            self.machines().filter(|machine| machine.health_check_result(service).is_some());
+        let healthy: Vec<_> =
+            healthy.filter(|machine| self.can_reach(&machine.machine().node)).collect();
+        let entry = self.choose(healthy, false).ok_or_else(|| self.exchange.timed_out())?;
+        self.route_service(entry, (service, port), true)
+    }
+
+    /// Applies the rules on `entry`. A cluster IP is virtual, so packets that match no rule are dropped.
+    fn route_service(
+        &mut self,
+        entry: &Runtime,
+        (service, port): (&ObjectKey, Option<i32>),
+        is_external: bool,
+    ) -> Route {
+        if service.namespace == "default" && service.name == "kubernetes" {
+            return Err(self.not_simulated());
+        }
+        let matched = entry.rules(service).zip(port).filter(|(rules, port)| {
+            let mut ports = rules.service.spec.ports.iter();
+            ports.any(|entry| entry.port == *port && matches!(entry.protocol.as_str(), "" | "TCP"))
+        });
+        let (rules, port) = matched.ok_or_else(|| self.exchange.timed_out())?;
+        let endpoints = entry
+            .reachable_endpoints(rules, port, is_external)
+            .ok_or_else(|| self.exchange.timed_out())?;
+        let (target, node) = self
+            .choose(endpoints, rules.service.affinity().is_some())
+            .ok_or_else(|| self.exchange.refused())?;
+        if is_external && node != entry.machine().node {
+            let hop =
+                self.cluster.runtime_of(&entry.machine().node).zip(self.cluster.runtime_of(&node));
+            if hop.is_some_and(|hop| self.cx.base_latency(hop).is_none()) {
+                return Err(self.exchange.timed_out());
+            }
+            // The entry node masquerades what it forwards.
+            self.exchange.source = entry.machine().address.clone();
+        }
+        Ok((target, node))
+    }
+}

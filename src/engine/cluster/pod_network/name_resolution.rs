@@ -1,0 +1,256 @@
+//! Name resolution for commands: the hosts file, the search list and the cluster's DNS.
+//!
+//! Simplified: a query succeeds as long as any DNS pod can respond, as if the client had retried. Responses
+//! are not cached.
+//! Source: kubernetes.io/docs/concepts/services-networking/dns-pod-service.
+
+use prova_shell::network::{NameRecord, NetworkReply};
+use serde_json::Value;
+
+use crate::api::{Kind, Object, ObjectKey, Pod, Service};
+use crate::runtime::Runtime;
+use crate::wire::dns;
+use crate::wire::ingress_routing_table::controller_for_image;
+use crate::wire::network_messages::LOOPBACK;
+use crate::wire::node_machine_messages::ProxyRules;
+
+use super::{Router, is_address};
+
+const ZONE: &str = ".svc.cluster.local";
+const MAX_CNAME_CHAIN: usize = 8;
+
+/// An address, and its Service if the name has already told which.
+type Resolved = Result<(String, Option<ObjectKey>), NetworkReply>;
+
+fn items(list: Option<&Value>) -> impl Iterator<Item = &Value> {
+    list.and_then(Value::as_array).into_iter().flatten()
+}
+
+fn service_of(name: &str) -> Option<ObjectKey> {
+    let mut labels = name.strip_suffix(ZONE)?.rsplit('.');
+    Some(ObjectKey::new(labels.next()?, labels.next()?))
+}
+
+fn service_records(
+    rules: &ProxyRules,
+    service: &ObjectKey,
+) -> impl Iterator<Item = NameRecord> + use<> {
+    let records = rules.get(service).map(|entry| dns::records(&entry.service, &entry.slices));
+    let records = records.into_iter().flatten();
+    records.map(|record| NameRecord { name: record.name, kind: record.kind, data: record.data })
+}
+
+/// The records of a fully qualified name.
+fn lookup(rules: &ProxyRules, name: &str) -> Option<Vec<NameRecord>> {
+    if let Some((host, _)) =
+        name.strip_suffix(".pod.cluster.local").and_then(|rest| rest.split_once('.'))
+    {
+        let data = host.replace('-', ".");
+        return is_address(&data)
+            .then(|| vec![NameRecord { name: name.to_owned(), kind: "A", data }]);
+    }
+    let records: Vec<_> =
+        service_records(rules, &service_of(name)?).filter(|record| record.name == name).collect();
+    (!records.is_empty()).then_some(records)
+}
+
+/// A pod of a headless Service has two names, and the longer one is its own.
+fn reverse_lookup(rules: &ProxyRules, service: &ObjectKey, address: &str) -> Option<NameRecord> {
+    let records = service_records(rules, service).filter(|record| record.data == address);
+    let record = records.max_by_key(|record| record.name.len())?;
+    Some(NameRecord { name: record.data, kind: "PTR", data: record.name })
+}
+
+fn uses_cluster_dns(pod: &Pod) -> bool {
+    match pod.spec.rest.get("dnsPolicy").and_then(Value::as_str) {
+        None | Some("ClusterFirst") => !pod.spec.host_network,
+        Some(policy) => policy == "ClusterFirstWithHostNet",
+    }
+}
+
+impl<'a> Router<'a, '_> {
+    /// Resolves the host of a connection.
+    pub(super) fn resolve_host(&mut self, host: &str) -> Resolved {
+        if let Some(address) = self.hosts_file_entry(host) {
+            return Ok((address.to_owned(), None));
+        }
+        let Some(local) = self.local else { return self.resolve_outside(host) };
+        let mut records = self.query(host)?;
+        records.retain(|record| record.kind == "A");
+        let record = self.choose(records, false).ok_or_else(|| self.not_simulated())?;
+        let has_address = |key: &ObjectKey| {
+            local
+                .rules(key)
+                .is_some_and(|rules| rules.service.spec.cluster_ip == record.data.as_str())
+        };
+        let service = service_of(&record.name).filter(has_address);
+        Ok((record.data, service))
+    }
+
+    fn hosts_file_entry<'s>(&'s self, host: &'s str) -> Option<&'s str> {
+        if is_address(host) || host == "localhost" {
+            return Some(if host == "localhost" { LOOPBACK } else { host });
+        }
+        let pod = self.exchange.pod.as_ref()?;
+        let (name, spec) = (&pod.metadata.name, &pod.spec);
+        let field = |name| spec.rest.get(name).and_then(Value::as_str);
+        let hostname = field("hostname").unwrap_or(name);
+        let qualified = format!(
+            "{hostname}.{}.{}{ZONE}",
+            field("subdomain").unwrap_or_default(),
+            pod.metadata.namespace
+        );
+        if !spec.host_network && (hostname == host || qualified == host) {
+            return Some(&self.exchange.source);
+        }
+        let mut aliases = items(spec.rest.get("hostAliases"));
+        aliases.find(|alias| items(alias.get("hostnames")).any(|name| name == host))?["ip"].as_str()
+    }
+
+    /// Simplified: the workstation's hosts file lists the nodes, and the hosts of Ingresses and HTTPRoutes with
+    /// the address of the first exposed controller.
+    fn resolve_outside(&self, host: &str) -> Resolved {
+        if let Some(machine) = self.cluster.runtime(host) {
+            return Ok((machine.machine().address.to_string(), None));
+        }
+        let routes = [Kind::Ingress, crate::api::gateway::HTTP_ROUTE]
+            .into_iter()
+            .flat_map(|kind| self.cluster.stored(kind));
+        let is_routed = routes.into_iter().any(|route| {
+            let rest = &route.meta().rest;
+            let hosts = items(rest.at("/spec/rules"))
+                .map(|rule| &rule["host"])
+                .chain(items(rest.at("/spec/hostnames")));
+            hosts.filter_map(Value::as_str).any(|name| {
+                name.strip_prefix('*').map_or(name == host, |suffix| host.ends_with(suffix))
+            })
+        });
+        let stored = self.cluster.stored(Kind::Service);
+        let mut services = stored.iter().filter_map(|object| object.as_kind::<Service>());
+        let found = services.find(|service| {
+            service.ingress().any(|name| name == host)
+                || is_routed && service.is_on_nodes() && self.selects_controller(service)
+        });
+        match found {
+            Some(service) => Ok((
+                service.ingress().next().unwrap_or(host).to_owned(),
+                Some(service.metadata.key()),
+            )),
+            None if is_routed || self.is_internal(host) => Err(NetworkReply::NoName),
+            None => Err(self.not_simulated()),
+        }
+    }
+
+    fn selects_controller(&self, service: &Service) -> bool {
+        let rules = self.machines().find_map(|machine| machine.rules(&service.metadata.key()));
+        let endpoints = rules
+            .into_iter()
+            .flat_map(|rules| rules.slices.iter())
+            .flat_map(|slice| slice.endpoints.iter());
+        let mut pods = endpoints.filter_map(|endpoint| {
+            self.cluster.find(Kind::Pod, &endpoint.target_ref.as_ref()?.key())
+        });
+        pods.next().as_ref().and_then(Object::pod_spec).is_some_and(|spec| {
+            spec.containers.iter().any(|container| controller_for_image(&container.image).is_some())
+        })
+    }
+
+    /// Asks the client's DNS server.
+    pub(super) fn query(&mut self, name: &str) -> Result<Vec<NameRecord>, NetworkReply> {
+        let (Some(pod), Some(local)) = (self.exchange.pod.clone(), self.local) else {
+            let (data, _) = self.resolve_outside(name)?;
+            return Ok(vec![NameRecord { name: name.to_owned(), kind: "A", data }]);
+        };
+        // Whether the nodes' own DNS server knows their names is not known.
+        if pod.spec.rest.at("/dnsConfig/nameservers/0").is_some()
+            || name == "localhost"
+            || self.cluster.runtime(name).is_some()
+        {
+            return Err(self.not_simulated());
+        }
+        let records = if uses_cluster_dns(&pod) {
+            let rules = self.dns_server_rules(local, &pod).ok_or(NetworkReply::NoServer)?;
+            self.search(rules, &pod, name)
+        } else {
+            None
+        };
+        let last = name.rsplit('.').next().unwrap_or_default();
+        let is_peer = local.rules(&ObjectKey::new(pod.metadata.namespace.clone(), last)).is_some();
+        records.ok_or_else(|| {
+            if is_peer || self.is_internal(name) {
+                NetworkReply::NoName
+            } else {
+                self.not_simulated()
+            }
+        })
+    }
+
+    fn search(&self, rules: &ProxyRules, pod: &Pod, name: &str) -> Option<Vec<NameRecord>> {
+        if is_address(name) {
+            let services = self.cluster.stored(Kind::Service);
+            return services
+                .iter()
+                .find_map(|service| Some(vec![reverse_lookup(rules, &service.key(), name)?]));
+        }
+        let namespace = format!("{}{ZONE}", pod.metadata.namespace);
+        let added = items(pod.spec.rest.at("/dnsConfig/searches")).filter_map(Value::as_str);
+        let domains =
+            [namespace.as_str(), "svc.cluster.local", "cluster.local"].into_iter().chain(added);
+        let searched =
+            domains.filter(|_| !name.ends_with('.')).map(|domain| format!("{name}.{domain}"));
+        let mut candidates = searched.chain([name.trim_end_matches('.').to_owned()]);
+        let mut records = candidates.find_map(|candidate| lookup(rules, &candidate))?;
+        for _ in 0..MAX_CNAME_CHAIN {
+            let alias = records.last().filter(|record| record.kind == "CNAME");
+            let Some(more) =
+                alias.and_then(|alias| lookup(rules, alias.data.trim_end_matches('.')))
+            else {
+                break;
+            };
+            records.extend(more);
+        }
+        // Only `nslookup` shows the name of each address.
+        if self.exchange.destination().1.is_none() {
+            let addresses = records.iter().filter(|record| record.kind == "A");
+            let names: Vec<_> = addresses
+                .filter_map(|record| {
+                    reverse_lookup(rules, &service_of(&record.name)?, &record.data)
+                })
+                .collect();
+            records.extend(names);
+        }
+        Some(records)
+    }
+
+    /// The Services known to a DNS pod that answers. See `dns_lookup_shortcut` for those on the control plane.
+    fn dns_server_rules(&mut self, local: &'a Runtime, pod: &Pod) -> Option<&'a ProxyRules> {
+        let (cluster, rules) = (self.cluster, local.packet_rules());
+        if rules.policies().is_some_and(|policies| policies.bars_names(pod).is_some()) {
+            return None;
+        }
+        let Some(servers) = local.dns_pods() else { return Some(rules) };
+        let mut is_assumed = false;
+        for (server, node) in &servers {
+            // A DNS pod outside the simulated machines never fails.
+            let Some((host, slot)) = cluster.runtime(node).zip(cluster.runtime_of(node)) else {
+                return Some(rules);
+            };
+            if !self.can_reach(node) {
+                is_assumed |= cluster.is_on_control_plane(slot) && !local.always_asks();
+            } else if let Some(rules) = host.dns_server_cached_rules(self.cx.now(), server) {
+                return Some(rules);
+            }
+        }
+        self.assumes_dns = is_assumed;
+        is_assumed.then_some(rules)
+    }
+
+    /// Whether a name can only refer to a Service or a pod.
+    fn is_internal(&self, name: &str) -> bool {
+        let name = name.trim_end_matches('.');
+        let Some((_, last)) = name.rsplit_once('.') else { return !name.contains(':') };
+        name.ends_with(".cluster.local")
+            || last == "svc"
+            || self.cluster.find(Kind::Namespace, &ObjectKey::new("", last)).is_some()
+    }
+}

@@ -1,0 +1,323 @@
+//! What a known server answers and logs: the catalogue's `servers` field.
+
+use serde::Deserialize;
+
+use crate::Catalog;
+use crate::api::{Container, Pod, Time};
+use crate::kernel::{SimTime, Span};
+use crate::reference;
+use crate::shell::is_private_lookalike;
+
+/// One server of an image. Its texts may have placeholders; see `ServerProcess::placeholder`.
+#[derive(Clone, Debug, Default, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub(crate) struct Server {
+    /// The words with which a command starts it.
+    executables: Vec<String>,
+    /// Whether it runs only if one of those words is given.
+    needs_command: bool,
+    /// The `Server` header.
+    name: String,
+    responses: Vec<Response>,
+    /// The directory that it serves where no response matches.
+    root: Option<String>,
+    /// The image's `index.html` in that directory.
+    index: Option<String>,
+    startup_log: Vec<String>,
+    request_log: Option<String>,
+    request_cpu_millis: Option<u16>,
+}
+
+#[derive(Clone, Debug, Default, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+struct Response {
+    path: Option<String>,
+    status: Option<u16>,
+    body: String,
+}
+
+/// What a server finds at a path of its container.
+#[derive(Clone, Debug)]
+pub enum Page {
+    /// A file and its contents.
+    File(Vec<u8>),
+    /// A directory.
+    Directory,
+    /// Nothing.
+    Missing,
+    /// Whatever the image or an unknown program put there.
+    Unknown,
+}
+
+/// A request as its server sees it.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct HttpRequest<'a> {
+    /// The client's address.
+    pub client: &'a str,
+    /// The method.
+    pub method: &'a str,
+    /// The path with its query.
+    pub target: &'a str,
+    /// The headers.
+    pub headers: &'a [(String, String)],
+}
+
+/// A status, headers and a body.
+pub type HttpResponse = (u16, Vec<(String, String)>, Vec<u8>);
+
+/// The program of a running container at one moment.
+#[derive(Clone, Copy, Debug)]
+pub struct ServerProcess<'a> {
+    /// The catalogue of the run.
+    pub catalog: &'a Catalog,
+    /// The container's pod.
+    pub pod: &'a Pod,
+    /// The container, with its variables resolved.
+    pub container: &'a Container,
+    /// The current time.
+    pub now: SimTime,
+}
+
+impl<'a> HttpRequest<'a> {
+    /// The path without its query.
+    pub fn path(&self) -> &'a str {
+        self.target.split(['?', '#']).next().unwrap_or_default()
+    }
+
+    /// The value of a header.
+    pub fn header(&self, name: &str) -> Option<&'a str> {
+        let header = self.headers.iter().rfind(|(key, _)| key.eq_ignore_ascii_case(name));
+        header.map(|(_, value)| value.as_str())
+    }
+}
+
+/// An image's document root, and the `index.html` that it comes with.
+pub(crate) fn document_root<'a>(
+    catalog: &'a Catalog,
+    image: &str,
+) -> Option<(&'a str, Option<&'a str>)> {
+    let server = catalog.mirrored(image).servers.first()?;
+    Some((server.root.as_deref()?, server.index.as_deref()))
+}
+
+/// The page with which a web server or a proxy reports a status.
+pub fn status_page(status: u16) -> HttpResponse {
+    let reason = match status {
+        301 => "Moved Permanently",
+        400 => "Bad Request",
+        403 => "Forbidden",
+        404 => "Not Found",
+        405 => "Not Allowed",
+        502 => "Bad Gateway",
+        503 => "Service Temporarily Unavailable",
+        _ => "Internal Server Error",
+    };
+    let title = format!("{status} {reason}");
+    let page = format!(
+        "<html>\n<head><title>{title}</title></head>\n<body>\n<center><h1>{title}</h1></center>\n</body>\n</html>\n"
+    );
+    with_content_type(status, page.into_bytes())
+}
+
+fn with_content_type(status: u16, body: Vec<u8>) -> HttpResponse {
+    let media_type = if body.starts_with(b"<") { "text/html" } else { "text/plain" };
+    (status, vec![("Content-Type".to_owned(), media_type.to_owned())], body)
+}
+
+impl<'a> ServerProcess<'a> {
+    fn arguments(&self) -> impl Iterator<Item = &'a str> + use<'a> {
+        self.container.command.iter().chain(&self.container.args).map(|word| word.as_str())
+    }
+
+    fn server(&self) -> Option<&'a Server> {
+        let Container { image, command, args, .. } = self.container;
+        let is_default = command.is_empty() && args.first().is_none_or(|arg| arg.starts_with('-'));
+        let is_named = |server: &Server| {
+            let words = self.arguments().flat_map(|arg| arg.split([' ', '\n', ';']));
+            let mut names = words.filter_map(|word| word.rsplit('/').next());
+            names.any(|name| server.executables.iter().any(|executable| executable == name))
+        };
+        let mut servers = self.catalog.mirrored(image).servers.iter();
+        let server =
+            servers.rfind(|server| is_default && !server.needs_command || is_named(server));
+        server.filter(|_| !is_private_lookalike(self.catalog, self.container))
+    }
+
+    /// The lines that the server prints when it starts. `executable` is the program that a script has reached.
+    pub(crate) fn startup_log(&self, executable: Option<&str>) -> Option<String> {
+        let server = self.server()?;
+        let name = executable.and_then(|path| path.rsplit('/').next());
+        let is_started =
+            name.is_none_or(|name| server.executables.iter().any(|known| known == name));
+        let lines =
+            server.startup_log.iter().map(|line| self.expand(line, &HttpRequest::default()) + "\n");
+        (is_started && !server.startup_log.is_empty()).then(|| lines.collect())
+    }
+
+    /// The line that the server prints for a request.
+    pub fn request_log(
+        &self,
+        request: &HttpRequest<'_>,
+        (status, _, body): &HttpResponse,
+    ) -> Option<String> {
+        let line = self.server()?.request_log.as_ref()?;
+        let line = line
+            .replace("{status}", &status.to_string())
+            .replace("{bytes}", &body.len().to_string());
+        Some(self.expand(&line, request) + "\n")
+    }
+
+    /// The CPU time of a request, if the catalogue states it.
+    pub fn request_cpu(&self) -> Option<Span> {
+        Some(Span::millis(self.server()?.request_cpu_millis?.into()))
+    }
+
+    /// Whether the program is known not to speak the request's protocol.
+    pub fn rejects_protocol(&self, tls: bool) -> bool {
+        let program = self.catalog.mirrored(&self.container.image);
+        program.no_http || tls && program.no_tls && !self.is_reconfigured()
+    }
+
+    /// Whether the manifest replaces the server's configuration, which is not interpreted.
+    fn is_reconfigured(&self) -> bool {
+        let configuration = self.catalog.mirrored(&self.container.image).configuration.as_ref();
+        configuration.is_some_and(|configuration| {
+            let mounts = self.container.volume_mounts.iter().map(|mount| mount.mount_path.as_str());
+            mounts
+                .chain(self.arguments())
+                .any(|text| text.contains(&configuration.directory) || text.contains(".conf"))
+        })
+    }
+
+    /// The response to a request, or `None` if it is unknown.
+    pub fn respond(
+        &self,
+        request: &HttpRequest<'_>,
+        read: &dyn Fn(&str) -> Page,
+    ) -> Option<HttpResponse> {
+        let paths = &self.catalog.mirrored(&self.container.image).http_paths;
+        let is_requested =
+            |path: &String| path.trim_start_matches('/') == request.path().trim_start_matches('/');
+        if !paths.is_empty() && self.container.command.is_empty() && !paths.iter().any(is_requested)
+        {
+            return Some(status_page(404));
+        }
+        let server = self.server().filter(|_| !self.is_reconfigured())?;
+        let fixed = server
+            .responses
+            .iter()
+            .find(|response| response.path.as_ref().is_none_or(is_requested));
+        let mut response = match fixed {
+            Some(fixed) => with_content_type(
+                fixed.status.unwrap_or(200),
+                self.expand(&fixed.body, request).into_bytes(),
+            ),
+            None => self.serve_file(server, request, read)?,
+        };
+        if !server.name.is_empty() {
+            response.1.insert(0, ("Server".to_owned(), server.name.clone()));
+        }
+        Some(response)
+    }
+
+    /// Simplified: every server answers with the statuses of nginx, and lists no directory.
+    fn serve_file(
+        &self,
+        server: &Server,
+        request: &HttpRequest<'_>,
+        read: &dyn Fn(&str) -> Page,
+    ) -> Option<HttpResponse> {
+        let (root, path) = (server.root.as_ref()?, request.path());
+        if !path.starts_with('/') || path.split('/').any(|part| part == "..") {
+            return Some(status_page(400));
+        }
+        let is_index = path.ends_with('/');
+        let location = format!("{root}{}", path.replace("%20", " "));
+        let file = if is_index { format!("{location}index.html") } else { location.clone() };
+        let pages = self.catalog.mirrored(&self.container.image).pages.as_ref();
+        let may_exist = !self.container.command.is_empty()
+            || self.container.post_start().is_some()
+            || self
+                .container
+                .volume_mounts
+                .iter()
+                .any(|mount| file.starts_with(mount.mount_path.as_str()))
+            || pages.is_none_or(|pages| pages.paths.iter().any(|known| known == path));
+        Some(match read(&file) {
+            Page::File(_) if !matches!(request.method, "GET" | "HEAD") => status_page(405),
+            Page::File(bytes) => with_content_type(200, bytes),
+            Page::Directory => {
+                let mut response = status_page(301);
+                let host = request.header("Host").unwrap_or_default();
+                response.1.push(("Location".to_owned(), format!("http://{host}{path}/")));
+                response
+            }
+            Page::Unknown if may_exist => return None,
+            Page::Missing | Page::Unknown => {
+                status_page(if matches!(read(&location), Page::Directory) { 403 } else { 404 })
+            }
+        })
+    }
+
+    /// Replaces each `{name}`, or `{name|other}` where the first may be unset. Other braces stay, as in JSON.
+    fn expand(&self, template: &str, request: &HttpRequest<'_>) -> String {
+        let mut parts = template.split('{');
+        let mut text = parts.next().unwrap_or_default().to_owned();
+        for part in parts {
+            let expanded = part.split_once('}').and_then(|(names, rest)| {
+                Some(names.split('|').find_map(|name| self.placeholder(name, request))? + rest)
+            });
+            text += &expanded.unwrap_or_else(|| format!("{{{part}"));
+        }
+        text
+    }
+
+    fn placeholder(&self, name: &str, request: &HttpRequest<'_>) -> Option<String> {
+        let value = match name.split_once(':').unwrap_or((name, "")) {
+            ("pod", "") => self.pod.metadata.name.as_str(),
+            ("tag", "") => reference::tag(&self.container.image).trim_start_matches('v'),
+            ("client", "") => request.client,
+            ("method", "") => request.method,
+            ("path", "") => request.target,
+            ("header", name) => request.header(name).unwrap_or("-"),
+            ("env", name) => {
+                self.container.env.iter().rfind(|variable| variable.name == name)?.value.as_str()
+            }
+            ("option", name) => return self.option(name),
+            ("text", text) => text,
+            ("time", format) => return format_time(self.now, format),
+            _ => return None,
+        };
+        Some(value.to_owned())
+    }
+
+    /// The value of `-name=value` or `--name value`, after Kubernetes has expanded `$(VARIABLE)`.
+    fn option(&self, name: &str) -> Option<String> {
+        let nexts = self.arguments().skip(1).chain([""]);
+        let value = self.arguments().zip(nexts).find_map(|(argument, next)| {
+            let rest = argument.strip_prefix('-')?.trim_start_matches('-').strip_prefix(name)?;
+            if rest.is_empty() { Some(next) } else { rest.strip_prefix('=') }
+        })?;
+        let mut parts = value.split("$(");
+        let mut text = parts.next()?.to_owned();
+        for part in parts {
+            let expanded = part.split_once(')').and_then(|(name, rest)| {
+                Some(self.placeholder(&format!("env:{name}"), &HttpRequest::default())? + rest)
+            });
+            text += &expanded.unwrap_or_else(|| format!("$({part}"));
+        }
+        Some(text)
+    }
+}
+
+/// Formats a time with `%Y`, `%m`, `%b`, `%d` and `%T`.
+fn format_time(now: SimTime, format: &str) -> Option<String> {
+    let time = Time(now).rfc3339();
+    let month: usize = time.get(5..7)?.parse().ok()?;
+    let name = "JanFebMarAprMayJunJulAugSepOctNovDec".get(month * 3 - 3..month * 3)?;
+    let fields = [("%Y", 0..4), ("%m", 5..7), ("%d", 8..10), ("%T", 11..19)];
+    let text = format.replace("%b", name);
+    fields
+        .into_iter()
+        .try_fold(text, |text, (field, range)| Some(text.replace(field, time.get(range)?)))
+}
