@@ -224,3 +224,24 @@ fn endless_loop_that_only_prints_causes_no_events() {
     let (events, lines) = run_for_a_while("while true; do date; sleep 1; done");
     assert!(events < idle + 20 && lines > 300, "{events} events against {idle}, {lines} lines");
 }
+
+#[test]
+fn limit_on_file_sizes_fails_no_container() {
+    let mut session = run(&[container("a", "head -c 50000000 /dev/zero > /v/f")], json!({}));
+    assert_eq!(status(&mut session, "p")["state"]["terminated"]["exitCode"], 0);
+    assert!(kubectl(&mut session, "logs p").contains("[prova] larger files are not simulated"));
+}
+
+#[test]
+fn kill_1_restarts_a_server_and_is_ignored_by_sleep() {
+    let server = json!({"name": "b", "image": "nginx:1.27"});
+    let mut session =
+        run(&[container("a", "sleep 999"), server], json!({"restartPolicy": "Always"}));
+    for name in ["a", "b"] {
+        kubectl(&mut session, &format!("exec p -c {name} -- sh -c 'touch /tmp/f; kill 1'"));
+    }
+    session.advance(30);
+    assert_eq!(kubectl(&mut session, "get pod p -o jsonpath={..restartCount}"), "0 1");
+    assert_eq!(kubectl(&mut session, "exec p -c a -- ls /tmp"), "f\n");
+    assert_eq!(kubectl(&mut session, "exec p -c b -- ls /tmp"), "");
+}

@@ -8,7 +8,7 @@ use crate::session::{CONFIG_MAPS, EMPTY, MERGE, RestSession, config_map};
 
 const PODS: &str = "/api/v1/namespaces/default/pods";
 const STARTED: &str = "[prova] container started\n";
-const UNKNOWN: &str = "[prova] output that is not simulated\n";
+const PREDICTED: &str = "is not simulated; the container's behavior is predicted from here on\n";
 
 fn session_with_step(step: &str) -> RestSession {
     RestSession::new(&EMPTY.replace("steps: []", &format!(r#"steps: [(at: "3m", do: {step})]"#)))
@@ -66,14 +66,16 @@ fn log_contains_script_output_and_exit_code() {
     run_script(
         &mut session,
         "p",
-        r"echo one; printf '%s-%d\n' a 2; uptime; echo no >/tmp/a; sleep 100; echo two; exit 3",
+        r"echo one; printf '%s-%d\n' a 2; echo no >/tmp/a; sleep 100; echo two; uptime; exit 3",
     );
     session.advance(40);
-    let early = format!("{STARTED}one\na-2\n{UNKNOWN}");
+    let early = format!("{STARTED}one\na-2\n");
     assert_eq!(kubectl_output(&mut session, "logs p"), early);
     session.advance(120);
     let digest = session.timeline.run().sim().digest();
-    let full_log = format!("{early}two\n[prova] container exited, exit code 3\n");
+    let full_log = format!(
+        "{early}two\n[prova] the program uptime {PREDICTED}[prova] container exited, exit code 3\n"
+    );
     assert_eq!(kubectl_output(&mut session, "logs p"), full_log);
     assert_eq!(session.timeline.run().sim().digest(), digest);
 }
@@ -87,7 +89,10 @@ fn log_omits_script_branches_whose_condition_cannot_be_evaluated() {
         "if pgrep x; then echo yes; else echo no; fi; echo end; sleep 999",
     );
     session.advance(40);
-    assert_eq!(kubectl_output(&mut session, "logs p"), format!("{STARTED}{UNKNOWN}end\n"));
+    assert_eq!(
+        kubectl_output(&mut session, "logs p"),
+        format!("{STARTED}[prova] the program pgrep {PREDICTED}")
+    );
 }
 
 #[test]
@@ -117,12 +122,13 @@ fn log_options_filter_lines() {
 #[test]
 fn the_log_of_a_fast_loop_is_bounded() {
     let mut session = RestSession::new(EMPTY);
-    run_script(&mut session, "busy", "while true; do echo x; done");
-    run_script(&mut session, "fast", "while true; do echo x; sleep 0.01; done");
+    run_script(&mut session, "busy", "while true; do echo $PATH; done");
+    run_script(&mut session, "fast", "while true; do echo $PATH; sleep 0.01; done");
     session.advance(300);
-    for (name, lines) in [("busy", 100..200), ("fast", 1000..1100)] {
+    for name in ["busy", "fast"] {
         let log = kubectl_output(&mut session, &format!("logs {name}"));
-        assert!(log.contains("output omitted") && lines.contains(&log.lines().count()), "{log}");
+        assert!(log.starts_with("[prova] output omitted"), "{name}");
+        assert!((250_000..530_000).contains(&log.len()), "{name}: {}", log.len());
     }
 }
 

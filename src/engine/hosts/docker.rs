@@ -234,7 +234,14 @@ impl Docker {
                 let (index, attempt) = (SOLE_CONTAINER, 0);
                 self.call_runtime(
                     cx,
-                    CriCall::CreateContainer { sandbox, index, attempt, given: None, spec: None },
+                    CriCall::CreateContainer {
+                        sandbox,
+                        index,
+                        attempt,
+                        given: None,
+                        volumes: None,
+                        spec: None,
+                    },
                 );
             }
             RuntimeReply::Created { container, .. } => {

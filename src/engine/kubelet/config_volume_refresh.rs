@@ -6,13 +6,14 @@
 //! Source: kubernetes/kubernetes:pkg/kubelet/pod_workers.go `completeWork`,
 //! pkg/kubelet/kubelet.go `syncFrequency`.
 
+use std::sync::Arc;
+
 use crate::api::pod_volumes::Volume;
 use crate::api::{Kind, ObjectKey, PersistentVolumeClaim, Pod, Resource as _, Str};
 use crate::kernel::{SimTime, Span};
 use crate::wire::process_messages::{ProcessMessage, VolumeSources, referenced_objects};
 use crate::wire::{Cx, Note};
 
-use super::Kubelet;
 use super::config_data_cache::{CachedObject, ConfigCache, ConfigRef};
 use super::pod_worker_context::{CRI_LATENCY, WorkerContext};
 use super::pod_worker_state::PodWorker;
@@ -88,32 +89,22 @@ impl MountedFiles {
     }
 }
 
-impl Kubelet {
-    /// The `resourceVersion` of an object mounted in a pod's volume, or 0 if it was missing.
-    pub(crate) fn mounted_version(
-        &self,
-        pod: &Pod,
-        volume: &str,
-        (kind, name): (Kind, &str),
-    ) -> Option<u64> {
-        let files = self.pods.get(&pod.metadata.uid)?.extra.as_deref()?.files.as_ref()?;
-        let matches = |mounted: &&MountedObject| {
-            mounted.volume == volume
-                && mounted.source.kind == kind
-                && mounted.source.key.name == name
-        };
-        files.mounted.iter().find(matches)?.version
-    }
-}
-
 impl WorkerContext {
-    /// Gives the machine the objects that a pod's volumes are made from.
+    /// Makes the machine rewrite a pod's projected files.
     pub(super) fn write_volumes(&self, cx: &mut Cx<'_>, worker: &PodWorker) {
-        let (pod, mut objects) = (&worker.pod, Vec::new());
-        let is_update = worker.sandbox.is_some() && has_downward_api(pod);
-        if !is_update && !pod.spec.volumes.iter().any(needs_api_objects) {
-            return;
+        if let Some(sources) = self.volume_sources(&worker.pod) {
+            cx.hand_over(self.facts.runtime, CRI_LATENCY, ProcessMessage::SetUpVolumes(sources));
         }
+    }
+
+    /// The objects that a pod's volumes are made from, if they need any.
+    pub(super) fn volume_sources(&self, pod: &Arc<Pod>) -> Option<Arc<VolumeSources>> {
+        if pod.spec.volumes.is_empty()
+            || !pod.spec.volumes.iter().any(needs_api_objects) && !has_downward_api(pod)
+        {
+            return None;
+        }
+        let mut objects = Vec::new();
         let cached = |kind: Kind, namespace: &str, name: &str| {
             let source = ConfigRef { kind, key: ObjectKey::new(namespace, name) };
             let CachedObject::Object(object) = self.sources.get(&source, SimTime::ZERO)? else {
@@ -132,8 +123,7 @@ impl WorkerContext {
             objects.extend(name.and_then(|name| cached(Kind::PersistentVolume, "", name)));
             objects.push(claim);
         }
-        let sources = VolumeSources { pod: pod.clone(), objects };
-        cx.hand_over(self.facts.runtime, CRI_LATENCY, ProcessMessage::SetUpVolumes(sources.into()));
+        Some(Arc::new(VolumeSources { pod: pod.clone(), objects }))
     }
 
     /// Starts the periodic refresh once the pod's volumes are mounted.

@@ -252,6 +252,7 @@ impl WorkerContext {
                 index,
                 attempt,
                 given: resolved,
+                volumes: self.volume_sources(&worker.pod),
                 spec: Some(worker.pod.spec.clone()),
             },
         );

@@ -98,7 +98,6 @@ impl WorkerContext {
         worker.step = SyncStep::Sandbox;
         let pod = self.resolve_claim_volumes(worker.allocated_pod());
         self.call_runtime(cx, CriCall::RunPodSandbox(pod));
-        self.write_volumes(cx, worker);
     }
 
     /// Whether a container that crashed must wait before it is started again.

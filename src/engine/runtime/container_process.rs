@@ -15,7 +15,7 @@ use crate::wire::node_machine_messages::{AppModel, ProxyRules};
 use super::in_pod_informers::{InPodInformers, InformerSyncState};
 
 use super::watches_required_by_image::UnsyncedBehavior;
-use crate::programs::shell::{CommandBehavior, ServiceDependency};
+use crate::programs::shell::CommandBehavior;
 use crate::programs::{Catalog, rules};
 
 #[derive(Clone, Debug)]
@@ -33,9 +33,6 @@ pub(super) struct ContainerProcess {
     /// The Services that existed when the container was created, which determine its environment variables.
     /// They are kept only while the command is waiting for a Service.
     pub(super) service_links: Option<Arc<ProxyRules>>,
-    /// The Services that the container's command waited for. Each entry includes how long the container had
-    /// been running when the Service became available.
-    pub(super) awaited: Vec<(ServiceDependency, Span)>,
     /// The informer caches of a program that watches the API server.
     pub(super) informers: Vec<InPodInformers>,
     /// The manifest's first port, if the program listens on it. Cached because most requests target it and
@@ -140,7 +137,7 @@ impl ContainerProcess {
             mode: CommandMode::Opaque,
             is_busy: false,
             service_links: None,
-            awaited: Vec::new(),
+
             informers: Vec::new(),
             first_open_port,
             state: RunState::Created,

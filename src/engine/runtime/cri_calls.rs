@@ -41,7 +41,17 @@ impl Runtime {
                 self.send_image_status(cx, (pod, index), &image)
             }
             CriCall::PullImage { pod, index, image } => self.pull_image(cx, (pod, index), image),
-            CriCall::CreateContainer { sandbox, index, attempt, given: resolved, spec } => {
+            CriCall::CreateContainer {
+                sandbox,
+                index,
+                attempt,
+                given: resolved,
+                spec,
+                volumes,
+            } => {
+                if let Some(sources) = volumes {
+                    self.set_up_volumes_once(cx, sandbox, &sources);
+                }
                 self.wake_probes(cx, sandbox);
                 if let Some((sandbox, spec)) = self.sandboxes.get_mut(&sandbox).zip(spec) {
                     sandbox.update_container(index, &spec);

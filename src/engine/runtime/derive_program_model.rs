@@ -344,11 +344,6 @@ impl Runtime {
         {
             return true;
         }
-        let has_appeared = |(need, found): &&(ServiceDependency, Option<bool>)| {
-            *found == Some(false) && self.can_reach(need, &pod) != Some(false)
-        };
-        let appeared: Vec<ServiceDependency> =
-            results.iter().filter(has_appeared).map(|(need, _)| need.clone()).collect();
         // The container's environment does not change.
         let links = process.service_links.clone().unwrap_or_else(|| self.rules.clone());
         let Some(behavior) =
@@ -356,11 +351,6 @@ impl Runtime {
         else {
             return false;
         };
-        if let Some(process) = self.containers.get_mut(&id) {
-            let age = cx.now().since(since);
-            process.awaited.retain(|(need, _)| !appeared.contains(need));
-            process.awaited.extend(appeared.into_iter().map(|need| (need, age)));
-        }
         if previous == Some((behavior.in_vain, behavior.asks.clone())) {
             let process = self.containers.get_mut(&id);
             if let Some(current) = process.and_then(|process| process.behavior.as_mut()) {

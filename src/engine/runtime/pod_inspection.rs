@@ -3,9 +3,7 @@
 
 use crate::api::service::dns_service_key;
 use crate::api::{Pod, Str};
-use crate::kernel::{SimTime, Span};
-use crate::programs::Catalog;
-use crate::programs::shell::{self, CommandBehavior, ServiceDependency};
+use crate::kernel::SimTime;
 use crate::wire::cri::{ContainerId, ContainerIndex, RunState};
 use crate::wire::node_machine_messages::{ProxyRules, ServiceRules, TargetEndpoint};
 
@@ -25,27 +23,6 @@ pub struct ContainerRun<'r> {
     /// The restart count.
     pub attempt: u32,
     pub state: RunState,
-    /// The behavior of the command, or `None` if the image determines it.
-    pub behavior: Option<&'r CommandBehavior>,
-    /// The Services that the container waited for. Each entry includes how long the container had been
-    /// running when the Service became available.
-    pub awaited: &'r [(ServiceDependency, Span)],
-    pub catalog: &'r Catalog,
-}
-
-impl ContainerRun<'_> {
-    /// Returns whether the command could reach a Service when the container had been running for the given
-    /// duration.
-    pub fn was_service_reachable(&self, need: &ServiceDependency, age: Span) -> Option<bool> {
-        if self.awaited.iter().any(|(other, appeared)| other == need && age < *appeared) {
-            return Some(false);
-        }
-        // The results of Service lookups are stored only if at least one lookup failed.
-        let result = self
-            .behavior
-            .and_then(|behavior| behavior.heard.iter().find(|(other, _)| other == need));
-        result.map_or((need.service != shell::LOCALHOST).then_some(true), |(_, found)| *found)
-    }
 }
 
 impl Runtime {
@@ -69,9 +46,6 @@ impl Runtime {
                     index: process.index,
                     attempt: process.attempt,
                     state: process.state,
-                    behavior: process.behavior.as_deref(),
-                    awaited: &process.awaited,
-                    catalog: &self.config.catalog,
                 });
             }
         }

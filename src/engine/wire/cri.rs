@@ -47,6 +47,8 @@ pub enum CriCall {
         attempt: u32,
         /// The container with its environment resolved, if that differs from the spec.
         given: Option<Arc<Container>>,
+        /// The sources of the pod's volumes, if they need API objects.
+        volumes: Option<Arc<super::process_messages::VolumeSources>>,
         /// The pod's current spec, which may have a new image or more ephemeral containers than the sandbox's.
         spec: Option<Shared<PodSpec>>,
     },

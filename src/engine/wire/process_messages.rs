@@ -44,7 +44,7 @@ pub enum ProcessMessage {
     ExternalExit(ProcessId, i32),
     /// Such a program was asked for something that is not simulated, which the text names.
     ExternalNotSimulated(ProcessId, String),
-    /// The kubelet has written a pod's volumes.
+    /// The kubelet has rewritten a pod's volumes.
     SetUpVolumes(Arc<VolumeSources>),
     /// A container's command begins.
     RunCommand(ContainerId),

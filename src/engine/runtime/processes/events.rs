@@ -150,6 +150,16 @@ impl Runtime {
         };
         let sandbox = process.sandbox;
         match event {
+            Event::Exited { session: MAIN, code: 1.. }
+                if self.shell_decides(container) && self.has_reached_file_limit(container) =>
+            {
+                // A real disk has room, so the failure says nothing about the script.
+                if let Some(shell) = self.shell_mut(container) {
+                    shell.log.notice(cx.now(), "larger files are not simulated; the container's behavior is predicted from here on");
+                    shell.make_opaque();
+                }
+                self.fall_back_to_prediction(cx, container, &NotSimulated::File("/".to_owned()));
+            }
             Event::Exited { session: MAIN, code } if self.shell_decides(container) => {
                 self.exit_no_later_than(
                     cx,
@@ -160,8 +170,7 @@ impl Runtime {
             Event::Exited { session: MAIN, .. } => {
                 // The scenario keeps the container running, so it can still be entered.
                 if let Some(shell) = self.shell_mut(container) {
-                    shell.table = prova_shell::ProcessTable::new();
-                    shell.table.spawn_opaque(shell.setup.spawn.argv.clone());
+                    shell.make_opaque();
                 }
             }
             Event::NotSimulated { session: MAIN, what } => {

@@ -101,6 +101,12 @@ pub(super) fn unix_seconds(at: SimTime) -> i64 {
 }
 
 impl ContainerShell {
+    /// Replaces a script that has ended by a process that only the prediction ends.
+    pub(super) fn make_opaque(&mut self) {
+        self.table = ProcessTable::new();
+        self.table.spawn_opaque(self.setup.spawn.argv.clone());
+    }
+
     /// Whether the part of the script that was not run may have installed a program.
     pub(super) fn may_have_installed(&self, name: &str) -> bool {
         self.is_incomplete && super::mentions(&self.setup.spawn.argv, name)

@@ -11,7 +11,7 @@ use crate::api::pod_env::{REDACTED_VALUE, ResourceFieldSelector};
 use crate::api::{Container, Kind, Labels, Object, ObjectKey, Pod, PodSpec, Str, base64};
 use crate::runtime::{MachineSpec, Runtime};
 use crate::wire::Cx;
-use crate::wire::cri::ContainerId;
+use crate::wire::cri::{ContainerId, SandboxId};
 use crate::wire::process_messages::{VolumeSources, referenced_objects};
 
 use super::pod_processes::{PodProcesses, unix_seconds};
@@ -217,13 +217,25 @@ impl PodProcesses {
 }
 
 impl Runtime {
+    /// Sets up a pod's volumes for its first container.
+    pub(in crate::runtime) fn set_up_volumes_once(
+        &mut self,
+        cx: &mut Cx<'_>,
+        sandbox: SandboxId,
+        sources: &VolumeSources,
+    ) {
+        if self.processes.pods.get(&sandbox).is_none_or(|pod| pod.current_pod.is_none()) {
+            self.set_up_volumes(cx, sources);
+        }
+    }
+
     /// Takes the sources of a pod's volumes from the kubelet, and rewrites the files made from them.
     pub(super) fn set_up_volumes(&mut self, cx: &mut Cx<'_>, sources: &VolumeSources) {
         let uid = sources.pod.metadata.uid;
         let found =
             self.sandboxes.iter().rev().find(|(_, sandbox)| sandbox.pod.metadata.uid == uid);
         let Some((id, sandbox)) = found.map(|(id, sandbox)| (*id, sandbox.clone())) else { return };
-        let is_update = self.processes.pods.get(&id).is_some_and(|pod| !pod.objects.is_empty());
+        let is_update = self.processes.pods.get(&id).is_some_and(|pod| pod.current_pod.is_some());
         for container in &sandbox.containers {
             let mounts = self.image_of(*container).map(|image| &image.container().volume_mounts);
             if is_update && mounts.into_iter().flatten().any(|mount| !mount.sub_path.is_empty()) {
@@ -270,7 +282,9 @@ impl Runtime {
             return Vec::new();
         };
         let (spec, namespace) = (&sandbox.pod.spec, sandbox.pod.metadata.namespace.as_str());
-        let is_mounted = self.pod_of(id).is_some_and(|pod| pod.current_pod.is_some());
+        let is_mounted =
+            !sandbox.pod.metadata.creation_timestamp.is_some_and(|time| time.is_past())
+                || self.pod_of(id).is_some_and(|pod| !pod.objects.is_empty());
         let mounted = spec.volumes.iter().filter(|_| !is_mounted).flat_map(referenced_objects);
         let all = mounted.chain([(Kind::ServiceAccount, &spec.service_account_name)]);
         all.map(|(kind, name)| (kind, ObjectKey::new(namespace, name.as_str()))).collect()

@@ -4,6 +4,7 @@
 //! Simplified: two host paths share files only if they are equal.
 
 use prova_shell::files::{Content, FileError, Inode, absolute_path};
+use prova_shell::limits::{MAX_FILE_BYTES, MAX_VOLUME_BYTES, MAX_VOLUME_FILES};
 use prova_shell::{Files, NotSimulated, User, Volume};
 use serde_json::Value;
 
@@ -271,6 +272,18 @@ impl Runtime {
             allow_unknown_files(volume, &mount.sub_path, if changes_owner { 0o777 } else { 0 });
         }
         pod.notify_of_write(now, None);
+    }
+
+    /// Whether a write in a container may have failed because of the simulator's limits.
+    pub(super) fn has_reached_file_limit(&self, id: ContainerId) -> bool {
+        let Some((pod, shell)) = self.pod_of(id).zip(self.shell(id)) else { return false };
+        shell.setup.mounts.iter().filter(|mount| !mount.read_only).any(|mount| {
+            let volume = &pod.volumes[mount.volume];
+            let files = volume.descendants("");
+            volume.size_bytes() > MAX_VOLUME_BYTES - MAX_FILE_BYTES
+                || files.len() > MAX_VOLUME_FILES / 10 * 9
+                || files.iter().any(|(_, inode)| inode.bytes().len() > MAX_FILE_BYTES / 10 * 9)
+        })
     }
 
     /// A command's words, followed by the text of the files that it names.
