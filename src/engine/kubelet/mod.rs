@@ -92,12 +92,12 @@ pub use crate::aliases::kubelet::*;
 
 use std::sync::Arc;
 
-use crate::api::{Node, ObjectKey, Pod, Time, Uid};
+use crate::api::{Node, ObjectKey, Pod, Str, Time, Uid};
 use crate::client::{Incoming, Informer, InformerId};
 use crate::kernel::{OrderedMap, Shared, Slot, StartReason};
 use crate::wire::Cx;
 use crate::wire::api::{FieldSelector, ListWatchScope};
-use crate::wire::cri::{CriCall, RuntimeReply, SandboxInfo};
+use crate::wire::cri::{ContainerId, CriCall, ProbeKind, ProbeOutcome, RuntimeReply, SandboxInfo};
 use crate::wire::kubelet_messages::{KubeletIn, KubeletTimer};
 
 pub use admission::{AdmissionRejection, AdmissionRequests, check_pod_admission};
@@ -325,12 +325,10 @@ impl Kubelet {
                 self.notify_worker(cx, pod, error, WorkerContext::on_resized);
             }
             RuntimeReply::Probed { pod, container, probe, outcome } => {
-                let result = (container, probe, outcome, crate::api::Str::new());
-                self.notify_worker(cx, pod, result, WorkerContext::on_probe_result);
+                self.on_probed(cx, pod, (container, probe, outcome, Str::new()));
             }
             RuntimeReply::ProbeFailed { pod, container, probe, output } => {
-                let result = (container, probe, crate::wire::cri::ProbeOutcome::Unhealthy, output);
-                self.notify_worker(cx, pod, result, WorkerContext::on_probe_result);
+                self.on_probed(cx, pod, (container, probe, ProbeOutcome::Unhealthy, output));
             }
             RuntimeReply::ProbeSteady { pod, container, probe, at } => {
                 self.on_probe_steady(cx, (pod, container, probe), at);
@@ -358,6 +356,15 @@ impl Kubelet {
             }
             RuntimeReply::Available => {}
         }
+    }
+
+    fn on_probed(
+        &mut self,
+        cx: &mut Cx<'_>,
+        pod: Uid,
+        result: (ContainerId, ProbeKind, ProbeOutcome, Str),
+    ) {
+        self.notify_worker(cx, pod, result, WorkerContext::on_probe_result);
     }
 
     fn notify_worker<T>(
