@@ -17,6 +17,7 @@ use serde_json::json;
 
 use crate::RestContext;
 
+mod pod_token;
 pub(crate) mod service_account_jwt;
 
 /// The administrator of a kubeadm cluster.

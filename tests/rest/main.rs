@@ -9,6 +9,7 @@ mod dialogue;
 mod exec_sessions;
 mod explain;
 mod inside_pods;
+mod kubectl_containers;
 mod kubectl_records;
 mod kubectl_verbs;
 mod mutated;

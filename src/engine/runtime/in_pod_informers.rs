@@ -166,7 +166,8 @@ impl Runtime {
     }
 
     /// Whether network policies block the pod from all API servers.
-    fn is_blocked_from_api_servers(&self, pod: &Pod) -> bool {
+    #[doc(hidden)]
+    pub fn is_blocked_from_api_servers(&self, pod: &Pod) -> bool {
         let servers = self
             .rules
             .get(&ObjectKey::new("default", "kubernetes"))

@@ -7,6 +7,7 @@ mod expectation_outcomes;
 mod forget_facts;
 mod in_flight_steps;
 mod initial_applies;
+mod kubectl_in_pods;
 mod kubectl_step;
 mod legacy_templates;
 mod predicate_bookmarks;
@@ -36,6 +37,7 @@ use super::guarantees::GuaranteeMonitor;
 use super::judge::{ExpectationEvaluator, ExpectationOutcome};
 use super::verdict::{Verdict, VerdictStatus};
 use in_flight_steps::InFlightSteps;
+use kubectl_in_pods::KubectlProcesses;
 use predicate_bookmarks::PendingBookmarks;
 use scheduled_actions::{AgendaEntry, AgendaPriority, ExecutionLog};
 
@@ -77,6 +79,7 @@ pub struct Run {
     bookmarks: OrderedMap<usize, SimTime>,
     pending_bookmarks: PendingBookmarks,
     requests: InFlightSteps,
+    kubectl_processes: KubectlProcesses,
     /// The cached final report.
     final_report: OnceLock<Arc<RunReport>>,
     /// The number of scheduled actions and events processed so far. It uniquely identifies this state within
@@ -176,6 +179,7 @@ impl Run {
             bookmarks: OrderedMap::new(),
             pending_bookmarks,
             requests: InFlightSteps::default(),
+            kubectl_processes: KubectlProcesses::default(),
             final_report: OnceLock::new(),
             steps: 0,
         };
@@ -358,6 +362,9 @@ impl Run {
     pub(super) fn step_until(&mut self, until: SimTime) -> bool {
         let moved = self.step_once(until);
         if moved {
+            if self.has_kubectl_processes() {
+                self.advance_kubectl_processes();
+            }
             if !self.requests.is_idle() {
                 self.advance_requests();
             }

@@ -1,14 +1,18 @@
 //! Runs a `kubectl("…")` step, in which the built-in kubectl acts as a client inside the simulation.
 
-use prova_kubectl::{Invocation, IoReply, IoRequest};
+use std::sync::Arc;
+
+use prova_kubectl::{Invocation, InvocationStep, IoReply, IoRequest};
 use prova_protocol::message::Request;
 use prova_rest::{CompletedWrite, InFlight, RequestOutcome, ResponseStream};
 use serde_json::Value;
 
 use crate::api::well_known_constants::ANNOTATION_LAST_APPLIED;
-use crate::api::{Object, ObjectKey, Str};
+use crate::api::{Object, ObjectKey, Pod, Str};
 use crate::kernel::{EventId, OrderedSet, SimTime, Span};
-use crate::lab::kubectl_session::{REQUEST_TIMEOUT, timeout_response, unix_nanos};
+use crate::lab::kubectl_session::{
+    REQUEST_TIMEOUT, kubeconfig_users, timeout_response, unix_nanos,
+};
 use crate::scenario::steps::kubectl::RunKubectl;
 use crate::wire::Note;
 
@@ -21,11 +25,19 @@ const MAX_OUTPUT_BYTES: usize = 1 << 20;
 /// The retry interval for a blocked request.
 const RETRY_PERIOD: Span = Span::secs(1);
 
+/// How long kubectl takes to start in a pod. Reads take no time, so this is what paces a loop of them.
+const START_TIME: Span = Span::millis(200);
+
+/// Source: kubernetes/client-go:transport/cache.go.
+const DIAL_TIMEOUT: Span = Span::secs(30);
+
 #[derive(Clone, Debug)]
 pub(super) struct KubectlStep {
     text: Str,
     cause: EventId,
     invocation: Invocation,
+    /// The pod in which kubectl runs, if this is not a step of the scenario.
+    pod: Option<Arc<Pod>>,
     /// The documents in the step's manifest.
     documents: Vec<Value>,
     waits_for: StepWaitState,
@@ -41,7 +53,7 @@ pub(super) struct KubectlStep {
 #[derive(Clone, Debug)]
 enum StepWaitState {
     Ready(IoReply),
-    Time(SimTime),
+    Time(SimTime, IoReply),
     Write(InFlight),
     /// Waits for stream data, until an optional deadline.
     Data(Option<SimTime>),
@@ -63,21 +75,35 @@ impl KubectlStep {
         let names_namespace =
             |word: &str| word.starts_with("-n") || word.starts_with("--namespace");
         let has_namespace_flag = step.command.value.split_whitespace().any(names_namespace);
+        let documents =
+            manifest.iter().map(|object| original_json(object, has_namespace_flag)).collect();
         Ok(KubectlStep {
             text,
             cause,
-            invocation: step.parse_invocation()?,
-            documents: manifest
-                .iter()
-                .map(|object| original_json(object, has_namespace_flag))
-                .collect(),
+            documents,
+            ..KubectlStep::from_invocation(step.parse_invocation()?)
+        })
+    }
+
+    pub(super) fn in_pod(invocation: Invocation, pod: Arc<Pod>, run: &mut Run) -> KubectlStep {
+        let waits_for = StepWaitState::Time(schedule_wakeup(run, START_TIME), IoReply::Start);
+        KubectlStep { pod: Some(pod), waits_for, ..KubectlStep::from_invocation(invocation) }
+    }
+
+    fn from_invocation(invocation: Invocation) -> KubectlStep {
+        KubectlStep {
+            text: Str::default(),
+            cause: EventId::NONE,
+            invocation,
+            pod: None,
+            documents: Vec::new(),
             waits_for: StepWaitState::Ready(IoReply::Start),
             stream: None,
             evicts: None,
             refused: OrderedSet::new(),
             stdout: String::new(),
             stderr: String::new(),
-        })
+        }
     }
 
     pub(super) const fn text(&self) -> &Str {
@@ -87,54 +113,67 @@ impl KubectlStep {
     /// Runs until the command blocks. On exit, returns stdout, or stdout and stderr after a failure.
     pub(super) fn advance(&mut self, run: &mut Run) -> Option<Result<Str, Str>> {
         loop {
-            let answer = self.poll_reply(run)?;
-            let step = self.invocation.resume(unix_nanos(run.now()), answer);
+            let step = self.resume(run)?;
             if self.stdout.len() + self.stderr.len() < MAX_OUTPUT_BYTES {
                 self.stdout.push_str(&step.stdout);
                 self.stderr.push_str(&step.stderr);
             }
-            self.waits_for = match step.need {
-                IoRequest::Exit(0) => return Some(Ok(self.stdout.trim_end().into())),
-                IoRequest::Exit(_) => {
-                    return Some(Err(format!("{}{}", self.stdout, self.stderr).trim_end().into()));
-                }
-                IoRequest::Send(request) | IoRequest::Open(request) => {
-                    self.send(run, request, run.now() + REQUEST_TIMEOUT)
-                }
-                IoRequest::Sleep { millis } => {
-                    StepWaitState::Time(schedule_wakeup(run, Span::millis(millis)))
-                }
-                IoRequest::Read { timeout_millis } => StepWaitState::Data(
-                    timeout_millis.map(|millis| schedule_wakeup(run, Span::millis(millis))),
-                ),
-                IoRequest::Manifests(file) => {
-                    let documents =
-                        self.documents.iter().map(|document| (file.clone(), document.clone()));
-                    StepWaitState::Ready(IoReply::Documents(documents.collect()))
-                }
-                IoRequest::Interact { wants_input: true } => {
-                    StepWaitState::Ready(IoReply::InputEnd)
-                }
-                IoRequest::Interact { wants_input: false } => StepWaitState::Data(None),
-                IoRequest::WriteStdout(_) => StepWaitState::Ready(IoReply::Done),
-                IoRequest::File(_)
-                | IoRequest::Edit(_)
-                | IoRequest::ReadTree(_)
-                | IoRequest::WriteFile { .. }
-                | IoRequest::SaveConfig(_)
-                | IoRequest::Listen { .. }
-                | IoRequest::Accept => StepWaitState::Ready(IoReply::Failed(
-                    "a step has no input but its manifest".to_owned(),
-                )),
-            };
+            if step.need == IoRequest::Exit(0) {
+                return Some(Ok(self.stdout.trim_end().into()));
+            } else if let IoRequest::Exit(_) = step.need {
+                return Some(Err(format!("{}{}", self.stdout, self.stderr).trim_end().into()));
+            }
         }
+    }
+
+    /// Replaces the answer to the last request.
+    pub(super) fn reply(&mut self, reply: IoReply) {
+        self.waits_for = StepWaitState::Ready(reply);
+    }
+
+    /// Resumes the command if its last request has been answered, and begins the next request.
+    pub(super) fn resume(&mut self, run: &mut Run) -> Option<InvocationStep> {
+        let answer = self.poll_reply(run)?;
+        if answer == IoReply::Start {
+            self.invocation.set_users(kubeconfig_users(run));
+        }
+        let step = self.invocation.resume(unix_nanos(run.now()), answer);
+        self.waits_for = match step.need.clone() {
+            IoRequest::Send(request) | IoRequest::Open(request) => {
+                self.send(run, request, run.now() + REQUEST_TIMEOUT)
+            }
+            IoRequest::Sleep { millis } => {
+                StepWaitState::Time(schedule_wakeup(run, Span::millis(millis)), IoReply::Slept)
+            }
+            IoRequest::Read { timeout_millis } => StepWaitState::Data(
+                timeout_millis.map(|millis| schedule_wakeup(run, Span::millis(millis))),
+            ),
+            IoRequest::Manifests(file) => {
+                let documents =
+                    self.documents.iter().map(|document| (file.clone(), document.clone()));
+                StepWaitState::Ready(IoReply::Documents(documents.collect()))
+            }
+            IoRequest::Interact { wants_input: true } => StepWaitState::Ready(IoReply::InputEnd),
+            IoRequest::Interact { wants_input: false } => StepWaitState::Data(None),
+            IoRequest::WriteStdout(_) | IoRequest::Exit(_) => StepWaitState::Ready(IoReply::Done),
+            IoRequest::File(_)
+            | IoRequest::Edit(_)
+            | IoRequest::ReadTree(_)
+            | IoRequest::WriteFile { .. }
+            | IoRequest::SaveConfig(_)
+            | IoRequest::Listen { .. }
+            | IoRequest::Accept => StepWaitState::Ready(IoReply::Failed(
+                "a step has no files, ports or kubeconfig, only its manifest".to_owned(),
+            )),
+        };
+        Some(step)
     }
 
     fn poll_reply(&mut self, run: &mut Run) -> Option<IoReply> {
         let now = run.now();
         match &mut self.waits_for {
             StepWaitState::Ready(answer) => Some(std::mem::replace(answer, IoReply::Start)),
-            StepWaitState::Time(until) => (now >= *until).then_some(IoReply::Slept),
+            StepWaitState::Time(until, reply) => (now >= *until).then(|| reply.clone()),
             StepWaitState::Write(write) => {
                 let answer = write.poll(&mut run.sim)?;
                 if let Some(pod) = self.evicts.take()
@@ -170,6 +209,13 @@ impl KubectlStep {
     }
 
     fn send(&mut self, run: &mut Run, request: Request, deadline: SimTime) -> StepWaitState {
+        if self.pod.as_ref().is_some_and(|pod| run.is_cut_off_from_api(pod)) {
+            let error = "Unable to connect to the server: dial tcp 10.96.0.1:443: i/o timeout";
+            return StepWaitState::Time(
+                schedule_wakeup(run, DIAL_TIMEOUT),
+                IoReply::Failed(error.to_owned()),
+            );
+        }
         match prova_rest::handle(run.rest_context(0), &request) {
             RequestOutcome::Response(response) => StepWaitState::Ready(IoReply::Response(response)),
             RequestOutcome::Refused => StepWaitState::Ready(IoReply::Refused),

@@ -1,0 +1,109 @@
+//! Tests of the built-in kubectl's verbs that enter containers, and of kubectl inside a container.
+
+use crate::kubectl_verbs::Client;
+use crate::session::{EMPTY, RestSession};
+
+fn client_with_pod(options: &str) -> Client {
+    let mut client = Client::new();
+    client.expect(&format!("run box {options}"), 0, "created");
+    client.expect("wait --for=condition=Ready pod/box", 0, "");
+    client
+}
+
+#[test]
+fn sessions_take_only_the_input_that_they_read() {
+    let mut client = client_with_pod("--image=busybox:1.36 -it --attach=false");
+    client.input.extend([
+        "cd /tmp\n",
+        "echo $((2+3)) > sum\n",
+        "exit 3\n",
+        "cat /tmp/sum\n",
+        "exit\n",
+    ]);
+    client.expect("exec -it box -- hostname", 0, "box\n");
+    client.expect("exec -it box -- sh", 3, "/tmp # ");
+    client.expect("attach -it box", 0, "5\n");
+    client.input.extend(["echo $((6*7))\n", "exit\n"]);
+    client.expect("debug box -it --image=busybox:1.36", 0, "42\n");
+    client.session.assert_replays();
+}
+
+#[test]
+fn run_prints_all_output_passes_on_the_exit_code_and_removes_the_pod() {
+    let mut client = Client::new();
+    let run = "run once --image=busybox:1.36 --rm -it";
+    client.expect(&format!("{run} --restart=Never -- echo hi"), 0, "hi\npod \"once\" deleted");
+    client.expect(
+        &format!("{run} --restart=Never -- sh -c 'echo a; sleep 9; echo b; exit 4'"),
+        4,
+        "a\nb\npod",
+    );
+    client.input.push_back("echo $((6*7))\n");
+    client.expect(&format!("{run} -- sh"), 0, "42\n");
+    client.expect("get pod once", 1, "NotFound");
+    client.expect("run once --image=busybox --rm", 1, "only be used for attached");
+}
+
+#[test]
+fn cp_copies_files_and_directories_both_ways() {
+    let mut client = client_with_pod("--image=busybox:1.36 -- sleep 3600");
+    client.files.extend([("site/a".into(), b"text".to_vec()), ("site/sub/b".into(), vec![0, 255])]);
+    client.expect("cp site box:/tmp", 0, "");
+    client.expect("cp site/a default/box:/renamed", 0, "");
+    client.expect("exec box -- cat /tmp/site/a /renamed", 0, "texttext");
+    client.expect("cp box:/tmp/site back", 0, "");
+    client.expect("cp box:renamed one", 0, "");
+    assert_eq!(
+        (&*client.files["back/sub/b"], &*client.files["one"]),
+        (&[0, 255][..], &b"text"[..])
+    );
+    client.expect("cp box:/tmp/absent x", 1, "No such file");
+}
+
+#[test]
+fn port_forward_follows_a_service_to_its_target_port() {
+    let mut client = client_with_pod("--image=nginx:1.27");
+    client.expect("expose pod box --port=81 --target-port=80", 0, "");
+    client.expect("port-forward svc/box 81", 1, "Forwarding from 127.0.0.1:81 -> 80\n");
+    client.expect("port-forward svc/box 8080:80", 1, "does not have a service port 80");
+    client.expect("port-forward box 70000:80", 1, "error parsing local port");
+}
+
+#[test]
+fn kubectl_in_a_pod_has_the_rights_of_its_service_account() {
+    let mut client = client_with_pod("--image=bitnami/kubectl --command -- sleep 3600");
+    client.expect(
+        "exec box -- kubectl get cm",
+        1,
+        "\"system:serviceaccount:default:default\" cannot list",
+    );
+    client.expect(
+        "create rolebinding b --clusterrole=edit --serviceaccount=default:default",
+        0,
+        "",
+    );
+    let script = "kubectl create cm made --dry-run=client -o yaml | tee /tmp/m | kubectl apply -f - && kubectl get -f /tmp/m -o name";
+    client.expect(&format!("exec box -- sh -c '{script}'"), 0, "made created\nconfigmap/made\n");
+    let text =
+        client.expect("exec box -- sh -c 'kubectl kustomize || echo guessed'", 126, "[prova]");
+    assert!(!text.contains("guessed"), "{text}");
+    let run = "run once --image=bitnami/kubectl --restart=Never --rm --attach";
+    client.expect(&format!("{run} -- get secrets -A"), 1, "Forbidden");
+    let no_token = r#"--overrides='{"spec":{"automountServiceAccountToken":false}}'"#;
+    client.expect(&format!("{run} {no_token} -- get cm"), 1, "localhost:8080 was refused");
+    let policy = "apiVersion: networking.k8s.io/v1\nkind: NetworkPolicy\nmetadata: {name: deny}\nspec: {podSelector: {}, policyTypes: [Egress]}";
+    client.files.insert("deny".into(), policy.into());
+    client.expect("apply -f deny", 0, "created");
+    client.session.advance(10);
+    client.expect("exec box -- kubectl get cm", 1, "i/o timeout");
+    client.session.assert_replays();
+}
+
+#[test]
+fn a_scenario_step_can_write_a_file_in_a_container() {
+    let steps = r#"steps: [
+        (at: "5s", do: kubectl("run box --image=busybox:1.36 -- sleep 3600")),
+        (at: "25s", do: kubectl("exec -it box -- sh -c 'cat; sleep 2; echo fig > /tmp/f'"))]"#;
+    let mut session = RestSession::new(&EMPTY.replace("steps: []", steps));
+    assert_eq!(session.run_kubectl("exec box -- cat /tmp/f"), (0, "fig\n".to_owned()));
+}
