@@ -5,6 +5,7 @@ use std::task::Poll;
 
 use prova_kubectl::IoReply;
 use prova_protocol::message::{Request, Response};
+use prova_rest::network::{decode_reply, encode_request};
 use prova_shell::{NetworkReply, NetworkRequest, Pid};
 
 use crate::lab::{ClientOutput, OpenClientRequests, Timeline};
@@ -12,14 +13,6 @@ use crate::lab::{ClientOutput, OpenClientRequests, Timeline};
 use super::Workstation;
 
 const LOOPBACK: &str = "127.0.0.1";
-
-fn encode_request(_: &NetworkRequest) -> Request {
-    Request::new("GET", "/version")
-}
-
-fn decode_reply(_: &Response) -> NetworkReply {
-    NetworkReply::NotSimulated("curl".to_owned())
-}
 
 #[derive(Debug, Default)]
 pub(super) struct Network {
