@@ -35,20 +35,25 @@ crate::texts! {
             tr: "Düğümler ve adresleri için: kubectl get nodes -o wide, kubectl describe node",
             en: "For nodes and their addresses: kubectl get nodes -o wide, kubectl describe node",
         },
+        UseKubectl { tr: "Başına kubectl yazın.", en: "Write kubectl before it." },
+        NoUrl {
+            tr: "Buradan internete çıkılmaz; dosyayı indirip -f ile adını verin.",
+            en: "There is no internet here; download the file and give -f its name.",
+        },
         UseHead { tr: "cat, head, tail ya da grep kullanın.", en: "Use cat, head, tail or grep." },
         NotBuiltIn {
-            tr: "{what} yerleşik kubectl'de yok. Gerçek kubectl'i bağlamak için: prova serve (panoda :serve)",
-            en: "{what} is not built in. To connect a real kubectl: prova serve (in the dashboard, :serve)",
+            tr: "{what} yerleşik kubectl'de yok.\nGerçek kubectl'i bağlamak için: prova serve (panoda :serve)",
+            en: "{what} is not built in.\nTo connect a real kubectl: prova serve (in the dashboard, :serve)",
         },
         NotBuiltInIncident {
-            tr: "{what} yerleşik kubectl'de yok. Gerçek kubectl'i bağlamak için prova learn komutuna --serve ekleyin (panoda :serve)",
-            en: "{what} is not built in. To connect a real kubectl, add --serve to prova learn (in the dashboard, :serve)",
+            tr: "{what} yerleşik kubectl'de yok.\nGerçek kubectl için prova learn komutuna --serve ekleyin (panoda :serve)",
+            en: "{what} is not built in.\nFor a real kubectl, add --serve to prova learn (in the dashboard, :serve)",
         },
         NoEditor { tr: "burada düzenleyici açılamaz; şöyle yazın: cat > DOSYA <<EOF", en: "no editor can open here; write it with: cat > FILE <<EOF" },
         NotText { tr: "UTF-8 metin dosyası değil", en: "not a UTF-8 text file" },
         NoRewind { tr: "Panoda zaman şöyle geri alınır: :goto 30s", en: "In the dashboard, go back in time with :goto 30s" },
         NoRewindInIncident {
-            tr: "Vakada zaman geri alınamaz; baştan başlamak için prova learn komutuna --reset ekleyin.",
+            tr: "Vakada zaman geri alınamaz.\nBaştan başlamak için prova learn komutuna --reset ekleyin.",
             en: "An incident cannot be rewound; to start again, add --reset to prova learn.",
         },
         NoSession {

@@ -85,6 +85,15 @@ timeout 5 watch -t echo tick\nkubectl get pods -w\necho unreachable";
 }
 
 #[test]
+fn endless_commands_do_not_hang_a_script() {
+    let dir = empty_folder("endless");
+    assert_prints("shell", "f() { f | f & }; f 2> /dev/null; echo alive", &dir, "alive\n");
+    let (code, stdout, _) = run("shell --limit 3s", "while k version --client; do :; done", &dir);
+    assert_eq!((code, stdout.matches("Client Version").count()), (1, 203));
+    assert_eq!(run("shell --limit 3s", "sleep infinity", &dir).0, 1);
+}
+
+#[test]
 fn refusals_are_translated_and_name_a_way_on() {
     let script = "kubectl plugin list\ndocker ps 2>/dev/null || echo guessed";
     let (code, stdout, stderr) = run("shell --lang tr", script, &empty_folder("refusals"));
@@ -125,6 +134,53 @@ fn saved_session_replays_and_resumes_without_what_was_rewound() {
         "k get cm early late -o name --ignore-not-found",
         &dir,
         "configmap/early\n",
+    );
+}
+
+/// `scenarios/sessions/shell.ron` is this session up to `rewind`, and `.ci/web-digests` plays it in WebAssembly.
+#[test]
+fn volume_file_survives_a_killed_container_but_not_a_rewind() {
+    let script = r#"kubectl create -f - > /dev/null <<EOF
+apiVersion: v1
+kind: Pod
+metadata: {name: box}
+spec:
+  volumes: [{name: data, emptyDir: {}}]
+  containers:
+  - name: box
+    image: busybox
+    command: [sh, -c, 'trap exit TERM; sleep 3600 & wait']
+    volumeMounts: [{name: data, mountPath: /data}]
+EOF
+sleep 30
+kubectl exec -i box -- sh
+echo $((1 << 40)) | tee /tmp/note > /data/note
+exit
+kubectl exec box -- kill 1
+sleep 30
+kubectl exec -i box -- sh
+cat /data/note; test -e /tmp/note || echo restarted
+exit
+save --session s.ron
+rewind 35; kubectl exec box -- sh -c 'test -e /data/note || echo gone'"#;
+    let dir = empty_folder("restart");
+    let stderr = assert_prints("shell", script, &dir, "1099511627776\nrestarted\ngone\n");
+    assert_replays(&stderr, "s.ron", &dir);
+}
+
+#[test]
+fn curl_reaches_a_node_port_and_a_forwarded_port_while_kubectl_runs() {
+    let script = "{ k run web --image=nginx --port=80; k expose pod web --type=NodePort; } > /dev/null; sleep 30
+echo hello > page; kubectl cp page web:/usr/share/nginx/html/index.html
+curl -s $(k get pod web -o jsonpath={.status.hostIP}):$(k get svc web -o jsonpath={..nodePort})
+kubectl port-forward svc/web 8080:80 > log &
+curl -s localhost:8080; grep Handling log
+kill $!; curl -s localhost:8080; echo $?";
+    assert_prints(
+        "shell",
+        script,
+        &empty_folder("curl"),
+        "hello\nhello\nHandling connection for 8080\n7\n",
     );
 }
 

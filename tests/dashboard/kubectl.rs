@@ -163,6 +163,19 @@ fn interrupt_ends_a_loop_and_drops_the_lines_behind_it() {
 }
 
 #[test]
+fn pasted_lines_and_interrupts_go_to_the_pod_until_its_shell_exits() {
+    let mut app = open_prompt((80, 24));
+    app.paste(
+        "run box --image=busybox -- sleep 999\nsleep 15\nexec -it box -- sh\ncd /tmp\nsleep 500\n",
+    );
+    app.press(KeyPress::ctrl('c'));
+    assert_contains(&screen_text(&mut app), "/tmp # ▏");
+    app.paste("echo in $(hostname)\nexit\necho on $(hostname)\n");
+    let screen = screen_text(&mut app);
+    assert!(screen.contains("in box") && screen.contains("on workstation"), "{screen}");
+}
+
+#[test]
 fn action_menu_shows_the_kubectl_command_for_non_fault_actions() {
     let mut app = open("node-failure", English::options());
     keys(&mut app, "g 110s enter 1 down down down down m");

@@ -45,12 +45,13 @@ fn early_digest(plan: &Arc<Plan>, seed: u64) -> String {
 /// Larger variants of other scenarios. They use the same actors, so one run is enough.
 const RUN_ONCE_SUFFIXES: [&str; 4] = ["-campaign", "-six", "-twenty", "-two"];
 
-/// The Raft-only scenarios, which the course does not list.
-const RAFT: [&str; 4] = [
+/// The scenarios that the course does not list.
+const UNLISTED: [&str; 5] = [
     "raft/leader-removes-itself",
     "raft/randomized-timeouts",
     "raft/wan-one-failed",
     "raft/wan-two-failed",
+    "sessions/shell",
 ];
 
 /// Runs a scenario in every mode, asserts that the digests agree, and returns the digest.
@@ -74,7 +75,7 @@ fn verified_digest(name: &str) -> String {
 #[test]
 fn every_scenario_is_deterministic() {
     let mut names = common::scenario_names();
-    names.extend(RAFT.map(String::from));
+    names.extend(UNLISTED.map(String::from));
     let digests = side_by_side::parallel_map(&names, |name| verified_digest(name));
     let actual = names.into_iter().zip(digests).collect();
     assert_matches_pinned(&actual);

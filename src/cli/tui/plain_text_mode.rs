@@ -105,6 +105,9 @@ fn execute_effects(app: &mut App, host: &mut TerminalHost) -> bool {
                 app.provide(Err(KubectlPromptText::NoEditor.text(app.look().lang).into()))
             }
         }
+        while app.is_prompt_busy() || app.is_at_prompt() && app.is_chasing() {
+            app.tick(Span::ZERO);
+        }
         host.watch.wait_until_idle(app);
         if !app.wants() {
             return false;

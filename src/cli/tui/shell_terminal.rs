@@ -71,7 +71,8 @@ pub(crate) fn run_in_terminal(
         match status {
             Status::Exited(code) => {
                 let files = shell.workstation.unsaved_files().join(" ");
-                if files.is_empty() || files == warned {
+                if files.split_whitespace().all(|file| warned.split(' ').any(|known| known == file))
+                {
                     return Ok(code);
                 }
                 terminal.show(Output::Note(

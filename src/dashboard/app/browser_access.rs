@@ -68,6 +68,11 @@ impl App {
         self.kubectl.has_keyboard_focus(&self.ui)
     }
 
+    /// Whether the prompt's command needs more ticks, but no virtual time.
+    pub fn is_prompt_busy(&self) -> bool {
+        self.kubectl.is_busy() && self.ui.session.is_some()
+    }
+
     /// Executes a button's command, regardless of focus.
     pub fn press_button(&mut self, command: Command) {
         (self.ui.notice, self.ui.overlay) = (None, None);

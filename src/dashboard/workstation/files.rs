@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use prova_shell::files::{Content, FileError, Inode};
-use prova_shell::limits::{MAX_VOLUME_BYTES, MAX_VOLUME_FILES};
+use prova_shell::limits::{MAX_FILE_BYTES, MAX_VOLUME_BYTES, MAX_VOLUME_FILES};
 use prova_shell::{Event, Files, Mount, NotSimulated, User, Volume};
 
 use crate::api::meta::EPOCH_UNIX_SECS;
@@ -254,6 +254,9 @@ impl SessionFiles {
             || self.base.descendants("").len() > MAX_VOLUME_FILES
         {
             answer = Err(format!("> {} MiB / {MAX_VOLUME_FILES} files", MAX_VOLUME_BYTES >> 21));
+        }
+        if answer.iter().flatten().any(|(_, bytes)| bytes.len() > MAX_FILE_BYTES) {
+            answer = Err(format!("> {} MiB", MAX_FILE_BYTES >> 20));
         }
         let error = answer.as_ref().err().cloned();
         let mut entries = answer.unwrap_or_default();

@@ -7,6 +7,7 @@ use prova_shell::files::{FileError, absolute_path};
 use prova_shell::{Pid, Stream};
 
 use crate::dashboard::app::HostEffect;
+use crate::kernel::Span;
 use crate::lab::{KubectlProgress, KubectlSession, Timeline};
 use crate::scenario::load::classify_manifest_name;
 use crate::scenario::text_encoding::decode;
@@ -14,6 +15,9 @@ use crate::scenario::text_encoding::decode;
 use super::files::{HOME, KUBECONFIG, host_name};
 use super::programs::{Job, Program, Turn};
 use super::{HostFiles, Recipient, Workstation, refusals};
+
+/// After this many commands a line starts one per second, so that an endless loop takes virtual time.
+const BURST_COMMANDS: u32 = 200;
 
 #[derive(Debug)]
 pub(super) struct KubectlProcess {
@@ -43,7 +47,12 @@ fn path_error(name: &str, error: FileError) -> String {
 }
 
 impl Workstation {
-    pub(super) fn start_kubectl(&self, job: &mut Job) -> Turn {
+    pub(super) fn start_kubectl(&mut self, job: &mut Job) -> Turn {
+        let (count, last) = self.kubectl_starts;
+        if count >= BURST_COMMANDS && (last..last + Span::secs(1)).contains(&self.now) {
+            return Turn::Blocked;
+        }
+        self.kubectl_starts = (count.saturating_add(1), self.now);
         let mut session = match KubectlSession::new(job.args()) {
             Ok(session) => session,
             Err(error) => return Turn::Fail(1, self.translate(&error)),

@@ -28,7 +28,8 @@ impl LineEditor {
     }
 
     pub fn add_to_history(&mut self, line: &str) {
-        if !line.trim().is_empty() && self.history.last().is_none_or(|last| last != line) {
+        let line = line.trim_end();
+        if !line.is_empty() && self.history.last().is_none_or(|last| last != line) {
             self.history.push(line.to_owned());
         }
         if self.history.len() > MAX_HISTORY_LINES {

@@ -45,6 +45,8 @@ pub use prova_shell::limits::MAX_BUFFER_BYTES as MAX_LINE_BYTES;
 const POLL_INTERVAL: Span = Span::millis(50);
 /// Later sleeps of a line wait for the clock, so that an endless loop can be watched.
 const MAX_SKIPPED_SLEEPS: u32 = 30;
+/// A longer sleep, such as `sleep infinity`, waits for the clock too.
+const MAX_SKIPPED_SPAN: Span = Span::hours(31 * 24);
 /// Limits one poll, so that a front end can read Ctrl-C during an endless loop.
 const MAX_ROUNDS: u32 = 200;
 
@@ -121,6 +123,8 @@ pub struct Workstation {
     exit_code: Option<i32>,
     /// The sleeps since the last line of input.
     sleep_count: u32,
+    /// The same for kubectl, and when it last started.
+    kubectl_starts: (u32, SimTime),
 }
 
 impl Workstation {
@@ -149,6 +153,7 @@ impl Workstation {
             wake_at: None,
             exit_code: None,
             sleep_count: 0,
+            kubectl_starts: (0, SimTime::ZERO),
         };
         workstation.restart_shell();
         workstation
@@ -199,6 +204,8 @@ impl Workstation {
 
     /// Ctrl-D, or the end of a script.
     pub fn end_input(&mut self) {
+        // Input gives the shell a turn even if background jobs have used up its budget.
+        self.table.write_stdin(self.shell, &[]);
         self.table.close_stdin(self.shell);
         self.on_input();
     }
@@ -236,6 +243,7 @@ impl Workstation {
     }
 
     fn on_input(&mut self) {
+        self.kubectl_starts.0 = 0;
         (self.status, self.sleep_count, self.label) = (Status::Busy, 0, String::new());
     }
 
@@ -325,11 +333,11 @@ impl Workstation {
         self.now = now;
         self.files.seek(now);
         let mut is_active = self.run_processes();
-        is_active |= self.poll_network(timeline);
         for pid in self.jobs.keys().copied().collect::<Vec<_>>() {
             is_active |= self.recipient.is_none() && self.run_job(pid, timeline);
         }
-        is_active || timeline.run().now() != now
+        // Requests go last, so that kubectl reports a forwarded connection before its client ends.
+        is_active || self.poll_network(timeline) || timeline.run().now() != now
     }
 
     fn blocked_status(&mut self) -> Status {
@@ -341,7 +349,7 @@ impl Workstation {
             self.ask_host(Recipient::WriteBack(path), effect);
         }
         let mut foreground = self.jobs.values().filter(|job| !self.table.is_background(job.pid));
-        let is_sleeping = foreground.any(|job| matches!(job.program, Program::Sleep(_)));
+        let is_sleeping = foreground.any(|job| matches!(job.program, Program::Sleep(until) if until < self.now + MAX_SKIPPED_SPAN));
         let soon = self.now + POLL_INTERVAL;
         let times = self.jobs.values().filter_map(|job| job.wake_at(soon));
         let times = times.chain(self.wake_at).chain(self.network.is_waiting().then_some(soon));

@@ -24,6 +24,9 @@ pub(super) const PROGRAMS: [&str; 13] = [
     "yardim", "yardım",
 ];
 
+/// What `sleep infinity` waits for.
+const MAX_SLEEP: Span = Span::hours(1_000);
+
 #[derive(Debug)]
 pub(super) struct Job {
     pub(super) pid: Pid,
@@ -72,7 +75,7 @@ impl Watch {
 impl Job {
     pub(super) fn wake_at(&self, soon: SimTime) -> Option<SimTime> {
         match &self.program {
-            Program::New => None,
+            Program::New => Some(soon),
             Program::Kubectl(process) => (!process.is_listening()).then_some(soon),
             Program::Sleep(until) => Some(*until),
             Program::Watch(watch) => watch.session.is_none().then_some(watch.next),
@@ -146,8 +149,14 @@ impl Workstation {
     }
 
     fn start_sleep(&mut self, job: &mut Job) -> Turn {
-        let spans = job.args().iter().map(|word| parse_sleep_duration(word));
-        let total = spans.reduce(|sum, span| Some((sum? + span?).min(Span::hours(1_000))));
+        let spans = job.args().iter().map(|word| match word.strip_suffix('d') {
+            Some(days) => {
+                parse_sleep_duration(&format!("{days}h")).map(|span| span.saturating_mul(24))
+            }
+            None if word == "infinity" => Some(MAX_SLEEP),
+            None => parse_sleep_duration(word),
+        });
+        let total = spans.reduce(|sum, span| Some((sum? + span?).min(MAX_SLEEP)));
         let Some(until) = total.flatten().map(|span| self.now + span) else {
             return Turn::Fail(
                 2,

@@ -22,6 +22,7 @@ pub(super) fn describe(what: &NotSimulated, lang: Lang) -> String {
                 ShellText::UseNodeObjects
             }
             "less" | "more" => ShellText::UseHead,
+            word if prova_kubectl::is_verb(word) => ShellText::UseKubectl,
             _ => ShellText::UseHelp,
         },
     };
@@ -32,6 +33,9 @@ pub(super) fn describe(what: &NotSimulated, lang: Lang) -> String {
 pub(super) fn translate_kubectl(stderr: &str, is_incident: bool, lang: Lang) -> String {
     let text = if is_incident { ShellText::NotBuiltInIncident } else { ShellText::NotBuiltIn };
     let translate = |line: &str| match line.split_once(KUBECTL_REFUSAL) {
+        Some((what, rest)) if what.ends_with("a URL") => {
+            format!("[prova] {}{rest}", ShellText::NoUrl.text(lang))
+        }
         Some((what, rest)) => format!(
             "[prova] {}{rest}",
             text.fill(lang, &[("what", what.trim_start_matches("error: "))])

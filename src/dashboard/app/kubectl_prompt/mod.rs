@@ -257,7 +257,9 @@ impl KubectlPrompt {
             match output {
                 Output::Stdout(bytes) => self.output.write(Role::Plain, &screen_text(bytes)),
                 Output::Stderr(bytes) => self.output.write(Role::Warning, &screen_text(bytes)),
-                Output::Note(text) => self.output.print_line(Role::Mark, text),
+                Output::Note(text) => {
+                    self.output.print_wrapped(Role::Mark, text, ui.display.size.0.into())
+                }
                 Output::Clear => self.output = Scrollback::default(),
                 Output::Redraw => self.output.erase_output(),
             }

@@ -44,6 +44,18 @@ impl Scrollback {
         self.is_unfinished = false;
     }
 
+    /// Prints a sentence, broken between words.
+    pub(super) fn print_wrapped(&mut self, role: Role, text: &str, columns: usize) {
+        let mut row = String::new();
+        for word in text.split_inclusive(' ') {
+            if row.chars().count() + word.trim_end().chars().count() > columns {
+                self.print_line(role, std::mem::take(&mut row).trim_end());
+            }
+            row += word;
+        }
+        self.print_line(role, &row);
+    }
+
     /// Appends a chunk of command output.
     pub(super) fn write(&mut self, role: Role, text: &str) {
         for ch in escape_unprintable(text).chars() {
