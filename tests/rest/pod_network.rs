@@ -104,6 +104,19 @@ fn loop_of_requests_is_load_on_its_server() {
 }
 
 #[test]
+fn ingress_controller_forwards_by_host() {
+    // The scenario installs the controller at 1 min.
+    let mut session = RestSession::new(include_str!("../../scenarios/ingress.ron"));
+    session.advance(95);
+    let mut get = |host: &str| {
+        let request = json!({"host": "magaza.example", "port": 80, "method": "GET", "path": "/", "headers": [["Host", host]]});
+        session.send("POST", "/prova/network", &request).1
+    };
+    assert_contains(&get("magaza.example").to_string(), &["pod=vitrin-"]);
+    assert_eq!(get("other.example")["status"], 404);
+}
+
+#[test]
 fn clients_outside_reach_node_ports_proxies_and_forwarded_ports() {
     let mut session = cluster(&server("echo", "hashicorp/http-echo:1.0", &["-text=tea"], 5678));
     let spec = session.get(&format!("{DEFAULT}/services/echo")).1["spec"].clone();

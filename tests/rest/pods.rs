@@ -350,12 +350,7 @@ fn exec_requests_use_current_dns_proxy_rules_and_partitions() {
         0,
         "search default.svc.cluster.local",
     );
-    assert_kubectl(
-        &mut session,
-        "exec p -- wget -qO- http://web.default/",
-        0,
-        "by pod default/web",
-    );
+    assert_kubectl(&mut session, "exec p -- wget -qO- http://web.default/", 0, "Welcome to nginx");
     assert_kubectl(&mut session, "exec p -- wget -qO- -T 2 web:81", 1, "timed out");
     assert_kubectl(&mut session, "exec p -- wget -qO- empty", 1, "Connection refused");
     assert_kubectl(&mut session, "exec p -- wget -qO- localhost", 1, "Connection refused");
@@ -371,7 +366,7 @@ fn a_network_policy_drops_a_request() {
     run_script(&mut session, "p", "sleep 9999");
     create_web_service(&mut session);
     session.advance(90);
-    assert_kubectl(&mut session, "exec p -- wget -qO- web", 0, "by pod default/web");
+    assert_kubectl(&mut session, "exec p -- wget -qO- web", 0, "Welcome to nginx");
     let policy = json!({"apiVersion": "networking.k8s.io/v1", "kind": "NetworkPolicy",
         "metadata": {"name": "deny"}, "spec": {"podSelector": {}, "policyTypes": ["Ingress"]}});
     create(&mut session, "/apis/networking.k8s.io/v1/namespaces/default/networkpolicies", &policy);
