@@ -119,7 +119,14 @@ pub(super) fn attach_when_started(cx: &mut Context<'_>, pod: &Value, container: 
     let log =
         cx.send_with_retries(&Request::new("GET", target), IoRequest::Send).catch_failure()?;
     if let Ok(log) = &log {
-        cx.print(String::from_utf8_lossy(&log.body))?;
+        // Scripts read standard output, so Prova's notices stay out of it.
+        for line in String::from_utf8_lossy(&log.body).split_inclusive('\n') {
+            match line.strip_prefix("[prova] ") {
+                None => cx.print(line)?,
+                Some(notice) if notice.starts_with("container ") => {}
+                Some(_) => cx.eprint(line),
+            }
+        }
     }
     if !find_named(&pod["status"], container).has_value_at("state.running") {
         return log.map(drop);
