@@ -156,7 +156,12 @@ impl App {
         let mut has_changed = false;
         loop {
             has_changed |= kubectl.poll_command(ui);
+            let end = ui.session.as_ref().map(|session| session.timeline().end());
             exercises.update_incident(ui, kubectl);
+            // A `sleep` that had reached the end of an incident goes on in the extended run.
+            if end != ui.session.as_ref().map(|session| session.timeline().end()) {
+                continue;
+            }
             let Some(line) = kubectl.next_line(ui) else { return has_changed };
             if !exercises.run_incident_builtin(ui, kubectl, line.trim()) {
                 kubectl.enter_line(&line);

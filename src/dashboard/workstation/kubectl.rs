@@ -114,11 +114,12 @@ impl Workstation {
         let (stdout, stderr) = process.session.take_raw_output();
         let (mut is_active, input_bytes) = (false, process.input.len());
         // A warning comes before the result and an error after it, but a prompt must come last.
-        let mut outputs =
-            [(Stream::Stderr, self.translate(&stderr).into_bytes()), (Stream::Stdout, stdout)];
-        if matches!(progress, KubectlProgress::Exited(1..)) {
-            outputs.reverse();
-        }
+        let lines = stdout.iter().rposition(|byte| *byte == b'\n').map_or(0, |end| end + 1);
+        let (first, last) =
+            stdout.split_at(if progress == KubectlProgress::Exited(0) { 0 } else { lines });
+        let stderr = self.translate(&stderr);
+        let outputs =
+            [(Stream::Stdout, first), (Stream::Stderr, stderr.as_bytes()), (Stream::Stdout, last)];
         for (stream, bytes) in outputs.iter().filter(|(_, bytes)| !bytes.is_empty()) {
             self.table.external_output(pid, *stream, bytes);
             is_active = true;
