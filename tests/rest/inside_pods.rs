@@ -245,3 +245,13 @@ fn kill_1_restarts_a_server_and_is_ignored_by_sleep() {
     assert_eq!(kubectl(&mut session, "exec p -c a -- ls /tmp"), "f\n");
     assert_eq!(kubectl(&mut session, "exec p -c b -- ls /tmp"), "");
 }
+
+#[test]
+fn script_does_not_wait_forever_for_the_log_of_an_unknown_program() {
+    let reader = container("a", "until grep -q done /v/log; do sleep 1; done");
+    let writer =
+        with(container("b", ""), json!({"image": "shop/export:1", "command": ["/export"]}));
+    let mut session =
+        run(&[reader, writer], json!({"initContainers": [container("i", "touch /v/log")]}));
+    assert!(kubectl(&mut session, "logs p -c a").contains("/v/log is not simulated"));
+}

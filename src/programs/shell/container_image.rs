@@ -236,7 +236,10 @@ impl<'p> ContainerImage<'p> {
         }
         if is_busybox {
             root.insert("etc", inode(Content::Directory, 0o755));
-            root.insert("etc/network", directory("etc/network"));
+            root.insert("var", inode(Content::Directory, 0o755));
+            for path in ["etc/network", "var/spool", "var/www"] {
+                root.insert(path, directory(path));
+            }
             root.insert("etc/passwd", Inode { mtime, ..Inode::file(BUSYBOX_USERS.as_bytes()) });
             for name in ["group", "localtime", "mtab", "nsswitch.conf", "shadow"] {
                 root.insert(&format!("etc/{name}"), inode(Content::ImageFile, 0o644));
@@ -285,10 +288,13 @@ impl<'p> ContainerImage<'p> {
         let is_document_root = path.split('/').any(|name| contains_word("htdocs html www", name));
         let is_data = ["/var", "/run"].iter().any(|directory| is_within_dir(path, directory))
             || self.fs.image_contents().is_some_and(|image| {
-                image.top_level.iter().any(|top| is_within_dir(path, &format!("/{top}")))
+                image.top_level.iter().any(|top| path.trim_matches('/') == top)
             })
             || self.container().env.iter().any(|variable| is_within_dir(&variable.value, path));
-        !is_document_root && (is_shared || is_data)
+        // Its configuration may direct logs or sockets to a sidecar's volume.
+        let Container { args, command, volume_mounts, .. } = self.container();
+        let is_configured = volume_mounts.len() > 1 || !args.is_empty() || !command.is_empty();
+        !is_document_root && (is_data || is_shared && is_configured)
     }
 
     /// The lines with which a known program explains its predicted failure.

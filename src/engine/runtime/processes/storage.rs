@@ -224,7 +224,14 @@ impl Runtime {
         let mut processes = self.processes.pods.remove(&sandbox).unwrap_or_default();
         for position in written {
             let index = self.open_volume(&mut processes, &pod, position, unix_seconds(cx.now()));
-            allow_unknown_files(&mut processes.volumes[index], "", mode);
+            let volume = &mut processes.volumes[index];
+            allow_unknown_files(volume, "", mode);
+            // An empty file is usually a log that was created for the program.
+            for (path, inode) in volume.clone().descendants("") {
+                if inode.is_file() && inode.bytes().is_empty() {
+                    volume.insert(path, Inode { content: Content::ImageFile, ..*inode });
+                }
+            }
         }
         processes.notify_of_write(cx.now(), None);
         self.processes.pods.insert(sandbox, processes);
