@@ -166,7 +166,9 @@ impl WorkerContext {
             let Some(version) = cached_resource_version(&self.sources, &mounted.source) else {
                 continue;
             };
-            has_changed |= mounted.version != Some(version);
+            // Simplified: the first read for an add-on that ran from the start finds its files current.
+            let is_add_on = self.is_preexisting && pod.namespace == "kube-system";
+            has_changed |= mounted.version.map_or(!is_add_on, |old| old != version);
             if mounted.version.replace(version).is_some_and(|old| old != version) {
                 let source = (mounted.source.kind, mounted.source.key.clone());
                 let (pod, volume) = (pod.clone(), mounted.volume.clone());

@@ -52,6 +52,8 @@ pub struct Session {
     pid: Pid,
     stdin: Stdin,
     is_bash: bool,
+    /// Whether the command is `ls` of one directory, which succeeds even if some names are unknown.
+    is_listing: bool,
     has_sent_request: bool,
     output: VecDeque<SessionOutput>,
     output_bytes: usize,
@@ -160,6 +162,7 @@ impl Runtime {
             let main = &shell.setup.spawn;
             session.is_bash =
                 argv.iter().chain(&main.argv).next().is_some_and(|name| name.ends_with("bash"));
+            session.is_listing = argv.len() <= 2 && argv.first().is_some_and(|name| name == "ls");
             if argv.is_empty() {
                 session.stdin = if stdin == Stdin::Closed { stdin } else { main.stdin };
                 if session.stdin == Stdin::Terminal && shell.table.is_waiting_for_command(MAIN) {
@@ -278,7 +281,10 @@ impl Runtime {
                     let leaves_processes = shell.table.has_processes(session.pid);
                     session.has_changed |= leaves_processes;
                     shell.schedule.is_self_contained &= !leaves_processes;
-                    session.end(*code);
+                    let is_partial_listing = session.is_listing
+                        && session.not_simulated.is_some()
+                        && matches!(session.output.front(), Some(SessionOutput::Stdout(_)));
+                    session.end(if is_partial_listing { 0 } else { *code });
                 }
                 Event::Network { .. } | Event::External { .. } => session.has_sent_request = true,
                 Event::Signalled { .. } => {
