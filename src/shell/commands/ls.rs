@@ -106,7 +106,7 @@ fn print_entries(cx: &mut Context, options: &Options, entries: &[Entry]) -> Resu
     let is_long = options.has("l") || options.has("n");
     let mut cells = Vec::new();
     for entry in entries {
-        let details = if is_long { details(cx, options, entry)? } else { String::new() };
+        let details = if is_long { details(cx, options, entry) } else { String::new() };
         let mark = match entry.inode.is_directory() {
             true if options.has("F") || options.has("p") => "/",
             false if options.has("F") && entry.inode.mode & 0o111 != 0 => "*",
@@ -127,16 +127,14 @@ fn print_entries(cx: &mut Context, options: &Options, entries: &[Entry]) -> Resu
             });
         }
     }
-    Ok(())
+    let unknown = entries.iter().find(|entry| is_long && entry.inode.content == Content::ImageFile);
+    unknown.map_or(Ok(()), |entry| Err(open_error(cx, &entry.path, FileError::Unknown)))
 }
 
-fn details(
-    cx: &mut Context,
-    options: &Options,
-    Entry { path, inode, .. }: &Entry,
-) -> Result<String, Stop> {
+fn details(cx: &mut Context, options: &Options, Entry { path, inode, .. }: &Entry) -> String {
     if inode.content == Content::ImageFile {
-        return Err(open_error(cx, path, FileError::Unknown));
+        // As GNU's `ls` shows a file that it cannot stat.
+        return format!("-????????? {0:>4} {0:8} {0:8} {0:>9} {0:>12} ", "?");
     }
     let children = cx.files.known_names(&cx.absolute(path));
     let subdirectories = children.iter().filter(|name| is_directory(cx, &join(path, name))).count();
@@ -156,7 +154,7 @@ fn details(
     let time =
         super::date::format_time(if is_recent { "%b %e %R" } else { "%b %e  %Y" }, inode.mtime, 0)
             .unwrap_or_default();
-    Ok(format!("{} {links:4} {user:8} {group:8} {size} {time} ", format_mode(inode)))
+    format!("{} {links:4} {user:8} {group:8} {size} {time} ", format_mode(inode))
 }
 
 /// For example `drwxrwsr-x`.
