@@ -352,7 +352,9 @@ impl<'s> ContainerFs<'s> {
         if has_custom_path && !by_path || PATH.iter().any(|folder| self.is_mounted(folder)) {
             return None;
         }
-        image.has_executable(tag(&self.container.image), program)
+        // A distribution's base image has no application that could have brought curl along.
+        let is_absent = program == "curl" && self.has_no_variables();
+        image.has_executable(tag(&self.container.image), program).or(is_absent.then_some(false))
     }
 }
 
