@@ -36,7 +36,8 @@ impl Runtime {
             asks_service.set(asks_service.get() || need.service != shell::LOCALHOST);
             self.can_reach_from(sandbox, need)
         };
-        let (delay, outcome) = self.evaluate_probe(cx.now(), (process, sandbox), request, &lookup);
+        let (delay, outcome) =
+            self.evaluate_probe(cx.now(), (container, process, sandbox), request, &lookup);
         let reply = RuntimeReply::Probed { pod: process.pod, container, probe: request.0, outcome };
         self.reply(cx, self.config.call + delay, reply);
         if outcome != ProbeOutcome::Success {
@@ -56,7 +57,7 @@ impl Runtime {
     fn evaluate_probe(
         &self,
         now: SimTime,
-        (process, sandbox): (&ContainerProcess, &Sandbox),
+        (id, process, sandbox): (ContainerId, &ContainerProcess, &Sandbox),
         request: (ProbeKind, Span),
         lookup: ServiceLookup<'_>,
     ) -> (Span, ProbeOutcome) {
@@ -68,6 +69,9 @@ impl Runtime {
         let refused = || {
             let probe = handler_specs::probe_spec(container?, request.0)
                 .filter(|_| !process.known_healthy)?;
+            if let Some(outcome) = self.probe_served_files(now, id, probe) {
+                return Some(outcome);
+            }
             let age = now.since(process.running_since()?);
             shell::known_probe_failure(&self.config.catalog, (spec, process.index), probe).or_else(
                 || {

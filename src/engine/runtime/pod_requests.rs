@@ -2,15 +2,17 @@
 //!
 //! Simplified: a server answers a request that it has accepted even if it ends meanwhile.
 
+use std::cell::Cell;
 use std::sync::Arc;
 
 use prova_shell::network::{NetworkReply, NetworkRequest};
 
+use crate::api::pod::Probe;
 use crate::api::{Container, Pod};
 use crate::kernel::{SimTime, Span};
 use crate::programs::servers::{HttpRequest, HttpResponse, Page, ServerProcess, status_page};
 use crate::wire::Cx;
-use crate::wire::cri::ContainerId;
+use crate::wire::cri::{ContainerId, ProbeOutcome};
 use crate::wire::ingress_routing_table::Url;
 use crate::wire::network_messages::{Exchange, LOOPBACK, NetworkMessage, Requester, tcp_endpoint};
 use crate::wire::network_policy_table::ConnectionSource;
@@ -25,6 +27,8 @@ use super::{MachineSpec, Runtime};
 
 /// The time that a client such as `wget` takes to start, which bounds the rate of a loop of failing requests.
 const CLIENT_START: Span = Span::millis(5);
+/// Source: RFC 6298, section 2.1. Simplified: a SYN is sent again only once.
+const SYN_RETRANSMISSION_TIMEOUT: Span = Span::millis(1000);
 
 /// Whether the container's scripts are all in its spec, and none of them can look at a response's body.
 fn ignores_bodies(container: &Container) -> bool {
@@ -134,9 +138,22 @@ impl Runtime {
 
     pub(super) fn handle_network_message(&mut self, cx: &mut Cx<'_>, message: NetworkMessage) {
         match message {
-            NetworkMessage::Serve(exchange, target) => {
+            NetworkMessage::Serve(mut exchange, target) => {
                 match self.accept(cx.now(), &exchange, &target) {
                     Ok(container) => self.serve_http(cx, exchange, (container, &target)),
+                    Err(NetworkReply::TimedOut { .. })
+                        if !exchange.is_retransmitted
+                            && exchange
+                                .pod
+                                .as_ref()
+                                .is_some_and(|pod| self.is_new_to_policies(pod)) =>
+                    {
+                        exchange.is_retransmitted = true;
+                        cx.after(
+                            SYN_RETRANSMISSION_TIMEOUT,
+                            NetworkMessage::Serve(exchange, target),
+                        );
+                    }
                     Err(reply) => exchange.reply(cx, Span::ZERO, reply),
                 }
             }
@@ -145,6 +162,15 @@ impl Runtime {
             }
             NetworkMessage::Route(_) | NetworkMessage::Reply(Requester::Outside(_), _) => {}
         }
+    }
+
+    /// Whether this node's policy rules lack a pod, or still describe an earlier pod of its name.
+    fn is_new_to_policies(&self, pod: &Pod) -> bool {
+        self.rules.policies().is_some_and(|policies| {
+            policies
+                .pod(&pod.metadata.key())
+                .is_none_or(|known| known.metadata.uid != pod.metadata.uid)
+        })
     }
 
     /// The container that gets an HTTP request, or the reply that needs no program.
@@ -168,8 +194,8 @@ impl Runtime {
             .find(|sandbox| sandbox.has_address(target))
             .ok_or_else(refused)?;
         let from = match exchange.pod.as_ref().filter(|pod| !pod.spec.host_network) {
-            Some(pod) => ConnectionSource::Pod(pod.metadata.key()),
-            None => ConnectionSource::Address(exchange.source.clone()),
+            Some(pod) if !self.is_new_to_policies(pod) => ConnectionSource::Pod(pod.metadata.key()),
+            Some(_) | None => ConnectionSource::Address(exchange.source.clone()),
         };
         let is_local = exchange.source == LOOPBACK || exchange.source == sandbox.ip;
         if !is_local && self.ingress_denial(&sandbox.pod, target, &from).is_some() {
@@ -235,6 +261,47 @@ impl Runtime {
         }
     }
 
+    fn read_page(&self, now: SimTime, id: ContainerId, path: &str) -> Page {
+        match self.read_file(now, id, path) {
+            FileContent::Bytes(bytes) => Page::File(bytes),
+            FileContent::Directory => Page::Directory,
+            FileContent::Missing => Page::Missing,
+            FileContent::Unknown => Page::Unknown,
+        }
+    }
+
+    /// The outcome of an HTTP probe of a file server whose files a user has changed, which no prediction knows.
+    ///
+    /// Simplified: the Event reports a 403 as 404.
+    pub(super) fn probe_served_files(
+        &self,
+        now: SimTime,
+        id: ContainerId,
+        probe: &Probe,
+    ) -> Option<ProbeOutcome> {
+        let get = probe.http_get.as_ref().filter(|get| {
+            self.is_pod_modified(id) && get.host.is_empty() && get.scheme != "HTTPS"
+        })?;
+        let (process, sandbox) = self.process_and_sandbox(id)?;
+        let (pod, container) = (&*sandbox.pod, process.index.of(&sandbox.pod.spec)?);
+        let server = ServerProcess { catalog: &self.config.catalog, pod, container, now };
+        let target = format!("/{}", get.path.trim_start_matches('/'));
+        let request = HttpRequest { method: "GET", target: &target, ..HttpRequest::default() };
+        let is_file = Cell::new(false);
+        let (status, ..) = server.respond(&request, &|path| {
+            is_file.set(true);
+            self.read_page(now, id, path)
+        })?;
+        let is_own_port = process.is_listening_on_port(
+            server.catalog,
+            container,
+            container.resolve_port(&get.port)?,
+        );
+        // Source: kubernetes/kubernetes:pkg/probe/http/http.go `DoHTTPProbe`.
+        let outcome = if status < 400 { ProbeOutcome::Success } else { ProbeOutcome::NotFound };
+        (is_file.get() && is_own_port).then_some(outcome)
+    }
+
     /// Lets a container work on a request and log it. `None` if its response is unknown.
     fn respond(
         &mut self,
@@ -251,13 +318,7 @@ impl Runtime {
         if server.rejects_protocol(tls) {
             return None;
         }
-        let read = |path: &str| match self.read_file(now, id, path) {
-            FileContent::Bytes(bytes) => Page::File(bytes),
-            FileContent::Directory => Page::Directory,
-            FileContent::Missing => Page::Missing,
-            FileContent::Unknown => Page::Unknown,
-        };
-        let known = server.respond(&request, &read);
+        let known = server.respond(&request, &|path| self.read_page(now, id, path));
         let line = known.as_ref().and_then(|response| server.request_log(&request, response));
         let response = known.or_else(|| {
             let text = format!(

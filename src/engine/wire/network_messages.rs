@@ -37,6 +37,8 @@ pub struct Exchange {
     pub accepts_placeholder: bool,
     /// Whether an ingress controller has forwarded the request.
     pub is_forwarded: bool,
+    /// Whether its first packet was dropped and sent again.
+    pub is_retransmitted: bool,
 }
 
 #[derive(Clone, Debug)]
@@ -67,6 +69,7 @@ impl Exchange {
             address,
             accepts_placeholder: true,
             is_forwarded: false,
+            is_retransmitted: false,
         }
     }
 

@@ -46,6 +46,11 @@ fn command_of(container: &Container, kind: HandlerKind) -> Option<&[Str]> {
 }
 
 impl Runtime {
+    /// Whether a session or a `write` step has changed a file in a container's pod.
+    pub(in crate::runtime) fn is_pod_modified(&self, id: ContainerId) -> bool {
+        self.pod_of(id).is_some_and(|pod| pod.containers.values().any(|shell| shell.is_modified))
+    }
+
     /// Starts a probe or hook in the shell. Returns `None` if it is left to the prediction.
     pub(in crate::runtime) fn start_handler(
         &mut self,
