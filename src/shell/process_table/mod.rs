@@ -159,6 +159,13 @@ impl ProcessTable {
         self.input_mut(session).into_iter().for_each(Buffer::clear);
         let group = self.foreground(session);
         self.signal_all(|process| process.group == group, signals::INT);
+        // A shell catches this signal and exits, so being PID 1 does not protect it.
+        let is_script = self.process(session).is_some_and(|process| {
+            !process.is_interactive && !process.env.traps.contains_key(&signals::INT)
+        });
+        if session == 1 && group == 1 && is_script && self.shell(session).is_some() {
+            self.exit(session, 128 + i32::from(signals::INT));
+        }
     }
 
     /// The client has gone. Only a terminal sends a signal, which background jobs survive.

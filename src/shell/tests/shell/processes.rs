@@ -152,6 +152,22 @@ fn ctrl_c_ends_the_line_and_spares_background_jobs() {
 }
 
 #[test]
+fn ctrl_c_ends_a_script_that_is_pid_1_unless_it_is_trapped() {
+    for (script, ends) in [
+        ("while :; do sleep 9; done", true),
+        ("trap : INT; while :; do sleep 9; done", false),
+        ("exec sleep 9", false),
+    ] {
+        let mut container = Container::new();
+        container.spawn(&["sh", "-c", script], Stdin::Terminal);
+        type_text(&mut container, 1, "");
+        container.table.interrupt(1);
+        type_text(&mut container, 1, "");
+        assert_eq!(container.table.has_processes(1), !ends, "{script}");
+    }
+}
+
+#[test]
 fn external_programs_work_in_pipes_and_can_be_cancelled() {
     let mut container =
         started("echo $(echo in | kubectl apply | tr a-z A-Z); timeout 2 kubectl wait");
