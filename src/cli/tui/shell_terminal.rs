@@ -1,8 +1,9 @@
 //! `prova shell` in a terminal: line editing, Ctrl-C, and a clock that runs while the user types.
 
 use std::collections::VecDeque;
-use std::io::{self, Write as _, stdout};
+use std::io::{self, IsTerminal as _, Write as _, stdout};
 use std::sync::atomic::Ordering;
+use std::sync::mpsc::{self, RecvTimeoutError};
 use std::time::Duration;
 
 use crossterm::cursor::{MoveTo, MoveToColumn, MoveUp};
@@ -54,6 +55,29 @@ impl Drop for LineTerminal {
     }
 }
 
+/// Returns a function that waits for an event up to a timeout, and fails once the terminal is closed.
+/// Nothing is read between its calls, so an editor gets all of its keys.
+/// It needs a thread, because crossterm never returns from reading a closed terminal.
+fn event_reader() -> io::Result<impl Fn(Duration) -> io::Result<Option<Event>>> {
+    let ((request, timeouts), (reply, events)) = (mpsc::channel::<Duration>(), mpsc::channel());
+    std::thread::Builder::new().spawn(move || {
+        for timeout in timeouts {
+            let event = event::poll(timeout).and_then(|ready| ready.then(event::read).transpose());
+            let _ = reply.send(event);
+        }
+    })?;
+    Ok(move |timeout| {
+        request.send(timeout).map_err(io::Error::other)?;
+        loop {
+            match events.recv_timeout(Duration::from_millis(200)) {
+                Ok(event) => return event,
+                Err(RecvTimeoutError::Timeout) if stdout().is_terminal() => {}
+                Err(_) => return Err(io::ErrorKind::UnexpectedEof.into()),
+            }
+        }
+    })
+}
+
 /// Runs the shell until it exits, and returns its exit code.
 ///
 /// Errors: terminal I/O failed.
@@ -64,6 +88,7 @@ pub(crate) fn run_in_terminal(
 ) -> io::Result<i32> {
     let (mut terminal, shutdown, mut warned) =
         (LineTerminal::default(), catch_signals(), String::new());
+    let next_event = event_reader()?;
     set_raw_mode(true)?;
     while !shutdown.load(Ordering::SeqCst) {
         let (status, mut timeout) = (shell.poll(), Duration::ZERO);
@@ -107,8 +132,8 @@ pub(crate) fn run_in_terminal(
             }
         }
         stdout().flush()?;
-        if event::poll(timeout)? {
-            match event::read()? {
+        if let Some(event) = next_event(timeout)? {
+            match event {
                 Event::Key(key) if key.kind != KeyEventKind::Release => {
                     convert_key(key).map_or(Ok(()), |press| terminal.handle_key(press, shell))?;
                 }
