@@ -70,6 +70,8 @@ program! {
     pub(crate) users: Vec<UserRule>,
     /// The behavior when no command is given.
     pub(crate) runs: Option<DefaultBehavior>,
+    /// Whether its prompt is a language's interpreter rather than a shell.
+    pub(crate) interpreter: bool,
     /// If the image tag contains one of these substrings, the image runs a server instead of its default
     /// behavior.
     pub(crate) server_tags: Vec<String>,

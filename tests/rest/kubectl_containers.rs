@@ -107,3 +107,26 @@ fn a_scenario_step_can_write_a_file_in_a_container() {
     let mut session = RestSession::new(&EMPTY.replace("steps: []", steps));
     assert_eq!(session.run_kubectl("exec box -- cat /tmp/f"), (0, "fig\n".to_owned()));
 }
+
+#[test]
+fn the_default_command_is_a_shell_unless_it_is_an_interpreter() {
+    for image in ["ubuntu", "bash"] {
+        let mut client = client_with_pod(&format!("--image={image} -it --attach=false"));
+        client.input.extend(["echo $((6*7))\n", "exit\n"]);
+        client.expect("attach -it box", 0, "42\n");
+    }
+    client_with_pod("--image=ruby -it --attach=false").expect("logs box", 0, "not simulated");
+}
+
+#[test]
+fn old_busybox_images_number_the_addresses_of_a_name() {
+    for (image, text) in [
+        ("busybox:1.27.2", "Address 1: 10.96.0.1 "),
+        ("gcr.io/google-containers/busybox", "Address 1: 10.96.0.1 "),
+        ("busybox", "Address: 10.96.0.1\n"),
+    ] {
+        let mut client = client_with_pod(&format!("--image={image} -- sleep 3600"));
+        client.expect("wait -n kube-system --for=condition=Available deploy/coredns", 0, "");
+        client.expect("exec box -- nslookup kubernetes.default.svc.cluster.local", 0, text);
+    }
+}

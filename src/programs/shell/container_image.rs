@@ -19,7 +19,7 @@ use crate::servers::{ServerProcess, document_root};
 use super::container_filesystem::{ContainerFs, ROOT_DIRS, is_within_dir};
 use super::environment::{Environment, host_name};
 use super::image_contents::is_named_like_utility;
-use super::image_defaults::{effective_command, is_server};
+use super::image_defaults::{effective_command, is_old_busybox, is_server};
 use super::service_env_vars::service_env_variables;
 use super::{CommandBehavior, ServiceDependency};
 
@@ -91,7 +91,7 @@ impl<'p> ContainerImage<'p> {
         // The default command of a language's image is its interpreter, which only the prediction treats as `sh`.
         let is_interpreter = container.command.is_empty()
             && container.args.is_empty()
-            && self.fs.image_contents().is_some_and(|image| !image.executables.is_empty());
+            && self.fs.program_or_mirror().interpreter;
         match effective_command(self.fs.catalog, container).filter(|_| !is_interpreter) {
             Some(argv) if is_plain_sleep(&argv) => MainProgram::Sleep,
             Some(argv) if self.can_run(&argv) => MainProgram::Script,
@@ -128,7 +128,7 @@ impl<'p> ContainerImage<'p> {
     pub fn flavour(&self) -> Flavour {
         let tag = tag(&self.container().image);
         match self.fs.image_contents().map(|image| image.base) {
-            Some(BaseImage::Busybox) if tag.starts_with("1.28") => Flavour::Busybox128,
+            Some(BaseImage::Busybox) if is_old_busybox(&self.container().image) => Flavour::Busybox128,
             Some(BaseImage::Debian | BaseImage::BuildpackDeps) if !tag.contains("alpine") => {
                 Flavour::Gnu
             }

@@ -7,7 +7,7 @@ use crate::api::pod::RestartPolicy;
 use crate::api::{Container, PodSpec, Str};
 use crate::catalog_rule_types::{DefaultBehavior, Entrypoint};
 use crate::container_index::ContainerIndex;
-use crate::reference::{may_be_private, repository, tag};
+use crate::reference::{may_be_private, parse_tag_version, repository, tag};
 
 use super::command_duration_models::contains_word;
 use super::container_filesystem::{PATH, is_invalid_program_name, is_within_dir};
@@ -25,6 +25,16 @@ fn has_no_default_command(program: &Program, image: &str) -> bool {
 /// Whether the tag selects a server variant of an interactive image, such as `php:8-apache`.
 fn has_server_tag(program: &Program, image: &str) -> bool {
     program.server_tags.iter().any(|word| tag(image).contains(word.as_str()))
+}
+
+/// Whether an image of BusyBox predates 1.29, which changed the output of `nslookup`.
+///
+/// Source: kubernetes.io/docs/tasks/debug/debug-application/debug-service, which shows the old output for the
+/// untagged image in the registries of Kubernetes.
+pub(super) fn is_old_busybox(image: &str) -> bool {
+    let registries = ["gcr.io/google", "k8s.gcr.io/", "registry.k8s.io/"];
+    parse_tag_version(tag(image)) < (1, 29)
+        || tag(image) == "latest" && registries.iter().any(|registry| image.starts_with(registry))
 }
 
 const fn uses_default_command(container: &Container) -> bool {
