@@ -128,7 +128,9 @@ impl<'p> ContainerImage<'p> {
     pub fn flavour(&self) -> Flavour {
         let tag = tag(&self.container().image);
         match self.fs.image_contents().map(|image| image.base) {
-            Some(BaseImage::Busybox) if is_old_busybox(&self.container().image) => Flavour::Busybox128,
+            Some(BaseImage::Busybox) if is_old_busybox(&self.container().image) => {
+                Flavour::Busybox128
+            }
             Some(BaseImage::Debian | BaseImage::BuildpackDeps) if !tag.contains("alpine") => {
                 Flavour::Gnu
             }
