@@ -313,7 +313,7 @@ fn trim_pattern((value, pattern): (Argument, Argument), at_end: bool, longest: b
 }
 
 fn truncate_for_display(text: String) -> String {
-    let line = text.split_whitespace().collect::<Vec<_>>().join(" ");
+    let line = text.split_whitespace().take(MAX_DISPLAY_CHARS).collect::<Vec<_>>().join(" ");
     if line.chars().count() <= MAX_DISPLAY_CHARS {
         return line;
     }
