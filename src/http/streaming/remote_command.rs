@@ -55,7 +55,10 @@ pub(super) async fn serve(
     if has_session && outcome.is_err() {
         let _ = command.subresource.post(&command.session, &hang_up).await;
     }
-    let status = match outcome {
+    // `attach` reports no exit code: `kubectl run -i` would take it for a failure to attach.
+    // Source: kubernetes/kubelet:pkg/cri/streaming/remotecommand/attach.go `ServeAttach`.
+    let is_attach = command.subresource.path.ends_with("/attach");
+    let status = match outcome.map(|code| if is_attach { 0 } else { code }) {
         Ok(0) => json!({"metadata": {}, "status": "Success"}),
         Ok(code) => json!({
             "metadata": {}, "status": "Failure", "reason": "NonZeroExitCode",

@@ -93,6 +93,16 @@ fn exec_uses_websocket_frames_and_does_not_run_for_spdy() {
 }
 
 #[test]
+fn exec_reports_its_exit_code_but_attach_does_not() {
+    let (mut server, _, client) = start_test_server();
+    for (subresource, status) in [("exec", "exit status 3"), ("attach", "Success")] {
+        let mut stream = send_raw_get(&client, &format!("{POD}/{subresource}"), WEBSOCKET);
+        answer(&mut server, &json!({"exitCode": 3}));
+        read_until(&mut stream, status.as_bytes());
+    }
+}
+
+#[test]
 fn terminal_holds_pasted_lines_but_not_an_interrupt_and_hangs_up_with_its_client() {
     let (mut server, _, client) = start_test_server();
     let mut stream = send_raw_get(&client, &format!("{POD}/attach?tty=true"), WEBSOCKET);
