@@ -64,7 +64,10 @@ fn only_a_command_that_changes_something_or_waits_is_journaled() {
     let state = |session: &RestSession| {
         (session.timeline.run().sim().digest(), session.timeline.actions().len())
     };
+    session.run_kubectl("create service clusterip s --tcp 80:80");
+    session.advance(10);
     let before = state(&session);
+    assert_eq!(run(&mut session, "wget -qO- -T 2 s:81")["stderr"], "wget: download timed out\n");
     let result = run(&mut session, "printf '\\377'; hostname >&2; echo a >/dev/null; exit 3");
     assert_eq!(result, json!({"stdoutBase64": "/w==", "stderr": "p\n", "exitCode": 3}));
     assert_eq!(session.get(&format!("{PODS}/p/exec?command=touch&command=/v/a&dryRun=All")).0, 200);

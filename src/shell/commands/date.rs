@@ -18,6 +18,10 @@ pub(super) fn start(cx: &mut Context, args: &[String]) -> Outcome {
     }
     let format = match (&options.operands[..], options.value("I")) {
         ([format], None) if format.starts_with('+') => &format[1..],
+        // Any other operand is the time to set, which must be numeric.
+        ([word], None) if word.bytes().all(|byte| byte.is_ascii_alphabetic()) => {
+            return Err(failure(format!("invalid date '{word}'")));
+        }
         ([], None) if options.has("R") => "%a, %d %b %Y %T %z",
         ([], None) => "%a %b %e %T %Z %Y",
         ([], Some(unit)) if "date".starts_with(unit) => "%F",

@@ -192,7 +192,10 @@ impl ProcessTable {
     pub fn answer(&mut self, id: u64, reply: NetworkReply) {
         if let Some(process) = self.processes.iter_mut().find(|process| process.request == Some(id))
         {
-            (process.request, process.reply) = (None, Some(reply));
+            // After a dropped packet the command still waits for its request's timeout, and does not sleep.
+            let is_dropped =
+                matches!(reply, NetworkReply::TimedOut { .. } | NetworkReply::NoServer);
+            (process.request, process.reply) = (is_dropped.then_some(id), Some(reply));
             (process.wait.is_blocked, process.wait.is_urgent) = (false, true);
         }
     }
