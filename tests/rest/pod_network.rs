@@ -150,3 +150,48 @@ fn clients_outside_reach_node_ports_proxies_and_forwarded_ports() {
     assert_contains(&refused.1, &["cannot get resource \"pods/proxy\""]);
     session.assert_replays();
 }
+
+#[test]
+fn policy_judges_a_new_pod_by_its_own_labels() {
+    let peer = json!({"podSelector": {"matchLabels": {"role": "friend"}}});
+    let policy = json!({"podSelector": {}, "ingress": [{"from": [peer]}]});
+    let [pod, service] = server("web", "nginx:1.27", &[], 80);
+    let mut session = cluster(&[pod, service, object("NetworkPolicy", "web", &policy)]);
+    session.advance(30);
+    for (role, expected) in [("stranger", "timed out"), ("friend", "Welcome")].repeat(3) {
+        let run = "run client --image=busybox:1.36 --rm --attach --restart=Never";
+        let line = format!("{run} -l role={role} -- wget -T 2 -qO- web");
+        assert_contains(&session.run_kubectl(&line).1, &[expected]);
+    }
+}
+
+#[test]
+fn http_probe_follows_the_served_files() {
+    for (path, file) in [("/", "index.html"), ("/ready", "ready")] {
+        let probe = json!({"httpGet": {"path": path, "port": 80}});
+        let container = json!({"name": "c", "image": "nginx:1.27", "readinessProbe": probe});
+        let mut session = cluster(&[object("Pod", "web", &json!({"containers": [container]}))]);
+        session.advance(30);
+        for (command, ready) in [("cp /etc/hostname", "1/1"), ("rm", "0/1"), ("touch", "1/1")] {
+            let line = format!("exec web -- {command} /usr/share/nginx/html/{file}");
+            assert_eq!(session.run_kubectl(&line), (0, String::new()));
+            session.advance(45);
+            assert_contains(&session.run_kubectl("get pod web").1, &[ready]);
+        }
+    }
+}
+
+#[test]
+fn ubuntu_has_no_curl() {
+    let mut session = cluster(&server("a", "ubuntu:24.04", &["sh", "-c", "curl a; sleep 99"], 80));
+    session.advance(30);
+    assert_contains(&session.run_kubectl("logs a").1, &["curl: not found"]);
+}
+
+#[test]
+fn long_listing_goes_on_after_a_file_of_the_image() {
+    let mut session = cluster(&server("web", "nginx:1.27", &[], 80));
+    session.advance(30);
+    let parts = ["? docker-entrypoint.sh\n", " var\n", "is not simulated"];
+    assert_contains(&session.run_kubectl("exec web -- ls -l /").1, &parts);
+}

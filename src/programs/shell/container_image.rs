@@ -247,7 +247,9 @@ impl<'p> ContainerImage<'p> {
                 root.insert(&format!("etc/{name}"), inode(Content::ImageFile, 0o644));
             }
         } else {
-            root.insert("var/log", directory("var/log"));
+            for path in ["usr/local", "usr/local/bin", "usr/share", "var/lib", "var/log"] {
+                root.insert(path, directory(path));
+            }
         }
         if let Some(path) = self.fs.working_dir().filter(|path| root.get(path).is_err()) {
             let is_new = self.fs.has_file(&path) == Some(false);
@@ -255,14 +257,27 @@ impl<'p> ContainerImage<'p> {
         }
         if let Some((path, index)) = document_root(self.fs.catalog, &self.container().image) {
             root.insert(path, directory(path));
-            if let Some(index) = index {
-                root.insert(
-                    &format!("{path}/index.html"),
-                    Inode { mtime, ..Inode::file(index.as_bytes()) },
-                );
-            }
+            self.add_pages(&mut root, path, index, mtime);
         }
         root
+    }
+
+    /// Fills a document root. If the catalogue lists the image's pages, it has no other files.
+    fn add_pages(&self, root: &mut Volume, path: &str, index: Option<&str>, mtime: i64) {
+        let mut insert =
+            |name: &str, inode| root.insert(&format!("{path}{name}"), Inode { mtime, ..inode });
+        let pages = self.fs.program_or_mirror().pages.as_ref();
+        if let Some(pages) = pages.filter(|pages| {
+            self.fs.has_known_contents() && pages.versions.matches_image(&self.container().image)
+        }) {
+            insert("", Inode::new(Content::Directory, 0o755));
+            for name in pages.paths.iter().filter(|name| name.contains('.')) {
+                insert(name, Inode::new(Content::ImageFile, 0o644));
+            }
+        }
+        if let Some(index) = index {
+            insert("/index.html", Inode::file(index.as_bytes()));
+        }
     }
 
     /// The lines with which a known server starts, unless it is predicted to fail.
