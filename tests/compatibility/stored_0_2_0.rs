@@ -214,3 +214,12 @@ fn merging_shards_from_an_older_release_warns_about_the_version() {
         assert!(output.contains("are from Prova 0.2.0+"), "{output:?}");
     }
 }
+
+#[test]
+fn manifest_with_a_placeholder_certificate_request_still_loads() {
+    let folder = TestDir::from_0_2_0("placeholder-request");
+    let manifest = "apiVersion: certificates.k8s.io/v1\nkind: CertificateSigningRequest\nmetadata: {name: ayse}\n\
+        spec: {request: YWJj, signerName: kubernetes.io/kube-apiserver-client, usages: [client auth]}\n";
+    folder.write("request.yaml", manifest);
+    assert!(folder.run("kubectl request.yaml -- get csr -o name").stdout.ends_with("/ayse\n"));
+}

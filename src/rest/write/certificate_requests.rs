@@ -4,9 +4,11 @@
 //! pkg/apis/certificates/validation/validation.go.
 
 use prova_engine::api::certificate_signing_request::signers::{
-    CertificatePlaceholder, virtual_expiry,
+    CertificatePlaceholder, usages, virtual_expiry,
 };
-use prova_engine::api::certificate_signing_request::x509::decode_pem_field;
+use prova_engine::api::certificate_signing_request::x509::{
+    CertificateRequest, decode_pem_field, decode_request,
+};
 use prova_engine::api::validation::FieldError;
 use prova_engine::api::{Kind, Object};
 use prova_engine::wire::api::Status;
@@ -18,6 +20,46 @@ use crate::status_responses::reject_field_errors;
 const LEGACY_SIGNER: &str = "kubernetes.io/legacy-unknown";
 const CONDITIONS: &str = "status.conditions";
 const CERTIFICATE: &str = "status.certificate";
+const USAGES: &str = "any,cert sign,client auth,code signing,content commitment,crl sign,data encipherment,\
+    decipher only,digital signature,email protection,encipher only,ipsec end system,ipsec tunnel,ipsec user,\
+    key agreement,key encipherment,microsoft sgc,netscape sgc,ocsp signing,s/mime,server auth,signing,timestamping";
+
+/// Validates a client's `spec` before it is journaled. Scenarios and stored sessions are exempt, because
+/// their `request` may be a placeholder. Ignores other kinds.
+pub(super) fn check_spec(route: &ResourceRoute, json: &Value) -> Result<(), Status> {
+    if route.resource.kind != Kind::CertificateSigningRequest || !route.subresource.is_empty() {
+        return Ok(());
+    }
+    let Some(spec) = json.get("spec") else { return Ok(()) };
+    let mut errors = Vec::new();
+    let request = spec["request"].as_str().unwrap_or_default();
+    let malformed = match decode_request(spec) {
+        None => Some("PEM block type must be CERTIFICATE REQUEST"),
+        Some(bytes) => {
+            CertificateRequest::parse(&bytes).is_none().then_some("asn1: structure error")
+        }
+    };
+    errors
+        .extend(malformed.map(|detail| FieldError::invalid_text("spec.request", request, detail)));
+    let (usages, supported) = (usages(spec), USAGES.split(',').collect::<Vec<_>>());
+    if usages.is_empty() {
+        errors.push(FieldError::required("spec.usages", ""));
+    }
+    for (index, usage) in usages.iter().enumerate() {
+        let path = format!("spec.usages[{index}]");
+        if !supported.contains(usage) {
+            errors.push(FieldError::not_supported(path, usage, &supported));
+        } else if usages[..index].contains(usage) {
+            errors.push(FieldError::duplicate(path, usage));
+        }
+    }
+    if let Some(seconds) = spec["expirationSeconds"].as_i64().filter(|seconds| *seconds < 600) {
+        let detail = "may not specify a duration less than 600 seconds (10 minutes)";
+        errors.push(FieldError::invalid_json("spec.expirationSeconds", &seconds, detail));
+    }
+    let name = json["metadata"]["name"].as_str().unwrap_or_default();
+    reject_field_errors(route.resource.kind, name, &errors)
+}
 
 /// Resets the fields that this write cannot change, and validates the others. Ignores other kinds.
 pub(super) fn prepare(

@@ -116,6 +116,10 @@ fn with_json_body(
     let mut target = request.target.clone();
     if let Some(json) = json.as_mut().filter(|_| is_object_body) {
         request_checks::check_request(route, request, json)?;
+        if request.method == "POST" || content_type == request_body::APPLY_PATCH {
+            certificate_requests::check_spec(route, json)
+                .map_err(|status| response::failure_response(&status, route))?;
+        }
         client_times::shift_request(env, route, json, &mut target);
         if route.resource.kind == prova_engine::api::Kind::Secret {
             prova_protocol::secret_tokens::restore_placeholder(json);
