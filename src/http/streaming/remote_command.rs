@@ -55,6 +55,10 @@ pub(super) async fn serve(
     if has_session && outcome.is_err() {
         let _ = command.subresource.post(&command.session, &hang_up).await;
     }
+    // kubectl prints an error if the socket closes before it has sent the terminal's size.
+    if outcome.is_ok() && command.terminal.as_ref().is_some_and(|terminal| terminal.width == 0) {
+        command.socket.skip_message().await;
+    }
     // `attach` reports no exit code: `kubectl run -i` would take it for a failure to attach.
     // Source: kubernetes/kubelet:pkg/cri/streaming/remotecommand/attach.go `ServeAttach`.
     let is_attach = command.subresource.path.ends_with("/attach");

@@ -170,4 +170,10 @@ impl Socket {
         let drain = async { while poll_fn(|cx| self.poll_receive(cx)).await.is_some() {} };
         tokio::time::timeout(server_limits::HANDSHAKE_TIMEOUT, drain).await.ok()
     }
+
+    /// Waits briefly for the client's next message, and discards it.
+    pub(super) async fn skip_message(&mut self) {
+        let message = poll_fn(|cx| self.poll_receive(cx));
+        let _ = tokio::time::timeout(std::time::Duration::from_millis(250), message).await;
+    }
 }
