@@ -7,7 +7,6 @@ use serde_json::{Value, json};
 use crate::session::{CONFIG_MAPS, EMPTY, MERGE, RestSession, config_map};
 
 const PODS: &str = "/api/v1/namespaces/default/pods";
-const STARTED: &str = "[prova] container started\n";
 const PREDICTED: &str = "is not simulated; the container's behavior is predicted from here on\n";
 
 fn session_with_step(step: &str) -> RestSession {
@@ -69,7 +68,7 @@ fn log_contains_script_output_and_exit_code() {
         r"echo one; printf '%s-%d\n' a 2; echo no >/tmp/a; sleep 100; echo two; uptime; exit 3",
     );
     session.advance(40);
-    let early = format!("{STARTED}one\na-2\n");
+    let early = "one\na-2\n";
     assert_eq!(kubectl_output(&mut session, "logs p"), early);
     session.advance(120);
     let digest = session.timeline.run().sim().digest();
@@ -91,7 +90,7 @@ fn log_omits_script_branches_whose_condition_cannot_be_evaluated() {
     session.advance(40);
     assert_eq!(
         kubectl_output(&mut session, "logs p"),
-        format!("{STARTED}[prova] the program pgrep {PREDICTED}")
+        format!("[prova] the program pgrep {PREDICTED}")
     );
 }
 
@@ -101,13 +100,13 @@ fn log_options_filter_lines() {
     run_script(&mut session, "p", "i=0; while true; do echo line $i; i=$((i+1)); sleep 10; done");
     session.advance(100);
     let log = kubectl_output(&mut session, "logs p");
-    let lines: Vec<&str> = log.split_inclusive('\n').skip(1).collect();
+    let lines: Vec<&str> = log.split_inclusive('\n').collect();
     assert!((6..=10).contains(&lines.len()), "{log}");
     assert!(lines.iter().enumerate().all(|(number, line)| *line == format!("line {number}\n")));
     let last = |count: usize| lines[lines.len() - count..].concat();
     assert_eq!(kubectl_output(&mut session, "logs p --tail 2"), last(2));
     assert_eq!(kubectl_output(&mut session, "logs p --since 30s"), last(3));
-    assert_eq!(kubectl_output(&mut session, "logs p --limit-bytes 7"), "[prova]");
+    assert_eq!(kubectl_output(&mut session, "logs p --limit-bytes 4"), "line");
     let stamped = kubectl_output(&mut session, "logs p --tail 1 --timestamps");
     let (time, line) = stamped.split_once(' ').expect("a timestamp");
     assert_eq!((time.len(), line), ("2026-01-01T00:00:00.000000000Z".len(), last(1).as_str()));
@@ -153,10 +152,10 @@ fn followed_log_streams_until_the_container_exits() {
         };
         outputs.into_iter().map(text).collect::<String>()
     };
-    assert_eq!(after(0), format!("{STARTED}one\n"));
+    assert_eq!(after(0), "one\n");
     assert_eq!(after(1), "");
     assert_eq!(after(60), "two\n");
-    assert_eq!(after(60), "[prova] container exited, exit code 0\nEND");
+    assert_eq!(after(60), "END");
 }
 
 #[test]
@@ -174,7 +173,7 @@ fn log_keeps_lines_printed_while_waiting_for_a_service() {
     session.advance(30);
     let log = kubectl_output(&mut session, "logs p");
     assert!(log.starts_with(&waiting), "{log}");
-    assert!(log.ends_with("waiting\nfound\n[prova] container exited, exit code 0\n"), "{log}");
+    assert!(log.ends_with("waiting\nfound\n"), "{log}");
 }
 
 #[test]
@@ -183,7 +182,7 @@ fn previous_flag_returns_the_log_of_the_previous_container() {
     create_pod(
         &mut session,
         "p",
-        &json!({"containers": [script_container("main", "echo up; sleep 100; exit 1")]}),
+        &json!({"containers": [script_container("main", "echo up; sleep 100; printf down; exit 1")]}),
     );
     let database = json!({"name": "main", "image": "postgres:16"});
     create_pod(&mut session, "db", &json!({"containers": [database]}));
@@ -195,8 +194,8 @@ fn previous_flag_returns_the_log_of_the_previous_container() {
         r#"previous terminated container "main" in pod "p" not found"#,
     );
     session.advance(120);
-    assert_eq!(kubectl_output(&mut session, "logs p"), format!("{STARTED}up\n"));
-    assert_kubectl(&mut session, "logs p -p", 0, "up\n[prova] container exited, exit code 1\n");
+    assert_eq!(kubectl_output(&mut session, "logs p"), "up\n");
+    assert_eq!(kubectl_output(&mut session, "logs p -p"), "up\ndown");
     assert_kubectl(&mut session, "logs db -p", 0, "superuser password");
 }
 

@@ -30,6 +30,8 @@ pub(super) struct Log {
     /// The time and the end offset of each complete line.
     lines: Vec<(SimTime, usize)>,
     dropped_lines: u64,
+    /// Whether everything that the container printed is simulated.
+    is_exact: bool,
 }
 
 /// A reader's position in a log. The default is the beginning.
@@ -59,6 +61,11 @@ impl Log {
         program: MainProgram,
     ) -> Log {
         let mut log = Log::default();
+        // A script's log is its output alone, as users pipe and count it.
+        if program == MainProgram::Script {
+            log.is_exact = true;
+            return log;
+        }
         log.notice(at, "container started");
         if matches!(program, MainProgram::KnownServer | MainProgram::Unknown) {
             match source.1.startup_log(source.0, at, None) {
@@ -75,6 +82,7 @@ impl Log {
         (catalog, image): (&Catalog, ContainerImage<'_>),
         what: &NotSimulated,
     ) {
+        self.is_exact = false;
         if let NotSimulated::Program(argv) = what
             && let Some(lines) = image.startup_log(catalog, at, argv.first().map(String::as_str))
         {
@@ -160,6 +168,12 @@ impl Log {
             _ if !process.can_start() => "could not start its command",
             _ if oom => "was killed for exceeding its memory (OOMKilled)",
             SIGKILLED => "was killed",
+            _ if self.is_exact && !self.bytes.is_empty() => {
+                if self.start_of(self.lines.len()) < self.bytes.len() {
+                    self.lines.push((at, self.bytes.len()));
+                }
+                return;
+            }
             _ => "exited",
         };
         self.notice(at, &format!("container {end}, exit code {code}"));
