@@ -7,6 +7,7 @@ crate::texts! {
         About { tr: "Benzetilen bir kümenin yanında kabuk açar", en: "Open a shell beside a simulated cluster" },
         LimitHelp { tr: "betikteki bir satırın en çok bekleyeceği sanal süre", en: "How long one line of a script may wait, in virtual time" },
         SaveHelp { tr: "oturumu bu senaryo dosyasına kaydeder", en: "Save the session as this scenario file" },
+        AtHelp { tr: "başlanacak an, sanal saatte; yoksa kümenin hazır olduğu an", en: "Virtual time to start at; default: when the cluster is ready" },
         ResumeHelp { tr: "kaydedilmiş oturumu kaldığı yerden sürdürür", en: "Continue a saved session where it ended" },
         Welcome {
             tr: "Küme hazır. Deneyin: kubectl get nodes · komutlar: help · çıkış: exit",

@@ -6,7 +6,6 @@ use clap::ArgMatches;
 
 use crate::dashboard::workstation::{MAX_LINE_BYTES, Workstation};
 use crate::kernel::Span;
-use crate::texts::cli::HelpText;
 use crate::texts::serve::ServeCommandText;
 use crate::texts::shell::ShellText;
 use crate::texts::{Key as _, Lang};
@@ -34,7 +33,7 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
     let resume = flag(lang, "resume", Some("surdur"), ShellText::ResumeHelp);
     subcommand(lang, names, ShellText::About, "[DOSYA…]")
         .arg(positional_arg(lang, "files", "DOSYA", ServeCommandText::Files).num_args(1..))
-        .arg(span_arg(option(lang, ("at", "an"), "2m30s", HelpText::At)))
+        .arg(span_arg(option(lang, ("at", "an"), "2m30s", ShellText::AtHelp)))
         .arg(span_arg(option(lang, ("limit", "sinir"), "15m", ShellText::LimitHelp)))
         .arg(speed_arg(lang))
         .arg(option(lang, ("save", "kaydet"), "DOSYA", ShellText::SaveHelp))
