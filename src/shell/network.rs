@@ -2,6 +2,9 @@
 //!
 //! A command keeps its own timeout, so the owner may leave a request unanswered.
 
+/// The header of a response whose status and body are assumed. Its value is the line that says so.
+pub const ASSUMED_HEADER: &str = "X-Prova-Assumed";
+
 /// One operation on the simulated network. A `host` is a name or an IP address.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum NetworkRequest {

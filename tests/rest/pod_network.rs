@@ -88,6 +88,8 @@ fn each_obstacle_has_its_own_error() {
 fn no_script_branches_on_the_body_of_an_unknown_program() {
     let mut session = cluster(&server("api", "acme/api:1", &[], 80));
     assert_contains(&run_client(&mut session, "a", "wget -qO- api"), &["[prova] pod api answered"]);
+    let discarded = run_client(&mut session, "c", "wget -qO /dev/null api/absent");
+    assert_contains(&discarded, &["[prova] pod api answered"]);
     let log = run_client(&mut session, "b", "wget -qO- api | grep UP || echo down");
     assert!(log.contains("api:80 is not simulated") && !log.contains("down"), "{log}");
 }

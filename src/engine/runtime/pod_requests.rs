@@ -5,7 +5,7 @@
 use std::cell::Cell;
 use std::sync::Arc;
 
-use prova_shell::network::{NetworkReply, NetworkRequest};
+use prova_shell::network::{ASSUMED_HEADER, NetworkReply, NetworkRequest};
 
 use crate::api::pod::Probe;
 use crate::api::{Container, Pod};
@@ -325,7 +325,8 @@ impl Runtime {
                 "[prova] pod {} answered; the status and body of its response are not simulated\n",
                 pod.metadata.name
             );
-            exchange.accepts_placeholder.then(|| (200, Vec::new(), text.into_bytes()))
+            let headers = vec![(ASSUMED_HEADER.to_owned(), text.trim_end().to_owned())];
+            exchange.accepts_placeholder.then(|| (200, headers, text.into_bytes()))
         })?;
         let (cpu, slow, sandbox) = (server.request_cpu(), sandbox.extra_latency, process.sandbox);
         let process = self.containers.get_mut(&id)?;

@@ -4,7 +4,9 @@
 
 use ::base64::prelude::{BASE64_STANDARD, Engine};
 
-use super::support::http::{CONNECT_TIMEOUT_NANOS, Headers, Url, format_head, header, status_line};
+use super::support::http::{
+    CONNECT_TIMEOUT_NANOS, Headers, Url, format_head, header, status_line, warn_if_assumed,
+};
 use super::support::*;
 
 const MAX_REDIRECTS: u32 = 50;
@@ -117,6 +119,9 @@ impl Transfer {
             return Err(cx.unsupported("https:// without -k"));
         }
         let (status, first) = (self.status, status_line(self.status));
+        if self.options.has("o") || self.options.has("O") {
+            warn_if_assumed(cx, &self.headers);
+        }
         if self.options.has("v") {
             let (Url { host, port, path, .. }, address) = (&self.url, &self.address);
             cx.eprint(format!(

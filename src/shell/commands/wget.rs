@@ -1,6 +1,8 @@
 //! `wget`: downloads a URL. Simplified: it is always BusyBox's, which accepts `-t` and never retries.
 
-use super::support::http::{CONNECT_TIMEOUT_NANOS, Url, format_head, header, status_line};
+use super::support::http::{
+    CONNECT_TIMEOUT_NANOS, Url, format_head, header, status_line, warn_if_assumed,
+};
 use super::support::*;
 
 const MAX_REDIRECTS: u32 = 16;
@@ -32,6 +34,9 @@ fn send(cx: &mut Context, options: Options, text: &str, redirects: u32) -> Outco
                 _ => format!("can't connect to remote host ({address}): {}", reply.connect_error()),
             }));
         };
+        if options.has("spider") || options.value("O") != Some("-") {
+            warn_if_assumed(cx, headers);
+        }
         let first = status_line(*status);
         if options.has("S") {
             cx.eprint(if let (300..400, Some(location)) = (status, header(headers, "Location")) {

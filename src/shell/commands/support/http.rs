@@ -107,3 +107,10 @@ pub(crate) fn format_head(first: &str, headers: &Headers, prefix: &str, end: &st
         headers.iter().map(|(name, value)| format!("{prefix}{name}: {value}{end}")).collect();
     format!("{prefix}{first}{end}{lines}{prefix}{end}")
 }
+
+/// Says that a response is assumed. Only needed where its body, which says the same, is not printed.
+pub(crate) fn warn_if_assumed(cx: &mut Context, headers: &Headers) {
+    if let Some(notice) = header(headers, crate::network::ASSUMED_HEADER) {
+        cx.eprint(format!("{notice}\n"));
+    }
+}
