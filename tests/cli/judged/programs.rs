@@ -22,6 +22,11 @@ fn job_with_an_unknown_outcome_is_inconclusive() {
     let rows = [
         (
             Inconclusive("command ($(date +%u))"),
+            job_manifest(r#"[sh, -c, "[ $(date +%u) = 4 ] || exit 1"]"#),
+        ),
+        // Virtual time begins on a Thursday.
+        (
+            Failed("job/j…BackoffLimitExceeded"),
             job_manifest(r#"[sh, -c, "[ $(date +%u) = 7 ] || exit 1"]"#),
         ),
         (
@@ -51,7 +56,7 @@ fn job_with_an_unknown_outcome_is_inconclusive() {
                 .replace("busybox:1.36", "shop/tool"),
         ),
         (
-            Inconclusive("serviceAccountName (default: pods)"),
+            Failed("job/j…BackoffLimitExceeded"),
             job_manifest("[kubectl, get, pods]").replace("busybox:1.36", "bitnami/kubectl"),
         ),
     ];
@@ -358,7 +363,8 @@ fn verdict_reflects_config_files_defined_in_manifests() {
             web("server {\n  listen 80;\n  location / { proxy_pass http://backend:8080; }\n}", 80),
         ),
         (Passed, script("sleep 3600")),
-        (Inconclusive("command (/s/run.sh)"), script("echo a\nexit 1")),
+        (Failed("CrashLoopBackOff"), script("echo a\nexit 1")),
+        (Inconclusive("command (/s/run.sh)"), script("sync\nexit 1")),
         (Passed, writes(20)),
         (Inconclusive("limits.ephemeral-storage"), writes(200)),
     ];

@@ -46,11 +46,12 @@ fn exiting_container_is_restarted_with_backoff() {
 }
 
 /// A pod that waits for the Service `web` before it starts.
+/// The harness has no network. `sync` is not simulated, so the prediction follows the loop after it.
 fn pod_waiting_for_service() -> Pod {
     make_pod("shop", |pod, container| {
         let mut waits = container.clone();
         waits.name = "waits".into();
-        let script = "until nslookup web; do echo waiting; sleep 2; done";
+        let script = "sync; until nslookup web; do echo waiting; sleep 2; done";
         waits.command = ["sh", "-c", script].map(Str::from).to_vec();
         pod.spec.init_containers = [waits].into();
     })
