@@ -14,7 +14,7 @@ fn container(name: &str, script: &str) -> Value {
 
 fn with(mut object: Value, fields: Value) -> Value {
     let Value::Object(fields) = fields else { panic!("{fields}") };
-    object.as_object_mut().unwrap().extend(fields);
+    object.as_object_mut().expect("an object").extend(fields);
     object
 }
 
@@ -254,4 +254,11 @@ fn script_does_not_wait_forever_for_the_log_of_an_unknown_program() {
     let mut session =
         run(&[reader, writer], json!({"initContainers": [container("i", "touch /v/log")]}));
     assert!(kubectl(&mut session, "logs p -c a").contains("/v/log is not simulated"));
+}
+
+#[test]
+fn appending_creates_a_log_file_but_leaves_a_file_of_the_image_unknown() {
+    let script = "for f in /var/log/app.log /etc/profile; do echo $f >>$f; cat $f; done";
+    let mut session = run(&[with(container("a", script), json!({"image": "alpine"}))], json!({}));
+    assert_eq!(output(&mut session, "p"), "/var/log/app.log\n");
 }

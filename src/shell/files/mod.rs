@@ -261,7 +261,9 @@ impl<'a> Files<'a> {
         let size_bytes = match self.access(path, Access::Write).map(|inode| inode.content) {
             Ok(Content::File(old)) => old.len() + bytes.len(),
             Ok(Content::ImageFile) => return self.touch(path, now),
-            Err(FileError::Unknown) => return self.create(path, Content::ImageFile, now),
+            Err(FileError::Unknown) if !self.is_assumed_new(path) => {
+                return self.create(path, Content::ImageFile, now);
+            }
             Ok(_) | Err(_) => return self.write(path, bytes, now),
         };
         if !bytes.is_empty() {
@@ -270,6 +272,15 @@ impl<'a> Files<'a> {
             self.volumes[index].extend(&key, bytes, now);
         }
         Ok(())
+    }
+
+    /// Simplified: an image is assumed to have no regular files directly in these directories, except
+    /// hidden ones such as `.bashrc`.
+    fn is_assumed_new(&self, path: &str) -> bool {
+        let (parent, name) = path.rsplit_once('/').unwrap_or_default();
+        ["/home", "/opt", "/root", "/var", "/var/log"].contains(&parent)
+            && !name.starts_with('.')
+            && self.locate(path).is_ok_and(|(mount, _)| mount.path == "/")
     }
 
     /// Sets the modification time, creating an empty file if necessary.
