@@ -1,4 +1,4 @@
-//! Compares the shell with the answers that `record.py` recorded from Debian's `busybox sh`.
+//! Compares the shell with the answers that `.ci/record-busybox` recorded from Debian's `busybox sh`.
 
 use prova_shell::{NetworkReply, NetworkRequest, Stdin};
 
@@ -8,7 +8,7 @@ use crate::network_commands::serve;
 /// Two descriptors write to one file. Each has its own offset in BusyBox; in Prova both append.
 const KNOWN_DIFFERENCE: &str = "cat out\n} >out";
 
-/// The loopback server of `record.py`.
+/// The loopback server of `.ci/record-busybox`.
 pub(crate) fn loopback(request: &NetworkRequest) -> NetworkReply {
     let address = "127.0.0.1".to_owned();
     if let NetworkRequest::Connect { port: 80, .. } = request {
