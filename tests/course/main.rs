@@ -15,5 +15,6 @@ mod quiz;
 mod search;
 #[path = "../side_by_side/mod.rs"]
 mod side_by_side;
+mod taught_fields;
 mod teachers;
 mod user_data;
