@@ -6,6 +6,9 @@
 //! | `ron_loader` | deserialization from RON, with the diagnostics of the scenario language |
 //! | `chapter`, `markdown_to_blocks` | a chapter: front matter, timed passages, plain text |
 //! | `chapter_pieces` `lesson_steps` | splits a chapter at its directives and into lesson steps |
+//! | `lesson_scenes` `lesson_figures` | the runs, views, tables and charts of a lesson |
+//! | `lesson_positions` | finds a stored position again after the text has changed |
+//! | `option_order` | the order in which options are shown |
 //! | `glossary` | term lookup and English annotations |
 //! | `lesson_progress` | lesson position, predictions and quiz results |
 //! | `course_note_corrections` | corrections of the course notes |
@@ -68,12 +71,18 @@ pub mod learner_answers;
 pub mod learner_program;
 pub mod learner_progress;
 #[doc(hidden)]
+pub mod lesson_figures;
+mod lesson_positions;
+#[doc(hidden)]
 pub mod lesson_progress;
+mod lesson_scenes;
 #[doc(hidden)]
 pub mod lesson_steps;
 mod markdown_to_blocks;
 mod object_fields;
 mod object_rules;
+#[doc(hidden)]
+pub mod option_order;
 pub mod prediction_checks;
 pub mod progress_recovery;
 pub mod quiz;

@@ -11,6 +11,7 @@ mod english;
 mod exercises;
 mod frame;
 mod guided_path;
+mod lesson_content;
 mod headline;
 mod key_bindings;
 mod kubectl;

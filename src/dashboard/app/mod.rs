@@ -64,6 +64,8 @@ mod playback_controls;
 mod prompt_actions;
 mod prompt_overlay;
 mod screen_frame;
+#[doc(hidden)]
+pub mod scene_view;
 mod seek_to_fact;
 mod selection;
 mod serving;

@@ -1,0 +1,1 @@
+//! Stored positions in a lesson.
