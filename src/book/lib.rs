@@ -21,6 +21,7 @@
 //! | `glossary` | terms, and the English term at first use |
 //! | `page_selection` | checking only some pages; counting runs |
 //! | `english_edition` `translation_overlay` `translation_check` `english_numbers` | assembly, overlay files, checks and number parsing for the English edition |
+//! | `student_edition` | the book without the solutions and the teacher's guide |
 //! | `worksheet` | printable worksheets |
 //! | `quiz_html` | interactive quiz questions |
 //! | `html_postprocess` `minify` | headings and language markup for screen readers; minification |
@@ -91,6 +92,8 @@ pub mod serve;
 pub mod site_inventory;
 pub mod source_loader;
 pub mod static_cluster_picture;
+#[cfg(feature = "book")]
+mod student_edition;
 pub mod topic_coverage;
 mod translation_check;
 mod translation_overlay;

@@ -14,6 +14,9 @@
 //! | `course_note_corrections` | corrections of the course notes |
 //! | `topic_to_run_table` | course topics and the runs that demonstrate them |
 //! | `quiz` | questions with known answers |
+//! | `quiz_gift` | quizzes in Moodle's GIFT format |
+//! | `exam` | exam codes, and the file that a student hands in |
+//! | `shown_solutions` | whether a learner has seen an exercise's solution |
 //! | `exercise_schema` | the schema of `exercise.ron` |
 //! | `exercise_translation` | the English translation of an exercise |
 //! | `scenario_translations` | English translations of the scenarios |
@@ -51,6 +54,8 @@ mod common_mistakes;
 pub mod course_note_corrections;
 pub mod embedded_assets;
 mod equivalent_values;
+#[doc(hidden)]
+pub mod exam;
 pub mod exercise_attempt;
 pub mod exercise_author_checks;
 mod exercise_files;
@@ -86,9 +91,13 @@ pub mod option_order;
 pub mod prediction_checks;
 pub mod progress_recovery;
 pub mod quiz;
+#[doc(hidden)]
+pub mod quiz_gift;
 pub mod ron_loader;
 mod run_verdict_rule;
 pub mod scenario_translations;
+#[doc(hidden)]
+pub mod shown_solutions;
 pub mod solution_variants;
 pub mod topic_to_run_table;
 

@@ -15,6 +15,8 @@ pub mod book_listings;
 pub mod book_pages;
 pub mod cli;
 pub mod dashboard;
+#[doc(hidden)]
+pub mod exam_command;
 pub mod figures;
 pub mod grade_command;
 #[doc(hidden)]

@@ -3,8 +3,10 @@
 mod accidents;
 mod book;
 mod class;
+mod exams;
 mod exercises;
 mod figures;
+mod gift;
 mod graders;
 mod language;
 mod learn;
