@@ -1,6 +1,9 @@
 //! Checks that a chapter contains all sections of the chapter template in the right order, and that its main
 //! explanation is short enough.
 
+use crate::course::chapter;
+use crate::course::embedded_assets::ORIGINAL_CHAPTERS;
+use crate::dashboard::app::scene_view::scene_views;
 use crate::texts::Key as _;
 use crate::texts::book_listings::ListingText;
 
@@ -32,13 +35,20 @@ const REQUIRED_SECTIONS: [(&str, &str); 7] = [
 pub fn find_structure_problems(text: &str) -> Vec<String> {
     let body = text.split_once("-->").map_or(text, |(_, body)| body);
     let (mut messages, mut rest) = (Vec::new(), body);
+    let number = chapter::parse("", text)
+        .value
+        .and_then(|chapter| chapter.head.id.split('-').next()?.parse::<u32>().ok());
+    // The course notes do not cover the later chapters, so those have nothing to correct.
+    let is_later = number > Some(ORIGINAL_CHAPTERS);
     for (marker, name) in REQUIRED_SECTIONS {
         match rest.split_once(marker) {
             Some((_, after)) => rest = after,
+            None if is_later && marker == "{{#duzeltme " => {}
             None => messages.push(format!("bölümde {name} yok ya da yerinde değil")),
         }
     }
-    let idea = word_count(body.split("{{#duzeltme ").next().unwrap_or(body));
+    let end = body.find("{{#duzeltme ").or_else(|| body.find("{{#alistirma "));
+    let idea = word_count(&body[..end.unwrap_or(body.len())]);
     if idea > MAX_MAIN_IDEA_WORDS {
         messages.push(format!(
             "düzeltmelerden önce {idea} sözcük var; en çok {MAX_MAIN_IDEA_WORDS} olmalı"
@@ -65,6 +75,12 @@ pub(super) fn check_directives(
                 (count > 1 || count == 0 && is_finished)
                     .then(|| ListingText::OneMark.fill(lang, &[("count", count.to_string())]))
             }
+            "sahne" | "an" => directive.args.rsplit_once(" view=").and_then(|(_, view)| {
+                let names: Vec<String> = scene_views().into_iter().map(|(name, ..)| name).collect();
+                (!names.iter().any(|name| name == view)).then(|| {
+                    ListingText::NoView.fill(lang, &[("view", view), ("all", &names.join(", "))])
+                })
+            }),
             "yanit" if !predictions.contains(&directive.args) => {
                 Some(ListingText::NoPrediction.fill(lang, &[("id", directive.args)]))
             }

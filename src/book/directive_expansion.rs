@@ -133,6 +133,11 @@ fn render_directive_html(directive: &Directive<'_>, file: &str, book: &BookSourc
             ListingText::Answer.text(book.lang),
             expand_in_file(body, file, book)
         ),
+        "kurulu" => format!(
+            "\n\n<div class=\"kurulu\"><p class=\"kaynak\">{}</p>\n\n{}\n\n</div>\n\n",
+            ListingText::NeedsInstalled.fill(book.lang, &[("link", "ek-araclar.html#kurulum")]),
+            expand_in_file(body, file, book)
+        ),
         "manifest" => listing_html::render_manifest(first, body, book.lang),
         "kubectl" => {
             let key = (page_name(file).to_owned(), listings::block_key(directive));

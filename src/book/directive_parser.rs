@@ -27,7 +27,7 @@ pub enum ChapterPart<'t> {
 
 /// The directives that have a body.
 const WITH_BODY: &[&str] =
-    &["iddia", "tahmin", "sayi", "elle", "yanit", "manifest", "kubectl", "sekil"];
+    &["iddia", "tahmin", "sayi", "elle", "yanit", "manifest", "kubectl", "sekil", "kurulu"];
 
 impl Directive<'_> {
     /// Whether the body is a code listing, which is not scanned for directives or prose.

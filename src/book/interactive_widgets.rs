@@ -201,19 +201,21 @@ pub(super) fn parse_prediction(body: &str) -> (String, Vec<String>) {
 
 /// Renders the prediction question that precedes an animation.
 pub fn render_prediction(id: &str, body: &str) -> String {
-    let (id, (question, options)) = (escape(id), parse_prediction(body));
-    let correct =
-        correct_answer_indexes(body).first().map(|index| format!(" data-dogru=\"{index}\""));
+    let (question, options) = parse_prediction(body);
+    let order = crate::course::option_order::display_order(id, options.len());
+    let (id, right) = (escape(id), correct_answer_indexes(body));
+    let correct = order.iter().position(|index| right.first() == Some(index));
+    let correct = correct.map(|place| format!(" data-dogru=\"{place}\""));
     let mut out = format!(
         "\n\n<form class=\"tahmin\" data-sahne=\"sahne-{id}\"{}><fieldset><legend>{}</legend>",
         correct.unwrap_or_default(),
         render_inline_markdown(&question)
     );
-    for option in options {
+    for index in order {
         let _ = write!(
             out,
-            "<label><input type=\"radio\" name=\"t-{id}\"> <span>{}</span></label>",
-            render_inline_markdown(&option)
+            "<label><input type=\"radio\" name=\"t-{id}\" value=\"{index}\"> <span>{}</span></label>",
+            render_inline_markdown(&options[index])
         );
     }
     out + "</fieldset></form>\n\n"

@@ -6,6 +6,8 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use crate::dashboard::app::HostEffect;
+use crate::dashboard::workstation::{Output, Status, Workstation, screen_text};
 use crate::kernel::{SimTime, Span};
 use crate::lab::{KubectlProgress, KubectlSession, RunOptions, Timeline};
 use crate::scenario::plan::Plan;
@@ -13,9 +15,7 @@ use crate::texts::book_listings::ListingText;
 use crate::texts::{Key as _, Lang};
 
 use super::BookError;
-use super::listings::{
-    BlockCommand, KubectlBlock, Listings, ManifestListing, PageProblem, TranscriptCommand,
-};
+use super::listings::{BlockCommand, KubectlBlock, Listings, ManifestListing, PageProblem};
 use super::scenario_measurements::{load_plan, to_sim_time};
 use super::source_loader::{BookSources, ProjectDirectory, page_name, scenario_file};
 
@@ -23,6 +23,8 @@ use super::source_loader::{BookSources, ProjectDirectory, page_name, scenario_fi
 const COMMAND_TIMEOUT: Span = Span::mins(15);
 /// The simulated time between two polls of a waiting command.
 const POLL_INTERVAL: Span = Span::millis(50);
+/// Ends a loop that takes no simulated time.
+const MAX_POLLS: u32 = 100_000;
 /// How far past the end of its scenario a block may run.
 const OVERTIME: Span = Span::mins(24 * 60);
 
@@ -110,21 +112,13 @@ fn run_kubectl_block(
     };
     shared.seek(time);
     let mut fork = shared.clone();
-    let file = |name: &str| {
-        let name = name.trim_start_matches("./");
-        job.manifests
-            .iter()
-            .find(|manifest| manifest.name == name)
-            .map(|manifest| manifest.yaml.to_owned())
-    };
+    // Both editions show the same output, and the real tools speak English.
+    let mut shell = Workstation::new(Lang::En, None, true);
+    for manifest in job.manifests {
+        shell.add_file(&manifest.name, &format!("{}\n", manifest.yaml));
+    }
     for command in commands {
-        let (exit, output) = match &command.action {
-            TranscriptCommand::Kubectl(args) => run_kubectl(args, &mut fork, &file),
-            TranscriptCommand::Sleep(span) => {
-                fork.seek(fork.run().now() + *span);
-                (Some(0), String::new())
-            }
-        };
+        let (exit, output) = run_command(&command.text, &mut shell, &mut fork);
         let problem = check_command_result(command, exit, &output, lang);
         transcript.commands.push((command.text.clone(), output));
         if let Some(message) = problem {
@@ -150,7 +144,59 @@ fn resolve_time(timeline: &mut Timeline, at: &str, end: SimTime) -> Option<SimTi
     }
 }
 
-/// Runs one command. Returns its exit code (`None` if it is still waiting after [`COMMAND_TIMEOUT`]) and its
+/// Runs a command as the lesson's prompt does. Returns its exit code, if it ends, and its output.
+fn run_command(
+    text: &str,
+    shell: &mut Workstation,
+    timeline: &mut Timeline,
+) -> (Option<i32>, String) {
+    let line = text.split("\\\n").map(str::trim).collect::<Vec<_>>().join(" ");
+    let output = run_line(&line, shell, timeline);
+    if shell.status() != Status::Ready {
+        return (None, output);
+    }
+    // The subshell restores `$?` for the block's next line.
+    let code = run_line("(code=$?; echo $code; exit $code)", shell, timeline);
+    (code.lines().find_map(|line| line.parse().ok()), output)
+}
+
+fn run_line(line: &str, shell: &mut Workstation, timeline: &mut Timeline) -> String {
+    shell.enter_line(line);
+    let mut deadline = timeline.run().now() + COMMAND_TIMEOUT;
+    for _ in 0..MAX_POLLS {
+        match shell.poll(timeline) {
+            Status::Busy => {}
+            Status::Sleeping(until) if until < timeline.end() => {
+                timeline.seek(until);
+                deadline = until + COMMAND_TIMEOUT;
+            }
+            Status::Waiting(until) if until <= deadline => timeline.seek(until),
+            Status::NeedsHost => {
+                let answer = match shell.take_effect() {
+                    Some(HostEffect::ListFolder(_)) => Ok(Vec::new()),
+                    Some(HostEffect::ReadFile(name) | HostEffect::ReadManifests(name)) => {
+                        Err(format!("the path {name:?} does not exist"))
+                    }
+                    Some(_) | None => Err("a page has no editor and no disk".to_owned()),
+                };
+                shell.provide(answer);
+            }
+            Status::Ready
+            | Status::Reading
+            | Status::Exited(_)
+            | Status::Sleeping(_)
+            | Status::Waiting(_) => break,
+        }
+    }
+    let text = |output| match output {
+        Output::Stdout(bytes) | Output::Stderr(bytes) => screen_text(&bytes),
+        Output::Note(note) => note + "\n",
+        Output::Clear | Output::Redraw => String::new(),
+    };
+    shell.take_output().into_iter().map(text).collect()
+}
+
+/// Runs kubectl alone. Returns its exit code (`None` if it is still waiting after [`COMMAND_TIMEOUT`]) and its
 /// output.
 pub(super) fn run_kubectl(
     args: &[String],
@@ -193,11 +239,13 @@ fn check_command_result(
     lang: Lang,
 ) -> Option<String> {
     let missing = command.expected_output.iter().find(|text| !output.contains(text.as_str()));
+    let unwanted = command.absent_output.iter().find(|text| output.contains(text.as_str()));
     let (output, limit) = (indent_output(output), COMMAND_TIMEOUT.to_string());
     let (text, extra) = match (exit.map(|code| code != 0), command.must_fail) {
         (None, _) => (ListingText::NeverEnds, Some(("limit", &limit))),
         (Some(true), false) => (ListingText::Failed, None),
         (Some(false), true) => (ListingText::DidNotFail, None),
+        (Some(_), _) if missing.is_none() => (ListingText::Shown, Some(("text", unwanted?))),
         (Some(_), _) => (ListingText::NotShown, Some(("text", missing?))),
     };
     let args = [("command", &command.text), ("output", &output)].into_iter().chain(extra);

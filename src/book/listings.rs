@@ -1,6 +1,5 @@
 //! Parses the listings of a page: its `manifest` and `kubectl` directives.
 
-use crate::kernel::Span;
 use crate::texts::book_listings::ListingText;
 use crate::texts::{Key as _, Lang};
 
@@ -8,7 +7,6 @@ use super::directive_parser::{Directive, parse_all_directives, split_args, subsl
 
 /// The longest manifest line that a lesson can show untruncated in an 80-column terminal.
 const MAX_COLUMNS: usize = 76;
-const SLEEP_MAX_SECS: u64 = 3600;
 
 /// A line number and an error message.
 pub(super) type PageProblem = (usize, String);
@@ -35,21 +33,16 @@ pub(super) struct KubectlBlock {
 }
 
 /// One command of a block, with its expected result.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct BlockCommand {
     /// The command as displayed.
     pub(super) text: String,
-    pub(super) action: TranscriptCommand,
     /// The strings that the output must contain.
     pub(super) expected_output: Vec<String>,
+    /// The strings that it must not contain.
+    pub(super) absent_output: Vec<String>,
     pub(super) must_fail: bool,
     pub(super) line: usize,
-}
-
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum TranscriptCommand {
-    Kubectl(Vec<String>),
-    Sleep(Span),
 }
 
 /// The parsed listings of a page, and any parse errors.
@@ -135,28 +128,15 @@ fn parse_block(
             let last = commands.last_mut().filter(|_| !expected.is_empty()).ok_or_else(bad)?;
             last.expected_output.push(expected.to_owned());
             last.must_fail |= fails.is_some();
+        } else if let Some(absent) = text.strip_prefix("# lacks:") {
+            commands.last_mut().ok_or_else(bad)?.absent_output.push(absent.trim().to_owned());
+        } else if text.starts_with('#') {
+            return Err(bad());
         } else if !text.is_empty() {
-            let action = match text.split_once(' ') {
-                Some(("kubectl", _)) => TranscriptCommand::Kubectl(
-                    prova_kubectl::split_shell_words(&text).map_err(|error| (line, error))?,
-                ),
-                Some(("sleep", seconds)) => {
-                    let seconds =
-                        seconds.trim().parse().ok().filter(|secs| *secs <= SLEEP_MAX_SECS);
-                    TranscriptCommand::Sleep(Span::secs(seconds.ok_or_else(bad)?))
-                }
-                Some(_) | None => return Err(bad()),
-            };
-            commands.push(BlockCommand {
-                text,
-                action,
-                expected_output: Vec::new(),
-                must_fail: false,
-                line,
-            });
+            commands.push(BlockCommand { text, line, ..BlockCommand::default() });
         }
     }
-    if !commands.iter().any(|command| matches!(command.action, TranscriptCommand::Kubectl(_))) {
+    if commands.is_empty() {
         return Err((directive.line, ListingText::NoCommand.text(lang).to_owned()));
     }
     Ok(KubectlBlock { scenario, at, commands, line: directive.line })

@@ -22,10 +22,8 @@ pub fn render_question(quiz: &Quiz) -> String {
 /// Like [`render_question`], for the given language.
 pub(super) fn render_localized_question(lang: Lang, quiz: &Quiz) -> String {
     let body = match &quiz.kind {
-        QuizKind::Choice(choice) => render_choices(lang, quiz, &choice.options),
+        QuizKind::Choice(_) => render_choices(lang, quiz, &quiz.choices()),
         QuizKind::Order(right) => {
-            let mut sorted = right.clone();
-            sorted.sort();
             let list = |items: &[String]| -> String {
                 items
                     .iter()
@@ -34,7 +32,7 @@ pub(super) fn render_localized_question(lang: Lang, quiz: &Quiz) -> String {
             };
             format!(
                 "<ul>{}</ul>{}",
-                list(&sorted),
+                list(&quiz.options()),
                 render_collapsed_answer(lang, quiz, &format!("<ol>{}</ol>", list(right)))
             )
         }
@@ -69,7 +67,7 @@ fn format_turkish_number(number: &str) -> String {
 }
 
 /// Renders one input per answer, followed by its explanation. Several answers may be correct.
-fn render_choices(lang: Lang, quiz: &Quiz, options: &[QuizOption]) -> String {
+fn render_choices(lang: Lang, quiz: &Quiz, options: &[&QuizOption]) -> String {
     let several = options.iter().filter(|option| option.right).count() > 1;
     let kind = if several { "checkbox" } else { "radio" };
     let mut out = String::new();

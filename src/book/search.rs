@@ -129,7 +129,7 @@ pub(super) fn visible_text(text: &str, book: &BookSources) -> String {
 fn directive_text(directive: &Directive<'_>, book: &BookSources) -> String {
     let id = directive.args.split_whitespace().next().unwrap_or_default();
     match directive.word {
-        "iddia" | "tahmin" | "sayi" | "elle" | "yanit" => {
+        "iddia" | "tahmin" | "sayi" | "elle" | "yanit" | "kurulu" => {
             visible_text(directive.body.unwrap_or_default(), book)
         }
         // Remove `#` so that YAML comments are not taken for headings.

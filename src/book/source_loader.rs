@@ -432,7 +432,8 @@ impl BookSources {
                 (!self.root.join(folder).exists())
                     .then(|| format!("{first} diye bir alıştırma ({name}) yok"))
             }
-            "kagitlar" | "satir" | "terim" | "tuslar" | "yanit" | "manifest" | "kubectl" => None,
+            "kagitlar" | "satir" | "terim" | "tuslar" | "yanit" | "manifest" | "kubectl"
+            | "kurulu" => None,
             other => Some(format!("`{other}` diye bir yönerge yok")),
         }
     }

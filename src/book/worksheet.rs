@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use crate::course::prediction_checks::shuffled_options;
+use crate::course::option_order::displayed;
 use crate::course::quiz::{Quiz, QuizKind};
 use crate::texts::Key as _;
 use crate::texts::book_pages::BookPageText;
@@ -38,16 +38,15 @@ fn render_worksheet(chapter: &ChapterSource, book: &BookSources) -> String {
     );
     let prediction =
         parse_all_directives(&chapter.text).find(|directive| directive.word == "tahmin");
-    if let Some((question, options)) = prediction
-        .and_then(|directive| directive.body)
-        .map(|body| parse_prediction(&to_plain_text(body, book)))
-    {
+    if let Some(prediction) = prediction {
+        let body = to_plain_text(prediction.body.unwrap_or_default(), book);
+        let (question, options) = parse_prediction(&body);
         // Writing to a String cannot fail.
         let _ = write!(
             out,
             "<p>{}</p>{}",
             render_inline_markdown(&question),
-            render_checkboxes(options.iter())
+            render_checkboxes(displayed(prediction.args, &options).into_iter())
         );
     }
     let _ = write!(out, "<p class=\"cizgi\">{outcome}</p><p class=\"cizgi\">{because}</p>");
@@ -69,10 +68,7 @@ fn render_worksheet(chapter: &ChapterSource, book: &BookSources) -> String {
 
 fn render_answer_space(quiz: &Quiz) -> String {
     match &quiz.kind {
-        QuizKind::Choice(choice) => {
-            render_checkboxes(choice.options.iter().map(|option| &option.text))
-        }
-        QuizKind::Order(right) => render_checkboxes(shuffled_options(right).iter()),
+        QuizKind::Choice(_) | QuizKind::Order(_) => render_checkboxes(quiz.options().iter()),
         QuizKind::Number(_) | QuizKind::Short(_) => ANSWER_LINE.to_owned(),
     }
 }

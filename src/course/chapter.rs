@@ -136,7 +136,7 @@ fn parse_passages(body: &str, offset: usize) -> (Vec<ChapterPassage>, Vec<Span>)
         let is_tied = open.moment.is_some();
         let ends_passage =
             is_tied && matches!(piece, ChapterPiece::Heading(_) | ChapterPiece::AnswerEnds);
-        if ends_passage || matches!(piece, ChapterPiece::Moment(_)) {
+        if ends_passage || matches!(piece, ChapterPiece::Moment(..)) {
             let next = ChapterPassage { moment: None, blocks: Vec::new() };
             passages.push(std::mem::replace(&mut open, next));
         }
@@ -145,7 +145,7 @@ fn parse_passages(body: &str, offset: usize) -> (Vec<ChapterPassage>, Vec<Span>)
         if ends_passage && !is_answer {
             open.blocks.append(&mut deferred);
         }
-        if let ChapterPiece::Moment(moment) = &piece {
+        if let ChapterPiece::Moment(moment, _) = &piece {
             open.moment = moment.clone().inspect_err(|span| invalid.push(*span)).ok();
         }
         let target =
@@ -181,8 +181,8 @@ fn panel_blocks(piece: ChapterPiece) -> Vec<TextBlock> {
             vec![TextBlock::Quote(name), TextBlock::Code(text.lines().map(str::to_owned).collect())]
         }
         ChapterPiece::Kubectl(_, lines) => vec![TextBlock::Code(lines)],
-        ChapterPiece::Moment(_)
-        | ChapterPiece::Stage(_)
+        ChapterPiece::Moment(..)
+        | ChapterPiece::Stage(..)
         | ChapterPiece::AnswerBegins
         | ChapterPiece::AnswerEnds => Vec::new(),
     }

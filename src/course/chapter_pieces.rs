@@ -11,12 +11,12 @@ pub(super) enum ChapterPiece {
     Heading(String),
     /// Markdown with inline directives.
     Text(String),
-    /// An `an` (bookmark) directive, or its span if it is malformed.
-    Moment(Result<ScenarioBookmark, Span>),
+    /// An `an` (bookmark) directive, or its span if it is malformed, and the view that it names.
+    Moment(Result<ScenarioBookmark, Span>, Option<String>),
     /// A `tahmin` (prediction) directive, with its name and Markdown.
     Prediction(String, String),
-    /// A `sahne` (scene) directive, with its name.
-    Stage(String),
+    /// A `sahne` (scene) directive, with its name and view.
+    Stage(String, Option<String>),
     /// The start of a `yanit` (answer) block.
     AnswerBegins,
     /// The end of a `yanit` block.
@@ -66,14 +66,17 @@ fn parse_directive(rest: &str, line: &str, start: usize) -> Option<(ChapterPiece
         let (text, _) = rest.get(opened..)?.split_once(close)?;
         Some((text.trim_start_matches(['\r', '\n']), opened + text.len() + close.len()))
     };
+    let (args, view) = args
+        .rsplit_once(" view=")
+        .map_or((args, None), |(args, view)| (args, Some(view.to_owned())));
     let name = || args.split_whitespace().next().unwrap_or_default().to_owned();
     Some(match word {
         "#an" => {
             let span = Span::new(start, start + line.trim_end().len());
             let moment = parse_bookmark(args).filter(|_| line.trim_end().ends_with("}}"));
-            (ChapterPiece::Moment(moment.ok_or(span)), line.len())
+            (ChapterPiece::Moment(moment.ok_or(span), view), line.len())
         }
-        "#sahne" => (ChapterPiece::Stage(name()), opened),
+        "#sahne" => (ChapterPiece::Stage(name(), view), opened),
         "#yanit" => (ChapterPiece::AnswerBegins, opened),
         "/yanit" => (ChapterPiece::AnswerEnds, opened),
         "#tahmin" => {

@@ -43,12 +43,53 @@ pub fn text(path: &str) -> Option<&'static str> {
     if let Some(text) = CUSTOM_COURSE.get().and_then(|files| files.get(path)) {
         return Some(text);
     }
-    if is_replaced(path) {
-        return None;
-    }
+    embedded_text(path).filter(|_| !is_replaced(path) && !is_displaced(path))
+}
+
+fn embedded_text(path: &str) -> Option<&'static str> {
     let mut dirs = COURSE_DIRS.iter().zip([&SCENARIOS, &CHAPTERS, &QUIZZES]);
     let (dir, rest) = dirs.find_map(|(prefix, dir)| Some((dir, path.strip_prefix(prefix)?)))?;
     find_file(dir, rest)?.contents_utf8()
+}
+
+/// The chapters of the first releases. Teachers numbered their own after these.
+#[doc(hidden)]
+pub const ORIGINAL_CHAPTERS: u32 = 18;
+
+/// Whether the custom course is a checkout of Prova, and so the built-in course itself.
+fn is_checkout() -> bool {
+    is_custom("scenarios/lib.rs")
+}
+
+/// The number of the chapter that a page, quiz, stage file or exercise belongs to.
+fn chapter_number(path: &str) -> Option<u32> {
+    let name = match path.strip_prefix("scenarios/exercises/") {
+        Some(name) => name,
+        None => path.strip_prefix("book/")?.rsplit('/').next()?,
+    };
+    name.split(|ch: char| !ch.is_ascii_digit()).next()?.parse().ok()
+}
+
+/// Whether a built-in file belongs to a later chapter whose number a teacher's own chapter has.
+pub(super) fn is_displaced(path: &str) -> bool {
+    let number = chapter_number(path).filter(|number| *number > ORIGINAL_CHAPTERS);
+    let takes_number = |own: &str| {
+        own.starts_with("book/src/")
+            && chapter_number(own) == number
+            && embedded_text(own).is_none()
+    };
+    number.is_some() && !is_checkout() && custom_paths().any(takes_number)
+}
+
+/// Whether a teacher's own course has a quiz question with this id, or a prediction with this name.
+pub(super) fn is_own_question(key: &str) -> bool {
+    let marks =
+        [("book/quizzes/", format!("\"{key}\"")), ("book/src/", format!("#tahmin {key}}}"))];
+    let has = |(folder, mark): &(&str, String)| {
+        let mut texts = custom_paths().filter(|path| path.starts_with(folder)).filter_map(text);
+        texts.any(|text| text.contains(mark))
+    };
+    !is_checkout() && marks.iter().any(has)
 }
 
 /// Whether `path` belongs to an exercise that the custom course replaces completely.
@@ -63,7 +104,7 @@ fn is_replaced(path: &str) -> bool {
 
 /// Whether an exercise belongs to Prova's course, either embedded or read from a Prova checkout.
 pub(super) fn is_built_in(id: &str) -> bool {
-    !is_custom(&exercise_file_path(id, "exercise.ron")) || is_custom("scenarios/lib.rs")
+    !is_custom(&exercise_file_path(id, "exercise.ron")) || is_checkout()
 }
 
 /// A faster `Dir::get_file`, which would parse the path of every file.
@@ -111,6 +152,7 @@ fn list_paths(dir: &Dir<'_>, prefix: &str, suffix: &str, include: fn(&str) -> bo
     let fits = |name: &&str| name.ends_with(suffix) && !name.contains('/') && include(name);
     let path = |name: &str| format!("{prefix}{name}");
     let mut paths: Vec<String> = names.filter(fits).map(path).collect();
+    paths.retain(|path| !is_displaced(path));
     paths
         .extend(custom_paths().filter_map(|path| path.strip_prefix(prefix)).filter(fits).map(path));
     paths.sort_unstable();
@@ -124,6 +166,7 @@ pub fn exercise_ids() -> Vec<&'static str> {
     let paths = folders.unwrap_or_default();
     let named = paths.iter().filter(|dir| dir.get_file(dir.path().join("exercise.ron")).is_some());
     let mut ids: Vec<&str> = named.filter_map(|dir| dir.path().file_name()?.to_str()).collect();
+    ids.retain(|id| !is_displaced(&exercise_file_path(id, "")));
     let custom = custom_paths().filter_map(|path| path.strip_prefix("scenarios/exercises/"));
     ids.extend(custom.filter_map(|path| path.strip_suffix("/exercise.ron")));
     ids.sort_unstable();

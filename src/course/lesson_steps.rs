@@ -1,34 +1,21 @@
 //! Splits a chapter into lesson steps: reading, predictions, playback, commands, exercises and quiz
 //! questions.
 
-use prova_book::STAGES;
-
-use crate::kernel::SimTime;
-use crate::scenario::scalar_types::Duration;
+use crate::kernel::{OrderedMap, SimTime};
 use crate::texts::Lang;
 
 use super::chapter::{FrontMatter, ScenarioBookmark, chapter_source, parse, strip_front_matter};
 use super::chapter_pieces::{ChapterPiece, split_chapter, strip_checkbox};
+use super::lesson_scenes::build_stage_watch_step;
 use super::markdown_to_blocks::{TextBlock, parse_blocks_keeping_backticks as blocks};
 use super::quiz::{self, Quiz};
-use super::ron_loader::{RonLoader, render_load_errors};
+use super::ron_loader::render_load_errors;
 
 /// The heading level used for the file name that is displayed above a manifest.
 pub const FILE_NAME_LEVEL: u8 = 7;
 
 /// The maximum number of paragraphs after a command block that are shown beside its output.
 const COMMENTS_MAX: usize = 2;
-
-/// The book's animated scenes in which a prediction's outcome is visible at the end of the run, rather than
-/// at the time of the scene's still image.
-const ANSWERED_AT_THE_END: [(&str, &str); 6] = [
-    ("05", "kacan-olay"),
-    ("10", "tarif"),
-    ("12", "secim"),
-    ("13", "iki-lider"),
-    ("14", "sessizlik"),
-    ("16", "silinen-talep"),
-];
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct Lesson {
@@ -70,8 +57,15 @@ pub struct Prediction {
     pub correct: Option<usize>,
 }
 
+impl Prediction {
+    /// The indices of the options, in display order.
+    pub fn order(&self) -> Vec<usize> {
+        super::option_order::display_order(&self.name, self.options.len())
+    }
+}
+
 /// A segment of a run to play.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct WatchStep {
     pub scenario: String,
     /// The start time of the book's animated scene, if this segment belongs to one.
@@ -82,6 +76,8 @@ pub struct WatchStep {
     pub passage: Vec<TextBlock>,
     /// The prediction whose outcome is revealed by this segment of the run.
     pub answers: Option<Prediction>,
+    /// The view to open, such as `raft:list`. `None` leaves the choice to the scenario.
+    pub view: Option<String>,
 }
 
 /// Commands for the kubectl prompt.
@@ -135,10 +131,16 @@ pub fn prediction_names(id: &str) -> Vec<String> {
 
 fn build_lesson(front_matter: FrontMatter, body: &str, questions: Vec<Quiz>) -> Lesson {
     let exercises = front_matter.exercises.clone();
+    let mut rest = split_chapter(body, 0);
+    let stage_view = |piece: &ChapterPiece| {
+        let ChapterPiece::Stage(name, view) = piece else { return None };
+        let watch = build_stage_watch_step(&front_matter.id, name, view.clone(), false)?;
+        Some((watch.scenario, watch.view?))
+    };
+    let views = rest.iter().filter_map(stage_view).collect();
     let lesson = Lesson { front_matter, lang: Lang::Tr, steps: Vec::new(), manifests: Vec::new() };
     let mut builder =
-        LessonBuilder { lesson, text: Vec::new(), exercises, section: 0, practice: None };
-    let mut rest = split_chapter(body, 0);
+        LessonBuilder { lesson, text: Vec::new(), exercises, section: 0, practice: None, views };
     rest.reverse();
     while let Some(piece) = rest.pop() {
         builder.add_piece(piece, &mut rest);
@@ -162,6 +164,8 @@ struct LessonBuilder {
     /// The text of the next `Read` step.
     text: Vec<TextBlock>,
     exercises: Vec<String>,
+    /// The views of the stages, by scenario.
+    views: OrderedMap<String, String>,
     /// The first step of the current section.
     section: usize,
     /// The range of steps in the section that mentions the first exercise.
@@ -188,24 +192,25 @@ impl LessonBuilder {
                 self.text.push(TextBlock::Code(text.lines().map(str::to_owned).collect()));
                 self.lesson.manifests.push((name, text));
             }
-            ChapterPiece::Moment(Ok(moment)) => {
+            ChapterPiece::Moment(Ok(moment), view) => {
+                let view = view.or_else(|| self.views.get(&moment.scenario).cloned());
                 let (watch, more) =
                     build_watch_step_with_passage(moment, None, rest.pop_if(is_text));
-                self.push(LessonStep::Watch(watch));
+                self.push(LessonStep::Watch(WatchStep { view, ..watch }));
                 self.add_blocks(more);
             }
             ChapterPiece::Prediction(name, text) => {
                 self.add_prediction(parse_prediction(name, &text), rest)
             }
-            ChapterPiece::Stage(name) => {
+            ChapterPiece::Stage(name, view) => {
                 if let Some(watch) =
-                    build_stage_watch_step(&self.lesson.front_matter.id, &name, false)
+                    build_stage_watch_step(&self.lesson.front_matter.id, &name, view, false)
                 {
                     self.push(LessonStep::Watch(watch));
                 }
             }
             ChapterPiece::Kubectl(moment, lines) => self.add_kubectl_step(moment, lines, rest),
-            ChapterPiece::Moment(Err(_))
+            ChapterPiece::Moment(Err(_), _)
             | ChapterPiece::AnswerBegins
             | ChapterPiece::AnswerEnds => {}
         }
@@ -247,33 +252,35 @@ impl LessonBuilder {
         self.push(LessonStep::Predict(pending.clone()));
         let ahead =
             rest.iter().rev().take_while(|piece| !matches!(piece, ChapterPiece::Prediction(..)));
-        let staged = ahead.clone().position(|piece| matches!(piece, ChapterPiece::Stage(_)));
+        let staged = ahead.clone().position(|piece| matches!(piece, ChapterPiece::Stage(..)));
         let narrated = ahead
             .clone()
             .find_map(|piece| piece_bookmark(piece).map(|moment| moment.scenario.clone()));
         let front_matter = &self.lesson.front_matter;
         let staged = staged.and_then(|index| {
-            let ChapterPiece::Stage(name) = rest.remove(rest.len() - 1 - index) else {
+            let ChapterPiece::Stage(name, view) = rest.remove(rest.len() - 1 - index) else {
                 return None;
             };
-            build_stage_watch_step(&front_matter.id, &name, true)
+            build_stage_watch_step(&front_matter.id, &name, view, true)
         });
-        let full_run =
-            |scenario| WatchStep { scenario, from: None, to: None, passage: vec![], answers: None };
+        let full_run = |scenario| WatchStep { scenario, ..WatchStep::default() };
         let Some(mut last) =
             staged.or(narrated.or(front_matter.scenarios.first().cloned()).map(full_run))
         else {
             return;
         };
         for index in passages_during_run(rest, &last.scenario) {
-            let Some(moment) = rest.get(index).and_then(piece_bookmark).cloned() else { continue };
+            let Some(ChapterPiece::Moment(Ok(moment), view)) = rest.get(index).cloned() else {
+                continue;
+            };
+            let view = view.or_else(|| last.view.clone());
             let text = index
                 .checked_sub(1)
                 .and_then(|next| rest.get_mut(next))
                 .filter(|piece| matches!(piece, ChapterPiece::Text(_)));
             let text = text.map(|text| std::mem::replace(text, ChapterPiece::AnswerEnds));
             let (watch, more) = build_watch_step_with_passage(moment, last.from, text);
-            self.push(LessonStep::Watch(watch));
+            self.push(LessonStep::Watch(WatchStep { view, ..watch }));
             self.add_blocks(more);
             // Replace the consumed passage with a no-op.
             rest[index] = ChapterPiece::AnswerEnds;
@@ -331,7 +338,7 @@ fn is_text(piece: &mut ChapterPiece) -> bool {
 }
 
 fn piece_bookmark(piece: &ChapterPiece) -> Option<&ScenarioBookmark> {
-    if let ChapterPiece::Moment(Ok(moment)) = piece { Some(moment) } else { None }
+    if let ChapterPiece::Moment(Ok(moment), _) = piece { Some(moment) } else { None }
 }
 
 /// The indices in `rest` of the passages shown during a prediction's run. An answer's last passage explains
@@ -372,7 +379,7 @@ fn build_watch_step_with_passage(
     }
     let more = passage.split_off(prose);
     let ScenarioBookmark { scenario, bookmark } = moment;
-    (WatchStep { scenario, from, to: Some(bookmark), passage, answers: None }, more)
+    (WatchStep { scenario, from, to: Some(bookmark), passage, ..WatchStep::default() }, more)
 }
 
 fn parse_prediction(name: String, text: &str) -> Prediction {
@@ -389,29 +396,6 @@ fn parse_prediction(name: String, text: &str) -> Prediction {
         }
     }
     prediction
-}
-
-/// Returns the segment of the run that an animated scene in the book shows. For a prediction's result,
-/// playback stops at the time of the scene's still image, because most scenes continue until the cluster has
-/// recovered.
-fn build_stage_watch_step(chapter: &str, name: &str, is_result: bool) -> Option<WatchStep> {
-    let number = chapter.split('-').next()?;
-    let text = STAGES.get_file(format!("{number}.ron"))?.contents_utf8()?;
-    let mut reading = RonLoader::default();
-    let file = reading.add_source_file("", text);
-    let tree = reading.parse_tree(file)?;
-    let mut stages = tree.get("stages")?.items().iter();
-    let stage = stages.find(|stage| stage.get("id").and_then(|id| id.text()) == Some(name))?;
-    let field = |key: &str| stage.get(key).and_then(|value| value.text()).map(str::to_owned);
-    let from = field("from")?.parse::<Duration>().ok().map(|from| SimTime::ZERO + from.0);
-    let is_still = is_result && !ANSWERED_AT_THE_END.contains(&(number, name));
-    Some(WatchStep {
-        scenario: field("run")?,
-        from,
-        to: field(if is_still { "still" } else { "until" }),
-        passage: vec![],
-        answers: None,
-    })
 }
 
 #[cfg(test)]

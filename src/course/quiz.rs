@@ -5,6 +5,8 @@ use serde::Deserialize;
 use crate::scenario::LoadOutcome;
 use crate::texts::{Lang, fold_case_and_diacritics, localize_decimal};
 
+use super::option_order::{display_order, displayed};
+use super::prediction_checks::shuffled_options;
 use super::{embedded_assets, ron_loader};
 
 #[doc(hidden)]
@@ -105,23 +107,38 @@ impl QuizKind {
 
 #[doc(hidden)]
 impl Quiz {
+    /// The options of a multiple-choice question, in display order.
+    pub fn choices(&self) -> Vec<&QuizOption> {
+        let QuizKind::Choice(choice) = &self.kind else { return Vec::new() };
+        displayed(&self.id, &choice.options)
+    }
+
     /// The options to choose from or to order, in display order.
     pub fn options(&self) -> Vec<String> {
         match &self.kind {
-            QuizKind::Choice(choice) => {
-                choice.options.iter().map(|option| option.text.clone()).collect()
+            QuizKind::Choice(_) => {
+                self.choices().iter().map(|option| option.text.clone()).collect()
             }
             QuizKind::Order(right) => {
                 let mut mixed = right.clone();
                 mixed.sort();
-                mixed
+                if mixed == *right { shuffled_options(right) } else { mixed }
             }
             QuizKind::Number(_) | QuizKind::Short(_) => Vec::new(),
         }
     }
 
-    /// Whether `answer` is correct. In an ordering question, numbers refer to the displayed options.
+    /// Whether `answer` is correct. Numbers refer to the displayed options.
     pub fn accepts(&self, answer: &str) -> bool {
+        if let QuizKind::Choice(choice) = &self.kind {
+            let order = display_order(&self.id, choice.options.len());
+            let stored = |part: &str| {
+                let index = order.get(part.trim().parse::<usize>().ok()?.checked_sub(1)?)?;
+                Some((index + 1).to_string())
+            };
+            let numbers: Option<Vec<String>> = answer.split(',').map(stored).collect();
+            return numbers.is_some_and(|numbers| self.kind.is_right(&numbers.join(",")));
+        }
         let QuizKind::Order(_) = &self.kind else { return self.kind.is_right(answer) };
         let options = self.options();
         let word = |part: &str| {
@@ -134,9 +151,9 @@ impl Quiz {
 
     /// Returns the feedback for each incorrect option that the learner chose.
     pub fn notes(&self, answer: &str) -> Vec<&str> {
-        let QuizKind::Choice(choice) = &self.kind else { return Vec::new() };
+        let options = self.choices();
         let chosen = answer.split(',').filter_map(|part| part.trim().parse::<usize>().ok());
-        let chosen = chosen.filter_map(|number| choice.options.get(number.checked_sub(1)?));
+        let chosen = chosen.filter_map(|number| options.get(number.checked_sub(1)?).copied());
         let wrong_options = chosen.filter(|option| !option.right && !option.note.is_empty());
         wrong_options.map(|option| option.note.as_str()).collect()
     }

@@ -14,6 +14,15 @@ crate::texts! {
             tr: "Ders notlarını okumuş olanlar için: notlardaki düzeltmeler",
             en: "For those who have read the course notes: corrections to the notes",
         },
+        NeedsInstalled {
+            tr: "İsteğe bağlı: <a href=\"{link}\">bilgisayarınızda Prova kuruluysa</a>",
+            en: "Optional: <a href=\"{link}\">if Prova is installed on your computer</a>",
+        },
+        NoView { tr: "`{view}` diye bir görünüm yok; olanlar: {all}", en: "there is no view `{view}`; the views: {all}" },
+        Shown {
+            tr: "`{command}` çıktısında “{text}” olmamalıydı:\n{output}",
+            en: "the output of `{command}` should not have “{text}”:\n{output}",
+        },
         Unclosed {
             tr: "kapanmamış ya da karşılığı olmayan yönerge: {found}",
             en: "a directive that is never closed or never opened: {found}",
@@ -56,10 +65,10 @@ crate::texts! {
             tr: "{path} burada {shown}, {scenario} senaryosunda ise {applied}",
             en: "{path} is {shown} here, but {applied} in the scenario {scenario}",
         },
-        NoCommand { tr: "blokta hiç kubectl komutu yok", en: "the block has no kubectl command" },
+        NoCommand { tr: "blokta hiç komut yok", en: "the block has no command" },
         BadLine {
-            tr: "`{line}`: satır `kubectl …`, `sleep SANİYE` ya da bir komutun ardından `# shows: …`, `# fails: …` olmalı",
-            en: "`{line}`: a line must be `kubectl …`, `sleep SECONDS`, or `# shows: …` or `# fails: …` after a command",
+            tr: "`{line}`: satır tek bir komut satırı ya da bir komutun ardından `# shows: …`, `# lacks: …`, `# fails: …` olmalı",
+            en: "`{line}`: a line must be one command line, or `# shows: …`, `# lacks: …` or `# fails: …` after a command",
         },
         NoMoment {
             tr: "{scenario} koşusunda `{at}` diye bir an yok; yer imleri: {all}",

@@ -25,7 +25,7 @@ fn book_check_reports_no_errors_or_uncovered_topics() {
     let found = BOOK.check();
     let faults: Vec<String> = found.faults.iter().map(ToString::to_string).collect();
     assert!(faults.is_empty(), "\n{}", faults.join("\n"));
-    assert_eq!(found.finished, 18);
+    assert_eq!(found.finished, prova::course::embedded_assets::chapter_paths().len());
     assert!(found.uncovered.is_empty(), "rows without a page: {}", found.uncovered.join(" "));
     for (id, html) in BOOK.played.stages.iter().chain(&BOOK.played.drawings) {
         assert!(!html.trim().contains("\n\n"), "{id}: a blank line would end the HTML");
@@ -110,7 +110,9 @@ fn book_check_fails_when_a_cited_default_value_changes() {
 fn total_figure_size_per_chapter_is_under_10_kb() {
     for chapter in &BOOK.chapters {
         let stages = parse_all_directives(&chapter.text).filter(|entry| entry.word == "sahne");
-        let bytes: usize = stages.map(|entry| BOOK.played.stages[entry.args].len()).sum();
+        let bytes: usize = stages
+            .map(|entry| BOOK.played.stages[entry.args.split(' ').next().expect("an id")].len())
+            .sum();
         assert!(bytes < 10_000, "{}: {bytes} bytes", chapter.file);
     }
 }
@@ -169,7 +171,9 @@ fn check_added_page(text: &str) -> (Vec<String>, String) {
 fn invalid_book_example_is_reported_with_line_number_and_actual_output() {
     let page = "{{#manifest a.yaml}}\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\n{{/manifest}}\n\
                 {{#kubectl first-pod \"10s\"}}\nkubectl apply -f a.yaml\n# shows: created\n\
-                kubectl get pod none\n# fails: NotFound\n{{/kubectl}}\n";
+                kubectl get pod none\n# fails: NotFound\n\
+                echo status $? > s; grep ind a.yaml | tr a-z A-Z >> s\ncat s\n\
+                # shows: status 1\n# shows: CONFIGMAP\n# lacks: V1\n{{/kubectl}}\n";
     let (faults, printed) = check_added_page(page);
     assert!(faults.is_empty() && printed.contains("configmap/a created"), "{faults:?} {printed}");
     for (from, to, line, message) in [
@@ -177,6 +181,10 @@ fn invalid_book_example_is_reported_with_line_number_and_actual_output() {
         ("a.yaml}}", "a.yaml first-pod}}", 2, "ilk-pod"),
         ("shows: created", "shows: deleted", 7, "configmap/a created"),
         ("# fails: NotFound", "", 9, "NotFound"),
+        ("grep ind", "cat", 12, "APIVERSION"),
+        ("cat s", "cat s | grep none", 12, "grep none"),
+        ("cat s", "cat <<END", 12, "END"),
+        ("{{/kubectl}}", "{{/kubectl}}\n{{#an first-pod \"1s\" view=rafts}}", 17, "raft:list"),
         ("{{/kubectl}}", "", 6, "kubectl"),
     ] {
         let (faults, _) = check_added_page(&page.replace(from, to));

@@ -55,7 +55,7 @@ fn field_contains(frame: &Value, part: &str, text: &str) -> bool {
 fn every_chapter_has_an_interactive_figure_outside_collapsed_sections() {
     let turkish = load_book();
     for chapters in [turkish.english().chapters, turkish.chapters] {
-        assert_eq!(chapters.len(), 18);
+        assert_eq!(chapters.len(), prova::course::embedded_assets::chapter_paths().len());
         for chapter in chapters {
             let count = |text: &str| {
                 parse_all_directives(text).filter(|entry| entry.word == "sekil").count()

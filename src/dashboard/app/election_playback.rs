@@ -58,9 +58,13 @@ impl OpenScenario {
         (from..total).map(FactId).find(|id| self.election_event(*id) == Some(event))
     }
 
-    /// Whether the map is shown with no detail page or comparison open.
-    fn is_map_visible(&self) -> bool {
-        self.view == 0 && self.comparison.is_none() && self.panes[0].open_targets.is_empty()
+    /// Whether the map, or the Raft diagram of a lesson, is shown with no detail page or comparison open.
+    fn is_picture_visible(&self) -> bool {
+        let is_raft_scene =
+            self.hides_future && crate::dashboard::views::VIEWS[self.view].id == "raft";
+        (self.view == 0 || is_raft_scene)
+            && self.comparison.is_none()
+            && self.panes[self.view].open_targets.is_empty()
     }
 
     /// Whether the candidate can reach a quorum. A member that is partitioned, or is the only one left
@@ -81,7 +85,7 @@ impl OpenScenario {
     pub(super) fn start_election_playback(&mut self, before: u32) {
         let members = self.observation().directory.counts().etcd_members;
         // A large cluster has no nearby checkpoint to rewind to.
-        if members < 2 || self.is_large_cluster() || !self.is_map_visible() {
+        if members < 2 || self.is_large_cluster() || !self.is_picture_visible() {
             return;
         }
         let Some(first) = self.find_election_event(before, ElectionEvent::CampaignStarted) else {

@@ -13,7 +13,7 @@ use crate::dashboard::lesson_panel::adapt_chapter_to_scenario;
 use crate::dashboard::page_model::Target;
 use crate::dashboard::screen_model::Focus;
 use crate::dashboard::selectable_lines::LineSelection;
-use crate::dashboard::views::{VIEWS, find_view, is_autoscaling_scenario};
+use crate::dashboard::views::VIEWS;
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
 use crate::lab::{RunOptions, Timeline};
 use crate::observe::{FactId, Observation};
@@ -183,9 +183,7 @@ impl OpenScenario {
     /// Errors: the cluster cannot be built. This never happens for a validated plan.
     pub(super) fn new(opened: LoadedScenario) -> Result<OpenScenario, BuildError> {
         let LoadedScenario { name, text, plan, lesson } = opened;
-        let raft = find_view("raft").filter(|_| plan.is_etcd_alone());
-        let view =
-            find_view("metrics").filter(|_| is_autoscaling_scenario(&plan)).or(raft).unwrap_or(0);
+        let view = super::scene_view::default_view(&plan);
         let lesson_source = (lesson, Lang::Tr);
         let lesson = find_lesson(lesson_source.0.as_deref(), Lang::Tr, short_name(&name), &plan);
         let timeline = Timeline::new(plan, RunOptions::default())?;

@@ -202,8 +202,10 @@ impl LessonNavigator {
                 }
             }
             step => {
-                if let (Some(LessonStep::Predict(prediction)), Some(guess)) = (step, cursor) {
-                    record.guesses.insert(prediction.name.clone(), guess);
+                if let (Some(LessonStep::Predict(prediction)), Some(place)) = (step, cursor)
+                    && let Some(guess) = prediction.order().get(place)
+                {
+                    record.guesses.insert(prediction.name.clone(), *guess);
                 }
                 self.go_to_next_step(cx);
             }

@@ -352,11 +352,13 @@ fn build_prediction_paragraphs(
         .flat_map(|paragraph| &mut paragraph.text.0)
         .for_each(|span| span.role = Role::Strong);
     if !prediction.options.is_empty() {
+        let shown =
+            prediction.order().into_iter().filter_map(|index| prediction.options.get(index));
         paragraphs.extend(option_paragraphs(
             ui,
             &guide.form,
             AnswerInputKind::SingleChoice,
-            &prediction.options,
+            &shown.cloned().collect::<Vec<_>>(),
         ));
     }
     // Keep as much of the preceding text as fits. One row is reserved for the warning.

@@ -220,7 +220,8 @@ impl LessonNavigator {
         match lesson.steps.get(guide.step) {
             Some(LessonStep::Predict(prediction)) => {
                 let guess = record.guesses.get(&prediction.name).copied();
-                guide.form.cursor = guess.filter(|guess| *guess < prediction.options.len());
+                guide.form.cursor =
+                    prediction.order().into_iter().position(|index| Some(index) == guess);
             }
             Some(LessonStep::Watch(watch)) => self.begin_watching(cx.ui, watch, direction),
             Some(LessonStep::Kubectl(commands)) => {

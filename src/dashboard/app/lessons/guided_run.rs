@@ -129,7 +129,8 @@ impl LessonNavigator {
             }
             None => self.open_step_scenario(ui, &watch.scenario, Span::ZERO),
         }
-        if let (Some(guide), true) = (&mut self.guide, ui.session.is_some()) {
+        if let (Some(guide), Some(session)) = (&mut self.guide, &mut ui.session) {
+            session.show_scene_view(watch.view.as_deref());
             guide.phase = WatchPhase::Finding { plays: direction == EntryDirection::Forward };
         }
     }
