@@ -18,6 +18,7 @@
 //! | `listings` `manifest_check` `kubectl_transcripts` `listing_html` | manifests and kubectl blocks: parsing, checking, running, HTML |
 //! | `figure_stills` `figure_html` | still images and HTML of interactive figures |
 //! | `distribution_figures` | distributions over many seeds, beside published quantiles |
+//! | `lesson_figures` | tables and charts as text, for the lessons in the terminal |
 //! | `glossary` | terms, and the English term at first use |
 //! | `page_selection` | checking only some pages; counting runs |
 //! | `english_edition` `translation_overlay` `translation_check` `english_numbers` | assembly, overlay files, checks and number parsing for the English edition |
@@ -74,6 +75,7 @@ pub mod html_postprocess;
 pub mod interactive_widgets;
 #[doc(hidden)]
 pub mod kubectl_transcripts;
+mod lesson_figures;
 mod listing_html;
 mod listings;
 mod manifest_check;

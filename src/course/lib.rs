@@ -21,6 +21,7 @@
 //! | `exercise_translation` | the English translation of an exercise |
 //! | `scenario_translations` | English translations of the scenarios |
 //! | `learner_answers` | the learner's answers |
+//! | `typed_answers` `verdict_wording` | units and choices in answers; a verdict as the learner reads it |
 //! | `grading` | grades the learner's file |
 //! | `exercise_files` `incident_journal` | the learner's manifests on a hidden scenario; the journal of an incident |
 //! | `grading_runs` `grading_cases` `grading_texts` | grading runs, extra cases and grader messages |
@@ -75,8 +76,7 @@ pub mod incident_journal;
 pub mod learner_answers;
 pub mod learner_program;
 pub mod learner_progress;
-#[doc(hidden)]
-pub mod lesson_figures;
+mod lesson_figures;
 mod lesson_positions;
 #[doc(hidden)]
 pub mod lesson_progress;
@@ -100,6 +100,9 @@ pub mod scenario_translations;
 pub mod shown_solutions;
 pub mod solution_variants;
 pub mod topic_to_run_table;
+#[doc(hidden)]
+pub mod typed_answers;
+mod verdict_wording;
 
 #[doc(hidden)]
 pub use crate::aliases::course::*;

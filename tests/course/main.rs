@@ -8,9 +8,11 @@ mod exercises;
 mod figures;
 mod gift;
 mod graders;
+mod habits;
 mod language;
 mod learn;
 mod manifest_exercises;
+mod own_numbers;
 #[path = "../common/program.rs"]
 mod program;
 mod quiz;

@@ -3,6 +3,7 @@
 //! Covers insta snapshots of every view at three sizes and in two languages, a walkthrough of the node
 //! failure, the plain transcript, and that navigation does not change a run.
 
+mod answers;
 mod chart;
 #[path = "../common/mod.rs"]
 mod common;
