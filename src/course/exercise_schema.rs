@@ -410,6 +410,15 @@ impl Exercise {
 
     /// The task as blocks of text.
     pub fn blocks(&self) -> Vec<markdown_to_blocks::TextBlock> {
+        markdown_to_blocks::parse_blocks(&self.markdown())
+    }
+
+    #[doc(hidden)]
+    pub fn blocks_with_backticks(&self) -> Vec<markdown_to_blocks::TextBlock> {
+        markdown_to_blocks::parse_blocks_keeping_backticks(&self.markdown())
+    }
+
+    fn markdown(&self) -> String {
         // In Turkish, `60.` is an ordinal number. Task descriptions never contain numbered lists.
         let lines = self.text().lines().map(|line| {
             let content = line.trim_start_matches(['-', '*', ' ']);
@@ -421,7 +430,7 @@ impl Exercise {
                 Some(_) | None => format!("{line}\n"),
             }
         });
-        markdown_to_blocks::parse_blocks(&lines.collect::<String>())
+        lines.collect()
     }
 
     /// The task description.

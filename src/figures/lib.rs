@@ -9,6 +9,7 @@
 //! |---|---|
 //! | `spec` | the figure specification embedded in a page |
 //! | `player` | runs the scenario with the reader's actions and renders frames |
+//! | `live` | draws one frame of any run |
 //! | `requests` | the JSON interface for the browser |
 //! | `fault_controls` | fault toggles, as scenario steps |
 //! | `canvas` `text_fit` | SVG elements; fitting text into boxes |
@@ -33,6 +34,7 @@ mod canvas;
 mod chart;
 pub mod distribution;
 mod fault_controls;
+mod live;
 mod machines;
 mod map;
 mod map_chains;
@@ -47,7 +49,8 @@ mod store;
 mod text_fit;
 
 pub use fault_controls::FaultToggle;
-pub use player::{FigureFrame, Player, RenderOptions};
+pub use live::{draw_live, suitable_kind};
+pub use player::{FigureFrame, Player, RenderOptions, format_clock};
 pub use requests::FigurePlayerCache;
 pub use spec::{FigureSpec, Switch, TimedStep};
 

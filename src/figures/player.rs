@@ -14,8 +14,8 @@ use crate::scenario::plan::Plan;
 use crate::texts::figures::FigureErrorText;
 use crate::texts::{Key as _, Lang};
 
-use super::canvas::SvgCanvas;
-use super::fault_controls::{self, FaultToggle};
+use super::fault_controls::FaultToggle;
+use super::live::draw_frame;
 use super::spec::{FigureSpec, TimedStep};
 
 const ACTIONS_MAX: usize = 100;
@@ -163,20 +163,7 @@ impl Player {
             filter: &TextFilter::default(),
             asks: false,
         };
-        let past: Vec<&TimedStep> = self.actions.iter().filter(|(time, _)| *time <= at).collect();
-        let mut canvas = SvgCanvas::new(view, past.iter().map(|(_, step)| step.clone()).collect());
-        for switch in &spec.switches {
-            canvas.add_toggle(fault_controls::custom_toggle(&canvas, switch));
-        }
-        let drawn = (kind.draw)(&mut canvas, &cx, spec);
-        let (reserved_height, toggles) =
-            (canvas.reserved_height, std::mem::take(&mut canvas.toggles));
         Ok(FigureFrame {
-            svg: canvas.finish(drawn.height),
-            headline: drawn.head.says,
-            detail: drawn.head.more,
-            text: drawn.text.join(". ").replace(".. ", ". ").replace(":. ", ": "),
-            clock: format_clock(lang, Span::millis(at), spec),
             link: format!(
                 "scenario={}&seed={}&at={}&view={}&v={}",
                 spec.scenario,
@@ -186,14 +173,13 @@ impl Player {
                 self.version
             ),
             steps: format_steps(run.actions(), run.now()),
-            toggles,
-            reserved_height,
+            ..draw_frame(kind, &cx, spec, view)
         })
     }
 }
 
 /// Formats the clock display, using more decimal places at slower playback speeds.
-fn format_clock(lang: Lang, at: Span, spec: &FigureSpec) -> String {
+pub fn format_clock(lang: Lang, at: Span, spec: &FigureSpec) -> String {
     let (secs, millis) = (at.as_secs(), at.as_millis() % 1_000);
     let point = if lang == Lang::Tr { ',' } else { '.' };
     match spec.pace {

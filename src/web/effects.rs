@@ -22,7 +22,7 @@ pub(crate) const KUBECTL_EDIT_FILE: &str = "kubectl-edit.yaml";
 pub(crate) const SHELL_FILE_PREFIX: &str = "./";
 /// The maximum size of a stored session. Browsers allow about 5 MiB per site, and that space is needed for
 /// the learner's files.
-const SESSION_BYTES_MAX: usize = 128 << 10;
+pub(crate) const SESSION_BYTES_MAX: usize = 128 << 10;
 
 type ReadFilesResult = Result<Vec<(String, Vec<u8>)>, String>;
 
@@ -37,7 +37,6 @@ impl BrowserHost {
         if self.app.take_unsaved_lessons().is_some() {
             self.merge_lessons(true);
         }
-        self.autosave_session();
         had_effects
     }
 
@@ -47,7 +46,9 @@ impl BrowserHost {
             HostEffect::Quit => self.app.show_course_overview(),
             HostEffect::Sit(id) => self.grader.open_exercise(&id, &mut self.app, &mut self.store),
             HostEffect::Again => self.grader.restore_starter_files(&mut self.app, &mut self.store),
-            HostEffect::Edit(name) => self.open_editor(name),
+            HostEffect::Edit(name) => {
+                self.outputs.push(PageCommand::Edit { name, files: self.exercise_documents() })
+            }
             HostEffect::Progress(id) => self.save_record(&id),
             HostEffect::Answer { file, name, value } => {
                 let text = self.store.text(&file).unwrap_or_default();
@@ -117,17 +118,16 @@ impl BrowserHost {
         self.app.provide(Ok(vec![(KUBECTL_EDIT_FILE.to_owned(), text.into_bytes())]));
     }
 
-    /// Opens the learner's files and the read-only reference files in the editor.
-    fn open_editor(&mut self, name: String) {
-        let Some(exercise) = &self.grader.exercise else { return };
+    /// The learner's files and the read-only reference files.
+    pub(crate) fn exercise_documents(&self) -> Vec<EditorDocument> {
+        let Some(exercise) = &self.grader.exercise else { return Vec::new() };
         let editable = exercise.learner_paths();
         let document = |(name, handout): (String, String)| EditorDocument {
             text: self.store.text(&name).map_or(handout, str::to_owned),
             readonly: !editable.contains(&name),
             name,
         };
-        let files = exercise.starter_files().into_iter().map(document).collect();
-        self.outputs.push(PageCommand::Edit { name, files });
+        exercise.starter_files().into_iter().map(document).collect()
     }
 
     fn list_folder(&self, folder: &str) -> Vec<(String, Vec<u8>)> {
@@ -186,7 +186,7 @@ impl BrowserHost {
     }
 
     /// Saves the user's actions, so that they survive a closed tab or a crash. Each run has its own file.
-    fn autosave_session(&mut self) {
+    pub(crate) fn autosave_session(&mut self) {
         let saved = self.session.as_ref().map(|(done, _)| *done);
         let Some(done) = self.app.done().filter(|done| Some(*done) != saved) else { return };
         let same_run = self.session.take().filter(|(before, _)| before[0] == done[0]);

@@ -21,6 +21,8 @@ pub(crate) struct IncrementalGrader {
     job: Option<GradingPhase>,
     /// Whether a file has been saved but not graded yet.
     is_uncounted: bool,
+    /// Whether the learner has asked for a verdict since the exercise was opened or reset.
+    pub(crate) is_requested: bool,
 }
 
 #[derive(Debug)]
@@ -53,7 +55,7 @@ impl IncrementalGrader {
         let Ok(old) = hosting::back_up_learner_files(exercise, store);
         let Ok(()) = hosting::create_exercise_files(exercise, store);
         let args = [("file", exercise.desk_file()), ("old", old.unwrap_or_else(|| "-".to_owned()))];
-        self.is_uncounted = false;
+        (self.is_uncounted, self.is_requested) = (false, false);
         self.restart(app, store, false);
         app.tell(Role::Mark, ExercisePanelText::WasReset.fill(app.look().lang, &args));
     }
@@ -81,6 +83,7 @@ impl IncrementalGrader {
         app.set_revision(RevisionStatus::from_workspace(exercise, store));
         app.news(GradingUpdate::Judging);
         self.is_uncounted |= is_saved;
+        self.is_requested |= is_saved;
         self.job = Some(GradingPhase::FirstSeed);
     }
 
@@ -122,6 +125,10 @@ impl IncrementalGrader {
             }
         }
         true
+    }
+
+    pub(crate) fn is_at_first_seed(&self) -> bool {
+        matches!(self.job, Some(GradingPhase::FirstSeed))
     }
 
     pub(crate) fn is_awaited(&self) -> bool {

@@ -53,6 +53,14 @@ fn select_theme(is_dark: bool) -> &'static Theme {
 
 impl BrowserHost {
     pub(crate) fn start(start: StartRequest) -> BrowserHost {
+        let fragment = start.fragment.clone();
+        let mut host = BrowserHost::new(start);
+        host.open_link(&fragment, false);
+        host
+    }
+
+    /// Creates a host with nothing open.
+    pub(crate) fn new(start: StartRequest) -> BrowserHost {
         let options = DisplayOptions {
             lang: Lang::from_code(&start.lang).unwrap_or_default(),
             theme: select_theme(start.dark),
@@ -78,7 +86,6 @@ impl BrowserHost {
         host.resize(start.size.unwrap_or(options.size));
         host.merge_progress();
         host.merge_lessons(false);
-        host.open_link(&start.fragment, false);
         host
     }
 
@@ -182,6 +189,7 @@ impl BrowserHost {
     /// Executes pending effects and builds the response, with a frame if one is needed and has changed.
     pub(crate) fn build_response(&mut self, draws: bool) -> Value {
         self.is_dirty |= self.execute_effects() | self.compare_digests();
+        self.autosave_session();
         self.link_steps_left.take_if(|_| !self.app.is_chasing());
         let app = &mut self.app;
         let is_settled = !app.is_busy() && !self.grader.is_awaited();

@@ -1,4 +1,4 @@
-//! Runs the dashboard and the live figures in a browser.
+//! Runs the workbench, the dashboard and the live figures in a browser.
 //!
 //! The page sends JSON requests to a Web Worker, which passes them to [`Engine::call`]. This package has no
 //! clock or storage of its own: requests provide the time, and responses contain the data to store.
@@ -12,6 +12,7 @@
 //! | `grader` | grading, one seed at a time |
 //! | `inputs` | files that are dropped, pasted or edited |
 //! | `link` `link_limits` `moments` | link format, resource limits, and creating and opening links |
+//! | `workbench` | the live cluster beside the book's pages, as structured data |
 //! | `texts` | messages |
 
 mod effects;
@@ -26,6 +27,7 @@ mod progress;
 mod protocol;
 mod store;
 mod texts;
+mod workbench;
 
 use prova_course::embedded_assets::EmbeddedSources;
 use prova_figures::FigurePlayerCache;
@@ -44,6 +46,7 @@ use protocol::PageRequest;
 #[derive(Default)]
 pub struct Engine {
     dashboard: Option<BrowserHost>,
+    workbench: Option<workbench::Workbench>,
     figures: FigurePlayerCache,
 }
 
@@ -72,6 +75,9 @@ impl Engine {
         }
         if let Some(figure) = request.get("figure") {
             return Ok(self.figures.handle_frame_request(figure));
+        }
+        if let Some(message) = request.get("workbench") {
+            return workbench::call(&mut self.workbench, message, request["now"].as_u64());
         }
         let draws = request["draw"].as_bool().unwrap_or(true);
         if let Some(start) = request.get("start") {

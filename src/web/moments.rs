@@ -69,7 +69,7 @@ fn is_unmodified_listed_scenario(moment: &RunLink) -> bool {
     is_plain && moment.text.is_none() && moment.steps.is_empty()
 }
 
-fn unknown_name_message(name: &str, lang: Lang) -> String {
+pub(crate) fn unknown_name_message(name: &str, lang: Lang) -> String {
     WebMessage::Unknown.fill(lang, &[("name", name)])
 }
 
@@ -128,7 +128,7 @@ impl BrowserHost {
         }
     }
 
-    fn open_target(&mut self, link: LinkTarget) -> Result<(), String> {
+    pub(crate) fn open_target(&mut self, link: LinkTarget) -> Result<(), String> {
         let (lang, chapters) = (self.lang(), chapter_ids());
         let chapter = |name: &str| {
             find_chapter(name, &chapters).ok_or_else(|| unknown_name_message(name, lang))

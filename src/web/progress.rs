@@ -32,7 +32,9 @@ pub(crate) fn progress_file_for(text: &str) -> Option<&'static str> {
 fn stored_name(name: &str) -> Option<String> {
     let parts: Vec<&str> = name.rsplit('/').collect();
     match parts.as_slice() {
-        [file, ".prova", ..] if file.starts_with("oturum") => Some(format!(".prova/{file}")),
+        [file, ".prova", ..] if file.starts_with("oturum") || file.starts_with("workbench-") => {
+            Some(format!(".prova/{file}"))
+        }
         [file, id, ..] if embedded_assets::exercise_ids().contains(id) && !file.is_empty() => {
             Some(format!("{WORKSPACE_DIR}/{id}/{file}"))
         }

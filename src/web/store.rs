@@ -73,6 +73,10 @@ impl BrowserStore {
         self.starter_files.retain(|other| !is_sibling(other));
     }
 
+    pub(crate) fn remove(&mut self, name: &str) {
+        self.changed.extend(self.files.remove_entry(name).map(|(name, _)| name));
+    }
+
     /// Records a change that the browser has already persisted.
     pub(crate) fn update_cache(&mut self, name: &str, text: Option<String>) {
         self.starter_files.remove(name);

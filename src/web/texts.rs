@@ -6,6 +6,23 @@ prova_texts::texts! {
             tr: "Bu bağlantı bozuk ya da eksik kopyalanmış (`{part}` okunamıyor). Bağlantıyı yeniden isteyin.",
             en: "This link is damaged or was not copied whole (`{part}` cannot be read). Ask for the link again.",
         },
+        ShellWelcome {
+            tr: "Bu kabuk, resimdeki kümeye bağlıdır. Deneyin: kubectl get pods",
+            en: "This shell is connected to the cluster in the picture. Try: kubectl get pods",
+        },
+        Undone { tr: "Son değişiklik geri alındı.", en: "The last change was undone." },
+        RunOver {
+            tr: "Koşu daha fazla uzatılamıyor. Devam etmek için baştan başlayın.",
+            en: "The run cannot be extended any further. Start again to go on.",
+        },
+        WorkNotStored {
+            tr: "Buradaki çalışmanız {size} KiB sınırını aştı; sayfa yenilenirse son değişiklikleriniz kaybolur.",
+            en: "Your work here exceeds {size} KiB, so a reload will lose your latest changes.",
+        },
+        Describe { tr: "Ayrıntılarını göster", en: "Describe it" },
+        Logs { tr: "Loglarını göster", en: "Show its logs" },
+        Chart { tr: "Grafikler", en: "Charts" },
+        Figure { tr: "Şekil", en: "Figure" },
         TooLong {
             tr: "Bu bağlantı açılamayacak kadar büyük. Oturumu dosya olarak isteyip bu sayfaya bırakın.",
             en: "This link is too large to be opened. Ask for the session as a file and drop it on this page.",

@@ -65,7 +65,7 @@ impl App {
 }
 
 /// The kubectl command that is equivalent to a scenario step.
-fn action_command_line(session: &OpenScenario, step: &str) -> Option<String> {
+pub(super) fn action_command_line(session: &OpenScenario, step: &str) -> Option<String> {
     let action = parse_live_action(step, &session.current_cluster_state(), Lang::En).ok()?;
     kubectl_equivalent(&action, session.observation())
 }
@@ -82,7 +82,7 @@ fn target_name(session: &OpenScenario, target: &Target) -> String {
     }
 }
 
-fn menu_entries(session: &OpenScenario, target: &Target) -> Vec<OfferedAction> {
+pub(super) fn menu_entries(session: &OpenScenario, target: &Target) -> Vec<OfferedAction> {
     let selected = match target {
         Target::Object(Kind::Node, key) => node_selection(session, key),
         Target::Object(kind, key) => Some(object_selection(session, *kind, key)),

@@ -34,7 +34,7 @@
 //! | `menu_kubectl_equivalents` | the kubectl equivalents of menu actions |
 //! | `lend_timeline_to_clients` `serving` | timeline access for API clients; the state of `:serve` |
 //! | `side_panel_content` | previews shown in unused page space |
-//! | `browser_access` | buttons and links of the browser |
+//! | `browser_access` `workbench_access` | buttons and links of the browser; the run in its workbench |
 //! | `headline` | headline selection and overrides |
 //! | `build_screen` `screen_frame` `key_bar` | builds the screen; the header; the key bar |
 
@@ -63,15 +63,16 @@ mod open_scenario_state;
 mod playback_controls;
 mod prompt_actions;
 mod prompt_overlay;
-mod screen_frame;
 #[doc(hidden)]
 pub mod scene_view;
+mod screen_frame;
 mod seek_to_fact;
 mod selection;
 mod serving;
 mod side_panel_content;
 mod traffic_animation;
 mod ui_state;
+mod workbench_access;
 
 use crate::course::LearnerProgress;
 use crate::kernel::Span;

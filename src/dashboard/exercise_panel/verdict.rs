@@ -96,7 +96,7 @@ impl TaskPanel<'_> {
     }
 
     /// Shows whether a check passed and, if not, the evidence.
-    fn check_result_links(&self, item: TaskItem, line: &CheckResult) -> Vec<ChainLink> {
+    pub(crate) fn check_result_links(&self, item: TaskItem, line: &CheckResult) -> Vec<ChainLink> {
         let lang = self.words.lang;
         let role = if line.held { Role::Good } else { Role::Bad };
         let target = Some(item.target());

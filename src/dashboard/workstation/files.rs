@@ -15,7 +15,7 @@ use crate::course::incident_journal;
 use crate::dashboard::app::HostEffect;
 use crate::kernel::SimTime;
 
-use super::HostFiles;
+use super::{HostFiles, Workstation};
 
 /// Where the working folder appears.
 pub(super) const HOME: &str = "/home/student";
@@ -55,6 +55,20 @@ fn is_within(path: &str, directory: &str) -> bool {
 /// The modification time is before the run, so that every write changes it.
 fn user_inode(content: Content, mode: u32) -> Inode {
     Inode { content, mode, uid: USER_ID, gid: USER_ID, mtime: EPOCH_UNIX_SECS.cast_signed() - 1 }
+}
+
+impl Workstation {
+    /// Returns the session's text files in the working folder. A rewind no longer takes them back.
+    pub fn keep_files(&mut self) -> BTreeMap<String, String> {
+        self.files.forget_history();
+        let read = |path| {
+            Some((
+                host_name(path)?.to_owned(),
+                String::from_utf8(self.files.read(path).ok()?).ok()?,
+            ))
+        };
+        self.files.written().filter_map(read).collect()
+    }
 }
 
 impl SessionFiles {

@@ -117,7 +117,7 @@ impl Exercises {
 
 /// Returns the possible answers to a question. These are either "yes" and "no", or the inline code spans of
 /// the last sentence in the task that lists the correct answer along with alternatives.
-fn answer_choices(task: &str, correct: &str, lang: Lang) -> Option<String> {
+pub(super) fn answer_choices(task: &str, correct: &str, lang: Lang) -> Option<String> {
     let yes_or_no = ExercisePanelText::YesOrNo.text(lang);
     if yes_or_no.split(" · ").any(|word| word == correct) {
         return Some(yes_or_no.to_owned());

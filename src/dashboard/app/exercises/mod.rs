@@ -2,6 +2,7 @@
 
 mod exercise_commands;
 mod exercise_questions;
+mod exercise_view;
 mod further_seeds;
 mod jump_to_violation;
 mod open_exercise;

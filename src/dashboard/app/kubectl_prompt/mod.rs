@@ -23,6 +23,7 @@ use super::ui_state::UiState;
 use scrollback::Scrollback;
 
 mod scrollback;
+mod terminal_access;
 
 /// The length of the command prefix used as a branch name.
 const BRANCH_NAME_CHARS: usize = 40;

@@ -87,6 +87,10 @@ impl Scrollback {
         self.rows_below = self.rows_below.saturating_add_signed(rows);
     }
 
+    pub(super) fn lines(&self) -> impl DoubleEndedIterator<Item = &(Role, String)> {
+        self.lines.iter()
+    }
+
     pub(super) fn rows_below(&self) -> usize {
         self.rows_below
     }

@@ -53,7 +53,7 @@ impl WatchPhase {
 impl OpenScenario {
     /// Resolves a bookmark name or a time, defaulting to the end of the run. Returns `None` while the
     /// bookmark may still be reached.
-    fn resolve_time(&self, name: Option<&str>) -> Option<SimTime> {
+    pub(crate) fn resolve_time(&self, name: Option<&str>) -> Option<SimTime> {
         let (timeline, name) = (self.timeline(), name.unwrap_or_default());
         let bookmark =
             timeline.run().plan().bookmarks.iter().find(|bookmark| bookmark.is_called(name));

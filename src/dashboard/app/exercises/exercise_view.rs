@@ -1,0 +1,198 @@
+//! The open exercise as the data of an HTML form. `book/theme/workbench-protocol.d.ts` describes its fields.
+
+use std::collections::BTreeMap;
+
+use serde_json::{Value, json};
+
+use crate::course::chapter::ProseBlock;
+use crate::course::exercise_schema::{ExerciseQuestion, ExpectedAnswer};
+use crate::course::learner_answers::LearnerAnswer;
+use crate::course::prediction_checks::shuffled_options;
+use crate::course::{CheckResult, Exercise, ExerciseAttempt, ExerciseRecord, Submission};
+use crate::dashboard::app::App;
+use crate::dashboard::exercise_panel::{
+    GradingStatus, SeedResults, TaskItem, TaskPanel, next_unfinished_exercise,
+};
+use crate::texts::dashboard::exercise_panel::ExercisePanelText as W;
+use crate::texts::{Key as _, Lang};
+
+use super::exercise_questions::answer_choices;
+
+#[doc(hidden)]
+impl App {
+    /// The task, the hints so far and the latest verdict.
+    pub fn exercise_view(&self) -> Option<Value> {
+        let (session, lang) = (self.exercises.exercise_session.as_ref()?, self.ui.display.lang);
+        let (exercise, progress) = (&session.exercise, &self.exercises.progress);
+        let untouched = ExerciseRecord::default();
+        let panel = TaskPanel {
+            exercise,
+            record: progress.exercises.get(&exercise.id).unwrap_or(&untouched),
+            standing: &session.status,
+            seeds: &session.seeds,
+            skipped: &[],
+            next: next_unfinished_exercise(&exercise.id, |id| progress.state(id)),
+            words: self.ui.words(),
+            ascii: false,
+        };
+        let (attempt, mut verdict) = match &session.status {
+            GradingStatus::Judging => (None, empty_verdict("grading", W::Judging.text(lang), None)),
+            GradingStatus::Wrong(error) => {
+                (None, empty_verdict("invalid", W::Invalid.text(lang), Some(error)))
+            }
+            GradingStatus::Judged(attempt) => (Some(&**attempt), verdict_view(&panel, attempt)),
+        };
+        let passed = attempt.filter(|_| verdict["status"] == "passed");
+        if let Some(notice) = session.revision.notice().filter(|_| passed.is_none()) {
+            verdict["note"] = json!(notice.text(lang));
+        }
+        let revealed = usize::try_from(panel.record.hint).unwrap_or(usize::MAX);
+        let (hints, left) = exercise.hints.split_at(revealed.min(exercise.hints.len()));
+        let form = match (&exercise.incident, exercise.kind.answers()) {
+            (Some(_), _) => "incident",
+            (None, true) => "questions",
+            (None, false) => "files",
+        };
+        let questions = exercise
+            .questions
+            .iter()
+            .map(|question| question_view(exercise, question, attempt, lang));
+        Some(json!({
+            "id": exercise.id, "title": exercise.title, "chapter": exercise.chapter,
+            "minutes": exercise.minutes, "form": form, "questions": questions.collect::<Value>(),
+            "task": exercise.blocks_with_backticks().iter().filter_map(block_view).collect::<Value>(),
+            "hints": hints, "hints_left": left.len(), "locked": self.exercises.are_views_locked(),
+            "verdict": verdict, "next": panel.next,
+            "debrief": passed.map(|attempt| json!({
+                "why": attempt.verdict.why(exercise, lang), "real": exercise.debrief.real.text(lang),
+            })),
+        }))
+    }
+
+    /// Answers all questions, or none if an answer is missing or malformed. Returns the errors by question.
+    pub fn submit_answers(
+        &mut self,
+        answers: &BTreeMap<String, String>,
+    ) -> BTreeMap<String, String> {
+        let questions = self.exercises.exercise().map(|exercise| exercise.questions.clone());
+        let (effect_count, mut errors) = (self.ui.effects.len(), BTreeMap::new());
+        for ExerciseQuestion { name, .. } in questions.unwrap_or_default() {
+            let result = match answers.get(&name).filter(|answer| !answer.trim().is_empty()) {
+                Some(answer) => self.exercises.answer_question(&mut self.ui, &name, answer),
+                None => Err(W::NoAnswer.text(self.ui.display.lang).to_owned()),
+            };
+            errors.extend(result.err().map(|error| (name, error)));
+        }
+        if !errors.is_empty() {
+            self.ui.effects.truncate(effect_count);
+        }
+        errors
+    }
+
+    pub fn reveal_hint(&mut self) {
+        self.exercises.show_next_hint(&mut self.ui);
+    }
+
+    /// Returns the solution. An unsolved exercise is recorded as skipped.
+    pub fn reveal_solution(&mut self) -> Option<String> {
+        let id = self.exercises.open_exercise()?.to_owned();
+        self.exercises.mark_skipped(&mut self.ui, &id);
+        self.exercises.show_solution(&mut self.ui);
+        self.exercises.exercise().map(Exercise::solution_text)
+    }
+}
+
+fn block_view(block: &ProseBlock) -> Option<Value> {
+    let (kind, text) = match block {
+        ProseBlock::Heading(1, _) | ProseBlock::Exercise(_) | ProseBlock::Quiz(_) => return None,
+        ProseBlock::Row(cells) => return Some(json!({ "kind": "row", "cells": cells })),
+        ProseBlock::Heading(_, text) => ("heading", text),
+        ProseBlock::Text(text) => ("text", text),
+        ProseBlock::Item(text) => ("item", text),
+        ProseBlock::Quote(text) => ("quote", text),
+        ProseBlock::Code(lines) => ("code", &lines.join("\n")),
+    };
+    Some(json!({ "kind": kind, "text": text }))
+}
+
+fn question_view(
+    exercise: &Exercise,
+    question: &ExerciseQuestion,
+    attempt: Option<&ExerciseAttempt>,
+    lang: Lang,
+) -> Value {
+    let (input, options) = match &question.is {
+        ExpectedAnswer::Order(ordered) => ("order", shuffled_options(&ordered.is)),
+        ExpectedAnswer::Text(expected) if expected.is.parse::<u64>().is_err() => {
+            match answer_choices(exercise.text(), &expected.is, lang) {
+                Some(choices) => ("choice", choices.split(" · ").map(str::to_owned).collect()),
+                None => ("word", Vec::new()),
+            }
+        }
+        ExpectedAnswer::Text(_)
+        | ExpectedAnswer::First(_)
+        | ExpectedAnswer::Measure(_)
+        | ExpectedAnswer::Count(_)
+        | ExpectedAnswer::Near(_) => ("number", Vec::new()),
+    };
+    let stored = attempt.and_then(|attempt| match &attempt.work {
+        Submission::Answers(answers) => answers.get(&question.name),
+        Submission::Scenario(_) => None,
+    });
+    let number = |word| Some((options.iter().position(|option| option == word)? + 1).to_string());
+    let answer = match stored {
+        None | Some(LearnerAnswer::Hole) => String::new(),
+        Some(LearnerAnswer::List(words)) => {
+            words.iter().filter_map(number).collect::<Vec<_>>().join(",")
+        }
+        Some(answer @ (LearnerAnswer::Number(_) | LearnerAnswer::Text(_))) => answer.shown(),
+    };
+    json!({
+        "name": question.name, "ask": question.ask, "unit": question.unit, "input": input,
+        "options": options, "answer": answer, "error": null,
+    })
+}
+
+fn empty_verdict(status: &str, summary: &str, error: Option<&String>) -> Value {
+    json!({ "status": status, "summary": summary, "error": error, "note": null, "checks": [], "seeds": null })
+}
+
+/// Invariant: the status comes from this attempt and all its seeds, never from an earlier success.
+fn verdict_view(panel: &TaskPanel<'_>, attempt: &ExerciseAttempt) -> Value {
+    let (lang, seeds, verdict) = (panel.words.lang, panel.seeds, &attempt.verdict);
+    let has_seeds = verdict.passed() && panel.exercise.needs_more_seeds();
+    let held = ("held", verdict.lines.iter().filter(|line| line.held).count().to_string());
+    let counts = [held.clone(), ("all", verdict.lines.len().to_string())];
+    let (status, summary) = match &seeds.broken {
+        Some((seed, _)) => ("failed", W::SeedBroken.fill(lang, &[("seed", seed.to_string())])),
+        None if !verdict.passed() => ("failed", W::NotHeld.fill(lang, &counts)),
+        None if has_seeds && !seeds.is_done() => {
+            let args = [
+                held,
+                ("played", seeds.played.to_string()),
+                ("all", SeedResults::all().to_string()),
+            ];
+            ("grading", W::Confirming.fill(lang, &args))
+        }
+        None => ("passed", W::Held.fill(lang, &counts)),
+    };
+    let check = |line: &CheckResult| {
+        let links = panel.check_result_links(TaskItem::Line(0), line);
+        let details: Value = links.iter().skip(1).map(|link| link.text.letters()).collect();
+        // Only the first seed's main run is on the screen.
+        let is_shown =
+            line.case.is_none() && seeds.broken.is_none() && panel.exercise.incident.is_none();
+        let at = line.at.filter(|_| is_shown && (line.held || line.sides.is_none()));
+        json!({
+            "name": line.name, "held": line.held, "demand": line.demand, "details": details,
+            "at": at.map(|at| at.as_nanos().div_ceil(1_000_000)),
+        })
+    };
+    let lines = seeds.broken.as_ref().map_or(&verdict.lines, |(_, lines)| lines);
+    json!({
+        "status": status, "summary": summary, "error": null,
+        "note": verdict.note.as_ref().filter(|_| panel.record.attempts > 0).map(|(_, note)| note),
+        "checks": lines.iter().map(check).collect::<Value>(),
+        "seeds": has_seeds.then(|| json!({ "done": seeds.played, "all": SeedResults::all() })),
+    })
+}

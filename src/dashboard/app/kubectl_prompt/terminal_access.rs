@@ -1,0 +1,85 @@
+//! The prompt for a host that has its own terminal emulator, where no key is a dashboard shortcut.
+
+use crate::dashboard::app::App;
+use crate::dashboard::key_press::KeyPress;
+use crate::dashboard::page_model::Role;
+use crate::dashboard::workstation::{Status, Workstation};
+use crate::texts::escaping::escape_unprintable;
+
+use super::scrollback::Scrollback;
+
+#[doc(hidden)]
+impl App {
+    /// Opens the prompt without a greeting, and closes what covers it.
+    pub fn ensure_prompt(&mut self) {
+        self.ui.overlay = None;
+        self.kubectl.open_kubectl(&self.ui, &[]);
+        self.kubectl.prepare_shell(&self.ui, self.exercises.exercise());
+    }
+
+    pub fn shell_mut(&mut self) -> Option<&mut Workstation> {
+        self.ensure_prompt();
+        self.kubectl.shell.as_mut()
+    }
+
+    pub fn shell_status(&self) -> Status {
+        self.kubectl.status()
+    }
+
+    pub fn stop_shell_command(&mut self) {
+        self.kubectl.stop_command();
+    }
+
+    /// Runs lines in turn, and leaves the input line as it is.
+    pub fn queue_shell_lines(&mut self, text: &str) {
+        self.ensure_prompt();
+        text.lines().for_each(|line| self.kubectl.queue_line(line));
+        self.poll_kubectl();
+    }
+
+    /// Handles a key other than a letter. The next line can be edited while a command runs.
+    pub fn press_at_prompt(&mut self, press: KeyPress) {
+        if self.kubectl.has_running_command() && press != KeyPress::ctrl('c') {
+            return self.kubectl.editor.handle_key(press);
+        }
+        self.kubectl.handle_key(&mut self.ui, press, 1);
+        self.poll_kubectl();
+        self.ensure_prompt();
+    }
+
+    /// The output, which has no control characters.
+    pub fn prompt_lines(&self) -> impl DoubleEndedIterator<Item = &(Role, String)> {
+        self.kubectl.output.lines()
+    }
+
+    /// The input line with its label, split at the cursor.
+    pub fn prompt_input(&self) -> [String; 2] {
+        let shell = self.kubectl.shell.as_ref().filter(|_| self.ui.session.is_some());
+        let label = shell.and_then(Workstation::prompt).unwrap_or_default();
+        let editor = &self.kubectl.editor;
+        [&format!("{label}{}", editor.before), &editor.after]
+            .map(|text| escape_unprintable(text).replace(['\t', '\n'], " "))
+    }
+
+    /// Starts a new shell, without files or output.
+    pub fn reset_prompt(&mut self) {
+        self.kubectl.reset();
+    }
+
+    pub fn clear_prompt(&mut self) {
+        self.kubectl.output = Scrollback::default();
+    }
+
+    /// Prints a sentence of the host.
+    pub fn print_at_prompt(&mut self, role: Role, text: &str) {
+        self.kubectl.output.print_wrapped(role, text, self.ui.display.size.0.into());
+    }
+
+    /// Prints a line of an earlier session. A command returns to the history too.
+    pub fn restore_prompt_line(&mut self, role: Role, line: &str) {
+        self.kubectl.print(role, &format!("{line}\n"));
+        if let Some(command) = line.strip_prefix("$ ").filter(|_| role == Role::Strong) {
+            self.kubectl.editor.add_to_history(command);
+        }
+    }
+}

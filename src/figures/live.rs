@@ -1,0 +1,69 @@
+//! Draws a run that the caller owns, such as that of the browser's workbench.
+
+use crate::dashboard::picture::{LayerKind, Picture};
+use crate::dashboard::view_context::ViewContext;
+use crate::dashboard::views::figure_models;
+use crate::kernel::SimTime;
+use crate::scenario::plan::Plan;
+
+use super::canvas::SvgCanvas;
+use super::player::{FigureFrame, RenderOptions, format_clock};
+use super::{FigureKind, FigureSpec, KINDS, fault_controls, map, parts};
+
+/// The wide map has room for twice as many nodes as the narrow one.
+const WIDE_MAP_NODES_MAX: usize = 6;
+
+/// The kind of figure with this name, or for the dashboard view with this name, if it can show the plan.
+pub fn suitable_kind(name: &str, plan: &Plan) -> Option<&'static str> {
+    let kind = KINDS.iter().find(|kind| kind.name == name || kind.view == name)?;
+    let is_map = kind.name == map::KIND.name && !plan.is_etcd_alone();
+    (is_map || (kind.fits)(plan)).then_some(kind.name)
+}
+
+/// Draws the state at the cursor. A cluster that is too large gets only its headline and description.
+pub fn draw_live(cx: &ViewContext<'_>, spec: &FigureSpec, view: RenderOptions) -> FigureFrame {
+    let kind = spec.resolve_kind(cx.lang).unwrap_or(&map::KIND);
+    if (kind.fits)(cx.run.plan()) {
+        return draw_frame(kind, cx, spec, view);
+    }
+    let cluster = figure_models::cluster_model(cx, LayerKind::Machines);
+    if cluster.is_some_and(|cluster| (1..=WIDE_MAP_NODES_MAX).contains(&cluster.nodes().count())) {
+        return draw_frame(&map::KIND, cx, spec, RenderOptions { narrow: false, ..view });
+    }
+    let text_only = FigureKind {
+        draw: |_, cx, _| {
+            let cluster = figure_models::cluster_model(cx, LayerKind::Machines).map(Box::new);
+            cluster
+                .map(|cluster| parts::describe_picture(Picture::Cluster(cluster), 0, cx.lang))
+                .unwrap_or_default()
+        },
+        ..map::KIND
+    };
+    FigureFrame { svg: String::new(), ..draw_frame(&text_only, cx, spec, view) }
+}
+
+/// Draws a frame without its link.
+pub(super) fn draw_frame(
+    kind: &FigureKind,
+    cx: &ViewContext<'_>,
+    spec: &FigureSpec,
+    view: RenderOptions,
+) -> FigureFrame {
+    let past = cx.run.actions().iter().filter(|(at, _)| *at <= cx.run.now());
+    let mut canvas = SvgCanvas::new(view, past.map(|(_, action)| action.words.clone()).collect());
+    for switch in &spec.switches {
+        canvas.add_toggle(fault_controls::custom_toggle(&canvas, switch));
+    }
+    let drawn = (kind.draw)(&mut canvas, cx, spec);
+    FigureFrame {
+        reserved_height: canvas.reserved_height,
+        toggles: std::mem::take(&mut canvas.toggles),
+        svg: canvas.finish(drawn.height),
+        headline: drawn.head.says,
+        detail: drawn.head.more,
+        text: drawn.text.join(". ").replace(".. ", ". ").replace(":. ", ": "),
+        clock: format_clock(cx.lang, cx.run.now().since(SimTime::ZERO), spec),
+        link: String::new(),
+        steps: Vec::new(),
+    }
+}

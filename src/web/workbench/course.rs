@@ -1,0 +1,139 @@
+//! Verdicts, predictions and quizzes, recorded in the program's own progress files.
+
+use prova_course::ExerciseState;
+use prova_course::lesson_progress::{AnswerOutcome, ChapterRecord};
+use prova_course::lesson_steps::{LessonStep, load_lesson};
+use prova_course::quiz::localized_quiz;
+use prova_dashboard::hosting::{chapter_ids, find_chapter};
+use serde_json::{Value, json};
+
+use super::Workbench;
+use super::request::Texts;
+use crate::moments::unknown_name_message;
+
+fn state_name(state: ExerciseState) -> &'static str {
+    match state {
+        ExerciseState::New => "new",
+        ExerciseState::Tried => "tried",
+        ExerciseState::Done => "done",
+        ExerciseState::Skipped => "skipped",
+    }
+}
+
+impl Workbench {
+    pub(super) fn check(&mut self, answers: Texts) {
+        let host = &mut self.host;
+        let Some(exercise) = &host.grader.exercise else { return };
+        if exercise.incident.is_some() {
+            // Fails only if the journal is invalid, which the verdict already says.
+            let _ = self.run_lines("check");
+        } else if exercise.kind.answers() {
+            self.open.answer_errors = host.app.submit_answers(&answers);
+            self.open.answers = answers;
+        } else if let Some(file) = exercise.watched_files().first() {
+            host.grader.on_file_changed(file, &mut host.app, &host.store, true);
+        }
+    }
+
+    pub(super) fn exercise_view(&self) -> Value {
+        let Some(mut view) = self.host.app.exercise_view() else { return Value::Null };
+        let verdict = &view["verdict"];
+        // Without a run, the student must learn why.
+        let is_due = verdict["status"] == "passed"
+            || verdict["status"] == "invalid" && self.host.app.is_in_incident();
+        if !self.host.grader.is_requested && !is_due {
+            view["verdict"] = Value::Null;
+        }
+        view["state"] = json!(state_name(self.host.app.progress().state(&self.open.id)));
+        view["solution"] = json!(self.open.solution);
+        for question in view["questions"].as_array_mut().into_iter().flatten() {
+            let name = question["name"].as_str().unwrap_or_default().to_owned();
+            question["error"] = json!(self.open.answer_errors.get(&name));
+            if let Some(answer) = self.open.answers.get(&name) {
+                question["answer"] = json!(answer);
+            }
+        }
+        view
+    }
+
+    fn chapter_id(&self, name: &str) -> Result<String, String> {
+        find_chapter(name, &chapter_ids())
+            .map(str::to_owned)
+            .ok_or_else(|| unknown_name_message(name, self.host.lang()))
+    }
+
+    fn update_chapter(&mut self, id: String, change: impl FnOnce(&mut ChapterRecord)) {
+        let mut lessons = self.host.app.lessons().clone();
+        change(lessons.of(&id));
+        lessons.last = id;
+        self.host.app.set_lesson_progress(lessons);
+        self.host.merge_lessons(true);
+    }
+
+    pub(super) fn mark_read(&mut self, chapter: &str, is_finished: bool) -> Result<(), String> {
+        self.update_chapter(self.chapter_id(chapter)?, |record| record.is_read |= is_finished);
+        Ok(())
+    }
+
+    pub(super) fn predict(
+        &mut self,
+        chapter: &str,
+        name: String,
+        option: usize,
+    ) -> Result<(), String> {
+        let (id, lang) = (self.chapter_id(chapter)?, self.host.lang());
+        let mut steps =
+            load_lesson(&id, lang).transpose()?.into_iter().flat_map(|lesson| lesson.steps);
+        let correct = steps.find_map(|step| {
+            let LessonStep::Predict(prediction) = step else { return None };
+            (prediction.name == name && option < prediction.options.len())
+                .then_some(prediction.correct)
+        });
+        let correct = correct.ok_or_else(|| unknown_name_message(&name, lang))?;
+        let outcome =
+            correct.map_or(AnswerOutcome::Made, |right| AnswerOutcome::of(right == option));
+        self.update_chapter(id, |record| {
+            record.guesses.insert(name.clone(), option);
+            record.predictions.entry(name).or_insert(outcome);
+        });
+        Ok(())
+    }
+
+    pub(super) fn answer_quiz(
+        &mut self,
+        chapter: &str,
+        id: &str,
+        answer: &str,
+    ) -> Result<(), String> {
+        let (chapter, lang) = (self.chapter_id(chapter)?, self.host.lang());
+        let questions =
+            localized_quiz(&chapter, lang).and_then(|loaded| loaded.value).unwrap_or_default();
+        let question = questions.iter().find(|question| question.id == id);
+        let question = question.ok_or_else(|| unknown_name_message(id, lang))?;
+        let is_right = question.accepts(answer);
+        self.update_chapter(chapter, |record| record.answered(id, AnswerOutcome::of(is_right)));
+        self.events.push(json!({
+            "do": "quiz", "id": id, "right": is_right, "notes": question.notes(answer),
+            "solution": question.solution(lang), "why": question.why,
+        }));
+        Ok(())
+    }
+
+    pub(super) fn progress_view(&self) -> Value {
+        let lessons = self.host.app.lessons();
+        let chapters = lessons.chapters.iter().map(|(id, record)| {
+            let guesses: Value =
+                record.guesses.iter().map(|(name, option)| (name, *option)).collect();
+            let quiz: Value = record
+                .quiz
+                .iter()
+                .map(|(id, outcome)| (id, *outcome == AnswerOutcome::Right))
+                .collect();
+            (id, json!({ "read": record.is_read, "guesses": guesses, "quiz": quiz }))
+        });
+        let exercises = self.host.app.progress().exercises.iter();
+        let exercises: Value =
+            exercises.map(|(id, record)| (id, state_name(record.state))).collect();
+        json!({ "last": lessons.last, "chapters": chapters.collect::<Value>(), "exercises": exercises })
+    }
+}

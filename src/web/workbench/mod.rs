@@ -1,0 +1,192 @@
+//! The workbench: the dashboard's run, shell and exercises as structured data for the book's pages.
+//!
+//! | File | Contents |
+//! |---|---|
+//! | `request` `response` | the messages |
+//! | `opening` | opens scenes, exercises and links |
+//! | `player` | the clock, faults and undo |
+//! | `picture` `objects` | the figure; the object tables and the selection |
+//! | `terminal` | keys from a terminal emulator, and escape sequences for it |
+//! | `files` `saved_work` | the editor's files; the student's commands in the storage |
+//! | `course` | verdicts, predictions, quizzes and progress |
+
+mod course;
+mod files;
+mod objects;
+mod opening;
+mod picture;
+mod player;
+mod request;
+mod response;
+mod saved_work;
+mod terminal;
+
+use std::collections::BTreeMap;
+
+use prova_figures::{FaultToggle, FigureSpec};
+use serde::Deserialize as _;
+use serde_json::Value;
+
+use crate::host::BrowserHost;
+use crate::protocol::StartRequest;
+use request::{Layout, Request, Scene, Texts};
+
+/// A step in scenario syntax, and the nanosecond at which it takes effect.
+type Step = (u64, String);
+
+#[derive(Debug)]
+pub(crate) struct Workbench {
+    host: BrowserHost,
+    open: Activity,
+    terminal: terminal::TerminalScreen,
+    is_narrow: bool,
+    shows_picture: bool,
+    shows_objects: bool,
+    /// The page's wall clock, in seconds since 1970.
+    unix_seconds: u64,
+    events: Vec<Value>,
+    /// The parts of the response as the page has them.
+    sent: BTreeMap<&'static str, Value>,
+}
+
+#[derive(Clone, Debug, Default)]
+enum Source {
+    #[default]
+    Nothing,
+    Scene(Box<Scene>),
+    Link(String),
+    Exercise,
+}
+
+/// The state of the open scene, link or exercise.
+#[derive(Debug, Default)]
+struct Activity {
+    source: Source,
+    /// The name under which the student's work is stored.
+    id: String,
+    /// The value of `App::run_number` for which the player was set up.
+    run_number: Option<usize>,
+    /// The picture, the slider's ends and the pace.
+    spec: FigureSpec,
+    is_playing: bool,
+    /// The scene's own steps.
+    given_steps: Vec<Step>,
+    /// The newest step that the player has reacted to.
+    last_step: Option<Step>,
+    /// The number of steps before each of the student's changes.
+    undo_counts: Vec<usize>,
+    /// Whether there is work to store, and what was last stored.
+    is_touched: bool,
+    saved: Option<saved_work::SavedWork>,
+    is_too_large: bool,
+    /// The shell's files after the last response.
+    files: Texts,
+    /// The run, step and time in the picture.
+    drawn: Option<(usize, u64, u64)>,
+    reserved_height: i32,
+    toggles: Vec<FaultToggle>,
+    selected: Option<String>,
+    /// The last submitted answers, and why some were not taken.
+    answers: Texts,
+    answer_errors: Texts,
+    solution: Option<String>,
+}
+
+/// Handles one request.
+///
+/// Errors: the request is malformed, or comes before `start`.
+pub(crate) fn call(
+    workbench: &mut Option<Workbench>,
+    request: &Value,
+    unix_millis: Option<u64>,
+) -> Result<Value, String> {
+    if request["do"] == "start" {
+        let start = StartRequest::deserialize(request).map_err(|error| error.to_string())?;
+        return Ok(workbench.insert(Workbench::new(start)).build_response());
+    }
+    let request = Request::deserialize(request).map_err(|error| error.to_string())?;
+    let workbench = workbench.as_mut().ok_or("the workbench was not started")?;
+    workbench.unix_seconds = unix_millis.map_or(workbench.unix_seconds, |millis| millis / 1_000);
+    if !matches!(request, Request::Tick { .. } | Request::Input { .. } | Request::Lint { .. }) {
+        workbench.open.drawn = None;
+    }
+    if let Err(error) = workbench.handle(request) {
+        workbench.host.warn(error);
+    }
+    Ok(workbench.build_response())
+}
+
+impl Workbench {
+    fn new(start: StartRequest) -> Workbench {
+        Workbench {
+            host: BrowserHost::new(start),
+            open: Activity::default(),
+            terminal: terminal::TerminalScreen::default(),
+            is_narrow: false,
+            shows_picture: true,
+            shows_objects: false,
+            unix_seconds: 0,
+            events: Vec::new(),
+            sent: BTreeMap::new(),
+        }
+    }
+
+    fn handle(&mut self, request: Request) -> Result<(), String> {
+        match request {
+            Request::Layout(layout) => self.set_layout(layout),
+            Request::Tick { millis } => self.tick(&millis),
+            Request::Scene(requested) => self.show_scene(*requested)?,
+            Request::Exercise { id } => self.open_exercise(&id)?,
+            Request::Link { fragment, anyway } => {
+                self.open_link(&fragment, anyway == Some(true))?
+            }
+            Request::Play { on } => self.set_playing(on),
+            Request::Seek { at } => self.scrub(at),
+            Request::View { key } => self.set_view(&key),
+            Request::Press { key } => self.press(&key)?,
+            Request::Select { key } => self.open.selected = key,
+            Request::Act { key } => self.act(&key)?,
+            Request::Undo => self.undo()?,
+            Request::Reset => self.reset()?,
+            Request::Input { data } => self.handle_terminal_input(&data),
+            Request::Run { text, files } => {
+                self.save_files(&files.unwrap_or_default())?;
+                self.run_lines(&text)?;
+            }
+            Request::Edited { text } => self.host.finish_kubectl_edit(text),
+            Request::Lint { name, text } => self.lint(&name, &text),
+            Request::Save { files } => self.save_files(&files)?,
+            Request::Check { answers } => self.check(answers.unwrap_or_default()),
+            Request::Hint => self.host.app.reveal_hint(),
+            Request::Solution => self.open.solution = self.host.app.reveal_solution(),
+            Request::Predict { chapter, name, option } => self.predict(&chapter, name, option)?,
+            Request::Quiz { chapter, id, answer } => self.answer_quiz(&chapter, &id, &answer)?,
+            Request::Read { chapter, finished } => {
+                self.mark_read(&chapter, finished == Some(true))?
+            }
+            Request::Share => {
+                self.open.is_playing = false;
+                self.host.show_share_links();
+            }
+            Request::Stored { name, text, conflict } => {
+                self.host.on_storage_changed(&name, text, conflict)
+            }
+            Request::Import { files } => self.host.import_uploads(files),
+        }
+        Ok(())
+    }
+
+    fn set_layout(&mut self, layout: Layout) {
+        if let Some(columns) = layout.columns {
+            self.host
+                .app
+                .resize(columns.max(2), layout.rows.unwrap_or(self.host.app.look().size.1));
+            self.terminal = terminal::TerminalScreen::default();
+        }
+        if let Some(is_narrow) = layout.narrow.filter(|is_narrow| *is_narrow != self.is_narrow) {
+            (self.is_narrow, self.open.reserved_height) = (is_narrow, 0);
+        }
+        self.shows_picture = layout.picture.unwrap_or(self.shows_picture);
+        self.shows_objects = layout.objects.unwrap_or(self.shows_objects);
+    }
+}

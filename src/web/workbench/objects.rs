@@ -1,0 +1,147 @@
+//! The tables of objects, and the selected node, pod, process or object with its actions.
+
+use prova_dashboard::page_model::{Block, Page, PageRow, Role, Target, Text};
+use prova_dashboard::view_context::ViewContext;
+use prova_dashboard::views::{VIEWS, find_view};
+use prova_run::api::{Kind, ObjectKey, rbac};
+use prova_texts::Key as _;
+use prova_texts::escaping::shell_quote;
+use serde_json::{Value, json};
+
+use super::Workbench;
+use crate::texts::WebMessage;
+
+/// The kinds that get a table, in order. kubectl lists the others.
+const KINDS: &str = "Pod Deployment ReplicaSet StatefulSet DaemonSet Job CronJob HorizontalPodAutoscaler \
+    Service EndpointSlice Ingress NetworkPolicy ConfigMap Secret PersistentVolumeClaim PersistentVolume \
+    PodDisruptionBudget ResourceQuota LimitRange Role RoleBinding Node";
+const ROWS_MAX: usize = 100;
+
+/// Something that can be done to the selection: a command if there is one, or else the steps.
+struct Offer {
+    label: String,
+    steps: Vec<String>,
+    command: Option<String>,
+}
+
+impl Offer {
+    fn key(&self) -> String {
+        self.command.clone().unwrap_or_else(|| self.steps.join(" "))
+    }
+}
+
+fn detail_page(cx: &ViewContext<'_>, target: &Target) -> Option<Page> {
+    Some(VIEWS.get(find_view("objects")?)?.page(&ViewContext { inside: Some(target), ..*cx }))
+}
+
+fn is_built_in(kind: Kind, key: &ObjectKey) -> bool {
+    key.namespace.starts_with("kube-")
+        || ["kubernetes", "kube-root-ca.crt"].contains(&key.name.as_str())
+        || rbac::is_default_object(kind, key)
+}
+
+fn row_view(row: &PageRow) -> Option<Value> {
+    let Some(Target::Object(kind, key)) = &row.target else { return None };
+    let has = |role| row.cells.iter().flat_map(|cell| &cell.0).any(|segment| segment.role == role);
+    let tones = [(Role::Bad, "bad"), (Role::Warning, "warning"), (Role::Good, "good")];
+    (!is_built_in(*kind, key)).then(|| {
+        json!({
+            "key": format!("{}/{}/{}", kind.name(), key.namespace, key.name),
+            "cells": row.cells.iter().map(Text::letters).collect::<Value>(),
+            "tone": tones.iter().find(|(role, _)| has(*role)).map_or("plain", |(_, tone)| tone),
+        })
+    })
+}
+
+/// Resolves the key of a table's row or of a figure's element.
+fn find_target(cx: &ViewContext<'_>, key: &str) -> Option<Target> {
+    if let [kind, namespace, name] = key.split('/').collect::<Vec<_>>()[..] {
+        return Some(Target::Object(kind.parse().ok()?, ObjectKey::new(namespace, name)));
+    }
+    let (prefix, name) = key.split_once(':').unwrap_or(("", key));
+    let kind = if prefix == "pod" { Kind::Pod } else { Kind::Node };
+    let object = cx.seen.model.keys(kind).find(|key| key.name == name);
+    object
+        .map(|key| Target::Object(kind, key.clone()))
+        .or_else(|| cx.seen.directory.find(name).map(Target::Process))
+}
+
+impl Workbench {
+    pub(super) fn objects_view(&self) -> Option<Vec<Value>> {
+        let cx = self.host.app.visible_state()?;
+        let table = |name: &str| {
+            let kind = name.parse().ok()?;
+            cx.seen.model.keys(kind).find(|key| !is_built_in(kind, key))?;
+            let page = detail_page(&cx, &Target::Named(format!("kind/{name}")))?;
+            let Block::Table(table) = page.blocks.first()? else { return None };
+            let columns: Value = table.columns.iter().map(|column| column.head.as_str()).collect();
+            let rows: Value = table.rows.iter().filter_map(row_view).take(ROWS_MAX).collect();
+            Some(json!({ "kind": name, "columns": columns, "rows": rows }))
+        };
+        Some(KINDS.split(' ').filter_map(table).collect())
+    }
+
+    fn offers(&self) -> Vec<Offer> {
+        let (app, mut offers) = (&self.host.app, Vec::new());
+        let (Some(cx), Some(selected)) = (app.visible_state(), &self.open.selected) else {
+            return offers;
+        };
+        let target = find_target(&cx, selected);
+        let mut menu =
+            target.as_ref().map(|target| app.offered_actions(target)).unwrap_or_default();
+        for toggle in self.open.toggles.iter().filter(|toggle| toggle.key == *selected) {
+            let same = menu.iter().position(|(_, step, _)| toggle.steps.contains(step));
+            let command = same.and_then(|index| menu.remove(index).2);
+            offers.push(Offer {
+                label: toggle.label.clone(),
+                steps: toggle.steps.clone(),
+                command,
+            });
+        }
+        if let Some(Target::Object(kind, key)) = &target {
+            let mut name = shell_quote(&key.name).to_string();
+            if !["", "default"].contains(&key.namespace.as_str()) {
+                name += &format!(" -n {}", key.namespace);
+            }
+            let describe =
+                (WebMessage::Describe, format!("describe {}", kind.name().to_ascii_lowercase()));
+            let logs = (*kind == Kind::Pod).then(|| (WebMessage::Logs, "logs".to_owned()));
+            offers.extend([describe].into_iter().chain(logs).map(|(label, verb)| Offer {
+                label: label.text(cx.lang).to_owned(),
+                steps: Vec::new(),
+                command: Some(format!("kubectl {verb} {name}")),
+            }));
+        }
+        offers.extend(menu.into_iter().map(|(label, step, command)| Offer {
+            label,
+            steps: vec![step],
+            command,
+        }));
+        offers.retain(|offer| offer.command.is_some() || !app.is_in_incident());
+        offers
+    }
+
+    pub(super) fn selection_view(&self) -> Option<Value> {
+        let (cx, key) = (self.host.app.visible_state()?, self.open.selected.as_ref()?);
+        let page = find_target(&cx, key).and_then(|target| detail_page(&cx, &target));
+        let offers = Some(self.offers()).filter(|offers| page.is_some() || !offers.is_empty())?;
+        let blocks = page.iter().flat_map(|page| &page.blocks);
+        let pairs = blocks
+            .filter_map(|block| if let Block::Pairs(pairs) = block { Some(pairs) } else { None });
+        let action = |offer: &Offer| json!({ "key": offer.key(), "label": offer.label, "command": offer.command });
+        Some(json!({
+            "key": key,
+            "title": page.as_ref().map_or_else(|| key.replace(':', "/"), |page| page.title.letters()),
+            "facts": pairs.take(1).flatten().map(|(name, text)| json!([name, text.letters()])).collect::<Value>(),
+            "actions": offers.iter().map(action).collect::<Value>(),
+        }))
+    }
+
+    pub(super) fn act(&mut self, key: &str) -> Result<(), String> {
+        match self.offers().into_iter().find(|offer| offer.key() == key) {
+            Some(Offer { command: Some(line), .. }) => self.run_lines(&line),
+            Some(Offer { steps, .. }) => self.perform(&steps),
+            None => Ok(()),
+        }
+    }
+}

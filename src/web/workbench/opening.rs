@@ -1,0 +1,179 @@
+//! Opens scenes, exercises and links.
+
+use prova_dashboard::page_model::Role;
+use prova_figures::FigureSpec;
+use prova_run::kernel::SimTime;
+use prova_texts::Key as _;
+use prova_texts::incidents::IncidentText;
+
+use super::player::{millis_of, time_of};
+use super::request::{Moment, Scene};
+use super::{Activity, Source, Workbench};
+use crate::link::{self, LinkTarget};
+use crate::moments::unknown_name_message;
+use crate::texts::WebMessage;
+
+const LEAD_IN_MILLIS: u64 = 10_000;
+/// The real time that a scene takes, unless it names its pace.
+const PLAYBACK_SECS: u64 = 8;
+/// By this time the first pods run.
+const STARTUP_MILLIS: u64 = 15_000;
+
+impl Workbench {
+    pub(super) fn show_scene(&mut self, requested: Scene) -> Result<(), String> {
+        if let Source::Scene(current) = &mut self.open.source
+            && (&current.id, &current.scenario) == (&requested.id, &requested.scenario)
+        {
+            current.files.extend(requested.files);
+            self.load_files();
+            return Ok(());
+        }
+        self.open_scene(requested)
+    }
+
+    fn open_scene(&mut self, requested: Scene) -> Result<(), String> {
+        // Folders hold the large scenarios and the solutions.
+        if requested.scenario.contains('/') {
+            return Err(unknown_name_message(&requested.scenario, self.host.lang()));
+        }
+        let end = self.host.app.open_scratch_run(&requested.scenario)?;
+        self.host.expected_digest = None;
+        self.open =
+            Activity { run_number: Some(self.host.app.run_number()), ..Activity::default() };
+        let at = self.resolve(requested.at.as_ref())?;
+        let until = self.resolve(requested.until.as_ref())?.or(at);
+        let lead_in = until.map_or(0, |until| millis_of(until).saturating_sub(LEAD_IN_MILLIS));
+        let until = millis_of(until.unwrap_or(end));
+        let from = self.resolve(requested.from.as_ref())?.map_or(lead_in, millis_of).min(until);
+        self.open.source = Source::Scene(Box::new(requested.clone()));
+        let Scene { id, scenario, kind, layer, pace, keys, buttons, switches, actions, .. } =
+            requested;
+        let pace = pace.unwrap_or((until - from) / PLAYBACK_SECS).max(1);
+        self.open.id = format!("{id}-{scenario}");
+        self.open.spec =
+            FigureSpec { from, until, pace, keys, buttons, switches, ..FigureSpec::default() };
+        self.set_view(&format!("{}:{}", kind.unwrap_or_default(), layer.unwrap_or_default()));
+        for (millis, step) in actions {
+            let previous = self.open.given_steps.last().map_or(0, |(nanos, _)| *nanos);
+            let nanos = time_of(millis).as_nanos().max(previous).saturating_add(1);
+            self.open.given_steps.push((nanos, step));
+        }
+        self.load_files();
+        if !self.restore_work() {
+            self.replace_steps(&self.open.given_steps.clone(), end)?;
+            self.open.is_playing = at.is_none() && !self.host.app.look().still;
+            self.host
+                .app
+                .seek(at.unwrap_or(time_of(if self.open.is_playing { from } else { until })), None);
+            self.greet();
+        }
+        Ok(())
+    }
+
+    fn resolve(&mut self, moment: Option<&Moment>) -> Result<Option<SimTime>, String> {
+        let resolve = |moment: &Moment| match moment {
+            Moment::Millis(millis) => Ok(time_of(*millis).min(self.end())),
+            Moment::Named(name) => self
+                .host
+                .app
+                .find_time(name)
+                .ok_or_else(|| unknown_name_message(name, self.host.lang())),
+        };
+        moment.map(resolve).transpose()
+    }
+
+    pub(super) fn open_exercise(&mut self, id: &str) -> Result<(), String> {
+        let opened = self.host.open_target(LinkTarget::Exercise(id.to_owned()));
+        if opened.is_ok() || self.host.app.timeline().is_none() {
+            self.begin_exercise();
+        }
+        opened
+    }
+
+    pub(super) fn begin_exercise(&mut self) {
+        let id = self.host.app.current_exercise_id().unwrap_or_default().to_owned();
+        self.host.expected_digest = None;
+        self.open = Activity { source: Source::Exercise, id, ..Activity::default() };
+    }
+
+    pub(super) fn open_link(&mut self, fragment: &str, anyway: bool) -> Result<(), String> {
+        match link::parse(fragment, true) {
+            Ok(LinkTarget::Exercise(id)) => return self.open_exercise(&id),
+            Ok(LinkTarget::RunLink(_)) | Err(_) => {}
+            Ok(
+                LinkTarget::Resume | LinkTarget::Home | LinkTarget::Lesson(_) | LinkTarget::Quiz(_),
+            ) => {
+                return Err(WebMessage::Damaged.fill(self.host.lang(), &[("part", "scenario")]));
+            }
+        }
+        let before = self.host.app.run_number();
+        self.host.open_link(fragment, anyway);
+        if self.host.app.run_number() != before {
+            let id = format!("link-{:08x}", miniz_oxide::mz_adler32_oxide(1, fragment.as_bytes()));
+            self.open =
+                Activity { source: Source::Link(fragment.to_owned()), id, ..Activity::default() };
+            self.host.app.reset_prompt();
+            self.load_files();
+        }
+        Ok(())
+    }
+
+    /// Sets up the player for a run that a link or the grader has opened.
+    pub(super) fn adopt_run(&mut self) {
+        let number = self.host.app.timeline().map(|_| self.host.app.run_number());
+        if number.is_none() || number == self.open.run_number {
+            return;
+        }
+        let is_first = std::mem::replace(&mut self.open.run_number, number).is_none();
+        let is_incident = self.host.app.is_in_incident();
+        // At the last instant the views show the verdict instead of the cluster.
+        let until = millis_of(if is_incident { self.now() } else { self.end() }).saturating_sub(1);
+        self.open.spec.until = until;
+        self.open.spec.pace =
+            if is_incident { 5_000 } else { (until / (2 * PLAYBACK_SECS)).max(1) };
+        (self.open.last_step, self.open.undo_counts) = (None, Vec::new());
+        if is_first || is_incident {
+            self.set_view("");
+            if !self.restore_work() {
+                self.greet();
+            }
+        }
+        if self.now() == SimTime::ZERO {
+            self.host.app.seek(time_of(STARTUP_MILLIS.min(until / 4)), None);
+            self.open.is_playing = !self.host.app.look().still;
+        } else if self.now() == self.end() && matches!(self.open.source, Source::Exercise) {
+            self.host.app.seek(time_of(until), None);
+        }
+    }
+
+    fn greet(&mut self) {
+        let (lang, app) = (self.host.lang(), &mut self.host.app);
+        let text = if app.is_in_incident() {
+            IncidentText::AtPrompt.text(lang)
+        } else {
+            WebMessage::ShellWelcome.text(lang)
+        };
+        app.clear_prompt();
+        app.print_at_prompt(Role::Faint, text);
+    }
+
+    pub(super) fn reset(&mut self) -> Result<(), String> {
+        self.forget_work();
+        match self.open.source.clone() {
+            Source::Nothing => Ok(()),
+            Source::Scene(requested) => {
+                self.save_files(&requested.files)?;
+                self.store_files();
+                self.open_scene(*requested)
+            }
+            Source::Link(fragment) => self.open_link(&fragment, true),
+            Source::Exercise => {
+                let host = &mut self.host;
+                host.grader.restore_starter_files(&mut host.app, &mut host.store);
+                host.app.sit(&self.open.id)?;
+                self.begin_exercise();
+                Ok(())
+            }
+        }
+    }
+}

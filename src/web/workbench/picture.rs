@@ -1,0 +1,112 @@
+//! The figure of the open run, its buttons, and the other figures that suit the run.
+
+use prova_dashboard::picture::LayerKind;
+use prova_dashboard::view_context::ViewContext;
+use prova_figures::{FaultToggle, RenderOptions, draw_live, suitable_kind};
+use prova_run::api::Kind;
+use prova_texts::Key as _;
+use serde_json::{Value, json};
+
+use super::{Source, Workbench};
+use crate::texts::WebMessage;
+
+/// The number of faults that get a button if the scene names none.
+const DEFAULT_BUTTONS: usize = 3;
+
+impl Workbench {
+    /// Shows `KIND` or `KIND:LAYER`, or else the dashboard's choice for the run.
+    pub(super) fn set_view(&mut self, key: &str) {
+        let Some(branch) = self.host.app.current_branch() else { return };
+        let mut parts = key.split(':');
+        let names = [parts.next().unwrap_or_default(), branch.view, "map", "raft"];
+        let kind = names.iter().find_map(|name| suitable_kind(name, branch.timeline.run().plan()));
+        let layer = parts.next().filter(|layer| kind == Some("map") && *layer != "machines");
+        kind.unwrap_or("map").clone_into(&mut self.open.spec.kind);
+        layer.unwrap_or_default().clone_into(&mut self.open.spec.layer);
+        self.open.reserved_height = 0;
+    }
+
+    /// The keys and labels of the figures that have something to show.
+    fn views(&self, cx: &ViewContext<'_>) -> Vec<(String, &'static str)> {
+        let (plan, mut views) = (cx.run.plan(), Vec::new());
+        let has = |kind| {
+            cx.seen
+                .model
+                .keys(kind)
+                .any(|key| !key.namespace.starts_with("kube-") && !key.name.starts_with("kube"))
+        };
+        let mut offer = |kind: &str, layer: &str, label, is_useful: bool| {
+            let is_current = self.open.spec.kind == kind && self.open.spec.layer == layer;
+            let key = format!("{kind}:{layer}");
+            let is_new = views.iter().all(|(other, _)| *other != key);
+            if is_new && (is_current || is_useful && suitable_kind(kind, plan).is_some()) {
+                views.push((key, label));
+            }
+        };
+        for layer in LayerKind::ALL {
+            let (name, is_useful) = match layer {
+                LayerKind::Machines => ("", true),
+                LayerKind::Components => ("components", plan.by_hand.is_none()),
+                LayerKind::Services => ("services", has(Kind::Service)),
+                LayerKind::Configuration => {
+                    ("configuration", has(Kind::ConfigMap) || has(Kind::Secret))
+                }
+                LayerKind::Volumes => ("volumes", has(Kind::PersistentVolumeClaim)),
+            };
+            offer("map", name, layer.label().text(cx.lang), is_useful);
+        }
+        offer("raft", "", "Raft", plan.cluster.etcd > 1);
+        offer("chart", "", WebMessage::Chart.text(cx.lang), has(Kind::HorizontalPodAutoscaler));
+        if let Source::Scene(shown) = &self.open.source
+            && let Some(kind) = shown.kind.as_ref().and_then(|name| suitable_kind(name, plan))
+        {
+            offer(kind, "", WebMessage::Figure.text(cx.lang), true);
+        }
+        views
+    }
+
+    pub(super) fn picture_view(&mut self) -> Option<Value> {
+        self.open.toggles.clear();
+        let (app, spec) = (&self.host.app, &self.open.spec);
+        let cx = app.visible_state()?;
+        let options = RenderOptions {
+            lang: cx.lang,
+            narrow: self.is_narrow,
+            reserved_height: self.open.reserved_height,
+        };
+        let mut frame = draw_live(&cx, spec, options);
+        frame.toggles.retain(|_| !app.is_in_incident());
+        if let Some(exercise) = self.host.grader.exercise.as_ref().filter(|_| app.hides_headline())
+        {
+            frame.text = frame.text.replace(&frame.headline, "").replace(&frame.detail, "");
+            (frame.headline, frame.detail) = (exercise.title.clone(), String::new());
+        }
+        let mut buttons: Vec<&String> = spec.buttons.iter().collect();
+        if buttons.is_empty() && app.current_exercise_id().is_none() {
+            let prefix = if spec.kind == "raft" { "etcd" } else { "node:" };
+            let keys = frame.toggles.iter().map(|toggle| &toggle.key);
+            buttons.extend(keys.filter(|key| key.starts_with(prefix)).take(DEFAULT_BUTTONS));
+        }
+        let button = |FaultToggle { key, label, repairs, .. }: &FaultToggle| {
+            let shown = buttons.contains(&key) || *repairs && !buttons.is_empty();
+            json!({ "key": key, "label": label, "repairs": repairs, "shown": shown })
+        };
+        let current = format!("{}:{}", spec.kind, spec.layer);
+        let view = |(key, label)| json!({ "current": key == current, "key": key, "label": label });
+        let picture = json!({
+            "svg": frame.svg, "says": frame.headline, "more": frame.detail, "text": frame.text,
+            "breaks": frame.toggles.iter().map(button).collect::<Value>(),
+            "views": self.views(&cx).into_iter().map(view).collect::<Value>(),
+        });
+        (self.open.reserved_height, self.open.toggles) = (frame.reserved_height, frame.toggles);
+        Some(picture)
+    }
+
+    /// A button whose target no longer exists does nothing.
+    pub(super) fn press(&mut self, key: &str) -> Result<(), String> {
+        self.finish_seek();
+        self.picture_view();
+        let toggle = self.open.toggles.iter().find(|toggle| toggle.key == key).cloned();
+        toggle.map_or(Ok(()), |toggle| self.perform(&toggle.steps))
+    }
+}

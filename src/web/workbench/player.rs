@@ -1,0 +1,236 @@
+//! The clock of the open run, the faults that the student injects, and undo.
+//!
+//! An incident keeps the dashboard's own clock, because its journal records the time.
+
+use prova_dashboard::page_model::Role;
+use prova_dashboard::workstation::Status;
+use prova_figures::format_clock;
+use prova_run::kernel::{SimTime, Span};
+use prova_texts::Key as _;
+use serde_json::{Number, Value, json};
+
+use super::{Source, Step, Workbench};
+use crate::texts::WebMessage;
+
+/// The real time between two ticks: of an animation, of a waiting command, and of an incident's clock.
+const FRAME_MILLIS: u64 = 80;
+const POLL_MILLIS: u64 = 200;
+const CLOCK_MILLIS: u64 = 2_000;
+/// Virtual milliseconds per second: while a command waits, after a write, and after a fault on the map. A
+/// dead node's pods are replaced only after six minutes.
+const WAITING_PACE: u64 = 10_000;
+const WRITE_PACE: u64 = 2_000;
+const FAULT_PACE: u64 = 28_000;
+/// The real time for which a run plays on after a change.
+const AFTERMATH_SECS: u64 = 15;
+/// Lets each step of a fault take effect before the next.
+const STEP_GAP: Span = Span::millis(300);
+
+pub(super) fn time_of(millis: u64) -> SimTime {
+    SimTime::from_nanos(millis.saturating_mul(1_000_000))
+}
+
+/// Rounds up, so that a seek to the result includes what happened at `at`.
+pub(super) fn millis_of(at: SimTime) -> u64 {
+    at.as_nanos().div_ceil(1_000_000)
+}
+
+impl Workbench {
+    pub(super) fn now(&self) -> SimTime {
+        self.host.app.timeline().map_or(SimTime::ZERO, |(_, timeline)| timeline.cursor().at)
+    }
+
+    pub(super) fn end(&self) -> SimTime {
+        self.host.app.timeline().map_or(SimTime::ZERO, |(_, timeline)| timeline.end())
+    }
+
+    pub(super) fn steps(&self) -> Vec<Step> {
+        let actions = self
+            .host
+            .app
+            .timeline()
+            .into_iter()
+            .flat_map(|(_, timeline)| timeline.actions().iter());
+        actions.map(|(at, action)| (at.as_nanos(), action.words.clone())).collect()
+    }
+
+    pub(super) fn replace_steps(&mut self, steps: &[Step], end: SimTime) -> Result<(), String> {
+        self.host.app.replace_actions(steps, end)?;
+        self.open.last_step = steps.last().cloned();
+        self.open.undo_counts.retain(|count| *count < steps.len());
+        Ok(())
+    }
+
+    fn is_command_waiting(&self) -> bool {
+        matches!(self.host.app.shell_status(), Status::Waiting(_) | Status::Sleeping(_))
+    }
+
+    pub(super) fn wake_millis(&self) -> Option<u64> {
+        let app = &self.host.app;
+        if app.is_chasing() || app.is_prompt_busy() || self.host.grader.is_awaited() {
+            Some(0)
+        } else if self.open.is_playing {
+            Some(if self.shows_picture { FRAME_MILLIS } else { POLL_MILLIS })
+        } else if self.is_command_waiting() {
+            Some(POLL_MILLIS)
+        } else {
+            app.is_playing().then_some(CLOCK_MILLIS)
+        }
+    }
+
+    pub(super) fn tick(&mut self, millis: &Number) {
+        let elapsed = std::time::Duration::try_from_secs_f64(millis.as_f64().unwrap_or(0.0) / 1e3);
+        let millis = elapsed.ok().and_then(|elapsed| u64::try_from(elapsed.as_millis()).ok());
+        let millis = millis.unwrap_or(0).min(CLOCK_MILLIS);
+        let (is_waiting, now) = (self.is_command_waiting(), self.now());
+        let after =
+            |pace: u64| {
+                time_of(millis_of(now).saturating_add(
+                    pace.saturating_mul(millis.min(2 * POLL_MILLIS)).div_ceil(1_000),
+                ))
+            };
+        let host = &mut self.host;
+        if host.app.is_chasing() {
+            host.app.tick(Span::ZERO);
+            host.charge_link_step_budget(host.app.steps_per_tick());
+        } else if host.grader.is_awaited() {
+            host.grader.grade_next_seed(&mut host.app, &host.store, false);
+        } else if host.app.is_playing() {
+            host.app.tick(Span::millis(millis));
+        } else if is_waiting {
+            self.advance_for_command(after(WAITING_PACE));
+        } else if self.open.is_playing {
+            let until = time_of(self.open.spec.until).min(self.end());
+            self.host.app.advance_to(after(self.open.spec.pace).min(until).max(now));
+            self.open.is_playing = self.now() < until;
+        } else if host.app.is_prompt_busy() {
+            host.app.advance_to(now);
+        }
+    }
+
+    fn advance_for_command(&mut self, to: SimTime) {
+        if !self.host.app.extend_run() && self.now() >= self.end() {
+            self.host.app.stop_shell_command();
+            return self.host.warn(WebMessage::RunOver.text(self.host.lang()).to_owned());
+        }
+        self.host.app.advance_to(to);
+    }
+
+    pub(super) fn set_playing(&mut self, is_on: bool) {
+        if self.host.app.is_in_incident() {
+            return self.host.app.set_playing(is_on);
+        }
+        self.open.is_playing = is_on && self.host.app.timeline().is_some();
+        if is_on && millis_of(self.now()) >= self.open.spec.until {
+            if self.open.is_touched && self.open.spec.until + 1 < millis_of(self.end()) {
+                self.play_aftermath();
+            } else {
+                self.host.app.seek(time_of(self.open.spec.from), None);
+            }
+        }
+    }
+
+    pub(super) fn scrub(&mut self, millis: u64) {
+        (self.open.is_playing, self.host.expected_digest) = (false, None);
+        self.host.app.stop_shell_command();
+        self.host.app.seek(time_of(millis.min(self.open.spec.until)), None);
+    }
+
+    fn play_aftermath(&mut self) {
+        let aftermath = millis_of(self.now())
+            .saturating_add(self.open.spec.pace.saturating_mul(AFTERMATH_SECS));
+        self.open.spec.until =
+            self.open.spec.until.max(aftermath).min(millis_of(self.end()).saturating_sub(1));
+        self.open.is_playing = true;
+    }
+
+    /// Changes the pace, unless the scene's author chose it.
+    fn adapt_pace(&mut self, pace: u64) {
+        if !matches!(&self.open.source, Source::Scene(shown) if shown.pace.is_some()) {
+            self.open.spec.pace = pace;
+        }
+    }
+
+    /// Lets the slider follow the clock, and plays on after a write so that its effect shows.
+    pub(super) fn follow_changes(&mut self) {
+        self.open.spec.until = self.open.spec.until.max(millis_of(self.now()));
+        let last = self.steps().pop();
+        if self.open.last_step != last && !self.host.app.is_in_incident() {
+            self.open.last_step = last;
+            self.adapt_pace(WRITE_PACE);
+            self.play_aftermath();
+        }
+    }
+
+    /// Prepares for a command or a fault, which `undo` takes back as a whole.
+    pub(super) fn begin_change(&mut self) {
+        (self.open.is_touched, self.host.expected_digest) = (true, None);
+        self.host.app.extend_run();
+        let now = self.now().as_nanos();
+        let count = self.steps().iter().filter(|(at, _)| *at <= now).count();
+        self.open.undo_counts.retain(|earlier| *earlier < count);
+        self.open.undo_counts.push(count);
+    }
+
+    /// Injects or clears a fault. As after a write in the past, later steps are dropped.
+    pub(super) fn perform(&mut self, fault: &[String]) -> Result<(), String> {
+        let (now, mut steps) = (self.now(), self.steps());
+        if steps.iter().any(|(at, _)| *at > now.as_nanos()) {
+            steps.retain(|(at, _)| *at <= now.as_nanos());
+            self.replace_steps(&steps, self.end())?;
+            self.host.app.seek(now, None);
+        }
+        self.finish_seek();
+        self.begin_change();
+        for step in fault {
+            self.host.app.perform_step(step)?;
+            if fault.len() > 1 {
+                self.host.app.advance_to(self.now() + STEP_GAP);
+            }
+        }
+        self.open.last_step = self.steps().pop();
+        let is_about_node = fault.iter().any(|step| step.contains("node("));
+        self.adapt_pace(if is_about_node {
+            FAULT_PACE
+        } else {
+            self.open.spec.pace.min(WRITE_PACE)
+        });
+        self.play_aftermath();
+        Ok(())
+    }
+
+    /// Reaches the moment at which the student's next action belongs.
+    pub(super) fn finish_seek(&mut self) {
+        while self.host.app.is_chasing() && self.host.app.shell_status() == Status::Ready {
+            self.tick(&Number::from(0));
+        }
+    }
+
+    pub(super) fn undo(&mut self) -> Result<(), String> {
+        let steps = self.steps();
+        let count = self.open.undo_counts.iter().rfind(|count| **count < steps.len());
+        let Some(&count) = count.filter(|_| self.is_changed()) else { return Ok(()) };
+        self.replace_steps(&steps[..count], self.end())?;
+        self.host.app.seek(SimTime::from_nanos(steps[count].0.saturating_sub(1)), None);
+        self.open.is_playing = false;
+        self.host.app.print_at_prompt(Role::Faint, WebMessage::Undone.text(self.host.lang()));
+        Ok(())
+    }
+
+    fn is_changed(&self) -> bool {
+        !self.host.app.is_in_incident() && self.steps() != self.open.given_steps
+    }
+
+    pub(super) fn player_view(&self) -> Value {
+        let (app, spec) = (&self.host.app, &self.open.spec);
+        let id = if let Source::Scene(shown) = &self.open.source { Some(&shown.id) } else { None };
+        app.timeline().map_or(Value::Null, |_| {
+            json!({
+                "scene": id, "at": millis_of(self.now()), "from": spec.from, "until": spec.until,
+                "clock": format_clock(self.host.lang(), self.now().since(SimTime::ZERO), spec),
+                "playing": self.open.is_playing || app.is_playing(), "seeking": app.is_chasing(),
+                "changed": self.is_changed(), "running": app.shell_status() != Status::Ready,
+            })
+        })
+    }
+}

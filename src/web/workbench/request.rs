@@ -1,0 +1,78 @@
+//! The workbench's requests, which `book/theme/workbench-protocol.d.ts` documents.
+
+use std::collections::BTreeMap;
+
+use prova_figures::{Switch, TimedStep};
+use serde::Deserialize;
+
+use crate::protocol::Upload;
+
+/// Texts by name.
+pub(super) type Texts = BTreeMap<String, String>;
+
+#[derive(Debug, Deserialize)]
+#[serde(rename_all = "snake_case", tag = "do")]
+pub(super) enum Request {
+    Layout(Layout),
+    Tick { millis: serde_json::Number },
+    Scene(Box<Scene>),
+    Exercise { id: String },
+    Link { fragment: String, anyway: Option<bool> },
+    Play { on: bool },
+    Seek { at: u64 },
+    View { key: String },
+    Press { key: String },
+    Select { key: Option<String> },
+    Act { key: String },
+    Undo,
+    Reset,
+    Input { data: String },
+    Run { text: String, files: Option<Texts> },
+    Edited { text: String },
+    Lint { name: String, text: String },
+    Save { files: Texts },
+    Check { answers: Option<Texts> },
+    Hint,
+    Solution,
+    Predict { chapter: String, name: String, option: usize },
+    Quiz { chapter: String, id: String, answer: String },
+    Read { chapter: String, finished: Option<bool> },
+    Share,
+    Stored { name: String, text: Option<String>, conflict: bool },
+    Import { files: Vec<Upload> },
+}
+
+#[derive(Clone, Copy, Debug, Deserialize)]
+pub(super) struct Layout {
+    pub(super) columns: Option<u16>,
+    pub(super) rows: Option<u16>,
+    pub(super) narrow: Option<bool>,
+    pub(super) picture: Option<bool>,
+    pub(super) objects: Option<bool>,
+}
+
+#[derive(Clone, Debug, Deserialize)]
+#[serde(untagged)]
+pub(super) enum Moment {
+    Millis(u64),
+    /// A duration or a bookmark.
+    Named(String),
+}
+
+#[derive(Clone, Debug, Default, Deserialize)]
+#[serde(default)]
+pub(super) struct Scene {
+    pub(super) id: String,
+    pub(super) scenario: String,
+    pub(super) kind: Option<String>,
+    pub(super) layer: Option<String>,
+    pub(super) from: Option<Moment>,
+    pub(super) until: Option<Moment>,
+    pub(super) at: Option<Moment>,
+    pub(super) pace: Option<u64>,
+    pub(super) keys: Vec<String>,
+    pub(super) buttons: Vec<String>,
+    pub(super) switches: Vec<Switch>,
+    pub(super) actions: Vec<TimedStep>,
+    pub(super) files: Texts,
+}

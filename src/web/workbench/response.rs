@@ -1,0 +1,64 @@
+//! Finishes a request, and collects what has changed.
+
+use prova_dashboard::page_model::Role;
+use serde_json::{Value, json};
+
+use super::Workbench;
+
+impl Workbench {
+    pub(super) fn build_response(&mut self) -> Value {
+        self.settle();
+        let mut parts = vec![
+            ("player", self.player_view()),
+            ("files", self.files_view()),
+            ("exercise", self.exercise_view()),
+            ("progress", self.progress_view()),
+        ];
+        let app = &self.host.app;
+        let state = app
+            .visible_state()
+            .map(|cx| (app.run_number(), cx.run.steps(), cx.run.now().as_nanos()));
+        if state.is_none() || state != self.open.drawn && !app.is_chasing() {
+            self.open.drawn = state;
+            if self.shows_picture || state.is_none() {
+                parts.push(("picture", json!(self.picture_view())));
+            }
+            if self.shows_objects || state.is_none() {
+                parts.push(("objects", json!(self.objects_view())));
+            }
+            parts.push(("selection", json!(self.selection_view())));
+        }
+        self.events.extend(self.host.outputs.drain(..).map(|output| json!(output)));
+        let mut response = json!({
+            "writes": self.host.store.take_writes(),
+            "events": std::mem::take(&mut self.events),
+            "wake": self.wake_millis(),
+            "terminal": self.terminal.update(&self.host.app),
+        });
+        for (name, part) in parts {
+            if self.sent.get(name) != Some(&part) {
+                response[name] = part.clone();
+                self.sent.insert(name, part);
+            }
+        }
+        response
+    }
+
+    /// Executes the pending effects, and stores the student's work.
+    fn settle(&mut self) {
+        self.host.execute_effects();
+        if self.host.compare_digests()
+            && let Some((Role::Good, text)) = self.host.app.take_notice()
+        {
+            self.host.show_message(text, false);
+        }
+        self.host.app.ensure_prompt();
+        if !self.host.app.is_chasing() {
+            self.host.link_steps_left = None;
+            self.adopt_run();
+            self.follow_changes();
+            self.store_files();
+            self.store_work();
+        }
+    }
+}

@@ -1,0 +1,124 @@
+//! Stores the student's steps and transcript in each scene, so that it opens again as it was left.
+//!
+//! An exercise stores only its transcript here: its cluster comes from its files or its journal.
+
+use prova_run::kernel::SimTime;
+use prova_texts::Key as _;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+use super::terminal::{role_of, style_of};
+use super::{Source, Step, Workbench};
+use crate::effects::SESSION_BYTES_MAX;
+use crate::texts::WebMessage;
+
+const TRANSCRIPT_BYTES_MAX: usize = 16 << 10;
+/// Above this total, the work that was left longest ago is dropped.
+const TOTAL_BYTES_MAX: usize = 1 << 20;
+/// A stored run that is longer than this was not written by the workbench.
+const END_MAX: SimTime = SimTime::from_secs(31 * 24 * 3_600);
+
+#[derive(Clone, Debug, Default, PartialEq, Deserialize, Serialize)]
+#[serde(default)]
+pub(super) struct SavedWork {
+    unix_seconds: u64,
+    transcript: Vec<(u8, String)>,
+    steps: Vec<Step>,
+    undo_counts: Vec<usize>,
+    at_nanos: u64,
+    end_nanos: u64,
+    until_millis: u64,
+    pace: u64,
+    is_playing: bool,
+}
+
+pub(super) fn storage_name(kind: &str, id: &str) -> String {
+    format!(".prova/workbench-{kind}-{}.json", id.replace(|ch: char| !ch.is_alphanumeric(), "-"))
+}
+
+impl Workbench {
+    fn read_work(&self, name: &str) -> Option<SavedWork> {
+        serde_json::from_str(self.host.store.text(name)?).ok()
+    }
+
+    /// Returns whether there was any work.
+    pub(super) fn restore_work(&mut self) -> bool {
+        let Some(work) = self.read_work(&storage_name("run", &self.open.id)) else { return false };
+        if !matches!(self.open.source, Source::Exercise) {
+            let end = SimTime::from_nanos(work.end_nanos).min(END_MAX);
+            if let Err(error) = self.replace_steps(&work.steps, end) {
+                self.host.warn(error);
+                return false;
+            }
+            self.host.app.seek(SimTime::from_nanos(work.at_nanos), None);
+            self.open.undo_counts.clone_from(&work.undo_counts);
+            self.open.spec.until = work.until_millis.min(super::player::millis_of(self.end()));
+            (self.open.spec.pace, self.open.is_playing) = (work.pace.max(1), work.is_playing);
+        }
+        self.host.app.clear_prompt();
+        for (style, line) in &work.transcript {
+            self.host.app.restore_prompt_line(role_of(*style), line);
+        }
+        (self.open.is_touched, self.open.saved) = (true, Some(work));
+        true
+    }
+
+    pub(super) fn forget_work(&mut self) {
+        self.host.store.remove(&storage_name("run", &self.open.id));
+    }
+
+    pub(super) fn store_work(&mut self) {
+        if !self.open.is_touched || self.open.run_number.is_none() {
+            return;
+        }
+        let mut size = 0;
+        let recent = self.host.app.prompt_lines().rev().take_while(|(_, line)| {
+            size += line.len() + 8;
+            size <= TRANSCRIPT_BYTES_MAX
+        });
+        let mut work = self.open.saved.clone().unwrap_or_default();
+        work.transcript = recent.map(|(role, line)| (style_of(*role), line.clone())).collect();
+        work.transcript.reverse();
+        if !matches!(self.open.source, Source::Exercise) {
+            (work.steps, work.undo_counts) = (self.steps(), self.open.undo_counts.clone());
+            (work.pace, work.is_playing) = (self.open.spec.pace, self.open.is_playing);
+            // A running clock alone does not cause a write.
+            if self.wake_millis().is_none() || self.open.saved.as_ref() != Some(&work) {
+                (work.at_nanos, work.end_nanos) = (self.now().as_nanos(), self.end().as_nanos());
+                work.until_millis = self.open.spec.until;
+            }
+        }
+        if self.open.saved.as_ref() != Some(&work) {
+            work.unix_seconds = self.unix_seconds;
+            if self.open.saved.is_none() {
+                self.drop_oldest_work();
+            }
+            self.store_bounded(&storage_name("run", &self.open.id), &json!(work).to_string());
+            self.open.saved = Some(work);
+        }
+    }
+
+    /// Stores a text, or warns once that it is too large.
+    pub(super) fn store_bounded(&mut self, name: &str, text: &str) {
+        if text.len() <= SESSION_BYTES_MAX {
+            self.host.store.store_file_only(name, text);
+        } else if !std::mem::replace(&mut self.open.is_too_large, true) {
+            let size = [("size", (SESSION_BYTES_MAX >> 10).to_string())];
+            self.host.warn(WebMessage::WorkNotStored.fill(self.host.lang(), &size));
+        }
+    }
+
+    fn drop_oldest_work(&mut self) {
+        let names =
+            self.host.store.names().filter(|name| name.starts_with(".prova/workbench-run-"));
+        let mut names: Vec<String> = names.cloned().collect();
+        names.sort_by_cached_key(|name| self.read_work(name).map(|work| work.unix_seconds));
+        let mut total = 0;
+        for name in names.iter().rev() {
+            total += self.host.store.text(name).map_or(0, str::len);
+            if total > TOTAL_BYTES_MAX {
+                self.host.store.remove(name);
+            }
+        }
+    }
+}
