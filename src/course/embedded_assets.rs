@@ -160,7 +160,12 @@ fn list_paths(dir: &Dir<'_>, prefix: &str, suffix: &str, include: fn(&str) -> bo
     paths
 }
 
-/// The sorted IDs of all exercises.
+/// Exercises that edit a scenario file, which chapter 11 introduces. They keep the IDs under which learners
+/// have stored them.
+const MOVED_TO_CHAPTER_11: [&str; 3] =
+    ["02-a-kendi-kumen", "03-b-suc-ortagi-yok", "10-d-diskteki-parola"];
+
+/// The IDs of all exercises, in the order of the course.
 pub fn exercise_ids() -> Vec<&'static str> {
     let folders = SCENARIOS.get_dir("exercises").map(|dir| dir.dirs().collect::<Vec<_>>());
     let paths = folders.unwrap_or_default();
@@ -169,7 +174,11 @@ pub fn exercise_ids() -> Vec<&'static str> {
     ids.retain(|id| !is_displaced(&exercise_file_path(id, "")));
     let custom = custom_paths().filter_map(|path| path.strip_prefix("scenarios/exercises/"));
     ids.extend(custom.filter_map(|path| path.strip_suffix("/exercise.ron")));
-    ids.sort_unstable();
+    ids.sort_unstable_by_key(|&id| {
+        let is_moved = MOVED_TO_CHAPTER_11.contains(&id)
+            && !is_custom(&exercise_file_path(id, "exercise.ron"));
+        (if is_moved { "11" } else { id }, id)
+    });
     ids.dedup();
     ids
 }

@@ -29,6 +29,9 @@ pub const FINGERPRINT_FILE: &str = "revision.txt";
 /// The file in the learner's exercise directory that contains the task description.
 pub const TASK_FILE: &str = "text.md";
 
+/// Begins the translation of object names at the end of an English task. Older copies of a task lack it.
+const NAME_GLOSSES: &str = "Turkish names:";
+
 /// The ID and fingerprint of each exercise in release 0.1.0, which did not write a [`FINGERPRINT_FILE`].
 const FINGERPRINTS_0_1_0: &str = include_str!("revisions-0.1.0.txt");
 
@@ -172,7 +175,9 @@ pub fn is_current_task(exercise: &Exercise, text: &str) -> bool {
         })
         .collect();
     let text = words(text);
-    tasks.is_empty() || tasks.iter().any(|task| text.contains(&words(task)))
+    let is_copied =
+        |task: String| text.contains(task.split(NAME_GLOSSES).next().unwrap_or(&task).trim_end());
+    tasks.is_empty() || tasks.into_iter().map(words).any(is_copied)
 }
 
 /// Hashes everything that affects grading: the checks or questions, the starter file, the scenario and their
