@@ -116,6 +116,10 @@ pub fn build_edition(
     let pages = pages.collect();
     let loaded = MDBook::load_with_config(root.join("book"), config);
     let mut book = loaded.map_err(|error| format!("{error:#}"))?;
+    book.book.items.retain(|item| {
+        let BookItem::Chapter(chapter) = item else { return true };
+        !chapter.source_path.as_ref().is_some_and(|page| sources.is_withheld(page))
+    });
     let drafts = order.into_iter().filter(|entry| entry.draft).map(|entry| entry.file).collect();
     book.with_preprocessor(ExpandedChapters { pages, drafts, lang });
     book.build().map_err(|error| format!("{error:#}"))?;
@@ -190,7 +194,7 @@ fn reading_order(summary: &Path, sources: &BookSources) -> Vec<TocEntry> {
             sources.chapters.iter().find(is_match).is_some_and(|chapter| chapter.front.draft);
         Some(TocEntry { file: file.into(), name: name.to_owned(), draft })
     };
-    summary.lines().filter_map(entry).collect()
+    summary.lines().filter_map(entry).filter(|entry| !sources.is_withheld(&entry.file)).collect()
 }
 
 /// Renders links to the previous and next pages, skipping drafts.

@@ -12,10 +12,11 @@ use crate::book::embedded_sources::UnpackedBook;
 use crate::book::source_loader::{BookCheckReport, BookSources};
 use crate::book::topic_coverage::{ROWS, covered_topics};
 use crate::texts::book_command::{BookMessage, SiteMessage};
+use crate::texts::exam_command::ExamText;
 use crate::texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
-use crate::cli::clap_command_tree::{possible_values, subcommand, value_name};
+use crate::cli::clap_command_tree::{flag, possible_values, subcommand, value_name};
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::{CliScreen, CliTextStyle};
 use crate::cli::output::file_error::write_error_mapper;
@@ -52,6 +53,7 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
         .arg(only.action(ArgAction::Append).help(BookMessage::Only.text(lang)))
         .arg(folder("out", SiteMessage::Out))
         .arg(folder("engine", SiteMessage::Engine))
+        .arg(flag(lang, "students", Some("ogrenciler"), ExamText::StudentsHelp))
         .arg(outputs.help(BookMessage::Outputs.text(lang)))
         .arg(edition.hide_possible_values(true).help(BookMessage::Edition.text(lang)))
         .arg(port.value_parser(clap::value_parser!(u16)).help(BookMessage::Port.text(lang)))
@@ -75,7 +77,8 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     if args.task != BookTask::Check {
         return build(&args, matches, screen);
     }
-    if let Some(option) = ["out", "engine"].into_iter().find(|name| matches.contains_id(name)) {
+    let folder = ["out", "engine"].into_iter().find(|name| matches.contains_id(name));
+    if let Some(option) = folder.or(matches.get_flag("students").then_some("students")) {
         screen.error(&SiteMessage::NeedsBuild.fill(screen.lang, &[("option", option)]));
         return CliExit::Usage;
     }
@@ -111,8 +114,13 @@ fn build(args: &BookArgs, matches: &ArgMatches, screen: &mut CliScreen) -> CliEx
     };
     // Remove the unpacked book before starting the server, because the server runs until a signal terminates
     // the process.
-    let exit =
-        check_book(args, screen, |root, editions, screen| site.build(root, editions, screen));
+    let exit = check_book(args, screen, |root, editions, screen| {
+        if !matches.get_flag("students") {
+            return site.build(root, editions, screen);
+        }
+        let editions: Vec<_> = editions.iter().map(|edition| edition.for_students()).collect();
+        site.build(root, &Vec::from_iter(&editions), screen)
+    });
     if exit != CliExit::Success || args.task != BookTask::Serve {
         return exit;
     }

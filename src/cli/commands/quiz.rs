@@ -9,14 +9,15 @@ use clap::ArgMatches;
 use crate::course::chapter::localized_chapter;
 use crate::course::lesson_progress::{AnswerOutcome, LessonProgress};
 use crate::course::quiz::{Quiz, QuizKind, chapter_quiz, localized_quiz};
-use crate::course::ron_loader;
+use crate::course::{quiz_gift, ron_loader};
 use crate::texts::cli::HelpText;
 use crate::texts::course::CourseMessage;
+use crate::texts::exam_command::ExamText;
 use crate::texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
 use crate::cli::chapter_argument::{chapter_ids, find_chapter, report_unknown_id};
-use crate::cli::clap_command_tree::{positional_arg, subcommand};
+use crate::cli::clap_command_tree::{flag, positional_arg, subcommand};
 use crate::cli::exercises::lesson_progress_file;
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::{CliScreen, CliTextStyle};
@@ -25,16 +26,16 @@ pub(super) const VERB: SubcommandSpec =
     SubcommandSpec { name: "quiz", alias: "sinama", define, run };
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
-    subcommand(lang, names, HelpText::Quiz, "[BÖLÜM]").arg(positional_arg(
-        lang,
-        "chapter",
-        "BÖLÜM",
-        HelpText::QuizChapter,
-    ))
+    subcommand(lang, names, HelpText::Quiz, "[BÖLÜM]")
+        .arg(positional_arg(lang, "chapter", "BÖLÜM", HelpText::QuizChapter))
+        .arg(flag(lang, "gift", None, ExamText::GiftHelp))
 }
 
 fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     let Some(input) = matches.get_one::<String>("chapter").map(String::as_str) else {
+        if matches.get_flag("gift") {
+            return print_gift(&chapters_with_quiz(), screen);
+        }
         list_quizzes(screen);
         return CliExit::Success;
     };
@@ -42,6 +43,9 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     let Some(id) = find_chapter(input, &ids) else {
         return report_unknown_id(CourseMessage::NoQuiz, input, &ids, screen);
     };
+    if matches.get_flag("gift") {
+        return print_gift(&[id.to_owned()], screen);
+    }
     let Some(loaded) = localized_quiz(id, screen.lang) else {
         return report_unknown_id(CourseMessage::NoQuiz, input, &ids, screen);
     };
@@ -51,6 +55,25 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
         return CliExit::Invalid;
     };
     run_quiz(id, &questions, screen)
+}
+
+fn print_gift(ids: &[String], screen: &mut CliScreen) -> CliExit {
+    let (lang, mut text) = (screen.lang, String::new());
+    for (id, loaded) in ids.iter().filter_map(|id| Some((id, localized_quiz(id, lang)?))) {
+        let Some(questions) = &loaded.value else {
+            screen.error(&ron_loader::render_load_errors(&loaded, lang));
+            return CliExit::Invalid;
+        };
+        let number = id.split('-').next().unwrap_or(id);
+        text += &quiz_gift::to_gift(&format!("{number} {}", chapter_title(id, lang)), questions);
+    }
+    screen.write(&text);
+    CliExit::Success
+}
+
+fn chapter_title(id: &str, lang: Lang) -> String {
+    let chapter = localized_chapter(id, lang).and_then(|loaded| loaded.value);
+    chapter.map_or_else(|| id.to_owned(), |chapter| chapter.head.name(lang).to_owned())
 }
 
 fn chapters_with_quiz() -> Vec<String> {
@@ -76,9 +99,7 @@ fn list_quizzes(screen: &mut CliScreen) {
 fn run_quiz(id: &str, questions: &[Quiz], screen: &mut CliScreen) -> CliExit {
     let lang = screen.lang;
     let total = questions.len();
-    let parsed = localized_chapter(id, lang).and_then(|loaded| loaded.value);
-    let title = parsed.map_or_else(|| id.to_owned(), |chapter| chapter.head.name(lang).to_owned());
-    let args = [("title", title), ("count", total.to_string())];
+    let args = [("title", chapter_title(id, lang)), ("count", total.to_string())];
     let head = screen.styled(&CourseMessage::QuizHead.fill(lang, &args), CliTextStyle::Bold);
     screen.write_line(&head);
     let (mut correct, mut progress) = (0, LessonProgress::default());

@@ -19,6 +19,21 @@ fn write_fake_engine(dir: &Path) {
 }
 
 #[test]
+fn student_site_has_no_page_link_or_search_entry_for_solutions_and_guide() {
+    let dir = test_dir("site-students");
+    assert_exit_code(2, "prova book check --students", &dir);
+    assert_exit_code(0, &format!("{BUILD} --students --out site"), &dir);
+    for folder in ["site", "site/theme", "site/en", "site/en/theme"].map(|name| dir.join(name)) {
+        for name in file_names(&folder) {
+            let text = std::fs::read_to_string(folder.join(&name)).unwrap_or_default() + &name;
+            assert!(!text.contains("ek-cozumler") && !text.contains("ek-ogretmen"), "{name}");
+        }
+    }
+    assert!(file_contains(&dir, "site/en/theme/dizin.js", "ek-araclar"));
+    assert!(!file_contains(&dir, "site/en/index.html", "Teach a class"));
+}
+
+#[test]
 fn site_build_reports_missing_or_mismatched_web_engine() {
     let dir = test_dir("site-engine");
     write_fake_engine(&dir);
