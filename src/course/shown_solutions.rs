@@ -1,1 +1,37 @@
-//! Homework and exams.
+//! Records that a learner saw an exercise's solution before solving it, for the remarks of a grade.
+
+use super::exercise_schema::Exercise;
+use super::learner_progress::{ExerciseState, LearnerProgress};
+
+/// Repeats the mark in the exercise's folder, because students hand in no progress file.
+pub const MARKER_FILE: &str = ".solution-shown";
+
+/// Stored among a record's unknown fields, which every release keeps and merges.
+const FIELD: &str = "solution_shown";
+
+#[doc(hidden)]
+impl LearnerProgress {
+    /// Reading the solution of a solved exercise leaves no mark.
+    pub fn mark_solution_shown(&mut self, id: &str) {
+        if self.state(id) != ExerciseState::Done && !self.is_solution_shown(id) {
+            self.of(id).rest.push((FIELD.to_owned(), "true".to_owned()));
+        }
+    }
+
+    pub fn is_solution_shown(&self, id: &str) -> bool {
+        let record = self.exercises.get(id);
+        record.is_some_and(|record| record.rest.iter().any(|(name, _)| name == FIELD))
+    }
+}
+
+/// Whether `text` holds the reference solution, including lines that nobody would write in the same way: its
+/// comments, or a script in place of a journal's requests.
+pub fn is_pasted_solution(exercise: &Exercise, text: &str) -> bool {
+    let (solution, starters) = (exercise.solution_text(), exercise.starter_files());
+    let is_distinctive = |line: &str| {
+        (exercise.incident.is_some() || line.starts_with('#') || line.starts_with("//"))
+            && !starters.iter().any(|(_, starter)| starter.contains(line))
+    };
+    let mut lines = solution.lines().map(str::trim);
+    lines.clone().any(is_distinctive) && lines.all(|line| text.contains(line))
+}

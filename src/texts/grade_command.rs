@@ -44,6 +44,15 @@ crate::texts! {
             tr: "kimliği `{prefix}` ile başlayan bir alıştırma yok; `prova learn --list` hepsini gösterir",
             en: "no exercise ID starts with `{prefix}`; `prova learn --list` shows them all",
         },
+        SolutionShown {
+            tr: "çözüm, alıştırma çözülmeden önce görüntülenmiş",
+            en: "the solution was shown before the exercise was solved",
+        },
+        SolutionPasted { tr: "yanıt, örnek çözümün birebir kopyası", en: "the answer is a verbatim copy of the reference solution" },
+        SameJournal {
+            tr: "journal.txt, şu öğrencilerinkiyle aynı anlarda aynı değişiklikleri içeriyor: {names}",
+            en: "journal.txt has the same writes at the same times as that of: {names}",
+        },
     }
 }
 

@@ -49,6 +49,50 @@ fn text_and_json_report_why_a_submission_was_not_graded() {
 }
 
 #[test]
+fn a_solution_shown_before_solving_is_remarked_even_without_the_progress_file() {
+    let dir = create_submissions_dir("class-shown");
+    let answer = format!("alistirmalar/{QUESTION}/answer.ron");
+    let (honest, copier) = (dir.join("sinif/Ayşe/odev"), dir.join("sinif/can"));
+    run_prova("learn 05-b --skip", &[], &copier);
+    let solution = run_prova("learn 05-b --solution", &[], &copier).1;
+    let lines: Vec<&str> = solution.lines().filter(|line| !line.trim().starts_with("//")).collect();
+    [&honest, &copier].iter().for_each(|folder| write_file(folder, &answer, &lines.join("\n")));
+    std::fs::remove_dir_all(copier.join(".prova")).unwrap();
+    assert_eq!(run_prova("learn 05-b --once", &[], &honest).0, 0);
+    assert_eq!(run_prova("learn 05-b --solution", &[], &honest).0, 0);
+    let (_, output) = run_prova("grade sinif 05-b --plain --lang en", &[], &dir);
+    assert!(output.contains(&format!("* can, {QUESTION}: the solution was shown")), "{output}");
+    assert!(output.contains("+*") && !output.contains("* Ayşe"), "{output}");
+}
+
+#[test]
+fn copied_journals_are_remarked_but_independent_and_empty_ones_are_not() {
+    let dir = test_dir("class-copies");
+    let ids = embedded_assets::exercise_ids();
+    let id = ids.iter().find(|id| id.starts_with("03-x")).unwrap();
+    let script = embedded_assets::text(&embedded_assets::exercise_file_path(id, "solution.sh"));
+    let write = "kubectl create configmap note";
+    let journals = [
+        format!("at 600.25s\n{write}\nat 610s\n"),
+        format!("# mine\r\nat 600.25s\r\n{write}\r\nat 620s\r\n"),
+        format!("at 601s\n{write}\n"),
+        "at 600s\n".to_owned(),
+        "at 600s\n".to_owned(),
+        script.unwrap().to_owned(),
+    ];
+    for (name, journal) in journals.iter().enumerate() {
+        write_file(&dir, &format!("sinif/{name}/alistirmalar/{id}/journal.txt"), journal);
+    }
+    let grades: Value =
+        serde_json::from_str(&run_prova("grade sinif --json", &[], &dir).1).unwrap();
+    let column = |field: &str| {
+        Value::from_iter((0..6).map(|row| grades["students"][row]["exercises"][0][field].clone()))
+    };
+    assert_eq!(column("same_journal_as").to_string(), r#"[["1"],["0"],[],[],[],[]]"#);
+    assert_eq!(column("solution_shown").to_string(), "[false,false,false,false,false,true]");
+}
+
+#[test]
 fn grade_fails_for_an_unknown_exercise_or_a_directory_without_students() {
     let dir = create_submissions_dir("class-errors");
     assert_eq!(run_prova("grade sinif 99", &[], &dir).0, 2);

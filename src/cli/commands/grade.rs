@@ -1,5 +1,6 @@
 //! `prova grade`: grades a directory of student submissions and prints a table.
 
+mod copied_journals;
 mod students;
 mod table;
 
@@ -86,13 +87,19 @@ fn grade_submissions(matches: &ArgMatches, screen: &mut CliScreen) -> Result<Cli
         let grades = grades.inspect(|_| progress.inc(1)).collect();
         StudentGrades { student, grades }
     };
-    let rows: Vec<StudentGrades> = students.into_iter().map(row).collect();
+    let mut rows: Vec<StudentGrades> = students.into_iter().map(row).collect();
     progress.finish_and_clear();
+    for (column, exercise) in exercises.iter().enumerate() {
+        if exercise.incident.is_some() {
+            copied_journals::mark_copies(&mut rows, column, exercise, lang);
+        }
+    }
     if matches.get_flag("json") {
         screen.write_line(&table::to_json(&ids, &rows, grader.class.is_some()).to_string());
     } else if matches.get_flag("csv") {
         screen.write(&table::to_csv(&ids, &rows));
         let notices = rows.iter().filter_map(|row| row.student.workspace_notice(lang));
+        let notices = notices.chain(rows.iter().flat_map(table::review_remarks));
         notices.for_each(|notice| screen.error(&notice));
     } else {
         table::print_table(&ids, &rows, screen);

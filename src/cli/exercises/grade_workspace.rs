@@ -1,8 +1,8 @@
 //! `prova learn --once --json`: grades the files in a learner's workspace.
 //!
-//! Grading trusts only the learner's solution files. It ignores the progress file, replacements for the
-//! exercise's manifests, and the scenario that a program claims to have run. A changed exercise is reported
-//! next to the result and never improves it.
+//! The result depends only on the learner's solution files. It ignores the progress file, replacements for the
+//! exercise's manifests, and the scenario that a program claims to have run. A changed exercise or a shown
+//! solution is reported next to the result and never changes it.
 
 use std::path::Path;
 
@@ -10,14 +10,17 @@ use serde_json::{Value, json};
 
 use crate::course::embedded_assets::{self, WorkspaceSources};
 use crate::course::exercise_attempt::{MORE_SEEDS, class_seeds, first_seed};
-use crate::course::exercise_revision::RevisionStatus;
+use crate::course::exercise_revision::{RevisionStatus, workspace_path};
 use crate::course::{
     Exercise, Submission, grade_extra_seeds, grade_submission, load_submission, ron_loader,
 };
+use crate::course::{learner_progress, shown_solutions};
 use crate::scenario::source::{ReadError, Sources};
+use crate::texts::grade_command::GradeCommandText;
 use crate::texts::version_compatibility::VersionCompatibilityMessage;
 use crate::texts::{Key as _, Lang};
 
+use crate::cli::exercises::learner_workspace::PROGRESS_FILE;
 use crate::cli::exercises::{learn_subcommands, learner_program_runner, started_revision};
 use crate::cli::exit_codes::CliExit;
 use crate::cli::input_sources::InputSources;
@@ -79,9 +82,25 @@ fn grade_exercise(exercise: &Exercise, class: Option<&str>, lang: Lang) -> Resul
     let reset_hint = VersionCompatibilityMessage::ResetCommand.fill(lang, &[("id", &exercise.id)]);
     let remarks = revision.notice().map(|notice| vec![notice.text(lang), &reset_hint]);
     let form = exercise.legacy_format_notice(&InputSources::new(lang));
-    grade["remarks"] =
-        json!(remarks.into_iter().flatten().chain(form.as_deref()).collect::<Vec<_>>());
+    let shown = solution_remark(exercise).map(|remark| remark.text(lang));
+    grade["solution_shown"] = json!(shown.is_some());
+    let remarks = remarks.into_iter().flatten().chain(form.as_deref()).chain(shown);
+    grade["remarks"] = json!(remarks.collect::<Vec<_>>());
     Ok(grade)
+}
+
+/// Returns the evidence that the learner had the solution, if there is any.
+fn solution_remark(exercise: &Exercise) -> Option<GradeCommandText> {
+    let disk = InputSources::new(exercise.lang);
+    let progress = disk.read(PROGRESS_FILE).ok();
+    let progress = progress.and_then(|text| learner_progress::parse(PROGRESS_FILE, &text).value);
+    if Path::new(&workspace_path(exercise, shown_solutions::MARKER_FILE)).exists()
+        || progress.is_some_and(|progress| progress.is_solution_shown(&exercise.id))
+    {
+        return Some(GradeCommandText::SolutionShown);
+    }
+    shown_solutions::is_pasted_solution(exercise, &exercise.learner_text(&disk))
+        .then_some(GradeCommandText::SolutionPasted)
 }
 
 /// Grades a submission that loaded successfully.

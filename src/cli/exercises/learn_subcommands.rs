@@ -133,6 +133,13 @@ pub(crate) fn print_solution(
         screen.write_line(CourseMessage::SolutionLater.text(screen.lang));
         return CliExit::Failed;
     }
+    let mut marked = progress.clone();
+    marked.mark_solution_shown(&exercise.id);
+    if marked.is_solution_shown(&exercise.id)
+        && let Err(error) = learner_workspace::save_record(&marked, &exercise.id)
+    {
+        return error.report(screen);
+    }
     let program =
         embedded_assets::text(&embedded_assets::exercise_file_path(&exercise.id, "solution.rs"));
     let program = program.filter(|_| exercise.program.is_some()).map(str::to_owned);

@@ -4,8 +4,10 @@
 use std::io::ErrorKind;
 use std::path::Path;
 
+use crate::course::embedded_assets::WORKSPACE_DIR;
 use crate::course::exercise_schema::Exercise;
 use crate::course::learner_progress::{LearnerProgress, parse};
+use crate::course::shown_solutions::MARKER_FILE;
 use crate::dashboard::effective_keymap::Keymap;
 use crate::dashboard::hosting::{self, FileStore};
 use crate::dashboard::key_bindings_parser;
@@ -265,6 +267,10 @@ fn update_progress(change: impl FnOnce(&mut LearnerProgress)) -> Result<(), File
 
 /// Merges the record of one exercise into the progress on the disk.
 pub(crate) fn save_record(progress: &LearnerProgress, id: &str) -> Result<(), FileAccessError> {
+    if progress.is_solution_shown(id) {
+        let marker = format!("{WORKSPACE_DIR}/{id}/{MARKER_FILE}");
+        write_file(&marker, "").map_err(write_error_mapper(&marker))?;
+    }
     update_progress(|stored| hosting::merge_exercise_progress(stored, progress, id))
 }
 

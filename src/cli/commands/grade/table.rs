@@ -16,6 +16,20 @@ fn grade_result(grade: &Value) -> &str {
     grade["result"].as_str().unwrap_or_default()
 }
 
+/// Whether the solution was shown, or the journal is the same as another student's.
+fn needs_review(grade: &Value) -> bool {
+    grade["solution_shown"] == true || grade["same_journal_as"].get(0).is_some()
+}
+
+/// One line for each of a student's grades that needs review.
+pub(super) fn review_remarks(row: &StudentGrades) -> impl Iterator<Item = String> {
+    row.grades.iter().filter(|grade| needs_review(grade)).map(|grade| {
+        let remarks = grade["remarks"].as_array().into_iter().flatten().filter_map(Value::as_str);
+        let (id, remarks) = (grade["id"].as_str().unwrap_or_default(), Vec::from_iter(remarks));
+        replace_control_chars(&format!("* {}, {id}: {}", row.student.name, remarks.join("; ")))
+    })
+}
+
 fn passed_count(row: &StudentGrades) -> usize {
     row.grades.iter().filter(|grade| grade_result(grade) == "passed").count()
 }
@@ -93,7 +107,8 @@ pub(super) fn print_table(ids: &[&str], rows: &[StudentGrades], screen: &mut Cli
             let score = format!("{}/{}", passed_count(row), ids.len());
             let mut line = format!("{}  {}  ", pad(name, width), pad(&score, 6));
             for (grade, label) in row.grades.iter().skip(start).zip(&labels) {
-                line += &(result_symbol(grade_result(grade), screen) + &" ".repeat(label.width()));
+                line += &result_symbol(grade_result(grade), screen);
+                line += &pad(if needs_review(grade) { "*" } else { "" }, label.width());
             }
             screen.write_line(line.trim_end());
         }
@@ -103,6 +118,7 @@ pub(super) fn print_table(ids: &[&str], rows: &[StudentGrades], screen: &mut Cli
     screen.write_line(&GradeCommandText::Legend.fill(lang, &marks));
     for (row, name) in rows.iter().zip(&names) {
         row.student.workspace_notice(lang).iter().for_each(|notice| screen.write_line(notice));
+        review_remarks(row).for_each(|remark| screen.write_line(&remark));
         if row.student.workspace.is_none() {
             screen.write_line(&format!("{name}: {}", GradeCommandText::NoWork.text(lang)));
         }

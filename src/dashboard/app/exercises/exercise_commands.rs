@@ -114,7 +114,7 @@ impl Exercises {
     }
 
     /// Handles `s`: shows the solution if the exercise is done or skipped.
-    pub(crate) fn show_solution(&self, ui: &mut UiState) {
+    pub(crate) fn show_solution(&mut self, ui: &mut UiState) {
         let lang = ui.display.lang;
         let Some(exercise_session) = &self.exercise_session else {
             ui.notify(Role::Unknown, ui.words().text(ExercisePanelText::NoExercise));
@@ -125,6 +125,8 @@ impl Exercises {
             ui.notify(Role::Unknown, ui.words().text(ExercisePanelText::SolutionLater));
             return;
         }
+        self.progress.mark_solution_shown(id);
+        ui.effects.push(HostEffect::Progress(id.clone()));
         let text = exercise_session.exercise.solution_text();
         ui.show_text(PromptKind::Text, ExercisePanelText::SolutionTitle.text(lang), &text);
     }

@@ -1,0 +1,54 @@
+//! Finds the students whose journals of an incident hold the same writes at the same times.
+
+use serde_json::{Value, json};
+
+use crate::course::Exercise;
+use crate::texts::grade_command::GradeCommandText;
+use crate::texts::{Key as _, Lang};
+
+use super::StudentGrades;
+use crate::cli::read_text_file;
+
+/// Adds `same_journal_as` to the grades in one column, and a remark where it names somebody.
+pub(super) fn mark_copies(
+    rows: &mut [StudentGrades],
+    column: usize,
+    exercise: &Exercise,
+    lang: Lang,
+) {
+    let read = |row: &StudentGrades| {
+        let path = row.student.workspace.as_ref()?.join(exercise.desk_file());
+        path.is_file().then(|| read_text_file::read(path).ok())?
+    };
+    let texts: Vec<String> = rows.iter().map(|row| read(row).unwrap_or_default()).collect();
+    let journals: Vec<Vec<&str>> = texts.iter().map(|text| significant_lines(text)).collect();
+    for index in 0..rows.len() {
+        // Writes added to a finished repair do not hide that it was copied.
+        let contains = |copy: usize, original: usize| {
+            !journals[original].is_empty()
+                && journals[copy].starts_with(&journals[original])
+                && (journals[copy].len() == journals[original].len()
+                    || rows[original].grades[column]["result"] == "passed")
+        };
+        let names: Vec<String> = (0..rows.len())
+            .filter(|other| *other != index && (contains(index, *other) || contains(*other, index)))
+            .map(|other| rows[other].student.name.clone())
+            .collect();
+        let grade = &mut rows[index].grades[column];
+        if !names.is_empty()
+            && let Some(remarks) = grade.get_mut("remarks").and_then(Value::as_array_mut)
+        {
+            let args = [("names", names.join(", "))];
+            remarks.push(json!(GradeCommandText::SameJournal.fill(lang, &args)));
+        }
+        grade["same_journal_as"] = json!(names);
+    }
+}
+
+/// A journal's lines without comments and without the time that passed after its last write.
+fn significant_lines(journal: &str) -> Vec<&str> {
+    let mut lines: Vec<&str> = journal.lines().map(str::trim).collect();
+    lines.retain(|line| !line.is_empty() && !line.starts_with('#'));
+    while lines.pop_if(|line| line.starts_with("at ") || line.starts_with("sleep ")).is_some() {}
+    lines
+}
