@@ -36,6 +36,7 @@ const VALUE_NAMES: &[(&str, &str)] = &[
     ("BÖLÜM", "CHAPTER"),
     ("ALIŞTIRMA", "EXERCISE"),
     ("KABUK", "SHELL"),
+    ("KONU", "TOPIC"),
     ("KOMUT", "COMMAND"),
     ("SÜZGEÇ", "FILTER"),
     ("acik|kapali", "on|off"),

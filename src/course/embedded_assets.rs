@@ -43,7 +43,9 @@ pub fn text(path: &str) -> Option<&'static str> {
     if let Some(text) = CUSTOM_COURSE.get().and_then(|files| files.get(path)) {
         return Some(text);
     }
-    embedded_text(path).filter(|_| !is_replaced(path) && !is_displaced(path))
+    embedded_text(path)
+        .filter(|_| !is_replaced(path) && !is_displaced(path))
+        .or_else(|| super::practice::generated_text(path))
 }
 
 fn embedded_text(path: &str) -> Option<&'static str> {
@@ -73,10 +75,10 @@ fn chapter_number(path: &str) -> Option<u32> {
 /// Whether a built-in file belongs to a later chapter whose number a teacher's own chapter has.
 pub(super) fn is_displaced(path: &str) -> bool {
     let number = chapter_number(path).filter(|number| *number > ORIGINAL_CHAPTERS);
-    let takes_number = |own: &str| {
-        own.starts_with("book/src/")
-            && chapter_number(own) == number
-            && embedded_text(own).is_none()
+    let takes_number = |custom: &str| {
+        custom.starts_with("book/src/")
+            && chapter_number(custom) == number
+            && embedded_text(custom).is_none()
     };
     number.is_some() && !is_checkout() && custom_paths().any(takes_number)
 }
@@ -122,6 +124,28 @@ fn find_file(dir: &'static Dir<'static>, path: &str) -> Option<&'static File<'st
 /// The sorted paths of all chapters.
 pub fn chapter_paths() -> Vec<String> {
     list_paths(&CHAPTERS, "book/src/", ".md", |name| name.starts_with(|c: char| c.is_ascii_digit()))
+}
+
+/// The sorted paths of the RON files in a subfolder of `scenarios`.
+pub(super) fn scenario_folder_paths(folder: &str) -> Vec<String> {
+    let prefix = format!("scenarios/{folder}/");
+    // A checkout has every file, and may have deleted some since the program was built.
+    let embedded =
+        SCENARIOS.get_dir(folder).filter(|_| !is_checkout()).into_iter().flat_map(Dir::files);
+    let names = embedded.filter_map(|file| file.path().file_name()?.to_str());
+    let names = names.chain(custom_paths().filter_map(|path| path.strip_prefix(&prefix)));
+    let mut paths: Vec<String> = names
+        .filter(|name| name.ends_with(".ron") && !name.contains('/'))
+        .map(|name| format!("{prefix}{name}"))
+        .collect();
+    paths.sort_unstable();
+    paths.dedup();
+    paths
+}
+
+/// Whether a teacher's course adds this file to Prova's.
+pub(super) fn is_added_scenario_file(path: &str) -> bool {
+    !is_checkout() && embedded_text(path).is_none()
 }
 
 /// The sorted paths of all quizzes.

@@ -255,17 +255,21 @@ pub(super) fn failed_commands(exercise: &Exercise, work: &Submission, lang: Lang
     let plan = build_interactive_plan(&parsed.0, parsed.0.until + COMMAND_DURATION);
     let Ok(mut run) = grading::start_run(plan.into(), None) else { return Vec::new() };
     run.finish();
-    let facts = Run::seen(&run).into_iter().flat_map(|observation| observation.facts.iter());
-    let failed =
-        facts.filter(|(_, fact)| fact.at > incident.start_time()).filter_map(|(_, fact)| {
-            let FactKind::Noted(Note::Kubectl { command, outcome: Some(Err(error)) }) = &fact.what
-            else {
-                return None;
-            };
-            Some(
-                GradingMessage::CommandFails
-                    .fill(lang, &[("command", command.as_str()), ("why", error.as_str())]),
-            )
-        });
+    describe_failed_commands(&run, incident.start_time(), lang)
+}
+
+/// Describes each command that failed after `start`.
+pub(super) fn describe_failed_commands(run: &Run, start: SimTime, lang: Lang) -> Vec<String> {
+    let facts = run.seen().into_iter().flat_map(|observation| observation.facts.iter());
+    let failed = facts.filter(|(_, fact)| fact.at > start).filter_map(|(_, fact)| {
+        let FactKind::Noted(Note::Kubectl { command, outcome: Some(Err(error)) }) = &fact.what
+        else {
+            return None;
+        };
+        Some(
+            GradingMessage::CommandFails
+                .fill(lang, &[("command", command.as_str()), ("why", error.as_str())]),
+        )
+    });
     failed.collect()
 }

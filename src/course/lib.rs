@@ -32,6 +32,7 @@
 //! | `prediction_checks` | compares predictions with outcomes |
 //! | `common_mistakes` | detection of common mistakes |
 //! | `exercise_author_checks` `solution_variants` | exercise validation; near misses |
+//! | `practice` | generated incidents |
 //! | `learner_progress` | the learner's progress file |
 //! | `exercise_revision` | whether an exercise has changed since a learner began it |
 //! | `progress_recovery` | recovery of a corrupt progress file |
@@ -88,6 +89,8 @@ mod object_fields;
 mod object_rules;
 #[doc(hidden)]
 pub mod option_order;
+#[doc(hidden)]
+pub mod practice;
 pub mod prediction_checks;
 pub mod progress_recovery;
 pub mod quiz;

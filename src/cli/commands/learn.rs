@@ -5,9 +5,10 @@ use std::io::IsTerminal as _;
 use clap::ArgMatches;
 
 use crate::course::learner_progress::{ExerciseState, LearnerProgress};
+use crate::course::practice::{self, Request};
 use crate::course::{embedded_assets, exercise_author_checks};
 use crate::scenario::did_you_mean::find_similar_words;
-use crate::scenario::limits;
+use crate::scenario::{Overrides, limits};
 use crate::texts::cli::{CliMessage, HelpText};
 use crate::texts::course::CourseMessage;
 use crate::texts::incidents::IncidentText;
@@ -97,8 +98,17 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
 }
 
 fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
+    run_with_id(shared_options::string_value(matches, "id"), matches, screen)
+}
+
+/// Also runs the arguments of `prova practice`, which has the same actions.
+pub(super) fn run_with_id(
+    id: Option<String>,
+    matches: &ArgMatches,
+    screen: &mut CliScreen,
+) -> CliExit {
     let args = LearnArgs {
-        id: shared_options::string_value(matches, "id"),
+        id,
         list: matches.get_flag("list"),
         verify: matches.get_flag("verify"),
         seeds: shared_options::integer_value(matches, "seeds"),
@@ -111,10 +121,14 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
         class: shared_options::string_value(matches, "class")
             .or_else(|| env_var(grade_workspace::CLASS_ENV_VAR)),
         line_mode: matches.get_flag("line"),
-        repair: matches.get_flag("repair"),
+        repair: shared_options::is_set(matches, "repair"),
         kubectl_args: shared_options::string_values(matches, "words"),
         serve: matches.get_flag("serve"),
-        dashboard: dashboard::parse_dashboard_args(matches),
+        // The `--seed` of `practice` chooses the incident, and is not the seed of its run.
+        dashboard: DashboardArgs {
+            overrides: Overrides::default(),
+            ..dashboard::parse_dashboard_args(matches)
+        },
     };
     run_learn(&args, screen)
 }
@@ -130,14 +144,24 @@ fn dispatch(args: &LearnArgs, screen: &mut CliScreen) -> Result<CliExit, CliExit
     if args.verify {
         return verify_all(args, screen);
     }
+    let request = args.id.as_deref().and_then(Request::from_practice_id);
+    if let Some(Err(error)) =
+        request.as_ref().map(|request| practice::generate(request, screen.lang))
+    {
+        screen.error(&error);
+        return Err(CliExit::Invalid);
+    }
     if args.json {
-        let ids = exercises_with_prefix(args.id.as_deref(), screen)?;
+        let ids = match args.id.as_deref() {
+            Some(id) if request.is_some() => vec![id],
+            prefix => exercises_with_prefix(prefix, screen)?,
+        };
         return grade_workspace::grade_exercises(&ids, args.class.as_deref(), screen);
     }
     if args.repair {
         return repair_progress::repair_progress(screen);
     }
-    let (mut progress, warning) = learner_workspace::load_progress(screen)?;
+    let (progress, warning) = learner_workspace::load_progress(screen)?;
     if args.list {
         print_list(&progress, screen);
         return Ok(CliExit::Success);
@@ -148,6 +172,16 @@ fn dispatch(args: &LearnArgs, screen: &mut CliScreen) -> Result<CliExit, CliExit
         screen.write_line(text.text(screen.lang));
         return Ok(CliExit::Success);
     };
+    run_action(args, id, (progress, warning), screen)
+}
+
+/// Does what the arguments ask for with one exercise.
+fn run_action(
+    args: &LearnArgs,
+    id: &str,
+    (mut progress, warning): (LearnerProgress, Option<String>),
+    screen: &mut CliScreen,
+) -> Result<CliExit, CliExit> {
     let exercise = load_exercise(id, screen)?;
     if args.skip {
         if progress.state(id) != ExerciseState::Done {
@@ -205,17 +239,20 @@ fn is_terminal() -> bool {
 
 /// Finds an exercise by its ID or a unique prefix of the ID. If no ID is given, returns the next unfinished
 /// exercise.
-fn select_exercise(
-    prefix: Option<&str>,
+fn select_exercise<'p>(
+    prefix: Option<&'p str>,
     progress: &LearnerProgress,
     screen: &mut CliScreen,
-) -> Result<Option<&'static str>, CliExit> {
+) -> Result<Option<&'p str>, CliExit> {
     let ids = embedded_assets::exercise_ids();
     let Some(prefix) = prefix else {
         let is_open =
             |id: &&str| !matches!(progress.state(id), ExerciseState::Done | ExerciseState::Skipped);
         return Ok(ids.into_iter().find(is_open));
     };
+    if Request::from_practice_id(prefix).is_some() {
+        return Ok(Some(prefix));
+    }
     let exact = ids.iter().find(|id| **id == prefix);
     let mut matching = ids.iter().filter(|id| id.starts_with(prefix));
     let only = matching.next().filter(|_| matching.next().is_none());

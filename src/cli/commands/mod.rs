@@ -23,6 +23,8 @@ mod learn;
 mod list;
 mod man;
 mod new;
+mod practice;
+mod practice_verify;
 mod quiz;
 mod replay;
 mod run;
@@ -59,6 +61,7 @@ pub(super) const SUBCOMMANDS: &[SubcommandSpec] = &[
     shell::VERB,
     new::VERB,
     learn::VERB,
+    practice::VERB,
     quiz::VERB,
     grade::VERB,
     check::VERB,

@@ -352,7 +352,7 @@ fn report_error(text: &str, exit: CliExit, screen: &mut CliScreen) -> CliExit {
 }
 
 /// Parses `1..1000`, `1..=1000` or a single seed.
-fn parse_seeds(text: &str, lang: Lang) -> Result<RangeInclusive<u64>, String> {
+pub(super) fn parse_seeds(text: &str, lang: Lang) -> Result<RangeInclusive<u64>, String> {
     let bad = || CliMessage::BadSeeds.fill(lang, &[("word", text)]);
     let number = |text: &str| text.trim().parse::<u64>().map_err(|_| bad());
     let (first, last) = match text.split_once("..") {

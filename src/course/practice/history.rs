@@ -1,0 +1,131 @@
+//! The learner's results by topic, and the choice of the next incident.
+//!
+//! Generated incidents have ordinary progress records. Their only addition is the field `order`, which
+//! earlier releases preserve like any unknown field.
+
+use crate::kernel::OrderedMap;
+use crate::learner_progress::{ExerciseRecord, ExerciseState, LearnerProgress};
+
+use super::request::{LEVELS, Request};
+use super::selection::select;
+use super::templates::Template;
+
+const ORDER_FIELD: &str = "order";
+/// From this hint on, the cause was told rather than found.
+const REVEALING_HINT: u64 = 3;
+/// How many seeds are searched for a suitable incident.
+const SEARCHED_SEEDS: usize = 300;
+/// The causes of this many past incidents are avoided.
+const RECENT_INCIDENTS: usize = 8;
+
+fn order(record: &ExerciseRecord) -> u64 {
+    let field = record.rest.iter().find(|(key, _)| key == ORDER_FIELD);
+    field.and_then(|(_, value)| value.parse().ok()).unwrap_or(0)
+}
+
+/// The learner's generated incidents, oldest first.
+fn history(progress: &LearnerProgress) -> Vec<(Request, &ExerciseRecord)> {
+    let records = progress.exercises.iter();
+    let mut all: Vec<_> =
+        records.filter_map(|(id, record)| Some((Request::from_practice_id(id)?, record))).collect();
+    all.sort_by_key(|(_, record)| order(record));
+    all
+}
+
+fn causes(request: &Request) -> Vec<&'static Template> {
+    select(request)
+        .into_iter()
+        .flat_map(|selection| selection.causes)
+        .map(|cause| cause.template)
+        .collect()
+}
+
+/// Makes a practice incident the current one. Returns whether the progress has changed.
+pub fn begin(progress: &mut LearnerProgress, id: &str) -> bool {
+    if Request::from_practice_id(id).is_none_or(|request| Some(request) == current(progress)) {
+        return false;
+    }
+    let next = progress.exercises.values().map(order).max().unwrap_or(0).saturating_add(1);
+    let fields = &mut progress.of(id).rest;
+    fields.retain(|(key, _)| key != ORDER_FIELD);
+    fields.push((ORDER_FIELD.to_owned(), next.to_string()));
+    true
+}
+
+/// The incident that was opened last.
+pub fn current(progress: &LearnerProgress) -> Option<Request> {
+    history(progress).pop().map(|(request, _)| request)
+}
+
+/// A learner's results in one topic.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct TopicResult {
+    /// Incidents that were solved with at most two hints.
+    pub solved: usize,
+    /// Incidents that needed more hints, were skipped, or were left after a failed check.
+    pub failed: usize,
+    /// Whether the last of these failed, so that the topic comes back.
+    pub is_due: bool,
+}
+
+/// The results by topic. The unfinished current incident is left out, since its topic is a clue.
+pub fn topic_results(progress: &LearnerProgress) -> OrderedMap<String, TopicResult> {
+    let (mut results, mut past) = (OrderedMap::<String, TopicResult>::new(), history(progress));
+    past.pop_if(|(_, record)| matches!(record.state, ExerciseState::New | ExerciseState::Tried));
+    for (request, record) in past {
+        let has_failed = match record.state {
+            ExerciseState::New if record.hint < REVEALING_HINT => continue,
+            ExerciseState::New | ExerciseState::Tried | ExerciseState::Skipped => true,
+            ExerciseState::Done => record.hint >= REVEALING_HINT,
+        };
+        for cause in causes(&request) {
+            let result = results.entry(cause.header.topic.clone()).or_default();
+            result.solved += usize::from(!has_failed);
+            result.failed += usize::from(has_failed);
+            result.is_due = has_failed;
+        }
+    }
+    results
+}
+
+/// A new incident, by default at the current level. A failed topic comes back after one other incident.
+///
+/// It searches the seeds instead of asking for the failed topic, which the id would give away.
+pub fn next_request(progress: &LearnerProgress, topic: Option<&str>, level: Option<u8>) -> Request {
+    let past = history(progress);
+    let (last_level, last_seed) =
+        past.last().map_or((*LEVELS.start(), 0), |(last, _)| (last.level, last.seed));
+    let recent: Vec<_> =
+        past.iter().rev().take(RECENT_INCIDENTS).map(|(request, _)| causes(request)).collect();
+    let mut due = topic_results(progress);
+    let is_last_topic =
+        |topic: &str| recent.iter().take(1).flatten().any(|cause| cause.header.topic == topic);
+    due.retain(|topic, result| result.is_due && !is_last_topic(topic));
+    // Lower is better.
+    let rank = |request: &Request| {
+        let drawn = causes(request);
+        let is_drawn = |old: &&Template| drawn.iter().any(|cause| cause.name == old.name);
+        (
+            !due.is_empty() && !drawn.iter().any(|cause| due.contains_key(&cause.header.topic)),
+            drawn.iter().any(|cause| is_last_topic(&cause.header.topic)),
+            recent.iter().rev().rposition(|causes| causes.iter().any(is_drawn)),
+        )
+    };
+    let base = Request::new(topic, level.unwrap_or(last_level), last_seed);
+    let candidates =
+        (1..).map(|step| Request { seed: last_seed.wrapping_add(step), ..base.clone() });
+    let mut unused = candidates
+        .filter(|request| !progress.exercises.contains_key(&request.id()))
+        .take(SEARCHED_SEEDS);
+    let fallback = unused.clone();
+    let best = unused
+        .find(|request| rank(request) == (false, false, None))
+        .or_else(|| fallback.min_by_key(rank));
+    best.unwrap_or(base)
+}
+
+/// The id of the incident after `id`, in the same topic and level. `None` if `id` is no practice incident.
+pub fn next_id(progress: &LearnerProgress, id: &str) -> Option<String> {
+    let request = Request::from_practice_id(id)?;
+    Some(next_request(progress, request.topic.as_deref(), Some(request.level)).id())
+}

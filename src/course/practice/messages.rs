@@ -1,0 +1,131 @@
+//! The texts of `prova practice`, and errors that point into a template.
+
+use crate::exercise_schema::BilingualText;
+use crate::ron_loader::{RonLoader, render_load_errors};
+use crate::scenario::did_you_mean::find_similar_words;
+use crate::scenario::source::SourceFile;
+use crate::texts::{Key as _, Lang};
+
+crate::texts! {
+    pub enum PracticeText {
+        Task {
+            tr: "Nedeni kubectl ile bulun ve kalıcı olarak onarın. Yalnızca onarımın gerektirdiğini değiştirin.",
+            en: "Find the cause with kubectl and repair it for good. Change only what the repair needs.",
+        },
+        TaskOfTwo {
+            tr: "İki ayrı neden var. İkisini de kubectl ile bulun ve kalıcı olarak onarın. Yalnızca onarımın gerektirdiğini değiştirin.",
+            en: "There are two separate causes. Find both with kubectl and repair them for good. Change only what the repair needs.",
+        },
+        OnlyNeededChanges { tr: "Yalnızca onarımın gerektirdiği değişir", en: "Only what the repair needs is changed" },
+
+        Error { tr: "hata: {why}", en: "error: {why}" },
+        Unknown { tr: "`{word}` bilinmiyor; şunlardan birini yazın: {names}", en: "`{word}` is not known; write one of: {names}" },
+        MissingField { tr: "`{word}` alanı eksik ya da boş", en: "the field `{word}` is missing or empty" },
+        BadName { tr: "`{word}` ad olamaz; yalnızca a-z, 0-9 ve - kullanın", en: "`{word}` cannot be a name; use only a-z, 0-9 and -" },
+        TakenName { tr: "`{word}` adı zaten kullanılıyor; başka bir ad seçin", en: "the name `{word}` is already in use; choose another" },
+        BadLevel { tr: "düzey 1, 2 ya da 3 olmalıdır", en: "the level must be 1, 2 or 3" },
+        BadCauseLevel { tr: "`level` 1 ya da 2 olmalıdır; 3. düzey iki nedeni birleştirir", en: "`level` must be 1 or 2; level 3 combines two causes" },
+        BadEdition { tr: "`since` en az 1 olmalıdır", en: "`since` must be at least 1" },
+        LaterEdition {
+            tr: "bu vaka burada bulunmayan nedenlerle üretilmiş; aynı --course klasörünü verin ya da Prova'yı güncelleyin",
+            en: "this incident was drawn from causes that are not here; pass the same --course folder, or update Prova",
+        },
+        FourHints { tr: "`hints` dört ipucu içermelidir", en: "`hints` must hold four hints" },
+        BadValue {
+            tr: "`{word}` için en az bir seçenek yazın; seçeneklerde çift tırnak, ters eğik çizgi ve satır sonu olamaz",
+            en: "give `{word}` at least one entry, without double quotes, backslashes or line breaks",
+        },
+        CircularValue { tr: "`{word}` değeri kendisine başvuruyor ya da çok uzun", en: "the value `{word}` refers to itself or is too long" },
+        Unclosed { tr: "kapanıştaki `{word}` eksik", en: "the closing `{word}` is missing" },
+        NoApplication { tr: "hiçbir uygulama bu koşulların hepsine uymuyor; birini kaldırın", en: "no application meets all of these needs; remove one" },
+        BadLine { tr: "satırı şu biçimde yazın: {word}", en: "write this line as: {word}" },
+        NotBefore {
+            tr: "`before` içinde yalnızca patch, pod, container ve remove olabilir; bu satırı `later` alanına taşıyın",
+            en: "`before` takes only patch, pod, container and remove; move this line to `later`",
+        },
+        BadObject { tr: "nesne geçersiz: {word}", en: "the object is invalid: {word}" },
+        NoSuchField { tr: "nesnede böyle bir alan yok: {word}", en: "the object has no such field: {word}" },
+
+        Unrepaired { tr: "onarılmamış küme", en: "the unrepaired cluster" },
+        Repair { tr: "onarım", en: "the repair" },
+        AfterWaiting { tr: "on dakika sonra {what}", en: "{what} after ten minutes" },
+        GenericManifests { tr: "her şeyin hazır bir kalıpla değiştirilmesi", en: "replacing everything with generic manifests" },
+        Passes { tr: "{what} geçiyor; oysa kalmalıydı", en: "{what} passes, but must fail" },
+        PassesCheck { tr: "{what}, `{check}` denetiminden geçiyor; oysa kalmalıydı. Kaldıkları: {why}", en: "{what} passes `{check}`, but must fail it. It fails: {why}" },
+        Fails { tr: "{what} kalıyor: {why}", en: "{what} fails: {why}" },
+        CannotRun { tr: "{what} çalıştırılamıyor: {why}", en: "{what} cannot be run: {why}" },
+        Verified {
+            tr: "Denetlenen vaka: {count}; farklı neden: {causes}; sorunlu vaka: {failed}",
+            en: "Incidents verified: {count}; different causes: {causes}; incidents with problems: {failed}",
+        },
+
+        Help { tr: "Her seferinde yeni bir vaka üretir", en: "Practise on a new incident every time" },
+        TopicHelp { tr: "Bir konu ya da bir vakanın kimliği; verilmezse bütün konular", en: "A topic, or the id of an incident; default: all topics" },
+        SeedHelp { tr: "Bu tohumun vakasını açar", en: "Open the incident of this seed" },
+        LevelHelp { tr: "Düzey: 1, 2 ya da 3 (iki neden)", en: "The level: 1, 2, or 3 (two causes)" },
+        CauseHelp { tr: "Yalnızca bu nedeni kullanır", en: "Use only this cause" },
+        NextHelp { tr: "Açık vakayı bırakıp yenisine geçer", en: "Leave the open incident and begin a new one" },
+        ListHelp { tr: "Konuları ve sonuçlarınızı listeler", en: "List the topics and your results" },
+        JsonHelp { tr: "Vakayı, listeyi ya da sonucu JSON olarak yazar", en: "Print the incident, the list or the result as JSON" },
+        VerifyHelp { tr: "Üretilen vakaların çözülebildiğini kanıtlar", en: "Prove that the generated incidents can be solved" },
+        SeedsHelp { tr: "Denetlenecek tohumlar; N, 1..N demektir", en: "The seeds to verify; N means 1..N" },
+        ListHead { tr: "KONU|NEDEN|ÇÖZÜLEN|KALINAN", en: "TOPIC|CAUSES|SOLVED|FAILED" },
+        Due { tr: "yine gelecek", en: "comes back" },
+        NothingOpen { tr: "açık bir vaka yok; `prova practice` ile başlayın", en: "no incident is open; begin one with `prova practice`" },
+        HowToWork {
+            tr: "Kümeye bakın: prova practice -- get pods -A\nOnarımı denetletin: prova practice --once",
+            en: "Look at the cluster: prova practice -- get pods -A\nHave your repair checked: prova practice --once",
+        },
+    }
+}
+
+/// An error in both languages, because templates are read once for all requests.
+#[derive(Clone, Debug)]
+pub(super) struct Problem(BilingualText);
+
+impl Problem {
+    fn in_both_languages(text: impl Fn(Lang) -> String) -> Problem {
+        Problem(BilingualText { tr: text(Lang::Tr), en: text(Lang::En) })
+    }
+
+    fn with_args(key: PracticeText, args: &[(&str, &str)]) -> Problem {
+        Problem::in_both_languages(|lang| {
+            PracticeText::Error.fill(lang, &[("why", key.fill(lang, args))])
+        })
+    }
+
+    pub(super) fn new(key: PracticeText, word: &str) -> Problem {
+        Problem::with_args(key, &[("word", word)])
+    }
+
+    /// Suggests the similar names, or else all of them.
+    pub(super) fn unknown<'n>(word: &str, names: impl IntoIterator<Item = &'n str>) -> Problem {
+        let mut names: Vec<&str> = names.into_iter().collect();
+        names.sort_unstable();
+        names.dedup();
+        let similar = find_similar_words(word, names.iter().copied());
+        let names = if similar.is_empty() { names.join(", ") } else { similar.join(", ") };
+        Problem::with_args(PracticeText::Unknown, &[("word", word), ("names", &names)])
+    }
+
+    /// Adds the file's name and the line with this number.
+    pub(super) fn at(self, file: &SourceFile, line: usize) -> Problem {
+        let excerpt: String = file.line(line).trim().chars().take(120).collect();
+        Problem::in_both_languages(|lang| {
+            format!("{}\n  --> {}:{line}\n   | {excerpt}", self.0.text(lang), file.name)
+        })
+    }
+
+    /// Returns the value, unless the loader has found errors.
+    pub(super) fn check<T>(loader: RonLoader, value: Option<T>) -> Result<T, Problem> {
+        let mut loaded = loader.finish(value);
+        loaded
+            .value
+            .take()
+            .ok_or_else(|| Problem::in_both_languages(|lang| render_load_errors(&loaded, lang)))
+    }
+
+    pub(super) fn text(&self, lang: Lang) -> String {
+        self.0.text(lang).trim_end().to_owned()
+    }
+}

@@ -1,0 +1,97 @@
+//! Generates incidents from an application, one or two causes and harmless oddities.
+//!
+//! The result is the files of an ordinary exercise. `embedded_assets` serves them under an id from which they
+//! can be generated again.
+//!
+//! | File | Contents |
+//! |---|---|
+//! | `request` | what to generate, its id and its random numbers |
+//! | `templates` | the data files, and the fields that decide when each may be drawn |
+//! | `selection` | the choice of application, causes, oddities and roles |
+//! | `values` | drawn values and their placeholders |
+//! | `part` | a template with its values filled in |
+//! | `script` `manifests` | scripts, and the objects that they patch |
+//! | `ron_value` | merging and printing of RON |
+//! | `stage_files` `task_files` | the generated scenario; the task, checks and repairs |
+//! | `history` | the learner's results by topic, and the next incident |
+//! | `verification` | the proof that an incident can be solved |
+//! | `messages` | texts and located errors |
+
+mod history;
+mod manifests;
+mod messages;
+mod part;
+mod request;
+mod ron_value;
+mod script;
+mod selection;
+mod stage_files;
+mod task_files;
+mod templates;
+mod values;
+mod verification;
+
+use std::sync::{PoisonError, RwLock};
+
+use crate::exercise_schema::{Exercise, localized_exercise};
+use crate::kernel::OrderedMap;
+use crate::ron_loader::render_load_errors;
+use crate::texts::{Key as _, Lang};
+
+pub use history::{TopicResult, begin, current, next_id, next_request, topic_results};
+pub use messages::PracticeText;
+pub use request::{LEVELS, Purpose, Request};
+pub use templates::{Topic, current_edition, topics};
+pub use verification::verify;
+
+use messages::Problem;
+use part::Parts;
+
+/// The texts of an exercise's files, by name.
+type Files = OrderedMap<String, String>;
+
+/// The incidents generated so far, by id. Like all assets, they live as long as the process.
+static GENERATED: RwLock<OrderedMap<String, &'static Files>> = RwLock::new(OrderedMap::new());
+
+fn files(request: &Request) -> Result<&'static Files, Problem> {
+    let id = request.id();
+    if let Some(files) = GENERATED.read().unwrap_or_else(PoisonError::into_inner).get(&id) {
+        return Ok(files);
+    }
+    let parts = Parts::draw(request)?;
+    let mut files = stage_files::build(&parts)?;
+    files.extend(task_files::build(request, &parts)?);
+    let mut generated = GENERATED.write().unwrap_or_else(PoisonError::into_inner);
+    Ok(generated.entry(id).or_insert_with(|| Box::leak(Box::new(files))))
+}
+
+/// The text of `scenarios/exercises/ID/FILE`, if the id is that of a generated incident.
+pub(crate) fn generated_text(path: &str) -> Option<&'static str> {
+    let (id, file) = path.strip_prefix("scenarios/exercises/")?.split_once('/')?;
+    files(&Request::from_id(id)?).ok()?.get(file).map(String::as_str)
+}
+
+/// Generates an incident.
+///
+/// Errors: the topic does not exist, or a template is invalid.
+pub fn generate(request: &Request, lang: Lang) -> Result<Exercise, String> {
+    files(request).map_err(|problem| problem.text(lang))?;
+    let loaded =
+        localized_exercise(&request.id(), lang).ok_or(PracticeText::BadLevel.text(lang))?;
+    let errors = render_load_errors(&loaded, lang);
+    loaded.value.ok_or(errors)
+}
+
+/// The names of an incident's causes, without generating it. Empty if it cannot be drawn.
+pub fn cause_names(request: &Request) -> Vec<String> {
+    let causes = selection::select(request).into_iter().flat_map(|selection| selection.causes);
+    causes.map(|cause| cause.template.name.clone()).collect()
+}
+
+/// A journal that repairs the incident, also for an exam.
+///
+/// Errors: the same as for [`generate`].
+pub fn repair_script(request: &Request) -> Result<String, String> {
+    let parts = Parts::draw(request).map_err(|problem| problem.text(Lang::En))?;
+    Ok(task_files::repairs_except(&parts, None))
+}

@@ -1,0 +1,246 @@
+//! The parts of an incident: its templates, with their values filled in.
+
+use serde::Deserialize;
+use serde::de::IgnoredAny;
+
+use crate::exercise_schema::{BilingualText, BuiltIn, GradingCase, ObjectRule};
+use crate::kernel::{OrderedMap, Span};
+use crate::scenario::expect::Expectation;
+use crate::scenario::scalar_types::Duration;
+use crate::scenario::schema::{Cluster, Step, Traffic};
+use crate::scenario::source::SourceFile;
+use crate::scenario::syntax_tree::SyntaxNode;
+use crate::scenario::syntax_tree::spanned::Spanned;
+
+use super::messages::Problem;
+use super::request::{Purpose, Request};
+use super::ron_value::Ron;
+use super::script::{Script, ScriptParser};
+use super::selection::{Placement, select};
+use super::templates::{Role, Template, Templates, read_fields};
+use super::values::Scope;
+
+pub(super) const BODY_FIELDS: &str = "title story objects before later stage program opens settle watch restart \
+    symptom hints repair may_change may_add checks rules cases waives almost also_right why real";
+/// How long replaced pods may take, unless a cause says otherwise.
+const RESTART_TIME: Span = Span::secs(25);
+/// How long the replaced pods are observed.
+const RESTART_WATCH: Span = Span::secs(10);
+
+/// The fields that may hold placeholders. Those with an underscore are copied as text, and are deserialized
+/// only to report mistakes in the author's file.
+#[derive(Debug, Default, Deserialize)]
+#[serde(default)]
+pub(super) struct Body {
+    pub(super) title: BilingualText,
+    pub(super) story: BilingualText,
+    pub(super) objects: Spanned<String>,
+    before: Spanned<String>,
+    later: Spanned<String>,
+    #[serde(rename = "stage")]
+    _stage: Stage,
+    #[serde(rename = "program")]
+    _program: IgnoredAny,
+    pub(super) opens: Duration,
+    pub(super) settle: Duration,
+    pub(super) watch: Duration,
+    restart: Option<Duration>,
+    pub(super) symptom: BilingualText,
+    pub(super) hints: Vec<BilingualText>,
+    repair: Spanned<String>,
+    pub(super) may_change: OrderedMap<String, Vec<String>>,
+    pub(super) may_add: Vec<String>,
+    pub(super) checks: Vec<Requirement<Expectation>>,
+    pub(super) rules: Vec<Requirement<ObjectRule>>,
+    pub(super) cases: Vec<GradingCase>,
+    #[serde(rename = "waives")]
+    _waives: Vec<BuiltIn>,
+    pub(super) almost: Vec<NearMiss>,
+    also_right: Vec<Spanned<String>>,
+    pub(super) why: BilingualText,
+    pub(super) real: BilingualText,
+}
+
+#[derive(Debug, Default, Deserialize)]
+#[serde(default)]
+struct Stage {
+    #[serde(rename = "cluster")]
+    _cluster: Cluster,
+    #[serde(rename = "traffic")]
+    _traffic: Vec<Traffic>,
+    #[serde(rename = "steps")]
+    _steps: Vec<Step>,
+}
+
+/// A check or a rule, with its description in both languages.
+#[derive(Debug, Deserialize)]
+pub(super) struct Requirement<T> {
+    pub(super) name: String,
+    pub(super) tr: String,
+    #[serde(default)]
+    pub(super) en: Option<String>,
+    pub(super) that: Spanned<T>,
+    #[serde(default)]
+    pub(super) case: Option<String>,
+    #[serde(default)]
+    pub(super) meanwhile: bool,
+}
+
+#[derive(Debug, Deserialize)]
+pub(super) struct NearMiss {
+    pub(super) fails: Spanned<String>,
+    #[serde(rename = "do")]
+    script: Spanned<String>,
+}
+
+/// A template with its values filled in and its scripts parsed.
+#[derive(Debug)]
+pub(super) struct Part {
+    pub(super) name: &'static str,
+    pub(super) role: Role,
+    pub(super) namespace: String,
+    pub(super) file: SourceFile,
+    pub(super) tree: SyntaxNode,
+    pub(super) body: Body,
+    pub(super) before: Script,
+    pub(super) later: Script,
+    pub(super) repair: Script,
+    pub(super) almost: Vec<Script>,
+    pub(super) also_right: Vec<Script>,
+    /// Appended to the names of its checks, rules and cases, which the other cause may use too.
+    name_suffix: &'static str,
+}
+
+impl Part {
+    fn load(template: &'static Template, scope: Scope<'_>) -> Result<Part, Problem> {
+        let file = scope.fill_file(template)?;
+        let (tree, body): (_, Body) = read_fields(&file, BODY_FIELDS)?;
+        let parser = ScriptParser { file: &file, scope };
+        let repair = parser.parse(&body.repair, None)?;
+        let variant = |text| parser.parse(text, Some(&repair));
+        Ok(Part {
+            name: &template.name,
+            role: scope.role,
+            namespace: scope.at(scope.role).value("ns")?,
+            before: parser.parse(&body.before, None)?,
+            later: parser.parse(&body.later, None)?,
+            almost: body
+                .almost
+                .iter()
+                .map(|miss| variant(&miss.script))
+                .collect::<Result<_, _>>()?,
+            also_right: body.also_right.iter().map(variant).collect::<Result<_, _>>()?,
+            name_suffix: "",
+            repair,
+            file,
+            tree,
+            body,
+        })
+    }
+
+    pub(super) fn field(&self, name: &str) -> Option<Ron> {
+        Some(Ron::from_node(self.tree.get(name)?, &self.file))
+    }
+
+    /// The names of its checks and rules.
+    pub(super) fn check_names(&self) -> impl Iterator<Item = &str> {
+        let checks = self.body.checks.iter().map(|check| check.name.as_str());
+        checks.chain(self.body.rules.iter().map(|rule| rule.name.as_str()))
+    }
+
+    pub(super) fn case_names(&self) -> impl Iterator<Item = &str> {
+        self.body.cases.iter().map(|case| case.name.as_str())
+    }
+
+    /// The name that a check, rule or case has in the generated exercise.
+    pub(super) fn unique_name(&self, name: &str) -> String {
+        let is_local = self.check_names().chain(self.case_names()).any(|local| local == name);
+        format!("{name}{}", if is_local { self.name_suffix } else { "" })
+    }
+}
+
+/// All parts of an incident.
+#[derive(Debug)]
+pub(super) struct Parts {
+    pub(super) cluster: Part,
+    pub(super) roles: Vec<Part>,
+    pub(super) application: Part,
+    oddities: Vec<Part>,
+    pub(super) causes: Vec<Part>,
+}
+
+impl Parts {
+    pub(super) fn draw(request: &Request) -> Result<Parts, Problem> {
+        let (templates, selection) = (Templates::get()?, select(request)?);
+        let computed = &OrderedMap::from([("suffix", name_suffix(request))]);
+        let application = selection.application;
+        let scope = Scope {
+            request,
+            templates,
+            application,
+            computed,
+            local: None,
+            role: Role::Front,
+            depth: 0,
+        };
+        let load = |placements: &[Placement]| -> Result<Vec<Part>, Problem> {
+            placements
+                .iter()
+                .map(|&Placement { template, role }| {
+                    Part::load(template, Scope { local: Some(template), role, ..scope })
+                })
+                .collect()
+        };
+        let mut causes = load(&selection.causes)?;
+        causes.iter_mut().skip(1).for_each(|cause| cause.name_suffix = "-2");
+        let computed = &with_restart_values(scope, &causes)?;
+        let roles = Role::ALL.into_iter().map(|role| Part::load(&templates.role, scope.at(role)));
+        Ok(Parts {
+            cluster: Part::load(&templates.cluster, Scope { computed, ..scope })?,
+            roles: roles.collect::<Result<_, _>>()?,
+            application: Part::load(application, scope)?,
+            oddities: load(&selection.oddities(request, templates))?,
+            causes,
+        })
+    }
+
+    /// The parts in the order in which they override each other.
+    pub(super) fn iter(&self) -> impl Iterator<Item = &Part> {
+        let healthy = std::iter::once(&self.cluster).chain(&self.roles).chain([&self.application]);
+        healthy.chain(&self.oddities).chain(&self.causes)
+    }
+}
+
+/// Makes an exam's names differ between students, so that a copied journal misses its objects.
+fn name_suffix(request: &Request) -> String {
+    let letters =
+        (0..4).filter_map(|index| request.pick(&format!("suffix/{index}"), b"bcdfghjkmnpqrstvwxz"));
+    match request.purpose {
+        Purpose::Practice => String::new(),
+        Purpose::Exam => std::iter::once('-').chain(letters.copied().map(char::from)).collect(),
+    }
+}
+
+/// Adds the values of the case `restart` in `cluster.ron`.
+fn with_restart_values(
+    scope: Scope<'_>,
+    causes: &[Part],
+) -> Result<OrderedMap<&'static str, String>, Problem> {
+    let (mut apps, mut max_time) = (Vec::new(), Span::ZERO);
+    for cause in causes {
+        let time = cause.body.restart.map_or(RESTART_TIME, |time| time.0);
+        max_time = max_time.max(time);
+        apps.push(if time == Span::ZERO {
+            "none".to_owned()
+        } else {
+            scope.at(cause.role).value("name")?
+        });
+    }
+    let mut values = scope.computed.clone();
+    values.extend([
+        ("restart_apps", apps.join(",")),
+        ("restart_time", max_time.to_string()),
+        ("restart_end", (max_time + RESTART_WATCH).to_string()),
+    ]);
+    Ok(values)
+}

@@ -1,0 +1,113 @@
+//! The request for a generated incident, its id and its random numbers.
+
+use std::ops::RangeInclusive;
+
+use crate::kernel::fnv;
+
+use super::templates::{current_edition, is_valid_name};
+
+/// The levels of difficulty. The last has two causes.
+pub const LEVELS: RangeInclusive<u8> = 1..=3;
+/// Stands for the topic in an id that has none.
+pub(super) const ANY_TOPIC: &str = "any";
+/// Begins a topic that consists of one cause.
+const CAUSE_PREFIX: &str = "cause.";
+
+/// What an incident is generated for. The same seed gives unrelated incidents for each purpose.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Purpose {
+    /// With hints, a solution and a debrief.
+    Practice,
+    /// Without them.
+    Exam,
+}
+
+impl Purpose {
+    fn word(self) -> &'static str {
+        match self {
+            Purpose::Practice => "practice",
+            Purpose::Exam => "exam",
+        }
+    }
+}
+
+/// Everything that determines a generated incident.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Request {
+    /// Practice or exam.
+    pub purpose: Purpose,
+    /// The topic of the first cause. `None` allows all.
+    pub topic: Option<String>,
+    /// One of [`LEVELS`].
+    pub level: u8,
+    /// The random seed.
+    pub seed: u64,
+    /// Prova's edition in the low byte, and that of a custom course in the high byte.
+    pub edition: u16,
+}
+
+impl Request {
+    /// A request for practice in the current edition.
+    pub fn new(topic: Option<&str>, level: u8, seed: u64) -> Request {
+        let topic = topic.filter(|topic| *topic != ANY_TOPIC).map(str::to_owned);
+        Request { purpose: Purpose::Practice, topic, level, seed, edition: current_edition() }
+    }
+
+    /// The topic that consists of only this cause.
+    pub fn topic_of_cause(name: &str) -> String {
+        format!("{CAUSE_PREFIX}{name}")
+    }
+
+    pub(super) fn cause(&self) -> Option<&str> {
+        self.topic.as_ref()?.strip_prefix(CAUSE_PREFIX)
+    }
+
+    /// The exercise id, such as `practice-any-1-42`, or `practice-any-1-42_2` in the second edition.
+    pub fn id(&self) -> String {
+        if self.edition == 1 { self.stem() } else { format!("{}_{}", self.stem(), self.edition) }
+    }
+
+    fn stem(&self) -> String {
+        let topic = self.topic.as_deref().unwrap_or(ANY_TOPIC);
+        format!("{}-{topic}-{}-{}", self.purpose.word(), self.level, self.seed)
+    }
+
+    /// The inverse of [`id`](Request::id). It accepts no other spelling, because ids name folders.
+    pub fn from_id(id: &str) -> Option<Request> {
+        let (stem, edition) = id.split_once('_').unwrap_or((id, "1"));
+        let (word, rest) = stem.split_once('-')?;
+        let purpose = [Purpose::Practice, Purpose::Exam]
+            .into_iter()
+            .find(|purpose| purpose.word() == word)?;
+        let (rest, seed) = rest.rsplit_once('-')?;
+        let (topic, level) = rest.rsplit_once('-')?;
+        let request = Request {
+            purpose,
+            topic: (topic != ANY_TOPIC).then(|| topic.to_owned()),
+            level: level.parse().ok().filter(|level| LEVELS.contains(level))?,
+            seed: seed.parse().ok()?,
+            edition: edition.parse().ok()?,
+        };
+        (is_valid_name(request.cause().unwrap_or(topic)) && request.id() == id).then_some(request)
+    }
+
+    /// Like [`from_id`](Request::from_id), but refuses the incidents of exams.
+    pub fn from_practice_id(id: &str) -> Option<Request> {
+        Request::from_id(id).filter(|request| request.purpose == Purpose::Practice)
+    }
+
+    /// The random number with this name. No draw depends on another, or on the edition.
+    ///
+    /// Invariant: stored journals depend on these numbers, so the algorithm must never change.
+    pub(super) fn random(&self, name: &str) -> u64 {
+        // The finalizer of SplitMix64, because FNV alone mixes the last bytes poorly.
+        let mut bits = fnv::hash_64(&format!("{}/{name}", self.stem()));
+        bits = (bits ^ (bits >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
+        bits = (bits ^ (bits >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
+        bits ^ (bits >> 31)
+    }
+
+    pub(super) fn pick<'i, T>(&self, name: &str, items: &'i [T]) -> Option<&'i T> {
+        items.get(usize::try_from(self.random(name).checked_rem(items.len() as u64)?).ok()?)
+    }
+}

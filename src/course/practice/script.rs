@@ -1,0 +1,180 @@
+//! The scripts of a template, and their translation into journals and scenario steps.
+
+use serde_json::{Value, json};
+
+use crate::incident_journal::{COMMAND_DURATION, parse_sleep_duration, split_heredoc};
+use crate::kernel::Span;
+use crate::scenario::source::SourceFile;
+use crate::scenario::syntax_tree::spanned::Spanned;
+
+use super::manifests::{parse_yaml, qualify};
+use super::messages::{PracticeText, Problem};
+use super::ron_value::Ron;
+use super::templates::Role;
+use super::values::Scope;
+
+/// When a `later` script begins.
+const LATER: Span = Span::secs(30);
+
+#[derive(Clone, Debug)]
+pub(super) enum Command {
+    Kubectl { args: String, stdin: Option<String>, edit: Option<Edit> },
+    Sleep(Span),
+}
+
+/// The effect of a command that can also be applied to manifests.
+#[derive(Clone, Debug)]
+pub(super) struct Edit {
+    /// The object, as `qualify` names it.
+    pub(super) object: String,
+    /// `None` removes the object.
+    pub(super) patch: Option<Value>,
+}
+
+/// Commands with their line numbers in the template.
+#[derive(Clone, Debug)]
+pub(super) struct Script(pub(super) Vec<(usize, Command)>);
+
+impl Script {
+    pub(super) fn to_journal(&self) -> String {
+        let line = |(_, command): &(usize, Command)| match command {
+            Command::Kubectl { args, stdin: None, .. } => format!("kubectl {args}\n"),
+            Command::Kubectl { args, stdin: Some(text), .. } => {
+                format!("kubectl {args} <<EOF\n{text}EOF\n")
+            }
+            Command::Sleep(time) => format!("sleep {time}\n"),
+        };
+        self.0.iter().map(line).collect()
+    }
+
+    /// The scenario steps of a `later` script, and the time at which it ends.
+    pub(super) fn to_steps(&self) -> (Vec<Ron>, Span) {
+        let (mut steps, mut clock) = (Vec::new(), LATER);
+        for (_, command) in &self.0 {
+            match command {
+                Command::Kubectl { args, stdin, .. } => {
+                    let stdin = stdin
+                        .as_ref()
+                        .map(|text| format!(", stdin: inline({text:?})"))
+                        .unwrap_or_default();
+                    steps.push(Ron::Source(format!(
+                        "(at: \"{clock}\", do: kubectl({args:?}{stdin}))"
+                    )));
+                    clock += COMMAND_DURATION;
+                }
+                Command::Sleep(time) => clock += *time,
+            }
+        }
+        (steps, clock)
+    }
+}
+
+pub(super) struct ScriptParser<'p> {
+    pub(super) file: &'p SourceFile,
+    pub(super) scope: Scope<'p>,
+}
+
+fn split_word(text: &str) -> (&str, &str) {
+    let (word, rest) = text.trim().split_once(char::is_whitespace).unwrap_or((text.trim(), ""));
+    (word, rest.trim())
+}
+
+impl ScriptParser<'_> {
+    pub(super) fn parse(
+        &self,
+        text: &Spanned<String>,
+        repair: Option<&Script>,
+    ) -> Result<Script, Problem> {
+        let [first, last] = [text.span.start, text.span.end].map(|byte| self.file.line_of(byte));
+        // An escaped line break begins no new line in the file.
+        let mut lines = text.value.lines().zip((first..).map(|number| number.min(last)));
+        let mut commands = Vec::new();
+        while let Some((line, number)) = lines.next() {
+            let locate = |problem: Problem| problem.at(self.file, number);
+            let (word, rest) = split_word(line);
+            let command = match (word, repair) {
+                _ if word.is_empty() || word.starts_with('#') => continue,
+                ("repair", Some(repair)) => {
+                    commands.extend_from_slice(&repair.0);
+                    continue;
+                }
+                ("sleep", _) => parse_sleep_duration(rest)
+                    .map(Command::Sleep)
+                    .ok_or_else(|| locate(Problem::new(PracticeText::BadLine, "sleep 30"))),
+                ("kubectl", _) => self
+                    .parse_kubectl(rest, &mut lines.by_ref().map(|(line, _)| line))
+                    .map_err(locate),
+                ("patch" | "pod" | "container" | "remove", _) => {
+                    self.parse_edit(word, rest, number)
+                }
+                _ => Err(locate(Problem::unknown(
+                    word,
+                    ["kubectl", "sleep", "patch", "pod", "container", "remove"],
+                ))),
+            };
+            commands.push((number, command?));
+        }
+        Ok(Script(commands))
+    }
+
+    fn parse_kubectl(
+        &self,
+        line: &str,
+        rest: &mut dyn Iterator<Item = &str>,
+    ) -> Result<Command, Problem> {
+        let (mut args, mut stdin) = (line.to_owned(), None);
+        if let Some((command, end)) = split_heredoc(line) {
+            command.trim().clone_into(&mut args);
+            let text = stdin.insert(String::new());
+            loop {
+                match rest.next() {
+                    Some(line) if line.trim() == end => break,
+                    Some(line) => text.extend([line, "\n"]),
+                    None => return Err(Problem::new(PracticeText::Unclosed, end)),
+                }
+            }
+        }
+        let mut options = args.split([' ', '=']).take_while(|word| *word != "--");
+        if !options.any(|word| ["-n", "--namespace", "-A", "--all-namespaces"].contains(&word)) {
+            args = format!("-n {} {args}", self.scope.at(self.scope.role).value("ns")?);
+        }
+        Ok(Command::Kubectl { args, stdin, edit: None })
+    }
+
+    fn parse_edit(&self, verb: &str, text: &str, line: usize) -> Result<Command, Problem> {
+        let usage = || {
+            let forms = "patch KIND/NAME {…} | pod {…} | container {…} | remove KIND/NAME";
+            Problem::new(PracticeText::BadLine, forms).at(self.file, line)
+        };
+        let (word, rest) = split_word(text);
+        let (role, text) =
+            Role::from_word(word).map_or((self.scope.role, text), |role| (role, rest));
+        let scope = self.scope.at(role);
+        let (workload, namespace) = (scope.value("workload")?, scope.value("ns")?);
+        let is_in_pod = matches!(verb, "pod" | "container");
+        let (target, yaml) = if is_in_pod { (workload.as_str(), text) } else { split_word(text) };
+        let (kind, name) = target.split_once('/').ok_or_else(usage)?;
+        let (namespace, name) = name.split_once('/').unwrap_or((&namespace, name));
+        let (args, patch) = if verb == "remove" && yaml.is_empty() {
+            (format!("-n {namespace} delete {kind}/{name}"), None)
+        } else {
+            let document = parse_yaml(self.file, line, yaml)?.pop().map(|(_, patch)| patch);
+            let mut patch =
+                document.filter(|patch| patch.is_object() && verb != "remove").ok_or_else(usage)?;
+            if verb == "container" {
+                patch["name"] = scope.value("name")?.into();
+                patch = json!({"containers": [patch]});
+            }
+            if is_in_pod {
+                patch = json!({"spec": {"template": {"spec": patch}}});
+            }
+            let quoted = patch.to_string().replace('\'', "\\u0027");
+            (format!("-n {namespace} patch {kind}/{name} -p '{quoted}'"), Some(patch))
+        };
+        Ok(Command::Kubectl {
+            args,
+            stdin: None,
+            edit: Some(Edit { object: qualify(target, namespace), patch }),
+        })
+    }
+}

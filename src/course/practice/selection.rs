@@ -1,0 +1,107 @@
+//! Chooses the application, causes and oddities of an incident, and the roles at which they sit.
+
+use super::messages::{PracticeText, Problem};
+use super::request::{LEVELS, Request};
+use super::templates::{Role, Template, Templates};
+
+/// A template at a role.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Placement {
+    pub(super) template: &'static Template,
+    pub(super) role: Role,
+}
+
+#[derive(Debug)]
+pub(super) struct Selection {
+    pub(super) application: &'static Template,
+    pub(super) causes: Vec<Placement>,
+}
+
+/// The templates of the request's edition in random order. An added one does not reorder the others.
+fn shuffle(
+    request: &Request,
+    stream: &str,
+    templates: &'static [Template],
+) -> Vec<&'static Template> {
+    let mut all: Vec<&Template> =
+        templates.iter().filter(|template| template.is_in(request.edition)).collect();
+    all.sort_by_cached_key(|template| request.random(&format!("{stream}/{}", template.name)));
+    all
+}
+
+/// The candidates for the first cause, best first.
+fn first_causes(
+    request: &Request,
+    templates: &'static Templates,
+) -> Result<Vec<&'static Template>, Problem> {
+    let mut causes = shuffle(request, "cause", &templates.causes);
+    if let Some(wanted) = request.cause().or(request.topic.as_deref()) {
+        let key = |cause: &&'static Template| -> &'static str {
+            if request.cause().is_some() { &cause.name } else { &cause.header.topic }
+        };
+        if !causes.iter().any(|cause| key(cause) == wanted) {
+            return Err(Problem::unknown(wanted, causes.iter().map(key)));
+        }
+        causes.retain(|cause| key(cause) == wanted);
+    }
+    causes.sort_by_key(|cause| cause.header.level != request.level);
+    Ok(causes)
+}
+
+pub(super) fn select(request: &Request) -> Result<Selection, Problem> {
+    let templates = Templates::covering(request.edition)?;
+    let applications = shuffle(request, "application", &templates.applications);
+    let single = |cause: &&'static Template| {
+        applications.iter().find_map(|application| {
+            let mut selection = Selection { application, causes: Vec::new() };
+            selection.causes.push(selection.find_role(request, cause)?);
+            Some(selection)
+        })
+    };
+    let pair = |first: &&'static Template| {
+        let mut selection = (request.level == *LEVELS.end()).then(|| single(first))??;
+        let mut others = shuffle(request, "second", &templates.causes);
+        others.retain(|second| can_combine(first, second));
+        let second = others.iter().find_map(|second| selection.find_role(request, second))?;
+        selection.causes.push(second);
+        Some(selection)
+    };
+    let causes = first_causes(request, templates)?;
+    let selection = causes.iter().find_map(pair).or_else(|| causes.iter().find_map(single));
+    selection.ok_or_else(|| Problem::new(PracticeText::NoApplication, ""))
+}
+
+fn can_combine(first: &Template, second: &Template) -> bool {
+    let mut touched = first.header.touches.iter().chain(&second.header.touches);
+    first.header.topic != second.header.topic && !touched.any(|word| word == "*")
+}
+
+impl Selection {
+    /// Draws a role at which the template interferes with no cause.
+    fn find_role(&self, request: &Request, template: &'static Template) -> Option<Placement> {
+        let mut touched = self.causes.iter().flat_map(|cause| &cause.template.header.touches);
+        if !template.fits(self.application)
+            || touched.any(|word| template.header.touches.contains(word))
+        {
+            return None;
+        }
+        let mut roles = template.header.at.clone();
+        roles.retain(|role| self.causes.iter().all(|cause| cause.role != *role));
+        Some(Placement {
+            template,
+            role: *request.pick(&format!("role/{}", template.name), &roles)?,
+        })
+    }
+
+    /// Draws as many oddities as the level's number.
+    pub(super) fn oddities(
+        &self,
+        request: &Request,
+        templates: &'static Templates,
+    ) -> Vec<Placement> {
+        let all = shuffle(request, "oddity", &templates.oddities).into_iter();
+        all.filter_map(|oddity| self.find_role(request, oddity))
+            .take(request.level.into())
+            .collect()
+    }
+}

@@ -1,0 +1,190 @@
+//! Proves that a generated incident is broken, that its repairs pass and that its near-misses fail.
+
+use serde_json::json;
+
+use crate::exercise_attempt::FIRST_SEED;
+use crate::exercise_files::load_graded_files;
+use crate::exercise_schema::Exercise;
+use crate::grading::{CheckResult, Submission};
+use crate::grading_runs::run_checks_and_rules;
+use crate::incident_journal::describe_failed_commands;
+use crate::kernel::SimTime;
+use crate::ron_loader::render_load_errors;
+use crate::texts::{Key as _, Lang};
+
+use super::manifests::Manifests;
+use super::messages::{PracticeText, Problem};
+use super::part::Parts;
+use super::request::Request;
+use super::task_files::repairs_except;
+
+/// One seed in this many also gets the costly trials, beginning with seed 1.
+const THOROUGH_EVERY: u64 = 20;
+
+enum Expected {
+    Passes,
+    Fails,
+    FailsCheck(String),
+}
+
+/// A journal and the verdict that it must get.
+struct Trial {
+    name: String,
+    journal: String,
+    expected: Expected,
+    /// Whether a refused command is a mistake of the template.
+    needs_every_command: bool,
+}
+
+impl Trial {
+    fn new(name: impl Into<String>, journal: String, expected: Expected) -> Trial {
+        Trial { name: name.into(), journal, expected, needs_every_command: true }
+    }
+
+    /// The checks and rules that the journal fails.
+    fn grade(&self, exercise: &Exercise) -> Result<Vec<CheckResult>, String> {
+        let lang = exercise.lang;
+        let loaded = load_graded_files(
+            exercise,
+            &exercise.build_in_memory_workspace(vec![self.journal.clone()]),
+        );
+        let Some(Submission::Scenario(scenario)) = &loaded.value else {
+            return Err(render_load_errors(&loaded, lang));
+        };
+        let (mut lines, evidence) =
+            run_checks_and_rules(exercise, &scenario.0, Some(FIRST_SEED), lang)?;
+        let evidence = evidence.filter(|_| self.needs_every_command);
+        let refused = evidence.and_then(|evidence| {
+            describe_failed_commands(&evidence.run, SimTime::ZERO, lang).into_iter().next()
+        });
+        lines.retain(|line| !line.held);
+        refused.map_or(Ok(lines), Err)
+    }
+
+    fn find_problem(&self, exercise: &Exercise) -> Result<Option<String>, String> {
+        let (key, check) = match &self.expected {
+            Expected::Passes => (PracticeText::Fails, ""),
+            Expected::Fails => (PracticeText::Passes, ""),
+            Expected::FailsCheck(name) => (PracticeText::PassesCheck, name.as_str()),
+        };
+        let is_expected = |failed: &[CheckResult]| match self.expected {
+            Expected::Passes => failed.is_empty(),
+            Expected::Fails => !failed.is_empty(),
+            Expected::FailsCheck(_) => failed.iter().any(|line| line.name == check),
+        };
+        // A further case cannot undo a failure, so the runs that are likely to show it come first.
+        if !matches!(self.expected, Expected::Passes) {
+            let line = exercise.checks.iter().find(|line| line.name.as_deref() == Some(check));
+            let mut narrowed = exercise.clone();
+            narrowed
+                .cases
+                .retain(|case| Some(&case.name) == line.and_then(|line| line.case.as_ref()));
+            if is_expected(&self.grade(&narrowed)?) {
+                return Ok(None);
+            }
+        }
+        let failed = self.grade(exercise)?;
+        let describe = |line: &CheckResult| {
+            let object =
+                line.object.as_ref().map(|object| format!("{object}: ")).unwrap_or_default();
+            format!("`{}` ({object}{})", line.name, line.seen)
+        };
+        let why = failed.iter().map(describe).collect::<Vec<_>>().join("; ");
+        let key = if failed.is_empty() { PracticeText::Passes } else { key };
+        Ok((!is_expected(&failed)).then(|| {
+            key.fill(
+                exercise.lang,
+                &[("what", self.name.as_str()), ("check", check), ("why", &why)],
+            )
+        }))
+    }
+}
+
+fn list_trials(request: &Request, lang: Lang) -> Result<Vec<Trial>, Problem> {
+    let parts = Parts::draw(request)?;
+    let (unrepaired, repair) =
+        (PracticeText::Unrepaired.text(lang), PracticeText::Repair.text(lang));
+    let solution = repairs_except(&parts, None);
+    let mut trials = vec![
+        Trial::new(unrepaired, String::new(), Expected::Fails),
+        Trial::new(repair, solution.clone(), Expected::Passes),
+    ];
+    let is_thorough = request.seed % THOROUGH_EVERY == 1;
+    for cause in &parts.causes {
+        let (name, others) = (cause.name, repairs_except(&parts, Some(cause.name)));
+        if parts.causes.len() > 1 {
+            trials.push(Trial::new(
+                format!("{name}: {unrepaired}"),
+                others.clone(),
+                Expected::Fails,
+            ));
+        }
+        for (index, (script, miss)) in cause.almost.iter().zip(&cause.body.almost).enumerate() {
+            let expected = Expected::FailsCheck(cause.unique_name(&miss.fails.value));
+            trials.push(Trial::new(
+                format!("{name}: almost[{index}]"),
+                others.clone() + &script.to_journal(),
+                expected,
+            ));
+        }
+        if is_thorough || request.cause() == Some(name) {
+            for (index, script) in cause.also_right.iter().enumerate() {
+                trials.push(Trial::new(
+                    format!("{name}: also_right[{index}]"),
+                    others.clone() + &script.to_journal(),
+                    Expected::Passes,
+                ));
+            }
+        }
+    }
+    if is_thorough {
+        let late = |what: &str| PracticeText::AfterWaiting.fill(lang, &[("what", what)]);
+        let generic = Trial::new(
+            PracticeText::GenericManifests.text(lang),
+            generic_journal(&parts)?,
+            Expected::Fails,
+        );
+        trials.extend([
+            Trial::new(late(unrepaired), "sleep 10m\n".to_owned(), Expected::Fails),
+            Trial::new(late(repair), format!("sleep 10m\n{solution}"), Expected::Passes),
+            Trial { needs_every_command: false, ..generic },
+        ]);
+    }
+    Ok(trials)
+}
+
+/// Recreates the roles' workloads and Services with only what they need to run.
+fn generic_journal(parts: &Parts) -> Result<String, Problem> {
+    let (mut deletions, mut documents) = (Vec::new(), Vec::new());
+    for (name, mut object) in Manifests::build(parts.roles.iter())?.0 {
+        if let Some(container) = object.pointer_mut("/spec/template/spec/containers/0") {
+            let fields = ["name", "image", "ports", "env", "envFrom"];
+            *container = fields.into_iter().map(|field| (field, json!(container[field]))).collect();
+        } else if object["kind"] != "Service" {
+            continue;
+        }
+        if let [kind, namespace, name] = name.split('/').collect::<Vec<_>>()[..] {
+            deletions.push(format!("kubectl -n {namespace} delete {kind} {name}\n"));
+            documents.push(format!("---\n{object}\n"));
+        }
+    }
+    Ok(format!("{}kubectl apply -f - <<EOF\n{}EOF\n", deletions.concat(), documents.concat()))
+}
+
+/// Grades the unrepaired cluster, the repairs and the near-misses, and describes each wrong verdict.
+///
+/// Errors: the incident cannot be generated.
+pub fn verify(request: &Request, lang: Lang) -> Result<Vec<String>, String> {
+    let exercise = super::generate(request, lang)?;
+    let mut problems = Vec::new();
+    for trial in list_trials(request, lang).map_err(|problem| problem.text(lang))? {
+        match trial.find_problem(&exercise) {
+            Ok(problem) => problems.extend(problem),
+            // The stage itself is at fault, so every trial would say the same.
+            Err(why) if trial.journal.is_empty() => return Err(why),
+            Err(why) => problems
+                .push(PracticeText::CannotRun.fill(lang, &[("what", trial.name), ("why", why)])),
+        }
+    }
+    Ok(problems)
+}
