@@ -1,0 +1,17 @@
+apiVersion: batch/v1
+kind: CronJob
+metadata:
+  name: stock
+spec:
+  schedule: "2 * * * *"
+  jobTemplate:
+    spec:
+      template:
+        metadata:
+          labels:
+            app: stock
+        spec:
+          restartPolicy: Never
+          containers:
+            - name: stock
+              image: shop/stock:v1

@@ -1,0 +1,26 @@
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: export
+spec:
+  template:
+    spec:
+      restartPolicy: Never
+      terminationGracePeriodSeconds: 5
+      containers:
+        - name: export
+          image: busybox:1.36
+          command:
+            - sh
+            - -c
+            - |
+              for i in 1 2 3 4 5 6; do
+                echo "part $i exported" >> /logs/export.log
+                sleep 5
+              done
+          volumeMounts:
+            - name: logs
+              mountPath: /logs
+      volumes:
+        - name: logs
+          emptyDir: {}
