@@ -125,12 +125,7 @@ impl BookSources {
     }
 }
 
-/// Renders the figure in a wide and a narrow layout. `values` has the samples of each curve.
-pub(super) fn render_figure(
-    lang: Lang,
-    spec: &DistributionFigureSpec,
-    values: &[Vec<u64>],
-) -> String {
+pub(super) fn build_chart(spec: &DistributionFigureSpec, values: &[Vec<u64>]) -> DistributionChart {
     let curves = spec.curves.iter().zip(values);
     let curves = curves
         .map(|(series, values)| SampleCurve { label: series.label(), values: values.clone() });
@@ -147,12 +142,21 @@ pub(super) fn render_figure(
             .collect(),
         colour_index: Some(index),
     });
-    let chart = [DistributionChart {
+    DistributionChart {
         title: spec.measure.clone(),
         is_time: find_measure_by_name(&spec.measure).is_some_and(|measure| measure.unit == "ms"),
         curves: curves.collect(),
         references: references.collect(),
-    }];
+    }
+}
+
+/// Renders the figure in a wide and a narrow layout. `values` has the samples of each curve.
+pub(super) fn render_figure(
+    lang: Lang,
+    spec: &DistributionFigureSpec,
+    values: &[Vec<u64>],
+) -> String {
+    let chart = [build_chart(spec, values)];
     // In Markdown, a blank line would end the HTML block.
     let draw = |narrow| render_svg(&spec.axis, &chart, narrow, lang).replace('\n', "");
     format!(

@@ -205,7 +205,7 @@ pub fn render_prediction(id: &str, body: &str) -> String {
     let order = crate::course::option_order::display_order(id, options.len());
     let (id, right) = (escape(id), correct_answer_indexes(body));
     let correct = order.iter().position(|index| right.first() == Some(index));
-    let correct = correct.map(|place| format!(" data-dogru=\"{place}\""));
+    let correct = correct.map(|position| format!(" data-dogru=\"{position}\""));
     let mut out = format!(
         "\n\n<form class=\"tahmin\" data-sahne=\"sahne-{id}\"{}><fieldset><legend>{}</legend>",
         correct.unwrap_or_default(),

@@ -1,9 +1,12 @@
 //! Builds the command that opens a file in the user's editor.
 
+use std::io::{IsTerminal as _, Write as _};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use crate::cli::windows_support;
+use crate::texts::dashboard::exercise_panel::ExercisePanelText;
+use crate::texts::{Key as _, Lang};
 
 /// Commonly installed editors, easiest first.
 pub(crate) const DEFAULT_EDITORS: &[&str] =
@@ -19,6 +22,20 @@ pub(crate) fn find_installed_program(names: &[&str]) -> Option<String> {
 pub(crate) fn configured_editor() -> Option<String> {
     let env_var = |name: &str| std::env::var_os(name)?.into_string().ok();
     ["VISUAL", "EDITOR"].into_iter().filter_map(env_var).find(|editor| !editor.trim().is_empty())
+}
+
+/// Says how to type, save and quit before vi opens for someone who has not chosen it.
+pub(crate) fn introduce_fallback(editor: &str, lang: Lang) {
+    let (stdin, mut stderr) = (std::io::stdin(), std::io::stderr());
+    if editor == "vi"
+        && configured_editor().is_none()
+        && stdin.is_terminal()
+        && stderr.is_terminal()
+    {
+        // The editor opens even if the note cannot be shown.
+        let _ = writeln!(stderr, "\n{}", ExercisePanelText::ViHelp.text(lang));
+        let _ = stdin.read_line(&mut String::new());
+    }
 }
 
 /// Builds the editor command. `editor` is a path, possibly with spaces, or a shell command as in git: `code

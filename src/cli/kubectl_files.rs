@@ -66,10 +66,12 @@ pub(crate) fn read_file(name: &str) -> KubectlFileResult {
 }
 
 /// Opens `text` in the user's editor, which needs the terminal, and returns the result.
-pub(crate) fn edit_text(text: &str) -> KubectlFileResult {
-    let default = if cfg!(windows) { "notepad" } else { "vi" };
-    let program = ["KUBE_EDITOR", "EDITOR"].into_iter().find_map(env_var);
-    edit_with(program.as_deref().unwrap_or(default), "yaml", text)
+pub(crate) fn edit_text(text: &str, lang: crate::texts::Lang) -> KubectlFileResult {
+    let program = ["KUBE_EDITOR", "EDITOR", "VISUAL"].into_iter().find_map(env_var).or_else(|| {
+        editor_command::find_installed_program(editor_command::DEFAULT_EDITORS)
+            .inspect(|editor| editor_command::introduce_fallback(editor, lang))
+    });
+    edit_with(program.as_deref().unwrap_or("vi"), "yaml", text)
 }
 
 pub(crate) fn edit_with(program: &str, extension: &str, text: &str) -> KubectlFileResult {

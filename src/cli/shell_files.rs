@@ -7,7 +7,9 @@ use crate::dashboard::workstation::HostFiles;
 use crate::texts::shell::ShellText;
 use crate::texts::{Key as _, Lang};
 
-use crate::cli::editor_command::{DEFAULT_EDITORS, configured_editor, find_installed_program};
+use crate::cli::editor_command::{
+    DEFAULT_EDITORS, configured_editor, find_installed_program, introduce_fallback,
+};
 use crate::cli::kubectl_files::edit_with;
 use crate::cli::output::atomic_write;
 use crate::cli::output::io_error_messages::describe_io_error;
@@ -44,5 +46,9 @@ pub(crate) fn edit_file(program: &str, name: &str, text: &str, lang: Lang) -> Ho
         .or_else(|| find_installed_program(&[&[program], DEFAULT_EDITORS].concat()));
     let extension = name.rsplit_once('.').map(|(_, extension)| extension);
     let extension = extension.filter(|text| text.chars().all(|ch| ch.is_ascii_alphanumeric()));
-    edit_with(&editor.ok_or(ShellText::NoEditor.text(lang))?, extension.unwrap_or("txt"), text)
+    let editor = editor.ok_or(ShellText::NoEditor.text(lang))?;
+    if !program.starts_with("vi") {
+        introduce_fallback(&editor, lang);
+    }
+    edit_with(&editor, extension.unwrap_or("txt"), text)
 }

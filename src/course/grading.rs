@@ -88,6 +88,8 @@ impl GradeReport {
     /// incident, where finding the cause is the task.
     #[doc(hidden)]
     pub fn hide_causes(&mut self, exercise: &Exercise, text: &str) {
+        self.join_two_way_answers(exercise);
+        self.add_english_terms(exercise.lang);
         let is_untried = !exercise.kind.answers() && exercise.is_starter_text(text);
         if is_untried {
             self.note = None;
@@ -176,9 +178,13 @@ pub fn grade_submission(
         Submission::Scenario(_) => None,
     };
     let work = translated.as_ref().unwrap_or(work);
-    let mut evidence = None;
+    let (mut evidence, mut is_misread) = (None, false);
     let mut verdict = match work {
-        Submission::Answers(answers) => prediction_checks::grade_answers(exercise, answers, lang)?,
+        Submission::Answers(answers) => {
+            let verdict;
+            (verdict, is_misread) = prediction_checks::grade_answers(exercise, answers, lang)?;
+            verdict
+        }
         Submission::Scenario(parsed) => {
             let mut lines = check_protected_parts(exercise, &parsed.1, lang);
             let (checked, gathered) = run_checks_and_rules(exercise, &parsed.0, seed, lang)?;
@@ -187,7 +193,7 @@ pub fn grade_submission(
             GradeReport { lines, ..GradeReport::default() }
         }
     };
-    if !verdict.passed() && verdict.open.is_empty() {
+    if !verdict.passed() && verdict.open.is_empty() && !is_misread {
         let mistake = super::common_mistakes::find_misconception(
             exercise,
             work,

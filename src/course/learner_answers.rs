@@ -79,7 +79,8 @@ fn parse_text(text: &str) -> LearnerAnswer {
     let starts = text.starts_with(|ch: char| ch.is_ascii_digit());
     match text.parse::<Duration>() {
         Ok(span) if starts => LearnerAnswer::Number(span.0.as_secs_f64()),
-        Ok(_) | Err(_) => LearnerAnswer::Text(text.to_owned()),
+        Ok(_) | Err(_) => super::typed_answers::parse_seconds(text)
+            .map_or_else(|| LearnerAnswer::Text(text.to_owned()), LearnerAnswer::Number),
     }
 }
 

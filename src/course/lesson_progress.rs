@@ -9,6 +9,7 @@ use crate::kernel::OrderedMap;
 use crate::scenario::syntax_tree::SyntaxNode;
 
 use super::learner_progress::{VERSION, quote_string};
+use super::lesson_positions::{anchor, locate};
 use super::ron_loader::RonLoader;
 
 /// The result of a prediction or question, ordered from worst to best.
@@ -118,6 +119,11 @@ impl LessonProgress {
             // Writing to a String cannot fail.
             let _ = writeln!(out, "        {}: (", quote_string(id));
             let _ = writeln!(out, "            step: {step}, reached: {reached}, read: {read},");
+            for (key, number) in [("step", step), ("reached", reached)] {
+                if let Some(anchor) = anchor(id, number) {
+                    let _ = writeln!(out, "            {key}_anchor: {},", quote_string(&anchor));
+                }
+            }
             let _ = writeln!(
                 out,
                 "            guesses: {},",
@@ -141,7 +147,13 @@ impl LessonProgress {
         let tree = reading.parse_tree(file).filter(|_| !reading.diagnostics.has_errors())?;
         tree.get("version")?.int().filter(|version| *version == VERSION)?;
         let last = tree.get("last").and_then(SyntaxNode::text).unwrap_or_default().to_owned();
-        Some(LessonProgress { last, chapters: parse_map(&tree, "chapters", parse_record)? })
+        let mut chapters = parse_map(&tree, "chapters", parse_record)?;
+        for (id, record) in &mut chapters {
+            let stored = |key| tree.get("chapters")?.get(id)?.get(key)?.text();
+            record.step = locate(id, record.step, stored("step_anchor"));
+            record.reached = locate(id, record.reached, stored("reached_anchor"));
+        }
+        Some(LessonProgress { last, chapters })
     }
 }
 

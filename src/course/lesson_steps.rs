@@ -117,6 +117,7 @@ pub fn load_lesson(id: &str, lang: Lang) -> Option<Result<Lesson, String>> {
         quiz => quiz.and_then(|quiz| quiz.value).unwrap_or_default(),
     };
     let body = super::glossary::annotate_for_terminal(strip_front_matter(text), text_lang);
+    let body = super::lesson_figures::insert_figures(&body, text_lang);
     let mut lesson = build_lesson(chapter.head.clone(), &body, questions);
     lesson.lang = text_lang;
     Some(Ok(lesson))

@@ -22,33 +22,54 @@ use super::exercise_schema::{
 use super::grading::{CheckResult, GradeReport, start_run};
 use super::learner_answers::{LearnerAnswer, LearnerAnswers};
 use super::scenario_translations::ScenarioTranslations;
+use super::typed_answers::AnswerText;
 use super::{embedded_assets, ron_loader};
 
 #[doc(hidden)]
 pub use crate::aliases::prediction_checks::*;
 
-/// Grades the learner's answers. The simulation is not run if any answer is missing.
+/// Grades the learner's answers. The simulation is not run if any answer is missing. Also returns whether an
+/// answer was probably meant differently, and so shows no misconception.
 pub(super) fn grade_answers(
     exercise: &Exercise,
     answers: &LearnerAnswers,
     lang: Lang,
-) -> Result<GradeReport, String> {
+) -> Result<(GradeReport, bool), String> {
     let is_blank = |question: &&ExerciseQuestion| {
         answers.get(&question.name).is_none_or(|answer| *answer == LearnerAnswer::Hole)
     };
     let unanswered: Vec<&ExerciseQuestion> = exercise.questions.iter().filter(is_blank).collect();
     if !unanswered.is_empty() {
         let unanswered = unanswered.into_iter().map(|question| question.name.clone()).collect();
-        return Ok(GradeReport { open: unanswered, ..GradeReport::default() });
+        return Ok((GradeReport { open: unanswered, ..GradeReport::default() }, false));
     }
     let truths = correct_answers(exercise)?;
+    let mut is_misread = false;
     let lines = exercise.questions.iter().zip(&truths).map(|(question, truth)| {
         let answer = answers.get(&question.name).cloned().unwrap_or(LearnerAnswer::Hole);
         let line = grade_answer(question, (&answer, truth), lang);
+        if line.held {
+            return line;
+        }
         // Do not reveal the correct answer; the learner can find it in the run.
-        if line.held { line } else { hide_correct_answer(line, (&answer, &truth.value), lang) }
+        let mut line = hide_correct_answer(line, (&answer, &truth.value), lang);
+        if let Err(message) = exercise.check_choice(question, &answer.shown()) {
+            line.seen = message;
+        } else if let (LearnerAnswer::Number(number), "s") = (&answer, question.unit.as_str())
+            && is_within_tolerance(
+                &LearnerAnswer::Number(number * 60.0),
+                &truth.value,
+                question.tolerance,
+            )
+        {
+            let number = localize_decimal(lang, &format_number(*number));
+            (line.seen, is_misread) =
+                (AnswerText::MeantMinutes.fill(lang, &[("number", number)]), true);
+        }
+        line
     });
-    Ok(GradeReport { lines: lines.collect(), ..GradeReport::default() })
+    let lines = lines.collect();
+    Ok((GradeReport { lines, ..GradeReport::default() }, is_misread))
 }
 
 /// Sorts the items of an ordering question by reversed spelling, so that their position gives no hint. Items

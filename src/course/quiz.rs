@@ -94,9 +94,10 @@ impl QuizKind {
                 steps.map(|part| fold_case_and_diacritics(part.trim())).collect::<Vec<_>>() == parts
             }
             QuizKind::Number(number) => {
-                let submitted = answer.trim().replace(',', ".").parse::<f64>();
-                submitted
-                    .is_ok_and(|submitted| (submitted - number.is).abs() <= number.tolerance + 1e-9)
+                let submitted = super::typed_answers::parse_quantity(answer, &number.unit);
+                submitted.is_some_and(|submitted| {
+                    (submitted - number.is).abs() <= number.tolerance + 1e-9
+                })
             }
             QuizKind::Short(accepted) => accepted.iter().any(|word| {
                 fold_case_and_diacritics(word.trim()) == fold_case_and_diacritics(answer.trim())

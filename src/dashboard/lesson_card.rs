@@ -47,6 +47,8 @@ pub struct LessonRow {
     pub continues: bool,
     /// Whether the row belongs to the selected option.
     pub is_chosen: bool,
+    /// What a screen reader says instead of a row of a table.
+    pub(super) spoken: Option<String>,
 }
 
 /// A paragraph before it is laid out.
@@ -62,6 +64,7 @@ pub(super) struct Paragraph {
     /// Code may extend into the right margin.
     pub(super) is_code: bool,
     pub(super) is_chosen: bool,
+    pub(super) spoken: Option<String>,
 }
 
 impl Paragraph {
@@ -79,7 +82,8 @@ impl LessonCard {
     /// Returns the visible rows joined into paragraphs.
     pub fn paragraphs(&self) -> Vec<String> {
         let join_rows = |rows: &[LessonRow]| {
-            let mut parts = rows.iter().map(|row| row.text.letters());
+            let mut parts =
+                rows.iter().map(|row| row.spoken.clone().unwrap_or_else(|| row.text.letters()));
             let first = parts.next().unwrap_or_default();
             parts.fold(first, |joined, part| format!("{joined} {}", part.trim()))
         };

@@ -8,8 +8,11 @@ use crate::course::lesson_steps::FILE_NAME_LEVEL;
 use super::lesson_card::Paragraph;
 use super::page_model::{Role, Text};
 
-/// The maximum width of a table. Wider tables are shown as lists.
+/// The maximum width of a table. The cells of a wider one wrap.
 const MAX_TABLE_WIDTH: usize = 88;
+/// How a listing of shell commands begins.
+const COMMANDS: [&str; 7] =
+    ["prova ", "kubectl ", "helm ", "kind ", "minikube ", "cargo ", "curl "];
 
 pub(super) fn blocks_to_paragraphs(blocks: &[ProseBlock], columns: u16) -> Vec<Paragraph> {
     let is_row = |block: &ProseBlock| matches!(block, ProseBlock::Row(_));
@@ -38,9 +41,19 @@ pub(super) fn blocks_to_paragraphs(blocks: &[ProseBlock], columns: u16) -> Vec<P
             Some(ProseBlock::Quote(text)) => paragraphs.push(with_prefix("  ", text)),
             Some(ProseBlock::Code(lines)) => {
                 let is_named = matches!(before, Some(ProseBlock::Heading(FILE_NAME_LEVEL, _)));
-                let lines = lines.iter().enumerate();
-                paragraphs
-                    .extend(lines.map(|(index, line)| code_paragraph(line, index > 0 || is_named)));
+                let is_shell = !is_named
+                    && lines
+                        .first()
+                        .is_some_and(|line| COMMANDS.iter().any(|name| line.starts_with(name)));
+                let width = if is_shell {
+                    usize::from(columns).saturating_sub(4).min(MAX_TABLE_WIDTH)
+                } else {
+                    usize::MAX
+                };
+                let lines = lines.iter().flat_map(|line| continue_command(line, width)).enumerate();
+                paragraphs.extend(
+                    lines.map(|(index, line)| code_paragraph(&line, index > 0 || is_named)),
+                );
             }
             Some(ProseBlock::Row(_)) => {
                 paragraphs.extend(table_paragraphs(group, usize::from(columns)))
@@ -48,6 +61,78 @@ pub(super) fn blocks_to_paragraphs(blocks: &[ProseBlock], columns: u16) -> Vec<P
             Some(ProseBlock::Exercise(_) | ProseBlock::Quiz(_)) | None => {}
         }
         before = group.last();
+    }
+    paragraphs
+}
+
+/// Breaks a long command with backslashes, outside quotes and comments, so that it can be copied.
+fn continue_command(line: &str, width: usize) -> Vec<String> {
+    let is_break = |at: &usize| {
+        let head = &line[..*at];
+        (4..=width.saturating_sub(2)).contains(&head.width())
+            && !head.trim().is_empty()
+            && !head.contains(" #")
+            && ['"', '\''].iter().all(|quote| head.matches(*quote).count().is_multiple_of(2))
+    };
+    let breaks = line.rmatch_indices(" -").chain(line.rmatch_indices(" ")).map(|(at, _)| at);
+    let Some(at) = breaks.filter(|_| line.width() > width).find(is_break) else {
+        return vec![line.to_owned()];
+    };
+    [vec![format!("{} \\", &line[..at])], continue_command(&format!(" {}", &line[at..]), width)]
+        .concat()
+}
+
+fn wrap_cell(cell: &str, width: usize) -> Vec<String> {
+    let mut lines: Vec<String> = Vec::new();
+    for word in cell.split_whitespace() {
+        match lines.last_mut().filter(|line| line.width() + word.width() < width) {
+            Some(line) => line.extend([" ", word]),
+            None => lines.push(word.to_owned()),
+        }
+    }
+    lines
+}
+
+/// Narrows the widest columns until the table fits. Returns `None` if that would break a word.
+fn column_widths(rows: &[Vec<String>], total: usize) -> Option<Vec<usize>> {
+    let measure = |index: usize| {
+        let cells = || rows.iter().filter_map(move |row| row.get(index));
+        let word = cells().flat_map(|cell| cell.split_whitespace()).map(|word| word.width()).max();
+        (cells().map(|cell| cell.width()).max().unwrap_or(0), word.unwrap_or(0))
+    };
+    let mut columns: Vec<(usize, usize)> = (0..rows.first()?.len()).map(measure).collect();
+    while columns.iter().map(|(width, _)| width + 2).sum::<usize>() > total {
+        columns.iter_mut().filter(|(width, word)| width > word).max()?.0 -= 1;
+    }
+    Some(columns.into_iter().map(|(width, _)| width).collect())
+}
+
+fn column_paragraphs(rows: &[Vec<String>], widths: &[usize]) -> Vec<Paragraph> {
+    let wraps = rows
+        .iter()
+        .flat_map(|row| row.iter().zip(widths))
+        .any(|(cell, width)| cell.width() > *width);
+    let mut paragraphs = Vec::new();
+    for (index, row) in rows.iter().enumerate() {
+        let cells: Vec<_> =
+            row.iter().zip(widths).map(|(cell, width)| wrap_cell(cell, *width)).collect();
+        for line in 0..cells.iter().map(Vec::len).max().unwrap_or(0) {
+            let parts = cells.iter().map(|cell| cell.get(line).map_or("", String::as_str));
+            let text: String =
+                parts.zip(widths).map(|(part, width)| format!("{part:<width$}  ")).collect();
+            paragraphs.push(Paragraph {
+                text: Text::new(
+                    if index == 0 { Role::Title } else { Role::Plain },
+                    text.trim_end(),
+                ),
+                // A blank line tells wrapped rows apart.
+                is_joined: line > 0 || index == 1 || index > 1 && !wraps,
+                keep_with_next: index + 1 < rows.len(),
+                is_code: true,
+                spoken: wraps.then(|| if line == 0 { row.join("; ") } else { String::new() }),
+                ..Paragraph::default()
+            });
+        }
     }
     paragraphs
 }
@@ -69,19 +154,8 @@ fn table_paragraphs(blocks: &[ProseBlock], columns: usize) -> Vec<Paragraph> {
     };
     let rows: Vec<Vec<String>> = blocks.iter().map(cells).collect();
     let Some((heads, body)) = rows.split_first() else { return Vec::new() };
-    let widest = |index| {
-        rows.iter().filter_map(|row| row.get(index)).map(|cell: &String| cell.width()).max()
-    };
-    let widths: Vec<usize> = (0..heads.len()).map(|index| widest(index).unwrap_or(0) + 2).collect();
-    if widths.iter().sum::<usize>() <= columns.min(MAX_TABLE_WIDTH) {
-        let row = |(index, row): (usize, &Vec<String>)| {
-            let padded =
-                row.iter().zip(&widths).map(|(cell, cell_width)| format!("{cell:<cell_width$}"));
-            let role = if index == 0 { Role::Title } else { Role::Plain };
-            let text = Text::new(role, padded.collect::<String>().trim_end());
-            Paragraph { text, is_joined: index > 0, is_code: true, ..Paragraph::default() }
-        };
-        return rows.iter().enumerate().map(row).collect();
+    if let Some(widths) = column_widths(&rows, columns.min(MAX_TABLE_WIDTH)) {
+        return column_paragraphs(&rows, &widths);
     }
     let cell = |(index, (cell, head)): (usize, (&String, &String))| match index {
         0 => Paragraph::new(Text::new(Role::Strong, cell.as_str())),

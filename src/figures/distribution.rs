@@ -8,6 +8,8 @@ mod terminal;
 
 pub use svg::{SVG_SIGNATURE, render_svg};
 pub use terminal::render_terminal;
+#[doc(hidden)]
+pub use terminal::render_terminal_curves;
 
 use crate::lab::{DistributionSummary, summarize_distribution};
 use crate::texts::sweep_plots::SweepPlotText;

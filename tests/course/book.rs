@@ -32,6 +32,23 @@ fn book_check_reports_no_errors_or_uncovered_topics() {
     }
 }
 
+#[test]
+#[expect(clippy::disallowed_methods, reason = "PROVA_REWRITE updates golden files")]
+fn figures_of_the_lessons_are_those_of_the_book() {
+    for (folder, figures) in [("", BOOK.lesson_figures()), ("en/", BOOK.english().lesson_figures())]
+    {
+        let path = root().join(format!("book/stages/{folder}lesson-figures.md"));
+        if std::env::var("PROVA_REWRITE").is_ok_and(|value| value == "1") {
+            std::fs::write(&path, &figures).expect("a writable file");
+        }
+        assert_eq!(
+            std::fs::read_to_string(&path).ok(),
+            Some(figures),
+            "PROVA_REWRITE=1 updates it"
+        );
+    }
+}
+
 /// The value of the first attribute of this name.
 fn attribute<'t>(html: &'t str, name: &str) -> Option<&'t str> {
     html.split_once(&format!(" {name}=\""))?.1.split('"').next()

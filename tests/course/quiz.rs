@@ -5,7 +5,7 @@
 use std::io::Write as _;
 use std::process::Stdio;
 
-use prova::course::quiz::{QuizKind, chapter_quiz};
+use prova::course::quiz::{Quiz, QuizKind, chapter_quiz};
 
 /// Runs `prova` with `typed` as stdin and returns the exit code, stdout and stderr.
 fn run_prova(args: &[&str], typed: &str) -> (i32, String, String) {
@@ -27,14 +27,13 @@ fn run_prova(args: &[&str], typed: &str) -> (i32, String, String) {
 /// Returns the correct answers to a chapter's quiz, one per line.
 fn right_answers(id: &str) -> String {
     let questions = chapter_quiz(id).unwrap().value.unwrap();
-    let line = |kind: &QuizKind| match kind {
-        QuizKind::Choice(choice) => {
-            let numbered = choice.options.iter().enumerate().filter(|(_, entry)| entry.right);
+    let line = |quiz: &Quiz| match &quiz.kind {
+        QuizKind::Choice(_) => {
+            let numbered = quiz.choices().into_iter().enumerate().filter(|(_, entry)| entry.right);
             numbered.map(|(at, _)| (at + 1).to_string()).collect::<Vec<_>>().join(",")
         }
         QuizKind::Order(right) => {
-            let mut choices = right.clone();
-            choices.sort();
+            let choices = quiz.options();
             let position =
                 |word: &String| choices.iter().position(|entry| entry == word).unwrap() + 1;
             right.iter().map(|word| position(word).to_string()).collect::<Vec<_>>().join(",")
@@ -42,7 +41,7 @@ fn right_answers(id: &str) -> String {
         QuizKind::Number(number) => number.is.to_string(),
         QuizKind::Short(accepted) => accepted[0].clone(),
     };
-    questions.iter().map(|entry| line(&entry.kind) + "\n").collect()
+    questions.iter().map(|entry| line(entry) + "\n").collect()
 }
 
 #[test]
@@ -58,7 +57,10 @@ fn correct_answers_pass_the_quiz() {
 
 #[test]
 fn quiz_explains_a_wrong_answer_and_fails_on_early_eof() {
-    let (code, out, _) = run_prova(&["sinama", "12"], "2\n");
+    let first = &chapter_quiz("12").unwrap().value.unwrap()[0];
+    let wrong =
+        first.choices().iter().position(|option| option.note.contains("Eski lider")).unwrap();
+    let (code, out, _) = run_prova(&["sinama", "12"], &format!("{}\n", wrong + 1));
     assert_eq!(code, 1);
     assert!(out.contains("Eski lider kendini lider sanabilir"), "the note: {out}");
     assert!(out.contains("doğrusu : Hayır, en çok bir lider olur"), "the answer: {out}");

@@ -1,1 +1,92 @@
-//! Answers.
+//! The answer box of exercises: rounds, hot keys, units and choices.
+
+use prova::course::typed_answers::parse_quantity;
+use prova::dashboard::app::{App, DisplayOptions, GradingUpdate, HostEffect};
+use prova::dashboard::plain_text_renderer::sentences;
+
+use crate::exercises::{open_exercise, save};
+use crate::stage::{keys, screen_text};
+
+fn open(id: &str) -> App {
+    let mut app = open_exercise(id, "start.ron", DisplayOptions::default());
+    app.effects();
+    app
+}
+
+/// Types faster than the grader answers. Returns the effects, with answers as `name=value`.
+fn type_keys(app: &mut App, line: &str) -> Vec<String> {
+    app.effects();
+    keys(app, line);
+    let describe = |effect| {
+        if let HostEffect::Answer { name, value, .. } = effect {
+            format!("{name}={}", value.trim_matches('"'))
+        } else {
+            format!("{effect:?}")
+        }
+    };
+    app.effects().into_iter().map(describe).collect()
+}
+
+fn verdict(app: &mut App, id: &str, file: &str) -> String {
+    save(app, id, file, 0);
+    sentences(&app.screen()).join("\n")
+}
+
+#[test]
+fn answers_beside_an_open_run_never_become_hot_keys() {
+    let mut app = open("01-d-catallanan-veri");
+    let written = type_keys(&mut app, "enter 0 enter 2 enter database enter");
+    assert!(written.len() == 3 && written[2].ends_with("=database"), "{written:?}");
+    app.news(GradingUpdate::Judging);
+    assert_eq!(type_keys(&mut app, "quorum enter küme enter"), [""; 0]);
+    assert!(app.screen().overlay.is_none() && screen_text(&mut app).contains("Esc kısayollar"));
+    assert_eq!(type_keys(&mut app, "esc q"), ["Quit"]);
+}
+
+#[test]
+fn two_way_answers_are_judged_and_corrected_together() {
+    let id = "01-b-gece-nobeti";
+    let mut app = open(id);
+    assert_eq!(type_keys(&mut app, "enter Kubernetes enter"), [""; 0]);
+    assert!(screen_text(&mut app).contains("seçeneklerden biri değil"));
+    assert_eq!(type_keys(&mut app, "esc enter KUME enter siz enter you enter siz enter").len(), 4);
+    let text =
+        verdict(&mut app, id, r#"(cokme: "küme", elektrik: "siz", kopya: "siz", surum: "siz")"#);
+    assert!(text.contains("en az biri yanlış") && !text.contains("kopyayı?"), "{text}");
+    assert!(!screen_text(&mut app).contains("yanıtınızı bekliyor"));
+    let written = type_keys(&mut app, "küme enter siz enter küme enter siz enter");
+    assert_eq!(written, ["cokme=küme", "elektrik=siz", "kopya=küme", "surum=siz"]);
+}
+
+#[test]
+fn minutes_are_understood_in_the_box_and_in_the_file() {
+    let id = "01-c-bakim-gecesi";
+    let mut app = open(id);
+    assert_eq!(
+        type_keys(&mut app, "enter evet enter 52 space dk enter"),
+        ["acik=evet", "kesinti=3120"]
+    );
+    let text = verdict(&mut app, id, r#"(acik: "evet", kesinti: 52)"#);
+    assert!(text.contains("saniye diye okundu") && !text.contains("yanılgı"), "{text}");
+    assert!(
+        verdict(&mut app, id, r#"(acik: "evet", kesinti: "52 dakika")"#).contains("hepsi tuttu")
+    );
+}
+
+#[test]
+fn quantities_take_their_own_unit_or_any_unit_of_time() {
+    for (typed, unit, expected) in [
+        ("1,5 SAAT", "s", Some(5400.0)),
+        ("1 minute and 30 sec.", "s", Some(90.0)),
+        ("500ms", "s", Some(0.5)),
+        ("2 sn", "ms", Some(2000.0)),
+        ("%40", "%", Some(40.0)),
+        ("3 üye", "üye", Some(3.0)),
+        ("3 dk", "pod", None),
+        ("1 dk 30", "s", None),
+        ("inf", "s", None),
+        ("dk", "s", None),
+    ] {
+        assert_eq!(parse_quantity(typed, unit), expected, "{typed}");
+    }
+}

@@ -367,7 +367,7 @@ fn submission_without_required_fault_step_is_rejected_before_extra_seeds_run() {
         open_exercise("14-b-alarmi-kisalt", "yanlis-adim-yok.ron", DisplayOptions::default());
     let text = plain_text(&mut app);
     assert!(text.contains("Arızayı silmek onu onarmak değildir"), "{text}");
-    assert!(!text.contains("tohumlar:") && !text.contains("20 tohumun"), "{text}");
+    assert!(!text.contains("rastlantılarla koşular:") && !text.contains("20 tohumun"), "{text}");
 }
 
 #[test]

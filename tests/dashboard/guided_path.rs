@@ -106,7 +106,25 @@ fn lesson_shows_prediction_and_actual_result_after_playback() {
     for size in [(80, 24), (120, 36)] {
         let mut app = start_course(None, size);
         press_enter_until_part(&mut app, "tahmin");
-        keys(&mut app, "3 enter");
+        let options = current_lesson_card(&mut app).paragraphs();
+        let number = |word: &str| {
+            (1..5)
+                .find(|number| {
+                    options.iter().any(|option| {
+                        option
+                            .trim()
+                            .split([' ', '.', ':', ','])
+                            .take(2)
+                            .eq([&format!("{number})"), word])
+                            && !option.contains("On iki")
+                    })
+                })
+                .expect(word)
+        };
+        let (eight, ten) = (number("Sekiz"), number("On"));
+        keys(&mut app, &format!("{eight} enter"));
+        let stored = &app.take_unsaved_lessons().expect("a guess").chapters["01-orkestra-sefi"];
+        assert!(stored.guesses.values().eq([&2]), "the number in the source is stored");
         let mut ticks = 0;
         while current_section(&current_lesson_card(&mut app)) == "izle" {
             assert!(
@@ -121,8 +139,8 @@ fn lesson_shows_prediction_and_actual_result_after_playback() {
         assert!(ticks > 20, "it can be watched: {ticks}");
         assert!(text.contains("Tahmininiz:  Sekiz") && text.contains("Olan:        On"), "{text}");
         keys(&mut app, "backspace");
-        assert!(screen_text(&mut app).contains("❯ 3) Sekiz"));
-        keys(&mut app, "2 enter enter esc");
+        assert!(screen_text(&mut app).contains(&format!("❯ {eight}) Sekiz")));
+        keys(&mut app, &format!("{ten} enter enter esc"));
         assert!(screen_text(&mut app).contains('✖'), "the first guess counts");
     }
 }

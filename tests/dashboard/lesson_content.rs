@@ -1,1 +1,132 @@
-//! What a lesson shows.
+//! What a lesson shows: views, figures, tables, the order of options, and stored positions.
+
+use prova::course::LearnerProgress;
+use prova::course::lesson_progress::LessonProgress;
+use prova::course::lesson_steps::{LessonStep, load_lesson};
+use prova::dashboard::app::{App, DisplayOptions};
+use prova::dashboard::hosting::chapter_ids;
+use prova::texts::Lang;
+
+use crate::stage::{keys, screen_text};
+
+const RAFT: &str = "12-uzlasma-lider-secimi";
+
+fn steps(id: &str, lang: Lang) -> Vec<LessonStep> {
+    load_lesson(id, lang).expect("a chapter").expect("a lesson").steps
+}
+
+/// The screens of the first English step that has `part`, and of what follows, at 80×24.
+fn screens(id: &str, part: &str, count: usize) -> Vec<String> {
+    let mut progress = LessonProgress::default();
+    progress.of(id).step =
+        steps(id, Lang::En).iter().position(|step| format!("{step:?}").contains(part)).expect(part);
+    let options = DisplayOptions { lang: Lang::En, size: (80, 24), ..DisplayOptions::default() };
+    let mut app = App::new(options, LearnerProgress::default());
+    app.set_lesson_progress(progress);
+    app.resume_course(Some(id));
+    let screen = |index| {
+        keys(&mut app, if index == 0 { "" } else { "enter" });
+        screen_text(&mut app)
+    };
+    (0..count).map(screen).collect()
+}
+
+#[test]
+fn split_vote_is_shown_in_the_raft_view() {
+    let text = &screens(RAFT, "scenario: \"split-vote\"", 2)[1];
+    assert!(text.contains("─ etcd-3 ─") && text.matches("◆ candidate").count() == 2, "{text}");
+}
+
+#[test]
+fn chart_fits_one_page_and_a_long_command_can_be_copied() {
+    let pages = screens(RAFT, "■", 3);
+    assert!(
+        pages.iter().any(|page| page.contains("100%┤") && page.contains("A 150ms")),
+        "{pages:#?}"
+    );
+    let text = screens(RAFT, "prova sweep raft/", 4).concat();
+    let line = text.lines().find(|line| line.contains("prova sweep raft/")).expect(&text);
+    assert!(line.trim_end().ends_with('\\'), "{text}");
+}
+
+#[test]
+fn wide_table_keeps_its_columns() {
+    let text = screens(RAFT, "Row([\"Role\"", 2).concat();
+    assert!(
+        text.lines().any(|line| line.contains("Role") && line.contains("What it does")),
+        "{text}"
+    );
+}
+
+#[test]
+fn right_option_is_in_each_place_about_equally_often() {
+    let (mut predictions, mut questions) = (Vec::new(), Vec::new());
+    for step in chapter_ids().iter().flat_map(|id| steps(id, Lang::Tr)) {
+        if let LessonStep::Predict(prediction) = &step {
+            predictions.push(
+                prediction
+                    .order()
+                    .iter()
+                    .map(|index| Some(*index) == prediction.correct)
+                    .collect::<Vec<_>>(),
+            );
+        } else if let LessonStep::Question(question) = &step {
+            questions.push(
+                (1..=question.choices().len())
+                    .map(|number| question.accepts(&number.to_string()))
+                    .collect(),
+            );
+        }
+    }
+    for mut all in [predictions, questions] {
+        all.retain(|options| options.contains(&true));
+        for position in 0..4 {
+            // In sixtieths, so that the shares of up to six options are whole.
+            let having = || all.iter().filter(|options| position < options.len());
+            let fair: usize = having().map(|options| 60 / options.len()).sum();
+            let found = having().filter(|options| options[position]).count() * 60;
+            assert!(
+                found.abs_diff(fair) <= 120 + fair / 10,
+                "position {position}: {found} for {fair}; choose another SALT"
+            );
+        }
+    }
+}
+
+fn stored_step(id: &str, fields: &str) -> usize {
+    let text = format!("(version: 1, chapters: {{\"{id}\": ({fields})}})");
+    LessonProgress::parse(&text).expect("progress").chapters[id].step
+}
+
+#[test]
+fn position_of_release_0_2_0_leads_to_the_same_step() {
+    let (table, mut moved) = (include_str!("../../src/course/lesson-steps-0.2.0.txt"), 0);
+    for (id, anchors) in table.split("\n\n").filter_map(|chapter| chapter.split_once('\n')) {
+        let today: Vec<String> =
+            steps(id, Lang::Tr).iter().map(|step| format!("{step:?}")).collect();
+        for (old, anchor) in anchors.lines().enumerate() {
+            let new = stored_step(id, &format!("step: {old}"));
+            moved += usize::from(new != old);
+            if let Some(("question" | "predict" | "result", name)) = anchor.split_once(':') {
+                assert!(today[new].contains(&format!("\"{name}\"")), "{id} {anchor}");
+            }
+        }
+    }
+    assert!(moved > 0);
+    let step = &steps(RAFT, Lang::En)[stored_step(RAFT, "step: 14")];
+    assert!(format!("{step:?}").contains("Ongaro and Ousterhout"), "{step:?}");
+}
+
+#[test]
+fn stored_position_follows_its_anchor() {
+    for id in chapter_ids() {
+        let count = steps(&id, Lang::Tr).len();
+        assert_eq!(count, steps(&id, Lang::En).len(), "{id}: positions serve both languages");
+        for step in 0..count {
+            let mut progress = LessonProgress::default();
+            progress.of(&id).step = step;
+            assert_eq!(LessonProgress::parse(&progress.to_text()), Some(progress));
+        }
+        assert_eq!(stored_step(&id, "step: 2, step_anchor: \"summary\""), count - 1);
+    }
+}

@@ -44,6 +44,9 @@ pub(super) fn print_seed_results(
     };
     let text = screen.styled(&key.fill(lang, &args), paint);
     screen.write_line(&text);
+    if key != CourseMessage::Passed {
+        screen.print_info(ExercisePanelText::SeedsExplained.text(lang));
+    }
 }
 
 /// Prints the verdict: the note on a known misconception, if any, then each check.
@@ -56,12 +59,9 @@ pub(super) fn print_exercise_verdict(
     let lang = screen.lang;
     if !verdict.passed() {
         let passed = verdict.lines.iter().filter(|line| line.held).count();
-        let args = [
-            ("id", exercise.id.clone()),
-            ("held", passed.to_string()),
-            ("all", verdict.lines.len().to_string()),
-        ];
-        let head = screen.styled(&CourseMessage::NotPassed.fill(lang, &args), CliTextStyle::Bad);
+        let args = [("held", passed.to_string()), ("all", verdict.lines.len().to_string())];
+        let head = format!("{}: {}", exercise.id, ExercisePanelText::NotHeld.fill(lang, &args));
+        let head = screen.styled(&head, CliTextStyle::Bad);
         screen.write_line(&head);
     }
     if let Some((_, note)) = &verdict.note {

@@ -46,7 +46,9 @@ pub(crate) fn run_session(
             }
             KubectlProgress::NeedsManifests(name) => session.provide_files(read_manifests(&name)),
             KubectlProgress::NeedsFile(name) => session.provide_files(read_file(&name)),
-            KubectlProgress::NeedsEdit(text) => session.provide_files(edit_text(&text)),
+            KubectlProgress::NeedsEdit(text) => {
+                session.provide_files(edit_text(&text, screen.lang))
+            }
             KubectlProgress::Waiting
                 if session.shell_request() == Some(&IoRequest::Interact { wants_input: true }) =>
             {

@@ -56,7 +56,7 @@ impl ShellDriver {
                 shell_files::write_file(&name, &bytes, replace, lang)
             }
             (HostEffect::Save { name, .. }, _) => self.save(&name, screen),
-            (HostEffect::EditText(text), _) => kubectl_files::edit_text(&text),
+            (HostEffect::EditText(text), _) => kubectl_files::edit_text(&text, lang),
             (HostEffect::EditFile { program, name, text }, true) => {
                 shell_files::edit_file(&program, &name, &text, lang)
             }

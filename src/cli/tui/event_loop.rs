@@ -293,7 +293,10 @@ fn run_event_loop(
                 let lang = app.look().lang;
                 app.provide(guard.with_released(|| edit_file(&program, &name, &text, lang))?);
             }
-            HostAction::EditText(text) => app.provide(guard.with_released(|| edit_text(&text))?),
+            HostAction::EditText(text) => {
+                let lang = app.look().lang;
+                app.provide(guard.with_released(|| edit_text(&text, lang))?);
+            }
         }
         signal.clear_interrupt();
         terminal.clear()?;

@@ -8,6 +8,7 @@ use crate::texts::dashboard::exercise_panel::ExercisePanelText;
 
 use crate::cli::editor_command::{
     DEFAULT_EDITORS, build_editor_command, configured_editor, find_installed_program,
+    introduce_fallback,
 };
 use crate::cli::output::io_error_messages::describe_io_error;
 use crate::cli::tui::terminal_setup::TerminalGuard;
@@ -30,7 +31,10 @@ pub(crate) fn open_file_in_editor(
         app.tell(Role::Unknown, ExercisePanelText::NoEditor.fill(lang, &[("file", file)]));
         return Ok(());
     };
-    let result = terminal.with_released(|| build_editor_command(&editor, file).status())?;
+    let result = terminal.with_released(|| {
+        introduce_fallback(&editor, lang);
+        build_editor_command(&editor, file).status()
+    })?;
     let message = match result {
         Ok(status) => match LAUNCH_FAILURES.iter().find(|(code, _)| status.code() == Some(*code)) {
             Some((_, error)) => format!("{editor}: {}", error.text(lang)),

@@ -22,7 +22,11 @@ impl App {
     /// Returns a headline that does not reveal the answers while an exercise's questions are shown.
     fn unanswered_exercise_headline(&self) -> Option<Headline> {
         let session = self.ui.session.as_deref()?;
-        let text = self.words().text(ViewHeadline::AwaitingAnswers);
+        let text = self.words().text(if self.exercises.has_verdict() {
+            ViewHeadline::WrongAnswers
+        } else {
+            ViewHeadline::AwaitingAnswers
+        });
         (session.has_open_questions && session.focus == Focus::Task)
             .then(|| Headline { says: text, ..Headline::default() })
     }

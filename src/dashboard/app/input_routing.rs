@@ -35,6 +35,9 @@ impl App {
     /// Handles a key press.
     pub fn press(&mut self, press: KeyPress) {
         self.ui.notice = None;
+        if self.exercises.handle_key_after_answers(&mut self.ui, press) {
+            return;
+        }
         if press.typed().is_some_and(|ch| ch != ' ') {
             self.kubectl.dismiss_text_overlay(&mut self.ui);
         }

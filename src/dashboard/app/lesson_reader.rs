@@ -214,9 +214,10 @@ impl UiState {
     ///
     /// Errors: the input is not a duration.
     pub(super) fn submit_prediction(&mut self, name: &str, typed: &str) -> Result<(), String> {
-        let number = typed.trim().replace(',', ".");
-        let span = number.parse::<Duration>().or_else(|_| format!("{number}s").parse());
-        let span = span.map_err(|_| DashboardText::BetWrong.text(self.display.lang).to_owned())?;
+        let seconds = crate::course::typed_answers::parse_quantity(typed, "s");
+        let span = seconds.and_then(|seconds| format!("{seconds:.6}s").parse::<Duration>().ok());
+        let span =
+            span.ok_or_else(|| DashboardText::BetWrong.text(self.display.lang).to_owned())?;
         if let Some(session) = &mut self.session {
             session.predictions.insert(name.to_owned(), span.0);
             session.play();

@@ -219,7 +219,11 @@ impl App {
                 }
                 Ok(())
             }
-            PromptKind::Answer(name) => self.exercises.answer_question(&mut self.ui, name, input),
+            PromptKind::Answer(name) => {
+                self.exercises.answer_question(&mut self.ui, name, input)?;
+                self.exercises.ask_next_question(&mut self.ui);
+                Ok(())
+            }
             PromptKind::Prediction(name) => self.ui.submit_prediction(name, input),
             PromptKind::Palette => Err(DashboardText::NoSuchCommand.fill(lang, &[("word", input)])),
             PromptKind::Help

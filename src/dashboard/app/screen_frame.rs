@@ -61,7 +61,7 @@ impl App {
                 Role::Faint,
                 format!("  {}", DashboardText::TopSeed.fill(lang, &[("seed", seed)])),
             );
-        if session.branches.len() > 1 {
+        if session.current > 0 || session.branches.len() > 1 && !self.exercises.is_open() {
             top = top.and(Role::Mark, format!("  {}", self.ui.branch_name(session.current)));
         }
         if let Some(serving) = self.server_status_text() {
@@ -74,7 +74,7 @@ impl App {
     pub(super) fn title(&self) -> Text {
         let Some(session) = &self.ui.session else { return Text::default() };
         let mut title = Text::plain(session.timeline().run().plan().title.as_str());
-        if session.branches.len() > 1 {
+        if session.current > 0 || session.branches.len() > 1 && !self.exercises.is_open() {
             title = title.and(Role::Mark, format!(" · {}", self.ui.branch_name(session.current)));
         }
         if session.is_seeking() {

@@ -226,6 +226,9 @@ impl ScalingDecision {
         self.limit = Some(if near && self.desired == self.current {
             let share = if is_lowered { tolerances.up } else { tolerances.down };
             ScalingLimit::Tolerance(format!("{:.0}", share * 100_000.0).parse().unwrap_or(0))
+        } else if !is_lowered && self.desired == non_negative_count(scaler.spec.min_replicas) {
+            // The window may hold it too, but waiting would change nothing.
+            ScalingLimit::MinReplicas
         } else {
             let down = config.downscale_stabilization;
             let configured = scaler

@@ -8,7 +8,7 @@ use crate::dashboard::screen_model::{Console, console_height_and_panel_fit};
 use super::ScreenRenderer;
 use super::picture::FooterLayout;
 use super::screen_chrome::truncate_start;
-use super::styled_line::{StyledLine, display_width};
+use super::styled_line::{StyledLine, display_width, wrap_styled_text};
 
 impl ScreenRenderer<'_> {
     /// Draws everything above the key bar while the prompt is open.
@@ -32,14 +32,24 @@ impl ScreenRenderer<'_> {
     /// Returns the area of the output. It has no side borders, so that it can be copied.
     fn draw_console(&mut self, console: &Console, area: Rect) -> Rect {
         let one_row = Constraint::Length(1);
+        // A suggested command is shown whole, since Enter runs it.
+        let suggestion = Text::new(Role::Act, console.label.as_str())
+            .and(Role::Key, "▏")
+            .and(Role::Faint, console.placeholder.as_str());
+        let mut suggestion = wrap_styled_text(&suggestion, area.width.into());
+        suggestion.retain(|_| console.status.is_none() && !console.placeholder.is_empty());
+        let input_rows = u16::try_from(suggestion.len()).unwrap_or(1).min(area.height / 2).max(1);
         let [title, output, input] =
-            Layout::vertical([one_row, Constraint::Min(0), one_row]).areas(area);
+            Layout::vertical([one_row, Constraint::Min(0), Constraint::Length(input_rows)])
+                .areas(area);
         let available_width = usize::from(area.width);
         let mut rule = StyledLine::default();
         rule.push(Role::Title, format!("── {} ", console.title));
         rule.push(Role::Faint, "─".repeat(available_width));
         self.draw_line(title, &rule, None);
-        for (text, row) in console.rows.iter().zip(output.rows()) {
+        let covered = console.rows.len().saturating_sub(output.height.into());
+        let rows = console.rows.iter().skip(covered).zip(output.rows());
+        for (text, row) in rows.chain(suggestion.iter().zip(input.rows())) {
             self.draw_line(row, &StyledLine::from_text(text), None);
         }
         let ((before, after), label) = (&console.input, console.label.as_str());
@@ -49,9 +59,7 @@ impl ScreenRenderer<'_> {
         );
         let line = match &console.status {
             Some(status) => Text::state(Role::Waiting, status, self.screen.ascii),
-            None if !console.placeholder.is_empty() => Text::new(Role::Act, label)
-                .and(Role::Key, "▏")
-                .and(Role::Faint, console.placeholder.as_str()),
+            None if !suggestion.is_empty() => return output,
             None => Text::new(Role::Act, label)
                 .and(Role::Strong, truncate_start(before, available_width))
                 .and(Role::Key, "▏")

@@ -112,7 +112,12 @@ fn paragraph_rows(paragraph: &Paragraph, available_width: usize) -> Vec<LessonRo
         let lead =
             if index == 0 { paragraph.lead.clone() } else { Text::plain(" ".repeat(indent)) };
         let text = Text([lead.0, part.0].concat());
-        LessonRow { text, continues: index > 0, is_chosen: paragraph.is_chosen }
+        LessonRow {
+            text,
+            continues: index > 0,
+            is_chosen: paragraph.is_chosen,
+            spoken: paragraph.spoken.clone(),
+        }
     };
     parts.enumerate().map(row).collect()
 }

@@ -13,6 +13,8 @@ use super::{DistributionChart, SortedCurve, pack_lines, round_to_i32};
 const GUTTER: usize = 7;
 const WIDTH_RANGE: (usize, usize) = (20, 120);
 const CURVE_MARKERS: &str = "ABCDEFGHIJKLMNOPQRSTUVWXYZ";
+/// Drawn over the curves.
+const SQUARE: char = '■';
 
 struct Glyphs {
     curve: char,
@@ -108,7 +110,7 @@ pub fn render_terminal(
     let mut lines = wrap_text(&chart.heading(axis.as_ref(), lang), width);
     if let Some(drawing) = &drawing {
         lines.extend(wrap_text(SweepPlotText::Share.text(lang), width));
-        lines.extend(drawing.cumulative_lines(&curves, &signs));
+        lines.extend(drawing.cumulative_lines(&curves, &signs, 'x'));
         lines.extend(drawing.axis_lines());
     }
     for (curve, sign) in curves.iter().zip(&signs) {
@@ -119,6 +121,30 @@ pub fn render_terminal(
     for reference in &chart.references {
         lines.extend(entry('x', &chart.reference_legend(reference, lang)));
     }
+    lines
+}
+
+/// Only the cumulative curves, so that they fit a page of a lesson. Squares mark the values of `source`.
+pub fn render_terminal_curves(
+    chart: &DistributionChart,
+    source: &str,
+    width: usize,
+    lang: Lang,
+) -> Vec<String> {
+    let curves = chart.sorted_curves();
+    let Some(axis) = chart.build_axis(&curves) else { return Vec::new() };
+    let last = i32::try_from(width.saturating_sub(GUTTER + 1)).unwrap_or(1);
+    let plot = TextPlot { chart, axis: &axis, glyphs: &UNICODE, last, lang };
+    let signs: Vec<char> = CURVE_MARKERS.chars().take(curves.len()).collect();
+    let names =
+        chart.curves.iter().zip(&signs).map(|(curve, sign)| format!("{sign} {}", curve.label));
+    let legend: Vec<String> =
+        names.chain((!source.is_empty()).then(|| format!("{SQUARE} {source}"))).collect();
+    let mut lines = wrap_text(SweepPlotText::Share.text(lang), width);
+    lines.extend(plot.cumulative_lines(&curves, &signs, SQUARE));
+    lines.extend(plot.axis_lines());
+    lines.push(format!("{:>width$}", chart.heading(Some(&axis), lang)));
+    lines.extend(pack_lines(&legend, "   ", |line| line.width() <= width));
     lines
 }
 
@@ -134,7 +160,12 @@ fn wrap_text(text: &str, available_width: usize) -> Vec<String> {
 
 impl TextPlot<'_> {
     /// One row per ten percent. `*` marks overlapping curves.
-    fn cumulative_lines(&self, curves: &[SortedCurve<'_>], signs: &[char]) -> Vec<String> {
+    fn cumulative_lines(
+        &self,
+        curves: &[SortedCurve<'_>],
+        signs: &[char],
+        reference: char,
+    ) -> Vec<String> {
         let Glyphs { guide, frame: [edge, labelled, ..], .. } = *self.glyphs;
         let blank = |row: usize| if row == 5 || row == 9 { guide } else { ' ' };
         let mut rows: Vec<CellRow> =
@@ -142,7 +173,7 @@ impl TextPlot<'_> {
         let mut put = |cell: i32, row: i32, sign: char| {
             let row = usize::try_from(row).ok().and_then(|row| rows.get_mut(row));
             if let Some(ch) = row.and_then(|row| row.cell_mut(cell)) {
-                *ch = if [' ', guide, sign].contains(ch) { sign } else { '*' };
+                *ch = if sign == SQUARE || [' ', guide, sign].contains(ch) { sign } else { '*' };
             }
         };
         for (curve, sign) in curves.iter().zip(signs) {
@@ -156,7 +187,7 @@ impl TextPlot<'_> {
             }
         }
         for (percent, value) in self.chart.references.iter().flat_map(|curve| curve.points()) {
-            put(self.cell_index(value), round_to_i32(percent / 10.0), 'x');
+            put(self.cell_index(value), round_to_i32(percent / 10.0), reference);
         }
         let line = |(number, row): (usize, &CellRow)| match number {
             0 | 5 | 9 | 10 => {

@@ -2,15 +2,15 @@
 
 use crate::course::exercise_schema::{ExerciseQuestion, ExpectedAnswer};
 use crate::course::prediction_checks::shuffled_options;
+use crate::course::typed_answers::parse_quantity;
 use crate::dashboard::app::HostEffect;
 use crate::dashboard::app::prompt_overlay::PromptKind;
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::exercise_panel::GradingStatus;
 use crate::dashboard::page_model::{Role, Text};
 use crate::kernel::OrderedSet;
-use crate::scenario::scalar_types::Duration;
+use crate::texts::Key as _;
 use crate::texts::dashboard::exercise_panel::ExercisePanelText;
-use crate::texts::{Key as _, Lang};
 
 use super::Exercises;
 use super::open_exercise::ExerciseSession;
@@ -37,15 +37,11 @@ impl Exercises {
             session.exercise.questions.iter().find(|question| question.name == name).cloned()
         };
         let Some(question) = self.exercise_session.as_deref().and_then(question) else { return };
-        let task = self.exercise_session.as_ref().map_or("", |session| session.exercise.text());
-        let choices = if let ExpectedAnswer::Text(expected) = &question.is {
-            answer_choices(task, &expected.is, lang)
-        } else {
-            None
-        };
+        let choices =
+            self.exercise().map(|exercise| exercise.choices(&question)).unwrap_or_default();
         let help = match &question.is {
             ExpectedAnswer::Measure(_) | ExpectedAnswer::Count(_) | ExpectedAnswer::Near(_)
-                if question.unit.is_empty() =>
+                if question.unit != "s" =>
             {
                 ExercisePanelText::AnswerCount
             }
@@ -56,7 +52,7 @@ impl Exercises {
             ExpectedAnswer::Text(expected) if expected.is.parse::<u64>().is_ok() => {
                 ExercisePanelText::AnswerCount
             }
-            ExpectedAnswer::Text(_) if choices.is_some() => ExercisePanelText::AnswerChoice,
+            ExpectedAnswer::Text(_) if !choices.is_empty() => ExercisePanelText::AnswerChoice,
             ExpectedAnswer::Text(_) => ExercisePanelText::AnswerWord,
             ExpectedAnswer::Order(_) => ExercisePanelText::AnswerOrder,
         };
@@ -78,7 +74,7 @@ impl Exercises {
                 };
                 overlay.text.extend(offered.map(line));
             }
-            let help = help.fill(lang, &[("choices", choices.unwrap_or_default())]);
+            let help = help.fill(lang, &[("choices", choices.join(" · "))]);
             overlay.text.push(Text::new(Role::Faint, help));
         }
     }
@@ -95,6 +91,7 @@ impl Exercises {
         let unwritable = || ui.words().text(ExercisePanelText::AnswerUnwritable);
         let question = session.exercise.questions.iter().find(|question| question.name == name);
         let question = question.ok_or_else(unwritable)?;
+        session.exercise.check_choice(question, input)?;
         let value = parse_answer(question, input).map_err(|message| {
             let count = match &question.is {
                 ExpectedAnswer::Order(ordered) => ordered.is.len(),
@@ -108,25 +105,8 @@ impl Exercises {
         })?;
         let (file, name) = (session.exercise.desk_file(), name.to_owned());
         ui.effects.push(HostEffect::Answer { file, name, value });
-        if let Some(session) = &mut self.exercise_session {
-            session.is_answering = true;
-        }
         Ok(())
     }
-}
-
-/// Returns the possible answers to a question. These are either "yes" and "no", or the inline code spans of
-/// the last sentence in the task that lists the correct answer along with alternatives.
-pub(super) fn answer_choices(task: &str, correct: &str, lang: Lang) -> Option<String> {
-    let yes_or_no = ExercisePanelText::YesOrNo.text(lang);
-    if yes_or_no.split(" · ").any(|word| word == correct) {
-        return Some(yes_or_no.to_owned());
-    }
-    let task = task.replace('\n', " ");
-    let sentences = task.rsplit(". ").flat_map(|part| part.rsplit("? "));
-    let mut words =
-        sentences.map(|sentence| sentence.split('`').skip(1).step_by(2).collect::<Vec<_>>());
-    words.find(|words| words.len() > 1 && words.contains(&correct)).map(|words| words.join(" · "))
 }
 
 /// Converts user input to the value to write to the answer file.
@@ -169,15 +149,10 @@ fn parse_answer(question: &ExerciseQuestion, input: &str) -> Result<String, Exer
         | ExpectedAnswer::Measure(_)
         | ExpectedAnswer::Count(_)
         | ExpectedAnswer::Near(_) => {
-            // Accept a decimal comma.
-            let number = input.trim().replace(',', ".");
-            let span = number.parse::<Duration>();
-            match number.parse::<f64>() {
-                Ok(value) if value.is_finite() && value >= 0.0 => Ok(number),
-                Ok(_) => Err(ExercisePanelText::WantsNumber),
-                Err(_) if span.is_ok() => Ok(quoted(&number)),
-                Err(_) => Err(ExercisePanelText::WantsNumber),
-            }
+            // A teacher's question about a time need not name its unit.
+            let unit = if question.unit.is_empty() { "s" } else { &question.unit };
+            let number = parse_quantity(input, unit).filter(|number| *number >= 0.0);
+            number.map(|number| number.to_string()).ok_or(ExercisePanelText::WantsNumber)
         }
     }
 }

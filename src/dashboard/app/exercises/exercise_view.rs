@@ -13,10 +13,8 @@ use crate::dashboard::app::App;
 use crate::dashboard::exercise_panel::{
     GradingStatus, SeedResults, TaskItem, TaskPanel, next_unfinished_exercise,
 };
+use crate::texts::Key as _;
 use crate::texts::dashboard::exercise_panel::ExercisePanelText as W;
-use crate::texts::{Key as _, Lang};
-
-use super::exercise_questions::answer_choices;
 
 #[doc(hidden)]
 impl App {
@@ -53,10 +51,8 @@ impl App {
             (None, true) => "questions",
             (None, false) => "files",
         };
-        let questions = exercise
-            .questions
-            .iter()
-            .map(|question| question_view(exercise, question, attempt, lang));
+        let questions =
+            exercise.questions.iter().map(|question| question_view(exercise, question, attempt));
         Some(json!({
             "id": exercise.id, "title": exercise.title, "chapter": exercise.chapter,
             "minutes": exercise.minutes, "form": form, "questions": questions.collect::<Value>(),
@@ -119,15 +115,12 @@ fn question_view(
     exercise: &Exercise,
     question: &ExerciseQuestion,
     attempt: Option<&ExerciseAttempt>,
-    lang: Lang,
 ) -> Value {
     let (input, options) = match &question.is {
         ExpectedAnswer::Order(ordered) => ("order", shuffled_options(&ordered.is)),
         ExpectedAnswer::Text(expected) if expected.is.parse::<u64>().is_err() => {
-            match answer_choices(exercise.text(), &expected.is, lang) {
-                Some(choices) => ("choice", choices.split(" · ").map(str::to_owned).collect()),
-                None => ("word", Vec::new()),
-            }
+            let choices = exercise.choices(question);
+            (if choices.is_empty() { "word" } else { "choice" }, choices)
         }
         ExpectedAnswer::Text(_)
         | ExpectedAnswer::First(_)

@@ -5,6 +5,7 @@
 //! as branches of one scenario, so all scenario keys work on them: the user can jump to a violation or
 //! compare with a passing seed.
 
+mod answer_round;
 mod grading_result;
 
 use std::sync::Arc;
@@ -74,8 +75,7 @@ pub(super) struct ExerciseSession {
     pub(super) journal: super::open_incident::IncidentJournal,
     /// The selection in the task panel while no run is open.
     pub(super) pane: PaneNavigation,
-    /// Whether an answer entered in the dashboard is being graded.
-    pub(super) is_answering: bool,
+    round: answer_round::AnswerRound,
     /// Whether the files of a repair exercise are still unmodified.
     pub(super) is_untried: bool,
     /// The exercise revision detected from the learner's folder.
@@ -112,7 +112,7 @@ impl Exercises {
             text: String::new(),
             journal: super::open_incident::IncidentJournal::default(),
             pane: PaneNavigation::default(),
-            is_answering: false,
+            round: answer_round::AnswerRound::default(),
             is_untried: false,
             folder: RevisionStatus::Current,
             revision: RevisionStatus::Current,
@@ -262,23 +262,16 @@ impl Exercises {
                 None => ui.notify(Role::Good, ui.words().text(ExercisePanelText::AllSolved)),
             };
         }
-        let first = |session: &ExerciseSession| match &session.status {
-            GradingStatus::Judged(attempt) => attempt.verdict.open.first().cloned(),
-            GradingStatus::Judging | GradingStatus::Wrong(_) => None,
-        };
+        let is_judging = matches!(exercise_session.status, GradingStatus::Judging);
         let question = match selected {
             Some(TaskItem::Question(name)) => Some(name),
             Some(TaskItem::Line(_) | TaskItem::Seed(_) | TaskItem::Exercise(_)) | None => {
-                first(exercise_session).or_else(|| {
-                    self.selected_check(ui)
-                        .filter(|(_, line)| line.sides.is_some())
-                        .map(|check| check.1.name)
-                })
+                self.selected_check(ui).map(|(_, line)| line.name)
             }
         };
-        match question {
-            Some(name) => self.prompt_for_answer(ui, &name),
-            None => self.edit_exercise_file(ui, kubectl),
+        if !(self.begin_answer_round(ui, question.as_deref()) || is_judging && self.has_questions())
+        {
+            self.edit_exercise_file(ui, kubectl);
         }
     }
 

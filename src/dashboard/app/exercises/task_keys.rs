@@ -31,6 +31,14 @@ impl Exercises {
         };
         // Enter is disabled while the additional seeds run.
         let key = if self.seed_check_status(ui).is_some() { Command::Edit } else { Command::In };
+        if self.are_letters_answers() {
+            let keys = ui.fixed_key_hint(
+                "Esc",
+                crate::texts::dashboard::exercise_panel::ExercisePanelText::BarKeys,
+            );
+            let read = ui.fixed_key_hint("↑↓", DashboardText::BarRead);
+            return key_hint(key, Some(enter)).into_iter().chain([read, keys]).collect();
+        }
         entries.extend([(key, Some(enter)), (Command::Hint, None)]);
         // List only the keys that currently have an effect.
         if ui.session.is_some() && !self.are_views_locked() {

@@ -1,4 +1,4 @@
-//! The kubectl prompt's bounded output buffer, which keeps printable text and wraps it like a terminal.
+//! The kubectl prompt's bounded output buffer, which keeps printable text and wraps it.
 
 use std::collections::VecDeque;
 
@@ -116,14 +116,17 @@ impl Scrollback {
     }
 }
 
-/// Wraps a line to the given width. The result always has at least one row.
+/// Wraps a line to the given width, between words if it can. The result always has at least one row.
 fn wrap_line(line: &str, columns: usize) -> Vec<&str> {
     let (mut rows, mut start, mut used) = (Vec::new(), 0, 0);
     for (offset, ch) in line.char_indices() {
         let width = ch.width().unwrap_or(0);
         if used + width > columns && used > 0 {
-            rows.push(&line[start..offset]);
-            (start, used) = (offset, 0);
+            let row = &line[start..offset];
+            let space = row.rfind(' ').filter(|at| ch != ' ' && !row[..*at].trim().is_empty());
+            let end = space.map_or(offset, |at| start + at + 1);
+            rows.push(&line[start..end]);
+            (start, used) = (end, line[end..offset].chars().filter_map(|ch| ch.width()).sum());
         }
         used += width;
     }

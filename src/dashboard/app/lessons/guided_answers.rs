@@ -91,15 +91,13 @@ impl AnswerForm {
         command: Option<Command>,
         (input, count): (AnswerInputKind, usize),
     ) -> bool {
-        let is_numeric = |ch: &char| ch.is_ascii_digit() || ",.-".contains(*ch);
-        let ch = press.typed().filter(|ch| input == AnswerInputKind::Word || is_numeric(ch));
         let digit = press.typed().and_then(|ch| ch.to_digit(10));
         let digit = digit.and_then(|digit| usize::try_from(digit).ok()?.checked_sub(1));
         let last = count.saturating_sub(1);
         if press.key == Key::Backspace {
             return self.typed.pop().is_some() || self.marked.pop().is_some();
         } else if input.is_text_input() {
-            let Some(ch) = ch else { return false };
+            let Some(ch) = press.typed() else { return false };
             self.typed.extend((self.typed.chars().count() < MAX_ANSWER_CHARS).then_some(ch));
         } else if let Some(index) = digit {
             if index < count {
@@ -202,8 +200,8 @@ impl LessonNavigator {
                 }
             }
             step => {
-                if let (Some(LessonStep::Predict(prediction)), Some(place)) = (step, cursor)
-                    && let Some(guess) = prediction.order().get(place)
+                if let (Some(LessonStep::Predict(prediction)), Some(position)) = (step, cursor)
+                    && let Some(guess) = prediction.order().get(position)
                 {
                     record.guesses.insert(prediction.name.clone(), *guess);
                 }

@@ -141,8 +141,9 @@ impl LessonNavigator {
         let is_first = guide.step == 0 && guide.page == 0 && self.chapter_at_offset(-1).is_none();
         let labeled = |command, label: GuidedPathText| ui.key_hint(command, Some(label.pair()));
         // Letter shortcuts are unavailable while the learner types an answer.
-        let unless_typing =
-            |hint: Option<KeyHint>| hint.filter(|_| kind != Some(AnswerInputKind::Word));
+        let unless_typing = |hint: Option<KeyHint>| {
+            hint.filter(|_| !kind.is_some_and(AnswerInputKind::is_text_input))
+        };
         let hints = [
             Some(ui.fixed_key_hint("Enter", enter)),
             kind.filter(|kind| !kind.is_text_input())
@@ -188,6 +189,7 @@ impl LessonNavigator {
         }
         if ui.overlay.is_none()
             && !kubectl.has_keyboard_focus(ui)
+            && !exercises.are_letters_answers()
             && enter != Some(GuidedPathText::BarContinue)
         {
             let skip = ui.key_hint(Command::Skip, Some(GuidedPathText::BarSkip.pair()));

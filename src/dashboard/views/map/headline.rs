@@ -454,9 +454,18 @@ fn describe_healthy_cluster(cluster: &ClusterPicture, lang: Lang) -> HeadlineTex
     let desired = pods.saturating_add(cluster.missing);
     let count = [("pods", desired.to_string()), ("ready", ready.to_string())];
     if ready < desired {
+        // kubectl says Running before the program in the container answers.
+        let running = ready
+            + all_pods()
+                .filter(|pod| {
+                    matches!(pod.look, PodDisplayState::Starts(_)) && pod.word == "Running"
+                })
+                .count();
         // In a large cluster, the map model does not include individual pods.
         let detail = if cluster.is_crowded() && pods == 0 {
             String::new()
+        } else if running > ready {
+            W::WarmingUp.fill(lang, &[&count[..], &[("running", running.to_string())]].concat())
         } else {
             W::StartingMore.fill(lang, &count)
         };

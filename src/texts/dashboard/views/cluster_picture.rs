@@ -167,6 +167,7 @@ crate::texts! {
             tr: "İsteklerine 403 yanıtı geliyor; rolü ya da rol bağı değişmiş.",
             en: "The API server answers it with 403; its role or its binding has changed.",
         },
+        WarmingUp { tr: "Running: {running}/{pods}; içindeki programı açılmış olan: {ready}.", en: "Running: {running} of {pods}; with its program started up: {ready}." },
         StartingMore { tr: "Çalışan pod: {ready}/{pods}.", en: "Running pods: {ready} of {pods}." },
         Unheard { tr: "{node} öldü. Kubernetes bunu henüz bilmiyor.", en: "{node} is dead. Kubernetes does not know yet." },
         UnheardMore {
@@ -210,8 +211,8 @@ crate::texts! {
             en: "The machines are running; they cannot reach Kubernetes.",
         },
         CutKnown {
-            tr: "Kubernetes {count} düğümden umudunu kesti; podlar orada çalışmayı sürdürüyor.",
-            en: "Nodes that Kubernetes has given up: {count}; their pods keep running.",
+            tr: "Kubernetes {count} düğümden haber alamıyor; podlar orada çalışmayı sürdürüyor.",
+            en: "Nodes that Kubernetes does not hear from: {count}; their pods keep running.",
         },
         KubeletFrozen { tr: "{node} düğümünün kubelet'i dondu.", en: "The kubelet of {node} is frozen." },
         KubeletDead { tr: "{node} düğümünün kubelet'i çöktü.", en: "The kubelet of {node} has crashed." },
@@ -233,8 +234,8 @@ crate::texts! {
             en: "A pod there is not running: the kubelet cannot fix it, and Kubernetes does not see it.",
         },
         KubeletKnown {
-            tr: "Kubernetes düğümden umudunu kesti; podlar orada çalışmayı sürdürüyor.",
-            en: "Kubernetes has given the node up; its pods keep running.",
+            tr: "Kubernetes düğümden haber alamıyor; podlar orada çalışmayı sürdürüyor.",
+            en: "Kubernetes does not hear from the node; its pods keep running.",
         },
         RuntimeDead { tr: "{node} düğümünde çalışma zamanı çöktü.", en: "The container runtime of {node} has crashed." },
         RuntimeMore {
@@ -378,7 +379,7 @@ crate::texts! {
         Stands { tr: "{name} aday oldu, dönem {term}", en: "{name} became a candidate, term {term}" },
         NodeReady { tr: "{name} hazır", en: "{name} is ready" },
         NodeNotReady { tr: "{name} hazır değil", en: "{name} is not ready" },
-        GivenUp { tr: "Kubernetes, {name} düğümünden umudunu kesti", en: "Kubernetes gave {name} up" },
+        GivenUp { tr: "Kubernetes, {name} düğümünü Unknown saydı", en: "Kubernetes marked {name} Unknown" },
         AllReady { tr: "{name} hazır: {count} / {count}", en: "{name} ready: {count} / {count}" },
         NoPlace { tr: "{name} podu için yer bulunamadı", en: "no node was found for a {name} pod" },
         Evicted { tr: "{name} podu, sesi gelmeyen düğümünden tahliye ediliyor", en: "the {name} pod is evicted from its silent node" },

@@ -10,7 +10,7 @@ pub const NAME: LocalizedText = LocalizedText { tr: "etcd", en: "etcd" };
 
 /// The help text of the view.
 pub const HINT: LocalizedText = LocalizedText {
-    tr: "Kümenin bütün belleği: her nesne, /registry altında bir anahtar. Enter bir klasörü ya da anahtarı açar; {key_filter} ad arar. Şifreleme kapalıysa diski okuyan Secret'ları da okur.",
+    tr: "Kümenin bütün hafızası: her nesne, /registry altında bir anahtar. Enter bir klasörü ya da anahtarı açar; {key_filter} ad arar. Şifreleme kapalıysa diski okuyan Secret'ları da okur.",
     en: "The whole state of the cluster: every object is a key below /registry. Enter opens a folder or a key; {key_filter} looks for a name. Without encryption anyone who can read the disk can read Secrets.",
 };
 

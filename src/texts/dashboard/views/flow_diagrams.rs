@@ -169,7 +169,7 @@ crate::texts! {
         Readable { tr: "okunuyor", en: "readable" },
         Unreadable { tr: "okunamıyor", en: "unreadable" },
         SaysTree {
-            tr: "Kümenin bütün belleği bu ağaçtır: her nesne bir anahtar.",
+            tr: "Kümenin bütün hafızası bu ağaçtır: her nesne bir anahtar.",
             en: "This tree is the whole state of the cluster: every object is a key.",
         },
         SaysSecrets {

@@ -5,6 +5,7 @@
 crate::texts! {
     /// Headlines for the log, object, detail and cause views.
     pub enum ViewHeadline {
+        WrongAnswers { tr: "Yanıtlarınızdan en az biri tutmadı.", en: "At least one of your answers is wrong." },
         AwaitingAnswers { tr: "Sorular yanıtınızı bekliyor.", en: "The questions are waiting for your answers." },
         FirstCause { tr: "İlk neden: {what}", en: "First cause: {what}" },
         Effect { tr: "Sonucu: {what}", en: "Effect: {what}" },

@@ -45,8 +45,7 @@ impl Exercises {
             ui.effects.push(HostEffect::Progress(id.clone()));
         }
         let first = verdict.lines.iter().position(|line| !line.held).map(TaskItem::Line);
-        let unanswered = verdict.open.first().cloned();
-        let open = unanswered.clone().map(TaskItem::Question);
+        let open = verdict.open.first().cloned().map(TaskItem::Question);
         // Selecting the link to the next exercise also scrolls the explanation above it into view.
         let solved = verdict.passed() && !exercise_session.exercise.needs_more_seeds();
         let next = next_unfinished_exercise(&id, |id| self.progress.state(id)).filter(|_| solved);
@@ -54,12 +53,10 @@ impl Exercises {
         // A newly opened exercise shows its task first.
         let selected = item.filter(|_| saved).map(|item| LineSelection::On(item.target()));
         let is_new = self.progress.exercises.get(&id).is_none_or(|record| record.attempts == 0);
-        let is_repair = !exercise_session.exercise.kind.answers();
-        let selected = selected.or((is_new && is_repair).then_some(LineSelection::Line(0, 0)));
+        let selected = selected.or(is_new.then_some(LineSelection::Line(0, 0)));
         let opened = scenario_for_attempt(&exercise_session.exercise, &text, &attempt);
         let (passed, toast) = (verdict.passed(), save_notice(&attempt, lang));
         let cases: Vec<_> = attempt.runs.iter().skip(1).cloned().collect();
-        let is_answering = std::mem::take(&mut exercise_session.is_answering);
         exercise_session.text = text;
         exercise_session.seeds = SeedResults::default();
         exercise_session.status = GradingStatus::Judged(attempt);
@@ -86,10 +83,6 @@ impl Exercises {
                 ui.notify(toast.0, toast.1);
             }
             ui.close_hint(solved);
-        }
-        // A prediction exercise has no run to inspect, so go straight to the next question.
-        if let Some(name) = unanswered.filter(|_| is_answering && ui.session.is_none()) {
-            self.prompt_for_answer(ui, &name);
         }
     }
 
