@@ -19,6 +19,7 @@ mod quiz;
 mod search;
 #[path = "../side_by_side/mod.rs"]
 mod side_by_side;
+mod syllabus;
 mod taught_fields;
 mod teachers;
 mod user_data;
