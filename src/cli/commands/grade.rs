@@ -1,8 +1,10 @@
 //! `prova grade`: grades a directory of student submissions and prints a table.
 
 mod copied_journals;
+mod exam_files;
+mod exams;
 mod students;
-mod table;
+pub(super) mod table;
 
 use std::path::Path;
 
@@ -12,6 +14,7 @@ use serde_json::Value;
 
 use crate::course::embedded_assets;
 use crate::texts::cli::{CliMessage, HelpText};
+use crate::texts::exam_command::ExamText;
 use crate::texts::grade_command::GradeCommandText;
 use crate::texts::{Key as _, Lang};
 
@@ -47,6 +50,17 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
             Some("programlari-calistir"),
             GradeCommandText::RunPrograms,
         ))
+        .arg(option(lang, ("exam", "sinav"), "DOSYA", ExamText::ExamHelp).conflicts_with_all([
+            "exercises",
+            "class",
+            "run-programs",
+        ]))
+        .arg(
+            option(lang, ("points", "puanlar"), "N,…", ExamText::PointsHelp)
+                .value_delimiter(',')
+                .value_parser(clap::value_parser!(u16))
+                .requires("exam"),
+        )
         .arg(flag(lang, "csv", None, GradeCommandText::Csv).conflicts_with("json"))
         .arg(flag(lang, "json", None, HelpText::Json))
 }
@@ -59,6 +73,13 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
 fn grade_submissions(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExit, CliExit> {
     let lang = screen.lang;
     let folder = shared_options::string_value(matches, "folder").unwrap_or_default();
+    let is_one_file = Path::new(&folder).is_file();
+    if is_one_file && matches.contains_id("exercises") {
+        return Err(report_error(ExamText::NeedsCodes.text(lang), CliExit::Usage, screen));
+    }
+    if is_one_file || matches.contains_id("exam") {
+        return exams::grade_exams(&folder, matches, screen);
+    }
     let students = students::find_students(Path::new(&folder)).map_err(|error| {
         report_error(
             &format!("{folder}: {}", io_error_messages::describe_io_error(&error, lang)),
@@ -68,6 +89,7 @@ fn grade_submissions(matches: &ArgMatches, screen: &mut CliScreen) -> Result<Cli
     })?;
     if students.iter().all(|student| student.workspace.is_none()) {
         let text = GradeCommandText::NoStudents.fill(lang, &[("folder", &folder)]);
+        let text = format!("{text}\n  {}", ExamText::NeedsCodes.text(lang));
         return Err(report_error(&text, CliExit::Io, screen));
     }
     let ids =
@@ -78,10 +100,7 @@ fn grade_submissions(matches: &ArgMatches, screen: &mut CliScreen) -> Result<Cli
         .or_else(|| env_var(grade_workspace::CLASS_ENV_VAR));
     let runs_programs = matches.get_flag("run-programs");
     let grader = SubprocessGrader { class, course: screen.course.clone(), runs_programs, lang };
-    let progress = match screen.options.quiet || screen.options.plain {
-        true => ProgressBar::hidden(),
-        false => ProgressBar::new((students.len() * ids.len()) as u64),
-    };
+    let progress = progress_bar(students.len() * ids.len(), screen);
     let row = |student: Student| {
         let grades = exercises.iter().map(|exercise| grader.grade(&student, exercise));
         let grades = grades.inspect(|_| progress.inc(1)).collect();
@@ -126,6 +145,11 @@ fn select_exercises(
         _ => prefixes.iter().any(|prefix| id.starts_with(prefix)),
     });
     Ok(ids)
+}
+
+fn progress_bar(steps: usize, screen: &CliScreen) -> ProgressBar {
+    let is_hidden = screen.options.quiet || screen.options.plain;
+    if is_hidden { ProgressBar::hidden() } else { ProgressBar::new(steps as u64) }
 }
 
 fn report_error(text: &str, exit: CliExit, screen: &mut CliScreen) -> CliExit {

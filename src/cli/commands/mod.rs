@@ -10,6 +10,7 @@ mod clock;
 mod compare;
 mod completions;
 mod dashboard;
+mod exam;
 mod explain;
 mod explain_audit_log;
 mod explain_etcd_keys;
@@ -63,6 +64,7 @@ pub(super) const SUBCOMMANDS: &[SubcommandSpec] = &[
     learn::VERB,
     practice::VERB,
     quiz::VERB,
+    exam::VERB,
     grade::VERB,
     check::VERB,
     settings::VERB,

@@ -94,7 +94,7 @@ fn run_shell(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExit, Cl
 }
 
 /// Stops reading at a length that the shell refuses.
-fn read_line() -> Option<String> {
+pub(super) fn read_line() -> Option<String> {
     let mut line = Vec::new();
     stdin()
         .lock()

@@ -36,7 +36,7 @@ use crate::cli::serving::{
 };
 
 /// The timeout of one command, in simulated time.
-const COMMAND_TIMEOUT: Span = Span::mins(5);
+pub(crate) const COMMAND_TIMEOUT: Span = Span::mins(5);
 
 /// An exercise's cluster, in the state in which the learner left it.
 pub(crate) struct ExerciseCluster {
@@ -240,6 +240,50 @@ pub(crate) fn run_command(
     Ok(if cluster.finish_command(screen)? { exit } else { CliExit::Io })
 }
 
+/// Starts the server, writes its kubeconfig and prints how to use it.
+///
+/// Errors: the exit code, after reporting a server or file error.
+pub(crate) fn start_incident_server(
+    file: &str,
+    timeline: &Timeline,
+    screen: &mut CliScreen,
+) -> Result<TimelineServer, CliExit> {
+    let lang = screen.lang;
+    let path = kubeconfig_location::resolve_destination(kubeconfig_location::DEFAULT_PATH, lang)
+        .map_err(|error| report_failure(screen, &error, CliExit::Io))?;
+    let session = save_as_scenario::create_unsavable_session(file, timeline);
+    let clock = PacingClock::new(Speed::Times(1), false);
+    let (mut server, config) =
+        TimelineServer::start(0, timeline, clock, session).map_err(|error| {
+            report_failure(
+                screen,
+                &KubectlPromptText::CannotListen
+                    .fill(lang, &[("reason", describe_io_error(&error, lang))]),
+                CliExit::Io,
+            )
+        })?;
+    server.is_incident = true;
+    kubeconfig_location::write(&path, &config, lang)
+        .map_err(|error| report_failure(screen, &error, CliExit::Io))?;
+    kubeconfig_location::export_commands(&path).iter().for_each(|line| screen.write_line(line));
+    screen.flush();
+    Ok(server)
+}
+
+impl TimelineServer {
+    /// Advances the clock and answers the waiting requests. The journal reaches up to `recorded`.
+    pub(crate) fn serve_incident_slice(&mut self, timeline: &mut Timeline, recorded: SimTime) {
+        self.wait();
+        self.clock.tick(timeline);
+        self.poll(timeline);
+        // Rewinding the clock must not undo recorded actions.
+        if timeline.run().now() < recorded {
+            timeline.seek(recorded);
+            self.on_rewind(timeline);
+        }
+    }
+}
+
 /// Serves the incident's cluster in real time until the process is interrupted. Each write request is
 /// recorded in the journal immediately.
 ///
@@ -251,37 +295,12 @@ pub(crate) fn serve_incident(exercise: &Exercise, screen: &mut CliScreen) -> Res
         let text = IncidentText::NoIncident.fill(lang, &[("id", &exercise.id)]);
         return Err(report_failure(screen, &text, CliExit::Usage));
     }
-    let path = kubeconfig_location::resolve_destination(kubeconfig_location::DEFAULT_PATH, lang)
-        .map_err(|error| report_failure(screen, &error, CliExit::Io))?;
     let mut cluster = ExerciseCluster::open(exercise, false, screen)?;
-    let session =
-        save_as_scenario::create_unsavable_session(&exercise.desk_file(), &cluster.shell.timeline);
-    let clock = PacingClock::new(Speed::Times(1), false);
-    let (mut server, config) = TimelineServer::start(0, &cluster.shell.timeline, clock, session)
-        .map_err(|error| {
-            report_failure(
-                screen,
-                &KubectlPromptText::CannotListen
-                    .fill(lang, &[("reason", describe_io_error(&error, lang))]),
-                CliExit::Io,
-            )
-        })?;
-    server.is_incident = true;
     let shutdown = shutdown_signals::catch_signals();
-    kubeconfig_location::write(&path, &config, lang)
-        .map_err(|error| report_failure(screen, &error, CliExit::Io))?;
-    kubeconfig_location::export_commands(&path).iter().for_each(|line| screen.write_line(line));
-    screen.flush();
+    let mut server = start_incident_server(&exercise.desk_file(), &cluster.shell.timeline, screen)?;
     screen.print_info(&IncidentText::Served.fill(lang, &[("file", exercise.desk_file())]));
     while !shutdown.load(Ordering::SeqCst) {
-        server.wait();
-        server.clock.tick(&mut cluster.shell.timeline);
-        server.poll(&mut cluster.shell.timeline);
-        // Rewinding the clock must not undo recorded actions.
-        if cluster.shell.timeline.run().now() < cluster.clock {
-            cluster.shell.timeline.seek(cluster.clock);
-            server.on_rewind(&cluster.shell.timeline);
-        }
+        server.serve_incident_slice(&mut cluster.shell.timeline, cluster.clock);
         if cluster.shell.timeline.actions().len() > cluster.recorded
             && !cluster.update_journal("", screen)?
         {

@@ -25,6 +25,31 @@ use crate::cli::serving::real_time_pacing::{PacingClock, advance_one_slice};
 use crate::cli::serving::shell_driver::ShellDriver;
 use crate::cli::serving::shutdown_signals::catch_signals;
 
+/// The owner of a shell that runs in the terminal.
+pub(crate) trait ShellHost {
+    fn shell(&mut self) -> &mut ShellDriver;
+
+    /// Runs before the output of a poll is shown. Returns a note to show, or an error that ends the shell.
+    fn after_poll(&mut self) -> Result<Option<String>, String> {
+        Ok(None)
+    }
+
+    /// Sees each line first. If it returns an answer, the shell does not get the line.
+    fn intercept(&mut self, _line: &str) -> Option<String> {
+        None
+    }
+
+    fn is_clock_paused(&self) -> bool {
+        false
+    }
+}
+
+impl ShellHost for ShellDriver {
+    fn shell(&mut self) -> &mut ShellDriver {
+        self
+    }
+}
+
 /// Keeps the terminal in raw mode until it is dropped.
 #[derive(Default)]
 struct LineTerminal {
@@ -80,9 +105,9 @@ fn event_reader() -> io::Result<impl Fn(Duration) -> io::Result<Option<Event>>> 
 
 /// Runs the shell until it exits, and returns its exit code.
 ///
-/// Errors: terminal I/O failed.
+/// Errors: terminal I/O failed, or the host ended the shell.
 pub(crate) fn run_in_terminal(
-    shell: &mut ShellDriver,
+    host: &mut dyn ShellHost,
     mut clock: PacingClock,
     screen: &mut CliScreen,
 ) -> io::Result<i32> {
@@ -91,8 +116,12 @@ pub(crate) fn run_in_terminal(
     let next_event = event_reader()?;
     set_raw_mode(true)?;
     while !shutdown.load(Ordering::SeqCst) {
-        let (status, mut timeout) = (shell.poll(), Duration::ZERO);
-        shell.workstation.take_output().into_iter().try_for_each(|output| terminal.show(output))?;
+        let (status, mut timeout) = (host.shell().poll(), Duration::ZERO);
+        let note = host.after_poll().map_err(io::Error::other)?.map(Output::Note);
+        clock.is_paused = host.is_clock_paused();
+        let shell = host.shell();
+        let mut outputs = shell.workstation.take_output().into_iter().chain(note);
+        outputs.try_for_each(|output| terminal.show(output))?;
         match status {
             Status::Exited(code) => {
                 let files = shell.workstation.unsaved_files().join(" ");
@@ -123,7 +152,7 @@ pub(crate) fn run_in_terminal(
             Status::Busy => {}
             Status::Sleeping(until) => _ = advance_one_slice(&mut shell.timeline, until),
             Status::Ready | Status::Reading if !terminal.lines.is_empty() => {
-                terminal.submit(shell)?
+                terminal.submit(host)?
             }
             Status::Ready | Status::Reading | Status::Waiting(_) => {
                 terminal.draw_input(shell.workstation.prompt())?;
@@ -132,21 +161,13 @@ pub(crate) fn run_in_terminal(
             }
         }
         stdout().flush()?;
-        if let Some(event) = next_event(timeout)? {
-            match event {
-                Event::Key(key) if key.kind != KeyEventKind::Release => {
-                    convert_key(key).map_or(Ok(()), |press| terminal.handle_key(press, shell))?;
-                }
-                Event::Paste(text) => {
-                    let lines = terminal.editor.paste(&text);
-                    terminal.lines.extend(lines);
-                }
-                Event::Key(_)
-                | Event::FocusGained
-                | Event::FocusLost
-                | Event::Mouse(_)
-                | Event::Resize(..) => {}
+        match next_event(timeout)? {
+            Some(Event::Key(key)) if key.kind != KeyEventKind::Release => {
+                convert_key(key)
+                    .map_or(Ok(()), |press| terminal.handle_key(press, host.shell()))?;
             }
+            Some(Event::Paste(text)) => terminal.lines.extend(terminal.editor.paste(&text)),
+            Some(_) | None => {}
         }
     }
     Ok(130)
@@ -180,11 +201,15 @@ impl LineTerminal {
         Ok(())
     }
 
-    fn submit(&mut self, shell: &mut ShellDriver) -> io::Result<()> {
+    fn submit(&mut self, host: &mut dyn ShellHost) -> io::Result<()> {
         let line = self.lines.pop_front().unwrap_or_default();
-        let prompt = shell.workstation.prompt().unwrap_or_default().to_owned();
+        let prompt = host.shell().workstation.prompt().unwrap_or_default().to_owned();
         self.editor.add_to_history(&line);
-        self.show(Output::Note(prompt + &shell.workstation.enter_line(&line)))
+        let echo = match host.intercept(&line) {
+            Some(answer) => format!("{line}\n{answer}"),
+            None => host.shell().workstation.enter_line(&line),
+        };
+        self.show(Output::Note(prompt + &echo))
     }
 
     fn show(&mut self, output: Output) -> io::Result<()> {

@@ -21,7 +21,7 @@ use crate::cli::exercises::grade_workspace;
 /// deep.
 const MAX_DEPTH: usize = 3;
 
-/// The timeout for grading one exercise.
+/// The timeout for grading one exercise or exam file.
 const TIME_LIMIT: Duration = Duration::from_secs(600);
 
 pub(super) struct Student {
@@ -112,9 +112,30 @@ impl SubprocessGrader {
     }
 
     fn run_grading_process(&self, folder: &Path, id: &str) -> io::Result<Value> {
+        let mut command = self.build_command(&["learn", id, "--once"])?;
+        command.current_dir(folder);
+        self.run_for_report(command, |report| {
+            report["exercises"].as_array()?.iter().find(|grade| grade["id"] == id).cloned()
+        })
+    }
+
+    /// Returns the result of each part.
+    pub(super) fn grade_exam_file(&self, file: &Path) -> io::Result<Vec<Value>> {
+        let mut command = self.build_command(&["grade"])?;
+        command.arg(std::path::absolute(file)?);
+        self.run_for_report(command, |report| report["students"][0]["parts"].as_array().cloned())
+    }
+
+    /// Errors: the process's output, if `select` finds nothing in its last line.
+    fn run_for_report<T>(
+        &self,
+        mut command: Command,
+        select: impl FnOnce(&Value) -> Option<T>,
+    ) -> io::Result<T> {
         let (mut output, writer) = io::pipe()?;
-        let mut child =
-            self.build_command(folder, id)?.stdout(writer.try_clone()?).stderr(writer).spawn()?;
+        let mut child = command.stdout(writer.try_clone()?).stderr(writer).spawn()?;
+        // The command holds the pipe open.
+        drop(command);
         let (sender, receiver) = mpsc::channel();
         std::thread::spawn(move || {
             let mut bytes = Vec::new();
@@ -131,16 +152,13 @@ impl SubprocessGrader {
         let text = String::from_utf8_lossy(&bytes?).into_owned();
         let report =
             text.lines().next_back().and_then(|line| serde_json::from_str::<Value>(line).ok());
-        let grades = report.as_ref().and_then(|report| report["exercises"].as_array());
-        let grade = grades.and_then(|grades| grades.iter().find(|grade| grade["id"] == id));
-        grade.cloned().ok_or_else(|| io::Error::other(text.trim().to_owned()))
+        report.as_ref().and_then(select).ok_or_else(|| io::Error::other(text.trim().to_owned()))
     }
 
-    fn build_command(&self, folder: &Path, id: &str) -> io::Result<Command> {
+    fn build_command(&self, args: &[&str]) -> io::Result<Command> {
         let mut command = Command::new(std::env::current_exe()?);
         let lang = if self.lang == Lang::En { "en" } else { "tr" };
-        command.args(["learn", id, "--once", "--json", "--lang", lang]);
-        command.current_dir(folder).stdin(Stdio::null());
+        command.args(args).args(["--json", "--lang", lang]).stdin(Stdio::null());
         command.envs(self.class.iter().map(|class| (grade_workspace::CLASS_ENV_VAR, class)));
         if let Some(course) = &self.course {
             command.arg("--course").arg(std::path::absolute(course)?);

@@ -53,16 +53,18 @@ pub(super) fn to_json(ids: &[&str], rows: &[StudentGrades], has_class_seeds: boo
 
 /// Formats the grades as CSV with a byte order mark, which Excel needs to read UTF-8.
 pub(super) fn to_csv(ids: &[&str], rows: &[StudentGrades]) -> String {
-    let line = |cells: Vec<&str>| {
-        cells.into_iter().map(escape_csv_cell).collect::<Vec<_>>().join(",") + "\n"
-    };
-    let mut text = String::from('\u{feff}') + &line([&["student", "passed", "of"], ids].concat());
+    let mut text =
+        String::from('\u{feff}') + &csv_line([&["student", "passed", "of"], ids].concat());
     for row in rows {
         let (passed, total) = (passed_count(row).to_string(), ids.len().to_string());
         let start = [row.student.name.as_str(), &passed, &total];
-        text += &line(start.into_iter().chain(row.grades.iter().map(grade_result)).collect());
+        text += &csv_line(start.into_iter().chain(row.grades.iter().map(grade_result)));
     }
     text
+}
+
+pub(crate) fn csv_line<'c>(cells: impl IntoIterator<Item = &'c str>) -> String {
+    cells.into_iter().map(escape_csv_cell).collect::<Vec<_>>().join(",") + "\n"
 }
 
 /// Escapes a cell so that no spreadsheet treats it as a formula, whether it splits at commas or semicolons.
@@ -79,7 +81,7 @@ fn escape_csv_cell(text: &str) -> String {
     if safe.contains([',', ';', '"']) { format!("\"{}\"", safe.replace('"', "\"\"")) } else { safe }
 }
 
-fn replace_control_chars(text: &str) -> String {
+pub(super) fn replace_control_chars(text: &str) -> String {
     text.replace(char::is_control, " ")
 }
 

@@ -1,0 +1,139 @@
+//! `prova exam`: issues the codes of a class, or opens a student's exam.
+
+pub(super) mod class_list;
+mod session;
+mod storage;
+mod student;
+
+use std::collections::BTreeSet;
+use std::path::Path;
+
+use clap::ArgMatches;
+
+use crate::course::exam::{ExamCode, ExamError, ExamSettings, MAX_PARTS};
+use crate::course::practice;
+use crate::texts::exam_command::ExamText;
+use crate::texts::incidents::IncidentText;
+use crate::texts::{Key as _, Lang};
+
+use super::SubcommandSpec;
+use super::grade::table::csv_line;
+use crate::cli::clap_command_tree::{
+    flag, number_option, option, positional_arg, repeatable_option, subcommand,
+};
+use crate::cli::exit_codes::CliExit;
+use crate::cli::output::console::CliScreen;
+use crate::cli::serving::boot_served_cluster::report_failure;
+use crate::cli::shared_options::{integer_value, string_value, string_values};
+use class_list::{STUDENT_COLUMNS, read_class_list};
+
+pub(super) const VERB: SubcommandSpec =
+    SubcommandSpec { name: "exam", alias: "sinav", define, run };
+
+const DEFAULT_PARTS: u64 = 3;
+const TEACHER_OPTIONS: [&str; 5] = ["secret", "topics", "level", "parts", "minutes"];
+
+fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
+    let (input, word, topics) = match lang {
+        Lang::Tr => ("KOD|LİSTE", "SÖZCÜK", "KONU,…"),
+        Lang::En => ("CODE|LIST", "WORD", "TOPIC,…"),
+    };
+    let student_args = [
+        number_option(lang, ("part", "soru"), ExamText::PartHelp),
+        flag(lang, "check", Some("denetle"), ExamText::CheckHelp),
+        flag(lang, "reset", Some("bastan"), ExamText::ResetHelp),
+        flag(lang, "serve", Some("sun"), IncidentText::ServeHelp),
+        positional_arg(lang, "words", "KOMUT", IncidentText::CommandHelp).num_args(1..).last(true),
+    ];
+    subcommand(lang, names, ExamText::About, input)
+        .after_help(ExamText::Examples.text(lang))
+        .arg(positional_arg(lang, "input", input, ExamText::InputHelp).num_args(1..).required(true))
+        .args(student_args.map(|arg| arg.conflicts_with_all(TEACHER_OPTIONS)))
+        .arg(option(lang, ("secret", "gizli"), word, ExamText::SecretHelp))
+        .arg(
+            repeatable_option(lang, ("topics", "konular"), topics, ExamText::TopicsHelp)
+                .value_delimiter(','),
+        )
+        .arg(number_option(lang, ("level", "duzey"), ExamText::LevelHelp))
+        .arg(number_option(lang, ("parts", "sorular"), ExamText::PartsHelp))
+        .arg(number_option(lang, ("minutes", "dakika"), ExamText::MinutesHelp))
+        .group(clap::ArgGroup::new("action").args(["check", "reset", "serve", "words"]))
+}
+
+fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
+    // A code may be typed with spaces between its groups.
+    let (lang, input) = (screen.lang, string_values(matches, "input").join(" "));
+    if TEACHER_OPTIONS.iter().any(|name| matches.contains_id(name)) {
+        return issue_codes(&input, matches, screen).unwrap_or_else(|exit| exit);
+    }
+    match parse_code_and_part(&input, matches, lang) {
+        Ok((code, part)) => student::take_exam(code, part, matches, screen)
+            .unwrap_or_else(|error| report_failure(screen, &error, CliExit::Io)),
+        Err(error) => report_failure(screen, &error, CliExit::Usage),
+    }
+}
+
+/// The name of the exam file also serves as the code, because a shell can complete it.
+fn parse_code_and_part(
+    input: &str,
+    matches: &ArgMatches,
+    lang: Lang,
+) -> Result<(ExamCode, Option<usize>), String> {
+    let name = input.trim_start_matches(['.', '/', '\\']).strip_suffix(".json");
+    let code =
+        match ExamCode::parse(name.and_then(|name| name.strip_prefix("exam-")).unwrap_or(input)) {
+            Err(_) if Path::new(input).exists() => {
+                return Err(ExamText::NeedsSecret.text(lang).to_owned());
+            }
+            result => result.map_err(|error| error.text(lang))?,
+        };
+    let count = code.requests().map_err(|error| error.text(lang))?.len();
+    let no_part = || format!("--part: {}", ExamError::NoSuchPart { count }.text(lang));
+    match integer_value(matches, "part")
+        .map(|number| (0..count).find(|part| *part as u64 + 1 == number))
+    {
+        Some(None) => Err(no_part()),
+        // A default would send successive commands to different clusters.
+        None if count > 1 && matches.contains_id("action") => Err(no_part()),
+        part => Ok((code, part.flatten())),
+    }
+}
+
+fn issue_codes(
+    list: &str,
+    matches: &ArgMatches,
+    screen: &mut CliScreen,
+) -> Result<CliExit, CliExit> {
+    let lang = screen.lang;
+    let secret = string_value(matches, "secret").filter(|word| !word.trim().is_empty());
+    let secret = secret
+        .ok_or_else(|| report_failure(screen, ExamText::NeedsSecret.text(lang), CliExit::Usage))?;
+    // A teacher's own cause may be invalid.
+    practice::topics(practice::current_edition(), lang)
+        .map_err(|error| report_failure(screen, &error, CliExit::Invalid))?;
+    let topics: BTreeSet<String> = string_values(matches, "topics")
+        .iter()
+        .map(|topic| topic.trim().to_ascii_lowercase())
+        .collect();
+    let default_parts =
+        if topics.is_empty() { DEFAULT_PARTS } else { MAX_PARTS.min(topics.len() as u64) };
+    let settings = ExamSettings {
+        topics: topics.into_iter().collect(),
+        level: integer_value(matches, "level").map_or(1, |level| level.try_into().unwrap_or(0)),
+        parts: integer_value(matches, "parts").unwrap_or(default_parts),
+        minutes: integer_value(matches, "minutes"),
+    };
+    let students = read_class_list(list, screen)?;
+    let mut text =
+        String::from('\u{feff}') + &csv_line(STUDENT_COLUMNS.into_iter().chain(["code"]));
+    for student in &students {
+        let code = settings.issue(&secret, &student.key());
+        let code =
+            code.map_err(|error| report_failure(screen, &error.text(lang), CliExit::Usage))?;
+        text += &csv_line(student.cells().into_iter().chain([code.to_string().as_str()]));
+    }
+    screen.write(&text);
+    let args = [("count", students.len().to_string()), ("parts", settings.parts.to_string())];
+    screen.print_info(&ExamText::Issued.fill(lang, &args));
+    Ok(CliExit::Success)
+}

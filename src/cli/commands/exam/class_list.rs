@@ -1,0 +1,205 @@
+//! Reads a class list as spreadsheets and Moodle write it, with or without a column of exam codes.
+
+use csv_core::{ReadFieldResult, ReaderBuilder};
+
+use crate::texts::exam_command::ExamText;
+use crate::texts::{Key as _, Lang, fold_case_and_diacritics};
+
+use crate::cli::exit_codes::CliExit;
+use crate::cli::output::console::CliScreen;
+use crate::cli::output::file_error::wrap_read_error;
+use crate::cli::read_text_file;
+use crate::cli::serving::boot_served_cluster::report_failure;
+
+/// The headings of [`ListedStudent::cells`]. Moodle can match users by each of the last three.
+pub(crate) const STUDENT_COLUMNS: [&str; 4] = ["student", "idnumber", "email", "username"];
+
+/// The recognized headings of each column, as [`folded_words`] without spaces, best first.
+const HEADINGS: [&str; 7] = [
+    "fullname adsoyad adisoyadi advesoyad adivesoyadi ogrenciadisoyadi isimsoyisim tamad tamadi \
+     namesurname firstnamelastname firstnamesurname studentname student ogrenci",
+    "firstname givenname first ad adi ogrenciadi isim name",
+    "lastname surname familyname last soyad soyadi ogrencisoyadi soyisim",
+    "idnumber studentid studentnumber studentno ogrencino ogrencinumarasi ogrno okulno \
+     kimliknumarasi idnumarasi numara numarasi number id no",
+    "email emailaddress eposta epostaadresi mail",
+    "username kullaniciadi login",
+    "code kod",
+];
+
+/// How many rows are searched for the headings, which may stand below a title.
+const MAX_HEADER_ROW: usize = 20;
+
+/// A row's line number and its cells.
+type Row = (usize, Vec<String>);
+type Columns = [Option<usize>; HEADINGS.len()];
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct ListedStudent {
+    pub(crate) line: usize,
+    name: String,
+    id: String,
+    email: String,
+    username: String,
+    pub(crate) code: String,
+}
+
+impl ListedStudent {
+    pub(crate) fn named(name: &str) -> ListedStudent {
+        ListedStudent { name: name.to_owned(), ..ListedStudent::default() }
+    }
+
+    pub(crate) fn cells(&self) -> [&str; 4] {
+        [&self.name, &self.id, &self.email, &self.username]
+    }
+
+    pub(crate) fn label(&self) -> &str {
+        self.cells().into_iter().find(|cell| !cell.is_empty()).unwrap_or_default()
+    }
+
+    /// What the code is derived from. The name comes last, because its spelling gets corrected.
+    pub(crate) fn key(&self) -> String {
+        let mut cells = [&self.email, &self.username, &self.id, &self.name].into_iter();
+        cells
+            .find(|cell| !cell.is_empty())
+            .map(|cell| fold_case_and_diacritics(cell))
+            .unwrap_or_default()
+    }
+}
+
+/// The words of a text, without case and diacritics.
+pub(crate) fn folded_words(text: &str) -> Vec<String> {
+    // File names from macOS have their diacritics as separate characters.
+    let text =
+        fold_case_and_diacritics(text).replace(|ch| ('\u{300}'..='\u{36f}').contains(&ch), "");
+    let words = text.split(|ch: char| !ch.is_alphanumeric());
+    words.filter(|word| !word.is_empty()).map(str::to_owned).collect()
+}
+
+/// Errors: the exit code, after reporting why the list cannot be used.
+pub(crate) fn read_class_list(
+    file: &str,
+    screen: &mut CliScreen,
+) -> Result<Vec<ListedStudent>, CliExit> {
+    let text =
+        read_text_file::read(file).map_err(|error| wrap_read_error(file, error).report(screen))?;
+    parse_class_list(&text, screen.lang).map_err(|(line, error)| {
+        report_failure(screen, &format!("{file}:{line}: {error}"), CliExit::Invalid)
+    })
+}
+
+fn parse_class_list(text: &str, lang: Lang) -> Result<Vec<ListedStudent>, (usize, String)> {
+    let error = |line: usize, key: ExamText| Err((line, key.text(lang).to_owned()));
+    if text.contains('\0') {
+        return error(1, ExamText::NotText);
+    }
+    let tables = b"|,;\t".map(|delimiter| split_rows(text, delimiter)).into_iter();
+    let rows = tables.max_by_key(|rows| {
+        let headings = find_header(rows).map(|(_, columns)| columns.iter().flatten().count());
+        (headings, rows.iter().filter(|(_, cells)| cells.len() > 1).count())
+    });
+    let rows = rows.unwrap_or_default();
+    let header = find_header(&rows);
+    let mut students: Vec<ListedStudent> = Vec::new();
+    for row in rows.iter().skip(header.map_or(0, |(index, _)| index + 1)) {
+        let mut student = match header {
+            // Lists that were joined repeat their headings.
+            Some((_, columns)) if find_columns(&row.1) == columns => continue,
+            Some((index, _))
+                if row.1.iter().skip(rows[index].1.len()).any(|cell| !cell.is_empty()) =>
+            {
+                return error(row.0, ExamText::TooManyCells);
+            }
+            Some((_, columns)) => read_student(row, columns),
+            None => guess_student(row),
+        };
+        if student.cells().iter().any(|cell| cell.contains('\n')) {
+            return error(row.0, ExamText::OpenQuote);
+        }
+        student.name = student.name.split_whitespace().collect::<Vec<_>>().join(" ");
+        let key = student.key();
+        match students.iter().find(|other| other.key() == key) {
+            None if key.is_empty() => {}
+            None => students.push(student),
+            // A student in two groups is listed twice. With only a name, it could be two students.
+            Some(other)
+                if (other.cells(), &other.code) == (student.cells(), &student.code)
+                    && !student.cells()[1..].concat().is_empty() => {}
+            Some(other) => {
+                let args = [("student", student.label()), ("line", &other.line.to_string())];
+                return Err((row.0, ExamText::Duplicate.fill(lang, &args)));
+            }
+        }
+    }
+    if students.is_empty() { error(1, ExamText::EmptyList) } else { Ok(students) }
+}
+
+fn split_rows(text: &str, delimiter: u8) -> Vec<Row> {
+    let mut reader = ReaderBuilder::new().delimiter(delimiter).build();
+    let text = text.replace("\r\n", "\n").replace(['\u{feff}', '\u{200b}', '\u{1a}'], "");
+    let (mut input, mut buffer, mut length) = (text.as_bytes(), vec![0; text.len() + 1], 0);
+    let (mut rows, mut cells, mut line, mut start) = (Vec::new(), Vec::new(), 1, None);
+    loop {
+        let blank_lines = input.iter().take_while(|byte| **byte == b'\n').count();
+        start.get_or_insert(line + blank_lines);
+        let (result, read, written) = reader.read_field(input, &mut buffer[length..]);
+        line += input[..read].iter().filter(|byte| **byte == b'\n').count();
+        (input, length) = (&input[read..], length + written);
+        match result {
+            ReadFieldResult::InputEmpty => {}
+            ReadFieldResult::OutputFull | ReadFieldResult::End => return rows,
+            ReadFieldResult::Field { record_end } => {
+                let cell = String::from_utf8_lossy(&buffer[..std::mem::take(&mut length)]);
+                cells.push(cell.trim().to_owned());
+                if record_end {
+                    rows.push((start.take().unwrap_or(line), std::mem::take(&mut cells)));
+                }
+            }
+        }
+    }
+}
+
+fn find_columns(cells: &[String]) -> Columns {
+    let cells: Vec<String> = cells.iter().map(|cell| folded_words(cell).concat()).collect();
+    HEADINGS
+        .map(|names| names.split(' ').find_map(|name| cells.iter().position(|cell| cell == name)))
+}
+
+/// The first row with the most recognized headings. A lone heading further down counts only above the first
+/// row of its width, because `Adi` is also a name and `Student` a role.
+fn find_header(rows: &[Row]) -> Option<(usize, Columns)> {
+    let width = |row: &Row| row.1.iter().filter(|cell| !cell.is_empty()).count();
+    let candidates = rows.iter().take(MAX_HEADER_ROW).map(|row| find_columns(&row.1)).enumerate();
+    let is_header = |(index, columns): &(usize, Columns)| match columns.iter().flatten().count() {
+        0 => false,
+        1 => {
+            let student = guess_student(&rows[*index]);
+            (student.email + &student.id).is_empty()
+                && rows[..*index].iter().all(|row| width(row) < width(&rows[*index]))
+        }
+        _ => true,
+    };
+    candidates.filter(is_header).rev().max_by_key(|(_, columns)| columns.iter().flatten().count())
+}
+
+fn read_student((line, cells): &Row, columns: Columns) -> ListedStudent {
+    let [full, first, last, id, email, username, code] = columns
+        .map(|column| column.and_then(|index| cells.get(index)).cloned().unwrap_or_default());
+    let name = if full.is_empty() { format!("{first} {last}") } else { full };
+    ListedStudent { line: *line, name, id, email, username, code }
+}
+
+/// Without headings, the cell with an `@` is the address, the longest number is the ID, and the rest is the name.
+fn guess_student((line, cells): &Row) -> ListedStudent {
+    let mut student = ListedStudent { line: *line, ..ListedStudent::default() };
+    for cell in cells {
+        if cell.contains('@') && student.email.is_empty() {
+            student.email.clone_from(cell);
+        } else if !cell.bytes().all(|byte| byte.is_ascii_digit()) {
+            student.name.extend([" ", cell]);
+        } else if cell.len() > student.id.len() {
+            student.id.clone_from(cell);
+        }
+    }
+    student
+}

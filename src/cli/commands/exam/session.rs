@@ -1,0 +1,205 @@
+//! A student's shell beside the cluster of one part of an exam. Each write is saved as it happens.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use crate::course::exam::{ExamError, ExamFile};
+use crate::course::exercise_revision::workspace_path;
+use crate::course::incident_journal::{self, MAX_TIME, strip_trailing_clock_line};
+use crate::course::{Exercise, Submission};
+use crate::dashboard::workstation::{Status, Workstation};
+use crate::kernel::SimTime;
+use crate::lab::{RunOptions, Timeline};
+use crate::texts::exam_command::ExamText;
+use crate::texts::{Key as _, Lang, fold_case_and_diacritics};
+
+use super::storage::{self, unix_now};
+use crate::cli::output::atomic_write;
+use crate::cli::serving::shell_driver::ShellDriver;
+use crate::cli::tui::shell_terminal::ShellHost;
+
+/// How long the cluster runs on after a line, at the prompt and while a command waits. A terminal that is
+/// left open must not use up the incident's virtual time.
+const IDLE_SECS: u64 = 60;
+const WAITING_SECS: u64 = 900;
+/// The remaining times at which the student is reminded.
+const REMINDER_SECS: [u64; 2] = [300, 60];
+
+pub(super) struct ExamSession {
+    pub(super) file: ExamFile,
+    pub(super) shell: ShellDriver,
+    pub(super) exercise: Exercise,
+    /// The simulated time that is recorded in the journal.
+    pub(super) clock: SimTime,
+    /// The line that the shell is running, for the journal's comment.
+    pub(super) command: String,
+    lang: Lang,
+    part: usize,
+    /// How many of the timeline's actions are in the journal.
+    recorded: usize,
+    last_line_at: u64,
+    last_seconds_left: u64,
+}
+
+impl ExamSession {
+    /// Replays the journal of a part, counted from zero.
+    pub(super) fn open(file: ExamFile, part: usize, lang: Lang) -> Result<ExamSession, String> {
+        let (exercise, submission) = file.load(part, lang).map_err(|error| error.text(lang))?;
+        let Submission::Scenario(scenario) = submission else {
+            return Err(ExamError::OtherCauses.text(lang));
+        };
+        let plan = incident_journal::build_interactive_plan(&scenario.0, MAX_TIME);
+        let mut timeline = Timeline::new(Arc::new(plan), RunOptions { seed: None, observe: false })
+            .map_err(|error| error.to_string())?;
+        timeline.seek(scenario.0.until);
+        let task = (workspace_path(&exercise, "task.md"), exercise.text().to_owned());
+        // The first starter file is the journal, which an exam keeps in its own file.
+        for (name, text) in exercise.starter_files().into_iter().skip(1).chain([task]) {
+            // An existing file stays, and saving reports a folder that cannot be written.
+            let _ = atomic_write::create_new_file(Path::new(&name), text.as_bytes());
+        }
+        let workstation = Workstation::new(lang, Some(&exercise), true);
+        Ok(ExamSession {
+            file,
+            shell: ShellDriver { workstation, timeline, session: None, is_input_shared: false },
+            exercise,
+            clock: scenario.0.until,
+            command: String::new(),
+            lang,
+            part,
+            recorded: 0,
+            last_line_at: unix_now(),
+            last_seconds_left: 0,
+        })
+    }
+
+    /// Stores the new writes and the simulated time.
+    ///
+    /// Errors: the time is up, another window has changed this part, or the file cannot be written.
+    pub(super) fn save(&mut self) -> Result<(), String> {
+        let (lang, part, timeline) = (self.lang, self.part, &self.shell.timeline);
+        let (expected, now) = (self.file.journal(part).to_owned(), timeline.run().now());
+        let new = timeline.actions().iter().skip(self.recorded);
+        let text =
+            incident_journal::append_requests(&expected, &self.command, new, (self.clock, now));
+        (self.clock, self.recorded) = (self.clock.max(now), timeline.actions().len());
+        let is_unchanged =
+            |text: &str| strip_trailing_clock_line(text) == strip_trailing_clock_line(&expected);
+        let is_saved = storage::update(&mut self.file, lang, |file| {
+            is_unchanged(file.journal(part)).then(|| file.record(part, &text, unix_now()))
+        })?;
+        match is_saved {
+            Some(result) => result.map_err(|error| error.text(lang)),
+            None if is_unchanged(&text) => self.switch_to(part),
+            None => Err(ExamText::OtherWindow.text(lang).to_owned()),
+        }
+    }
+
+    fn switch_to(&mut self, part: usize) -> Result<(), String> {
+        *self = ExamSession::open(self.file.clone(), part, self.lang)?;
+        Ok(())
+    }
+
+    pub(super) fn reset(&mut self) -> Result<String, String> {
+        let (lang, part) = (self.lang, self.part);
+        storage::update(&mut self.file, lang, |file| file.record(part, "", unix_now()))?
+            .map_err(|error| error.text(lang))?;
+        self.switch_to(part)?;
+        Ok(self.fill(ExamText::WasReset))
+    }
+
+    /// Fills in the numbers of the part and of all parts.
+    pub(super) fn fill(&self, key: ExamText) -> String {
+        let args = [("part", self.part + 1), ("count", self.file.code().part_count())];
+        key.fill(self.lang, &args.map(|(name, number)| (name, number.to_string())))
+    }
+
+    pub(super) fn task(&self) -> String {
+        format!("{}\n\n{}\n", self.fill(ExamText::PartHeading), self.exercise.text().trim_end())
+    }
+
+    /// Whether the part is repaired, and the sentence that says so.
+    pub(super) fn check(&self) -> Result<(bool, String), String> {
+        let report =
+            self.file.grade(self.part, self.lang).map_err(|error| error.text(self.lang))?;
+        let key = if report.passed() { ExamText::Repaired } else { ExamText::NotRepaired };
+        Ok((report.passed(), self.fill(key)))
+    }
+
+    /// Runs a line if it is one of the exam's own commands.
+    fn run_exam_command(&mut self, line: &str) -> Result<Option<String>, String> {
+        let (line, count) = (fold_case_and_diacritics(line), self.file.code().part_count());
+        let index =
+            |word: &str| word.parse::<usize>().ok().and_then(|number| number.checked_sub(1));
+        Ok(Some(match line.split_whitespace().collect::<Vec<_>>()[..] {
+            ["task" | "gorev"] => self.task(),
+            ["check" | "denetle"] => self.check()?.1,
+            ["status" | "durum" | "time" | "sure"] => describe_status(&self.file, self.lang),
+            ["next" | "sonraki"] => {
+                self.switch_to((self.part + 1) % count).map(|()| self.task())?
+            }
+            ["part" | "soru", number] => {
+                self.switch_to(index(number).unwrap_or(count)).map(|()| self.task())?
+            }
+            // The number guards against the `reset` that people type to clear a terminal.
+            ["reset" | "bastan", number] if index(number) == Some(self.part) => self.reset()?,
+            ["reset" | "bastan", ..] | ["part" | "soru" | "help" | "yardim" | "?"] => {
+                self.fill(ExamText::Commands)
+            }
+            ["hint" | "ipucu" | "solution" | "cozum"] => self.fill(ExamText::NoHints),
+            [_, ..] if self.clock >= MAX_TIME && line.trim() != "exit" => {
+                self.fill(ExamText::ClusterTimeUsed)
+            }
+            _ => return Ok(None),
+        }))
+    }
+}
+
+fn describe_time_left(seconds: u64, lang: Lang) -> String {
+    ExamText::TimeLeft.fill(lang, &[("minutes", seconds.div_ceil(60).to_string())])
+}
+
+/// The parts that have changes, the remaining time, and the file to hand in.
+pub(super) fn describe_status(file: &ExamFile, lang: Lang) -> String {
+    let untouched = (0..file.code().part_count()).filter(|part| !file.is_attempted(*part));
+    let parts = untouched.map(|part| (part + 1).to_string()).collect::<Vec<_>>().join(", ");
+    let seconds = file.seconds_left(unix_now()).filter(|seconds| *seconds > 0);
+    let lines = [
+        (!parts.is_empty()).then(|| ExamText::Untouched.fill(lang, &[("parts", &parts)])),
+        seconds.map(|seconds| describe_time_left(seconds, lang)),
+        Some(ExamText::HandIn.fill(lang, &[("file", file.code().file_name())])),
+    ];
+    lines.into_iter().flatten().collect::<Vec<_>>().join("\n")
+}
+
+impl ShellHost for ExamSession {
+    fn shell(&mut self) -> &mut ShellDriver {
+        &mut self.shell
+    }
+
+    fn after_poll(&mut self) -> Result<Option<String>, String> {
+        let seconds = self.file.seconds_left(unix_now()).unwrap_or(u64::MAX);
+        if seconds == 0 || self.shell.timeline.actions().len() > self.recorded {
+            self.save()?;
+        }
+        let passed = seconds..std::mem::replace(&mut self.last_seconds_left, seconds);
+        let is_due = REMINDER_SECS.iter().any(|reminder| passed.contains(reminder));
+        Ok(is_due.then(|| describe_time_left(seconds, self.lang)))
+    }
+
+    fn intercept(&mut self, line: &str) -> Option<String> {
+        self.last_line_at = unix_now();
+        if self.shell.workstation.status() != Status::Ready {
+            return None;
+        }
+        let answer = self.save().and_then(|()| self.run_exam_command(line));
+        line.clone_into(&mut self.command);
+        answer.unwrap_or_else(Some)
+    }
+
+    fn is_clock_paused(&self) -> bool {
+        let is_idle = matches!(self.shell.workstation.status(), Status::Ready | Status::Reading);
+        unix_now().saturating_sub(self.last_line_at)
+            > if is_idle { IDLE_SECS } else { WAITING_SECS }
+    }
+}

@@ -1,0 +1,63 @@
+//! Keeps a student's exam file in the current directory, and a copy in the user's data directory.
+
+#![expect(clippy::disallowed_types, reason = "an exam's time limit is real time")]
+
+use std::io::ErrorKind;
+use std::path::{Path, PathBuf};
+use std::time::{SystemTime, UNIX_EPOCH};
+
+use crate::course::exam::{ExamCode, ExamError, ExamFile};
+use crate::texts::exam_command::ExamText;
+use crate::texts::{Key as _, Lang};
+
+use crate::cli::exercises::user_data;
+use crate::cli::output::atomic_write;
+use crate::cli::output::file_error::{wrap_read_error, write_error_mapper};
+use crate::cli::read_text_file;
+
+pub(super) fn unix_now() -> u64 {
+    SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |elapsed| elapsed.as_secs())
+}
+
+fn copy_path(code: ExamCode) -> Option<PathBuf> {
+    user_data::user_copy_path(&format!("exams/{}", code.file_name()))
+}
+
+/// Reads the exam file, or the copy if the file is missing. `None` means that the exam has not begun.
+pub(super) fn load(code: ExamCode, lang: Lang) -> Result<Option<ExamFile>, String> {
+    let name = code.file_name();
+    let parse = |text: String| {
+        Some(ExamFile::parse(&text)?).filter(|file| file.code() == code).ok_or(ExamError::Edited)
+    };
+    match read_text_file::read(&name) {
+        Ok(text) => parse(text).map(Some).map_err(|error| {
+            ExamText::UnusableFile.fill(lang, &[("file", name), ("why", error.text(lang))])
+        }),
+        Err(error) if error.kind() == ErrorKind::NotFound => {
+            Ok(copy_path(code).and_then(|path| parse(read_text_file::read(path).ok()?).ok()))
+        }
+        Err(error) => Err(wrap_read_error(&name, error).text(lang)),
+    }
+}
+
+/// Applies `change` to the stored file under a lock, so that other windows keep their work. `file` stands in
+/// if nothing is stored, and receives the result.
+pub(super) fn update<T>(
+    file: &mut ExamFile,
+    lang: Lang,
+    change: impl FnOnce(&mut ExamFile) -> T,
+) -> Result<T, String> {
+    let name = file.code().file_name();
+    let describe = |error| write_error_mapper(&name)(error).text(lang);
+    let _lock = atomic_write::acquire_state_dir_lock().map_err(describe)?;
+    if let Some(stored) = load(file.code(), lang)? {
+        *file = stored;
+    }
+    let (result, text) = (change(file), file.to_text());
+    if let Some(path) = copy_path(file.code()) {
+        // The exam must also work without a writable home directory.
+        let _ = atomic_write::replace_file(&path, text.as_bytes());
+    }
+    atomic_write::replace_file(Path::new(&name), text.as_bytes()).map_err(describe)?;
+    Ok(result)
+}

@@ -1,0 +1,156 @@
+//! Takes an exam: in a terminal, from a script, one command at a time, or with a real kubectl.
+
+use std::io::{IsTerminal as _, stdin, stdout};
+use std::sync::atomic::Ordering;
+
+use clap::ArgMatches;
+
+use crate::course::exam::{ExamCode, ExamFile};
+use crate::course::incident_journal::{COMMAND_DURATION, MAX_TIME};
+use crate::dashboard::workstation::{Status, Workstation, join_words};
+use crate::texts::Key as _;
+use crate::texts::exam_command::ExamText;
+
+use super::session::{ExamSession, describe_status};
+use super::storage::{self, unix_now};
+use crate::cli::commands::shell::read_line;
+use crate::cli::exercises::incident_shell::{COMMAND_TIMEOUT, start_incident_server};
+use crate::cli::exit_codes::CliExit;
+use crate::cli::output::console::{CliScreen, CliTextStyle};
+use crate::cli::output::io_error_messages::describe_io_error;
+use crate::cli::serving::real_time_pacing::{PacingClock, Speed, time_after};
+use crate::cli::serving::shell_driver::exit_with;
+use crate::cli::serving::shutdown_signals;
+use crate::cli::shared_options;
+use crate::cli::tui::shell_terminal::{ShellHost as _, run_in_terminal};
+
+/// Opens `part`, or else the first part that has no changes, and does what the options ask for.
+pub(super) fn take_exam(
+    code: ExamCode,
+    part: Option<usize>,
+    matches: &ArgMatches,
+    screen: &mut CliScreen,
+) -> Result<CliExit, String> {
+    let lang = screen.lang;
+    let stored = storage::load(code, lang)?;
+    if let Some(minutes) = code.minutes().filter(|_| stored.is_none() && stdin().is_terminal()) {
+        screen.error(&ExamText::ConfirmStart.fill(lang, &[("minutes", minutes.to_string())]));
+        if read_line().is_none() {
+            return Ok(CliExit::Success);
+        }
+    }
+    let file = stored.unwrap_or_else(|| ExamFile::start(code, unix_now()));
+    let part = part.or_else(|| (0..code.part_count()).find(|part| !file.is_attempted(*part)));
+    let mut session = ExamSession::open(file, part.unwrap_or(0), lang)?;
+    if matches.get_flag("check") {
+        let (is_repaired, text) = session.check()?;
+        print_lines(&text, screen);
+        return Ok(if is_repaired { CliExit::Success } else { CliExit::Failed });
+    }
+    let words = shared_options::string_values(matches, "words");
+    let result = session.save().and_then(|()| {
+        if !words.is_empty() {
+            return run_one_command(&mut session, &words, screen);
+        }
+        if matches.get_flag("reset") {
+            print_lines(&session.reset()?, screen);
+            return Ok(CliExit::Success);
+        }
+        if matches.get_flag("serve") {
+            serve(&mut session, screen)
+        } else {
+            run_prompt(&mut session, screen)
+        }
+    });
+    let is_over = session.file.seconds_left(unix_now()) == Some(0);
+    if is_over || words.is_empty() && result.is_ok() {
+        result.as_ref().err().iter().for_each(|error| screen.error(error));
+        screen.print_info(&describe_status(&session.file, lang));
+        return Ok(result.unwrap_or(CliExit::Failed));
+    }
+    result
+}
+
+fn print_lines(text: &str, screen: &mut CliScreen) {
+    text.split('\n').for_each(|line| screen.write_wrapped("", line, CliTextStyle::Plain, 0));
+    screen.flush();
+}
+
+fn run_prompt(session: &mut ExamSession, screen: &mut CliScreen) -> Result<CliExit, String> {
+    print_lines(&format!("{}\n{}", session.task(), session.fill(ExamText::Commands)), screen);
+    if !stdin().is_terminal() || !stdout().is_terminal() || screen.options.plain {
+        return run_lines(session, screen);
+    }
+    run_in_terminal(session, PacingClock::new(Speed::Times(1), false), screen).map_err(
+        |error| {
+            error
+                .get_ref()
+                .map_or_else(|| describe_io_error(&error, screen.lang), ToString::to_string)
+        },
+    )?;
+    session.save().map(|()| CliExit::Success)
+}
+
+fn run_one_command(
+    session: &mut ExamSession,
+    words: &[String],
+    screen: &mut CliScreen,
+) -> Result<CliExit, String> {
+    if session.clock >= MAX_TIME {
+        return Err(session.fill(ExamText::ClusterTimeUsed));
+    }
+    if let Some(answer) = session.intercept(&words.join(" ")) {
+        print_lines(&answer, screen);
+        return Ok(CliExit::Success);
+    }
+    session.command = join_words(words);
+    session.shell.workstation = Workstation::new(screen.lang, Some(&session.exercise), false);
+    // Input that the command leaves unread must not run as commands.
+    session.shell.workstation.enter_line(&format!("{}; exit", session.command));
+    run_lines(session, screen)
+}
+
+/// Feeds standard input to the shell. Simulated time passes only while commands run.
+fn run_lines(session: &mut ExamSession, screen: &mut CliScreen) -> Result<CliExit, String> {
+    loop {
+        let status = session.shell.run_until_input(COMMAND_TIMEOUT, screen);
+        if status != Some(Status::Reading) && !session.command.is_empty() {
+            let timeline = &mut session.shell.timeline;
+            timeline.seek(time_after(timeline, COMMAND_DURATION));
+            session.save()?;
+            session.command.clear();
+        }
+        session.after_poll()?.iter().for_each(|reminder| screen.error(reminder));
+        match status {
+            Some(Status::Exited(code)) => return Ok(exit_with(code)),
+            None => return Ok(CliExit::Failed),
+            Some(_) if stdin().is_terminal() => {
+                screen.write(session.shell.workstation.prompt().unwrap_or_default())
+            }
+            Some(_) => {}
+        }
+        screen.flush();
+        match read_line().as_deref().map(|line| line.trim_end_matches(['\r', '\n'])) {
+            None => session.shell.workstation.end_input(),
+            Some(line) => match session.intercept(line) {
+                Some(answer) => print_lines(&answer, screen),
+                None => drop(session.shell.workstation.enter_line(line)),
+            },
+        }
+    }
+}
+
+fn serve(session: &mut ExamSession, screen: &mut CliScreen) -> Result<CliExit, String> {
+    screen.print_info(&session.task());
+    let (shutdown, name) = (shutdown_signals::catch_signals(), session.file.code().file_name());
+    let mut server = match start_incident_server(&name, &session.shell.timeline, screen) {
+        Ok(server) => server,
+        Err(exit) => return Ok(exit),
+    };
+    screen.print_info(ExamText::Served.text(screen.lang));
+    while !shutdown.load(Ordering::SeqCst) {
+        server.serve_incident_slice(&mut session.shell.timeline, session.clock);
+        session.after_poll()?.iter().for_each(|reminder| screen.error(reminder));
+    }
+    session.save().map(|()| CliExit::Success)
+}

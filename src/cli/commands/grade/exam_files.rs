@@ -1,0 +1,171 @@
+//! Finds the handed-in exam files in a folder, and decides whose each one is.
+
+use std::io;
+use std::path::{Path, PathBuf};
+
+use crate::course::exam::{ExamCode, ExamError, ExamFile};
+use crate::texts::exam_command::ExamText;
+use crate::texts::{Key as _, Lang};
+
+use crate::cli::commands::exam::class_list::{ListedStudent, folded_words};
+use crate::cli::output::io_error_messages::describe_io_error;
+use crate::cli::read_text_file;
+
+const MAX_DEPTH: usize = 5;
+/// A shorter number in a path is more likely a counter than a student's ID.
+const MIN_ID_DIGITS: usize = 4;
+
+/// What one student of the list has handed in.
+pub(super) struct HandIn {
+    pub(super) student: ListedStudent,
+    pub(super) code: ExamCode,
+    pub(super) file: Option<(PathBuf, ExamFile)>,
+    /// Without a usable file: `missing`, `invalid`, `other-code` or `not-graded`.
+    pub(super) problem: &'static str,
+    pub(super) remarks: Vec<String>,
+}
+
+impl HandIn {
+    pub(super) fn new(student: ListedStudent, code: ExamCode) -> HandIn {
+        HandIn { student, code, file: None, problem: "missing", remarks: Vec::new() }
+    }
+
+    /// Of several files, keeps the one that was saved last.
+    fn accept(&mut self, mut new: (PathBuf, ExamFile), lang: Lang) {
+        let Some(kept) = &mut self.file else { return self.file = Some(new) };
+        let age = |file: &ExamFile| (file.saved(), file.to_text().len());
+        if age(&new.1) > age(&kept.1) {
+            std::mem::swap(kept, &mut new);
+        }
+        if new.1 != kept.1 {
+            self.remarks.push(format!("{}: {}", new.0.display(), ExamText::Superseded.text(lang)));
+        }
+    }
+}
+
+/// Gives each file below `root` to a student. Returns a remark for each file that is nobody's.
+pub(super) fn assign_files(
+    root: &Path,
+    class: &mut [HandIn],
+    lang: Lang,
+) -> io::Result<Vec<String>> {
+    let (mut unassigned, mut unusable) = (Vec::new(), Vec::new());
+    for path in if root.is_file() { vec![root.to_owned()] } else { list_files(root, MAX_DEPTH)? } {
+        let remark = |text: &str| format!("{}: {text}", path.display());
+        let named = students_in_path(path.strip_prefix(root).unwrap_or(&path), class);
+        let sender = named.first().copied().filter(|_| named.len() == 1);
+        let file = match read_exam_file(&path, lang) {
+            Ok(file) => file,
+            Err((problem, error)) => {
+                let is_in_name = |row: &HandIn| path.ends_with(row.code.file_name());
+                unusable.push((
+                    sender.or_else(|| class.iter().position(is_in_name)),
+                    problem,
+                    remark(&error),
+                ));
+                continue;
+            }
+        };
+        match (class.iter().position(|row| row.code == file.code()), sender) {
+            (Some(owner), Some(sender)) if owner != sender => {
+                let naming = |key: ExamText, index: usize| {
+                    remark(&key.fill(lang, &[("student", class[index].student.label())]))
+                };
+                let remarks =
+                    (naming(ExamText::OtherCode, owner), naming(ExamText::HandedInByOther, sender));
+                class[sender].problem = "other-code";
+                class[sender].remarks.push(remarks.0);
+                class[owner].remarks.push(remarks.1);
+                // The path may be misleading, so the teacher decides if the owner has no other file.
+                if class[owner].problem == "missing" {
+                    class[owner].problem = "not-graded";
+                }
+            }
+            (Some(owner), _) => class[owner].accept((path, file), lang),
+            (None, _) => {
+                unusable.push((sender, "other-code", remark(ExamText::UnlistedCode.text(lang))))
+            }
+        }
+    }
+    for (sender, problem, remark) in unusable {
+        match sender.map(|index| &mut class[index]) {
+            None => unassigned.push(remark),
+            // Notes and screenshots may lie next to the exam file.
+            Some(row) if row.file.is_some() && !remark.contains(".json") => {}
+            Some(row) => {
+                row.problem = if matches!(row.problem, "missing" | "invalid") {
+                    problem
+                } else {
+                    row.problem
+                };
+                row.remarks.push(remark);
+            }
+        }
+    }
+    Ok(unassigned)
+}
+
+/// Errors: the student's result, and the reason for it.
+pub(super) fn read_exam_file(path: &Path, lang: Lang) -> Result<ExamFile, (&'static str, String)> {
+    if path.extension().is_some_and(|extension| {
+        ["zip", "rar", "7z", "gz"].iter().any(|known| extension.eq_ignore_ascii_case(known))
+    }) {
+        return Err(("not-graded", ExamText::Archive.text(lang).to_owned()));
+    }
+    let text = read_text_file::read(path)
+        .map_err(|error| ("not-graded", describe_io_error(&error, lang)))?;
+    ExamFile::parse(&text).map_err(|error| {
+        (if error == ExamError::NewerRelease { "not-graded" } else { "invalid" }, error.text(lang))
+    })
+}
+
+/// Skips hidden files, pipes and links to folders. An unreadable subfolder is listed, so that it gets reported.
+fn list_files(folder: &Path, depth: usize) -> io::Result<Vec<PathBuf>> {
+    let mut files = Vec::new();
+    for entry in std::fs::read_dir(folder)? {
+        let entry = entry?;
+        let (name, path) = (entry.file_name(), entry.path());
+        if name == "__MACOSX" || name.to_string_lossy().starts_with('.') {
+            continue;
+        }
+        match (entry.file_type()?.is_dir(), depth.checked_sub(1)) {
+            (true, Some(depth)) => {
+                files.extend(list_files(&path, depth).unwrap_or_else(|_| vec![path]))
+            }
+            (is_dir, _) => files.extend((is_dir || path.is_file()).then_some(path)),
+        }
+    }
+    files.sort();
+    Ok(files)
+}
+
+/// The students whom the outermost part of a path names best. Several are namesakes.
+fn students_in_path(path: &Path, class: &[HandIn]) -> Vec<usize> {
+    let best_matches = |component: &std::ffi::OsStr| {
+        let mut words = folded_words(&component.to_string_lossy());
+        // Moodle writes NAME_NUMBER_assignsubmission_file, with a number of its own.
+        if let Some(index) = words.iter().position(|word| word == "assignsubmission") {
+            words.truncate(index.saturating_sub(1));
+        }
+        // A group of the code may happen to spell a name.
+        if let Some(index) =
+            words.windows(6).position(|groups| ExamCode::parse(&groups.concat()).is_ok())
+        {
+            words.drain(index..index + 6);
+        }
+        let match_length = |cell: &str| {
+            let name = folded_words(cell);
+            let is_counter = cell.len() < MIN_ID_DIGITS && cell.parse::<u32>().is_ok();
+            if !is_counter && name.iter().all(|word| words.contains(word)) {
+                name.concat().len()
+            } else {
+                0
+            }
+        };
+        let scores: Vec<usize> =
+            class.iter().map(|row| row.student.cells().map(match_length).iter().sum()).collect();
+        let best = scores.iter().max().filter(|score| **score > 0)?;
+        Some((0..class.len()).filter(|index| scores[*index] == *best).collect())
+    };
+    path.iter().find_map(best_matches).unwrap_or_default()
+}

@@ -1,0 +1,228 @@
+//! Replays handed-in exam files, and prints the points as text, CSV or JSON.
+
+use std::path::Path;
+
+use clap::ArgMatches;
+use rayon::prelude::*;
+use serde_json::{Value, json};
+use unicode_width::UnicodeWidthStr as _;
+
+use crate::course::exam::{ExamCode, ExamFile};
+use crate::texts::exam_command::ExamText;
+use crate::texts::grade_command::GradeCommandText;
+use crate::texts::{Key as _, Lang};
+
+use super::exam_files::{HandIn, assign_files, read_exam_file};
+use super::students::SubprocessGrader;
+use super::table::{csv_line, replace_control_chars};
+use super::{progress_bar, report_error};
+use crate::cli::commands::exam::class_list::{ListedStudent, STUDENT_COLUMNS, read_class_list};
+use crate::cli::exit_codes::CliExit;
+use crate::cli::output::console::CliScreen;
+use crate::cli::output::file_error::wrap_read_error;
+use crate::cli::shared_options;
+
+/// Moodle's default maximum grade.
+const DEFAULT_TOTAL: usize = 100;
+
+struct ExamGrade {
+    hand_in: HandIn,
+    /// For each part: `result`, `points`, `of`, and `why` if it was not graded.
+    parts: Vec<Value>,
+}
+
+/// Grades the files under `input` against the codes of `--exam`, or one file by its own code.
+pub(super) fn grade_exams(
+    input: &str,
+    matches: &ArgMatches,
+    screen: &mut CliScreen,
+) -> Result<CliExit, CliExit> {
+    let (lang, list) = (screen.lang, shared_options::string_value(matches, "exam"));
+    let mut class = match &list {
+        Some(list) => read_codes(list, screen)?,
+        None => vec![read_single_file(input, screen)?],
+    };
+    let unassigned = assign_files(Path::new(input), &mut class, lang)
+        .map_err(|error| wrap_read_error(input, error).report(screen))?;
+    let count = class.first().map_or(1, |row| row.code.part_count());
+    let points = points_per_part(matches, count).ok_or_else(|| {
+        report_error(
+            &ExamText::PointsCount.fill(lang, &[("count", count.to_string())]),
+            CliExit::Usage,
+            screen,
+        )
+    })?;
+    let grader =
+        SubprocessGrader { class: None, course: screen.course.clone(), runs_programs: false, lang };
+    let progress = progress_bar(class.len(), screen);
+    let grade = |hand_in: HandIn| {
+        let parts = match &hand_in.file {
+            None => vec![json!({"result": hand_in.problem}); count],
+            Some((_, file)) if list.is_none() => {
+                (0..count).map(|part| replay(file, part, lang)).collect()
+            }
+            Some((path, _)) => grader.grade_exam_file(path).unwrap_or_else(|error| {
+                vec![json!({"result": "not-graded", "why": error.to_string()}); count]
+            }),
+        };
+        progress.inc(1);
+        ExamGrade::new(hand_in, parts, &points)
+    };
+    let grades: Vec<ExamGrade> = class.into_par_iter().map(grade).collect();
+    progress.finish_and_clear();
+    if matches.get_flag("json") {
+        let report = json!({
+            "schema": "prova.exam-grades/1", "version": env!("CARGO_PKG_VERSION"),
+            "of": points.iter().sum::<usize>(), "unassigned": unassigned,
+            "students": grades.iter().map(ExamGrade::to_json).collect::<Vec<_>>(),
+        });
+        screen.write_line(&report.to_string());
+        return Ok(CliExit::Success);
+    }
+    if matches.get_flag("csv") {
+        screen.write(&to_csv(&grades, count));
+    } else {
+        print_table(&grades, &points, screen);
+    }
+    unassigned.iter().for_each(|remark| screen.error(&replace_control_chars(remark)));
+    Ok(CliExit::Success)
+}
+
+fn read_codes(list: &str, screen: &mut CliScreen) -> Result<Vec<HandIn>, CliExit> {
+    let (lang, mut class) = (screen.lang, Vec::<HandIn>::new());
+    for student in read_class_list(list, screen)? {
+        let error =
+            match ExamCode::parse(&student.code).and_then(|code| code.requests().map(|_| code)) {
+                Err(_) if student.code.is_empty() => ExamText::NoCode.text(lang).to_owned(),
+                Err(error) => error.text(lang),
+                Ok(code)
+                    if class.iter().any(|row| {
+                        row.code == code || row.code.part_count() != code.part_count()
+                    }) =>
+                {
+                    ExamText::ConflictingCode.text(lang).to_owned()
+                }
+                Ok(code) => {
+                    class.push(HandIn::new(student, code));
+                    continue;
+                }
+            };
+        return Err(report_error(
+            &format!("{list}:{}: {error}", student.line),
+            CliExit::Invalid,
+            screen,
+        ));
+    }
+    Ok(class)
+}
+
+fn read_single_file(name: &str, screen: &mut CliScreen) -> Result<HandIn, CliExit> {
+    let file = read_exam_file(Path::new(name), screen.lang)
+        .map_err(|(_, error)| report_error(&format!("{name}: {error}"), CliExit::Io, screen))?;
+    let mut hand_in = HandIn::new(ListedStudent::named(&file.code().to_string()), file.code());
+    hand_in.remarks.push(ExamText::OwnerUnchecked.text(screen.lang).to_owned());
+    Ok(hand_in)
+}
+
+fn points_per_part(matches: &ArgMatches, count: usize) -> Option<Vec<usize>> {
+    let given = matches.get_many::<u16>("points").into_iter().flatten();
+    let given: Vec<usize> = given.map(|points| usize::from(*points)).collect();
+    match given[..] {
+        [] => Some((0..count).map(|part| (DEFAULT_TOTAL + part) / count).collect()),
+        [points] => Some(vec![points; count]),
+        _ => (given.len() == count).then_some(given),
+    }
+}
+
+/// Leaves out which check failed, because a student can run `prova grade` too.
+fn replay(file: &ExamFile, part: usize, lang: Lang) -> Value {
+    match file.is_attempted(part).then(|| file.grade(part, lang)) {
+        None => json!({"result": "missing"}),
+        Some(Ok(report)) => json!({"result": if report.passed() { "passed" } else { "failed" }}),
+        Some(Err(error)) => json!({"result": "not-graded", "why": error.text(lang)}),
+    }
+}
+
+impl ExamGrade {
+    fn new(mut hand_in: HandIn, mut parts: Vec<Value>, points: &[usize]) -> ExamGrade {
+        for (part, max) in parts.iter_mut().zip(points) {
+            let earned = if part["result"] == "passed" { *max } else { 0 };
+            // A zero would hide that the teacher still has to look.
+            part["points"] = json!((part["result"] != "not-graded").then_some(earned));
+            part["of"] = json!(max);
+            let reason = part["why"].as_str().and_then(|text| text.lines().next());
+            hand_in.remarks.extend(reason.map(str::to_owned));
+        }
+        hand_in.remarks.dedup();
+        ExamGrade { hand_in, parts }
+    }
+
+    fn total(&self) -> Option<u64> {
+        self.parts.iter().map(|part| part["points"].as_u64()).sum()
+    }
+
+    fn result(&self) -> &'static str {
+        match (&self.hand_in.file, self.total()) {
+            (None, _) => self.hand_in.problem,
+            (Some(_), None) => "not-graded",
+            (Some(_), Some(_)) => "graded",
+        }
+    }
+
+    /// The total and the points of each part, with `unknown` for those that were not graded.
+    fn point_cells(&self, unknown: &str) -> Vec<String> {
+        let points =
+            [self.total()].into_iter().chain(self.parts.iter().map(|part| part["points"].as_u64()));
+        points
+            .map(|points| points.map_or_else(|| unknown.to_owned(), |points| points.to_string()))
+            .collect()
+    }
+
+    fn to_json(&self) -> Value {
+        let HandIn { student, code, file, remarks, .. } = &self.hand_in;
+        let ([name, id, email, username], file) = (student.cells(), file.as_ref());
+        json!({
+            "name": name, "idnumber": id, "email": email, "username": username, "code": code.to_string(),
+            "result": self.result(), "points": self.total(), "parts": self.parts, "remarks": remarks,
+            "file": file.map(|(path, _)| path.to_string_lossy()),
+            "started": file.map(|(_, file)| file.started()), "saved": file.map(|(_, file)| file.saved()),
+        })
+    }
+}
+
+fn to_csv(grades: &[ExamGrade], count: usize) -> String {
+    let parts: String = (1..=count).map(|number| format!("part {number},")).collect();
+    let mut text = format!("\u{feff}{},total,{parts}result,remarks\n", STUDENT_COLUMNS.join(","));
+    for grade in grades {
+        let (points, remarks) = (grade.point_cells(""), grade.hand_in.remarks.join("; "));
+        let cells =
+            grade.hand_in.student.cells().into_iter().chain(points.iter().map(String::as_str));
+        text += &csv_line(cells.chain([grade.result(), &remarks]));
+    }
+    text
+}
+
+fn print_table(grades: &[ExamGrade], points: &[usize], screen: &mut CliScreen) {
+    let lang = screen.lang;
+    let label = |grade: &ExamGrade| replace_control_chars(grade.hand_in.student.label());
+    let numbers = (1..=points.len()).map(|number| format!("#{number}"));
+    let headings = [ExamText::Total.text(lang).to_owned()].into_iter().chain(numbers);
+    let maxima = [points.iter().sum()].into_iter().chain(points.iter().copied());
+    let mut rows: Vec<(String, Vec<String>)> = vec![
+        (GradeCommandText::Student.text(lang).to_owned(), headings.collect()),
+        (ExamText::Maximum.text(lang).to_owned(), maxima.map(|max| max.to_string()).collect()),
+    ];
+    rows.extend(grades.iter().map(|grade| (label(grade), grade.point_cells("?"))));
+    let width = rows.iter().map(|(name, _)| name.width()).max().unwrap_or(0);
+    for (name, cells) in rows {
+        let cells: String = cells.iter().map(|cell| format!("{cell:>7}")).collect();
+        screen.write_line(&format!("{name}{} {cells}", " ".repeat(width - name.width())));
+    }
+    screen.write_line("");
+    for grade in grades {
+        let missing = (grade.result() == "missing").then(|| ExamText::NoFile.text(lang));
+        for remark in missing.into_iter().chain(grade.hand_in.remarks.iter().map(String::as_str)) {
+            screen.write_line(&format!("{}: {}", label(grade), replace_control_chars(remark)));
+        }
+    }
+}

@@ -1,0 +1,162 @@
+//! The file that a student hands in: the code, the times, and one journal for each part.
+//!
+//! Invariant: the file holds no result. Points come only from replaying its journals.
+
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use crate::course::exercise_attempt::first_seed;
+use crate::course::{
+    Exercise, GradeReport, Submission, grade_submission, load_submission, practice, ron_loader,
+};
+use crate::texts::Lang;
+
+use super::{ExamCode, ExamError, hash_fields};
+
+const SCHEMA: &str = "prova.exam/1";
+
+/// The state of one student's exam. Times are Unix seconds.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ExamFile {
+    code: ExamCode,
+    started: u64,
+    saved: u64,
+    /// Set once the time is up, so that setting the clock back does not reopen the exam.
+    is_closed: bool,
+    /// A hash of the drawn causes. With other causes the journals would fail through no fault of the student.
+    incidents: String,
+    journals: Vec<String>,
+}
+
+#[derive(Serialize, Deserialize)]
+struct StoredExam {
+    schema: String,
+    code: String,
+    started: u64,
+    saved: u64,
+    closed: bool,
+    incidents: String,
+    /// The lines of each journal.
+    parts: Vec<Vec<String>>,
+    checksum: String,
+}
+
+fn hash_incidents(code: ExamCode) -> Result<String, ExamError> {
+    let causes: Vec<String> = code.requests()?.iter().flat_map(practice::cause_names).collect();
+    Ok(format!("{:032x}", hash_fields(&["incidents", &code.to_string(), &causes.join(" ")])))
+}
+
+impl ExamFile {
+    pub fn start(code: ExamCode, now: u64) -> ExamFile {
+        let incidents = hash_incidents(code).unwrap_or_default();
+        let journals = vec![String::new(); code.part_count()];
+        ExamFile { code, started: now, saved: now, is_closed: false, incidents, journals }
+    }
+
+    pub fn parse(text: &str) -> Result<ExamFile, ExamError> {
+        let value: Value =
+            serde_json::from_str(text.trim_start_matches('\u{feff}')).unwrap_or_default();
+        match value["schema"].as_str() {
+            Some(SCHEMA) => {}
+            Some(other) if other.starts_with("prova.exam/") => return Err(ExamError::NewerRelease),
+            Some(_) | None => return Err(ExamError::NotAnExamFile),
+        }
+        let stored = StoredExam::deserialize(value).map_err(|_| ExamError::Edited)?;
+        let file = ExamFile {
+            code: ExamCode::parse(&stored.code)?,
+            started: stored.started,
+            saved: stored.saved,
+            is_closed: stored.closed,
+            incidents: stored.incidents,
+            journals: stored.parts.iter().map(|lines| lines.join("\n")).collect(),
+        };
+        let is_intact =
+            file.checksum() == stored.checksum && file.journals.len() == file.code.part_count();
+        is_intact.then_some(file).ok_or(ExamError::Edited)
+    }
+
+    pub fn to_text(&self) -> String {
+        let lines = |journal: &String| journal.split('\n').map(str::to_owned).collect();
+        let stored = StoredExam {
+            schema: SCHEMA.to_owned(),
+            code: self.code.to_string(),
+            started: self.started,
+            saved: self.saved,
+            closed: self.is_closed,
+            incidents: self.incidents.clone(),
+            parts: self.journals.iter().map(lines).collect(),
+            checksum: self.checksum(),
+        };
+        serde_json::to_string_pretty(&stored).unwrap_or_default() + "\n"
+    }
+
+    /// Detects damage and edits. It is no signature: the student's program cannot keep a key from the student.
+    fn checksum(&self) -> String {
+        let ExamFile { code, started, saved, is_closed, incidents, journals } = self;
+        let header = format!("file {code} {started} {saved} {is_closed} {incidents}");
+        let fields: Vec<&str> = [&header].into_iter().chain(journals).map(String::as_str).collect();
+        format!("{:032x}", hash_fields(&fields))
+    }
+
+    pub fn code(&self) -> ExamCode {
+        self.code
+    }
+
+    pub fn started(&self) -> u64 {
+        self.started
+    }
+
+    /// When a journal last changed.
+    pub fn saved(&self) -> u64 {
+        self.saved
+    }
+
+    /// `None` if there is no time limit.
+    pub fn seconds_left(&self, now: u64) -> Option<u64> {
+        let deadline = self.started.saturating_add(self.code.minutes()? * 60);
+        Some(if self.is_closed { 0 } else { deadline.saturating_sub(now.max(self.saved)) })
+    }
+
+    pub fn journal(&self, part: usize) -> &str {
+        self.journals.get(part).map_or("", String::as_str)
+    }
+
+    /// Whether the student has written to the part's cluster.
+    pub fn is_attempted(&self, part: usize) -> bool {
+        let mut lines = self.journal(part).lines();
+        lines.any(|line| !line.is_empty() && !line.starts_with('#') && !line.starts_with("at "))
+    }
+
+    /// Replaces the journal of a part, unless the time is up. Store the file in either case.
+    pub fn record(&mut self, part: usize, journal: &str, now: u64) -> Result<(), ExamError> {
+        self.is_closed = self.seconds_left(now) == Some(0);
+        if self.is_closed {
+            return Err(ExamError::TimeIsUp);
+        }
+        let count = self.journals.len();
+        let stored = self.journals.get_mut(part).ok_or(ExamError::NoSuchPart { count })?;
+        if stored != journal {
+            (*stored, self.saved) = (journal.to_owned(), self.saved.max(now));
+        }
+        Ok(())
+    }
+
+    /// The incident of a part, with its journal applied.
+    pub fn load(&self, part: usize, lang: Lang) -> Result<(Exercise, Submission), ExamError> {
+        if hash_incidents(self.code)? != self.incidents {
+            return Err(ExamError::OtherCauses);
+        }
+        let exercise = self.code.exercise(part, lang)?;
+        let workspace = exercise.build_in_memory_workspace(vec![self.journal(part).to_owned()]);
+        let loaded = load_submission(&exercise, &exercise.desk_file(), &workspace);
+        let errors = ron_loader::render_load_errors(&loaded, lang);
+        Ok((exercise, loaded.value.ok_or(ExamError::Incident(errors))?))
+    }
+
+    /// Replays a part. The report's lines may give the cause away, so students see only whether it passed.
+    pub fn grade(&self, part: usize, lang: Lang) -> Result<GradeReport, ExamError> {
+        let (exercise, submission) = self.load(part, lang)?;
+        grade_submission(&exercise, &submission, first_seed(&exercise), lang)
+            .map_err(ExamError::Incident)
+    }
+}
