@@ -9,11 +9,11 @@ use crate::page::{StoredFiles, TestPage, upload_json};
 const KEY_PREFIX: &str = "prova:file:";
 const SESSION: &str = ".prova/oturum.ron";
 
-fn repository_file(path: &str) -> String {
+pub(crate) fn repository_file(path: &str) -> String {
     std::fs::read_to_string(format!("{}/../../{path}", env!("CARGO_MANIFEST_DIR"))).expect(path)
 }
 
-fn load_fixture(name: &str) -> StoredFiles {
+pub(crate) fn load_fixture(name: &str) -> StoredFiles {
     let text = repository_file(&format!("tests/compatibility/0.2.0/browser/{name}"));
     serde_json::from_str(&text).expect("a JSON object of strings")
 }
@@ -28,7 +28,7 @@ fn open_link(name: &str) -> TestPage {
     page
 }
 
-fn stored_files() -> StoredFiles {
+pub(crate) fn stored_files() -> StoredFiles {
     let entries = load_fixture("local-storage.json").into_iter();
     entries.map(|(key, text)| (key.replacen(KEY_PREFIX, "", 1), text)).collect()
 }

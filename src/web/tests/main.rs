@@ -4,3 +4,4 @@ mod compatibility;
 mod links;
 mod page;
 mod work;
+mod workbench;

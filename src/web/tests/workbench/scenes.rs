@@ -1,0 +1,89 @@
+//! Playback, the picture's actions, stored work and links.
+
+use serde_json::json;
+
+use super::{Bench, assert_has, first_pod, items};
+use crate::compatibility::load_fixture;
+use crate::page::TestPage;
+
+#[test]
+fn a_scene_plays_to_its_bookmark_then_rests_and_stores_nothing() {
+    let mut bench = Bench::open(
+        json!({"do": "scene", "id": "a", "scenario": "first-pod", "until": "çalışıyor"}),
+    );
+    assert_eq!(bench.state["player"]["playing"], true);
+    assert!(!bench.state["objects"].to_string().contains("1/1"));
+    bench.rest();
+    assert_eq!(bench.state["player"]["at"], bench.state["player"]["until"]);
+    assert_has(&bench.state["objects"][0], "1/1");
+    assert_has(&bench.state["picture"]["svg"], "pod:ilk-pod");
+    assert!(bench.files.is_empty());
+}
+
+#[test]
+fn a_selected_pod_is_deleted_with_kubectl_and_undo_brings_it_back() {
+    let mut bench = Bench::open(first_pod("a"));
+    let untouched = bench.share();
+    bench.send(json!({"do": "select", "key": "pod:ilk-pod"}));
+    let action = bench.state["selection"]["actions"][0].clone();
+    assert_eq!(action["command"], "kubectl delete pod ilk-pod");
+    bench.send(json!({"do": "act", "key": action["key"]}));
+    bench.rest();
+    assert_has(&bench.run("kubectl get pod ilk-pod"), "NotFound");
+    bench.send(json!({"do": "undo"}));
+    assert_eq!(bench.share(), untouched);
+}
+
+#[test]
+fn a_reload_and_a_link_give_the_same_run() {
+    let mut bench = Bench::open(first_pod("a"));
+    bench.run("kubectl apply -f mine.yaml\nsleep 70");
+    bench.send(json!({"do": "press", "key": "node:n2"}));
+    let link = bench.share();
+    let mut reloaded = bench.reload(first_pod("a"));
+    assert_eq!((reloaded.share(), reloaded.terminal.text()), (link.clone(), bench.terminal.text()));
+    let breaks = items(&reloaded.state["picture"]["breaks"]);
+    assert!(breaks.iter().any(|button| button["key"] == "node:n2" && button["repairs"] == true));
+    reloaded.send(first_pod("b"));
+    assert_has(&reloaded.run("kubectl get pod mine"), "NotFound");
+
+    assert!(link.ends_with(&TestPage::open(&link).digest()));
+    let request = json!({"do": "link", "fragment": link});
+    let mut guest = Bench::open(request.clone());
+    assert_has(&guest.take_event("message"), "same digest");
+    assert!(guest.files.is_empty());
+    guest.run("kubectl label pod mine by=guest");
+    assert_has(&guest.reload(request).run("kubectl get pods -l by=guest"), "mine");
+}
+
+#[test]
+fn links_of_release_0_2_open_after_a_confirmation() {
+    for (name, command) in
+        [("built-in", "get configmap note -o yaml"), ("manifest", "get pods --show-labels")]
+    {
+        let mut bench =
+            Bench::open(json!({"do": "link", "fragment": load_fixture("links.json")[name]}));
+        let fragment = bench.take_event("message")["anyway"].clone();
+        bench.send(json!({"do": "link", "fragment": fragment, "anyway": true}));
+        assert_has(&bench.run(command), "blue");
+    }
+}
+
+#[test]
+fn unknown_names_are_reported_and_damaged_work_is_ignored() {
+    let mut bench = Bench::open(first_pod("a"));
+    bench.run("kubectl apply -f mine.yaml");
+    for request in [
+        json!({"do": "scene", "id": "x", "scenario": "nowhere"}),
+        json!({"do": "exercise", "id": "nowhere"}),
+        json!({"do": "quiz", "chapter": "1", "id": "nowhere", "answer": "1"}),
+        json!({"do": "scene", "id": "x", "scenario": "first-pod", "at": "nowhere"}),
+    ] {
+        bench.send(request);
+        assert_has(&bench.take_event("message"), "nowhere");
+    }
+    bench.files.values_mut().for_each(|text| *text = text.replace("request(", "reqest("));
+    let mut bench = bench.reload(first_pod("a"));
+    assert_has(&bench.take_event("message"), "reqest");
+    assert_has(&bench.run("kubectl get pods"), "ilk-pod");
+}
