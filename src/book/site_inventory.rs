@@ -11,7 +11,7 @@ const INVENTORY_FILE: &str = "prova-files.txt";
 const SYSTEM_FILES: [&str; 3] = [".DS_Store", "Thumbs.db", "desktop.ini"];
 
 /// Lists the files under `site` recursively, with `/` as the separator. Symbolic links are not followed.
-fn list_files(site: &Path) -> io::Result<BTreeSet<String>> {
+pub(super) fn list_files(site: &Path) -> io::Result<BTreeSet<String>> {
     let (mut files, mut pending) = (BTreeSet::new(), vec![(site.to_owned(), String::new())]);
     while let Some((folder, prefix)) = pending.pop() {
         for entry in std::fs::read_dir(folder)? {

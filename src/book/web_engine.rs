@@ -1,8 +1,12 @@
-//! The engine folder of the site: the WebAssembly module and the editor, as `.ci/web-engine` writes them.
+//! The engine folder of the site: the WebAssembly module, the editor and the terminal, as `.ci/web-engine`
+//! writes them. Also the service worker that keeps the site for use offline.
 
 use std::borrow::Cow;
+use std::hash::{DefaultHasher, Hasher as _};
 use std::io;
 use std::path::Path;
+
+use super::site_inventory::list_files;
 
 /// The name of the folder in the site.
 pub const FOLDER: &str = "engine";
@@ -10,19 +14,21 @@ pub const FOLDER: &str = "engine";
 /// The file that records which Prova version the engine was built for.
 const VERSION_FILE: &str = "version.txt";
 
-const FILES: [&str; 4] = ["engine.js", "editor.js", "THIRD-PARTY-LICENSES.txt", VERSION_FILE];
+const FILES: [&str; 5] =
+    ["engine.js", "editor.js", "terminal.js", "THIRD-PARTY-LICENSES.txt", VERSION_FILE];
 
 /// The contents of `FILES`, from the directory that `build_script.rs` found.
 #[cfg(embeds_web_engine)]
-static EMBEDDED: Option<[&[u8]; 4]> = Some([
+static EMBEDDED: Option<[&[u8]; 5]> = Some([
     include_bytes!(concat!(env!("PROVA_WEB_ENGINE_FOLDER"), "/engine.js")),
     include_bytes!(concat!(env!("PROVA_WEB_ENGINE_FOLDER"), "/editor.js")),
+    include_bytes!(concat!(env!("PROVA_WEB_ENGINE_FOLDER"), "/terminal.js")),
     include_bytes!(concat!(env!("PROVA_WEB_ENGINE_FOLDER"), "/THIRD-PARTY-LICENSES.txt")),
     include_bytes!(concat!(env!("PROVA_WEB_ENGINE_FOLDER"), "/version.txt")),
 ]);
 
 #[cfg(not(embeds_web_engine))]
-static EMBEDDED: Option<[&[u8]; 4]> = None;
+static EMBEDDED: Option<[&[u8]; 5]> = None;
 
 /// The names and contents of the engine's files.
 #[derive(Debug)]
@@ -54,12 +60,53 @@ impl WebEngine {
         text.split_whitespace().collect::<Vec<_>>().join(" ")
     }
 
-    /// Writes the engine directory into a site.
+    /// Writes the engine directory into a site whose pages are complete.
     ///
     /// Errors: any I/O error.
     pub fn write_to_site(&self, site: &Path) -> io::Result<()> {
+        let Some(((name, script), others)) = self.0.split_first() else { return Ok(()) };
+        let script = String::from_utf8_lossy(script);
+        let (head, parts) = script.split_once('\n').unwrap_or((&script, ""));
+        let id = head.split_once("\"id\": \"").map_or("", |(_, rest)| rest);
+        let id: String = id.chars().take_while(char::is_ascii_alphanumeric).collect();
+        for (edition, top) in [(site.to_owned(), ""), (site.join("en"), "../")] {
+            if edition.is_dir() {
+                bind_edition(&edition, top, &id)?;
+            }
+        }
         let folder = site.join(FOLDER);
         std::fs::create_dir_all(&folder)?;
-        self.0.iter().try_for_each(|(name, bytes)| std::fs::write(folder.join(name), bytes))
+        std::fs::write(folder.join(name), head)?;
+        for (index, part) in parts.lines().enumerate() {
+            std::fs::write(folder.join(format!("part-{index}.js")), part)?;
+        }
+        others.iter().try_for_each(|(name, bytes)| std::fs::write(folder.join(name), bytes))
     }
+}
+
+/// Writes the engine's id into an edition's pages, and adds the edition's service worker. Its text changes
+/// with any file, which makes browsers renew their copy.
+fn bind_edition(edition: &Path, top: &str, engine_id: &str) -> io::Result<()> {
+    let (mut files, mut hasher) = (list_files(edition)?, DefaultHasher::new());
+    files.retain(|name| !name.starts_with("en/") && !name.starts_with('.'));
+    for path in files.iter().map(|name| edition.join(name)) {
+        if path.extension().is_some_and(|extension| extension == "html") {
+            let attributes = format!(" data-engine-id=\"{engine_id}\" data-engine=");
+            std::fs::write(
+                &path,
+                std::fs::read_to_string(&path)?.replacen(" data-engine=", &attributes, 1),
+            )?;
+        }
+        hasher.write(&std::fs::read(path)?);
+    }
+    // Some hosts serve it only with the status 404, and one failure discards the whole copy.
+    files.remove("404.html");
+    files.extend(
+        ["editor", "terminal"].map(|name| format!("{top}{FOLDER}/{name}.js?v={engine_id}")),
+    );
+    let site = serde_json::json!({ "id": format!("{:016x}", hasher.finish()), "files": files });
+    std::fs::write(
+        edition.join("offline.js"),
+        format!("const SITE = {site};\n{}", include_str!("offline.js")),
+    )
 }

@@ -1,4 +1,4 @@
-// What the dashboard's page needs of CodeMirror and fflate. `.ci/web-engine` bundles it as `editor.js`.
+// What the pages need of CodeMirror and fflate. `.ci/web-engine` bundles it as `editor.js`.
 import { defaultKeymap, history, historyKeymap, indentLess, indentMore } from "@codemirror/commands";
 import { yaml } from "@codemirror/lang-yaml";
 import { HighlightStyle, bracketMatching, indentUnit, syntaxHighlighting } from "@codemirror/language";
@@ -39,13 +39,24 @@ const indent = (view) => {
   return true;
 };
 
+/** Shows what a diagnostic has between backticks as code. */
+const withCode = (diagnostic) => ({
+  ...diagnostic,
+  renderMessage() {
+    const message = document.createElement("span");
+    const code = (textContent) => Object.assign(document.createElement("code"), { textContent });
+    message.append(...diagnostic.message.split(/`([^`]*)`/).map((part, index) => (index % 2 ? code(part) : part)));
+    return message;
+  },
+});
+
 const state = ({ text, name, readonly, lint, onSave, onChange }) => EditorState.create({
   doc: text,
   extensions: [
     lineNumbers(), highlightActiveLineGutter(), highlightSpecialChars(), history(), bracketMatching(), search({ top: true }),
-    indentUnit.of("  "), theme, syntaxHighlighting(colours), lintGutter(), EditorView.lineWrapping,
+    indentUnit.of("  "), theme, syntaxHighlighting(colours), lintGutter(),
     /\.(ya?ml|json)(\.|$)/i.test(name) ? yaml() : [],
-    linter((view) => lint(view.state.doc), { delay: 350 }),
+    linter(async (view) => (await lint(view.state.doc)).map(withCode), { delay: 350 }),
     EditorState.readOnly.of(Boolean(readonly)),
     EditorState.phrases.of(document.documentElement.lang === "tr" ? TURKISH : {}),
     EditorView.contentAttributes.of({ "aria-label": name, tabindex: "0" }),

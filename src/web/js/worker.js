@@ -1,17 +1,6 @@
 // The Web Worker around the module. `.ci/web-engine` puts wasm-bindgen's glue in front of it.
-// The first message brings the module, gzipped and in Base64; every later one is a request.
+// The first message brings the module as a Blob; every later one is a request.
 let engine = null;
-
-const unpack = (base64) => {
-  let bytes = Uint8Array.fromBase64?.(base64);
-  if (!bytes) {
-    const binary = atob(base64);
-    bytes = new Uint8Array(binary.length);
-    for (let place = 0; place < binary.length; place++) bytes[place] = binary.charCodeAt(place);
-  }
-  const stream = new Blob([bytes]).stream().pipeThrough(new DecompressionStream("gzip"));
-  return new Response(stream).arrayBuffer();
-};
 
 const reason = (error) => {
   try {
@@ -24,7 +13,7 @@ const reason = (error) => {
 self.onmessage = async ({ data }) => {
   try {
     if (data.module) {
-      wasm_bindgen.initSync({ module: await WebAssembly.compile(await unpack(data.module)) });
+      wasm_bindgen.initSync({ module: await WebAssembly.compile(await data.module.arrayBuffer()) });
       engine = new wasm_bindgen.Engine();
       self.postMessage({});
     } else self.postMessage({ response: engine.call(data.request) });

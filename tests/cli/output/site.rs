@@ -12,9 +12,10 @@ const BUILD: &str = "prova book build --only sozluk";
 
 /// Writes a fake engine with a mismatched version to `web`.
 fn write_fake_engine(dir: &Path) {
-    for name in ["engine.js", "editor.js", "THIRD-PARTY-LICENSES.txt"] {
+    for name in ["editor.js", "terminal.js", "THIRD-PARTY-LICENSES.txt"] {
         write_file(dir, &format!("web/{name}"), name);
     }
+    write_file(dir, "web/engine.js", "head = {\"id\": \"a1\"}\nfirst\nsecond\n");
     write_file(dir, "web/version.txt", "0.0.1\n0123\n");
 }
 
@@ -50,10 +51,19 @@ fn site_build_reports_missing_or_mismatched_web_engine() {
             && !stderr_text(&built).contains("no engine")
     );
     let site = dir.join("a/site");
-    assert_eq!(file_names(&site.join("engine")), file_names(&dir.join("web")));
+    assert!(
+        file_names(&dir.join("web")).iter().all(|name| site.join("engine").join(name).is_file())
+    );
+    assert!(
+        read(&site, "engine/part-1.js") == "second"
+            && !file_contains(&site, "engine/engine.js", "first")
+    );
+    for name in ["14-ariza-gunu.html", "theme/prova.css", "../engine/terminal.js?v=a1"] {
+        assert!(file_contains(&site, "en/offline.js", &format!("{name:?}")), "{name}");
+    }
     for page in ["index.html", "dashboard.html", "14-ariza-gunu.html"] {
         let unquoted = |name: &str| read(&site, name).replace('"', "");
-        assert!(unquoted(page).contains("data-engine=engine/"), "{page}");
+        assert!(unquoted(page).contains("data-engine-id=a1 data-engine=engine/"), "{page}");
         assert!(unquoted(&format!("en/{page}")).contains("data-engine=../engine/"), "{page}");
     }
     assert!(!file_contains(&site, "en/index.html", "has no engine"));

@@ -1,0 +1,19 @@
+// A Web Worker that turns the module's parts, compressed with Brotli and in Base64, into a Blob.
+import { decompress, initSync } from "brotli-dec-wasm/web";
+import decoder from "brotli-dec-wasm/web/bg.wasm";
+
+/** @param {string} text */
+const decode = (text) => {
+  if (Uint8Array.fromBase64) return Uint8Array.fromBase64(text);
+  const binary = atob(text);
+  const bytes = new Uint8Array(binary.length);
+  for (let index = 0; index < binary.length; index++) bytes[index] = binary.charCodeAt(index);
+  return bytes;
+};
+
+/** @param {MessageEvent<string[]>} message */
+self.onmessage = ({ data }) => {
+  initSync({ module: decode(String(decoder)) });
+  const module = /** @type {BlobPart} */ (decompress(decode(data.join(""))));
+  self.postMessage({ response: new Blob([module]) });
+};
