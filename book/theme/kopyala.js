@@ -6,7 +6,7 @@
     : ["Kopyala", "Kopyalandı", "Seçildi: Ctrl-C'ye basın"];
   for (const box of document.querySelectorAll(".dosya")) {
     const listing = box.querySelector("pre");
-    const button = Object.assign(document.createElement("button"), { type: "button", textContent: copy });
+    const button = Object.assign(document.createElement("button"), { type: "button", className: "button plain", textContent: copy });
     button.setAttribute("aria-live", "polite");
     button.onclick = async () => {
       try {

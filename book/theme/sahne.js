@@ -110,7 +110,7 @@
       atla.hidden = true;
       ciz();
     };
-    const atla = ekle(soru, "button", { type: "button", textContent: de("Önce okumak istiyorum", "I want to read first") });
+    const atla = ekle(soru, "button", { type: "button", className: "button plain", textContent: de("Önce okumak istiyorum", "I want to read first") });
     atla.onclick = () => ac(null);
     dugme.disabled = kay.disabled = true;
     kutu.classList.add("kilitli");
@@ -146,6 +146,7 @@
     kay.oninput();
   };
 
-  document.querySelectorAll(".sahne").forEach(sahne);
+  // Beside a workbench, its player plays the stages.
+  document.querySelectorAll("html:not(.bench) .sahne").forEach(sahne);
   document.querySelectorAll(".ayar").forEach(ayar);
 })();

@@ -1,4 +1,4 @@
-//! Turns the commands, exercises and lessons mentioned on a page into links to the browser dashboard.
+//! Turns the commands, exercises and lessons mentioned on a page into links to the workbench or the dashboard.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -44,27 +44,14 @@ impl LinkTargets {
         }
     }
 
-    /// Adds dashboard links to the page whose file is `name`.
-    pub(super) fn add_links(&self, page: &str, name: &str) -> String {
+    /// Adds the links to a page.
+    pub(super) fn add_links(&self, page: &str) -> String {
         let (Some(start), Some(end)) = (page.find("<main"), page.rfind("</main>")) else {
             return page.to_owned();
         };
         let main = self.link_mentions(&page[start..end.max(start)]);
-        let main = self.add_lesson_links(&self.link_solutions(&main), name);
+        let main = self.link_solutions(&main);
         format!("{}{main}{}", &page[..start], &page[end.max(start)..])
-    }
-
-    /// Adds links to a chapter's lesson and quiz below its reading time.
-    fn add_lesson_links(&self, main: &str, name: &str) -> String {
-        let number = self.find_chapter(name.split('-').next().unwrap_or_default());
-        let byline = main.find("<p class=\"kunye\">");
-        let end = byline.and_then(|start| Some(start + main[start..].find("</p>")?));
-        let Some((number, end)) = number.zip(end) else { return main.to_owned() };
-        let lesson =
-            render_button(&format!("lesson={number}"), BookThemeText::OpenLesson.text(self.lang));
-        let quiz =
-            render_button(&format!("quiz={number}"), BookThemeText::OpenQuiz.text(self.lang));
-        format!("{}</p><p class=\"launch\">{lesson} {quiz}{}", &main[..end], &main[end..])
     }
 
     /// Links each collapsed solution to the exercise named at the start of its summary.
@@ -135,7 +122,8 @@ impl LinkTargets {
     fn render_link(&self, fragment: &str, text: &str) -> String {
         let (fragment, title) =
             (fragment.replace('&', "&amp;"), BookThemeText::InBrowser.text(self.lang));
-        format!("<a href=\"dashboard.html#{fragment}\" title=\"{title}\">{text}</a>")
+        let page = if fragment.starts_with("exercise=") { "workbench" } else { "dashboard" };
+        format!("<a href=\"{page}.html#{fragment}\" title=\"{title}\">{text}</a>")
     }
 
     fn exercise_fragment(&self, id: &str) -> Option<String> {
@@ -176,7 +164,7 @@ impl LinkTargets {
 }
 
 fn render_button(fragment: &str, label: &str) -> String {
-    format!("<a class=\"button\" href=\"dashboard.html#{fragment}\">{label}</a>")
+    format!("<a class=\"button\" href=\"workbench.html#{fragment}\">{label}</a>")
 }
 
 /// Shortens `06-a-beklemede` to `06-a`.

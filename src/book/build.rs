@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use mdbook_core::book::{Book, BookItem};
+use mdbook_core::book::{Book, BookItem, Chapter};
 use mdbook_core::config::Config;
 use mdbook_driver::MDBook;
 use mdbook_preprocessor::{Preprocessor, PreprocessorContext};
@@ -16,7 +16,7 @@ use super::browser_links::LinkTargets;
 use super::directive_expansion::{add_glossary_anchors, escape, expand_in_file, render_chapter};
 use super::minify::minify_html;
 use super::source_loader::{BookSources, list_files, page_name};
-use super::{dashboard_page, html_postprocess, search, web_engine};
+use super::{dashboard_page, html_postprocess, search, theme_bundle, web_engine, workbench_pages};
 
 /// The mdBook configuration. Its search is disabled because it does not support Turkish.
 const CONFIG: &str = r#"
@@ -47,6 +47,8 @@ struct ExpandedChapters {
     pages: Vec<(PathBuf, String)>,
     /// The chapters that the table of contents marks as drafts.
     drafts: Vec<PathBuf>,
+    /// The pages for exercises, practice and exams, which follow the numbered chapters.
+    task_pages: Vec<Chapter>,
     lang: Lang,
 }
 
@@ -71,6 +73,10 @@ impl Preprocessor for ExpandedChapters {
                 }
             }
         });
+        let is_numbered =
+            |item: &BookItem| matches!(item, BookItem::Chapter(it) if it.number.is_some());
+        let end = book.items.iter().rposition(is_numbered).map_or(book.items.len(), |at| at + 1);
+        book.items.splice(end..end, self.task_pages.iter().cloned().map(BookItem::Chapter));
         Ok(book)
     }
 }
@@ -121,10 +127,11 @@ pub fn build_edition(
         !chapter.source_path.as_ref().is_some_and(|page| sources.is_withheld(page))
     });
     let drafts = order.into_iter().filter(|entry| entry.draft).map(|entry| entry.file).collect();
-    book.with_preprocessor(ExpandedChapters { pages, drafts, lang });
+    let task_pages = workbench_pages::task_pages(sources);
+    book.with_preprocessor(ExpandedChapters { pages, drafts, task_pages, lang });
     book.build().map_err(|error| format!("{error:#}"))?;
     remove_unused_assets(out).map_err(|error| error.to_string())?;
-    copy_theme(root, out).map_err(|error| error.to_string())?;
+    copy_theme(root, out, lang).map_err(|error| error.to_string())?;
     let top = if lang == Lang::En { "../" } else { "" };
     let engine = has_engine.then(|| format!("{top}{}/", web_engine::FOLDER));
     let sections =
@@ -167,9 +174,10 @@ fn remove_unused_assets(out: &Path) -> std::io::Result<()> {
 }
 
 /// Copies the pages' scripts and style sheets, except those of the dashboard page.
-fn copy_theme(root: &Path, out: &Path) -> std::io::Result<()> {
+fn copy_theme(root: &Path, out: &Path, lang: Lang) -> std::io::Result<()> {
     let (from, to) = (root.join("book/theme"), out.join("theme"));
     std::fs::create_dir_all(&to)?;
+    theme_bundle::write_scripts(&from, &to, lang)?;
     let assets = ["css", "js"].into_iter().flat_map(|extension| list_files(&from, extension));
     assets
         .filter(|name| !name.starts_with("dashboard"))
@@ -288,7 +296,9 @@ fn localize_template(
     };
     let source = name.replace("index.", "README.").replace(".html", ".md");
     let has_translation = sources.has_english_edition()
-        && (name == "404.html" || sources.root.join("book/src/en").join(source).is_file());
+        && (name == "404.html"
+            || workbench_pages::is_task_page(name)
+            || sources.root.join("book/src/en").join(source).is_file());
     let link = format!(
         "<a class=\"dil\" href=\"{folder}/{}\" lang=\"{code}\" hreflang=\"{code}\">{label}</a>",
         escape(name)
@@ -315,7 +325,8 @@ fn postprocess_pages(
             let name = file.file_name().unwrap_or_default().to_string_lossy().into_owned();
             let text = localize_template(text, &name, sources, engine);
             sections.insert(name.clone(), html_postprocess::extract_page_sections(&text));
-            let text = targets.add_links(&text, &name);
+            let text = workbench_pages::equip(text, &name, sources, engine.is_some());
+            let text = targets.add_links(&text);
             let text = if sources.lang == Lang::Tr {
                 html_postprocess::mark_english_words(&text)
             } else {

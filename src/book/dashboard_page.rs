@@ -29,7 +29,7 @@ fn theme_file(name: &str) -> &'static str {
     prova_book::THEME.get_file(name).and_then(|file| file.contents_utf8()).unwrap_or_default()
 }
 
-fn select_language(template: &str, lang: Lang) -> String {
+pub(super) fn select_language(template: &str, lang: Lang) -> String {
     let mut parts = template.split("{{");
     let mut page = parts.next().unwrap_or_default().to_owned();
     for part in parts {

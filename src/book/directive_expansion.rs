@@ -107,7 +107,8 @@ pub(super) fn expand_in_file(text: &str, file: &str, book: &BookSources) -> Stri
         match part {
             ChapterPart::Text(text) => out.push_str(text),
             ChapterPart::Directive(directive) => {
-                out.push_str(&render_directive_html(&directive, file, book))
+                let html = render_directive_html(&directive, file, book);
+                out.push_str(&super::workbench_attributes::annotate(html, &directive, book));
             }
         }
     }

@@ -73,7 +73,8 @@ pub(super) fn render_localized_animation(
     let still = still_frame_index(spec, recording);
     let (from, step) = (spec.from.0.as_millis(), spec.step.0.as_millis());
     let attributes = format!(
-        " data-a=\"{from}\" data-adim=\"{step}\" data-son=\"{last}\" style=\"--p:{}%\"",
+        " data-run=\"{}\" data-a=\"{from}\" data-adim=\"{step}\" data-son=\"{last}\" style=\"--p:{}%\"",
+        escape(&spec.run),
         format_percent(still, last)
     );
     let mut out = render_figure_opening(("sahne", &spec.id), &attributes, &spec.title);

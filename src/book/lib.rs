@@ -29,6 +29,7 @@
 //! | `directive_expansion` | expands directives to HTML with a text fallback |
 //! | `source_loader` `embedded_sources` | the book's source directory, read once; the built-in book, for use outside a checkout |
 //! | `dashboard_page` | the standalone dashboard page |
+//! | `workbench_attributes` `workbench_pages` `theme_bundle` | what the workbench reads in a chapter; its panel and pages; its scripts |
 //! | `search` | the search index |
 //! | `build` `serve` | the mdBook build; a localhost server (feature `book`) |
 //! | `browser_links` `web_engine` `site_inventory` | links into the dashboard page; the engine folder; the list of a site's files |
@@ -96,12 +97,17 @@ pub mod source_loader;
 pub mod static_cluster_picture;
 #[cfg(feature = "book")]
 mod student_edition;
+#[cfg(feature = "book")]
+mod theme_bundle;
 pub mod topic_coverage;
 mod translation_check;
 mod translation_overlay;
 pub mod turkish_numbers;
 #[cfg(feature = "book")]
 pub mod web_engine;
+mod workbench_attributes;
+#[cfg(feature = "book")]
+mod workbench_pages;
 pub mod worksheet;
 
 #[doc(hidden)]

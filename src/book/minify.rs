@@ -42,7 +42,7 @@ pub fn minify_html(page: &str) -> String {
     if !page.contains("<div class=\"dosya\"") {
         page = page.replace(COPY_SCRIPT, "");
     }
-    if !page.contains("<figure class=\"sekil\"") {
+    if !page.contains(" class=\"sekil") {
         page = FIGURE_ASSETS.iter().fold(page, |page, line| page.replace(line, ""));
     }
     let mut out = String::with_capacity(page.len());

@@ -73,8 +73,8 @@ crate::texts! {
         },
         Dashboard { tr: "Panel", en: "Dashboard" },
         InBrowser { tr: "Tarayıcıda aç", en: "Open in the browser" },
-        OpenLesson { tr: "Dersi panelde açın", en: "Open this lesson in the dashboard" },
-        OpenQuiz { tr: "Kendinizi sınayın", en: "Take the quiz" },
+        Practice { tr: "Pratik", en: "Practice" },
+        Install { tr: "Kurulum", en: "Install" },
         SolveInBrowser { tr: "Tarayıcıda çözün", en: "Solve it in the browser" },
         StillsOnly {
             tr: "Kitabın bu kopyasında motor yok; şekiller durağandır.",

@@ -325,8 +325,9 @@ mod links {
                 };
                 let target = target.canonicalize().unwrap_or(target);
                 let exists = target.is_file();
-                // In a dashboard link, the URL fragment identifies a session rather than an HTML element.
-                let names_element = !id.is_empty() && !path.ends_with("dashboard.html");
+                // In these pages, the URL fragment identifies a session rather than an HTML element.
+                let is_app = path.ends_with("dashboard.html") || path.ends_with("workbench.html");
+                let names_element = !id.is_empty() && !is_app;
                 if !exists || names_element && !ids(&target).contains(id) {
                     let name = page.strip_prefix(&out).unwrap_or(page).display();
                     dead.push(format!("{name}: {link}"));

@@ -67,6 +67,14 @@ fn site_build_reports_missing_or_mismatched_web_engine() {
         assert!(unquoted(&format!("en/{page}")).contains("data-engine=../engine/"), "{page}");
     }
     assert!(!file_contains(&site, "en/index.html", "has no engine"));
+    for (page, script) in [("index", "site"), ("14-ariza-gunu", "chapter"), ("exam", "task")] {
+        let (page, script) = (read(&site, &format!("en/{page}.html")), format!("theme/{script}.js"));
+        assert!(page.contains(&script), "{script}");
+        assert_eq!(page.contains("<aside id=bench"), script != "theme/site.js");
+        // Modules do not load from file://, and each edition has one language.
+        let text = read(&site, &format!("en/{script}"));
+        assert!(["\nimport ", "\nexport ", "{{", "ı"].iter().all(|part| !text.contains(part)));
+    }
 
     let stderr = stderr_text(&assert_exit_code(0, &format!("{BUILD} --out a/site"), &dir));
     assert!(stderr.contains("no engine") && stderr.contains("--engine"), "{stderr}");
@@ -128,13 +136,13 @@ fn book_build_generates_dashboard_links_and_preserves_output_on_failure() {
     assert_exit_code(0, BUILD, &dir);
     let site = dir.join("target/book");
     let page = read(&site, "ek-kubectl.html");
-    let fragments = page.split("dashboard.html#").skip(1).filter_map(|rest| rest.split('"').next());
+    let fragments = page.split_once("<main").unwrap().1.split(".html#").skip(1).filter_map(|rest| rest.split('"').next());
     assert_eq!(fragments.collect::<Vec<_>>(), linked.map(|(_, fragment)| fragment));
-    for fragment in ["lesson=6", "quiz=6", "exercise=06-a"] {
-        let button = format!("class=button href=\"dashboard.html#{fragment}\"");
-        assert!(file_contains(&site, "en/06-kim-nereye.html", &button), "{fragment}");
+    assert!(page.contains("dashboard.html#scenario=") && !page.contains("dashboard.html#exercise"));
+    for part in ["class=button href=\"workbench.html#exercise=06-a\"", "id=sinama-6-1 data-input="] {
+        assert!(file_contains(&site, "en/06-kim-nereye.html", part), "{part}");
     }
-    assert!(file_contains(&site, "ek-cozumler.html", "dashboard.html#exercise=01-a"));
+    assert!(file_contains(&site, "ek-cozumler.html", "workbench.html#exercise=01-a"));
 
     write_file(&dir, "book/theme/index.hbs", "{{#if");
     assert_exit_code(6, BUILD, &dir);

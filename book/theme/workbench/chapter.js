@@ -1,0 +1,87 @@
+// The script of a chapter: follows the reader's scrolling, and returns to the same place after a reload.
+import {} from "./site.js";
+import {} from "./notices.js";
+import {} from "./listings.js";
+import {} from "./predictions.js";
+import {} from "./quiz.js";
+import { all, debounced, fill, find, make, say } from "./dom.js";
+import { on, send, state } from "./engine.js";
+import { keepInHistory } from "./memory.js";
+import { boxOf, isShown, readingLine, updateNext } from "./next.js";
+import { isVisible, selectTab, setSheet } from "./panel.js";
+import { onProgress, progress } from "./progress.js";
+import { chapter, choose, currentScene, idOf, isBusy, openCurrent, scenes, watch } from "./scenes.js";
+
+for (const box of all(".alistirma")) {
+  const link = all("a.button", box)[0];
+  const id = box.id.replace("alistirma-", "");
+  if (!link?.parentElement) {
+    box.append(make("p", {}, make("a", { href: "ek-araclar.html#kurulum" }, "{{İsteğe bağlı: kurulu program gerekir|Optional: needs the installed program}}")));
+    continue;
+  }
+  const badge = find("h3", box).appendChild(make("span", "badge good"));
+  fill(link.parentElement, link);
+  box.classList.add("brief");
+  onProgress(({ exercises }) => {
+    const isDone = exercises[id] === "done";
+    say(badge, isDone ? "✓ {{çözüldü|solved}}" : "");
+    say(link, `${isDone ? "{{Yeniden aç:|Reopen}}" : "{{Alıştırmayı aç:|Open exercise}}"} ${id.split("-", 2).join("-")}`);
+    link.classList.toggle("due", !isDone && exercises[id] !== "skipped");
+  });
+}
+
+const earlier = history.state ?? {};
+const blocks = all("main > *");
+const folds = all("main details");
+const reachedScene = () => scenes.findLast((own) => isShown(own) && boxOf(own).top <= readingLine()) ?? scenes[0];
+
+// The browser would restore the position before the answers are unfolded.
+history.scrollRestoration = "manual";
+function restoreScroll() {
+  const { block, offset, open } = history.state ?? {};
+  for (const index of open ?? []) folds[index]?.setAttribute("open", "");
+  if (blocks[block]) scrollBy(0, boxOf(blocks[block]).top - offset);
+  else if (location.hash === "#after-exercises") all(".alistirma").at(-1)?.nextElementSibling?.scrollIntoView();
+  else document.querySelector(":target")?.scrollIntoView();
+}
+function keepScroll() {
+  const block = blocks.findIndex((own) => boxOf(own).bottom > 0);
+  if (block >= 0) keepInHistory({ block, offset: boxOf(blocks[block]).top, open: folds.flatMap((fold, index) => (fold.matches("[open]") ? index : [])) });
+}
+restoreScroll();
+addEventListener("popstate", restoreScroll);
+
+let reached = reachedScene();
+let isInterested = false;
+choose(scenes.find((own) => idOf(own) === earlier.scene) ?? reached);
+if (earlier.tab) selectTab(earlier.tab);
+if (earlier.sheet) setSheet(true);
+
+function wake() {
+  if (isInterested) return;
+  isInterested = true;
+  keepInHistory({ live: true });
+  if (isVisible()) openCurrent();
+  if (find("[aria-current=page]").dataset.exercises) send({ do: "read", chapter });
+}
+
+const follow = debounced(150, () => {
+  keepScroll();
+  wake();
+  if (reached === reachedScene() || isBusy()) return;
+  reached = reachedScene();
+  if (reached === currentScene()) return;
+  choose(reached);
+  if (isVisible()) openCurrent();
+});
+
+addEventListener("scroll", follow);
+addEventListener("click", keepScroll, true);
+for (const type of ["scroll", "resize", "click", "input"]) addEventListener(type, updateNext);
+for (const type of ["pointerdown", "keydown"]) addEventListener(type, wake);
+new ResizeObserver(updateNext).observe(find("main"));
+on("layout", updateNext);
+on("progress", updateNext);
+find("#sheet").addEventListener("click", () => isVisible() && openCurrent());
+find("#play").addEventListener("click", () => state.player || watch(currentScene()));
+if (earlier.live || progress().last) wake();

@@ -1,0 +1,36 @@
+// Text that was typed in the editor and not yet given to the engine. It survives a reload.
+import { send, state } from "./engine.js";
+import { recall, remember } from "./memory.js";
+
+/** @param {Workbench.File} file */
+export const draftKey = (file) => `draft:${state.exercise?.id ?? state.player?.scene}:${file.name}`;
+
+/** A draft lapses when its file is changed in another way, such as by `sed -i`. @param {Workbench.File} file @returns {string} */
+export function textOf(file) {
+  const draft = recall(draftKey(file));
+  return draft?.base === file.text ? draft.text : file.text;
+}
+
+/** @param {Workbench.File} file @param {string} text */
+export function keepDraft(file, text) {
+  remember(draftKey(file), text === file.text ? null : { base: file.text, text });
+}
+
+export const editedFiles = () => (state.files ?? []).filter((file) => textOf(file) !== file.text);
+
+export function dropDrafts() {
+  for (const file of state.files ?? []) remember(draftKey(file), null);
+}
+
+/** Returns whether there was something to save. */
+export async function saveDrafts() {
+  const edited = editedFiles().map((file) => ({ name: file.name, key: draftKey(file), text: textOf(file) }));
+  if (!edited.length) return false;
+  await send({ do: "save", files: Object.fromEntries(edited.map(({ name, text }) => [name, text])) });
+  for (const { name, key, text } of edited) {
+    const file = state.files?.find((own) => own.name === name);
+    // The student may have typed on in the meantime.
+    if (file?.text === text && key === draftKey(file)) keepDraft(file, recall(key)?.text ?? text);
+  }
+  return true;
+}

@@ -1,0 +1,121 @@
+// The editor tab: the files of the scene or the exercise, and what `kubectl edit` or `vi` opens.
+import { button, debounced, fill, find, make, prose, redraw } from "./dom.js";
+import { draftKey, keepDraft, saveDrafts, textOf } from "./drafts.js";
+import { emit, on, send, state } from "./engine.js";
+import { bench, isVisible, present, selectTab } from "./panel.js";
+import { focusShell } from "./shell.js";
+
+/** @type {Page.EditorView | undefined} */
+let view;
+/** The text for which a command waits. @type {Workbench.File | null} */
+let awaited = null;
+let shownKey = "";
+
+const files = () => (awaited ? [awaited] : state.files ?? []);
+const current = () => files().find((file) => file.name === state.file) ?? files().find((file) => !file.readonly) ?? files().at(0);
+const typed = () => view?.state.doc.toString() ?? "";
+const isGraded = () => state.exercise?.form === "files";
+
+/** @param {Workbench.File} file @param {Page.Doc} doc */
+async function lint(file, doc) {
+  const response = file.readonly ? null : await send({ do: "lint", name: file.name, text: doc.toString() });
+  const found = response?.events.find((event) => event.do === "diagnostics")?.found ?? [];
+  /** Prova counts columns in characters, the editor in UTF-16 units. @param {number} number @param {number} column */
+  const offset = (number, column) => {
+    const line = doc.line(Math.min(Math.max(number, 1), doc.lines));
+    return line.from + [...line.text].slice(0, column - 1).join("").length;
+  };
+  const first = found.find((one) => one.severity === "error");
+  fill(find("#problem"), ...(first ? prose(`{{Satır|Line}} ${first.line}: ${first.message}`) : []));
+  return found.map((one) => ({
+    from: offset(one.line, one.column),
+    to: offset(one.end_line, one.end_column),
+    severity: one.severity === "note" ? "info" : one.severity,
+    source: one.code,
+    message: [one.message, one.suggestions.length > 0 && `{{Öneri|Suggestion}}: ${one.suggestions.join(", ")}`, one.help].filter(Boolean).join("\n"),
+  }));
+}
+
+/** Lets the waiting command go on. @param {string} text */
+function release(text) {
+  awaited = null;
+  shownKey = "";
+  send({ do: "edited", text });
+  selectTab("shell");
+  focusShell();
+}
+
+/** @param {Workbench.File} file */
+async function apply(file) {
+  await saveDrafts();
+  selectTab("shell");
+  const word = /^[\w./-]+$/.test(file.label) ? file.label : `'${file.label.replaceAll("'", "'\\''")}'`;
+  send({ do: "run", text: `kubectl apply -f ${word}` });
+}
+
+async function addFile() {
+  let name = "manifest.yaml";
+  for (let number = 2; files().some((file) => file.label === name); number++) name = `manifest-${number}.yaml`;
+  await send({ do: "save", files: { [name]: "" } });
+  emit("file", files().find((file) => file.label === name)?.name ?? name);
+}
+
+/** @param {Workbench.File | undefined} file */
+function toolbar(file) {
+  if (awaited) return [make("b", {}, awaited.label), button("{{Vazgeç|Cancel}}", () => release(awaited?.text ?? "")), button("{{Kaydet ve kapat|Save and close}}", () => release(typed()), "due")];
+  const names = files().map((own) => {
+    const name = button(own.readonly ? `${own.label} ({{salt okunur|read-only}})` : own.label, () => emit("file", own.name), "plain");
+    name.ariaPressed = String(own === file);
+    return name;
+  });
+  return [make("span", "files", ...names, !isGraded() && button("+ {{Yeni dosya|New file}}", addFile, "plain")), !isGraded() && file && button("▶ {{Uygula|Apply}}", () => apply(file))];
+}
+
+function onChange() {
+  const file = current();
+  if (!file || awaited) return;
+  keepDraft(file, typed());
+  emit("draft", null);
+}
+
+function onSave() {
+  if (awaited) release(typed());
+  else if (isGraded()) emit("submit", null);
+  else saveDrafts();
+}
+
+async function draw() {
+  if (bench.dataset.tab !== "editor" || !isVisible()) return;
+  await Prova.load("editor.js");
+  const file = current();
+  redraw(find("#editor .bar"), [files().map((own) => own.name), file?.name, !awaited, isGraded()], () => toolbar(file));
+  find("#code").hidden = !file;
+  if (!file) return;
+  const key = awaited ? "awaited" : draftKey(file);
+  if (key === shownKey && (awaited || typed() === textOf(file))) return;
+  shownKey = key;
+  view ??= Prova.editorTools.view(find("#code"));
+  view.setState(Prova.editorTools.state({ ...file, text: textOf(file), lint: (doc) => lint(file, doc), onSave, onChange }));
+  fill(find("#problem"));
+  if (awaited) view.focus();
+}
+
+// Waiting a moment lets `saveDrafts` finish first.
+const refresh = debounced(0, () => draw().catch((error) => emit("failure", error.message)));
+on("files", refresh);
+on("file", refresh);
+on("layout", () => {
+  // The shell and the picture work on what the student sees in the editor.
+  if (bench.dataset.tab !== "editor") saveDrafts();
+  refresh();
+});
+on("edit_object", ({ name, text }) => {
+  awaited = { name, label: name, text, readonly: false };
+  shownKey = "";
+  present("editor");
+});
+on("player", (player) => {
+  if (!awaited || player?.running) return;
+  awaited = null;
+  refresh();
+});

@@ -1,0 +1,92 @@
+// Sends requests to the engine, keeps its clock running, and hands the parts of each response to their listeners.
+import { make, reducedMotion } from "./dom.js";
+
+/** The latest value of each topic. @type {Partial<Page.Topics>} */
+export const state = {};
+const topics = new EventTarget();
+/** @type {Map<string, Promise<unknown>>} */
+const scripts = new Map();
+/** @type {Promise<void> | undefined} */
+let started;
+/** @type {Page.Storage | undefined} */
+let storage;
+let timer = 0;
+/** When the engine's clock last moved, or 0 while it stands. */
+let lastTick = 0;
+
+/** @template {keyof Page.Topics} K @param {K} topic @param {(value: Page.Topics[K]) => unknown} listener */
+export function on(topic, listener) {
+  topics.addEventListener(topic, (event) => event instanceof CustomEvent && listener(event.detail));
+}
+
+/** @template {keyof Page.Topics} K @param {K} topic @param {Page.Topics[K]} detail */
+export function emit(topic, detail) {
+  state[topic] = detail;
+  topics.dispatchEvent(new CustomEvent(topic, { detail }));
+}
+
+/** @param {string} text */
+export function warn(text) {
+  emit("message", { do: "message", text, bad: true, anyway: null });
+}
+
+/** @param {string} name */
+function load(name) {
+  const loading = scripts.get(name) ?? new Promise((onload, reject) => {
+    document.head.append(make("script", { src: `theme/${name}`, onload, onerror: () => reject(new Error(name)) }));
+  });
+  scripts.set(name, loading);
+  return loading;
+}
+
+async function start() {
+  await Promise.all([load("dashboard-storage.js"), document.getElementById("bench") && load("live.js"), Prova.engine()]);
+  storage = Prova.Storage({
+    onChange: (change) => send({ do: "stored", ...change }),
+    onAside: (name) => warn(`{{Bu dosyayı başka bir sekme de değiştirdi. Önceki metin:|Another tab changed this file too. The earlier text is in}} ${name}`),
+    onFailure: (failed) => failed && warn("{{Tarayıcının deposu dolu ya da kapalı. Sayfayı kapatırsanız çalışmanız kaybolur.|The browser's storage is full or off. Your work is lost when you close this page.}}"),
+  });
+  const files = Object.fromEntries(storage.files);
+  await call({ do: "start", lang: document.documentElement.lang, files, still: reducedMotion.matches });
+  emit("started", null);
+}
+
+/** @param {Workbench.Request} request */
+async function call(request) {
+  const response = await (await Prova.engine()).call({ workbench: request });
+  const { error, writes, events, wake, ...parts } = response;
+  if (error) return void warn(error);
+  storage?.write(writes);
+  // A listener of one part may read the others.
+  Object.assign(state, parts);
+  for (const [topic, detail] of Object.entries(parts)) topics.dispatchEvent(new CustomEvent(topic, { detail }));
+  for (const event of events) emit(event.do, event);
+  clearTimeout(timer);
+  lastTick = wake === null ? 0 : lastTick || performance.now();
+  if (wake !== null) timer = setTimeout(tick, lastTick + wake - performance.now());
+  return response;
+}
+
+function tick() {
+  if (document.hidden || !lastTick) return;
+  const millis = Math.round(Math.min(performance.now() - lastTick, 2000));
+  lastTick = performance.now();
+  send({ do: "tick", millis });
+}
+
+/** Starts the engine if necessary. Gives nothing after a failure, which the page then shows. @param {Workbench.Request} request */
+export async function send(request) {
+  try {
+    await (started ??= start());
+    return state.failure ? undefined : await call(request);
+  } catch (error) {
+    return void emit("failure", String(error instanceof Error ? error.message : error));
+  }
+}
+
+document.addEventListener("visibilitychange", tick);
+addEventListener("beforeunload", (event) => {
+  if (storage?.isAtRisk()) event.preventDefault();
+});
+// A page from the back/forward cache has missed what other pages stored since.
+addEventListener("pageshow", (event) => event.persisted && location.reload());

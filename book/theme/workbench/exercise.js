@@ -1,0 +1,106 @@
+// Draws the open exercise or incident: its task, questions, hints and solution.
+import { button, fill, find, make, prose, redraw, reveal, say } from "./dom.js";
+import { saveDrafts } from "./drafts.js";
+import { on, send, state } from "./engine.js";
+import { choiceField, orderField, textField } from "./fields.js";
+import { dismiss, notify } from "./notices.js";
+import { setSheet } from "./panel.js";
+import { drawVerdict } from "./verdict.js";
+
+const [text, form, verdict] = [make("div", {}), make("form", "questions"), make("div", { id: "verdict", role: "status" })];
+const [help, actions] = [make("div", { ariaLive: "polite" }), make("p", "actions")];
+/** @type {Map<string, Page.Field>} */
+const fields = new Map();
+let awaitsVerdict = false;
+
+/** @param {Workbench.Block[]} blocks */
+function drawTask(blocks) {
+  const root = make("div", {});
+  /** @param {"ul" | "table"} tag */
+  const group = (tag) => (root.lastElementChild?.matches(tag) ? root.lastElementChild : root.appendChild(make(tag, {})));
+  for (const block of blocks) {
+    if (block.kind === "row") group("table").append(make("tr", {}, ...block.cells.map((cell) => make("td", {}, ...prose(cell)))));
+    else if (block.kind === "item") group("ul").append(make("li", {}, ...prose(block.text)));
+    else if (block.kind === "code") root.append(make("pre", { tabIndex: 0 }, block.text));
+    else root.append(make(block.kind === "heading" ? "h2" : block.kind === "quote" ? "blockquote" : "p", {}, ...prose(block.text)));
+  }
+  return root;
+}
+
+/** @param {Workbench.Question} question */
+function drawQuestion({ name, ask, input, options, unit, answer: stored, error }) {
+  const answer = error ? fields.get(name)?.value() ?? stored : stored;
+  const field = input === "choice" ? choiceField(name, options, answer) : input === "order" ? orderField(options, answer) : textField(ask, input === "number", unit, answer);
+  fields.set(name, field);
+  return make("fieldset", {}, make("legend", {}, ...prose(ask)), field.node, error && make("p", { className: "nudge", role: "alert" }, ...prose(error)));
+}
+
+export async function check() {
+  const blank = [...fields.values()].find((field) => !field.value());
+  setSheet(false);
+  if (blank) {
+    if (!blank.node.nextSibling) blank.node.after(make("p", { className: "nudge", role: "alert" }, "{{Bu soruyu da yanıtlayın.|Answer this question too.}}"));
+    find("input", blank.node).focus({ preventScroll: true });
+    return reveal(blank.node, "center");
+  }
+  const isGraded = await saveDrafts() && state.exercise?.form === "files";
+  if (!isGraded) await send({ do: "check", answers: fields.size ? Object.fromEntries([...fields].map(([name, field]) => [name, field.value()])) : undefined });
+  awaitsVerdict = true;
+  showVerdict();
+}
+
+function showVerdict() {
+  const status = state.exercise?.verdict?.status;
+  if (!awaitsVerdict) return;
+  reveal(form.querySelector(".nudge")?.parentElement ?? verdict, status === "grading" ? "nearest" : "start");
+  awaitsVerdict = status === "grading";
+  if (status === "passed") find("#next").focus();
+}
+
+/** @param {"hint" | "solution"} kind */
+async function ask(kind) {
+  dismiss();
+  await send({ do: kind });
+  reveal(actions);
+}
+
+function offerSolution() {
+  if (state.exercise?.state === "done") return ask("solution");
+  const confirm = button("{{Çözümü göster|Show the solution}}", () => ask("solution"));
+  notify(false, make("p", {}, "{{Çözüme bakarsanız bu görev atlanmış sayılır.|If you look at the solution, this task counts as skipped.}}"), confirm);
+  confirm.focus();
+}
+
+const WHERE = {
+  files: "{{Dosyayı düzenleyicide değiştirin, sonra denetleyin.|Change the file in the editor, then check it.}}",
+  incident: "{{Nedeni kabukta bulun ve onarın. `sleep 30` zamanı ilerletir, `help` komutları listeler.|Find the cause in the shell and repair it. `sleep 30` lets time pass, and `help` lists the commands.}}",
+  questions: "",
+};
+
+on("exercise", (exercise) => {
+  find("#task").hidden = !exercise;
+  if (!exercise) return;
+  const { id, title, task, questions, hints, hints_left: left, solution } = exercise;
+  say(find("h1"), title);
+  document.title = `${title} - Prova`;
+  if (redraw(text, [id, task], () => [drawTask(task), make("p", "kaynak", ...prose(WHERE[exercise.form]))])) fields.clear();
+  redraw(form, [id, task, questions], () => questions.map(drawQuestion));
+  redraw(verdict, [id, exercise.verdict, exercise.debrief], () => drawVerdict(exercise));
+  redraw(help, [hints, solution], () => [
+    ...hints.map((hint, index) => make("div", "note hint", make("b", {}, `{{İpucu|Hint}} ${index + 1}`), make("p", {}, ...prose(hint)))),
+    solution && make("div", "note", make("b", {}, "{{Çözüm|Solution}}"), make("pre", { tabIndex: 0 }, solution)),
+  ]);
+  const offers = state.exam ? [] : [left > 0 && exercise.verdict?.status !== "passed", !solution];
+  redraw(actions, [offers, left], () => [
+    offers[0] && button(`{{İpucu al|Get a hint}} (${left})`, () => ask("hint")),
+    offers[1] && button("{{Çözümü göster|Show the solution}}", offerSolution, "plain"),
+  ]);
+  showVerdict();
+});
+on("submit", check);
+form.addEventListener("submit", (event) => {
+  event.preventDefault();
+  check();
+});
+form.addEventListener("input", ({ target }) => target instanceof Element && target.closest("fieldset")?.querySelector(".nudge")?.remove());
+fill(find("#task"), text, form, verdict, help, actions);

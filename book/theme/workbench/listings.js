@@ -1,0 +1,59 @@
+// Gives each manifest and each command of a chapter a button that runs it in the workbench.
+import { all, button, fill, find, make } from "./dom.js";
+import { emit, send, state } from "./engine.js";
+import { currentScene, show } from "./scenes.js";
+
+const blocks = all(".komutlar");
+/** @param {HTMLElement} block */
+const commandsOf = (block) => all("pre b", block).map((line) => line.textContent);
+/** @param {Node} first @param {Node} second */
+const precedes = (first, second) => first.compareDocumentPosition(second) & Node.DOCUMENT_POSITION_FOLLOWING;
+
+/** @param {HTMLElement | undefined} scene @param {string} text */
+async function run(scene, text) {
+  await show(scene ?? currentScene(), "shell");
+  await send({ do: "run", text });
+}
+
+/** @param {string} command @param {() => unknown} act */
+function runButton(command, act) {
+  return make("button", { type: "button", className: "run", ariaLabel: `{{Çalıştır|Run}}: ${command}`, title: "{{Bu komutu çalıştır|Run this command}}", onclick: () => void act() });
+}
+
+for (const block of blocks) {
+  const runAll = button("▶ {{Komutları çalıştır|Run the commands}}", () => {
+    runAll.classList.remove("due");
+    run(block, commandsOf(block).join("\n"));
+  }, "due");
+  block.prepend(make("p", "bar", "{{Örnek oturum|Example session}}", runAll));
+  const rows = all("pre > *", block).map((part) => (part.matches("b") ? make("span", "line", runButton(part.textContent, () => {
+    runAll.classList.remove("due");
+    run(block, part.textContent);
+  }), part) : part));
+  fill(find("pre", block), ...rows);
+}
+
+for (const box of all(".dosya")) {
+  const name = find("code", box).textContent;
+  const later = blocks.filter((block) => precedes(box, block));
+  const scene = later.find((block) => commandsOf(block).join().includes(name)) ?? later[0] ?? blocks.at(-1);
+  const written = blocks.flatMap(commandsOf).find((line) => line.startsWith("kubectl apply") && line.split(" ").includes(name));
+  const isObject = /^kind: (?!Kustomization)/m.test(find("pre", box).textContent);
+  find("p", box).append(button("{{Düzenle|Edit}}", async () => {
+    await show(scene ?? currentScene(), "editor");
+    emit("file", state.files?.find((file) => file.label === name)?.name ?? name);
+  }), isObject ? button("▶ {{Uygula|Apply}}", () => run(scene, written ?? `kubectl apply -f ${name}`)) : "");
+}
+
+// Prose also mentions commands by name, or with a placeholder. Only a whole command gets a button.
+const WHOLE = /^kubectl ((get|top|explain|logs|describe|cordon|uncordon|drain) [^-]|\S+ \S+ \S)|^sleep \d+$/;
+const PLACEHOLDER = /…|\.\.\.|<\p{L}|[ /]\p{Lu}{2,}( |$)/u;
+for (const code of all("main :is(p, li, td, pre) > code")) {
+  if (code.closest(".kurulu, .alistirma, .sinama, .tahmin, .duzeltme") || code.firstElementChild) continue;
+  const scene = blocks.findLast((block) => precedes(block, code)) ?? blocks[0];
+  const isListing = code.matches("pre > *");
+  fill(code, ...(isListing ? code.textContent.split(/(?<=[^\\]\n)/) : [code.textContent]).flatMap((line) => {
+    const command = line.replace(/^\$ | #.*|\\\n/g, "").replaceAll("\n", " ").trim();
+    return [WHOLE.test(command) && !PLACEHOLDER.test(command) && runButton(command, () => run(scene, command)), line];
+  }));
+}

@@ -1,0 +1,23 @@
+// The parts of the workbench that load with the engine. Tells the engine which of them are visible.
+import {} from "./picture.js";
+import {} from "./player.js";
+import {} from "./objects.js";
+import {} from "./editor.js";
+import {} from "./menu.js";
+import { emit, on, send } from "./engine.js";
+import { bench, isVisible } from "./panel.js";
+
+/** Below this width the text of the wide drawing would be under 12 px. */
+const WIDE = 650;
+let sent = "";
+
+function report() {
+  const layout = { narrow: bench.clientWidth < WIDE, picture: isVisible(), objects: isVisible() && bench.dataset.tab === "objects" };
+  if (sent === JSON.stringify(layout)) return;
+  sent = JSON.stringify(layout);
+  send({ do: "layout", ...layout });
+}
+
+on("layout", report);
+new ResizeObserver(report).observe(bench);
+emit("layout", null);

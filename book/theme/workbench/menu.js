@@ -1,0 +1,44 @@
+// The workbench's menu: share a link, open the dashboard, start over.
+import { button, find, make, say } from "./dom.js";
+import { dropDrafts } from "./drafts.js";
+import { emit, send, state, warn } from "./engine.js";
+import { dismiss, notify } from "./notices.js";
+
+const share = async () => (await send({ do: "share" }))?.events.find((event) => event.do === "share");
+
+find("#share").onclick = async () => {
+  const shared = await share();
+  const fragment = shared?.moment ?? shared?.place;
+  if (!fragment) return shared?.why && warn(shared.why);
+  const link = make("input", { type: "text", readOnly: true, ariaLabel: "{{Bağlantı|Link}}", value: new URL(`workbench.html#${fragment}`, location.href).href });
+  const copy = button("{{Kopyala|Copy}}", () => {
+    link.select();
+    // A page that is served over plain HTTP has no clipboard API.
+    if (document.execCommand("copy")) say(copy, "✓ {{Kopyalandı|Copied}}");
+  });
+  const text = shared?.moment
+    ? "{{Bağlantı bu anı açar. Yaptığınız değişiklikleri, Secret'lar dahil, içinde taşır.|The link opens this moment. It holds your changes, including any Secrets.}}"
+    : "{{Bağlantı aynı görevi açar; yanıtınızı taşımaz.|The link opens the same task, without your answer.}}";
+  notify(false, make("p", {}, text), link, copy);
+  link.select();
+};
+
+find("#expert").onclick = async (event) => {
+  event.preventDefault();
+  const shared = await share();
+  location.assign(`dashboard.html#${shared?.moment ?? shared?.place ?? "home"}`);
+};
+
+async function reset() {
+  dismiss();
+  dropDrafts();
+  await send({ do: "reset" });
+  emit("layout", null);
+}
+
+find("#reset").onclick = () => {
+  if (!state.exercise) return reset();
+  const confirm = button("{{Baştan başla|Start over}}", reset, "danger");
+  notify(false, make("p", {}, "{{Bu görevde yaptığınız değişiklikler geri alınsın mı?|Take back your changes in this task?}}"), confirm);
+  confirm.focus();
+};

@@ -1,0 +1,29 @@
+// Updates a drawing in place, so that focus, clicks and animations survive a new frame.
+import { say } from "./dom.js";
+
+/** @param {Element} node */
+const keyOf = (node) => node.getAttribute("data-k") ?? node.getAttribute("data-b");
+
+/** Changes `old` into `fresh`. @param {Element} old @param {Element} fresh */
+export function morph(old, fresh) {
+  for (const { name } of [...old.attributes]) if (!fresh.hasAttribute(name)) old.removeAttribute(name);
+  for (const { name, value } of fresh.attributes) if (old.getAttribute(name) !== value) old.setAttribute(name, value);
+  if (!fresh.firstElementChild) return say(old, fresh.textContent);
+  const spare = [...old.children];
+  const children = [...fresh.children].map((child) => {
+    const place = spare.findIndex((own) => own.tagName === child.tagName && keyOf(own) === keyOf(child));
+    if (place < 0) return child;
+    const [own] = spare.splice(place, 1);
+    morph(own, child);
+    return own;
+  });
+  for (const own of spare) own.remove();
+  // Moving an element takes its focus and restarts its animation, so those with a key stay and the others move.
+  /** @type {Element | null} */
+  let next = null;
+  for (const child of children.reverse()) {
+    const isInOrder = !next || child.compareDocumentPosition(next) & Node.DOCUMENT_POSITION_FOLLOWING;
+    if (child.parentNode !== old || !(child.nextSibling === next || keyOf(child) && isInOrder)) old.insertBefore(child, next);
+    next = child;
+  }
+}

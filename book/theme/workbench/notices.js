@@ -1,0 +1,29 @@
+// Shows the engine's download, its messages and its failures.
+import { all, button, fill, find, make, prose, say } from "./dom.js";
+import { on, send } from "./engine.js";
+
+/** @param {boolean} bad @param {Page.Child[]} content */
+export function notify(bad, ...content) {
+  fill(find("#notice"), make("div", bad ? "note bad" : "note", ...content, button("{{Kapat|Close}}", dismiss)));
+}
+
+export const dismiss = () => fill(find("#notice"));
+
+on("message", ({ text, bad, anyway }) => notify(bad, make("p", {}, ...prose(text)), anyway && button("{{Yine de aç|Open anyway}}", () => {
+  dismiss();
+  send({ do: "link", fragment: anyway, anyway: true });
+})));
+on("failure", (why) => {
+  const text = `{{Benzetici çalışmıyor; kaydedilen çalışmanız duruyor.|The simulator is not running. Your stored work is safe.}} (${why})`;
+  notify(true, make("p", {}, text), button("{{Yeniden başlat|Restart}}", () => location.reload()));
+});
+
+Prova.onLoading(({ phase, loaded, total }) => {
+  const megabytes = [loaded, total].map((bytes) => (bytes / 1e6).toFixed(1).replace(".", "{{,|.}}"));
+  const isCounting = phase === "fetching" && total > 0;
+  for (const box of all(".loading")) {
+    box.hidden = phase !== "fetching" && phase !== "starting";
+    say(find("span", box), isCounting ? `{{Benzetici indiriliyor|Downloading the simulator}}: ${megabytes.join(" / ")} MB` : "{{Benzetici başlatılıyor…|Starting the simulator…}}");
+    find("progress", box).setAttribute("value", String(isCounting ? loaded / total : Number(phase !== "fetching")));
+  }
+});

@@ -1,0 +1,49 @@
+// The tables of objects, and the card of the selected node or pod with what can be done to it.
+import { button, find, make, redraw } from "./dom.js";
+import { on, send } from "./engine.js";
+import { selectTab } from "./panel.js";
+
+const card = find("#selection");
+const deselect = () => send({ do: "select", key: null });
+/** @type {Element | null} */
+let opener = null;
+
+/** @param {Workbench.ObjectTable} table */
+function drawTable({ kind, columns, rows }) {
+  const head = make("tr", {}, ...columns.map((name) => make("th", { scope: "col" }, name)));
+  const body = rows.map(({ key, tone, cells: [name, ...rest] }) =>
+    make("tr", tone, make("th", { scope: "row" }, button(name, () => send({ do: "select", key }), "plain")), ...rest.map((cell) => make("td", {}, cell))));
+  return make("table", {}, make("caption", {}, kind), make("thead", {}, head), make("tbody", {}, ...body));
+}
+
+/** @param {Workbench.Selection["actions"][number]} action */
+function drawAction({ key, label, command }) {
+  const node = button(label, () => {
+    if (command) selectTab("shell");
+    send({ do: "act", key });
+    deselect();
+  }, command ? "" : "danger");
+  if (command) node.append(make("code", {}, command));
+  return node;
+}
+
+on("objects", (tables) => {
+  // A row that is replaced under a pressed pointer would lose the click.
+  if (!find("#objects").matches(":active")) redraw(find("#objects"), tables, () => (tables?.length ? tables.map(drawTable) : [make("p", {}, "{{Gösterilecek nesne yok.|There are no objects to show.}}")]));
+});
+on("selection", (selection) => {
+  const opens = card.hidden && selection;
+  if (!selection && card.contains(document.activeElement) && (opener instanceof SVGElement || opener instanceof HTMLElement)) opener.focus({ preventScroll: true });
+  card.hidden = !selection;
+  if (!selection) return;
+  const { title, facts, actions } = selection;
+  redraw(find(".bar", card), title, () => [make("b", {}, title), button("{{Kapat|Close}}", deselect)]);
+  redraw(find("dl", card), facts, () => facts.flatMap(([name, value]) => [make("dt", {}, name), make("dd", {}, value)]));
+  redraw(find(".actions", card), actions, () => actions.map(drawAction));
+  if (!opens) return;
+  opener = document.activeElement;
+  card.classList.toggle("left", (opener?.getBoundingClientRect().right ?? 0) > innerWidth - card.offsetWidth);
+  card.focus({ preventScroll: true });
+});
+card.addEventListener("keydown", ({ key }) => key === "Escape" && deselect());
+find("[role=tablist]").addEventListener("click", () => card.hidden || deselect());

@@ -1,0 +1,71 @@
+// The frame of the workbench: its tabs, the sheet of a phone, the primary button, and the list of chapters as a drawer.
+import { all, find, say } from "./dom.js";
+import { emit } from "./engine.js";
+import { keepInHistory } from "./memory.js";
+
+export const bench = find("#bench");
+export const phone = matchMedia("(max-width: 56rem)");
+const tabs = all("[role=tab]", bench);
+const drawer = find("#bolumler");
+
+export const isSheetOpen = () => phone.matches && bench.classList.contains("open");
+export const isVisible = () => !phone.matches || isSheetOpen();
+
+/** @param {string} name */
+export function selectTab(name) {
+  bench.dataset.tab = name;
+  for (const tab of tabs) {
+    tab.ariaSelected = String(tab.dataset.tab === name);
+    tab.tabIndex = tab.dataset.tab === name ? 0 : -1;
+  }
+  find("#panes").setAttribute("aria-labelledby", `tab-${name}`);
+  keepInHistory({ tab: name });
+  emit("layout", null);
+}
+
+/** @param {boolean} open */
+export function setSheet(open) {
+  bench.classList.toggle("open", open && phone.matches);
+  find("#sheet").ariaExpanded = String(isSheetOpen());
+  say(find("#sheet"), isSheetOpen() ? "▾ {{Metin|Text}}" : "▴ {{Tezgâh|Workbench}}");
+  for (const covered of all("header, .govde, footer, .atla")) covered.inert = isSheetOpen();
+  keepInHistory({ sheet: isSheetOpen() });
+  emit("layout", null);
+}
+
+/** Brings a tab before the reader's eyes. @param {Page.Tab} tab */
+export function present(tab) {
+  selectTab(tab);
+  setSheet(true);
+}
+
+/** @param {string} label @param {(() => unknown) | null} act Null while the reader has to wait. */
+export function setPrimary(label, act) {
+  const next = find("#next");
+  say(next, label);
+  next.ariaDisabled = String(!act);
+  next.onclick = () => void act?.();
+}
+
+for (const tab of tabs) {
+  tab.onclick = () => selectTab(tab.dataset.tab ?? "");
+  tab.onkeydown = ({ key }) => {
+    const step = { ArrowRight: 1, ArrowLeft: -1 }[key];
+    const shown = tabs.filter((own) => !own.hidden);
+    const next = step ? shown.at((shown.indexOf(tab) + step) % shown.length) : null;
+    next?.click();
+    next?.focus();
+  };
+}
+find("#sheet").onclick = () => setSheet(!isSheetOpen());
+phone.addEventListener("change", () => setSheet(false));
+
+for (const menu of [drawer, find("#menu")]) {
+  addEventListener("click", (event) => event.composedPath().includes(find("summary", menu)) || menu.removeAttribute("open"));
+  addEventListener("keydown", ({ key }) => key === "Escape" && menu.removeAttribute("open"));
+}
+// Safari lays its keyboard over the page instead of making the page smaller.
+visualViewport?.addEventListener("resize", () => {
+  const covered = visualViewport?.scale === 1 ? innerHeight - visualViewport.height - visualViewport.offsetTop : 0;
+  document.documentElement.style.setProperty("--keyboard", `${Math.max(0, covered)}px`);
+});

@@ -1,0 +1,43 @@
+// The one player of the workbench: play, seek, undo and start over.
+import { find, say } from "./dom.js";
+import { on, send, state } from "./engine.js";
+import { isVisible } from "./panel.js";
+
+const slider = /** @type {HTMLInputElement} */ (find("#time"));
+/** How many presses of an arrow key cross the slider. */
+const KEY_STEPS = 50;
+let isSeeking = false;
+
+/** Dragging asks for more moments than the engine can draw, so only the latest is sent. */
+async function seek() {
+  if (isSeeking) return;
+  isSeeking = true;
+  for (let at = -1; at !== slider.valueAsNumber;) {
+    at = slider.valueAsNumber;
+    await send({ do: "seek", at });
+  }
+  isSeeking = false;
+}
+
+on("player", (player) => {
+  if (!player) return;
+  Object.assign(slider, { min: player.from, max: player.until, disabled: false, ariaValueText: player.clock });
+  if (!isSeeking && !player.seeking) slider.valueAsNumber = player.at;
+  say(find("#clock"), player.clock);
+  say(find("#play"), player.playing ? "❚❚ {{Duraklat|Pause}}" : "▶ {{Oynat|Play}}");
+  find("#scene").classList.toggle("playing", player.playing);
+  find("#scene").ariaBusy = String(player.seeking);
+  find("#undo").hidden = !player.changed || Boolean(state.exercise);
+});
+on("layout", () => !isVisible() && state.player?.playing && send({ do: "play", on: false }));
+
+slider.oninput = seek;
+slider.addEventListener("keydown", (event) => {
+  const way = { ArrowRight: 1, ArrowUp: 1, ArrowLeft: -1, ArrowDown: -1 }[event.key];
+  if (!way || event.altKey || event.metaKey) return;
+  event.preventDefault();
+  slider.valueAsNumber += way * Math.ceil((Number(slider.max) - Number(slider.min)) / KEY_STEPS);
+  seek();
+});
+find("#play").onclick = () => void (state.player && send({ do: "play", on: !state.player.playing }));
+find("#undo").onclick = () => send({ do: "undo" });

@@ -1,0 +1,63 @@
+// A chapter's predictions. The stage and the answer stay covered until the reader has chosen or skipped.
+import { all, button, fill, make, reveal, say } from "./dom.js";
+import { on, send } from "./engine.js";
+import { recall, remember, stored } from "./memory.js";
+import { onProgress, progress } from "./progress.js";
+import { chapter, watch } from "./scenes.js";
+import { drawStages } from "./stages.js";
+
+const SKIPPED = -1;
+
+for (const form of all("form.tahmin")) {
+  const id = form.dataset.sahne ?? "";
+  const name = id.replace("sahne-", "");
+  const stage = all("figure.sahne").find((own) => own.id === id);
+  const inputs = [...form.querySelectorAll("input")];
+  const [actions, nudge, result] = [make("p", "actions"), make("span", { className: "nudge", role: "status" }), make("em", {})];
+  const recorded = () => progress().chapters[chapter]?.guesses[name];
+  // A guess waits in the page's memory until the engine runs. Release 0.2.0 kept it under the stage's id.
+  const guess = () => recorded() ?? recall(id) ?? stored(id);
+  const record = () => recorded() === undefined && Number(guess() ?? SKIPPED) >= 0 && send({ do: "predict", chapter, name, option: Number(guess()) });
+
+  const update = () => {
+    stage?.classList.toggle("kilitli", guess() === null);
+    if (guess() === null) return;
+    if (!actions.hidden) for (const answer of all(".yanit")) if (answer.dataset.sahne === id) answer.setAttribute("open", "");
+    actions.hidden = true;
+    const chosen = inputs.find((input) => input.value === String(guess()));
+    for (const input of inputs) Object.assign(input, { checked: input === chosen, disabled: true });
+    if (!chosen) return;
+    const right = inputs[Number(form.dataset.dogru)];
+    const verdict = right === chosen ? "✓ {{Tahmininiz tuttu|You predicted it}}" : right ? "✗ {{Tahmininiz tutmadı|Your prediction missed}}" : "{{Tahmininiz|Your prediction}}";
+    say(result, `${verdict}: ${chosen.parentElement?.textContent.trim()}`);
+    result.parentElement?.classList.toggle("good", right === chosen);
+  };
+
+  /** @param {number} option */
+  const commit = (option) => {
+    remember(id, option);
+    update();
+    record();
+    if (!stage) return;
+    reveal(stage, "start");
+    watch(stage);
+  };
+
+  const submit = () => {
+    const chosen = inputs.find((input) => input.checked);
+    if (chosen) return commit(Number(chosen.value));
+    say(nudge, "{{Önce bir yanıt seçin.|Choose an answer first.}}");
+    inputs[0].focus();
+  };
+  form.onsubmit = (event) => {
+    event.preventDefault();
+    submit();
+  };
+  form.onchange = () => say(nudge, "");
+  fill(actions, button("{{Tahminimi sına|Test my prediction}}", submit, "due"), button("{{Atla|Skip}}", () => commit(SKIPPED), "plain"), nudge);
+  form.append(actions);
+  stage?.querySelector(".sonuc")?.prepend(result);
+  onProgress(update);
+  on("started", record);
+}
+drawStages();

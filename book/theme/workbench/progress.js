@@ -1,0 +1,24 @@
+// The student's progress. The record is the program's two files; a copy of the engine's summary spares pages the wait.
+import { on, send, state } from "./engine.js";
+import { recall, remember, stored } from "./memory.js";
+
+const record = () => ["ilerleme", "dersler"].map((name) => stored(`prova:file:.prova/${name}.ron`)).join("");
+const copy = recall("progress");
+
+/** @returns {Workbench.Progress} */
+export function progress() {
+  return state.progress ?? (copy?.record === record() ? copy.summary : { last: "", chapters: {}, exercises: {} });
+}
+
+/** Calls `show` now and at each change. @param {(progress: Workbench.Progress) => void} show */
+export function onProgress(show) {
+  show(progress());
+  on("progress", show);
+}
+
+const keep = () => state.progress && record() && remember("progress", { record: record(), summary: state.progress });
+on("progress", keep);
+// The files also hold what the summary leaves out, such as attempts.
+addEventListener("pagehide", keep);
+// The dashboard or an earlier release wrote the files, and only the engine can read them.
+if (Prova.hasEngine && record() && copy?.record !== record()) send({ do: "layout" });

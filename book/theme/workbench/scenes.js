@@ -1,0 +1,86 @@
+// The scenes of a chapter: reads them from the page, and opens in the workbench the one that the reader has reached.
+import { all, fill, find, make, reducedMotion, say } from "./dom.js";
+import { send, state } from "./engine.js";
+import { keepInHistory } from "./memory.js";
+import { bench, isVisible, present, selectTab } from "./panel.js";
+
+export const chapter = find("[aria-current=page]").getAttribute("href")?.replace(".html", "") ?? "";
+export const scenes = all("main [data-run], main figure.sekil");
+const figures = all("main figure.sekil");
+const files = Object.fromEntries(all(".dosya").map((box) => [find("code", box).textContent, `${find("pre", box).textContent}\n`]));
+/** How long a stage plays. */
+const STAGE_SECONDS = 14;
+let current = scenes[0];
+
+export const currentScene = () => current;
+/** @param {HTMLElement} node */
+const figureOf = (node) => JSON.parse(find(".stills", node).dataset.figure ?? "");
+/** @param {HTMLElement} node @returns {Page.Tab} */
+const tabOf = (node) => (node.matches(".komutlar") ? "shell" : "cluster");
+
+/** Names a scene by what it shows, so that stored commands survive edits elsewhere in the chapter. @param {HTMLElement} node */
+export function idOf(node) {
+  const { run, at } = node.dataset;
+  const twins = scenes.filter((own) => !own.id && own.dataset.run === run && own.dataset.at === at);
+  return `${chapter}/${node.id || `${run}-${at}-${twins.indexOf(node)}`}`;
+}
+
+/** @param {HTMLElement} node @returns {Omit<Workbench.Scene, "id">} */
+function describe(node) {
+  if (figures.includes(node)) {
+    const { spec, at, actions } = figureOf(node);
+    return { ...spec, at, actions };
+  }
+  const { run: scenario = "", at, view, a, adim, son } = node.dataset;
+  const { kind, layer, keys } = figures.map((own) => figureOf(own).spec).find((spec) => spec.scenario === scenario) ?? {};
+  const [named, detail] = view?.split(":") ?? [];
+  const scene = named ? { scenario, kind: named, layer: named === "map" ? detail : undefined } : { scenario, kind, layer, keys };
+  if (!a) return node.matches(".an") ? { ...scene, until: at } : { ...scene, at };
+  const length = Number(adim) * Number(son);
+  return { ...scene, at: +a, from: +a, until: +a + length, pace: Math.ceil(length / STAGE_SECONDS) };
+}
+
+/** Until the engine runs, the workbench shows a still of the chapter. @param {HTMLElement} node */
+function showStill(node) {
+  const figure = figures.find((own) => own === node) ?? figures.find((own) => figureOf(own).spec.scenario === node.dataset.run) ?? figures[0];
+  if (!figure || state.player) return;
+  const still = find(".main .picture", figure);
+  fill(find("#picture"), make("div", { className: "picture", role: "img", ariaLabel: still.ariaLabel }, ...still.cloneNode(true).childNodes));
+  say(find("#says"), find(".main .head b", figure).textContent);
+  say(find("#more"), find(".main .more", figure).textContent);
+}
+
+/** Makes a scene the current one, without the engine. @param {HTMLElement} node */
+export function choose(node) {
+  current.classList.remove("shown");
+  current = node;
+  node.classList.add("shown");
+  keepInHistory({ scene: idOf(node) });
+  showStill(node);
+  selectTab(tabOf(node));
+}
+
+/** Opens the current scene in the engine. A stage waits for its prediction, and a changed scene for the student. */
+export async function openCurrent(play = true) {
+  const node = current;
+  const wasOpen = state.player?.scene === idOf(node);
+  await send({ do: "scene", id: idOf(node), ...describe(node), files });
+  const plays = play && !wasOpen && node === current && node.matches(".sekil, .sahne:not(.kilitli)");
+  if (plays && isVisible() && !state.player?.changed && !reducedMotion.matches) await send({ do: "play", on: true });
+}
+
+/** Opens a scene because the reader asked for it. @param {HTMLElement} node */
+export function show(node, tab = tabOf(node)) {
+  choose(node);
+  present(tab);
+  return openCurrent(false);
+}
+
+/** @param {HTMLElement} node */
+export async function watch(node) {
+  await show(node);
+  if (node === current && !node.matches(".cizim")) await send({ do: "play", on: true });
+}
+
+/** Whether leaving the scene would cut the student off. */
+export const isBusy = () => state.player?.running || bench.dataset.tab === "editor" && bench.contains(document.activeElement);

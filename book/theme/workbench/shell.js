@@ -1,0 +1,37 @@
+// Connects the terminal to the engine's shell, and offers the keys that a phone's keyboard lacks.
+import { button, fill, find } from "./dom.js";
+import { emit, on, send, state } from "./engine.js";
+import { bench, isVisible, phone } from "./panel.js";
+
+/** @type {Workbench.Terminal | undefined} */
+let terminal;
+/** @type {Promise<void> | undefined} */
+let opening;
+
+async function open() {
+  await Prova.load("terminal.js");
+  terminal = Prova.terminalTools?.open(find("#terminal"), {
+    label: "{{Kabuk|Shell}}",
+    onData: (data) => send({ do: "input", data }),
+    onResize: (columns, rows) => send({ do: "layout", columns, rows }),
+  });
+  if (state.exercise && !phone.matches) terminal?.focus();
+}
+
+export async function focusShell() {
+  await opening;
+  if (!phone.matches) terminal?.focus();
+}
+
+on("layout", () => {
+  if (bench.dataset.tab === "shell" && isVisible()) opening ??= open().catch((error) => emit("failure", error.message));
+});
+on("terminal", (data) => data && terminal?.write(data));
+on("player", (player) => find("#shell").classList.toggle("running", Boolean(player?.running)));
+// The arrow keys also click a tab, and must stay among the tabs.
+find("#tab-shell").addEventListener("click", (event) => event.isTrusted && focusShell());
+
+const KEYS = { Tab: "\t", "↑": "\x1b[A", "↓": "\x1b[B", "-": "-", "|": "|", "Ctrl+C": "\x03" };
+fill(find("#keys"), ...Object.entries(KEYS).map(([label, data]) => button(label, () => send({ do: "input", data }))));
+// The keyboard stays up only while the terminal has the focus.
+find("#keys").onmousedown = (event) => event.preventDefault();

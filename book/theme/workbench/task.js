@@ -1,0 +1,122 @@
+// The script of the pages for exercises, practice and exams: opens what the address names, and decides what comes next.
+import {} from "./site.js";
+import { all, find, make, redraw, say } from "./dom.js";
+import { editedFiles } from "./drafts.js";
+import { on, send, state } from "./engine.js";
+import { examRequest, goToPart, handIn, startExam } from "./exam.js";
+import { check } from "./exercise.js";
+import { dismiss } from "./notices.js";
+import { bench, isSheetOpen, phone, present, selectTab, setPrimary, setSheet } from "./panel.js";
+import { drawIncident } from "./practice.js";
+
+const start = find("#start");
+const { page } = start.dataset;
+const title = find("h1").textContent;
+const form = start.querySelector("form");
+/** @type {Workbench.Request} */
+const PLAYGROUND = { do: "scene", id: "playground", scenario: "night-shift", from: "20s", at: "20s", until: "55s" };
+let isOpening = false;
+
+/** @returns {Page.Tab} */
+const workTab = () => (state.exercise?.form === "files" ? "editor" : state.exercise?.form === "incident" || !location.hash ? "shell" : "cluster");
+/** @param {Workbench.Exercise} exercise */
+const chapterLink = ({ id }) => all("a[data-exercises]").find((link) => parseInt(link.getAttribute("href") ?? "") === parseInt(id));
+
+/** The next exercise of the same chapter, or else the rest of the chapter. @param {Workbench.Exercise} exercise */
+function onward(exercise) {
+  const [{ id, next }, chapter] = [exercise, chapterLink(exercise)?.getAttribute("href")];
+  if (!chapter) return { label: "{{Yeni arıza|Another incident}} →", href: "practice.html" };
+  if (next && next > id && parseInt(next) === parseInt(id)) return { label: "{{Sonraki alıştırma|Next exercise}} →", href: `#exercise=${next}` };
+  return { label: "{{Bölüme devam|Continue the chapter}} →", href: `${chapter}#after-exercises` };
+}
+
+function updatePrimary() {
+  const { exercise, exam } = state;
+  const status = editedFiles().length && exercise?.form === "files" ? undefined : exercise?.verdict?.status;
+  const openWork = () => setPrimary(workTab() === "editor" ? "{{Düzenleyiciyi aç|Open the editor}}" : "{{Kabuğu aç|Open the shell}}", () => present(workTab()));
+  if (isOpening) return setPrimary("{{Hazırlanıyor…|Preparing…}}", null);
+  if (form && !start.hidden) return setPrimary(find("button", form).textContent, () => form.requestSubmit());
+  if (!exercise) return setPrimary("{{Derse git|Go to the course}} →", () => location.assign(`${state.progress?.last || "index"}.html`));
+  if (status === "grading") return setPrimary("{{Denetleniyor…|Checking…}}", null);
+  if (phone.matches && !isSheetOpen() && exercise.form !== "questions" && status !== "passed" && !exam?.over) return openWork();
+  if (exam && !exam.over && exam.part + 1 < exam.parts.length) return setPrimary("{{Sonraki soru|Next part}} →", () => goToPart(exam.part + 1));
+  if (exam) return setPrimary("{{Teslim dosyasını indir|Download my answers}}", handIn);
+  if (status !== "passed") return setPrimary(exercise.form === "incident" ? "{{Onarımı denetle|Check my repair}}" : "{{Yanıtımı denetle|Check my answer}}", check);
+  const { label, href } = onward(exercise);
+  setPrimary(label, page === "practice" ? () => whileOpening(drawIncident) : () => location.assign(href));
+}
+
+/** Hides the tabs that have nothing to show, and links to the exercise's chapter. */
+function updateFrame() {
+  const { exercise, exam, player } = state;
+  const isBlind = Boolean(exercise?.locked);
+  const hasBench = player && !(form && !start.hidden) && !(isBlind && exercise?.form === "questions");
+  if (!isOpening) document.documentElement.classList.toggle("solo", !hasBench);
+  bench.classList.toggle("blind", isBlind);
+  for (const tab of all("#tab-cluster, #tab-objects")) tab.hidden = isBlind;
+  for (const item of all("#share, #expert")) item.hidden = Boolean(exam);
+  find("#tab-editor").hidden = exercise?.form === "questions";
+  const shown = start.hidden && !exam ? exercise : null;
+  redraw(find("#crumbs"), [shown?.id, shown?.next], () => {
+    if (!shown) return [];
+    const chapter = chapterLink(shown);
+    const back = chapter ? make("a", { href: `${chapter.getAttribute("href")}#alistirma-${shown.id}` }, `← {{${parseInt(shown.id)}. bölüm|Chapter ${parseInt(shown.id)} }}`) : make("a", { href: "practice.html" }, "← {{Pratik|Practice}}");
+    return [back, make("span", {}, `${chapter ? shown.id.split("-", 2).join("-") : shown.id} · ${shown.minutes} {{dk|min}}`), chapter && make("a", { href: onward(shown).href }, "{{Atla|Skip}} →")];
+  });
+  updatePrimary();
+}
+
+/** @param {() => Promise<unknown>} open */
+async function whileOpening(open) {
+  dismiss();
+  isOpening = true;
+  updatePrimary();
+  await open();
+  isOpening = false;
+  updateFrame();
+}
+
+/** @returns {Workbench.Request | null} */
+function addressed() {
+  const fragment = location.hash.slice(1);
+  const address = new URLSearchParams(fragment);
+  const id = address.get("exercise");
+  if (page === "exam") return examRequest(address);
+  if (id) return { do: "exercise", id };
+  if (page === "practice") return null;
+  return fragment.includes("=") ? { do: "link", fragment } : PLAYGROUND;
+}
+
+async function route() {
+  const [request, { tab, sheet }] = [addressed(), history.state ?? {}];
+  const isTask = request?.do === "exercise" || request?.do === "exam";
+  start.hidden = isTask;
+  document.documentElement.classList.toggle("solo", !request);
+  if (isTask && !state.exercise) say(find("h1"), "{{Görev açılıyor…|Opening the task…}}");
+  if (request && !(request.do === "exercise" && request.id === state.exercise?.id)) await whileOpening(() => send(request));
+  start.hidden = isTask && Boolean(state.exercise);
+  say(find("h1"), start.hidden && state.exercise?.title || title);
+  for (const link of all("a.dil")) Object.assign(link, { hash: location.hash });
+  selectTab(tab ?? workTab());
+  setSheet(Boolean(state.player) && (sheet ?? (request !== null && !isTask)));
+  scrollTo(0, 0);
+  updateFrame();
+}
+
+form?.addEventListener("submit", (event) => {
+  event.preventDefault();
+  if (!isOpening) whileOpening(page === "exam" ? startExam : drawIncident);
+});
+// The fragment names what is open, so the skip link must not replace it.
+find(".atla").onclick = (event) => {
+  event.preventDefault();
+  find("main").focus();
+};
+on("exercise", updateFrame);
+on("exam", updateFrame);
+on("player", updateFrame);
+on("layout", updatePrimary);
+on("draft", updatePrimary);
+addEventListener("hashchange", route);
+if (page === "practice") send({ do: "topics" });
+route();

@@ -1,0 +1,35 @@
+// Draws the verdict of an exercise, and the debrief after a success.
+import { button, make, prose } from "./dom.js";
+import { send } from "./engine.js";
+import { present } from "./panel.js";
+
+/** @param {Workbench.Verdict["checks"][number]} check @param {boolean} canShow */
+function drawCheck({ held, demand, details, at }, canShow) {
+  const show = !held && canShow && at !== null && button("▶ {{O anı göster|Show that moment}}", () => {
+    present("cluster");
+    send({ do: "seek", at });
+  });
+  const sign = make("span", { className: "sign", role: "img", ariaLabel: held ? "{{tuttu|held}}" : "{{tutmadı|failed}}" }, held ? "✓" : "✗");
+  return make("li", held ? "good" : "bad", sign, make("div", {}, ...prose(demand), ...details.map((text) => make("p", "kaynak", ...prose(text))), show));
+}
+
+/** @param {Workbench.Exercise} exercise @returns {Page.Child[]} */
+export function drawVerdict({ verdict, debrief, locked }) {
+  if (!verdict) return [];
+  const { status, error, note, seeds } = verdict;
+  const summary = make("p", {}, ...prose(verdict.summary));
+  if (status === "grading") {
+    return [make("div", "note", summary, make("progress", { ariaLabel: "{{Denetleniyor|Checking}}", max: seeds?.all || 1, value: seeds?.done ?? 0 }))];
+  }
+  const checks = make("ul", "checks", ...verdict.checks.toSorted((one, other) => Number(one.held) - Number(other.held)).map((check) => drawCheck(check, !locked)));
+  if (status !== "passed") {
+    const head = make("h2", {}, status === "invalid" ? "{{Yanıtınız okunamadı|Your answer cannot be read}}" : "{{Henüz olmadı|Not yet}}");
+    return [make("div", "note bad", head, summary, note && make("p", {}, ...prose(note)), error && make("pre", { tabIndex: 0 }, error)), checks];
+  }
+  const sections = [["{{Neden böyle oldu?|Why it works}}", debrief?.why], ["{{Gerçek kümelerde|In real clusters}}", debrief?.real]];
+  return [
+    make("div", "note good success", make("span", { className: "sign", ariaHidden: "true" }, "✓"), make("h2", {}, "{{Çözdünüz!|Solved!}}"), summary),
+    ...sections.flatMap(([title, text]) => (text ? [make("h3", {}, title), make("p", {}, ...prose(text))] : [])),
+    checks,
+  ];
+}

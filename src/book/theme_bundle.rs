@@ -1,0 +1,70 @@
+//! Links the ES modules of `book/theme/workbench` into plain scripts, because modules do not load from `file://`.
+//!
+//! Only one-line named imports, `export function` and `export const` are understood. ESLint forbids the rest.
+
+use std::collections::BTreeSet;
+use std::io;
+use std::path::Path;
+
+use crate::texts::Lang;
+
+use super::dashboard_page::select_language;
+
+/// The modules that a page loads. Each becomes a script of the same name.
+const ENTRY_POINTS: [&str; 4] = ["site.js", "chapter.js", "task.js", "live.js"];
+
+/// Writes one script for each entry point of the theme in `from`.
+pub(super) fn write_scripts(from: &Path, to: &Path, lang: Lang) -> io::Result<()> {
+    let folder = from.join("workbench");
+    // A book may bring a theme of its own, without the workbench.
+    if !folder.is_dir() {
+        return Ok(());
+    }
+    for entry in ENTRY_POINTS {
+        let mut script = String::from("\"use strict\";(globalThis.Prova??={}).modules??={};\n");
+        append_module(&folder, entry, &mut BTreeSet::new(), &mut script)?;
+        std::fs::write(to.join(entry), select_language(&script, lang))?;
+    }
+    Ok(())
+}
+
+/// Appends a module after those that it imports. A module that two scripts contain runs once.
+fn append_module(
+    folder: &Path,
+    name: &str,
+    seen: &mut BTreeSet<String>,
+    script: &mut String,
+) -> io::Result<()> {
+    if !seen.insert(name.to_owned()) {
+        return Ok(());
+    }
+    let file = folder.join(name);
+    let source = std::fs::read_to_string(&file)
+        .map_err(|error| io::Error::other(format!("{}: {error}", file.display())))?;
+    let (mut body, mut exports) = (String::new(), Vec::new());
+    for line in source.lines().map(str::trim).filter(|line| is_code(line)) {
+        if let Some((names, module)) = parse_import(line) {
+            append_module(folder, module, seen, script)?;
+            body.extend(["const ", names, "=Prova.modules[\"", module, "\"];\n"]);
+        } else if let Some(item) = line.strip_prefix("export ") {
+            exports.extend(item.trim_start_matches("async ").split([' ', '(']).nth(1));
+            body.extend([item, "\n"]);
+        } else {
+            body.extend([line, "\n"]);
+        }
+    }
+    let exports = exports.join(",");
+    script.extend(["Prova.modules[\"", name, "\"]??=(()=>{\n", &body]);
+    script.extend(["return{", &exports, "};})();\n"]);
+    Ok(())
+}
+
+fn is_code(line: &str) -> bool {
+    let is_doc_comment = line.starts_with("/**") && !line.contains("*/ ") || line.starts_with('*');
+    !(line.is_empty() || line.starts_with("//") || is_doc_comment)
+}
+
+/// Splits `import { a } from "./b.js";` into `{ a }` and `b.js`.
+fn parse_import(line: &str) -> Option<(&str, &str)> {
+    line.strip_prefix("import ")?.strip_suffix("\";")?.split_once(" from \"./")
+}
