@@ -36,7 +36,10 @@ pub(super) fn built_in_names() -> impl Iterator<Item = String> {
 }
 
 fn built_in_source(name: &str) -> Option<&'static str> {
-    embedded_assets::text(name).filter(|_| name.starts_with("scenarios/"))
+    // A run of a generated incident's scenario would tell the cause, also that of an exam.
+    let is_generated =
+        name.split('/').any(|folder| crate::course::practice::Request::from_id(folder).is_some());
+    embedded_assets::text(name).filter(|_| name.starts_with("scenarios/") && !is_generated)
 }
 
 /// File contents that are shared by reference instead of copied, because a cluster dump can be a gigabyte in

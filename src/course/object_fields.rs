@@ -1,5 +1,7 @@
 //! Flattens objects into their user-managed fields and matches them against patterns.
 
+use std::sync::LazyLock;
+
 use serde_json::Value;
 
 use crate::api::{Kind, Object, ObjectKey};
@@ -56,14 +58,15 @@ pub(super) fn flatten_user_objects<'o>(
 
 impl ObjectFields {
     pub(super) fn from_object(object: &Object) -> ObjectFields {
-        let ignored: Vec<PathSegments> = IGNORED_FIELDS.into_iter().map(parse_path).collect();
+        static IGNORED: LazyLock<Vec<PathSegments>> =
+            LazyLock::new(|| IGNORED_FIELDS.into_iter().map(parse_path).collect());
         let (mut values, mut stack) =
             (OrderedMap::new(), vec![(PathSegments::new(), object.to_json())]);
         while let Some((at, value)) = stack.pop() {
             // A recreated Service gets a new cluster IP.
             let is_address = at == ["spec", "clusterIP"] && value != "None";
             let is_empty_map = at.last().is_some_and(|key| key == "annotations" || key == "labels");
-            if ignored.contains(&at) || is_address {
+            if IGNORED.contains(&at) || is_address {
                 continue;
             }
             let child_path = |step: String| [at.as_slice(), &[step]].concat();

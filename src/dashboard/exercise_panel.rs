@@ -234,6 +234,12 @@ pub fn format_revealed_hints(exercise: &Exercise, revealed: usize, lang: Lang) -
         .collect()
 }
 
+/// The exercise to offer after `id`: a new incident in practice, or else the course's next one.
+pub(crate) fn next_exercise(id: &str, progress: &crate::course::LearnerProgress) -> Option<String> {
+    crate::course::practice::next_id(progress, id)
+        .or_else(|| next_unfinished_exercise(id, |id| progress.state(id)).map(str::to_owned))
+}
+
 /// Returns the next exercise that is neither done nor skipped, wrapping around at the end.
 pub fn next_unfinished_exercise(
     id: &str,

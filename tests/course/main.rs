@@ -13,6 +13,7 @@ mod language;
 mod learn;
 mod manifest_exercises;
 mod own_numbers;
+mod practice;
 #[path = "../common/program.rs"]
 mod program;
 mod quiz;

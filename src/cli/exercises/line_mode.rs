@@ -7,9 +7,9 @@ use std::io::BufRead as _;
 use std::sync::mpsc::{Receiver, RecvTimeoutError, channel};
 use std::time::Duration;
 
-use crate::course::embedded_assets;
 use crate::course::exercise_schema::Exercise;
 use crate::course::learner_progress::{ExerciseState, LearnerProgress};
+use crate::course::{embedded_assets, practice};
 use crate::texts::course::CourseMessage;
 use crate::texts::incidents::IncidentText;
 use crate::texts::learn_line_mode::LineModeText;
@@ -276,7 +276,7 @@ impl<'p> LineModeSession<'p> {
         self.exit =
             learn_subcommands::grade_and_save(&self.exercise, self.progress, options, screen)?;
         if self.exit == CliExit::Success {
-            let text = match next_unfinished_exercise(&self.exercise.id, self.progress) {
+            let text = match self.next_id() {
                 Some(id) => LineModeText::NextOffer.fill(screen.lang, &[("id", id)]),
                 None => CourseMessage::AllDone.text(screen.lang).to_owned(),
             };
@@ -285,8 +285,14 @@ impl<'p> LineModeSession<'p> {
         Ok(())
     }
 
+    fn next_id(&self) -> Option<String> {
+        let id = &self.exercise.id;
+        practice::next_id(self.progress, id)
+            .or_else(|| next_unfinished_exercise(id, self.progress).map(str::to_owned))
+    }
+
     fn open_next_exercise(&mut self, screen: &mut CliScreen) -> Result<(), CliExit> {
-        let Some(id) = next_unfinished_exercise(&self.exercise.id, self.progress) else {
+        let Some(id) = self.next_id() else {
             let is_open = self.progress.state(&self.exercise.id) != ExerciseState::Done;
             let text = if is_open {
                 LineModeText::NoOther.text(screen.lang)
@@ -296,7 +302,11 @@ impl<'p> LineModeSession<'p> {
             screen.write_line(text);
             return Ok(());
         };
-        let next = learn_subcommands::load_exercise(id, screen)?;
+        let next = learn_subcommands::load_exercise(&id, screen)?;
+        if practice::begin(self.progress, &id) {
+            learner_workspace::save_record(self.progress, &id)
+                .map_err(|error| error.report(screen))?;
+        }
         if next.program.is_some() {
             screen.write_line(&LearnerProgramMessage::InTerminal.fill(screen.lang, &[("id", id)]));
             return Ok(());

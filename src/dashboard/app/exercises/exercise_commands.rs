@@ -9,7 +9,7 @@ use crate::dashboard::app::prompt_actions::MenuAction;
 use crate::dashboard::app::prompt_overlay::{MenuItem, PromptKind};
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::exercise_panel::{
-    GradingStatus, format_revealed_hints, next_unfinished_exercise, state_label,
+    GradingStatus, format_revealed_hints, next_exercise, state_label,
 };
 use crate::dashboard::page_model::{Role, Text};
 use crate::texts::Key as _;
@@ -147,8 +147,8 @@ impl Exercises {
             record.state = ExerciseState::Skipped;
         }
         ui.effects.push(HostEffect::Progress(id.clone()));
-        if let Some(next) = next_unfinished_exercise(&id, |id| self.progress.state(id)) {
-            self.open_exercise_or_notify(ui, kubectl, next);
+        if let Some(next) = next_exercise(&id, &self.progress) {
+            self.open_exercise_or_notify(ui, kubectl, &next);
         }
         ui.notify(Role::Mark, ExercisePanelText::WasSkipped.fill(lang, &[("id", id)]));
     }

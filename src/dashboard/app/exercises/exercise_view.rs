@@ -11,7 +11,7 @@ use crate::course::prediction_checks::shuffled_options;
 use crate::course::{CheckResult, Exercise, ExerciseAttempt, ExerciseRecord, Submission};
 use crate::dashboard::app::App;
 use crate::dashboard::exercise_panel::{
-    GradingStatus, SeedResults, TaskItem, TaskPanel, next_unfinished_exercise,
+    GradingStatus, SeedResults, TaskItem, TaskPanel, next_exercise,
 };
 use crate::texts::Key as _;
 use crate::texts::dashboard::exercise_panel::ExercisePanelText as W;
@@ -23,13 +23,14 @@ impl App {
         let (session, lang) = (self.exercises.exercise_session.as_ref()?, self.ui.display.lang);
         let (exercise, progress) = (&session.exercise, &self.exercises.progress);
         let untouched = ExerciseRecord::default();
+        let next = next_exercise(&exercise.id, progress);
         let panel = TaskPanel {
             exercise,
             record: progress.exercises.get(&exercise.id).unwrap_or(&untouched),
             standing: &session.status,
             seeds: &session.seeds,
             skipped: &[],
-            next: next_unfinished_exercise(&exercise.id, |id| progress.state(id)),
+            next: next.as_deref(),
             words: self.ui.words(),
             ascii: false,
         };

@@ -4,7 +4,7 @@ use crate::course::grading::CheckResult;
 use crate::dashboard::app::HostEffect;
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::exercise_panel::{
-    GradingStatus, SeedResults, TaskItem, fails_on_one_value, next_unfinished_exercise,
+    GradingStatus, SeedResults, TaskItem, fails_on_one_value, next_exercise,
 };
 use crate::dashboard::page_model::{Role, Text};
 use crate::dashboard::selectable_lines::LineSelection;
@@ -51,9 +51,8 @@ impl Exercises {
         if first_passed && seeds.is_done() {
             let id = exercise_session.exercise.id.clone();
             self.progress.solved(&id, &exercise_session.text, SeedResults::all());
-            let next = next_unfinished_exercise(&id, |id| self.progress.state(id));
-            let next =
-                next.map(|next| LineSelection::On(TaskItem::Exercise(next.to_owned()).target()));
+            let next = next_exercise(&id, &self.progress);
+            let next = next.map(|next| LineSelection::On(TaskItem::Exercise(next).target()));
             if let Some(session) = &mut ui.session {
                 session.task_pane.selected = next;
             }

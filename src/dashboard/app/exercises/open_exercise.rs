@@ -24,7 +24,7 @@ use crate::dashboard::app::prompt_overlay::{MenuItem, PromptKind, PromptOverlay}
 use crate::dashboard::app::selection::PaneNavigation;
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::exercise_panel::{
-    GradingStatus, SeedResults, TaskItem, TaskPanel, is_diagnostic, next_unfinished_exercise,
+    GradingStatus, SeedResults, TaskItem, TaskPanel, is_diagnostic, next_exercise,
 };
 use crate::dashboard::page_model::{Block, Page, Role, Text};
 use crate::kernel::SimTime;
@@ -118,6 +118,9 @@ impl Exercises {
             revision: RevisionStatus::Current,
         }));
         ui.effects.push(HostEffect::Sit(id.to_owned()));
+        if crate::course::practice::begin(&mut self.progress, id) {
+            ui.effects.push(HostEffect::Progress(id.to_owned()));
+        }
         Ok(())
     }
 
@@ -210,17 +213,20 @@ impl Exercises {
         let empty = crate::course::ExerciseRecord::default();
         let before = |other: &&str| {
             let chapter = |id: &str| id.split('-').next().unwrap_or_default().to_owned();
-            chapter(other) < chapter(id) && self.progress.state(other) == ExerciseState::Skipped
+            !exercise_session.exercise.chapter.is_empty()
+                && chapter(other) < chapter(id)
+                && self.progress.state(other) == ExerciseState::Skipped
         };
         let skipped: Vec<&str> =
             embedded_assets::exercise_ids().into_iter().filter(before).collect();
+        let next = next_exercise(id, &self.progress);
         let task = TaskPanel {
             skipped: &skipped,
             exercise: &exercise_session.exercise,
             record: self.progress.exercises.get(id).unwrap_or(&empty),
             standing: &exercise_session.status,
             seeds: &exercise_session.seeds,
-            next: next_unfinished_exercise(id, |id| self.progress.state(id)),
+            next: next.as_deref(),
             words: ui.words(),
             ascii: ui.display.ascii,
         };
@@ -254,11 +260,9 @@ impl Exercises {
             return;
         }
         if self.is_solved() {
-            let next = next_unfinished_exercise(&exercise_session.exercise.id, |id| {
-                self.progress.state(id)
-            });
+            let next = next_exercise(&exercise_session.exercise.id, &self.progress);
             return match next {
-                Some(id) => self.open_exercise_or_notify(ui, kubectl, id),
+                Some(id) => self.open_exercise_or_notify(ui, kubectl, &id),
                 None => ui.notify(Role::Good, ui.words().text(ExercisePanelText::AllSolved)),
             };
         }

@@ -7,9 +7,7 @@ use crate::dashboard::app::kubectl_prompt::KubectlPrompt;
 use crate::dashboard::app::open_scenario_state::{Branch, LoadedScenario, OpenScenario};
 use crate::dashboard::app::selection::PaneNavigation;
 use crate::dashboard::app::ui_state::UiState;
-use crate::dashboard::exercise_panel::{
-    GradingStatus, SeedResults, TaskItem, next_unfinished_exercise,
-};
+use crate::dashboard::exercise_panel::{GradingStatus, SeedResults, TaskItem, next_exercise};
 use crate::dashboard::page_model::Role;
 use crate::dashboard::screen_model::Focus;
 use crate::dashboard::selectable_lines::LineSelection;
@@ -48,8 +46,8 @@ impl Exercises {
         let open = verdict.open.first().cloned().map(TaskItem::Question);
         // Selecting the link to the next exercise also scrolls the explanation above it into view.
         let solved = verdict.passed() && !exercise_session.exercise.needs_more_seeds();
-        let next = next_unfinished_exercise(&id, |id| self.progress.state(id)).filter(|_| solved);
-        let item = first.or(open).or(next.map(|next| TaskItem::Exercise(next.to_owned())));
+        let next = next_exercise(&id, &self.progress).filter(|_| solved);
+        let item = first.or(open).or(next.map(TaskItem::Exercise));
         // A newly opened exercise shows its task first.
         let selected = item.filter(|_| saved).map(|item| LineSelection::On(item.target()));
         let is_new = self.progress.exercises.get(&id).is_none_or(|record| record.attempts == 0);

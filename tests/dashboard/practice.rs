@@ -1,0 +1,22 @@
+//! Generated incidents in the dashboard.
+
+use prova::course::practice::{self, Request};
+use prova::course::{ExerciseState, LearnerProgress};
+use prova::dashboard::app::{App, DisplayOptions, HostEffect};
+
+use crate::exercises::save;
+use crate::stage::keys;
+
+#[test]
+fn a_solved_incident_leads_to_a_new_one_of_its_topic() {
+    let request = Request::new(Some("services"), 1, 7);
+    let (id, mut app) =
+        (request.id(), App::new(DisplayOptions::default(), LearnerProgress::default()));
+    app.sit(&id).expect("an incident");
+    assert!(app.effects().contains(&HostEffect::Progress(id.clone())));
+    save(&mut app, &id, &practice::repair_script(&request).expect("a repair"), 0);
+    assert_eq!(app.progress().state(&id), ExerciseState::Done);
+    keys(&mut app, "enter");
+    let next = practice::current(app.progress()).expect("an open incident");
+    assert!(next.seed > 7 && next.topic == request.topic, "{next:?}");
+}
