@@ -35,7 +35,8 @@ spec:
       terminationGracePeriodSeconds: 2
       containers:
         - name: api
-          image: shop/orders:v1
+          image: busybox:1.36
+          command: ["sh", "-c", "while true; do echo order accepted; sleep 15; done"]
         - name: worker
           image: busybox:1.36
           command: [sh, /app/worker.sh]
