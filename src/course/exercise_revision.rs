@@ -29,8 +29,9 @@ pub const FINGERPRINT_FILE: &str = "revision.txt";
 /// The file in the learner's exercise directory that contains the task description.
 pub const TASK_FILE: &str = "text.md";
 
-/// Begins the translation of object names at the end of an English task. Older copies of a task lack it.
-const NAME_GLOSSES: &str = "Turkish names:";
+/// The tasks of release 0.1.0 that have since changed only in wording: the exercise's ID, the number of
+/// words, and the fingerprint of those words joined by spaces.
+const REWORDED_TASKS: &str = include_str!("reworded-tasks.txt");
 
 /// The ID and fingerprint of each exercise in release 0.1.0, which did not write a [`FINGERPRINT_FILE`].
 const FINGERPRINTS_0_1_0: &str = include_str!("revisions-0.1.0.txt");
@@ -82,7 +83,9 @@ impl RevisionStatus {
             return compare(&recorded);
         }
         match disk.read(&workspace_path(exercise, TASK_FILE)) {
-            Ok(task) if !is_current_task(exercise, &task) => return RevisionStatus::Changed,
+            Ok(task) if !is_current_task(exercise, &task) && !is_reworded_task(exercise, &task) => {
+                return RevisionStatus::Changed;
+            }
             // Prova did not create this directory. (Programming exercises never had a task file.)
             Err(_) if exercise.program.is_none() => return RevisionStatus::Current,
             Ok(_) | Err(_) => {}
@@ -175,9 +178,17 @@ pub fn is_current_task(exercise: &Exercise, text: &str) -> bool {
         })
         .collect();
     let text = words(text);
-    let is_copied =
-        |task: String| text.contains(task.split(NAME_GLOSSES).next().unwrap_or(&task).trim_end());
-    tasks.is_empty() || tasks.into_iter().map(words).any(is_copied)
+    tasks.is_empty() || tasks.iter().any(|task| text.contains(&words(task)))
+}
+
+/// Whether a text holds an earlier wording of the current task.
+fn is_reworded_task(exercise: &Exercise, text: &str) -> bool {
+    let words: Vec<&str> = text.split_whitespace().collect();
+    let rows = REWORDED_TASKS.lines().filter_map(|line| line.strip_prefix(exercise.id.as_str()));
+    rows.filter_map(|row| row.strip_prefix(' ')?.split_once(' ')).any(|(count, recorded)| {
+        let is_task = |part: &[&str]| learner_progress::fingerprint(&part.join(" ")) == recorded;
+        count.parse().is_ok_and(|count| words.windows(count).any(is_task))
+    })
 }
 
 /// Hashes everything that affects grading: the checks or questions, the starter file, the scenario and their

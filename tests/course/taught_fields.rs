@@ -5,10 +5,10 @@
 use std::collections::BTreeSet;
 
 use prova::course::embedded_assets::{chapter_paths, exercise_file_path, exercise_ids, text};
-use prova::course::exercise_revision::is_current_task;
+use prova::course::exercise_revision::{RevisionStatus, workspace_path};
 use prova::course::{Exercise, load_embedded_exercise};
 use prova::scenario::diagnostic::Diagnostics;
-use prova::scenario::source::{FileId, SourceFile};
+use prova::scenario::source::{FileId, InMemorySources, SourceFile};
 use prova::scenario::yaml::parse_yaml_documents;
 use regex_lite::Regex;
 use serde_json::Value;
@@ -177,10 +177,14 @@ fn exercises_follow_the_chapters_and_need_no_scenario_file_before_chapter_11() {
 }
 
 #[test]
-fn task_that_was_stored_without_its_name_glosses_is_still_current() {
+fn rewording_a_task_does_not_outdate_a_folder_of_the_first_release() {
     let exercise = load_embedded_exercise("07-b-uzayan-bekleyis").unwrap().value.unwrap();
     let task = text(&exercise_file_path(&exercise.id, "text.en.md")).unwrap();
     let (stored, _) = task.split_once("Turkish names:").unwrap();
-    assert!(is_current_task(&exercise, stored));
-    assert!(!is_current_task(&exercise, &stored.replace("fourth", "third")));
+    let status = |task: String| {
+        let disk = InMemorySources::default().with(workspace_path(&exercise, "text.md"), task);
+        RevisionStatus::from_workspace(&exercise, &disk)
+    };
+    assert_eq!(status(format!("{stored}My notes.")), RevisionStatus::Current);
+    assert_eq!(status(stored.replace("fourth", "third")), RevisionStatus::Changed);
 }
