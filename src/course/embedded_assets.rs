@@ -63,6 +63,11 @@ fn is_checkout() -> bool {
     is_custom("scenarios/lib.rs")
 }
 
+/// Whether a teacher wrote this file.
+pub(super) fn is_own(path: &str) -> bool {
+    is_custom(path) && !is_checkout()
+}
+
 /// The number of the chapter that a page, quiz, stage file or exercise belongs to.
 fn chapter_number(path: &str) -> Option<u32> {
     let name = match path.strip_prefix("scenarios/exercises/") {
@@ -72,13 +77,18 @@ fn chapter_number(path: &str) -> Option<u32> {
     name.split(|ch: char| !ch.is_ascii_digit()).next()?.parse().ok()
 }
 
-/// Whether a built-in file belongs to a later chapter whose number a teacher's own chapter has.
+/// Whether a built-in file belongs to a later chapter whose number a teacher's own chapter or exercise
+/// has. An exercise that names the built-in chapter is an addition to it.
 pub(super) fn is_displaced(path: &str) -> bool {
     let number = chapter_number(path).filter(|number| *number > ORIGINAL_CHAPTERS);
+    let is_addition = |custom: &str| {
+        let mut ids = CHAPTERS.files().filter_map(|file| file.path().file_stem()?.to_str());
+        ids.any(|id| chapter_number(&format!("book/{id}")) == number && text(custom).is_some_and(|text| text.contains(id)))
+    };
     let takes_number = |custom: &str| {
-        custom.starts_with("book/src/")
-            && chapter_number(custom) == number
+        chapter_number(custom) == number
             && embedded_text(custom).is_none()
+            && (custom.starts_with("book/src/") || custom.ends_with("/exercise.ron") && !is_addition(custom))
     };
     number.is_some() && !is_checkout() && custom_paths().any(takes_number)
 }

@@ -9,7 +9,7 @@ use std::sync::OnceLock;
 use crate::kernel::OrderedMap;
 use crate::texts::Lang;
 
-use super::embedded_assets::{chapter_paths, is_custom};
+use super::embedded_assets::{chapter_paths, is_own};
 use super::lesson_steps::{LessonStep, WatchStep, load_lesson};
 use super::markdown_to_blocks::TextBlock;
 
@@ -17,8 +17,8 @@ const RELEASED_ANCHORS: &str = include_str!("lesson-steps-0.2.0.txt");
 const OPENING_WORDS: usize = 30;
 const ANCHOR_WORDS: usize = 10;
 const STEM_BYTES: usize = 6;
-/// A step matches with this many shared words, or with the same name.
-const MIN_SCORE: usize = 5;
+/// A step matches with the same name, or with this many parts of an anchor. Fewer happen by accident.
+const MIN_SCORE: usize = 8;
 
 struct StepWords {
     key: String,
@@ -89,7 +89,7 @@ fn steps_of(chapter: &str) -> Option<&'static [StepWords]> {
     let cache = CACHE.get_or_init(|| {
         let paths = chapter_paths()
             .into_iter()
-            .filter(|path| !is_custom(path) || is_custom("scenarios/lib.rs"));
+            .filter(|path| !is_own(path));
         paths.map(|path| (path, OnceLock::new())).collect()
     });
     Some(cache.get(&format!("book/src/{chapter}.md"))?.get_or_init(|| {
@@ -110,7 +110,7 @@ pub(super) fn locate(chapter: &str, step: usize, anchor: Option<&str>) -> usize 
         let scores = steps.iter().map(|words| words.score(anchor)).enumerate();
         let (index, score) =
             scores.max_by_key(|(index, score)| (*score, Reverse(index.abs_diff(step))))?;
-        (score >= MIN_SCORE).then_some(index)
+        (score >= MIN_SCORE.min(anchor.split(' ').count())).then_some(index)
     };
     if let Some(anchor) = anchor {
         return find(anchor).unwrap_or(step);

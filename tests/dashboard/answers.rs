@@ -44,6 +44,13 @@ fn answers_beside_an_open_run_never_become_hot_keys() {
 }
 
 #[test]
+fn box_opens_before_the_file_has_been_read() {
+    let mut app = open("01-d-catallanan-veri");
+    app.news(GradingUpdate::Judging);
+    assert_eq!(type_keys(&mut app, "enter 0 enter 2 enter cache enter").len(), 3);
+}
+
+#[test]
 fn two_way_answers_are_judged_and_corrected_together() {
     let id = "01-b-gece-nobeti";
     let mut app = open(id);

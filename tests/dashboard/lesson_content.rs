@@ -38,6 +38,12 @@ fn split_vote_is_shown_in_the_raft_view() {
 }
 
 #[test]
+fn conflicting_logs_are_visible_above_their_text() {
+    let text = &screens("13-uzlasma-gunluk", "Some(\"iki lider\")", 2)[1];
+    assert!(text.contains("▲ conflicts"), "{text}");
+}
+
+#[test]
 fn chart_fits_one_page_and_a_long_command_can_be_copied() {
     let pages = screens(RAFT, "■", 3);
     assert!(
@@ -113,6 +119,8 @@ fn position_of_release_0_2_0_leads_to_the_same_step() {
         }
     }
     assert!(moved > 0);
+    let rewritten = stored_step("01-orkestra-sefi", "step: 13");
+    assert!(rewritten >= 13, "a passage that is gone leads to its successor, not to {rewritten}");
     let step = &steps(RAFT, Lang::En)[stored_step(RAFT, "step: 14")];
     assert!(format!("{step:?}").contains("Ongaro and Ousterhout"), "{step:?}");
 }

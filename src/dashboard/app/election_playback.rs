@@ -146,14 +146,15 @@ impl OpenScenario {
         self.pending_time = Span::ZERO;
         let (before, steps) =
             (saturating_u32(self.observation().facts.len()), self.first_batch_size());
-        let end = self.timeline().end();
+        // The text of a lesson may describe a moment within the election.
+        let end = self.stop_at.filter(|_| self.hides_future).unwrap_or(self.timeline().end());
         self.timeline_mut().go_on(SeekTarget::Time(to.min(end)), steps);
         if let Some(leader) = self.find_election_event(before, ElectionEvent::LeaderElected) {
             self.seek_to(SeekTarget::Fact(leader));
             election.since_elected = Some(Span::ZERO);
         }
         let continues =
-            election.since_elected.is_some() || election.elapsed < ELECTION_PLAYBACK_TIMEOUT;
+            election.since_elected.is_some() || election.elapsed < ELECTION_PLAYBACK_TIMEOUT && to < end;
         self.election = Some(election).filter(|_| continues);
         update
     }

@@ -28,7 +28,21 @@ pub(super) const VIEW: View =
 
 /// Opens the tables of timers, logs and replication progress.
 fn detail_page(cx: &ViewContext<'_>, target: &Target) -> Option<Page> {
-    (*target == Target::Named("members".to_owned())).then(|| build_page(cx))
+    let is_named = |name: &str| *target == Target::Named(name.to_owned());
+    is_named("members").then(|| build_page(cx)).or_else(|| is_named("logs").then(|| logs_page(cx)))
+}
+
+/// Only the members and the ends of their logs, which fit above the text of a lesson.
+fn logs_page(cx: &ViewContext<'_>) -> Page {
+    const ENTRIES: usize = 3;
+    let (mut page, members) = (build_page(cx), member_snapshots(cx));
+    let mut logs = log_table(cx, &members, current_leader(&members));
+    if let Block::Table(table) = &mut logs {
+        table.rows.drain(..table.rows.len().saturating_sub(ENTRIES));
+    }
+    page.blocks.truncate(1);
+    page.blocks.extend([Block::Heading(Text::new(Role::Title, W::Log.text(cx.lang))), logs]);
+    page
 }
 
 /// The state of a member at the playback position.

@@ -23,10 +23,14 @@ impl Exercises {
     /// there is none.
     pub(super) fn begin_answer_round(&mut self, ui: &mut UiState, first: Option<&str>) -> bool {
         let Some(session) = &mut self.exercise_session else { return false };
-        let GradingStatus::Judged(attempt) = &session.status else { return false };
-        let is_due = |name: &String| match attempt.verdict.open.as_slice() {
-            [] => !attempt.verdict.lines.iter().any(|line| line.held && line.name == *name),
-            open => open.contains(name),
+        let is_due = |name: &String| match &session.status {
+            GradingStatus::Judged(attempt) => match attempt.verdict.open.as_slice() {
+                [] => !attempt.verdict.lines.iter().any(|line| line.held && line.name == *name),
+                open => open.contains(name),
+            },
+            // The learner may begin before the file has been read.
+            GradingStatus::Judging => !session.round.is_over,
+            GradingStatus::Wrong(_) => false,
         };
         let names = session.exercise.questions.iter().map(|question| question.name.clone());
         let mut remaining: Vec<String> =
