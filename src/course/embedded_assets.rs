@@ -64,7 +64,7 @@ fn is_checkout() -> bool {
 }
 
 /// Whether a teacher wrote this file.
-pub(super) fn is_own(path: &str) -> bool {
+pub(super) fn is_by_teacher(path: &str) -> bool {
     is_custom(path) && !is_checkout()
 }
 
@@ -83,12 +83,16 @@ pub(super) fn is_displaced(path: &str) -> bool {
     let number = chapter_number(path).filter(|number| *number > ORIGINAL_CHAPTERS);
     let is_addition = |custom: &str| {
         let mut ids = CHAPTERS.files().filter_map(|file| file.path().file_stem()?.to_str());
-        ids.any(|id| chapter_number(&format!("book/{id}")) == number && text(custom).is_some_and(|text| text.contains(id)))
+        ids.any(|id| {
+            chapter_number(&format!("book/{id}")) == number
+                && text(custom).is_some_and(|text| text.contains(id))
+        })
     };
     let takes_number = |custom: &str| {
         chapter_number(custom) == number
             && embedded_text(custom).is_none()
-            && (custom.starts_with("book/src/") || custom.ends_with("/exercise.ron") && !is_addition(custom))
+            && (custom.starts_with("book/src/")
+                || custom.ends_with("/exercise.ron") && !is_addition(custom))
     };
     number.is_some() && !is_checkout() && custom_paths().any(takes_number)
 }

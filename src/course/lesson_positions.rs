@@ -9,7 +9,7 @@ use std::sync::OnceLock;
 use crate::kernel::OrderedMap;
 use crate::texts::Lang;
 
-use super::embedded_assets::{chapter_paths, is_own};
+use super::embedded_assets::{chapter_paths, is_by_teacher};
 use super::lesson_steps::{LessonStep, WatchStep, load_lesson};
 use super::markdown_to_blocks::TextBlock;
 
@@ -87,9 +87,7 @@ fn block_texts(blocks: &[TextBlock]) -> Vec<&String> {
 fn steps_of(chapter: &str) -> Option<&'static [StepWords]> {
     static CACHE: OnceLock<OrderedMap<String, OnceLock<Vec<StepWords>>>> = OnceLock::new();
     let cache = CACHE.get_or_init(|| {
-        let paths = chapter_paths()
-            .into_iter()
-            .filter(|path| !is_own(path));
+        let paths = chapter_paths().into_iter().filter(|path| !is_by_teacher(path));
         paths.map(|path| (path, OnceLock::new())).collect()
     });
     Some(cache.get(&format!("book/src/{chapter}.md"))?.get_or_init(|| {

@@ -191,7 +191,9 @@ fn is_well_formed(question: &Quiz, line: &str) -> bool {
             })
         }
         QuizKind::Order(correct) => line.split(',').count() == correct.len(),
-        QuizKind::Number(number) => crate::course::typed_answers::parse_quantity(line, &number.unit).is_some(),
+        QuizKind::Number(number) => {
+            crate::course::typed_answers::parse_quantity(line, &number.unit).is_some()
+        }
         QuizKind::Short(_) => true,
     }
 }

@@ -153,8 +153,8 @@ impl OpenScenario {
             self.seek_to(SeekTarget::Fact(leader));
             election.since_elected = Some(Span::ZERO);
         }
-        let continues =
-            election.since_elected.is_some() || election.elapsed < ELECTION_PLAYBACK_TIMEOUT && to < end;
+        let continues = election.since_elected.is_some()
+            || election.elapsed < ELECTION_PLAYBACK_TIMEOUT && to < end;
         self.election = Some(election).filter(|_| continues);
         update
     }

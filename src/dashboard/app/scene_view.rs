@@ -16,7 +16,10 @@ pub fn scene_views() -> Vec<(String, usize, Option<Target>)> {
             all.push((format!("{}:list", view.id), index, Some(Target::Named(list.to_owned()))));
         }
     }
-    all.extend(find_view("raft").map(|raft| ("raft:logs".to_owned(), raft, Some(Target::Named("logs".to_owned())))));
+    all.extend(
+        find_view("raft")
+            .map(|raft| ("raft:logs".to_owned(), raft, Some(Target::Named("logs".to_owned())))),
+    );
     let layer = |kind: LayerKind| {
         (format!("map:{kind:?}").to_lowercase(), 0, Some(kind.selection_target()))
     };

@@ -200,7 +200,11 @@ impl ScreenRenderer<'_> {
         let widths = columns.iter().map(|column| match column[0].page.picture() {
             Some(_) => Constraint::Fill(1),
             // A task that is being read needs the room more than a map without pods does.
-            None if is_map_bare && columns.len() == 2 && column[0].focus == Focus::Task && column[0].active => {
+            None if is_map_bare
+                && columns.len() == 2
+                && column[0].focus == Focus::Task
+                && column[0].active =>
+            {
                 Constraint::Length((middle.width / 2).clamp(side_width, 2 * SIDE_PANEL_WIDTH))
             }
             None => Constraint::Length(side_width),
