@@ -5,11 +5,14 @@ use serde_json::json;
 use crate::exercise_attempt::FIRST_SEED;
 use crate::exercise_files::load_graded_files;
 use crate::exercise_schema::Exercise;
-use crate::grading::{CheckResult, Submission};
+use crate::grading::{CheckResult, Submission, start_run};
+use crate::grading_cases::list_grading_runs;
 use crate::grading_runs::run_checks_and_rules;
-use crate::incident_journal::describe_failed_commands;
+use crate::incident_journal::{COMMAND_DURATION, describe_failed_commands};
 use crate::kernel::SimTime;
+use crate::lab::{ExpectationOutcome, Run};
 use crate::ron_loader::render_load_errors;
+use crate::scenario::plan::Plan;
 use crate::texts::{Key as _, Lang};
 
 use super::manifests::Manifests;
@@ -41,24 +44,48 @@ impl Trial {
         Trial { name: name.into(), journal, expected, needs_every_command: true }
     }
 
+    fn check_commands(&self, run: &Run, lang: Lang) -> Result<(), String> {
+        let refused = describe_failed_commands(run, SimTime::ZERO, lang).into_iter().next();
+        refused.filter(|_| self.needs_every_command).map_or(Ok(()), Err)
+    }
+
     /// The checks and rules that the journal fails.
-    fn grade(&self, exercise: &Exercise) -> Result<Vec<CheckResult>, String> {
-        let lang = exercise.lang;
-        let loaded = load_graded_files(
-            exercise,
-            &exercise.build_in_memory_workspace(vec![self.journal.clone()]),
-        );
-        let Some(Submission::Scenario(scenario)) = &loaded.value else {
-            return Err(render_load_errors(&loaded, lang));
-        };
+    fn grade(&self, exercise: &Exercise, plan: &Plan) -> Result<Vec<CheckResult>, String> {
         let (mut lines, evidence) =
-            run_checks_and_rules(exercise, &scenario.0, Some(FIRST_SEED), lang)?;
-        let evidence = evidence.filter(|_| self.needs_every_command);
-        let refused = evidence.and_then(|evidence| {
-            describe_failed_commands(&evidence.run, SimTime::ZERO, lang).into_iter().next()
-        });
+            run_checks_and_rules(exercise, plan, Some(FIRST_SEED), exercise.lang)?;
+        evidence
+            .iter()
+            .try_for_each(|evidence| self.check_commands(&evidence.run, exercise.lang))?;
         lines.retain(|line| !line.held);
-        refused.map_or(Ok(lines), Err)
+        Ok(lines)
+    }
+
+    /// Whether one of the grader's runs already shows the expected failure, which no other run can undo.
+    fn fails_in_one_run(&self, exercise: &Exercise, plan: &Plan) -> Result<bool, String> {
+        let is_meant = |name: &str| match &self.expected {
+            Expected::Passes => false,
+            Expected::Fails => true,
+            Expected::FailsCheck(check) => check == name,
+        };
+        for grading_run in list_grading_runs(exercise, None) {
+            let checks = grading_run.checks(exercise).into_iter();
+            let meant: Vec<bool> =
+                checks.map(|(number, _)| is_meant(&exercise.check_name(number))).collect();
+            if meant.contains(&true) {
+                let mut run =
+                    start_run(grading_run.build_plan(exercise, plan)?.into(), Some(FIRST_SEED))?;
+                // The journal's commands are checked before those of a case begin.
+                run.play_until(plan.until + COMMAND_DURATION);
+                self.check_commands(&run, exercise.lang)?;
+                let mut outcomes = run.finish().outcomes.into_iter().zip(meant);
+                return Ok(outcomes.any(|(outcome, is_meant)| {
+                    is_meant && matches!(outcome, ExpectationOutcome::Broken(_))
+                }));
+            }
+        }
+        // Rules need only the plain run.
+        let plain = Exercise { cases: Vec::new(), ..exercise.clone() };
+        Ok(self.grade(&plain, plan)?.iter().any(|line| is_meant(&line.name)))
     }
 
     fn find_problem(&self, exercise: &Exercise) -> Result<Option<String>, String> {
@@ -72,18 +99,19 @@ impl Trial {
             Expected::Fails => !failed.is_empty(),
             Expected::FailsCheck(_) => failed.iter().any(|line| line.name == check),
         };
-        // A further case cannot undo a failure, so the runs that are likely to show it come first.
-        if !matches!(self.expected, Expected::Passes) {
-            let line = exercise.checks.iter().find(|line| line.name.as_deref() == Some(check));
-            let mut narrowed = exercise.clone();
-            narrowed
-                .cases
-                .retain(|case| Some(&case.name) == line.and_then(|line| line.case.as_ref()));
-            if is_expected(&self.grade(&narrowed)?) {
-                return Ok(None);
-            }
+        let loaded = load_graded_files(
+            exercise,
+            &exercise.build_in_memory_workspace(vec![self.journal.clone()]),
+        );
+        let Some(Submission::Scenario(scenario)) = &loaded.value else {
+            return Err(render_load_errors(&loaded, exercise.lang));
+        };
+        if !matches!(self.expected, Expected::Passes)
+            && self.fails_in_one_run(exercise, &scenario.0)?
+        {
+            return Ok(None);
         }
-        let failed = self.grade(exercise)?;
+        let failed = self.grade(exercise, &scenario.0)?;
         let describe = |line: &CheckResult| {
             let object =
                 line.object.as_ref().map(|object| format!("{object}: ")).unwrap_or_default();
