@@ -20,8 +20,8 @@ declare namespace Workbench {
     | ({ do: "scene" } & Scene)
     /** An exercise by its id or a unique prefix, or a generated incident by its id. */
     | { do: "exercise"; id: string }
-    /** Without a topic, the student's failed topics come first. Put `Exercise.id` in the address. */
-    | { do: "practice"; seed: number; topic?: string; level?: number }
+    /** Without a seed, a new incident that returns to failed topics. Put `Exercise.id` in the address. */
+    | { do: "practice"; seed?: number; topic?: string; level?: number }
     /** Starts or resumes an exam, at the 0-based `part`. */
     | { do: "exam"; code: string; part?: number }
     /** A shared run or exercise, in the syntax of dashboard.html's fragment without `#`. */
@@ -135,7 +135,7 @@ declare namespace Workbench {
     /** Fragments for `link` and for dashboard.html: this moment of the run (or `why` not), and the exercise. */
     | { do: "share"; moment: string | null; why: string | null; place: string | null; own_text: boolean }
     | { do: "quiz"; id: string; right: boolean; notes: Prose[]; solution: Prose; why: Prose }
-    | { do: "topics"; levels: number; topics: { id: string; title: string }[] };
+    | { do: "topics"; levels: number; topics: { id: string; title: string; solved: number; due: boolean }[] };
 
   interface Player {
     /** `Scene.id`, or null in an exercise. */

@@ -1,7 +1,6 @@
 // The service worker that keeps one edition of the site for use offline. `prova book build` defines SITE above it.
 //
 // Invariant: the network comes first, and the copy holds all files of one build or none.
-/* global SITE */
 {
   const worker = /** @type {ServiceWorkerGlobalScope} */ (/** @type {unknown} */ (self));
   const prefix = `prova ${worker.registration.scope} `;

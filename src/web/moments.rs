@@ -5,8 +5,8 @@
 use std::sync::Arc;
 
 use prova_course::embedded_assets::{self, EmbeddedSources};
-use prova_course::ron_loader;
 use prova_course::scenario_translations::ScenarioTranslations;
+use prova_course::{practice, ron_loader};
 use prova_dashboard::app::LoadedScenario;
 use prova_dashboard::default_key_bindings::Command;
 use prova_dashboard::hosting::{build_id_for_links, chapter_ids, find_chapter};
@@ -142,6 +142,9 @@ impl BrowserHost {
                 let ids = embedded_assets::exercise_ids();
                 let mut matches = ids.iter().filter(|id| id.starts_with(&name));
                 let only = matches.next().filter(|_| matches.next().is_none());
+                let only = only
+                    .copied()
+                    .or(practice::Request::from_practice_id(&name).map(|_| name.as_str()));
                 let id = only.ok_or_else(|| unknown_name_message(&name, lang))?;
                 self.app.show_course_overview();
                 self.app.sit(id)?;

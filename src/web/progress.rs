@@ -2,11 +2,11 @@
 //!
 //! Invariant: a stored file is never overwritten, only merged or renamed as a backup.
 
-use prova_course::LearnerProgress;
 use prova_course::embedded_assets::{self, WORKSPACE_DIR};
 use prova_course::learner_progress::{VERSION, parse};
 use prova_course::lesson_progress::LessonProgress;
 use prova_course::progress_recovery::recover_progress;
+use prova_course::{LearnerProgress, practice};
 use prova_dashboard::hosting::{self, LESSONS_FILE, PROGRESS_FILE};
 use prova_run::scenario::format_version::NewerFormatVersion;
 use prova_texts::Key as _;
@@ -27,16 +27,23 @@ pub(crate) fn progress_file_for(text: &str) -> Option<&'static str> {
         .find_map(|(field, file)| (is_ron && has_field(field)).then_some(file))
 }
 
-/// The storage name for an imported exercise file, session or editor manifest, regardless of its source
+/// The storage name for an imported exercise file, session, exam or editor manifest, regardless of its source
 /// directory.
 fn stored_name(name: &str) -> Option<String> {
     let parts: Vec<&str> = name.rsplit('/').collect();
+    let is_exercise = |id: &str| {
+        embedded_assets::exercise_ids().contains(&id)
+            || practice::Request::from_practice_id(id).is_some()
+    };
     match parts.as_slice() {
         [file, ".prova", ..] if file.starts_with("oturum") || file.starts_with("workbench-") => {
             Some(format!(".prova/{file}"))
         }
-        [file, id, ..] if embedded_assets::exercise_ids().contains(id) && !file.is_empty() => {
+        [file, id, ..] if is_exercise(id) && !file.is_empty() => {
             Some(format!("{WORKSPACE_DIR}/{id}/{file}"))
+        }
+        [file, ..] if file.starts_with("exam-") && file.ends_with(".json") => {
+            Some((*file).to_owned())
         }
         [EDITOR_MANIFEST, ..] => Some(EDITOR_MANIFEST.to_owned()),
         _ => None,

@@ -73,6 +73,12 @@ impl BrowserStore {
         self.starter_files.retain(|other| !is_sibling(other));
     }
 
+    /// Replaces a file, and cancels its pending write.
+    pub(crate) fn keep_in_memory(&mut self, name: &str, text: &str) {
+        self.update_cache(name, Some(text.to_owned()));
+        self.changed.remove(name);
+    }
+
     pub(crate) fn remove(&mut self, name: &str) {
         self.changed.extend(self.files.remove_entry(name).map(|(name, _)| name));
     }

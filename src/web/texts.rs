@@ -10,6 +10,11 @@ prova_texts::texts! {
             tr: "Bu kabuk, resimdeki kümeye bağlıdır. Deneyin: kubectl get pods",
             en: "This shell is connected to the cluster in the picture. Try: kubectl get pods",
         },
+        ExamWelcome {
+            tr: "Bir kubectl komutu yazın; her değişiklik hemen kaydedilir. Ayrıca: denetle · görev · sleep 30",
+            en: "Type a kubectl command; each change is saved at once. Also: check · task · sleep 30",
+        },
+        NoExam { tr: "Açık bir sınav yok. Önce kodunuzu girin.", en: "No exam is open. Enter your code first." },
         Undone { tr: "Son değişiklik geri alındı.", en: "The last change was undone." },
         RunOver {
             tr: "Koşu daha fazla uzatılamıyor. Devam etmek için baştan başlayın.",

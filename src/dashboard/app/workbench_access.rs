@@ -5,6 +5,7 @@ use std::sync::Arc;
 use crate::dashboard::page_model::{Role, Target};
 use crate::dashboard::screen_model::Focus;
 use crate::dashboard::view_context::ViewContext;
+use crate::dashboard::views::capitalize_sentence;
 use crate::kernel::{SimTime, Span};
 use crate::lab::{RunOptions, SeekTarget, Timeline, UserAction};
 use crate::scenario::insert_source_entry::with_field;
@@ -146,7 +147,8 @@ impl App {
         let offers = menu_entries(session, target).into_iter().filter(|offer| !offer.open);
         let entries = offers.map(|offer| {
             let line = action_command_line(session, &offer.words);
-            (offer.text.template(self.ui.display.lang).to_owned(), offer.words, line)
+            let lang = self.ui.display.lang;
+            (capitalize_sentence(offer.text.template(lang), lang), offer.words, line)
         });
         entries.collect()
     }

@@ -76,6 +76,7 @@ mod zone_summary;
 
 pub use branch_outcomes::branch_comparison_page;
 pub use compare::build_comparison_page;
+pub(crate) use map::last_step_sentence::capitalize_sentence;
 pub(crate) use metrics::is_autoscaling_scenario;
 pub use why::{causes_page, latest_events_page, recent_activity_page, side_panel_blocks};
 

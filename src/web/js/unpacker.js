@@ -1,5 +1,6 @@
 // A Web Worker that turns the module's parts, compressed with Brotli and in Base64, into a Blob.
 import { decompress, initSync } from "brotli-dec-wasm/web";
+// @ts-expect-error: the bundler supplies this file as a Base64 string.
 import decoder from "brotli-dec-wasm/web/bg.wasm";
 
 /** @param {string} text */
@@ -13,7 +14,7 @@ const decode = (text) => {
 
 /** @param {MessageEvent<string[]>} message */
 self.onmessage = ({ data }) => {
-  initSync({ module: decode(String(decoder)) });
+  initSync({ module: decode(decoder) });
   const module = /** @type {BlobPart} */ (decompress(decode(data.join(""))));
   self.postMessage({ response: new Blob([module]) });
 };

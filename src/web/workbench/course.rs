@@ -1,9 +1,9 @@
 //! Verdicts, predictions and quizzes, recorded in the program's own progress files.
 
-use prova_course::ExerciseState;
 use prova_course::lesson_progress::{AnswerOutcome, ChapterRecord};
 use prova_course::lesson_steps::{LessonStep, load_lesson};
 use prova_course::quiz::localized_quiz;
+use prova_course::{ExerciseState, practice};
 use prova_dashboard::hosting::{chapter_ids, find_chapter};
 use serde_json::{Value, json};
 
@@ -21,6 +21,31 @@ fn state_name(state: ExerciseState) -> &'static str {
 }
 
 impl Workbench {
+    pub(super) fn open_practice(
+        &mut self,
+        topic: Option<&str>,
+        level: Option<u8>,
+        seed: Option<u64>,
+    ) -> Result<(), String> {
+        let topic = topic.filter(|topic| !topic.is_empty());
+        let request = match seed {
+            Some(seed) => practice::Request::new(topic, level.unwrap_or(1), seed),
+            None => practice::next_request(self.host.app.progress(), topic, level),
+        };
+        self.open_exercise(&practice::generate(&request, self.host.lang())?.id)
+    }
+
+    pub(super) fn list_topics(&mut self) -> Result<(), String> {
+        let topics = practice::topics(practice::current_edition(), self.host.lang())?;
+        let results = practice::topic_results(self.host.app.progress());
+        let topics = topics.iter().map(|topic| {
+            let result = results.get(&topic.name).copied().unwrap_or_default();
+            json!({ "id": topic.name, "title": topic.title, "solved": result.solved, "due": result.is_due })
+        });
+        self.events.push(json!({ "do": "topics", "levels": practice::LEVELS.end(), "topics": topics.collect::<Value>() }));
+        Ok(())
+    }
+
     pub(super) fn check(&mut self, answers: Texts) {
         let host = &mut self.host;
         let Some(exercise) = &host.grader.exercise else { return };
@@ -37,6 +62,7 @@ impl Workbench {
 
     pub(super) fn exercise_view(&self) -> Value {
         let Some(mut view) = self.host.app.exercise_view() else { return Value::Null };
+        self.hide_exam_details(&mut view);
         let verdict = &view["verdict"];
         // Without a run, the student must learn why.
         let is_due = verdict["status"] == "passed"

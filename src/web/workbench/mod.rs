@@ -8,9 +8,10 @@
 //! | `picture` `objects` | the figure; the object tables and the selection |
 //! | `terminal` | keys from a terminal emulator, and escape sequences for it |
 //! | `files` `saved_work` | the editor's files; the student's commands in the storage |
-//! | `course` | verdicts, predictions, quizzes and progress |
+//! | `course` `exam` | verdicts, practice, predictions, quizzes and progress; exams |
 
 mod course;
+mod exam;
 mod files;
 mod objects;
 mod opening;
@@ -24,6 +25,8 @@ mod terminal;
 use std::collections::BTreeMap;
 
 use prova_figures::{FaultToggle, FigureSpec};
+use prova_texts::Key as _;
+use prova_texts::exam_command::ExamText;
 use serde::Deserialize as _;
 use serde_json::Value;
 
@@ -90,6 +93,7 @@ struct Activity {
     answers: Texts,
     answer_errors: Texts,
     solution: Option<String>,
+    exam: Option<exam::OpenExam>,
 }
 
 /// Handles one request.
@@ -132,11 +136,20 @@ impl Workbench {
     }
 
     fn handle(&mut self, request: Request) -> Result<(), String> {
+        let lang = self.host.lang();
         match request {
             Request::Layout(layout) => self.set_layout(layout),
             Request::Tick { millis } => self.tick(&millis),
             Request::Scene(requested) => self.show_scene(*requested)?,
             Request::Exercise { id } => self.open_exercise(&id)?,
+            Request::Practice { topic, level, seed } => {
+                self.open_practice(topic.as_deref(), level, seed)?
+            }
+            Request::Topics => self.list_topics()?,
+            Request::Exam { code, part } => {
+                self.open_exam(&code, part).map_err(|error| error.text(lang))?
+            }
+            Request::HandIn => self.hand_in()?,
             Request::Link { fragment, anyway } => {
                 self.open_link(&fragment, anyway == Some(true))?
             }
@@ -157,6 +170,9 @@ impl Workbench {
             Request::Lint { name, text } => self.lint(&name, &text),
             Request::Save { files } => self.save_files(&files)?,
             Request::Check { answers } => self.check(answers.unwrap_or_default()),
+            Request::Hint | Request::Solution if self.open.exam.is_some() => {
+                return Err(ExamText::NoHints.text(lang).to_owned());
+            }
             Request::Hint => self.host.app.reveal_hint(),
             Request::Solution => self.open.solution = self.host.app.reveal_solution(),
             Request::Predict { chapter, name, option } => self.predict(&chapter, name, option)?,

@@ -56,7 +56,8 @@ fn row_view(row: &PageRow) -> Option<Value> {
 /// Resolves the key of a table's row or of a figure's element.
 fn find_target(cx: &ViewContext<'_>, key: &str) -> Option<Target> {
     if let [kind, namespace, name] = key.split('/').collect::<Vec<_>>()[..] {
-        return Some(Target::Object(kind.parse().ok()?, ObjectKey::new(namespace, name)));
+        let (kind, key) = (kind.parse().ok()?, ObjectKey::new(namespace, name));
+        return cx.seen.model.get(kind, &key).map(|_| Target::Object(kind, key));
     }
     let (prefix, name) = key.split_once(':').unwrap_or(("", key));
     let kind = if prefix == "pod" { Kind::Pod } else { Kind::Node };
@@ -64,6 +65,22 @@ fn find_target(cx: &ViewContext<'_>, key: &str) -> Option<Target> {
     object
         .map(|key| Target::Object(kind, key.clone()))
         .or_else(|| cx.seen.directory.find(name).map(Target::Process))
+}
+
+/// An object's row in its table, or else the summary on the target's own page.
+fn facts(cx: &ViewContext<'_>, target: &Target) -> Option<Vec<(String, String)>> {
+    if let Target::Object(kind, _) = target
+        && let Some(Block::Table(table)) =
+            detail_page(cx, &Target::Named(format!("kind/{kind}")))?.blocks.first()
+        && let Some(row) = table.rows.iter().find(|row| row.target.as_ref() == Some(target))
+    {
+        let cells = table.columns.iter().zip(&row.cells).skip(1);
+        return Some(cells.map(|(column, cell)| (column.head.clone(), cell.letters())).collect());
+    }
+    let Block::Pairs(pairs) = detail_page(cx, target)?.blocks.into_iter().next()? else {
+        return None;
+    };
+    Some(pairs.into_iter().map(|(name, text)| (name, text.letters())).collect())
 }
 
 impl Workbench {
@@ -112,6 +129,9 @@ impl Workbench {
                 command: Some(format!("kubectl {verb} {name}")),
             }));
         }
+        // Faults that end by themselves repeat others, and the picture offers to heal a cut.
+        menu.retain(|(_, step, _)| !step.contains("(target: ") && step != "heal()");
+        menu.sort_by_key(|(.., command)| command.is_none());
         offers.extend(menu.into_iter().map(|(label, step, command)| Offer {
             label,
             steps: vec![step],
@@ -125,14 +145,11 @@ impl Workbench {
         let (cx, key) = (self.host.app.visible_state()?, self.open.selected.as_ref()?);
         let page = find_target(&cx, key).and_then(|target| detail_page(&cx, &target));
         let offers = Some(self.offers()).filter(|offers| page.is_some() || !offers.is_empty())?;
-        let blocks = page.iter().flat_map(|page| &page.blocks);
-        let pairs = blocks
-            .filter_map(|block| if let Block::Pairs(pairs) = block { Some(pairs) } else { None });
         let action = |offer: &Offer| json!({ "key": offer.key(), "label": offer.label, "command": offer.command });
         Some(json!({
             "key": key,
             "title": page.as_ref().map_or_else(|| key.replace(':', "/"), |page| page.title.letters()),
-            "facts": pairs.take(1).flatten().map(|(name, text)| json!([name, text.letters()])).collect::<Value>(),
+            "facts": find_target(&cx, key).and_then(|target| facts(&cx, &target)).unwrap_or_default(),
             "actions": offers.iter().map(action).collect::<Value>(),
         }))
     }

@@ -83,8 +83,9 @@ impl Workbench {
     }
 
     pub(super) fn open_exercise(&mut self, id: &str) -> Result<(), String> {
+        let before = self.host.app.run_number();
         let opened = self.host.open_target(LinkTarget::Exercise(id.to_owned()));
-        if opened.is_ok() || self.host.app.timeline().is_none() {
+        if opened.is_ok() || self.host.app.run_number() != before {
             self.begin_exercise();
         }
         opened
@@ -148,7 +149,9 @@ impl Workbench {
 
     fn greet(&mut self) {
         let (lang, app) = (self.host.lang(), &mut self.host.app);
-        let text = if app.is_in_incident() {
+        let text = if self.open.exam.is_some() {
+            WebMessage::ExamWelcome.text(lang)
+        } else if app.is_in_incident() {
             IncidentText::AtPrompt.text(lang)
         } else {
             WebMessage::ShellWelcome.text(lang)
@@ -158,6 +161,9 @@ impl Workbench {
     }
 
     pub(super) fn reset(&mut self) -> Result<(), String> {
+        if let Some(exam) = self.open.exam.clone() {
+            return self.reset_part(exam).map_err(|error| error.text(self.host.lang()));
+        }
         self.forget_work();
         match self.open.source.clone() {
             Source::Nothing => Ok(()),

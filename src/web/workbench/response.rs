@@ -8,10 +8,13 @@ use super::Workbench;
 impl Workbench {
     pub(super) fn build_response(&mut self) -> Value {
         self.settle();
+        let exercise = self.exercise_view();
+        self.echo_news(&exercise);
         let mut parts = vec![
             ("player", self.player_view()),
             ("files", self.files_view()),
-            ("exercise", self.exercise_view()),
+            ("exercise", exercise),
+            ("exam", json!(self.exam_view())),
             ("progress", self.progress_view()),
         ];
         let app = &self.host.app;
@@ -32,7 +35,7 @@ impl Workbench {
         let mut response = json!({
             "writes": self.host.store.take_writes(),
             "events": std::mem::take(&mut self.events),
-            "wake": self.wake_millis(),
+            "wake": self.wake_millis().or(self.exam_millis_left()),
             "terminal": self.terminal.update(&self.host.app),
         });
         for (name, part) in parts {
@@ -44,9 +47,34 @@ impl Workbench {
         response
     }
 
+    /// Answers `hint` and `check` at an incident's prompt too, which hides the task on a phone.
+    fn echo_news(&mut self, exercise: &Value) {
+        let before = self.sent.get("exercise").filter(|before| before["id"] == exercise["id"]);
+        let Some(before) = before.filter(|_| self.host.app.is_in_incident()) else { return };
+        let mut print = |role, text: &Value| {
+            let text = text.as_str().unwrap_or_default().replace('`', "").replace('\n', " ");
+            self.host.app.print_at_prompt(role, &text);
+        };
+        let known = before["hints"].as_array().map_or(0, Vec::len);
+        exercise["hints"]
+            .as_array()
+            .into_iter()
+            .flatten()
+            .skip(known)
+            .for_each(|hint| print(Role::Mark, hint));
+        for (status, role) in [("passed", Role::Good), ("failed", Role::Bad)] {
+            if before["verdict"]["status"] == "grading" && exercise["verdict"]["status"] == status {
+                print(role, &exercise["verdict"]["summary"]);
+            }
+        }
+    }
+
     /// Executes the pending effects, and stores the student's work.
     fn settle(&mut self) {
         self.host.execute_effects();
+        if let Err(error) = self.record_exam() {
+            self.host.warn(error.text(self.host.lang()));
+        }
         if self.host.compare_digests()
             && let Some((Role::Good, text)) = self.host.app.take_notice()
         {

@@ -7,8 +7,11 @@ use serde_json::{Value, json};
 use crate::course::chapter::ProseBlock;
 use crate::course::exercise_schema::{ExerciseQuestion, ExpectedAnswer};
 use crate::course::learner_answers::LearnerAnswer;
+use crate::course::practice::Request;
 use crate::course::prediction_checks::shuffled_options;
-use crate::course::{CheckResult, Exercise, ExerciseAttempt, ExerciseRecord, Submission};
+use crate::course::{
+    CheckResult, Exercise, ExerciseAttempt, ExerciseRecord, ExerciseState, Submission,
+};
 use crate::dashboard::app::App;
 use crate::dashboard::exercise_panel::{
     GradingStatus, SeedResults, TaskItem, TaskPanel, next_exercise,
@@ -23,7 +26,10 @@ impl App {
         let (session, lang) = (self.exercises.exercise_session.as_ref()?, self.ui.display.lang);
         let (exercise, progress) = (&session.exercise, &self.exercises.progress);
         let untouched = ExerciseRecord::default();
-        let next = next_exercise(&exercise.id, progress);
+        // Choosing a generated incident takes too long to repeat at every key press.
+        let is_open_practice = Request::from_id(&exercise.id).is_some()
+            && matches!(progress.state(&exercise.id), ExerciseState::New | ExerciseState::Tried);
+        let next = if is_open_practice { None } else { next_exercise(&exercise.id, progress) };
         let panel = TaskPanel {
             exercise,
             record: progress.exercises.get(&exercise.id).unwrap_or(&untouched),

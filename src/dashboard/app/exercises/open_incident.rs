@@ -4,6 +4,7 @@
 
 use std::sync::Arc;
 
+use crate::course::practice::{Purpose, Request};
 use crate::course::{Submission, incident_journal};
 use crate::dashboard::app::HostEffect;
 use crate::dashboard::app::kubectl_prompt::KubectlPrompt;
@@ -16,6 +17,7 @@ use crate::dashboard::picture::Headline;
 use crate::dashboard::screen_model::Focus;
 use crate::dashboard::workstation::with_kubectl;
 use crate::kernel::{SimTime, Span};
+use crate::texts::exam_command::ExamText;
 use crate::texts::incidents::IncidentText;
 use crate::texts::{Key as _, fold_case_and_diacritics};
 
@@ -73,15 +75,23 @@ impl Exercises {
         self.exercise_session.as_ref().is_some_and(|session| session.exercise.incident.is_some())
     }
 
+    /// Whether the incident is part of an exam, which has no hints, views or detailed verdicts.
+    fn is_in_exam(&self) -> bool {
+        self.open_exercise()
+            .and_then(Request::from_id)
+            .is_some_and(|request| request.purpose == Purpose::Exam)
+    }
+
     /// Whether kubectl is the only way to inspect the cluster.
     pub(crate) fn are_views_locked(&self) -> bool {
         let record = self
             .exercise_session
             .as_ref()
             .and_then(|session| self.progress.exercises.get(&session.exercise.id));
-        self.is_in_incident()
-            && !self.is_done()
-            && record.is_none_or(|record| record.hint < UNLOCK_VIEWS_HINT_LEVEL)
+        self.is_in_exam()
+            || self.is_in_incident()
+                && !self.is_done()
+                && record.is_none_or(|record| record.hint < UNLOCK_VIEWS_HINT_LEVEL)
     }
 
     /// Returns the headline to show while the learner still has to find the cause, either in an incident
@@ -170,7 +180,7 @@ impl Exercises {
         if verdict.passed() {
             kubectl.close();
             ui.set_playing(false);
-        } else if is_requested {
+        } else if is_requested && !self.is_in_exam() {
             for line in &verdict.lines {
                 let role = if line.held { Role::Good } else { Role::Bad };
                 let detail = if line.held || line.seen.is_empty() {
@@ -227,6 +237,9 @@ impl Exercises {
             "check" | "denetle" => {
                 kubectl.print(Role::Faint, IncidentText::Checking.text(ui.display.lang));
                 self.record_incident(ui, true);
+            }
+            "hint" | "ipucu" if self.is_in_exam() => {
+                kubectl.print(Role::Faint, ExamText::NoHints.text(ui.display.lang))
             }
             "hint" | "ipucu" => self.show_next_hint(ui),
             _ => self.print_task(ui, kubectl),

@@ -88,7 +88,7 @@ fn format_fact_sentence(fields: &FactFields, lang: Lang) -> Option<String> {
 }
 
 /// Capitalizes the first letter, unless the sentence starts with a name.
-fn capitalize_sentence(text: &str, lang: Lang) -> String {
+pub(crate) fn capitalize_sentence(text: &str, lang: Lang) -> String {
     let word = text.split([' ', ',', ':']).next().unwrap_or_default();
     let is_name = word.contains(|ch: char| !ch.is_alphabetic());
     let mut chars = text.chars();

@@ -1,6 +1,7 @@
 //! The workbench, driven by a fake page that keeps the parts of the responses and emulates a terminal.
 
 mod course;
+mod generated;
 mod scenes;
 mod shell;
 

@@ -1,0 +1,123 @@
+//! Exams: each part is an incident whose journal is kept in the file to hand in.
+//!
+//! Invariant: the cluster on the screen is that of the stored file, also after the time is up.
+
+use prova_course::exam::{ExamCode, ExamError, ExamFile};
+use prova_texts::Key as _;
+use prova_texts::exam_command::ExamText;
+use serde_json::{Value, json};
+
+use super::Workbench;
+use crate::protocol::PageCommand;
+use crate::texts::WebMessage;
+
+#[derive(Clone, Debug)]
+pub(super) struct OpenExam {
+    file: ExamFile,
+    part: usize,
+    /// Where the incident expects its journal.
+    journal_path: String,
+}
+
+impl Workbench {
+    fn stored_exam(&self, code: ExamCode) -> Result<Option<ExamFile>, ExamError> {
+        let file = self.host.store.text(&code.file_name()).map(ExamFile::parse).transpose()?;
+        if file.as_ref().is_some_and(|file| file.code() != code) {
+            Err(ExamError::Edited)
+        } else {
+            Ok(file)
+        }
+    }
+
+    pub(super) fn open_exam(&mut self, code: &str, part: Option<usize>) -> Result<(), ExamError> {
+        let code = ExamCode::parse(code)?;
+        let file =
+            self.stored_exam(code)?.unwrap_or_else(|| ExamFile::start(code, self.unix_seconds));
+        let part = part.or_else(|| (0..code.part_count()).find(|part| !file.is_attempted(*part)));
+        self.open_part(file, part.unwrap_or(0))
+    }
+
+    fn open_part(&mut self, file: ExamFile, part: usize) -> Result<(), ExamError> {
+        let (exercise, _) = file.load(part, self.host.lang())?;
+        self.host.app.sit(&exercise.id).map_err(ExamError::Incident)?;
+        self.begin_exercise();
+        let journal_path = exercise.desk_file();
+        self.host.store.keep_in_memory(&journal_path, file.journal(part));
+        self.host.store.store_file_only(&file.code().file_name(), &file.to_text());
+        self.open.exam = Some(OpenExam { file, part, journal_path });
+        self.host.execute_effects();
+        Ok(())
+    }
+
+    /// Records the journal. The part opens again if the time is up, or another tab has changed it.
+    pub(super) fn record_exam(&mut self) -> Result<(), ExamError> {
+        let Some(OpenExam { file: known, part, journal_path }) = self.open.exam.clone() else {
+            return Ok(());
+        };
+        let journal = self.host.store.text(&journal_path).unwrap_or_default().to_owned();
+        self.host.store.keep_in_memory(&journal_path, &journal);
+        let mut file =
+            self.stored_exam(known.code()).ok().flatten().unwrap_or_else(|| known.clone());
+        if file.journal(part) != known.journal(part) {
+            return self.open_part(file, part);
+        }
+        let recorded = file.record(part, &journal, self.unix_seconds);
+        if file.journal(part) != journal {
+            return self.open_part(file, part).and(recorded);
+        }
+        if file != known {
+            self.host.store.store_file_only(&file.code().file_name(), &file.to_text());
+            self.open.exam = Some(OpenExam { file, part, journal_path });
+        }
+        Ok(())
+    }
+
+    pub(super) fn reset_part(&mut self, mut exam: OpenExam) -> Result<(), ExamError> {
+        exam.file.record(exam.part, "", self.unix_seconds)?;
+        self.forget_work();
+        self.open_part(exam.file, exam.part)
+    }
+
+    pub(super) fn hand_in(&mut self) -> Result<(), String> {
+        let OpenExam { file, .. } =
+            self.open.exam.as_ref().ok_or(WebMessage::NoExam.text(self.host.lang()))?;
+        self.host
+            .outputs
+            .push(PageCommand::Download { name: file.code().file_name(), text: file.to_text() });
+        Ok(())
+    }
+
+    /// The real time until the open exam ends, if that is still ahead.
+    pub(super) fn exam_millis_left(&self) -> Option<u64> {
+        let seconds = self.open.exam.as_ref()?.file.seconds_left(self.unix_seconds)?;
+        (seconds > 0).then(|| seconds.saturating_mul(1_000))
+    }
+
+    pub(super) fn exam_view(&self) -> Option<Value> {
+        let OpenExam { file, part, .. } = self.open.exam.as_ref()?;
+        let (code, count) = (file.code(), file.code().part_count());
+        let parts = (0..count).map(|part| {
+            let args = [("part", (part + 1).to_string()), ("count", count.to_string())];
+            json!({ "title": ExamText::PartHeading.fill(self.host.lang(), &args), "touched": file.is_attempted(part) })
+        });
+        Some(json!({
+            "code": code.to_string(), "part": part, "parts": parts.collect::<Value>(),
+            "deadline": code.minutes().map(|minutes| file.started().saturating_add(minutes * 60).saturating_mul(1_000)),
+            "over": file.seconds_left(self.unix_seconds) == Some(0),
+        }))
+    }
+
+    /// Leaves of an exam's verdict only whether the part has passed.
+    pub(super) fn hide_exam_details(&self, exercise: &mut Value) {
+        let Some(exam) = &self.open.exam else { return };
+        (exercise["debrief"], exercise["next"]) = (Value::Null, Value::Null);
+        let verdict = &mut exercise["verdict"];
+        (verdict["checks"], verdict["note"]) = (json!([]), Value::Null);
+        for (status, text) in [("passed", ExamText::Repaired), ("failed", ExamText::NotRepaired)] {
+            if verdict["status"] == status {
+                verdict["summary"] =
+                    json!(text.fill(self.host.lang(), &[("part", (exam.part + 1).to_string())]));
+            }
+        }
+    }
+}
