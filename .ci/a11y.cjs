@@ -29,8 +29,19 @@ const LOOKS = [
 ];
 /** The search is the same on every page, and its index is large. */
 const SEARCHED = "index.html";
-/** Its fragments name sessions, not elements, and it loads the engine without being touched. */
 const DASHBOARD = "dashboard.html";
+/** Their fragments name sessions, not elements, and they load the engine without being touched. */
+const APPS = [DASHBOARD, "workbench.html", "practice.html"];
+/** The states of the workbench: a fragment to open, what to click, and what then appears. */
+const WORKBENCH = [
+  ["", "#tab-shell", ".xterm-rows"],
+  ["", "#tab-cluster", "#picture > svg"],
+  ["", "#tab-objects", "#objects button"],
+  ["", "#objects button", "#selection button"],
+  ["exercise=01-a", "#task .actions button", ".hint"],
+  ["exercise=01-a", "#next", "#verdict .bad"],
+  ["exercise=01-b", ".questions label", ".questions :checked"],
+];
 
 /** The file of a path on the server, if the site has it. */
 const fileOf = (pathname) => {
@@ -51,8 +62,9 @@ const server = http.createServer((ask, answer) => {
 const open = async (page, name) => {
   await page.evaluate(() => {
     const each = (which, act) => document.querySelectorAll(which).forEach(act);
-    each("details", (box) => { box.open = true; });
+    each("main details, html:not(.bench) details", (box) => { box.open = true; });
     each(".tahmin label:first-of-type input, .sinama label:first-of-type input", (answer) => answer.click());
+    each(".tahmin .due", (button) => button.click());
     each(".sahne input[type=range]", (slider) => {
       slider.value = slider.max;
       slider.dispatchEvent(new Event("input"));
@@ -90,7 +102,7 @@ const deadLinks = async (page, origin) => {
   const isDead = ({ pathname, hash }) => {
     const file = fileOf(pathname);
     if (!file) return true;
-    return hash !== "" && path.basename(file) !== DASHBOARD && !idsOf(file).has(decodeURIComponent(hash.slice(1)));
+    return hash !== "" && !APPS.includes(path.basename(file)) && !idsOf(file).has(decodeURIComponent(hash.slice(1)));
   };
   const inside = [...new Set(links)].map((link) => new URL(link)).filter((url) => url.origin === origin);
   return inside.filter(isDead).map((url) => `dead link: ${url.pathname}${url.hash}`);
@@ -123,8 +135,27 @@ const weigh = (name, loaded) => {
   const isEngine = (file) => path.relative(folder, file).startsWith(`engine${path.sep}`);
   const bytes = [...loaded].filter((file) => !isEngine(file)).reduce((sum, file) => sum + fs.statSync(file).size, 0);
   const faults = bytes < PAGE_BYTES_MAX ? [] : [`weight: ${bytes} bytes, at most ${PAGE_BYTES_MAX}`];
-  if ([...loaded].some(isEngine) && path.basename(name) !== DASHBOARD) faults.push("weight: the engine loads before the first touch");
+  if ([...loaded].some(isEngine) && !APPS.includes(path.basename(name))) faults.push("weight: the engine loads before the first touch");
   return { bytes, faults };
+};
+
+/** What is wrong in the states of the workbench: in both themes, and as a phone's sheet. */
+const workbenchFaults = async (page) => {
+  const faults = [];
+  for (const [fragment, control, result] of WORKBENCH) {
+    await page.setViewport({ width: 1300, height: 900 });
+    await page.evaluate((hash) => { location.hash = hash; }, fragment);
+    await page.locator(control).click();
+    await page.waitForSelector(result);
+    for (const [scheme, width] of [["light", 1300], ["dark", 1300], ["dark", 390]]) {
+      await page.emulateMediaFeatures([{ name: "prefers-color-scheme", value: scheme }, { name: "prefers-reduced-motion", value: "reduce" }]);
+      await page.setViewport({ width, height: 900 });
+      if (width === 390 && await page.$("html:not(.solo)")) await page.locator("#sheet").click();
+      const found = await violations(page, scheme === "light" ? ALL : width === 390 ? LAYOUT : COLOUR);
+      faults.push(...found.map((fault) => `[${result}, ${scheme}, ${width} px] ${fault}`));
+    }
+  }
+  return faults;
 };
 
 /** What is wrong on a page in any of its looks, and what it weighs. */
@@ -147,6 +178,7 @@ const visit = async (browser, origin, name) => {
     opened = state === "open";
     note(`${scheme}, ${width} px, ${state}`, [...await violations(page, rules), ...await overflow(page)]);
   }
+  if (path.basename(name) === "workbench.html" && await page.$("#bench")) faults.push(...await workbenchFaults(page));
   await page.emulateMediaFeatures([]);
   await page.setJavaScriptEnabled(false);
   await page.goto("about:blank");

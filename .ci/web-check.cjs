@@ -8,7 +8,8 @@ const os = require("node:os");
 const path = require("node:path");
 const { pathToFileURL } = require("node:url");
 const { unzipSync, zipSync } = require("fflate");
-const { chromium } = require("playwright-core");
+const { chromium, firefox } = require("playwright-core");
+const takeCourse = require("./web-check-course.cjs");
 
 const site = path.resolve(process.argv[2]);
 const program = process.argv[3] && path.resolve(process.argv[3]);
@@ -246,13 +247,40 @@ const journey = async (browser, base) => {
   assert.deepEqual(faults, []);
 };
 
+const LAPTOP = { viewport: { width: 1366, height: 657 } };
+const PHONE = { viewport: { width: 390, height: 664 }, hasTouch: true, isMobile: true };
+
+/** Without smooth scrolling, the primary button does not change between reading and pressing it. */
+const course = async (browser, base, edition, screen) => {
+  const faults = [];
+  await takeCourse(() => visitor(browser, base, faults, { ...screen, reducedMotion: "reduce" }), base + edition, program);
+  assert.deepEqual(faults, []);
+};
+
+const courseInFirefox = async (base) => {
+  assert.ok(process.env.FIREFOX, "no Firefox in PATH; name it in FIREFOX");
+  const browser = await firefox.launch({ channel: "moz-firefox", executablePath: process.env.FIREFOX, firefoxUserPrefs: { "ui.prefersReducedMotion": 1 } });
+  await course(browser, base, "en/", LAPTOP).finally(() => browser.close());
+};
+
 server.listen(0, "127.0.0.1", async () => {
   const args = ["--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync"];
   const browser = await chromium.launch({ executablePath: process.env.CHROMIUM, args, chromiumSandbox: process.getuid?.() !== 0 });
   try {
-    for (const base of [`http://127.0.0.1:${server.address().port}${SUB_PATH}`, `${pathToFileURL(site)}/`]) {
-      console.log(base);
-      await journey(browser, base);
+    const [served, local] = [`http://127.0.0.1:${server.address().port}${SUB_PATH}`, `${pathToFileURL(site)}/`];
+    const passes = Object.entries({
+      "laptop http": () => course(browser, served, "en/", LAPTOP),
+      "phone file": () => course(browser, local, "en/", PHONE),
+      "laptop file": () => course(browser, local, "", LAPTOP),
+      "phone http": () => course(browser, served, "", PHONE),
+      "firefox http": () => courseInFirefox(served),
+      "dashboard http": () => journey(browser, served),
+      "dashboard file": () => journey(browser, local),
+    }).filter(([name]) => new RegExp(process.env.ONLY ?? "").test(name));
+    assert.ok(passes.length > 0, "ONLY matches no pass");
+    for (const [name, pass] of passes) {
+      console.log(name);
+      await pass();
     }
     console.log("no error in the console, and no request outside the site");
   } catch (error) {

@@ -37,7 +37,6 @@ function showTime() {
   if (over || !deadline) return say(clock, over ? "{{Sınav bitti|The exam is over}}" : "");
   const seconds = Math.max(0, Math.ceil((deadline - Date.now()) / 1000));
   say(clock, `{{Kalan süre|Time left}} ${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, "0")}`);
-  if (!seconds) send({ do: "tick", millis: 0 });
   timer = setTimeout(showTime, 1000);
 }
 
@@ -47,7 +46,7 @@ on("exam", (exam) => {
     const part = button(`{{Soru|Part}} ${index + 1}${touched ? " ✎" : ""}`, () => goToPart(index));
     part.ariaPressed = String(index === exam.part);
     return part;
-  }), clock]);
+  }), clock, button("{{Teslim dosyasını indir|Download my answers}}", handIn)]);
   showTime();
 });
 

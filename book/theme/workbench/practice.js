@@ -3,13 +3,11 @@ import { find, make } from "./dom.js";
 import { on, send, state } from "./engine.js";
 import { keepInHistory } from "./memory.js";
 
-const SEEDS = 1_000_000;
-
 /** Draws an incident with the choices of the form, or with those of the incident before. */
 export async function drawIncident() {
   const form = /** @type {HTMLFormElement} */ (find("#start form"));
   const { topic, level, seed } = state.exercise && location.hash ? history.state?.choices ?? {} : Object.fromEntries(new FormData(form));
-  const response = await send({ do: "practice", seed: seed ? Number(seed) : 1 + Math.floor(Math.random() * SEEDS), topic: topic || undefined, level: Number(level) || undefined });
+  const response = await send({ do: "practice", seed: seed ? Number(seed) : undefined, topic: topic || undefined, level: Number(level) || undefined });
   if (!state.exercise || !response || response.events.some((event) => event.do === "message" && event.bad)) return;
   location.hash = `exercise=${state.exercise.id}`;
   keepInHistory({ choices: { topic, level } });

@@ -39,9 +39,9 @@ function updatePrimary() {
   if (!exercise) return setPrimary("{{Derse git|Go to the course}} →", () => location.assign(`${state.progress?.last || "index"}.html`));
   if (status === "grading") return setPrimary("{{Denetleniyor…|Checking…}}", null);
   if (phone.matches && !isSheetOpen() && exercise.form !== "questions" && status !== "passed" && !exam?.over) return openWork();
+  if (status !== "passed" && !exam?.over) return setPrimary(exercise.form === "incident" ? "{{Onarımı denetle|Check my repair}}" : "{{Yanıtımı denetle|Check my answer}}", check);
   if (exam && !exam.over && exam.part + 1 < exam.parts.length) return setPrimary("{{Sonraki soru|Next part}} →", () => goToPart(exam.part + 1));
   if (exam) return setPrimary("{{Teslim dosyasını indir|Download my answers}}", handIn);
-  if (status !== "passed") return setPrimary(exercise.form === "incident" ? "{{Onarımı denetle|Check my repair}}" : "{{Yanıtımı denetle|Check my answer}}", check);
   const { label, href } = onward(exercise);
   setPrimary(label, page === "practice" ? () => whileOpening(drawIncident) : () => location.assign(href));
 }

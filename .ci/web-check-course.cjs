@@ -1,0 +1,235 @@
+// Called by web-check.cjs: a student's way through a chapter, an exercise, a practice incident and an exam.
+"use strict";
+const assert = require("node:assert/strict");
+const { execFileSync } = require("node:child_process");
+const fs = require("node:fs");
+const os = require("node:os");
+const path = require("node:path");
+
+/** @typedef {import("playwright-core").Page} Tab */
+
+const SOLUTION = fs.readFileSync(path.join(__dirname, "../scenarios/exercises/01-a-sefe-devredin/solution/bilet.yaml"), "utf8");
+const HERE_DOCUMENT = `kubectl apply -f - <<EOF
+apiVersion: v1
+kind: Pod
+metadata: {name: probe}
+spec:
+  containers: [{name: probe, image: "busybox:1.36", command: [sleep, "3600"]}]
+EOF
+kubectl wait --for=condition=Ready pod/probe
+`;
+
+/** @param {Tab} page */
+const isPhone = (page) => (page.viewportSize()?.width ?? 0) < 500;
+/** @param {Tab} page @param {string} selector @param {string | RegExp} hasText */
+const shows = (page, selector, hasText) => page.locator(selector, { hasText }).first().waitFor({ state: "attached" });
+/** @param {Tab} page @param {string | RegExp} text */
+const prints = (page, text) => shows(page, "#terminal [role=log]", text);
+/** Presses the primary button. @param {Tab} page @param {RegExp} hasText */
+const next = (page, hasText = /./) => page.locator("#next[aria-disabled=false]", { hasText }).click();
+/** @param {Tab} page @param {boolean} open */
+const setSheet = async (page, open) => {
+  if (isPhone(page) && await page.getAttribute("#sheet", "aria-expanded") !== String(open)) await page.click("#sheet");
+};
+/** @param {Tab} page @param {string} line */
+const enter = async (page, line) => {
+  await page.click("#terminal .xterm");
+  await page.keyboard.type(line);
+  await page.keyboard.press("Enter");
+};
+/** @param {Tab} page @param {string} text */
+const paste = (page, text) => page.locator("#terminal textarea").evaluate((field, pasted) => {
+  field.dispatchEvent(Object.assign(new Event("paste"), { clipboardData: { getData: () => pasted } }));
+}, text);
+
+/** On a phone: text of 14 px (12 in a figure) and controls of 40 px, except links in a sentence and parts of a drawing. @param {Tab} page */
+async function checkSizes(page) {
+  if (!isPhone(page)) return;
+  const small = await page.evaluate(() => [...document.querySelectorAll("body *")].flatMap((node) => {
+    if (!node.checkVisibility({ visibilityProperty: true, opacityProperty: true }) || node.closest(".gizli, .atla")) return [];
+    const style = getComputedStyle(node);
+    const size = parseFloat(style.fontSize) * (node instanceof SVGGraphicsElement ? node.getScreenCTM()?.a ?? 1 : 1);
+    const hasText = [...node.childNodes].some((child) => child instanceof Text && child.data.trim());
+    const isControl = node.matches("button, summary, select, input, a") && style.display !== "inline";
+    const { width, height } = (node.closest("label") ?? node).getBoundingClientRect();
+    const isSmall = hasText && size > 0 && size < (node.closest("figure, svg") ? 12 : 14) || isControl && Math.min(width, height) < 39.9;
+    return isSmall ? `${node.tagName}.${node.getAttribute("class")} "${node.textContent.slice(0, 20)}": ${size} px in ${width} x ${height}` : [];
+  }));
+  assert.deepEqual(small, []);
+  assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), page.viewportSize()?.width);
+}
+
+/** Presses only the primary button, until the first exercise. @param {Tab} page */
+async function readChapter(page) {
+  await page.click(".tahmin label");
+  await page.click(".tahmin .due");
+  await page.locator("#picture > svg").waitFor();
+  await checkSizes(page);
+  let blocks = 0;
+  for (let presses = 0; ; presses++) {
+    assert.ok(presses < 90, "the primary button leads on");
+    await page.waitForTimeout(300);
+    const label = await page.innerText("#next");
+    if (label.includes("01-a")) break;
+    await next(page);
+    if (!/commands|Komutlar/.test(label)) continue;
+    await prints(page, await page.locator(".komutlar.shown b").last().innerText());
+    await page.locator("#shell:not(.running)").waitFor();
+    blocks++;
+  }
+  assert.equal(blocks, await page.locator(".komutlar").count(), "every block of commands was offered");
+}
+
+/** Returns a link to a changed scene. @param {Tab} page */
+async function reloadAndShare(page) {
+  await setSheet(page, true);
+  await enter(page, "kubectl create cm mine --from-literal 'a=<img src=x>'");
+  await prints(page, "configmap/mine created");
+  const before = await page.locator(".shown").boundingBox();
+  await page.reload();
+  await prints(page, "configmap/mine created");
+  assert.ok(Math.abs(Number((await page.locator(".shown").boundingBox())?.y) - Number(before?.y)) < 3, "the text is where it was");
+  await enter(page, "kubectl get cm mine -o yaml");
+  await prints(page, "a: <img src=x>");
+  assert.equal(await page.locator("#bench img").count(), 0);
+  await page.click("#tab-cluster");
+  await page.locator('#picture [data-b^="pod:"]').first().click();
+  await shows(page, "#selection code", "kubectl delete pod");
+  await checkSizes(page);
+  await page.click("#menu summary");
+  await page.click("#share");
+  const link = await page.inputValue("#notice input");
+  await setSheet(page, false);
+  return link;
+}
+
+/** @param {Tab} page */
+async function solveExercise(page) {
+  await next(page, /01-a/);
+  await shows(page, "#task", "bilet.yaml");
+  assert.equal(await page.innerText("#verdict"), "", "an exercise does not open as a failure");
+  if (isPhone(page)) await next(page);
+  await shows(page, ".cm-content", "replicas");
+  await next(page);
+  await page.locator("#verdict li.bad").first().waitFor();
+  await setSheet(page, true);
+  await page.click(".cm-line");
+  await page.keyboard.press("ControlOrMeta+a");
+  await page.keyboard.insertText(SOLUTION);
+  await shows(page, ".cm-content", "replicas: 3");
+  await page.reload();
+  await shows(page, ".cm-content", "replicas: 3");
+  await checkSizes(page);
+  await next(page);
+  await page.locator("#verdict .success").waitFor();
+  await page.keyboard.press("Enter");
+  await page.locator(".questions input").first().waitFor();
+  await checkSizes(page);
+  await page.evaluate(() => history.go(-2));
+  await shows(page, ".alistirma .badge", "✓");
+}
+
+/** @param {Tab} page */
+async function takeQuiz(page) {
+  const question = page.locator(".sinama").first();
+  for (const option of await question.locator("label").all()) {
+    await option.click();
+    await question.locator(".due").click();
+    await question.locator(".note").waitFor();
+    if (await question.locator(".note.good").count()) break;
+  }
+  await page.reload();
+  await shows(page, ".sinama .badge", "✓");
+  await page.locator("footer").scrollIntoViewIfNeeded();
+  await next(page, /→/);
+  await page.waitForURL(/02-/);
+  await shows(page, 'nav a[href^="01-"] .badge', /✓.*1\/\d/);
+}
+
+/** @param {Tab} page */
+async function repairIncident(page) {
+  await page.fill("[name=seed]", "1");
+  await checkSizes(page);
+  await next(page);
+  await page.locator("#task p").first().waitFor();
+  await setSheet(page, true);
+  await paste(page, HERE_DOCUMENT);
+  await prints(page, "pod/probe condition met");
+  await page.reload();
+  await prints(page, "pod/probe condition met");
+  await enter(page, "kubectl exec -it probe -- sh");
+  await shows(page, ".xterm-rows", "/ #");
+  await enter(page, "echo in-$(hostname); exit");
+  await prints(page, "in-probe");
+  await checkSizes(page);
+  await next(page);
+  await page.locator("#verdict .note.bad").waitFor();
+  await page.click("#task > .actions .plain");
+  await page.locator("#notice button").first().click();
+  const repair = await page.innerText("#task .note pre");
+  await setSheet(page, true);
+  await paste(page, `${repair.trim()}\necho done-$?\n`);
+  await prints(page, "done-0");
+  await next(page);
+  await page.locator("#verdict .success").waitFor();
+}
+
+/** @param {Tab} page @param {string} program */
+async function sitExam(page, program) {
+  const folder = fs.mkdtempSync(path.join(os.tmpdir(), "prova-exam-"));
+  /** @param {string} line */
+  const prova = (line) => execFileSync(program, line.split(" "), { cwd: folder, encoding: "utf8", stdio: "pipe", env: { ...process.env, XDG_DATA_HOME: folder } });
+  try {
+    fs.writeFileSync(path.join(folder, "class.csv"), "Ada Lovelace\n");
+    const codes = prova("exam class.csv --secret plum-kettle-march --topics services --minutes 60");
+    fs.writeFileSync(path.join(folder, "codes.csv"), codes);
+    await page.fill("[name=code]", codes.trim().split(",").at(-1) ?? "");
+    await next(page);
+    await page.locator("[role=timer]").waitFor();
+    assert.equal(await page.locator("#task button").count(), 0, "an exam offers no hint or solution");
+    await setSheet(page, true);
+    await enter(page, "kubectl create cm mine");
+    await prints(page, "configmap/mine created");
+    await setSheet(page, false);
+    await checkSizes(page);
+    await page.click("#parts > button:last-of-type");
+    const file = await page.locator("#receipt a").evaluate(async (link) => (await fetch(link.getAttribute("href") ?? "")).text());
+    fs.mkdirSync(path.join(folder, "in"));
+    fs.writeFileSync(path.join(folder, "in", await page.innerText("#receipt a")), file);
+    const [student] = JSON.parse(prova("grade in --exam codes.csv --json")).students;
+    // The write is replayed, but it is no repair.
+    assert.deepEqual([student.result, student.parts[0].result, student.points], ["graded", "failed", 0]);
+  } finally {
+    fs.rmSync(folder, { recursive: true });
+  }
+}
+
+/** @param {() => Promise<Tab>} visitor Opens a tab with a storage of its own. @param {string} base @param {string | undefined} program */
+module.exports = async (visitor, base, program) => {
+  const page = await visitor();
+  await page.goto(`${base}index.html`);
+  await checkSizes(page);
+  await page.locator('main a[href^="01-"]:visible').first().click();
+  await readChapter(page);
+  const link = await reloadAndShare(page);
+  console.log("  read chapter 1 with the primary button, and found a command again after a reload");
+  await solveExercise(page);
+  await takeQuiz(page);
+  console.log("  solved 01-a and a question of the quiz, and saw the progress in the list of chapters");
+  await page.goto(`${base}practice.html`);
+  await repairIncident(page);
+  console.log("  repaired a generated incident, after a pasted here-document and exec -it");
+  await page.goto(`${base}exam.html`);
+  if (program) await sitExam(page, program);
+  console.log(program ? "  prova grade accepts the file of an exam" : "  no exam: no native program was named");
+  await page.context().close();
+
+  const other = await visitor();
+  await other.goto(link);
+  await other.locator("#scene[aria-busy=false] #picture > svg").waitFor();
+  await other.click("#tab-shell");
+  await enter(other, "kubectl get cm -o name");
+  await prints(other, "configmap/mine");
+  console.log("  opened the shared link elsewhere");
+  await other.context().close();
+};
