@@ -69,6 +69,10 @@ crate::texts! {
             tr: "bir hücre birkaç satıra yayılıyor; tırnağı kapatın ya da satır sonunu silin",
             en: "a cell spans several lines; close its quote, or remove the line break",
         },
+        RoundedId {
+            tr: "hesap tablosu bu numarayı üslü sayıya çevirmiş; sütunu metin olarak biçimlendirip yeniden kaydedin",
+            en: "the spreadsheet wrote this ID with an exponent; format the column as text and save again",
+        },
         Duplicate {
             tr: "{student}, {line}. satırdaki öğrenciden ayırt edilemiyor; satırlardan birini silin ya da her birine ayrı bir numara veya e-posta adresi yazın",
             en: "{student} cannot be told apart from the student on line {line}; remove one row, or give each an ID number or email address of their own",
@@ -79,7 +83,7 @@ crate::texts! {
         },
         PartHeading { tr: "Soru {part}/{count}", en: "Part {part} of {count}" },
         Commands {
-            tr: "kubectl ve kabuk komutlarını yazın; her değişiklik anında kaydedilir. Ayrıca:\ngörev · denetle · sonraki · soru N · durum · baştan {part} (bu soruyu sıfırlar) · exit",
+            tr: "kubectl ve kabuk komutlarını yazın; her değişiklik anında kaydedilir. Ayrıca:\ngörev · denetle · sonraki · soru N · durum · baştan {part} (soruyu sıfırlar) · exit",
             en: "Type kubectl and shell commands; each change is saved at once. Also:\ntask · check · next · part N · status · reset {part} (starts this part over) · exit",
         },
         NoHints { tr: "Sınavda ipucu ve çözüm yoktur.", en: "An exam has no hints or solutions." },
@@ -88,6 +92,7 @@ crate::texts! {
             tr: "Soru {part}: geçmedi. Arıza sürüyor ya da onarım başka bir şeyi değiştirdi\nveya kesintiye uğrattı.",
             en: "Part {part}: not passed. The fault remains, or the repair changed or\ninterrupted something else.",
         },
+        Unmet { tr: "Sağlanmayan koşul: {requirement}", en: "Not met: {requirement}" },
         WasReset { tr: "Soru {part} baştan başladı.", en: "Part {part} has started over." },
         ClusterTimeUsed {
             tr: "Bu kümenin dört saatlik sanal süresi bitti. Yaptıklarınız sayılır; yeniden denemek için: baştan {part}",

@@ -153,7 +153,19 @@ impl ExamFile {
         Ok((exercise, loaded.value.ok_or(ExamError::Incident(errors))?))
     }
 
-    /// Replays a part. The report's lines may give the cause away, so students see only whether it passed.
+    /// The requirements that an attempted repair fails. Without them a student could not know, for example,
+    /// that a rollback is not what is wanted.
+    pub fn unmet_requirements(&self, part: usize, report: &GradeReport) -> Vec<String> {
+        let mut unmet = Vec::new();
+        for line in report.lines.iter().filter(|line| !line.held && self.is_attempted(part)) {
+            if !unmet.contains(&line.demand) {
+                unmet.push(line.demand.clone());
+            }
+        }
+        unmet
+    }
+
+    /// Replays a part. Observed values and causes would be hints, so students must not see the report itself.
     pub fn grade(&self, part: usize, lang: Lang) -> Result<GradeReport, ExamError> {
         let (exercise, submission) = self.load(part, lang)?;
         grade_submission(&exercise, &submission, first_seed(&exercise), lang)

@@ -57,6 +57,14 @@ impl ListedStudent {
         self.cells().into_iter().find(|cell| !cell.is_empty()).unwrap_or_default()
     }
 
+    /// Whether the row is empty, a ruled line, or the count below the table.
+    fn is_decoration(&self) -> bool {
+        let words = folded_words(&self.cells().join(" "));
+        words.first().is_none_or(|word| {
+            self.email.is_empty() && ["total", "toplam"].contains(&word.as_str())
+        })
+    }
+
     /// What the code is derived from. The name comes last, because its spelling gets corrected.
     pub(crate) fn key(&self) -> String {
         let mut cells = [&self.email, &self.username, &self.id, &self.name].into_iter();
@@ -117,9 +125,12 @@ fn parse_class_list(text: &str, lang: Lang) -> Result<Vec<ListedStudent>, (usize
             return error(row.0, ExamText::OpenQuote);
         }
         student.name = student.name.split_whitespace().collect::<Vec<_>>().join(" ");
+        if student.id.to_ascii_lowercase().contains("e+") {
+            return error(row.0, ExamText::RoundedId);
+        }
         let key = student.key();
         match students.iter().find(|other| other.key() == key) {
-            None if key.is_empty() => {}
+            _ if student.is_decoration() => {}
             None => students.push(student),
             // A student in two groups is listed twice. With only a name, it could be two students.
             Some(other)

@@ -96,7 +96,8 @@ impl ExamSession {
     }
 
     fn switch_to(&mut self, part: usize) -> Result<(), String> {
-        *self = ExamSession::open(self.file.clone(), part, self.lang)?;
+        let opened = ExamSession::open(self.file.clone(), part, self.lang)?;
+        *self = ExamSession { last_seconds_left: self.last_seconds_left, ..opened };
         Ok(())
     }
 
@@ -118,12 +119,15 @@ impl ExamSession {
         format!("{}\n\n{}\n", self.fill(ExamText::PartHeading), self.exercise.text().trim_end())
     }
 
-    /// Whether the part is repaired, and the sentence that says so.
+    /// Whether the part is repaired, and the text that says so.
     pub(super) fn check(&self) -> Result<(bool, String), String> {
         let report =
             self.file.grade(self.part, self.lang).map_err(|error| error.text(self.lang))?;
         let key = if report.passed() { ExamText::Repaired } else { ExamText::NotRepaired };
-        Ok((report.passed(), self.fill(key)))
+        let unmet = self.file.unmet_requirements(self.part, &report);
+        let lines =
+            unmet.iter().map(|text| ExamText::Unmet.fill(self.lang, &[("requirement", text)]));
+        Ok((report.passed(), lines.fold(self.fill(key), |text, line| text + "\n" + &line)))
     }
 
     /// Runs a line if it is one of the exam's own commands.
@@ -143,7 +147,7 @@ impl ExamSession {
             }
             // The number guards against the `reset` that people type to clear a terminal.
             ["reset" | "bastan", number] if index(number) == Some(self.part) => self.reset()?,
-            ["reset" | "bastan", ..] | ["part" | "soru" | "help" | "yardim" | "?"] => {
+            ["reset" | "bastan" | "rewind", ..] | ["part" | "soru" | "help" | "yardim" | "?"] => {
                 self.fill(ExamText::Commands)
             }
             ["hint" | "ipucu" | "solution" | "cozum"] => self.fill(ExamText::NoHints),

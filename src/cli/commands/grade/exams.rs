@@ -134,11 +134,14 @@ fn points_per_part(matches: &ArgMatches, count: usize) -> Option<Vec<usize>> {
     }
 }
 
-/// Leaves out which check failed, because a student can run `prova grade` too.
+/// Leaves out what the checks observed, because a student can run `prova grade` too.
 fn replay(file: &ExamFile, part: usize, lang: Lang) -> Value {
     match file.is_attempted(part).then(|| file.grade(part, lang)) {
         None => json!({"result": "missing"}),
-        Some(Ok(report)) => json!({"result": if report.passed() { "passed" } else { "failed" }}),
+        Some(Ok(report)) => json!({
+            "result": if report.passed() { "passed" } else { "failed" },
+            "unmet": file.unmet_requirements(part, &report),
+        }),
         Some(Err(error)) => json!({"result": "not-graded", "why": error.text(lang)}),
     }
 }
