@@ -10,6 +10,10 @@ prova_texts::texts! {
             tr: "Bu kabuk, resimdeki kümeye bağlıdır. Deneyin: kubectl get pods",
             en: "This shell is connected to the cluster in the picture. Try: kubectl get pods",
         },
+        ExerciseWelcome {
+            tr: "Kümeyi buradan inceleyebilirsiniz: kubectl get pods. Kümede yaptığınız değişiklikler değerlendirilmez.",
+            en: "Look at the cluster from here: kubectl get pods. Changes to the cluster are not graded.",
+        },
         ExamWelcome {
             tr: "Bir kubectl komutu yazın; her değişiklik hemen kaydedilir. Ayrıca: denetle · görev · sleep 30",
             en: "Type a kubectl command; each change is saved at once. Also: check · task · sleep 30",

@@ -107,12 +107,20 @@ impl Workbench {
         }))
     }
 
-    /// Leaves of an exam's verdict only whether the part has passed.
+    /// Leaves of an exam's verdict only whether the part has passed, and its unmet requirements.
     pub(super) fn hide_exam_details(&self, exercise: &mut Value) {
         let Some(exam) = &self.open.exam else { return };
         (exercise["debrief"], exercise["next"]) = (Value::Null, Value::Null);
         let verdict = &mut exercise["verdict"];
-        (verdict["checks"], verdict["note"]) = (json!([]), Value::Null);
+        let Some((report, journal)) = self.host.app.graded_work() else { return };
+        // A later command may have undone the repair.
+        if journal != exam.file.journal(exam.part) {
+            *verdict = Value::Null;
+            return;
+        }
+        let unmet = exam.file.unmet_requirements(exam.part, report).into_iter();
+        let check = |demand| json!({ "name": "", "held": false, "demand": demand, "details": [], "at": null });
+        (verdict["checks"], verdict["note"]) = (unmet.map(check).collect(), Value::Null);
         for (status, text) in [("passed", ExamText::Repaired), ("failed", ExamText::NotRepaired)] {
             if verdict["status"] == status {
                 verdict["summary"] =

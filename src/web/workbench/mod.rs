@@ -139,7 +139,7 @@ impl Workbench {
         let lang = self.host.lang();
         match request {
             Request::Layout(layout) => self.set_layout(layout),
-            Request::Tick { millis } => self.tick(&millis),
+            Request::Tick { millis } => self.tick(millis),
             Request::Scene(requested) => self.show_scene(*requested)?,
             Request::Exercise { id } => self.open_exercise(&id)?,
             Request::Practice { topic, level, seed } => {

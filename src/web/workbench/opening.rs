@@ -153,6 +153,8 @@ impl Workbench {
             WebMessage::ExamWelcome.text(lang)
         } else if app.is_in_incident() {
             IncidentText::AtPrompt.text(lang)
+        } else if app.current_exercise_id().is_some() {
+            WebMessage::ExerciseWelcome.text(lang)
         } else {
             WebMessage::ShellWelcome.text(lang)
         };

@@ -7,7 +7,7 @@ use prova_dashboard::workstation::Status;
 use prova_figures::format_clock;
 use prova_run::kernel::{SimTime, Span};
 use prova_texts::Key as _;
-use serde_json::{Number, Value, json};
+use serde_json::{Value, json};
 
 use super::{Source, Step, Workbench};
 use crate::texts::WebMessage;
@@ -78,10 +78,8 @@ impl Workbench {
         }
     }
 
-    pub(super) fn tick(&mut self, millis: &Number) {
-        let elapsed = std::time::Duration::try_from_secs_f64(millis.as_f64().unwrap_or(0.0) / 1e3);
-        let millis = elapsed.ok().and_then(|elapsed| u64::try_from(elapsed.as_millis()).ok());
-        let millis = millis.unwrap_or(0).min(CLOCK_MILLIS);
+    pub(super) fn tick(&mut self, millis: u64) {
+        let millis = millis.min(CLOCK_MILLIS);
         let (is_waiting, now) = (self.is_command_waiting(), self.now());
         let after =
             |pace: u64| {
@@ -202,7 +200,7 @@ impl Workbench {
     /// Reaches the moment at which the student's next action belongs.
     pub(super) fn finish_seek(&mut self) {
         while self.host.app.is_chasing() && self.host.app.shell_status() == Status::Ready {
-            self.tick(&Number::from(0));
+            self.tick(0);
         }
     }
 

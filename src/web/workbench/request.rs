@@ -14,7 +14,7 @@ pub(super) type Texts = BTreeMap<String, String>;
 #[serde(rename_all = "snake_case", tag = "do")]
 pub(super) enum Request {
     Layout(Layout),
-    Tick { millis: serde_json::Number },
+    Tick { millis: u64 },
     Scene(Box<Scene>),
     Exercise { id: String },
     Practice { topic: Option<String>, level: Option<u8>, seed: Option<u64> },

@@ -10,7 +10,7 @@ use crate::course::learner_answers::LearnerAnswer;
 use crate::course::practice::Request;
 use crate::course::prediction_checks::shuffled_options;
 use crate::course::{
-    CheckResult, Exercise, ExerciseAttempt, ExerciseRecord, ExerciseState, Submission,
+    CheckResult, Exercise, ExerciseAttempt, ExerciseRecord, ExerciseState, GradeReport, Submission,
 };
 use crate::dashboard::app::App;
 use crate::dashboard::exercise_panel::{
@@ -90,6 +90,13 @@ impl App {
             self.ui.effects.truncate(effect_count);
         }
         errors
+    }
+
+    /// The latest report, and the text that it is about.
+    pub fn graded_work(&self) -> Option<(&GradeReport, &str)> {
+        let session = self.exercises.exercise_session.as_ref()?;
+        let GradingStatus::Judged(attempt) = &session.status else { return None };
+        Some((&attempt.verdict, &session.text))
     }
 
     pub fn reveal_hint(&mut self) {

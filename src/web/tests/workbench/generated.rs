@@ -52,6 +52,11 @@ fn an_exam_gives_nothing_away_and_its_file_is_graded_by_part() {
     assert!(bench.state["picture"].is_null());
     let file = hand_in(&mut bench);
     assert_eq!([0, 1].map(|part| file.grade(part, Lang::En).unwrap().passed()), [true, false]);
+    bench.run("kubectl delete deployments --all --all-namespaces");
+    assert!(bench.verdict().is_null());
+    bench.send(json!({"do": "check"}));
+    assert_eq!(bench.verdict()["checks"][0]["held"], false);
+    assert_eq!(bench.verdict()["checks"][0]["details"], json!([]));
     assert!(
         bench.reload(json!({"do": "exercise", "id": request.id()})).state["exercise"].is_null()
     );
