@@ -2,6 +2,7 @@
 
 mod accidents;
 mod book;
+mod certifications;
 mod class;
 mod exams;
 mod exercises;

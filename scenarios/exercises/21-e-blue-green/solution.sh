@@ -1,0 +1,3 @@
+kubectl scale deployment web-green --replicas=2
+sleep 20
+kubectl patch service web -p '{"spec":{"selector":{"track":"green"}}}'
