@@ -45,6 +45,19 @@ apiVersion: v1
 kind: Pod
 metadata:
   name: orders
+  namespace: ops
+  labels:
+    app: orders
+spec:
+  containers:
+    - name: orders
+      image: busybox:1.37
+      command: [sleep, infinity]
+---
+apiVersion: v1
+kind: Pod
+metadata:
+  name: orders
   namespace: test
   labels:
     app: orders
