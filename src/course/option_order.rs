@@ -3,7 +3,7 @@
 use super::embedded_assets;
 
 /// Chosen so that the right options of the built-in course are spread evenly.
-const SALT: u64 = 863;
+const SALT: u64 = 235;
 
 /// The stored indices of `count` options, in display order. `key` is a question's id or a prediction's name.
 ///

@@ -266,15 +266,13 @@ impl Exercises {
                 None => ui.notify(Role::Good, ui.words().text(ExercisePanelText::AllSolved)),
             };
         }
-        let is_judging = matches!(exercise_session.status, GradingStatus::Judging);
         let question = match selected {
             Some(TaskItem::Question(name)) => Some(name),
             Some(TaskItem::Line(_) | TaskItem::Seed(_) | TaskItem::Exercise(_)) | None => {
                 self.selected_check(ui).map(|(_, line)| line.name)
             }
         };
-        if !(self.begin_answer_round(ui, question.as_deref()) || is_judging && self.has_questions())
-        {
+        if !self.begin_answer_round(ui, question.as_deref()) {
             self.edit_exercise_file(ui, kubectl);
         }
     }
