@@ -74,7 +74,7 @@ impl Preprocessor for ExpandedChapters {
             }
         });
         let is_numbered =
-            |item: &BookItem| matches!(item, BookItem::Chapter(it) if it.number.is_some());
+            |item: &BookItem| matches!(item, BookItem::Chapter(page) if page.number.is_some());
         let end = book.items.iter().rposition(is_numbered).map_or(book.items.len(), |at| at + 1);
         book.items.splice(end..end, self.task_pages.iter().cloned().map(BookItem::Chapter));
         Ok(book)

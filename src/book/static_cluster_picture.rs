@@ -148,13 +148,13 @@ pub(super) fn render_figure(
     drawing: &DrawingSpec,
     picture: &RecordedDrawing,
 ) -> String {
-    let scene =
+    let attributes =
         format!(" data-run=\"{}\" data-at=\"{}\"", escape(&drawing.run), escape(&drawing.at));
     let at = bookmark_name(lang, &drawing.at);
     let at = if at.contains(' ') { format!("\"{at}\"") } else { at };
     format!(
         "{}{}\n<p class=\"kaynak\">{}</p></figure>\n\n",
-        render_figure_opening(("cizim", &drawing.id), &scene, &drawing.title),
+        render_figure_opening(("cizim", &drawing.id), &attributes, &drawing.title),
         render_body(lang, drawing, picture),
         BookPageText::OpenIt.fill(lang, &[("args", escape(&format!("{} --at {at}", drawing.run)))])
     )

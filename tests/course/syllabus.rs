@@ -16,7 +16,7 @@ fn weeks(page: &str) -> Vec<&str> {
 
 /// The words of the form `19-a`.
 fn exercises(text: &str) -> BTreeSet<&str> {
-    text.split(|letter: char| !letter.is_alphanumeric() && letter != '-')
+    text.split(|character: char| !character.is_alphanumeric() && character != '-')
         .filter(|word| matches!(word.as_bytes(), [b'0'..=b'9', b'0'..=b'9', b'-', b'a'..=b'z']))
         .collect()
 }

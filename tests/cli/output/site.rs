@@ -68,7 +68,8 @@ fn site_build_reports_missing_or_mismatched_web_engine() {
     }
     assert!(!file_contains(&site, "en/index.html", "has no engine"));
     for (page, script) in [("index", "site"), ("14-ariza-gunu", "chapter"), ("exam", "task")] {
-        let (page, script) = (read(&site, &format!("en/{page}.html")), format!("theme/{script}.js"));
+        let (page, script) =
+            (read(&site, &format!("en/{page}.html")), format!("theme/{script}.js"));
         assert!(page.contains(&script), "{script}");
         assert_eq!(page.contains("<aside id=bench"), script != "theme/site.js");
         // Modules do not load from file://, and each edition has one language.
@@ -136,10 +137,17 @@ fn book_build_generates_dashboard_links_and_preserves_output_on_failure() {
     assert_exit_code(0, BUILD, &dir);
     let site = dir.join("target/book");
     let page = read(&site, "ek-kubectl.html");
-    let fragments = page.split_once("<main").unwrap().1.split(".html#").skip(1).filter_map(|rest| rest.split('"').next());
+    let fragments = page
+        .split_once("<main")
+        .unwrap()
+        .1
+        .split(".html#")
+        .skip(1)
+        .filter_map(|rest| rest.split('"').next());
     assert_eq!(fragments.collect::<Vec<_>>(), linked.map(|(_, fragment)| fragment));
     assert!(page.contains("dashboard.html#scenario=") && !page.contains("dashboard.html#exercise"));
-    for part in ["class=button href=\"workbench.html#exercise=06-a\"", "id=sinama-6-1 data-input="] {
+    for part in ["class=button href=\"workbench.html#exercise=06-a\"", "id=sinama-6-1 data-input="]
+    {
         assert!(file_contains(&site, "en/06-kim-nereye.html", part), "{part}");
     }
     assert!(file_contains(&site, "ek-cozumler.html", "workbench.html#exercise=01-a"));
