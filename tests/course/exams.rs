@@ -37,6 +37,47 @@ fn stored_file(dir: &Path, code: ExamCode) -> ExamFile {
     ExamFile::parse(&std::fs::read_to_string(dir.join(code.file_name())).unwrap()).unwrap()
 }
 
+fn run_at_prompt(code: ExamCode, script: &str, dir: &Path) -> String {
+    write_file(dir, "script", script);
+    let mut command = crate::program::command();
+    command.args(["exam", &code.to_string(), "--lang", "en"]).current_dir(dir);
+    command.env("XDG_DATA_HOME", dir.join("data")).env_remove("PROVA_CLASS");
+    command.stdin(std::fs::File::open(dir.join("script")).unwrap());
+    String::from_utf8(command.output().unwrap().stdout).unwrap()
+}
+
+/// If this fails, a change has invalidated issued codes: put it into a new edition with `since`. The sample is
+/// written only if it is missing, and must not be replaced once its edition is released.
+#[test]
+fn a_stored_file_keeps_its_points_when_causes_are_added() {
+    let (dir, root) = (test_dir("exam-stored"), Path::new(env!("CARGO_MANIFEST_DIR")));
+    let sample = root.join("tests/samples/exam-0.3.0.json");
+    if !sample.exists() && std::env::var_os("PROVA_REWRITE").is_some() {
+        let code = code_of("sample", 2);
+        let requests = code.requests().unwrap();
+        let repair = |request| practice::repair_script(request).unwrap() + "\nnext\n";
+        run_at_prompt(code, &requests.iter().map(repair).collect::<String>(), &dir);
+        std::fs::copy(dir.join(code.file_name()), &sample).unwrap();
+    }
+    let cause =
+        std::fs::read_to_string(root.join("scenarios/practice/causes/service-target-port.ron"))
+            .unwrap();
+    // A new topic that sorts first would shift the topics' numbers.
+    for (number, topic) in ["aaa"].into_iter().chain(["services"; 12]).enumerate() {
+        let text = cause.replacen("topic: \"services\"", &format!("since: 2, topic: {topic:?}"), 1);
+        write_file(&dir, &format!("more/scenarios/practice/causes/added-{number}.ron"), &text);
+    }
+    write_file(&dir, "class.txt", "ada");
+    let (exit, codes) =
+        run_prova("exam class.txt -q --secret a --topics aaa --course more", &[], &dir);
+    assert_eq!(exit, 0, "{codes}");
+    let (_, output) =
+        run_prova("exam --lang en", &[codes.trim().rsplit(',').next().unwrap()], &dir);
+    assert!(output.contains("made with other causes"), "{output}");
+    let (_, output) = run_prova("grade --csv --course more", &[sample.to_str().unwrap()], &dir);
+    assert!(output.contains(",100,50,50,graded,"), "{output}");
+}
+
 #[test]
 fn a_code_tolerates_case_and_look_alikes_but_no_typo() {
     let code = code_of("ada", 3);
@@ -112,25 +153,22 @@ fn after_the_time_limit_work_is_kept_and_nothing_is_added() {
 #[test]
 fn a_student_repairs_a_part_at_the_prompt_and_gets_a_deleted_file_back() {
     let (dir, code) = (test_dir("exam-prompt"), code_of("ben", 2));
-    let run_script = |script: &str| {
-        write_file(&dir, "script", script);
-        let mut command = crate::program::command();
-        command.args(["exam", &code.to_string(), "--lang", "en"]).current_dir(&dir);
-        command.env("XDG_DATA_HOME", dir.join("data")).env_remove("PROVA_CLASS");
-        command.stdin(std::fs::File::open(dir.join("script")).unwrap());
-        String::from_utf8(command.output().unwrap().stdout).unwrap()
-    };
+    let run_script = |script: &str| run_at_prompt(code, script, &dir);
     let output = run_script(&format!("hint\ncheck\n{}\nreset\ncheck\n", repaired(code).journal(0)));
     for expected in ["Part 1 of 2", "no hints", "Part 1: not passed", "Part 1: repaired"] {
         assert!(output.contains(expected), "{expected}: {output}");
     }
     let before = stored_file(&dir, code);
     std::fs::remove_file(dir.join(code.file_name())).unwrap();
-    assert!(run_script("create namespace notes\nreset 2\n").contains("Part 2 has started over"));
+    assert!(!output.contains("Not met"), "{output}");
+    let output = run_script("create namespace notes\ncheck\nreset 2\n");
+    assert!(output.contains("Not met: ") && output.contains("Part 2 has started over"), "{output}");
     let after = stored_file(&dir, code);
     assert_eq!((after.started(), after.journal(0)), (before.started(), before.journal(0)));
     assert!(!after.is_attempted(1));
     let id = code.requests().unwrap()[0].id();
+    let (_, output) = run_prova(&format!("run --lang en exercises/{id}/stage"), &[], &dir);
+    assert!(output.starts_with("error:"), "{output}");
     for line in [
         format!("learn {id} --hint"),
         format!("practice {id} --hint"),
@@ -152,7 +190,7 @@ fn class_lists_of_spreadsheets_give_the_same_codes_and_bad_ones_name_their_line(
     assert!(codes.contains("\nAyşe Işık,007,,,") && codes.contains("\n'=Can Er,008,,,"), "{codes}");
     for list in [
         "\u{feff}\"First name\",\"Last name\",\"ID number\",Groups\nAyşe,Işık,007,\"a,b\"\n=Can,Er,008,a\n=Can,Er,008,b".as_bytes(),
-        b"BIL 304;;;\r\n\r\nNo;\xd6\xf0renci No;ADI;SOYADI\r\n1;007;Ay\xfee;I\xfe\xfdk\r\n2;008; =Can ;Er\r\n;;;\r\n",
+        b"BIL 304;;;\r\n\r\nNo;\xd6\xf0renci No;ADI;SOYADI\r\n1;007;Ay\xfee;I\xfe\xfdk\r\n2;008; =Can ;Er\r\n;;;\r\n-;-;-;-\r\n;;Toplam: 2;\r\n",
         codes.as_bytes(),
     ] {
         assert_eq!(issue(list, "plum"), (0, codes.clone()));
@@ -165,6 +203,7 @@ fn class_lists_of_spreadsheets_give_the_same_codes_and_bad_ones_name_their_line(
         ),
         ("Ali\n\"Can\nEce\n", "class.csv:2: a cell spans several lines"),
         ("name,id\nEr, Ali,7\n", "class.csv:2: this row has more cells"),
+        ("name;id\nAli;2,02E+11\n", "class.csv:2: the spreadsheet wrote this ID"),
         ("name\n", "the list has no student"),
     ] {
         let (exit, output) = issue(list.as_bytes(), "plum");
