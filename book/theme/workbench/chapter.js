@@ -7,7 +7,7 @@ import {} from "./quiz.js";
 import { all, debounced, fill, find, make, say } from "./dom.js";
 import { on, send, state } from "./engine.js";
 import { keepInHistory } from "./memory.js";
-import { boxOf, isShown, readingLine, updateNext } from "./next.js";
+import { boxOf, reachedScene, updateNext } from "./next.js";
 import { isVisible, selectTab, setSheet } from "./panel.js";
 import { onProgress, progress } from "./progress.js";
 import { chapter, choose, currentScene, idOf, isBusy, openCurrent, scenes, watch } from "./scenes.js";
@@ -33,7 +33,6 @@ for (const box of all(".alistirma")) {
 const earlier = history.state ?? {};
 const blocks = all("main > *");
 const folds = all("main details");
-const reachedScene = () => scenes.findLast((own) => isShown(own) && boxOf(own).top <= readingLine()) ?? scenes[0];
 
 // The browser would restore the position before the answers are unfolded.
 history.scrollRestoration = "manual";
@@ -82,6 +81,11 @@ for (const type of ["pointerdown", "keydown"]) addEventListener(type, wake);
 new ResizeObserver(updateNext).observe(find("main"));
 on("layout", updateNext);
 on("progress", updateNext);
+let wasPlaying = false;
+on("player", (player) => {
+  if (wasPlaying !== player?.playing) updateNext();
+  wasPlaying = Boolean(player?.playing);
+});
 find("#sheet").addEventListener("click", () => isVisible() && openCurrent());
 find("#play").addEventListener("click", () => state.player || watch(currentScene()));
 if (earlier.live || progress().last) wake();

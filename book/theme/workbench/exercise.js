@@ -1,10 +1,10 @@
 // Draws the open exercise or incident: its task, questions, hints and solution.
-import { button, fill, find, make, prose, redraw, reveal, say } from "./dom.js";
+import { button, fill, find, make, prose, redraw, reducedMotion, reveal, say } from "./dom.js";
 import { saveDrafts } from "./drafts.js";
 import { on, send, state } from "./engine.js";
 import { choiceField, orderField, textField } from "./fields.js";
 import { dismiss, notify } from "./notices.js";
-import { setSheet } from "./panel.js";
+import { isVisible, setSheet } from "./panel.js";
 import { drawVerdict } from "./verdict.js";
 
 const [text, form, verdict] = [make("div", {}), make("form", "questions"), make("div", { id: "verdict", role: "status" })];
@@ -54,7 +54,9 @@ function showVerdict() {
   if (!awaitsVerdict) return;
   reveal(form.querySelector(".nudge")?.parentElement ?? verdict, status === "grading" ? "nearest" : "start");
   awaitsVerdict = status === "grading";
-  if (status === "passed") find("#next").focus();
+  if (status !== "passed") return;
+  find("#next").focus();
+  if (state.exercise?.form === "files" && isVisible() && !reducedMotion.matches) send({ do: "play", on: true });
 }
 
 /** @param {"hint" | "solution"} kind */
@@ -73,7 +75,7 @@ function offerSolution() {
 
 const WHERE = {
   files: "{{Dosyayı düzenleyicide değiştirin, sonra denetleyin.|Change the file in the editor, then check it.}}",
-  incident: "{{Nedeni kabukta bulun ve onarın. `sleep 30` zamanı ilerletir, `help` komutları listeler.|Find the cause in the shell and repair it. `sleep 30` lets time pass, and `help` lists the commands.}}",
+  incident: "{{Kabukta `sleep 30` zamanı ilerletir, `help` komutları listeler.|In the shell, `sleep 30` lets time pass, and `help` lists the commands.}}",
   questions: "",
 };
 

@@ -36,6 +36,7 @@ async function reset() {
   emit("layout", null);
 }
 
+find("#rewind").onclick = reset;
 find("#reset").onclick = () => {
   if (!state.exercise) return reset();
   const confirm = button("{{Baştan başla|Start over}}", reset, "danger");

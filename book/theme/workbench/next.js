@@ -2,16 +2,20 @@
 import { all, find, reducedMotion } from "./dom.js";
 import { send, state } from "./engine.js";
 import { isSheetOpen, setPrimary, setSheet } from "./panel.js";
-import { chapter, scenes } from "./scenes.js";
+import { chapter, currentScene, scenes } from "./scenes.js";
 
 const MARGIN = 16;
 /** @param {Element} node */
 export const boxOf = (node) => node.getBoundingClientRect();
 /** @param {HTMLElement} node */
-export const isShown = (node) => node.offsetParent !== null && !node.parentElement?.closest("details:not([open])");
-/** A scene counts as reached once its top is above this line. */
-export const readingLine = () => innerHeight * 0.5;
+const isShown = (node) => node.offsetParent !== null && !node.parentElement?.closest("details:not([open])");
 const edges = () => [Math.max(0, boxOf(find("header")).bottom), boxOf(find("#pager")).top];
+
+/** The first scene that begins in the upper half of the screen, or else the last one above it. */
+export function reachedScene() {
+  const passed = scenes.filter((own) => isShown(own) && boxOf(own).top <= innerHeight / 2);
+  return passed.find((own) => boxOf(own).top >= edges()[0]) ?? passed.at(-1) ?? scenes[0];
+}
 
 /** Scrolls to the first thing that the reader has not seen whole, and never past a scene. */
 function turnPage() {
@@ -20,7 +24,7 @@ function turnPage() {
   let index = blocks.findIndex((block) => boxOf(block).bottom > bottom);
   if (blocks[index - 1]?.matches("h2, h3")) index--;
   const toBlock = index < 0 ? 0 : boxOf(blocks[index]).top - top - MARGIN;
-  const scene = scenes.find((own) => isShown(own) && boxOf(own).top > readingLine());
+  const scene = scenes.slice(scenes.indexOf(reachedScene()) + 1).find((own) => isShown(own) && boxOf(own).top > top + 2 * MARGIN);
   const toScene = scene ? boxOf(scene).top - top - MARGIN : Infinity;
   const distance = Math.min(toBlock > 3 * MARGIN ? toBlock : (bottom - top) * 0.7, toScene);
   scrollBy({ top: distance, behavior: reducedMotion.matches ? "instant" : "smooth" });
@@ -34,9 +38,14 @@ async function finish() {
 export function updateNext() {
   const [top, bottom] = edges();
   find("#pager").style.setProperty("--read", String(scrollY / (document.documentElement.scrollHeight - innerHeight)));
-  const visible = all("main .due").filter((own) => isShown(own) && boxOf(own).top >= top && boxOf(own).bottom <= bottom);
-  const due = visible.find((own) => own.closest("form")?.contains(document.activeElement)) ?? visible[0];
-  if (isSheetOpen()) setPrimary("{{Okumaya dön|Back to the text}}", () => setSheet(false));
+  /** @param {Element | null | undefined} node */
+  const isOnScreen = (node) => node && boxOf(node).top >= top && boxOf(node).bottom <= bottom;
+  const pending = all("main .due").filter(isShown);
+  const due = pending.find((own) => isOnScreen(own.closest("form")?.querySelector(":checked, :focus"))) ?? pending.find(isOnScreen);
+  const { player } = state;
+  const isWatching = player?.playing && !player.changed && currentScene().matches(".sahne") && isOnScreen(currentScene().firstElementChild);
+  if (isWatching) setPrimary("{{Sonuca atla|Skip to the result}}", () => send({ do: "seek", at: player.until }));
+  else if (isSheetOpen()) setPrimary("{{Okumaya dön|Back to the text}}", () => setSheet(false));
   else if (due) setPrimary(due.textContent, () => due.click());
   else if (boxOf(find(".komsu")).top > bottom) setPrimary("{{Devam|Next}} ↓", turnPage);
   else setPrimary(state.failure ? "{{Sonraki bölüm|Next chapter}} →" : "{{Bölümü bitir|Finish the chapter}} →", finish);

@@ -65,4 +65,4 @@ frame.addEventListener("keydown", (event) => {
 find("#views").onchange = ({ target }) => target instanceof HTMLSelectElement && send({ do: "view", key: target.value });
 on("picture", draw);
 on("selection", draw);
-on("layout", aim);
+new ResizeObserver(aim).observe(frame);

@@ -1,4 +1,4 @@
-// The one player of the workbench: play, seek, undo and start over.
+// The one player of the workbench: play, seek and undo.
 import { find, say } from "./dom.js";
 import { on, send, state } from "./engine.js";
 import { isVisible } from "./panel.js";
@@ -27,6 +27,7 @@ on("player", (player) => {
   say(find("#play"), player.playing ? "❚❚ {{Duraklat|Pause}}" : "▶ {{Oynat|Play}}");
   find("#scene").classList.toggle("playing", player.playing);
   find("#scene").ariaBusy = String(player.seeking);
+  find("#rewind").hidden = Boolean(state.exercise);
   find("#undo").hidden = !player.changed || Boolean(state.exercise);
 });
 on("layout", () => !isVisible() && state.player?.playing && send({ do: "play", on: false }));

@@ -33,8 +33,7 @@ function describe(node) {
   }
   const { run: scenario = "", at, view, a, adim, son } = node.dataset;
   const { kind, layer, keys } = figures.map((own) => figureOf(own).spec).find((spec) => spec.scenario === scenario) ?? {};
-  const [named, detail] = view?.split(":") ?? [];
-  const scene = named ? { scenario, kind: named, layer: named === "map" ? detail : undefined } : { scenario, kind, layer, keys };
+  const scene = view ? { scenario, kind: view } : { scenario, kind, layer, keys };
   if (!a) return node.matches(".an") ? { ...scene, until: at } : { ...scene, at };
   const length = Number(adim) * Number(son);
   return { ...scene, at: +a, from: +a, until: +a + length, pace: Math.ceil(length / STAGE_SECONDS) };
@@ -64,7 +63,9 @@ export function choose(node) {
 export async function openCurrent(play = true) {
   const node = current;
   const wasOpen = state.player?.scene === idOf(node);
+  find("#scene").classList.add("opening");
   await send({ do: "scene", id: idOf(node), ...describe(node), files });
+  find("#scene").classList.remove("opening");
   const plays = play && !wasOpen && node === current && node.matches(".sekil, .sahne:not(.kilitli)");
   if (plays && isVisible() && !state.player?.changed && !reducedMotion.matches) await send({ do: "play", on: true });
 }

@@ -1,8 +1,9 @@
 // Connects the terminal to the engine's shell, and offers the keys that a phone's keyboard lacks.
-import { button, fill, find } from "./dom.js";
+import { button, debounced, fill, find, make } from "./dom.js";
 import { emit, on, send, state } from "./engine.js";
 import { bench, isVisible, phone } from "./panel.js";
 
+const pane = find("#terminal");
 /** @type {Workbench.Terminal | undefined} */
 let terminal;
 /** @type {Promise<void> | undefined} */
@@ -10,7 +11,7 @@ let opening;
 
 async function open() {
   await Prova.load("terminal.js");
-  terminal = Prova.terminalTools?.open(find("#terminal"), {
+  terminal = Prova.terminalTools?.open(pane.appendChild(make("div", {})), {
     label: "{{Kabuk|Shell}}",
     onData: (data) => send({ do: "input", data }),
     onResize: (columns, rows) => send({ do: "layout", columns, rows }),
@@ -26,7 +27,15 @@ export async function focusShell() {
 on("layout", () => {
   if (bench.dataset.tab === "shell" && isVisible()) opening ??= open().catch((error) => emit("failure", error.message));
 });
-on("terminal", (data) => data && terminal?.write(data));
+// On a phone the terminal is wider than the screen, so that tables keep their rows. xterm.js keeps its field at the cursor.
+const followCursor = debounced(50, () => {
+  pane.scrollLeft = (pane.querySelector("textarea")?.offsetLeft ?? 0) - pane.clientWidth * 0.85;
+});
+on("terminal", (data) => {
+  if (!data) return;
+  terminal?.write(data);
+  followCursor();
+});
 on("player", (player) => find("#shell").classList.toggle("running", Boolean(player?.running)));
 // The arrow keys also click a tab, and must stay among the tabs.
 find("#tab-shell").addEventListener("click", (event) => event.isTrusted && focusShell());

@@ -21,7 +21,8 @@ function draw(stage) {
   const latest = captions.findLast((own) => Number(own.dataset.i) <= sample);
   for (const own of captions) own.classList.toggle("ahead", Number(own.dataset.i) > sample);
   stage.querySelector(".sonuc")?.classList.toggle("ahead", latest !== captions.at(-1));
-  return player && latest?.textContent;
+  const outcome = sample === last && all(".sonuc > :is(em, span)", stage).map((part) => part.textContent).filter(Boolean).join(" — ");
+  return player && (outcome || latest?.textContent);
 }
 
 export function drawStages() {
@@ -30,7 +31,7 @@ export function drawStages() {
 
 for (const scene of scenes.filter((own) => !own.matches(".komutlar"))) {
   const isMoment = scene.matches(".an");
-  const label = isMoment ? scene.textContent : scene.matches(".cizim") ? "{{Tezgâhta göster|Show in the workbench}}" : "{{Sahneyi oynat|Play the scene}}";
+  const label = isMoment ? `{{O anı göster|Show the moment}}: ${(scene.querySelector("b") ?? scene).textContent.split(":")[0]}` : scene.matches(".cizim") ? "{{Tezgâhta göster|Show in the workbench}}" : "{{Sahneyi oynat|Play the scene}}";
   const play = button(`▶ ${label}`, () => {
     play.classList.remove("due");
     watch(scene);

@@ -50,9 +50,10 @@ function updatePrimary() {
 function updateFrame() {
   const { exercise, exam, player } = state;
   const isBlind = Boolean(exercise?.locked);
-  const hasBench = player && !(form && !start.hidden) && !(isBlind && exercise?.form === "questions");
+  // A file that cannot be read has no run, but still needs its editor.
+  const hasBench = !(form && !start.hidden) && (exercise && exercise.form !== "questions" || player && !isBlind);
   if (!isOpening) document.documentElement.classList.toggle("solo", !hasBench);
-  bench.classList.toggle("blind", isBlind);
+  bench.classList.toggle("blind", isBlind || !player);
   for (const tab of all("#tab-cluster, #tab-objects")) tab.hidden = isBlind;
   for (const item of all("#share, #expert")) item.hidden = Boolean(exam);
   find("#tab-editor").hidden = exercise?.form === "questions";
@@ -98,7 +99,7 @@ async function route() {
   say(find("h1"), start.hidden && state.exercise?.title || title);
   for (const link of all("a.dil")) Object.assign(link, { hash: location.hash });
   selectTab(tab ?? workTab());
-  setSheet(Boolean(state.player) && (sheet ?? (request !== null && !isTask)));
+  setSheet(Boolean(request && (state.player || state.exercise)) && (sheet ?? !isTask));
   scrollTo(0, 0);
   updateFrame();
 }
