@@ -326,7 +326,8 @@ fn postprocess_pages(
             let text = localize_template(text, &name, sources, engine);
             sections.insert(name.clone(), html_postprocess::extract_page_sections(&text));
             let text = workbench_pages::equip(text, &name, sources, engine.is_some());
-            let text = targets.add_links(&text);
+            let text = html_postprocess::place_chapter_list(&text).unwrap_or(text);
+            let text = html_postprocess::link_whole_words(&targets.add_links(&text));
             let text = if sources.lang == Lang::Tr {
                 html_postprocess::mark_english_words(&text)
             } else {

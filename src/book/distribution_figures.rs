@@ -5,9 +5,12 @@ use std::sync::Arc;
 
 use serde::Deserialize;
 
-use crate::figures::distribution::{DistributionChart, ReferenceCurve, SampleCurve, render_svg};
+use crate::figures::distribution::{
+    DistributionChart, ReferenceCurve, SampleCurve, render_labelled_svg, render_quantile_table,
+};
 use crate::lab::{find_measure_by_name, sweep};
-use crate::texts::Lang;
+use crate::texts::book_pages::BookThemeText;
+use crate::texts::{Key as _, Lang};
 
 use super::BookError;
 use super::chapter_ron_schema::ChapterSpec;
@@ -61,6 +64,9 @@ pub struct CurveSpec {
     /// The published value at each of `percents`.
     #[serde(default)]
     pub published: Vec<f64>,
+    /// Whether the widest step of this curve is marked as a wasted Raft term.
+    #[serde(default)]
+    pub marks_wasted_term: bool,
 }
 
 impl CurveSpec {
@@ -143,7 +149,7 @@ pub(super) fn build_chart(spec: &DistributionFigureSpec, values: &[Vec<u64>]) ->
         colour_index: Some(index),
     });
     DistributionChart {
-        title: spec.measure.clone(),
+        title: spec.axis.clone(),
         is_time: find_measure_by_name(&spec.measure).is_some_and(|measure| measure.unit == "ms"),
         curves: curves.collect(),
         references: references.collect(),
@@ -156,14 +162,28 @@ pub(super) fn render_figure(
     spec: &DistributionFigureSpec,
     values: &[Vec<u64>],
 ) -> String {
-    let chart = [build_chart(spec, values)];
+    let mut chart = build_chart(spec, values);
+    let labels = chart.curves.iter_mut().map(|curve| &mut curve.label);
+    for label in labels.chain(chart.references.iter_mut().map(|curve| &mut curve.label)) {
+        // A range of a setting, such as `150ms..155ms`, reads as `150–155 ms`.
+        if let Some((low, high)) = label.split_once("ms..") {
+            *label = format!("{low}–{}", high.replacen("ms", " ms", 1));
+        }
+    }
+    let step = spec.curves.iter().position(|curve| curve.marks_wasted_term);
+    let step = step.map(|index| (index, BookThemeText::WastedTerm.text(lang)));
     // In Markdown, a blank line would end the HTML block.
-    let draw = |narrow| render_svg(&spec.axis, &chart, narrow, lang).replace('\n', "");
+    let draw = |narrow| {
+        render_labelled_svg(&chart, &spec.published_in, step, narrow, lang).replace('\n', "")
+    };
     format!(
-        "{}<div class=\"wide\">{}</div><div class=\"narrow\">{}</div>\n<p class=\"kaynak\">{}</p></figure>\n\n",
+        "{}<div class=\"wide\">{}</div><div class=\"narrow\">{}</div>\n<details><summary>{}</summary>\
+         <div class=\"table-wrapper\">{}</div></details>\n<p class=\"kaynak\">{}</p></figure>\n\n",
         render_figure_opening(("dagilim", &spec.id), "", &spec.title),
         draw(false),
         draw(true),
+        BookThemeText::Numbers.text(lang),
+        render_quantile_table(&chart, lang),
         escape(&spec.credit),
     )
 }

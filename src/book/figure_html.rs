@@ -74,12 +74,7 @@ fn render_controls(
     let [play_label, time, reset, undo, open, no_engine] =
         [W::Play, W::Time, W::Reset, W::Undo, W::Open, W::NoEngine].map(|label| label.text(lang));
     let spec = figure.spec();
-    let mut out = format!(
-        "<div class=\"controls\" hidden><div class=\"transport\"><button class=\"play\">{play_label}</button>\
-         <input type=\"range\" aria-label=\"{time}\" min=\"{}\" max=\"{}\" value=\"{at}\">\
-         <button class=\"reset\">{reset}</button></div><div class=\"breaks\">",
-        spec.from, spec.until
-    );
+    let mut out = String::from("<div class=\"controls\" hidden><div class=\"breaks\">");
     for key in &figure.buttons {
         // The still images were rendered before the switch labels were translated.
         let custom =
@@ -87,14 +82,24 @@ fn render_controls(
         let offered = wide.toggles.iter().find(|action| action.key == *key);
         let label = custom.or(offered.map(|action| &action.label)).map_or("", String::as_str);
         let class =
-            if offered.is_some_and(|action| action.repairs) { " class=\"repair\"" } else { "" };
-        let _ = write!(out, "<button{class} data-b=\"{}\">{}</button>", escape(key), escape(label));
+            if offered.is_some_and(|action| action.repairs) { "button" } else { "button danger" };
+        let _ = write!(
+            out,
+            "<button class=\"{class}\" data-b=\"{}\">{}</button>",
+            escape(key),
+            escape(label)
+        );
     }
     let _ = write!(
         out,
-        "</div><p class=\"foot\"><button class=\"undo\" aria-disabled=\"true\">{undo}</button>\
-         <a href=\"dashboard.html#{}\">{open}</a></p></div>\
+        "</div><div class=\"transport\"><button class=\"button play\">▶ {play_label}</button>\
+         <input type=\"range\" aria-label=\"{time}\" min=\"{}\" max=\"{}\" value=\"{at}\">\
+         <button class=\"button undo\" hidden>{undo}</button></div>\
+         <p class=\"foot\"><button class=\"button plain reset\">{reset}</button>\
+         <a class=\"button plain\" href=\"dashboard.html#{}\">{open}</a></p></div>\
          <p class=\"offline\">{no_engine} <code>prova dashboard {} --at {}</code></p>",
+        spec.from,
+        spec.until,
         escape(&wide.link),
         escape(&figure.run),
         figure.still.0

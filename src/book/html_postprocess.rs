@@ -112,6 +112,28 @@ pub fn add_headings_to_toc(page: &str) -> String {
     format!("{}<ul class=\"ic\">{list}</ul>{}", &page[..end], &page[end..])
 }
 
+/// Extends each glossary link over the ending of its word.
+pub(super) fn link_whole_words(page: &str) -> String {
+    const TERM_LINK: &str = "<a class=\"terim\"";
+    let mut parts = page.split(TERM_LINK);
+    let mut out = parts.next().unwrap_or_default().to_owned();
+    for part in parts {
+        let (link, tail) = part.split_once("</a>").unwrap_or((part, ""));
+        let (ending, rest) =
+            tail.split_at(tail.find(|ch: char| !ch.is_alphabetic()).unwrap_or(tail.len()));
+        out.extend([TERM_LINK, link, ending, "</a>", rest]);
+    }
+    out
+}
+
+/// Moves the front page's list of chapters to its marker, and separates each title from its subtitle.
+pub(super) fn place_chapter_list(page: &str) -> Option<String> {
+    let (top, rest) = page.split_once("<!-- chapters -->")?;
+    let (middle, rest) = rest.split_at(rest.find("<nav class=\"contents\"")?);
+    let (list, bottom) = rest.split_once("</nav>")?;
+    Some([top, &list.replace(": ", "</span> <span>"), "</nav>", middle, bottom].concat())
+}
+
 /// The anchor, heading and text of each section of a page, for search excerpts.
 pub fn extract_page_sections(page: &str) -> Vec<[String; 3]> {
     let Some(start) = page.find("<main") else { return Vec::new() };
@@ -173,6 +195,12 @@ mod tests {
         let expected = "<p>Secret</p><main><h1><span lang=\"en\">Secret</span>'ı</h1><code lang=\"en\">Running</code> \
                       <code>gec</code><pre>Secret</pre></main>";
         assert_eq!(html, expected);
+    }
+
+    #[test]
+    fn only_glossary_links_take_the_ending_of_their_word() {
+        let html = link_whole_words("<a class=\"terim\">düğüm</a>ün <a>pod</a>u");
+        assert_eq!(html, "<a class=\"terim\">düğümün</a> <a>pod</a>u");
     }
 
     #[test]

@@ -38,8 +38,7 @@ impl BookSources {
     fn chart_listing(&self, id: &str) -> Option<String> {
         let mut specs = self.stages.iter().flat_map(|(_, chapter)| &chapter.distributions);
         let spec = specs.find(|spec| spec.id == id)?;
-        let mut chart = build_chart(spec, self.played.recorded.distributions.get(id)?);
-        chart.title.clone_from(&spec.axis);
+        let chart = build_chart(spec, self.played.recorded.distributions.get(id)?);
         let lines = render_terminal_curves(&chart, &spec.published_in, CHART_COLUMNS, self.lang);
         Some(format!("```text\n{}\n```\n\n{}\n", lines.join("\n"), spec.credit))
     }

@@ -10,6 +10,7 @@ use crate::texts::Key as _;
 use crate::texts::figures::FigureLabel as W;
 
 use super::canvas::{Point, Rect, StatusColor, SvgCanvas};
+use super::parts::PROCESS_HEIGHT;
 use super::{DrawResult, FigureKind, FigureSpec, fault_controls, machines, parts};
 
 pub(super) const KIND: FigureKind = FigureKind {
@@ -19,8 +20,6 @@ pub(super) const KIND: FigureKind = FigureKind {
     draw,
 };
 
-const PROCESS_HEIGHT: i32 = 38;
-
 fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> DrawResult {
     let topic = spec.parse_layer(cx.lang).ok().filter(|topic| *topic == LayerKind::Components);
     let Some(cluster) = figure_models::cluster_model(cx, topic.unwrap_or_default()) else {
@@ -29,15 +28,15 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
     let processes = figure_models::collect_processes(cx, spec.message_lifetime());
     let (lang, page) = (canvas.lang, canvas.page);
     let inner = page.inset(if canvas.narrow { 4 } else { 10 });
-    let columns = machines::node_columns(canvas, &cluster, inner.with_y_and_height(260, 0));
-    let area = |column: &Rect| column.inset(5).with_y_and_height(column.y + 188, 0);
+    let columns = machines::node_columns(canvas, &cluster, inner.with_y_and_height(200, 0));
+    let area = |column: &Rect| column.inset(5).with_y_and_height(column.y + 138, 0);
     let workers = || cluster.nodes().zip(&columns);
     let ends =
         workers().map(|(node, column)| parts::layout_pods(&cluster, node, area(column), lang).1);
-    let end = canvas.reserve_height(ends.max().unwrap_or(0).max(444) + 22);
-    canvas.draw_rect("frame", page.with_y_and_height(44, end - 36));
-    canvas.draw_text("e q", (page.right() - 6, 38), 100, W::Cluster.text(lang));
-    let api_rect = draw_control_plane(canvas, &processes, inner.with_y_and_height(52, 176));
+    let end = canvas.reserve_height(ends.max().unwrap_or(0).max(338) + 20);
+    canvas.draw_rect("frame", page.with_y_and_height(30, end - 25));
+    canvas.draw_text("e q", (page.right() - 6, 24), 100, W::Cluster.text(lang));
+    let api_rect = draw_control_plane(canvas, &processes, inner.with_y_and_height(35, 137));
     for (node, column) in workers() {
         draw_worker_node(
             canvas,
@@ -46,9 +45,9 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
             (column.with_y_and_height(column.y, end - column.y), api_rect),
         );
         parts::draw_pods(canvas, cx, (&cluster, node), area(column));
-        machines::draw_down_marker(canvas, node, column.with_y_and_height(column.y + 72, 64));
+        machines::draw_down_marker(canvas, node, column.with_y_and_height(column.y + 50, 64));
     }
-    let height = draw_pod_startup(canvas, &cluster, end + 8);
+    let height = draw_pod_startup(canvas, &cluster, end + 5);
     let mut drawn = parts::describe_picture(Picture::Cluster(Box::new(cluster)), height, lang);
     drawn
         .text
@@ -103,7 +102,7 @@ fn draw_control_plane(
     rect: Rect,
 ) -> (Rect, bool) {
     let lang = canvas.lang;
-    let api_rect = rect.inset(6).with_y_and_height(rect.bottom() - 50, 42);
+    let api_rect = rect.inset(6).with_y_and_height(rect.bottom() - 42, 37);
     let Some(api) = parts::find_control_plane_process(processes, |role| {
         matches!(role, ActorRole::ApiServer(_))
     }) else {
@@ -112,7 +111,7 @@ fn draw_control_plane(
     canvas.draw_rect("card", rect);
     let (x, max_width) = (rect.x + 26, rect.w - 32);
     let title = W::ControlNode.fill(lang, &[("name", api.machine.as_str())]);
-    canvas.draw_text("s", (x, rect.y + 19), max_width, &title);
+    canvas.draw_text("s", (x, rect.y + 17), max_width, &title);
     let others = processes
         .iter()
         .filter(|process| process.machine == api.machine && process.name.contains('@'));
@@ -124,7 +123,7 @@ fn draw_control_plane(
         } else {
             W::Also.fill(lang, &[("names", others)])
         };
-        canvas.draw_text("q", (x, rect.y + 36), max_width, &text);
+        canvas.draw_text("q", (x, rect.y + 33), max_width, &text);
     }
     type RolePredicate = fn(ActorRole) -> bool;
     let roles: [(RolePredicate, W); 3] = [
@@ -133,7 +132,7 @@ fn draw_control_plane(
         (|role| matches!(role, ActorRole::Etcd(_)), W::EtcdRole),
     ];
     let cells =
-        Rect::new(x, rect.y + 46, max_width, 42).columns(3, if canvas.narrow { 4 } else { 16 });
+        Rect::new(x, rect.y + 40, max_width, 37).columns(3, if canvas.narrow { 4 } else { 16 });
     for ((role, note), cell) in roles.into_iter().zip(cells) {
         let Some(process) = parts::find_control_plane_process(processes, role) else { continue };
         draw_connection(
@@ -145,7 +144,7 @@ fn draw_control_plane(
         parts::draw_process(canvas, cell, process, note.text(lang));
     }
     if let Some(kubectl) = processes.iter().find(|process| process.role == ActorRole::Kubectl) {
-        let button = Rect::new(canvas.page.x, canvas.page.y, 84, 28);
+        let button = Rect::new(canvas.page.x, canvas.page.y, 84, 23);
         draw_connection(
             canvas,
             kubectl,
@@ -153,7 +152,7 @@ fn draw_control_plane(
             [(rect.x + 15, button.bottom()), (rect.x + 15, api_rect.y)],
         );
         canvas.draw_rect("box", button);
-        canvas.draw_text("m", (button.center_x(), button.y + 18), button.w, "kubectl");
+        canvas.draw_text("m", (button.center_x(), button.y + 16), button.w, "kubectl");
     }
     parts::draw_process(canvas, api_rect, api, W::ApiServerRole.text(lang));
     (api_rect, api.is_running)
@@ -186,10 +185,10 @@ fn draw_worker_node(
     if !canvas.narrow {
         canvas.draw_text("q", (rect.x + 46, rect.y + 19), 100, W::Worker.text(canvas.lang));
     }
-    let kubelet = Rect { w: inner.w - 9, ..inner.with_y_and_height(rect.y + 32, PROCESS_HEIGHT) };
+    let kubelet = Rect { w: inner.w - 9, ..inner.with_y_and_height(rect.y + 28, PROCESS_HEIGHT) };
     let runtime =
-        Rect { w: inner.w - 9, ..inner.with_y_and_height(kubelet.bottom() + 22, PROCESS_HEIGHT) };
-    let proxy = inner.with_y_and_height(runtime.bottom() + 12, PROCESS_HEIGHT);
+        Rect { w: inner.w - 9, ..inner.with_y_and_height(kubelet.bottom() + 14, PROCESS_HEIGHT) };
+    let proxy = inner.with_y_and_height(runtime.bottom() + 5, PROCESS_HEIGHT);
     if let Some(process) = find(|role| matches!(role, ActorRole::Proxy(_))) {
         draw_connection(
             canvas,

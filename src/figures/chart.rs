@@ -12,7 +12,7 @@ use crate::narration::number_format;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::PictureLabel;
 
-use super::canvas::{Rect, StatusColor, SvgCanvas, scale_length};
+use super::canvas::{Rect, StatusColor, SvgCanvas, scale_length, to_i32};
 use super::{DrawResult, FigureKind, FigureSpec, parts};
 
 pub(super) const KIND: FigureKind = FigureKind {
@@ -22,7 +22,6 @@ pub(super) const KIND: FigureKind = FigureKind {
     draw,
 };
 
-const PLOT_HEIGHT: i32 = 68;
 const PLOTS_MAX: usize = 4;
 
 /// A plot's rectangle and axis ranges.
@@ -97,10 +96,12 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
     }
     let times = [spec.from, sim_time_to_millis(chart.now), spec.until];
     let mut axes = Axes { rect: Rect::new(44, 44, page.right() - 46, 0), times, top: 1 };
+    // A fourth plot takes its room from the others.
+    let (head, total) = if canvas.narrow { (39, 132) } else { (28, 204) };
+    let height = total / to_i32(chart.plots.len().clamp(3, PLOTS_MAX));
     for plot in chart.plots.iter().take(PLOTS_MAX) {
-        let head = if canvas.narrow { 50 } else { 34 };
         axes = Axes {
-            rect: axes.rect.with_y_and_height(axes.rect.bottom() + head, PLOT_HEIGHT),
+            rect: axes.rect.with_y_and_height(axes.rect.bottom() + head, height),
             top: plot.axis_max(),
             times,
         };
@@ -114,7 +115,7 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
     }
     let is_stopped = controllers.is_some_and(|process| !process.is_running);
     if let Some(formula) = chart.formula.as_ref().filter(|_| !is_stopped) {
-        y = canvas.draw_wrapped_text("", (page.x, y + 24), page.w, &formula.to_sentence()) - 12;
+        y = canvas.draw_wrapped_text("", (page.x, y + 19), page.w, &formula.to_sentence()) - 12;
     }
     // Hide the autoscaler's last decision while it is not running.
     if is_stopped || cluster.shut.is_some() {
@@ -137,11 +138,11 @@ fn draw_plot(canvas: &mut SvgCanvas, plot: &Plot, axes: Axes) {
     let label = if is_over { format!("▲ {label}") } else { label };
     canvas.open_group(tone, None);
     if canvas.narrow {
-        canvas.draw_text("s", (page.x, rect.y - 26), page.w, &plot.title);
-        canvas.draw_text("c", (page.x, rect.y - 10), page.w, &label);
+        canvas.draw_text("s", (page.x, rect.y - 21), page.w, &plot.title);
+        canvas.draw_text("c", (page.x, rect.y - 6), page.w, &label);
     } else {
-        canvas.draw_text("s", (page.x, rect.y - 10), page.w / 2, &plot.title);
-        canvas.draw_text("e c", (page.right(), rect.y - 10), page.w / 2, &label);
+        canvas.draw_text("s", (page.x, rect.y - 6), page.w / 2, &plot.title);
+        canvas.draw_text("e c", (page.right(), rect.y - 6), page.w / 2, &label);
     }
     canvas.draw_rect("band", rect);
     canvas.draw_text(

@@ -3,9 +3,12 @@
 //! Both drawings are pure functions of a [`DistributionChart`], and give the same bytes on every platform.
 
 mod axis;
+mod labelled;
 mod svg;
 mod terminal;
 
+#[doc(hidden)]
+pub use labelled::{render_labelled_svg, render_quantile_table};
 pub use svg::{SVG_SIGNATURE, render_svg};
 pub use terminal::render_terminal;
 #[doc(hidden)]

@@ -11,8 +11,8 @@ use super::canvas::{Rect, StatusColor, SvgCanvas};
 use super::fault_controls;
 use super::text_fit::text_width;
 
-pub(super) const STATUS_HEIGHT: i32 = 58;
-pub(super) const UPLINK_HEIGHT: i32 = 46;
+pub(super) const STATUS_HEIGHT: i32 = 42;
+pub(super) const UPLINK_HEIGHT: i32 = 30;
 
 /// Whether the nodes fit side by side on a phone.
 pub(super) fn fits_narrow_layout(plan: &Plan) -> bool {
@@ -61,31 +61,31 @@ pub(super) fn draw_reported_status(
         rect.w,
         &title,
     );
-    let (line, bar) = ((rect.center_x(), rect.y + 30), rect.with_y_and_height(rect.y + 50, 4));
-    // The countdown's caption is directly above its bar.
-    let (caption, max) = ((rect.center_x(), rect.y + 45), rect.w + 12);
+    let (line, bar) = ((rect.center_x(), rect.y + 29), rect.with_y_and_height(rect.y + 34, 4));
+    let is_overdue = (node.is_late() || is_down(node)) && node.belief != ReportedStatus::Unknown;
     if let Some(wait) = cluster.countdowns.iter().find(|wait| wait.target == node.target) {
         let text =
             format!("{} {} s", wait.timeout.expiry_label().text(lang), wait.remaining_secs());
-        canvas.draw_text("m c", caption, max, &text);
+        canvas.draw_text("m c", line, rect.w + 12, &text);
         canvas.draw_progress_bar(bar, wait.remaining.as_millis(), wait.total.as_millis());
     } else if let Some(beat) = node.beat {
-        let text = format!("{} s", beat.as_secs());
-        let text = if !node.is_late() || canvas.narrow {
-            text
+        let age = format!("{} s", beat.as_secs());
+        let secs = node.grace.as_secs().saturating_sub(beat.as_secs()).to_string();
+        let countdown = W::UnknownIn.fill(lang, &[("secs", secs)]);
+        let has_room = rect.w >= 170;
+        if is_overdue && !has_room {
+            canvas.draw_text("m c", line, rect.w + 12, &countdown);
         } else {
-            format!("{}: {text}", W::NoHeartbeat.text(lang))
-        };
-        canvas.draw_heart_icon((line.0 - text_width(&text, false) / 2 - 3, line.1 - 5));
-        canvas.draw_text(
-            if is_healthy { "m q" } else { "m c" },
-            (line.0 + 7, line.1),
-            rect.w - 14,
-            &text,
-        );
-        if (node.is_late() || is_down(node)) && node.belief != ReportedStatus::Unknown {
-            let secs = node.grace.as_secs().saturating_sub(beat.as_secs()).to_string();
-            canvas.draw_text("m c", caption, max, &W::UnknownIn.fill(lang, &[("secs", secs)]));
+            let text = match (is_overdue, node.is_late() && has_room) {
+                (true, _) => format!("{age} · {countdown}"),
+                (false, true) => format!("{}: {age}", W::NoHeartbeat.text(lang)),
+                (false, false) => age,
+            };
+            canvas.draw_heart_icon((line.0 - text_width(&text, false) / 2 - 3, line.1 - 5));
+            let class = if is_healthy { "m q" } else { "m c" };
+            canvas.draw_text(class, (line.0 + 7, line.1), rect.w - 14, &text);
+        }
+        if is_overdue {
             canvas.draw_progress_bar(bar, node.left(), 1_000);
         }
     }
@@ -156,9 +156,9 @@ pub(super) fn draw_machine(canvas: &mut SvgCanvas, node: &NodeView, rect: Rect, 
     canvas.close_group();
 }
 
-/// Crosses out a machine that is down. `rect` must contain no text.
+/// Crosses out a machine that is down, if there is room. `rect` must contain no text.
 pub(super) fn draw_down_marker(canvas: &mut SvgCanvas, node: &NodeView, rect: Rect) {
-    if is_down(node) {
+    if is_down(node) && rect.h >= 20 {
         canvas.open_group(StatusColor::Lost, None);
         canvas.draw_cross("strike", (rect.center_x(), rect.y + rect.h / 2), rect.h / 2 - 3);
         canvas.close_group();

@@ -20,7 +20,7 @@ use super::{DrawResult, FigureKind, FigureSpec, map_chains, parts};
 pub(super) const KIND: FigureKind =
     FigureKind { name: "map", view: "map", fits: machines::fits_narrow_layout, draw };
 
-/// The height of the cross below the pods of a dead machine.
+/// The greatest height of the cross below the pods of a dead machine.
 const CROSS_HEIGHT: i32 = 42;
 
 fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> DrawResult {
@@ -63,11 +63,11 @@ fn draw_nodes(
     let head = if components.is_some() { 84 } else { 28 };
     let area = |column: &Rect| column.inset(5).with_y_and_height(top + head, 0);
     let all = || cluster.nodes().zip(&columns);
-    let cross = |node| if machines::is_down(node) { CROSS_HEIGHT } else { 0 };
-    let ends = all().map(|(node, column)| {
-        parts::layout_pods(cluster, node, area(column), canvas.lang).1 + cross(node)
-    });
-    let h = canvas.reserve_height((ends.max().unwrap_or(top) - top + 22).max(128));
+    let lang = canvas.lang;
+    let pods_end = |node, column: &Rect| parts::layout_pods(cluster, node, area(column), lang).1;
+    let footer = |node| if machines::problem_label(canvas, node).is_empty() { 2 } else { 22 };
+    let end = all().map(|(node, column)| pods_end(node, column) + footer(node)).max();
+    let h = canvas.reserve_height((end.unwrap_or(top) - top).max(116));
     for (node, column) in all() {
         let rect = column.with_y_and_height(top, h);
         machines::draw_machine(canvas, node, rect, &machines::problem_label(canvas, node));
@@ -75,11 +75,9 @@ fn draw_nodes(
             draw_cpu_requests(canvas, node, startup, rect.inset(7));
         }
         parts::draw_pods(canvas, cx, (cluster, node), area(column));
-        machines::draw_down_marker(
-            canvas,
-            node,
-            rect.with_y_and_height(rect.bottom() - 24 - CROSS_HEIGHT, CROSS_HEIGHT),
-        );
+        let free = pods_end(node, column);
+        let cross = rect.with_y_and_height(free, (rect.bottom() - 22 - free).min(CROSS_HEIGHT));
+        machines::draw_down_marker(canvas, node, cross);
     }
     let end = parts::draw_requests(canvas, cluster, &columns, top + h);
     parts::draw_pending_pods(canvas, cluster, end)
@@ -98,18 +96,24 @@ fn draw_control_plane(
         |role| matches!(role, ActorRole::Scheduler(_)),
         |role| matches!(role, ActorRole::Controllers(_)),
     ];
-    let (lang, page, per_row) = (canvas.lang, canvas.page, if canvas.narrow { 2 } else { 4 });
-    let status_y = page.y + 26 + 42 * to_i32(4 / per_row);
-    let band = page.with_y_and_height(page.y, status_y + 20 + STATUS_HEIGHT);
+    let (lang, page) = (canvas.lang, canvas.page);
+    let status_y = page.y + 36;
+    let band = page.with_y_and_height(page.y, 52 + STATUS_HEIGHT);
     canvas.draw_rect("band", band);
-    canvas.draw_text("q", (band.x + 8, band.y + 18), band.w, W::ControlPlane.text(lang));
-    for (row, roles) in (0..).zip(roles.chunks(per_row)) {
-        let cells = band.inset(8).with_y_and_height(band.y + 26 + 42 * row, 37).columns(per_row, 6);
-        for (role, cell) in roles.iter().zip(cells) {
-            if let Some(process) = parts::find_control_plane_process(all, *role) {
-                parts::draw_process(canvas, cell, process, "");
-            }
+    let (mut x, widths) = if canvas.narrow { (6, [50, 90, 80, 86]) } else { (134, [132; 4]) };
+    if !canvas.narrow {
+        canvas.draw_text("q", (band.x + 8, band.y + 23), 120, W::ControlPlane.text(lang));
+    }
+    for (role, w) in roles.into_iter().zip(widths) {
+        if let Some(process) = parts::find_control_plane_process(all, role) {
+            parts::draw_process(
+                canvas,
+                Rect::new(x, band.y + 5, w, parts::PROCESS_HEIGHT),
+                process,
+                "",
+            );
         }
+        x += w + 4;
     }
     canvas.draw_text("q", (band.x + 8, status_y + 13), band.w, PictureLabel::Believed.text(lang));
     for (node, column) in cluster.nodes().zip(columns) {
@@ -117,7 +121,7 @@ fn draw_control_plane(
             canvas,
             cluster,
             node,
-            column.with_y_and_height(status_y + 20, STATUS_HEIGHT),
+            column.with_y_and_height(status_y + 16, STATUS_HEIGHT),
         );
     }
     band.bottom()

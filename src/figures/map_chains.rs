@@ -12,7 +12,7 @@ use crate::texts::dashboard::views::map_layers::LayerLabel;
 use crate::texts::figures::FigureLabel as W;
 
 use super::canvas::{Point, Rect, StatusColor, SvgCanvas, to_i32};
-use super::text_fit::{LINE_HEIGHT, wrap_text};
+use super::text_fit::{LINE_HEIGHT, text_width, wrap_text};
 use super::{fault_controls, machines, parts};
 
 const CHAINS_MAX: usize = 3;
@@ -29,6 +29,7 @@ enum ChainItem<'c> {
 impl ChainItem<'_> {
     fn height(self, w: i32) -> i32 {
         match self {
+            ChainItem::Tile(tile) if fits_one_line(tile, w) => parts::tile_height("", w),
             ChainItem::Tile(tile) => parts::tile_height(&tile.note, w),
             ChainItem::Card(card) | ChainItem::Absent(card) => {
                 let lines = card.lines.iter().chain([&card.footer]);
@@ -57,7 +58,7 @@ pub(super) fn draw(
 ) -> i32 {
     let mut y = canvas.page.y;
     for chain in chains.all.iter().take(CHAINS_MAX) {
-        y = draw_chain(canvas, cx, (chain, chains.subject), y) + 18;
+        y = draw_chain(canvas, cx, (chain, chains.subject), y) + 12;
     }
     let top = canvas.reserve_height(y);
     let stale = LayerLabel::RulesStale.text(canvas.lang);
@@ -142,12 +143,7 @@ fn draw_chain(
                     .as_ref()
                     .and_then(|target| fault_controls::delete_pod_toggle(canvas, cx, target));
                 canvas.open_group(StatusColor::from_state(tile.state), toggle);
-                parts::draw_tile(
-                    canvas,
-                    *rect,
-                    StatusColor::from_state(tile.state),
-                    [&tile.name, &tile.note],
-                );
+                draw_tile(canvas, tile, *rect);
                 canvas.close_group();
             }
             ChainItem::Card(card) | ChainItem::Absent(card) => draw_card(canvas, card, *rect),
@@ -156,11 +152,23 @@ fn draw_chain(
     rects.iter().flatten().map(|rect| rect.bottom()).max().unwrap_or(top)
 }
 
+fn fits_one_line(tile: &PodOrClientTile, w: i32) -> bool {
+    text_width(&tile.name, false) + text_width(&tile.note, false) + 32 <= w
+}
+
+fn draw_tile(canvas: &mut SvgCanvas, tile: &PodOrClientTile, rect: Rect) {
+    let note = tile.note.as_str();
+    let (beside, below) = if fits_one_line(tile, rect.w) { (note, "") } else { ("", note) };
+    parts::draw_tile(canvas, rect, StatusColor::from_state(tile.state), [&tile.name, below]);
+    let class = if tile.state >= ElementState::Degraded { "e c" } else { "e q" };
+    canvas.draw_text(class, (rect.right() - 6, rect.y + 18), rect.w, beside);
+}
+
 fn stack_items(items: &[ChainItem<'_>], area: Rect) -> Vec<Rect> {
     let mut y = area.y;
     let next_rect = |item: &ChainItem<'_>| {
         let rect = area.with_y_and_height(y, item.height(area.w));
-        y = rect.bottom() + 6;
+        y = rect.bottom() + 4;
         rect
     };
     items.iter().map(next_rect).collect()
@@ -174,9 +182,9 @@ fn layout_vertical(
 ) -> [Vec<Rect>; 3] {
     let (page, mut y) = (canvas.page, top);
     [0, 1, 2].map(|side| {
-        let indent = if side == 1 { 0 } else { 56 };
+        let indent = if side == 1 { 0 } else { 44 };
         let rects = stack_items(&sides[side], Rect::new(page.x + indent, y, page.w - indent, 0));
-        y = rects.last().map_or(y, |rect| rect.bottom() + 12);
+        y = rects.last().map_or(y, |rect| rect.bottom() + 7);
         rects
     })
 }
@@ -206,7 +214,7 @@ fn layout_horizontal(
 /// Returns the connector path between an item and the central object, oriented in the direction of flow,
 /// along with a point on that path.
 fn connector_path(narrow: bool, center: Rect, item: Rect, is_source: bool) -> (String, Point) {
-    let (y, trunk) = (item.y + item.h / 2, center.x + 18);
+    let (y, trunk) = (item.y + item.h / 2, center.x + 12);
     if narrow {
         let path = if is_source {
             format!("M{} {y}H{trunk}V{}", item.x, center.y)

@@ -18,6 +18,8 @@ use super::text_fit::{LINE_HEIGHT, text_width, wrap_text};
 use super::{DrawResult, fault_controls};
 
 const PODS_MAX: usize = 8;
+/// The height of a process that shows only its name.
+pub(super) const PROCESS_HEIGHT: i32 = 28;
 
 /// Extracts a picture's headline and text alternative. Omits the last step and the log, which figures do not
 /// show.
@@ -57,10 +59,15 @@ pub(super) fn draw_process(canvas: &mut SvgCanvas, rect: Rect, process: &Process
     canvas.open_group(tone, fault_controls::process_toggle(canvas, process, &label));
     canvas.draw_rect("box", rect);
     let note = if process.is_running { note } else { W::Stopped.text(lang) };
+    let note = if rect.h > PROCESS_HEIGHT { note } else { "" };
     let (x, y, max_width) = (rect.center_x(), rect.y + rect.h / 2, rect.w - 6);
     canvas.draw_text("m", (x, if note.is_empty() { y + 4 } else { y - 3 }), max_width, name);
     if process.is_running {
         canvas.draw_text("m q", (x, y + 13), max_width, note);
+    } else if note.is_empty() {
+        let corner = (rect.right() - 6, rect.y + 1);
+        canvas.draw_circle("box", corner, 7);
+        canvas.draw_cross("pen", corner, 3);
     } else {
         canvas.draw_text("m s c", (x + 7, y + 13), max_width - 14, note);
         canvas.draw_status_icon(
@@ -262,12 +269,18 @@ pub(super) fn draw_requests(
 ) -> i32 {
     let Some(customers) = cluster.customers else { return top };
     let (lang, page) = (canvas.lang, canvas.page);
-    let band = page.with_y_and_height(top + 46, 50 + 20 * to_i32(cluster.routes.len().min(3)));
+    let mut routes: Vec<&ClientRoute> = cluster.routes.iter().collect();
+    if canvas.narrow {
+        // A phone has room only for the route that fares worst.
+        routes.sort_by_key(|route| std::cmp::Reverse(route.state));
+    }
+    routes.truncate(if canvas.narrow { 1 } else { 3 });
+    let band = page.with_y_and_height(top + 28, 44 + 18 * to_i32(routes.len()));
     for (node, column) in cluster.nodes().zip(columns).filter(|(node, _)| node.answers.all() > 0) {
         let (x, is_lost) = (column.center_x(), node.answers.lost > 0);
         let from = page.center_x() + (x - page.center_x()) / 3;
         let path =
-            format!("M{from} {}C{from} {} {x} {} {x} {}", band.y, top + 18, top + 34, top + 4);
+            format!("M{from} {}C{from} {} {x} {} {x} {}", band.y, top + 12, top + 24, top + 4);
         canvas.open_group(if is_lost { StatusColor::Lost } else { StatusColor::Healthy }, None);
         canvas.draw_path("flow", &path);
         if is_lost {
@@ -281,14 +294,14 @@ pub(super) fn draw_requests(
         .fill(lang, &[("rate", number_format::format_rate(lang, customers.rate))]);
     let text_width = if canvas.narrow { 170 } else { 220 };
     let title = format!("{} · {rate}", PictureLabel::Customers.text(lang));
-    canvas.draw_text("", (band.x + 8, band.y + 20), text_width, &title);
+    canvas.draw_text("", (band.x + 8, band.y + 18), text_width, &title);
     let lost = PictureLabel::Lost
         .fill(lang, &[("count", number_format::format_count(lang, customers.lost))]);
     canvas
         .open_group(if customers.lost > 0 { StatusColor::Lost } else { StatusColor::Plain }, None);
     canvas.draw_text(
         if customers.lost > 0 { "s c" } else { "q" },
-        (band.x + 8, band.y + 39),
+        (band.x + 8, band.y + 35),
         text_width,
         &lost,
     );
@@ -296,10 +309,10 @@ pub(super) fn draw_requests(
     draw_request_history(
         canvas,
         cluster,
-        Rect::new(band.x + text_width + 16, band.y + 6, band.w - text_width - 24, 38),
+        Rect::new(band.x + text_width + 16, band.y + 4, band.w - text_width - 24, 38),
     );
-    for (row, route) in (0..).zip(cluster.routes.iter().take(3)) {
-        draw_route(canvas, route, band.inset(8).with_y_and_height(band.y + 46 + 20 * row, 20));
+    for (row, route) in (0..).zip(routes) {
+        draw_route(canvas, route, band.inset(8).with_y_and_height(band.y + 41 + 18 * row, 18));
     }
     band.bottom()
 }

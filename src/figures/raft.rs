@@ -23,6 +23,10 @@ const RADIUS: i32 = 43;
 /// The centre positions of the etcd members in the three-member and five-member layouts.
 const THREE_MEMBER_LAYOUT: &[Point] = &[(165, 56), (56, 236), (274, 236)];
 const FIVE_MEMBER_LAYOUT: &[Point] = &[(165, 54), (276, 150), (240, 296), (90, 296), (54, 150)];
+/// On a phone the logs go below the members, so these move closer together.
+const NARROW_THREE_MEMBER_LAYOUT: &[Point] = &[(165, 50), (54, 160), (276, 160)];
+const NARROW_FIVE_MEMBER_LAYOUT: &[Point] =
+    &[(165, 50), (276, 116), (226, 236), (104, 236), (54, 116)];
 
 pub(super) fn supports_scenario(plan: &Plan) -> bool {
     (1..=5).contains(&plan.cluster.etcd) && plan.by_hand.is_none() && plan.cluster.nodes.len() <= 10
@@ -46,10 +50,11 @@ pub(super) fn draw_star(canvas: &mut SvgCanvas, (x, y): Point) {
 
 fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> DrawResult {
     let election = figure_models::election_model(cx);
-    let centres = if election.seats.len() <= THREE_MEMBER_LAYOUT.len() {
-        THREE_MEMBER_LAYOUT
-    } else {
-        FIVE_MEMBER_LAYOUT
+    let centres = match (election.seats.len() <= THREE_MEMBER_LAYOUT.len(), canvas.narrow) {
+        (true, false) => THREE_MEMBER_LAYOUT,
+        (true, true) => NARROW_THREE_MEMBER_LAYOUT,
+        (false, false) => FIVE_MEMBER_LAYOUT,
+        (false, true) => NARROW_FIVE_MEMBER_LAYOUT,
     };
     let centres = centres.get(..election.seats.len()).unwrap_or(centres);
     draw_links(canvas, cx, centres);
@@ -58,10 +63,10 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
     }
     draw_messages(canvas, &figure_models::raft_messages(cx, spec.message_lifetime()), centres);
     add_leader_toggles(canvas, &election);
-    let ring_bottom = centres.iter().map(|(_, y)| y + RADIUS + 44).max().unwrap_or(0);
+    let ring_bottom = centres.iter().map(|(_, y)| y + RADIUS + 37).max().unwrap_or(0);
     canvas.draw_text("m q", (165, ring_bottom), 320, W::Ring.text(canvas.lang));
     let area = if canvas.narrow {
-        canvas.page.with_y_and_height(ring_bottom + 12, 0)
+        canvas.page.with_y_and_height(ring_bottom + 4, 0)
     } else {
         Rect::new(352, 50, 326, 0)
     };
@@ -262,12 +267,12 @@ fn draw_logs(canvas: &mut SvgCanvas, election: &ElectionPicture, area: Rect) -> 
     let leader = election.seats.iter().find(|member| member.standing == EtcdMemberState::Leader);
     let count = election.seats.iter().map(|member| member.log.len()).max().unwrap_or(0);
     for (column, index) in (0..to_i32(count)).zip(election.first..).step_by(2) {
-        canvas.draw_text("m q", (left + column * CELL + 14, area.y + 36), 44, &index.to_string());
+        canvas.draw_text("m q", (left + column * CELL + 14, area.y + 31), 44, &index.to_string());
     }
-    canvas.draw_text("q", (area.x, area.y + 36), 46, W::Index.text(lang));
-    let mut y = area.y + 42;
+    canvas.draw_text("q", (area.x, area.y + 31), 46, W::Index.text(lang));
+    let (mut y, row) = (area.y + 36, if canvas.narrow { 20 } else { 26 });
     for member in &election.seats {
-        canvas.draw_text("", (area.x, y + 18), 50, &member.name);
+        canvas.draw_text("", (area.x, y + row / 2 + 5), 50, &member.name);
         for ((column, term), index) in member.log.iter().enumerate().zip(election.first..) {
             let Some(term) = term else { continue };
             let leader_term = leader.and_then(|member| *member.log.get(column)?);
@@ -279,11 +284,11 @@ fn draw_logs(canvas: &mut SvgCanvas, election: &ElectionPicture, area: Rect) -> 
             draw_log_entry(
                 canvas,
                 tone,
-                Rect::new(left + to_i32(column) * CELL, y, CELL - 3, 26),
+                Rect::new(left + to_i32(column) * CELL, y, CELL - 3, row),
                 &term.to_string(),
             );
         }
-        y += 31;
+        y += row + 3;
     }
     let legend = [
         (StatusColor::Healthy, W::Committed),
@@ -296,7 +301,7 @@ fn draw_logs(canvas: &mut SvgCanvas, election: &ElectionPicture, area: Rect) -> 
         canvas.draw_text("q", (x + 18, y + 17), 100, label.text(lang));
         x += 25 + text_width(label.text(lang), false);
     }
-    y + 24
+    y + 20
 }
 
 fn draw_log_entry(canvas: &mut SvgCanvas, tone: StatusColor, rect: Rect, term: &str) {
@@ -305,6 +310,6 @@ fn draw_log_entry(canvas: &mut SvgCanvas, tone: StatusColor, rect: Rect, term: &
     if tone == StatusColor::Lost {
         canvas.draw_path("ink", &format!("M{} {}h-10l10 10z", rect.right(), rect.y));
     }
-    canvas.draw_text("m", (rect.center_x(), rect.y + 18), rect.w, term);
+    canvas.draw_text("m", (rect.center_x(), rect.y + rect.h / 2 + 5), rect.w, term);
     canvas.close_group();
 }

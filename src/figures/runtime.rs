@@ -17,7 +17,7 @@ pub(super) const KIND: FigureKind =
     FigureKind { name: "runtime", view: "map", fits: machines::fits_with_one_control_plane, draw };
 
 /// The vertical distance from the top of a machine's box to its containers.
-const STACK_HEIGHT: i32 = 206;
+const STACK_HEIGHT: i32 = 154;
 
 fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> DrawResult {
     let Some(cluster) = figure_models::cluster_model(cx, LayerKind::Machines) else {
@@ -25,7 +25,7 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
     };
     let processes = figure_models::collect_processes(cx, spec.message_lifetime());
     let (lang, page) = (canvas.lang, canvas.page);
-    let band = page.with_y_and_height(page.y, 28 + STATUS_HEIGHT);
+    let band = page.with_y_and_height(page.y, 22 + STATUS_HEIGHT);
     canvas.draw_rect("band", band);
     canvas.draw_text("q", (band.x + 8, band.y + 18), band.w, PictureLabel::Believed.text(lang));
     let top = band.bottom() + UPLINK_HEIGHT;
@@ -41,7 +41,7 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
             canvas,
             &cluster,
             node,
-            column.with_y_and_height(band.y + 26, STATUS_HEIGHT),
+            column.with_y_and_height(band.y + 22, STATUS_HEIGHT),
         );
         machines::draw_uplink(
             canvas,
@@ -54,7 +54,7 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
             draw_runtime_stack(canvas, node, &processes, rect.inset(5));
         }
         parts::draw_pods(canvas, cx, (&cluster, node), area(column));
-        machines::draw_down_marker(canvas, node, rect.with_y_and_height(top + 80, 64));
+        machines::draw_down_marker(canvas, node, rect.with_y_and_height(top + 56, 64));
     }
     let end = parts::draw_requests(canvas, &cluster, &columns, top + h);
     let height = parts::draw_pending_pods(canvas, &cluster, end);
@@ -77,20 +77,22 @@ fn draw_runtime_stack(
     else {
         return;
     };
-    let (upper, lower) =
-        (rect.with_y_and_height(rect.y + 30, 38), rect.with_y_and_height(rect.y + 112, 38));
-    let (x, shim) = (rect.center_x(), rect.with_y_and_height(rect.y + 168, 24));
+    let (upper, lower) = (
+        rect.with_y_and_height(rect.y + 28, parts::PROCESS_HEIGHT),
+        rect.with_y_and_height(rect.y + 84, parts::PROCESS_HEIGHT),
+    );
+    let (x, shim) = (rect.center_x(), rect.with_y_and_height(rect.y + 121, 24));
     draw_connection(canvas, runtime, kubelet.is_running, [(x, lower.y), (x, upper.bottom())]);
     let works = kubelet.is_running && runtime.is_running;
     canvas.open_group(if works { StatusColor::Plain } else { StatusColor::Lost }, None);
-    canvas.draw_text("e s c", (x - 13, upper.bottom() + 27), 32, "CRI");
+    canvas.draw_text("e s c", (x - 13, upper.bottom() + 19), 32, "CRI");
     if !works {
-        canvas.draw_circle("box", (x, upper.bottom() + 22), 10);
-        canvas.draw_cross("pen", (x, upper.bottom() + 22), 4);
+        canvas.draw_circle("box", (x, upper.bottom() + 14), 10);
+        canvas.draw_cross("pen", (x, upper.bottom() + 14), 4);
     }
     if !runtime.is_running && !canvas.narrow {
         let text = W::Refused.text(canvas.lang);
-        canvas.draw_text("c", (x + 15, upper.bottom() + 27), rect.w / 2 - 15, text);
+        canvas.draw_text("c", (x + 15, upper.bottom() + 19), rect.w / 2 - 15, text);
     }
     canvas.close_group();
     parts::draw_process(canvas, upper, kubelet, "");

@@ -81,6 +81,12 @@ crate::texts! {
             en: "This copy of the book has no engine, so its figures are stills.",
         },
         HowToGetEngine { tr: "Motor nasıl eklenir?", en: "How to add the engine" },
+        Description {
+            tr: "Tarayıcıda çalışan bir Kubernetes benzeticisi ve dersi. Bir düğümü kapatın, olanları izleyin, zamanı geri sarıp nedenini sorun.",
+            en: "A Kubernetes simulator and course in your browser. Kill a node, watch what follows, then rewind and ask why.",
+        },
+        Numbers { tr: "Sayılar", en: "The numbers" },
+        WastedTerm { tr: "boşa giden dönem", en: "a wasted term" },
         Table { tr: "Tablo", en: "Table" },
         Code { tr: "Kod örneği", en: "Code example" },
         NotFound { tr: "Sayfa bulunamadı", en: "Page not found" },

@@ -21,6 +21,8 @@ const UNDERLINED: u8 = 2;
 const CUSTOM_DRAWN: u8 = 4;
 /// A symbol whose glyph may not match its cell width.
 const SYMBOL: u8 = 8;
+/// A selection, a notice or the cursor. The page tints what a terminal shows in reverse video.
+const MARKED: u8 = 16;
 
 /// The maximum number of screen reader sentences. Longer lists must be filtered.
 const SENTENCES_MAX: usize = 500;
@@ -61,6 +63,9 @@ pub(crate) fn render_frame(app: &mut App, hits: &mut Vec<ClickableRegion>) -> Va
         "prompt": app.is_at_prompt(),
         "reading": screen.console.as_ref().is_some_and(|console| console.is_reading),
         "exercise": app.current_exercise_id(),
+        "solved": app.can_advance(),
+        "editable": app.needs_editor(),
+        "chapter": app.current_chapter_id(),
         "run": run_status_json(app, &screen),
     })
 }
@@ -93,6 +98,8 @@ fn run_status_json(app: &App, screen: &Screen) -> Option<Value> {
     let (now, end) = (timeline.cursor().at, timeline.end());
     let share = u128::from(now.as_nanos()) * 10_000 / u128::from(end.as_nanos().max(1));
     Some(json!({
+        "number": app.run_number(),
+        "name": crate::store::file_name(app.current_branch()?.name),
         "playing": app.is_playing(),
         "share": u64::try_from(share).ok(),
         "time": number_format::format_timestamp(screen.lang, now),
@@ -148,7 +155,7 @@ fn cell_style(cell: &Cell, background: u32) -> CellStyle {
         _ => SYMBOL,
     };
     let flags = kind | flag(Modifier::BOLD, BOLD) | flag(Modifier::UNDERLINED, UNDERLINED);
-    if cell.modifier.contains(Modifier::REVERSED) { (bg, fg, flags) } else { (fg, bg, flags) }
+    (fg, bg, flags | flag(Modifier::REVERSED, MARKED))
 }
 
 /// Converts to `0xRRGGBB`. Returns `None` for terminal-defined colors.

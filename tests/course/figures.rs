@@ -124,6 +124,28 @@ fn figure_frame_is_independent_of_earlier_requests() {
 }
 
 #[test]
+fn raft_figure_says_when_the_majority_is_lost() {
+    let mut page = FigurePage::new(&find_figure(&load_book(), "secim"));
+    assert!(field_contains(&page.press_and_advance(Some("leader"), 4_000), "says", "leads"));
+    let frame = page.press_and_advance(Some("leader"), 3_000);
+    assert!(field_contains(&frame, "says", "lost its majority: 1 of 3"), "{}", frame["says"]);
+    assert!(field_contains(&frame, "more", "Nothing can be written"));
+}
+
+#[test]
+fn map_and_election_leave_a_phone_room_for_headline_and_buttons() {
+    let book = load_book();
+    for (id, key) in [("node-dies", "node:n1"), ("secim", "leader")] {
+        let mut page = FigurePage::new(&find_figure(&book, id));
+        page.request["narrow"] = json!(true);
+        let frame = page.press_and_advance(Some(key), 1_000);
+        let size = frame["svg"].as_str().and_then(|svg| svg.split_once("viewBox=\"0 0 330 "));
+        let height = size.and_then(|(_, rest)| rest.split('"').next()?.parse::<u32>().ok());
+        assert!(height.is_some_and(|height| height <= 380), "{id}: {height:?}");
+    }
+}
+
+#[test]
 fn invalid_request_returns_an_error() {
     let good = FigurePage::new(&find_figure(&load_book(), "kume")).request;
     let many = vec![(6_000, "heal"); 101];

@@ -68,6 +68,18 @@ impl App {
         self.kubectl.has_keyboard_focus(&self.ui)
     }
 
+    /// Whether the open exercise is solved, so that Enter leads on.
+    pub fn can_advance(&self) -> bool {
+        self.exercises.can_advance_from_exercise(&self.ui, &self.kubectl)
+    }
+
+    /// Whether the open exercise is solved in an editor, and not with answers or at the prompt.
+    pub fn needs_editor(&self) -> bool {
+        self.exercises
+            .exercise()
+            .is_some_and(|exercise| exercise.incident.is_none() && !exercise.kind.answers())
+    }
+
     /// Whether the prompt's command needs more ticks, but no virtual time.
     pub fn is_prompt_busy(&self) -> bool {
         self.kubectl.is_busy() && self.ui.session.is_some()

@@ -39,8 +39,12 @@ impl ScreenRenderer<'_> {
         frame.render(popup, self.buffer);
         let title = Rect { x: popup.x + 2, width: popup.width.saturating_sub(4), ..popup };
         self.draw_text(title, &Text::new(Role::Title, format!(" {} ", overlay.title)));
-        let [line, list] =
+        let [mut line, mut list] =
             Layout::vertical([Constraint::Length(input), Constraint::Min(0)]).areas(inner);
+        // A filter stands above its list, but a prediction below its question.
+        if overlay.low {
+            (list.y, line.y) = (inner.y, inner.y + list.height);
+        }
         if let Some((label, typed)) = &overlay.input {
             let cursor = if self.screen.ascii { "_" } else { "▏" };
             let available_width = usize::from(line.width).saturating_sub(display_width(label) + 3);

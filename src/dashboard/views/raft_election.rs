@@ -122,15 +122,17 @@ fn build_election_member(
 
 fn build_headline(picture: &ElectionPicture, lang: Lang) -> Headline {
     let find = |role| picture.seats.iter().find(|member| member.standing == role);
-    let (summary, detail) = if let Some(member) = find(EtcdMemberState::Candidate) {
-        let is_voter = |member: &&ElectionMember| {
-            !matches!(member.standing, EtcdMemberState::Learner | EtcdMemberState::Removed)
-        };
+    let voters = picture.seats.iter().filter(|member| {
+        !matches!(member.standing, EtcdMemberState::Learner | EtcdMemberState::Removed)
+    });
+    let all = voters.clone().count();
+    let alive = voters.filter(|member| !member.standing.is_down()).count();
+    let (summary, detail) = if alive < picture.majority.min(all) {
+        let args = [("alive", alive.to_string()), ("all", all.to_string())];
+        (W::NoMajority.fill(lang, &args), W::NoMajorityMore.text(lang).to_owned())
+    } else if let Some(member) = find(EtcdMemberState::Candidate) {
         let key = if member.asks_first { W::Probes } else { W::Asks };
-        let args = [
-            ("all", picture.seats.iter().filter(is_voter).count()),
-            ("majority", picture.majority),
-        ];
+        let args = [("all", all), ("majority", picture.majority)];
         let args = args.map(|(name, count)| (name, count.to_string()));
         (key.fill(lang, &[("name", member.name.as_str())]), W::AsksMore.fill(lang, &args))
     } else if let Some(member) = find(EtcdMemberState::Leader) {

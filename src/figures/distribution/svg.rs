@@ -38,14 +38,18 @@ pub fn render_svg(title: &str, charts: &[DistributionChart], narrow: bool, lang:
     for chart in charts {
         y = draw_panel(&mut canvas, chart, page.with_y_and_height(y + 10, 0), &mut sentences);
     }
-    let (w, h) = (canvas.page.w + 4, y);
+    finish_document(canvas, y, title, &sentences.join(" "))
+}
+
+pub(super) fn finish_document(canvas: SvgCanvas, h: i32, title: &str, description: &str) -> String {
+    let (w, lang) = (canvas.page.w + 4, canvas.lang);
     format!(
         "{SVG_SIGNATURE} xmlns=\"http://www.w3.org/2000/svg\" width=\"{w}\" height=\"{h}\" \
          viewBox=\"0 0 {w} {h}\" role=\"img\" lang=\"{}\">\n<title>{}</title>\n<desc>{}</desc>\n\
          <style>{}</style>\n<rect class=\"ground\" width=\"{w}\" height=\"{h}\"/>\n{}\n</svg>\n",
         if lang == Lang::Tr { "tr" } else { "en" },
         escape(title),
-        escape(&sentences.join(" ")),
+        escape(description),
         build_stylesheet(),
         canvas.into_elements(),
     )
@@ -144,11 +148,11 @@ fn draw_panel(
     y
 }
 
-fn colour_class(number: usize) -> String {
+pub(super) fn colour_class(number: usize) -> String {
     format!("c{}", number % COLOURS.len())
 }
 
-fn reference_colour(reference: &ReferenceCurve) -> String {
+pub(super) fn reference_colour(reference: &ReferenceCurve) -> String {
     reference.colour_index.map_or_else(|| "rule".to_owned(), colour_class)
 }
 
@@ -156,11 +160,16 @@ fn line_class(number: usize) -> String {
     format!("curve {} d{}", colour_class(number), number % DASHES.len())
 }
 
-fn y_for_fraction(rect: Rect, share: f64) -> i32 {
+pub(super) fn y_for_fraction(rect: Rect, share: f64) -> i32 {
     rect.bottom() - round_to_i32(share * f64::from(rect.h))
 }
 
-fn draw_grid(canvas: &mut SvgCanvas, chart: &DistributionChart, axis: &Axis, rect: Rect) {
+pub(super) fn draw_grid(
+    canvas: &mut SvgCanvas,
+    chart: &DistributionChart,
+    axis: &Axis,
+    rect: Rect,
+) {
     let mut free = i32::MIN;
     for tick in &axis.ticks {
         let (x, label) =
@@ -186,7 +195,7 @@ fn draw_grid(canvas: &mut SvgCanvas, chart: &DistributionChart, axis: &Axis, rec
 }
 
 /// Draws a cumulative curve with at most one step per pixel, and marks the median and p90 with dots.
-fn draw_curve(
+pub(super) fn draw_curve(
     canvas: &mut SvgCanvas,
     (number, curve): (usize, &SortedCurve<'_>),
     axis: &Axis,
@@ -226,6 +235,6 @@ fn draw_reference(canvas: &mut SvgCanvas, reference: &ReferenceCurve, axis: &Axi
     points.into_iter().for_each(|point| draw_square(canvas, &class, point));
 }
 
-fn draw_square(canvas: &mut SvgCanvas, colour: &str, (x, y): Point) {
+pub(super) fn draw_square(canvas: &mut SvgCanvas, colour: &str, (x, y): Point) {
     canvas.draw_path(&format!("mark {colour}"), &format!("M{} {}h8v8h-8z", x - 4, y - 4));
 }

@@ -205,3 +205,20 @@ fn exported_editor_manifest_can_be_imported() {
     page.send(json!({"import": [upload_json("manifest.yaml", MANIFEST)]}));
     assert_eq!(page.files["manifest.yaml"], MANIFEST);
 }
+
+#[test]
+fn only_an_exercise_with_files_offers_the_editor() {
+    for (id, is_editable) in [("01-a", true), ("01-b", false), ("03-x", false)] {
+        let page = TestPage::open(&format!("exercise={id}"));
+        assert_eq!((&page.frame["editable"], &page.frame["solved"]), (&json!(is_editable), &json!(false)), "{id}");
+    }
+}
+
+#[test]
+fn name_of_a_lost_pod_is_light_on_dark_red() {
+    let page = TestPage::open("scenario=node-failure&at=130s");
+    let rows = page.frame["rows"].as_array().expect("rows");
+    let mut runs = rows.iter().flat_map(|row| row.as_array().expect("runs"));
+    let name = runs.find(|run| run[3] == 0xa5_0026 && expect_string(&run[0]).contains("database"));
+    assert_eq!(name.expect("a name on red")[2], 0xee_f2f5);
+}

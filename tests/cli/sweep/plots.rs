@@ -111,6 +111,21 @@ fn plot_renders_reference_curve_and_scales_axis_to_fit() {
 }
 
 #[test]
+fn labelled_plot_marks_the_widest_step_and_not_the_tail() {
+    let chart = make_chart(&[("<ours>", [vec![100; 5], vec![200; 4], vec![500]].concat())]);
+    let plot = prova::figures::distribution::render_labelled_svg(
+        &chart,
+        "",
+        Some((0, "retry")),
+        false,
+        Lang::En,
+    );
+    // The step spans the first quarter of 624 pixels, at half the height.
+    assert!(plot.contains(r#"class="step c0" d="M44 164L200 164""#), "{plot}");
+    assert!(plot.contains(">retry<") && plot.contains(">&lt;ours&gt;<") && !plot.contains("p90"));
+}
+
+#[test]
 fn plot_flag_writes_escaped_accessible_svg_without_changing_json_output() {
     let dir = dir_with_scenario("plots-svg", &SHORT.replace("short", r"</title><script>&\u{1b}"));
     let job = "a.ron --seeds 1..3 --measure events-delivered --json";
