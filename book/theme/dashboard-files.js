@@ -1,6 +1,6 @@
 // The dashboard's files in the page: the editor, dropping and pasting, export and import.
 "use strict";
-(globalThis.Prova ??= {}).Files = ({ $, make, words, send, message, storage, frame, focus }) => {
+(globalThis.Prova ??= {}).Files = ({ $, make, words, send, message, storage, frame, focus, playIfOpened }) => {
   const BYTES_MAX = 64 << 20;
   /** The manifest that the reader types. */
   const TYPED = "manifest.yaml";
@@ -59,7 +59,7 @@ spec:
       const plain = await Promise.all(files.filter((file) => !isZip(file)).map((file) => upload(file.name, file)));
       const imported = (await Promise.all(files.filter(isZip).map(unzip))).flat().concat(purpose === "import" ? plain : []);
       if (imported.length > 0) await send({ import: imported });
-      if (plain.length > 0 && purpose !== "import") await send({ add: { files: plain, purpose } });
+      if (plain.length > 0 && purpose !== "import") await playIfOpened(() => send({ add: { files: plain, purpose } }));
     } catch (error) {
       failed(error);
     }
@@ -194,13 +194,19 @@ spec:
     label();
   };
 
-  /** The editor closes with its exercise, unless it has unsaved changes. */
-  const follow = ({ exercise }) => open?.kind === "exercise" && open.exercise !== exercise && !hasChanges() && hide();
+  /** The editor closes when its exercise is left or has just been solved, unless it has unsaved changes. */
+  const follow = ({ exercise }, isJustSolved) => open?.kind === "exercise" && (isJustSolved || open.exercise !== exercise) && !hasChanges() && hide();
 
   const exportAll = async () => {
     const loaded = await tools().catch(failed);
     const entries = [...storage.files].map(([name, text]) => [name, new TextEncoder().encode(text)]);
     if (loaded) download(words.archive, loaded.zipSync(Object.fromEntries(entries)));
+  };
+
+  /** A session names its files as seen from its folder. */
+  const openSession = async (name) => {
+    const file = await upload(name.replace(/(\.ron)?(\.\w+(-\d+)?)?$/, ".ron"), storage.files.get(name));
+    return send({ add: { files: [file], purpose: "open" } });
   };
 
   const list = () => {
@@ -212,8 +218,7 @@ spec:
         $("files-dialog").close();
         if (name === TYPED) return editTyped();
         if (!isSession) return edit("stored", name, [{ name, text }]);
-        // A session names its files as seen from its folder.
-        send({ add: { files: [await upload(name.replace(/(\.ron)?(\.\w+(-\d+)?)?$/, ".ron"), text)], purpose: "open" } });
+        openSession(name);
       });
       const removes = button(words.remove, () => {
         if (!confirm(`${words.reallyRemove}\n${name}`)) return;
@@ -289,5 +294,5 @@ spec:
     }
   });
 
-  return { edit, repair, download, changed, follow, exportAll, hasChanges };
+  return { edit, repair, download, changed, follow, exportAll, hasChanges, openSession };
 };

@@ -108,11 +108,20 @@
   element.addEventListener("pointercancel", () => { drag = null; });
   // A second click opens a row; it must not select a word of it too.
   element.addEventListener("mousedown", (event) => event.detail > 1 && screen.at(event).hit && event.preventDefault());
+  // The browser ends a word at a hyphen, but a pod's name is one word.
+  element.addEventListener("dblclick", (event) => {
+    const node = event.target.closest("#rows span")?.firstChild;
+    if (!node || screen.at(event).hit) return;
+    const { left, width } = event.target.getBoundingClientRect();
+    const at = ((event.clientX - left) / width) * node.length;
+    const word = [...node.data.matchAll(/[\p{L}\d]+(?:[-_.:]+[\p{L}\d]+)*/gu)].find((own) => own.index <= at && at < own.index + own[0].length);
+    if (word) getSelection().setBaseAndExtent(node, word.index, node, word.index + word[0].length);
+  });
   element.addEventListener("click", (event) => event.pointerType === "touch" && frame()?.typing && !screen.at(event).hit && line.focus());
   element.addEventListener("wheel", (event) => {
     if (event.ctrlKey) return;
     event.preventDefault();
-    wheel += event.deltaMode === WheelEvent.DOM_DELTA_PIXEL ? event.deltaY / (2 * screen.rowHeight()) : event.deltaY;
+    wheel += event.deltaMode === WheelEvent.DOM_DELTA_PIXEL ? event.deltaY / screen.rowHeight() : event.deltaY;
     const rows = Math.max(-100, Math.min(100, Math.trunc(wheel)));
     wheel %= 1;
     if (rows) input({ scroll: rows });

@@ -2,12 +2,12 @@
 // since fonts leave gaps between box-drawing characters.
 "use strict";
 (globalThis.Prova ??= {}).Screen = (element) => {
-  const [BOLD, UNDERLINED, DRAWN, SIGN] = [1, 2, 4, 8];
+  const [BOLD, UNDERLINED, DRAWN, SIGN, MARKED] = [1, 2, 4, 8, 16];
   /** In narrower cells, in device pixels, letters cannot be read. */
   const CELL_PIXELS_MIN = 6;
   const canvas = element.querySelector("canvas");
   const lines = element.querySelector("#rows");
-  const pen = canvas.getContext("2d", { alpha: false });
+  const pen = canvas.getContext("2d");
   const colour = (rgb) => `#${rgb.toString(16).padStart(6, "0")}`;
   /** A cell in device pixels, so that every edge falls on one. */
   let cell = { width: 1, height: 1, ratio: 1, line: 1 };
@@ -91,11 +91,20 @@
 
   const drawRow = (runs, row) => {
     const spans = [];
-    let x = 0;
+    let [x, wasMarked] = [0, 0];
     const y = row * cell.height;
     for (const [text, cells, fg, bg, flags] of runs) {
       pen.fillStyle = colour(bg);
       pen.fillRect(x, y, cells * cell.width, cell.height);
+      if (flags & MARKED) {
+        // A tint keeps every text colour readable. The bar at its start also serves as the cursor.
+        const accent = getComputedStyle(element).getPropertyValue("--link");
+        pen.fillStyle = `${accent}20`;
+        pen.fillRect(x, y, cells * cell.width, cell.height);
+        pen.fillStyle = accent;
+        if (!wasMarked) pen.fillRect(x, y, cell.line, cell.height);
+      }
+      wasMarked = flags & MARKED;
       const span = document.createElement("span");
       span.textContent = text;
       span.style.width = `${(cells * cell.width) / cell.ratio}px`;

@@ -22,6 +22,12 @@
   const STUCK_MS = 4000;
   /** With fewer columns, the dashboard shows a list in place of a picture. */
   const PICTURE_COLUMNS = 72;
+  const KEYS_SHOWN = 6;
+  /** The keys whose commands have a button above the screen. */
+  const TOOLBAR_KEYS = /^(Space|⇧?[←→].*|[cwK])$/;
+  /** The keys for a hint, the list of exercises and closing, which the strip never drops. */
+  const VITAL_KEYS = ["h", "l", "Esc"];
+  const pageTitle = document.title;
   const words = JSON.parse($("words").textContent);
   const screen = Prova.Screen($("screen"));
   const prefersDark = matchMedia("(prefers-color-scheme: dark)");
@@ -36,6 +42,10 @@
   let waiting = 0;
   let address = location.hash.slice(1);
   let isFromLink = false;
+  /** The stored session that holds the reader's changes, and the number of its run. */
+  let session = null;
+  let downloaded = {};
+  Prova.onLoading((loading) => (downloaded = loading));
   let [tickTimer, addressTimer] = [0, 0];
 
   /** Shows a message until it is closed, or replaced by the next one of its `topic`. */
@@ -67,13 +77,22 @@
     },
   });
 
-  const showKeys = (keys) => {
-    const signature = JSON.stringify(keys);
+  const chooseKeys = () => {
+    const offered = frame.keys.slice(0, -1).filter(({ label }, place) => place === 0 || !frame.run || !TOOLBAR_KEYS.test(label));
+    const isVital = ({ label }) => Number(VITAL_KEYS.includes(label));
+    const chosen = [...offered].sort((one, other) => isVital(other) - isVital(one)).slice(0, KEYS_SHOWN);
+    // The last key opens the help, which a line of input would take for a letter.
+    return [...offered.filter((key) => chosen.includes(key)), ...(frame.typing ? [] : frame.keys.slice(-1))];
+  };
+
+  const showKeys = (keys, leadsOn) => {
+    const signature = JSON.stringify([keys, leadsOn]);
     if ($("keys").dataset.signature === signature) return;
     const hadFocus = [...$("keys").children].indexOf(document.activeElement);
     const button = (key, label, word) => {
       const element = make("button", { type: "button" }, make("kbd", { textContent: label }), word && ` ${word}`);
       element.dataset.key = key;
+      element.classList.toggle("main", leadsOn && key === "Enter");
       return element;
     };
     $("keys").dataset.signature = signature;
@@ -93,28 +112,44 @@
     return sentences.filter((sentence) => !before.has(sentence));
   };
 
+  /** Shows the controls that apply. Only the one that leads on is bright. */
+  const showControls = (isJustSolved) => {
+    const { run, exercise, chapter, solved, editable, typing } = frame;
+    files.follow(frame, isJustSolved);
+    const keys = chooseKeys();
+    $("controls").hidden = !run && !editable && !solved;
+    for (const control of all("[data-run]")) control.disabled = !run;
+    $("next").hidden = !solved;
+    $("edit").hidden = !editable || typing;
+    $("edit").classList.toggle("main", !solved);
+    const enterLeadsOn = !solved && $("edit").hidden && keys[0]?.label === "Enter";
+    $("play").classList.toggle("main", !exercise && !enterLeadsOn);
+    showKeys(keys, enterLeadsOn);
+    if (isJustSolved && document.activeElement === $("screen") && !typing) $("next").focus();
+    $("book").href = `${chapter ?? "index"}.html`;
+    const title = [exercise ?? chapter ?? run?.name, pageTitle].filter(Boolean).join(" - ");
+    if (document.title !== title) document.title = title;
+  };
+
   let hasInput = false;
   const show = (next) => {
     const hadPicture = frame?.picture;
+    const isJustSolved = next.solved && frame?.solved === false && !$("editor").hidden;
     const { run, notice, headline, sentences } = (frame = next);
     if (hadPicture !== frame.picture) fit();
     screen.draw(frame);
-    // The last key opens the help, which a line of input would take for a letter.
-    showKeys(frame.typing ? frame.keys.slice(0, -1) : frame.keys);
+    showControls(isJustSolved);
     // A screen reader hears what a key has changed, and the headline while a run plays.
     const news = sentences ? showSentences(sentences) : [];
     if (hasInput && news.length > 0) setText($("spoken"), [frame.chosen, ...news.slice(0, 12)].filter(Boolean).join(" "));
     else if (notice || (hasInput && frame.chosen) || run?.playing) setText($("spoken"), notice || (hasInput && frame.chosen) || headline);
     hasInput = false;
-    for (const control of all("[data-run]")) control.disabled = !run;
-    $("edit").hidden = !frame.exercise;
     $("play").classList.toggle("playing", Boolean(run?.playing));
     $("play").ariaLabel = $("play").title = run?.playing ? words.pause : words.play;
     $("digest-line").hidden = !run;
     for (const part of ["time", "pace", "digest"]) setText($(part), run?.[part] ?? "");
     $("timeline").ariaValueText = run?.time ?? null;
     if (scrubbed === null && !$("timeline").matches(":active")) $("timeline").value = run?.share ?? 0;
-    files.follow(frame);
     document.documentElement.dataset.live = "";
   };
 
@@ -138,9 +173,22 @@
     // So does one to a run that has no address of its own.
     if (fragment === "home" && frame?.run && isFromLink) return;
     isFromLink &&= Boolean(frame?.run);
-    if (fragment !== address) history.replaceState(null, "", `${location.href.split("#")[0]}${fragment && `#${fragment}`}`);
+    if (fragment !== address) history.replaceState(history.state, "", `${location.href.split("#")[0]}${fragment && `#${fragment}`}`);
     address = location.hash.slice(1);
     for (const twin of [$("twin"), $("twin-too")]) twin.hash = address;
+  };
+
+  /** The address cannot hold the reader's manifests, so the history entry names the stored session. */
+  let remembered = 0;
+  const rememberSession = (writes) => {
+    const name = Object.keys(writes).find((own) => own.startsWith(".prova/oturum") && writes[own]);
+    if (name) session = { name, run: frame?.run?.number };
+    if (!session || location.hash.slice(1) !== address) return;
+    if (!frame?.run || frame.exercise || frame.chapter || session.run !== frame.run.number) session = null;
+    // Browsers limit how often the history may change.
+    if (session && !name && performance.now() - remembered < 450) return;
+    remembered = performance.now();
+    history.replaceState(session && { session: session.name, share: frame.run.share }, "");
   };
 
   const OUTPUTS = {
@@ -161,9 +209,13 @@
     const word = !frame ? words.loading : grading ? words.grading : state.seeking ? words.seeking : silence > (state.grading && waiting === 1 ? STUCK_MS : 500) && words.working;
     if (!word || (!engine && waiting === 0)) times.busy = now;
     $("busy").hidden = now - times.busy < 250;
-    setText($("busy-words"), $("busy").hidden ? "" : word);
+    const { phase, loaded, total } = downloaded;
+    const megabytes = (bytes) => (bytes / 1e6).toLocaleString(document.documentElement.lang, { maximumFractionDigits: 1 });
+    const amount = phase === "fetching" && total > 0 ? ` ${megabytes(loaded)} / ${megabytes(total)} MB` : "";
+    setText($("busy-words"), $("busy").hidden ? "" : word + amount);
     const bar = $("busy").querySelector("progress");
-    if (grading && grading.done > 0) bar.value = grading.done / grading.all;
+    if (amount) bar.value = loaded / total;
+    else if (grading && grading.done > 0) bar.value = grading.done / grading.all;
     else bar.removeAttribute("value");
     $("stop").hidden = !engine;
     $("screen").ariaBusy = String(Boolean(word));
@@ -216,6 +268,7 @@
       clearTimeout(addressTimer);
       addressTimer = setTimeout(() => !state.seeking && send("address"), 500);
     }
+    rememberSession(response.writes);
     for (const output of response.outputs) OUTPUTS[output.do]?.(output);
     schedule();
     return response;
@@ -233,6 +286,15 @@
     hasInput = true;
     // A key that is held does not pile up behind a slow step.
     return isRepeat && waiting > 2 ? null : send({ input: pressed });
+  };
+
+  /** Plays the run that `open` opens, since a paused cluster at 0 s is empty. */
+  const playIfOpened = async (open) => {
+    const before = frame?.run?.number;
+    await open();
+    const opened = frame?.run?.number;
+    while (engine && state.seeking) await new Promise((resolve) => setTimeout(resolve, FRAME_MS));
+    if (frame?.run && opened !== before && opened === frame.run.number && !frame.run.playing) await send({ input: { button: "play" } });
   };
 
   /** Only the latest position of a drag is sent. */
@@ -276,7 +338,7 @@
     if (!isStuck) start("home");
   };
 
-  const files = Prova.Files({ $, make, words, send, message, storage, frame: () => frame, focus });
+  const files = Prova.Files({ $, make, words, send, message, storage, frame: () => frame, focus, playIfOpened });
   Prova.Input({ $, screen, input, scrub, frame: () => frame });
 
   for (const button of all("[data-command]")) {
@@ -297,6 +359,7 @@
     $("timeline").oninput();
   };
   $("timeline").onpointerup = focus;
+  $("next").onclick = () => input({ key: "Enter" }).then(focus);
   $("share").onclick = () => send("share");
   $("download").onclick = $("share-download").onclick = () => send("download").then(focus);
   // A seek ends where it is, as long as the engine answers.
@@ -345,7 +408,26 @@
     $("open-dialog").showModal();
     return "home";
   };
-  addEventListener("hashchange", () => send({ link: { fragment: arrive(), anyway: false } }));
+  /** Opens the session of this history entry, or else the address. `&play` is the page's own. */
+  const navigate = async (open) => {
+    const kept = history.state;
+    const fragment = arrive();
+    session = null;
+    dismiss("restored");
+    if (!storage.files.has(kept?.session)) {
+      const plays = /^scenario=[^&]*$|&play$/.test(fragment);
+      return plays ? playIfOpened(() => open(fragment.replace(/&play$/, ""))) : open(fragment);
+    }
+    document.querySelector("dialog[open]")?.close();
+    await open("home");
+    await files.openSession(kept.session);
+    if (!frame?.run) return;
+    session = { name: kept.session, run: frame.run.number };
+    // The position was rounded down, perhaps to just before the last command.
+    await scrub(Math.min(kept.share + 1, 10000));
+    message({ text: words.restored, topic: "restored" });
+  };
+  addEventListener("hashchange", () => navigate((fragment) => send({ link: { fragment, anyway: false } })));
   addEventListener("beforeunload", (event) => (storage.isAtRisk() || state.unstored || files.hasChanges()) && event.preventDefault());
   addEventListener("resize", fit);
   new ResizeObserver(fit).observe($("screen"));
@@ -355,5 +437,5 @@
   showAsText();
   fit();
   focus();
-  started = start(arrive());
+  navigate((fragment) => (started = start(fragment)));
 })();

@@ -1,4 +1,4 @@
-// Plays the book's figures. The engine draws every frame; this file keeps the time and the reader's actions.
+// Plays the figures of a page without a workbench. The engine draws every frame; this file keeps the time and the reader's actions.
 (() => {
   "use strict";
   // The container width from which figures.css shows the wide layout, and the shortest time between two frames.
@@ -61,7 +61,20 @@
       playing = on;
       lastFrame = performance.now();
       figure.classList.toggle("playing", on);
-      say(play, on ? words.pause : words.play);
+      labelPlay();
+    }
+
+    // Until the engine is needed, the same button pauses the loop of stills.
+    const hold = find(".hold input");
+    const isLooping = () => hold && !hold.checked && !reducedMotion.matches;
+    const labelPlay = () => say(play, (live ? playing : isLooping()) ? `❚❚ ${words.pause}` : `▶ ${words.play}`);
+    labelPlay();
+
+    function showLoading({ phase, loaded, total }) {
+      const megabytes = (bytes) => (bytes / 1e6).toLocaleString(document.documentElement.lang, { maximumFractionDigits: 1 });
+      const isKnown = phase === "fetching" && total > 0;
+      const bar = make("progress", { ariaLabel: words.loading, ...(isKnown && { value: loaded / total }) });
+      status.replaceChildren(words.loading, isKnown ? ` ${megabytes(loaded)} / ${megabytes(total)} MB` : "", bar);
     }
 
     // An input changes the state, and may return the key of a break to press.
@@ -70,6 +83,8 @@
         // A loop goes live at the moment that it shows.
         const covers = (still) => still !== main && still.offsetParent && getComputedStyle(still).opacity > 0.5;
         state.at = +([...stills.children].findLast(covers) ?? main).dataset.at;
+        if (hold) hold.checked = true;
+        labelPlay();
       }
       queuedInputs.push(change);
       draw();
@@ -87,7 +102,7 @@
       let press;
       while (queuedInputs.length && !press) press = queuedInputs.shift()();
       if (narrow !== isNarrow()) [narrow, room, head.style.minHeight] = [isNarrow(), 0, ""];
-      if (!live) { say(status, words.loading); figure.classList.add("busy"); }
+      const unsubscribe = live ? null : Prova.onLoading(showLoading);
       try {
         const { at, actions, until } = state, lang = document.documentElement.lang;
         const engine = await Prova.engine();
@@ -103,7 +118,7 @@
         setPlaying(false);
         say(status, `${words.failed} ${error.message ?? error}`);
       }
-      figure.classList.remove("busy");
+      unsubscribe?.();
       busy = false;
       if (queuedInputs.length) draw();
       else if (playing) timer = setTimeout(draw, Math.max(0, FRAME_MS - (performance.now() - began)));
@@ -126,7 +141,7 @@
         picture.setAttribute("role", "group");
         stills.replaceChildren(main);
         stills.classList.remove("loop");
-        find(".hold")?.style.setProperty("visibility", "hidden");
+        labelPlay();
         figure.classList.add("live");
       }
       picture.setAttribute("aria-label", frame.text);
@@ -138,7 +153,8 @@
       slider.max = state.until;
       if (!queuedInputs.length) slider.value = state.at;
       slider.setAttribute("aria-valuetext", frame.clock);
-      undo.setAttribute("aria-disabled", !history.length);
+      undo.hidden = !history.length;
+      if (undo.hidden && focused === undo) play.focus();
       showButtons(offered);
       // What had the focus may be gone, such as a deleted pod.
       if (document.activeElement !== focused && document.activeElement === document.body) {
@@ -162,10 +178,10 @@
       for (const button of [...buttons.children]) if (!keys.has(button.dataset.b)) button.remove();
       for (const key of keys) {
         const own = offered.get(key);
-        const button = [...buttons.children].find((it) => it.dataset.b === key) ?? buttons.appendChild(make("button"));
+        const button = [...buttons.children].find((it) => it.dataset.b === key) ?? buttons.appendChild(make("button", { className: "button" }));
         button.dataset.b = key;
         button.setAttribute("aria-disabled", !own);
-        button.classList.toggle("repair", !!own?.repairs);
+        button.classList.toggle("danger", !own?.repairs);
         if (own) say(button, own.label);
       }
     }
@@ -179,7 +195,7 @@
       const part = target.closest("[data-b]");
       if (part?.getAttribute("aria-disabled") === "true") return;
       if (part) press(part.dataset.b);
-      else if (!live && target.closest(".picture")) play.click();
+      else if (!live && target.closest(".picture")) togglePlaying();
     });
     picture.addEventListener("keydown", (event) => {
       if (event.key !== "Enter" && event.key !== " " || !event.target.dataset.b) return;
@@ -187,6 +203,11 @@
       press(event.target.dataset.b);
     });
     play.onclick = () => {
+      if (!isLooping()) return togglePlaying();
+      hold.checked = true;
+      labelPlay();
+    };
+    const togglePlaying = () => {
       setPlaying(!playing);
       enqueue(() => { if (playing && state.at >= state.until) state.at = spec.from; });
     };

@@ -25,10 +25,10 @@
     const kumanda = document.createElement("div");
     kumanda.className = "kumanda";
     kutu.querySelector("figcaption").after(kumanda);
-    const dugme = ekle(kumanda, "button", { type: "button" });
+    const dugme = ekle(kumanda, "button", { type: "button", className: "button" });
     const kay = ekle(kumanda, "input", { type: "range", min: 0, max: son, value: 0, ariaLabel: de("Sanal saat", "Virtual clock") });
     if (document.fullscreenEnabled) {
-      const yansit = ekle(kumanda, "button", { type: "button", className: "yansit", textContent: de("Yansıt", "Full screen") });
+      const yansit = ekle(kumanda, "button", { type: "button", className: "button plain yansit", textContent: de("Yansıt", "Full screen") });
       yansit.onclick = () => (document.fullscreenElement ? document.exitFullscreen() : kutu.requestFullscreen());
     }
     const soyle = document.createElement("p");
@@ -81,7 +81,7 @@
         ciz();
       } else if (saat) dur();
       else {
-        dugme.textContent = de("❚❚ Durdur", "❚❚ Pause");
+        dugme.textContent = de("❚❚ Duraklat", "❚❚ Pause");
         yuru();
       }
     };

@@ -210,7 +210,11 @@ fn exported_editor_manifest_can_be_imported() {
 fn only_an_exercise_with_files_offers_the_editor() {
     for (id, is_editable) in [("01-a", true), ("01-b", false), ("03-x", false)] {
         let page = TestPage::open(&format!("exercise={id}"));
-        assert_eq!((&page.frame["editable"], &page.frame["solved"]), (&json!(is_editable), &json!(false)), "{id}");
+        assert_eq!(
+            (&page.frame["editable"], &page.frame["solved"]),
+            (&json!(is_editable), &json!(false)),
+            "{id}"
+        );
     }
 }
 
