@@ -140,6 +140,7 @@ async function takeQuiz(page) {
   }
   await page.reload();
   await shows(page, ".sinama .badge", "✓");
+  await page.locator(".sinama .skip").last().click();
   await page.locator("footer").scrollIntoViewIfNeeded();
   await next(page, /→/);
   await page.waitForURL(/02-/);

@@ -179,9 +179,12 @@ fn copy_theme(root: &Path, out: &Path, lang: Lang) -> std::io::Result<()> {
     std::fs::create_dir_all(&to)?;
     theme_bundle::write_scripts(&from, &to, lang)?;
     let assets = ["css", "js"].into_iter().flat_map(|extension| list_files(&from, extension));
-    assets
-        .filter(|name| !name.starts_with("dashboard"))
-        .try_for_each(|name| std::fs::write(to.join(&name), std::fs::read(from.join(&name))?))
+    assets.filter(|name| !name.starts_with("dashboard")).try_for_each(|name| {
+        let bytes = std::fs::read(from.join(&name))?;
+        let sheet = str::from_utf8(&bytes).ok().filter(|_| name.ends_with(".css"));
+        let compact = sheet.map(theme_bundle::compact_css);
+        std::fs::write(to.join(&name), compact.map_or(bytes, String::into_bytes))
+    })
 }
 
 struct TocEntry {

@@ -59,6 +59,30 @@ fn append_module(
     Ok(())
 }
 
+/// Removes a style sheet's comments, and the spaces around its punctuation. Strings stay as they are.
+pub(super) fn compact_css(source: &str) -> String {
+    let (mut out, mut rest) = (String::new(), source);
+    while let Some(first) = rest.chars().next() {
+        let (head, tail) = rest.split_at(first.len_utf8());
+        rest = tail;
+        match first {
+            '/' if tail.starts_with('*') => rest = tail.split_once("*/").unwrap_or_default().1,
+            '"' | '\'' => {
+                let (text, after) = tail.split_once(first).unwrap_or((tail, ""));
+                out.extend([head, text, head]);
+                rest = after;
+            }
+            ' ' | '\n' if out.ends_with([' ', '{', '}', ';', ':', ',', '>']) => {}
+            '{' | '}' => {
+                out.truncate(out.trim_end_matches([' ', ';']).len());
+                out.push(first);
+            }
+            _ => out.push(first),
+        }
+    }
+    out
+}
+
 fn is_code(line: &str) -> bool {
     let is_doc_comment = line.starts_with("/**") && !line.contains("*/ ") || line.starts_with('*');
     !(line.is_empty() || line.starts_with("//") || is_doc_comment)

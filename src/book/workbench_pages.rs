@@ -10,8 +10,9 @@ use super::source_loader::BookSources;
 /// The pages whose text comes from the engine.
 const TASK_PAGES: [&str; 3] = ["practice.html", "exam.html", "workbench.html"];
 
-/// The workbench plays the figures of its page itself.
+/// The workbench plays the figures and stages of its page itself.
 const FIGURE_PLAYER: &str = "<script defer src=\"theme/figures.js\"></script>\n";
+const STAGE_PLAYER: &str = "<script defer src=\"theme/sahne.js\"></script>\n";
 
 pub(super) fn is_task_page(name: &str) -> bool {
     TASK_PAGES.contains(&name)
@@ -52,6 +53,7 @@ pub(super) fn equip(page: String, name: &str, book: &BookSources, has_engine: bo
         if has_scenes { "chapter" } else { "task" }
     );
     page.replace(FIGURE_PLAYER, "")
+        .replace(STAGE_PLAYER, "")
         .replace("%Script%", &head)
         .replace("%Workbench%", &template("panel.html", book).unwrap_or_default())
 }

@@ -5,7 +5,7 @@ import {} from "./listings.js";
 import {} from "./predictions.js";
 import {} from "./quiz.js";
 import { all, debounced, fill, find, make, say } from "./dom.js";
-import { on, send, state } from "./engine.js";
+import { load, on, send, state } from "./engine.js";
 import { keepInHistory } from "./memory.js";
 import { boxOf, reachedScene, updateNext } from "./next.js";
 import { isVisible, selectTab, setSheet } from "./panel.js";
@@ -60,6 +60,8 @@ function wake() {
   if (isInterested) return;
   isInterested = true;
   keepInHistory({ live: true });
+  // It adds a slider to the table of a setting.
+  if (all(".ayar").length) load("sahne.js");
   if (isVisible()) openCurrent();
   if (find("[aria-current=page]").dataset.exercises) send({ do: "read", chapter });
 }

@@ -31,7 +31,7 @@ export function warn(text) {
 }
 
 /** @param {string} name */
-function load(name) {
+export function load(name) {
   const loading = scripts.get(name) ?? new Promise((onload, reject) => {
     document.head.append(make("script", { src: `theme/${name}`, onload, onerror: () => reject(new Error(name)) }));
   });

@@ -35,6 +35,12 @@ async function finish() {
   location.assign(all("a[rel=next]")[0]?.getAttribute("href") ?? "index.html");
 }
 
+all("a[rel=next]")[0]?.addEventListener("click", (event) => {
+  if (!state.progress || event.ctrlKey || event.metaKey || event.shiftKey) return;
+  event.preventDefault();
+  finish();
+});
+
 export function updateNext() {
   const [top, bottom] = edges();
   find("#pager").style.setProperty("--read", String(scrollY / (document.documentElement.scrollHeight - innerHeight)));
@@ -48,5 +54,5 @@ export function updateNext() {
   else if (isSheetOpen()) setPrimary("{{Okumaya dön|Back to the text}}", () => setSheet(false));
   else if (due) setPrimary(due.textContent, () => due.click());
   else if (boxOf(find(".komsu")).top > bottom) setPrimary("{{Devam|Next}} ↓", turnPage);
-  else setPrimary(state.failure ? "{{Sonraki bölüm|Next chapter}} →" : "{{Bölümü bitir|Finish the chapter}} →", finish);
+  else setPrimary("{{Bölümü bitir|Finish the chapter}} →", finish);
 }
