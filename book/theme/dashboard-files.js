@@ -194,8 +194,12 @@ spec:
     label();
   };
 
+  /** An Enter pressed during the grading is no work worth keeping. */
+  const withoutBlankLines = (text) => text.split(/\r?\n/).filter((line) => line.trim()).join("\n");
+  const hasRealChanges = () => open.files.some((file) => withoutBlankLines(textOf(file)) !== withoutBlankLines(file.text));
+
   /** The editor closes when its exercise is left or has just been solved, unless it has unsaved changes. */
-  const follow = ({ exercise }, isJustSolved) => open?.kind === "exercise" && (isJustSolved || open.exercise !== exercise) && !hasChanges() && hide();
+  const follow = ({ exercise }, isJustSolved) => open?.kind === "exercise" && (isJustSolved || open.exercise !== exercise) && !hasRealChanges() && hide();
 
   const exportAll = async () => {
     const loaded = await tools().catch(failed);

@@ -131,7 +131,8 @@ pub(super) fn place_chapter_list(page: &str) -> Option<String> {
     let (top, rest) = page.split_once("<!-- chapters -->")?;
     let (middle, rest) = rest.split_at(rest.find("<nav class=\"contents\"")?);
     let (list, bottom) = rest.split_once("</nav>")?;
-    Some([top, &list.replace(": ", "</span> <span>"), "</nav>", middle, bottom].concat())
+    let list = list.replace(": ", "</span> <span>").replace("? ", "?</span> <span>");
+    Some([top, &list, "</nav>", middle, bottom].concat())
 }
 
 /// The anchor, heading and text of each section of a page, for search excerpts.

@@ -34,7 +34,7 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, _: &FigureSpec) -> DrawRes
     };
     let count = diagram.stations.len();
     let layout: Vec<(Rect, Point)> = if canvas.narrow {
-        let row = |index| Rect::new(page.x + 58, page.y + index * 84, page.w - 58, 76);
+        let row = |index| Rect::new(page.x + 58, page.y + index * 76, page.w - 58, 73);
         (0..to_i32(count)).map(row).map(|rect| (rect, (page.x + 24, rect.y + 38))).collect()
     } else {
         page.with_y_and_height(page.y + 66, 122)

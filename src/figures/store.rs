@@ -10,7 +10,7 @@ use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::PictureLabel;
 use crate::texts::figures::FigureLabel as W;
 
-use super::canvas::{Rect, StatusColor, SvgCanvas, to_i32};
+use super::canvas::{Rect, StatusColor, SvgCanvas};
 use super::{DrawResult, FigureKind, FigureSpec, fault_controls, parts, raft};
 
 pub(super) const KIND: FigureKind =
@@ -25,8 +25,8 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
     let processes = figure_models::collect_processes(cx, spec.message_lifetime());
     let keys = figure_models::stored_keys(cx, &spec.keys, KEYS_MAX);
     let (lang, page) = (canvas.lang, canvas.page);
-    let api = page.inset(page.w / 4).with_y_and_height(page.y, 38);
-    let band = page.with_y_and_height(api.bottom() + 44, 118);
+    let api = page.inset(page.w / 4).with_y_and_height(page.y, parts::PROCESS_HEIGHT);
+    let band = page.with_y_and_height(api.bottom() + 32, 106);
     let outage = cluster.shut.map(|reason| match reason {
         WriteOutage::NoLeader => PictureLabel::NoLeader,
         WriteOutage::NoMajority => PictureLabel::NoMajority,
@@ -38,7 +38,7 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
         .open_group(if outage.is_some() { StatusColor::Lost } else { StatusColor::Healthy }, None);
     canvas.draw_line(if outage.is_some() { "gap" } else { "flow" }, link[0], link[1]);
     if let Some(label) = outage {
-        let plate = page.inset(page.w / 2 - 140).with_y_and_height(api.bottom() + 9, 26);
+        let plate = page.inset(page.w / 2 - 140).with_y_and_height(api.bottom() + 3, 26);
         parts::draw_tile(canvas, plate, StatusColor::Lost, [label.text(lang), ""]);
     }
     canvas.close_group();
@@ -48,7 +48,7 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
         parts::draw_process(canvas, api, process, "");
     }
     let mut text = draw_members(canvas, &cluster, &processes, band);
-    let height = draw_key_table(canvas, &keys, band.bottom() + 8);
+    let height = draw_key_table(canvas, &keys, band.bottom() + 2);
     text.extend(outage.map(|label| label.text(lang).to_owned()));
     text.extend(
         keys.iter().map(|entry| format!("{}: {} ({})", entry.key, entry.value, entry.revision)),
@@ -68,8 +68,8 @@ fn draw_members(
     let mut text =
         vec![W::Majority.fill(lang, &counts.map(|(name, count)| (name, count.to_string())))];
     canvas.draw_rect("band", band);
-    canvas.draw_text("m q", (band.center_x(), band.bottom() - 9), band.w - 12, &text[0]);
-    let cells = band.inset(4).with_y_and_height(band.y + 6, 84).columns(cluster.etcd.len(), 2);
+    canvas.draw_text("m q", (band.center_x(), band.bottom() - 6), band.w - 12, &text[0]);
+    let cells = band.inset(4).with_y_and_height(band.y + 2, 84).columns(cluster.etcd.len(), 2);
     for (member, cell) in cluster.etcd.iter().zip(cells) {
         let (tone, label) = raft::role_style(member.standing);
         let label = if member.is_slow { PictureLabel::SlowDisk } else { label }.text(lang);
@@ -106,25 +106,31 @@ fn draw_members(
 /// Draws the table of keys, highlighting the most recently written one. Returns the y coordinate of the
 /// bottom edge.
 fn draw_key_table(canvas: &mut SvgCanvas, keys: &[StoredKey], top: i32) -> i32 {
-    let (lang, page, h) = (canvas.lang, canvas.page, if canvas.narrow { 40 } else { 26 });
+    let (lang, page, mut y) = (canvas.lang, canvas.page, top + 19);
     canvas.draw_text("q", (page.x + 8, top + 13), 200, W::Key.text(lang));
     canvas.draw_text("e q", (page.right() - 8, top + 13), 100, W::Revision.text(lang));
     let newest = keys.iter().map(|entry| entry.revision).max();
-    for (row, entry) in (0..).zip(keys) {
-        let rect = page.with_y_and_height(top + 20 + row * (h + 3), h);
+    for entry in keys {
         let is_newest = Some(entry.revision) == newest;
+        // A phone has room only for the value that was written last.
+        let has_second_line = canvas.narrow && is_newest;
+        let rect = page.with_y_and_height(y, if has_second_line { 36 } else { 20 });
         canvas.open_group(if is_newest { StatusColor::Healthy } else { StatusColor::Plain }, None);
         canvas.draw_rect(if is_newest { "box" } else { "band" }, rect);
-        let (max_width, value) = if canvas.narrow {
-            (rect.w - 12, (rect.x + 8, rect.y + 33))
-        } else {
-            (410, (rect.x + 430, rect.y + 17))
-        };
-        canvas.draw_text("", (rect.x + 6, rect.y + 17), max_width, &entry.key);
-        canvas.draw_text("q", value, 180, &format!("→ {}", entry.value));
+        let (key_width, value_x) = if canvas.narrow { (rect.w - 48, 8) } else { (410, 430) };
+        canvas.draw_text("", (rect.x + 6, y + 15), key_width, &entry.key);
+        if has_second_line || !canvas.narrow {
+            canvas.draw_text(
+                "q",
+                (rect.x + value_x, rect.bottom() - 5),
+                180,
+                &format!("→ {}", entry.value),
+            );
+        }
         let class = if is_newest { "e s" } else { "e q" };
-        canvas.draw_text(class, (rect.right() - 8, value.1), 50, &entry.revision.to_string());
+        canvas.draw_text(class, (rect.right() - 4, y + 15), 38, &entry.revision.to_string());
+        y = rect.bottom() + 2;
         canvas.close_group();
     }
-    canvas.reserve_height(top + 18 + to_i32(keys.len()) * (h + 3))
+    canvas.reserve_height(y - 2)
 }
