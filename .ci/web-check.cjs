@@ -101,6 +101,8 @@ const playFigure = async (browser, base, faults, step) => {
   const [slider, picture] = [figure.locator("[type=range]"), figure.locator(".main .picture")];
   const showsTime = (text) => figure.locator(".main .clock", { hasText: new RegExp(`^${text}$`) }).waitFor();
   await figure.locator(".play").click();
+  assert.equal(await page.evaluate(running), 0, "the first press pauses the loop");
+  await figure.locator(".play").click();
   await page.locator("figure.sekil.live").waitFor();
   const began = await slider.inputValue();
   await page.waitForFunction((at) => document.querySelector(".sekil [type=range]").valueAsNumber > at, Number(began));
@@ -141,7 +143,7 @@ const keepOwnFiles = async (browser, base, faults, step) => {
   await page.keyboard.press("ControlOrMeta+End");
   await page.keyboard.insertText("# my own line");
   await page.click("#editor-save");
-  await page.locator("#digest-line").waitFor();
+  await page.locator("#play.playing").waitFor();
   await page.reload();
   await isLive(page);
   await page.click("#open");
@@ -208,6 +210,9 @@ const journey = async (browser, base) => {
   await page.locator("#time", { hasText: /540|9 dk|9:00/ }).waitFor();
   await isSettled(page);
   const [lastDigest, session] = [await page.textContent("#digest"), await download(page, "#download")];
+  await page.reload();
+  await page.locator("#messages [data-topic=restored]").waitFor();
+  step("reloaded, and was back in the changed run");
 
   await page.goto(`${base}dashboard.html#exercise=${EXERCISE}`);
   await page.click("#edit");
@@ -222,6 +227,7 @@ const journey = async (browser, base) => {
   await write(SOLUTION);
   await page.click("#editor-save");
   await page.waitForFunction(() => /state: done/.test(localStorage.getItem("prova:file:.prova/ilerleme.ron")));
+  await page.locator("#next:focus").waitFor();
   step(`solved ${EXERCISE}, after an error was shown in its line`);
 
   await page.reload();

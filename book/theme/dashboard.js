@@ -25,8 +25,8 @@
   const KEYS_SHOWN = 6;
   /** The keys whose commands have a button above the screen. */
   const TOOLBAR_KEYS = /^(Space|⇧?[←→].*|[cwK])$/;
-  /** The keys for a hint, the list of exercises and closing, which the strip never drops. */
-  const VITAL_KEYS = ["h", "l", "Esc"];
+  /** The keys for a hint, the exercises, the actions and closing, which the strip never drops. */
+  const VITAL_KEYS = ["h", "l", "m", "Esc"];
   const pageTitle = document.title;
   const words = JSON.parse($("words").textContent);
   const screen = Prova.Screen($("screen"));
