@@ -113,6 +113,7 @@ pub fn add_headings_to_toc(page: &str) -> String {
 }
 
 /// Extends each glossary link over the ending of its word.
+#[cfg(feature = "book")]
 pub(super) fn link_whole_words(page: &str) -> String {
     const TERM_LINK: &str = "<a class=\"terim\"";
     let mut parts = page.split(TERM_LINK);
@@ -127,6 +128,7 @@ pub(super) fn link_whole_words(page: &str) -> String {
 }
 
 /// Moves the front page's list of chapters to its marker, and separates each title from its subtitle.
+#[cfg(feature = "book")]
 pub(super) fn place_chapter_list(page: &str) -> Option<String> {
     let (top, rest) = page.split_once("<!-- chapters -->")?;
     let (middle, rest) = rest.split_at(rest.find("<nav class=\"contents\"")?);
@@ -199,6 +201,7 @@ mod tests {
     }
 
     #[test]
+    #[cfg(feature = "book")]
     fn only_glossary_links_take_the_ending_of_their_word() {
         let html = link_whole_words("<a class=\"terim\">düğüm</a>ün <a>pod</a>u");
         assert_eq!(html, "<a class=\"terim\">düğümün</a> <a>pod</a>u");
