@@ -130,7 +130,7 @@ impl TaskPanel<'_> {
         let lang = self.words.lang;
         let exercise = self.exercise;
         let args = [
-            ("id", exercise.id.split('-').take(2).collect::<Vec<_>>().join("-")),
+            ("id", short_id(&exercise.id)),
             ("title", exercise.title.clone()),
         ];
         let help = if cfg!(target_arch = "wasm32") {
@@ -232,6 +232,14 @@ pub fn format_revealed_hints(exercise: &Exercise, revealed: usize, lang: Lang) -
             Text::plain(ExercisePanelText::HintOf.fill(lang, &args))
         })
         .collect()
+}
+
+/// As much of an id as is needed to open the exercise again.
+fn short_id(id: &str) -> String {
+    if crate::course::practice::Request::from_practice_id(id).is_some() {
+        return id.to_owned();
+    }
+    id.split('-').take(2).collect::<Vec<_>>().join("-")
 }
 
 /// The exercise to offer after `id`: a new incident in practice, or else the course's next one.
