@@ -129,10 +129,7 @@ impl TaskPanel<'_> {
     pub fn page(&self) -> Page {
         let lang = self.words.lang;
         let exercise = self.exercise;
-        let args = [
-            ("id", short_id(&exercise.id)),
-            ("title", exercise.title.clone()),
-        ];
+        let args = [("id", short_id(&exercise.id)), ("title", exercise.title.clone())];
         let help = if cfg!(target_arch = "wasm32") {
             ExercisePanelText::FileInBrowser
         } else {
