@@ -38,6 +38,12 @@ fn split_vote_is_shown_in_the_raft_view() {
 }
 
 #[test]
+fn pod_in_its_init_container_is_not_counted_as_running() {
+    let text = &screens("20-podun-icinde", "kubectl get pod orders", 2)[1];
+    assert!(text.contains("Init:0/2") && text.contains("Running pods: 0 of 1"), "{text}");
+}
+
+#[test]
 fn conflicting_logs_are_visible_above_their_text() {
     let text = &screens("13-uzlasma-gunluk", "Some(\"iki lider\")", 2)[1];
     assert!(text.contains("▲ conflicts"), "{text}");

@@ -103,6 +103,8 @@ fn display_state(object: &PodText, activity: PodActivity) -> Option<PodDisplaySt
         {
             PodDisplayState::Broken
         }
+        // A running init container is not the application yet.
+        PodActivity::Works(_) if state.word == "PodInitializing" => PodDisplayState::Starts(500),
         PodActivity::Works(wait) if wait > OVERLOAD_LATENCY => PodDisplayState::Full,
         PodActivity::Works(_) => PodDisplayState::Works,
         PodActivity::Lags => PodDisplayState::Full,
