@@ -44,6 +44,37 @@ fn answers_beside_an_open_run_never_become_hot_keys() {
 }
 
 #[test]
+fn typing_on_the_task_opens_the_box() {
+    for (id, line, expected) in [
+        ("01-b-gece-nobeti", "küme enter", "cokme=küme"),
+        ("01-d-catallanan-veri", "3 enter", "kayip=3"),
+        ("02-b-kim-canli", "tab 3 esc n3 enter", "dugum=n3"),
+        ("12-a-kim-lider-olur", "etcd-2 enter", "lider=etcd-2"),
+    ] {
+        assert_eq!(type_keys(&mut open(id), line), [expected], "{id}");
+    }
+}
+
+#[test]
+fn escape_lets_one_hot_key_through() {
+    let mut app = open("01-c-bakim-gecesi");
+    keys(&mut app, "esc h esc");
+    assert_eq!(app.progress().exercises["01-c-bakim-gecesi"].hint, 1);
+    assert_eq!(type_keys(&mut app, "evet enter"), ["acik=evet"]);
+}
+
+#[test]
+fn commands_typed_while_an_incident_loads_reach_its_prompt() {
+    let (mut app, id) = (open("01-c-bakim-gecesi"), "03-x-acilmayan-sayfa");
+    app.sit(id).expect("an exercise");
+    assert_eq!(type_keys(&mut app, "echo space early enter kubectl"), [""; 0]);
+    save(&mut app, id, "", 0);
+    keys(&mut app, "space get");
+    assert_eq!(app.screen().console.expect("the prompt").input.0, "kubectl get");
+    assert!(screen_text(&mut app).contains("$ echo early"));
+}
+
+#[test]
 fn box_opens_before_the_file_has_been_read() {
     let mut app = open("01-d-catallanan-veri");
     app.news(GradingUpdate::Judging);

@@ -144,7 +144,7 @@ fn entering_a_prediction_saves_it_and_enables_playback() {
     let id = "14-a-dugum-zaman-cizgisi";
     let mut app = open_exercise(id, "start.ron", DisplayOptions::default());
     assert_eq!(app.digest(), None, "nothing is played before the bets are placed");
-    keys(&mut app, "g");
+    keys(&mut app, "esc g");
     assert_eq!(app.digest(), None);
     let start = embedded_assets::text(&embedded_assets::exercise_file_path(id, "start.ron"))
         .expect("a start");

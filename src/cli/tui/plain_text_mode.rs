@@ -176,6 +176,10 @@ fn handle_line(app: &mut App, line: &str, screen: &mut CliScreen) {
         select_item(app, number, screen);
         return;
     }
+    // The whole line is known here, so a lone letter is not the start of an answer.
+    if app.are_letters_answers() && line.parse().is_ok_and(char::is_alphabetic) {
+        app.press(KeyPress::of(Key::Esc));
+    }
     for press in parse_key_sequence(line) {
         app.press(press);
         // Unless the cluster is being served, play for one second and then pause.

@@ -63,6 +63,11 @@ impl App {
             || self.lessons.is_expecting_text_answer(&self.ui, &self.exercises)
     }
 
+    /// Whether a letter would open the answer box instead of acting as a hot key.
+    pub fn are_letters_answers(&self) -> bool {
+        self.exercises.are_letters_answers(&self.ui)
+    }
+
     /// Whether the kubectl prompt has focus.
     pub fn is_at_prompt(&self) -> bool {
         self.kubectl.has_keyboard_focus(&self.ui)

@@ -35,7 +35,12 @@ impl App {
     /// Handles a key press.
     pub fn press(&mut self, press: KeyPress) {
         self.ui.notice = None;
-        if self.exercises.handle_key_after_answers(&mut self.ui, press) {
+        if self.exercises.buffer_type_ahead(&self.ui, press) {
+            return;
+        }
+        if !self.kubectl.has_keyboard_focus(&self.ui)
+            && self.exercises.handle_answer_key(&mut self.ui, press)
+        {
             return;
         }
         if press.typed().is_some_and(|ch| ch != ' ') {

@@ -76,6 +76,8 @@ pub(super) struct ExerciseSession {
     /// The selection in the task panel while no run is open.
     pub(super) pane: PaneNavigation,
     round: answer_round::AnswerRound,
+    /// What was typed before an incident's prompt opened.
+    type_ahead: String,
     /// Whether the files of a repair exercise are still unmodified.
     pub(super) is_untried: bool,
     /// The exercise revision detected from the learner's folder.
@@ -113,6 +115,7 @@ impl Exercises {
             journal: super::open_incident::IncidentJournal::default(),
             pane: PaneNavigation::default(),
             round: answer_round::AnswerRound::default(),
+            type_ahead: String::new(),
             is_untried: false,
             folder: RevisionStatus::Current,
             revision: RevisionStatus::Current,

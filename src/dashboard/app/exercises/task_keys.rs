@@ -31,13 +31,16 @@ impl Exercises {
         };
         // Enter is disabled while the additional seeds run.
         let key = if self.seed_check_status(ui).is_some() { Command::Edit } else { Command::In };
-        if self.are_letters_answers() {
+        if self.are_letters_answers(ui) {
             let keys = ui.fixed_key_hint(
                 "Esc",
                 crate::texts::dashboard::exercise_panel::ExercisePanelText::BarKeys,
             );
             let read = ui.fixed_key_hint("↑↓", DashboardText::BarRead);
-            return key_hint(key, Some(enter)).into_iter().chain([read, keys]).collect();
+            let views = key_hint(Command::Panel, None).filter(|_| ui.session.is_some());
+            let play = key_hint(Command::Play, None).filter(|_| ui.session.is_some());
+            let hints = [key_hint(key, Some(enter)), Some(keys), views, Some(read), play];
+            return hints.into_iter().flatten().collect();
         }
         entries.extend([(key, Some(enter)), (Command::Hint, None)]);
         // List only the keys that currently have an effect.

@@ -189,7 +189,7 @@ impl LessonNavigator {
         }
         if ui.overlay.is_none()
             && !kubectl.has_keyboard_focus(ui)
-            && !exercises.are_letters_answers()
+            && !exercises.are_letters_answers(ui)
             && enter != Some(GuidedPathText::BarContinue)
         {
             let skip = ui.key_hint(Command::Skip, Some(GuidedPathText::BarSkip.pair()));

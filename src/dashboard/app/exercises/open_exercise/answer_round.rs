@@ -1,6 +1,7 @@
-//! The answer box asks one question after another, and keeps what is typed after the last from running as
-//! hot keys.
+//! The answer box asks one question after another, and keeps what is typed before the first or after the last
+//! from running as hot keys.
 
+use crate::dashboard::app::prompt_overlay::PromptKind;
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::exercise_panel::GradingStatus;
 use crate::dashboard::key_press::{Key, KeyPress};
@@ -16,6 +17,8 @@ pub(super) struct AnswerRound {
     remaining: Vec<String>,
     /// The box has closed by itself, so the learner may still be typing answers.
     is_over: bool,
+    /// The last key was Esc, so the next is a hot key.
+    is_escaped: bool,
 }
 
 impl Exercises {
@@ -63,18 +66,44 @@ impl Exercises {
         }
     }
 
-    pub(crate) fn are_letters_answers(&self) -> bool {
-        self.exercise_session.as_ref().is_some_and(|session| session.round.is_over)
+    /// Whether a round has just ended, or the task in focus still waits for the right answers.
+    pub(crate) fn are_letters_answers(&self, ui: &UiState) -> bool {
+        let Some(session) = &self.exercise_session else { return false };
+        let is_waiting = self.has_questions()
+            && self.is_task_focused(ui)
+            && !self.is_solved()
+            && !matches!(session.status, GradingStatus::Wrong(_));
+        ui.overlay.is_none() && (session.round.is_over || is_waiting && !session.round.is_escaped)
     }
 
-    /// After a round, a letter or digit begins the next. Other keys bring the hot keys back. Returns whether the
-    /// key is used up.
-    pub(crate) fn handle_key_after_answers(&mut self, ui: &mut UiState, press: KeyPress) -> bool {
-        let is_guarded = self.are_letters_answers() && ui.overlay.is_none();
-        let Some(session) = self.exercise_session.as_mut().filter(|_| is_guarded) else {
+    /// Keeps what is typed while an incident loads for its prompt. Returns whether the key is used up.
+    pub(crate) fn buffer_type_ahead(&mut self, ui: &UiState, press: KeyPress) -> bool {
+        let is_loading = self.is_in_incident() && ui.session.is_none() && ui.overlay.is_none();
+        let Some(session) = &mut self.exercise_session else { return false };
+        if !is_loading || !matches!(session.status, GradingStatus::Judging) {
             return false;
-        };
-        let is_judging = matches!(session.status, GradingStatus::Judging);
+        }
+        if press.key == Key::Backspace {
+            return session.type_ahead.pop().is_some();
+        }
+        let typed = press.typed().or((press.key == Key::Enter).then_some('\n'));
+        session.type_ahead.extend(typed);
+        typed.is_some()
+    }
+
+    /// A letter or digit begins a round, unless it follows Esc. Returns whether the key is used up.
+    pub(crate) fn handle_answer_key(&mut self, ui: &mut UiState, press: KeyPress) -> bool {
+        let is_guarded = self.are_letters_answers(ui);
+        let is_in_box = ui
+            .overlay
+            .as_ref()
+            .is_some_and(|overlay| matches!(overlay.kind, PromptKind::Answer(_)));
+        let Some(session) = &mut self.exercise_session else { return false };
+        session.round.is_escaped = press.key == Key::Esc && (is_guarded || is_in_box);
+        if !is_guarded {
+            return false;
+        }
+        let is_judging = session.round.is_over && matches!(session.status, GradingStatus::Judging);
         if press.typed().is_some_and(char::is_alphanumeric)
             || is_judging && matches!(press.key, Key::Enter | Key::Letter(' '))
         {
@@ -85,7 +114,7 @@ impl Exercises {
             return true;
         }
         // Reading the verdict changes nothing.
-        session.round.is_over =
+        session.round.is_over &=
             matches!(press.key, Key::Up | Key::Down | Key::PageUp | Key::PageDown);
         press.key == Key::Esc
     }

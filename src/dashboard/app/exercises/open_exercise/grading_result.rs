@@ -60,8 +60,12 @@ impl Exercises {
         exercise_session.status = GradingStatus::Judged(attempt);
         exercise_session.pane = PaneNavigation::default();
         exercise_session.pane.selected = selected;
+        let type_ahead = std::mem::take(&mut exercise_session.type_ahead);
         if self.is_in_incident() {
             self.show_incident(ui, kubectl, saved);
+            if kubectl.has_keyboard_focus(ui) {
+                kubectl.paste_text(type_ahead.trim_start());
+            }
         } else {
             let old = ui.session.take();
             close_stale_overlay(ui);
