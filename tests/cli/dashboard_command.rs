@@ -213,7 +213,7 @@ fn plain_mode_saves_exercise_answers_and_progress() {
     assert!(text.contains("1/4"), "{text}");
     let answers = dir.join("alistirmalar/14-a-dugum-zaman-cizgisi/answer.ron");
     let answers = std::fs::read_to_string(answers).expect("the learner's file");
-    assert!(answers.starts_with("// Saniye olarak") && answers.contains("hazir: \"1m2.5s\""));
+    assert!(answers.starts_with("// Saniye olarak") && answers.contains("hazir: 62.5,"));
     let progress = std::fs::read_to_string(dir.join(".prova/ilerleme.ron")).expect("the progress");
     assert!(progress.contains("attempts: 1") && progress.contains("hint: 1"), "{progress}");
     // Progress saved by another process survives the next save.
