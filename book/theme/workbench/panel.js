@@ -60,6 +60,7 @@ for (const tab of tabs) {
 find("#sheet").onclick = () => setSheet(!isSheetOpen());
 phone.addEventListener("change", () => setSheet(false));
 
+drawer.addEventListener("toggle", () => drawer.matches("[open]") && find("ul", drawer).scrollTo(0, find("[aria-current]", drawer).offsetTop - innerHeight / 2));
 for (const menu of [drawer, find("#menu")]) {
   addEventListener("click", (event) => event.composedPath().includes(find("summary", menu)) || menu.removeAttribute("open"));
   addEventListener("keydown", ({ key }) => key === "Escape" && menu.removeAttribute("open"));

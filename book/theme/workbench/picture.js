@@ -6,6 +6,8 @@ import { bench } from "./panel.js";
 
 const frame = find("#picture");
 let aimedAt = "";
+/** The keys of the buttons as they first appeared, so that a button keeps its place. @type {string[]} */
+let order = [];
 
 /** @param {Workbench.Picture} picture */
 function parse(picture) {
@@ -38,6 +40,7 @@ function draw() {
   if (old && svg) morph(old, svg);
   else fill(frame, svg ?? picture.text);
   frame.style.setProperty("--height", `${svg?.viewBox.baseVal.height ?? 0}px`);
+  find("#scene").classList.toggle("whole", !frame.querySelector('[data-b^="node:"]'));
   frame.ariaLabel = picture.text;
   find("#scene").classList.add("live");
   // A headline that only counts is not news.
@@ -45,6 +48,8 @@ function draw() {
   say(find("#says"), picture.says);
   say(find("#more"), picture.more);
   const breaks = picture.breaks.filter((own) => own.shown);
+  order = [...new Set([...order, ...breaks.map((own) => own.key)])];
+  breaks.sort((one, other) => order.indexOf(one.key) - order.indexOf(other.key));
   redraw(find("#breaks"), breaks, () => breaks.map(({ key, label, repairs }) => button(label, () => send({ do: "press", key }), repairs ? "" : "danger")));
   redraw(find("#views"), picture.views, () => picture.views.map(({ key, label, current }) => make("option", { value: key, selected: current }, label)));
   find("#views").hidden = picture.views.length < 2;
@@ -63,6 +68,10 @@ frame.addEventListener("keydown", (event) => {
   select(event);
 });
 find("#views").onchange = ({ target }) => target instanceof HTMLSelectElement && send({ do: "view", key: target.value });
-on("picture", draw);
+let scene = state.player?.scene;
+on("picture", () => {
+  if (scene !== state.player?.scene) [scene, order] = [state.player?.scene, []];
+  draw();
+});
 on("selection", draw);
 new ResizeObserver(aim).observe(frame);

@@ -40,7 +40,8 @@ on("player", (player) => find("#shell").classList.toggle("running", Boolean(play
 // The arrow keys also click a tab, and must stay among the tabs.
 find("#tab-shell").addEventListener("click", (event) => event.isTrusted && focusShell());
 
-const KEYS = { Tab: "\t", "↑": "\x1b[A", "↓": "\x1b[B", "-": "-", "|": "|", "Ctrl+C": "\x03" };
-fill(find("#keys"), ...Object.entries(KEYS).map(([label, data]) => button(label, () => send({ do: "input", data }))));
+const KEYS = { Tab: "\t", "↑": "\x1b[A", "↓": "\x1b[B", "|": "|", "Ctrl+C": "\x03" };
+const wrap = button("{{Sığdır|Wrap}}", () => (wrap.ariaPressed = String(pane.classList.toggle("wrapped"))));
+fill(find("#keys"), wrap, ...Object.entries(KEYS).map(([label, data]) => button(label, () => send({ do: "input", data }))));
 // The keyboard stays up only while the terminal has the focus.
 find("#keys").onmousedown = (event) => event.preventDefault();

@@ -55,6 +55,25 @@ const announcer = (parent) => {
   };
 };
 
+/**
+ * xterm.js 6.0 does not scroll on a swipe.
+ * @param {Terminal} terminal
+ * @param {HTMLElement} parent
+ */
+const scrollOnSwipe = (terminal, parent) => {
+  let from = 0;
+  parent.style.touchAction = "pan-x pinch-zoom";
+  parent.addEventListener("pointerdown", ({ clientY }) => (from = clientY));
+  parent.addEventListener("pointermove", ({ pointerType, pointerId, clientY }) => {
+    const lineHeight = parent.clientHeight / terminal.rows;
+    const lines = Math.trunc((from - clientY) / lineHeight);
+    if (pointerType !== "touch" || lines === 0) return;
+    parent.setPointerCapture(pointerId);
+    terminal.scrollLines(lines);
+    from -= lines * lineHeight;
+  });
+};
+
 /** @param {Terminal} terminal */
 const allText = ({ buffer: { active } }) => {
   const rows = Array.from({ length: active.length }, (_, index) => active.getLine(index));
@@ -87,6 +106,7 @@ const open = (parent, { label, onData, onResize }) => {
   terminal.loadAddon(fitter);
   terminal.onData(onData);
   releaseKeys(terminal);
+  scrollOnSwipe(terminal, parent);
   resizes.observe(parent);
   themes.observe(document.documentElement, { attributes: true });
   scheme.addEventListener("change", restyle);
