@@ -77,6 +77,8 @@ const open = async (page, name) => {
 };
 
 const violations = (page, rules) => page.evaluate(async (runOnly) => {
+  // Whatever is passing under the sticky header would count as too small.
+  scrollTo(0, 0);
   const found = await window.axe.run(document, { resultTypes: ["violations"], runOnly });
   return found.violations.flatMap((one) => one.nodes.map((node) =>
     `${one.id} (${one.impact}): ${node.target.join(" ")}: ${node.failureSummary.replace(/\s+/g, " ")}`));
@@ -110,7 +112,8 @@ const deadLinks = async (page, origin) => {
 
 /** A tab that lets no request leave the site. It reports into `faults`, and notes the files that it loads. */
 const watchedTab = async (browser, origin, faults, loaded) => {
-  const page = await browser.newPage();
+  // In a shared profile, the offline copy would answer the requests that are to be weighed.
+  const page = await (await browser.createBrowserContext()).newPage();
   page.setDefaultTimeout(120_000);
   await page.setRequestInterception(true);
   page.on("request", (request) => {
@@ -188,7 +191,7 @@ const visit = async (browser, origin, name) => {
     await page.setViewport({ width, height: 900 });
     note(`no scripts, ${width} px`, await overflow(page));
   }
-  await page.close();
+  await page.browserContext().close();
   return { bytes: weight.bytes, faults: [...new Set(faults)] };
 };
 

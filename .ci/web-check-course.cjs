@@ -38,7 +38,7 @@ const enter = async (page, line) => {
   await page.keyboard.press("Enter");
 };
 /** @param {Tab} page @param {string} text */
-const paste = (page, text) => page.locator("#terminal textarea").evaluate((field, pasted) => {
+const paste = (page, text, selector = "#terminal textarea") => page.locator(selector).evaluate((field, pasted) => {
   field.dispatchEvent(Object.assign(new Event("paste"), { clipboardData: { getData: () => pasted } }));
 }, text);
 
@@ -115,7 +115,7 @@ async function solveExercise(page) {
   await setSheet(page, true);
   await page.click(".cm-line");
   await page.keyboard.press("ControlOrMeta+a");
-  await page.keyboard.insertText(SOLUTION);
+  await paste(page, SOLUTION, ".cm-content");
   await shows(page, ".cm-content", "replicas: 3");
   await page.reload();
   await shows(page, ".cm-content", "replicas: 3");

@@ -8,7 +8,9 @@ const os = require("node:os");
 const path = require("node:path");
 const { pathToFileURL } = require("node:url");
 const { unzipSync, zipSync } = require("fflate");
-const { chromium, firefox } = require("playwright-core");
+const { chromium } = require("playwright-core");
+// An older release, because the newer one needs a command that Firefox ESR lacks.
+const { firefox } = require("playwright-esr");
 const takeCourse = require("./web-check-course.cjs");
 
 const site = path.resolve(process.argv[2]);
@@ -259,12 +261,13 @@ const PHONE = { viewport: { width: 390, height: 664 }, hasTouch: true, isMobile:
 /** Without smooth scrolling, the primary button does not change between reading and pressing it. */
 const course = async (browser, base, edition, screen) => {
   const faults = [];
-  await takeCourse(() => visitor(browser, base, faults, { ...screen, reducedMotion: "reduce" }), base + edition, program);
+  await takeCourse(() => visitor(browser, base, faults, { reducedMotion: "reduce", ...screen }), base + edition, program);
   assert.deepEqual(faults, []);
 };
 
 const courseInFirefox = async (base) => {
   assert.ok(process.env.FIREFOX, "no Firefox in PATH; name it in FIREFOX");
+  // Firefox cannot emulate media features, so a preference reduces the motion.
   const browser = await firefox.launch({ channel: "moz-firefox", executablePath: process.env.FIREFOX, firefoxUserPrefs: { "ui.prefersReducedMotion": 1 } });
   await course(browser, base, "en/", LAPTOP).finally(() => browser.close());
 };

@@ -40,7 +40,9 @@ pub(super) fn equip(page: String, name: &str, book: &BookSources, has_engine: bo
         let link = format!("<a data-chapter href=\"{}.html\"", chapter.front.id);
         page.replace(&link, &format!("{link} data-exercises=\"{}\"", chapter.front.exercises.len()))
     });
-    let has_scenes = name != "index.html" && page.contains(" data-run=\"");
+    // An appendix needs the workbench only if it has commands.
+    let is_lesson = page.contains("<p class=\"kunye\"") || page.contains("<div class=\"komutlar\"");
+    let has_scenes = is_lesson && name != "index.html" && page.contains(" data-run=\"");
     if !has_engine || !(has_scenes || is_task_page(name)) {
         let script = "<script defer src=\"theme/site.js\"></script>";
         return page.replace("%Script%", script).replace("%Workbench%", "");

@@ -17,8 +17,9 @@ function parse(picture) {
   const svg = template.content.querySelector("svg");
   for (const part of svg?.children ?? []) {
     const key = part.getAttribute("data-b");
-    const attributes = key ? { role: "button", tabindex: "0", "aria-label": key.replace(":", " ") } : { "aria-hidden": "true" };
+    const attributes = key ? { role: "button", tabindex: "0" } : { "aria-hidden": "true" };
     for (const [name, value] of Object.entries(attributes)) part.setAttribute(name, value);
+    if (key) part.appendChild(document.createElementNS(part.namespaceURI, "title")).textContent = key.replace(":", " ");
     if (key && key === state.selection?.key) part.classList.add("selected");
   }
   return svg;

@@ -8,12 +8,21 @@ const pane = find("#terminal");
 let terminal;
 /** @type {Promise<void> | undefined} */
 let opening;
+let typedAhead = "";
+
+/** A task shows before its cluster is ready, and until then the engine has no prompt to type into. @param {string} data */
+function type(data) {
+  typedAhead += data;
+  if (!typedAhead || !state.player) return;
+  send({ do: "input", data: typedAhead });
+  typedAhead = "";
+}
 
 async function open() {
   await Prova.load("terminal.js");
   terminal = Prova.terminalTools?.open(pane.appendChild(make("div", {})), {
     label: "{{Kabuk|Shell}}",
-    onData: (data) => send({ do: "input", data }),
+    onData: type,
     onResize: (columns, rows) => send({ do: "layout", columns, rows }),
   });
   if (state.exercise && !phone.matches) terminal?.focus();
@@ -36,12 +45,13 @@ on("terminal", (data) => {
   terminal?.write(data);
   followCursor();
 });
+on("player", () => type(""));
 on("player", (player) => find("#shell").classList.toggle("running", Boolean(player?.running)));
 // The arrow keys also click a tab, and must stay among the tabs.
 find("#tab-shell").addEventListener("click", (event) => event.isTrusted && focusShell());
 
 const KEYS = { Tab: "\t", "↑": "\x1b[A", "↓": "\x1b[B", "|": "|", "Ctrl+C": "\x03" };
 const wrap = button("{{Sığdır|Wrap}}", () => (wrap.ariaPressed = String(pane.classList.toggle("wrapped"))));
-fill(find("#keys"), wrap, ...Object.entries(KEYS).map(([label, data]) => button(label, () => send({ do: "input", data }))));
+fill(find("#keys"), wrap, ...Object.entries(KEYS).map(([label, data]) => button(label, () => type(data))));
 // The keyboard stays up only while the terminal has the focus.
 find("#keys").onmousedown = (event) => event.preventDefault();
