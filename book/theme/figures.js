@@ -48,6 +48,8 @@
     status.setAttribute("role", "status");
     spoken.setAttribute("aria-live", "polite");
     find(".controls").append(status, spoken);
+    undo.after(find(".reset"));
+    find(".reset").classList.remove("plain");
     find(".controls").hidden = false;
     figure.classList.add("ready");
 

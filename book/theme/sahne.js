@@ -1,4 +1,4 @@
-// Sahneler, tahminler, ayarlar. Betiksiz sayfa bütündür; burası yalnızca onu oynatır.
+// Plays the recorded stages of a book that was built without the engine, and gives the table of a setting its slider.
 "use strict";
 (() => {
   const sakla = (ad, deger) => {

@@ -1,4 +1,4 @@
-// The workbench's menu: share a link, open the dashboard, start over.
+// The workbench's menu: share a link, open the dashboard, fill the screen, start over.
 import { button, find, make, say } from "./dom.js";
 import { dropDrafts } from "./drafts.js";
 import { emit, send, state, warn } from "./engine.js";
@@ -28,6 +28,11 @@ find("#expert").onclick = async (event) => {
   const shared = await share();
   location.assign(`dashboard.html#${shared?.moment ?? shared?.place ?? "home"}`);
 };
+
+if (document.fullscreenEnabled) {
+  const toggle = () => (document.fullscreenElement ? document.exitFullscreen() : find("#bench").requestFullscreen());
+  find("#expert").before(button("{{Yansıt|Full screen}}", toggle, "plain"));
+}
 
 async function reset() {
   dismiss();
