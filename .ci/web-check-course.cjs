@@ -18,6 +18,8 @@ spec:
 EOF
 kubectl wait --for=condition=Ready pod/probe
 `;
+// For the incident that sitExam's student draws. A new edition of the causes draws another one.
+const EXAM_REPAIR = `kubectl -n metrics-dnhh patch service aggregator -p '{"spec":{"ports":[{"port":80,"targetPort":9000}]}}'\n`;
 
 /** @param {Tab} page */
 const isPhone = (page) => (page.viewportSize()?.width ?? 0) < 500;
@@ -180,6 +182,16 @@ async function sitExam(page, program) {
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), "prova-exam-"));
   /** @param {string} line */
   const prova = (line) => execFileSync(program, line.split(" "), { cwd: folder, encoding: "utf8", stdio: "pipe", env: { ...process.env, XDG_DATA_HOME: folder } });
+  let address = "";
+  const handIn = async () => {
+    await page.click("#parts > button:last-of-type");
+    address = await page.getAttribute(`#receipt a:not([href="${address}"])`, "href") ?? "";
+    const file = await page.evaluate(async (blob) => (await fetch(blob)).text(), address);
+    fs.mkdirSync(path.join(folder, "in"), { recursive: true });
+    fs.writeFileSync(path.join(folder, "in", await page.innerText("#receipt a")), file);
+    const [student] = JSON.parse(prova("grade in --exam codes.csv --json")).students;
+    return [student.result, student.parts[0].result, student.points];
+  };
   try {
     fs.writeFileSync(path.join(folder, "class.csv"), "Ada Lovelace\n");
     const codes = prova("exam class.csv --secret plum-kettle-march --topics services --minutes 60");
@@ -193,13 +205,14 @@ async function sitExam(page, program) {
     await prints(page, "configmap/mine created");
     await setSheet(page, false);
     await checkSizes(page);
-    await page.click("#parts > button:last-of-type");
-    const file = await page.locator("#receipt a").evaluate(async (link) => (await fetch(link.getAttribute("href") ?? "")).text());
-    fs.mkdirSync(path.join(folder, "in"));
-    fs.writeFileSync(path.join(folder, "in", await page.innerText("#receipt a")), file);
-    const [student] = JSON.parse(prova("grade in --exam codes.csv --json")).students;
-    // The write is replayed, but it is no repair.
-    assert.deepEqual([student.result, student.parts[0].result, student.points], ["graded", "failed", 0]);
+    assert.deepEqual(await handIn(), ["graded", "failed", 0], "a write that repairs nothing earns nothing");
+    await setSheet(page, true);
+    await paste(page, EXAM_REPAIR);
+    await prints(page, "service/aggregator patched");
+    await next(page);
+    await page.locator("#verdict .success").waitFor();
+    await setSheet(page, false);
+    assert.deepEqual(await handIn(), ["graded", "passed", 100]);
   } finally {
     fs.rmSync(folder, { recursive: true });
   }
