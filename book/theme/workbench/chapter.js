@@ -22,12 +22,24 @@ for (const box of all(".alistirma")) {
   const badge = find("h3", box).appendChild(make("span", "badge good"));
   fill(link.parentElement, link);
   box.classList.add("brief");
+  // The list that a colon announces is not shown here.
+  const ending = box.querySelector("h3 + p")?.lastChild;
+  if (ending instanceof Text) ending.data = ending.data.replace(/:\s*$/, "…");
   onProgress(({ exercises }) => {
     const isDone = exercises[id] === "done";
     say(badge, isDone ? "✓ {{çözüldü|solved}}" : "");
     say(link, `${isDone ? "{{Yeniden aç:|Reopen}}" : "{{Alıştırmayı aç:|Open exercise}}"} ${id.split("-", 2).join("-")}`);
     link.classList.toggle("due", !isDone && exercises[id] !== "skipped");
   });
+}
+
+// A long comment wraps in its own column, so the style needs to know where that begins.
+for (const listing of all("pre.yaml")) {
+  let before = "";
+  for (const part of listing.childNodes) {
+    if (part instanceof HTMLElement && part.matches("i")) part.style.setProperty("--column", `${before.length - before.lastIndexOf("\n") - 1}ch`);
+    before += part.textContent;
+  }
 }
 
 const earlier = history.state ?? {};

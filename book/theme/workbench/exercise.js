@@ -1,7 +1,7 @@
 // Draws the open exercise or incident: its task, questions, hints and solution.
 import { button, fill, find, make, prose, redraw, reducedMotion, reveal, say } from "./dom.js";
 import { saveDrafts } from "./drafts.js";
-import { on, send, state } from "./engine.js";
+import { emit, on, send, state } from "./engine.js";
 import { choiceField, orderField, textField } from "./fields.js";
 import { dismiss, notify } from "./notices.js";
 import { isVisible, setSheet } from "./panel.js";
@@ -12,6 +12,10 @@ const [help, actions] = [make("div", { ariaLive: "polite" }), make("p", "actions
 /** @type {Map<string, Page.Field>} */
 const fields = new Map();
 let awaitsVerdict = false;
+let isSubmitting = false;
+
+/** A busy engine may take seconds to say that it has begun to grade. */
+export const isCheckPending = () => isSubmitting;
 
 /** @param {Workbench.Block[]} blocks */
 function drawTask(blocks) {
@@ -43,8 +47,12 @@ export async function check() {
     find("input", blank.node).focus({ preventScroll: true });
     return reveal(blank.node, "center");
   }
+  isSubmitting = true;
+  emit("layout", null);
   const isGraded = await saveDrafts() && state.exercise?.form === "files";
   if (!isGraded) await send({ do: "check", answers: fields.size ? Object.fromEntries([...fields].map(([name, field]) => [name, field.value()])) : undefined });
+  isSubmitting = false;
+  emit("layout", null);
   awaitsVerdict = true;
   showVerdict();
 }

@@ -1,5 +1,5 @@
 // The primary button of a chapter: does the first thing on the screen that is due, or else turns the page.
-import { all, find, reducedMotion } from "./dom.js";
+import { all, find, reducedMotion, reveal } from "./dom.js";
 import { send, state } from "./engine.js";
 import { isSheetOpen, setPrimary, setSheet } from "./panel.js";
 import { chapter, currentScene, scenes } from "./scenes.js";
@@ -30,6 +30,13 @@ function turnPage() {
   scrollBy({ top: distance, behavior: reducedMotion.matches ? "instant" : "smooth" });
 }
 
+/** @param {number} at */
+async function skipToResult(at) {
+  const result = all(".sonuc", currentScene())[0];
+  if (result && !isSheetOpen()) reveal(result);
+  await send({ do: "seek", at });
+}
+
 async function finish() {
   if (find("[aria-current=page]").dataset.exercises) await send({ do: "read", chapter, finished: true });
   location.assign(all("a[rel=next]")[0]?.getAttribute("href") ?? "index.html");
@@ -46,11 +53,13 @@ export function updateNext() {
   find("#pager").style.setProperty("--read", String(scrollY / (document.documentElement.scrollHeight - innerHeight)));
   /** @param {Element | null | undefined} node */
   const isOnScreen = (node) => node && boxOf(node).top >= top && boxOf(node).bottom <= bottom;
-  const pending = all("main .due").filter(isShown);
+  /** A question whose answers have scrolled away is behind the reader. @param {HTMLElement} own */
+  const isPassed = (own) => own.closest("form") && boxOf(own).top < top + 3 * MARGIN;
+  const pending = all("main .due").filter((own) => isShown(own) && !isPassed(own));
   const due = pending.find((own) => isOnScreen(own.closest("form")?.querySelector(":checked, :focus"))) ?? pending.find(isOnScreen);
   const { player } = state;
   const isWatching = player?.playing && !player.changed && currentScene().matches(".sahne") && isOnScreen(currentScene().firstElementChild);
-  if (isWatching) setPrimary("{{Sonuca atla|Skip to the result}}", () => send({ do: "seek", at: player.until }));
+  if (isWatching) setPrimary("{{Sonuca atla|Skip to the result}}", () => skipToResult(player.until));
   else if (isSheetOpen()) setPrimary("{{Okumaya dön|Back to the text}}", () => setSheet(false));
   else if (due) setPrimary(due.textContent, () => due.click());
   else if (boxOf(find(".komsu")).top > bottom) setPrimary("{{Devam|Next}} ↓", turnPage);

@@ -25,12 +25,13 @@ function parse(picture) {
   return svg;
 }
 
-/** A picture that does not fit scrolls instead of shrinking, and shows its machines first. */
+/** A picture that does not fit scrolls instead of shrinking, and shows its machines or its Services first. */
 function aim() {
   const target = `${state.player?.scene} ${bench.dataset.tab} ${frame.clientHeight} ${frame.scrollHeight}`;
   if (target === aimedAt) return;
   aimedAt = target;
-  const machine = bench.dataset.tab === "cluster" ? null : frame.querySelector('[data-b^="node:"]');
+  const showsServices = state.picture?.views.some((view) => view.current && view.key === "map:services");
+  const machine = bench.dataset.tab === "cluster" || showsServices ? null : frame.querySelector('[data-b^="node:"]');
   frame.scrollTop = machine ? frame.scrollTop + machine.getBoundingClientRect().top - frame.getBoundingClientRect().top - 4 : 0;
 }
 

@@ -2,7 +2,7 @@
 import { all, fill, find, make, reducedMotion, say } from "./dom.js";
 import { send, state } from "./engine.js";
 import { keepInHistory } from "./memory.js";
-import { bench, isVisible, present, selectTab } from "./panel.js";
+import { bench, isVisible, phone, present, selectTab } from "./panel.js";
 
 export const chapter = find("[aria-current=page]").getAttribute("href")?.replace(".html", "") ?? "";
 export const scenes = all("main [data-run], main figure.sekil");
@@ -56,7 +56,8 @@ export function choose(node) {
   node.classList.add("shown");
   keepInHistory({ scene: idOf(node) });
   showStill(node);
-  selectTab(tabOf(node));
+  // Until its commands have run, a scene has only an empty shell to put beside the text.
+  selectTab(!phone.matches && node.querySelector(".due") ? "cluster" : tabOf(node));
 }
 
 /** Opens the current scene in the engine. A stage waits for its prediction, and a changed scene for the student. */

@@ -4,7 +4,7 @@ import { all, find, make, redraw, say } from "./dom.js";
 import { editedFiles } from "./drafts.js";
 import { on, send, state } from "./engine.js";
 import { examRequest, goToPart, handIn, startExam } from "./exam.js";
-import { check } from "./exercise.js";
+import { check, isCheckPending } from "./exercise.js";
 import { dismiss } from "./notices.js";
 import { bench, isSheetOpen, phone, present, selectTab, setPrimary, setSheet } from "./panel.js";
 import { drawIncident } from "./practice.js";
@@ -37,7 +37,7 @@ function updatePrimary() {
   if (isOpening) return setPrimary("{{Hazırlanıyor…|Preparing…}}", null);
   if (form && !start.hidden) return setPrimary(find("button", form).textContent, () => form.requestSubmit());
   if (!exercise) return setPrimary("{{Derse git|Go to the course}} →", () => location.assign(`${state.progress?.last || "index"}.html`));
-  if (status === "grading") return setPrimary("{{Denetleniyor…|Checking…}}", null);
+  if (status === "grading" || isCheckPending()) return setPrimary("{{Denetleniyor…|Checking…}}", null);
   if (phone.matches && !isSheetOpen() && exercise.form !== "questions" && status !== "passed" && !exam?.over) return openWork();
   if (status !== "passed" && !exam?.over) return setPrimary(exercise.form === "incident" ? "{{Onarımı denetle|Check my repair}}" : "{{Yanıtımı denetle|Check my answer}}", check);
   if (exam && !exam.over && exam.part + 1 < exam.parts.length) return setPrimary("{{Sonraki soru|Next part}} →", () => goToPart(exam.part + 1));
