@@ -207,7 +207,7 @@ async function sitExam(page, program) {
     await checkSizes(page);
     assert.deepEqual(await handIn(), ["graded", "failed", 0], "a write that repairs nothing earns nothing");
     await setSheet(page, true);
-    await paste(page, EXAM_REPAIR);
+    await paste(page, `kubectl delete cm mine\n${EXAM_REPAIR}`);
     await prints(page, "service/aggregator patched");
     await next(page);
     await page.locator("#verdict .success").waitFor();
