@@ -223,7 +223,7 @@ fn etcd_member_state(run: &Run, number: usize) -> LaneState {
         return lane_state_from_label("yok", LaneTone::Off);
     };
     if sim.state(sim.world().directory().slot(role)) == ActorState::Crashed {
-        return lane_state_from_label("kapalı", LaneTone::Off);
+        return lane_state_from_label("kapalı", LaneTone::Bad);
     }
     let node = member.node();
     let (role, tone) = match node.role() {
