@@ -11,8 +11,8 @@ const precedes = (first, second) => first.compareDocumentPosition(second) & Node
 
 /** @param {HTMLElement | undefined} scene @param {string} text */
 async function run(scene, text) {
-  await show(scene ?? currentScene(), "shell");
-  await send({ do: "run", text });
+  // Queued together, so that no other scene can open between them while the engine starts.
+  await Promise.all([show(scene ?? currentScene(), "shell"), send({ do: "run", text })]);
 }
 
 /** @param {string} command @param {() => unknown} act */
@@ -31,6 +31,8 @@ for (const block of blocks) {
     run(block, part.textContent);
   }), part) : part));
   fill(find("pre", block), ...rows);
+  // A line would otherwise break after the dashes of a flag.
+  for (const line of all("pre b", block)) fill(line, ...line.textContent.split(/(?<= )(-\S+)/).map((part, index) => (index % 2 ? make("span", {}, part) : part)));
 }
 
 for (const box of all(".dosya")) {

@@ -1,7 +1,7 @@
 // The tables of objects, and the card of the selected node or pod with what can be done to it.
 import { button, find, make, redraw } from "./dom.js";
 import { on, send } from "./engine.js";
-import { selectTab } from "./panel.js";
+import { isVisible, selectTab } from "./panel.js";
 
 const card = find("#selection");
 const deselect = () => send({ do: "select", key: null });
@@ -45,5 +45,6 @@ on("selection", (selection) => {
   card.classList.toggle("left", (opener?.getBoundingClientRect().right ?? 0) > innerWidth - card.offsetWidth);
   card.focus({ preventScroll: true });
 });
+on("layout", () => card.hidden || isVisible() || deselect());
 card.addEventListener("keydown", ({ key }) => key === "Escape" && deselect());
 find("[role=tablist]").addEventListener("click", () => card.hidden || deselect());

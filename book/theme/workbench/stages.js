@@ -22,7 +22,7 @@ function draw(stage) {
   for (const own of captions) own.classList.toggle("ahead", Number(own.dataset.i) > sample);
   stage.querySelector(".sonuc")?.classList.toggle("ahead", latest !== captions.at(-1));
   const outcome = sample === last && all(".sonuc > :is(em, span)", stage).map((part) => part.textContent).filter(Boolean).join(" — ");
-  return player && (outcome || latest?.textContent);
+  return player && (outcome || latest?.textContent.replace(/^[\d.,]+\ss\b/, "$& ·"));
 }
 
 export function drawStages() {
