@@ -8,7 +8,7 @@ import { all, debounced, fill, find, make, say } from "./dom.js";
 import { load, on, send, state } from "./engine.js";
 import { keepInHistory } from "./memory.js";
 import { boxOf, reachedScene, updateNext } from "./next.js";
-import { isVisible, selectTab, setSheet } from "./panel.js";
+import { isSheetOpen, isVisible, selectTab, setSheet } from "./panel.js";
 import { onProgress, progress } from "./progress.js";
 import { chapter, choose, currentScene, idOf, isBusy, openCurrent, scenes, watch } from "./scenes.js";
 
@@ -83,7 +83,8 @@ const follow = debounced(150, () => {
   wake();
   if (reached === reachedScene() || isBusy()) return;
   reached = reachedScene();
-  if (reached === currentScene()) return;
+  // A scroll that ends behind the sheet must not replace the scene that the reader just opened.
+  if (reached === currentScene() || isSheetOpen()) return;
   choose(reached);
   if (isVisible()) openCurrent();
 });

@@ -55,11 +55,14 @@ export function updateNext() {
   const isOnScreen = (node) => node && boxOf(node).top >= top && boxOf(node).bottom <= bottom;
   /** A question whose answers have scrolled away is behind the reader. @param {HTMLElement} own */
   const isPassed = (own) => own.closest("form") && boxOf(own).top < top + 3 * MARGIN;
-  const pending = all("main .due").filter((own) => isShown(own) && !isPassed(own));
+  /** Commands are offered once the first of them can be read. @param {HTMLElement} own */
+  const isAhead = (own) => own.closest(".komutlar") && boxOf(own).bottom > bottom - 3 * MARGIN;
+  const pending = all("main .due").filter((own) => isShown(own) && !isPassed(own) && !isAhead(own));
   const due = pending.find((own) => isOnScreen(own.closest("form")?.querySelector(":checked, :focus"))) ?? pending.find(isOnScreen);
   const { player } = state;
   const isWatching = player?.playing && !player.changed && currentScene().matches(".sahne") && isOnScreen(currentScene().firstElementChild);
   if (isWatching) setPrimary("{{Sonuca atla|Skip to the result}}", () => skipToResult(player.until));
+  else if (isSheetOpen() && find("#scene").matches(".opening")) setPrimary("{{Hazırlanıyor…|Preparing…}}", null);
   else if (isSheetOpen()) setPrimary("{{Okumaya dön|Back to the text}}", () => setSheet(false));
   else if (due) setPrimary(due.textContent, () => due.click());
   else if (boxOf(find(".komsu")).top > bottom) setPrimary("{{Devam|Next}} ↓", turnPage);

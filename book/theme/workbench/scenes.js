@@ -1,6 +1,6 @@
 // The scenes of a chapter: reads them from the page, and opens in the workbench the one that the reader has reached.
 import { all, fill, find, make, reducedMotion, say } from "./dom.js";
-import { send, state } from "./engine.js";
+import { emit, send, state } from "./engine.js";
 import { keepInHistory } from "./memory.js";
 import { bench, isVisible, phone, present, selectTab } from "./panel.js";
 
@@ -60,13 +60,19 @@ export function choose(node) {
   selectTab(!phone.matches && node.querySelector(".due") ? "cluster" : tabOf(node));
 }
 
+/** @param {boolean} isOpening */
+function setOpening(isOpening) {
+  find("#scene").classList.toggle("opening", isOpening);
+  if (phone.matches) emit("layout", null);
+}
+
 /** Opens the current scene in the engine. A stage waits for its prediction, and a changed scene for the student. */
 export async function openCurrent(play = true) {
   const node = current;
   const wasOpen = state.player?.scene === idOf(node);
-  find("#scene").classList.add("opening");
+  setOpening(true);
   await send({ do: "scene", id: idOf(node), ...describe(node), files });
-  find("#scene").classList.remove("opening");
+  setOpening(false);
   const plays = play && !wasOpen && node === current && node.matches(".sekil, .sahne:not(.kilitli)");
   if (plays && isVisible() && !state.player?.changed && !reducedMotion.matches) await send({ do: "play", on: true });
 }
@@ -81,7 +87,7 @@ export function show(node, tab = tabOf(node)) {
 /** @param {HTMLElement} node */
 export async function watch(node) {
   await show(node);
-  if (node === current && !node.matches(".cizim")) await send({ do: "play", on: true });
+  if (node === current && isVisible() && !node.matches(".cizim")) await send({ do: "play", on: true });
 }
 
 /** Whether leaving the scene would cut the student off. */
