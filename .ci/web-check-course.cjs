@@ -75,7 +75,8 @@ async function readChapter(page) {
     if (label.includes("01-a")) break;
     await next(page);
     if (!/commands|Komutlar/.test(label)) continue;
-    await prints(page, await page.locator(".komutlar.shown b").last().innerText());
+    // The greeting names a command too, so this waits for the output below a prompt.
+    await shows(page, "#terminal [role=log] > :not(:last-child)", `$ ${await page.locator(".komutlar.shown b").last().innerText()}`);
     await page.locator("#shell:not(.running)").waitFor();
     blocks++;
   }
