@@ -36,9 +36,7 @@ pub(super) fn built_in_names() -> impl Iterator<Item = String> {
 }
 
 fn built_in_source(name: &str) -> Option<&'static str> {
-    // A run of a generated incident's scenario would tell the cause, also that of an exam.
-    let is_generated =
-        name.split('/').any(|folder| crate::course::practice::Request::from_id(folder).is_some());
+    let is_generated = crate::course::practice::Request::is_generated_asset(name);
     embedded_assets::text(name).filter(|_| name.starts_with("scenarios/") && !is_generated)
 }
 

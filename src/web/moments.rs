@@ -13,7 +13,7 @@ use prova_dashboard::hosting::{build_id_for_links, chapter_ids, find_chapter};
 use prova_dashboard::page_model::Role;
 use prova_dashboard::views::find_view;
 use prova_run::scenario::insert_source_entry::{append_list_entries, rebase_paths, with_field};
-use prova_run::scenario::source::Sources;
+use prova_run::scenario::source::{ReadError, Sources};
 use prova_run::scenario::{Overrides, load};
 use prova_texts::{Key as _, Lang};
 
@@ -55,7 +55,8 @@ pub(crate) fn inline_files(text: &str, name: &str, sources: &dyn Sources) -> Opt
 /// The self-contained text of a built-in scenario.
 fn built_in_scenario(scenario: &str) -> Option<String> {
     let name = format!("scenarios/{scenario}.ron");
-    let text = embedded_assets::text(&name)?;
+    let text =
+        embedded_assets::text(&name).filter(|_| !practice::Request::is_generated_asset(&name))?;
     inline_files(text, &name, &EmbeddedSources)
 }
 
@@ -87,8 +88,15 @@ fn load_linked_run(moment: &RunLink, lang: Lang) -> Result<LoadedScenario, Strin
     }
     link_limits::reject_many_expansion(&text, lang)?;
     let name = format!("{}.ron", file_name(scenario));
-    let sources =
-        |file: &str| if file == name { Ok(text.clone()) } else { EmbeddedSources.read(file) };
+    let sources = |file: &str| {
+        if file == name {
+            Ok(text.clone())
+        } else if practice::Request::is_generated_asset(file) {
+            Err(ReadError::NotFound)
+        } else {
+            EmbeddedSources.read(file)
+        }
+    };
     let loaded = load(&[&name], &Overrides::default(), &sources);
     let error: String =
         ron_loader::render_load_errors(&loaded, lang).chars().take(MAX_ERROR_CHARS).collect();

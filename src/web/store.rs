@@ -181,6 +181,9 @@ impl<'s> BrowserSources<'s> {
 
 impl Sources for BrowserSources<'_> {
     fn read(&self, name: &str) -> Result<String, ReadError> {
+        if prova_course::practice::Request::is_generated_asset(name) {
+            return Err(ReadError::NotFound);
+        }
         let texts = self.texts.take();
         let text = texts.get(name).cloned();
         self.texts.set(texts);

@@ -96,6 +96,13 @@ impl Request {
         Request::from_id(id).filter(|request| request.purpose == Purpose::Practice)
     }
 
+    /// Whether `path` is an asset of a generated incident. Users may not open one, because a run of its
+    /// scenario would show the cause, also that of an exam.
+    pub fn is_generated_asset(path: &str) -> bool {
+        let mut folders = path.split('/').skip_while(|folder| *folder != "exercises");
+        folders.any(|folder| Request::from_id(folder).is_some())
+    }
+
     /// The random number with this name. No draw depends on another, or on the edition.
     ///
     /// Invariant: stored journals depend on these numbers, so the algorithm must never change.

@@ -7,6 +7,7 @@ use crate::cluster::BuildError;
 use crate::course::chapter::localized_chapter;
 use crate::course::embedded_assets::EmbeddedSources;
 use crate::course::exercise_attempt::FIRST_SEED;
+use crate::course::practice::Request;
 use crate::course::scenario_translations::ScenarioTranslations;
 use crate::course::{Chapter, embedded_assets};
 use crate::dashboard::lesson_panel::adapt_chapter_to_scenario;
@@ -20,6 +21,7 @@ use crate::observe::{FactId, Observation};
 use crate::scenario::check::LiveClusterState;
 use crate::scenario::diagnostic::Severity;
 use crate::scenario::insert_source_entry::{is_valid_ron, rebase_paths};
+use crate::scenario::source::{ReadError, Sources as _};
 use crate::scenario::{Overrides, Plan, load, render_diagnostics};
 use crate::texts::Lang;
 
@@ -454,7 +456,14 @@ impl OpenScenario {
 /// Errors: the rendered diagnostics.
 pub(super) fn load_builtin_scenario(scenario: &str, lang: Lang) -> Result<LoadedScenario, String> {
     let name = format!("scenarios/{scenario}.ron");
-    let loaded = load(&[&name], &Overrides::default(), &EmbeddedSources);
+    let sources = |file: &str| {
+        if Request::is_generated_asset(file) {
+            Err(ReadError::NotFound)
+        } else {
+            EmbeddedSources.read(file)
+        }
+    };
+    let loaded = load(&[&name], &Overrides::default(), &sources);
     let Some(mut plan) = loaded.value else {
         let errors =
             loaded.diagnostics.iter().filter(|diagnostic| diagnostic.severity == Severity::Error);

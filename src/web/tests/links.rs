@@ -284,3 +284,12 @@ fn course_links_open_their_target_without_writing_to_storage() {
         TestPage::open("exercise=05-d").read_message_text().contains("needs the installed program")
     );
 }
+
+#[test]
+fn link_cannot_open_the_scenario_of_an_exam() {
+    let stage = "exercises/exam-services-1-7/stage";
+    assert!(EmbeddedSources.read(&format!("scenarios/{stage}.ron")).is_ok());
+    let mut page = TestPage::open(&format!("scenario={stage}&at=60s"));
+    assert!(page.frame["run"].is_null());
+    assert!(page.read_message_text().contains("exam-services-1-7"));
+}
