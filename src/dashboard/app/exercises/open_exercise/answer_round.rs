@@ -86,7 +86,9 @@ impl Exercises {
         if press.key == Key::Backspace {
             return session.type_ahead.pop().is_some();
         }
-        let typed = press.typed().or((press.key == Key::Enter).then_some('\n'));
+        // Enter alone is no command, and must still lead on through the lesson.
+        let ends_line = press.key == Key::Enter && !session.type_ahead.is_empty();
+        let typed = press.typed().or(ends_line.then_some('\n'));
         session.type_ahead.extend(typed);
         typed.is_some()
     }
