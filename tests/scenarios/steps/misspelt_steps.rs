@@ -66,6 +66,8 @@ fn name_offsets(word: &str, source: &str) -> Vec<usize> {
     let quotes: Vec<usize> = source.match_indices('"').map(|(at, _)| at).collect();
     for pair in quotes.chunks_exact(2) {
         let literal = &source[pair[0] + 1..pair[1]];
+        // What follows `--` runs in a container, and may name a file that it creates.
+        let literal = literal.split_once(" -- ").map_or(literal, |(command, _)| command);
         // In a command line, the name is the last word before the flags and assignments.
         let name = literal.split_once('=').and_then(|(before, _)| before.rsplit_once(' '));
         let name = name.map_or(literal, |(words, _)| words).trim_end_matches(['*', '-']);
