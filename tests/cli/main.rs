@@ -30,6 +30,8 @@ mod program;
 #[cfg(unix)]
 mod serve;
 mod shell;
+#[path = "../common/size.rs"]
+pub mod size;
 mod storm;
 mod sweep;
 mod untested;

@@ -35,6 +35,21 @@ pub(crate) fn scenario_names() -> Vec<String> {
     names
 }
 
+/// All scenarios, or at the small test size one for each part of the simulator.
+pub(crate) fn sampled_scenario_names() -> Vec<String> {
+    const SAMPLE: [&str; 8] = [
+        "admission-webhook",
+        "before-kubernetes",
+        "ephemeral-volume",
+        "ingress",
+        "job",
+        "leader-election",
+        "node-shutdown",
+        "preemption",
+    ];
+    if crate::size::is_full() { scenario_names() } else { SAMPLE.map(String::from).to_vec() }
+}
+
 /// Loads a built-in scenario. Panics if it has errors.
 pub(crate) fn load_builtin_plan(name: &str) -> Arc<Plan> {
     let file = format!("scenarios/{name}.ron");

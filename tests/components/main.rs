@@ -5,5 +5,7 @@ mod apiserver;
 mod dialogue;
 mod node;
 mod scheduler;
+#[path = "../common/size.rs"]
+pub mod size;
 mod storage;
 mod workqueue;

@@ -291,6 +291,8 @@ impl SchedulerHarness {
 }
 
 proptest! {
+    #![proptest_config(crate::size::proptest_config(64, 256))]
+
     #[test]
     fn nodes_are_never_overcommitted_and_counts_are_correct(steps in vec(operation_strategy(), 1..200)) {
         let mut harness = SchedulerHarness::new();

@@ -93,6 +93,8 @@ impl QueueModel {
 }
 
 proptest! {
+    #![proptest_config(crate::size::proptest_config(64, 256))]
+
     #[test]
     fn queue_matches_the_model(ops in prop::collection::vec(queue_operation_strategy(), 0..200)) {
         let mut queue: WorkQueue<u8> = WorkQueue::default();

@@ -96,8 +96,9 @@ fn a_code_tolerates_case_and_look_alikes_but_no_typo() {
     }
 }
 
-/// Tries each student's file with each other code. Replays `replays` pairs, those with the same cause first.
-fn assert_no_file_passes_with_another_code(replays: usize) {
+/// Tries each student's file with each other code. The small size replays three pairs with the same cause.
+#[test]
+fn in_a_class_of_30_no_file_passes_with_another_code() {
     let class: Vec<ExamFile> =
         (0..30).map(|number| repaired(code_of(&format!("s{number}"), 1))).collect();
     assert_eq!(class.iter().map(|file| file.journal(0)).collect::<BTreeSet<_>>().len(), 30);
@@ -113,22 +114,11 @@ fn assert_no_file_passes_with_another_code(replays: usize) {
         let (file, code) = (&class[author], class[copier].code());
         let edited = file.to_text().replace(&file.code().to_string(), &code.to_string());
         assert_eq!(ExamFile::parse(&edited), Err(ExamError::Edited));
-        if index < replays {
+        if index < 3 || crate::size::is_full() {
             assert!(!authors.insert(author) || passes(file), "{author}");
             assert!(!passes(&file_with(code, file.journal(0))), "{author} to {copier}");
         }
     }
-}
-
-#[test]
-fn in_a_class_of_30_no_file_passes_with_another_code() {
-    assert_no_file_passes_with_another_code(3);
-}
-
-#[test]
-#[ignore = "replays 900 incidents"]
-fn no_journal_of_a_class_passes_with_another_code_and_a_forged_checksum() {
-    assert_no_file_passes_with_another_code(usize::MAX);
 }
 
 #[test]

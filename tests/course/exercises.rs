@@ -6,16 +6,12 @@ use crate::side_by_side;
 use prova::course::{chapter, embedded_assets, exercise_author_checks, quiz, ron_loader};
 use prova::texts::Lang;
 
-/// The number of seeds per solution.
-const SEEDS: u64 = 3;
-
 #[test]
 fn every_exercise_passes_verification() {
-    let ids = embedded_assets::exercise_ids();
-    assert!(!ids.is_empty());
+    let ids = crate::size::sampled_exercise_ids();
     // Only `prova learn --verify` checks for duplicate exercises.
     let failures = side_by_side::parallel_map(&ids, |id| {
-        exercise_author_checks::verify_exercises(&[id], SEEDS, Lang::Tr)
+        exercise_author_checks::verify_exercises(&[id], crate::size::cases(1, 3), Lang::Tr)
     })
     .concat();
     assert!(failures.is_empty(), "\n{}", failures.join("\n"));

@@ -21,6 +21,8 @@ mod quiz;
 mod search;
 #[path = "../side_by_side/mod.rs"]
 mod side_by_side;
+#[path = "../common/size.rs"]
+pub mod size;
 mod syllabus;
 mod taught_fields;
 mod teachers;

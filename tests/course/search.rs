@@ -130,7 +130,8 @@ fn build_search_index() -> String {
 fn queries_return_their_expected_pages() {
     let index = build_search_index();
     let mut failures = Vec::new();
-    for (query, expected) in QUERIES {
+    let queries = crate::size::sample(QUERIES, 11);
+    for (query, expected) in &queries {
         let found = search_pages(&index, query);
         if !found.iter().take(TOP_RESULTS).any(|page| page.starts_with(expected)) {
             let rank = found.iter().position(|page| page.starts_with(expected));
@@ -142,7 +143,7 @@ fn queries_return_their_expected_pages() {
         failures.is_empty(),
         "{} of {}\n{}",
         failures.len(),
-        QUERIES.len(),
+        queries.len(),
         failures.join("\n")
     );
     assert_eq!(QUERIES.len(), 100);

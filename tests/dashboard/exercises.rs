@@ -403,7 +403,7 @@ fn failing_seed_is_compared_with_a_passing_one() {
 
 #[test]
 fn all_exercise_files_open_at_all_screen_sizes() {
-    for id in embedded_assets::exercise_ids() {
+    for id in crate::size::sampled_exercise_ids() {
         let loaded =
             load_embedded_exercise(id).and_then(|loaded| loaded.value).expect("an exercise");
         if loaded.program.is_some() {

@@ -26,6 +26,8 @@ mod practice;
 mod seeking;
 mod serving;
 mod sessions;
+#[path = "../common/size.rs"]
+pub mod size;
 mod stage;
 mod view_pages;
 mod views;
@@ -343,10 +345,13 @@ fn ctrl_c_quits_in_every_input_mode() {
 
 #[test]
 fn every_scenario_opens_and_every_view_is_drawn_at_every_size() {
-    for name in common::scenario_names() {
+    let sizes = [(20, 5), (40, 8), (60, 16), (80, 24), (160, 45)];
+    for (index, name) in common::sampled_scenario_names().into_iter().enumerate() {
         let mut app = open(&name, DisplayOptions::default());
         keys(&mut app, "g 20s enter");
-        for size in [(20, 5), (40, 8), (60, 16), (80, 24), (160, 45)] {
+        // In a small test, the scenarios take turns with the screen sizes.
+        let count = if size::is_full() { sizes.len() } else { 1 };
+        for size in sizes.into_iter().cycle().skip(index * count).take(count) {
             app.resize(size.0, size.1);
             for view in VIEWS {
                 keys(&mut app, &view.keys());

@@ -373,7 +373,7 @@ fn comparison_lists_differences_by_object_and_field() {
 
 #[test]
 fn all_views_have_well_formed_tables_and_no_unfilled_placeholders() {
-    for name in common::scenario_names() {
+    for name in common::sampled_scenario_names() {
         let plan = common::load_builtin_plan(&name);
         let mut run = Run::new(plan, RunOptions::default()).expect("a checked plan is built");
         for at in [0, 20, 100] {

@@ -13,4 +13,6 @@ mod raft_dialogues;
 mod raft_interactions;
 mod raft_paper;
 mod raft_safety;
+#[path = "../common/size.rs"]
+pub mod size;
 mod store_properties;

@@ -118,7 +118,7 @@ fn compare_readers(text: &str) -> bool {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { failure_persistence: None, ..crate::size::proptest_config(64, 256) })]
 
     #[test]
     fn incremental_reader_matches_the_full_reader_on_block_style(text in yaml_stream_strategy()) {

@@ -134,7 +134,7 @@ fn text_edits_strategy() -> impl Strategy<Value = Vec<TextEdit>> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 256, ..ProptestConfig::default() })]
+    #![proptest_config(crate::size::proptest_config(32, 256))]
 
     #[test]
     fn random_bytes_never_panic(bytes in prop::collection::vec(any::<u8>(), 0..400)) {

@@ -3,3 +3,5 @@
 mod dump_reader;
 mod fuzz;
 mod invalid;
+#[path = "../common/size.rs"]
+pub mod size;

@@ -18,6 +18,8 @@ mod pod_network;
 mod pods;
 mod reads;
 mod session;
+#[path = "../common/size.rs"]
+pub mod size;
 mod steps;
 mod time_travel;
 mod writes;

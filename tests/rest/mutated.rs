@@ -1,8 +1,4 @@
 //! Seeded random and mutated requests never panic, and every error is a `Status`.
-//!
-//! `PROVA_REQUESTS` sets how many are sent, and `PROVA_SEED` the first seed.
-
-#![expect(clippy::disallowed_methods, reason = "the environment sets the size of the test")]
 
 use prova::kernel::{Purpose, Slot, Stream};
 use prova::lab::ClientOutput;
@@ -272,12 +268,9 @@ fn random_request(
 
 #[test]
 fn mutated_requests_never_panic() {
-    let number = |name: &str, default: u64| {
-        std::env::var(name).map_or(default, |value| value.parse().expect(name))
-    };
     let (count, first_seed, corpus) = (
-        number("PROVA_REQUESTS", 3_000),
-        number("PROVA_SEED", 1),
+        crate::size::cases(1_000, 3_000),
+        crate::size::seed(),
         [core_objects(), grouped_objects()].concat(),
     );
     let (mut accepted, mut refused) = (0, 0);

@@ -219,7 +219,7 @@ fn eviction_is_caused_by_the_node_taint() {
 #[test]
 fn pod_binding_is_caused_by_its_scheduling_decision() {
     let mut count = 0;
-    for name in common::scenario_names() {
+    for name in common::sampled_scenario_names() {
         let run = run_at(&name, 60);
         let observation = run.seen().expect("the run is observed");
         let bound = observation

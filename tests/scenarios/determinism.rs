@@ -7,7 +7,7 @@
 
 #![expect(clippy::disallowed_methods, reason = "threads and the environment are the subject")]
 
-use crate::{common, side_by_side};
+use crate::{FINISHED_RUNS, FinishedRun, common, side_by_side};
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -54,31 +54,33 @@ const UNLISTED: [&str; 5] = [
     "sessions/shell",
 ];
 
-/// Runs a scenario in every mode, asserts that the digests agree, and returns the digest.
-fn verified_digest(name: &str) -> String {
-    let plan = common::load_builtin_plan(name);
-    if RUN_ONCE_SUFFIXES.iter().any(|ending| name.ends_with(ending)) {
-        return digest(&plan, RunOptions::default());
-    }
+/// Repeats a run in every mode and asserts that the digests agree.
+fn assert_repeatable(FinishedRun { name, plan, report }: &FinishedRun) {
     let (shared, unobserved) =
         (plan.clone(), RunOptions { observe: false, ..RunOptions::default() });
     let thread = std::thread::spawn(move || digest(&shared, unobserved));
-    let [first, cloned] = digests_with_clone(&plan);
+    let [first, cloned] = digests_with_clone(plan);
+    assert_eq!(first, report.digest.to_string(), "{name}: a second time");
     assert_eq!(cloned, first, "{name}: from a clone half-way");
     let in_thread = thread.join().expect("a run does not panic");
     assert_eq!(in_thread, first, "{name}: at the same time in another thread, without observers");
-    let [original, other] = [plan.seed, plan.seed + 1].map(|seed| early_digest(&plan, seed));
+    let [original, other] = [plan.seed, plan.seed + 1].map(|seed| early_digest(plan, seed));
     assert_ne!(original, other, "{name}: another seed is another run");
-    first
 }
 
 #[test]
 fn every_scenario_is_deterministic() {
-    let mut names = common::scenario_names();
-    names.extend(UNLISTED.map(String::from));
-    let digests = side_by_side::parallel_map(&names, |name| verified_digest(name));
-    let actual = names.into_iter().zip(digests).collect();
-    assert_matches_pinned(&actual);
+    let unlisted = UNLISTED.map(FinishedRun::of);
+    let sample = common::sampled_scenario_names();
+    let is_variant = |name: &str| RUN_ONCE_SUFFIXES.iter().any(|ending| name.ends_with(ending));
+    let listed =
+        FINISHED_RUNS.iter().filter(|run| sample.contains(&run.name) && !is_variant(&run.name));
+    let repeated: Vec<&FinishedRun> = listed.chain(&unlisted).collect();
+    side_by_side::parallel_map(&repeated, |run| assert_repeatable(run));
+    let all = FINISHED_RUNS.iter().chain(&unlisted);
+    assert_matches_pinned(
+        &all.map(|run| (run.name.clone(), run.report.digest.to_string())).collect(),
+    );
 }
 
 fn assert_matches_pinned(actual: &BTreeMap<String, String>) {

@@ -161,7 +161,7 @@ fn cases() -> impl Strategy<Value = Vec<ExpectationCase>> {
             from_ms,
             length_ms: length_ms.min(UNTIL_MS - from_ms),
         });
-    prop::collection::vec(case, 600)
+    prop::collection::vec(case, if crate::size::is_full() { 600 } else { 150 })
 }
 
 /// The values of all leaf predicates at the start of the run and after each event that changed any of them.
@@ -234,7 +234,7 @@ fn record_history(seed: u64) -> LeafHistory {
 #[test]
 fn incremental_evaluation_matches_naive_evaluation() {
     let mut runner = TestRunner::deterministic();
-    for seed in 1..=3 {
+    for seed in 1..=crate::size::cases(1, 3) {
         let history = record_history(seed);
         for (number, leaf) in LEAVES.iter().enumerate() {
             let changes = history.windows(2).any(|pair| pair[0].1[number] != pair[1].1[number]);

@@ -14,23 +14,45 @@ mod nonexistent_images;
 mod rows;
 #[path = "../side_by_side/mod.rs"]
 mod side_by_side;
+#[path = "../common/size.rs"]
+pub mod size;
 mod skip_inspection;
 mod steps;
+mod test_size;
 mod timeline;
 
-use prova::lab::{ExpectationOutcome, Run, RunOptions};
+use std::sync::{Arc, LazyLock};
+
+use prova::lab::{ExpectationOutcome, Run, RunOptions, RunReport};
 use prova::scenario::expect::ExpectationSpec as _;
-use prova::scenario::{Overrides, load};
+use prova::scenario::{Overrides, Plan, load};
+
+/// A scenario that has run to its end.
+struct FinishedRun {
+    name: String,
+    plan: Arc<Plan>,
+    report: RunReport,
+}
+
+impl FinishedRun {
+    fn of(name: &str) -> FinishedRun {
+        let plan = common::load_builtin_plan(name);
+        let mut run =
+            Run::new(plan.clone(), RunOptions::default()).expect("a checked plan is built");
+        FinishedRun { name: name.to_owned(), plan, report: run.finish() }
+    }
+}
+
+/// One run of every scenario at every test size, shared by the tests.
+static FINISHED_RUNS: LazyLock<Vec<FinishedRun>> = LazyLock::new(|| {
+    side_by_side::parallel_map(&common::scenario_names(), |name| FinishedRun::of(name))
+});
 
 #[test]
 fn every_scenario_meets_its_expectations() {
     let mut failures = Vec::new();
     let mut results = rows::ExpectationResults::new();
-    for name in common::scenario_names() {
-        let plan = common::load_builtin_plan(&name);
-        let mut run =
-            Run::new(plan.clone(), RunOptions::default()).expect("a checked plan is built");
-        let report = run.finish();
+    for FinishedRun { name, plan, report } in FINISHED_RUNS.iter() {
         for (expectation, outcome) in plan.expect.iter().zip(&report.outcomes) {
             let (operator, note) = (expectation.value.word(), expectation.value.note());
             results.insert((name.clone(), note.to_owned()), (operator, !outcome.is_broken()));

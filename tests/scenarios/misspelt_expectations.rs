@@ -141,9 +141,8 @@ fn mutants(signature: &[&str], expectation: &str, start: usize, seed: usize) -> 
 }
 
 #[test]
-#[expect(clippy::disallowed_methods, reason = "the environment selects the seed")]
 fn no_expectation_passes_with_a_misspelt_name() {
-    let seed: usize = std::env::var("PROVA_SEED").map_or(1, |seed| seed.parse().expect("a number"));
+    let seed = usize::try_from(crate::size::seed()).expect("a small seed");
     let mut written = EXTRA.map(|text| ("stale-read".to_owned(), text.to_owned())).to_vec();
     for name in common::scenario_names() {
         let text = RepositoryFiles.read(&format!("scenarios/{name}.ron")).expect("a scenario");

@@ -43,7 +43,7 @@ fn fingerprint(run: &Run) -> (u64, String, u64, usize, Vec<(usize, SimTime)>) {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(12))]
+    #![proptest_config(crate::size::proptest_config(3, 12))]
 
     #[test]
     fn running_and_seeking_by_time_or_step_reach_the_same_state(

@@ -1,14 +1,11 @@
 //! Tests that skipping ("sleeping") probes is transparent: a run writes the same objects at the same times as
 //! one that executes every probe.
-//!
-//! `PROVA_RUNS=1000` sets the number of random runs and enables every built-in scenario. `PROVA_SEED` sets
-//! the first seed.
-
-#![expect(clippy::disallowed_methods, reason = "the environment sets the test size")]
 
 #[path = "../common/mod.rs"]
 mod common;
 mod random_scenario;
+#[path = "../common/size.rs"]
+pub mod size;
 
 use std::sync::Arc;
 
@@ -19,10 +16,6 @@ use prova::observe::ObjectChange;
 use prova::observe::invalidation_journal::JournalEntry;
 use prova::scenario::source::{InMemorySources, ReadError};
 use prova::scenario::{Overrides, Plan, load};
-
-fn env_number(name: &str) -> Option<u64> {
-    std::env::var(name).ok()?.parse().ok()
-}
 
 struct RunResult {
     run: Run,
@@ -91,8 +84,7 @@ fn count_failed_probes(result: &RunResult) -> usize {
 
 #[test]
 fn skipping_probes_reduces_events_without_changing_writes_in_random_runs() {
-    let (first, runs) =
-        (env_number("PROVA_SEED").unwrap_or(1), env_number("PROVA_RUNS").unwrap_or(8));
+    let (first, runs) = (size::seed(), size::cases(4, 8));
     let (mut with_sleep, mut without, mut failures) = (0, 0, 0);
     for seed in first..first + runs {
         let text = random_scenario::generate(seed);
@@ -108,10 +100,7 @@ fn skipping_probes_reduces_events_without_changing_writes_in_random_runs() {
 
 #[test]
 fn skipping_probes_does_not_change_writes_in_built_in_scenarios() {
-    let mut names = common::scenario_names();
-    names.retain(|name| env_number("PROVA_RUNS").is_some() || name.starts_with("node-shutdown"));
-    assert!(!names.is_empty());
-    for name in names {
+    for name in common::sampled_scenario_names() {
         let all = run_and_compare(&common::load_builtin_plan(&name), &name);
         // Causes can differ in random runs, because a fault that occurs during a skipped probe call is
         // recorded as the cause of that call.

@@ -63,9 +63,12 @@ fn listing_distinguishes_upstream_settings_from_prova_settings() {
 fn settings_listed_as_not_simulated_are_rejected() {
     let catalog = catalog();
     let others = catalog["not_simulated"].as_array().unwrap().iter();
-    let names: Vec<String> =
-        others.map(|setting| full_name(setting).replace("Kubernetes.", "")).collect();
-    assert!(names.len() > 900, "{}", names.len());
+    assert!(others.len() > 900, "{}", others.len());
+    let kind = |setting: &&Value| format!("{} {}", setting["component"], setting["kind"]);
+    let names: Vec<String> = crate::size::sample_by_kind(others, 3, kind)
+        .into_iter()
+        .map(|setting| full_name(setting).replace("Kubernetes.", ""))
+        .collect();
     let options: Vec<String> = names.iter().map(|name| format!("{name}=1")).collect();
     let options: Vec<&str> = options.iter().map(String::as_str).collect();
     // The number of diagnostics per code is limited in each load.

@@ -1,8 +1,4 @@
 //! Malformed, oversized, unfinished and mutated HTTP requests to a running `prova serve`.
-//!
-//! `PROVA_REQUESTS` sets how many mutated requests are sent, and `PROVA_SEED` their seed.
-
-#![expect(clippy::disallowed_methods, reason = "the environment sets the size of the test")]
 
 use std::collections::BTreeMap;
 use std::io::{Read, Write};
@@ -220,11 +216,8 @@ fn mutate_request(random: &mut Stream, corpus: &[String]) -> Vec<u8> {
 
 /// Sends half of the mutated requests and passes each response to `check`.
 fn send_mutated(server: &ServerProcess, headers: &str, check: impl Fn(&str) -> bool) {
-    let number = |name: &str, default: u64| {
-        std::env::var(name).map_or(default, |value| value.parse().expect(name))
-    };
-    let (count, corpus) = (number("PROVA_REQUESTS", 1_000) / 2, valid_requests(headers));
-    let mut random = Stream::new(number("PROVA_SEED", 1), Slot(0), Purpose::named("raw requests"));
+    let (count, corpus) = (crate::size::cases(400, 1_000) / 2, valid_requests(headers));
+    let mut random = Stream::new(crate::size::seed(), Slot(0), Purpose::named("raw requests"));
     let mut statuses: BTreeMap<u16, u64> = BTreeMap::new();
     for _ in 0..count.div_ceil(BATCH) {
         let requests: Vec<_> = (0..BATCH).map(|_| mutate_request(&mut random, &corpus)).collect();

@@ -340,7 +340,7 @@ fn mutating_call_strategy() -> impl Strategy<Value = (String, ApiCall)> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 64, failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { failure_persistence: None, ..crate::size::proptest_config(16, 64) })]
 
     #[test]
     fn changing_any_field_changes_the_digest(

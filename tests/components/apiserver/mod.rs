@@ -485,7 +485,7 @@ fn execute(harness: &mut ApiServerHarness, operation: &WatchTestOp, server: usiz
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 24, ..ProptestConfig::default() })]
+    #![proptest_config(crate::size::proptest_config(8, 24))]
 
     /// Under any etcd fault, a watcher's state eventually equals a fresh list.
     #[test]

@@ -371,7 +371,7 @@ fn views_show_a_notice_when_details_were_not_recorded() {
 
 #[test]
 fn every_scenario_has_well_formed_tables_at_the_largest_size() {
-    for name in common::scenario_names() {
+    for name in common::sampled_scenario_names() {
         let run = run_at(&name, secs(70));
         for id in ["messages", "raft", "scheduler", "request"] {
             for lang in [Lang::Tr, Lang::En] {

@@ -256,14 +256,15 @@ fn run_storm(members: usize, seed: u64) -> (u64, usize, usize) {
 fn random_faults_lose_no_writes_with_three_or_five_members() {
     let mut writes = 0;
     let mut snapshots = 0;
-    for seed in 1..=40 {
+    let seeds = crate::size::cases(8, 40);
+    for seed in 1..=seeds {
         let members = if seed % 2 == 0 { 5 } else { 3 };
         let (_, acknowledged, restored) = run_storm(members, seed);
         writes += acknowledged;
         snapshots += restored;
     }
-    assert!(writes > 1_500, "the storms are no dead calm: {writes} writes");
-    assert!(snapshots > 5, "members that lag get snapshots: {snapshots}");
+    assert!(writes as u64 > seeds * 75 / 2, "the storms are no dead calm: {writes} writes");
+    assert!(snapshots as u64 > seeds / 8, "members that lag get snapshots: {snapshots}");
 }
 
 #[test]

@@ -44,7 +44,7 @@ fn run_seeds(members: u32, steps: &[(&str, &str)], expect: &str) -> Vec<Run> {
         assert!(!outcomes.iter().any(|outcome| outcome.is_broken()), "seed {seed}: {outcomes:?}");
         run
     };
-    (1..=4).map(run).collect()
+    (1..=crate::size::cases(1, 4)).map(run).collect()
 }
 
 /// Builds the expectation that a `get` at 80 s succeeds, or fails if `failed` is set.

@@ -237,6 +237,8 @@ fn bug_names_round_trip() {
 }
 
 proptest! {
+    #![proptest_config(crate::size::proptest_config(64, 256))]
+
     #[test]
     fn no_injected_bug_makes_a_node_panic(
         bug in proptest::sample::select(&InjectedRaftBug::ALL[..]),

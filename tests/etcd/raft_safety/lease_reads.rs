@@ -66,6 +66,8 @@ fn paused_leader_serves_a_stale_read() {
 }
 
 proptest! {
+    #![proptest_config(crate::size::proptest_config(64, 256))]
+
     /// All members tick together, with reads, writes, partitions, crashes and transfers between ticks.
     #[test]
     fn lease_reads_are_fresh_while_clocks_agree(

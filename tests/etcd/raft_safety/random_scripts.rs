@@ -22,7 +22,7 @@ fn run(count: u64, switches: (bool, bool), script: &[[u8; 3]]) {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 3_000, ..ProptestConfig::default() })]
+    #![proptest_config(crate::size::proptest_config(100, 3_000))]
 
     #[test]
     fn three_members_stay_safe_and_recover(

@@ -39,6 +39,8 @@ fn delayed_ack_does_not_confirm_a_new_read_when_a_context_is_reused() {
 }
 
 proptest! {
+    #![proptest_config(crate::size::proptest_config(64, 256))]
+
     /// Sends new reads, reads that reuse a context, and duplicates of the delayed acknowledgement in random
     /// order.
     #[test]

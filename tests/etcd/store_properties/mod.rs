@@ -185,7 +185,7 @@ fn replay(mut pairs: KeyValueMap, events: &[Event]) -> BTreeMap<Revision, KeyVal
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(400))]
+    #![proptest_config(crate::size::proptest_config(64, 400))]
 
     #[test]
     fn reads_match_the_model_at_every_uncompacted_revision(

@@ -93,7 +93,6 @@ fn etcd_scenario_names() -> Vec<String> {
 }
 
 #[test]
-#[expect(clippy::disallowed_methods, reason = "the environment selects the seed")]
 fn no_scenario_passes_with_a_misspelt_name_in_a_step() {
     let mut places: BTreeMap<&str, Vec<(String, usize)>> = BTreeMap::new();
     for name in
@@ -111,7 +110,7 @@ fn no_scenario_passes_with_a_misspelt_name_in_a_step() {
                 .extend(offsets.map(|at| (file.clone(), span.start + at)));
         }
     }
-    let seed = std::env::var("PROVA_SEED").map_or(1, |seed| seed.parse().expect("a number"));
+    let seed = crate::size::seed();
     let mut rng = Stream::new(seed, Slot(0), Purpose::named("misspell"));
     let (mut unnoticed, mut judged) = (Vec::new(), Vec::new());
     for word in Action::WORDS.iter().chain(&[SELECTOR]).filter(|word| !WITHOUT_NAMES.contains(word))
