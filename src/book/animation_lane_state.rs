@@ -228,9 +228,9 @@ fn etcd_member_state(run: &Run, number: usize) -> LaneState {
     let node = member.node();
     let (role, tone) = match node.role() {
         RaftRole::Leader => ("★ lider", LaneTone::Good),
-        RaftRole::Candidate => ("◆ aday", LaneTone::Bad),
+        RaftRole::Candidate => ("◆ aday", LaneTone::Waiting),
         RaftRole::PreCandidate => ("◇ soruyor", LaneTone::Waiting),
-        RaftRole::Follower => ("takipçi", LaneTone::Waiting),
+        RaftRole::Follower => ("takipçi", LaneTone::Off),
     };
     lane_state_from_label(&format!("{role}, dönem {}", node.term()), tone)
 }

@@ -138,9 +138,8 @@ fn render_track(segments: &[LaneSegment], samples: usize) -> String {
     for segment in segments {
         let LaneState { say: label, tone, size } = &segment.sight;
         let max_chars = segment.looks * LANE_WIDTH_CHARS / samples.max(1);
-        // Omit the CSS class for `Waiting`. It is the most common case, because most segments are narrow
-        // steps of a curve.
-        let tone = Some(tone_class(*tone)).filter(|_| *tone != LaneTone::Waiting);
+        // A curve that only counts waits for nothing, so its steps keep the lane's own colour.
+        let tone = Some(tone_class(*tone)).filter(|_| *tone != LaneTone::Waiting || size.is_none());
         let wide = Some("genis").filter(|_| label.chars().count() < max_chars);
         let classes = tone.into_iter().chain(wide).collect::<Vec<_>>().join(" ");
         let classes = if classes.is_empty() { classes } else { format!(" class=\"{classes}\"") };

@@ -407,13 +407,25 @@ fn describe_command_result(expectation: &Expectation, run: &Run, lang: Lang) -> 
         command.starts_with("kubectl exec") && command.starts_with(spec.to.as_str())
     })?;
     let (key, output) = match outcome {
-        Ok(output) => (GradingMessage::OtherOutput, output.as_str()),
-        Err(_) => (GradingMessage::NoOutput, ""),
+        Ok(output) => (GradingMessage::OtherOutput, summarize_output(output)),
+        Err(_) => (GradingMessage::NoOutput, String::new()),
     };
-    Some(key.fill(lang, &[("command", command.as_str()), ("output", output)]))
+    Some(key.fill(lang, &[("command", command.as_str()), ("output", &output)]))
+}
+
+/// Fits a command's output into a sentence. The title of an HTML page stands for the page.
+fn summarize_output(output: &str) -> String {
+    const CHARS_MAX: usize = 200;
+    let title = output.split_once("<title>").and_then(|(_, rest)| rest.split_once("</title>"));
+    let words: Vec<&str> = title.map_or(output, |(title, _)| title).split_whitespace().collect();
+    let mut line = words.join(" ");
+    if let Some((end, _)) = line.char_indices().nth(CHARS_MAX) {
+        line.replace_range(end.., "…");
+    }
+    line
 }
 
 /// Formats a simulation time for `lang`.
 pub fn format_time(at: SimTime, lang: Lang) -> String {
-    number_format::format_timestamp(lang, at)
+    number_format::compact_timestamp(lang, at)
 }

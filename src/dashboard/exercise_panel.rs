@@ -294,9 +294,9 @@ mod tests {
         for expected in [
             "60. saniyede n2",
             "2/3 tuttu",
-            "olan: 150,000 s anında",
+            "olan: 150 s anında",
             "nesne: deployment/web",
-            "neden: 60,000 s anında",
+            "neden: 60 s anında",
             "yanılgı",
             "ipucu 1/4",
         ] {

@@ -247,8 +247,8 @@ impl<'r> LessonPanel<'r> {
         let mut lines = Vec::new();
         if let Some((original_at, at)) = original_at.zip(at) {
             let args = [
-                ("then", number_format::format_timestamp(lang, original_at)),
-                ("at", number_format::format_timestamp(lang, at)),
+                ("then", number_format::compact_timestamp(lang, original_at)),
+                ("at", number_format::compact_timestamp(lang, at)),
             ];
             lines.push(Text::new(Role::Strong, DashboardText::BranchMoment.fill(lang, &args)));
             let before = LessonPanel { marks: original, ..*self }
@@ -256,8 +256,8 @@ impl<'r> LessonPanel<'r> {
             if let Some(((since, elapsed), (_, original_elapsed))) =
                 self.time_since_previous_bookmark(name, at).zip(before)
             {
-                let [elapsed, original_elapsed] =
-                    [elapsed, original_elapsed].map(|span| number_format::format_span(lang, span));
+                let [elapsed, original_elapsed] = [elapsed, original_elapsed]
+                    .map(|span| number_format::compact_duration(lang, span));
                 let args = [("since", since), ("came", &elapsed), ("took", &original_elapsed)];
                 lines.push(Text::plain(DashboardText::BranchTook.fill(lang, &args)));
             }
@@ -291,7 +291,7 @@ impl<'r> LessonPanel<'r> {
     fn describe_elapsed(&self, name: &str) -> Option<String> {
         let (lang, at) = (self.words.lang, self.bookmark_time(name)?);
         let (since, span) = self.time_since_previous_bookmark(name, at)?;
-        let elapsed = number_format::format_span(lang, span);
+        let elapsed = number_format::compact_duration(lang, span);
         Some(match self.bets.get(name) {
             Some(prediction) => {
                 let args = [
@@ -379,7 +379,7 @@ fn passage_target_and_label(
     };
     match at {
         Some(at) => {
-            let label = format!("{} · {bookmark}", number_format::format_timestamp(lang, at));
+            let label = format!("{} · {bookmark}", number_format::compact_timestamp(lang, at));
             (Some(Target::Moment(at)), label)
         }
         None => (None, DashboardText::NotReached.fill(lang, &[("name", bookmark)])),

@@ -84,6 +84,8 @@ pub struct Console {
     pub title: String,
     /// The visible rows of the output.
     pub rows: Vec<Text>,
+    /// The number of rows of output above and below the visible ones.
+    pub hidden_rows: (usize, usize),
     /// The latest command and its full output, unwrapped.
     pub latest: Vec<String>,
     /// The text before the input line.

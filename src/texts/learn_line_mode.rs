@@ -11,7 +11,7 @@ crate::texts! {
         TaskWord { tr: "görev", en: "task" },
         TaskHelp { tr: "görevi yeniden gösterir", en: "shows the task again" },
         VerdictWord { tr: "denetle", en: "verdict" },
-        VerdictHelp { tr: "dosyanızı yeniden denetler; boş satır da", en: "grades your file again; so does an empty line" },
+        VerdictHelp { tr: "çözümünüzü denetler; boş satır da", en: "checks your work; so does an empty line" },
         NextWord { tr: "sıradaki", en: "next" },
         NextHelp { tr: "sıradaki açık alıştırmaya geçer", en: "goes on to the next open exercise" },
         ListWord { tr: "liste", en: "list" },

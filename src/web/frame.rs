@@ -62,6 +62,10 @@ pub(crate) fn render_frame(app: &mut App, hits: &mut Vec<ClickableRegion>) -> Va
         "typing": is_typing,
         "prompt": app.is_at_prompt(),
         "reading": screen.console.as_ref().is_some_and(|console| console.is_reading),
+        "scrollback": screen.console.as_ref().map(|console| {
+            let (above, below) = console.hidden_rows;
+            json!({ "above": above, "visible": console.rows.len(), "below": below })
+        }),
         "exercise": app.current_exercise_id(),
         "solved": app.can_advance(),
         "editable": app.needs_editor(),
@@ -77,7 +81,7 @@ fn accessible_text(screen: &Screen, is_playing: bool) -> Option<Vec<String>> {
     Some(all.into_iter().take(SENTENCES_MAX).collect())
 }
 
-/// Whether a picture is the main content. Phones then use smaller cells to fit it.
+/// Whether a picture is the main content. Phones then get a grid that is wider than the screen.
 fn is_picture_main_content(screen: &Screen) -> bool {
     let has_picture = screen.panels.iter().any(|panel| panel.page.picture().is_some());
     has_picture && screen.strip.is_some() && screen.overlay.is_none() && screen.console.is_none()
@@ -97,12 +101,17 @@ fn run_status_json(app: &App, screen: &Screen) -> Option<Value> {
     let timeline = app.current_branch()?.timeline;
     let (now, end) = (timeline.cursor().at, timeline.end());
     let share = u128::from(now.as_nanos()) * 10_000 / u128::from(end.as_nanos().max(1));
+    let format_time = if app.is_playing() {
+        number_format::format_timestamp
+    } else {
+        number_format::compact_timestamp
+    };
     Some(json!({
         "number": app.run_number(),
         "name": crate::store::file_name(app.current_branch()?.name),
         "playing": app.is_playing(),
         "share": u64::try_from(share).ok(),
-        "time": number_format::format_timestamp(screen.lang, now),
+        "time": format_time(screen.lang, now),
         "pace": app.speed_label(),
         "digest": app.digest().map(|digest| digest.to_string()),
     }))

@@ -108,3 +108,12 @@ fn grade_names_the_workspaces_that_it_left_out() {
         assert!(output.replace("\\\\", "\\").contains(&left_out), "{output}");
     }
 }
+
+#[test]
+fn a_verdict_has_no_markup_empty_measurement_or_padded_time() {
+    let dir = test_dir("verdict-wording");
+    for (id, part) in [("21-b", "other than expected: 404 Not Found\n"), ("09-a", " lost\n")] {
+        let (code, output) = run_prova("--lang en learn --once", &[id], &dir);
+        assert!(code == 1 && output.contains(part) && !output.contains(".000 s"), "{output}");
+    }
+}

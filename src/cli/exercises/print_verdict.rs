@@ -100,7 +100,7 @@ fn print_check(line: &CheckResult, screen: &mut CliScreen) {
     let paint = if line.held { CliTextStyle::Plain } else { CliTextStyle::Bad };
     let at = line.at.filter(|_| line.held && line.sides.is_none());
     let at = at
-        .map(|at| format!(" ({})", number_format::format_timestamp(lang, at)))
+        .map(|at| format!(" ({})", number_format::compact_timestamp(lang, at)))
         .unwrap_or_default();
     screen.write_wrapped(&format!("  {sign} "), &format!("{}{at}", line.demand), paint, 4);
     let mut detail = |text: String| screen.write_wrapped("      ", &text, CliTextStyle::Plain, 16);
@@ -117,7 +117,7 @@ fn print_check(line: &CheckResult, screen: &mut CliScreen) {
     match line.at {
         Some(at) => {
             let args =
-                [("at", number_format::format_timestamp(lang, at)), ("seen", line.seen.clone())];
+                [("at", number_format::compact_timestamp(lang, at)), ("seen", line.seen.clone())];
             detail(CourseMessage::Seen.fill(lang, &args));
         }
         None if line.seen.is_empty() => {}
@@ -127,7 +127,7 @@ fn print_check(line: &CheckResult, screen: &mut CliScreen) {
         detail(CourseMessage::About.fill(lang, &[("object", object.as_str())]));
     }
     if let Some((at, cause)) = &line.cause {
-        let args = [("at", number_format::format_timestamp(lang, *at)), ("cause", cause.clone())];
+        let args = [("at", number_format::compact_timestamp(lang, *at)), ("cause", cause.clone())];
         detail(CourseMessage::Cause.fill(lang, &args));
     }
 }

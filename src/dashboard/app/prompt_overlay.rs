@@ -357,7 +357,11 @@ impl UiState {
 
     pub(super) fn format_current_time(&self) -> String {
         let now = self.session.as_ref().map_or(SimTime::ZERO, |session| session.now());
-        number_format::format_timestamp(self.display.lang, now)
+        // A running clock keeps its width.
+        if self.session.as_ref().is_some_and(|session| session.playing) {
+            return number_format::format_timestamp(self.display.lang, now);
+        }
+        number_format::compact_timestamp(self.display.lang, now)
     }
 
     /// Closes the hint if it would cover the explanation of a solved exercise or an error in the file.

@@ -106,7 +106,7 @@ impl TaskPanel<'_> {
             at: String::new(),
             text,
         };
-        let at = line.at.map(|at| number_format::format_timestamp(lang, at));
+        let at = line.at.map(|at| number_format::compact_timestamp(lang, at));
         let expectation = match &at {
             Some(at) if line.held && line.sides.is_none() => {
                 let args = [("demand", line.demand.as_str()), ("at", at.as_str())];
@@ -150,7 +150,7 @@ impl TaskPanel<'_> {
         }
         if let Some((at, cause)) = &line.cause {
             let args =
-                [("at", number_format::format_timestamp(lang, *at)), ("cause", cause.clone())];
+                [("at", number_format::compact_timestamp(lang, *at)), ("cause", cause.clone())];
             under(ExercisePanelText::Cause.fill(lang, &args));
         }
         links

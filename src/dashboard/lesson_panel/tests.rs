@@ -72,7 +72,7 @@ fn lesson_panel_hides_upcoming_passages_until_prediction_is_answered() {
     with_lesson_at(62, &prediction, |panel| assert_eq!(panel.question(), None));
     with_lesson_at(109, &prediction, |panel| {
         let text = page_text(&panel.page());
-        assert!(text.contains("5 s") && text.contains("48,000 s"), "{text}");
+        assert!(text.contains("5 s") && text.contains("48 s"), "{text}");
         assert!(text.contains("49 saniye") && !text.contains("Lekeden 300"), "{text}");
     });
 }
@@ -87,9 +87,9 @@ fn lesson_panel_shows_both_branch_and_original_event_times() {
         ];
         let page = LessonPanel { original: Some(panel.marks), marks: &current, ..panel }.page();
         let text = page_text(&page);
-        assert!(text.contains("408,000 s") && text.contains("138,000 s"), "{text}");
+        assert!(text.contains("408 s") && text.contains("138 s"), "{text}");
         assert!(!text.contains("Lekeden 300 saniye"), "{text}");
-        assert!(text.contains("30,000 s geçti; asıl koşuda 300,000 s"), "{text}");
+        assert!(text.contains("30 s geçti; asıl koşuda 300 s"), "{text}");
         assert!(text.contains("yaklaşık 49 saniye"), "this came as before: {text}");
     });
 }

@@ -80,7 +80,7 @@ fn violated_guarantee_text(cx: &ViewContext<'_>) -> Option<String> {
         };
         let args = [
             ("property", guarantee.name.value.clone()),
-            ("at", number_format::format_timestamp(lang, found.at)),
+            ("at", number_format::compact_timestamp(lang, found.at)),
             ("seen", observed_values::describe_observed(&found.seen, lang)),
         ];
         (run.now() < found.at + Span::secs(1)).then(|| EtcdRunMessage::Violated.fill(lang, &args))

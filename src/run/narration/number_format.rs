@@ -11,6 +11,13 @@ pub fn format_timestamp(lang: Lang, at: SimTime) -> String {
     format_seconds(lang, at.as_nanos())
 }
 
+/// Formats a point in time for a sentence, where digits need not line up: `40 s`, `62,5 s`.
+#[doc(hidden)]
+pub fn compact_timestamp(lang: Lang, at: SimTime) -> String {
+    let text = format_timestamp(lang, at);
+    format!("{} s", text.trim_end_matches(" s").trim_end_matches('0').trim_end_matches([',', '.']))
+}
+
 /// Formats a duration: `62,500 s`, `4 ms` or `250 µs`.
 pub fn format_span(lang: Lang, span: Span) -> String {
     match span.as_nanos() {

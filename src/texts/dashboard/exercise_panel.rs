@@ -11,7 +11,7 @@ crate::texts! {
         FileInBrowser { tr: "dosyanız: {file} — {key_edit} ile düzenleyin; her kayıtta denetlenir", en: "your file: {file} — edit it with {key_edit}; every save is graded" },
         Progress { tr: "{state} · {attempts} deneme · yaklaşık {minutes} dk", en: "{state} · attempts: {attempts} · about {minutes} min" },
         Result { tr: "Sonuç", en: "Verdict" },
-        Judging { tr: "denetleniyor …", en: "being judged …" },
+        Judging { tr: "denetleniyor …", en: "checking …" },
         Wrong { tr: "dosya okunamadı; düzeltip yeniden kaydedin", en: "the file cannot be read; fix it and save again" },
         Invalid { tr: "dosya geçersiz; düzeltip yeniden kaydedin", en: "the file is invalid; correct it and save again" },
         Broken { tr: "alıştırmanın kendisi bozuk: {why}", en: "the exercise itself is broken: {why}" },

@@ -226,3 +226,14 @@ fn name_of_a_lost_pod_is_light_on_dark_red() {
     let name = runs.find(|run| run[3] == 0xa5_0026 && expect_string(&run[0]).contains("database"));
     assert_eq!(name.expect("a name on red")[2], 0xee_f2f5);
 }
+
+#[test]
+fn the_prompt_reports_its_scroll_position() {
+    let mut page = TestPage::open("exercise=05-x");
+    page.enter_line("kubectl get nodes -o yaml");
+    let above = page.frame["scrollback"]["above"].as_u64().expect("a count");
+    assert!(above > 7 && page.frame["scrollback"]["below"] == 0);
+    page.send(json!({"input": {"scroll": -7}}));
+    assert_eq!(page.frame["scrollback"]["above"], above - 7);
+    assert_eq!(page.frame["scrollback"]["below"], 7);
+}

@@ -122,7 +122,7 @@ impl Exercises {
             }
         }
         let detail = if line.sides.is_some() || line.held { &line.demand } else { &line.seen };
-        let args = [("at", number_format::format_timestamp(lang, at)), ("seen", detail.clone())];
+        let args = [("at", number_format::compact_timestamp(lang, at)), ("seen", detail.clone())];
         ui.notify(Role::Mark, ExercisePanelText::WentTo.fill(lang, &args));
         Some((at, line))
     }

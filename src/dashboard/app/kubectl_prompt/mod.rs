@@ -378,8 +378,10 @@ impl KubectlPrompt {
                 .fill(lang, &[("count", output.rows_below().to_string())]);
             title = format!("{title} · {below}");
         }
+        let rows_above = output.row_count().saturating_sub(rows.len() + output.rows_below());
         Some(Console {
             title,
+            hidden_rows: (rows_above, output.rows_below()),
             rows,
             latest: output.latest_command_lines(),
             label: printable(shell.as_ref().and_then(Workstation::prompt).unwrap_or("$ ")),

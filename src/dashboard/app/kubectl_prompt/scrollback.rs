@@ -95,6 +95,14 @@ impl Scrollback {
         self.rows_below
     }
 
+    /// The number of rows at the width of the last render.
+    pub(super) fn row_count(&self) -> usize {
+        let rows = |line: &str| {
+            if line.len() <= self.columns { 1 } else { wrap_line(line, self.columns).len() }
+        };
+        self.lines.iter().map(|(_, line)| rows(line)).sum()
+    }
+
     pub(super) fn visible_rows(&mut self, columns: usize, height: usize) -> Vec<Text> {
         self.columns = columns;
         let rows = self.lines.iter().rev().flat_map(|(role, line)| {
