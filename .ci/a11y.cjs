@@ -72,6 +72,10 @@ const open = async (page, name) => {
     each(".canli", (stage) => stage.classList.remove("canli"));
   });
   if (path.basename(name) !== SEARCHED) return;
+  if (await page.$(".poster")) {
+    await page.locator(".poster .play").click();
+    await page.locator("figure.live #time").click();
+  }
   await page.type("#sorgu", name === SEARCHED ? "küme" : "clusters");
   await page.waitForSelector("#sonuclar a");
 };

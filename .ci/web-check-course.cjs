@@ -1,4 +1,4 @@
-// Called by web-check.cjs: a student's way through a chapter, an exercise, a practice incident and an exam.
+// Called by web-check.cjs: a student's way through the front page, a chapter, an exercise, a practice incident and an exam.
 "use strict";
 const assert = require("node:assert/strict");
 const { execFileSync } = require("node:child_process");
@@ -61,6 +61,69 @@ async function checkSizes(page) {
   assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), page.viewportSize()?.width);
 }
 
+/** Runs in each page. The engine answers nothing from `?held` or the event `hold` until the event `release`. */
+function installGate() {
+  let [gate, start] = [Promise.resolve(), () => {}];
+  const hold = () => (gate = new Promise((open) => addEventListener("release", () => open())));
+  addEventListener("hold", hold);
+  if (location.search === "?held") hold();
+  Object.assign(globalThis, { Prova: { get engine() { return () => gate.then(start); }, set engine(real) { start = real; } } });
+}
+
+/** @param {Tab} page @param {string} base */
+async function readWithoutEngine(page, base) {
+  await page.goto(`${base}workbench.html?held#exercise=01-a`);
+  await page.locator("#task code", { hasText: "bilet.yaml" }).first().waitFor();
+  await page.goto(`${base}01-orkestra-sefi.html?held`);
+  await page.click("#sinama-1-2 label");
+  await page.click("#sinama-1-2 .due");
+  await shows(page, "#sinama-1-2 .note", /saved|kaydedildi/);
+}
+
+/** @param {Tab} page @param {string} selectors */
+async function checkOnScreen(page, selectors) {
+  for (const selector of selectors.split(",")) {
+    const box = await page.locator(selector).boundingBox();
+    assert.ok(box && box.y >= 0 && box.y + box.height <= Number(page.viewportSize()?.height), `${selector} is on the screen`);
+  }
+}
+
+/** @param {Tab} page */
+async function breakFrontPage(page) {
+  await checkOnScreen(page, '.main .head, .main .picture, .breaks [data-b="node:n1"]');
+  await checkSizes(page);
+  await page.click('.breaks [data-b="node:n1"]');
+  await page.locator('#picture .lo[data-b="node:n1"]').waitFor();
+  await checkOnScreen(page, "#says, #picture, #breaks > :first-child");
+  await page.click("#undo");
+  await page.locator("#scene[aria-busy=false] [data-b='node:n1']:not(.lo)").waitFor();
+  await page.locator('#picture [data-b^="pod:"]').first().click();
+  await shows(page, "#selection code", "kubectl delete pod");
+  await checkSizes(page);
+  await page.locator("#selection button", { hasText: "kubectl delete pod" }).first().click();
+  await prints(page, /pod .* deleted/);
+  assert.match(await page.evaluate(() => localStorage.getItem("prova:file:.prova/dersler.ron") ?? ""), /"1-2"/, "the early answer is recorded");
+}
+
+/** In chapter 2: the commands run in their own scene, although one scene is loading and the reader scrolls to another. @param {Tab} page */
+async function runWhileLoading(page) {
+  const [trial, figure] = [page.locator(".komutlar").last(), page.locator("figure.sekil").first()];
+  assert.equal(await trial.locator("samp:visible").count(), 0, "the output does not spoil the prediction");
+  await setSheet(page, true);
+  await page.locator("#breaks button").first().waitFor();
+  await setSheet(page, false);
+  await page.dispatchEvent("body", "hold");
+  await figure.locator(".watch").click();
+  assert.equal(await page.locator("#faults button:visible, #player button:visible").count(), 0, "the buttons of the scene before are gone");
+  await setSheet(page, false);
+  await trial.locator(".due").click();
+  await figure.evaluate((node) => node.scrollIntoView());
+  await page.waitForTimeout(400);
+  await page.dispatchEvent("body", "release");
+  await prints(page, /ekip +web/);
+  assert.ok(await trial.evaluate((node) => node.matches(".shown:not(:has(samp[hidden]))")));
+}
+
 /** Presses only the primary button, until the first exercise. @param {Tab} page */
 async function readChapter(page) {
   await page.click(".tahmin label");
@@ -71,7 +134,7 @@ async function readChapter(page) {
   for (let presses = 0; ; presses++) {
     assert.ok(presses < 90, "the primary button leads on");
     await page.waitForTimeout(300);
-    const label = await page.innerText("#next");
+    const label = await page.innerText("#next[aria-disabled=false]");
     if (label.includes("01-a")) break;
     await next(page);
     if (!/commands|Komutlar/.test(label)) continue;
@@ -115,6 +178,7 @@ async function solveExercise(page) {
   await shows(page, ".cm-content", "replicas");
   await next(page);
   await page.locator("#verdict li.bad").first().waitFor();
+  await checkSizes(page);
   await setSheet(page, true);
   await page.click(".cm-line");
   await page.keyboard.press("ControlOrMeta+a");
@@ -134,15 +198,17 @@ async function solveExercise(page) {
 
 /** @param {Tab} page */
 async function takeQuiz(page) {
+  await page.locator("#sinama-1-2 .note:is(.good, .bad)").waitFor();
   const question = page.locator(".sinama").first();
   for (const option of await question.locator("label").all()) {
     await option.click();
     await question.locator(".due").click();
-    await question.locator(".note").waitFor();
+    await question.locator(".note:is(.good, .bad)").waitFor();
     if (await question.locator(".note.good").count()) break;
   }
+  await checkSizes(page);
   await page.reload();
-  await shows(page, ".sinama .badge", "✓");
+  await shows(page, "#sinama-1-1 .badge", "✓");
   await page.locator(".sinama .skip").last().click();
   await page.locator("footer").scrollIntoViewIfNeeded();
   await next(page, /→/);
@@ -197,6 +263,7 @@ async function sitExam(page, program) {
     fs.writeFileSync(path.join(folder, "class.csv"), "Ada Lovelace\n");
     const codes = prova("exam class.csv --secret plum-kettle-march --topics services --minutes 60");
     fs.writeFileSync(path.join(folder, "codes.csv"), codes);
+    await checkSizes(page);
     await page.fill("[name=code]", codes.trim().split(",").at(-1) ?? "");
     await next(page);
     await page.locator("[role=timer]").waitFor();
@@ -222,8 +289,11 @@ async function sitExam(page, program) {
 /** @param {() => Promise<Tab>} visitor Opens a tab with a storage of its own. @param {string} base @param {string | undefined} program */
 module.exports = async (visitor, base, program) => {
   const page = await visitor();
+  await page.addInitScript(installGate);
+  await readWithoutEngine(page, base);
   await page.goto(`${base}index.html`);
-  await checkSizes(page);
+  await breakFrontPage(page);
+  console.log("  read a task and answered a question without the engine, and broke the front page's cluster");
   await page.locator('main a[href^="01-"]:visible').first().click();
   await readChapter(page);
   const link = await reloadAndShare(page);
@@ -231,6 +301,8 @@ module.exports = async (visitor, base, program) => {
   await solveExercise(page);
   await takeQuiz(page);
   console.log("  solved 01-a and a question of the quiz, and saw the progress in the list of chapters");
+  await runWhileLoading(page);
+  console.log("  ran commands while another scene was loading");
   await page.goto(`${base}practice.html`);
   await repairIncident(page);
   console.log("  repaired a generated incident, after a pasted here-document and exec -it");

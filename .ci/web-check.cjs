@@ -81,17 +81,16 @@ const checkNatively = (session, digest, archive) => {
 };
 
 /** The front page's figure: its loop, its controls, a break by keyboard, and its link. */
-const playFigure = async (browser, base, faults, step) => {
-  const running = () => document.getAnimations().filter((own) => own.playState === "running").length;
-  const still = await visitor(browser, base, faults, { reducedMotion: "reduce" });
-  await still.goto(`${base}index.html`);
-  assert.equal(await still.evaluate(running), 0, "nothing moves under reduced motion");
-  assert.equal(await still.locator(".sekil .still:visible").count(), 1);
-  await still.context().close();
-
-  const page = await visitor(browser, base, faults);
+const playFigure = async (page, base, step) => {
+  const loopTime = () => document.querySelector(".loop").getAnimations({ subtree: true })[0].currentTime;
+  await page.emulateMedia({ reducedMotion: "reduce" });
   await page.goto(`${base}index.html`);
-  assert.ok((await page.evaluate(running)) > 0, "the front page's figure loops");
+  assert.equal(await page.evaluate(() => document.getAnimations().length), 0, "nothing moves under reduced motion");
+  assert.equal(await page.locator(".sekil .still:visible").count(), 1);
+
+  await page.emulateMedia({ reducedMotion: "no-preference" });
+  await page.reload();
+  await page.waitForFunction(`(${loopTime})() > 3000`, null, { polling: 200 });
   const faintest = await page.evaluate(() => Math.min(...Array.from({ length: 280 }, (_, place) => {
     for (const own of document.getAnimations()) own.currentTime = place * 50;
     const stills = [...document.querySelectorAll(".sekil .still")].filter((own) => own.checkVisibility({ visibilityProperty: true }));
@@ -99,27 +98,32 @@ const playFigure = async (browser, base, faults, step) => {
   })));
   assert.equal(faintest, 1, "a frame is visible at every instant of the loop");
 
-  const figure = page.locator("figure.sekil").first();
-  const [slider, picture] = [figure.locator("[type=range]"), figure.locator(".main .picture")];
-  const showsTime = (text) => figure.locator(".main .clock", { hasText: new RegExp(`^${text}$`) }).waitFor();
-  await figure.locator(".play").click();
-  assert.equal(await page.evaluate(running), 0, "the first press pauses the loop");
-  await figure.locator(".play").click();
+  const [slider, picture] = [page.locator("#time"), page.locator("#picture")];
+  const showsTime = (text) => page.locator("#scene[aria-busy=false] ~ #player #clock", { hasText: new RegExp(`^${text}$`) }).waitFor();
+  await page.click(".play");
+  const paused = await page.evaluate(loopTime);
+  await page.waitForTimeout(4000);
+  assert.equal(await page.evaluate(loopTime), paused, "the first press pauses the loop");
+  await page.click(".play");
   await page.locator("figure.sekil.live").waitFor();
   const began = await slider.inputValue();
-  await page.waitForFunction((at) => document.querySelector(".sekil [type=range]").valueAsNumber > at, Number(began));
+  await page.waitForFunction((at) => document.querySelector("#time").valueAsNumber > at, Number(began));
   await slider.fill("55000");
   await showsTime("55 s");
   const [machine, whole] = [picture.locator('[data-b="node:n1"]'), await picture.textContent()];
   await machine.focus();
   await page.keyboard.press("Enter");
+  await page.locator("#selection .danger", { hasText: "öldür" }).first().press("Enter");
+  await page.locator("#selection").waitFor({ state: "hidden" });
   await picture.locator('.lo[data-b="node:n1"]').waitFor();
   assert.notEqual(await picture.textContent(), whole, "a break changes the picture");
-  assert.ok(await machine.evaluate((own) => own === document.activeElement), "the focus stays on the machine");
+  assert.ok(await machine.evaluate((own) => own === document.activeElement), "the focus returns to the machine");
   await slider.fill("58000");
   await showsTime("58 s");
-  const link = await figure.locator('.foot a[href*="at=58s"][href*="&do="]').evaluate((own) => own.href);
-  await figure.locator(".undo").click();
+  await page.click("#menu summary");
+  await page.click("#share");
+  const link = (await page.inputValue("#notice input")).replace("workbench.html", "dashboard.html");
+  await page.click("#undo");
   await showsTime("55 s");
   assert.equal(await picture.textContent(), whole, "undo brings the picture back");
 
@@ -131,13 +135,12 @@ const playFigure = async (browser, base, faults, step) => {
   await page.waitForTimeout(3000);
   assert.equal(page.url(), link, "the link stays in the address bar");
   assert.equal(await page.innerText("#messages"), "");
-  await page.context().close();
   step("played, scrubbed, broke and restored the front page's figure, and followed its link");
 };
 
 /** A typed manifest outlasts a reload, and an archive's skipped entries do not count towards its size. */
-const keepOwnFiles = async (browser, base, faults, step) => {
-  const page = await visitor(browser, base, faults);
+const keepOwnFiles = async (page, base, step) => {
+  await page.goto("about:blank");
   await page.goto(`${base}dashboard.html#manifest`);
   await isLive(page);
   await page.click("#write");
@@ -157,16 +160,15 @@ const keepOwnFiles = async (browser, base, faults, step) => {
   const [chooser] = await Promise.all([page.waitForEvent("filechooser"), page.click("#import")]);
   await chooser.setFiles({ name: "work.zip", mimeType: "application/zip", buffer: Buffer.from(zipSync(entries, { level: 1 })) });
   assert.match(await page.innerText("#messages p"), /dosya sayısı: 1/);
-  await page.context().close();
   step("found a typed manifest after a reload, and imported an archive with a large build folder");
 };
 
 const journey = async (browser, base) => {
   const faults = [];
   const step = (what) => console.log(`  ${what}`);
-  await playFigure(browser, base, faults, step);
-  await keepOwnFiles(browser, base, faults, step);
+  // Each profile has to fetch and unpack the engine, so there are only two.
   const page = await visitor(browser, base, faults);
+  await playFigure(page, base, step);
   await page.goto(`${base}index.html`);
   const began = performance.now();
   await page.locator('a[href^="dashboard.html"]:visible').first().click();
@@ -241,6 +243,7 @@ const journey = async (browser, base) => {
   await page.click("#files");
   const archive = await download(page, "#export");
   step("reloaded, and found the progress");
+  await page.context().close();
 
   const other = await visitor(browser, base, faults);
   await other.goto(shared.link);
@@ -248,10 +251,11 @@ const journey = async (browser, base) => {
   assert.equal(await other.textContent("#digest"), shared.digest);
   assert.equal(await other.evaluate(() => localStorage.length), 0, "a link stores nothing");
   step(`opened the link (${shared.link.length} characters) elsewhere: ${shared.digest}`);
+  await keepOwnFiles(other, base, step);
 
   if (program) checkNatively(session, lastDigest, archive);
   step(program ? `the native program plays the session to ${lastDigest}, and reads the progress` : "no native program was named");
-  await Promise.all([page, other].map((own) => own.context().close()));
+  await other.context().close();
   assert.deepEqual(faults, []);
 };
 
@@ -287,10 +291,17 @@ server.listen(0, "127.0.0.1", async () => {
       "dashboard file": () => journey(browser, local),
     }).filter(([name]) => new RegExp(process.env.ONLY ?? "").test(name));
     assert.ok(passes.length > 0, "ONLY matches no pass");
+    const failed = [];
     for (const [name, pass] of passes) {
       console.log(name);
-      await pass();
+      // One run reports all failing passes.
+      await pass().catch(async (error) => {
+        console.error(error);
+        failed.push(name);
+        await Promise.all(browser.contexts().map((context) => context.close()));
+      });
     }
+    assert.deepEqual(failed, []);
     console.log("no error in the console, and no request outside the site");
   } catch (error) {
     console.error(error);

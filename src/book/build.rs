@@ -132,6 +132,10 @@ pub fn build_edition(
     book.build().map_err(|error| format!("{error:#}"))?;
     remove_unused_assets(out).map_err(|error| error.to_string())?;
     copy_theme(root, out, lang).map_err(|error| error.to_string())?;
+    if has_engine {
+        workbench_pages::write_tasks(&out.join("theme"), lang)
+            .map_err(|error| error.to_string())?;
+    }
     let top = if lang == Lang::En { "../" } else { "" };
     let engine = has_engine.then(|| format!("{top}{}/", web_engine::FOLDER));
     let sections =

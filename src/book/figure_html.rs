@@ -1,4 +1,4 @@
-//! Renders a live figure as HTML that is complete without scripts; `theme/figures.js` plays it.
+//! Renders a live figure as HTML that is complete without scripts; the workbench plays it.
 
 use std::fmt::Write as _;
 
@@ -20,7 +20,7 @@ pub(super) fn render_figure(id: &str, caption: &str, body: Option<&String>) -> S
     )
 }
 
-/// Renders a figure's still images and controls. The controls are hidden until the script finds an engine.
+/// Renders a figure's still images and controls. The controls open the workbench in its place.
 pub(super) fn render_body(
     lang: Lang,
     figure: &LiveFigureSpec,
@@ -28,12 +28,7 @@ pub(super) fn render_body(
 ) -> String {
     let stills = &stills[usize::from(lang == Lang::En)];
     let at = figure.still.0.as_millis();
-    let labels =
-        [("play", W::Play), ("pause", W::Pause), ("loading", W::Loading), ("failed", W::Failed)];
-    let labels: serde_json::Map<_, _> =
-        labels.into_iter().map(|(key, label)| (key.to_owned(), json!(label.text(lang)))).collect();
-    let state =
-        json!({ "spec": figure.spec(), "at": at, "actions": figure.actions(), "words": labels });
+    let state = json!({ "spec": figure.spec(), "at": at, "actions": figure.actions() });
     let mut out = String::new();
     if stills.len() > 1 {
         let pause = W::Pause.text(lang);
@@ -71,8 +66,8 @@ fn render_controls(
     figure: &LiveFigureSpec,
     FigureStill { at, wide, .. }: &FigureStill,
 ) -> String {
-    let [play_label, time, reset, undo, open, no_engine] =
-        [W::Play, W::Time, W::Reset, W::Undo, W::Open, W::NoEngine].map(|label| label.text(lang));
+    let [play_label, time, open, no_engine] =
+        [W::Play, W::Time, W::Open, W::NoEngine].map(|label| label.text(lang));
     let spec = figure.spec();
     let mut out = String::from("<div class=\"controls\" hidden><div class=\"breaks\">");
     for key in &figure.buttons {
@@ -94,8 +89,7 @@ fn render_controls(
         out,
         "</div><div class=\"transport\"><button class=\"button play\">▶ {play_label}</button>\
          <input type=\"range\" aria-label=\"{time}\" min=\"{}\" max=\"{}\" value=\"{at}\">\
-         <button class=\"button undo\" hidden>{undo}</button></div>\
-         <p class=\"foot\"><button class=\"button plain reset\">{reset}</button>\
+         </div><p class=\"foot\">\
          <a class=\"button plain\" href=\"dashboard.html#{}\">{open}</a></p></div>\
          <p class=\"offline\">{no_engine} <code>prova dashboard {} --at {}</code></p>",
         spec.from,

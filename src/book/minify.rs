@@ -13,17 +13,11 @@ const BLOCK_ELEMENTS: &[&str] = &[
 const OPTIONAL_END_TAGS: [&str; 9] =
     ["</li>", "</td>", "</th>", "</tr>", "</thead>", "</tbody>", "</head>", "</body>", "</html>"];
 
-/// The tag that loads the script for animations and sliders.
-const ANIMATION_SCRIPT: &str = "<script defer src=\"theme/sahne.js\"></script>\n";
-
 /// The tag that loads the script for the copy buttons.
 const COPY_SCRIPT: &str = "<script defer src=\"theme/kopyala.js\"></script>\n";
 
-/// The tags that load the styles and script for live figures.
-const FIGURE_ASSETS: [&str; 2] = [
-    "<link rel=\"stylesheet\" href=\"theme/figures.css\">\n",
-    "<script defer src=\"theme/figures.js\"></script>\n",
-];
+/// The tag that loads the styles of figures.
+const FIGURE_STYLES: &str = "<link rel=\"stylesheet\" href=\"theme/figures.css\">\n";
 
 /// The self-link that mdBook adds to each heading. The table of contents makes it redundant.
 const SELF_LINK: &str = "<a class=\"header\" href=";
@@ -36,14 +30,11 @@ pub fn minify_html(page: &str) -> String {
     let mut page = UNLINKED_HEADINGS
         .iter()
         .fold(strip_self_links(page), |page, heading| strip_heading_ids(&page, heading));
-    if !page.contains("<figure class=\"sahne\"") && !page.contains("<figure class=\"ayar\"") {
-        page = page.replace(ANIMATION_SCRIPT, "");
-    }
     if !page.contains("<div class=\"dosya\"") {
         page = page.replace(COPY_SCRIPT, "");
     }
     if !page.contains(" class=\"sekil") {
-        page = FIGURE_ASSETS.iter().fold(page, |page, line| page.replace(line, ""));
+        page = page.replace(FIGURE_STYLES, "");
     }
     let mut out = String::with_capacity(page.len());
     // `<` is escaped in code, so line breaks in code are preserved.
@@ -103,13 +94,13 @@ mod tests {
     #[test]
     fn minifying_preserves_text_and_code() {
         let page = format!(
-            "{ANIMATION_SCRIPT}<h2 id=\"a\"><a class=\"header\" href=\"#a\">A</a></h2>\n\n<p><b>bir</b>\n<b>iki</b></p>\n\
+            "{COPY_SCRIPT}<h2 id=\"a\"><a class=\"header\" href=\"#a\">A</a></h2>\n\n<p><b>bir</b>\n<b>iki</b></p>\n\
              <p>üç</p>\n<ul>\n<li>dört</li>\n</ul><pre><code>a\n\n&lt;p&gt;\n</code></pre>"
         );
         let expected = "<h2 id=a>A</h2><p><b>bir</b>\n<b>iki</b><p>üç<ul><li>dört</ul>\
                       <pre><code>a\n\n&lt;p&gt;\n</code></pre>";
         assert_eq!(minify_html(&page), expected);
-        assert!(minify_html(&format!("{page}<figure class=\"sahne\">")).contains("sahne.js"));
+        assert!(minify_html(&format!("{page}<div class=\"dosya\">")).contains("kopyala.js"));
         let link = "<a href=\"a.html\" title=\"iki söz\" id=\"\">\"x\"</a>";
         assert_eq!(minify_html(link), link.replace("\"a.html\"", "a.html"));
     }

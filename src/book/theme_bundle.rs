@@ -11,7 +11,8 @@ use crate::texts::Lang;
 use super::dashboard_page::select_language;
 
 /// The modules that a page loads. Each becomes a script of the same name.
-const ENTRY_POINTS: [&str; 4] = ["site.js", "chapter.js", "task.js", "live.js"];
+const ENTRY_POINTS: [&str; 6] =
+    ["site.js", "inline.js", "recordings.js", "chapter.js", "task.js", "live.js"];
 
 /// Writes one script for each entry point of the theme in `from`.
 pub(super) fn write_scripts(from: &Path, to: &Path, lang: Lang) -> io::Result<()> {

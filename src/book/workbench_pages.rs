@@ -2,17 +2,22 @@
 //!
 //! The templates are in `book/theme/workbench`, with both languages side by side as `{{Turkish|English}}`.
 
+use std::collections::BTreeMap;
+use std::path::Path;
+
 use mdbook_core::book::Chapter;
+use serde_json::Value;
+
+use crate::course::embedded_assets::exercise_ids;
+use crate::course::exercise_schema::localized_exercise;
+use crate::dashboard::app::App;
+use crate::texts::Lang;
 
 use super::dashboard_page::select_language;
 use super::source_loader::BookSources;
 
-/// The pages whose text comes from the engine.
+/// The pages that open a task.
 const TASK_PAGES: [&str; 3] = ["practice.html", "exam.html", "workbench.html"];
-
-/// The workbench plays the figures and stages of its page itself.
-const FIGURE_PLAYER: &str = "<script defer src=\"theme/figures.js\"></script>\n";
-const STAGE_PLAYER: &str = "<script defer src=\"theme/sahne.js\"></script>\n";
 
 pub(super) fn is_task_page(name: &str) -> bool {
     TASK_PAGES.contains(&name)
@@ -34,6 +39,21 @@ pub(super) fn task_pages(book: &BookSources) -> Vec<Chapter> {
     TASK_PAGES.into_iter().filter_map(page).collect()
 }
 
+/// Writes each chapter's exercises as `tasks-NN.js`, so that a task can be read before the engine arrives.
+/// They are the built-in ones, as in the engine.
+pub(super) fn write_tasks(theme: &Path, lang: Lang) -> std::io::Result<()> {
+    let mut chapters: BTreeMap<&str, Vec<Value>> = BTreeMap::new();
+    for id in exercise_ids() {
+        let exercise = localized_exercise(id, lang).and_then(|loaded| loaded.value);
+        let tasks = chapters.entry(id.split('-').next().unwrap_or_default()).or_default();
+        tasks.extend(exercise.map(|exercise| App::task_view(&exercise, None)));
+    }
+    chapters.into_iter().try_for_each(|(number, tasks)| {
+        let script = format!("(Prova.tasks??=[]).push(...{});\n", Value::from(tasks));
+        std::fs::write(theme.join(format!("tasks-{number}.js")), script)
+    })
+}
+
 /// Gives a page its script and, if it has something to run, the workbench.
 pub(super) fn equip(page: String, name: &str, book: &BookSources, has_engine: bool) -> String {
     let page = book.chapters.iter().fold(page, |page, chapter| {
@@ -43,19 +63,24 @@ pub(super) fn equip(page: String, name: &str, book: &BookSources, has_engine: bo
     // An appendix needs the workbench only if it has commands.
     let is_lesson = page.contains("<p class=\"kunye\"") || page.contains("<div class=\"komutlar\"");
     let has_scenes = is_lesson && name != "index.html" && page.contains(" data-run=\"");
-    if !has_engine || !(has_scenes || is_task_page(name)) {
-        let script = "<script defer src=\"theme/site.js\"></script>";
-        return page.replace("%Script%", script).replace("%Workbench%", "");
-    }
-    // The class is set before the first paint, and only where scripts run.
-    let head = format!(
-        "<link rel=\"stylesheet\" href=\"theme/workbench.css\">\n\
-         <script>document.documentElement.classList.add('bench')</script>\n\
-         <script defer src=\"theme/{}.js\"></script>",
-        if has_scenes { "chapter" } else { "task" }
-    );
-    page.replace(FIGURE_PLAYER, "")
-        .replace(STAGE_PLAYER, "")
-        .replace("%Script%", &head)
-        .replace("%Workbench%", &template("panel.html", book).unwrap_or_default())
+    let script = |name: &str| format!("<script defer src=\"theme/{name}.js\"></script>");
+    let style = |name: &str| format!("<link rel=\"stylesheet\" href=\"theme/{name}.css\">\n");
+    let has_figure = |class: &str| page.contains(&format!("<figure class=\"{class}\""));
+    let is_beside = has_engine && (has_scenes || is_task_page(name));
+    let is_inline = has_engine && has_figure("sekil");
+    let has_recordings = has_figure("sahne") || has_figure("ayar");
+    let head = if is_beside {
+        // The class is set before the first paint, and only where scripts run.
+        style("workbench")
+            + "<script>document.documentElement.classList.add('bench')</script>\n"
+            + &script(if has_scenes { "chapter" } else { "task" })
+    } else if is_inline || has_recordings {
+        let scripts = [(is_inline, "inline"), (has_recordings, "recordings")];
+        let needed = scripts.into_iter().filter(|(is_needed, _)| *is_needed);
+        needed.fold(style("inline"), |head, (_, name)| head + &script(name))
+    } else {
+        script("site")
+    };
+    let panel = template("panel.html", book).filter(|_| is_beside || is_inline);
+    page.replace("%Script%", &head).replace("%Workbench%", &panel.unwrap_or_default())
 }

@@ -8,9 +8,8 @@
 //! | File | Contents |
 //! |---|---|
 //! | `spec` | the figure specification embedded in a page |
-//! | `player` | runs the scenario with the reader's actions and renders frames |
+//! | `player` | runs a figure's scenario and renders its stills |
 //! | `live` | draws one frame of any run |
-//! | `requests` | the JSON interface for the browser |
 //! | `fault_controls` | fault toggles, as scenario steps |
 //! | `canvas` `text_fit` | SVG elements; fitting text into boxes |
 //! | `parts` `machines` | shared drawing code: processes, pods and requests; nodes and their links |
@@ -20,11 +19,10 @@
 //! | `distribution` | cumulative curves and histograms, for `prova sweep --plot` |
 //!
 //! Layer: 7
-//! Imports: api, cluster, course, dashboard, kernel, lab, observe, scenario, narration, texts
+//! Imports: api, cluster, dashboard, kernel, lab, observe, scenario, narration, texts
 
 // Modules have the same `crate::` path in every package.
 extern crate self as figures;
-use prova_course as course;
 use prova_dashboard as dashboard;
 use prova_run::{api, cluster, kernel, lab, narration, observe, scenario};
 use prova_texts as texts;
@@ -42,7 +40,6 @@ mod parts;
 mod player;
 mod raft;
 mod request;
-mod requests;
 mod runtime;
 mod spec;
 mod store;
@@ -51,7 +48,6 @@ mod text_fit;
 pub use fault_controls::FaultToggle;
 pub use live::{draw_live, suitable_kind};
 pub use player::{FigureFrame, Player, RenderOptions, format_clock};
-pub use requests::FigurePlayerCache;
 pub use spec::{FigureSpec, Switch, TimedStep};
 
 use crate::dashboard::picture::Headline;

@@ -64,6 +64,5 @@ pub(super) fn draw_frame(
         text: drawn.text.join(". ").replace(".. ", ". ").replace(":. ", ": "),
         clock: format_clock(cx.lang, cx.run.now().since(SimTime::ZERO), spec),
         link: String::new(),
-        steps: Vec::new(),
     }
 }

@@ -1,4 +1,4 @@
-//! Runs a figure's scenario with the reader's actions and renders its frames.
+//! Runs a figure's scenario with its given steps and renders its stills.
 
 use std::sync::Arc;
 
@@ -6,7 +6,7 @@ use crate::dashboard::hosting::build_id_for_links;
 use crate::dashboard::page_model::SizeTier;
 use crate::dashboard::view_context::{TextFilter, ViewContext};
 use crate::kernel::{SimTime, Span};
-use crate::lab::{RunOptions, SeekTarget, Timeline, UserAction, UserActions};
+use crate::lab::{RunOptions, SeekTarget, Timeline, UserAction};
 use crate::narration::number_format;
 use crate::scenario::check::LiveClusterState;
 use crate::scenario::parse_live_action;
@@ -22,7 +22,7 @@ const ACTIONS_MAX: usize = 100;
 const ACTION_BYTES_MAX: usize = 1_000;
 /// The maximum number of simulation steps per seek.
 const STEPS_MAX: u64 = 3_000_000;
-/// The scenario steps that a reader may run. None of them needs a manifest or a file.
+/// The scenario steps that a figure may be given. None of them needs a manifest or a file.
 const ALLOWED_STEPS: &str = "crash recover pause resume partition heal slow_disk container_crash hang \
     not_ready delete scale set_image rollback restart cordon uncordon drain load_change use_context request";
 
@@ -59,8 +59,6 @@ pub struct FigureFrame {
     pub reserved_height: i32,
     /// The URL fragment that opens the dashboard at this time.
     pub link: String,
-    /// The reader's actions so far, which the page adds to the link.
-    pub steps: Vec<String>,
 }
 
 /// Computes the virtual time of an action. Actions in the same millisecond are spaced one nanosecond apart,
@@ -89,10 +87,6 @@ impl Player {
     /// verdict.
     pub fn end_millis(&self) -> u64 {
         (self.timeline.end().as_nanos() / 1_000_000).saturating_sub(1)
-    }
-
-    pub fn actions(&self) -> &[TimedStep] {
-        &self.actions
     }
 
     /// Applies a step after all previous ones.
@@ -172,7 +166,6 @@ impl Player {
                 kind.view,
                 self.version
             ),
-            steps: format_steps(run.actions(), run.now()),
             ..draw_frame(kind, &cx, spec, view)
         })
     }
@@ -187,14 +180,6 @@ pub fn format_clock(lang: Lang, at: Span, spec: &FigureSpec) -> String {
         1_000..5_000 => format!("{secs}{point}{} s", millis / 100),
         _ => format!("{secs} s"),
     }
-}
-
-/// Formats the reader's actions as scenario steps, each timestamped with the exact nanosecond at which it
-/// took effect.
-fn format_steps(actions: &UserActions, until: SimTime) -> Vec<String> {
-    let past = actions.iter().filter(|(at, _)| *at <= until);
-    past.map(|(at, action)| format!("(at: \"{}\", do: {})", format_seconds(at), action.words))
-        .collect()
 }
 
 /// Formats a time with nanosecond precision: `62.5s`.

@@ -52,12 +52,8 @@ crate::texts! {
         DeleteAnyPod { tr: "Bir podu sil", en: "Delete a pod" },
         Play { tr: "Oynat", en: "Play" },
         Pause { tr: "Duraklat", en: "Pause" },
-        Reset { tr: "Baştan", en: "Reset" },
-        Undo { tr: "Geri al", en: "Undo" },
         Time { tr: "Sanal zaman", en: "Virtual time" },
         Open { tr: "Bu anı panelde açın", en: "Open this moment in the dashboard" },
-        Loading { tr: "Benzetim yükleniyor…", en: "Loading the simulator…" },
-        Failed { tr: "Şekil oynatılamadı:", en: "The figure could not be run:" },
         NoEngine {
             tr: "Bu kopyada şekiller durağan. Oynatmak için:",
             en: "In this copy the figures are stills. To play them:",
@@ -66,9 +62,8 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// Errors in a figure's definition or request.
+    /// Errors in a figure's definition.
     pub enum FigureErrorText {
-        Request { tr: "şekil isteği okunamadı: {why}", en: "the request for a figure is malformed: {why}" },
         NoScenario { tr: "{name} diye bir senaryo yok", en: "there is no scenario {name}" },
         NoKind { tr: "`{name}` diye bir şekil türü yok; olanlar: {all}", en: "there is no kind of figure `{name}`; there are: {all}" },
         NoLayer { tr: "`{name}` diye bir katman yok; olanlar: {all}", en: "there is no layer `{name}`; there are: {all}" },

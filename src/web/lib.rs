@@ -1,4 +1,4 @@
-//! Runs the workbench, the dashboard and the live figures in a browser.
+//! Runs the workbench and the dashboard in a browser.
 //!
 //! The page sends JSON requests to a Web Worker, which passes them to [`Engine::call`]. This package has no
 //! clock or storage of its own: requests provide the time, and responses contain the data to store.
@@ -30,7 +30,6 @@ mod texts;
 mod workbench;
 
 use prova_course::embedded_assets::EmbeddedSources;
-use prova_figures::FigurePlayerCache;
 use prova_run::lab::{Run, RunOptions};
 use prova_run::scenario::{Overrides, load};
 use serde::Deserialize as _;
@@ -47,12 +46,11 @@ use protocol::PageRequest;
 pub struct Engine {
     dashboard: Option<BrowserHost>,
     workbench: Option<workbench::Workbench>,
-    figures: FigurePlayerCache,
 }
 
 #[cfg_attr(target_arch = "wasm32", wasm_bindgen)]
 impl Engine {
-    /// Creates an engine with no open dashboard or figure.
+    /// Creates an engine with no open dashboard or workbench.
     #[cfg_attr(target_arch = "wasm32", wasm_bindgen(constructor))]
     pub fn new() -> Engine {
         #[cfg(target_arch = "wasm32")]
@@ -72,9 +70,6 @@ impl Engine {
     fn handle_request(&mut self, request: &Value) -> Result<Value, String> {
         if let Some(name) = request["digest"].as_str() {
             return scenario_digest(name);
-        }
-        if let Some(figure) = request.get("figure") {
-            return Ok(self.figures.handle_frame_request(figure));
         }
         if let Some(message) = request.get("workbench") {
             return workbench::call(&mut self.workbench, message, request["now"].as_u64());

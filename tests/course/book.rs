@@ -335,7 +335,7 @@ mod links {
             }
             let bytes = page_bytes(page, text);
             assert!(bytes < PAGE_BYTES_MAX, "{}: {bytes} bytes", page.display());
-            assert_eq!(text.contains("sahne.js"), text.contains("class=sahne"), "{page:?}");
+            assert_eq!(text.contains("recordings.js"), text.contains("class=sahne"), "{page:?}");
             assert!(!text.contains("{{#"), "{}: a directive stands open", page.display());
             let page_ids = attribute_values(text, "id");
             let twice = page_ids

@@ -1,12 +1,14 @@
-//! The book's live figures: every chapter has one, faults are visible, and requests are bounded.
+//! The book's live figures: every chapter has one, faults are visible, and invalid ones are refused.
 
 use std::path::Path;
 
 use prova::book::directive_parser::parse_all_directives;
 use prova::book::figure_stills::LiveFigureSpec;
 use prova::book::source_loader::BookSources;
-use prova::figures::FigurePlayerCache;
-use serde_json::{Value, json};
+use prova::course::embedded_assets::EmbeddedSources;
+use prova::figures::{FigureFrame, FigureSpec, Player, RenderOptions};
+use prova::scenario::{Overrides, load};
+use prova::texts::Lang;
 
 fn load_book() -> BookSources {
     BookSources::read(Path::new(env!("CARGO_MANIFEST_DIR")))
@@ -23,32 +25,42 @@ fn find_figure(sources: &BookSources, id: &str) -> LiveFigureSpec {
 }
 
 struct FigurePage {
-    figures: FigurePlayerCache,
-    request: Value,
+    player: Player,
+    spec: FigureSpec,
+    at: u64,
+    narrow: bool,
 }
 
 impl FigurePage {
     fn new(figure: &LiveFigureSpec) -> FigurePage {
-        let (at, actions) = (figure.still.0.as_millis(), figure.actions());
-        let request = json!({ "spec": figure.spec(), "lang": "en", "at": at, "actions": actions });
-        FigurePage { figures: FigurePlayerCache::default(), request }
+        FigurePage::open(figure).expect(&figure.id)
     }
 
-    /// Presses the button, if any, and advances by `millis`.
-    fn press_and_advance(&mut self, key: Option<&str>, millis: u64) -> Value {
-        self.request["press"] = json!(key);
-        let pressed = self.figures.handle_frame_request(&self.request);
-        let at = pressed["at"].as_u64().unwrap_or_else(|| panic!("{key:?}: {pressed}")) + millis;
-        self.request["press"] = Value::Null;
-        self.request["at"] = json!(at);
-        self.request["actions"] = pressed["actions"].clone();
-        self.request["spec"]["until"] = pressed["until"].clone();
-        self.figures.handle_frame_request(&self.request)
+    fn open(figure: &LiveFigureSpec) -> Result<FigurePage, String> {
+        let (file, spec) = (format!("scenarios/{}.ron", figure.run), figure.spec());
+        let plan = load(&[&file], &Overrides::default(), &EmbeddedSources).value.expect(&file);
+        let mut player = Player::new(plan, &spec, Lang::En)?;
+        figure.actions().iter().try_for_each(|step| player.apply_step(step, Lang::En))?;
+        Ok(FigurePage { player, spec, at: figure.still.0.as_millis(), narrow: false })
     }
-}
 
-fn field_contains(frame: &Value, part: &str, text: &str) -> bool {
-    frame[part].as_str().unwrap_or_else(|| panic!("{frame}")).contains(text)
+    fn draw(&mut self, at: u64) -> Result<FigureFrame, String> {
+        let view = RenderOptions { lang: Lang::En, narrow: self.narrow, reserved_height: 0 };
+        self.player.render_frame(&self.spec, at, view)
+    }
+
+    fn press_and_advance(&mut self, key: &str, millis: u64) -> FigureFrame {
+        let toggles = self.draw(self.at).expect(key).toggles;
+        let steps = &toggles.iter().find(|toggle| toggle.key == key).expect(key).steps;
+        for step in steps {
+            self.player.apply_step(&(self.at, step.clone()), Lang::En).expect(step);
+            // Each of several steps takes effect before the next.
+            self.at += if steps.len() > 1 { 300 } else { 0 };
+        }
+        self.at += millis;
+        self.spec.until = self.spec.until.max(self.at);
+        self.draw(self.at).expect(key)
+    }
 }
 
 #[test]
@@ -87,49 +99,36 @@ fn interactive_figures_support_fault_injection_and_recovery() {
         let mut page = FigurePage::new(&find_figure(&sources, id));
         // Early times are faster to simulate.
         match id {
-            "olcek" => {
-                (page.request["spec"]["from"], page.request["at"]) = (json!(0), json!(50_000))
-            }
-            "node-dies" => {
-                (page.request["spec"]["from"], page.request["at"]) = (json!(0), json!(15_000))
-            }
+            "olcek" => (page.spec.from, page.at) = (0, 50_000),
+            "node-dies" => (page.spec.from, page.at) = (0, 15_000),
             _ => {}
         }
-        assert!(
-            !field_contains(&page.press_and_advance(None, 0), "svg", marker),
-            "{id} before {key}"
-        );
-        let broken = page.press_and_advance(Some(key), millis);
-        assert!(field_contains(&broken, "svg", marker), "{id} after {key}: {}", broken["svg"]);
-        let offered = json!({ "key": key, "label": repair, "repairs": true });
-        assert!(broken["breaks"].as_array().expect(id).contains(&offered), "{}", broken["breaks"]);
-        assert!(
-            !field_contains(&page.press_and_advance(Some(key), millis), "svg", marker),
-            "{id} after repairing {key}"
-        );
+        assert!(!page.draw(page.at).expect(id).svg.contains(marker), "{id} before {key}");
+        let broken = page.press_and_advance(key, millis);
+        assert!(broken.svg.contains(marker), "{id} after {key}: {}", broken.svg);
+        let offered = broken.toggles.iter().find(|toggle| toggle.key == key).expect(key);
+        assert_eq!((offered.label.as_str(), offered.repairs), (repair, true));
+        let repaired = page.press_and_advance(key, millis);
+        assert!(!repaired.svg.contains(marker), "{id} after repairing {key}");
     }
 }
 
 #[test]
 fn figure_frame_is_independent_of_earlier_requests() {
     let mut page = FigurePage::new(&find_figure(&load_book(), "secim"));
-    page.press_and_advance(Some("isolate"), 0);
-    let frame = page.press_and_advance(Some("leader"), 3_000);
-    let mut earlier = page.request.clone();
-    earlier["at"] = json!(20_500);
-    assert!(!field_contains(&page.figures.handle_frame_request(&earlier), "svg", ">dead<"));
-    assert_eq!(page.figures.handle_frame_request(&page.request), frame);
-    assert_eq!(FigurePlayerCache::default().handle_frame_request(&page.request), frame);
-    assert_eq!(frame["steps"].as_array().map(Vec::len), Some(2));
+    page.press_and_advance("isolate", 0);
+    let frame = page.press_and_advance("leader", 3_000);
+    assert!(!page.draw(20_500).expect("an earlier frame").svg.contains(">dead<"));
+    assert_eq!(page.draw(page.at), Ok(frame));
 }
 
 #[test]
 fn raft_figure_says_when_the_majority_is_lost() {
     let mut page = FigurePage::new(&find_figure(&load_book(), "secim"));
-    assert!(field_contains(&page.press_and_advance(Some("leader"), 4_000), "says", "leads"));
-    let frame = page.press_and_advance(Some("leader"), 3_000);
-    assert!(field_contains(&frame, "says", "lost its majority: 1 of 3"), "{}", frame["says"]);
-    assert!(field_contains(&frame, "more", "Nothing can be written"));
+    assert!(page.press_and_advance("leader", 4_000).headline.contains("leads"));
+    let frame = page.press_and_advance("leader", 3_000);
+    assert!(frame.headline.contains("lost its majority: 1 of 3"), "{}", frame.headline);
+    assert!(frame.detail.contains("Nothing can be written"));
 }
 
 #[test]
@@ -137,9 +136,9 @@ fn map_and_election_leave_a_phone_room_for_headline_and_buttons() {
     let book = load_book();
     for (id, key) in [("node-dies", "node:n1"), ("secim", "leader")] {
         let mut page = FigurePage::new(&find_figure(&book, id));
-        page.request["narrow"] = json!(true);
-        let frame = page.press_and_advance(Some(key), 1_000);
-        let size = frame["svg"].as_str().and_then(|svg| svg.split_once("viewBox=\"0 0 330 "));
+        page.narrow = true;
+        let frame = page.press_and_advance(key, 1_000);
+        let size = frame.svg.split_once("viewBox=\"0 0 330 ");
         let height = size.and_then(|(_, rest)| rest.split('"').next()?.parse::<u32>().ok());
         assert!(height.is_some_and(|height| height <= 380), "{id}: {height:?}");
     }
@@ -147,32 +146,27 @@ fn map_and_election_leave_a_phone_room_for_headline_and_buttons() {
 
 #[test]
 fn invalid_request_returns_an_error() {
-    let good = FigurePage::new(&find_figure(&load_book(), "kume")).request;
-    let many = vec![(6_000, "heal"); 101];
-    let cases = [
-        ("/spec/scenario", json!("scale/5000-nodes"), "there is no scenario"),
-        ("/spec/scenario", json!("scale-up"), "does not fit"),
-        ("/spec/kind", json!("pie"), "no kind of figure"),
-        ("/spec/until", json!(u64::MAX), "before the scenario's end"),
-        ("/spec/buttons", json!(vec!["a"; 13]), "does not fit"),
-        ("/at", json!(u64::MAX), "must lie between"),
-        ("/at", json!(-1), "malformed"),
-        ("/actions", json!([[6_000, "crash(node(\"n9\"))"]]), "n9"),
-        ("/actions", json!([[6_000, "kubectl(\"get pods\")"]]), "cannot use the step"),
-        ("/actions", json!([[7_000, "heal"], [6_000, "heal"]]), "must lie between"),
-        ("/actions", json!(many), "too many changes"),
+    type FigureEdit = fn(&mut LiveFigureSpec);
+    let cases: [(FigureEdit, &str); 7] = [
+        (|entry| entry.run = "scale-up".to_owned(), "does not fit"),
+        (|entry| entry.kind = "pie".to_owned(), "no kind of figure"),
+        (|entry| entry.until = "99h".parse().expect("a time"), "before the scenario's end"),
+        (|entry| entry.still = "99h".parse().expect("a time"), "must lie between"),
+        (|entry| entry.given.push("crash(node(\"n9\"))".to_owned()), "n9"),
+        (|entry| entry.given.push("kubectl(\"get pods\")".to_owned()), "cannot use the step"),
+        (|entry| entry.given = vec!["heal".to_owned(); 101], "too many changes"),
     ];
-    let mut figures = FigurePlayerCache::default();
-    for (pointer, value, reason) in cases {
-        let mut request = good.clone();
-        *request.pointer_mut(pointer).expect(pointer) = value;
-        assert!(
-            field_contains(&figures.handle_frame_request(&request), "error", reason),
-            "{pointer}: {}",
-            figures.handle_frame_request(&request)
-        );
+    let good = find_figure(&load_book(), "kume");
+    for (change, reason) in cases {
+        let mut invalid = good.clone();
+        change(&mut invalid);
+        let frame = FigurePage::open(&invalid).and_then(|mut page| page.draw(page.at));
+        assert!(frame.as_ref().is_err_and(|error| error.contains(reason)), "{reason}: {frame:?}");
     }
-    assert!(field_contains(&figures.handle_frame_request(&good), "says", "All is well"));
+    let mut page = FigurePage::new(&good);
+    assert!(page.draw(page.at).expect("a frame").headline.contains("All is well"));
+    let mut heal = |at| page.player.apply_step(&(at, "heal".to_owned()), Lang::En);
+    assert!(heal(7_000).is_ok() && heal(6_000).is_err_and(|why| why.contains("must lie between")));
 }
 
 #[test]

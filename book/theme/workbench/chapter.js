@@ -2,15 +2,15 @@
 import {} from "./site.js";
 import {} from "./notices.js";
 import {} from "./listings.js";
-import {} from "./predictions.js";
+import {} from "./stages.js";
 import {} from "./quiz.js";
 import { all, debounced, fill, find, make, say } from "./dom.js";
 import { load, on, send, state } from "./engine.js";
 import { keepInHistory } from "./memory.js";
 import { boxOf, reachedScene, updateNext } from "./next.js";
 import { isSheetOpen, isVisible, selectTab, setSheet } from "./panel.js";
-import { onProgress, progress } from "./progress.js";
-import { chapter, choose, currentScene, idOf, isBusy, openCurrent, scenes, watch } from "./scenes.js";
+import { chapter, onProgress, progress } from "./progress.js";
+import { choose, currentScene, idOf, isBusy, openCurrent, scenes, watch } from "./scenes.js";
 
 for (const box of all(".alistirma")) {
   const link = all("a.button", box)[0];
@@ -73,7 +73,7 @@ function wake() {
   isInterested = true;
   keepInHistory({ live: true });
   // It adds a slider to the table of a setting.
-  if (all(".ayar").length) load("sahne.js");
+  if (all(".ayar").length) load("recordings.js");
   if (isVisible()) openCurrent();
   if (find("[aria-current=page]").dataset.exercises) send({ do: "read", chapter });
 }
@@ -94,6 +94,9 @@ addEventListener("click", keepScroll, true);
 for (const type of ["scroll", "resize", "click", "input"]) addEventListener(type, updateNext);
 for (const type of ["pointerdown", "keydown"]) addEventListener(type, wake);
 new ResizeObserver(updateNext).observe(find("main"));
+// A scroll that ended just before a press must not replace the scene that the reader asked for.
+on("asked", () => (reached = reachedScene()));
+on("opening", updateNext);
 on("layout", updateNext);
 on("progress", updateNext);
 let wasPlaying = false;

@@ -1,5 +1,6 @@
 // Sends requests to the engine, keeps its clock running, and hands the parts of each response to their listeners.
 import { make, reducedMotion } from "./dom.js";
+import { recall, remember } from "./memory.js";
 
 /** The latest value of each topic. @type {Partial<Page.Topics>} */
 export const state = {};
@@ -13,6 +14,15 @@ let storage;
 let timer = 0;
 /** When the engine's clock last moved, or 0 while it stands. */
 let lastTick = 0;
+/** The requests of `deliver` that no engine has seen, as JSON. @returns {string[]} */
+const outbox = () => recall("outbox") ?? [];
+const leftOver = outbox();
+
+/** @param {string} text */
+function markDelivered(text) {
+  const rest = outbox().filter((own) => own !== text);
+  remember("outbox", rest.length ? rest : null);
+}
 
 /** @template {keyof Page.Topics} K @param {K} topic @param {(value: Page.Topics[K]) => unknown} listener */
 export function on(topic, listener) {
@@ -33,7 +43,8 @@ export function warn(text) {
 /** @param {string} name */
 export function load(name) {
   const loading = scripts.get(name) ?? new Promise((onload, reject) => {
-    document.head.append(make("script", { src: `theme/${name}`, onload, onerror: () => reject(new Error(name)) }));
+    const [address, events] = [`theme/${name}`, { onload, onerror: () => reject(new Error(name)) }];
+    document.head.append(name.endsWith(".css") ? make("link", { rel: "stylesheet", href: address, ...events }) : make("script", { src: address, ...events }));
   });
   scripts.set(name, loading);
   return loading;
@@ -48,6 +59,10 @@ async function start() {
   });
   const files = Object.fromEntries(storage.files);
   await call({ do: "start", lang: document.documentElement.lang, files, still: reducedMotion.matches });
+  for (const text of leftOver) {
+    await call(JSON.parse(text));
+    markDelivered(text);
+  }
   emit("started", null);
 }
 
@@ -82,6 +97,15 @@ export async function send(request) {
   } catch (error) {
     return void emit("failure", String(error instanceof Error ? error.message : error));
   }
+}
+
+/** Like `send`, but if this page closes first, the next one sends it. It must be harmless to repeat. @param {Workbench.Request} request */
+export async function deliver(request) {
+  const text = JSON.stringify(request);
+  remember("outbox", [...outbox(), text]);
+  const response = await send(request);
+  if (!state.failure) markDelivered(text);
+  return response;
 }
 
 document.addEventListener("visibilitychange", tick);

@@ -1,7 +1,7 @@
 // Draws the open exercise or incident: its task, questions, hints and solution.
 import { button, fill, find, make, prose, redraw, reducedMotion, reveal, say } from "./dom.js";
 import { saveDrafts } from "./drafts.js";
-import { emit, on, send, state } from "./engine.js";
+import { emit, load, on, send, state } from "./engine.js";
 import { choiceField, orderField, textField } from "./fields.js";
 import { dismiss, notify } from "./notices.js";
 import { isVisible, setSheet } from "./panel.js";
@@ -13,6 +13,8 @@ const [help, actions] = [make("div", { ariaLive: "polite" }), make("p", "actions
 const fields = new Map();
 let awaitsVerdict = false;
 let isSubmitting = false;
+/** The task that is shown ahead of the engine, and whether its form has been touched. @type {{ id: string, isTouched: boolean } | null} */
+let preview = null;
 
 /** A busy engine may take seconds to say that it has begun to grade. */
 export const isCheckPending = () => isSubmitting;
@@ -33,7 +35,7 @@ function drawTask(blocks) {
 
 /** @param {Workbench.Question} question */
 function drawQuestion({ name, ask, input, options, unit, answer: stored, error }) {
-  const answer = error ? fields.get(name)?.value() ?? stored : stored;
+  const answer = error || preview?.isTouched ? fields.get(name)?.value() || stored : stored;
   const field = input === "choice" ? choiceField(name, options, answer) : input === "order" ? orderField(options, answer) : textField(ask, input === "number", unit, answer);
   fields.set(name, field);
   return make("fieldset", {}, make("legend", {}, ...prose(ask)), field.node, error && make("p", { className: "nudge", role: "alert" }, ...prose(error)));
@@ -87,14 +89,40 @@ const WHERE = {
   questions: "",
 };
 
-on("exercise", (exercise) => {
-  find("#task").hidden = !exercise;
-  if (!exercise) return;
-  const { id, title, task, questions, hints, hints_left: left, solution } = exercise;
+/** @param {Page.Task} exercise */
+function drawSheet(exercise) {
+  const { id, title, task, questions } = exercise;
+  find("#task").hidden = false;
   say(find("h1"), title);
   document.title = `${title} - Prova`;
   if (redraw(text, [id, task], () => [drawTask(task), make("p", "kaynak", ...prose(WHERE[exercise.form]))])) fields.clear();
   redraw(form, [id, task, questions], () => questions.map(drawQuestion));
+}
+
+/** Shows a task from the site's own data until `opening` has ended. @param {string} prefix @param {Promise<unknown>} opening @param {(task: Page.Task) => void} onShown */
+export async function previewTask(prefix, opening, onShown) {
+  const loaded = load(`tasks-${prefix.split("-")[0]}.js`).then(() => Prova.tasks, () => null);
+  const tasks = await Promise.race([opening.then(() => null), loaded]);
+  const [task, twin] = tasks?.filter(({ id }) => id.startsWith(prefix)) ?? [];
+  if (!task || twin || task.id === state.exercise?.id) return;
+  const own = (preview = { id: task.id, isTouched: false });
+  drawSheet(task);
+  for (const part of [verdict, help, actions]) redraw(part, null, () => []);
+  onShown(task);
+  await opening;
+  // The engine refused it, so the page must show what is open instead.
+  if (preview !== own || state.failure) return;
+  preview = null;
+  emit("exercise", state.exercise ?? null);
+}
+
+on("exercise", (exercise) => {
+  if (preview && preview.id !== exercise?.id) return;
+  find("#task").hidden = !exercise;
+  if (!exercise) return;
+  const { id, hints, hints_left: left, solution } = exercise;
+  drawSheet(exercise);
+  preview = null;
   redraw(verdict, [id, exercise.verdict, exercise.debrief], () => drawVerdict(exercise));
   redraw(help, [hints, solution], () => [
     ...hints.map((hint, index) => make("div", "note hint", make("b", {}, `{{İpucu|Hint}} ${index + 1}`), make("p", {}, ...prose(hint)))),
@@ -113,4 +141,5 @@ form.addEventListener("submit", (event) => {
   check();
 });
 form.addEventListener("input", ({ target }) => target instanceof Element && target.closest("fieldset")?.querySelector(".nudge")?.remove());
+for (const type of ["input", "click"]) form.addEventListener(type, () => preview && (preview.isTouched = true));
 fill(find("#task"), text, form, verdict, help, actions);

@@ -1,19 +1,14 @@
 // Gives each manifest and each command of a chapter a button that runs it in the workbench.
 import { all, button, fill, find, make } from "./dom.js";
-import { emit, send, state } from "./engine.js";
-import { currentScene, show } from "./scenes.js";
+import { emit, state } from "./engine.js";
+import { recall, remember } from "./memory.js";
+import { currentScene, idOf, run, show } from "./scenes.js";
 
 const blocks = all(".komutlar");
 /** @param {HTMLElement} block */
 const commandsOf = (block) => all("pre b", block).map((line) => line.textContent);
 /** @param {Node} first @param {Node} second */
 const precedes = (first, second) => first.compareDocumentPosition(second) & Node.DOCUMENT_POSITION_FOLLOWING;
-
-/** @param {HTMLElement | undefined} scene @param {string} text */
-async function run(scene, text) {
-  // Queued together, so that no other scene can open between them while the engine starts.
-  await Promise.all([show(scene ?? currentScene(), "shell"), send({ do: "run", text })]);
-}
 
 /** @param {string} command @param {() => unknown} act */
 function runButton(command, act) {
@@ -33,6 +28,21 @@ for (const block of blocks) {
   fill(find("pre", block), ...rows);
   // A line would otherwise break after the dashes of a flag.
   for (const line of all("pre b", block)) fill(line, ...line.textContent.split(/(?<= )(-\S+)/).map((part, index) => (index % 2 ? make("span", {}, part) : part)));
+}
+
+// "Your turn" asks for a prediction, so its output and the explanation below it wait for the first press.
+const trial = all(":is(#your-turn, #sıra-sizde) ~ .komutlar")[0];
+if (trial && !recall(`tried:${idOf(trial)}`)) {
+  const spoilers = [...all("samp", trial), ...all(".komutlar + p").filter((text) => text.previousElementSibling === trial)];
+  const uncover = () => {
+    for (const part of spoilers) part.hidden = false;
+    peek.remove();
+    remember(`tried:${idOf(trial)}`, true);
+  };
+  for (const part of spoilers) part.hidden = true;
+  for (const control of all("button", trial)) control.addEventListener("click", uncover);
+  const peek = trial.appendChild(button("{{Çalıştırmadan çıktıyı göster|Show the output without running}}", uncover, "plain"));
+  addEventListener("beforeprint", uncover);
 }
 
 for (const box of all(".dosya")) {

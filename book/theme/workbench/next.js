@@ -1,8 +1,9 @@
 // The primary button of a chapter: does the first thing on the screen that is due, or else turns the page.
 import { all, find, reducedMotion, reveal } from "./dom.js";
-import { send, state } from "./engine.js";
+import { deliver, send, state } from "./engine.js";
 import { isSheetOpen, setPrimary, setSheet } from "./panel.js";
-import { chapter, currentScene, scenes } from "./scenes.js";
+import { chapter } from "./progress.js";
+import { currentScene, scenes } from "./scenes.js";
 
 const MARGIN = 16;
 /** @param {Element} node */
@@ -38,12 +39,14 @@ async function skipToResult(at) {
 }
 
 async function finish() {
-  if (find("[aria-current=page]").dataset.exercises) await send({ do: "read", chapter, finished: true });
+  const recorded = find("[aria-current=page]").dataset.exercises && deliver({ do: "read", chapter, finished: true });
+  // The next chapter does not wait for the engine's download.
+  if (state.progress) await recorded;
   location.assign(all("a[rel=next]")[0]?.getAttribute("href") ?? "index.html");
 }
 
 all("a[rel=next]")[0]?.addEventListener("click", (event) => {
-  if (!state.progress || event.ctrlKey || event.metaKey || event.shiftKey) return;
+  if (event.ctrlKey || event.metaKey || event.shiftKey) return;
   event.preventDefault();
   finish();
 });
@@ -60,9 +63,9 @@ export function updateNext() {
   const pending = all("main .due").filter((own) => isShown(own) && !isPassed(own) && !isAhead(own));
   const due = pending.find((own) => isOnScreen(own.closest("form")?.querySelector(":checked, :focus"))) ?? pending.find(isOnScreen);
   const { player } = state;
-  const isWatching = player?.playing && !player.changed && currentScene().matches(".sahne") && isOnScreen(currentScene().firstElementChild);
-  if (isWatching) setPrimary("{{Sonuca atla|Skip to the result}}", () => skipToResult(player.until));
-  else if (isSheetOpen() && find("#scene").matches(".opening")) setPrimary("{{Hazırlanıyor…|Preparing…}}", null);
+  const isAtStage = currentScene().matches(".sahne:not(.kilitli)") && isOnScreen(currentScene().firstElementChild);
+  if (state.opening && (isSheetOpen() || player && isAtStage)) setPrimary("{{Hazırlanıyor…|Preparing…}}", null);
+  else if (isAtStage && player?.playing && !player.changed) setPrimary("{{Sonuca atla|Skip to the result}}", () => skipToResult(player.until));
   else if (isSheetOpen()) setPrimary("{{Okumaya dön|Back to the text}}", () => setSheet(false));
   else if (due) setPrimary(due.textContent, () => due.click());
   else if (boxOf(find(".komsu")).top > bottom) setPrimary("{{Devam|Next}} ↓", turnPage);

@@ -6,6 +6,8 @@ declare var Prova: Workbench.Loader & {
     onAside(name: string): void;
     onFailure(failed: boolean): void;
   }): Page.Storage;
+  /** Filled by `tasks-NN.js`. */
+  tasks?: Page.Task[];
   editorTools: {
     view(parent: HTMLElement): Page.EditorView;
     state(options: {
@@ -22,10 +24,11 @@ declare var Prova: Workbench.Loader & {
 declare namespace Page {
   type Child = Node | string | false | null | undefined;
   type Tab = "cluster" | "shell" | "editor" | "objects";
+  type Task = Pick<Workbench.Exercise, "id" | "title" | "minutes" | "form" | "task" | "questions">;
   type Parts = Required<Omit<Workbench.Response, "error" | "writes" | "events" | "wake">>;
   type Events = { [E in Workbench.Event as E["do"]]: E };
   /** The parts and events of a response, and what the modules tell each other. */
-  type Topics = Parts & Events & { started: null; layout: null; file: string; draft: null; submit: null; failure: string };
+  type Topics = Parts & Events & { started: null; asked: null; opening: boolean; layout: null; file: string; draft: null; submit: null; failure: string };
 
   interface Storage { files: Map<string, string>; write(writes: Record<string, string | null>): void; isAtRisk(): boolean }
   interface Doc { lines: number; line(number: number): { from: number; text: string }; toString(): string }

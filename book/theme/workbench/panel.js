@@ -4,9 +4,10 @@ import { emit } from "./engine.js";
 import { keepInHistory } from "./memory.js";
 
 export const bench = find("#bench");
-export const phone = matchMedia("(max-width: 56rem)");
+/** Inside a figure, the workbench is never a sheet. */
+export const phone = matchMedia(document.documentElement.matches(".bench") ? "(max-width: 56rem)" : "not all");
 const tabs = all("[role=tab]", bench);
-const drawer = find("#bolumler");
+const drawer = all(".bench #bolumler")[0];
 
 export const isSheetOpen = () => phone.matches && bench.classList.contains("open");
 export const isVisible = () => !phone.matches || isSheetOpen();
@@ -60,8 +61,8 @@ for (const tab of tabs) {
 find("#sheet").onclick = () => setSheet(!isSheetOpen());
 phone.addEventListener("change", () => setSheet(false));
 
-drawer.addEventListener("toggle", () => drawer.matches("[open]") && find("ul", drawer).scrollTo(0, find("[aria-current]", drawer).offsetTop - innerHeight / 2));
-for (const menu of [drawer, find("#menu")]) {
+drawer?.addEventListener("toggle", () => drawer.matches("[open]") && find("ul", drawer).scrollTo(0, find("[aria-current]", drawer).offsetTop - innerHeight / 2));
+for (const menu of all(".bench #bolumler, #menu")) {
   addEventListener("click", (event) => event.composedPath().includes(find("summary", menu)) || menu.removeAttribute("open"));
   addEventListener("keydown", ({ key }) => key === "Escape" && menu.removeAttribute("open"));
 }

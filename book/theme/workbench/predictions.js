@@ -1,14 +1,13 @@
 // A chapter's predictions. The stage and the answer stay covered until the reader has chosen or skipped.
 import { all, button, fill, make, reveal, say } from "./dom.js";
-import { on, send } from "./engine.js";
+import { deliver, on } from "./engine.js";
 import { recall, remember, stored } from "./memory.js";
-import { onProgress, progress } from "./progress.js";
-import { chapter, watch } from "./scenes.js";
-import { drawStages } from "./stages.js";
+import { chapter, onProgress, progress } from "./progress.js";
 
 const SKIPPED = -1;
 
-for (const form of all("form.tahmin")) {
+/** @param {HTMLElement} form @param {(stage: HTMLElement) => unknown} watch */
+function ask(form, watch) {
   const id = form.dataset.sahne ?? "";
   const name = id.replace("sahne-", "");
   const stage = all("figure.sahne").find((own) => own.id === id);
@@ -17,7 +16,7 @@ for (const form of all("form.tahmin")) {
   const recorded = () => progress().chapters[chapter]?.guesses[name];
   // A guess waits in the page's memory until the engine runs. Release 0.2.0 kept it under the stage's id.
   const guess = () => recorded() ?? recall(id) ?? stored(id);
-  const record = () => recorded() === undefined && Number(guess() ?? SKIPPED) >= 0 && send({ do: "predict", chapter, name, option: Number(guess()) });
+  const record = () => Prova.hasEngine && recorded() === undefined && Number(guess() ?? SKIPPED) >= 0 && deliver({ do: "predict", chapter, name, option: Number(guess()) });
 
   const update = () => {
     stage?.classList.toggle("kilitli", guess() === null);
@@ -60,4 +59,8 @@ for (const form of all("form.tahmin")) {
   onProgress(update);
   on("started", record);
 }
-drawStages();
+
+/** @param {(stage: HTMLElement) => unknown} watch Shows a stage that was just uncovered. */
+export function askPredictions(watch) {
+  for (const form of all("form.tahmin")) ask(form, watch);
+}

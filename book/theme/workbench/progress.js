@@ -2,6 +2,7 @@
 import { on, send, state } from "./engine.js";
 import { recall, remember, stored } from "./memory.js";
 
+export const chapter = document.querySelector("[aria-current=page]")?.getAttribute("href")?.replace(".html", "") ?? "";
 const record = () => ["ilerleme", "dersler"].map((name) => stored(`prova:file:.prova/${name}.ron`)).join("");
 const copy = recall("progress");
 
@@ -20,5 +21,5 @@ const keep = () => state.progress && record() && remember("progress", { record: 
 on("progress", keep);
 // The files also hold what the summary leaves out, such as attempts.
 addEventListener("pagehide", keep);
-// The dashboard or an earlier release wrote the files, and only the engine can read them.
-if (Prova.hasEngine && record() && copy?.record !== record()) send({ do: "layout" });
+// The dashboard or an earlier release wrote the files, or an earlier page left answers to record. Both need the engine.
+if (Prova.hasEngine && (record() && copy?.record !== record() || recall("outbox"))) send({ do: "layout" });

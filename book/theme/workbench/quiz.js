@@ -1,10 +1,9 @@
 // Turns a chapter's questions into forms, which the engine grades and records.
 import { all, button, fill, find, make, prose, reveal, say } from "./dom.js";
-import { emit, send } from "./engine.js";
+import { deliver, emit, on, state } from "./engine.js";
 import { orderField, textField } from "./fields.js";
 import { recall, remember } from "./memory.js";
-import { onProgress } from "./progress.js";
-import { chapter } from "./scenes.js";
+import { chapter, onProgress } from "./progress.js";
 
 /** @param {HTMLElement} box @param {string} answer @returns {Page.Field} */
 function fieldOf(box, answer) {
@@ -24,6 +23,9 @@ function explain({ right, notes, solution, why }) {
   return make("div", right ? "note good" : "note bad", make("b", {}, right ? "✓ {{Doğru|Right}}" : "✗ {{Bu değil|Not quite}}"), ...texts.map((text) => make("p", {}, ...prose(text))));
 }
 
+const receipt = () => make("div", "note", make("b", {}, "{{Yanıtınız kaydedildi|Your answer is saved}}"),
+  make("p", {}, "{{Benzetici yüklenince denetlenecek. Okumaya devam edebilirsiniz.|It is checked once the simulator has loaded. You can read on.}}"));
+
 const questions = all(".sinama[data-input]");
 for (const [index, box] of questions.entries()) {
   const id = box.id.replace("sinama-", "");
@@ -31,7 +33,7 @@ for (const [index, box] of questions.entries()) {
   const earlier = recall(key);
   const field = fieldOf(box, earlier?.answer ?? "");
   const [badge, nudge] = [make("span", "badge good"), make("span", { className: "nudge", role: "status" })];
-  const feedback = make("div", { role: "status" }, earlier && explain(earlier.result));
+  const feedback = make("div", { role: "status" }, earlier && (earlier.result ? explain(earlier.result) : receipt()));
   const check = make("button", earlier ? "button" : "button due", "{{Yanıtımı denetle|Check my answer}}");
   const settle = () => check.classList.remove("due");
   const skip = button("{{Atla|Skip}}", () => {
@@ -44,20 +46,29 @@ for (const [index, box] of questions.entries()) {
     fill(nudge);
     fill(feedback);
   };
+  /** @param {string} answer */
+  const grade = async (answer) => {
+    const result = (await deliver({ do: "quiz", chapter, id, answer }))?.events.find((own) => own.do === "quiz");
+    // The student may have changed the answer in the meantime.
+    if (!result || recall(key)?.answer !== answer) return;
+    remember(key, { answer, result });
+    if (field.value() === answer) fill(feedback, explain(result));
+  };
   form.onsubmit = async (event) => {
     event.preventDefault();
     const answer = field.value();
     say(nudge, answer ? "{{Denetleniyor…|Checking…}}" : "{{Önce yanıtlayın.|Answer first.}}");
     if (!answer) return find("input", form).focus();
-    const result = (await send({ do: "quiz", chapter, id, answer }))?.events.find((own) => own.do === "quiz");
+    remember(key, { answer });
+    const graded = grade(answer);
+    if (state.progress) await graded;
+    if (!recall(key)?.result) fill(feedback, receipt());
     fill(nudge);
-    if (!result) return;
-    remember(key, { answer, result });
-    fill(feedback, explain(result));
     settle();
     reveal(feedback);
     emit("layout", null);
   };
+  if (earlier && !earlier.result) on("started", () => grade(earlier.answer));
   fill(box, make("p", "kaynak", `{{Soru|Question}} ${index + 1}/${questions.length}`, badge), form);
   onProgress(({ chapters }) => {
     if (!chapters[chapter]?.quiz[id] || badge.textContent) return;

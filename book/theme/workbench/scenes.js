@@ -1,16 +1,18 @@
 // The scenes of a chapter: reads them from the page, and opens in the workbench the one that the reader has reached.
 import { all, fill, find, make, reducedMotion, say } from "./dom.js";
-import { emit, send, state } from "./engine.js";
+import { emit, on, send, state } from "./engine.js";
 import { keepInHistory } from "./memory.js";
 import { bench, isVisible, phone, present, selectTab } from "./panel.js";
+import { chapter } from "./progress.js";
 
-export const chapter = find("[aria-current=page]").getAttribute("href")?.replace(".html", "") ?? "";
 export const scenes = all("main [data-run], main figure.sekil");
 const figures = all("main figure.sekil");
 const files = Object.fromEntries(all(".dosya").map((box) => [find("code", box).textContent, `${find("pre", box).textContent}\n`]));
 /** How long a stage plays. */
 const STAGE_SECONDS = 14;
 let current = scenes[0];
+/** How many scenes and commands the engine has not answered yet. */
+const pending = { scenes: 0, commands: 0 };
 
 export const currentScene = () => current;
 /** @param {HTMLElement} node */
@@ -60,19 +62,25 @@ export function choose(node) {
   selectTab(!phone.matches && node.querySelector(".due") ? "cluster" : tabOf(node));
 }
 
-/** @param {boolean} isOpening */
+/** Covers the picture and the buttons of the scene before, until the run has reached the new one. @param {boolean} isOpening */
 function setOpening(isOpening) {
-  find("#scene").classList.toggle("opening", isOpening);
-  if (phone.matches) emit("layout", null);
+  if (isOpening && state.player) find("#panes").dataset.opening = "{{Sahne açılıyor…|Opening the scene…}}";
+  else delete find("#panes").dataset.opening;
+  emit("opening", isOpening);
 }
+
+const settle = () => state.opening && !pending.scenes && !state.player?.seeking && setOpening(false);
+on("player", settle);
 
 /** Opens the current scene in the engine. A stage waits for its prediction, and a changed scene for the student. */
 export async function openCurrent(play = true) {
   const node = current;
   const wasOpen = state.player?.scene === idOf(node);
-  setOpening(true);
+  if (!wasOpen) setOpening(true);
+  pending.scenes++;
   await send({ do: "scene", id: idOf(node), ...describe(node), files });
-  setOpening(false);
+  pending.scenes--;
+  settle();
   const plays = play && !wasOpen && node === current && node.matches(".sekil, .sahne:not(.kilitli)");
   if (plays && isVisible() && !state.player?.changed && !reducedMotion.matches) await send({ do: "play", on: true });
 }
@@ -81,6 +89,7 @@ export async function openCurrent(play = true) {
 export function show(node, tab = tabOf(node)) {
   choose(node);
   present(tab);
+  emit("asked", null);
   return openCurrent(false);
 }
 
@@ -90,5 +99,13 @@ export async function watch(node) {
   if (node === current && isVisible() && !node.matches(".cizim")) await send({ do: "play", on: true });
 }
 
+/** @param {HTMLElement | undefined} scene @param {string} text */
+export async function run(scene, text) {
+  pending.commands++;
+  // Queued together, so that no other scene can open between them while the engine starts.
+  await Promise.all([show(scene ?? current, "shell"), send({ do: "run", text })]);
+  pending.commands--;
+}
+
 /** Whether leaving the scene would cut the student off. */
-export const isBusy = () => state.player?.running || bench.dataset.tab === "editor" && bench.contains(document.activeElement);
+export const isBusy = () => pending.commands > 0 || state.player?.running || bench.dataset.tab === "editor" && bench.contains(document.activeElement);

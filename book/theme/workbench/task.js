@@ -4,7 +4,7 @@ import { all, find, make, redraw, say } from "./dom.js";
 import { editedFiles } from "./drafts.js";
 import { on, send, state } from "./engine.js";
 import { examRequest, goToPart, handIn, startExam } from "./exam.js";
-import { check, isCheckPending } from "./exercise.js";
+import { check, isCheckPending, previewTask } from "./exercise.js";
 import { dismiss } from "./notices.js";
 import { bench, isSheetOpen, phone, present, selectTab, setPrimary, setSheet } from "./panel.js";
 import { drawIncident } from "./practice.js";
@@ -19,7 +19,7 @@ let isOpening = false;
 
 /** @returns {Page.Tab} */
 const workTab = () => (state.exercise?.form === "files" ? "editor" : state.exercise?.form === "incident" || !location.hash ? "shell" : "cluster");
-/** @param {Workbench.Exercise} exercise */
+/** @param {{ id: string }} exercise */
 const chapterLink = ({ id }) => all("a[data-exercises]").find((link) => parseInt(link.getAttribute("href") ?? "") === parseInt(id));
 
 /** The next exercise of the same chapter, or else the rest of the chapter. @param {Workbench.Exercise} exercise */
@@ -88,19 +88,33 @@ function addressed() {
   return fragment.includes("=") ? { do: "link", fragment } : PLAYGROUND;
 }
 
+/** @param {Workbench.Request} request */
+function open(request) {
+  const opening = send(request);
+  if (request.do === "exercise" && /^\d\d-/.test(request.id) && chapterLink(request)) {
+    previewTask(request.id, opening, (task) => {
+      document.documentElement.classList.toggle("solo", task.form === "questions");
+      selectTab(task.form === "files" ? "editor" : "shell");
+    });
+  }
+  return opening;
+}
+
 async function route() {
   const [request, { tab, sheet }] = [addressed(), history.state ?? {}];
   const isTask = request?.do === "exercise" || request?.do === "exam";
   start.hidden = isTask;
+  scrollTo(0, 0);
   document.documentElement.classList.toggle("solo", !request);
   if (isTask && !state.exercise) say(find("h1"), "{{Görev açılıyor…|Opening the task…}}");
-  if (request && !(request.do === "exercise" && request.id === state.exercise?.id)) await whileOpening(() => send(request));
+  if (request && !(request.do === "exercise" && request.id === state.exercise?.id)) await whileOpening(() => open(request));
+  // A task that is shown stays readable.
+  if (state.failure) return setPrimary("{{Yeniden başlat|Restart}}", () => location.reload());
   start.hidden = isTask && Boolean(state.exercise);
   say(find("h1"), start.hidden && state.exercise?.title || title);
   for (const link of all("a.dil")) Object.assign(link, { hash: location.hash });
   selectTab(tab ?? workTab());
   setSheet(Boolean(request && (state.player || state.exercise)) && (sheet ?? !isTask));
-  scrollTo(0, 0);
   updateFrame();
 }
 

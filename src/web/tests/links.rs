@@ -3,11 +3,12 @@
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use prova_course::embedded_assets::EmbeddedSources;
+use prova_figures::{FigureSpec, Player, RenderOptions};
 use prova_run::lab::{Run, RunOptions};
 use prova_run::scenario::source::Sources as _;
 use prova_run::scenario::{Overrides, load};
-use prova_web::Engine;
-use serde_json::{Value, json};
+use prova_texts::Lang;
+use serde_json::json;
 
 use crate::page::{MANIFEST, StoredFiles, TestPage, expect_string, upload_json};
 
@@ -222,11 +223,12 @@ fn stop_input_cancels_seeking_while_a_link_opens() {
 
 #[test]
 fn figure_link_opens_same_state_and_warns_on_version_mismatch() {
-    let spec =
-        json!({"scenario": "first-pod", "kind": "map", "from": 0, "until": 20_000, "pace": 1_000});
-    let request = json!({"figure": {"spec": spec, "at": 10_000}}).to_string();
-    let frame: Value = serde_json::from_str(&Engine::new().call(&request)).expect("JSON");
-    let link = expect_string(&frame["link"]);
+    let (scenario, kind) = ("first-pod".to_owned(), "map".to_owned());
+    let spec = FigureSpec { scenario, kind, until: 20_000, ..FigureSpec::default() };
+    let plan = load(&["scenarios/first-pod.ron"], &Overrides::default(), &EmbeddedSources).value;
+    let mut player = Player::new(plan.expect("a plan"), &spec, Lang::En).expect("a player");
+    let view = RenderOptions { lang: Lang::En, narrow: false, reserved_height: 0 };
+    let link = player.render_frame(&spec, 10_000, view).expect("a frame").link;
     let page = TestPage::open(&link);
     assert_eq!(page.digest(), TestPage::open("scenario=first-pod&at=10s").digest());
     assert!(page.outputs.is_empty(), "{:?}", page.outputs);

@@ -1,5 +1,6 @@
 //! Opens scenes, exercises and links.
 
+use prova_course::lesson_steps::{LessonStep, load_lesson};
 use prova_dashboard::page_model::Role;
 use prova_figures::FigureSpec;
 use prova_run::kernel::SimTime;
@@ -134,7 +135,7 @@ impl Workbench {
             if is_incident { 5_000 } else { (until / (2 * PLAYBACK_SECS)).max(1) };
         (self.open.last_step, self.open.undo_counts) = (None, Vec::new());
         if is_first || is_incident {
-            self.set_view("");
+            self.set_view(if !is_incident && self.is_raft_exercise() { "raft" } else { "" });
             if !self.restore_work() {
                 self.greet();
             }
@@ -145,6 +146,19 @@ impl Workbench {
         } else if self.now() == self.end() && matches!(self.open.source, Source::Exercise) {
             self.host.app.seek(time_of(until), None);
         }
+    }
+
+    /// Whether the open exercise has several etcd members, in a chapter that opens with the Raft figure.
+    fn is_raft_exercise(&self) -> bool {
+        let first_view = || {
+            self.host.app.timeline().filter(|(_, line)| line.run().plan().cluster.etcd > 1)?;
+            let chapter = &self.host.grader.exercise.as_ref()?.chapter;
+            load_lesson(chapter, self.host.lang())?.ok()?.steps.into_iter().find_map(|step| {
+                if let LessonStep::Watch(watch) = step { watch.view } else { None }
+            })
+        };
+        matches!(self.open.source, Source::Exercise)
+            && first_view().is_some_and(|view| view.starts_with("raft"))
     }
 
     fn greet(&mut self) {

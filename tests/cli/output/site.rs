@@ -67,7 +67,10 @@ fn site_build_reports_missing_or_mismatched_web_engine() {
         assert!(unquoted(&format!("en/{page}")).contains("data-engine=../engine/"), "{page}");
     }
     assert!(!file_contains(&site, "en/index.html", "has no engine"));
-    for (page, script) in [("index", "site"), ("14-ariza-gunu", "chapter"), ("exam", "task")] {
+    let tasks = read(&site, "en/theme/tasks-01.js");
+    assert!(tasks.contains("01-a-sefe-devredin") && tasks.contains("`bilet.yaml`"), "{tasks}");
+    assert!(!tasks.contains("\"hints\"") && !tasks.contains("\"debrief\""), "{tasks}");
+    for (page, script) in [("sozluk", "site"), ("14-ariza-gunu", "chapter"), ("exam", "task")] {
         let (page, script) =
             (read(&site, &format!("en/{page}.html")), format!("theme/{script}.js"));
         assert!(page.contains(&script), "{script}");

@@ -53,6 +53,20 @@ impl App {
         }
         let revealed = usize::try_from(panel.record.hint).unwrap_or(usize::MAX);
         let (hints, left) = exercise.hints.split_at(revealed.min(exercise.hints.len()));
+        let mut view = App::task_view(exercise, attempt);
+        view["hints"] = json!(hints);
+        view["hints_left"] = json!(left.len());
+        view["locked"] = json!(self.exercises.are_views_locked());
+        view["verdict"] = verdict;
+        view["next"] = json!(panel.next);
+        view["debrief"] = json!(passed.map(|attempt| json!({
+            "why": attempt.verdict.why(exercise, lang), "real": exercise.debrief.real.text(lang),
+        })));
+        Some(view)
+    }
+
+    /// The part of `exercise_view` that needs no run and gives nothing away.
+    pub fn task_view(exercise: &Exercise, attempt: Option<&ExerciseAttempt>) -> Value {
         let form = match (&exercise.incident, exercise.kind.answers()) {
             (Some(_), _) => "incident",
             (None, true) => "questions",
@@ -60,16 +74,11 @@ impl App {
         };
         let questions =
             exercise.questions.iter().map(|question| question_view(exercise, question, attempt));
-        Some(json!({
+        json!({
             "id": exercise.id, "title": exercise.title, "chapter": exercise.chapter,
             "minutes": exercise.minutes, "form": form, "questions": questions.collect::<Value>(),
             "task": exercise.blocks_with_backticks().iter().filter_map(block_view).collect::<Value>(),
-            "hints": hints, "hints_left": left.len(), "locked": self.exercises.are_views_locked(),
-            "verdict": verdict, "next": panel.next,
-            "debrief": passed.map(|attempt| json!({
-                "why": attempt.verdict.why(exercise, lang), "real": exercise.debrief.real.text(lang),
-            })),
-        }))
+        })
     }
 
     /// Answers all questions, or none if an answer is missing or malformed. Returns the errors by question.

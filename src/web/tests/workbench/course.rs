@@ -38,6 +38,18 @@ fn a_manifest_passes_only_after_the_last_seed_and_only_while_it_is_right() {
 }
 
 #[test]
+fn a_solved_exercise_on_elections_shows_raft() {
+    let mut bench = Bench::open(exercise("12-a"));
+    let names = items(&bench.state["exercise"]["questions"]).iter();
+    let answers: Value =
+        names.map(|question| expect_string(&question["name"])).zip(["etcd-2", "2"]).collect();
+    bench.send(json!({"do": "check", "answers": answers}));
+    assert_eq!(bench.verdict()["status"], "passed");
+    let shown = items(&bench.state["picture"]["views"]).iter().find(|view| view["current"] == true);
+    assert_eq!(shown.expect("a view")["key"], "raft:");
+}
+
+#[test]
 fn questions_offer_their_choices_and_are_graded_together() {
     let mut bench = Bench::open(exercise("01-b"));
     assert_has(&bench.state["exercise"]["questions"][0]["options"], "cluster");
