@@ -1,5 +1,5 @@
 //! Renders animations, predictions and sliders as HTML that is complete without scripts;
-//! `theme/sahne.js` animates them.
+//! the modules of `theme/workbench` animate them.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
