@@ -11,6 +11,7 @@ pub(super) mod predicate_dependencies;
 mod provisional_result;
 mod requests_expectation;
 
+use std::ops::Range;
 use std::sync::Arc;
 
 use crate::api::{Kind, ObjectKey, Str};
@@ -208,6 +209,24 @@ impl ExpectationEvaluator {
         judge.look(end, observation);
         judge.process_due_window_edges(end + Span::nanos(1), observation);
         judge.cases.iter().map(|case| case.outcome(end, observation)).collect()
+    }
+
+    /// Drops the expectations outside `range`. The others keep their state and are numbered from zero.
+    pub(super) fn retain_range(&mut self, range: Range<usize>) {
+        let passed = self.index.edges[..self.edges_passed].iter();
+        self.edges_passed = passed.filter(|(.., number)| range.contains(number)).count();
+        self.cases = self.cases.drain(range).collect();
+        self.index = Arc::new(DependencyIndex::new(&self.cases));
+        self.next_edge = self.index.window_edge_time(self.edges_passed);
+    }
+
+    /// The index of an expectation that fails whatever happens after `now`.
+    pub(super) fn find_certain_failure(
+        &self,
+        now: SimTime,
+        observation: &Observation,
+    ) -> Option<usize> {
+        self.cases.iter().position(|case| case.has_failed(now, observation))
     }
 
     /// Whether the expectation at index `number` has been met and its outcome is final.

@@ -98,6 +98,8 @@ pub use predicate_evaluation::access::find_grants;
 pub use predicate_evaluation::{
     build_rbac_policy, check_access, event_matches, holds, parse_rbac_target,
 };
+#[doc(hidden)]
+pub use run::shared_prefix::SharedPrefix;
 pub use run::{Run, RunOptions, RunReport};
 pub use shrink::shrink;
 pub use state_diff::{

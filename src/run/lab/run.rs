@@ -12,6 +12,7 @@ mod kubectl_step;
 mod legacy_templates;
 mod predicate_bookmarks;
 mod scheduled_actions;
+pub(super) mod shared_prefix;
 mod skip_inspection;
 mod steering;
 

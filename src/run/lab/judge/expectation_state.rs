@@ -148,6 +148,29 @@ impl ExpectationState {
         matches!(self.decided, Some(ExpectationOutcome::Held(_)))
     }
 
+    /// Whether the expectation fails whatever happens after `now`.
+    pub(super) fn has_failed(&self, now: SimTime, observation: &Observation) -> bool {
+        if let Some(outcome) = &self.decided {
+            return outcome.is_broken();
+        }
+        match self.expectation.as_ref() {
+            _ if !self.is_open => false,
+            Expectation::Settles(_) => now > self.end && self.outcome(now, observation).is_broken(),
+            Expectation::Requests(spec) => self.counters.has_lost_too_many(spec),
+            // Only an excess of Events names an object.
+            Expectation::Count(_) => matches!(
+                self.outcome(now, observation),
+                ExpectationOutcome::Broken(ExpectationFailure { about: Some(_), .. })
+            ),
+            Expectation::Always(_)
+            | Expectation::Never(_)
+            | Expectation::Eventually(_)
+            | Expectation::Before(_)
+            | Expectation::Guarantee(_)
+            | Expectation::Upkeep(_) => false,
+        }
+    }
+
     /// Whether the expectation needs details that are not normally recorded for large clusters.
     pub(super) fn needs_details(&self) -> bool {
         matches!(self.expectation.as_ref(), Expectation::Count(_))

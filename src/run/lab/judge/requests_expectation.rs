@@ -57,6 +57,10 @@ impl RequestCounters {
         self.served + self.lost == 0
     }
 
+    pub(super) fn has_lost_too_many(&self, spec: &Requests) -> bool {
+        spec.lost_at_most.is_some_and(|max| self.lost > max)
+    }
+
     pub(super) fn record(&mut self, spec: &Requests, request: &FinishedRequest) {
         if client_name(spec).is_some_and(|client| client != request.client.as_str()) {
             return;
@@ -107,7 +111,7 @@ impl RequestCounters {
         let share = share_of(served, served + lost);
         let is_fast = !self.latencies.is_empty()
             && self.latencies.values().all(|client| !client.reaches_p99(client.too_slow));
-        let holds = spec.lost_at_most.is_none_or(|max| lost <= max)
+        let holds = !self.has_lost_too_many(spec)
             && spec.lost_at_least.is_none_or(|min| lost >= min)
             && spec.availability_at_least.is_none_or(|min| share >= Some(u64::from(min.0)))
             && spec.pods_at_most.is_none_or(|max| pods <= max)

@@ -9,7 +9,22 @@ use super::Run;
 /// How long a copy of a finished run waits for the requests in flight.
 const GRACE_PERIOD: Span = Span::secs(10);
 
+/// How often a run looks for a certain failure. Counting Events costs more than a step.
+const FAILURE_POLL_STEPS: usize = 2_048;
+
 impl Run {
+    /// Runs until an expectation is certain to fail, and returns its index. `None` does not mean a pass: that is
+    /// known only from the report of [`Run::finish`].
+    #[doc(hidden)]
+    pub fn play_until_failure(&mut self) -> Option<usize> {
+        loop {
+            let failure = self.evaluator.find_certain_failure(self.now(), self.seen()?);
+            if failure.is_some() || !(0..FAILURE_POLL_STEPS).all(|_| self.step()) {
+                return failure;
+            }
+        }
+    }
+
     /// The outcome of each expectation if the run ended now. Cheaper than a full report.
     #[doc(hidden)]
     pub fn outcomes(&self) -> Vec<ExpectationOutcome> {
