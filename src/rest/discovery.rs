@@ -289,6 +289,12 @@ fn resource_list_response(group_version: &str, entries: &[DiscoveryEntry]) -> Re
     Response::json(200, &list)
 }
 
+/// Moves a large value into an object. `json!` would copy it.
+fn with_field(mut object: Value, name: &str, value: Value) -> Value {
+    object[name] = value;
+    object
+}
+
 /// The aggregated document, if the client prefers it.
 fn aggregated_response(
     entries: &[DiscoveryEntry],
@@ -303,17 +309,25 @@ fn aggregated_response(
     let version = |entries: &[DiscoveryEntry]| {
         let resources: Value = entries.iter().map(DiscoveryEntry::to_aggregated).collect();
         let version = entries.first().map(|entry| &entry.version);
-        json!({"version": version, "resources": resources, "freshness": "Current"})
+        with_field(
+            json!({"version": version, "resources": [], "freshness": "Current"}),
+            "resources",
+            resources,
+        )
     };
     let item = |entries: &[DiscoveryEntry]| {
         let name = entries.first().map(|entry| &entry.group).filter(|name| !name.is_empty());
         let metadata = name.map_or_else(|| json!({}), |name| json!({"name": name}));
-        json!({"metadata": metadata, "versions": chunk_by_version(entries).map(version).collect::<Value>()})
+        with_field(
+            json!({"metadata": metadata}),
+            "versions",
+            chunk_by_version(entries).map(version).collect(),
+        )
     };
     let list = json!({
         "kind": AGGREGATED_KIND, "apiVersion": format!("{AGGREGATED_GROUP}/v2"), "metadata": {},
-        "items": chunk_by_group(entries).map(item).collect::<Value>(),
     });
+    let list = with_field(list, "items", chunk_by_group(entries).map(item).collect());
     let content_type = format!("{JSON};g={AGGREGATED_GROUP};v=v2;as={AGGREGATED_KIND}");
     Ok(Some(Response { content_type, ..Response::json(200, &list) }))
 }

@@ -116,8 +116,11 @@ impl ServedResource {
     pub(crate) fn from_kind(kind: Kind, api_version: &str) -> ServedResource {
         let (group, version) = split_api_version(api_version);
         let listed_in = |table: &'static [(&'static str, &'static str)]| {
-            let is_listed =
-                move |resources: &str| resources.split(' ').any(|name| name == kind.plural());
+            // Every kubectl command asks for all kinds, and a search is much cheaper than a split.
+            let plural = kind.plural();
+            let is_listed = move |resources: &str| {
+                resources.contains(plural) && resources.split(' ').any(|name| name == plural)
+            };
             table.iter().filter(move |(_, resources)| is_listed(resources)).map(|(name, _)| *name)
         };
         let has_status = matches!(kind, Kind::Custom(_)) && kind != gateway::REFERENCE_GRANT;

@@ -128,7 +128,7 @@ impl Runtime {
         }
         let sends_query = self.config.dns_queries || lookups == DnsLookupMode::Travel;
         let sends_query = self.config.asks_dns && sends_query;
-        let Some(servers) = rules.get(&dns_service_key()).filter(|_| sends_query) else {
+        let Some(servers) = sends_query.then(|| rules.get(&dns_service_key())).flatten() else {
             return self.record_dns_answer(
                 cx.now(),
                 &dial.service,

@@ -100,24 +100,33 @@ impl<'r> EndpointSelection<'r> {
         }
     }
 
-    fn iter(&self) -> impl Iterator<Item = (&'r Endpoint, &'r EndpointPort)> + use<'r> {
-        let (name, terminating_only, scope) =
-            (self.port.map(|port| &port.name), self.terminating_only, self.scope);
-        let usable = move |endpoint: &Endpoint| {
-            let EndpointConditions { ready, serving, terminating } = endpoint.conditions;
-            let in_scope = match scope {
-                TopologyScope::Everywhere => true,
-                TopologyScope::Local(node) => endpoint.node_name == node,
-                TopologyScope::Node(node) => endpoint.hints.is_for_node(node) == Some(true),
-                TopologyScope::Zone(zone) => endpoint.hints.is_for_zone(zone) == Some(true),
-            };
-            in_scope && if terminating_only { serving && terminating } else { ready }
+    fn is_eligible(&self, endpoint: &Endpoint) -> bool {
+        let EndpointConditions { ready, serving, terminating } = endpoint.conditions;
+        let in_scope = match self.scope {
+            TopologyScope::Everywhere => true,
+            TopologyScope::Local(node) => endpoint.node_name == node,
+            TopologyScope::Node(node) => endpoint.hints.is_for_node(node) == Some(true),
+            TopologyScope::Zone(zone) => endpoint.hints.is_for_zone(zone) == Some(true),
         };
-        self.rules.slices.iter().flat_map(move |slice| {
-            let port = slice.ports.iter().find(|port| Some(&port.name) == name);
-            let endpoints =
-                port.map(|port| slice.endpoints.iter().map(move |endpoint| (endpoint, port)));
-            endpoints.into_iter().flatten().filter(move |(endpoint, _)| usable(endpoint))
+        in_scope && if self.terminating_only { serving && terminating } else { ready }
+    }
+
+    /// Written as a loop, because every request calls it several times and nested adapters are costly to set up.
+    fn iter(&self) -> impl Iterator<Item = (&'r Endpoint, &'r EndpointPort)> + use<'r> {
+        let (selection, mut slices) = (*self, self.rules.slices.iter());
+        let (mut endpoints, mut port) = (std::slice::Iter::<Endpoint>::default(), None);
+        std::iter::from_fn(move || {
+            loop {
+                if let Some(port) = port
+                    && let Some(endpoint) =
+                        endpoints.find(|endpoint| selection.is_eligible(endpoint))
+                {
+                    return Some((endpoint, port));
+                }
+                let (slice, name) = (slices.next()?, &selection.port?.name);
+                port = slice.ports.iter().find(|port| port.name == *name);
+                endpoints = slice.endpoints.iter();
+            }
         })
     }
 
