@@ -1,7 +1,7 @@
 // The script of a page with figures but no lesson, such as the front page. The workbench opens inside the figure that is touched.
 import {} from "./site.js";
 import {} from "./notices.js";
-import { all, find, make, reducedMotion, say } from "./dom.js";
+import { all, find, make, reducedMotion, reveal, say } from "./dom.js";
 import { emit, load, on, send, state } from "./engine.js";
 import { keepInHistory } from "./memory.js";
 import { bench, selectTab } from "./panel.js";
@@ -76,5 +76,9 @@ for (const figure of all("main figure.sekil")) {
   if (earlier === figure.id) open(figure, () => selectTab(tab));
 }
 
+// Inside the text it is no landmark.
+bench.role = "group";
 on("player", goLive);
+// The tabs, which lead back to the picture, may be just below the screen.
+on("layout", () => bench.dataset.tab === "shell" && reveal(bench));
 new IntersectionObserver((seen) => !seen.at(-1)?.isIntersecting && state.player?.playing && send({ do: "play", on: false })).observe(bench);

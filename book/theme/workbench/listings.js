@@ -58,7 +58,7 @@ for (const box of all(".dosya")) {
 }
 
 // Prose also mentions commands by name, or with a placeholder. Only a whole command gets a button.
-const WHOLE = /^kubectl ((get|top|explain|logs|describe|cordon|uncordon|drain) [^-]|\S+ \S+ \S)|^sleep \d+$/;
+const WHOLE = /^kubectl ((get|top|explain|logs|describe|cordon|uncordon|drain) [^-]|\S+ \S+ \S|(api-resources|events)$)|^sleep \d+$|^cat [\w.-]+\.yaml$|^echo .* \| /;
 const PLACEHOLDER = /…|\.\.\.|<\p{L}|[ /]\p{Lu}{2,}( |$)/u;
 for (const code of all("main :is(p, li, td, pre) > code")) {
   if (code.closest(".kurulu, .alistirma, .sinama, .tahmin, .duzeltme") || code.firstElementChild) continue;

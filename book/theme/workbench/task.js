@@ -14,7 +14,7 @@ const { page } = start.dataset;
 const title = find("h1").textContent;
 const form = start.querySelector("form");
 /** @type {Workbench.Request} */
-const PLAYGROUND = { do: "scene", id: "playground", scenario: "night-shift", from: "20s", at: "20s", until: "55s" };
+const PLAYGROUND = { do: "scene", id: "playground", scenario: "night-shift", from: "20s", until: "55s" };
 let isOpening = false;
 
 /** @returns {Page.Tab} */
