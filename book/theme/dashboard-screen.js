@@ -3,8 +3,6 @@
 "use strict";
 (globalThis.Prova ??= {}).Screen = (element) => {
   const [BOLD, UNDERLINED, DRAWN, SIGN, MARKED] = [1, 2, 4, 8, 16];
-  /** In narrower cells, in device pixels, letters cannot be read. */
-  const CELL_PIXELS_MIN = 6;
   const canvas = element.querySelector("canvas");
   const lines = element.querySelector("#rows");
   const pen = canvas.getContext("2d");
@@ -139,27 +137,21 @@
     shown.length = frame.rows.length;
   };
 
-  /** Fits the grid to the element; returns its columns and rows. Letters shrink to make room for `columns`. */
-  const measure = (wanted, columns) => {
+  /** Fits the grid to the element; returns its columns and rows. If `columns` do not fit, it scrolls sideways. */
+  const measure = (fontSize, columns) => {
     const ratio = devicePixelRatio;
     const family = getComputedStyle(lines).fontFamily;
-    const advanceAt = (fontSize) => {
-      pen.font = `${fontSize}px ${family}`;
-      return pen.measureText("0".repeat(100)).width / 100;
-    };
+    pen.font = `${fontSize}px ${family}`;
+    const advance = pen.measureText("0".repeat(100)).width / 100;
     const room = [element.clientWidth - (element.clientWidth > 640 ? 20 : 6), element.clientHeight - 6].map((length) => length * ratio);
-    const [natural, fitted] = [Math.round(advanceAt(wanted) * ratio), Math.floor(room[0] / columns)];
-    const shrinks = fitted < natural && fitted >= Math.max(CELL_PIXELS_MIN, 4 * ratio);
-    const width = shrinks ? fitted : natural;
-    const fontSize = shrinks ? (wanted * width) / ratio / advanceAt(wanted) : wanted;
-    const [advance, height] = [advanceAt(fontSize), Math.round(fontSize * 1.25 * ratio)];
+    const [width, height] = [advance, fontSize * 1.25].map((length) => Math.round(length * ratio));
     cell = { width, height, ratio, line: Math.max(1, Math.round((fontSize * ratio) / 14)) };
-    size = [Math.min(400, Math.floor(room[0] / width)), Math.min(200, Math.floor(room[1] / height))].map((count) => Math.max(1, count));
+    size = [Math.min(400, Math.max(columns, Math.floor(room[0] / width))), Math.min(200, Math.floor(room[1] / height))].map((count) => Math.max(1, count));
     [canvas.width, canvas.height] = [size[0] * width, size[1] * height];
     Object.assign(canvas.style, { width: `${canvas.width / ratio}px`, height: `${canvas.height / ratio}px` });
     Object.assign(lines.style, { fontSize: `${fontSize}px`, letterSpacing: `${width / ratio - advance}px` });
     element.style.setProperty("--row", `${height / ratio}px`);
-    element.style.setProperty("--left", `${Math.round((element.clientWidth * ratio - canvas.width) / 2) / ratio}px`);
+    element.style.setProperty("--left", `${Math.round(Math.max(0, element.clientWidth * ratio - canvas.width) / 2) / ratio}px`);
     element.style.setProperty("--top", `${Math.round(3 * ratio) / ratio}px`);
     Object.assign(pen, { font: `${fontSize * ratio}px ${family}`, textBaseline: "middle" });
     shown = [];

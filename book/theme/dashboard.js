@@ -42,6 +42,8 @@
   let waiting = 0;
   let address = location.hash.slice(1);
   let isFromLink = false;
+  let isNavigating = false;
+  let shownPlace = "";
   /** The stored session that holds the reader's changes, and the number of its run. */
   let session = null;
   let downloaded = {};
@@ -131,6 +133,24 @@
     if (document.title !== title) document.title = title;
   };
 
+  let isScrolling = false;
+  const showScrollBar = () => {
+    const { above = 0, visible = 0, below = 0 } = frame.scrollback ?? {};
+    Object.assign($("scroll"), { hidden: above + below === 0, max: above + below });
+    $("scroll").style.setProperty("--thumb", `${Math.max(40, (screen.rowHeight() * visible ** 2) / (above + visible + below || 1))}px`);
+    if (!isScrolling) $("scroll").value = above;
+  };
+  /** The engine scrolls a limited number of rows at once, so this goes on while the output moves. */
+  const followScrollBar = async () => {
+    if (isScrolling) return;
+    isScrolling = true;
+    for (let from = null; frame?.scrollback && ![from, $("scroll").valueAsNumber].includes(frame.scrollback.above);) {
+      from = frame.scrollback.above;
+      await input({ scroll: Math.max(-200, Math.min(200, $("scroll").valueAsNumber - from)) });
+    }
+    isScrolling = false;
+  };
+
   let hasInput = false;
   const show = (next) => {
     const hadPicture = frame?.picture;
@@ -138,6 +158,7 @@
     const { run, notice, headline, sentences } = (frame = next);
     if (hadPicture !== frame.picture) fit();
     screen.draw(frame);
+    showScrollBar();
     showControls(isJustSolved);
     // A screen reader hears what a key has changed, and the headline while a run plays.
     const news = sentences ? showSentences(sentences) : [];
@@ -167,13 +188,29 @@
     $("share-dialog").showModal();
   };
 
+  /** The overview, lesson, exercise or scenario of an address, without the moment in it. */
+  const placeOf = (fragment) => (/\b(exercise|quiz|lesson)=[^&]*/.exec(fragment) ?? /\bscenario=[^&]*/.exec(fragment))?.[0] ?? fragment;
+  /** The current history entry as Back should find it. Null until the engine has named its address. */
+  let entry = null;
+
   const showAddress = ({ fragment }) => {
+    if (isNavigating) return;
     // A link that could not be opened stays, to be looked at or copied.
     if (all("#messages > [data-topic=engine]").length > 0 || location.hash.slice(1) !== address) return;
     // So does one to a run that has no address of its own.
-    if (fragment === "home" && frame?.run && isFromLink) return;
+    if (fragment === "home" && frame?.run && isFromLink) fragment = address;
     isFromLink &&= Boolean(frame?.run);
-    if (fragment !== address) history.replaceState(history.state, "", `${location.href.split("#")[0]}${fragment && `#${fragment}`}`);
+    const url = `${location.href.split("#")[0]}${fragment && `#${fragment}`}`;
+    // The current lesson has an empty address, which no longer leads to it once the reader has left.
+    const kept = !fragment && frame?.chapter ? { lesson: frame.chapter } : history.state?.session ? history.state : null;
+    // A run with the reader's manifests has the address of the overview.
+    const isSameRun = entry?.run === frame?.run?.number;
+    const isOtherPlace = placeOf(fragment) === placeOf(address) ? fragment === "home" && !isSameRun : !(isSameRun && frame?.run);
+    if (entry && isOtherPlace) {
+      history.replaceState(entry.kept, "");
+      history.pushState(kept, "", url);
+    } else if (fragment !== address || kept?.lesson !== history.state?.lesson) history.replaceState(kept, "", url);
+    entry = { kept, run: frame?.run?.number };
     address = location.hash.slice(1);
     for (const twin of [$("twin"), $("twin-too")]) twin.hash = address;
   };
@@ -183,12 +220,13 @@
   const rememberSession = (writes) => {
     const name = Object.keys(writes).find((own) => own.startsWith(".prova/oturum") && writes[own]);
     if (name) session = { name, run: frame?.run?.number };
-    if (!session || location.hash.slice(1) !== address) return;
+    if (!session || (state.seeking && !name) || location.hash.slice(1) !== address) return;
     if (!frame?.run || frame.exercise || frame.chapter || session.run !== frame.run.number) session = null;
     // Browsers limit how often the history may change.
     if (session && !name && performance.now() - remembered < 450) return;
     remembered = performance.now();
     history.replaceState(session && { session: session.name, share: frame.run.share }, "");
+    if (session && entry?.run === session.run) entry.kept = history.state;
   };
 
   const OUTPUTS = {
@@ -267,6 +305,12 @@
       show(response.frame);
       clearTimeout(addressTimer);
       addressTimer = setTimeout(() => !state.seeking && send("address"), 500);
+      // A run that plays never rests, but needs its history entry.
+      const place = [frame.run?.number, frame.exercise, frame.chapter].join();
+      if (place !== shownPlace && !state.seeking && !isNavigating) {
+        shownPlace = place;
+        send("address");
+      }
     }
     rememberSession(response.writes);
     for (const output of response.outputs) OUTPUTS[output.do]?.(output);
@@ -310,7 +354,9 @@
   const isDark = () => ($("scheme").value ? $("scheme").value === "dark" : prefersDark.matches);
   let size = [];
   const fit = () => {
-    const next = screen.measure(Number($("size").value), frame?.picture && !storage.setting("size") ? PICTURE_COLUMNS : 1);
+    const isWidened = $("widen").matches(".on");
+    const next = screen.measure(Number($("size").value), frame?.picture && isWidened ? PICTURE_COLUMNS : 1);
+    $("widen").hidden = !frame?.picture || next[0] >= PICTURE_COLUMNS + Number(isWidened);
     if (String(next) !== String(size)) send({ size: (size = next) });
   };
 
@@ -358,7 +404,9 @@
     $("timeline").valueAsNumber += by;
     $("timeline").oninput();
   };
-  $("timeline").onpointerup = focus;
+  $("timeline").onpointerup = $("scroll").onpointerup = focus;
+  $("scroll").oninput = followScrollBar;
+  $("widen").onclick = () => ($("widen").classList.toggle("on"), fit());
   $("next").onclick = () => input({ key: "Enter" }).then(focus);
   $("share").onclick = () => send("share");
   $("download").onclick = $("share-download").onclick = () => send("download").then(focus);
@@ -392,7 +440,7 @@
     if (isText) $("text").tabIndex = 0;
     else $("text").removeAttribute("tabindex");
   };
-  $("size").value = storage.setting("size") ?? (innerWidth < 500 ? 11 : innerWidth < 1500 ? 14 : 16);
+  $("size").value = storage.setting("size") ?? (innerWidth < 1500 ? 14 : 16);
   $("scheme").value = storage.setting("scheme") ?? "";
   $("as-text").checked = storage.setting("text") === "true";
   $("size").oninput = () => (storage.setting("size", $("size").value), fit());
@@ -409,10 +457,11 @@
     return "home";
   };
   /** Opens the session of this history entry, or else the address. `&play` is the page's own. */
-  const navigate = async (open) => {
+  const openEntry = async (open) => {
     const kept = history.state;
-    const fragment = arrive();
-    session = null;
+    const fragment = arrive() || (engine && kept?.lesson ? `lesson=${kept.lesson}` : "");
+    [session, entry] = [null, null];
+    clearTimeout(addressTimer);
     dismiss("restored");
     if (!storage.files.has(kept?.session)) {
       const plays = /^scenario=[^&]*$|&play$/.test(fragment);
@@ -427,7 +476,13 @@
     await scrub(Math.min(kept.share + 1, 10000));
     message({ text: words.restored, topic: "restored" });
   };
-  addEventListener("hashchange", () => navigate((fragment) => send({ link: { fragment, anyway: false } })));
+  const navigate = async (open) => {
+    isNavigating = true;
+    await openEntry(open).finally(() => ([isNavigating, shownPlace] = [false, ""]));
+    if (!state.seeking) send("address");
+  };
+  // Unlike `hashchange`, this also comes between two entries with the same address.
+  addEventListener("popstate", () => navigate((fragment) => send({ link: { fragment, anyway: false } })));
   addEventListener("beforeunload", (event) => (storage.isAtRisk() || state.unstored || files.hasChanges()) && event.preventDefault());
   addEventListener("resize", fit);
   new ResizeObserver(fit).observe($("screen"));

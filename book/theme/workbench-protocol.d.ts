@@ -161,7 +161,7 @@ declare namespace Workbench {
     /** The text alternative. */
     text: string;
     /** Everything that can be pressed. `shown` marks the few that deserve a button. */
-    breaks: { key: string; label: string; repairs: boolean; shown: boolean }[];
+    breaks: { key: string; label: string; repairs: boolean; fault: boolean; shown: boolean }[];
     views: { key: string; label: string; current: boolean }[];
   }
 

@@ -39,10 +39,9 @@ on("selection", (selection) => {
   const { title, facts, actions } = selection;
   redraw(find(".bar", card), title, () => [make("b", {}, title), button("{{Kapat|Close}}", deselect)]);
   redraw(find("dl", card), facts, () => facts.flatMap(([name, value]) => [make("dt", {}, name), make("dd", {}, value)]));
-  redraw(find(".actions", card), actions, () => actions.map(drawAction));
+  redraw(find(".actions", card), actions, () => [...actions].sort((one, other) => Number(Boolean(one.command)) - Number(Boolean(other.command))).map(drawAction));
   if (!opens) return;
   opener = document.activeElement;
-  card.classList.toggle("left", (opener?.getBoundingClientRect().right ?? 0) > innerWidth - card.offsetWidth);
   card.focus({ preventScroll: true });
 });
 on("layout", () => card.hidden || isVisible() || deselect());

@@ -1,13 +1,19 @@
 // Draws the engine's picture with its headline, its views and its buttons. A click on a part selects it.
+import { crop } from "./crop.js";
 import { button, fill, find, make, redraw, say } from "./dom.js";
 import { on, send, state } from "./engine.js";
 import { morph } from "./morph.js";
 import { bench } from "./panel.js";
 
 const frame = find("#picture");
-let aimedAt = "";
+/** The share of the workbench's height that a whole drawing may take beside something else. */
+const STRIP_SHARE = 0.35;
+let fitted = "";
 /** The keys of the buttons as they first appeared, so that a button keeps its place. @type {string[]} */
 let order = [];
+
+/** @param {string} text */
+const capitalize = (text) => text.charAt(0).toLocaleUpperCase(document.documentElement.lang) + text.slice(1);
 
 /** @param {Workbench.Picture} picture */
 function parse(picture) {
@@ -25,24 +31,30 @@ function parse(picture) {
   return svg;
 }
 
-/** A picture that does not fit scrolls instead of shrinking, and shows its machines or its Services first. */
-function aim() {
-  const target = `${state.player?.scene} ${bench.dataset.tab} ${frame.clientHeight} ${frame.scrollHeight}`;
-  if (target === aimedAt) return;
-  aimedAt = target;
-  const showsServices = state.picture?.views.some((view) => view.current && view.key === "map:services");
-  const machine = bench.dataset.tab === "cluster" || showsServices ? null : frame.querySelector('[data-b^="node:"]');
-  frame.scrollTop = machine ? frame.scrollTop + machine.getBoundingClientRect().top - frame.getBoundingClientRect().top - 4 : 0;
+/** If room is short, the headline gives up its second sentence. A picture that is still too high scrolls to the selection. */
+function fit() {
+  const texts = ["#headline", "#breaks"].map((id) => find(id).textContent.length);
+  const layout = [...texts, find("#scene").style.cssText, bench.dataset.tab, innerWidth, innerHeight, state.selection?.key].join();
+  if (layout === fitted) return;
+  fitted = layout;
+  find("#scene").classList.remove("tight");
+  find("#scene").classList.toggle("tight", frame.scrollHeight > frame.clientHeight + 4);
+  const selected = frame.querySelector(".selected");
+  const [part, view] = [selected?.getBoundingClientRect(), frame.getBoundingClientRect()];
+  if (part && (part.top < view.top || part.bottom > view.bottom)) frame.scrollTop += Math.min(part.top - view.top, part.bottom - view.bottom + 4);
 }
 
 function draw() {
   const { picture } = state;
   if (!picture) return;
   const [old, svg] = [frame.querySelector(":scope > svg"), parse(picture)];
+  if (svg && (bench.dataset.tab !== "cluster" || state.selection && svg.matches(".narrow")) && svg.viewBox.baseVal.height > bench.clientHeight * STRIP_SHARE) {
+    crop(svg, !picture.views.some(({ key, current }) => current && /services|configuration|volumes/.test(key)));
+  }
+  const height = svg?.viewBox.baseVal.height ?? 0;
   if (old && svg) morph(old, svg);
   else fill(frame, svg ?? picture.text);
-  frame.style.setProperty("--height", `${svg?.viewBox.baseVal.height ?? 0}px`);
-  find("#scene").classList.toggle("whole", !frame.querySelector('[data-b^="node:"]'));
+  find("#scene").style.setProperty("--height", `${height}px`);
   frame.ariaLabel = picture.text;
   find("#scene").classList.add("live");
   // A headline that only counts is not news.
@@ -52,10 +64,10 @@ function draw() {
   const breaks = picture.breaks.filter((own) => own.shown);
   order = [...new Set([...order, ...breaks.map((own) => own.key)])];
   breaks.sort((one, other) => order.indexOf(one.key) - order.indexOf(other.key));
-  redraw(find("#breaks"), breaks, () => breaks.map(({ key, label, repairs }) => button(label, () => send({ do: "press", key }), repairs ? "" : "danger")));
-  redraw(find("#views"), picture.views, () => picture.views.map(({ key, label, current }) => make("option", { value: key, selected: current }, label)));
+  redraw(find("#breaks"), breaks, () => breaks.map(({ key, label, fault }) => button(label, () => send({ do: "press", key }), fault ? "danger" : "")));
+  redraw(find("#views"), picture.views, () => picture.views.map(({ key, label, current }) => make("option", { value: key, selected: current }, capitalize(label))));
   find("#views").hidden = picture.views.length < 2;
-  aim();
+  requestAnimationFrame(fit);
 }
 
 /** @param {Event} event */
@@ -76,4 +88,5 @@ on("picture", () => {
   draw();
 });
 on("selection", draw);
-new ResizeObserver(aim).observe(frame);
+on("layout", draw);
+addEventListener("resize", draw);

@@ -1,5 +1,5 @@
 // Connects the terminal to the engine's shell, and offers the keys that a phone's keyboard lacks.
-import { button, debounced, fill, find, make } from "./dom.js";
+import { button, debounced, fill, find, make, say } from "./dom.js";
 import { emit, on, send, state } from "./engine.js";
 import { bench, isVisible, phone } from "./panel.js";
 
@@ -51,7 +51,11 @@ on("player", (player) => find("#shell").classList.toggle("running", Boolean(play
 find("#tab-shell").addEventListener("click", (event) => event.isTrusted && focusShell());
 
 const KEYS = { Tab: "\t", "↑": "\x1b[A", "↓": "\x1b[B", "|": "|", "Ctrl+C": "\x03" };
-const wrap = button("{{Sığdır|Wrap}}", () => (wrap.ariaPressed = String(pane.classList.toggle("wrapped"))));
-fill(find("#keys"), wrap, ...Object.entries(KEYS).map(([label, data]) => button(label, () => type(data))));
+const isAtEnd = () => pane.scrollLeft > 0 && pane.scrollLeft + pane.clientWidth >= pane.scrollWidth - 2;
+const SWIPE = "{{Satırların devamı|Swipe for the rest}} →";
+const swipe = button(SWIPE, () => (pane.scrollLeft = isAtEnd() ? 0 : pane.scrollLeft + pane.clientWidth));
+pane.onscroll = () => say(swipe, isAtEnd() ? "← {{Satır başı|Start of the lines}}" : SWIPE);
+const wrap = button("{{Sığdır|Wrap}}", () => (wrap.ariaPressed = String((swipe.hidden = pane.classList.toggle("wrapped")))));
+fill(find("#keys"), make("div", {}, wrap, swipe), ...Object.entries(KEYS).map(([label, data]) => button(label, () => type(data))));
 // The keyboard stays up only while the terminal has the focus.
 find("#keys").onmousedown = (event) => event.preventDefault();

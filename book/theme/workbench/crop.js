@@ -1,0 +1,28 @@
+// Cuts a drawing down to one whole row of boxes, for the strip beside the shell and above the card of a selection.
+
+const MARGIN = 3;
+
+/** The top and the bottom of a part's first box. @param {Element} part */
+function extent(part) {
+  const box = part.querySelector("rect");
+  const top = Number(box?.getAttribute("y"));
+  return { top, bottom: top + Number(box?.getAttribute("height")) };
+}
+
+/**
+ * Keeps the row of machines or what is above it, whichever has the selected part. A drawing without machines stays whole.
+ * @param {SVGSVGElement} svg
+ * @param {boolean} prefersMachines
+ */
+export function crop(svg, prefersMachines) {
+  const [machine, selected] = [svg.querySelector('[data-b^="node:"]'), svg.querySelector(".selected")];
+  if (!machine) return;
+  const row = extent(machine);
+  const keepsMachines = row.top <= MARGIN || (selected ? extent(selected).top >= row.top : prefersMachines);
+  const [top, bottom] = keepsMachines ? [row.top - MARGIN, row.bottom + 1] : [0, row.top - MARGIN];
+  svg.setAttribute("viewBox", `0 ${top} ${svg.viewBox.baseVal.width} ${bottom - top}`);
+  svg.classList.add("cropped");
+  for (const part of svg.querySelectorAll("[data-b]")) {
+    if (extent(part).top >= row.top !== keepsMachines) part.setAttribute("visibility", "hidden");
+  }
+}
