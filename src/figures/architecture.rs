@@ -20,6 +20,14 @@ pub(super) const KIND: FigureKind = FigureKind {
     draw,
 };
 
+/// The top of the worker nodes.
+const WORKERS_Y: i32 = 194;
+
+/// Whether a worker node has room for kube-proxy beside the runtime.
+const fn has_two_columns(node: Rect) -> bool {
+    node.w >= 150
+}
+
 fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> DrawResult {
     let topic = spec.parse_layer(cx.lang).ok().filter(|topic| *topic == LayerKind::Components);
     let Some(cluster) = figure_models::cluster_model(cx, topic.unwrap_or_default()) else {
@@ -28,12 +36,18 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
     let processes = figure_models::collect_processes(cx, spec.message_lifetime());
     let (lang, page) = (canvas.lang, canvas.page);
     let inner = page.inset(if canvas.narrow { 4 } else { 10 });
-    let columns = machines::node_columns(canvas, &cluster, inner.with_y_and_height(200, 0));
-    let area = |column: &Rect| column.inset(5).with_y_and_height(column.y + 138, 0);
+    let columns = machines::node_columns(canvas, &cluster, inner.with_y_and_height(WORKERS_Y, 0));
+    let area = |column: &Rect| {
+        column
+            .inset(5)
+            .with_y_and_height(column.y + if has_two_columns(*column) { 104 } else { 138 }, 0)
+    };
     let workers = || cluster.nodes().zip(&columns);
-    let ends =
-        workers().map(|(node, column)| parts::layout_pods(&cluster, node, area(column), lang).1);
-    let end = canvas.reserve_height(ends.max().unwrap_or(0).max(338) + 20);
+    let ends = workers().map(|(node, column)| {
+        let footer = if node.fault.is_none() && has_two_columns(*column) { 2 } else { 20 };
+        parts::layout_pods(&cluster, node, area(column), lang).1 + footer
+    });
+    let end = canvas.reserve_height(ends.max().unwrap_or(0).max(WORKERS_Y + 136));
     canvas.draw_rect("frame", page.with_y_and_height(30, end - 25));
     canvas.draw_text("e q", (page.right() - 6, 24), 100, W::Cluster.text(lang));
     let api_rect = draw_control_plane(canvas, &processes, inner.with_y_and_height(35, 137));
@@ -45,7 +59,7 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
             (column.with_y_and_height(column.y, end - column.y), api_rect),
         );
         parts::draw_pods(canvas, cx, (&cluster, node), area(column));
-        machines::draw_down_marker(canvas, node, column.with_y_and_height(column.y + 50, 64));
+        machines::draw_down_marker(canvas, node, column.with_y_and_height(column.y + 34, 64));
     }
     let height = draw_pod_startup(canvas, &cluster, end + 5);
     let mut drawn = parts::describe_picture(Picture::Cluster(Box::new(cluster)), height, lang);
@@ -58,8 +72,15 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
 fn draw_pod_startup(canvas: &mut SvgCanvas, cluster: &ClusterPicture, top: i32) -> i32 {
     let startup =
         if let Layer::Components(layer) = &cluster.layer { layer.startup.as_ref() } else { None };
-    let end = startup.map_or(top, |startup| parts::draw_startup_steps(canvas, startup, top));
-    parts::draw_pending_pods(canvas, cluster, end)
+    // The row of kubectl has room for the queue, which keeps the figure on one screen.
+    if !cluster.waiting.is_empty() {
+        let rect = Rect::new(canvas.page.center_x() - 68, 1, 160, 26);
+        let text = format!("Pending: {}", cluster.queue);
+        canvas.open_group(StatusColor::Warning, None);
+        parts::draw_tile(canvas, rect, StatusColor::Warning, [&text, ""]);
+        canvas.close_group();
+    }
+    startup.map_or(top, |startup| parts::draw_startup_steps(canvas, startup, top))
 }
 
 fn describe_process(canvas: &SvgCanvas, process: &ProcessView) -> Option<String> {
@@ -188,7 +209,12 @@ fn draw_worker_node(
     let kubelet = Rect { w: inner.w - 9, ..inner.with_y_and_height(rect.y + 28, PROCESS_HEIGHT) };
     let runtime =
         Rect { w: inner.w - 9, ..inner.with_y_and_height(kubelet.bottom() + 14, PROCESS_HEIGHT) };
-    let proxy = inner.with_y_and_height(runtime.bottom() + 5, PROCESS_HEIGHT);
+    let (runtime, proxy) = if has_two_columns(rect) {
+        let w = inner.w / 2 - 1;
+        (Rect { w, ..runtime }, Rect { x: inner.right() - w, w, ..runtime })
+    } else {
+        (runtime, inner.with_y_and_height(runtime.bottom() + 5, PROCESS_HEIGHT))
+    };
     if let Some(process) = find(|role| matches!(role, ActorRole::Proxy(_))) {
         draw_connection(
             canvas,
@@ -209,9 +235,9 @@ fn draw_worker_node(
         parts::draw_process(canvas, kubelet, process, "");
     }
     canvas.open_group(StatusColor::Warning, Some(fault_controls::uplink_toggle(canvas, cx, node)));
-    canvas.draw_rect("hit", Rect::new(left - 22, rect.y - 32, 44, 32));
+    canvas.draw_rect("hit", Rect::new(left - 22, rect.y - 27, 44, 27));
     if node.fault == Some(MachineFault::Cut) {
-        canvas.draw_scissors_icon((left, rect.y - 16));
+        canvas.draw_scissors_icon((left, rect.y - 13));
     }
     canvas.close_group();
 }

@@ -51,6 +51,16 @@ impl Rect {
         self.y + self.h
     }
 
+    /// Whether there is room for only one word, as with more than three nodes on a phone.
+    pub(super) const fn is_slim(self) -> bool {
+        self.w < 82
+    }
+
+    /// The area for the boxes inside a machine.
+    pub(super) const fn padded(self) -> Rect {
+        self.inset(if self.is_slim() { 2 } else { 5 })
+    }
+
     /// A rectangle with the same `x` and width, and the given `y` and height.
     pub(super) const fn with_y_and_height(self, y: i32, h: i32) -> Rect {
         Rect { y, h, ..self }

@@ -10,8 +10,8 @@ use super::canvas::SvgCanvas;
 use super::player::{FigureFrame, RenderOptions, format_clock};
 use super::{FigureKind, FigureSpec, KINDS, fault_controls, map, parts};
 
-/// The wide map has room for twice as many nodes as the narrow one.
-const WIDE_MAP_NODES_MAX: usize = 6;
+/// More nodes leave no room for names on a phone.
+const MAP_NODES_MAX: usize = 6;
 
 /// The kind of figure with this name, or for the dashboard view with this name, if it can show the plan.
 pub fn suitable_kind(name: &str, plan: &Plan) -> Option<&'static str> {
@@ -27,8 +27,8 @@ pub fn draw_live(cx: &ViewContext<'_>, spec: &FigureSpec, view: RenderOptions) -
         return draw_frame(kind, cx, spec, view);
     }
     let cluster = figure_models::cluster_model(cx, LayerKind::Machines);
-    if cluster.is_some_and(|cluster| (1..=WIDE_MAP_NODES_MAX).contains(&cluster.nodes().count())) {
-        return draw_frame(&map::KIND, cx, spec, RenderOptions { narrow: false, ..view });
+    if cluster.is_some_and(|cluster| (1..=MAP_NODES_MAX).contains(&cluster.nodes().count())) {
+        return draw_frame(&map::KIND, cx, spec, view);
     }
     let text_only = FigureKind {
         draw: |_, cx, _| {

@@ -7,14 +7,14 @@ use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::PictureLabel;
 use crate::texts::figures::FigureLabel as W;
 
-use super::canvas::{Rect, StatusColor, SvgCanvas};
+use super::canvas::{Rect, StatusColor, SvgCanvas, to_i32};
 use super::fault_controls;
-use super::text_fit::text_width;
+use super::text_fit::{LINE_HEIGHT, text_width, wrap_text};
 
 pub(super) const STATUS_HEIGHT: i32 = 42;
 pub(super) const UPLINK_HEIGHT: i32 = 30;
 
-/// Whether the nodes fit side by side on a phone.
+/// Whether the nodes fit side by side on a phone with their full labels.
 pub(super) fn fits_narrow_layout(plan: &Plan) -> bool {
     (1..=3).contains(&plan.cluster.nodes.len()) && plan.cluster.groups.is_empty()
 }
@@ -26,7 +26,9 @@ pub(super) fn fits_with_one_control_plane(plan: &Plan) -> bool {
 
 /// One column for each node.
 pub(super) fn node_columns(canvas: &SvgCanvas, cluster: &ClusterPicture, area: Rect) -> Vec<Rect> {
-    area.columns(cluster.nodes().count(), if canvas.narrow { 6 } else { 16 }).collect()
+    let count = cluster.nodes().count();
+    let gap = if canvas.narrow { 6 } else { 16 };
+    area.columns(count, if count > 3 { gap / 2 } else { gap }).collect()
 }
 
 pub(super) fn is_down(node: &NodeView) -> bool {
@@ -52,38 +54,38 @@ pub(super) fn draw_reported_status(
     rect: Rect,
 ) {
     let is_healthy = node.belief == ReportedStatus::Ready && !node.is_late() && !is_down(node);
-    let (lang, rect) = (canvas.lang, rect.inset(8));
+    let (lang, is_slim, rect) = (canvas.lang, rect.is_slim(), rect.inset(8));
     canvas.open_group(if is_healthy { StatusColor::Plain } else { StatusColor::Warning }, None);
-    let title = format!("{} {}", node.name, status_text(canvas, node));
-    canvas.draw_text(
-        if is_healthy { "m" } else { "m s c" },
-        (rect.center_x(), rect.y + 13),
-        rect.w,
-        &title,
-    );
+    let (status, at) = (status_text(canvas, node), (rect.center_x(), rect.y + 13));
+    if is_slim {
+        canvas.draw_text(if is_healthy { "m" } else { "m c" }, at, rect.w + 18, status);
+    } else {
+        let title = format!("{} {status}", node.name);
+        canvas.draw_text(if is_healthy { "m" } else { "m s c" }, at, rect.w, &title);
+    }
     let (line, bar) = ((rect.center_x(), rect.y + 29), rect.with_y_and_height(rect.y + 34, 4));
     let is_overdue = (node.is_late() || is_down(node)) && node.belief != ReportedStatus::Unknown;
     if let Some(wait) = cluster.countdowns.iter().find(|wait| wait.target == node.target) {
-        let text =
-            format!("{} {} s", wait.timeout.expiry_label().text(lang), wait.remaining_secs());
-        canvas.draw_text("m c", line, rect.w + 12, &text);
+        let label = if is_slim { "" } else { wait.timeout.expiry_label().text(lang) };
+        let text = format!("{label} {} s", wait.remaining_secs());
+        canvas.draw_text("m c", line, rect.w + 12, text.trim_start());
         canvas.draw_progress_bar(bar, wait.remaining.as_millis(), wait.total.as_millis());
     } else if let Some(beat) = node.beat {
         let age = format!("{} s", beat.as_secs());
         let secs = node.grace.as_secs().saturating_sub(beat.as_secs()).to_string();
         let countdown = W::UnknownIn.fill(lang, &[("secs", secs)]);
         let has_room = rect.w >= 170;
-        if is_overdue && !has_room {
+        if is_overdue && !has_room && !is_slim {
             canvas.draw_text("m c", line, rect.w + 12, &countdown);
         } else {
-            let text = match (is_overdue, node.is_late() && has_room) {
+            let text = match (is_overdue && has_room, node.is_late() && has_room) {
                 (true, _) => format!("{age} · {countdown}"),
                 (false, true) => format!("{}: {age}", W::NoHeartbeat.text(lang)),
                 (false, false) => age,
             };
             canvas.draw_heart_icon((line.0 - text_width(&text, false) / 2 - 3, line.1 - 5));
             let class = if is_healthy { "m q" } else { "m c" };
-            canvas.draw_text(class, (line.0 + 7, line.1), rect.w - 14, &text);
+            canvas.draw_text(class, (line.0 + 7, line.1), (rect.w - 14).max(36), &text);
         }
         if is_overdue {
             canvas.draw_progress_bar(bar, node.left(), 1_000);
@@ -130,6 +132,12 @@ pub(super) fn problem_label(canvas: &SvgCanvas, node: &NodeView) -> String {
     word.unwrap_or_default().to_owned()
 }
 
+/// The room that `note` may need at the bottom of a machine.
+pub(super) fn footer_height(note: &str, machine: Rect) -> i32 {
+    let lines = if machine.is_slim() { to_i32(wrap_text(note, machine.w - 4).len()) } else { 1 };
+    if note.is_empty() { 2 } else { 6 + LINE_HEIGHT * lines }
+}
+
 /// Draws a machine; clicking it toggles its power. `note` goes next to the name, or at the bottom if it does
 /// not fit.
 pub(super) fn draw_machine(canvas: &mut SvgCanvas, node: &NodeView, rect: Rect, note: &str) {
@@ -140,18 +148,26 @@ pub(super) fn draw_machine(canvas: &mut SvgCanvas, node: &NodeView, rect: Rect, 
     };
     canvas.open_group(tone, Some(fault_controls::node_toggle(canvas, node)));
     canvas.draw_rect(if tone == StatusColor::Lost { "box" } else { "card" }, rect);
-    canvas.draw_text("s", (rect.x + 8, rect.y + 19), rect.w - 38, &node.name);
-    // The power icon shows that the machine is clickable.
     let (x, y) = (rect.right() - 19, rect.y + 15);
-    canvas.draw_path("pen", &format!("M{} {}a6 6 0 1 0 8 0m-4-3v7", x - 4, y - 4));
+    if rect.is_slim() {
+        canvas.draw_text("m s", (rect.center_x(), rect.y + 19), rect.w - 4, &node.name);
+    } else {
+        canvas.draw_text("s", (rect.x + 8, rect.y + 19), rect.w - 38, &node.name);
+        // The power icon shows that the machine is clickable.
+        canvas.draw_path("pen", &format!("M{} {}a6 6 0 1 0 8 0m-4-3v7", x - 4, y - 4));
+    }
     let beside = rect.x + 16 + text_width(&node.name, true);
     if beside + text_width(note, true) <= x - 10 {
         canvas.draw_text("s c", (beside, rect.y + 19), rect.w, note);
     } else if !note.is_empty() {
         // Draw a separator so that the note is not mistaken for the label of the pod above it.
-        let top = rect.bottom() - 21;
+        let top = rect.bottom() + 1 - footer_height(note, rect);
         canvas.draw_line("wire", (rect.x, top), (rect.right(), top));
-        canvas.draw_text("m s c", (rect.center_x(), rect.bottom() - 6), rect.w - 8, note);
+        if rect.is_slim() {
+            canvas.draw_wrapped_text("m c", (rect.center_x(), top + 15), rect.w - 4, note);
+        } else {
+            canvas.draw_text("m s c", (rect.center_x(), top + 15), rect.w - 8, note);
+        }
     }
     canvas.close_group();
 }

@@ -61,22 +61,25 @@ fn draw_nodes(
     let components = if let Layer::Components(layer) = &cluster.layer { Some(layer) } else { None };
     let startup = components.and_then(|layer| layer.startup.as_ref());
     let head = if components.is_some() { 84 } else { 28 };
-    let area = |column: &Rect| column.inset(5).with_y_and_height(top + head, 0);
+    let area = |column: &Rect| column.padded().with_y_and_height(top + head, 0);
     let all = || cluster.nodes().zip(&columns);
     let lang = canvas.lang;
     let pods_end = |node, column: &Rect| parts::layout_pods(cluster, node, area(column), lang).1;
-    let footer = |node| if machines::problem_label(canvas, node).is_empty() { 2 } else { 22 };
-    let end = all().map(|(node, column)| pods_end(node, column) + footer(node)).max();
+    let footer =
+        |node, column| machines::footer_height(&machines::problem_label(canvas, node), column);
+    let end = all().map(|(node, column)| pods_end(node, column) + footer(node, *column)).max();
     let h = canvas.reserve_height((end.unwrap_or(top) - top).max(116));
     for (node, column) in all() {
         let rect = column.with_y_and_height(top, h);
-        machines::draw_machine(canvas, node, rect, &machines::problem_label(canvas, node));
+        let note = machines::problem_label(canvas, node);
+        machines::draw_machine(canvas, node, rect, &note);
         if components.is_some() {
-            draw_cpu_requests(canvas, node, startup, rect.inset(7));
+            draw_cpu_requests(canvas, node, startup, rect.padded().inset(2));
         }
         parts::draw_pods(canvas, cx, (cluster, node), area(column));
         let free = pods_end(node, column);
-        let cross = rect.with_y_and_height(free, (rect.bottom() - 22 - free).min(CROSS_HEIGHT));
+        let room = rect.bottom() - machines::footer_height(&note, rect) - free;
+        let cross = rect.with_y_and_height(free, room.min(CROSS_HEIGHT));
         machines::draw_down_marker(canvas, node, cross);
     }
     let end = parts::draw_requests(canvas, cluster, &columns, top + h);
@@ -142,8 +145,8 @@ fn draw_administrator(canvas: &mut SvgCanvas, person: &AdministratorView, column
             None,
         );
         let class = if status.is_wrong { "m s c" } else { "m" };
-        canvas.draw_text(class, (column.center_x(), status_y + 19), column.w - 8, &status.saw);
-        canvas.draw_text("m q", (column.center_x(), status_y + 35), column.w - 8, &status.ago);
+        canvas.draw_text(class, (column.center_x(), status_y + 19), column.w, &status.saw);
+        canvas.draw_text("m q", (column.center_x(), status_y + 35), column.w, &status.ago);
         canvas.close_group();
     }
     band.bottom()
@@ -159,9 +162,10 @@ fn draw_cpu_requests(
     let lang = canvas.lang;
     let [taken, cpu] = [node.taken, node.cpu].map(|milli| u64::try_from(milli).unwrap_or(0));
     let cores = |milli| crate::narration::number_format::format_cores(lang, milli);
-    let text = format!("{} {}/{}", W::Reserved.text(lang), cores(node.taken), cores(node.cpu));
+    let label = if rect.is_slim() { "" } else { W::Reserved.text(lang) };
+    let text = format!("{label} {}/{}", cores(node.taken), cores(node.cpu));
     canvas.open_group(StatusColor::Healthy, None);
-    canvas.draw_text("q", (rect.x, rect.y + 41), rect.w, &text);
+    canvas.draw_text("q", (rect.x, rect.y + 41), rect.w, text.trim_start());
     canvas.draw_progress_bar(rect.with_y_and_height(rect.y + 47, 8), taken, cpu);
     let score =
         startup.and_then(|startup| startup.scores.iter().find(|(name, _)| *name == node.name));

@@ -84,7 +84,13 @@ pub(super) fn draw(
         };
         if let Some(process) = processes.iter().find(is_agent).filter(|_| !machines::is_down(node))
         {
-            parts::draw_process(canvas, rect.inset(5).with_y_and_height(top + 29, 38), process, "");
+            let height = if rect.is_slim() { 24 } else { 38 };
+            parts::draw_process(
+                canvas,
+                rect.padded().with_y_and_height(top + 29, height),
+                process,
+                "",
+            );
         }
         machines::draw_down_marker(canvas, node, rect.with_y_and_height(top + 26, 42));
     }

@@ -18,6 +18,8 @@ use super::text_fit::{LINE_HEIGHT, text_width, wrap_text};
 use super::{DrawResult, fault_controls};
 
 const PODS_MAX: usize = 8;
+/// A single column of more pods would be too high for a phone.
+const STACKED_PODS_MAX: usize = 5;
 /// The height of a process that shows only its name.
 pub(super) const PROCESS_HEIGHT: i32 = 28;
 
@@ -121,7 +123,7 @@ pub(super) fn tile_height(note: &str, w: i32) -> i32 {
     26 + LINE_HEIGHT * to_i32(wrap_text(note, w - 10).len())
 }
 
-/// Draws a box with an icon, a name and a note.
+/// Draws a box with an icon, a name and a note. In a slim box, the name takes the icon's place.
 pub(super) fn draw_tile(
     canvas: &mut SvgCanvas,
     rect: Rect,
@@ -129,8 +131,12 @@ pub(super) fn draw_tile(
     [name, note]: [&str; 2],
 ) {
     canvas.draw_rect("box", rect);
-    canvas.draw_status_icon(tone, (rect.x + 11, rect.y + 13));
-    canvas.draw_text("", (rect.x + 20, rect.y + 18), rect.w - 23, name);
+    if rect.is_slim() && !name.is_empty() {
+        canvas.draw_text("m", (rect.center_x(), rect.y + 18), rect.w - 2, name);
+    } else {
+        canvas.draw_status_icon(tone, (rect.x + 11, rect.y + 13));
+        canvas.draw_text("", (rect.x + 20, rect.y + 18), rect.w - 23, name);
+    }
     let class = if matches!(tone, StatusColor::Warning | StatusColor::Lost) { "c" } else { "q" };
     canvas.draw_wrapped_text(class, (rect.x + 6, rect.y + 18 + LINE_HEIGHT), rect.w - 10, note);
 }
@@ -142,7 +148,8 @@ pub(super) fn layout_pods(
     area: Rect,
     lang: Lang,
 ) -> (Vec<Rect>, i32) {
-    let per_row = usize::try_from(area.w / 96).unwrap_or(1).clamp(1, 4);
+    let tile_width = if node.pods.len() > STACKED_PODS_MAX && area.w < 140 { 47 } else { 96 };
+    let per_row = usize::try_from(area.w / tile_width).unwrap_or(1).clamp(1, 4);
     let (mut rects, mut y) = (Vec::new(), area.y);
     let visible = node.pods.get(..PODS_MAX).unwrap_or(&node.pods);
     let is_long = |pod: &PodView| pod.version.is_some() || pod.look == PodDisplayState::Broken;
@@ -230,34 +237,34 @@ pub(super) fn draw_pending_pods(canvas: &mut SvgCanvas, cluster: &ClusterPicture
 
 /// Draws the steps of a pod's startup and returns the y coordinate of the bottom edge.
 pub(super) fn draw_startup_steps(canvas: &mut SvgCanvas, startup: &PodStartup, top: i32) -> i32 {
-    let per_row = if canvas.narrow { 3 } else { startup.steps.len().clamp(1, 7) };
-    let mut y = canvas.draw_wrapped_text(
-        "",
-        (canvas.page.x + 2, top + 22),
-        canvas.page.w - 4,
-        &startup.summary,
-    ) - 8;
-    let steps: Vec<_> = startup.steps.iter().enumerate().collect();
-    for row in steps.chunks(per_row) {
-        for ((index, (_, name)), cell) in
-            row.iter().zip(canvas.page.with_y_and_height(y, 26).columns(per_row, 6))
-        {
-            let tone = match index.cmp(&startup.done) {
-                std::cmp::Ordering::Less => StatusColor::Plain,
-                std::cmp::Ordering::Equal if startup.is_stuck => StatusColor::Warning,
-                std::cmp::Ordering::Equal => StatusColor::Starting,
-                std::cmp::Ordering::Greater => StatusColor::Off,
-            };
-            canvas.open_group(tone, None);
-            draw_tile(canvas, cell, tone, [name, ""]);
-            if tone == StatusColor::Plain {
-                canvas.draw_check_mark("pen", (cell.x + 10, cell.y + 13));
-            }
-            canvas.close_group();
+    const ICON_WIDTH: i32 = 22;
+    let (page, count) = (canvas.page, to_i32(startup.steps.len()).max(1));
+    let y = canvas.draw_wrapped_text("", (page.x + 2, top + 17), page.w - 4, &startup.summary) - 10;
+    let current = startup.done.min(startup.steps.len().saturating_sub(1));
+    let mut x = page.x;
+    for (index, (_, name)) in startup.steps.iter().enumerate() {
+        let tone = match index.cmp(&startup.done) {
+            std::cmp::Ordering::Less => StatusColor::Plain,
+            std::cmp::Ordering::Equal if startup.is_stuck => StatusColor::Warning,
+            std::cmp::Ordering::Equal => StatusColor::Starting,
+            std::cmp::Ordering::Greater => StatusColor::Off,
+        };
+        // If the names do not fit in one row, only the current step has one.
+        let share = Rect::new(x, y, (page.w + 4) / count - 4, 26);
+        let (w, name): (i32, &str) = match (share.is_slim(), index == current) {
+            (false, _) => (share.w, name),
+            (true, true) => (page.w - (count - 1) * (ICON_WIDTH + 4), name),
+            (true, false) => (ICON_WIDTH, ""),
+        };
+        canvas.open_group(tone, None);
+        draw_tile(canvas, Rect { w, ..share }, tone, [name, ""]);
+        if tone == StatusColor::Plain {
+            canvas.draw_check_mark("pen", (x + 10, y + 13));
         }
-        y += 31;
+        canvas.close_group();
+        x += w + 4;
     }
-    y - 5
+    y + 26
 }
 
 /// Draws the request flow from the clients to each node. Returns the bottom y.

@@ -21,6 +21,7 @@ pub(super) const KIND: FigureKind = FigureKind {
 };
 
 const MAX_RESPONSE_LINES: usize = 6;
+const NARROW_DETAIL_LINES: usize = 2;
 
 fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, _: &FigureSpec) -> DrawResult {
     let (lang, page) = (canvas.lang, canvas.page);
@@ -34,8 +35,7 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, _: &FigureSpec) -> DrawRes
     };
     let count = diagram.stations.len();
     let layout: Vec<(Rect, Point)> = if canvas.narrow {
-        let row = |index| Rect::new(page.x + 58, page.y + index * 76, page.w - 58, 73);
-        (0..to_i32(count)).map(row).map(|rect| (rect, (page.x + 24, rect.y + 38))).collect()
+        stack_stages(&diagram.stations, page)
     } else {
         page.with_y_and_height(page.y + 66, 122)
             .columns(count, 8)
@@ -52,7 +52,7 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, _: &FigureSpec) -> DrawRes
     for (step, (rect, point)) in diagram.stations.iter().zip(&layout) {
         draw_stage(canvas, step, *rect, *point);
     }
-    let halt = if canvas.narrow { (end.0, end.1 - 36) } else { (end.0 - 42, end.1) };
+    let halt = if canvas.narrow { (end.0, end.1 - 23) } else { (end.0 - 42, end.1) };
     canvas.open_animated_group(
         StatusColor::Healthy,
         &format!("call@{}", call.at.as_nanos()),
@@ -85,6 +85,18 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, _: &FigureSpec) -> DrawRes
     }
 }
 
+/// The box and the icon's centre of each stage on a phone, where a box is only as high as its text.
+fn stack_stages(stages: &[FlowStage], page: Rect) -> Vec<(Rect, Point)> {
+    let (mut y, w) = (page.y, page.w - 36);
+    let next_row = |stage: &FlowStage| {
+        let lines = wrap_text(&stage.more.join(" "), w - 14).len().min(NARROW_DETAIL_LINES);
+        let rect = Rect::new(page.x + 36, y, w, 43 + LINE_HEIGHT * to_i32(lines));
+        y = rect.bottom() + 3;
+        (rect, (page.x + 15, rect.y + rect.h / 2))
+    };
+    stages.iter().map(next_row).collect()
+}
+
 /// Draws one request stage. Clicking authentication, authorization or admission triggers the fault toggle of
 /// the same name, if any.
 fn draw_stage(canvas: &mut SvgCanvas, stage: &FlowStage, rect: Rect, (x, y): Point) {
@@ -105,10 +117,10 @@ fn draw_stage(canvas: &mut SvgCanvas, stage: &FlowStage, rect: Rect, (x, y): Poi
         StageOutcome::Skipped | StageOutcome::Unreached => StatusColor::Off,
     };
     canvas.open_group(tone, toggle.cloned());
-    canvas.draw_circle("box", (x, y), 20);
+    canvas.draw_circle("box", (x, y), if canvas.narrow { 14 } else { 20 });
     match stage.passing {
         StageOutcome::Passes => canvas.draw_check_mark("pen", (x, y)),
-        StageOutcome::Stops => canvas.draw_cross("strike", (x, y), 8),
+        StageOutcome::Stops => canvas.draw_cross("strike", (x, y), 6),
         StageOutcome::Plain => canvas.draw_path(
             "pen",
             &format!("M{} {}a9 9 0 0 1 18 0m-9-11a4 4 0 1 1 .1 0", x - 9, y + 10),
@@ -135,7 +147,9 @@ fn draw_stage(canvas: &mut SvgCanvas, stage: &FlowStage, rect: Rect, (x, y): Poi
     };
     canvas.draw_text(class, (left, baseline), max_width, &stage.word);
     let more = wrap_text(&stage.more.join(" "), max_width);
-    for (row, line) in (1..).zip(more.iter().take(if canvas.narrow { 2 } else { 3 })) {
+    for (row, line) in
+        (1..).zip(more.iter().take(if canvas.narrow { NARROW_DETAIL_LINES } else { 3 }))
+    {
         canvas.draw_text("", (left, baseline + row * LINE_HEIGHT), max_width, line);
     }
     canvas.close_group();
