@@ -47,12 +47,30 @@ pub(super) fn draw_clients(
             row.iter().map(|part| display_width(&part.0)).sum::<usize>() <= available_width
         })
     };
-    let rows = (0..FORMAT_COUNT - 1).map(rows).find(fits).unwrap_or_else(|| rows(FORMAT_COUNT - 1));
+    let rows = (0..FORMAT_COUNT - 1).map(rows).find(fits);
+    let rows = rows.unwrap_or_else(|| {
+        let shorten = |route: &&ClientRoute| {
+            let mut row = format_route(route, &routes, FORMAT_COUNT - 1, lang);
+            elide_first_hops(&mut row, route, canvas.width().saturating_sub(4));
+            row
+        };
+        routes.iter().map(shorten).collect()
+    });
     for (y, row) in (top..).zip(rows) {
         canvas.fill_background((2, y), (canvas.width().saturating_sub(4), 1), Tint::Band);
         row.into_iter().fold(4, |x, (text, tint, background)| {
             canvas.draw_on_background(x, y, &text, (tint, background))
         });
+    }
+}
+
+/// Drops the hops before the failing one, or the last one, if that would be cut off.
+fn elide_first_hops(row: &mut Vec<TintedText>, route: &ClientRoute, width: usize) {
+    // The name and the rate come first, then an arrow and a box for each hop.
+    let hop = route.breaks_at.unwrap_or(usize::MAX).min(route.hops.len().saturating_sub(1));
+    let end: usize = row.iter().take(4 + 2 * hop).map(|part| display_width(&part.0)).sum();
+    if hop > 0 && end > width {
+        row.splice(1..2 + 2 * hop, [("…".to_owned(), Tint::Quiet, Tint::Band)]);
     }
 }
 

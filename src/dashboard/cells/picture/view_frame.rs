@@ -47,6 +47,8 @@ pub(super) struct PictureBounds {
 
 /// The column where the headline starts, after the clock.
 const INDENT: usize = 15;
+/// Below this width, as on a phone, a long summary takes the place of the detail.
+const NARROW_COLUMNS: usize = 56;
 
 /// Draws the clock, the summary, and either the last step's effect or further detail.
 fn draw_headline(canvas: &mut PictureCanvas<'_>, screen: &Screen, strip: &TimelineStrip) {
@@ -66,7 +68,9 @@ fn draw_headline(canvas: &mut PictureCanvas<'_>, screen: &Screen, strip: &Timeli
     let available_width = canvas.width().saturating_sub(indent + 2);
     let stepped = canvas.motion.stepped && !head.step.is_empty();
     let detail = if stepped { &head.step } else { &head.more };
-    let (summary, detail) = match detail.is_empty() {
+    let needs_both_rows =
+        canvas.width() < NARROW_COLUMNS && display_width(&head.says) > available_width;
+    let (summary, detail) = match detail.is_empty() || needs_both_rows {
         true => split_into_two_rows(&head.says, available_width),
         false => (truncate_at_clause(&head.says, available_width), detail.as_str()),
     };
