@@ -123,14 +123,18 @@ impl OpenScenario {
         }
         SimTime::ZERO + Span::nanos(first.as_nanos() - LEAD_IN.as_nanos())
     }
+
+    pub(super) fn enter_reading_mode(&mut self) {
+        (self.is_reading, self.hides_future) = (true, true);
+        self.focus = Focus::Lesson;
+    }
 }
 
 impl UiState {
     /// Focuses the text of a newly opened chapter and seeks to its start time.
     pub(super) fn begin_reading(&mut self) {
         let Some(session) = &mut self.session else { return };
-        (session.is_reading, session.hides_future) = (true, true);
-        session.focus = Focus::Lesson;
+        session.enter_reading_mode();
         let at = session.lesson_start_time();
         session.go_to_time(at);
     }

@@ -182,7 +182,15 @@ impl App {
     ///
     /// Errors: the cluster cannot be built.
     pub fn open(&mut self, opened: LoadedScenario) -> Result<(), String> {
-        let chapter = opened.lesson.is_some();
+        let has_chapter = opened.lesson.is_some();
+        self.open_at_time_zero(opened)?;
+        if has_chapter {
+            self.ui.begin_reading();
+        }
+        Ok(())
+    }
+
+    fn open_at_time_zero(&mut self, opened: LoadedScenario) -> Result<(), String> {
         let session = OpenScenario::new(opened).map_err(|error| error.to_string())?;
         self.ui.session = Some(Box::new(session));
         self.exercises.close_exercise();
@@ -191,9 +199,6 @@ impl App {
         self.ui.overlay = None;
         self.kubectl.close();
         self.ui.cache = build_screen::PageCache::default();
-        if chapter {
-            self.ui.begin_reading();
-        }
         Ok(())
     }
 

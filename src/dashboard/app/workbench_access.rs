@@ -33,9 +33,11 @@ impl App {
         let previous = self.ui.session.take_if(|session| {
             session.is_scratch && session.name == opened.name && !session.is_changed()
         });
-        self.open(LoadedScenario { lesson: Some(String::new()), ..opened })?;
+        // The caller seeks to its scene. Going back from a later time would simulate the start twice.
+        self.open_at_time_zero(LoadedScenario { lesson: Some(String::new()), ..opened })?;
         self.kubectl.reset();
         if let Some(session) = &mut self.ui.session {
+            session.enter_reading_mode();
             (session.is_scratch, session.branches[0].origin) = (true, None);
             if let Some(mut previous) = previous.filter(|old| old.timeline().end() == until) {
                 std::mem::swap(session.timeline_mut(), previous.timeline_mut());
