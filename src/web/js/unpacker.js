@@ -1,7 +1,8 @@
-// A Web Worker that turns the module's parts, compressed with Brotli and in Base64, into a Blob.
+// A Web Worker that turns the module's parts, packed and in Base64, into a Blob.
 import { decompress, initSync } from "brotli-dec-wasm/web";
 // @ts-expect-error: the bundler supplies this file as a Base64 string.
 import decoder from "brotli-dec-wasm/web/bg.wasm";
+import { unpack } from "./code-streams.js";
 
 /** @param {string} text */
 const decode = (text) => {
@@ -15,6 +16,6 @@ const decode = (text) => {
 /** @param {MessageEvent<string[]>} message */
 self.onmessage = ({ data }) => {
   initSync({ module: decode(decoder) });
-  const module = /** @type {BlobPart} */ (decompress(decode(data.join(""))));
+  const module = unpack(decode(data.join("")), decompress);
   self.postMessage({ response: new Blob([module]) });
 };
