@@ -7,6 +7,7 @@
   const { engine: folder, engineId: id = "" } = document.documentElement.dataset;
   const PARALLEL_FETCHES = 3;
   const STORAGE_TIMEOUT_MS = 5000;
+  const IDLE_CHECK_MS = 1000;
   const [scripts, listeners] = [new Map(), new Set()];
   let loading = { phase: "idle", loaded: 0, total: 0 };
   let [fetched, worker] = [null, null];
@@ -71,12 +72,17 @@
       event.preventDefault();
       stop(event.message || "the worker cannot be started");
     };
-    thread.onmessage = ({ data }) => (data.fatal ? stop(data.fatal) : waiting.shift().resolve(data.response));
+    thread.onmessage = ({ data }) => {
+      // Nothing reads it: see `share` in worker.js.
+      if (data.compiled) Prova.compiledModule = data.compiled;
+      else if (data.fatal) stop(data.fatal);
+      else waiting.shift().resolve(data.response);
+    };
     const send = (message) => new Promise((resolve, reject) => {
       waiting.push({ resolve, reject });
       thread.postMessage(message);
     });
-    return { send, stop };
+    return { send, stop, isBusy: () => waiting.length > 0 };
   };
 
   const checkId = (found) => {
@@ -106,6 +112,15 @@
     return record;
   };
 
+  /** The copy would compete with the first frame. Without a service worker the course still works, but not offline. */
+  const copyPagesWhenIdle = (triesLeft = 20) => setTimeout(async () => {
+    const thread = await worker?.catch(() => null);
+    // The page's first requests follow the start in the same task.
+    await new Promise((resolve) => setTimeout(resolve));
+    if (thread?.isBusy() && triesLeft > 0) copyPagesWhenIdle(triesLeft - 1);
+    else navigator.serviceWorker?.register("offline.js").catch(() => {});
+  }, IDLE_CHECK_MS);
+
   const obtain = async () => {
     let record = id ? await withRecord("readonly", (sites, key) => sites.get(key)) : null;
     if (record?.id !== id) {
@@ -113,8 +128,7 @@
       if (id) await withRecord("readwrite", (sites, key) => sites.put(record, key));
     }
     report({ phase: "stored" });
-    // Without a service worker the course still works, but not offline.
-    if (id && location.protocol !== "file:") navigator.serviceWorker?.register("offline.js").catch(() => {});
+    if (id && location.protocol !== "file:") copyPagesWhenIdle();
     return record;
   };
 
