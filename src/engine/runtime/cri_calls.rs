@@ -2,14 +2,13 @@
 
 use std::sync::Arc;
 
-use crate::api::{Container, Pod, PodSpec, Str};
-use crate::kernel::{Shared, SimTime, Span, TimerToken};
+use crate::api::{Container, Pod, Str};
+use crate::kernel::{Shared, Span, TimerToken};
 use crate::wire::Cx;
 use crate::wire::cri::{
     ContainerId, ContainerIndex, ContainerInfo, CriCall, RunState, RuntimeReply, SandboxId,
     SandboxInfo,
 };
-use crate::wire::metrics_server_messages::{ContainerSample, PodSample};
 use crate::wire::node_machine_messages::{RuntimeIn, RuntimeTimer};
 use crate::wire::observer_notes::RequestLossReason;
 use crate::wire::traffic_client_messages::TrafficIn;
@@ -357,51 +356,4 @@ impl Runtime {
         let ContainerProcess { index, attempt, state, .. } = **process;
         Some(ContainerInfo { id, index, attempt, state })
     }
-
-    fn send_sandbox_stats(&mut self, cx: &mut Cx<'_>) {
-        let now = cx.now();
-        // Exclude terminating pods from the load imported from a cluster dump; autoscalers ignore them
-        // anyway.
-        let shares_load = !self.config.apps.by_owner.is_empty();
-        let counts = |process: &ContainerProcess| {
-            process.is_running() && !(shares_load && process.terminating)
-        };
-        let containers = &mut self.containers;
-        let samples =
-            self.sandboxes.values().filter(|sandbox| sandbox.ready).filter_map(|sandbox| {
-                let mut sample = PodSample {
-                    pod: sandbox.pod.metadata.key(),
-                    cpu_milli: 0,
-                    memory_bytes: 0,
-                    window: Span::ZERO,
-                    containers: Vec::with_capacity(sandbox.containers.len()),
-                };
-                for id in &sandbox.containers {
-                    if let Some(process) = containers.get_mut(id).filter(|process| counts(process))
-                    {
-                        add_usage(&mut sample, (process, &sandbox.pod.spec), now);
-                    }
-                }
-                (!sample.window.is_zero()).then_some(sample)
-            });
-        let samples: Arc<[PodSample]> = samples.collect();
-        self.reply(cx, self.config.call, RuntimeReply::Stats(samples));
-    }
-}
-
-/// Adds a container's usage since the last measurement.
-fn add_usage(
-    sample: &mut PodSample,
-    (process, spec): (&mut ContainerProcess, &PodSpec),
-    now: SimTime,
-) {
-    let (used, elapsed) = process.measure_cpu(now);
-    let milli = used.scaled(1000, elapsed.as_nanos().max(1)).as_nanos();
-    if let Some(container) = process.index.of(spec) {
-        let (name, memory_bytes) = (container.name.clone(), process.memory);
-        sample.containers.push(ContainerSample { name, cpu_milli: milli, memory_bytes });
-    }
-    sample.cpu_milli += milli;
-    sample.memory_bytes += process.memory;
-    sample.window = sample.window.max(elapsed);
 }

@@ -19,7 +19,7 @@
 //! | `container_process` | one container: lifecycle, work, CPU, queue |
 //! | `handler_specs` | probes and hooks from the container spec |
 //! | `derive_program_model` | program behavior derived from the command, catalog entry and role |
-//! | `sandbox` | pod sandboxes and IP allocation |
+//! | `sandbox` `sandbox_stats` | pod sandboxes and IP allocation; their CPU and memory usage |
 //! | `running_pods_from_dump` `dump_readiness` `dump_images` | pods, container readiness and images restored from a cluster dump |
 //! | `node_usage` `oom_score` `tmpfs_size` | memory and disk pressure |
 //! | `cri_calls` `handler_execution` | CRI call handlers; probes and hooks |
@@ -67,6 +67,7 @@ mod program_model_cache;
 mod resize;
 mod running_pods_from_dump;
 mod sandbox;
+mod sandbox_stats;
 mod service_routing;
 mod steady_probes;
 mod tmpfs_size;
@@ -156,6 +157,8 @@ pub struct Runtime {
     rules: Arc<ProxyRules>,
     balancer_state: service_routing::LoadBalancingState,
     dns_cache: dns_resolver::DnsCache,
+    /// The last two replies to a scrape, newest first.
+    stats_replies: [sandbox_stats::StatsReply; 2],
     daemon_up: bool,
     /// Whether the kubelet was notified of low resources and has not checked since.
     pressure_reported: bool,
@@ -184,6 +187,7 @@ impl Runtime {
             rules: Arc::default(),
             balancer_state: service_routing::LoadBalancingState::default(),
             dns_cache: dns_resolver::DnsCache::default(),
+            stats_replies: Default::default(),
             daemon_up: true,
             pressure_reported: false,
             undelivered: Vec::new(),
