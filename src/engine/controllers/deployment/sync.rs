@@ -37,6 +37,8 @@ pub struct DeploymentSync {
     pub(super) deployment: Arc<Deployment>,
     /// The latest versions of the Deployment's ReplicaSets.
     pub(super) sets: Vec<Arc<ReplicaSet>>,
+    /// The ReplicaSet that matches the template. Only an API response can change it.
+    new_rs: Option<Arc<ReplicaSet>>,
     pub(super) steps: VecDeque<DeploymentStep>,
     /// The sync step that is waiting for an API response.
     pub(super) current_step: DeploymentStep,
@@ -92,6 +94,7 @@ impl DeploymentSync {
         let mut sync = DeploymentSync {
             deployment: deployment.clone(),
             sets: Vec::new(),
+            new_rs: None,
             steps: VecDeque::from([
                 DeploymentStep::Pause,
                 DeploymentStep::Revision { create: false },
@@ -132,6 +135,9 @@ impl DeploymentSync {
 
     /// Executes steps until one makes a call or none remain.
     fn run_steps(mut self, view: &ControllerView<'_>) -> ReconcilePlan<DeploymentSync> {
+        if !self.steps.is_empty() {
+            self.new_rs = self.find_new_replica_set();
+        }
         while let Some(step) = self.steps.pop_front() {
             let calls = self.execute_step(view, &step);
             if !calls.is_empty() {
@@ -253,14 +259,17 @@ impl DeploymentSync {
     }
 
     pub(super) fn split_new_and_old(&self) -> (Option<Arc<ReplicaSet>>, Vec<Arc<ReplicaSet>>) {
+        let old = template_hash::find_old_replica_sets(&self.sets, self.new_rs.as_ref());
+        (self.new_rs.clone(), old)
+    }
+
+    fn find_new_replica_set(&self) -> Option<Arc<ReplicaSet>> {
         let new_rs = template_hash::find_new_replica_set(&self.deployment, &self.sets).cloned();
         let template = &self.deployment.spec.template;
-        let new_rs = new_rs.filter(|rs| {
+        new_rs.filter(|rs| {
             !self.legacy_templates
                 || template_hash::is_equal_ignoring_hash(&rs.spec.template, template)
-        });
-        let old = template_hash::find_old_replica_sets(&self.sets, new_rs.as_ref());
-        (new_rs, old)
+        })
     }
 
     /// Writes the status and annotations of the working copy.
