@@ -250,7 +250,7 @@ impl ClusterDumpStudy {
         let mut run = run.map_err(|error| {
             AskError::CannotSimulate(localize!(self.lang, CliMessage::CannotBuild, reason = error))
         })?;
-        run.skip_inspection();
+        run.skip_causes();
         let dead = self.nodes().filter(|node| !survey::is_ready(node));
         let mut watch = WorkloadWatch::default();
         watch.dead_nodes = dead.map(|node| node.metadata.name.clone()).collect();

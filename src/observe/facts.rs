@@ -58,6 +58,8 @@ pub struct Fact {
 pub struct FactStore {
     /// Whether facts about individual pods are omitted.
     brief: bool,
+    /// Whether facts are recorded without their causes.
+    skips_causes: bool,
     facts: ChunkedList<Fact, 64>,
     /// The facts recorded after pruning was enabled.
     pruned: Option<PrunedFacts>,
@@ -97,6 +99,16 @@ impl FactStore {
     /// Creates an empty store. With `brief`, facts about individual pods are omitted.
     pub fn new(brief: bool) -> Self {
         FactStore { brief, ..FactStore::default() }
+    }
+
+    /// Records later facts without their causes.
+    #[doc(hidden)]
+    pub fn skip_causes(&mut self) {
+        self.skips_causes = true;
+    }
+
+    fn records_causes(&self) -> bool {
+        !self.skips_causes && !self.is_incomplete()
     }
 
     /// The number of facts.
@@ -195,7 +207,7 @@ impl FactStore {
 
     /// Before an event is handled, links it to the fact that caused it.
     pub(super) fn propagate_event_cause(&mut self, event: &Event<Msg>) {
-        if self.brief || self.is_incomplete() {
+        if self.brief || !self.records_causes() {
             return;
         }
         let inherited = self.behind(event.cause);
@@ -233,7 +245,7 @@ impl FactStore {
 
     /// Records a note other than an object change.
     pub(super) fn record_note(&mut self, record: &NoteRecord<Note>, directory: &Directory) {
-        let has_causes = !self.is_incomplete();
+        let has_causes = self.records_causes();
         if has_causes && let Note::Call(call) = &record.note {
             self.link_revision_to_call(call);
         }
@@ -247,10 +259,10 @@ impl FactStore {
             return;
         }
         let id = self.add_fact(record, FactKind::Noted(record.note.clone()));
-        if !has_causes {
+        if self.is_incomplete() {
             return;
         }
-        if let CauseSource::Explicit(cause) = self.infer_cause(record, directory) {
+        if has_causes && let CauseSource::Explicit(cause) = self.infer_cause(record, directory) {
             self.replace_causes(id, cause);
         }
         self.link_election_cause(id, record);
@@ -300,6 +312,13 @@ impl FactStore {
         if self.is_incomplete() {
             return;
         }
+        if self.skips_causes {
+            // The verdict asks whether an object has ever existed.
+            if change.kind != Kind::Event || change.new.is_none() {
+                self.newest.insert((change.kind, change.key.clone()), id);
+            }
+            return;
+        }
         if let Some(index) = self.revision_index(change.revision) {
             self.revisions.set(index, id.0 + 1, &0);
         }
@@ -339,6 +358,9 @@ impl FactStore {
             return id;
         }
         self.facts.push(fact);
+        if self.skips_causes {
+            return id;
+        }
         self.graph.add_node();
         if let Some(cause) = self.behind(record.event) {
             self.link_cause(cause, id);
@@ -350,7 +372,7 @@ impl FactStore {
     }
 
     fn link_cause(&mut self, cause: FactId, consequence: FactId) {
-        if cause < consequence {
+        if cause < consequence && !self.skips_causes {
             self.graph.add_edge(cause, consequence);
         }
     }

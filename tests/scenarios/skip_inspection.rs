@@ -1,7 +1,8 @@
 //! Tests that a run without inspection data has the same facts and verdict as a full run.
 
 use prova::lab::{Run, RunOptions};
-use prova::observe::format_trace_lines;
+use prova::observe::{FactKind, format_trace_lines};
+use prova::wire::Note;
 
 use crate::common;
 
@@ -14,6 +15,31 @@ fn trace_and_report(run: &mut Run) -> Vec<String> {
         .iter()
         .flat_map(|(id, _)| format_trace_lines(&observation.facts, id, &observation.directory));
     facts.chain([format!("{report:?}")]).collect()
+}
+
+/// The numbers of object changes, proxy rule updates and causal links.
+fn recorded_counts(run: &Run) -> [usize; 3] {
+    let facts = &run.seen().expect("the run is observed").facts;
+    let kinds = || facts.iter().map(|(_, fact)| &fact.what);
+    [
+        kinds().filter(|kind| matches!(kind, FactKind::Changed(_))).count(),
+        kinds().filter(|kind| matches!(kind, FactKind::Noted(Note::Rules { .. }))).count(),
+        facts.iter().flat_map(|(id, _)| facts.causes(id)).count(),
+    ]
+}
+
+#[test]
+fn run_without_causes_keeps_its_verdict_and_records_no_rule_update_per_node() {
+    for name in ["node-failure", "graceful-shutdown", "admission-webhook"] {
+        let mut full = Run::new(common::load_builtin_plan(name), RunOptions::default())
+            .expect("a checked plan");
+        let mut short = full.clone();
+        short.skip_causes();
+        assert_eq!(format!("{:?}", short.finish()), format!("{:?}", full.finish()), "{name}");
+        let [changes, rules, causes] = recorded_counts(&full);
+        assert!(rules > 0 && causes > 0, "{name}");
+        assert_eq!(recorded_counts(&short), [changes, 0, 0], "{name}");
+    }
 }
 
 #[test]

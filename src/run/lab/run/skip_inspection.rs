@@ -1,5 +1,7 @@
 //! Disables message-level recording for runs that are not inspected.
 
+use crate::kernel::NoteDetailLevel;
+
 use super::Run;
 
 impl Run {
@@ -21,6 +23,18 @@ impl Run {
         self.sim.world_mut().reduce_note_detail();
         if let Some(observation) = &mut self.observation {
             observation.disable_message_log();
+        }
+    }
+
+    /// Like [`Run::skip_inspection`], for a run that is never narrated. Also stops recording causes, API call
+    /// statistics, scheduling decisions and each node's proxy rule updates. The digest, the history of the
+    /// objects and the verdict are unaffected.
+    #[doc(hidden)]
+    pub fn skip_causes(&mut self) {
+        self.skip_inspection();
+        if let Some(observation) = &mut self.observation {
+            observation.facts.skip_causes();
+            self.sim.observe(NoteDetailLevel::Brief);
         }
     }
 }
