@@ -15,6 +15,7 @@
 //! | `criteria` `assumptions` | what else is judged: Services, budgets and Jobs; what could change an answer |
 //! | `script` | scenario source generation |
 //! | `trial` `watch` | a run that an experiment drives; its ready pods, and whether it has settled |
+//! | `savepoint` | rolls a trial back to an earlier state |
 //! | `outcome` `shortage` | the result of one run; why a workload lacks pods |
 //! | `remedy` `capacity` | candidate fixes; free node capacity |
 //! | `manifest_values` | redaction of manifest values in messages |
@@ -36,6 +37,7 @@ mod manifest_values;
 mod outcome;
 mod questions;
 mod remedy;
+mod savepoint;
 mod script;
 mod shortage;
 mod study;

@@ -221,13 +221,24 @@ impl AskTrial {
     ) -> Result<(), AskError> {
         let mut replay = initial.clone();
         replay.run.replace_expectations(study.load_plan(&self.script)?);
-        for step in self.script.steps.iter().skip(initial.script.steps.len()) {
-            let ScriptAction::Plain(source) = &step.action else { continue };
-            replay.run_for(step.at.saturating_sub(TICK).since(replay.now()));
-            replay.schedule_step(study, source.clone(), String::new())?;
-        }
-        replay.run_for(self.now().since(replay.now()));
+        replay.catch_up(study, &self.script, self.now())?;
         self.run = replay.run;
+        Ok(())
+    }
+
+    /// Runs until `until` and takes the further steps of `script`, which continues this trial's own.
+    pub(super) fn catch_up(
+        &mut self,
+        study: &ClusterDumpStudy,
+        script: &ScenarioScript,
+        until: SimTime,
+    ) -> Result<(), AskError> {
+        for step in script.steps.iter().skip(self.script.steps.len()) {
+            let ScriptAction::Plain(source) = &step.action else { continue };
+            self.run_for(step.at.saturating_sub(TICK).since(self.now()));
+            self.schedule_step(study, source.clone(), step.note.clone())?;
+        }
+        self.run_for(until.since(self.now()));
         Ok(())
     }
 

@@ -9,6 +9,7 @@ use crate::api::{Node, Str};
 use crate::ask::answer::{AnswerAssumption, Experiment, QuestionAnswer, answer_experiments};
 use crate::ask::capacity::is_transient_taint;
 use crate::ask::outcome::{ExperimentOutcome, OutcomeMetric, describe_objects, must_recover};
+use crate::ask::savepoint::Savepoint;
 use crate::ask::script::quote_ron_string;
 use crate::ask::study::{AskError, ClusterDumpStudy};
 use crate::ask::survey::{SurveyedWorkload, is_control_plane, is_ready, natural_sort_key};
@@ -137,13 +138,14 @@ impl Upgrade {
     ) -> Result<DrainResults, AskError> {
         let mut results = DrainResults::default();
         drains::delete_waived_budgets(study, trial)?;
+        let mut savepoint = Savepoint::new(trial);
         for node in &self.nodes {
-            let (name, before) = (&node.metadata.name, trial.clone());
+            let name = &node.metadata.name;
             let mut stuck = drains::drain_node(study, trial, name)?;
             if let Some(drain) = stuck.as_ref().filter(|drain| drain.is_retrying) {
                 // Repeat the drain with a timeout. Otherwise it would go on evicting beside the next one.
                 let timeout = trial.now().since(drain.started_at);
-                *trial = before;
+                savepoint.roll_back(study, trial)?;
                 if let Some(Ok(_)) = drains::run_drain(study, trial, name, Some(timeout))? {
                     stuck = None;
                 }
@@ -158,6 +160,7 @@ impl Upgrade {
                 )?;
                 trial.run_for(TICK);
             }
+            savepoint.advance(trial);
         }
         Ok(results)
     }

@@ -14,6 +14,7 @@ use crate::ask::criteria::{FailOn, jobs};
 use crate::ask::outcome::{
     ExperimentOutcome, OutcomeMetric, WorkloadImpact, must_recover, workload_row,
 };
+use crate::ask::savepoint::Savepoint;
 use crate::ask::script::{format_object_ref, quote_ron_string};
 use crate::ask::study::{AskError, ClusterDumpStudy};
 use crate::ask::survey::{self, WorkloadClass, is_control_plane, is_ready, natural_sort_key};
@@ -105,14 +106,23 @@ fn node_utilization_permille(node: &Node, trial: &AskTrial) -> i128 {
     share(&CPU).max(share(&MEMORY))
 }
 
+/// The free capacity of each schedulable node.
+fn spare_capacity(trial: &AskTrial) -> Vec<(Arc<Node>, MilliResources)> {
+    let model = trial.committed_state();
+    capacity::schedulable_nodes(trial)
+        .map(|node| (node.clone(), MilliResources::from_node_free_capacity(node, model, |_| true)))
+        .collect()
+}
+
 /// A cheap check before a drain: the other nodes have enough total capacity, and each pod fits on one of
 /// them.
-fn can_pods_fit_elsewhere(node: &Str, trial: &AskTrial) -> bool {
+fn can_pods_fit_elsewhere(
+    node: &Str,
+    spare: &[(Arc<Node>, MilliResources)],
+    trial: &AskTrial,
+) -> bool {
     let model = trial.committed_state();
-    let others = capacity::schedulable_nodes(trial).filter(|other| other.metadata.name != *node);
-    let others: Vec<_> = others
-        .map(|other| (other, MilliResources::from_node_free_capacity(other, model, |_| true)))
-        .collect();
+    let others: Vec<_> = spare.iter().filter(|(other, _)| other.metadata.name != *node).collect();
     let (mut free, mut requested) = (MilliResources::default(), MilliResources::default());
     others.iter().for_each(|(_, spare)| free.add_scaled(spare, 1));
     let each_fits = evictable_pods(node, model).into_iter().all(|pod| {
@@ -140,49 +150,62 @@ fn has_recovered(trial: &AskTrial, study: &ClusterDumpStudy) -> bool {
     }) && model.pods_on(&Str::new()).all(is_old)
 }
 
-/// Drains a node in a copy of the simulation. The returned flag is true if all its pods were rescheduled.
+/// Drains a node. The returned flag is true if all its pods were rescheduled, no Job was damaged, and there
+/// was no outage that `--fail-on` forbids.
 fn try_drain(
     study: &ClusterDumpStudy,
-    trial: &AskTrial,
+    trial: &mut AskTrial,
     node: &Str,
-) -> Result<(AskTrial, Option<StuckDrain>, bool), AskError> {
-    let mut fork = trial.clone();
-    let stuck = drains::drain_node(study, &mut fork, node)?;
-    let succeeded = stuck.is_none()
-        && fork.run_until_done_or_idle((QUIET_PERIOD, MAX_WAIT), &mut |fork| {
-            has_recovered(fork, study)
-        })
-        && evictable_pods(node, fork.committed_state()).is_empty()
-        && !is_drain_harmful(study, (trial, &mut fork), node);
-    Ok((fork, stuck, succeeded))
-}
-
-/// Whether a finished drain damaged a Job, or caused an outage that `--fail-on` forbids.
-fn is_drain_harmful(
-    study: &ClusterDumpStudy,
-    (before, after): (&AskTrial, &mut AskTrial),
-    node: &Str,
-) -> bool {
+) -> Result<(Option<StuckDrain>, bool), AskError> {
     let is_job_pod =
         |pod: &Pod| pod.metadata.controller().is_some_and(|owner| owner.kind == Kind::Job);
-    if evictable_pods(node, before.committed_state()).into_iter().any(is_job_pod) {
-        // A Job replaces its pod only after a back-off.
-        after.run_for(QUIET_PERIOD);
+    let has_job_pods = evictable_pods(node, trial.committed_state()).into_iter().any(is_job_pod);
+    let fails_on_outage = study.options.fail_on == Some(FailOn::Outage);
+    let empties_service = fails_on_outage
+        && find_pod_groups(study, trial)
+            .iter()
+            .any(|group| group.is_service() && group.count_survivors(|other| other == node) == 0);
+    let stuck = drains::drain_node(study, trial, node)?;
+    let is_rescheduled = stuck.is_none()
+        && trial.run_until_done_or_idle((QUIET_PERIOD, MAX_WAIT), &mut |trial| {
+            has_recovered(trial, study)
+        })
+        && evictable_pods(node, trial.committed_state()).is_empty();
+    if !is_rescheduled {
+        return Ok((stuck, false));
     }
-    let has_outage = || {
-        let workloads = after
-            .survey
-            .evaluated_workloads()
-            .filter(|workload| workload.class != WorkloadClass::Bare);
-        workloads
-            .filter_map(|workload| after.watch.history(&workload.owner))
-            .any(|record| record.first_down.is_some())
-            || find_pod_groups(study, before).iter().any(|group| {
-                group.is_service() && group.count_survivors(|other| other == node) == 0
-            })
-    };
-    !jobs::build_expectations(study, after, std::slice::from_ref(node)).is_empty()
-        || study.options.fail_on == Some(FailOn::Outage) && has_outage()
+    if has_job_pods {
+        // A Job replaces its pod only after a back-off.
+        trial.run_for(QUIET_PERIOD);
+    }
+    let is_harmful = !jobs::build_expectations(study, trial, std::slice::from_ref(node)).is_empty()
+        || empties_service
+        || fails_on_outage && has_had_outage(trial);
+    Ok((None, !is_harmful))
+}
+
+/// Drains a node, and undoes the drain unless the node can be removed. Returns whether it can.
+fn drain_or_roll_back(
+    study: &ClusterDumpStudy,
+    trial: &mut AskTrial,
+    savepoint: &mut Savepoint,
+    node: &Str,
+) -> Result<bool, AskError> {
+    let (_, is_removable) = try_drain(study, trial, node)?;
+    if is_removable {
+        savepoint.advance(trial);
+    } else {
+        savepoint.roll_back(study, trial)?;
+    }
+    Ok(is_removable)
+}
+
+fn has_had_outage(trial: &AskTrial) -> bool {
+    let workloads = trial.survey.evaluated_workloads();
+    workloads
+        .filter(|workload| workload.class != WorkloadClass::Bare)
+        .filter_map(|workload| trial.watch.history(&workload.owner))
+        .any(|record| record.first_down.is_some())
 }
 
 /// Finds a pod that is not judged but has no other node, and a predicate that would hold if it had one.
@@ -252,9 +275,12 @@ fn drain_node_batch(
     };
     let (mut trial, mut count) = (before.clone(), 0);
     apply_step(&mut trial, "cordon", nodes)?;
+    let mut savepoint = Savepoint::new(&trial);
     for node in nodes {
-        let (fork, _, true) = try_drain(study, &trial, node)? else { break };
-        (trial, count) = (fork, count + 1);
+        if !drain_or_roll_back(study, &mut trial, &mut savepoint, node)? {
+            break;
+        }
+        count += 1;
     }
     if count == 0 {
         return Ok((before, Vec::new()));
@@ -270,9 +296,7 @@ impl NodeRemovalExperiment {
     /// fit on the most utilized nodes.
     fn estimate_removable_nodes(&self, trial: &AskTrial) -> Vec<Str> {
         let model = trial.committed_state();
-        let spare = |node| (node, MilliResources::from_node_free_capacity(node, model, |_| true));
-        let mut others: Vec<(&Node, MilliResources)> =
-            capacity::schedulable_nodes(trial).map(|node| spare(&**node)).collect();
+        let mut others = spare_capacity(trial);
         let position = |node: &Node| self.nodes.iter().position(|name| *name == node.metadata.name);
         others.sort_by_cached_key(|(node, _)| Reverse(position(node).unwrap_or(usize::MAX)));
         let (mut likely, mut targets) = (Vec::new(), OrderedSet::new());
@@ -283,7 +307,7 @@ impl NodeRemovalExperiment {
             others.retain(|(other, _)| other.metadata.name != *node);
             for pod in evictable_pods(node, model) {
                 let requested = MilliResources::from_pod_requests(&pod.spec);
-                let fits = |(other, spare): &&mut (&Node, MilliResources)| {
+                let fits = |(other, spare): &&mut (Arc<Node>, MilliResources)| {
                     spare.fit_count(&requested) > 0 && capacity::is_eligible_node(other, &pod.spec)
                 };
                 let Some((target, spare)) = others.iter_mut().find(fits) else { return likely };
@@ -301,14 +325,15 @@ impl NodeRemovalExperiment {
         study: &ClusterDumpStudy,
         (initial, trial): (&AskTrial, &AskTrial),
     ) -> Result<ExperimentOutcome, AskError> {
-        let lang = study.lang;
+        let (lang, spare) = (study.lang, spare_capacity(trial));
         let node = self
             .nodes
             .iter()
-            .find(|node| can_pods_fit_elsewhere(node, trial))
+            .find(|node| can_pods_fit_elsewhere(node, &spare, trial))
             .or(self.nodes.first());
         let node = node.cloned().unwrap_or_default();
-        let (mut trial, stuck, _) = try_drain(study, trial, &node)?;
+        let mut trial = trial.clone();
+        let (stuck, _) = try_drain(study, &mut trial, &node)?;
         trial.run_until_settled();
         let mut results = DrainResults::default();
         results.add(&node, stuck);
@@ -357,15 +382,16 @@ impl Experiment for NodeRemovalExperiment {
         if likely.len() >= MIN_BATCH_SIZE {
             (trial, removed) = drain_node_batch(study, trial, &likely)?;
         }
+        let (mut savepoint, mut spare) = (Savepoint::new(&trial), spare_capacity(&trial));
         for node in &self.nodes {
             if removed.contains(node)
                 || is_hosting_last_pod(node, &removed, &trial)
-                || !can_pods_fit_elsewhere(node, &trial)
+                || !can_pods_fit_elsewhere(node, &spare, &trial)
             {
                 continue;
             }
-            if let (fork, _, true) = try_drain(study, &trial, node)? {
-                trial = fork;
+            if drain_or_roll_back(study, &mut trial, &mut savepoint, node)? {
+                spare = spare_capacity(&trial);
                 removed.push(node.clone());
             }
         }

@@ -360,6 +360,23 @@ fn anti_affinity_limits_the_number_of_removable_nodes() {
 }
 
 #[test]
+fn blocked_drain_between_checkpoints_is_undone_and_earlier_drains_are_kept() {
+    let names = ["n-1", "n-2", "n-3", "n-4"];
+    let mut dump = Dump::with_nodes(&names.map(|name| (name, "a")));
+    dump.add_deployment(("web", "100m"), &["n-1", "n-2", "n-4"], &json!({}));
+    dump.add_deployment(("db", "100m"), &["n-3"], &json!({}));
+    dump.add_pdb("db", json!({"minAvailable": 1}));
+    let dir = dir_with_dump("rollback", &dump);
+    let answer = ask_and_verify("remove-nodes", "passed", &dir);
+    assert_contains(&answer["summary"], "3 of 4 nodes can be removed: n-1, n-2, n-4");
+    let answer = ask_and_verify("drain-all --in-place", "failed", &dir);
+    let script = std::fs::read_to_string(dir.join(answer["scenario"].as_str().unwrap())).unwrap();
+    let drains = script.lines().filter(|line| line.contains("do: drain("));
+    let timeouts: Vec<bool> = drains.map(|line| line.contains("timeout")).collect();
+    assert_eq!(timeouts, [false, false, true, false], "{script}");
+}
+
+#[test]
 fn saved_node_loss_scenario_passes_with_a_replica_on_another_node() {
     // With a custom scheduler, the run would be inconclusive if only the "keeps a ready pod" expectation
     // failed.
