@@ -19,8 +19,9 @@ use super::exercise_attempt::first_seed;
 use super::exercise_files::{ExerciseSources, HIDDEN_SCENARIO_FILE};
 use super::exercise_schema::{self, Exercise, ExerciseKind, ExpectedAnswer};
 use super::exercise_translation::load_english;
-use super::grading::{self, Submission, grade_seeds, grade_submission};
+use super::grading::{self, Submission, grade_submission};
 use super::grading_cases::list_grading_runs;
+use super::grading_seeds::find_failing_seed;
 use super::grading_texts::GradingMessage;
 use super::{
     chapter, embedded_assets, incident_journal, prediction_checks, quiz, ron_loader,
@@ -308,9 +309,9 @@ fn check_solution(exercise: &Exercise, seeds: u64, lang: Lang) -> Vec<String> {
     if !errors.is_empty() {
         return errors;
     }
-    match grade_seeds(exercise, &work, 2..=seeds) {
-        Ok((_, None)) => {}
-        Ok((_, Some(seed))) => {
+    match find_failing_seed(exercise, &work, 2..=seeds) {
+        Ok(None) => {}
+        Ok(Some(seed)) => {
             errors.push(CourseMessage::SeedFails.fill(lang, &[("seed", seed.to_string())]));
         }
         Err(error) => errors.push(error),

@@ -21,7 +21,8 @@ use crate::texts::course::CourseMessage;
 use crate::texts::{Key as _, Lang};
 
 use super::exercise_schema::{Exercise, ScenarioPart};
-use super::grading_runs::run_checks_and_rules;
+use super::grading_runs::{Detail, run_checks_and_rules};
+use super::grading_seeds::check_seed;
 use super::grading_texts::GradingMessage;
 use super::learner_answers::{self, LearnerAnswers};
 use super::ron_loader::RonLoader;
@@ -89,6 +90,10 @@ impl GradeReport {
     #[doc(hidden)]
     pub fn hide_causes(&mut self, exercise: &Exercise, text: &str) {
         self.join_two_way_answers(exercise);
+        if exercise.incident.is_some() {
+            self.hide_diagnoses(exercise);
+        }
+        self.shorten_observations();
         self.add_english_terms(exercise.lang);
         let is_untried = !exercise.kind.answers() && exercise.is_starter_text(text);
         if is_untried {
@@ -187,7 +192,8 @@ pub fn grade_submission(
         }
         Submission::Scenario(parsed) => {
             let mut lines = check_protected_parts(exercise, &parsed.1, lang);
-            let (checked, gathered) = run_checks_and_rules(exercise, &parsed.0, seed, lang)?;
+            let (checked, gathered) =
+                run_checks_and_rules(exercise, &parsed.0, seed, Detail::Explained, lang)?;
             lines.extend(checked);
             evidence = gathered;
             GradeReport { lines, ..GradeReport::default() }
@@ -224,18 +230,11 @@ pub fn grade_extra_seeds(
     work: &Submission,
     seeds: RangeInclusive<u64>,
 ) -> Result<(u64, Option<u64>), String> {
-    if exercise.needs_more_seeds() { grade_seeds(exercise, work, seeds) } else { Ok((0, None)) }
-}
-
-/// Like `grade_extra_seeds`, for an author's solution, whose script must pass on every seed.
-pub(super) fn grade_seeds(
-    exercise: &Exercise,
-    work: &Submission,
-    seeds: RangeInclusive<u64>,
-) -> Result<(u64, Option<u64>), String> {
-    let Submission::Scenario(parsed) = work else { return Ok((0, None)) };
+    if !exercise.needs_more_seeds() || matches!(work, Submission::Answers(_)) {
+        return Ok((0, None));
+    }
     let grade_seed = |seed: u64| {
-        let lines = run_checks(exercise, &parsed.0, Some(seed), Lang::En)?;
+        let lines = check_seed(exercise, work, seed)?;
         Ok((seed, lines.iter().all(|line| line.held)))
     };
     let results: Result<Vec<(u64, bool)>, String> =
@@ -343,11 +342,14 @@ pub(super) fn run_checks(
     seed: Option<u64>,
     lang: Lang,
 ) -> Result<Vec<CheckResult>, String> {
-    Ok(run_checks_and_rules(exercise, plan, seed, lang)?.0)
+    Ok(run_checks_and_rules(exercise, plan, seed, Detail::Explained, lang)?.0)
 }
 
 pub(super) fn start_run(plan: Arc<Plan>, seed: Option<u64>) -> Result<Run, String> {
-    Run::new(plan, RunOptions { seed, observe: true }).map_err(|error| error.to_string())
+    let mut run =
+        Run::new(plan, RunOptions { seed, observe: true }).map_err(|error| error.to_string())?;
+    run.skip_inspection();
+    Ok(run)
 }
 
 pub(super) fn to_check_result(
@@ -407,22 +409,10 @@ fn describe_command_result(expectation: &Expectation, run: &Run, lang: Lang) -> 
         command.starts_with("kubectl exec") && command.starts_with(spec.to.as_str())
     })?;
     let (key, output) = match outcome {
-        Ok(output) => (GradingMessage::OtherOutput, summarize_output(output)),
-        Err(_) => (GradingMessage::NoOutput, String::new()),
+        Ok(output) => (GradingMessage::OtherOutput, output.as_str()),
+        Err(_) => (GradingMessage::NoOutput, ""),
     };
-    Some(key.fill(lang, &[("command", command.as_str()), ("output", &output)]))
-}
-
-/// Fits a command's output into a sentence. The title of an HTML page stands for the page.
-fn summarize_output(output: &str) -> String {
-    const CHARS_MAX: usize = 200;
-    let title = output.split_once("<title>").and_then(|(_, rest)| rest.split_once("</title>"));
-    let words: Vec<&str> = title.map_or(output, |(title, _)| title).split_whitespace().collect();
-    let mut line = words.join(" ");
-    if let Some((end, _)) = line.char_indices().nth(CHARS_MAX) {
-        line.replace_range(end.., "…");
-    }
-    line
+    Some(key.fill(lang, &[("command", command.as_str()), ("output", output)]))
 }
 
 /// Formats a simulation time for `lang`.

@@ -7,7 +7,7 @@ use crate::scenario::expect::Expectation;
 use crate::scenario::load::parse_action_with_objects;
 use crate::scenario::plan::{Plan, PlannedStep};
 use crate::scenario::scalar_types::Duration;
-use crate::scenario::schema::Step;
+use crate::scenario::schema::{Scenario, Step};
 use crate::texts::Key as _;
 
 use super::exercise_files::{ExerciseSources, HIDDEN_SCENARIO_FILE};
@@ -102,6 +102,10 @@ impl GradingRun<'_> {
         exercise.checks.iter().enumerate().filter(applies).collect()
     }
 
+    pub(super) fn has_edits(&self) -> bool {
+        self.case.is_some_and(|case| !case.edits.is_empty())
+    }
+
     fn fill_placeholder(&self, text: &str) -> String {
         text.replace(EACH, self.value.unwrap_or(EACH))
     }
@@ -152,7 +156,7 @@ impl GradingRun<'_> {
             origin = plan.until + incident.settle.0;
             plan.until = origin + self.case.and_then(|case| case.watch).unwrap_or(incident.watch).0;
         }
-        if self.case.is_some_and(|case| !case.edits.is_empty()) {
+        if self.has_edits() {
             self.apply_edits(exercise, &mut plan)?;
         }
         if self.case.is_some_and(|case| !case.steps.is_empty()) {
@@ -180,16 +184,17 @@ impl GradingRun<'_> {
         }
         let file = if exercise.has_hidden_scenario() { HIDDEN_SCENARIO_FILE } else { "start.ron" };
         let disk = exercise.build_in_memory_workspace(exercise.reference_texts(false));
-        let read = |trial: &GradingRun<'_>| {
-            let text = trial.scenario_text(exercise, file)?;
-            let sources = ExerciseSources { exercise, disk: &disk, scenario: Some(&text) };
-            let loaded =
-                grading::load_scenario(exercise, &sources.hidden_scenario_path(), &sources);
-            let errors = ron_loader::render_load_errors(&loaded, exercise.lang);
-            let Some(Submission::Scenario(parsed)) = loaded.value else { return Err(errors) };
-            Ok(*parsed)
-        };
-        let ((_, before), (mut edited, after)) = (read(&GradingRun::default())?, read(self)?);
+        let text = self.scenario_text(exercise, file)?;
+        let sources = ExerciseSources { exercise, disk: &disk, scenario: Some(&text) };
+        let loaded = grading::load_scenario(exercise, &sources.hidden_scenario_path(), &sources);
+        let errors = ron_loader::render_load_errors(&loaded, exercise.lang);
+        let Some(Submission::Scenario(parsed)) = loaded.value else { return Err(errors) };
+        let (mut edited, after) = *parsed;
+        // The comparison needs none of the original's manifests.
+        let original = exercise.read_asset(file).unwrap_or_default();
+        let original = ron_loader::from_str::<Scenario>(file, original, "scenario");
+        let errors = ron_loader::render_load_errors(&original, exercise.lang);
+        let before = original.value.ok_or(errors)?;
         let differs = |part: ScenarioPart| !grading::is_part_equal(part, &before, &after);
         if differs(ScenarioPart::Steps) {
             for step in edited

@@ -11,6 +11,11 @@ crate::texts! {
         StillExists { tr: "{object} hâlâ duruyor", en: "{object} still exists" },
         OtherOutput { tr: "`{command}` beklenenden farklı bir çıktı verdi: {output}", en: "`{command}` printed something other than expected: {output}" },
         NoOutput { tr: "`{command}` beklenen değerleri yazdıramadı", en: "`{command}` could not print the expected values" },
+        HiddenOutput { tr: "beklenen çıktı yok", en: "the expected output is missing" },
+        Provisional {
+            tr: "Ön sonuç: ilk tohumda {held}/{held} tuttu. {all} tohum daha deneniyor …",
+            en: "Provisional: {held}/{held} hold on the first seed. Trying {all} more seeds …",
+        },
         RunPasses { tr: "Koşuda başarısız ya da belirsiz kalan başka bir şey yoktur", en: "Nothing else in the run fails or is inconclusive" },
         FailingProbe {
             tr: "{object}: {path} hiçbir zaman başarılı olamaz; program bu adresi, portu ya da yolu yanıtlamıyor",

@@ -24,7 +24,7 @@
 //! | `typed_answers` `verdict_wording` | units and choices in answers; a verdict as the learner reads it |
 //! | `grading` | grades the learner's file |
 //! | `exercise_files` `incident_journal` | the learner's manifests on a hidden scenario; the journal of an incident |
-//! | `grading_runs` `grading_cases` `grading_texts` | grading runs, extra cases and grader messages |
+//! | `grading_runs` `grading_cases` `grading_seeds` `grading_texts` | grading runs, extra cases, further seeds and grader messages |
 //! | `object_rules` `object_fields` `equivalent_values` `access_rules` | rules on the learner's objects, their fields and their permissions |
 //! | `built_in_rules` `run_verdict_rule` | default rules for incidents and manifest exercises |
 //! | `exercise_attempt` | the verdict and runs of one attempt |
@@ -70,6 +70,8 @@ pub mod glossary;
 pub mod grading;
 mod grading_cases;
 mod grading_runs;
+#[doc(hidden)]
+pub mod grading_seeds;
 #[doc(hidden)]
 pub mod grading_texts;
 #[doc(hidden)]

@@ -8,9 +8,8 @@ use crate::texts::{Key as _, Lang};
 
 use super::exercise_attempt::first_seed;
 use super::exercise_schema::{Exercise, TextEdit};
-use super::grading::{
-    GradeReport, Submission, grade_seeds, grade_submission, load_embedded, load_submission,
-};
+use super::grading::{GradeReport, Submission, grade_submission, load_embedded, load_submission};
+use super::grading_seeds::find_failing_seed;
 use super::grading_texts::GradingMessage;
 use super::learner_answers::LearnerAnswer;
 use super::{embedded_assets, incident_journal, ron_loader};
@@ -179,7 +178,7 @@ fn describe_first_failure(
             line.map(|line| format!("{} ({})", line.demand, line.seen)).unwrap_or_default(),
         ));
     }
-    let (_, broken) = grade_seeds(exercise, submission, 2..=seeds)?;
+    let broken = find_failing_seed(exercise, submission, 2..=seeds)?;
     Ok(broken.map(|seed| CourseMessage::SeedFails.fill(lang, &[("seed", seed.to_string())])))
 }
 

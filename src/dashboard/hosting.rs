@@ -5,6 +5,7 @@ use crate::course::exercise_attempt::{grade_attempt, grade_with_seed};
 use crate::course::exercise_revision::{
     self, FINGERPRINT_FILE, RevisionStatus, TASK_FILE, workspace_path,
 };
+use crate::course::grading_seeds;
 use crate::course::{
     Exercise, ExerciseRecord, ExerciseState, LearnerProgress, Submission, load_submission,
     ron_loader,
@@ -138,6 +139,22 @@ pub fn grade_learner_files(
             (GradingUpdate::Judged { text, attempt: Box::new(graded), saved }, pending_work)
         }
         Err(error) => (invalid_exercise_update(error, lang), None),
+    }
+}
+
+/// Like [`grade_seed`], but faster because a failure is not explained. Also returns whether the seed passed.
+pub fn check_seed(
+    exercise: &Exercise,
+    work: &Submission,
+    seed: u64,
+    lang: Lang,
+) -> (GradingUpdate, bool) {
+    match grading_seeds::check_seed(exercise, work, seed) {
+        Ok(lines) => {
+            let passed = lines.iter().all(|line| line.held);
+            (GradingUpdate::Seed { seed, lines }, passed)
+        }
+        Err(error) => (invalid_exercise_update(error, lang), false),
     }
 }
 

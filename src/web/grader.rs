@@ -28,7 +28,8 @@ pub(crate) struct IncrementalGrader {
 #[derive(Debug)]
 enum GradingPhase {
     FirstSeed,
-    /// The remaining seeds are being graded. The learner has to wait for them only if the first seed passed.
+    /// The remaining seeds are being graded. The learner has to wait for them only if the first seed passed,
+    /// and then only until one fails.
     Seeds {
         work: Box<Submission>,
         remaining: RangeInclusive<u64>,
@@ -116,7 +117,12 @@ impl IncrementalGrader {
             }
             GradingPhase::Seeds { work, mut remaining, is_awaited } => {
                 let Some(seed) = remaining.next() else { return false };
-                app.news(hosting::grade_seed(exercise, &work, seed, lang));
+                let (update, passed) = hosting::check_seed(exercise, &work, seed, lang);
+                if is_awaited && !passed {
+                    app.news(hosting::grade_seed(exercise, &work, seed, lang));
+                    return true;
+                }
+                app.news(update);
                 self.job = (!remaining.is_empty()).then_some(GradingPhase::Seeds {
                     work,
                     remaining,

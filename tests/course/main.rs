@@ -19,6 +19,7 @@ mod practice;
 mod program;
 mod quiz;
 mod search;
+mod seeds;
 #[path = "../side_by_side/mod.rs"]
 mod side_by_side;
 #[path = "../common/size.rs"]

@@ -387,13 +387,15 @@ fn failing_seed_is_compared_with_a_passing_one() {
     let mut app = App::new(DisplayOptions::default(), LearnerProgress::default());
     app.sit(id).expect("an exercise");
     app.news(GradingUpdate::Judged { text, attempt: Box::new(result), saved: true });
-    for seed in MORE_SEEDS {
+    // Grading ends at the failing seed.
+    for seed in 2..=13 {
+        assert!(plain_text(&mut app).contains("ön sonuç"));
         let lines = if seed == 13 { lines.clone() } else { Vec::new() };
         app.news(GradingUpdate::Seed { seed, lines });
     }
     assert_eq!(app.progress().state(id), ExerciseState::Tried);
     let text = plain_text(&mut app);
-    assert!(text.contains("13 numaralı tohumda tutmadı"), "{text}");
+    assert!(text.contains("13 numaralı tohumda tutmadı") && !text.contains("n sonuç"), "{text}");
     keys(&mut app, "f");
     wait_for_seek(&mut app);
     let text = plain_text(&mut app);

@@ -3,11 +3,12 @@
 
 use crate::course;
 use crate::course::embedded_assets::{self, WorkspaceSources};
-use crate::course::exercise_attempt::{MORE_SEEDS, first_seed};
+use crate::course::exercise_attempt::{MORE_SEEDS, first_seed, grade_with_seed};
 use crate::course::exercise_schema::{Exercise, localized_exercise};
 
+use crate::course::grading_seeds::find_failing_seed;
 use crate::course::learner_progress::{ExerciseState, LearnerProgress};
-use crate::course::{grade_extra_seeds, grade_submission, load_submission, ron_loader};
+use crate::course::{Submission, grade_submission, load_submission, ron_loader};
 use crate::texts::course::CourseMessage;
 use crate::texts::incidents::IncidentText;
 use crate::texts::{Key as _, Lang};
@@ -15,7 +16,7 @@ use crate::texts::{Key as _, Lang};
 use crate::texts::learn_line_mode::LineModeText;
 
 use crate::cli::exercises::print_verdict::{
-    print_debrief, print_exercise_verdict, print_seed_results,
+    print_debrief, print_exercise_verdict, print_failing_seed, print_pass,
 };
 use crate::cli::exercises::{learner_program_runner, learner_workspace, started_revision};
 use crate::cli::exit_codes::CliExit;
@@ -184,6 +185,21 @@ pub(crate) struct GradingOptions {
     pub(crate) line_mode: bool,
 }
 
+/// Returns whether the further seeds pass too. If not, explains the lowest one that fails.
+fn confirm_on_more_seeds(
+    exercise: &Exercise,
+    submission: &Submission,
+    screen: &mut CliScreen,
+) -> Result<bool, String> {
+    if !exercise.needs_more_seeds() {
+        return Ok(true);
+    }
+    screen.flush();
+    let Some(seed) = find_failing_seed(exercise, submission, MORE_SEEDS)? else { return Ok(true) };
+    print_failing_seed(seed, &grade_with_seed(exercise, submission, seed, screen.lang)?, screen);
+    Ok(false)
+}
+
 /// Grades the learner's current file and saves the progress.
 ///
 /// Errors: the exit code, after reporting an invalid exercise or a failure to save the progress.
@@ -232,13 +248,12 @@ pub(crate) fn grade_and_save(
     print_exercise_verdict(exercise, &verdict, options.line_mode, screen);
     let mut solved = verdict.passed();
     if solved {
-        screen.flush();
-        let (passed, failed_seed) = grade_extra_seeds(exercise, submission, MORE_SEEDS)
+        solved = confirm_on_more_seeds(exercise, submission, screen)
             .map_err(|error| report_invalid_exercise(&error, screen))?;
-        solved = failed_seed.is_none();
-        print_seed_results(exercise, (passed, failed_seed), screen);
         if solved {
-            progress.solved(&exercise.id, &text, passed);
+            let seeds = if exercise.needs_more_seeds() { MORE_SEEDS.count() as u64 } else { 0 };
+            progress.solved(&exercise.id, &text, seeds);
+            print_pass(exercise, screen);
             print_debrief(exercise, &verdict, screen);
         } else if if_failed != revision {
             started_revision::print_change_notice(

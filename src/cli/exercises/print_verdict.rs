@@ -1,6 +1,7 @@
 //! Prints the grading result of an exercise and the explanation of its solution.
 
 use crate::course::exercise_attempt::MORE_SEEDS;
+use crate::course::grading_texts::GradingMessage;
 use crate::course::{CheckResult, Exercise, GradeReport};
 use crate::texts::Key as _;
 use crate::texts::course::CourseMessage;
@@ -24,29 +25,27 @@ pub(super) fn print_debrief(exercise: &Exercise, verdict: &GradeReport, screen: 
     }
 }
 
-pub(super) fn print_seed_results(
-    exercise: &Exercise,
-    (passed, failed_seed): (u64, Option<u64>),
-    screen: &mut CliScreen,
-) {
-    let lang = screen.lang;
-    let total = MORE_SEEDS.count().to_string();
-    let args = [
-        ("id", exercise.id.clone()),
-        ("passed", passed.to_string()),
-        ("all", total),
-        ("seed", failed_seed.map(|seed| seed.to_string()).unwrap_or_default()),
-    ];
-    let (key, paint) = match failed_seed {
-        Some(_) => (CourseMessage::BrokenSeed, CliTextStyle::Bad),
-        None if !exercise.needs_more_seeds() => (CourseMessage::Passed, CliTextStyle::Good),
-        None => (CourseMessage::PassedSeeds, CliTextStyle::Good),
+/// Prints the final verdict of a solved exercise.
+pub(super) fn print_pass(exercise: &Exercise, screen: &mut CliScreen) {
+    let (lang, total) = (screen.lang, MORE_SEEDS.count().to_string());
+    let args = [("id", &exercise.id), ("passed", &total), ("all", &total)];
+    let key = if exercise.needs_more_seeds() {
+        CourseMessage::PassedSeeds
+    } else {
+        CourseMessage::Passed
     };
-    let text = screen.styled(&key.fill(lang, &args), paint);
+    let text = screen.styled(&key.fill(lang, &args), CliTextStyle::Good);
     screen.write_line(&text);
-    if key != CourseMessage::Passed {
+    if exercise.needs_more_seeds() {
         screen.print_info(ExercisePanelText::SeedsExplained.text(lang));
     }
+}
+
+pub(super) fn print_failing_seed(seed: u64, lines: &[CheckResult], screen: &mut CliScreen) {
+    let text = ExercisePanelText::SeedBroken.fill(screen.lang, &[("seed", seed.to_string())]);
+    screen.write_wrapped("", &text, CliTextStyle::Bad, 2);
+    lines.iter().filter(|line| !line.held).for_each(|line| print_check(line, screen));
+    screen.print_info(ExercisePanelText::SeedsExplained.text(screen.lang));
 }
 
 /// Prints the verdict: the note on a known misconception, if any, then each check.
@@ -63,6 +62,15 @@ pub(super) fn print_exercise_verdict(
         let head = format!("{}: {}", exercise.id, ExercisePanelText::NotHeld.fill(lang, &args));
         let head = screen.styled(&head, CliTextStyle::Bad);
         screen.write_line(&head);
+    } else if exercise.needs_more_seeds() {
+        let args =
+            [("held", verdict.lines.len().to_string()), ("all", MORE_SEEDS.count().to_string())];
+        screen.write_wrapped(
+            "",
+            &GradingMessage::Provisional.fill(lang, &args),
+            CliTextStyle::Warning,
+            2,
+        );
     }
     if let Some((_, note)) = &verdict.note {
         let text = CourseMessage::Note.fill(lang, &[("note", note.as_str())]);

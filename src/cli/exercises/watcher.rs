@@ -16,11 +16,10 @@ use std::sync::mpsc::{Receiver, Sender, channel};
 use std::thread::JoinHandle;
 use std::time::SystemTime;
 
-use rayon::prelude::*;
-
 use crate::course::Exercise;
 use crate::course::exercise_attempt::MORE_SEEDS;
 use crate::course::exercise_schema::localized_exercise;
+use crate::course::grading_seeds::find_lowest;
 use crate::dashboard::app::{App, GradingUpdate};
 use crate::dashboard::hosting;
 use crate::dashboard::page_model::Role;
@@ -210,12 +209,24 @@ impl GradingJob {
         let send = |event: GradingUpdate| drop(sender.send((self.number, event)));
         let (event, passing) =
             hosting::grade_learner_files(exercise, &InputSources::new(lang), lang, self.saved);
+        let is_provisional =
+            matches!(&event, GradingUpdate::Judged { attempt, .. } if attempt.verdict.passed());
         send(event);
         let Some(submission) = passing else { return };
         let is_current = || latest_job.load(Ordering::SeqCst) == self.number;
-        let seeds: Vec<u64> = MORE_SEEDS.collect();
-        let seeds = seeds.into_par_iter().filter(|_| is_current());
-        seeds.for_each(|seed| send(hosting::grade_seed(exercise, &submission, seed, lang)));
+        // After a failed first seed, all the others run, to find one that passes for a comparison.
+        let failing = find_lowest(MORE_SEEDS, |seed| {
+            let (update, passed) =
+                is_current().then(|| hosting::check_seed(exercise, &submission, seed, lang))?;
+            if is_provisional && !passed {
+                return Some(seed);
+            }
+            send(update);
+            None
+        });
+        if let Some(seed) = failing.filter(|_| is_current()) {
+            send(hosting::grade_seed(exercise, &submission, seed, lang));
+        }
     }
 }
 

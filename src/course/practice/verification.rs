@@ -7,7 +7,7 @@ use crate::exercise_files::load_graded_files;
 use crate::exercise_schema::Exercise;
 use crate::grading::{CheckResult, Submission, start_run};
 use crate::grading_cases::list_grading_runs;
-use crate::grading_runs::run_checks_and_rules;
+use crate::grading_runs::{Detail, run_checks_and_rules};
 use crate::incident_journal::{COMMAND_DURATION, describe_failed_commands};
 use crate::kernel::SimTime;
 use crate::lab::{ExpectationOutcome, Run};
@@ -51,8 +51,13 @@ impl Trial {
 
     /// The checks and rules that the journal fails.
     fn grade(&self, exercise: &Exercise, plan: &Plan) -> Result<Vec<CheckResult>, String> {
-        let (mut lines, evidence) =
-            run_checks_and_rules(exercise, plan, Some(FIRST_SEED), exercise.lang)?;
+        let (mut lines, evidence) = run_checks_and_rules(
+            exercise,
+            plan,
+            Some(FIRST_SEED),
+            Detail::Explained,
+            exercise.lang,
+        )?;
         evidence
             .iter()
             .try_for_each(|evidence| self.check_commands(&evidence.run, exercise.lang))?;

@@ -26,7 +26,12 @@ impl TaskPanel<'_> {
         }
         let passed = verdict.lines.iter().filter(|line| line.held).count();
         let args = [("held", passed.to_string()), ("all", verdict.lines.len().to_string())];
-        let head = if verdict.passed() {
+        let is_provisional = self.seeds.is_provisional(attempt);
+        let head = if is_provisional {
+            Text::state(Role::Starting, ExercisePanelText::HeldSoFar.fill(lang, &args), self.ascii)
+        } else if self.seeds.broken.is_some() {
+            Text::state(Role::Warning, ExercisePanelText::HeldFirst.fill(lang, &args), self.ascii)
+        } else if verdict.passed() {
             let message = if attempt.wants_seeds() {
                 ExercisePanelText::HeldFirst
             } else {
@@ -51,7 +56,10 @@ impl TaskPanel<'_> {
         if attempt.wants_seeds() && !verdict.lines.iter().any(is_value_failure) {
             self.push_seed_results(verdict.passed(), blocks);
         }
-        if self.record.state == ExerciseState::Done {
+        if self.record.state == ExerciseState::Done
+            && !is_provisional
+            && self.seeds.broken.is_none()
+        {
             self.push_debrief(&verdict.why(self.exercise, lang), blocks);
         }
     }
@@ -172,7 +180,8 @@ impl TaskPanel<'_> {
             let failed = lines.iter().enumerate().filter(|(_, line)| !line.held);
             let links = failed
                 .flat_map(|(number, line)| self.check_result_links(TaskItem::Seed(number), line));
-            blocks.push(Block::Chain(links.collect()));
+            // Grading has ended here, so there is no count of passing seeds.
+            return blocks.push(Block::Chain(links.collect()));
         }
         let (role, message) = match (seeds.is_done(), passed) {
             (false, _) => (Role::Starting, ExercisePanelText::SeedsRun),

@@ -13,13 +13,6 @@ use super::number_format;
 #[doc(hidden)]
 pub use crate::aliases::narration_observed_values::*;
 
-crate::texts::texts! {
-    /// Observed values that lack a measurement.
-    enum UnmeasuredText {
-        Requests { tr: "{served} istek yanıtlandı, {lost} istek kayboldu", en: "{served} request(s) served, {lost} lost" },
-    }
-}
-
 /// Converts an observed value to a localized sentence.
 pub fn describe_observed(observed: &str, lang: Lang) -> String {
     if let Some(parts) = observed.strip_prefix('`') {
@@ -107,14 +100,11 @@ fn describe_requests(observed: &str, lang: Lang) -> Option<String> {
         text.parse()
             .map_or_else(|_| text.to_owned(), |number| number_format::format_count(lang, number))
     };
-    let [served, lost] = [("served", count(served)), ("lost", count(lost))];
-    let mut message = match latency.parse::<Span>() {
-        Ok(span) => {
-            let latency = ("latency", number_format::compact_duration(lang, span));
-            ObservationText::Requests.fill(lang, &[served, lost, latency])
-        }
-        Err(_) => UnmeasuredText::Requests.fill(lang, &[served, lost]),
-    };
+    let latency = latency
+        .parse::<Span>()
+        .map_or_else(|_| latency.to_owned(), |span| number_format::format_span(lang, span));
+    let args = [("served", count(served)), ("lost", count(lost)), ("latency", latency)];
+    let mut message = ObservationText::Requests.fill(lang, &args);
     if !pods.is_empty() {
         message.push_str(&ObservationText::Answered.fill(lang, &[("count", count(pods))]));
     }
@@ -141,11 +131,11 @@ mod tests {
             ),
             (
                 "served 2, lost 0, p99 -, pods 3",
-                "2 istek yanıtlandı, 0 istek kayboldu; yanıt veren pod: 3",
+                "2 istek yanıtlandı, 0 istek kayboldu; yanıtların yüzde 99'u en geç -; yanıt veren pod: 3",
             ),
             (
                 "served 2, lost 0, p99 -, near 1",
-                "2 istek yanıtlandı, 0 istek kayboldu; aynı düğümden gelen yanıt: 1",
+                "2 istek yanıtlandı, 0 istek kayboldu; yanıtların yüzde 99'u en geç -; aynı düğümden gelen yanıt: 1",
             ),
             ("12", "12 olay"),
             ("`event(Killing)`: not seen", "event(Killing): görülmedi"),

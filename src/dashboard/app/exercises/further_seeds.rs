@@ -1,5 +1,6 @@
 //! Reruns an exercise solution with additional seeds, so that it cannot pass by luck.
 
+use crate::course::ExerciseAttempt;
 use crate::course::grading::CheckResult;
 use crate::dashboard::app::HostEffect;
 use crate::dashboard::app::ui_state::UiState;
@@ -13,8 +14,18 @@ use crate::texts::dashboard::exercise_panel::ExercisePanelText;
 
 use super::Exercises;
 
+impl SeedResults {
+    /// Whether the attempt has passed every seed so far, and more are to come.
+    pub(crate) fn is_provisional(&self, attempt: &ExerciseAttempt) -> bool {
+        attempt.verdict.passed()
+            && attempt.wants_seeds()
+            && self.broken.is_none()
+            && !self.is_done()
+    }
+}
+
 impl Exercises {
-    /// Records the result of an additional seed. After the last one, decides whether the exercise is solved.
+    /// Records the result of an additional seed. A failure decides at once, a pass only after the last seed.
     pub(super) fn record_seed_result(
         &mut self,
         ui: &mut UiState,
@@ -39,7 +50,7 @@ impl Exercises {
         } else if first_passed && seeds.broken.as_ref().is_none_or(|(before, _)| seed < *before) {
             seeds.broken = Some((seed, lines));
         }
-        if let Some((seed, _)) = seeds.broken.as_ref().filter(|_| seeds.is_done()) {
+        if let Some((seed, _)) = &seeds.broken {
             let record = self.progress.exercises.get(&exercise_session.exercise.id);
             exercise_session.revision =
                 exercise_session.revision.refine_after_failure(record, &exercise_session.text);
@@ -64,9 +75,9 @@ impl Exercises {
 
     /// The status text while a passing solution is rerun with additional seeds.
     pub(crate) fn seed_check_status(&self, ui: &UiState) -> Option<Text> {
-        let exercise_session = self.exercise_session.as_ref().filter(|_| !self.is_done())?;
+        let exercise_session = self.exercise_session.as_ref()?;
         let GradingStatus::Judged(attempt) = &exercise_session.status else { return None };
-        if !attempt.verdict.passed() || !attempt.wants_seeds() || exercise_session.seeds.is_done() {
+        if !exercise_session.seeds.is_provisional(attempt) {
             return None;
         }
         let args = [

@@ -244,9 +244,11 @@ impl Exercises {
 
     /// Whether the last save solved the exercise.
     pub(super) fn is_solved(&self) -> bool {
-        let status = self.exercise_session.as_ref().map(|session| &session.status);
-        let Some(GradingStatus::Judged(attempt)) = status else { return false };
-        attempt.verdict.passed() && self.is_done()
+        let Some(session) = &self.exercise_session else { return false };
+        let GradingStatus::Judged(attempt) = &session.status else { return false };
+        // The progress may stem from an earlier version of the file.
+        let is_confirmed = session.seeds.broken.is_none() && !session.seeds.is_provisional(attempt);
+        attempt.verdict.passed() && is_confirmed && self.is_done()
     }
 
     /// Handles Enter in the task panel: prompts for an answer, opens the editor, or opens the next exercise

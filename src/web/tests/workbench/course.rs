@@ -25,6 +25,9 @@ fn a_manifest_passes_only_after_the_last_seed_and_only_while_it_is_right() {
     bench.call(save(&json!(repository_file(
         "scenarios/exercises/09-a-bos-rehber/solution/servis.yaml"
     ))));
+    bench.tick_while(|state| state["exercise"]["verdict"]["seeds"].is_null());
+    assert_has(&bench.verdict()["summary"], "Provisional");
+    assert_eq!(bench.state["progress"]["exercises"]["09-a-bos-rehber"], "tried");
     bench.tick_while(|state| state["exercise"]["verdict"]["status"] == "grading");
     assert_eq!(bench.verdict()["status"], "passed");
     assert_eq!(

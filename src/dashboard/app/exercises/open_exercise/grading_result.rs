@@ -75,7 +75,7 @@ impl Exercises {
         }
         if saved && (passed || !kubectl.has_keyboard_focus(ui)) {
             // Acknowledge a save regardless of which panel has focus.
-            let solved = passed && self.is_done();
+            let solved = self.is_solved();
             let toast = if solved {
                 (Role::Good, ui.words().text(ExercisePanelText::SolvedNow))
             } else {
