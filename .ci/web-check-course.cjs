@@ -54,7 +54,7 @@ async function checkSizes(page) {
     const hasText = [...node.childNodes].some((child) => child instanceof Text && child.data.trim());
     const isControl = node.matches("button, summary, select, input, a") && style.display !== "inline";
     const { width, height } = (node.closest("label") ?? node).getBoundingClientRect();
-    const isSmall = hasText && size > 0 && size < (node.closest("figure, svg") ? 12 : 14) || isControl && Math.min(width, height) < 39.9;
+    const isSmall = hasText && size > 0 && size < (node.closest("figure, svg, #bench")?.matches("figure, svg") ? 12 : 14) || isControl && Math.min(width, height) < 39.9;
     return isSmall ? `${node.tagName}.${node.getAttribute("class")} "${node.textContent.slice(0, 20)}": ${size} px in ${width} x ${height}` : [];
   }));
   assert.deepEqual(small, []);
