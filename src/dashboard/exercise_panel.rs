@@ -179,7 +179,12 @@ impl TaskPanel<'_> {
                 blocks.push(self.status_block(Role::Bad, message.text(lang)));
                 blocks.push(Block::Prose(error_excerpt::error_lines(error)));
             }
-            GradingStatus::Judged(attempt) => self.push_verdict(attempt, &mut blocks),
+            GradingStatus::Judged(attempt) => {
+                self.push_verdict(attempt, &mut blocks);
+                if self.record.attempts == 0 {
+                    blocks.iter_mut().for_each(show_failures_as_pending);
+                }
+            }
         }
         blocks.extend(self.hint_blocks());
         Page { title: Text::plain(ExercisePanelText::Head.fill(lang, &args)), blocks }
@@ -257,6 +262,20 @@ pub fn next_unfinished_exercise(
     candidates.find(|other| {
         *other != id && !matches!(state(other), ExerciseState::Done | ExerciseState::Skipped)
     })
+}
+
+/// Before the first attempt, an unmet requirement is work to do, so it is not red.
+fn show_failures_as_pending(block: &mut Block) {
+    let recolor = |text: &mut Text| {
+        for segment in text.0.iter_mut().filter(|segment| segment.role == Role::Bad) {
+            segment.role = Role::Waiting;
+        }
+    };
+    if let Block::Prose(texts) = block {
+        texts.iter_mut().for_each(recolor);
+    } else if let Block::Chain(links) = block {
+        links.iter_mut().map(|link| &mut link.text).for_each(recolor);
+    }
 }
 
 #[cfg(test)]

@@ -132,15 +132,20 @@ fn raft_figure_says_when_the_majority_is_lost() {
 }
 
 #[test]
-fn map_and_election_leave_a_phone_room_for_headline_and_buttons() {
+fn figures_leave_a_phone_room_for_headline_and_buttons() {
     let book = load_book();
-    for (id, key) in [("node-dies", "node:n1"), ("secim", "leader")] {
+    for (id, key, max) in [
+        ("node-dies", "node:n1", 380),
+        ("secim", "leader", 380),
+        ("bilesenler", "scheduler-1", 410),
+        ("bekciler", "admission", 410),
+    ] {
         let mut page = FigurePage::new(&find_figure(&book, id));
         page.narrow = true;
         let frame = page.press_and_advance(key, 1_000);
         let size = frame.svg.split_once("viewBox=\"0 0 330 ");
         let height = size.and_then(|(_, rest)| rest.split('"').next()?.parse::<u32>().ok());
-        assert!(height.is_some_and(|height| height <= 380), "{id}: {height:?}");
+        assert!(height.is_some_and(|height| height <= max), "{id}: {height:?}");
     }
 }
 

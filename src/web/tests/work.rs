@@ -237,3 +237,11 @@ fn the_prompt_reports_its_scroll_position() {
     assert_eq!(page.frame["scrollback"]["above"], above - 7);
     assert_eq!(page.frame["scrollback"]["below"], 7);
 }
+
+#[test]
+fn a_phone_shows_the_whole_headline_and_the_hop_that_fails() {
+    let mut page = TestPage::open("scenario=node-failure&at=75s");
+    page.send(json!({"size": [48, 22]}));
+    let rows = page.frame["rows"].to_string();
+    assert!(rows.contains("know yet.") && rows.contains("\" database \""), "{}", page.screen());
+}

@@ -76,6 +76,9 @@ impl Workbench {
         };
         let mut frame = draw_live(&cx, spec, options);
         frame.toggles.retain(|_| !app.is_in_incident());
+        frame.toggles.sort_by_key(|toggle| {
+            spec.buttons.iter().position(|key| *key == toggle.key).unwrap_or(usize::MAX)
+        });
         if let Some(exercise) = self.host.grader.exercise.as_ref().filter(|_| app.hides_headline())
         {
             frame.text = frame.text.replace(&frame.headline, "").replace(&frame.detail, "");
@@ -89,7 +92,9 @@ impl Workbench {
         }
         let button = |FaultToggle { key, label, repairs, .. }: &FaultToggle| {
             let shown = buttons.contains(&key) || *repairs && !buttons.is_empty();
-            json!({ "key": key, "label": label, "repairs": repairs, "shown": shown })
+            // An author's switch may be harmless, such as asking for a pod.
+            let is_fault = !repairs && spec.switches.iter().all(|switch| switch.id != *key);
+            json!({ "key": key, "label": label, "repairs": repairs, "fault": is_fault, "shown": shown })
         };
         let current = format!("{}:{}", spec.kind, spec.layer);
         let view = |(key, label)| json!({ "current": key == current, "key": key, "label": label });

@@ -87,3 +87,14 @@ fn unknown_names_are_reported_and_damaged_work_is_ignored() {
     assert_has(&bench.take_event("message"), "reqest");
     assert_has(&bench.run("kubectl get pods"), "ilk-pod");
 }
+
+#[test]
+fn a_map_of_six_nodes_has_the_width_of_a_phone() {
+    let mut bench = Bench::open(
+        json!({"do": "scene", "id": "a", "scenario": "with-kubernetes-six", "at": "10s"}),
+    );
+    bench.send(json!({"do": "layout", "narrow": true}));
+    for part in ["0 0 330 ", ">n6<", ">Ready<"] {
+        assert_has(&bench.state["picture"]["svg"], part);
+    }
+}
