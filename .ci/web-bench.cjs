@@ -83,7 +83,7 @@ async function visit(context, base, measuresIdle) {
   record("CPU s  chapter 1 in a new profile: text and still picture", await cost(() => open("01-orkestra-sefi.html", "main")));
   await settle();
   record("CPU s  from the first key to the first live frame", await cost(() => page.keyboard.press("Shift").then(() => shows("#scene.live"))));
-  record("CPU s  afterwards: storing the engine and the offline copy", await cost(async () => {
+  record("CPU s  afterwards, until the offline copy is complete", await cost(async () => {
     await page.evaluate(() => navigator.serviceWorker.ready.then(() => {}));
     await settle();
   }));
@@ -113,9 +113,9 @@ function recordSizes() {
 server.listen(0, "127.0.0.1", async () => {
   const { port } = /** @type {import("node:net").AddressInfo} */ (server.address());
   for (let run = 0; run < runs; run++) {
-    // A private context would keep IndexedDB and the caches in memory. A kiosk has no tab strip to animate.
+    // A private context would keep IndexedDB and the caches in memory.
     const context = await chromium.launchPersistentContext("", {
-      executablePath: process.env.CHROMIUM, viewport: { width: 1366, height: 657 }, args: ["--disable-gpu", "--kiosk"],
+      executablePath: process.env.CHROMIUM, viewport: { width: 1366, height: 657 }, args: ["--disable-gpu"],
     });
     if (run === 0) console.log(`Chromium ${context.browser()?.version()}, ${os.cpus()[0].model}, load average ${os.loadavg()[0].toFixed(1)}`);
     await visit(context, `http://127.0.0.1:${port}`, run === 0).finally(() => context.close());
