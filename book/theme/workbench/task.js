@@ -72,7 +72,9 @@ async function whileOpening(open) {
   dismiss();
   isOpening = true;
   updatePrimary();
+  find("#panes").dataset.opening = "{{Hazırlanıyor…|Preparing…}}";
   await open();
+  delete find("#panes").dataset.opening;
   isOpening = false;
   updateFrame();
 }
@@ -92,10 +94,7 @@ function addressed() {
 function open(request) {
   const opening = send(request);
   if (request.do === "exercise" && /^\d\d-/.test(request.id) && chapterLink(request)) {
-    previewTask(request.id, opening, (task) => {
-      document.documentElement.classList.toggle("solo", task.form === "questions");
-      selectTab(task.form === "files" ? "editor" : "shell");
-    });
+    previewTask(request.id, opening, (task) => document.documentElement.classList.toggle("solo", task.form === "questions"));
   }
   return opening;
 }
