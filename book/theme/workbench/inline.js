@@ -76,8 +76,8 @@ for (const figure of all("main figure.sekil")) {
   if (earlier === figure.id) open(figure, () => selectTab(tab));
 }
 
-// Inside the text it is no landmark.
-bench.role = "group";
+// A complementary landmark must not stand inside the main one.
+bench.role = "region";
 on("player", goLive);
 // The tabs, which lead back to the picture, may be just below the screen.
 on("layout", () => bench.dataset.tab === "shell" && reveal(bench));
