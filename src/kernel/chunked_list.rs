@@ -37,18 +37,23 @@ impl<T: Clone, const N: usize> ChunkedList<T, N> {
     #[inline]
     pub fn push(&mut self, entry: T) {
         if self.tail.len() == N {
-            self.full.push_back(self.tail.drain(..).collect());
+            self.share_tail();
         }
         self.tail.push(entry);
+    }
+
+    #[cold]
+    fn share_tail(&mut self) {
+        self.full.push_back(std::mem::replace(&mut self.tail, Vec::with_capacity(N)).into());
     }
 
     /// Returns the entry at `index`.
     #[inline]
     pub fn get(&self, index: usize) -> Option<&T> {
         let pos = index + self.dropped;
-        match self.full.get(pos / N) {
-            Some(chunk) => chunk.get(pos % N),
-            None => self.tail.get(pos - self.full.len() * N),
+        match pos.checked_sub(self.full.len() * N) {
+            Some(offset) => self.tail.get(offset),
+            None => self.full[pos / N].get(pos % N),
         }
     }
 
@@ -56,10 +61,9 @@ impl<T: Clone, const N: usize> ChunkedList<T, N> {
     #[inline]
     pub fn get_mut(&mut self, index: usize) -> Option<&mut T> {
         let pos = index + self.dropped;
-        let tail_start = self.full.len() * N;
-        match self.full.get_mut(pos / N) {
-            Some(chunk) => Arc::make_mut(chunk).get_mut(pos % N),
-            None => self.tail.get_mut(pos - tail_start),
+        match pos.checked_sub(self.full.len() * N) {
+            Some(offset) => self.tail.get_mut(offset),
+            None => Arc::make_mut(&mut self.full[pos / N]).get_mut(pos % N),
         }
     }
 
@@ -120,11 +124,12 @@ impl<T: Clone, const N: usize> ChunkedList<T, N> {
 
     /// Stores `entry` at `index`, padding the list with `filler` if needed.
     pub fn set(&mut self, index: usize, entry: T, filler: &T) {
-        while self.len() <= index {
-            self.push(filler.clone());
-        }
-        if let Some(slot) = self.get_mut(index) {
-            *slot = entry;
+        match self.get_mut(index) {
+            Some(slot) => *slot = entry,
+            None => {
+                (self.len()..index).for_each(|_| self.push(filler.clone()));
+                self.push(entry);
+            }
         }
     }
 }

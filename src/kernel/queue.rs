@@ -86,11 +86,7 @@ impl<T> Queue<T> {
     /// Removes and returns the earliest entry.
     #[inline]
     pub fn pop(&mut self) -> Option<(SimTime, T)> {
-        if self.front == self.buckets[0].len() && !self.try_refill_front_bucket() {
-            return None;
-        }
-        let entry = self.buckets[0][self.front];
-        self.front += 1;
+        let entry = self.pop_entry()?;
         self.len -= 1;
         self.free.push(entry.index);
         let item = self.items[entry.index as usize].take();
@@ -165,20 +161,33 @@ impl<T> Queue<T> {
         Some(word * 64 + self.filled[word].trailing_zeros() as usize)
     }
 
-    /// Moves the earliest entries into bucket 0. Returns false if the queue is empty.
-    fn try_refill_front_bucket(&mut self) -> bool {
-        self.buckets[0].clear();
-        self.front = 0;
-        let Some(bucket) = self.lowest_filled_bucket() else { return false };
+    #[inline]
+    fn pop_entry(&mut self) -> Option<BucketEntry> {
+        if self.front == self.buckets[0].len() {
+            self.buckets[0].clear();
+            self.front = 0;
+            let bucket = self.lowest_filled_bucket()?;
+            self.filled[bucket / 64] &= !(1 << (bucket % 64));
+            self.last = std::mem::replace(&mut self.earliest[bucket], u64::MAX);
+            // Network jitter gives most events an instant, and so a bucket, of their own.
+            if self.buckets[bucket].len() == 1 {
+                return self.buckets[bucket].pop();
+            }
+            self.redistribute(bucket);
+        }
+        self.front += 1;
+        Some(self.buckets[0][self.front - 1])
+    }
+
+    /// Moves the entries of `bucket` into lower buckets, the earliest ones into bucket 0.
+    #[inline(never)]
+    fn redistribute(&mut self, bucket: usize) {
         let mut entries = std::mem::take(&mut self.buckets[bucket]);
-        self.filled[bucket / 64] &= !(1 << (bucket % 64));
-        self.last = std::mem::replace(&mut self.earliest[bucket], u64::MAX);
         for entry in entries.drain(..) {
             self.insert_into_bucket(entry);
         }
         // Reuse the bucket's allocation, so that the steady state allocates nothing.
         self.buckets[bucket] = entries;
-        true
     }
 }
 

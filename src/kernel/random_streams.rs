@@ -53,14 +53,25 @@ impl RandomStreams {
     /// The stream of `slot` for `purpose`, created on first use.
     #[inline]
     pub fn stream(&mut self, slot: Slot, purpose: Purpose) -> &mut Stream {
-        let index = slot_index(slot);
-        if purpose == Purpose::LINK {
-            if index >= self.links.len() {
-                self.links.resize(index + 1, None);
-            }
-            let seed = self.seed;
-            return self.links[index].get_or_insert_with(|| Stream::new(seed, slot, purpose));
+        if purpose != Purpose::LINK {
+            return self.listed_stream(slot, purpose);
         }
+        let index = slot_index(slot);
+        if self.links.get(index).is_none_or(Option::is_none) {
+            self.add_link_stream(slot);
+        }
+        self.links[index].as_mut().expect("the stream was just added")
+    }
+
+    #[cold]
+    fn add_link_stream(&mut self, slot: Slot) {
+        let index = slot_index(slot);
+        self.links.resize(self.links.len().max(index + 1), None);
+        self.links[index] = Some(Stream::new(self.seed, slot, Purpose::LINK));
+    }
+
+    fn listed_stream(&mut self, slot: Slot, purpose: Purpose) -> &mut Stream {
+        let index = slot_index(slot);
         if index >= self.streams.len() {
             self.streams.resize_with(index + 1, Vec::new);
         }

@@ -160,6 +160,10 @@ impl Span {
     #[must_use]
     pub fn scaled(self, numerator: u64, denominator: u64) -> Span {
         assert!(denominator > 0, "the denominator must not be zero");
+        if let Some(product) = self.0.checked_mul(numerator) {
+            // A 128-bit division is a library call.
+            return Span(product / denominator);
+        }
         let product = u128::from(self.0) * u128::from(numerator) / u128::from(denominator);
         Span(u64::try_from(product).unwrap_or(u64::MAX))
     }
