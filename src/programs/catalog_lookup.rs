@@ -1,7 +1,7 @@
 //! Looks up an image in the catalogue of built-in and custom entries.
 
 use std::fmt;
-use std::sync::{Arc, LazyLock};
+use std::sync::{Arc, LazyLock, OnceLock};
 
 use crate::api::Kind;
 use crate::built_in_catalog_files::FILES;
@@ -20,17 +20,27 @@ pub struct Catalog {
     added: Option<Arc<AddedEntries>>,
 }
 
+#[derive(Default)]
 struct AddedEntries {
-    index: RepositoryIndex,
+    index: RepositoryIndex<Box<Program>>,
+    custom_resources: Vec<CustomResourceRule>,
     texts: Vec<String>,
 }
 
-/// An index of programs by image repository, with each variant's overrides already applied.
+/// An index of programs by image repository.
 #[derive(Default)]
-struct RepositoryIndex {
-    exact: FixedMap<String, Box<Program>>,
-    patterns: Vec<(RepositoryPattern, Program)>,
-    custom_resources: Vec<CustomResourceRule>,
+struct RepositoryIndex<P> {
+    exact: FixedMap<String, P>,
+    patterns: Vec<(RepositoryPattern, P)>,
+}
+
+/// A built-in entry for one repository. It is parsed on first use, because parsing all entries would be a
+/// third of a short run.
+#[derive(Default)]
+struct BuiltInProgram {
+    text: &'static str,
+    repository: &'static str,
+    parsed: OnceLock<Box<Program>>,
 }
 
 /// A repository name pattern with a `*` wildcard at the start, the end, or both.
@@ -40,16 +50,19 @@ enum RepositoryPattern {
     Contains(String),
 }
 
-static BUILT_IN: LazyLock<RepositoryIndex> = LazyLock::new(|| {
+static BUILT_IN: LazyLock<RepositoryIndex<BuiltInProgram>> = LazyLock::new(|| {
     let mut index = RepositoryIndex::default();
-    for (name, text) in FILES {
-        // Invariant: parsing cannot fail here, because a test parses every built-in file.
-        index.add_program(
-            parse_catalog_entry::parse_program(text)
-                .unwrap_or_else(|error| panic!("{name}.ron: {error:?}")),
-        );
+    for (_, text) in FILES {
+        for repository in scan_repositories(text) {
+            index.insert(repository, BuiltInProgram { text, repository, parsed: OnceLock::new() });
+        }
     }
     index
+});
+
+static BUILT_IN_CUSTOM_RESOURCES: LazyLock<Vec<CustomResourceRule>> = LazyLock::new(|| {
+    let files = FILES.iter().filter(|(_, text)| text.contains("custom_resources"));
+    files.flat_map(|(_, text)| parse_built_in(text).custom_resources).collect()
 });
 
 static UNKNOWN: LazyLock<Program> = LazyLock::new(Program::default);
@@ -76,24 +89,47 @@ impl RepositoryPattern {
     }
 }
 
-impl RepositoryIndex {
-    fn add_program(&mut self, mut entry: Program) {
-        self.custom_resources.append(&mut entry.custom_resources);
-        let variants = std::mem::take(&mut entry.variants);
-        for name in std::mem::take(&mut entry.repositories) {
-            let mut program = entry.clone();
-            let matching = variants.iter().filter(|variant| variant.repositories.has(&name));
-            matching.for_each(|variant| program.join(variant));
-            match RepositoryPattern::parse(&name) {
-                Some(pattern) => self.patterns.push((pattern, program)),
-                None => drop(self.exact.insert(name, Box::new(program))),
-            }
+/// The repositories of a built-in file. A test checks that the parser finds the same ones.
+fn scan_repositories(text: &str) -> impl Iterator<Item = &str> {
+    let list = text.split_once("repositories: [").and_then(|(_, rest)| rest.split_once(']'));
+    list.map_or("", |(list, _)| list).split('"').skip(1).step_by(2)
+}
+
+fn parse_built_in(text: &str) -> Program {
+    parse_catalog_entry::parse_program(text).expect("a test parses every built-in file")
+}
+
+/// The program of one of an entry's repositories, with the overrides of its variants applied.
+fn resolve_variants(base: &Program, variants: &[Program], repository: &str) -> Box<Program> {
+    let mut program = Box::new(base.clone());
+    let matching = variants.iter().filter(|variant| variant.repositories.has(repository));
+    matching.for_each(|variant| program.join(variant));
+    program
+}
+
+impl BuiltInProgram {
+    fn program(&self) -> &Program {
+        self.parsed.get_or_init(|| {
+            let mut entry = parse_built_in(self.text);
+            entry.repositories.clear();
+            entry.custom_resources.clear();
+            let variants = std::mem::take(&mut entry.variants);
+            resolve_variants(&entry, &variants, self.repository)
+        })
+    }
+}
+
+impl<P> RepositoryIndex<P> {
+    fn insert(&mut self, repository: &str, program: P) {
+        match RepositoryPattern::parse(repository) {
+            Some(pattern) => self.patterns.push((pattern, program)),
+            None => drop(self.exact.insert(repository.to_owned(), program)),
         }
     }
 
     /// Exact names take precedence over patterns, and later entries over earlier ones.
-    fn find(&self, name: &str) -> Option<&Program> {
-        self.exact.get(name).map(Box::as_ref).or_else(|| {
+    fn find(&self, name: &str) -> Option<&P> {
+        self.exact.get(name).or_else(|| {
             let mut patterns = self.patterns.iter().rev();
             patterns.find(|(pattern, _)| pattern.matches(name)).map(|(_, program)| program)
         })
@@ -110,9 +146,13 @@ impl Catalog {
     /// The built-in catalogue plus `entries`. An added entry fully replaces the built-in one for its
     /// repositories.
     pub fn with(entries: impl IntoIterator<Item = CatalogEntry>) -> Catalog {
-        let mut added = AddedEntries { index: RepositoryIndex::default(), texts: Vec::new() };
-        for CatalogEntry { program, text } in entries {
-            added.index.add_program(program);
+        let mut added = AddedEntries::default();
+        for CatalogEntry { mut program, text } in entries {
+            added.custom_resources.append(&mut program.custom_resources);
+            let variants = std::mem::take(&mut program.variants);
+            for name in std::mem::take(&mut program.repositories) {
+                added.index.insert(&name, resolve_variants(&program, &variants, &name));
+            }
             added.texts.push(text);
         }
         Catalog { added: (!added.texts.is_empty()).then(|| Arc::new(added)) }
@@ -126,13 +166,14 @@ impl Catalog {
     /// listed.
     pub(crate) fn program_for_repository(&self, repository: &str) -> &Program {
         let added = self.added.as_ref().and_then(|added| added.index.find(repository));
-        added.or_else(|| BUILT_IN.find(repository)).unwrap_or_else(|| &UNKNOWN)
+        let built_in = || BUILT_IN.find(repository).map(BuiltInProgram::program);
+        added.map(Box::as_ref).or_else(built_in).unwrap_or_else(|| &UNKNOWN)
     }
 
     /// The last row about a custom kind. Added entries come after the built-in ones.
     pub(crate) fn custom_resource_rule(&self, kind: Kind) -> Option<&CustomResourceRule> {
-        let added = self.added.iter().flat_map(|added| &added.index.custom_resources);
-        BUILT_IN.custom_resources.iter().chain(added).rfind(|rule| rule.matches(kind))
+        let added = self.added.iter().flat_map(|added| &added.custom_resources);
+        BUILT_IN_CUSTOM_RESOURCES.iter().chain(added).rfind(|rule| rule.matches(kind))
     }
 
     /// Returns the catalog entry that describes the program in an image.
@@ -189,6 +230,8 @@ mod tests {
             let program = parse_catalog_entry::parse_program(text)
                 .unwrap_or_else(|error| panic!("{name}: {error:?}"));
             assert!(text.contains("// Source: "), "{name} names no source");
+            let scanned: Vec<&str> = scan_repositories(text).collect();
+            assert_eq!(program.repositories, scanned, "{name} must begin with `repositories: [`");
             for repository in program.repositories {
                 assert!(seen.insert(repository.clone()), "{repository} is in {name}, too");
             }

@@ -36,8 +36,12 @@ impl ContainerIndex {
             None => ("initContainers", index),
             Some(rest) => ("containers", rest),
         };
-        let value = spec.rest.at(&format!("/{list}/{index}/securityContext/{field}"));
-        value.or_else(|| spec.rest.at(&format!("/securityContext/{field}")))
+        let of_container =
+            spec.rest.get(list).and_then(|list| list.get(index)?.get("securityContext"));
+        let find = |context: Option<&'s serde_json::Value>| {
+            field.split('/').try_fold(context?, |value, name| value.get(name))
+        };
+        find(of_container).or_else(|| find(spec.rest.get("securityContext")))
     }
 
     /// Whether this is an init container.
