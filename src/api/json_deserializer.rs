@@ -4,8 +4,6 @@
 //! `serde_ignored`, that accounted for nearly half of this package's code and clean build time. This module
 //! uses a single deserializer and reads structs only from JSON objects.
 
-use std::fmt;
-
 use serde::de::value::StrDeserializer;
 use serde::de::{DeserializeSeed, Error as _, MapAccess, SeqAccess, Unexpected, Visitor};
 use serde::{Deserialize, Deserializer};
@@ -21,17 +19,18 @@ pub(super) enum JsonSegment<'j> {
 #[derive(Clone, Debug, Default)]
 pub(super) struct JsonLocation<'j>(pub(super) Vec<JsonSegment<'j>>);
 
-impl fmt::Display for JsonLocation<'_> {
-    /// Formats the path with dots, as in `spec.containers.0.tty`.
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+impl JsonLocation<'_> {
+    /// Appends the path with dots, as in `spec.containers.0.tty`.
+    pub(super) fn write_to(&self, text: &mut String) {
         for (position, step) in self.0.iter().enumerate() {
-            let dot = if position == 0 { "" } else { "." };
+            if position > 0 {
+                text.push('.');
+            }
             match step {
-                JsonSegment::Key(key) => write!(f, "{dot}{key}")?,
-                JsonSegment::Item(index) => write!(f, "{dot}{index}")?,
+                JsonSegment::Key(key) => text.push_str(key),
+                JsonSegment::Item(index) => text.push_str(&index.to_string()),
             }
         }
-        Ok(())
     }
 }
 

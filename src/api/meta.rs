@@ -260,7 +260,8 @@ impl Serialize for Uid {
 impl<'de> Deserialize<'de> for Uid {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let text = Str::deserialize(deserializer)?;
-        let digits: String = text.split('-').collect();
+        let mut digits = String::with_capacity(text.len());
+        digits.extend(text.split('-'));
         let half = |range| digits.get(range).and_then(|half| u64::from_str_radix(half, 16).ok());
         match (half(0..16), half(16..32)) {
             (Some(high), Some(low)) if digits.len() == 32 => Ok(Uid([high, low])),

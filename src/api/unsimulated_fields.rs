@@ -43,10 +43,17 @@ impl RawFields {
     pub fn at(&self, pointer: &str) -> Option<&Value> {
         let fields = self.0.as_ref()?;
         let path = pointer.strip_prefix('/')?;
-        let (first, rest) = path.split_at(path.find('/').unwrap_or(path.len()));
-        let found = fields.get(first)?;
-        // Avoid calling `pointer` when possible, because it allocates a string for each path segment.
-        if rest.is_empty() { Some(found) } else { found.pointer(rest) }
+        let (first, mut rest) = split_segment(path);
+        let mut found = fields.get(first)?;
+        // `Value::pointer` allocates two strings for each segment, so only escapes and lists are left to it.
+        while let (Value::Object(fields), Some(path)) = (found, rest.get(1..)) {
+            let (name, after) = split_segment(path);
+            if name.as_bytes().contains(&b'~') {
+                break;
+            }
+            (found, rest) = (fields.get(name)?, after);
+        }
+        found.pointer(rest)
     }
 
     /// Iterates over the top-level fields.
@@ -75,6 +82,11 @@ impl RawFields {
     }
 }
 
+/// Splits a path before its first slash.
+fn split_segment(path: &str) -> (&str, &str) {
+    path.split_at(path.bytes().position(|byte| byte == b'/').unwrap_or(path.len()))
+}
+
 /// Deserializes a value and returns the fields that its type does not model. `on_unknown` receives each path,
 /// such as `spec.containers.0.tty`.
 ///
@@ -84,9 +96,12 @@ pub(super) fn read_with_unknown_fields<T: DeserializeOwned>(
     on_unknown: &mut dyn FnMut(&str),
 ) -> Result<(T, Map<String, Value>), serde_json::Error> {
     let mut unknown = Value::Object(Map::new());
+    let mut text = String::new();
     let value = deserialize_reporting_unknown(json, &mut |path| {
         copy_path(&mut unknown, json, &path.0);
-        on_unknown(&path.to_string());
+        text.clear();
+        path.write_to(&mut text);
+        on_unknown(&text);
     })?;
     let Value::Object(unknown) = unknown else { return Ok((value, Map::new())) };
     Ok((value, unknown))
@@ -174,6 +189,17 @@ mod tests {
         let mut merged = serde_json::to_value(typed).expect("JSON");
         RawFields::from(fields).put_back(&mut merged);
         assert_eq!(merged, json!({"a": 1, "c": [{"d": 1, "e": {}}, {"d": 3}], "g": [1]}));
+    }
+
+    #[test]
+    fn pointers_resolve_as_in_serde_json() {
+        let json = json!({"a": {"b": {"c": 1}, "x/y": {"~": 2}, "": {"ş": 3}, "l": [{"d": 4}]}});
+        let fields = RawFields::from(json.as_object().cloned().expect("an object"));
+        let pointers =
+            "a / /a /a/ /a//ş /a/b/c /a/b/c/d /a/z /a/x~1y/~0 /a/x/y /a/l/0/d /a/l/00 /a/l/1";
+        for pointer in pointers.split(' ') {
+            assert_eq!(fields.at(pointer), json.pointer(pointer), "{pointer}");
+        }
     }
 
     #[test]

@@ -42,7 +42,7 @@ fn path_segment_errors(name: &str) -> Vec<String> {
     if name == "." || name == ".." {
         return vec![format!("may not be '{name}'")];
     }
-    let illegal = ["/", "%"].into_iter().filter(|part| name.contains(part));
+    let illegal = ['/', '%'].into_iter().filter(|part| name.contains(*part));
     illegal.map(|part| format!("may not contain '{part}'")).collect()
 }
 

@@ -5,6 +5,8 @@
 //!
 //! Source: kubernetes-sigs/yaml:goyaml.v2/resolve.go
 
+use std::borrow::Cow;
+
 use crate::syntax_tree::Value;
 
 /// Returns the value of an unquoted scalar, or `None` for a number that JSON cannot represent.
@@ -56,11 +58,16 @@ fn parse_number(text: &str) -> Option<Value> {
     if !first.is_ascii_digit() && !matches!(first, b'+' | b'-' | b'.') || text.starts_with("._") {
         return None;
     }
+    // Rejects timestamps early.
+    if text.ends_with('Z') {
+        return None;
+    }
     // Rejects UIDs early: no number has more dots and dashes than `-1.5e-3`.
     if text.bytes().filter(|byte| matches!(byte, b'.' | b'-')).nth(3).is_some() {
         return None;
     }
-    let plain = text.replace('_', "");
+    let plain: Cow<'_, str> =
+        if text.contains('_') { text.replace('_', "").into() } else { text.into() };
     let (sign, digits) = match plain.strip_prefix('-') {
         Some(rest) => (-1, rest),
         None => (1, plain.strip_prefix('+').unwrap_or(&plain)),

@@ -1,12 +1,10 @@
 //! Converts syntax trees to JSON as the API server would have sent it.
 
-use serde::Deserialize as _;
 use serde_json::{Value as Json, json};
 
 use super::packed_tree::PackedTree;
 use super::shift_timestamps::Timestamps;
-use crate::api::{Kind, Uid};
-use crate::kernel::fnv;
+use crate::api::Kind;
 use crate::scenario::syntax_tree::{SyntaxNode, Value};
 
 const IGNORED_METADATA: [&str; 3] = ["managedFields", "resourceVersion", "selfLink"];
@@ -39,7 +37,6 @@ impl RawObject {
                 json["status"]["currentMetrics"] = json!([{"type": "Resource", "resource": cpu}]);
             }
         }
-        normalize_uids(&mut json);
         json
     }
 }
@@ -113,9 +110,8 @@ fn extract_raw_object((version, kind): (&str, &str), node: &mut SyntaxNode) -> O
     if let Some(Value::Map(meta)) = field_mut(node, "metadata") {
         meta.retain(|entry| !IGNORED_METADATA.contains(&entry.key.as_str()));
     }
-    let [namespace, name, mut uid] = ["namespace", "name", "uid"]
+    let [namespace, name, uid] = ["namespace", "name", "uid"]
         .map(|field| node.at(&["metadata", field]).map(SyntaxNode::json).unwrap_or_default());
-    normalize_uid(&mut uid);
     let name = name.as_str().unwrap_or_default();
     let key = match namespace.as_str().unwrap_or_default() {
         "" => name.to_owned(),
@@ -141,28 +137,4 @@ fn extract_raw_object((version, kind): (&str, &str), node: &mut SyntaxNode) -> O
 fn resolve_kind(version: &str, kind: &str) -> Kind {
     let has_moved = version == "extensions/v1beta1" && EXTENSIONS_KINDS.contains(&kind);
     Kind::in_version(if has_moved { "" } else { version }, kind)
-}
-
-/// Deterministically converts non-UUID UIDs, such as static pod hashes, to UUIDs.
-fn normalize_uids(json: &mut Json) {
-    match json {
-        Json::Array(items) => items.iter_mut().for_each(normalize_uids),
-        Json::Object(fields) => {
-            for (name, value) in fields {
-                if matches!(name.as_bytes(), b"uid") {
-                    normalize_uid(value)
-                } else {
-                    normalize_uids(value)
-                }
-            }
-        }
-        Json::Null | Json::Bool(_) | Json::Number(_) | Json::String(_) => {}
-    }
-}
-
-fn normalize_uid(value: &mut Json) {
-    let Some(text) = value.as_str() else { return normalize_uids(value) };
-    if Uid::deserialize(&*value).is_err() {
-        *value = Uid::new(fnv::hash_64(text)).to_string().into();
-    }
 }
