@@ -190,7 +190,8 @@ impl MemberSet {
     /// Runs `action` on a member, which has access to the shared key versions during the call.
     pub fn with(&mut self, index: usize, action: impl FnOnce(&mut Member)) {
         self.with_versions(index, action);
-        if !self.may_diverge {
+        let applied = self.members[index].disk().consistent_index();
+        if !self.may_diverge && applied >= self.dropped_through + PAYLOAD_DROP_BATCH {
             self.drop_applied_payloads();
         }
     }
@@ -214,7 +215,9 @@ impl MemberSet {
         if !self.share {
             return action(&mut self.members[index]);
         }
-        self.resume_sharing(index);
+        if !self.unshared.is_empty() {
+            self.resume_sharing(index);
+        }
         if !self.is_sharing_versions(index) {
             let member = &mut *self.members[index];
             action(member);
@@ -274,6 +277,7 @@ impl MemberSet {
 }
 
 /// Drops the cached results of commands that all members have applied.
+#[inline]
 fn drop_applied_results(versions: &mut Shared<KeyVersions>, applied: u64) {
     if versions.first_cached_command_number().is_some_and(|first| first < applied) {
         versions.drop_results_before(applied);

@@ -256,6 +256,8 @@ impl<A: Copy + Ord> WatchHub<A> {
                 if let Some(event) = watcher.filter_event(event) {
                     if watcher.pending.is_empty() {
                         touched.push(*index);
+                        // Most revisions have one event.
+                        watcher.pending = Vec::with_capacity(1);
                     }
                     watcher.pending.push(event);
                 }

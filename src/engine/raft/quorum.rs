@@ -153,6 +153,11 @@ impl VoterSet {
 
 /// The loop is quadratic on purpose: for five voters it beats sorting, and allocates nothing.
 fn majority_index(half: &[NodeId], acked: &impl Fn(NodeId) -> Index) -> Index {
+    if let [a, b, c] = *half {
+        // The median, for the usual size of a cluster.
+        let (a, b, c) = (acked(a), acked(b), acked(c));
+        return c.clamp(a.min(b), a.max(b));
+    }
     let reaches = |index| half.iter().filter(|id| acked(**id) >= index).count() > half.len() / 2;
     half.iter().map(|id| acked(*id)).filter(|index| reaches(*index)).max().unwrap_or(0)
 }

@@ -60,8 +60,8 @@ impl Member {
             let accepts = |message: &mut PeerMessage| {
                 matches!(message.body, MessageBody::AppendAccepted { .. })
             };
-            let early = deferred.extract_if(.., accepts).collect();
-            self.send_peer_messages(cx, early);
+            let mut early = deferred.extract_if(.., accepts).collect();
+            self.send_peer_messages(cx, &mut early);
         }
     }
 

@@ -43,12 +43,19 @@ impl Member {
     }
 
     /// Exits the process if an exit is pending. Returns whether it exited.
+    #[inline]
     pub(super) fn exit_if_due(&mut self, cx: &mut Cx<'_>) -> bool {
         let transferred = self.transferee.is_some() && self.node.leader() == self.transferee;
         let exit = self.exit.or(self.node.failure().map(MemberExitReason::Panic));
         let Some(exit) = exit.or(transferred.then_some(MemberExitReason::Stopped)) else {
             return false;
         };
+        self.exit_process(cx, exit);
+        true
+    }
+
+    #[cold]
+    fn exit_process(&mut self, cx: &mut Cx<'_>, exit: MemberExitReason) {
         let (name, reason) = match exit {
             MemberExitReason::Stopped => ("member_stopped", None),
             MemberExitReason::Trial => ("trial_crash", None),
@@ -68,7 +75,6 @@ impl Member {
         let slot = cx.me();
         cx.note(|| KernelNote::Crashed(slot).into());
         cx.switch(slot, false);
-        true
     }
 
     /// Exits after the member learns of its removal from the log or from a peer.

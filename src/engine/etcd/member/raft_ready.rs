@@ -19,23 +19,27 @@ impl Member {
     /// Handles Raft's `Ready` batches until there are none or the disk is busy.
     pub(super) fn process_ready(&mut self, cx: &mut Cx<'_>) {
         while self.exit.is_none() && !self.disk.is_busy() && self.node.has_ready() {
-            let ready = self.node.ready();
-            self.handle_ready(cx, ready);
+            let mut ready = self.node.ready();
+            self.handle_ready(cx, &mut ready);
+            self.node.reuse_buffers(&mut ready);
         }
         if self.removed {
             self.exit_after_removal(cx);
         }
     }
 
-    fn handle_ready(&mut self, cx: &mut Cx<'_>, ready: Ready<Arc<Command>, RaftSnapshotPayload>) {
+    fn handle_ready(
+        &mut self,
+        cx: &mut Cx<'_>,
+        ready: &mut Ready<Arc<Command>, RaftSnapshotPayload>,
+    ) {
         self.report_raft_facts(cx, &ready.facts);
-        let mut after = ready.messages_after_write;
         if self.is_leader() {
-            self.send_peer_messages(cx, ready.messages);
-        } else {
-            after.splice(0..0, ready.messages);
+            self.send_peer_messages(cx, &mut ready.messages);
         }
-        match ready.write {
+        let after = &mut ready.messages;
+        after.append(&mut ready.messages_after_write);
+        match ready.write.take() {
             Some(write) if !self.disk.can_append(&write) => {
                 self.exit = Some(MemberExitReason::Panic("missing log entry"));
                 return;
@@ -44,7 +48,8 @@ impl Member {
                 if !self.check_disk_space_or_exit() {
                     return;
                 }
-                self.inject_early_ack_bug(cx, &mut after);
+                self.inject_early_ack_bug(cx, after);
+                let after = if after.is_empty() { Vec::new() } else { std::mem::take(after) };
                 let span = self.disk.begin_fsync(write, after, cx.chance(FSYNC));
                 cx.after(span, timer_msg(EtcdTimer::Synced));
             }
@@ -55,10 +60,12 @@ impl Member {
             }
             None => self.send_peer_messages(cx, after),
         }
-        for read in ready.reads {
+        for read in ready.reads.drain(..) {
             self.on_read_index(read);
         }
-        self.apply_entries(cx, ready.committed);
+        if !ready.committed.is_empty() {
+            self.apply_entries(cx, std::mem::take(&mut ready.committed));
+        }
         self.handle_leader_change(cx);
         self.serve_ready_reads(cx);
     }
@@ -68,7 +75,7 @@ impl Member {
         if self.inject_torn_write(cx) {
             return;
         }
-        let Some(flushed) = self.disk.finish_fsync() else { return };
+        let Some(mut flushed) = self.disk.finish_fsync() else { return };
         if let Some((index, image)) = flushed.snapshot {
             let image = image.expect("a sent snapshot contains the store");
             self.store.restore(&image);
@@ -80,7 +87,7 @@ impl Member {
         self.node.persisted(flushed.number);
         self.node.applied(self.disk.consistent_index());
         self.report_persisted_state(cx);
-        self.send_peer_messages(cx, flushed.messages);
+        self.send_peer_messages(cx, &mut flushed.messages);
     }
 
     pub(super) fn report_persisted_state(&self, cx: &mut Cx<'_>) {
@@ -89,9 +96,9 @@ impl Member {
         cx.note(|| Note::Raft(RaftNote::Persisted { member, index: last, term }));
     }
 
-    pub(super) fn send_peer_messages(&mut self, cx: &mut Cx<'_>, mut messages: Vec<PeerMessage>) {
-        self.filter_trial_messages(cx, &mut messages);
-        for mut message in messages {
+    pub(super) fn send_peer_messages(&mut self, cx: &mut Cx<'_>, messages: &mut Vec<PeerMessage>) {
+        self.filter_trial_messages(cx, messages);
+        for mut message in messages.drain(..) {
             let Some(to) = self.slot_of(message.to) else { continue };
             if let MessageBody::Snapshot(snapshot) = &mut message.body {
                 self.fill_snapshot(snapshot);

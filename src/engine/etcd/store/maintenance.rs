@@ -59,6 +59,7 @@ impl MvccStore {
     }
 
     /// Whether any member raised this alarm.
+    #[inline]
     pub fn has_alarm(&self, kind: AlarmType) -> bool {
         self.alarms.iter().any(|alarm| alarm.alarm == kind)
     }

@@ -21,7 +21,7 @@ pub(super) struct WriteTxn<'a> {
 impl<'a> WriteTxn<'a> {
     pub(super) fn new(store: &'a mut MvccStore) -> Self {
         let start_revision = store.revision;
-        WriteTxn { store, start_revision, events: Vec::new() }
+        WriteTxn { store, start_revision, events: Vec::with_capacity(1) }
     }
 
     /// Returns the revision that is visible to reads within the transaction. After the first write, this is

@@ -52,6 +52,7 @@ impl WriteTracker {
 
 impl<D: LogCommand, S: Clone> Node<D, S> {
     /// Whether `ready` would return any work.
+    #[inline]
     pub fn has_ready(&self) -> bool {
         if self.failure.is_some() {
             return false;
@@ -87,6 +88,19 @@ impl<D: LogCommand, S: Clone> Node<D, S> {
             ready.messages.append(&mut ready.messages_after_write);
         }
         ready
+    }
+
+    /// Takes back the lists of a processed `Ready`, so that the next one needs no allocation.
+    pub(crate) fn reuse_buffers(&mut self, ready: &mut Ready<D, S>) {
+        fn reuse<T>(list: &mut Vec<T>, processed: &mut Vec<T>) {
+            if list.is_empty() {
+                processed.clear();
+                std::mem::swap(list, processed);
+            }
+        }
+        reuse(&mut self.out.messages, &mut ready.messages);
+        reuse(&mut self.out.after_write, &mut ready.messages_after_write);
+        reuse(&mut self.out.facts, &mut ready.facts);
     }
 
     fn take_write(&mut self) -> Option<Write<D, S>> {
