@@ -117,10 +117,13 @@ impl Runtime {
     fn permanent_pull_error(&self, image: &str) -> Option<String> {
         let is_configured = lookup_by_image(&self.config.images.by_name, image).is_some()
             || lookup_by_image(&self.config.apps.by_image, image).is_some();
+        if is_configured {
+            return None;
+        }
         let needs_registry = self.config.images.public && !self.images.contains(image);
-        let absent = || public_pull_error(image).filter(|_| needs_registry);
+        let absent = || needs_registry.then_some(image).and_then(public_pull_error);
         let error = self.images.dumped.pull_error(image, self.images.is_on_windows);
-        error.or_else(absent).filter(|_| !is_configured)
+        error.or_else(absent)
     }
 
     pub(super) fn send_image_status(

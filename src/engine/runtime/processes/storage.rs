@@ -12,7 +12,7 @@ use crate::api::persistent_volume::PROVISIONED_BY;
 use crate::api::{
     Object, PersistentVolume, PersistentVolumeClaim, Pod, PodSpec, Resource as _, Str,
 };
-use crate::kernel::SimTime;
+use crate::kernel::{OrderedSet, SimTime};
 use crate::programs::shell::MainProgram;
 use crate::runtime::Runtime;
 use crate::wire::Cx;
@@ -157,6 +157,16 @@ impl PodProcesses {
     }
 }
 
+/// The distinct words of a script from the word `first` on, or all of them if it does not occur.
+fn words_from<'s>(script: &'s str, first: &str) -> OrderedSet<&'s str> {
+    let is_separator = |ch: char| {
+        ch.is_whitespace() || matches!(ch, ';' | '&' | '|' | '<' | '>' | '(' | ')' | '\'' | '"')
+    };
+    let words: Vec<&str> = script.split(is_separator).filter(|word| !word.is_empty()).collect();
+    let start = words.iter().position(|word| *word == first).unwrap_or(0);
+    words[start..].iter().copied().collect()
+}
+
 impl Runtime {
     /// The index in `processes` of the pod's volume at `position`, which is created at its first use.
     pub(super) fn open_volume(
@@ -249,11 +259,13 @@ impl Runtime {
     ) {
         let Some(setup) = self.shell(id).map(|shell| shell.setup.clone()) else { return };
         let Some(pod) = self.pod_mut(id) else { return };
-        let words: Vec<&str> =
-            script.split(|ch: char| ch.is_whitespace() || ";&|<>()'\"".contains(ch)).collect();
-        let subject = what.to_string();
-        let stop = words.iter().position(|word| Some(*word) == subject.split(' ').next());
-        let rest = &words[stop.unwrap_or(0)..];
+        let rest = words_from(script, what.to_string().split(' ').next().unwrap_or_default());
+        let names: OrderedSet<&str> =
+            rest.iter().filter_map(|word| word.rsplit('/').next()).collect();
+        let removes = rest.contains("rm") || rest.contains("mv");
+        let may_change_owners = rest
+            .iter()
+            .any(|word| ["chown", "chmod", "chgrp", ".sh"].iter().any(|end| word.ends_with(end)));
         for mount in setup.mounts.iter().filter(|mount| !mount.read_only) {
             let volume = &mut pod.volumes[mount.volume];
             for (path, inode) in volume
@@ -262,20 +274,16 @@ impl Runtime {
                 .into_iter()
                 .filter(|(_, inode)| inode.is_file())
             {
-                let is_named =
-                    rest.iter().any(|word| word.rsplit('/').next() == path.rsplit('/').next());
+                let is_named = path.rsplit('/').next().is_some_and(|name| names.contains(name));
                 let path = format!("{}/{path}", mount.sub_path);
-                if is_named && rest.iter().any(|word| ["rm", "mv"].contains(word)) {
+                if is_named && removes {
                     volume.remove(&path);
                 } else if is_named || inode.bytes().is_empty() && !path.ends_with("termination-log")
                 {
                     volume.insert(&path, Inode { content: Content::ImageFile, ..*inode });
                 }
             }
-            let changes_owner = mount.path != "/"
-                && rest.iter().any(|word| {
-                    ["chown", "chmod", "chgrp", ".sh"].iter().any(|end| word.ends_with(end))
-                });
+            let changes_owner = mount.path != "/" && may_change_owners;
             allow_unknown_files(volume, &mount.sub_path, if changes_owner { 0o777 } else { 0 });
         }
         pod.notify_of_write(now, None);
