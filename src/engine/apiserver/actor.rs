@@ -1,6 +1,6 @@
 //! The API server actor: its state and message dispatch.
 
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 
 use crate::api::rbac::RbacPolicy;
 use crate::api::{Kind, KindSupport, Str};
@@ -341,9 +341,9 @@ impl ApiServer {
 
     /// The kinds that are watched only in clusters that use them.
     fn optional_kinds(&self) -> impl Iterator<Item = Kind> + use<> {
-        let registrations = self.config.registrations.then_some(REGISTRATIONS);
-        let flow_control = self.config.flow_control.then_some(FLOW_CONTROL);
-        registrations.into_iter().flatten().chain(flow_control.into_iter().flatten())
+        let registrations: &[Kind] = if self.config.registrations { &REGISTRATIONS } else { &[] };
+        let flow_control: &[Kind] = if self.config.flow_control { &FLOW_CONTROL } else { &[] };
+        registrations.iter().chain(flow_control).copied()
     }
 
     /// Starts watching the API Priority and Fairness configuration.
@@ -382,7 +382,9 @@ impl ApiServer {
 /// Source: kubernetes/kubernetes:pkg/kubeapiserver/default_storage_factory_builder.go
 /// (`DefaultWatchCacheSizes`: 0 for events).
 pub(super) fn cached_kinds() -> impl Iterator<Item = Kind> {
-    Kind::ALL.into_iter().filter(|kind| has_watch_cache(*kind))
+    static KINDS: LazyLock<Vec<Kind>> =
+        LazyLock::new(|| Kind::ALL.into_iter().filter(|kind| has_watch_cache(*kind)).collect());
+    KINDS.iter().copied()
 }
 
 pub(super) const fn has_watch_cache(kind: Kind) -> bool {

@@ -157,6 +157,9 @@ impl ApiServer {
         let round = (self.round, self.misses_roles());
         for kind in self.watched_kinds() {
             let cache = &mut self.caches[kind.index()];
+            if !cache.watchers.is_visited_in(self.round) {
+                continue;
+            }
             for ended in cache.maintain_watchers(cx, &mut self.connections, round) {
                 self.watching.locations.remove(&ended);
             }

@@ -100,6 +100,10 @@ fn apply_mutating_webhook(
 }
 
 impl Plugin for ValidatingAdmissionWebhook {
+    fn is_dynamic(&self) -> bool {
+        true
+    }
+
     /// Errors: a webhook must be called first, denies the write, or fails under `failurePolicy: Fail`.
     fn validate(
         &self,

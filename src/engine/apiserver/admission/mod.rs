@@ -14,6 +14,7 @@ mod apply_mutations;
 mod certificates;
 mod default_storage_class;
 mod default_toleration_seconds;
+mod enabled_plugins;
 mod limit_ranger;
 mod mutating_admission_policy;
 mod namespace_lifecycle;
@@ -32,7 +33,7 @@ mod storage_object_in_use_protection;
 mod taint_nodes_by_condition;
 mod validating_admission_policy;
 
-use std::sync::{Arc, LazyLock};
+use std::sync::Arc;
 
 use crate::api::{Kind, Object, ObjectKey, Resource, Str, Time};
 use crate::kernel::Span;
@@ -43,6 +44,7 @@ use super::authenticate::UserIdentity;
 use super::authorize::AuthzContext;
 use super::flag_types::PluginNames;
 use super::watchcache::KindCache;
+use enabled_plugins::enabled_plugins;
 
 pub(super) use admission_webhooks::WebhookCall;
 pub(super) use default_toleration_seconds::Tolerations;
@@ -163,6 +165,11 @@ trait Plugin: Sync {
         false
     }
 
+    /// Whether the plugin does nothing but run user-registered webhooks or policies.
+    fn is_dynamic(&self) -> bool {
+        self.is_dynamic_mutator()
+    }
+
     /// Extra information for observers. It does not affect the result.
     fn observer_remarks(&self, _call: &Attributes<'_>, _object: Option<&Object>) -> Vec<String> {
         Vec::new()
@@ -204,23 +211,8 @@ const PLUGINS: &[NamedPlugin] = &[
     ("ResourceQuota", &resource_quota::ResourceQuotaPlugin),
 ];
 
-/// The plugins that apply to each kind, indexed by kind. The last entry is for custom resources and contains
-/// all plugins.
-static PLUGINS_BY_KIND: LazyLock<Vec<Vec<&NamedPlugin>>> = LazyLock::new(|| {
-    let for_kind =
-        |kind: Kind| PLUGINS.iter().filter(|(_, plugin)| plugin.handles_kind(kind)).collect();
-    Kind::ALL.into_iter().map(for_kind).chain([PLUGINS.iter().collect()]).collect()
-});
-
 pub(super) fn plugin_names() -> impl Iterator<Item = &'static str> {
     PLUGINS.iter().map(|(name, _)| *name)
-}
-
-/// The enabled plugins that handle the kind of this write.
-fn enabled_plugins(call: &Attributes<'_>) -> impl Iterator<Item = &'static NamedPlugin> {
-    let disabled = call.context.disabled;
-    let for_kind = &PLUGINS_BY_KIND[call.kind.index()];
-    for_kind.iter().copied().filter(move |(name, _)| !disabled.contains(name))
 }
 
 /// The result of each admission plugin, recorded for observers, or `None` if the request is not traced.
@@ -260,7 +252,7 @@ fn run_mutating_pass(
     let mut is_changed = false;
     let lists_changes = trace.is_some() && call.context.lists_changes;
     for (name, plugin) in enabled_plugins(call) {
-        let is_dynamic = plugin.is_dynamic_mutator() && call.context.registrations.has_mutators();
+        let is_dynamic = call.context.registrations.has_mutators() && plugin.is_dynamic_mutator();
         let before = object.as_deref().filter(|_| is_dynamic || lists_changes).cloned();
         let verdict = plugin.admit(call, object.as_deref_mut());
         let current = object.as_deref();
@@ -296,6 +288,9 @@ pub(super) fn validate(
             let is_dynamic = plugin.is_dynamic_mutator();
             let remarks =
                 if is_dynamic { Vec::new() } else { plugin.observer_remarks(call, object) };
+            if verdict.is_ok() && remarks.is_empty() {
+                return Ok(());
+            }
             let note = record_plugin_actions(name, &verdict, (Vec::new(), remarks));
             trace.extend(note.map(|note| AdmissionPluginResult {
                 notices: plugin.notices(call, object),

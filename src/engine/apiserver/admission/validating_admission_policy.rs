@@ -30,6 +30,10 @@ struct PolicyViolation<'a> {
 }
 
 impl Plugin for ValidatingAdmissionPolicy {
+    fn is_dynamic(&self) -> bool {
+        true
+    }
+
     /// Errors: returns the first violation that denies the request, with the reason specified by the policy
     /// (`Invalid` by default).
     fn validate(

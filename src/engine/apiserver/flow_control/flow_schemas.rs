@@ -174,9 +174,13 @@ impl FlowSubject {
     }
 }
 
+fn is_wildcard(list: &[Str]) -> bool {
+    matches!(list, [only] if only == WILDCARD)
+}
+
 /// Whether the list contains `value` or is exactly `["*"]`.
 fn contains_or_wildcard(list: &[Str], value: &str) -> bool {
-    matches!(list, [only] if only == WILDCARD) || list.iter().any(|entry| entry == value)
+    is_wildcard(list) || list.iter().any(|entry| entry == value)
 }
 
 impl ResourceRule {
@@ -188,13 +192,14 @@ impl ResourceRule {
         };
         in_scope
             && contains_or_wildcard(&self.verbs, request.verb)
-            && contains_or_wildcard(&self.api_groups, request.kind.group())
             && self.matches_resource(request.kind.plural(), request.subresource)
+            && (is_wildcard(&self.api_groups)
+                || contains_or_wildcard(&self.api_groups, request.kind.group()))
     }
 
     /// Matches a resource such as `pods` or a subresource such as `pods/status`.
     fn matches_resource(&self, plural: &str, subresource: &str) -> bool {
-        matches!(&*self.resources, [only] if only == WILDCARD)
+        is_wildcard(&self.resources)
             || self.resources.iter().any(|entry| match entry.strip_prefix(plural) {
                 Some("") => subresource.is_empty(),
                 Some(suffix) => suffix.strip_prefix('/') == Some(subresource),

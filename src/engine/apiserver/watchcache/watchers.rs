@@ -286,6 +286,11 @@ impl WatcherRegistry {
         closed
     }
 
+    /// Whether a maintenance round has a watcher to visit. Most kinds have only a few watchers.
+    pub(crate) fn is_visited_in(&self, round: usize) -> bool {
+        round % MAINTENANCE_ROUNDS < self.slots.len()
+    }
+
     /// Visits one in [`MAINTENANCE_ROUNDS`] watchers, closing expired watches and sending bookmarks to idle
     /// ones. With `force_renewal`, watches also close at their informer's timeout. Returns the closed
     /// watches.

@@ -303,14 +303,19 @@ impl NodeLifecycleController {
         let config = &view.config.node_lifecycle;
         let mut counts: OrderedMap<NodeZone, ReadyCounts> = OrderedMap::new();
         let namespace = NS_KUBE_NODE_LEASE;
-        // Nodes and Leases are both sorted by name.
+        let nodes: Vec<&Arc<Node>> = view.caches.all::<Node>().iter().collect();
+        self.monitor_new_nodes(view, &nodes);
+        let (tracks_nodes, zones) = (self.zones.tracks_nodes(), &mut self.zones);
+        // Nodes, their states and Leases are all sorted by name.
+        let mut states = self.nodes.iter_mut();
         let mut leases = view.caches.in_namespace::<Lease>(&namespace).peekable();
-        for node in view.caches.all::<Node>().iter() {
+        for node in nodes {
             let name = &node.metadata.name;
             while leases.next_if(|lease| lease.metadata.name < *name).is_some() {}
             let lease = leases.next_if(|lease| lease.metadata.name == *name);
-            let (state, zones) =
-                (update_node_health(&mut self.nodes, view, node, lease), &mut self.zones);
+            let Some((_, state)) = states.find(|(other, _)| *other == name) else { break };
+            state.health =
+                NodeHealthData::look(Some(state.health), node, lease.map(Arc::as_ref), view.now);
             let reported = node.status.conditions.status(&READY);
             let timed_out = state.health.is_silent(config, view.now);
             let ready = if timed_out { Some(ConditionStatus::Unknown) } else { reported };
@@ -325,8 +330,12 @@ impl NodeLifecycleController {
                     None => counts.entry(state.zone.clone()).or_default().add(ready),
                 }
             }
+            let is_settled = !tracks_nodes
+                && ready == Some(ConditionStatus::True)
+                && node.spec.taints.is_empty();
             // Do not queue a node for tainting before its conditions are written.
-            if let (Some(ready), Some(waiting)) = (ready, zones.queue(&state.zone))
+            if !is_settled
+                && let (Some(ready), Some(waiting)) = (ready, zones.queue(&state.zone))
                 && reported == Some(ready)
             {
                 needs_sync |= update_taint_queue(view, node, ready, waiting);
@@ -336,6 +345,21 @@ impl NodeLifecycleController {
             }
         }
         counts
+    }
+
+    fn monitor_new_nodes(&mut self, view: &ControllerView<'_>, nodes: &[&Arc<Node>]) {
+        if self.nodes.keys().eq(nodes.iter().map(|node| &node.metadata.name)) {
+            return;
+        }
+        for node in nodes {
+            self.nodes.entry(node.metadata.name.clone()).or_insert_with(|| MonitoredNode {
+                health: NodeHealthData::look(None, node, None, view.now),
+                zone: NodeZone::of(node),
+                registered: false,
+                clear_taints: false,
+                retry_pod_updates: false,
+            });
+        }
     }
 
     /// When all zones are down, clears the taint queues and removes the NoExecute taints.
@@ -356,27 +380,6 @@ impl NodeLifecycleController {
             }
         }
     }
-}
-
-fn update_node_health<'a>(
-    nodes: &'a mut OrderedMap<Str, MonitoredNode>,
-    view: &ControllerView<'_>,
-    node: &Node,
-    lease: Option<&Arc<Lease>>,
-) -> &'a mut MonitoredNode {
-    let lease = lease.map(Arc::as_ref);
-    let entry = nodes.entry(node.metadata.name.clone());
-    entry
-        .and_modify(|state| {
-            state.health = NodeHealthData::look(Some(state.health), node, lease, view.now);
-        })
-        .or_insert_with(|| MonitoredNode {
-            health: NodeHealthData::look(None, node, lease, view.now),
-            zone: NodeZone::of(node),
-            registered: false,
-            clear_taints: false,
-            retry_pod_updates: false,
-        })
 }
 
 /// Adds the node to the taint queue or removes it. Returns whether its taints must change immediately.

@@ -110,6 +110,11 @@ impl ZoneTracker {
         }
     }
 
+    /// Whether any queue has a waiting or processed node.
+    pub(super) fn tracks_nodes(&self) -> bool {
+        self.queues.values().any(|queue| !queue.is_queued.is_empty())
+    }
+
     /// The zone's queue of nodes awaiting a NoExecute taint.
     pub fn queue(&mut self, zone: &NodeZone) -> Option<&mut TaintQueue> {
         self.queues.get_mut(zone)

@@ -101,6 +101,12 @@ impl AdmissionRegistrations {
         }
     }
 
+    pub(super) fn is_empty(&self) -> bool {
+        !self.has_mutators()
+            && self.validating_policies.is_empty()
+            && self.validating_webhooks.is_empty()
+    }
+
     pub(super) fn has_mutators(&self) -> bool {
         !self.mutating_policies.is_empty() || !self.mutating_webhooks.is_empty()
     }
