@@ -60,6 +60,8 @@ struct DependencyIndex {
     readers: OrderedMap<StateTopic, Vec<LeafId>>,
     /// The kinds that some predicate reads. Most writes are to Leases, which are rarely read.
     kinds: OrderedSet<Kind>,
+    /// Whether a topic names an object. If none does, the owners of a changed object are not looked up.
+    names_objects: bool,
     /// All window boundaries with their expectation indices, sorted by time.
     edges: Vec<(SimTime, WindowEdge, usize)>,
     /// The indices of the `requests` expectations.
@@ -89,6 +91,7 @@ impl DependencyIndex {
                 for (leaf, entry) in leaves.iter().enumerate() {
                     for topic in predicate_dependencies::topics_read_by(&entry.predicate) {
                         index.kinds.extend(topic.kinds());
+                        index.names_objects |= topic.names_object();
                         index.readers.entry(topic).or_default().push((number, watch, leaf));
                     }
                 }
@@ -104,6 +107,9 @@ impl DependencyIndex {
         let mut add =
             |topic: StateTopic| found.extend(self.readers.get(&topic).into_iter().flatten());
         match entry {
+            JournalEntry::Object(change) if !self.names_objects => {
+                add(StateTopic::Kind(change.kind))
+            }
             JournalEntry::Object(change) if self.kinds.contains(&change.kind) => {
                 predicate_dependencies::for_each_changed_topic(
                     change,
@@ -194,6 +200,13 @@ impl ExpectationEvaluator {
     /// Opens and closes the expectation time windows that start or end before the events at time `next`.
     #[inline]
     pub(super) fn process_due_window_edges(&mut self, next: SimTime, observation: &Observation) {
+        if self.next_edge <= next {
+            self.process_window_edges(next, observation);
+        }
+    }
+
+    #[cold]
+    fn process_window_edges(&mut self, next: SimTime, observation: &Observation) {
         while self.next_edge <= next {
             let Some(&(_, edge, number)) = self.index.edges.get(self.edges_passed) else { return };
             self.evaluations += 1;

@@ -442,8 +442,9 @@ impl Run {
         if let Some(guarantees) = &mut self.guarantees {
             guarantees.open_due_windows(next, &self.sim, observation);
         }
-        let reached = self.pending_bookmarks.advance(next, observation);
-        reached.into_iter().for_each(|number| self.mark_bookmark_reached(number));
+        if self.pending_bookmarks.advance(next, observation) {
+            self.mark_reached_bookmarks();
+        }
     }
 
     /// Re-evaluates expectations, guarantees and pending bookmarks after a change.
@@ -456,8 +457,9 @@ impl Run {
         if let Some(guarantees) = &mut self.guarantees {
             guarantees.on_event(&self.sim, observation);
         }
-        let reached = self.pending_bookmarks.evaluate(now, observation);
-        reached.into_iter().for_each(|number| self.mark_bookmark_reached(number));
+        if self.pending_bookmarks.evaluate(now, observation) {
+            self.mark_reached_bookmarks();
+        }
     }
 
     /// Runs every probe tick, to test that skipping idle ticks changes nothing. Call before the first step.

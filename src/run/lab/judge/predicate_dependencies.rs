@@ -135,6 +135,18 @@ pub(super) fn for_each_changed_topic(
 }
 
 impl StateTopic {
+    pub(super) fn names_object(&self) -> bool {
+        match self {
+            Self::Object(..) | Self::PodsOf(..) | Self::Endpoints(_) | Self::EventsOf(..) => true,
+            Self::Kind(_)
+            | Self::Leaders
+            | Self::Commands
+            | Self::Audit
+            | Self::Files
+            | Self::Etcd => false,
+        }
+    }
+
     /// Returns the object kinds whose changes can affect this part of the state.
     pub(super) fn kinds(&self) -> Vec<Kind> {
         match self {

@@ -19,7 +19,9 @@ use super::{Miss, MissReason};
 /// The entries of `cluster.images` and `cluster.webhooks` that apply to nothing.
 pub(super) fn find_unused_models(plan: &Plan, observation: &Observation) -> Vec<Untested> {
     let mut misses = Vec::new();
-    if !plan.cluster.images.is_empty() {
+    let declared = image_names(plan.objects.iter().flat_map(images_of));
+    // The whole history is searched only for names that the manifests do not account for.
+    if plan.cluster.images.keys().any(|name| !declared.contains(name.as_str())) {
         let used = used_images(plan, observation);
         let unused = plan.cluster.images.keys().filter(|name| !used.contains(name.as_str()));
         misses.extend(unused.map(|name| unused_image(MissReason::UnusedImageModel, name, &used)));
@@ -102,7 +104,7 @@ fn unused_image(reason: MissReason, name: &str, used: &OrderedSet<&str>) -> Miss
     Miss::new(reason, name).suggest(with_registry.map(|image| (*image).to_owned()).chain(similar))
 }
 
-/// Every image of the run, also without its digest and without its tag, as `cluster.images` may name it.
+/// The names of every image of the run.
 fn used_images<'r>(plan: &'r Plan, observation: &'r Observation) -> OrderedSet<&'r str> {
     let manual = plan.by_hand.iter().flat_map(|deployment| &deployment.containers);
     let in_steps = plan.steps.iter().filter_map(|step| {
@@ -110,8 +112,13 @@ fn used_images<'r>(plan: &'r Plan, observation: &'r Observation) -> OrderedSet<&
         Some(change.image.as_str())
     });
     let all = all_objects(plan, observation).flat_map(images_of).chain(in_steps);
+    image_names(all.chain(manual.map(|container| container.image.as_str())))
+}
+
+/// The images, also without their digests and without their tags, as `cluster.images` may name them.
+fn image_names<'r>(all: impl Iterator<Item = &'r str>) -> OrderedSet<&'r str> {
     let mut images = OrderedSet::new();
-    for image in all.chain(manual.map(|container| container.image.as_str())) {
+    for image in all.collect::<OrderedSet<_>>() {
         let tagged = image.split('@').next().unwrap_or(image);
         let untagged = tagged.rsplit_once(':').filter(|(_, tag)| !tag.contains('/'));
         images.extend([image, tagged, untagged.map_or(tagged, |(name, _)| name)]);

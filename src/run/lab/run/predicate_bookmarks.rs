@@ -43,32 +43,34 @@ impl PendingBookmarks {
         self.evaluator.needs_details()
     }
 
-    /// Advances to `next` and returns the bookmarks whose predicates hold from the start.
-    pub(super) fn advance(&mut self, next: SimTime, observation: &Observation) -> Vec<usize> {
+    /// Advances to `next`. Returns whether a bookmark may have been reached.
+    #[inline]
+    pub(super) fn advance(&mut self, next: SimTime, observation: &Observation) -> bool {
         let before = self.evaluator.evaluation_count();
         self.evaluator.process_due_window_edges(next, observation);
-        self.take_reached_bookmarks(before)
+        self.evaluator.evaluation_count() != before
     }
 
-    /// Returns the bookmarks reached by the latest changes.
-    pub(super) fn evaluate(&mut self, now: SimTime, observation: &Observation) -> Vec<usize> {
+    /// Processes the latest changes. Returns whether a bookmark may have been reached.
+    #[inline]
+    pub(super) fn evaluate(&mut self, now: SimTime, observation: &Observation) -> bool {
         let before = self.evaluator.evaluation_count();
         if !self.unreached.is_empty() && self.evaluator.is_due(now, observation) {
             self.evaluator.look(now, observation);
         }
-        self.take_reached_bookmarks(before)
-    }
-
-    fn take_reached_bookmarks(&mut self, evaluations: u64) -> Vec<usize> {
-        if self.evaluator.evaluation_count() == evaluations {
-            return Vec::new();
-        }
-        let reached = self.unreached.extract_if(.., |(case, _)| self.evaluator.has_held(*case));
-        reached.map(|(_, bookmark)| bookmark).collect()
+        self.evaluator.evaluation_count() != before
     }
 }
 
 impl Run {
+    #[inline(never)]
+    pub(super) fn mark_reached_bookmarks(&mut self) {
+        let PendingBookmarks { evaluator, unreached } = &mut self.pending_bookmarks;
+        let reached: Vec<_> =
+            unreached.extract_if(.., |(case, _)| evaluator.has_held(*case)).collect();
+        reached.into_iter().for_each(|(_, number)| self.mark_bookmark_reached(number));
+    }
+
     pub(super) fn mark_bookmark_reached(&mut self, number: usize) {
         if self.bookmarks.contains_key(&number) {
             return;
