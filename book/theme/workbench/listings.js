@@ -31,7 +31,7 @@ for (const block of blocks) {
 }
 
 // "Your turn" asks for a prediction, so its output and the explanation below it wait for the first press.
-const trial = all(":is(#your-turn, #sıra-sizde) ~ .komutlar")[0];
+const trial = all("#{{sıra-sizde|your-turn}} ~ .komutlar")[0];
 if (trial && !recall(`tried:${idOf(trial)}`)) {
   const spoilers = [...all("samp", trial), ...all(".komutlar + p").filter((text) => text.previousElementSibling === trial)];
   const uncover = () => {
