@@ -20,7 +20,8 @@ impl Workbench {
         let mut parts = key.split(':');
         let names = [parts.next().unwrap_or_default(), branch.view, "map", "raft"];
         let kind = names.iter().find_map(|name| suitable_kind(name, branch.timeline.run().plan()));
-        let layer = parts.next().filter(|layer| kind == Some("map") && *layer != "machines");
+        let has_layers = matches!(kind, Some("map" | "architecture"));
+        let layer = parts.next().filter(|layer| has_layers && *layer != "machines");
         kind.unwrap_or("map").clone_into(&mut self.open.spec.kind);
         layer.unwrap_or_default().clone_into(&mut self.open.spec.layer);
         self.open.reserved_height = 0;
@@ -60,7 +61,8 @@ impl Workbench {
         if let Source::Scene(shown) = &self.open.source
             && let Some(kind) = shown.kind.as_ref().and_then(|name| suitable_kind(name, plan))
         {
-            offer(kind, "", WebMessage::Figure.text(cx.lang), true);
+            let layer = shown.layer.as_deref().filter(|_| kind == "architecture");
+            offer(kind, layer.unwrap_or_default(), WebMessage::Figure.text(cx.lang), true);
         }
         views
     }
