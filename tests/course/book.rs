@@ -22,7 +22,7 @@ static BOOK: LazyLock<BookSources> = LazyLock::new(|| {
 
 #[test]
 fn book_check_reports_no_errors_or_uncovered_topics() {
-    let found = BOOK.check();
+    let found = BOOK.check_with_optional_claims(crate::size::is_full());
     let faults: Vec<String> = found.faults.iter().map(ToString::to_string).collect();
     assert!(faults.is_empty(), "\n{}", faults.join("\n"));
     assert_eq!(found.finished, prova::course::embedded_assets::chapter_paths().len());
@@ -30,6 +30,15 @@ fn book_check_reports_no_errors_or_uncovered_topics() {
     for (id, html) in BOOK.played.stages.iter().chain(&BOOK.played.drawings) {
         assert!(!html.trim().contains("\n\n"), "{id}: a blank line would end the HTML");
     }
+}
+
+/// At the full size, the test above verifies the claims of all pages.
+#[test]
+fn claims_of_selected_chapters_hold() {
+    let mut sources = BookSources::read(root());
+    sources.select(&["3", "12", "14"].map(String::from)).expect("the chapters");
+    let found = sources.check();
+    assert!(found.faults.is_empty() && found.proven > 10, "{found:#?}");
 }
 
 #[test]

@@ -67,10 +67,13 @@ fn pressing_enter_repeatedly_advances_to_the_second_chapter() {
     assert!(all.contains("│ kind: Deployment") && all.contains("deployment.apps/web created"));
 }
 
-/// This is fast because runs are skipped; only the kubectl prompt needs a cluster.
+/// Runs are skipped, but each kubectl prompt needs a cluster, so the small size takes the last two chapters.
 #[test]
 fn each_chapter_advances_to_the_next_and_the_course_ends_at_the_overview() {
-    let mut app = start_course(None, (80, 24));
+    let paths = embedded_assets::chapter_paths();
+    let count = if crate::size::is_full() { paths.len() } else { 2 };
+    let first = paths[paths.len() - count].trim_start_matches("book/src/").trim_end_matches(".md");
+    let mut app = start_course((count < paths.len()).then_some(first), (80, 24));
     let (mut chapters, mut last) = (Vec::<String>::new(), String::new());
     for _ in 0..5_000 {
         let Some(card) = app.screen().lesson else { break };
@@ -82,7 +85,7 @@ fn each_chapter_advances_to_the_next_and_the_course_ends_at_the_overview() {
             .into_iter()
             .for_each(|press| app.press(press));
     }
-    assert_eq!(chapters.len(), embedded_assets::chapter_paths().len(), "{chapters:?}");
+    assert_eq!(chapters.len(), count, "{chapters:?}");
     assert!(last.contains("Kursun sonuna geldiniz"), "{last}");
     app.resize(120, 60);
     assert_eq!(screen_text(&mut app).matches("● bitti").count(), chapters.len());
