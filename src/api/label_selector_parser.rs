@@ -9,7 +9,7 @@ use std::str::FromStr;
 use super::labels::Labels;
 use super::meta::Str;
 use super::name_syntax::{is_label_value, is_qualified_name};
-use crate::kernel::OrderedSet;
+use crate::kernel::{OrderedSet, StableSort as _};
 
 /// The operator of a selector requirement.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -169,7 +169,7 @@ impl fmt::Display for SelectorRequirement {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let mut values = Cow::Borrowed(&self.values);
         if !values.is_sorted() {
-            values.to_mut().sort();
+            values.to_mut().stable_sort();
         }
         let values = values.join(",");
         match self.op {
@@ -216,7 +216,7 @@ impl FromStr for Selector {
     fn from_str(text: &str) -> Result<Selector, SelectorError> {
         let mut parser = SelectorParser { tokens: tokenize(text), position: 0 };
         let mut requirements = parser.parse_selector()?;
-        requirements.sort_by(|a, b| a.key.cmp(&b.key));
+        requirements.stable_sort_by(|a, b| a.key.cmp(&b.key));
         Ok(Selector { requirements })
     }
 }

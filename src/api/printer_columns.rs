@@ -12,7 +12,7 @@ use super::meta::{OwnerReference, Str, Time};
 use super::object::Resource;
 use super::pod::{Container, PodSpec};
 use super::unsimulated_fields::RawFields;
-use crate::kernel::{OrderedSet, Span};
+use crate::kernel::{OrderedSet, Span, StableSort as _};
 
 #[doc(hidden)]
 pub use crate::aliases::printer_columns::*;
@@ -172,7 +172,7 @@ pub fn selector(selector: &LabelSelector) -> String {
     let expressions = selector.match_expressions.iter().map(|expr| {
         let key = &expr.key;
         let mut values = expr.values.clone();
-        values.sort();
+        values.stable_sort();
         let values = values.join(",");
         let text = match expr.operator {
             Operator::In => format!("{key} in ({values})"),
@@ -185,7 +185,7 @@ pub fn selector(selector: &LabelSelector) -> String {
         (key, text)
     });
     let mut items: Vec<(&Str, String)> = equal.chain(expressions).collect();
-    items.sort_by_key(|(key, _)| *key);
+    items.stable_sort_by_key(|(key, _)| *key);
     or_none(&items.into_iter().map(|(_, text)| text).collect::<Vec<_>>().join(","))
 }
 

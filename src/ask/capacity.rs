@@ -7,7 +7,7 @@ use crate::api::node_selector::RequiredNodeAffinity;
 use crate::api::toleration::is_tolerated;
 use crate::api::well_known_constants::PODS;
 use crate::api::{Kind, Node, Pod, PodSpec, Str, Taint, TaintEffect};
-use crate::kernel::OrderedMap;
+use crate::kernel::{OrderedMap, StableSort as _};
 use crate::observe::CommittedState;
 
 use super::survey::{is_ready, nodes};
@@ -109,7 +109,7 @@ pub(super) fn count_fitting_pods(spec: &PodSpec, trial: &AskTrial) -> usize {
 /// The number of empty nodes that the pods need, packed largest first.
 pub(super) fn count_nodes_needed(empty: &MilliResources, mut pods: Vec<MilliResources>) -> usize {
     pods.retain(|pod| empty.fit_count(pod) > 0);
-    pods.sort_by_key(|pod| empty.fit_count(pod));
+    pods.stable_sort_by_key(|pod| empty.fit_count(pod));
     let mut filled: Vec<MilliResources> = Vec::new();
     for pod in &pods {
         if !filled.iter().any(|free| free.fit_count(pod) > 0) {

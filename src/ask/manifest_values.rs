@@ -5,6 +5,7 @@ use std::cmp::Reverse;
 use serde_json::Value;
 
 use crate::api::Object;
+use crate::kernel::StableSort as _;
 
 /// The fields in which any string may be a password.
 const SENSITIVE_FIELDS: [&str; 6] =
@@ -29,7 +30,7 @@ pub(super) fn redact_values(message: &str, objects: &[Object]) -> String {
             values.push(value.to_string());
         }
     }
-    values.sort_by_key(|value| Reverse(value.len()));
+    values.stable_sort_by_key(|value| Reverse(value.len()));
     // Redact only after `Invalid value:` and similar markers: an environment variable may equal an object
     // name earlier in the line.
     let redact = |line: &str| {

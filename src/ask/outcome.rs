@@ -1,7 +1,7 @@
 //! The result of one run of an experiment.
 
 use crate::api::{Pod, PodPhase};
-use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
+use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span, StableSort as _};
 use crate::lab::{Assumption, RunReport, VerdictStatus, control_plane_outage, holds};
 use crate::narration::verdict as words;
 use crate::scenario::expect::predicate::Predicate;
@@ -243,7 +243,7 @@ impl ExperimentOutcome {
             self.add_ons.extend(is_single_add_on(workload).then(|| workload.name()));
             self.rows.push(row);
         }
-        self.rows.sort_by_key(|row| {
+        self.rows.stable_sort_by_key(|row| {
             (row.state, self.add_ons.contains(&row.object), std::cmp::Reverse(row.down_for))
         });
     }

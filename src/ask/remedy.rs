@@ -12,6 +12,7 @@ use serde_json::Value;
 use crate::api::{
     HorizontalPodAutoscaler, Kind, Node, ObjectKey, Pod, Quantity, Resource as _, Str,
 };
+use crate::kernel::StableSort as _;
 use crate::observe::CommittedState;
 use crate::texts::ask::findings::AdviceText;
 
@@ -359,7 +360,7 @@ impl RemedyPlanner {
                 )?)
             });
         candidates.retain(|node| old_zone.is_none() || zone_of(node) == old_zone);
-        candidates.sort_by_key(|node| {
+        candidates.stable_sort_by_key(|node| {
             let is_unschedulable =
                 node.spec.unschedulable || trial.watch.dead_nodes.contains(&node.metadata.name);
             (is_control_plane(node), is_unschedulable, natural_sort_key(&node.metadata.name))

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::api::well_known_constants::{LABEL_HOSTNAME, POD_SCHEDULED};
 use crate::api::{Event, Kind, ObjectKey, PersistentVolume, Pod, PodSpec, Resource as _, Str};
-use crate::kernel::SimTime;
+use crate::kernel::{SimTime, StableSort as _};
 use crate::narration::object_state::explain_pod_not_ready;
 use crate::narration::shorten_messages::truncate_lines;
 use crate::observe::CommittedState;
@@ -102,7 +102,7 @@ pub(super) fn diagnose_shortage(
     let (model, dead) = (trial.committed_state(), &trial.watch.dead_nodes);
     let mut pods = active_pods(workload, model);
     // Report pods that the experiment affected before those that were already unready in the dump.
-    pods.sort_by_key(|pod| trial.watch.initially_unready.contains(&pod.metadata.uid));
+    pods.stable_sort_by_key(|pod| trial.watch.initially_unready.contains(&pod.metadata.uid));
     let rejection = pod_creation_failure(trial, &workload.owner);
     let waiting = pods.iter().copied().filter(|pod| unschedulable_message(pod).is_some());
     let waiting: Vec<Arc<Pod>> = waiting.cloned().collect();

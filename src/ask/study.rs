@@ -12,7 +12,7 @@ use crate::api::{
     ConditionStatus, Kind, Node, Object, ObjectKey, Pod, PodDisruptionBudget, Resource as _, Str,
 };
 use crate::cluster::InitialSnapshot;
-use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
+use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span, StableSort as _};
 use crate::lab::{self, Run, UserAction};
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::did_you_mean::find_similar_words;
@@ -447,7 +447,7 @@ fn base_script(snapshot: &InitialSnapshot, options: &AskOptions) -> ScenarioScri
         let note = localize!(options.lang, ProblemText::UnhealthyInDump);
         script.steps.push(ScriptStep { at, action: ScriptAction::Plain(source), note });
     }
-    script.steps.sort_by_key(|step| step.at);
+    script.steps.stable_sort_by_key(|step| step.at);
     if let Some(span) = options.start_time {
         let specs = snapshot.objects.iter().filter_map(Object::pod_spec);
         let images: OrderedSet<&Str> = specs

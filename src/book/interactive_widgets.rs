@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
+use crate::kernel::StableSort as _;
 use crate::texts::book_pages::BookPageText;
 use crate::texts::{Key as _, Lang};
 
@@ -100,7 +101,7 @@ pub(super) fn render_localized_animation(
             Some(((*since)?, fill_localized_numbers(lang, &caption.say, numbers)))
         })
         .collect();
-    captions.sort_by_key(|(since, _)| *since);
+    captions.stable_sort_by_key(|(since, _)| *since);
     for (since, caption) in captions {
         let at = format_sample_time(lang, spec, since);
         let _ = write!(out, "<li data-i=\"{since}\"><b>{at}</b> {}</li>", escape(&caption));

@@ -11,6 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 
 use crate::dashboard::default_key_bindings::BINDINGS;
+use crate::kernel::StableSort as _;
 use crate::texts::{Lang, fold_case_and_diacritics};
 
 use super::directive_parser::{ChapterPart, Directive, split_chapter};
@@ -326,7 +327,7 @@ fn rank_pages(index: &SearchIndex, query: &str) -> Vec<String> {
     };
     let scored = index.pages.iter().map(|page| (best(page), &page.page));
     let mut found: Vec<(u32, &String)> = scored.filter(|(score, _)| *score > 0).collect();
-    found.sort_by(|a, b| b.0.cmp(&a.0).then_with(|| a.1.cmp(b.1)));
+    found.stable_sort_by(|a, b| b.0.cmp(&a.0).then_with(|| a.1.cmp(b.1)));
     found.into_iter().map(|(_, page)| page.clone()).collect()
 }
 

@@ -7,6 +7,7 @@ use crate::course::chapter::{self, FrontMatter};
 use crate::course::course_note_corrections::{self, Correction};
 use crate::course::quiz::{self, Quiz};
 use crate::course::topic_to_run_table::{self, TopicRow};
+use crate::kernel::StableSort as _;
 use crate::scenario::diagnostic::Severity;
 use crate::scenario::source::{ReadError, Sources};
 use crate::scenario::{LoadOutcome, render_diagnostics};
@@ -347,7 +348,7 @@ impl BookSources {
                 what: message,
             });
         }
-        report.faults.sort_by(|a, b| (&a.file, a.line).cmp(&(&b.file, b.line)));
+        report.faults.stable_sort_by(|a, b| (&a.file, a.line).cmp(&(&b.file, b.line)));
     }
 
     fn check_front_matter(&self, chapter: &ChapterSource, report: &mut BookCheckReport) {
@@ -478,6 +479,6 @@ pub(super) fn list_files(folder: &Path, extension: &str) -> Vec<String> {
         .filter(|entry| entry.path().extension().is_some_and(|actual| actual == extension))
         .map(|entry| entry.file_name().to_string_lossy().into_owned())
         .collect();
-    names.sort();
+    names.stable_sort();
     names
 }

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::course::chapter::FrontMatter;
+use crate::kernel::StableSort as _;
 use crate::scenario::syntax_tree::SyntaxNode;
 use crate::texts::book_pages::TranslationCheckText;
 use crate::texts::{Key as _, Lang};
@@ -173,7 +174,7 @@ fn page_outline(text: &str) -> Vec<PageProblem> {
         .collect();
     let headings = (1..).zip(text.lines()).filter(|(_, line)| line.starts_with("## "));
     items.extend(headings.map(|(line, _)| (line, "## heading".to_owned())));
-    items.sort_by_key(|(line, _)| *line);
+    items.stable_sort_by_key(|(line, _)| *line);
     let mut numbers = BTreeSet::new();
     items.retain(|(_, item)| !item.starts_with("sayi ") || numbers.insert(item.clone()));
     items

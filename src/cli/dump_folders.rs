@@ -3,6 +3,7 @@
 
 use std::path::{Path, PathBuf};
 
+use crate::kernel::StableSort as _;
 use crate::scenario::load::classify_manifest_name;
 use crate::scenario::normalize_windows_paths::normalize_path;
 
@@ -65,7 +66,7 @@ pub(super) fn list_dump_files(folder: &Path) -> std::io::Result<Vec<String>> {
         }
     }
     // Of two copies of an object, the loader keeps the first.
-    files.sort_by_key(|name| (name.matches('/').count(), name.clone()));
+    files.stable_sort_by_key(|name| (name.matches('/').count(), name.clone()));
     Ok(files)
 }
 
@@ -100,6 +101,6 @@ fn contains_objects(path: &Path, if_unreadable: bool) -> bool {
 fn sorted_entries(folder: &Path) -> std::io::Result<Vec<PathBuf>> {
     let entries = std::fs::read_dir(folder)?.map(|entry| entry.map(|entry| entry.path()));
     let mut paths = entries.collect::<std::io::Result<Vec<_>>>()?;
-    paths.sort();
+    paths.stable_sort();
     Ok(paths)
 }

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use serde_json::Value;
 
 use crate::course::scenario_translations::ScenarioTranslations;
+use crate::kernel::StableSort as _;
 use crate::lab::{Run, RunOptions};
 use crate::narration::client_names::client_name;
 use crate::scenario::diagnostic::{Diagnostic, Severity};
@@ -91,7 +92,7 @@ pub(super) fn load_resolved(
     };
     let mut remarks = super::output::folded_diagnostics::format_lines(diagnostics, files, lang);
     // A missing definition fails the run whatever else happens, so it comes first.
-    remarks.sort_by_key(|remark| !remark.contains(CUSTOM_KIND.code));
+    remarks.stable_sort_by_key(|remark| !remark.contains(CUSTOM_KIND.code));
     remarks.extend(in_cluster_clients_note(&plan, lang));
     remarks.extend(sequential_apply_note(&plan, lang));
     ScenarioTranslations::of(lang).put_into(&mut plan);

@@ -2,7 +2,7 @@
 
 use serde::Deserialize;
 
-use crate::kernel::OrderedMap;
+use crate::kernel::{OrderedMap, StableSort as _};
 use crate::scenario::LoadOutcome;
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::count::Events;
@@ -451,7 +451,7 @@ impl Exercise {
     pub fn worded(&self, text: &str) -> String {
         // Replace longer strings first, because one string may be a substring of another.
         let mut texts: Vec<_> = self.start.iter().collect();
-        texts.sort_by_key(|(turkish, _)| std::cmp::Reverse(turkish.len()));
+        texts.stable_sort_by_key(|(turkish, _)| std::cmp::Reverse(turkish.len()));
         let text = self.with_own_names(text);
         texts
             .into_iter()

@@ -2,7 +2,7 @@
 
 use serde::Deserialize;
 
-use crate::kernel::{SimTime, Span};
+use crate::kernel::{SimTime, Span, StableSort as _};
 use crate::scenario::expect::Expectation;
 use crate::scenario::load::parse_action_with_objects;
 use crate::scenario::plan::{Plan, PlannedStep};
@@ -166,7 +166,7 @@ impl GradingRun<'_> {
             }
         }
         plan.steps.extend(self.steps(exercise, origin)?);
-        plan.steps.sort_by_key(|step| step.at);
+        plan.steps.stable_sort_by_key(|step| step.at);
         let timed = |(_, check): (usize, &CheckLine)| {
             let opening = exercise.incident.as_ref().filter(|_| check.meanwhile);
             shift_window(

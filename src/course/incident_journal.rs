@@ -7,7 +7,7 @@ use std::fmt::Write as _;
 
 use serde::Deserialize;
 
-use crate::kernel::{SimTime, Span};
+use crate::kernel::{SimTime, Span, StableSort as _};
 use crate::lab::{Run, UserAction};
 use crate::observe::FactKind;
 use crate::scenario::LoadOutcome;
@@ -90,7 +90,7 @@ pub(super) fn load_journal_submission(
         }
     }
     parsed.0.steps.extend(script.steps);
-    parsed.0.steps.sort_by_key(|step| step.at);
+    parsed.0.steps.stable_sort_by_key(|step| step.at);
     parsed.0.until = script.clock;
     loaded
 }

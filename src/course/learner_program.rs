@@ -9,7 +9,7 @@ use serde::Deserialize;
 
 use crate::api::name_syntax::is_dns1123_label;
 use crate::api::{Node, Pod, Resource as _, ResourceList, Str};
-use crate::kernel::{SimTime, Span};
+use crate::kernel::{SimTime, Span, StableSort as _};
 use crate::lab::{RunOptions, Timeline, UserAction};
 use crate::observe::Observation;
 use crate::scenario::expect::field_path::FieldPath;
@@ -232,7 +232,7 @@ fn feasible_nodes(pod: &PodArrival, observation: &Observation) -> Vec<String> {
                 .push(format!("node {name} {total_cpu} {cpu_used} {total_memory} {memory_used}\n"));
         }
     }
-    lines.sort();
+    lines.stable_sort();
     lines
 }
 

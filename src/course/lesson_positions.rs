@@ -6,7 +6,7 @@
 use std::cmp::Reverse;
 use std::sync::OnceLock;
 
-use crate::kernel::OrderedMap;
+use crate::kernel::{OrderedMap, StableSort as _};
 use crate::texts::Lang;
 
 use super::embedded_assets::{chapter_paths, is_by_teacher};
@@ -58,7 +58,7 @@ impl StepWords {
 
     fn anchor(&self) -> String {
         let mut words: Vec<&String> = self.words.iter().take(OPENING_WORDS).collect();
-        words.sort_by_key(|word| Reverse(word.len()));
+        words.stable_sort_by_key(|word| Reverse(word.len()));
         let stems = words.iter().take(ANCHOR_WORDS).map(|word| &word[..word.len().min(STEM_BYTES)]);
         std::iter::once(self.key.as_str()).chain(stems).collect::<Vec<_>>().join(" ")
     }

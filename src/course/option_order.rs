@@ -1,5 +1,7 @@
 //! The order in which the options of a prediction or a quiz question are shown.
 
+use crate::kernel::StableSort as _;
+
 use super::embedded_assets;
 
 /// Chosen so that the right options of the built-in course are spread evenly.
@@ -11,7 +13,7 @@ const SALT: u64 = 235;
 pub fn display_order(key: &str, count: usize) -> Vec<usize> {
     let mut order: Vec<usize> = (0..count).collect();
     if !embedded_assets::is_own_question(key) {
-        order.sort_by_cached_key(|index| format!("{key}/{index}").bytes().fold(SALT, mix));
+        order.stable_sort_by_key(|index| format!("{key}/{index}").bytes().fold(SALT, mix));
     }
     order
 }

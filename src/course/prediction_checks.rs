@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::kernel::SimTime;
+use crate::kernel::{SimTime, StableSort as _};
 use crate::lab::{ExpectationOutcome, Run, event_matches, find_measure_by_name};
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::count::Events;
@@ -76,7 +76,9 @@ pub(super) fn grade_answers(
 /// with a common prefix are usually related.
 pub fn shuffled_options(right: &[String]) -> Vec<String> {
     let mut offered = right.to_vec();
-    offered.sort_by_key(|word| fold_case_and_diacritics(word).chars().rev().collect::<String>());
+    offered.stable_sort_by_key(|word| {
+        fold_case_and_diacritics(word).chars().rev().collect::<String>()
+    });
     offered
 }
 

@@ -2,6 +2,7 @@
 
 use serde::Deserialize;
 
+use crate::kernel::StableSort as _;
 use crate::scenario::LoadOutcome;
 use crate::texts::{Lang, fold_case_and_diacritics, localize_decimal};
 
@@ -122,7 +123,7 @@ impl Quiz {
             }
             QuizKind::Order(right) => {
                 let mut mixed = right.clone();
-                mixed.sort();
+                mixed.stable_sort();
                 if mixed == *right { shuffled_options(right) } else { mixed }
             }
             QuizKind::Number(_) | QuizKind::Short(_) => Vec::new(),

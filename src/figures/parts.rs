@@ -6,6 +6,7 @@ use crate::dashboard::picture::{
     PodStartup, PodView, ProcessView, text_description,
 };
 use crate::dashboard::view_context::ViewContext;
+use crate::kernel::StableSort as _;
 use crate::narration::client_names::client_name;
 use crate::narration::number_format;
 use crate::texts::dashboard::views::cluster_picture::PictureLabel;
@@ -279,7 +280,7 @@ pub(super) fn draw_requests(
     let mut routes: Vec<&ClientRoute> = cluster.routes.iter().collect();
     if canvas.narrow {
         // A phone has room only for the route that fares worst.
-        routes.sort_by_key(|route| std::cmp::Reverse(route.state));
+        routes.stable_sort_by_key(|route| std::cmp::Reverse(route.state));
     }
     routes.truncate(if canvas.narrow { 1 } else { 3 });
     let band = page.with_y_and_height(top + 28, 44 + 18 * to_i32(routes.len()));

@@ -5,7 +5,7 @@ use crate::dashboard::picture::{
 };
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::figure_models;
-use crate::kernel::{OrderedSet, SimTime};
+use crate::kernel::{OrderedSet, SimTime, StableSort as _};
 use crate::scenario::plan::Plan;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::PictureLabel;
@@ -203,7 +203,7 @@ fn draw_messages(canvas: &mut SvgCanvas, all: &[(SimTime, ElectionMessage)], cen
         )
     };
     let mut all: Vec<&(SimTime, ElectionMessage)> = all.iter().collect();
-    all.sort_by_key(|(_, message)| is_routine(message));
+    all.stable_sort_by_key(|(_, message)| is_routine(message));
     let mut taken = OrderedSet::new();
     for (at, message) in
         all.into_iter().filter(|(_, message)| taken.insert((message.from, message.to)))

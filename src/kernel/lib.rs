@@ -22,6 +22,7 @@
 //! | `livelock` | livelock detection |
 //! | `deterministic_hash_map` | a hash map without iteration |
 //! | `ordered_map` | an ordered map and set optimized for code size |
+//! | `sorting` | stable sorts optimized for code size |
 //! | `copy_on_write` `shared_short_list` | a copy-on-write value; a shared short list |
 //! | `cow_hash_map` `cow_sorted_map` `chunked_list` | a look-up table, a sorted map and a list, cheap to clone |
 //! | `distribution_tables` | the tables of the distributions |
@@ -56,6 +57,7 @@ mod queue;
 mod random_streams;
 mod shared_short_list;
 mod sim;
+mod sorting;
 mod time;
 mod timer;
 
@@ -77,6 +79,8 @@ pub use queue::Queue;
 pub use random_streams::{Purpose, RandomStreams, Stream};
 pub use shared_short_list::SharedList;
 pub use sim::{ActorState, NoopObserver, Observer, Sim, StartReason, World};
+#[doc(hidden)]
+pub use sorting::StableSort;
 pub use time::{ParseSpanError, SimTime, Span};
 pub use timer::{Timer, TimerToken};
 

@@ -1,5 +1,6 @@
 //! Completion of verbs, flags, resource types, names and field paths.
 
+use prova_kernel::StableSort as _;
 use prova_protocol::schema::builtin_type_table::{self, BuiltinType, StructDefinition};
 
 use crate::argument_parser::{Flag, find_verb};
@@ -68,7 +69,7 @@ pub fn complete(words: &[String], names: &dyn Fn(&str, &str) -> Vec<String>) -> 
         found.unwrap_or_default()
     };
     candidates.retain(|candidate| candidate.starts_with(last));
-    candidates.sort();
+    candidates.stable_sort();
     candidates.dedup();
     candidates
 }

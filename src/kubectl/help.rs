@@ -1,5 +1,7 @@
 //! Help texts, derived from the list of verbs.
 
+use prova_kernel::StableSort as _;
+
 use crate::argument_parser::{Flag, GLOBAL_FLAGS, KubectlArgs};
 use crate::error::not_built_in_message;
 use crate::go_formatting::{join, quote};
@@ -37,7 +39,7 @@ fn format_flags(title: &str, flags: impl Iterator<Item = Flag>) -> String {
         format!("  {short}--{}{value}\n", flag.name)
     };
     let mut flags: Vec<Flag> = flags.filter(|flag| flag.is_built_in).collect();
-    flags.sort_by_key(|flag| flag.name);
+    flags.stable_sort_by_key(|flag| flag.name);
     let lines: String = flags.into_iter().map(line).collect();
     if lines.is_empty() { lines } else { format!("{title}:\n{lines}\n") }
 }

@@ -1,5 +1,6 @@
 //! The kubeconfig, as JSON: its contexts decide a command's namespace and credential.
 
+use prova_kernel::StableSort as _;
 use prova_protocol::message::Credential;
 use serde_json::{Value, json};
 
@@ -47,7 +48,7 @@ pub(crate) fn set_entry(config: &mut Value, noun: &str, name: &str, settings: Op
     let mut entries = config.array_at(&list).to_vec();
     entries.retain(|entry| entry["name"] != name);
     entries.extend(settings.map(|settings| json!({"name": name, noun: settings})));
-    entries.sort_by_key(|entry| entry.display_at("name"));
+    entries.stable_sort_by_key(|entry| entry.display_at("name"));
     config.set_value_at(&list, entries);
 }
 

@@ -1,5 +1,6 @@
 //! Label sets and label selectors as text.
 
+use prova_kernel::StableSort as _;
 use serde_json::{Value, json};
 
 use crate::go_formatting::{join, non_empty_or};
@@ -29,7 +30,7 @@ pub(crate) fn format_selector(selector: &Value) -> String {
         };
         terms.push((key, term));
     }
-    terms.sort_by_key(|(key, _)| *key);
+    terms.stable_sort_by_key(|(key, _)| *key);
     join(terms.iter().map(|(_, term)| term), ",")
 }
 

@@ -1,5 +1,6 @@
 //! The output formats of `-o`.
 
+use prova_kernel::StableSort as _;
 use prova_protocol::{jsonpath, yaml};
 use serde_json::{Value, json};
 
@@ -211,7 +212,7 @@ fn write_pretty(text: &mut String, value: &Value, depth: usize, is_typed: bool) 
     }
     if is_typed {
         let rank = |key: &String| FIELD_ORDER.split_whitespace().position(|field| field == key);
-        members.sort_by_key(|(key, _)| key.and_then(rank).unwrap_or(usize::MAX));
+        members.stable_sort_by_key(|(key, _)| key.and_then(rank).unwrap_or(usize::MAX));
     }
     let (open, close) = if value.is_array() { ('[', ']') } else { ('{', '}') };
     for (index, (key, member)) in members.into_iter().enumerate() {

@@ -2,6 +2,7 @@
 
 use std::cmp::Ordering;
 
+use prova_kernel::StableSort as _;
 use prova_protocol::jsonpath;
 use serde_json::{Value, json};
 
@@ -191,7 +192,7 @@ pub(crate) fn sort_by_jsonpath(items: &mut [Value], object_path: &str, path: &st
     sorted.reverse();
     let key = |entry: &(Option<Value>, Value)| entry.0.as_ref().map(go_format).unwrap_or_default();
     let are_quantities = present.iter().all(|entry| Quantity::parse(&key(entry)).is_some());
-    present.sort_by(|a, b| compare_sort_keys(&key(a), &key(b), are_quantities));
+    present.stable_sort_by(|a, b| compare_sort_keys(&key(a), &key(b), are_quantities));
     for (slot, (_, item)) in items.iter_mut().zip(sorted.into_iter().chain(present)) {
         *slot = item;
     }

@@ -6,6 +6,7 @@
 use std::cmp::Reverse;
 
 use prova_engine::api::Kind;
+use prova_engine::kernel::StableSort as _;
 use prova_protocol::message::{JSON, Response};
 use prova_protocol::{openapi, openapi_v2};
 use serde_json::{Value, json};
@@ -179,7 +180,7 @@ fn discovery_entries(env: RestContext<'_>) -> Vec<DiscoveryEntry> {
             DiscoveryEntry::for_metrics("pods", "PodMetrics"),
         ]);
     }
-    all.sort_by_cached_key(|entry| {
+    all.stable_sort_by_key(|entry| {
         let DiscoveryEntry { group, version, plural, .. } = entry;
         (group_rank(group), group.clone(), version_rank(version), version.clone(), plural.clone())
     });
@@ -341,7 +342,7 @@ pub(crate) fn serve_root_paths(env: RestContext<'_>) -> Response {
     {
         paths.extend([format!("/apis/{group}"), format!("/apis/{group}/{version}")]);
     }
-    paths.sort();
+    paths.stable_sort();
     paths.dedup();
     Response::json(200, &json!({"paths": paths}))
 }

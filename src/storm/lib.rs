@@ -32,7 +32,7 @@ mod runner;
 mod scenario_text;
 mod shrink;
 
-use crate::kernel::{Purpose, Slot, Span, Stream};
+use crate::kernel::{Purpose, Slot, Span, StableSort as _, Stream};
 use crate::lab::Run;
 use crate::texts::LocalizedText;
 
@@ -83,7 +83,7 @@ impl Storm {
     pub fn generate(&self, seed: u64) -> StormPlan {
         let mut rng = Stream::new(seed, Slot::OUTSIDE, Purpose::named("storm"));
         let mut plan = (self.kind.generate)(&mut rng, self.time);
-        plan.steps.sort_by_key(|step| step.at);
+        plan.steps.stable_sort_by_key(|step| step.at);
         StormPlan { seed, bugs: self.bugs.clone(), ..plan }
     }
 

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use crate::kernel::{SimTime, Span};
+use crate::kernel::{SimTime, Span, StableSort as _};
 use crate::lab::{ExpectationOutcome, Run, RunOptions};
 use crate::scenario::diagnostic::Severity;
 use crate::scenario::render_diagnostics::render_single_line;
@@ -126,7 +126,7 @@ pub(super) fn run_once(plan: StormPlan) -> Result<PlanRun, String> {
         .map(|broken| violation(broken.law.replace(' ', "-"), broken.at, &broken.seen));
     let mut violations: Vec<StormViolation> = invariants.chain(expected).collect();
     super::etcd::add_safety_violations(&run, &mut violations);
-    violations.sort_by_key(|broken| broken.at_ns);
+    violations.stable_sort_by_key(|broken| broken.at_ns);
     Ok(PlanRun { plan, violations, run })
 }
 

@@ -4,7 +4,7 @@
 //! rounds times, until nothing changes.
 //! Source: Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input" (2002).
 
-use crate::kernel::Span;
+use crate::kernel::{Span, StableSort as _};
 use crate::texts::storm::StormScenarioText;
 use crate::texts::{Key as _, Lang};
 
@@ -101,7 +101,7 @@ impl Shrinker<'_> {
     fn try_step_change(&mut self, change: impl FnOnce(&mut Vec<StormStep>)) -> bool {
         let mut steps = self.best.plan.steps.clone();
         change(&mut steps);
-        steps.sort_by_key(|step| step.at);
+        steps.stable_sort_by_key(|step| step.at);
         let differs = !steps.iter().map(StormStep::to_ron).eq(self.best.plan.formatted_steps());
         differs && self.try_change(|plan| plan.steps = steps)
     }

@@ -3,7 +3,7 @@
 //! A diagnostic consists of a code, a source location and placeholder values. The language and the format
 //! (text or JSON) are chosen when it is rendered.
 
-use crate::kernel::{OrderedMap, OrderedSet};
+use crate::kernel::{OrderedMap, OrderedSet, StableSort as _};
 use crate::limits;
 use crate::source::SourceLocation;
 use crate::texts::Lang;
@@ -180,7 +180,7 @@ impl Diagnostics {
 
     /// Returns the diagnostics sorted by file, position and severity.
     pub fn into_sorted(mut self) -> Vec<Diagnostic> {
-        self.entries.sort_by(|a, b| {
+        self.entries.stable_sort_by(|a, b| {
             let key =
                 |diagnostic: &Diagnostic| (diagnostic.place.file, diagnostic.place.span.start);
             key(a).cmp(&key(b)).then(a.severity.cmp(&b.severity)).then(a.code.code.cmp(b.code.code))

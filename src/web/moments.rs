@@ -12,6 +12,7 @@ use prova_dashboard::default_key_bindings::Command;
 use prova_dashboard::hosting::{build_id_for_links, chapter_ids, find_chapter};
 use prova_dashboard::page_model::Role;
 use prova_dashboard::views::find_view;
+use prova_run::kernel::StableSort as _;
 use prova_run::scenario::insert_source_entry::{append_list_entries, rebase_paths, with_field};
 use prova_run::scenario::source::{ReadError, Sources};
 use prova_run::scenario::{Overrides, load};
@@ -213,7 +214,7 @@ impl BrowserHost {
         };
         let mut is_built_in = original.as_ref().is_some_and(is_original);
         let mut actions: Vec<_> = timeline.actions().iter().collect();
-        actions.sort_by_key(|(at, _)| *at);
+        actions.stable_sort_by_key(|(at, _)| *at);
         let mut steps = Vec::new();
         if actions.iter().any(|(_, action)| !action.objects.is_empty()) {
             // An `apply` step references a file, so the link must embed the full scenario text.

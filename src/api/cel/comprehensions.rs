@@ -10,7 +10,7 @@ use ::cel::common::ast::{CallExpr, ComprehensionExpr, Expr, IdedExpr, operators}
 use super::evaluate::{EvalResult, LocalScope, evaluate, no_overload_error};
 use super::runtime_cost::{self, EvalContext};
 use super::value::{MapKey, Value};
-use crate::kernel::OrderedMap;
+use crate::kernel::{OrderedMap, StableSort as _};
 
 /// Returns the number of variables that a comprehension macro binds, or `None` for other calls.
 pub(super) fn variable_count(call: &CallExpr) -> Option<usize> {
@@ -194,6 +194,6 @@ pub(super) fn sort_by_keys(mut keyed: Vec<(Value, Value)>) -> EvalResult {
     if keyed.windows(2).any(|pair| pair[0].0.type_name() != pair[1].0.type_name()) {
         return Err("list elements must have the same type".to_owned());
     }
-    keyed.sort_by(|a, b| a.0.compare(&b.0).unwrap_or(std::cmp::Ordering::Equal));
+    keyed.stable_sort_by(|a, b| a.0.compare(&b.0).unwrap_or(std::cmp::Ordering::Equal));
     Ok(Value::list(keyed.into_iter().map(|(_, value)| value).collect()))
 }

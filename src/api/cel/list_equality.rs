@@ -7,6 +7,8 @@
 use std::ops::Deref;
 use std::sync::Arc;
 
+use crate::kernel::StableSort as _;
+
 use super::value::{MapKey, Value};
 
 /// How list items are identified, according to `x-kubernetes-list-type`.
@@ -67,7 +69,7 @@ impl ListValue {
         let with_key =
             |(index, value): (usize, &'a Value)| Some((self.item_key(value)?, index, value));
         let mut entries = items.iter().enumerate().map(with_key).collect::<Option<Vec<_>>>()?;
-        entries.sort_by(|a, b| a.0.cmp(&b.0));
+        entries.stable_sort_by(|a, b| a.0.cmp(&b.0));
         Some(entries)
     }
 

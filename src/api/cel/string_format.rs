@@ -5,6 +5,8 @@
 //!
 //! Source: google/cel-go:ext/formatting.go; kubernetes/apiserver:pkg/cel/environment/base.go.
 
+use crate::kernel::StableSort as _;
+
 use super::evaluate::EvalResult;
 use super::functions::{MAX_STRING_LEN, cost_exceeded_error};
 use super::numbers;
@@ -212,7 +214,7 @@ fn format_literal(value: &Value, budget: &mut usize) -> Result<String, String> {
                 let key = if is_text { format!("{:?}", key.to_string()) } else { key.to_string() };
                 pairs.push(format!("{key}:{}", format_literal(value, budget)?));
             }
-            pairs.sort();
+            pairs.stable_sort();
             return Ok(format!("{{{}}}", pairs.join(", ")));
         }
         Value::Special(special) if matches!(**special, OpaqueValue::Timestamp(..)) => {

@@ -4,6 +4,8 @@
 
 use serde_json::Value as Json;
 
+use crate::kernel::StableSort as _;
+
 use super::{META_FIELDS, child_path};
 
 /// Prunes unknown fields and applies defaults. Returns the paths of the pruned fields.
@@ -12,7 +14,7 @@ pub fn prune_and_default(object: &mut Json, schema: &Json) -> Vec<String> {
     prune_unknown_fields(object, (Some(schema), false), "", &mut unknown);
     drop_nulls(object, Some(schema));
     apply_defaults(object, schema);
-    unknown.sort();
+    unknown.stable_sort();
     unknown
 }
 

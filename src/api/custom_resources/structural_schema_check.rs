@@ -7,6 +7,7 @@ use serde_json::{Value as Json, json};
 
 use crate::api::cel::{compile_regex, is_unsimulated_regex_error};
 use crate::api::validation::FieldError;
+use crate::kernel::StableSort as _;
 
 use super::normalization::is_keyword_true;
 
@@ -37,7 +38,7 @@ const FORBIDDEN_IN_COMBINATORS: [(&str, &str); 12] = [
 pub(super) fn validate_structural(schema: &Json, path: &str) -> Vec<FieldError> {
     let mut errors = Vec::new();
     check_node(schema, SchemaLevel::Root, path, &mut errors);
-    errors.sort_by_cached_key(ToString::to_string);
+    errors.stable_sort_by_key(ToString::to_string);
     errors
 }
 

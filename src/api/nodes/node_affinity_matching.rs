@@ -10,6 +10,7 @@ use crate::api::labels::{LabelRequirement, Labels, Operator};
 use crate::api::pod::{
     Affinity, NodeAffinity, NodeSelector, NodeSelectorTerm, PodSpec, PreferredSchedulingTerm,
 };
+use crate::kernel::StableSort as _;
 
 #[doc(hidden)]
 pub use crate::aliases::nodes_node_affinity_matching::*;
@@ -92,7 +93,7 @@ impl RequiredNodeAffinity {
         if terms.is_empty() {
             return None;
         }
-        names.sort();
+        names.stable_sort();
         names.dedup();
         Some(names)
     }

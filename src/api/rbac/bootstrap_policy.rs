@@ -20,7 +20,7 @@ use std::sync::{Arc, OnceLock};
 use serde_json::{Map, Value, json};
 
 use crate::api::{Kind, Labels, Object, ObjectKey, ObjectMeta, RawFields, Unstructured};
-use crate::kernel::OrderedSet;
+use crate::kernel::{OrderedSet, StableSort as _};
 
 const READ: &str = "get,list,watch";
 const WRITE: &str = "create,delete,deletecollection,patch,update";
@@ -180,7 +180,7 @@ fn aggregate_rules(roles: &mut [PolicyTableEntry]) {
         }
         let mut parts: Vec<&PolicyTableEntry> =
             roles.iter().filter(|part| part.option_value("joins=") == Some(name)).collect();
-        parts.sort_by_key(|part| part.name);
+        parts.stable_sort_by_key(|part| part.name);
         let mut rules: Vec<Value> = Vec::new();
         for rule in parts.into_iter().flat_map(|part| &part.rules) {
             if !rules.contains(rule) {

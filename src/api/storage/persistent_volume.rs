@@ -18,6 +18,7 @@ use crate::api::validation::{self, FieldError};
 use crate::api::volume_source::{
     CsiPersistentVolumeSource, HostPathVolumeSource, LocalVolumeSource, NfsVolumeSource,
 };
+use crate::kernel::StableSort as _;
 
 #[doc(hidden)]
 pub use crate::aliases::storage_persistent_volume::*;
@@ -143,13 +144,15 @@ pub fn match_claims_to_volumes<'v>(
     volumes: &[&'v PersistentVolume],
 ) -> Vec<Option<&'v PersistentVolume>> {
     let mut free = volumes.to_vec();
-    free.sort_by_key(|volume| (storage_size(&volume.spec.capacity), volume.metadata.name.clone()));
+    free.stable_sort_by_key(|volume| {
+        (storage_size(&volume.spec.capacity), volume.metadata.name.clone())
+    });
     let mut order: Vec<usize> = (0..claims.len()).collect();
     // Match pre-bound claims first, so that no other claim takes their volumes.
     let is_unreserved = |claim: &PersistentVolumeClaim| {
         claim.spec.volume_name.is_empty() && !volumes.iter().any(|pv| pv.is_kept_for(claim))
     };
-    order.sort_by_key(|index| {
+    order.stable_sort_by_key(|index| {
         let claim = claims[*index];
         let meta = &claim.metadata;
         (is_unreserved(claim), meta.creation_timestamp, meta.key())

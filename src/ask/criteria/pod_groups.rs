@@ -9,7 +9,7 @@ use crate::ask::study::ClusterDumpStudy;
 use crate::ask::survey::{SurveyedWorkload, WorkloadId, is_serving, workload_name};
 use crate::ask::trial::{AskTrial, ExpectationSubject, TrialExpectation};
 use crate::ask::{format_names, localize};
-use crate::kernel::{OrderedMap, OrderedSet};
+use crate::kernel::{OrderedMap, OrderedSet, StableSort as _};
 use crate::texts::Lang;
 use crate::texts::ask::findings::FindingText;
 
@@ -117,7 +117,7 @@ impl PodGroup {
         } else if !self.is_replaced {
             // Naming the pods lets the verdict take their operator into account.
             let mut pods: Vec<&Arc<Pod>> = self.pods.iter().collect();
-            pods.sort_by_key(|pod| lost.contains(&pod.spec.node_name));
+            pods.stable_sort_by_key(|pod| lost.contains(&pod.spec.node_name));
             let ready = pods
                 .iter()
                 .take(minimum)

@@ -15,7 +15,7 @@ use crate::ask::study::{AskError, ClusterDumpStudy};
 use crate::ask::survey::{SurveyedWorkload, is_control_plane, is_ready, natural_sort_key};
 use crate::ask::trial::{AskTrial, TICK};
 use crate::ask::{format_duration, format_names, localize};
-use crate::kernel::{OrderedMap, Span};
+use crate::kernel::{OrderedMap, Span, StableSort as _};
 use crate::texts::Lang;
 use crate::texts::ask::{
     AnswerNoteText, AnswerSummaryText, AskCommandText, AskQuestionText, AssumptionText,
@@ -121,7 +121,7 @@ fn plan_upgrade(
             created.entry(natural_sort_key(&meta.name).0).or_insert(meta.creation_timestamp);
         *first = meta.creation_timestamp.min(*first);
     }
-    nodes.sort_by_cached_key(|node| {
+    nodes.stable_sort_by_key(|node| {
         let name = natural_sort_key(&node.metadata.name);
         (created.get(&name.0).copied(), name)
     });

@@ -19,7 +19,7 @@ use crate::ask::study::{AskError, ClusterDumpStudy};
 use crate::ask::survey::{SCALABLE, SurveyedWorkload, WorkloadClass};
 use crate::ask::trial::{AskTrial, ExpectationSubject, MAX_WAIT, QUIET_PERIOD, TrialExpectation};
 use crate::ask::{format_names, localize, shortage, survey};
-use crate::kernel::{OrderedSet, Span};
+use crate::kernel::{OrderedSet, Span, StableSort as _};
 use crate::lab::{VerdictStatus, each};
 use crate::narration::object_state::explain_pod_not_ready;
 use crate::narration::shorten_messages::truncate_lines;
@@ -268,7 +268,7 @@ impl FitExperiment {
             planner.add_shortage(trial, (&workload.owner, &shortage), shortage.unschedulable.len());
         }
         outcome.rows.extend(preemption_rows(trial, lang));
-        outcome.rows.sort_by_key(|row| row.state);
+        outcome.rows.stable_sort_by_key(|row| row.state);
         outcome.remedies = planner.into_changes(trial);
     }
 

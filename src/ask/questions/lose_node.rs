@@ -16,7 +16,7 @@ use crate::ask::survey::{
 };
 use crate::ask::trial::AskTrial;
 use crate::ask::{format_names, localize};
-use crate::kernel::OrderedMap;
+use crate::kernel::{OrderedMap, StableSort as _};
 use crate::lab::VerdictStatus;
 use crate::texts::ask::{AnswerNoteText, AskCommandText, AskQuestionText, AssumptionText};
 
@@ -82,7 +82,7 @@ fn answer_question(
 fn ask_for_all_nodes(study: &ClusterDumpStudy) -> Result<Vec<QuestionAnswer>, AskError> {
     let lang = study.lang;
     let mut classes = group_equivalent_nodes(study, study.settled_trial(1)?);
-    classes.sort_by_key(|(risk, _)| Reverse(*risk));
+    classes.stable_sort_by_key(|(risk, _)| Reverse(*risk));
     let limit =
         usize::try_from(study.options.classes.unwrap_or(DEFAULT_CLASS_LIMIT)).unwrap_or(usize::MAX);
     let total = classes.len();
@@ -103,7 +103,7 @@ fn ask_for_all_nodes(study: &ClusterDumpStudy) -> Result<Vec<QuestionAnswer>, As
     }
     let simulated = losses.len();
     let mut pairs: Vec<(&NodeLoss, QuestionAnswer)> = losses.iter().zip(answers).collect();
-    pairs.sort_by_key(|(_, answer)| Reverse(answer.outcome.severity()));
+    pairs.stable_sort_by_key(|(_, answer)| Reverse(answer.outcome.severity()));
     find_remedies(
         study,
         pairs.iter_mut().take(DETAILED_ANSWERS).map(|(loss, answer)| (*loss, answer)).collect(),
@@ -170,13 +170,13 @@ fn group_equivalent_nodes(
         }
     }
     let mut nodes: Vec<&Arc<Node>> = study.nodes().filter(|node| is_ready(node)).collect();
-    nodes.sort_by_key(|node| natural_sort_key(&node.metadata.name));
+    nodes.stable_sort_by_key(|node| natural_sort_key(&node.metadata.name));
     let mut indices = OrderedMap::new();
     let mut classes: Vec<(NodeLossRisk, NodeLoss)> = Vec::new();
     for node in nodes {
         let (mut risk, mut footprints) = on_node.remove(&node.metadata.name).unwrap_or_default();
         risk.is_control_plane = is_control_plane(node);
-        footprints.sort();
+        footprints.stable_sort();
         let broken = groups.iter().filter(|group| {
             group.count_survivors(|other| *other == node.metadata.name) < group.minimum
         });

@@ -8,7 +8,7 @@ use crate::ask::answer::{QuestionAnswer, answer_experiments};
 use crate::ask::localize;
 use crate::ask::study::{AskError, ClusterDumpStudy};
 use crate::ask::survey::zone_of;
-use crate::kernel::OrderedMap;
+use crate::kernel::{OrderedMap, StableSort as _};
 use crate::texts::ask::{AskCommandText, AskQuestionText};
 
 use super::QuestionSpec;
@@ -52,7 +52,7 @@ fn answer_question(
     };
     let losses: Vec<NodeLoss> = zones.into_iter().map(loss).collect();
     let mut results = answer_experiments(study, &losses, study.seed_count(3))?;
-    results.sort_by_key(|answer| Reverse(answer.outcome.severity()));
+    results.stable_sort_by_key(|answer| Reverse(answer.outcome.severity()));
     for answer in &mut results {
         answer.is_brief = study.options.is_full_report && answer.outcome.is_total_loss;
     }

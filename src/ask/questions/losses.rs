@@ -18,7 +18,7 @@ use crate::ask::survey::{
 };
 use crate::ask::trial::{AskTrial, ExpectationSubject, QUIET_PERIOD, TICK, TrialExpectation};
 use crate::ask::{format_duration, format_names, localize, shortage};
-use crate::kernel::{OrderedSet, Span};
+use crate::kernel::{OrderedSet, Span, StableSort as _};
 use crate::lab::{VerdictStatus, control_plane_outage};
 use crate::texts::Lang;
 use crate::texts::ask::findings::{AdviceText, FindingText};
@@ -350,7 +350,7 @@ impl NodeLoss {
         };
         let mut failed: Vec<&SurveyedWorkload> =
             trial.survey.evaluated_workloads().filter(fails).collect();
-        failed.sort_by_cached_key(|workload| outcome.add_ons.contains(&workload.name()));
+        failed.stable_sort_by_key(|workload| outcome.add_ons.contains(&workload.name()));
         // If several workloads fail at the same time, prefer to report one that does not recover.
         let (down, recovered): (Vec<_>, Vec<_>) = failed
             .into_iter()

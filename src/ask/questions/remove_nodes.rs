@@ -20,7 +20,7 @@ use crate::ask::study::{AskError, ClusterDumpStudy};
 use crate::ask::survey::{self, WorkloadClass, is_control_plane, is_ready, natural_sort_key};
 use crate::ask::trial::{AskTrial, ExpectationSubject, MAX_WAIT, QUIET_PERIOD, TICK};
 use crate::ask::{format_names, localize, shortage};
-use crate::kernel::OrderedSet;
+use crate::kernel::{OrderedSet, StableSort as _};
 use crate::texts::Lang;
 use crate::texts::ask::findings::FindingText;
 use crate::texts::ask::{
@@ -83,7 +83,7 @@ fn answer_question(
     if nodes.is_empty() || study.nodes().count() < 2 {
         return Err(AskError::NotApplicable(localize!(study.lang, AskCommandText::NoCandidates)));
     }
-    nodes.sort_by_cached_key(|node| {
+    nodes.stable_sort_by_key(|node| {
         (node_utilization_permille(node, trial), natural_sort_key(&node.metadata.name))
     });
     let nodes = nodes.into_iter().map(|node| node.metadata.name.clone()).collect();
@@ -298,7 +298,7 @@ impl NodeRemovalExperiment {
         let model = trial.committed_state();
         let mut others = spare_capacity(trial);
         let position = |node: &Node| self.nodes.iter().position(|name| *name == node.metadata.name);
-        others.sort_by_cached_key(|(node, _)| Reverse(position(node).unwrap_or(usize::MAX)));
+        others.stable_sort_by_key(|(node, _)| Reverse(position(node).unwrap_or(usize::MAX)));
         let (mut likely, mut targets) = (Vec::new(), OrderedSet::new());
         for node in &self.nodes {
             if targets.contains(node) || is_hosting_last_pod(node, &likely, trial) {
@@ -403,7 +403,7 @@ impl Experiment for NodeRemovalExperiment {
         let mut outcome = drains::evaluate_drains(study, (&initial, &mut trial), &results)?;
         drains::explain_failure(&trial, &mut outcome, &results, &[], lang);
         outcome.remedies.clear();
-        removed.sort_by_key(|node| natural_sort_key(node));
+        removed.stable_sort_by_key(|node| natural_sort_key(node));
         add_moved_workloads(&trial, &removed, &mut outcome, lang);
         let total = survey::nodes(trial.committed_state()).count();
         let removable = localize!(

@@ -11,7 +11,7 @@ use crate::ask::trial::{
     AskTrial, ExpectationSubject, MAX_WAIT, QUIET_PERIOD, TICK, TrialExpectation,
 };
 use crate::ask::{format_duration, localize, shortage};
-use crate::kernel::{SimTime, Span};
+use crate::kernel::{SimTime, Span, StableSort as _};
 use crate::lab::holds;
 use crate::narration::shorten_messages::truncate_lines;
 use crate::scenario::load::parse_predicate;
@@ -68,7 +68,7 @@ fn answer_question(
     let workload =
         study.find_workload(name, &[Kind::Deployment, Kind::StatefulSet, Kind::DaemonSet])?;
     let mut services = workload.services(study.settled_trial(1)?.committed_state());
-    services.sort_by_key(|service| service.spec.is_headless());
+    services.stable_sort_by_key(|service| service.spec.is_headless());
     let service = services.into_iter().find_map(|service| {
         let port =
             service.spec.ports.iter().find(|port| matches!(port.protocol.as_str(), "" | "TCP"))?;

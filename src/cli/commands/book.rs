@@ -11,6 +11,7 @@ use indicatif::{ProgressBar, ProgressState, ProgressStyle};
 use crate::book::embedded_sources::UnpackedBook;
 use crate::book::source_loader::{BookCheckReport, BookSources};
 use crate::book::topic_coverage::{ROWS, covered_topics};
+use crate::kernel::StableSort as _;
 use crate::texts::book_command::{BookMessage, SiteMessage};
 use crate::texts::exam_command::ExamText;
 use crate::texts::{Key as _, Lang};
@@ -217,7 +218,7 @@ fn progress_spinner(book: &BookSources, screen: &mut CliScreen) -> ProgressBar {
 
 fn print_outputs(book: &BookSources, screen: &mut CliScreen) {
     let mut transcripts: Vec<_> = book.played.transcripts.iter().collect();
-    transcripts.sort_by_key(|((page, _), transcript)| (page, transcript.line));
+    transcripts.stable_sort_by_key(|((page, _), transcript)| (page, transcript.line));
     for ((page, _), transcript) in transcripts {
         screen.write_line(&format!("book/src/{page}:{}", transcript.line));
         for (command, output) in &transcript.commands {

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use crate::api::{Kind, ObjectKey, Resource as _};
 use crate::dashboard::autoscaling::{CausalLink, extend_with_scaling_causes};
-use crate::kernel::SimTime;
+use crate::kernel::{SimTime, StableSort as _};
 use crate::lab::Run;
 use crate::observe::{CausalChainEntry, Observation, describe_fact, explain_with_blocker};
 use crate::scenario::Overrides;
@@ -254,7 +254,7 @@ fn find_matching_objects(target: &ObjectRef, observation: &Observation) -> Vec<O
         }
     }
     // Unhealthy pods sort first, since they most likely need explaining.
-    keys.sort();
+    keys.stable_sort();
     keys.into_iter().map(|(_, key)| key).collect()
 }
 

@@ -3,7 +3,7 @@
 
 use serde_json::json;
 
-use crate::kernel::SimTime;
+use crate::kernel::{SimTime, StableSort as _};
 use crate::lab::{Run, check_access, find_grants, find_unknown_permission};
 use crate::scenario::expect::predicate::{AccessCheck, WhoCan};
 use crate::texts::Key as _;
@@ -69,7 +69,7 @@ impl PermissionQuery {
         let query = WhoCan { verb, resource, namespace, are: Vec::new() };
         let mut grants = find_grants(&query, &observation.model);
         // List the default bindings last, since users look for their own.
-        grants.sort_by_key(|(_, binding)| binding.is_usual());
+        grants.stable_sort_by_key(|(_, binding)| binding.is_usual());
         if as_json {
             let grants = grants
                 .iter()

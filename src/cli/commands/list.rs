@@ -5,6 +5,7 @@ use serde_json::{Value, json};
 
 use crate::course::embedded_assets;
 use crate::course::scenario_translations::ScenarioTranslations;
+use crate::kernel::StableSort as _;
 use crate::texts::cli::HelpText;
 use crate::texts::minor_commands::MinorCommandText;
 use crate::texts::{Key as _, Lang};
@@ -29,7 +30,7 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
 fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     let texts = ScenarioTranslations::of(screen.lang);
     let mut scenarios = embedded_assets::scenarios();
-    scenarios.sort();
+    scenarios.stable_sort();
     for (_, title) in &mut scenarios {
         if let Some(translated) = texts.said(title) {
             translated.clone_into(title);

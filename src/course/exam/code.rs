@@ -6,6 +6,7 @@ use std::fmt;
 
 use crate::course::Exercise;
 use crate::course::practice::{self, Purpose, Request};
+use crate::kernel::StableSort as _;
 use crate::texts::{Lang, fold_case_and_diacritics};
 
 use super::{ExamError, hash_fields};
@@ -130,7 +131,7 @@ impl ExamCode {
             names.filter(|(_, bit)| chosen >> bit & 1 == 1).map(|(name, _)| name).collect();
         // With enough parts, a part has the same topic for the whole class.
         if topics.len() > self.part_count() {
-            topics.sort_by_key(|name| hash_fields(&["topic", &self.0.to_string(), name]));
+            topics.stable_sort_by_key(|name| hash_fields(&["topic", &self.0.to_string(), name]));
         }
         let (mut topics, mut used) = (topics.into_iter().cycle(), Vec::new());
         let request = |part: usize| {

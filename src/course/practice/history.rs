@@ -3,7 +3,7 @@
 //! Generated incidents have ordinary progress records. Their only addition is the field `order`, which
 //! earlier releases preserve like any unknown field.
 
-use crate::kernel::OrderedMap;
+use crate::kernel::{OrderedMap, StableSort as _};
 use crate::learner_progress::{ExerciseRecord, ExerciseState, LearnerProgress};
 
 use super::request::{LEVELS, Request};
@@ -28,7 +28,7 @@ fn history(progress: &LearnerProgress) -> Vec<(Request, &ExerciseRecord)> {
     let records = progress.exercises.iter();
     let mut all: Vec<_> =
         records.filter_map(|(id, record)| Some((Request::from_practice_id(id)?, record))).collect();
-    all.sort_by_key(|(_, record)| order(record));
+    all.stable_sort_by_key(|(_, record)| order(record));
     all
 }
 

@@ -5,6 +5,7 @@ use prova_protocol::{merge_patch, strategic_merge};
 use serde_json::Value;
 
 use crate::api::Kind;
+use crate::kernel::StableSort as _;
 use crate::ron_loader::RonLoader;
 use crate::scenario::source::SourceFile;
 use crate::scenario::syntax_tree::{self, SyntaxNode};
@@ -129,7 +130,7 @@ impl Manifests {
 pub(super) fn to_yaml(parts: &Parts) -> Result<String, Problem> {
     let Manifests(mut objects) = Manifests::build(parts.iter())?;
     // Pods come last, so that a cause's quota or policy already applies to them.
-    objects.sort_by_key(|(_, object)| {
+    objects.stable_sort_by_key(|(_, object)| {
         (
             object["kind"] != "Namespace",
             object["spec"]["template"].is_object(),

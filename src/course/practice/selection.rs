@@ -1,5 +1,7 @@
 //! Chooses the application, causes and oddities of an incident, and the roles at which they sit.
 
+use crate::kernel::StableSort as _;
+
 use super::messages::{PracticeText, Problem};
 use super::request::{LEVELS, Request};
 use super::templates::{Role, Template, Templates};
@@ -25,7 +27,7 @@ fn shuffle(
 ) -> Vec<&'static Template> {
     let mut all: Vec<&Template> =
         templates.iter().filter(|template| template.is_in(request.edition)).collect();
-    all.sort_by_cached_key(|template| request.random(&format!("{stream}/{}", template.name)));
+    all.stable_sort_by_key(|template| request.random(&format!("{stream}/{}", template.name)));
     all
 }
 
@@ -44,7 +46,7 @@ fn first_causes(
         }
         causes.retain(|cause| key(cause) == wanted);
     }
-    causes.sort_by_key(|cause| cause.header.level != request.level);
+    causes.stable_sort_by_key(|cause| cause.header.level != request.level);
     Ok(causes)
 }
 

@@ -2,7 +2,7 @@
 
 use crate::dashboard::page_model::{Page, Role, Text};
 use crate::dashboard::views::branch_comparison_page;
-use crate::kernel::SimTime;
+use crate::kernel::{SimTime, StableSort as _};
 use crate::lab::{ForkChange, MarkKind};
 use crate::narration::number_format;
 use crate::scenario::diagnostic::Diagnostic;
@@ -130,7 +130,7 @@ impl UiState {
                 2
             }
         };
-        items.sort_by_key(priority);
+        items.stable_sort_by_key(priority);
         self.open_prompt(
             PromptKind::Settings,
             DashboardText::SettingTitle,

@@ -13,7 +13,7 @@ use crate::dashboard::view_context::{TextFilter, ViewContext};
 use crate::dashboard::views::{
     VIEWS, build_comparison_page, causes_page, election_page, raft_page, side_panel_blocks,
 };
-use crate::kernel::SimTime;
+use crate::kernel::{SimTime, StableSort as _};
 use crate::lab::compare;
 use crate::narration::number_format;
 use crate::texts::Key as _;
@@ -105,7 +105,7 @@ impl App {
                 |session| {
                     let mut strip = build_timeline_strip(session, options.lang);
                     strip.marks.extend(self.exercises.violation_markers(&self.ui));
-                    strip.marks.sort_by_key(|mark| mark.at);
+                    strip.marks.stable_sort_by_key(|mark| mark.at);
                     strip
                 },
             ),

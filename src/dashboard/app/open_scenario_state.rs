@@ -15,7 +15,7 @@ use crate::dashboard::page_model::Target;
 use crate::dashboard::screen_model::Focus;
 use crate::dashboard::selectable_lines::LineSelection;
 use crate::dashboard::views::VIEWS;
-use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
+use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span, StableSort as _};
 use crate::lab::{RunOptions, Timeline};
 use crate::observe::{FactId, Observation};
 use crate::scenario::check::LiveClusterState;
@@ -170,7 +170,7 @@ pub(super) fn find_lesson(
     let chapters = ids.filter_map(|id| chapter(id)?.value);
     let mut candidates: Vec<Chapter> =
         chapters.filter(|candidate| !candidate.head.draft && relevance(candidate) > 0).collect();
-    candidates.sort_by_key(|candidate| std::cmp::Reverse(relevance(candidate)));
+    candidates.stable_sort_by_key(|candidate| std::cmp::Reverse(relevance(candidate)));
     let found = candidates.into_iter().next()?;
     let first = found.passages.iter().find_map(|passage| passage.moment.as_ref());
     let begins = first.is_some_and(|moment| moment.scenario == scenario);

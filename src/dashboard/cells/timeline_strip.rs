@@ -6,7 +6,7 @@
 
 use crate::dashboard::page_model::Role;
 use crate::dashboard::screen_model::{TimelineMark, TimelineStrip};
-use crate::kernel::SimTime;
+use crate::kernel::{SimTime, StableSort as _};
 use crate::lab::MarkKind;
 use crate::narration::number_format;
 use crate::texts::Lang;
@@ -100,10 +100,10 @@ pub(super) fn render_mark_labels(strip: &TimelineStrip, track: AxisRange) -> Sty
     let mut order: Vec<&TimelineMark> = reached_marks.collect();
     let distance = |mark: &&TimelineMark| mark.at.as_nanos().abs_diff(strip.now.as_nanos());
     // If two markers have the same time, prefer the bookmark, because its name is shorter.
-    order.sort_by_key(|mark| (distance(mark), mark.kind == MarkKind::Step));
+    order.stable_sort_by_key(|mark| (distance(mark), mark.kind == MarkKind::Step));
     // Long labels must not take space from short ones, except for the label at the cursor.
     if let Some((_, others)) = order.split_first_mut() {
-        others.sort_by_key(|mark| display_width(&mark.name) > PREFERRED_LABEL_WIDTH);
+        others.stable_sort_by_key(|mark| display_width(&mark.name) > PREFERRED_LABEL_WIDTH);
     }
     let available_width = track.from + track.width;
     let mut labels: Vec<MarkLabel<'_>> = Vec::new();

@@ -9,7 +9,7 @@ use crate::dashboard::picture::{
     AutoscalerChoice, MetricsChart, Plot, PlotKind, ScalingFormula, StepCurve, ValueUnit,
 };
 use crate::dashboard::view_context::ViewContext;
-use crate::kernel::{SimTime, Span};
+use crate::kernel::{SimTime, Span, StableSort as _};
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::chart::{ChartHeadline, ChartLabel as W, ScalingDecisionText};
 
@@ -79,7 +79,7 @@ fn autoscalers_in_manifest_order<'a>(cx: &ViewContext<'a>) -> Vec<&'a Horizontal
     let planned: Vec<ObjectKey> =
         planned.map(|object| object.key()).take(MAX_AUTOSCALERS).collect();
     let mut scalers: Vec<&HorizontalPodAutoscaler> = cx.seen.model.of().collect();
-    scalers.sort_by_cached_key(|hpa| {
+    scalers.stable_sort_by_key(|hpa| {
         planned.iter().position(|key| *key == hpa.key()).unwrap_or(usize::MAX)
     });
     scalers.truncate(MAX_AUTOSCALERS);

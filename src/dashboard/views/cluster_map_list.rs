@@ -9,7 +9,7 @@ use crate::dashboard::page_model::{
     Block, MachineBox, MachineBoxCell, MachineGroup, MachineMap, Page, Role, Target, Text,
 };
 use crate::dashboard::view_context::ViewContext;
-use crate::kernel::{ActorState, OrderedMap};
+use crate::kernel::{ActorState, OrderedMap, StableSort as _};
 use crate::observe::PodStateGroup;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_map::ClusterMapText;
@@ -98,7 +98,7 @@ fn build_zone_machine_group(
 ) -> MachineGroup {
     let mut visible = nodes.to_vec();
     if nodes.len() > MAX_NODES_PER_ZONE {
-        visible.sort_by_cached_key(|node| node_state(node).0 == Role::Good);
+        visible.stable_sort_by_key(|node| node_state(node).0 == Role::Good);
         let (tally, mut pods) = (cx.seen.model.tally(), 0);
         let fit = visible.iter().take(MAX_NODES_PER_ZONE).take_while(|node| {
             pods += tally.on(&node.metadata.name).iter().map(|group| group.pods).sum::<usize>();
@@ -144,7 +144,7 @@ fn nodes_by_zone<'a>(cx: &ViewContext<'a>) -> OrderedMap<Str, Vec<&'a Node>> {
         zones.entry(zone).or_default().push(node);
     }
     for nodes in zones.values_mut() {
-        nodes.sort_by_cached_key(|node| natural_sort_key(&node.metadata.name));
+        nodes.stable_sort_by_key(|node| natural_sort_key(&node.metadata.name));
     }
     zones
 }

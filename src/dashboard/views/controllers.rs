@@ -9,6 +9,7 @@ use crate::controllers::QueueStatus;
 use crate::dashboard::flow_diagram_model::FlowDiagram;
 use crate::dashboard::page_model::{Block, Page, PageRow, Role, SizeTier, Table, Target, Text};
 use crate::dashboard::view_context::ViewContext;
+use crate::kernel::StableSort as _;
 use crate::narration::number_format;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::controllers as words;
@@ -82,7 +83,7 @@ fn build_page(cx: &ViewContext<'_>) -> Page {
     let mut visible = list_controllers(cx, 1);
     visible.retain(|controller| cx.filter.lets_through(controller.name));
     // Put the controllers that have never synced at the end of the list.
-    visible.sort_by_key(|controller| controller.queue.last.is_none());
+    visible.stable_sort_by_key(|controller| controller.queue.last.is_none());
     // Highlight a failing controller, or else the busiest, or else the most recently active.
     let now = visible.iter().max_by_key(|controller| {
         (

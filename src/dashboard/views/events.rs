@@ -7,7 +7,7 @@ use crate::dashboard::page_model::{
 };
 use crate::dashboard::picture::Headline;
 use crate::dashboard::view_context::ViewContext;
-use crate::kernel::{SimTime, Slot};
+use crate::kernel::{SimTime, Slot, StableSort as _};
 use crate::narration::{fact_sentence, number_format};
 use crate::observe::{Fact, FactId, FactKind};
 use crate::texts::Key as _;
@@ -129,7 +129,7 @@ fn try_record_lost_request<'f>(streak: &mut Vec<LossGroup<'f>>, first: (FactId, 
 /// Returns one row for each group of lost requests, newest first. Each row links to the first request in its
 /// group.
 fn drain_loss_rows(cx: &ViewContext<'_>, streak: &mut Vec<LossGroup<'_>>) -> Vec<PageRow> {
-    streak.sort_by_key(|group| std::cmp::Reverse(group.first.0));
+    streak.stable_sort_by_key(|group| std::cmp::Reverse(group.first.0));
     let line = |LossGroup { first: (id, fact), count, last, .. }| {
         let mut row = fact_rows(cx, id, fact).into_iter().next()?;
         if let Some(text) = row.cells.pop_if(|_| count > 1) {

@@ -7,7 +7,7 @@ use crate::api::{Kind, Node, Object, ObjectKey, well_known_constants};
 use crate::dashboard::page_model::{Block, Page, Role, Target, Text};
 use crate::dashboard::picture::Headline;
 use crate::dashboard::view_context::ViewContext;
-use crate::kernel::{ActorState, EventId, Span};
+use crate::kernel::{ActorState, EventId, Span, StableSort as _};
 use crate::lab::ExpectationOutcome;
 use crate::narration::verdict::describe_broken_property;
 use crate::narration::{fact_sentence, number_format, observed_values};
@@ -191,7 +191,7 @@ pub(super) fn headline_for_unhealthy_objects(cx: &ViewContext<'_>) -> Headline {
     let (lang, model) = (cx.lang, &cx.seen.model);
     let mut nodes: Vec<&Node> =
         model.of::<Node>().filter(|node| node_state(node).1 != "Ready").collect();
-    nodes.sort_by_key(|node| natural_sort_key(&node.metadata.name));
+    nodes.stable_sort_by_key(|node| natural_sort_key(&node.metadata.name));
     let nodes = nodes.iter().filter_map(|node| model.get(Kind::Node, &node.metadata.key()));
     let kinds = [Kind::Deployment, Kind::StatefulSet, Kind::DaemonSet];
     let is_short = |object: &&Object| {

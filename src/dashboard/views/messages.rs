@@ -7,7 +7,7 @@ use crate::dashboard::page_model::{
 };
 use crate::dashboard::picture::Headline;
 use crate::dashboard::view_context::ViewContext;
-use crate::kernel::{DropReason, EventId, OrderedMap, OrderedSet, SimTime, Slot};
+use crate::kernel::{DropReason, EventId, OrderedMap, OrderedSet, SimTime, Slot, StableSort as _};
 use crate::narration::{fact_sentence, number_format};
 use crate::observe::Delivery;
 use crate::texts::Key as _;
@@ -117,7 +117,7 @@ fn busiest_lanes(cx: &ViewContext<'_>) -> Vec<Slot> {
         *counts.entry(delivery.to).or_default() += weight;
     }
     let mut lanes: Vec<(Slot, usize)> = counts.into_iter().collect();
-    lanes.sort_by_key(|(slot, count)| (std::cmp::Reverse(*count), *slot));
+    lanes.stable_sort_by_key(|(slot, count)| (std::cmp::Reverse(*count), *slot));
     lanes.truncate(max_lanes(cx.tier));
     let mut lanes: Vec<Slot> = lanes.into_iter().map(|(slot, _)| slot).collect();
     lanes.sort_unstable();

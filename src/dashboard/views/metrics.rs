@@ -7,7 +7,7 @@ use crate::cluster::{ActorRole, ElectionGroup};
 use crate::dashboard::page_model::{Block, Page, PageRow, Role, SizeTier, Table, Target, Text};
 use crate::dashboard::picture::Picture;
 use crate::dashboard::view_context::ViewContext;
-use crate::kernel::Span;
+use crate::kernel::{Span, StableSort as _};
 use crate::narration::client_names::client_name;
 use crate::narration::{fact_sentence, number_format};
 use crate::observe::{LatencyHistogram, RequestCounts};
@@ -80,7 +80,7 @@ fn workload_table(cx: &ViewContext<'_>) -> Block {
         non_system.filter_map(|object| Some((object, workload_progress(object)?))).collect();
     if workloads.len() > ROWS_MAX {
         // If not all workloads fit, prefer those with unready pods.
-        workloads.sort_by_key(|(_, pods)| pods.ready >= pods.wanted);
+        workloads.stable_sort_by_key(|(_, pods)| pods.ready >= pods.wanted);
         workloads.truncate(ROWS_MAX);
     }
     let rows = workloads.into_iter().map(|(object, pods)| {

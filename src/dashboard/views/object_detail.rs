@@ -3,7 +3,7 @@
 use crate::api::{ConditionStatus, Event, EventType, Kind, Object, ObjectKey, Time};
 use crate::dashboard::page_model::{Block, Page, Role, SizeTier, Table, Target, Text};
 use crate::dashboard::view_context::ViewContext;
-use crate::kernel::SimTime;
+use crate::kernel::{SimTime, StableSort as _};
 use crate::narration::{fact_sentence, number_format, object_state};
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::objects::ObjectViewText as W;
@@ -151,7 +151,7 @@ fn events_for_object<'s>(cx: &ViewContext<'s>, kind: Kind, key: &ObjectKey) -> V
             event.involved_object.kind == kind && event.involved_object.key() == *key
         });
     let mut events: Vec<&Event> = events.collect();
-    events.sort_by_key(|event| event.last_timestamp);
+    events.stable_sort_by_key(|event| event.last_timestamp);
     events
 }
 
@@ -186,7 +186,7 @@ fn event_last_seen_time(event: &Event) -> Option<SimTime> {
 /// The cluster's latest Events, newest first. Events with the same reason and object kind are merged.
 pub(super) fn recent_events(cx: &ViewContext<'_>, max: usize) -> Vec<Text> {
     let mut events: Vec<&Event> = cx.seen.model.of::<Event>().collect();
-    events.sort_by_key(|event| std::cmp::Reverse(event_last_seen_time(event)));
+    events.stable_sort_by_key(|event| std::cmp::Reverse(event_last_seen_time(event)));
     let mut groups: Vec<(&Event, usize)> = Vec::new();
     for event in events {
         let is_same_group = |(first, _): &&mut (&Event, usize)| {

@@ -11,6 +11,7 @@ use crate::dashboard::page_model::{
     Block, ChainLink, LaneArrow, Page, Role, SequenceDiagram, Target, Text,
 };
 use crate::dashboard::view_context::ViewContext;
+use crate::kernel::StableSort as _;
 use crate::narration::fact_sentence::{field, object_name};
 use crate::narration::number_format;
 use crate::observe::{Fact, FactFields, FactId, FactKind, ObjectChange};
@@ -92,7 +93,7 @@ pub(super) fn build_page(cx: &ViewContext<'_>) -> Page {
     let earlier = steps.drain(..steps.len().saturating_sub(ARROWS_MAX)).count();
     let mut parties: Vec<&Participant> =
         steps.iter().flat_map(|step| [&step.from, &step.to]).collect();
-    parties.sort();
+    parties.stable_sort();
     parties.dedup();
     let lane = |party: &Participant| parties.iter().position(|other| *other == party).unwrap_or(0);
     let arrow = |step: &SequenceStep| {
@@ -162,7 +163,7 @@ fn object_steps(cx: &ViewContext<'_>, kind: Kind, key: &ObjectKey) -> Vec<Sequen
         kind == Kind::Node || facts.last().is_some_and(|(first, _)| first < id)
     });
     facts.extend(fault.and_then(|id| Some((id, cx.seen.facts.get(id)?))));
-    facts.sort_by_key(|(id, _)| *id);
+    facts.stable_sort_by_key(|(id, _)| *id);
     let mut steps: Vec<SequenceStep> = Vec::new();
     let mut was_count = false;
     for (id, fact) in facts {

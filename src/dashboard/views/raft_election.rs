@@ -9,7 +9,7 @@ use crate::dashboard::picture::{
     Headline, Picture,
 };
 use crate::dashboard::view_context::ViewContext;
-use crate::kernel::{OrderedSet, SimTime, Slot, Span};
+use crate::kernel::{OrderedSet, SimTime, Slot, Span, StableSort as _};
 use crate::observe::{Delivery, PropertyViolation};
 use crate::raft::{Index, NodeId, Role as RaftRole};
 use crate::texts::dashboard::views::cluster_picture::PictureHeadline as W;
@@ -180,7 +180,7 @@ fn in_flight_messages(cx: &ViewContext<'_>, slots: &[Slot]) -> Vec<ElectionMessa
         }
     }
     // Show one message per link and direction, preferring votes.
-    found.sort_by_key(|message| {
+    found.stable_sort_by_key(|message| {
         matches!(
             message.word,
             ElectionMessageKind::Write | ElectionMessageKind::Have | ElectionMessageKind::Lead

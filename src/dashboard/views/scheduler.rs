@@ -9,7 +9,7 @@ use crate::dashboard::page_model::{
 };
 use crate::dashboard::picture::Headline;
 use crate::dashboard::view_context::ViewContext;
-use crate::kernel::OrderedMap;
+use crate::kernel::{OrderedMap, StableSort as _};
 use crate::narration::number_format;
 use crate::observe::{Fact, FactId, FactKind};
 use crate::texts::Key as _;
@@ -227,7 +227,9 @@ enum NodeVerdict<'a> {
 fn node_verdicts(note: &SchedulingDecisionNote) -> Vec<NodeVerdict<'_>> {
     let wins = |node: &str| note.node.as_deref() == Some(node);
     let mut scored: Vec<&NodeScore> = note.scored.iter().collect();
-    scored.sort_by_key(|score| (Reverse((wins(&score.node), score.total)), score.node.clone()));
+    scored.stable_sort_by_key(|score| {
+        (Reverse((wins(&score.node), score.total)), score.node.clone())
+    });
     let mut outcomes: Vec<NodeVerdict<'_>> = Vec::new();
     if let Some(node) = note.node.as_deref()
         && !scored.iter().any(|score| score.node == node)

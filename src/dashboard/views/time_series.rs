@@ -4,7 +4,7 @@ use crate::api::well_known_constants::NS_KUBE_SYSTEM;
 use crate::api::{Kind, Object, ObjectKey, WorkloadProgress};
 use crate::dashboard::picture::{Headline, MetricsChart, Plot, PlotKind, StepCurve, ValueUnit};
 use crate::dashboard::view_context::ViewContext;
-use crate::kernel::SimTime;
+use crate::kernel::{SimTime, StableSort as _};
 use crate::narration::number_format;
 use crate::observe::{FactKind, ResponseCounts};
 use crate::texts::Key as _;
@@ -77,7 +77,7 @@ pub(super) fn build_chart(cx: &ViewContext<'_>) -> MetricsChart {
         chart.head.more = W::Totals.fill(lang, &counts);
     }
     if workloads.len() > WORKLOADS_MAX {
-        workloads.sort_by_key(|(_, pods)| pods.ready >= pods.wanted);
+        workloads.stable_sort_by_key(|(_, pods)| pods.ready >= pods.wanted);
         workloads.truncate(WORKLOADS_MAX);
     }
     let keys: Vec<(Kind, ObjectKey)> =

@@ -4,7 +4,7 @@ use crate::api::{Kind, ObjectKey};
 use crate::dashboard::page_model::{Role, Text};
 use crate::dashboard::picture::Headline;
 use crate::dashboard::view_context::ViewContext;
-use crate::kernel::Span;
+use crate::kernel::{Span, StableSort as _};
 use crate::narration::client_names::client_name;
 use crate::narration::number_format;
 use crate::observe::RequestPath;
@@ -57,7 +57,7 @@ pub(super) fn headline(cx: &ViewContext<'_>) -> Headline {
     let clients = cx.seen.metrics.clients.keys();
     let mut paths: Vec<&RequestPath> =
         clients.filter_map(|client| current_request(cx, client)).collect();
-    paths.sort_by_key(|path| path.end.lost.is_none());
+    paths.stable_sort_by_key(|path| path.end.lost.is_none());
     let sentence = |path: &&RequestPath| {
         let key = if path.end.lost.is_some() { W::Fails } else { W::OtherServed };
         let service = visited_services(path).last().map(|key| display_key(key)).unwrap_or_default();

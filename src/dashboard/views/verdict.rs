@@ -3,6 +3,7 @@
 use crate::dashboard::page_model::{Block, Page, Role, Text};
 use crate::dashboard::picture::Headline;
 use crate::dashboard::view_context::ViewContext;
+use crate::kernel::StableSort as _;
 use crate::lab::{Assumption, RunReport, VerdictCause, VerdictStatus, unconditional_caveat};
 use crate::narration::{expectations, verdict};
 use crate::texts::Key as _;
@@ -65,7 +66,7 @@ fn build_verdict_page(cx: &ViewContext<'_>) -> Page {
         run.plan().expect.iter().map(|check| &check.value).enumerate().map(expectation);
     let mut lines: Vec<_> =
         expectations.chain(verdict::reason_lines(run, &report, lang, false)).collect();
-    lines.sort_by_key(|(status, _)| std::cmp::Reverse(*status));
+    lines.stable_sort_by_key(|(status, _)| std::cmp::Reverse(*status));
     let remarks = report
         .verdict
         .remarks

@@ -3,6 +3,7 @@
 use prova_shell::files::absolute_path;
 
 use crate::api::Kind;
+use crate::kernel::StableSort as _;
 use crate::lab::Run;
 use crate::texts::Key as _;
 use crate::texts::dashboard::kubectl::KubectlPromptText;
@@ -63,7 +64,7 @@ impl Workstation {
         let (head, typed) = line.split_at(start);
         let mut candidates = self.candidates(head, typed, run)?;
         candidates.retain(|candidate| candidate.starts_with(typed));
-        candidates.sort();
+        candidates.stable_sort();
         let (first, last) = (candidates.first()?, candidates.last()?);
         let shared = first.chars().zip(last.chars()).take_while(|(left, right)| left == right);
         let mut word: String = shared.map(|(ch, _)| ch).collect();

@@ -14,7 +14,7 @@ use crate::api::service::{
 };
 use crate::api::well_known_constants::NS_DEFAULT;
 use crate::api::{EndpointSlice, Kind, Object, ObjectMeta, Resource as _, Str};
-use crate::kernel::{SimTime, Span};
+use crate::kernel::{SimTime, Span, StableSort as _};
 use crate::wire::Cx;
 use crate::wire::api::{ApiCall, ObjectPart};
 use crate::wire::apiserver_messages::ApiServerTimer;
@@ -45,7 +45,7 @@ pub(super) fn endpoint_slice(addresses: impl IntoIterator<Item = Str>) -> Endpoi
     let endpoint =
         |address| Endpoint { addresses: vec![address], conditions, ..Endpoint::default() };
     let mut addresses: Vec<Str> = addresses.into_iter().collect();
-    addresses.sort();
+    addresses.stable_sort();
     let port = EndpointPort {
         name: arcstr::literal!("https"),
         port: API_SERVER_PORT,

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use crate::api::rbac::{PolicyRule, RbacPolicy, RequestTarget, uncovered_rules};
 use crate::api::{Kind, Object, ObjectKey, Str};
+use crate::kernel::StableSort as _;
 use crate::wire::api::{ApiCall, Status, StatusReason};
 
 use super::actor::ApiServer;
@@ -181,7 +182,7 @@ fn confirm_no_escalation(
     }
     let groups: Vec<String> = caller.groups.iter().map(|group| format!("{group:?}")).collect();
     let mut lines: Vec<String> = merge_verbs(&missing).iter().map(PolicyRule::to_string).collect();
-    lines.sort();
+    lines.stable_sort();
     let message = format!(
         "user {:?} (groups=[{}]) is attempting to grant RBAC permissions not currently held:\n{}",
         caller.name,

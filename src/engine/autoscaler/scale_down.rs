@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use crate::api::{Node, ObjectKey, Pod, Time};
-use crate::kernel::SimTime;
+use crate::kernel::{SimTime, StableSort as _};
 use crate::scheduler::cluster_snapshot::Snapshot;
 use crate::scheduler::node_info::{NodeId, NodeInfo, PodInfo};
 use crate::wire::Cx;
@@ -146,7 +146,7 @@ impl Autoscaler {
         let mut pods: Vec<&Arc<Pod>> =
             pods.filter_map(|uid| cluster.pod(*uid)).map(|info| &info.pod).collect();
         // Sort the pods, because the snapshot does not store them in a defined order.
-        pods.sort_by_cached_key(|pod| pod.metadata.key());
+        pods.stable_sort_by_key(|pod| pod.metadata.key());
         for pod in pods {
             let budgets = self.snapshot.budgets.lister().iter().map(|budget| &**budget);
             match pod_drainability(pod, budgets, (Time(now), timeout)) {

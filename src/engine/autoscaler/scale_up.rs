@@ -10,7 +10,7 @@ use crate::api::{
     Condition, ConditionStatus, Kind, Node, ObjectReference, Pod, Str, Uid, well_known_constants,
 };
 use crate::client::EventDetails;
-use crate::kernel::{OrderedMap, Purpose, SimTime, Span};
+use crate::kernel::{OrderedMap, Purpose, SimTime, Span, StableSort as _};
 use crate::scheduler::cluster_snapshot::Snapshot;
 use crate::scheduler::framework::Profile;
 use crate::scheduler::node_info::{NodeId, PodInfo};
@@ -64,7 +64,7 @@ impl Autoscaler {
         let pods = self.snapshot.pods.lister().iter().filter(|pod| is_unschedulable(pod));
         let mut pods: Vec<Arc<PodInfo>> =
             pods.map(|pod| Arc::new(PodInfo::of(Arc::clone(pod)))).collect();
-        pods.sort_by_key(|pod| Reverse(pod.pod.spec.priority));
+        pods.stable_sort_by_key(|pod| Reverse(pod.pod.spec.priority));
         let nodes = snapshot.order().to_vec();
         let mut refused = SimilarPodsCache::new();
         pods.retain(|pod| {
@@ -176,7 +176,7 @@ impl Autoscaler {
         cluster.remove_node("template-node");
         let size = MachineCapacity::from_node(&template);
         // Sort the largest pods first.
-        fit.sort_by(|left, right| {
+        fit.stable_sort_by(|left, right| {
             size.requested_fraction(right).total_cmp(&size.requested_fraction(left))
         });
         let (count, pods) = bin_pack(&self.profile, cluster, (&template, headroom), &fit);

@@ -1,7 +1,7 @@
 //! API server access for clients outside the simulation.
 
 use crate::apiserver::ApiServer;
-use crate::kernel::Slot;
+use crate::kernel::{Slot, StableSort as _};
 use crate::wire::external_writes::{Credentials, ExternalResult};
 
 use super::actor_directory::ActorRole;
@@ -15,7 +15,9 @@ impl Cluster {
         let slots = (0..).map(|number| self.directory.slot(ActorRole::ApiServer(number)));
         let servers = self.api_servers.iter().zip(slots).map(|(server, slot)| (slot, &**server));
         let mut servers: Vec<(Slot, &ApiServer)> = servers.collect();
-        servers.sort_by_key(|(slot, _)| !self.balancer.healthy().any(|healthy| healthy == *slot));
+        servers.stable_sort_by_key(|(slot, _)| {
+            !self.balancer.healthy().any(|healthy| healthy == *slot)
+        });
         servers
     }
 

@@ -5,6 +5,7 @@
 
 use std::fmt;
 
+use crate::kernel::StableSort as _;
 use crate::wire::setting_definition::Setting;
 
 use super::spec::ClusterSpec;
@@ -135,7 +136,8 @@ impl Configs {
             configs.set(name, value)?;
         }
         let mut changes: Vec<_> = spec.settings.iter().collect();
-        changes.sort_by_key(|(name, _)| APPLIED_LAST.iter().any(|last| name.ends_with(last)));
+        changes
+            .stable_sort_by_key(|(name, _)| APPLIED_LAST.iter().any(|last| name.ends_with(last)));
         for (name, value) in changes {
             configs.set(name, value)?;
         }

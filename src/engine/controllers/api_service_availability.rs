@@ -15,6 +15,7 @@ use crate::api::{
     Condition, ConditionStatus, Conditions, EndpointSlice, Kind, Object, ObjectKey, Service, Str,
     Unstructured,
 };
+use crate::kernel::StableSort as _;
 
 use super::config::Config;
 use super::controller_trait::{
@@ -90,7 +91,7 @@ pub(super) fn unavailable_group_versions(caches: &Caches) -> Vec<String> {
         format!("{}/{}", string_at(api, "/spec/group"), string_at(api, "/spec/version"))
     };
     let mut names: Vec<String> = api_services(caches).filter(is_down).map(name).collect();
-    names.sort();
+    names.stable_sort();
     names
 }
 

@@ -14,6 +14,7 @@ use crate::api::{
     ControllerRevision, Kind, LabelSelector, Object, ObjectKey, ObjectMeta, PodTemplateSpec,
     Resource, Str,
 };
+use crate::kernel::StableSort as _;
 use crate::wire::api::{ApiCall, DeleteOptions, ObjectPart, StatusReason};
 
 use super::controller_ref_manager::{claim_objects, owner_reference};
@@ -177,7 +178,7 @@ impl RevisionSearch {
 
 /// Sorts the revisions from oldest to newest.
 pub fn sort_revisions(revisions: &mut [Arc<ControllerRevision>]) {
-    revisions.sort_by(|a, b| {
+    revisions.stable_sort_by(|a, b| {
         let meta = |revision: &ControllerRevision| {
             (revision.metadata.creation_timestamp, revision.metadata.name.clone())
         };

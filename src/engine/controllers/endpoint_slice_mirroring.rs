@@ -20,7 +20,7 @@ use crate::api::{
     json_deserializer,
 };
 use crate::client::RetryLimit;
-use crate::kernel::{OrderedMap, Span};
+use crate::kernel::{OrderedMap, Span, StableSort as _};
 use crate::wire::api::{ApiCall, DeleteOptions, ObjectPart};
 
 use super::config::Config;
@@ -137,7 +137,7 @@ fn mirrored_slices(endpoints: &Object) -> Vec<EndpointSlice> {
     for subset in array_field(&raw, "subsets") {
         let mut ports: Vec<EndpointPort> =
             array_field(subset, "ports").filter_map(parse_port).collect();
-        ports.sort();
+        ports.stable_sort();
         for (list, ready) in [("addresses", true), ("notReadyAddresses", false)] {
             for endpoint in
                 array_field(subset, list).filter_map(|address| parse_endpoint(address, ready))
@@ -236,8 +236,8 @@ fn is_up_to_date(current: &EndpointSlice, desired: &EndpointSlice) -> bool {
         (&endpoint.addresses, endpoint.conditions.ready, &endpoint.hostname, &endpoint.node_name)
     }
     let (mut ports, mut endpoints) = (current.ports.clone(), current.endpoints.clone());
-    ports.sort();
-    endpoints.sort_by(|a, b| a.addresses.cmp(&b.addresses));
+    ports.stable_sort();
+    endpoints.stable_sort_by(|a, b| a.addresses.cmp(&b.addresses));
     current.address_type == desired.address_type
         && current.metadata.labels == desired.metadata.labels
         && current.metadata.annotations == desired.metadata.annotations

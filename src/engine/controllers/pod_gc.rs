@@ -13,7 +13,7 @@ use std::sync::Arc;
 
 use crate::api::well_known_constants::{DISRUPTION_TARGET, READY, TAINT_OUT_OF_SERVICE};
 use crate::api::{Condition, Kind, Node, ObjectKey, Pod, PodPhase, Resource, Str, Time, Uid};
-use crate::kernel::{OrderedMap, Span};
+use crate::kernel::{OrderedMap, Span, StableSort as _};
 use crate::wire::api::{ApiCall, DeleteOptions, Patch, StatusReason};
 
 use super::config::Config;
@@ -169,7 +169,7 @@ fn find_candidates(view: &ControllerView<'_>, deleted_nodes: &[Str]) -> Vec<GcCa
             let ended = view.caches.ended_pods().filter(|pod| !is_waiting_for_finalizers(pod));
             let mut ended: Vec<&Arc<Pod>> = ended.collect();
             // Sort evicted pods first, then sort by age, oldest first.
-            ended.sort_by_cached_key(|pod| {
+            ended.stable_sort_by_key(|pod| {
                 let status = &pod.status;
                 let evicted = status.phase == PodPhase::Failed && status.reason == "Evicted";
                 (!evicted, pod.metadata.creation_timestamp, pod.key())
@@ -189,7 +189,7 @@ fn find_candidates(view: &ControllerView<'_>, deleted_nodes: &[Str]) -> Vec<GcCa
         candidates.extend(pods.map(|pod| (pod.clone(), Some(message.clone()))));
     }
     candidates.retain(|(pod, _)| !is_waiting_for_finalizers(pod));
-    candidates.sort_by_key(|(pod, _)| pod.key());
+    candidates.stable_sort_by_key(|(pod, _)| pod.key());
     candidates.dedup_by(|a, b| a.0.metadata.uid == b.0.metadata.uid);
     candidates
 }

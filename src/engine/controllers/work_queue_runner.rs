@@ -206,11 +206,7 @@ impl<C: Controller> Runner<C> {
             events.append(&mut plan.events);
         }
         let outstanding = plan.calls.len();
-        for (index, call) in plan.calls.into_iter().enumerate() {
-            let call_index = u16::try_from(index).expect("a plan has fewer than 65,536 calls");
-            self.outbox.push_back((WorkerCallId { worker, call: call_index }, call));
-        }
-        let results = vec![None; outstanding];
+        let results = queue_calls(&mut self.outbox, worker, plan.calls);
         let sync = ActiveSync { key, cause, next: Some(plan.next), results, outstanding };
         self.workers[usize::from(worker)] = Some(sync);
         events
@@ -246,6 +242,30 @@ impl<C: Controller> Runner<C> {
             }
         }
         self.queue.done(key);
+    }
+}
+
+/// Queues a worker's calls, and returns an empty slot for the result of each. It is not a method, so that it is
+/// compiled once and not for every controller.
+fn queue_calls(
+    outbox: &mut VecDeque<(WorkerCallId, ApiCall)>,
+    worker: u16,
+    calls: Vec<ApiCall>,
+) -> Vec<Option<CallResult>> {
+    let results = vec![None; calls.len()];
+    for (index, call) in calls.into_iter().enumerate() {
+        let call_index = u16::try_from(index).expect("a plan has fewer than 65,536 calls");
+        outbox.push_back((WorkerCallId { worker, call: call_index }, call));
+    }
+    results
+}
+
+/// The queued and delayed keys. It is compiled once per type of key.
+fn queue_status<K: Ord + Clone + ToString>(queue: &WorkQueue<K>, max: usize) -> QueueStatus {
+    QueueStatus {
+        waiting: queue.waiting().take(max).map(ToString::to_string).collect(),
+        delayed: queue.delayed().take(max).map(|(at, key)| (at, key.to_string())).collect(),
+        ..QueueStatus::default()
     }
 }
 
@@ -393,14 +413,13 @@ impl<C: Controller> DynRunner for Runner<C> {
     }
 
     fn desk(&self, max: usize) -> QueueStatus {
-        let working = self.workers.iter().flatten().map(|sync| sync.key.to_string());
-        let delayed = self.queue.delayed().map(|(at, key)| (at, key.to_string()));
-        QueueStatus {
-            waiting: self.queue.waiting().take(max).map(ToString::to_string).collect(),
-            working: working.take(max).collect(),
-            delayed: delayed.take(max).collect(),
-            last: self.last.as_ref().map(|(at, key, succeeded)| (*at, key.to_string(), *succeeded)),
+        let mut status = queue_status(&self.queue, max);
+        for sync in self.workers.iter().flatten().take(max) {
+            status.working.push(sync.key.to_string());
         }
+        status.last =
+            self.last.as_ref().map(|(at, key, succeeded)| (*at, key.to_string(), *succeeded));
+        status
     }
 }
 

@@ -6,7 +6,7 @@ use std::cmp::Reverse;
 
 use crate::api::quantity::QuantityFormat;
 use crate::api::{Container, PodSpec, Quantity, ResourceList, Str, Uid, well_known_constants};
-use crate::kernel::{SimTime, Span, Timer};
+use crate::kernel::{SimTime, Span, StableSort as _, Timer};
 use crate::wire::stats_summary::{NodeStats, PodStats, ResourceStats};
 
 use super::config::Config;
@@ -206,7 +206,7 @@ impl EvictionCandidate {
 ///
 /// Source: helpers.go `rankMemoryPressure`, `rankDiskPressureFunc`, `rankPIDPressure`.
 pub fn sort_by_eviction_order(candidates: &mut [EvictionCandidate]) {
-    candidates.sort_by_key(|candidate| {
+    candidates.stable_sort_by_key(|candidate| {
         let above =
             i128::from(candidate.used.unwrap_or_default()) - i128::from(candidate.requested);
         (candidate.used.is_some(), above <= 0, candidate.priority, Reverse(above), candidate.pod)

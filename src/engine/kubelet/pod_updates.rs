@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::api::{Pod, PodPhase, PodSpec, Time, Uid};
 use crate::client::{Delta, EventDetails};
-use crate::kernel::Shared;
+use crate::kernel::{Shared, StableSort as _};
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerInfo, CriCall, SandboxInfo};
 
@@ -27,7 +27,7 @@ impl Kubelet {
         let was_live = std::mem::replace(&mut self.is_synced, true);
         if !was_live {
             let mut pods: Vec<Arc<Pod>> = self.informer.lister().iter().cloned().collect();
-            pods.sort_by_key(|pod| pod.metadata.creation_timestamp);
+            pods.stable_sort_by_key(|pod| pod.metadata.creation_timestamp);
             let (mirrors, pods): (Vec<_>, Vec<_>) =
                 pods.into_iter().partition(|pod| is_mirror(pod));
             for mirror in mirrors {

@@ -18,7 +18,7 @@ use crate::api::{
     Condition, Conditions, Container, Pod, PodSpec, Str, Time, Uid, well_known_constants,
 };
 use crate::client::EventDetails;
-use crate::kernel::{Shared, SimTime};
+use crate::kernel::{Shared, SimTime, StableSort as _};
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerIndex, CriCall};
 
@@ -215,7 +215,7 @@ impl Kubelet {
         }
         self.requests_upper_bound = None;
         let mut waiting: Vec<Uid> = self.worker_cx.resizes.iter().copied().collect();
-        waiting.sort_by_cached_key(|uid| self.pods.get(uid).map(|worker| resize_priority(worker)));
+        waiting.stable_sort_by_key(|uid| self.pods.get(uid).map(|worker| resize_priority(worker)));
         for uid in waiting {
             let others = self.pods.iter().filter(|(id, worker)| {
                 **id != uid && worker.stage != PodStage::Stopped && !worker.is_terminal()

@@ -5,7 +5,7 @@ use std::fmt::Write;
 use std::sync::Arc;
 
 use crate::api::Str;
-use crate::kernel::OrderedMap;
+use crate::kernel::{OrderedMap, StableSort as _};
 
 use super::framework::PluginId;
 
@@ -145,7 +145,7 @@ impl fmt::Display for FitError {
             let mut counted: Vec<String> =
                 self.reasons.iter().map(|(text, nodes)| format!("{nodes} {text}")).collect();
             // Sort the entries as strings, as kube-scheduler does, so "10 …" comes before "2 …".
-            counted.sort();
+            counted.stable_sort();
             write!(f, " {}.", counted.join(", "))?;
         }
         if !self.post_filter.is_empty() {

@@ -10,6 +10,7 @@ use std::cmp::{Ordering, Reverse};
 use std::sync::Arc;
 
 use crate::api::{Pod, PodDisruptionBudget, Time};
+use crate::kernel::StableSort as _;
 
 use super::cluster_snapshot::Snapshot;
 use super::framework::{FilterStates, Profile};
@@ -76,7 +77,7 @@ pub fn find_candidates<E: Fn(&PodInfo) -> bool, O: Fn(&Pod, &Pod) -> Ordering>(
         if eligible.is_empty() {
             continue;
         }
-        eligible.sort_by(|first, other| order(&first.pod, &other.pod));
+        eligible.stable_sort_by(|first, other| order(&first.pod, &other.pod));
         let mut trial = if states.is_node_local() {
             PreemptionDryRun::Node(Box::new(snapshot.node(*node).clone()), &states)
         } else {
@@ -88,7 +89,7 @@ pub fn find_candidates<E: Fn(&PodInfo) -> bool, O: Fn(&Pod, &Pod) -> Ordering>(
         let budgets = (budgets, may_violate);
         let tried = select_victims_on_node((profile, pod), &mut trial, *node, &eligible, budgets);
         let Some(mut candidate) = tried else { continue };
-        candidate.victims.sort_by(|first, other| order(&first.pod, &other.pod));
+        candidate.victims.stable_sort_by(|first, other| order(&first.pod, &other.pod));
         found.push(candidate);
     }
     found

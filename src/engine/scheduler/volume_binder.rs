@@ -14,7 +14,7 @@ use crate::api::{
     Str,
 };
 use crate::client::VolumeIndex;
-use crate::kernel::OrderedMap;
+use crate::kernel::{OrderedMap, StableSort as _};
 
 use super::lazy_watch_cache::LazyWatchCache;
 use super::volumes_by_node::VolumesByNode;
@@ -292,7 +292,7 @@ impl StorageCache {
         let size = |delayed: &DelayedClaim| {
             delayed.claim.spec.resources.requests.get("storage").map(|request| request.nano)
         };
-        needs.waiting.sort_by_key(size);
+        needs.waiting.stable_sort_by_key(size);
         if unbound { Err(PodClaimError::Unbound) } else { Ok(needs) }
     }
 
@@ -311,7 +311,7 @@ impl StorageCache {
         let size = |volume: &PersistentVolume| {
             volume.spec.capacity.get("storage").map(|amount| amount.nano)
         };
-        volumes.sort_by_key(|volume| (!volume.is_kept_for(claim), size(volume)));
+        volumes.stable_sort_by_key(|volume| (!volume.is_kept_for(claim), size(volume)));
         let driver = self.capacities.get(Kind::CSIDriver, &ObjectKey::new("", class.driver()));
         let all = self.capacities.all(Kind::CSIStorageCapacity);
         let all = all.filter_map(|object| CsiStorageCapacity::of(object, &class.metadata.name));

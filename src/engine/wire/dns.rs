@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use crate::api::service::ServiceType;
 use crate::api::{EndpointSlice, ObjectKey, Service, Str};
-use crate::kernel::{Slot, Span};
+use crate::kernel::{Slot, Span, StableSort as _};
 
 use super::node_machine_messages::{DialRequest, ServiceRules, TargetEndpoint};
 
@@ -102,7 +102,7 @@ pub fn records<'s>(
         let ports = spec.ports.iter().map(|port| (&port.name, &port.protocol, port.port));
         all.extend(ports.filter_map(|port| srv_record(port, &fqdn)));
     }
-    all.sort_by_key(|record| (record.name != fqdn, record.kind, record.clone()));
+    all.stable_sort_by_key(|record| (record.name != fqdn, record.kind, record.clone()));
     all.dedup();
     all
 }

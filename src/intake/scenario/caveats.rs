@@ -42,7 +42,7 @@ use crate::api::persistent_volume_claim::template_storage_class;
 use crate::api::service::ServiceType;
 use crate::api::storage_capacity::{CsiStorageCapacity, is_capacity_tracking_enabled};
 use crate::api::{Kind, Object, PersistentVolumeClaim, Resource as _, StorageClass};
-use crate::kernel::OrderedSet;
+use crate::kernel::{OrderedSet, StableSort as _};
 use crate::programs::Catalog;
 use crate::scenario::manifest::Manifest;
 use crate::scenario::syntax_tree::{SyntaxNode, Value};
@@ -162,7 +162,7 @@ fn collect_caveats(catalog: &Catalog, given: &[&Object], manifests: &[&Manifest]
     caveats.extend(runtime_created_config_caveats(manifests, &all));
     caveats.extend(simulated_operator_outputs::operator_caveats(&all));
     caveats.extend(service_selectors::unmatched_selector_caveats(manifests, &all));
-    caveats.sort();
+    caveats.stable_sort();
     caveats.dedup();
     caveats
 }

@@ -1,5 +1,7 @@
 //! Replaces references to manifests with their text, so that a session does not depend on files that change.
 
+use crate::kernel::StableSort as _;
+
 use super::insert_source_entry::{parse_scenario, strip_bom};
 use super::plan::{Plan, step_manifest};
 use super::schema::ManifestSource;
@@ -68,7 +70,7 @@ fn inline_source(source: &Spanned<ManifestSource>, inline: Inliner<'_>) -> Optio
 }
 
 fn replace_all(text: &str, mut replacements: Vec<Replacement>) -> String {
-    replacements.sort();
+    replacements.stable_sort();
     let (mut result, mut copied) = (String::new(), 0);
     for (span, replacement) in replacements {
         result.extend([text.get(copied..span.start).unwrap_or_default(), replacement.as_str()]);

@@ -3,6 +3,8 @@
 //! Saved sessions and the book's claims both extend an existing scenario. Lists are located in the syntax
 //! tree, so matching words in comments or notes are ignored.
 
+use crate::kernel::StableSort as _;
+
 use super::diagnostic::Diagnostics;
 use super::normalize_windows_paths::{is_absolute, normalize_path};
 use super::schema::Scenario;
@@ -197,7 +199,7 @@ pub fn rebase_paths(text: &str, old: &str, new: &str) -> Option<String> {
     let root = parse_tree(text)?;
     let mut paths = Vec::new();
     collect_manifest_paths(&root, false, &mut paths);
-    paths.sort_by_key(|(span, _)| std::cmp::Reverse(span.start));
+    paths.stable_sort_by_key(|(span, _)| std::cmp::Reverse(span.start));
     let new = normalize_path(new);
     let depth = new.split('/').filter(|part| !part.is_empty() && *part != ".").count();
     let up = if is_absolute(&new) { String::new() } else { "../".repeat(depth.saturating_sub(1)) };

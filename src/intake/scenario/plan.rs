@@ -11,7 +11,7 @@ use crate::api::resource_claims::DriverDevices;
 use crate::api::{Object, ObjectMeta, Service, Taint};
 use crate::cluster::{DEFAULT_ZONE, InitialSnapshot, KubernetesVersion, NodeSpec};
 use crate::hosts::ManualDeployment;
-use crate::kernel::{OrderedMap, SimTime, Span as TimeSpan};
+use crate::kernel::{OrderedMap, SimTime, Span as TimeSpan, StableSort as _};
 use crate::scenario::caveats::{Caveat, CaveatKind};
 use crate::scenario::check::{machine_names, scale_up_node_names, split_namespace_and_name};
 use crate::scenario::dump::ClusterDump;
@@ -225,7 +225,7 @@ impl Plan {
             let at = to_sim_time(step.at.value.0);
             steps.push(PlannedStep { at, action: step.action, objects, note: step.note });
         }
-        steps.sort_by_key(|step| step.at);
+        steps.stable_sort_by_key(|step| step.at);
         let mut cluster = ClusterPlan::new(scenario.cluster);
         if cluster.control_planes == 0 {
             cluster.addons.clear();

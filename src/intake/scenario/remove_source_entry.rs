@@ -3,6 +3,8 @@
 //! Used to save a branch that omits a step. The entry's comma, its trailing comment and the comment lines
 //! directly above it are removed too.
 
+use crate::kernel::StableSort as _;
+
 use super::expect::ExpectationSpec as _;
 use super::insert_source_entry::{parse_scenario, parse_tree, strip_bom};
 use super::schema::Scenario;
@@ -17,7 +19,7 @@ pub use crate::aliases::scenario_remove_source_entry::*;
 pub fn without_step(text: &str, number: usize) -> Option<String> {
     let scenario: Scenario = parse_scenario(text)?;
     let mut order: Vec<usize> = (0..scenario.steps.len()).collect();
-    order.sort_by_key(|index| scenario.steps[*index].at.value);
+    order.stable_sort_by_key(|index| scenario.steps[*index].at.value);
     match order.get(number) {
         Some(index) => without_entry(text, "steps", *index),
         None => Some(text.to_owned()),

@@ -1,5 +1,7 @@
 //! `kubectl api-resources` and `kubectl api-versions`.
 
+use prova_kernel::StableSort as _;
+
 use crate::context::Context;
 use crate::error::{Result, fail, not_built_in_message};
 use crate::resource_discovery::qualified_name;
@@ -35,7 +37,7 @@ fn reject_operands(cx: &Context<'_>) -> Result {
 fn run_api_versions(cx: &mut Context<'_>) -> Result {
     reject_operands(cx)?;
     let mut versions = cx.get_or_fetch_discovery()?.api_versions.clone();
-    versions.sort();
+    versions.stable_sort();
     cx.println(versions.join("\n"))
 }
 
@@ -59,7 +61,7 @@ fn run_api_resources(cx: &mut Context<'_>) -> Result {
             && has_all("verbs", &r.verbs)
             && has_all("categories", &r.categories)
     });
-    resources.sort_by_key(|r| match args.get_str("sort-by") {
+    resources.stable_sort_by_key(|r| match args.get_str("sort-by") {
         "name" => (&r.plural, &r.plural),
         "kind" => (&r.kind, &r.plural),
         _ => (&r.group, &r.plural),

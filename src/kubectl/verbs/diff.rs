@@ -2,6 +2,7 @@
 //!
 //! Source: kubernetes/kubectl:pkg/cmd/diff/diff.go.
 
+use prova_kernel::StableSort as _;
 use prova_protocol::yaml;
 use prova_shell::commands::unified_diff;
 use serde_json::Value;
@@ -45,7 +46,7 @@ fn diff_files(cx: &mut Context<'_>) -> Result<String> {
     for item in &selection.items {
         diffs.push(cx.run_once(|cx| diff_object(cx, item))?);
     }
-    diffs.sort();
+    diffs.stable_sort();
     Ok(diffs.iter().map(|diff| diff.as_str()).collect())
 }
 

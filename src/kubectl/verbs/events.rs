@@ -1,5 +1,6 @@
 //! `kubectl events`.
 
+use prova_kernel::StableSort as _;
 use prova_protocol::message::Request;
 use prova_protocol::time;
 use serde_json::{Value, json};
@@ -74,7 +75,7 @@ fn run(cx: &mut Context<'_>) -> Result {
     }
     let mut events = cx.list(&path, "", &fields)?;
     events.retain(matches_type);
-    events.sort_by_cached_key(|event| {
+    events.stable_sort_by_key(|event| {
         time::parse(non_empty_or(
             event.str_at("series.lastObservedTime"),
             non_empty_or(event.str_at("lastTimestamp"), event.str_at("eventTime")),

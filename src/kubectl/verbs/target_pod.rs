@@ -2,6 +2,7 @@
 
 use std::cmp::Reverse;
 
+use prova_kernel::StableSort as _;
 pub(super) use prova_protocol::kubectl_rules::{
     controller_reference, is_controlled_by, is_finished,
 };
@@ -117,7 +118,7 @@ pub(super) fn find_pods(
         _ if cx.now_nanos >= deadline => fail(super::wait::TIMED_OUT),
         _ => cx.sleep(1000).map(|()| None),
     })?;
-    pods.sort_by_cached_key(|pod| {
+    pods.stable_sort_by_key(|pod| {
         let phase = ["Running", "Unknown", "Pending"]
             .iter()
             .position(|phase| *phase == pod.str_at("status.phase"));

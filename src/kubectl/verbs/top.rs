@@ -2,6 +2,7 @@
 
 use std::cmp::Reverse;
 
+use prova_kernel::StableSort as _;
 use serde_json::Value;
 
 use crate::context::Context;
@@ -88,7 +89,7 @@ fn resource_usage(metrics: &Value, resource: &str) -> Quantity {
 }
 
 fn sort_by_usage(metrics: &mut [Value], resource: &str) {
-    metrics.sort_by_cached_key(|entry| {
+    metrics.stable_sort_by_key(|entry| {
         let amount = if resource.is_empty() { 0 } else { resource_usage(entry, resource).millis() };
         (
             Reverse(amount),

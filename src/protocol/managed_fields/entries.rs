@@ -4,6 +4,7 @@
 
 use std::collections::BTreeMap;
 
+use prova_kernel::StableSort as _;
 use serde_json::{Value, json};
 
 use super::Manager;
@@ -92,7 +93,7 @@ fn parse_manager_entry(json: &Value) -> Option<(ManagerKey, ManagerEntry)> {
 /// Writes the non-empty entries, sorted by operation (Apply first) and then by time.
 pub(super) fn write_manager_entries(object: &mut Value, entries: &ManagerEntries) {
     let mut sorted: Vec<_> = entries.iter().filter(|(_, entry)| !entry.fields.is_empty()).collect();
-    sorted.sort_by_key(|(owner, entry)| {
+    sorted.stable_sort_by_key(|(owner, entry)| {
         (owner.is_update, &entry.time, &owner.name, &entry.api_version)
     });
     let list: Vec<_> = sorted.into_iter().map(|(owner, entry)| entry_json(owner, entry)).collect();
@@ -127,7 +128,7 @@ pub(super) fn cap_update_managers(entries: &mut ManagerEntries) {
     let updaters = entries.iter().filter(|(owner, _)| owner.is_update);
     let mut updaters: Vec<_> =
         updaters.map(|(owner, entry)| (entry.time.clone(), owner.clone())).collect();
-    updaters.sort();
+    updaters.stable_sort();
     let appliers = entries.len() - updaters.len();
     let mut oldest = BTreeMap::new();
     for (time, owner) in updaters {

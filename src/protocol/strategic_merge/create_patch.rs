@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
+use prova_kernel::StableSort as _;
 use serde_json::{Value, json};
 
 use super::apply_patch::merge_key;
@@ -114,15 +115,15 @@ impl DiffOptions {
             // apply` prints "configured". A two-way patch also includes the one reordering that this
             // comparison would miss.
             let mut sorted = old.to_vec();
-            sorted.sort_by_cached_key(go_formatting::format_value);
+            sorted.stable_sort_by_key(go_formatting::format_value);
             is_reordered = sorted != new || (is_reordered && self.has_deletions);
         }
         let order = index_item_positions(new, key)?;
-        items.sort_by_cached_key(|item| order.get(&identity(item, key).unwrap_or_default()));
+        items.stable_sort_by_key(|item| order.get(&identity(item, key).unwrap_or_default()));
         let name = |item: &Value| key.map_or(item.clone(), |key| json!({key: item[key]}));
         let removed = unpaired.into_values().flatten().filter(|_| self.has_deletions);
         let mut removed: Vec<_> = removed.map(name).collect();
-        removed.sort_by_cached_key(|item| {
+        removed.stable_sort_by_key(|item| {
             go_formatting::format_value(key.map_or(item, |key| &item[key]))
         });
         let has_order =

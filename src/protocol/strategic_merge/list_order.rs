@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use prova_kernel::StableSort as _;
 use serde_json::Value;
 
 use super::PATCH;
@@ -55,7 +56,9 @@ pub(super) fn reorder_items(
         }
     }
     for part in [&mut named, &mut others] {
-        part.sort_by_key(|(position, _, item)| (is_deletion(item), position.unwrap_or(usize::MAX)));
+        part.stable_sort_by_key(|(position, _, item)| {
+            (is_deletion(item), position.unwrap_or(usize::MAX))
+        });
     }
     let (mut others, mut arranged) = (others.into_iter().peekable(), Vec::new());
     for (_, old, item) in named {

@@ -7,7 +7,7 @@
 
 use prova_engine::api::{Object, Pod};
 use prova_engine::cluster::{self, ClusterSpec, Configs};
-use prova_engine::kernel::Span;
+use prova_engine::kernel::{Span, StableSort as _};
 use prova_intake::scenario::settings::SettingInfo;
 use prova_intake::scenario::settings::printed_catalog::{origin_id, setting_origin};
 use serde_json::Value;
@@ -83,7 +83,7 @@ fn full_command(env: RestContext<'_>, pod: &Pod) -> Option<Vec<String>> {
     let fixed = fixed.replace("$IP", &pod.status.host_ip).replace("$NODE", node);
     let mut command = setting_flags(env, component);
     command.extend(fixed.split(' ').map(|flag| format!("--{flag}")));
-    command.sort();
+    command.stable_sort();
     command.insert(0, component.to_owned());
     Some(command)
 }

@@ -9,6 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use prova_engine::api::service::{Endpoint, EndpointPort, SERVICE_NAME_LABEL, ServiceType};
 use prova_engine::api::{EndpointSlice, Kind, Labels, Object, ObjectKey, Service};
 use prova_engine::apiserver::etcd_keys::{self, key_prefix_for_kind};
+use prova_engine::kernel::StableSort as _;
 use prova_engine::wire::etcd::{Key, KeyRange, KeyValue, Revision};
 use serde_json::{Value, json};
 
@@ -134,7 +135,7 @@ fn subsets(slices: &[&EndpointSlice], has_ports: bool) -> Vec<Value> {
         if endpoints.is_empty() || port.is_none() && has_ports {
             continue;
         }
-        endpoints.sort_by(|left, right| left.addresses.cmp(&right.addresses));
+        endpoints.stable_sort_by(|left, right| left.addresses.cmp(&right.addresses));
         endpoints.dedup();
         match groups.iter_mut().find(|(others, _)| *others == endpoints) {
             Some((_, ports)) => ports.extend(port),

@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use crate::api::Object;
-use crate::kernel::{ChunkedList, SimTime};
+use crate::kernel::{ChunkedList, SimTime, StableSort as _};
 use crate::scenario::insert_source_entry::append_list_entries;
 use crate::scenario::steps::Action;
 
@@ -93,7 +93,7 @@ impl UserActions {
     /// scenario.
     pub fn written_into(&self, scenario: &str) -> Option<String> {
         let mut all: Vec<(SimTime, &UserAction)> = self.iter().collect();
-        all.sort_by_key(|(at, _)| *at);
+        all.stable_sort_by_key(|(at, _)| *at);
         append_list_entries(scenario, "steps", all.into_iter().map(format_step))
     }
 

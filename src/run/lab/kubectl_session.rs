@@ -6,7 +6,7 @@ use prova_kubectl::{Environment, Invocation, IoReply, IoRequest};
 use prova_protocol::message::{Request, Response};
 
 use crate::api::meta::EPOCH_UNIX_SECS;
-use crate::kernel::{SimTime, Span};
+use crate::kernel::{SimTime, Span, StableSort as _};
 use crate::texts::Lang;
 
 use super::api_clients::{ClientOutput, OpenClientRequests};
@@ -239,7 +239,7 @@ impl KubectlSession {
 pub(super) fn kubeconfig_users(run: &Run) -> Vec<String> {
     let (subject, _) = run.rest_context(0).sim.world().kubectl_credentials();
     let mut users = prova_rest::kubeconfig_users(run.plan());
-    users.sort_by_key(|user| subject.rsplit("/CN=").next() != Some(user));
+    users.stable_sort_by_key(|user| subject.rsplit("/CN=").next() != Some(user));
     users
 }
 

@@ -4,7 +4,7 @@ use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use crate::cluster::BuildError;
-use crate::kernel::SimTime;
+use crate::kernel::{SimTime, StableSort as _};
 use crate::scenario::expect::predicate::Predicate;
 use crate::scenario::insert_source_entry::append_list_entries;
 use crate::scenario::plan::Plan;
@@ -55,7 +55,7 @@ impl Timeline {
         let all = self.actions().iter();
         let mut entries: Vec<UserActionEntry> =
             all.map(|(at, action)| UserActionEntry { at, words: action.words.clone() }).collect();
-        entries.sort_by_key(|entry| entry.at);
+        entries.stable_sort_by_key(|entry| entry.at);
         Journal { entries }
     }
 }

@@ -5,7 +5,7 @@ use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use crate::cluster::BuildError;
-use crate::kernel::SimTime;
+use crate::kernel::{SimTime, StableSort as _};
 use crate::observe::Observation;
 use crate::scenario::expect::predicate::Predicate;
 use crate::scenario::plan::Plan;
@@ -90,7 +90,7 @@ impl MultiSeedEvaluation {
         if !self.running.is_empty() || !self.waiting.is_empty() {
             return Ok(None);
         }
-        self.lines.sort_by_key(|line| line.seed);
+        self.lines.stable_sort_by_key(|line| line.seed);
         Ok(Some(std::mem::take(&mut self.lines)))
     }
 }

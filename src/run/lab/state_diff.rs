@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 use crate::api::{Kind, Object, ObjectKey};
-use crate::kernel::OrderedMap;
+use crate::kernel::{OrderedMap, StableSort as _};
 use crate::observe::{FactId, Observation};
 
 /// How an object differs.
@@ -97,7 +97,7 @@ fn diff_values(path: &str, old: &Value, new: &Value, diffs: &mut Vec<(String, St
     match (old, new) {
         (Value::Object(left), Value::Object(right)) => {
             let mut names: Vec<&String> = left.keys().chain(right.keys()).collect();
-            names.sort();
+            names.stable_sort();
             names.dedup();
             for name in names {
                 let path = if path.is_empty() { name.clone() } else { format!("{path}.{name}") };

@@ -10,7 +10,7 @@
 use std::sync::Arc;
 
 use crate::cluster::BuildError;
-use crate::kernel::SimTime;
+use crate::kernel::{SimTime, StableSort as _};
 use crate::observe::{Fact, FactId};
 use crate::scenario::expect::predicate::Predicate;
 use crate::scenario::plan::Plan;
@@ -319,7 +319,7 @@ impl Timeline {
                 note,
             });
         }
-        marks.sort();
+        marks.stable_sort();
         marks
     }
 

@@ -1,6 +1,6 @@
 //! Describes a request's path (DNS name, proxy rule, pod, response) and the responses per pod.
 
-use crate::kernel::Span;
+use crate::kernel::{Span, StableSort as _};
 use crate::observe::{ClientRequestPaths, Observation, RequestPath, loss_reason_name};
 use crate::texts::network::RequestPathText as W;
 use crate::texts::{Key as _, Lang};
@@ -30,7 +30,7 @@ pub fn build_path_sections(
     (lang, ascii): (Lang, bool),
 ) -> Vec<PathSection> {
     let mut paths = [(W::Served, &client.served), (W::Lost, &client.lost)];
-    paths.sort_by_key(|(_, path)| std::cmp::Reverse(path.as_ref().map(|path| path.at)));
+    paths.stable_sort_by_key(|(_, path)| std::cmp::Reverse(path.as_ref().map(|path| path.at)));
     let requests = paths.into_iter().filter_map(|(title, path)| {
         let path = path.as_ref()?;
         Some((
@@ -54,7 +54,7 @@ fn build_pod_histogram_rows(
 ) -> Vec<(String, String)> {
     let mut pods: Vec<(String, u64)> =
         client.pods.iter().map(|(name, count)| (name.to_string(), *count)).collect();
-    pods.sort_by_key(|(_, count)| std::cmp::Reverse(*count));
+    pods.stable_sort_by_key(|(_, count)| std::cmp::Reverse(*count));
     if pods.len() > MAX_PODS {
         let others = pods.split_off(MAX_PODS - 1);
         let name = W::Others.fill(lang, &[("count", others.len().to_string())]);

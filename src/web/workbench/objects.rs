@@ -4,6 +4,7 @@ use prova_dashboard::page_model::{Block, Page, PageRow, Role, Target, Text};
 use prova_dashboard::view_context::ViewContext;
 use prova_dashboard::views::{VIEWS, find_view};
 use prova_run::api::{Kind, ObjectKey, rbac};
+use prova_run::kernel::StableSort as _;
 use prova_texts::Key as _;
 use prova_texts::escaping::shell_quote;
 use serde_json::{Value, json};
@@ -131,7 +132,7 @@ impl Workbench {
         }
         // Faults that end by themselves repeat others, and the picture offers to heal a cut.
         menu.retain(|(_, step, _)| !step.contains("(target: ") && step != "heal()");
-        menu.sort_by_key(|(.., command)| command.is_none());
+        menu.stable_sort_by_key(|(.., command)| command.is_none());
         offers.extend(menu.into_iter().map(|(label, step, command)| Offer {
             label,
             steps: vec![step],

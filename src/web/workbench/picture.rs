@@ -4,6 +4,7 @@ use prova_dashboard::picture::LayerKind;
 use prova_dashboard::view_context::ViewContext;
 use prova_figures::{FaultToggle, RenderOptions, draw_live, suitable_kind};
 use prova_run::api::Kind;
+use prova_run::kernel::StableSort as _;
 use prova_texts::Key as _;
 use serde_json::{Value, json};
 
@@ -78,7 +79,7 @@ impl Workbench {
         };
         let mut frame = draw_live(&cx, spec, options);
         frame.toggles.retain(|_| !app.is_in_incident());
-        frame.toggles.sort_by_key(|toggle| {
+        frame.toggles.stable_sort_by_key(|toggle| {
             spec.buttons.iter().position(|key| *key == toggle.key).unwrap_or(usize::MAX)
         });
         if let Some(exercise) = self.host.grader.exercise.as_ref().filter(|_| app.hides_headline())

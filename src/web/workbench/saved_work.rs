@@ -2,7 +2,7 @@
 //!
 //! An exercise stores only its transcript here: its cluster comes from its files or its journal.
 
-use prova_run::kernel::SimTime;
+use prova_run::kernel::{SimTime, StableSort as _};
 use prova_texts::Key as _;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -112,7 +112,7 @@ impl Workbench {
         let names =
             self.host.store.names().filter(|name| name.starts_with(".prova/workbench-run-"));
         let mut names: Vec<String> = names.cloned().collect();
-        names.sort_by_cached_key(|name| self.read_work(name).map(|work| work.unix_seconds));
+        names.stable_sort_by_key(|name| self.read_work(name).map(|work| work.unix_seconds));
         let mut total = 0;
         for name in names.iter().rev() {
             total += self.host.store.text(name).map_or(0, str::len);

@@ -6,7 +6,7 @@ use crate::ask::{
     WorkloadImpact, format_duration, format_names, localize,
 };
 use crate::cli::exit_codes::CliExit;
-use crate::kernel::Span;
+use crate::kernel::{Span, StableSort as _};
 use crate::lab::VerdictStatus;
 use crate::texts::Lang;
 use crate::texts::ask::findings::{FindingText, WorkloadSummaryText};
@@ -102,7 +102,7 @@ impl AskReport {
             unique.retain(|assumption| assumption.flag != seeds.flag);
             unique.push(seeds);
         }
-        unique.sort_by_key(|assumption| assumption.flag.is_none());
+        unique.stable_sort_by_key(|assumption| assumption.flag.is_none());
         unique
     }
 
@@ -283,7 +283,7 @@ impl AnswerEntry {
             ReportRow { status, object: &row.object, text: row.text.clone() }
         });
         let mut rows: Vec<ReportRow<'_>> = workloads.collect();
-        rows.sort_by_key(|row| std::cmp::Reverse(row.status));
+        rows.stable_sort_by_key(|row| std::cmp::Reverse(row.status));
         blockers.chain(rows).collect()
     }
 

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 
 use crate::ask::{ExperimentOutcome, WorkloadImpact, WorkloadResult, format_duration, localize};
-use crate::kernel::{OrderedMap, Span};
+use crate::kernel::{OrderedMap, Span, StableSort as _};
 use crate::lab::VerdictStatus;
 use crate::texts::Lang;
 use crate::texts::ask::ProblemText;
@@ -75,7 +75,7 @@ impl WorkloadSummary {
         }
         questions.dedup();
         let mut rows: Vec<SummaryRow> = rows.into_values().collect();
-        rows.sort_by_key(|row| {
+        rows.stable_sort_by_key(|row| {
             (
                 Reverse(row.status()),
                 row.rank,

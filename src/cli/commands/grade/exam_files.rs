@@ -4,6 +4,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use crate::course::exam::{ExamCode, ExamError, ExamFile};
+use crate::kernel::StableSort as _;
 use crate::texts::exam_command::ExamText;
 use crate::texts::{Key as _, Lang};
 
@@ -135,7 +136,7 @@ fn list_files(folder: &Path, depth: usize) -> io::Result<Vec<PathBuf>> {
             (is_dir, _) => files.extend((is_dir || path.is_file()).then_some(path)),
         }
     }
-    files.sort();
+    files.stable_sort();
     Ok(files)
 }
 

@@ -12,6 +12,7 @@ use serde_json::{Value, json};
 
 use crate::course::Exercise;
 use crate::course::embedded_assets::WORKSPACE_DIR;
+use crate::kernel::StableSort as _;
 use crate::texts::grade_command::GradeCommandText;
 use crate::texts::{Key as _, Lang};
 
@@ -70,7 +71,7 @@ fn subfolders(folder: &Path) -> io::Result<Vec<PathBuf>> {
             folders.push(entry.path());
         }
     }
-    folders.sort();
+    folders.stable_sort();
     Ok(folders)
 }
 

@@ -7,6 +7,7 @@ use crate::dashboard::picture::{
     ClusterPicture, ConnectionChain, ElementState, LayerChains, LayerKind, MachineFault,
     PodOrClientTile, WireState,
 };
+use crate::kernel::StableSort as _;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::PictureLabel;
 
@@ -216,9 +217,9 @@ fn visible_tiles(tiles: &[PodOrClientTile], capacity: usize) -> (Vec<&PodOrClien
     let visible =
         if tiles.len() > capacity { capacity.saturating_sub(1).max(1) } else { tiles.len() };
     let mut ranked: Vec<(usize, &PodOrClientTile)> = tiles.iter().enumerate().collect();
-    ranked.sort_by_key(|(_, tile)| std::cmp::Reverse(tile.state));
+    ranked.stable_sort_by_key(|(_, tile)| std::cmp::Reverse(tile.state));
     ranked.truncate(visible);
-    ranked.sort_by_key(|(index, _)| *index);
+    ranked.stable_sort_by_key(|(index, _)| *index);
     (ranked.into_iter().map(|(_, tile)| tile).collect(), tiles.len() - visible)
 }
 

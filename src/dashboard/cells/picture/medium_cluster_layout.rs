@@ -7,6 +7,7 @@ use crate::dashboard::picture::{
     ClusterPicture, Countdown, MachineFault, NodeView, PendingReason, PodDisplayState, PodView,
     ReportedStatus, TimeoutKind, ZoneView,
 };
+use crate::kernel::StableSort as _;
 use crate::narration::number_format;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::PictureLabel;
@@ -222,7 +223,7 @@ fn draw_node_card(
     let mut pods: Vec<&PodView> = node.pods.iter().collect();
     // If not all pods fit, omit the healthy ones first.
     if x + 2 * pods.len() >= end {
-        pods.sort_by_key(|pod| pod.look == PodDisplayState::Works);
+        pods.stable_sort_by_key(|pod| pod.look == PodDisplayState::Works);
     }
     for pod in pods {
         if pod_x + 1 >= end {

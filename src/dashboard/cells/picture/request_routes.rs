@@ -3,6 +3,7 @@
 use crate::dashboard::cells::styled_line::{display_width, truncate};
 use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::{ClientRoute, ClusterPicture, ElementState};
+use crate::kernel::StableSort as _;
 use crate::narration::number_format;
 use crate::texts::dashboard::views::cluster_picture::PictureLabel;
 use crate::texts::dashboard::views::map_layers::LayerLabel;
@@ -32,7 +33,7 @@ pub(super) fn draw_clients(
     if routes.is_empty() || routes.len() > MAX_ROUTES {
         draw_client_summary(canvas, bottom.saturating_sub(1), cluster);
         // Show the least healthy routes above the summary.
-        routes.sort_by_key(|route| std::cmp::Reverse((route.state, route.hops.len())));
+        routes.stable_sort_by_key(|route| std::cmp::Reverse((route.state, route.hops.len())));
         routes.truncate(MAX_ROUTES - 1);
     }
     let top = bottom.saturating_sub(client_rows(cluster));

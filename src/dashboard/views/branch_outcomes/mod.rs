@@ -15,7 +15,7 @@ use crate::dashboard::page_model::{Block, Page, Text};
 use crate::dashboard::picture::{
     AvailabilityGap, BranchComparison, BranchOutcome, Headline, Picture, WorkloadAvailability,
 };
-use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
+use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span, StableSort as _};
 use crate::lab::{MarkKind, Timeline};
 use crate::observe::{Observation, ResponseCounts};
 use crate::texts::dashboard::views::compare::BranchOutcomeText as W;
@@ -114,7 +114,7 @@ fn availability_rows(
     }
     pairs.push(observations.map(|observation| write_outage_row(observation, lang)));
     pairs.retain(|pair| pair.iter().any(|row| !row.gaps.is_empty()));
-    pairs.sort_by_cached_key(|pair| std::cmp::Reverse(difference_rank(pair, end)));
+    pairs.stable_sort_by_key(|pair| std::cmp::Reverse(difference_rank(pair, end)));
     let (old, new): (Vec<WorkloadAvailability>, Vec<WorkloadAvailability>) =
         pairs.into_iter().map(|[old, new]| (old, new)).unzip();
     [old, new]

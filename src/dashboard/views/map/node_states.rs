@@ -12,7 +12,7 @@ use crate::dashboard::picture::{
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::process_detail::is_control_plane;
 use crate::dashboard::views::shared_helpers::{last_heartbeat, natural_sort_key};
-use crate::kernel::{ActorState, OrderedMap, OrderedSet, Slot, Span};
+use crate::kernel::{ActorState, OrderedMap, OrderedSet, Slot, Span, StableSort as _};
 use crate::observe::{FactKind, PodStateGroup, ResponseCounts};
 use crate::runtime::Runtime;
 use crate::scenario::plan::NodePlan;
@@ -38,7 +38,7 @@ pub(super) fn build_zones(cx: &ViewContext<'_>, versions: &VersionLabels) -> Vec
         build_scan_context(cx, zones.values().map(Vec::len).sum::<usize>() > MAX_NODE_CARDS);
     let booting = cx.run.sim().world().booting();
     let zone = |(name, mut workers): (&str, Vec<(&str, Option<&NodeText>)>)| {
-        workers.sort_by_cached_key(|(name, _)| natural_sort_key(name));
+        workers.stable_sort_by_key(|(name, _)| natural_sort_key(name));
         let capacity = workers.len();
         let indexed = workers.into_iter().enumerate();
         let nodes = indexed.filter_map(|(index, (name, object))| match object {

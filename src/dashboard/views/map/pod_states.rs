@@ -9,7 +9,7 @@ use crate::dashboard::picture::{
     MachineFault, PendingPodView, PendingReason, PodDisplayState, PodView, UnhealthyPod,
 };
 use crate::dashboard::view_context::ViewContext;
-use crate::kernel::{OrderedMap, OrderedSet, Span};
+use crate::kernel::{OrderedMap, OrderedSet, Span, StableSort as _};
 use crate::narration::fact_sentence::workload_of;
 use crate::observe::{PodHealth, PodState, RequestTotals, is_system_pod};
 use crate::runtime::PodActivity;
@@ -60,7 +60,9 @@ pub(super) fn pods_on_node(
     }
     pods.retain(|(pod, _)| pod.metadata.namespace != well_known_constants::NS_KUBE_SYSTEM);
     // Sort the newest pod last, so existing pods keep their positions.
-    pods.sort_by_key(|(pod, _)| (pod.metadata.creation_timestamp, pod.metadata.name.clone()));
+    pods.stable_sort_by_key(|(pod, _)| {
+        (pod.metadata.creation_timestamp, pod.metadata.name.clone())
+    });
     let to_tile = |(object, display): (&PodText, PodDisplayState)| {
         let mut tile = build_pod_view(cx, object, display, versions);
         tile.lags = running.iter().any(|(pod, activity)| {

@@ -4,7 +4,7 @@ use crate::api::{Kind, ObjectKey, Pod, Resource as _, Str};
 use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{ClusterPicture, RecentEvent};
 use crate::dashboard::view_context::ViewContext;
-use crate::kernel::{SimTime, Span};
+use crate::kernel::{SimTime, Span, StableSort as _};
 use crate::narration::fact_sentence::{format_fact, workload_of};
 use crate::narration::number_format;
 use crate::observe::{Fact, FactFields, FactId, FactKind, describe_fact};
@@ -58,7 +58,7 @@ pub(in crate::dashboard::views) fn latest_event_entries(
         }
     }
     found.extend(lost.map(|(_, entry)| entry));
-    found.sort_by_key(|(id, _)| *id);
+    found.stable_sort_by_key(|(id, _)| *id);
     let found = found.split_off(found.len().saturating_sub(max));
     found.into_iter().map(|(_, entry)| entry).collect()
 }

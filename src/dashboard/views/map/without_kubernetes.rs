@@ -9,7 +9,7 @@ use crate::dashboard::picture::{
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::shared_helpers::natural_sort_key;
 use crate::hosts::{AdminActivity, CurrentAdminTask, ManualContainer, ManualDeployment};
-use crate::kernel::{ActorState, OrderedMap, SimTime, Span};
+use crate::kernel::{ActorState, OrderedMap, SimTime, Span, StableSort as _};
 use crate::lab::host_containers;
 use crate::narration::number_format;
 use crate::observe::ResponseCounts;
@@ -66,7 +66,7 @@ fn build_zones(
         zones.entry(zone).or_default().push(&machine.name);
     }
     let zone = |(name, mut machines): (&str, Vec<&str>)| {
-        machines.sort_by_cached_key(|name| natural_sort_key(name));
+        machines.stable_sort_by_key(|name| natural_sort_key(name));
         let capacity = machines.len();
         let indexed = machines.into_iter().enumerate();
         let nodes = indexed.map(|(index, name)| build_machine(cx, plan, (index, name), answers));

@@ -7,7 +7,7 @@ use crate::api::{
 use crate::dashboard::picture::{AutoscalerView, RolloutView};
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::shared_helpers::display_key;
-use crate::kernel::OrderedMap;
+use crate::kernel::{OrderedMap, StableSort as _};
 
 use super::pod_states::VersionLabels;
 
@@ -27,7 +27,7 @@ pub(super) fn rolling_replica_sets<'a>(
             Some((revision.and_then(|text| text.parse().ok()).unwrap_or(0), &**set))
         };
         let mut sets: Vec<(u64, &ReplicaSet)> = names.iter().filter_map(set).collect();
-        sets.sort_by_key(|(revision, set)| (*revision, &set.metadata.name));
+        sets.stable_sort_by_key(|(revision, set)| (*revision, &set.metadata.name));
         (sets.len() > 1).then(|| (owner.clone(), sets))
     };
     // Large clusters do not draw pod versions, so only the rollout in the headline is needed.

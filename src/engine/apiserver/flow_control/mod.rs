@@ -28,7 +28,7 @@ mod seat_borrowing;
 use std::sync::Arc;
 
 use crate::api::{Kind, Object, Str};
-use crate::kernel::{SimTime, Span};
+use crate::kernel::{SimTime, Span, StableSort as _};
 
 use super::in_flight_requests::FlowDecision;
 use super::watchcache::KindCache;
@@ -122,7 +122,7 @@ impl FlowController {
         };
         let mut schemas: Vec<FlowSchema> =
             all.iter().filter_map(|object| FlowSchema::from_object(object, level_index)).collect();
-        schemas.sort_by(|a, b| (a.precedence, &a.name).cmp(&(b.precedence, &b.name)));
+        schemas.stable_sort_by(|a, b| (a.precedence, &a.name).cmp(&(b.precedence, &b.name)));
         self.schemas = schemas.into();
     }
 

@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use crate::api::validation::{self, FieldError};
 use crate::api::{Kind, Object, ObjectMeta, Pod, Str};
+use crate::kernel::StableSort as _;
 use crate::wire::api::{ObjectPart, Status};
 
 use super::super::status_errors::{
@@ -122,7 +123,8 @@ pub(crate) fn update_ephemeral_containers(
     };
     let (old, mut containers) =
         (stored.spec.ephemeral_containers(), desired.spec.ephemeral_containers().to_vec());
-    containers.sort_by_key(|new| old.iter().take_while(|old| old["name"] != new["name"]).count());
+    containers
+        .stable_sort_by_key(|new| old.iter().take_while(|old| old["name"] != new["name"]).count());
     let mut pod = Pod::clone(stored);
     pod.spec.set_ephemeral_containers(containers);
     pod.metadata.rest.set("metadata", desired.metadata.rest.get("metadata").cloned());

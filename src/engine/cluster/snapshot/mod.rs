@@ -14,7 +14,7 @@ use crate::api::{
 };
 use crate::apiserver::{ObservedMutations, etcd_keys};
 use crate::etcd::store::MvccStore;
-use crate::kernel::{OrderedMap, OrderedSet};
+use crate::kernel::{OrderedMap, OrderedSet, StableSort as _};
 use crate::kubelet::container_name;
 use crate::runtime::KnownHealthyContainers;
 use crate::wire::cri::{ContainerId, ContainerIndex};
@@ -120,7 +120,7 @@ impl InitialSnapshot {
         implied_objects::distinguish_old_replica_sets(&mut objects);
         implied_objects::add_implied_objects(&mut objects, bootstrap);
         // Store Namespaces before their contents, matching creation order.
-        objects.sort_by_key(|object| object.kind() != Kind::Namespace);
+        objects.stable_sort_by_key(|object| object.kind() != Kind::Namespace);
         let image = MvccStore::beginning(objects.iter().flat_map(etcd_keys::etcd_entries));
         cluster.etcd = cluster.etcd.clone().restored(&image);
     }

@@ -13,7 +13,7 @@ use crate::api::time_zone::{TimeZone, UnixSeconds, date_from_days, weekday_from_
 use crate::api::{
     CronJob, Job, Kind, Object, ObjectKey, ObjectMeta, ObjectReference, Resource, Str, Uid,
 };
-use crate::kernel::{OrderedSet, Span};
+use crate::kernel::{OrderedSet, Span, StableSort as _};
 use crate::wire::api::{ApiCall, DeleteOptions, ObjectPart, StatusReason};
 
 use super::super::controller_ref_manager::owner_reference;
@@ -85,7 +85,7 @@ impl CronJobSync {
                 .filter(|job| finished_condition_type(job) == Some(&kind))
                 .cloned()
                 .collect();
-            finished.sort_by(|a, b| compare_by_start_time(a, b));
+            finished.stable_sort_by(|a, b| compare_by_start_time(a, b));
             let limit = usize::try_from(limit).unwrap_or(0);
             finished.truncate(finished.len().saturating_sub(limit));
             sync.to_delete

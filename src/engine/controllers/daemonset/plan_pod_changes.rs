@@ -8,6 +8,7 @@ use std::sync::Arc;
 use crate::api::daemon_set::{DaemonSetStatus, RollingUpdateDaemonSet};
 use crate::api::stateful_set::UpdateStrategyType;
 use crate::api::{DaemonSet, IntOrString, Node, Pod, PodPhase, Str, Time};
+use crate::kernel::StableSort as _;
 
 use super::super::controller_revisions::LABEL_REVISION;
 use super::super::replicaset::status::is_available;
@@ -212,7 +213,7 @@ impl<'a> DaemonSetSnapshot<'a> {
         let desired = desired.map(|(node, _)| (node.metadata.name.clone(), true));
         let mut nodes: Vec<(Str, bool)> = desired.collect();
         nodes.extend(self.pods.iter().map(|(node, _)| (Str::clone(node), false)));
-        nodes.sort_by(|(a, run_a), (b, run_b)| a.cmp(b).then_with(|| run_b.cmp(run_a)));
+        nodes.stable_sort_by(|(a, run_a), (b, run_b)| a.cmp(b).then_with(|| run_b.cmp(run_a)));
         nodes.dedup_by(|(a, _), (b, _)| a == b);
         nodes
     }

@@ -6,6 +6,7 @@
 use std::sync::Arc;
 
 use crate::api::{Deployment, ReplicaSet, Uid};
+use crate::kernel::StableSort as _;
 
 use super::replica_counts::{
     active_replica_sets, compare_by_creation, compare_by_size_then_newest,
@@ -102,9 +103,9 @@ fn scale_proportionally(
     let allowed = if deployment.spec.replicas > 0 { max_replicas(deployment) } else { 0 };
     let to_add = allowed.saturating_sub(replica_count(&sets));
     if to_add > 0 {
-        sets.sort_by(|a, b| compare_by_size_then_newest(a, b));
+        sets.stable_sort_by(|a, b| compare_by_size_then_newest(a, b));
     } else if to_add < 0 {
-        sets.sort_by(|a, b| compare_by_size_then_oldest(a, b));
+        sets.stable_sort_by(|a, b| compare_by_size_then_oldest(a, b));
     }
     let mut added = 0;
     let mut steps: Vec<ScaleOperation> = Vec::with_capacity(sets.len());

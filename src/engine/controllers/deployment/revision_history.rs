@@ -11,6 +11,7 @@ use std::sync::Arc;
 pub use crate::api::well_known_constants::ANNOTATION_LAST_APPLIED;
 use crate::api::well_known_constants::ANNOTATION_REVISION;
 use crate::api::{Deployment, Labels, ReplicaSet, Str};
+use crate::kernel::StableSort as _;
 
 use super::replica_counts::{
     ANNOTATION_DESIRED_REPLICAS, ANNOTATION_MAX_REPLICAS, compare_by_creation, max_replicas,
@@ -99,7 +100,7 @@ pub fn replica_sets_to_prune(
         (Ok(limit), false) => alive.len().saturating_sub(limit),
         (Ok(_), true) | (Err(_), _) => 0,
     };
-    alive.sort_by(|a, b| {
+    alive.stable_sort_by(|a, b| {
         let revision_of = |rs: &ReplicaSet| parse_revision_annotation(&rs.metadata.annotations);
         revision_of(a).cmp(&revision_of(b)).then_with(|| compare_by_creation(a, b))
     });

@@ -6,6 +6,7 @@
 use std::sync::Arc;
 
 use crate::api::{Deployment, ReplicaSet};
+use crate::kernel::StableSort as _;
 
 use super::proportional_scaling::ScaleOperation;
 use super::replica_counts::{
@@ -88,7 +89,7 @@ struct CleanupPlan {
 
 fn plan_cleanup(old: &[Arc<ReplicaSet>], max_cleanup: i32) -> CleanupPlan {
     let mut sorted: Vec<&Arc<ReplicaSet>> = old.iter().collect();
-    sorted.sort_by(|a, b| compare_by_creation(a, b));
+    sorted.stable_sort_by(|a, b| compare_by_creation(a, b));
     let mut remaining = max_cleanup;
     let mut steps = Vec::new();
     for rs in sorted.into_iter().filter(|rs| rs.spec.replicas > 0) {
@@ -115,7 +116,7 @@ pub fn scale_down_old_replica_sets(
 ) -> Vec<ScaleOperation> {
     let min_available = deployment.spec.replicas - max_unavailable(deployment);
     let mut sorted: Vec<&Arc<ReplicaSet>> = old.iter().collect();
-    sorted.sort_by(|a, b| compare_by_creation(a, b));
+    sorted.stable_sort_by(|a, b| compare_by_creation(a, b));
     let mut remaining = available - min_available;
     let mut steps = Vec::new();
     for rs in sorted {

@@ -13,7 +13,7 @@ use crate::api::{
     IntOrString, Kind, LabelSelector, Labels, Node, ObjectKey, ObjectReference, Pod, Service, Str,
 };
 use crate::client::SelectorIndex;
-use crate::kernel::OrderedMap;
+use crate::kernel::{OrderedMap, StableSort as _};
 
 #[doc(hidden)]
 pub use crate::controllers::aliases::endpoint_slice_pods_to_endpoints::*;
@@ -95,7 +95,7 @@ pub fn endpoint_ports(service: &Service, pod: &Pod) -> Vec<EndpointPort> {
     };
     let ports = service.spec.ports.iter().enumerate();
     let mut ports: Vec<EndpointPort> = ports.filter_map(resolve).collect();
-    ports.sort();
+    ports.stable_sort();
     ports
 }
 

@@ -12,7 +12,7 @@ use std::sync::Arc;
 
 use crate::api::service::{Endpoint, EndpointPort, SERVICE_NAME_LABEL};
 use crate::api::{EndpointSlice, Kind, Labels, ObjectMeta, OwnerReference, Service, Str};
-use crate::kernel::{OrderedMap, OrderedSet};
+use crate::kernel::{OrderedMap, OrderedSet, StableSort as _};
 
 use super::changes_since_sync::SyncScope;
 use super::pods_to_endpoints::{DesiredEndpoints, EndpointGroup, endpoint_id};
@@ -54,7 +54,7 @@ pub fn plan_slice_changes(
     let mut by_ports: OrderedMap<Vec<EndpointPort>, Vec<Arc<EndpointSlice>>> = OrderedMap::new();
     for slice in existing {
         let mut ports = slice.ports.clone();
-        ports.sort();
+        ports.stable_sort();
         by_ports.entry(ports).or_default().push(slice.clone());
     }
     let labels = slice_labels(service);
@@ -233,7 +233,7 @@ impl SlicePacker {
     fn fill_changed_slices(&mut self) {
         let mut changed: Vec<&mut EndpointSlice> =
             self.slices.iter_mut().filter_map(|(_, changed)| changed.as_mut()).collect();
-        changed.sort_by_key(|slice| std::cmp::Reverse(slice.endpoints.len()));
+        changed.stable_sort_by_key(|slice| std::cmp::Reverse(slice.endpoints.len()));
         for slice in changed {
             fill_slice(slice, &mut self.unassigned, self.max);
         }

@@ -6,6 +6,7 @@ use std::fmt;
 use std::sync::Arc;
 
 use crate::api::{Pod, Str};
+use crate::kernel::StableSort as _;
 
 use super::super::replicaset::deletion_order::DeletionOrder;
 
@@ -136,13 +137,14 @@ pub fn split_duplicate_pods(
 ) -> (Vec<Arc<Pod>>, Vec<Arc<Pod>>) {
     let mut sorted: Vec<(Option<i32>, Arc<Pod>)> =
         pods.iter().map(|pod| (completion_index(pod), pod.clone())).collect();
-    sorted.sort_by_key(|(index, _)| *index);
+    sorted.stable_sort_by_key(|(index, _)| *index);
     let (mut remove, mut keep) = (Vec::new(), Vec::new());
     for group in sorted.chunk_by_mut(|(a, _), (b, _)| a == b) {
         let index = group.first().and_then(|(index, _)| *index);
         let is_valid = index.is_some_and(|index| index < completions);
         if is_valid {
-            group.sort_by(|(_, a), (_, b)| ranking.compare(&(a.clone(), 0), &(b.clone(), 0)));
+            group
+                .stable_sort_by(|(_, a), (_, b)| ranking.compare(&(a.clone(), 0), &(b.clone(), 0)));
         }
         // Keep the last pod of each index, which has made the most progress.
         let (extra, best) = group.split_at(group.len() - usize::from(is_valid));

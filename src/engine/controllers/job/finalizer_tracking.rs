@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use crate::api::job::{COMPLETE, FAILED, SUCCESS_CRITERIA_MET};
 use crate::api::{Pod, PodPhase, Uid};
-use crate::kernel::OrderedSet;
+use crate::kernel::{OrderedSet, StableSort as _};
 
 use super::completion_indexes::{completion_index, valid_completion_index};
 use super::policy::{is_failed, match_failure_policy};
@@ -29,7 +29,7 @@ impl SyncPlan {
         status.terminating = Some(self.terminating);
         let mut pods = std::mem::take(&mut self.pods);
         if self.is_indexed() {
-            pods.sort_by_key(|pod| completion_index(pod).unwrap_or(-1));
+            pods.stable_sort_by_key(|pod| completion_index(pod).unwrap_or(-1));
         }
         pods.retain(|pod| has_tracking_finalizer(pod) && !self.handled.contains(&pod.metadata.uid));
         let tracked = pods.iter().map(|pod| pod.metadata.uid).collect();

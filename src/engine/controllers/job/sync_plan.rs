@@ -14,7 +14,7 @@ use crate::api::cron_schedule::wrap_like_go_duration;
 use crate::api::job::{CompletionMode, FAILED, FAILURE_TARGET, SUCCESS_CRITERIA_MET, SUSPENDED};
 use crate::api::pod::RestartPolicy;
 use crate::api::{Condition, ConditionStatus, Conditions, Job, Pod, PodPhase, Str, Time, Uid};
-use crate::kernel::{OrderedMap, OrderedSet, Span};
+use crate::kernel::{OrderedMap, OrderedSet, Span, StableSort as _};
 
 use super::super::replicaset::deletion_order::{DeletionOrder, is_active};
 use super::backoff_per_index;
@@ -382,7 +382,7 @@ impl SyncPlan {
             (Vec::new(), active)
         };
         if remove.len() < excess {
-            remaining.sort_by(|a, b| ranking.compare(&(a.clone(), 0), &(b.clone(), 0)));
+            remaining.stable_sort_by(|a, b| ranking.compare(&(a.clone(), 0), &(b.clone(), 0)));
             let more = excess - remove.len();
             remove.extend(remaining.into_iter().take(more));
         }

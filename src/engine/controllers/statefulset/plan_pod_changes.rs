@@ -15,7 +15,7 @@ use crate::api::{
     IntOrString, Kind, Object, ObjectMeta, PersistentVolumeClaim, Pod, PodPhase, StatefulSet, Str,
     Time,
 };
-use crate::kernel::OrderedMap;
+use crate::kernel::{OrderedMap, StableSort as _};
 use crate::wire::api::{ApiCall, ObjectPart};
 
 use super::super::replicaset::status::is_available;
@@ -192,7 +192,7 @@ impl StatefulSetSnapshot<'_> {
                 condemned.push(pod.clone());
             }
         }
-        condemned.sort_by_key(|pod| std::cmp::Reverse(pod_identity::ordinal(pod)));
+        condemned.stable_sort_by_key(|pod| std::cmp::Reverse(pod_identity::ordinal(pod)));
         let missing = ordinals.filter(|ordinal| !replicas.contains_key(ordinal));
         let mut missing: Vec<i32> = missing.take(max + 1).collect();
         let is_truncated = missing.len() > max;

@@ -11,6 +11,7 @@ use crate::api::stateful_set::ClaimRetention;
 use crate::api::{
     Kind, ObjectMeta, OwnerReference, PersistentVolumeClaim, Pod, Resource, StatefulSet,
 };
+use crate::kernel::StableSort as _;
 use crate::wire::api::{ApiCall, Patch};
 
 use super::super::controller_ref_manager::owner_reference;
@@ -66,6 +67,6 @@ pub fn owner_patches(claim: &PersistentVolumeClaim, set: &StatefulSet, pod: &Pod
     }
     // A claim can have only one controller, so remove the old reference first.
     let adopts = |call: &ApiCall| matches!(call, ApiCall::Patch { patch, .. } if matches!(**patch, Patch::Owner { adopt: true, .. }));
-    patches.sort_by_key(adopts);
+    patches.stable_sort_by_key(adopts);
     patches
 }

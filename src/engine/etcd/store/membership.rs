@@ -3,7 +3,7 @@
 //! Source: etcd-io/etcd:server/etcdserver/api/membership/cluster.go.
 
 use super::MvccStore;
-use crate::kernel::OrderedMap;
+use crate::kernel::{OrderedMap, StableSort as _};
 use crate::raft::{NodeId, VoterSet};
 use crate::wire::etcd::{
     EtcdError, EtcdResponse, EtcdResult, MemberChange, MemberInfo, MembersResponse, ResponseHeader,
@@ -79,7 +79,7 @@ impl MvccStore {
         let with_host_id =
             |member: &MemberInfo| MemberInfo { id: member_number(member.id), ..*member };
         let mut members: Vec<MemberInfo> = self.members().map(with_host_id).collect();
-        members.sort_by_key(|member| member.id);
+        members.stable_sort_by_key(|member| member.id);
         EtcdResponse::Members(MembersResponse { header, members })
     }
 

@@ -6,6 +6,7 @@ use std::cmp::Ordering;
 use std::sync::Arc;
 
 use super::MvccStore;
+use crate::kernel::StableSort as _;
 use crate::wire::etcd::{
     EtcdError, KeyRange, KeyValue, RangeFilter, RangeRequest, RangeResponse, ResponseHeader,
     Revision, SortOrder, SortTarget, Value,
@@ -103,8 +104,8 @@ fn sort_key_values(kvs: &mut [Arc<KeyValue>], order: SortOrder, target: SortTarg
     };
     match order {
         SortOrder::None | SortOrder::Ascend if target == SortTarget::Key => {}
-        SortOrder::None | SortOrder::Ascend => kvs.sort_by(|a, b| compare(a, b)),
-        SortOrder::Descend => kvs.sort_by(|a, b| compare(b, a)),
+        SortOrder::None | SortOrder::Ascend => kvs.stable_sort_by(|a, b| compare(a, b)),
+        SortOrder::Descend => kvs.stable_sort_by(|a, b| compare(b, a)),
     }
 }
 

@@ -29,7 +29,7 @@ use crate::api::resource_claims::{
     is_generated_for, pod_claims, referenced_claim_key, reserved_pod_uids, with_status,
 };
 use crate::api::{Kind, Labels, Object, ObjectKey, Pod, Str};
-use crate::kernel::OrderedSet;
+use crate::kernel::{OrderedSet, StableSort as _};
 
 use super::lazy_watch_cache::LazyWatchCache;
 use super::resource_amounts::Resources;
@@ -157,7 +157,7 @@ impl DeviceCache {
         if !needs.unallocated.is_empty() || !needs.extended.is_empty() {
             let mut devices = self.published_devices();
             // Devices reachable from all nodes come first, then the rest grouped by node.
-            devices.sort_by(|left, other| left.node.cmp(&other.node));
+            devices.stable_sort_by(|left, other| left.node.cmp(&other.node));
             needs.devices = devices.into();
         }
         Ok(Some(needs))

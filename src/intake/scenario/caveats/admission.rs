@@ -7,6 +7,7 @@ use super::object_index::ObjectIndex;
 use super::{Caveat, CaveatKind};
 use crate::api::cel::Expression;
 use crate::api::{Kind, LabelSelector, Labels, Object, ObjectKey, ObjectMeta, Unstructured};
+use crate::kernel::StableSort as _;
 use crate::scenario::manifest::rules_match_create;
 
 impl Caveat {
@@ -93,7 +94,7 @@ fn find_unsupported_policy(
 }
 
 fn describe_unsupported(config: &str, unsupported: &mut Vec<String>) -> String {
-    unsupported.sort();
+    unsupported.stable_sort();
     unsupported.dedup();
     format!("{config} ({})", unsupported.join(", "))
 }

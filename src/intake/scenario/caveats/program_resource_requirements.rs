@@ -4,6 +4,7 @@
 use super::{Caveat, CaveatKind};
 use crate::api::pod_volumes::EmptyDirVolumeSource;
 use crate::api::{Container, Object, PodSpec, Quantity};
+use crate::kernel::StableSort as _;
 use crate::programs::Catalog;
 use crate::programs::reference::{is_suspicious_image_name, tag};
 use crate::programs::rules::pretouched_heap_bytes;
@@ -124,7 +125,7 @@ fn exceeded_storage_limits(container: &Container, spec: &PodSpec) -> Vec<String>
             found.push("resources.limits.ephemeral-storage".to_owned());
         }
     }
-    found.sort();
+    found.stable_sort();
     found.dedup();
     found
 }

@@ -2,7 +2,7 @@
 //! active.
 
 use super::ScenarioChecker;
-use crate::kernel::OrderedMap;
+use crate::kernel::{OrderedMap, StableSort as _};
 use crate::scenario::diagnostic::{Diagnostic, PlaceholderValue};
 use crate::scenario::schema::Step;
 use crate::scenario::source::Span;
@@ -33,7 +33,7 @@ fn invalidates_etcd_member(action: &Action) -> bool {
 /// Checks the steps for contradictions in time order.
 pub(crate) fn check_contradictions(steps: &[Step], check: &mut ScenarioChecker<'_>) {
     let mut ordered: Vec<&Step> = steps.iter().collect();
-    ordered.sort_by_key(|step| step.at.value);
+    ordered.stable_sort_by_key(|step| step.at.value);
     let mut active: OrderedMap<(&'static str, String), OpenFault> = OrderedMap::new();
     let invalidates = steps.iter().any(|step| invalidates_etcd_member(&step.action.value));
     for step in ordered {

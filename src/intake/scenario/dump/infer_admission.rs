@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use crate::api::{Kind, Object, ObjectKey, Pod, Resource as _, Str, Time, Uid};
 use crate::cluster::{ObservedMutations, PodEdit, injection_requests};
-use crate::kernel::{OrderedMap, OrderedSet};
+use crate::kernel::{OrderedMap, OrderedSet, StableSort as _};
 
 use super::pod_template_diff::diff_pod_and_template;
 
@@ -131,7 +131,7 @@ fn take_sample(
 /// Derives the rules for workloads, namespaces and injection requests.
 fn generalize(mut samples: Vec<Sample>, mutations: &mut ObservedMutations) {
     // A pod with few requests shows best what each of them adds.
-    samples.sort_by_key(|sample| (sample.requests.len(), std::cmp::Reverse(sample.created)));
+    samples.stable_sort_by_key(|sample| (sample.requests.len(), std::cmp::Reverse(sample.created)));
     let mut injected_since: OrderedMap<String, Option<Time>> = OrderedMap::new();
     for sample in samples.iter().filter(|sample| sample.added_containers().next().is_some()) {
         for request in sample.requests.iter() {

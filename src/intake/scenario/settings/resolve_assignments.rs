@@ -2,7 +2,7 @@
 //!
 //! Diagnostics have no location; the caller sets it.
 
-use crate::kernel::OrderedMap;
+use crate::kernel::{OrderedMap, StableSort as _};
 use crate::scenario::diagnostic::{Diagnostic, PlaceholderValue, Severity};
 use crate::scenario::did_you_mean::find_similar_words;
 use crate::scenario::schema::Scalar;
@@ -200,7 +200,7 @@ pub(crate) fn effective_settings(
             overrides: Vec::new(),
         }));
     }
-    all.sort_by_key(|entry| entry.assignment.rank);
+    all.stable_sort_by_key(|entry| entry.assignment.rank);
     let mut winners: OrderedMap<String, EffectiveSetting<'_>> = OrderedMap::new();
     for mut entry in all {
         let (full, value) = entry.assignment.to_engine_format();

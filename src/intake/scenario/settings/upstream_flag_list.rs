@@ -2,6 +2,7 @@
 
 use std::sync::LazyLock;
 
+use crate::kernel::StableSort as _;
 use crate::texts::diagnostics::component_flags::SettingOrigin;
 
 use super::{list_valued_flags, names_match, settings_named, split_component};
@@ -87,7 +88,7 @@ pub(super) fn find_unsimulated(name: &str) -> Vec<UpstreamName> {
         matching.clear();
     }
     matching.retain(|real| !real.is_simulated());
-    matching.sort_by_key(|real| real.name != flag);
+    matching.stable_sort_by_key(|real| real.name != flag);
     matching
 }
 

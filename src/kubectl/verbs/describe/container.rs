@@ -1,5 +1,6 @@
 //! Formats the containers of a pod or pod template for `kubectl describe`.
 
+use prova_kernel::StableSort as _;
 use serde_json::Value;
 
 use crate::go_formatting::{join, non_empty_or};
@@ -189,7 +190,7 @@ fn resolve_resource_field_ref(container: &Value, selector: &Value) -> String {
 
 fn format_mounts(container: &Value) -> String {
     let mut mounts: Vec<&Value> = container.array_at("volumeMounts").iter().collect();
-    mounts.sort_by_key(|mount| mount.str_at("mountPath"));
+    mounts.stable_sort_by_key(|mount| mount.str_at("mountPath"));
     let none = if mounts.is_empty() { "\t<none>" } else { "" };
     let mut text = format!("    Mounts:{none}\n");
     for mount in mounts {

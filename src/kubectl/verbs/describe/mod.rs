@@ -15,6 +15,7 @@ mod rbac;
 mod storage;
 mod workload;
 
+use prova_kernel::StableSort as _;
 use serde_json::Value;
 
 use crate::context::Context;
@@ -145,7 +146,7 @@ fn describe_events(cx: &mut Context<'_>, object: &Value) -> Result<String> {
     if events.is_empty() {
         return Ok("Events:\t<none>\n".to_owned());
     }
-    events.sort_by_cached_key(|event| event.display_at("lastTimestamp"));
+    events.stable_sort_by_key(|event| event.display_at("lastTimestamp"));
     let mut text = "Events:\n  Type\tReason\tAge\tFrom\tMessage\n  \
                     ----\t------\t----\t----\t-------\n"
         .to_owned();

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use prova_kernel::StableSort as _;
 use serde_json::Value;
 
 use crate::context::Context;
@@ -52,7 +53,7 @@ pub(super) fn describe_node(cx: &mut Context<'_>, node: &Value) -> Result<String
         .filter(|role| !role.is_empty())
         .collect();
     let mut taints: Vec<&Value> = node.array_at("spec.taints").iter().collect();
-    taints.sort_by_key(|taint| (taint.str_at("effect"), taint.str_at("key")));
+    taints.stable_sort_by_key(|taint| (taint.str_at("effect"), taint.str_at("key")));
     let taints = format_column(taints.into_iter().map(|taint| {
         ["{key}", "?={value}", ":{effect}"].map(|part| fill_template(taint, part)).concat()
     }));

@@ -1,5 +1,6 @@
 //! Formats pods and pod templates for `kubectl describe`.
 
+use prova_kernel::StableSort as _;
 use serde_json::Value;
 
 use crate::context::Context;
@@ -132,7 +133,7 @@ fn format_volumes(spec: &Value, indent: &str) -> String {
 
 fn format_tolerations(spec: &Value, indent: &str) -> String {
     let mut tolerations: Vec<&Value> = spec.array_at("tolerations").iter().collect();
-    tolerations.sort_by_key(|toleration| toleration.str_at("key"));
+    tolerations.stable_sort_by_key(|toleration| toleration.str_at("key"));
     let line = |toleration: &Value| {
         let mut text = ["{key}", "?={value}", "?:{effect}"]
             .map(|part| fill_template(toleration, part))
@@ -150,7 +151,7 @@ fn format_spread_constraints(spec: &Value, indent: &str) -> String {
     if constraints.is_empty() {
         return String::new();
     }
-    constraints.sort_by_key(|constraint| constraint.str_at("topologyKey"));
+    constraints.stable_sort_by_key(|constraint| constraint.str_at("topologyKey"));
     let line = |constraint: &Value| {
         fill_template(
             constraint,

@@ -1,5 +1,6 @@
 //! The descriptions of ServiceAccounts, roles and bindings.
 
+use prova_kernel::StableSort as _;
 use serde_json::Value;
 
 use crate::context::Context;
@@ -78,7 +79,7 @@ pub(in crate::verbs) fn format_policy_rule_rows(rules: &[Value]) -> Vec<String> 
         }
     }
     // kubectl sorts by the Go struct's string form, in which every list ends with a bracket.
-    rows.sort_by_cached_key(|(key, verbs)| format!("{}]{}]", verbs.join(" "), key.join("]")));
+    rows.stable_sort_by_key(|(key, verbs)| format!("{}]{}]", verbs.join(" "), key.join("]")));
     let row = |([group, resource, name, url], verbs): ([&str; 4], Vec<&str>)| {
         let (plural, subresource) = resource.split_at(resource.find('/').unwrap_or(resource.len()));
         format!(

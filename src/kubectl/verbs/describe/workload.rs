@@ -1,5 +1,6 @@
 //! The descriptions of workloads, autoscalers and disruption budgets.
 
+use prova_kernel::StableSort as _;
 use prova_protocol::time;
 use serde_json::Value;
 
@@ -67,7 +68,7 @@ pub(super) fn describe_deployment(cx: &mut Context<'_>, object: &Value) -> Resul
         .catch_failure()?
         .unwrap_or_default();
     if !old.is_empty() {
-        old.sort_by_cached_key(|set| {
+        old.stable_sort_by_key(|set| {
             (set.display_at("metadata.creationTimestamp"), set.name().to_owned())
         });
         let new = old.iter().position(|set| {

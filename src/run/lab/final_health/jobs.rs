@@ -2,7 +2,7 @@
 
 use crate::api::job::{COMPLETE, FAILED};
 use crate::api::{Job, Kind, Object, PodPhase};
-use crate::kernel::SimTime;
+use crate::kernel::{SimTime, StableSort as _};
 use crate::observe::CommittedState;
 
 use super::object_index::FinalStateIndex;
@@ -51,6 +51,6 @@ pub(super) fn check_cron_job(
     now: SimTime,
 ) -> Option<UnhealthyReason> {
     let (model, mut jobs) = (index.model, index.jobs.get(&object.meta().uid)?.clone());
-    jobs.sort_by_key(|job| std::cmp::Reverse(job.metadata.creation_timestamp));
+    jobs.stable_sort_by_key(|job| std::cmp::Reverse(job.metadata.creation_timestamp));
     jobs.into_iter().find_map(|job| check_job(job, model, now))?.err()
 }

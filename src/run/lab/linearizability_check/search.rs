@@ -9,7 +9,7 @@
 //! allows. The problem is NP-complete when values repeat, so the number of states has no general bound. It
 //! grows only while overlapping calls leave a choice of which failed writes took effect.
 
-use crate::kernel::OrderedMap;
+use crate::kernel::{OrderedMap, StableSort as _};
 
 use super::KeyOperation;
 
@@ -47,7 +47,7 @@ pub(super) fn first_impossible_read<'h>(calls: &[KeyOperation<'h>]) -> Option<Ke
         calls.iter().enumerate().filter_map(|(index, call)| Some((call.ended?, index))).collect();
     ends.sort_unstable();
     let mut to_begin: Vec<usize> = ends.iter().map(|(_, index)| *index).collect();
-    to_begin.sort_by_key(|index| std::cmp::Reverse(calls[*index].began));
+    to_begin.stable_sort_by_key(|index| std::cmp::Reverse(calls[*index].began));
     let mut search = LinearizationSearch::new(calls);
     let mut states = vec![RegisterState::default()];
     for (now, index) in ends {

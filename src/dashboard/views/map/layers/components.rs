@@ -8,6 +8,7 @@ use crate::dashboard::picture::{
 };
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::shared_helpers::is_process_running;
+use crate::kernel::StableSort as _;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::map_layers::LayerLabel as W;
 
@@ -96,7 +97,7 @@ fn component_card(
 /// Formats actual and desired replica counts, mismatched workloads first.
 fn replica_lines(cx: &ViewContext<'_>) -> Vec<String> {
     let mut counts: Vec<_> = workloads_with_replica_counts(cx).take(super::OBJECTS_MAX).collect();
-    counts.sort_by_key(|(_, [actual, desired])| actual == desired);
+    counts.stable_sort_by_key(|(_, [actual, desired])| actual == desired);
     let line = |(object, [actual, desired]): (&Object, [u64; 2])| {
         let name = object.meta().name.to_string();
         W::Replicas.fill(

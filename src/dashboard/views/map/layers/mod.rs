@@ -24,7 +24,7 @@ use crate::dashboard::picture::{
 };
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::shared_helpers::display_key;
-use crate::kernel::SimTime;
+use crate::kernel::{SimTime, StableSort as _};
 use crate::observe::{FactId, FactKind, ObjectChange, PodHealth, PodState, is_system_pod};
 
 /// The two sentences of a headline: a summary of the situation, and its consequence.
@@ -95,7 +95,7 @@ pub(super) fn build_layer(
     }
     let omitted = chains.len().saturating_sub(CHAINS_MAX);
     if omitted > 0 {
-        chains.sort_by_key(|chain: &ConnectionChain| std::cmp::Reverse(chain.worst_state()));
+        chains.stable_sort_by_key(|chain: &ConnectionChain| std::cmp::Reverse(chain.worst_state()));
         chains.truncate(CHAINS_MAX);
     }
     (Layer::Chains(LayerChains { subject, all: chains, hidden: omitted, nodes }), problems)

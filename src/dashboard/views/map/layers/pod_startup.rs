@@ -7,6 +7,7 @@ use crate::dashboard::picture::{
 };
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::shared_helpers::{display_key, restart_count};
+use crate::kernel::StableSort as _;
 use crate::observe::{Fact, FactKind};
 use crate::runtime::PodActivity;
 use crate::texts::Key as _;
@@ -26,7 +27,7 @@ pub(super) fn select_pod_startup_to_track(
     let mut pods: Vec<&Pod> =
         application_pods(cx).filter(|pod| !pod.metadata.is_terminating()).collect();
     // Pods created in the same second form a batch. Track the same pod of a batch until it is ready.
-    pods.sort_by_key(|pod| {
+    pods.stable_sort_by_key(|pod| {
         let created = pod.metadata.creation_timestamp.map(|time| time.0);
         (std::cmp::Reverse(created.map(|at| at.as_secs())), created)
     });

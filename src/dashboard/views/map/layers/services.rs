@@ -10,7 +10,7 @@ use crate::dashboard::picture::{
 };
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::shared_helpers::display_key;
-use crate::kernel::{OrderedSet, Span};
+use crate::kernel::{OrderedSet, Span, StableSort as _};
 use crate::narration::client_names::client_name;
 use crate::narration::number_format;
 use crate::texts::Key as _;
@@ -109,7 +109,7 @@ pub(super) fn build_service_diagrams(
             ..ConnectionChain::default()
         });
     }
-    chains.sort_by(|left, right| left.card.lines.first().cmp(&right.card.lines.first()));
+    chains.stable_sort_by(|left, right| left.card.lines.first().cmp(&right.card.lines.first()));
     chains
 }
 
@@ -240,7 +240,7 @@ fn endpoint_tiles(
         tile
     });
     let mut tiles: Vec<PodOrClientTile> = tiles.collect();
-    tiles.sort_by(|left, right| (&left.note, &left.name).cmp(&(&right.note, &right.name)));
+    tiles.stable_sort_by(|left, right| (&left.note, &left.name).cmp(&(&right.note, &right.name)));
     tiles
 }
 
