@@ -1,6 +1,8 @@
 //! Checks the package metadata and build profiles in the Cargo manifests.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
+use std::process::Command;
 
 use toml::{Table, Value};
 
@@ -124,14 +126,19 @@ fn embedded_files_are_included_in_their_published_package() {
 }
 
 /// When the program is installed from a registry, Cargo treats the other Prova packages as ordinary
-/// dependencies, so the `"*"` override would leave them unoptimised.
+/// dependencies, so a `"*"` override would leave them unoptimised.
 #[test]
-fn release_profile_sets_opt_level_for_every_package() {
+fn release_profile_optimizes_every_package() {
     let release = resolve_profile(&read_manifest(&root())["profile"], "release");
     for (_, package) in publishable_packages() {
         let name = package["name"].as_str().unwrap();
-        let level = release["package"].get(name).and_then(|table| table.get("opt-level"));
-        assert!(level.is_some(), "[profile.release.package.{name}] lacks `opt-level`");
+        let level =
+            [name, "*"].iter().find_map(|key| release["package"].get(key)?.get("opt-level"));
+        assert_ne!(
+            level.unwrap_or(&release["opt-level"]),
+            &Value::from(0),
+            "`opt-level` of {name}"
+        );
     }
 }
 
@@ -154,4 +161,37 @@ fn archives_and_benchmarks_fully_optimize_every_package() {
             }
         }
     }
+}
+
+/// The features of every package that a build compiles, from `cargo tree`.
+fn enabled_features(arguments: &[&str]) -> BTreeSet<String> {
+    let output = Command::new(env!("CARGO"))
+        .args(["tree", "--locked", "--prefix", "none", "--format", "{p} [{f}]"])
+        .args(arguments)
+        .current_dir(root())
+        .output()
+        .unwrap();
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    let tree = String::from_utf8(output.stdout).unwrap();
+    tree.lines().map(|line| line.trim_end_matches(" (*)").to_owned()).collect()
+}
+
+/// Cargo reuses a compiled package only if it and all its dependencies have the same features.
+#[test]
+#[cfg_attr(not(target_os = "linux"), ignore = "the list of packages is that of Linux")]
+fn cargo_run_and_cargo_test_share_all_packages_that_lack_the_book_feature() {
+    // `cargo run` takes its features from all default members, but compiles only what the program needs.
+    let needed = enabled_features(&["--package", "prova", "--edges", "no-dev"]);
+    let mut run = enabled_features(&["--edges", "no-dev"]);
+    run.retain(|line| needed.iter().any(|other| other.split(' ').next() == line.split(' ').next()));
+    let test = enabled_features(&["--all-features"]);
+    let different: Vec<&str> =
+        run.difference(&test).filter_map(|line| line.split(' ').next()).collect();
+    assert_eq!(
+        different,
+        ["prova", "prova-book-builder", "prova-cli"],
+        "enable the features that only the tests need in the root Cargo.toml too"
+    );
+    let manifest = read_manifest(&root());
+    assert!(manifest["profile"].get("test").is_none(), "the tests must use the profile `dev`");
 }
