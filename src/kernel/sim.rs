@@ -78,8 +78,6 @@ impl<W: World> Observer<W> for NoopObserver {
 pub struct Sim<W: World> {
     core: EngineState<W::Msg, W::Note>,
     world: W,
-    /// Whether the digest covers the content of messages.
-    digests_messages: bool,
 }
 
 impl<W: World> Sim<W> {
@@ -101,7 +99,7 @@ impl<W: World> Sim<W> {
             detail: NoteDetailLevel::Nothing,
             power_changes: Vec::new(),
         };
-        Sim { core, world, digests_messages: true }
+        Sim { core, world }
     }
 
     /// The current virtual time.
@@ -140,12 +138,6 @@ impl<W: World> Sim<W> {
     /// The digest of all deliveries so far.
     pub fn digest(&self) -> Digest {
         self.core.digest
-    }
-
-    /// Leaves the content of later messages out of the digest, for a run whose digest is never shown or stored.
-    #[doc(hidden)]
-    pub fn skip_message_digests(&mut self) {
-        self.digests_messages = false;
     }
 
     /// How many events were delivered so far.
@@ -390,9 +382,7 @@ impl<W: World> Sim<W> {
         digest.fold(event.at.as_nanos());
         digest.fold(event.id.0 << 1 | u64::from(alive));
         digest.fold(u64::from(event.from.slot.0) << 32 | u64::from(event.to.slot.0));
-        if self.digests_messages {
-            event.msg.digest(digest);
-        }
+        event.msg.digest(digest);
     }
 }
 
