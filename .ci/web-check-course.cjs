@@ -74,6 +74,10 @@ function installGate() {
 async function readWithoutEngine(page, base) {
   await page.goto(`${base}workbench.html?held#exercise=01-a`);
   await page.locator("#task code", { hasText: "bilet.yaml" }).first().waitFor();
+  // Release 0.2.0 stored the option's place in the source, and did not shuffle.
+  await page.evaluate(() => localStorage.setItem("sahne-kim-kimi", "1"));
+  await page.goto(`${base}03-bir-podun-dogusu.html?held`);
+  assert.equal(await page.inputValue("[name=t-kim-kimi]:checked"), "1");
   await page.goto(`${base}01-orkestra-sefi.html?held`);
   await page.click("#sinama-1-2 label");
   await page.click("#sinama-1-2 .due");
@@ -173,6 +177,8 @@ async function reloadAndShare(page) {
 async function solveExercise(page) {
   await next(page, /01-a/);
   await shows(page, "#task", "bilet.yaml");
+  // The task is shown ahead of the engine, when there can be no verdict yet.
+  await page.locator("#task > .actions button").first().waitFor();
   assert.equal(await page.innerText("#verdict"), "", "an exercise does not open as a failure");
   if (isPhone(page)) await next(page);
   await shows(page, ".cm-content", "replicas");
@@ -190,7 +196,11 @@ async function solveExercise(page) {
   await next(page);
   await page.locator("#verdict .success").waitFor();
   await page.keyboard.press("Enter");
-  await page.locator(".questions input").first().waitFor();
+  const option = page.locator(".questions [type=radio]").last();
+  await option.check();
+  await page.reload();
+  await page.locator("#task > .actions button").first().waitFor();
+  assert.ok(await option.isChecked(), "an answer that was not yet checked survives a reload");
   await checkSizes(page);
   await page.evaluate(() => history.go(-2));
   await shows(page, ".alistirma .badge", "✓");

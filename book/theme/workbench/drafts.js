@@ -1,4 +1,4 @@
-// Text that was typed in the editor and not yet given to the engine. It survives a reload.
+// Text in the editor and answers in a form that were not yet given to the engine. They survive a reload.
 import { send, state } from "./engine.js";
 import { recall, remember } from "./memory.js";
 
@@ -18,7 +18,19 @@ export function keepDraft(file, text) {
 
 export const editedFiles = () => (state.files ?? []).filter((file) => textOf(file) !== file.text);
 
+/** The options of a choice may differ between the languages. @param {string} id @param {string} question */
+export const answerKey = (id, question) => `answer:{{tr|en}}:${id}:${question}`;
+
+/** Drops the drafts of the answers that the engine has accepted. */
+export function dropSavedAnswers() {
+  const { id = "", questions = [] } = state.exercise ?? {};
+  if (questions.some(({ error }) => error)) return;
+  for (const { name, answer } of questions) if (recall(answerKey(id, name)) === answer) remember(answerKey(id, name), null);
+}
+
 export function dropDrafts() {
+  const { id = "", questions = [] } = state.exercise ?? {};
+  for (const { name } of questions) remember(answerKey(id, name), null);
   for (const file of state.files ?? []) remember(draftKey(file), null);
 }
 

@@ -1,8 +1,9 @@
 // Draws the open exercise or incident: its task, questions, hints and solution.
 import { button, fill, find, make, prose, redraw, reducedMotion, reveal, say } from "./dom.js";
-import { saveDrafts } from "./drafts.js";
+import { answerKey, dropSavedAnswers, saveDrafts } from "./drafts.js";
 import { emit, load, on, send, state } from "./engine.js";
 import { choiceField, orderField, textField } from "./fields.js";
+import { recall, remember } from "./memory.js";
 import { dismiss, notify } from "./notices.js";
 import { isVisible, setSheet } from "./panel.js";
 import { drawVerdict } from "./verdict.js";
@@ -13,7 +14,7 @@ const [help, actions] = [make("div", { ariaLive: "polite" }), make("p", "actions
 const fields = new Map();
 let awaitsVerdict = false;
 let isSubmitting = false;
-/** The task that is shown ahead of the engine, and whether its form has been touched. @type {{ id: string, isTouched: boolean } | null} */
+/** The task that is shown ahead of the engine. @type {{ id: string } | null} */
 let preview = null;
 
 /** A busy engine may take seconds to say that it has begun to grade. */
@@ -33,11 +34,12 @@ function drawTask(blocks) {
   return root;
 }
 
-/** @param {Workbench.Question} question */
-function drawQuestion({ name, ask, input, options, unit, answer: stored, error }) {
-  const answer = error || preview?.isTouched ? fields.get(name)?.value() || stored : stored;
+/** @param {string} id @param {Workbench.Question} question */
+function drawQuestion(id, { name, ask, input, options, unit, answer: stored, error }) {
+  const answer = recall(answerKey(id, name)) ?? stored;
   const field = input === "choice" ? choiceField(name, options, answer) : input === "order" ? orderField(options, answer) : textField(ask, input === "number", unit, answer);
   fields.set(name, field);
+  field.node.addEventListener(input === "order" ? "click" : "input", () => remember(answerKey(id, name), field.value()));
   return make("fieldset", {}, make("legend", {}, ...prose(ask)), field.node, error && make("p", { className: "nudge", role: "alert" }, ...prose(error)));
 }
 
@@ -53,6 +55,7 @@ export async function check() {
   emit("layout", null);
   const isGraded = await saveDrafts() && state.exercise?.form === "files";
   if (!isGraded) await send({ do: "check", answers: fields.size ? Object.fromEntries([...fields].map(([name, field]) => [name, field.value()])) : undefined });
+  dropSavedAnswers();
   isSubmitting = false;
   emit("layout", null);
   awaitsVerdict = true;
@@ -96,7 +99,7 @@ function drawSheet(exercise) {
   say(find("h1"), title);
   document.title = `${title} - Prova`;
   if (redraw(text, [id, task], () => [drawTask(task), make("p", "kaynak", ...prose(WHERE[exercise.form]))])) fields.clear();
-  redraw(form, [id, task, questions], () => questions.map(drawQuestion));
+  redraw(form, [id, task, questions], () => questions.map((question) => drawQuestion(id, question)));
 }
 
 /** Shows a task from the site's own data until `opening` has ended. @param {string} prefix @param {Promise<unknown>} opening @param {(task: Page.Task) => void} onShown */
@@ -105,7 +108,7 @@ export async function previewTask(prefix, opening, onShown) {
   const tasks = await Promise.race([opening.then(() => null), loaded]);
   const [task, twin] = tasks?.filter(({ id }) => id.startsWith(prefix)) ?? [];
   if (!task || twin || task.id === state.exercise?.id) return;
-  const own = (preview = { id: task.id, isTouched: false });
+  const own = (preview = { id: task.id });
   drawSheet(task);
   for (const part of [verdict, help, actions]) redraw(part, null, () => []);
   onShown(task);
@@ -141,5 +144,4 @@ form.addEventListener("submit", (event) => {
   check();
 });
 form.addEventListener("input", ({ target }) => target instanceof Element && target.closest("fieldset")?.querySelector(".nudge")?.remove());
-for (const type of ["input", "click"]) form.addEventListener(type, () => preview && (preview.isTouched = true));
 fill(find("#task"), text, form, verdict, help, actions);
