@@ -169,7 +169,7 @@ impl Scheduler {
                 (name(*id), rejection.plugin.name(), reason)
             });
             let table = self.algorithm.table();
-            let columns = table.columns();
+            let columns = if self.describes_scores { table.columns() } else { &[] };
             let scored = self.algorithm.suitable().iter().zip(&table.totals).enumerate();
             let scored = scored.map(|(index, (id, total))| NodeScore {
                 node: name(*id),
@@ -180,8 +180,7 @@ impl Scheduler {
                 pod: pod.pod.metadata.key(),
                 node,
                 filtered: filtered.collect(),
-                scored_count: scored.len(),
-                scored: if self.describes_scores { scored.collect() } else { Vec::new() },
+                scored: scored.collect(),
                 message: failure_message(outcome),
             }))
         });

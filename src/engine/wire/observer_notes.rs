@@ -289,10 +289,8 @@ pub struct SchedulingDecisionNote {
     pub node: Option<Str>,
     /// Nodes that were ruled out, with the plugin and its reason.
     pub filtered: Vec<(Str, &'static str, Str)>,
-    /// The scored nodes, with weighted plugin scores and totals. Empty in a run that is not inspected.
+    /// The scored nodes, with weighted plugin scores and totals.
     pub scored: Vec<NodeScore>,
-    /// The number of scored nodes.
-    pub scored_count: usize,
     /// The message of FailedScheduling, when there is one.
     pub message: Str,
 }

@@ -26,7 +26,7 @@ pub(super) fn describe_note(note: &Note, directory: &Directory) -> Option<FactFi
             FactFields::for_object("scheduler.decision", Kind::Pod, &decision.pod)
                 .with_field("node", decision.node.clone().unwrap_or_default())
                 .with_field("filtered", decision.filtered.len())
-                .with_field("scored", decision.scored_count)
+                .with_field("scored", decision.scored.len())
                 .with_field("message", &decision.message)
         }
         Note::Leading { lease, identity, leads } => FactFields::new("lease.leader")

@@ -37,24 +37,16 @@ mod tests;
 use std::sync::Arc;
 
 use crate::api::deployment::StrategyType;
-use crate::api::well_known_constants::PROGRESSING;
-use crate::api::{Deployment, Kind, ObjectKey, Pod, ReplicaSet, Resource, Uid};
-use crate::kernel::OrderedSet;
+use crate::api::{Deployment, Kind, ObjectKey, Pod, ReplicaSet, Resource};
 
 use super::config::Config;
-use super::controller_trait::{
-    CallResult, Controller, ControllerView, NextStep, QueueHandle, ReconcilePlan,
-};
+use super::controller_trait::{CallResult, Controller, ControllerView, QueueHandle, ReconcilePlan};
 use super::informers::InformerEvent;
 
 pub use sync::DeploymentSync;
 
-#[derive(Clone, Debug, Default)]
-pub struct DeploymentController {
-    /// The Deployments that only wait for pods, and whose inputs have not changed since their last sync.
-    /// After the loss of a zone, most Deployments are requeued every second with nothing to do.
-    waiting: OrderedSet<Uid>,
-}
+#[derive(Clone, Debug)]
+pub struct DeploymentController;
 
 impl Controller for DeploymentController {
     type Key = ObjectKey;
@@ -67,7 +59,7 @@ impl Controller for DeploymentController {
     const MAX_RETRIES: Option<u32> = Some(15);
 
     fn new(_config: &Config) -> Self {
-        DeploymentController::default()
+        DeploymentController
     }
 
     fn workers(config: &Config) -> u32 {
@@ -80,18 +72,9 @@ impl Controller for DeploymentController {
         change: &InformerEvent,
         queue: &mut QueueHandle<'_, ObjectKey>,
     ) {
-        if let Some((old, _)) = change.of::<Deployment>() {
-            if let Some(old) = old {
-                self.waiting.remove(&old.metadata.uid);
-            }
+        if change.kind() == Kind::Deployment {
             queue.add(change.key());
         } else if let Some((old, new)) = change.of::<ReplicaSet>() {
-            for rs in old.into_iter().chain(new) {
-                match rs.metadata.controller() {
-                    Some(owner) => _ = self.waiting.remove(&owner.uid),
-                    None => self.waiting.clear(),
-                }
-            }
             on_replica_set_changed(view, old, new, queue);
         } else if let Some((Some(pod), None)) = change.of::<Pod>() {
             on_pod_deleted(view, pod, queue);
@@ -103,20 +86,10 @@ impl Controller for DeploymentController {
         view: &ControllerView<'_>,
         key: &ObjectKey,
     ) -> ReconcilePlan<DeploymentSync> {
-        let Some(deployment) = view.caches.get::<Deployment>(key) else {
-            return ReconcilePlan::done();
-        };
-        let sync = || DeploymentSync::start_sync(view, deployment);
-        if self.waiting.contains(&deployment.metadata.uid) {
-            debug_assert!(is_only_waiting(deployment, &sync()), "{key} needs a full sync");
-            let delay = status::progress_check_delay(deployment, view.now);
-            return delay.map_or_else(ReconcilePlan::done, ReconcilePlan::done_until);
+        match view.caches.get::<Deployment>(key) {
+            Some(deployment) => DeploymentSync::start_sync(view, deployment),
+            None => ReconcilePlan::done(),
         }
-        let plan = sync();
-        if is_only_waiting(deployment, &plan) {
-            self.waiting.insert(deployment.metadata.uid);
-        }
-        plan
     }
 
     fn resume(
@@ -128,18 +101,6 @@ impl Controller for DeploymentController {
     ) -> ReconcilePlan<DeploymentSync> {
         progress.resume_sync(view, answers)
     }
-}
-
-/// Whether a sync only requeued the Deployment, and will do so until it or a ReplicaSet changes. An unfinished
-/// rollout also depends on the time, and `Recreate` on the pods.
-fn is_only_waiting(deployment: &Deployment, plan: &ReconcilePlan<DeploymentSync>) -> bool {
-    let progress = deployment.status.conditions.get(&PROGRESSING);
-    plan.calls.is_empty()
-        && plan.events.is_empty()
-        && matches!(plan.next, NextStep::Done { after: Some(_) })
-        && deployment.spec.strategy.kind != StrategyType::Recreate
-        && progress
-            .is_some_and(|progress| progress.reason == status::reason::NEW_REPLICA_SET_AVAILABLE)
 }
 
 /// Enqueues the ReplicaSet's current and previous owners, or the Deployments that might adopt it.
