@@ -39,6 +39,16 @@ const indent = (view) => {
   return true;
 };
 
+/** The YAML mode keeps the indentation after a key without a value, where a nested block nearly always follows. */
+const openBlock = (view) => {
+  const { empty, head } = view.state.selection.main;
+  const line = view.state.doc.lineAt(head);
+  const key = /^([ -]*)[^#\s][^#]*: *$/.exec(line.text);
+  if (view.state.readOnly || !empty || head !== line.to || !key) return false;
+  view.dispatch(view.state.replaceSelection(`\n${" ".repeat(key[1].length + 2)}`), { scrollIntoView: true, userEvent: "input" });
+  return true;
+};
+
 /** Shows what a diagnostic has between backticks as code. */
 const withCode = (diagnostic) => ({
   ...diagnostic,
@@ -64,6 +74,7 @@ const state = ({ text, name, readonly, lint, onSave, onChange }) => EditorState.
     // Tab indents. After Esc it leaves the editor, which CodeMirror sees to.
     keymap.of([
       { key: "Mod-s", run: () => (onSave(), true), preventDefault: true },
+      { key: "Enter", run: openBlock },
       { key: "Tab", run: indent, shift: indentLess },
       ...defaultKeymap, ...historyKeymap, ...searchKeymap, ...lintKeymap,
     ]),
