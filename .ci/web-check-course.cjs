@@ -96,7 +96,10 @@ async function checkOnScreen(page, selectors) {
 async function breakFrontPage(page) {
   await checkOnScreen(page, '.main .head, .main .picture, .breaks [data-b="node:n1"]');
   await checkSizes(page);
-  await page.click('.breaks [data-b="node:n1"]');
+  // In Firefox, `page.click` scrolls even a visible button to the middle of the screen.
+  const kill = await page.locator('.breaks [data-b="node:n1"]').boundingBox();
+  assert.ok(kill);
+  await page.mouse.click(kill.x + kill.width / 2, kill.y + kill.height / 2);
   await page.locator('#picture .lo[data-b="node:n1"]').waitFor();
   await checkOnScreen(page, "#says, #picture, #breaks > :first-child");
   await page.click("#undo");

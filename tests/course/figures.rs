@@ -123,6 +123,16 @@ fn figure_frame_is_independent_of_earlier_requests() {
 }
 
 #[test]
+fn frame_is_the_same_after_scrubbing_forward_and_back() {
+    let figure = find_figure(&load_book(), "kume");
+    let (mut direct, mut scrubbed) = (FigurePage::new(&figure), FigurePage::new(&figure));
+    let expected = direct.press_and_advance("node:n1", 5_000);
+    assert_ne!(scrubbed.press_and_advance("node:n1", 60_000).svg, expected.svg);
+    scrubbed.spec.until = direct.spec.until;
+    assert_eq!(scrubbed.draw(direct.at).expect("a frame").svg, expected.svg);
+}
+
+#[test]
 fn raft_figure_says_when_the_majority_is_lost() {
     let mut page = FigurePage::new(&find_figure(&load_book(), "secim"));
     assert!(page.press_and_advance("leader", 4_000).headline.contains("leads"));
