@@ -50,7 +50,9 @@ pub fn parse_seconds(input: &str) -> Option<f64> {
 
 /// Reads a number of `unit`, which may be written or left out. A time may have any unit of time.
 pub fn parse_quantity(input: &str, unit: &str) -> Option<f64> {
-    let (text, unit) = (fold_case_and_diacritics(input.trim()), fold_case_and_diacritics(unit));
+    // An answer file has quotation marks around a duration, and learners copy them.
+    let input = input.trim().trim_matches(['"', '“', '”']);
+    let (text, unit) = (fold_case_and_diacritics(input), fold_case_and_diacritics(unit));
     let bare = text.strip_suffix(&unit).or_else(|| text.strip_prefix(&unit)).unwrap_or(&text);
     let number =
         bare.trim().replace(',', ".").parse::<f64>().ok().filter(|number| number.is_finite());

@@ -117,6 +117,7 @@ fn quantities_take_their_own_unit_or_any_unit_of_time() {
         ("1,5 SAAT", "s", Some(5400.0)),
         ("1 minute and 30 sec.", "s", Some(90.0)),
         ("500ms", "s", Some(0.5)),
+        ("\"52m\"", "s", Some(3120.0)),
         ("2 sn", "ms", Some(2000.0)),
         ("%40", "%", Some(40.0)),
         ("3 üye", "üye", Some(3.0)),
