@@ -8,6 +8,7 @@ use crate::texts::{Lang, fold_case_and_diacritics, localize_decimal};
 
 use super::option_order::{display_order, displayed};
 use super::prediction_checks::shuffled_options;
+use super::typed_answers::{parse_quantity, remove_thousands_separator};
 use super::{embedded_assets, ron_loader};
 
 #[doc(hidden)]
@@ -95,10 +96,11 @@ impl QuizKind {
                 steps.map(|part| fold_case_and_diacritics(part.trim())).collect::<Vec<_>>() == parts
             }
             QuizKind::Number(number) => {
-                let submitted = super::typed_answers::parse_quantity(answer, &number.unit);
-                submitted.is_some_and(|submitted| {
-                    (submitted - number.is).abs() <= number.tolerance + 1e-9
-                })
+                // `1,000` is one in Turkish and a thousand in English, and learners use both.
+                [answer, &remove_thousands_separator(answer)]
+                    .iter()
+                    .filter_map(|reading| parse_quantity(reading, &number.unit))
+                    .any(|submitted| (submitted - number.is).abs() <= number.tolerance + 1e-9)
             }
             QuizKind::Short(accepted) => accepted.iter().any(|word| {
                 fold_case_and_diacritics(word.trim()) == fold_case_and_diacritics(answer.trim())
@@ -244,6 +246,18 @@ mod tests {
         let wrong_answers = ["2", "tahliye, leke", "40", "lider"];
         for ((quiz, right), wrong_answer) in all.iter().zip(right).zip(wrong_answers) {
             assert!(quiz.kind.is_right(right) && !quiz.kind.is_right(wrong_answer), "{}", quiz.id);
+        }
+    }
+
+    #[test]
+    fn number_may_have_a_thousands_separator() {
+        let kind =
+            QuizKind::Number(NumericAnswer { is: 1500.0, tolerance: 0.0, unit: "ms".to_owned() });
+        for answer in ["1500", "1,500", "1.500 ms", "1,500 s"] {
+            assert!(kind.is_right(answer), "{answer}");
+        }
+        for answer in ["15,00", "150.0", "0,1500", "1,501"] {
+            assert!(!kind.is_right(answer), "{answer}");
         }
     }
 }

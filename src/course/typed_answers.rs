@@ -59,6 +59,15 @@ pub fn parse_quantity(input: &str, unit: &str) -> Option<f64> {
     number.or_else(|| Some(parse_seconds(&text)? / seconds_in(&unit)?))
 }
 
+/// Turns `1,000 ms` or `1.000 ms` into `1000 ms`, and leaves other text as it is.
+pub(super) fn remove_thousands_separator(input: &str) -> String {
+    let grouped = input.trim().split_once([',', '.']).filter(|(head, tail)| {
+        matches!(head.parse::<u16>(), Ok(1..=999))
+            && tail.bytes().take_while(u8::is_ascii_digit).count() == 3
+    });
+    grouped.map_or_else(|| input.to_owned(), |(head, tail)| [head, tail].concat())
+}
+
 #[doc(hidden)]
 impl Exercise {
     /// The words that a question offers: yes and no, or the inline code of the last sentence of the task that
