@@ -40,6 +40,7 @@ async function lint(file, doc) {
 function release(text) {
   awaited = null;
   shownKey = "";
+  emit("finishEdit", null);
   send({ do: "edited", text });
   selectTab("shell");
   focusShell();
@@ -97,7 +98,10 @@ async function draw() {
   view ??= Prova.editorTools.view(find("#code"));
   view.setState(Prova.editorTools.state({ ...file, text: textOf(file), lint: (doc) => lint(file, doc), onSave, onChange }));
   fill(find("#problem"));
-  if (awaited) view.focus();
+  view.scrollDOM.scrollTo(0, 0);
+  if (!awaited) return;
+  view.focus();
+  emit("finishEdit", onSave);
 }
 
 // Waiting a moment lets `saveDrafts` finish first.
@@ -112,10 +116,12 @@ on("layout", () => {
 on("edit_object", ({ name, text }) => {
   awaited = { name, label: name, text, readonly: false };
   shownKey = "";
-  present("editor");
+  // The terminal draws the command first: hidden, it would measure its letters as empty and space them out.
+  setTimeout(() => requestAnimationFrame(() => awaited && present("editor")));
 });
 on("player", (player) => {
   if (!awaited || player?.running) return;
   awaited = null;
+  emit("finishEdit", null);
   refresh();
 });

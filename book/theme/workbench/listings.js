@@ -30,10 +30,26 @@ for (const block of blocks) {
   for (const line of all("pre b", block)) fill(line, ...line.textContent.split(/(?<= )(-\S+)/).map((part, index) => (index % 2 ? make("span", {}, part) : part)));
 }
 
+// Messages wrap, while tables and indented output keep their columns.
+for (const output of all(".komutlar samp")) output.classList.toggle("message", !/ {2}|\t/.test(output.textContent));
+// On a phone, a comment moves below the line that it explains.
+for (const comment of all(".yaml i")) {
+  const before = new Range();
+  before.setStart(comment.parentNode ?? comment, 0);
+  before.setEndBefore(comment);
+  const indent = /(?:^|\n)( *)\S.*$/.exec(before.toString());
+  if (indent) comment.dataset.indent = indent[1];
+}
+
 // "Your turn" asks for a prediction, so its output and the explanation below it wait for the first press.
 const trial = all("#{{sıra-sizde|your-turn}} ~ .komutlar")[0];
+const followUp = all(".komutlar + p").filter((text) => text.previousElementSibling === trial);
+followUp[0]?.append(make("span", "actions", button("{{Kabuğu aç|Open the shell}}", async () => {
+  await show(trial);
+  all("#terminal textarea")[0]?.focus();
+})));
 if (trial && !recall(`tried:${idOf(trial)}`)) {
-  const spoilers = [...all("samp", trial), ...all(".komutlar + p").filter((text) => text.previousElementSibling === trial)];
+  const spoilers = [...all("samp", trial), ...followUp];
   const uncover = () => {
     for (const part of spoilers) part.hidden = false;
     peek.remove();

@@ -28,11 +28,11 @@ declare namespace Page {
   type Parts = Required<Omit<Workbench.Response, "error" | "writes" | "events" | "wake">>;
   type Events = { [E in Workbench.Event as E["do"]]: E };
   /** The parts and events of a response, and what the modules tell each other. */
-  type Topics = Parts & Events & { started: null; asked: null; opening: boolean; layout: null; file: string; draft: null; submit: null; failure: string };
+  type Topics = Parts & Events & { started: null; asked: null; opening: boolean; layout: null; file: string; draft: null; submit: null; finishEdit: (() => void) | null; failure: string };
 
   interface Storage { files: Map<string, string>; write(writes: Record<string, string | null>): void; isAtRisk(): boolean }
   interface Doc { lines: number; line(number: number): { from: number; text: string }; toString(): string }
-  interface EditorView { state: { doc: Doc }; setState(state: EditorView["state"]): void; focus(): void }
+  interface EditorView { state: { doc: Doc }; setState(state: EditorView["state"]): void; focus(): void; scrollDOM: HTMLElement }
   /** An input for the answer to a question. `value` is empty while there is no answer. */
   interface Field { node: HTMLElement; value(): string }
 }

@@ -3,11 +3,14 @@ import { crop } from "./crop.js";
 import { button, fill, find, make, redraw, say } from "./dom.js";
 import { on, send, state } from "./engine.js";
 import { morph } from "./morph.js";
-import { bench } from "./panel.js";
+import { bench, phone } from "./panel.js";
 
 const frame = find("#picture");
 /** The share of the workbench's height that a whole drawing may take beside something else. */
 const STRIP_SHARE = 0.35;
+/** The sheet of a phone covers the caption that says what to try. */
+const instruction = make("div", { id: "instruction", hidden: true });
+frame.after(instruction);
 let fitted = "";
 /** The keys of the buttons as they first appeared, so that a button keeps its place. @type {string[]} */
 let order = [];
@@ -31,13 +34,15 @@ function parse(picture) {
   return svg;
 }
 
-/** If room is short, the headline gives up its second sentence. A picture that is still too high scrolls to the selection. */
+/** If room is short, the instruction goes, then the headline's second sentence. A picture that is still too high scrolls to the selection. */
 function fit() {
-  const texts = ["#headline", "#breaks"].map((id) => find(id).textContent.length);
+  const texts = ["#headline", "#breaks", "#instruction"].map((id) => find(id).textContent.length);
   const layout = [...texts, find("#scene").style.cssText, bench.dataset.tab, innerWidth, innerHeight, state.selection?.key].join();
   if (layout === fitted) return;
   fitted = layout;
   find("#scene").classList.remove("tight");
+  instruction.hidden = !phone.matches || !instruction.textContent;
+  instruction.hidden ||= frame.clientHeight < parseFloat(find("#scene").style.getPropertyValue("--height"));
   find("#scene").classList.toggle("tight", frame.scrollHeight > frame.clientHeight + 4);
   const selected = frame.querySelector(".selected");
   const [part, view] = [selected?.getBoundingClientRect(), frame.getBoundingClientRect()];
@@ -61,6 +66,7 @@ function draw() {
   if (find("#spoken").textContent.replace(/\b\d+\b/g, "") !== picture.says.replace(/\b\d+\b/g, "")) say(find("#spoken"), picture.says);
   say(find("#says"), picture.says);
   say(find("#more"), picture.more);
+  say(instruction, document.querySelector(".sekil.shown figcaption")?.textContent ?? "");
   const breaks = picture.breaks.filter((own) => own.shown);
   order = [...new Set([...order, ...breaks.map((own) => own.key)])];
   breaks.sort((one, other) => order.indexOf(one.key) - order.indexOf(other.key));

@@ -1,6 +1,6 @@
 // The script of the pages for exercises, practice and exams: opens what the address names, and decides what comes next.
 import {} from "./site.js";
-import { all, find, make, redraw, say } from "./dom.js";
+import { all, button, find, make, redraw, say } from "./dom.js";
 import { editedFiles } from "./drafts.js";
 import { on, send, state } from "./engine.js";
 import { examRequest, goToPart, handIn, startExam } from "./exam.js";
@@ -16,6 +16,10 @@ const form = start.querySelector("form");
 /** @type {Workbench.Request} */
 const PLAYGROUND = { do: "scene", id: "playground", scenario: "night-shift", from: "20s", until: "55s" };
 let isOpening = false;
+const playRun = button("▶ {{Koşuyu oynat|Play the run}}", () => {
+  present("cluster");
+  send({ do: "play", on: true });
+}, "due");
 
 /** @returns {Page.Tab} */
 const workTab = () => (state.exercise?.form === "files" ? "editor" : state.exercise?.form === "incident" || !location.hash ? "shell" : "cluster");
@@ -36,9 +40,12 @@ function updatePrimary() {
   const openWork = () => setPrimary(workTab() === "editor" ? "{{Düzenleyiciyi aç|Open the editor}}" : "{{Kabuğu aç|Open the shell}}", () => present(workTab()));
   if (isOpening) return setPrimary("{{Hazırlanıyor…|Preparing…}}", null);
   if (form && !start.hidden) return setPrimary(find("button", form).textContent, () => form.requestSubmit());
+  // A check would interrupt `kubectl edit`, and lose what the student typed.
+  if (state.finishEdit) return setPrimary("{{Kaydet ve kapat|Save and close}}", state.finishEdit);
   if (!exercise) return setPrimary("{{Derse git|Go to the course}} →", () => location.assign(`${state.progress?.last || "index"}.html`));
   if (status === "grading" || isCheckPending()) return setPrimary("{{Denetleniyor…|Checking…}}", null);
   if (phone.matches && !isSheetOpen() && exercise.form !== "questions" && status !== "passed" && !exam?.over) return openWork();
+  if (isSheetOpen() && exercise.form === "questions" && status !== "passed") return setPrimary("{{Sorulara dön|Back to the questions}}", () => setSheet(false));
   if (status !== "passed" && !exam?.over) return setPrimary(exercise.form === "incident" ? "{{Onarımı denetle|Check my repair}}" : "{{Yanıtımı denetle|Check my answer}}", check);
   if (exam && !exam.over && exam.part + 1 < exam.parts.length) return setPrimary("{{Sonraki soru|Next part}} →", () => goToPart(exam.part + 1));
   if (exam) return setPrimary("{{Teslim dosyasını indir|Download my answers}}", handIn);
@@ -57,6 +64,8 @@ function updateFrame() {
   for (const tab of all("#tab-cluster, #tab-objects")) tab.hidden = isBlind;
   for (const item of all("#share, #expert")) item.hidden = Boolean(exam);
   find("#tab-editor").hidden = exercise?.form === "questions";
+  if (!hasBench || exam || exercise?.form !== "questions") playRun.remove();
+  else if (!playRun.isConnected) find("#task .questions").before(playRun);
   const shown = start.hidden && !exam ? exercise : null;
   redraw(find("#crumbs"), [shown?.id, shown?.next], () => {
     if (!shown) return [];
@@ -131,6 +140,7 @@ on("exam", updateFrame);
 on("player", updateFrame);
 on("layout", updatePrimary);
 on("draft", updatePrimary);
+on("finishEdit", updatePrimary);
 addEventListener("hashchange", route);
 if (page === "practice") send({ do: "topics" });
 route();
