@@ -19,7 +19,7 @@ export function crop(svg, prefersMachines) {
   if (!machine) return;
   const row = extent(machine);
   const keepsMachines = row.top <= MARGIN || (selected ? extent(selected).top >= row.top : prefersMachines);
-  const [top, bottom] = keepsMachines ? [row.top - MARGIN, row.bottom + 1] : [0, row.top - MARGIN];
+  const [top, bottom] = keepsMachines ? [row.top - 1, row.bottom + 1] : [0, row.top - MARGIN];
   svg.setAttribute("viewBox", `0 ${top} ${svg.viewBox.baseVal.width} ${bottom - top}`);
   svg.classList.add("cropped");
   for (const part of svg.querySelectorAll("[data-b]")) {

@@ -37,10 +37,14 @@ function drawTask(blocks) {
 /** @param {string} id @param {Workbench.Question} question */
 function drawQuestion(id, { name, ask, input, options, unit, answer: stored, error }) {
   const answer = recall(answerKey(id, name)) ?? stored;
-  const field = input === "choice" ? choiceField(name, options, answer) : input === "order" ? orderField(options, answer) : textField(ask, input === "number", unit, answer);
+  const isTime = unit === "s";
+  const suffix = isTime ? "{{saniye (ya da birimiyle: 7 dk)|seconds (or with a unit: 7 min)}}" : unit;
+  const field = input === "choice" ? choiceField(name, options, answer) : input === "order" ? orderField(options, answer) : textField(ask, input === "number", suffix, answer);
+  // A phone's number pad has no letters for the unit.
+  if (isTime) find("input", field.node).inputMode = "text";
   fields.set(name, field);
   field.node.addEventListener(input === "order" ? "click" : "input", () => remember(answerKey(id, name), field.value()));
-  return make("fieldset", {}, make("legend", {}, ...prose(ask)), field.node, error && make("p", { className: "nudge", role: "alert" }, ...prose(error)));
+  return make("fieldset", {}, make("legend", {}, ...prose(ask.replace(` (${options.join(", ")})`, ""))), field.node, error && make("p", { className: "nudge", role: "alert" }, ...prose(error)));
 }
 
 export async function check() {
@@ -142,6 +146,12 @@ on("submit", check);
 form.addEventListener("submit", (event) => {
   event.preventDefault();
   check();
+});
+// A browser ignores Enter in a form that has several text fields and no submit button.
+form.addEventListener("keydown", (event) => {
+  if (event.key !== "Enter" || event.isComposing || !(event.target instanceof HTMLInputElement)) return;
+  event.preventDefault();
+  if (!isSubmitting) check();
 });
 form.addEventListener("input", ({ target }) => target instanceof Element && target.closest("fieldset")?.querySelector(".nudge")?.remove());
 fill(find("#task"), text, form, verdict, help, actions);

@@ -1,6 +1,7 @@
 // The primary button of a chapter: does the first thing on the screen that is due, or else turns the page.
-import { all, find, reducedMotion, reveal } from "./dom.js";
+import { all, find, make, reducedMotion, reveal } from "./dom.js";
 import { deliver, send, state } from "./engine.js";
+import { recall, remember } from "./memory.js";
 import { isSheetOpen, setPrimary, setSheet } from "./panel.js";
 import { chapter } from "./progress.js";
 import { currentScene, scenes } from "./scenes.js";
@@ -42,8 +43,14 @@ async function finish() {
   const recorded = find("[aria-current=page]").dataset.exercises && deliver({ do: "read", chapter, finished: true });
   // The next chapter does not wait for the engine's download.
   if (state.progress) await recorded;
+  remember("finished", [parseInt(chapter), `${all(".alistirma .badge:not(:empty)").length}/${all(".alistirma").length}`]);
   location.assign(all("a[rel=next]")[0]?.getAttribute("href") ?? "index.html");
 }
+
+const [finished, solved] = recall("finished") ?? [];
+remember("finished", null);
+if (finished === parseInt(chapter) - 1) find("#notice").append(make("div", "note good finished", make("p", {}, `✓ {{${finished}. bölüm bitti. Çözülen alıştırma|Chapter ${finished} finished. Exercises solved}}: ${solved}`)));
+for (const type of ["scroll", "pointerdown", "keydown"]) addEventListener(type, () => all("#notice .finished")[0]?.remove());
 
 all("a[rel=next]")[0]?.addEventListener("click", (event) => {
   if (event.ctrlKey || event.metaKey || event.shiftKey) return;

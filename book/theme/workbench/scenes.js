@@ -10,6 +10,8 @@ const figures = all("main figure.sekil");
 const files = Object.fromEntries(all(".dosya").map((box) => [find("code", box).textContent, `${find("pre", box).textContent}\n`]));
 /** How long a stage plays. */
 const STAGE_SECONDS = 14;
+/** Virtual milliseconds per second. The run-up to a moment must end while its sentence is being read. */
+const MOMENT_PACE = 4000;
 let current = scenes[0];
 /** How many scenes and commands the engine has not answered yet. */
 const pending = { scenes: 0, commands: 0 };
@@ -36,7 +38,7 @@ function describe(node) {
   const { run: scenario = "", at, view, a, adim, son } = node.dataset;
   const { kind, layer, keys } = figures.map((own) => figureOf(own).spec).find((spec) => spec.scenario === scenario) ?? {};
   const scene = view ? { scenario, kind: view } : { scenario, kind, layer, keys };
-  if (!a) return node.matches(".an") ? { ...scene, until: at } : { ...scene, at };
+  if (!a) return node.matches(".an") ? { ...scene, until: at, pace: MOMENT_PACE } : { ...scene, at };
   const length = Number(adim) * Number(son);
   return { ...scene, at: +a, from: +a, until: +a + length, pace: Math.ceil(length / STAGE_SECONDS) };
 }

@@ -9,6 +9,7 @@ let terminal;
 /** @type {Promise<void> | undefined} */
 let opening;
 let typedAhead = "";
+let focusedIncident = "";
 
 /** A task shows before its cluster is ready, and until then the engine has no prompt to type into. @param {string} data */
 function type(data) {
@@ -35,6 +36,15 @@ export async function focusShell() {
 
 on("layout", () => {
   if (bench.dataset.tab === "shell" && isVisible()) opening ??= open().catch((error) => emit("failure", error.message));
+  if (bench.dataset.tab !== "shell" || state.exercise?.form !== "incident" || state.exercise.id === focusedIncident) return;
+  focusedIncident = state.exercise.id;
+  focusShell();
+});
+// After the button of an interactive command, typing belongs to that command.
+let wasRunning = false;
+on("player", (player) => {
+  if (player?.running && !wasRunning && document.activeElement?.matches('.run[aria-label*=" -it "]')) focusShell();
+  wasRunning = Boolean(player?.running);
 });
 // On a phone the terminal is wider than the screen, so that tables keep their rows. xterm.js keeps its field at the cursor.
 const followCursor = debounced(50, () => {

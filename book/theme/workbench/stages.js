@@ -1,5 +1,5 @@
 // Ties a chapter's figures to the workbench's player. The lanes and captions of a stage follow its clock.
-import { all, button, fill, find, make, say } from "./dom.js";
+import { all, button, fill, find, make, reveal, say } from "./dom.js";
 import { on, state } from "./engine.js";
 import { drawLanes } from "./lanes.js";
 import { isVisible, phone } from "./panel.js";
@@ -20,9 +20,11 @@ function drawStages() {
 
 for (const scene of scenes.filter((own) => !own.matches(".komutlar"))) {
   const isMoment = scene.matches(".an");
-  const label = isMoment ? `{{O anı göster|Show the moment}}: ${(scene.querySelector("b") ?? scene).textContent.split(":")[0]}` : scene.matches(".cizim") ? "{{Tezgâhta göster|Show in the workbench}}" : "{{Sahneyi oynat|Play the scene}}";
+  const name = (scene.querySelector("b") ?? scene).textContent.split(":")[0].replace(/(\d+)ms/, (_, millis) => `${millis / 1000} s`.replace(".", "{{,|.}}"));
+  const label = isMoment ? `{{O anı göster|Show the moment}}: ${name}` : scene.matches(".cizim") ? "{{Tezgâhta göster|Show in the workbench}}" : "{{Sahneyi oynat|Play the scene}}";
   const play = button(`▶ ${label}`, () => {
     play.classList.remove("due");
+    if (scene.matches(".sahne")) reveal(scene, "start");
     watch(scene);
   }, phone.matches && scene.matches(".sekil") ? "watch due" : "watch");
   if (isMoment) fill(scene, play);
