@@ -11,7 +11,6 @@
 //! Source: etcd-io/raft:raft.go `applyConfChange`, `switchToConfig`, `pendingConfIndex`, `hup`.
 
 use super::{Node, ProposalDropped, RoleState};
-use crate::kernel::StableSort as _;
 use crate::raft::bugs::InjectedRaftBug;
 use crate::raft::conf_change::ConfChange;
 use crate::raft::follower_progress::{AppendDue, Progress};
@@ -49,7 +48,7 @@ impl<D: LogCommand, S: Clone> Node<D, S> {
             progress.recent_active = true;
             lead.progress.push((id, progress));
         }
-        lead.progress.stable_sort_by_key(|(id, _)| *id);
+        lead.progress.sort_by_key(|(id, _)| *id);
         if lead.transferee.is_some_and(|to| !self.voters.contains(to)) {
             lead.transferee = None;
         }
