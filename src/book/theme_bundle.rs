@@ -22,8 +22,11 @@ pub(super) fn write_scripts(from: &Path, to: &Path, lang: Lang) -> io::Result<()
         return Ok(());
     }
     for entry in ENTRY_POINTS {
-        let mut script = String::from("\"use strict\";(globalThis.Prova??={}).modules??={};\n");
+        // The block keeps the short name of the module table out of the global scope.
+        let mut script =
+            String::from("\"use strict\";{const $=(globalThis.Prova??={}).modules??={};\n");
         append_module(&folder, entry, &mut BTreeSet::new(), &mut script)?;
+        script.push_str("}\n");
         std::fs::write(to.join(entry), select_language(&script, lang))?;
     }
     Ok(())
@@ -46,7 +49,7 @@ fn append_module(
     for line in source.lines().map(str::trim).filter(|line| is_code(line)) {
         if let Some((names, module)) = parse_import(line) {
             append_module(folder, module, seen, script)?;
-            body.extend(["const ", names, "=Prova.modules[\"", module, "\"];\n"]);
+            body.extend(["const ", names, "=$[\"", module, "\"];\n"]);
         } else if let Some(item) = line.strip_prefix("export ") {
             exports.extend(item.trim_start_matches("async ").split([' ', '(']).nth(1));
             body.extend([item, "\n"]);
@@ -55,7 +58,7 @@ fn append_module(
         }
     }
     let exports = exports.join(",");
-    script.extend(["Prova.modules[\"", name, "\"]??=(()=>{\n", &body]);
+    script.extend(["$[\"", name, "\"]??=(()=>{\n", &body]);
     script.extend(["return{", &exports, "};})();\n"]);
     Ok(())
 }

@@ -5,9 +5,7 @@ import { all, button, make, prose } from "./dom.js";
 export function textField(label, isNumber, unit, answer) {
   const input = make("input", { type: "text", value: answer, ariaLabel: label, inputMode: isNumber ? "decimal" : "text", autocomplete: "off", autocapitalize: "none", spellcheck: false });
   input.placeholder = isNumber ? "{{Bir sayı|A number}}" : "{{Yanıtınız|Your answer}}";
-  // The engine reads a comma as a decimal mark, but the English text writes 1,000.
-  const isGrouped = () => isNumber && document.documentElement.lang === "en" && /^\s*[1-9]\d{0,2}(,\d{3})+(?![\d,])/.test(input.value);
-  return { node: make("p", "actions", input, unit), value: () => (isGrouped() ? input.value.replaceAll(",", "") : input.value).trim() };
+  return { node: make("p", "actions", input, unit), value: () => input.value.trim() };
 }
 
 /** @param {string} name @param {string[]} options @param {string} answer @returns {Page.Field} */
