@@ -193,6 +193,13 @@ async function solveExercise(page) {
   await page.keyboard.press("ControlOrMeta+a");
   await paste(page, SOLUTION, ".cm-content");
   await shows(page, ".cm-content", "replicas: 3");
+  // Input that arrives before the editor has switched files must not be stored in the new file.
+  await page.locator("#editor .files button", { hasText: "servis.yaml" }).evaluate((tab) => {
+    tab.dispatchEvent(new MouseEvent("click"));
+    document.querySelector(".cm-content")?.dispatchEvent(new KeyboardEvent("keydown", { key: "Enter" }));
+  });
+  await shows(page, ".cm-content", "kind: Service");
+  await page.locator("#editor .files button", { hasText: "bilet.yaml" }).click();
   await page.reload();
   await shows(page, ".cm-content", "replicas: 3");
   await checkSizes(page);

@@ -73,7 +73,8 @@ function toolbar(file) {
 }
 
 function onChange() {
-  const file = current();
+  // Just after a click on another file, the editor still holds the previous one.
+  const file = files().find((own) => draftKey(own) === shownKey);
   if (!file || awaited) return;
   keepDraft(file, typed());
   emit("draft", null);
