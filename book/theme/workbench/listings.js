@@ -84,4 +84,6 @@ for (const code of all("main :is(p, li, td, pre) > code")) {
     const command = line.replace(/^\$ | #.*|\\\n/g, "").replaceAll("\n", " ").trim();
     return [WHOLE.test(command) && !PLACEHOLDER.test(command) && runButton(command, () => run(scene, command)), line];
   }));
+  // The command and its button look like one control. Selecting its text must not run it.
+  if (!isListing) code.onclick = ({ target }) => void (target === code && !getSelection()?.toString() && all(".run", code)[0]?.click());
 }

@@ -50,7 +50,7 @@ async function finish() {
 const [finished, solved] = recall("finished") ?? [];
 remember("finished", null);
 if (finished === parseInt(chapter) - 1) find("#notice").append(make("div", "note good finished", make("p", {}, `✓ {{${finished}. bölüm bitti. Çözülen alıştırma|Chapter ${finished} finished. Exercises solved}}: ${solved}`)));
-for (const type of ["scroll", "pointerdown", "keydown"]) addEventListener(type, () => all("#notice .finished")[0]?.remove());
+for (const type of ["wheel", "pointerdown", "keydown"]) addEventListener(type, () => all("#notice .finished")[0]?.remove());
 
 all("a[rel=next]")[0]?.addEventListener("click", (event) => {
   if (event.ctrlKey || event.metaKey || event.shiftKey) return;

@@ -141,6 +141,15 @@ on("player", updateFrame);
 on("layout", updatePrimary);
 on("draft", updatePrimary);
 on("finishEdit", updatePrimary);
+
+/** The exercises of the networking chapters open on the Services, as soon as the run has one. */
+let servicesShownFor = "";
+on("picture", (picture) => {
+  const [id, key] = [state.exercise?.id ?? "", "map:services"];
+  if (id === servicesShownFor || !/^(09|21)-/.test(id) || !picture?.views.some((view) => view.key === key)) return;
+  servicesShownFor = id;
+  send({ do: "view", key });
+});
 addEventListener("hashchange", route);
 if (page === "practice") send({ do: "topics" });
 route();
