@@ -51,7 +51,8 @@ fn enter_key_is_ignored_while_grading_is_in_progress() {
     for (index, seed) in MORE_SEEDS.enumerate() {
         keys(&mut app, "enter");
         let text = screen_text(&mut app);
-        assert!(text.contains(&format!("yeniden deneniyor ({index}/20); bekleyin.")), "{text}");
+        assert!(text.contains(&format!("yeniden deneniyor ({index}/20).")), "{text}");
+        assert!(text.contains("Ön sonuç") && !text.contains("Çözüldü"), "{text}");
         assert_eq!(app.effects(), []);
         app.news(GradingUpdate::Seed { seed, lines: Vec::new() });
     }
