@@ -80,6 +80,7 @@ mod tests {
         "metadata": {"name": "n1", "uid": "a0000000-0000-4000-8000-000000000001", "resourceVersion": "7",
                      "creationTimestamp": "2026-05-01T00:00:00Z"},
         "status": {"capacity": {"cpu": "4", "memory": "8Gi", "pods": "110"},
+                   "allocatable": {"cpu": "4", "memory": "8Gi", "pods": "110"},
                    "conditions": [{"type": "Ready", "status": "True"}]}}]}"#;
 
     #[test]
