@@ -85,5 +85,11 @@ for (const code of all("main :is(p, li, td, pre) > code")) {
     return [WHOLE.test(command) && !PLACEHOLDER.test(command) && runButton(command, () => run(scene, command)), line];
   }));
   // The command and its button look like one control. Selecting its text must not run it.
-  if (!isListing) code.onclick = ({ target }) => void (target === code && !getSelection()?.toString() && all(".run", code)[0]?.click());
+  code.onclick = ({ target }) => {
+    const [control] = all(".run", code);
+    if (!control || isListing || target !== code || getSelection()?.toString()) return;
+    // An interactive command takes the focus from its button.
+    control.focus();
+    control.click();
+  };
 }
