@@ -126,14 +126,19 @@ fn embedded_files_are_included_in_their_published_package() {
 }
 
 /// When the program is installed from a registry, Cargo treats the other Prova packages as ordinary
-/// dependencies, so the `"*"` override would leave them unoptimised.
+/// dependencies, so a `"*"` override would leave them unoptimised.
 #[test]
-fn release_profile_sets_opt_level_for_every_package() {
+fn release_profile_optimizes_every_package() {
     let release = resolve_profile(&read_manifest(&root())["profile"], "release");
     for (_, package) in publishable_packages() {
         let name = package["name"].as_str().unwrap();
-        let level = release["package"].get(name).and_then(|table| table.get("opt-level"));
-        assert!(level.is_some(), "[profile.release.package.{name}] lacks `opt-level`");
+        let level =
+            [name, "*"].iter().find_map(|key| release["package"].get(key)?.get("opt-level"));
+        assert_ne!(
+            level.unwrap_or(&release["opt-level"]),
+            &Value::from(0),
+            "`opt-level` of {name}"
+        );
     }
 }
 
