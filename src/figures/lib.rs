@@ -14,6 +14,7 @@
 //! | `canvas` `text_fit` | SVG elements; fitting text into boxes |
 //! | `parts` `machines` | shared drawing code: processes, pods and requests; nodes and their links |
 //! | `map` `map_chains` | the cluster map; its layers for Services, configuration and volumes |
+//! | `service_traffic` | past requests and removed endpoints in the Services layer |
 //! | `architecture` `runtime` `store` | the components; a node's runtime stack; etcd's keys |
 //! | `raft` `chart` `request` | an election and the logs; an autoscaler; a request's three checks |
 //! | `distribution` | cumulative curves and histograms, for `prova sweep --plot` |
@@ -41,6 +42,7 @@ mod player;
 mod raft;
 mod request;
 mod runtime;
+mod service_traffic;
 mod spec;
 mod store;
 mod text_fit;

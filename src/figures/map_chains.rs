@@ -13,7 +13,7 @@ use crate::texts::figures::FigureLabel as W;
 
 use super::canvas::{Point, Rect, StatusColor, SvgCanvas, to_i32};
 use super::text_fit::{LINE_HEIGHT, text_width, wrap_text};
-use super::{fault_controls, machines, parts};
+use super::{fault_controls, machines, parts, service_traffic};
 
 const CHAINS_MAX: usize = 3;
 const TILES_MAX: usize = 7;
@@ -58,7 +58,8 @@ pub(super) fn draw(
 ) -> i32 {
     let mut y = canvas.page.y;
     for chain in chains.all.iter().take(CHAINS_MAX) {
-        y = draw_chain(canvas, cx, (chain, chains.subject), y) + 12;
+        let chain = service_traffic::with_history(cx, chain);
+        y = draw_chain(canvas, cx, (&chain, chains.subject), y) + 12;
     }
     let top = canvas.reserve_height(y);
     let stale = LayerLabel::RulesStale.text(canvas.lang);
@@ -121,7 +122,8 @@ fn draw_chain(
         for (item, rect) in sides[side].iter().zip(&rects[side]) {
             let (path, mark) = connector_path(canvas.narrow, center, *rect, side == 0);
             let (link, tone) = item.link_style();
-            let flows = link == WireState::Open && topic == LayerKind::Services;
+            let is_unused = matches!(item, ChainItem::Tile(tile) if service_traffic::is_unused(cx, chain, tile));
+            let flows = link == WireState::Open && topic == LayerKind::Services && !is_unused;
             canvas.open_group(
                 if link == WireState::Open || tone != StatusColor::Healthy {
                     tone

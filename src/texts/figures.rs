@@ -35,12 +35,13 @@ crate::texts! {
         UnknownIn { tr: "Unknown'a {secs} s", en: "Unknown in {secs} s" },
         Index { tr: "indeks", en: "index" },
         StaleRules { tr: "kurallar eski", en: "stale rules" },
+        NotReadySince { tr: "{secs}. saniyeden beri hazır değil", en: "not ready since second {secs}" },
     }
 }
 
 crate::texts! {
     pub enum FigureControlLabel {
-        Kill { tr: "{name} makinesini öldür", en: "Kill {name}" },
+        Kill { tr: "Öldür: {name}", en: "Kill {name}" },
         Revive { tr: "{name} makinesini aç", en: "Power {name} on" },
         Stop { tr: "Durdur: {name}", en: "Stop {name}" },
         Start { tr: "Başlat: {name}", en: "Start {name}" },

@@ -208,3 +208,27 @@ fn invalid_figure_is_reported_with_its_line() {
         assert!(fault.line > 1 && fault.what.contains(named), "{fault}");
     }
 }
+
+fn services_figure(exercise: &str) -> FigurePage {
+    let mut figure = find_figure(&load_book(), "rehber");
+    figure.run = format!("exercises/{exercise}/stage");
+    FigurePage { narrow: true, ..FigurePage::new(&figure) }
+}
+
+#[test]
+fn services_figure_keeps_lost_requests_and_the_time_of_an_endpoint_removal() {
+    let mut page = services_figure("09-f-olu-numara");
+    let [healthy, failing, recovered] =
+        [50_000, 90_000, 170_000].map(|at| page.draw(at).expect("frame").svg);
+    assert!(!healthy.contains(" lost<") && failing.contains(" lost<"));
+    assert!(!failing.contains("not ready since"));
+    assert!(recovered.contains(" lost<"), "{recovered}");
+    assert_eq!(recovered.matches("n3 · not ready since second 11").count(), 1, "{recovered}");
+}
+
+#[test]
+fn services_figure_draws_requests_only_to_pods_that_receive_them() {
+    let svg = services_figure("09-d-yerel-mi-rastgele-mi").draw(60_000).expect("frame").svg;
+    // Three clients; then the pods of the cluster, of the clients' zone and of their node.
+    assert_eq!(svg.matches("flow").count(), 3 + 4 + 2 + 1, "{svg}");
+}
