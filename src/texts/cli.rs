@@ -55,10 +55,10 @@ crate::texts! {
             en: "Open the dashboard: run, pause, rewind and fork a scenario",
         },
         DashboardFiles {
-            tr: "senaryo ya da bildirim dosyaları; yoksa ders listesi açılır",
-            en: "Scenario or manifests; default: the list of lessons",
+            tr: "senaryo ya da bildirim dosyaları; yoksa kurs açılır",
+            en: "Scenario or manifests; default: the course",
         },
-        Theme { tr: "tema: koyu, açık, yüksek-karşıtlık, renk-körü, 16-renk, tek-renk", en: "Color theme: dark, light, high contrast, colour-blind, monochrome" },
+        Theme { tr: "tema: koyu, açık, yüksek-karşıtlık, renk-körü, 16-renk, tek-renk", en: "Color theme: dark, light, high-contrast, colour-blind, 16-colours, monochrome" },
         Ascii { tr: "imleri ve harfleri ASCII ile yazar", en: "Use only ASCII characters" },
         Mouse { tr: "fare: acik ya da kapali", en: "Mouse support: on or off" },
         Lesson { tr: "yanında okunacak bölüm", en: "Chapter of the book to show beside the run" },

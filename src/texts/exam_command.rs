@@ -3,7 +3,7 @@
 crate::texts! {
     pub enum ExamText {
         About {
-            tr: "ödev ve sınav: sınıfın kodlarını üretir ya da bir kodun vakalarını açar",
+            tr: "Ödev ve sınav: sınıfın kodlarını üretir ya da bir kodun vakalarını açar",
             en: "Homework and exams: issue a class's codes, or open the incidents of a code",
         },
         Examples {

@@ -4,7 +4,7 @@ crate::texts! {
     #[non_exhaustive]
     pub enum GradeCommandText {
         About {
-            tr: "bir klasördeki bütün öğrencileri notlandırıp tek tabloda gösterir",
+            tr: "Bir klasördeki bütün öğrencileri notlandırıp tek tabloda gösterir",
             en: "Grade every student in a folder into one table",
         },
         Folder {

@@ -3,7 +3,7 @@
 crate::texts! {
     /// Messages shown while the learner repairs a cluster with kubectl.
     pub enum IncidentText {
-        CommandHelp { tr: "alıştırmanın kümesinde çalışacak kubectl komutu; bir vakada `sleep 30` da olur", en: "a kubectl command for the exercise's cluster; in an incident also `sleep 30`" },
+        CommandHelp { tr: "alıştırmanın kümesinde çalışacak kubectl komutu; bir vakada `sleep 30` da olur", en: "A kubectl command for the exercise's cluster; in an incident also `sleep 30`" },
         ServeHelp { tr: "vakanın kümesini gerçek kubectl'e açar", en: "Serve the incident's cluster to a real kubectl" },
         FromShell {
             tr: "Kümeye bakın ve onarın: prova learn {shell_id} -- get pods\nBitince denetleyin: prova learn {shell_id} --once",

@@ -4,7 +4,7 @@ crate::texts! {
     #[non_exhaustive]
     pub enum SettingsCommandText {
         About {
-            tr: "benzetilen ayarları öntanımlı değerleri ve kaynaklarıyla listeler",
+            tr: "Benzetilen ayarları öntanımlı değerleri ve kaynaklarıyla listeler",
             en: "List the simulated settings with their defaults and sources",
         },
         Filter {

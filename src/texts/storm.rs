@@ -4,7 +4,7 @@
 crate::texts! {
     pub enum StormText {
         About {
-            tr: "rastgele kümelerde rastgele arızalar dener; bulduğu ihlali küçültüp senaryo olarak yazar",
+            tr: "Rastgele kümelerde rastgele arızalar dener; bulduğu ihlali küçültüp senaryo olarak yazar",
             en: "Inject random faults into random clusters; shrink a violation and write it as a scenario",
         },
         KindHelp { tr: "fırtınanın türü", en: "The kind of storm" },

@@ -53,11 +53,12 @@ fn frame_supports_four_formats_and_the_requested_size() {
 #[test]
 fn invalid_frame_arguments_get_a_hint() {
     let dir = test_dir("wrong");
-    let cases: [(&[&str], i32, &str); 6] = [
+    let cases: [(&[&str], i32, &str); 7] = [
         (&["frame", "node-failure", "--at", "yarın"], 2, "yarın"),
         (&["frame", "node-failure", "--size", "3x3"], 2, "80x24"),
         (&["frame", "node-failure", "--view", "resim"], 2, "raft"),
         (&["frame", "node-failure", "--theme", "mor"], 2, "koyu"),
+        (&["frame", "--theme", "purple", "--lang", "en"], 2, "light, high-contrast"),
         (&["dashboard", "node-failur"], 6, "node-failure"),
         (&["new", "x.ron", "--from-session"], 6, ".prova/oturum.ron"),
     ];

@@ -154,7 +154,8 @@ fn run_app(mut app: App, mouse: bool, screen: &mut CliScreen) -> CliExit {
 pub(crate) fn create_app(args: &DashboardArgs, screen: &mut CliScreen) -> Result<App, CliExit> {
     let theme = match args.theme.as_deref() {
         Some(name) => Theme::named(name).ok_or_else(|| {
-            let names: Vec<&str> = THEMES.iter().map(|theme| theme.id).collect();
+            let names = THEMES.iter().map(|theme| theme.name.template(screen.lang));
+            let names: Vec<String> = names.map(|name| name.replace(' ', "-")).collect();
             let args = [("name", name.to_owned()), ("names", names.join(", "))];
             let text = CliMessage::NoTheme.fill(screen.lang, &args);
             screen.error(&format!("{}: {text}", CliMessage::Error.text(screen.lang)));

@@ -4,7 +4,7 @@ crate::texts! {
     /// Help and error messages.
     pub enum AskCommandText {
         About {
-            tr: "kümenizin dökümüne hazır sorular sorar; yanıtı, nedenini ve çaresini söyler",
+            tr: "Kümenizin dökümüne hazır sorular sorar; yanıtı, nedenini ve çaresini söyler",
             en: "Ask predefined questions about a dump of your cluster: the answer, its cause and a fix",
         },
         Dump {
