@@ -43,6 +43,7 @@ fn a_manifest_passes_only_after_the_last_seed_and_only_while_it_is_right() {
 #[test]
 fn a_solved_exercise_on_elections_shows_raft() {
     let mut bench = Bench::open(exercise("12-a"));
+    assert_has(&bench.state["exercise"]["questions"][0]["options"], "etcd-1");
     let names = items(&bench.state["exercise"]["questions"]).iter();
     let answers: Value =
         names.map(|question| expect_string(&question["name"])).zip(["etcd-2", "2"]).collect();
