@@ -3,7 +3,10 @@
 crate::texts! {
     /// Labels that the book build adds to the content of each page.
     pub enum BookPageText {
-        ChapterInfo { tr: "{number}. bölüm · yaklaşık {minutes} dakika", en: "Chapter {number} · about {minutes} minutes" },
+        ChapterInfo {
+            tr: "{number}. bölüm · alıştırmalar hariç yaklaşık {minutes} dakika",
+            en: "Chapter {number} · about {minutes} minutes, plus exercises",
+        },
         Unfinished { tr: "taslak: henüz bitmedi", en: "draft: not finished yet" },
         Draft { tr: "taslak", en: "draft" },
         ReadFirst { tr: "önce", en: "read first:" },
