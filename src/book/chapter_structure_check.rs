@@ -75,12 +75,16 @@ pub(super) fn check_directives(
                 (count > 1 || count == 0 && is_finished)
                     .then(|| ListingText::OneMark.fill(lang, &[("count", count.to_string())]))
             }
-            "sahne" | "an" => directive.args.rsplit_once(" view=").and_then(|(_, view)| {
-                let names: Vec<String> = scene_views().into_iter().map(|(name, ..)| name).collect();
-                (!names.iter().any(|name| name == view)).then(|| {
-                    ListingText::NoView.fill(lang, &[("view", view), ("all", &names.join(", "))])
+            "sahne" | "an" | "kubectl" => {
+                directive.args.rsplit_once(" view=").and_then(|(_, view)| {
+                    let names: Vec<String> =
+                        scene_views().into_iter().map(|(name, ..)| name).collect();
+                    (!names.iter().any(|name| name == view)).then(|| {
+                        ListingText::NoView
+                            .fill(lang, &[("view", view), ("all", &names.join(", "))])
+                    })
                 })
-            }),
+            }
             "yanit" if !predictions.contains(&directive.args) => {
                 Some(ListingText::NoPrediction.fill(lang, &[("id", directive.args)]))
             }

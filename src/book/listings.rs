@@ -110,7 +110,10 @@ fn parse_block(
     first_line: usize,
     lang: Lang,
 ) -> Result<KubectlBlock, PageProblem> {
-    let Ok([scenario, at]) = <[String; 2]>::try_from(split_args(directive.args)) else {
+    let mut args = split_args(directive.args);
+    // Only the workbench reads the view.
+    args.pop_if(|arg| arg.starts_with("view="));
+    let Ok([scenario, at]) = <[String; 2]>::try_from(args) else {
         return Err((directive.line, ListingText::KubectlUsage.text(lang).to_owned()));
     };
     let mut commands: Vec<BlockCommand> = Vec::new();

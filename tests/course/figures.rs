@@ -209,15 +209,17 @@ fn invalid_figure_is_reported_with_its_line() {
     }
 }
 
-fn services_figure(exercise: &str) -> FigurePage {
+fn services_figure(exercise: &str, until: &str) -> FigurePage {
     let mut figure = find_figure(&load_book(), "rehber");
     figure.run = format!("exercises/{exercise}/stage");
+    [figure.from, figure.still, figure.until] =
+        ["40s", "50s", until].map(|time| time.parse().expect(time));
     FigurePage { narrow: true, ..FigurePage::new(&figure) }
 }
 
 #[test]
 fn services_figure_keeps_lost_requests_and_the_time_of_an_endpoint_removal() {
-    let mut page = services_figure("09-f-olu-numara");
+    let mut page = services_figure("09-f-olu-numara", "175s");
     let [healthy, failing, recovered] =
         [50_000, 90_000, 170_000].map(|at| page.draw(at).expect("frame").svg);
     assert!(!healthy.contains(" lost<") && failing.contains(" lost<"));
@@ -228,7 +230,7 @@ fn services_figure_keeps_lost_requests_and_the_time_of_an_endpoint_removal() {
 
 #[test]
 fn services_figure_draws_requests_only_to_pods_that_receive_them() {
-    let svg = services_figure("09-d-yerel-mi-rastgele-mi").draw(60_000).expect("frame").svg;
+    let svg = services_figure("09-d-yerel-mi-rastgele-mi", "85s").draw(60_000).expect("frame").svg;
     // Three clients; then the pods of the cluster, of the clients' zone and of their node.
     assert_eq!(svg.matches("flow").count(), 3 + 4 + 2 + 1, "{svg}");
 }
