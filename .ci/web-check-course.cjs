@@ -80,6 +80,8 @@ async function readWithoutEngine(page, base) {
   assert.equal(await page.inputValue("[name=t-kim-kimi]:checked"), "1");
   await page.goto(`${base}01-orkestra-sefi.html?held`);
   await page.click("#sinama-1-2 label");
+  await page.reload();
+  assert.equal(await page.locator("#sinama-1-2 :checked").count(), 1, "an unchecked quiz answer survives a reload");
   await page.click("#sinama-1-2 .due");
   await shows(page, "#sinama-1-2 .note", /saved|kaydedildi/);
 }
@@ -158,9 +160,11 @@ async function reloadAndShare(page) {
   await setSheet(page, true);
   await enter(page, "kubectl create cm mine --from-literal 'a=<img src=x>'");
   await prints(page, "configmap/mine created");
+  if (isPhone(page)) await page.locator("#shell.cut #keys button").first().click();
   const before = await page.locator(".shown").boundingBox();
   await page.reload();
   await prints(page, "configmap/mine created");
+  if (isPhone(page)) await page.locator("#terminal.wrapped + #keys button").first().click();
   assert.ok(Math.abs(Number((await page.locator(".shown").boundingBox())?.y) - Number(before?.y)) < 3, "the text is where it was");
   await enter(page, "kubectl get cm mine -o yaml");
   await prints(page, "a: <img src=x>");
@@ -183,6 +187,8 @@ async function solveExercise(page) {
   // The task is shown ahead of the engine, when there can be no verdict yet.
   await page.locator("#task > .actions button").first().waitFor();
   assert.equal(await page.innerText("#verdict"), "", "an exercise does not open as a failure");
+  await shows(page, "#crumbs", /01-a \(1\/\d\)/);
+  await shows(page, "#task > .actions", /Start over|Baştan başla/);
   if (isPhone(page)) await next(page);
   await shows(page, ".cm-content", "replicas");
   await next(page);
@@ -233,6 +239,7 @@ async function takeQuiz(page) {
   await page.locator("footer").scrollIntoViewIfNeeded();
   await next(page, /→/);
   await page.waitForURL(/02-/);
+  await checkOnScreen(page, ".finished");
   await shows(page, 'nav a[href^="01-"] .badge', /✓.*1\/\d/);
 }
 
@@ -254,7 +261,7 @@ async function repairIncident(page) {
   await checkSizes(page);
   await next(page);
   await page.locator("#verdict .note.bad").waitFor();
-  await page.click("#task > .actions .plain");
+  await page.locator("#task > .actions .plain").first().click();
   await page.locator("#notice button").first().click();
   const repair = await page.innerText("#task .note pre");
   await setSheet(page, true);
@@ -262,6 +269,7 @@ async function repairIncident(page) {
   await prints(page, "done-0");
   await next(page);
   await page.locator("#verdict .success").waitFor();
+  await prints(page, "sleep 120 #");
 }
 
 /** @param {Tab} page @param {string} program */

@@ -62,6 +62,7 @@ function keepScroll() {
   if (block >= 0) keepInHistory({ block, offset: boxOf(blocks[block]).top, open: folds.flatMap((fold, index) => (fold.matches("[open]") ? index : [])) });
 }
 restoreScroll();
+document.documentElement.classList.remove("arriving");
 addEventListener("popstate", restoreScroll);
 
 let reached = reachedScene();

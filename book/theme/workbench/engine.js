@@ -51,7 +51,8 @@ export function load(name) {
 }
 
 async function start() {
-  await Promise.all([load("dashboard-storage.js"), document.getElementById("bench") && load("live.js"), Prova.engine()]);
+  // The terminal reads its font and colours when it opens, so the styles come first.
+  await Promise.all([load("dashboard-storage.js"), document.getElementById("bench") && load("live.css").then(() => load("live.js")), Prova.engine()]);
   storage = Prova.Storage({
     onChange: (change) => send({ do: "stored", ...change }),
     onAside: (name) => warn(`{{Bu dosyayı başka bir sekme de değiştirdi. Önceki metin:|Another tab changed this file too. The earlier text is in}} ${name}`),

@@ -1,11 +1,11 @@
 // Draws the open exercise or incident: its task, questions, hints and solution.
-import { button, fill, find, make, prose, redraw, reducedMotion, reveal, say } from "./dom.js";
+import { button, fill, find, make, prose, redraw, reveal, say } from "./dom.js";
 import { answerKey, dropSavedAnswers, saveDrafts } from "./drafts.js";
 import { emit, load, on, send, state } from "./engine.js";
 import { choiceField, orderField, textField } from "./fields.js";
 import { recall, remember } from "./memory.js";
 import { dismiss, notify } from "./notices.js";
-import { isVisible, setSheet } from "./panel.js";
+import { setSheet } from "./panel.js";
 import { drawVerdict } from "./verdict.js";
 
 const [text, form, verdict] = [make("div", {}), make("form", "questions"), make("div", { id: "verdict", role: "status" })];
@@ -14,6 +14,8 @@ const [help, actions] = [make("div", { ariaLive: "polite" }), make("p", "actions
 const fields = new Map();
 let awaitsVerdict = false;
 let isSubmitting = false;
+/** @type {Workbench.Exercise | null} */
+let previous = null;
 /** The task that is shown ahead of the engine. @type {{ id: string } | null} */
 let preview = null;
 
@@ -71,9 +73,18 @@ function showVerdict() {
   if (!awaitsVerdict) return;
   reveal(form.querySelector(".nudge")?.parentElement ?? verdict, status === "grading" ? "nearest" : "start");
   awaitsVerdict = status === "grading";
-  if (status !== "passed") return;
-  find("#next").focus();
-  if (state.exercise?.form === "files" && isVisible() && !reducedMotion.matches) send({ do: "play", on: true });
+  if (status === "passed") find("#next").focus();
+}
+
+/** The grader looks ahead of the picture, which would otherwise show the failure beside the success. @param {Workbench.Exercise} exercise */
+function showOutcome(exercise) {
+  const before = previous?.id === exercise.id ? previous : null;
+  previous = exercise;
+  if (exercise.verdict?.status !== "passed" || before?.verdict?.status === "passed" || !state.player || state.exam) return;
+  if (exercise.form === "files") send({ do: "seek", at: state.player.until });
+  // An incident's journal records the wait, so reopening a solved one must not add another.
+  const isJustSolved = isSubmitting || awaitsVerdict || before && before.state !== exercise.state;
+  if (exercise.form === "incident" && isJustSolved) send({ do: "run", text: "sleep 120 # {{onarım etkisini göstersin|let the repair take effect}}" });
 }
 
 /** @param {"hint" | "solution"} kind */
@@ -135,11 +146,13 @@ on("exercise", (exercise) => {
     ...hints.map((hint, index) => make("div", "note hint", make("b", {}, `{{İpucu|Hint}} ${index + 1}`), make("p", {}, ...prose(hint)))),
     solution && make("div", "note", make("b", {}, "{{Çözüm|Solution}}"), make("pre", { tabIndex: 0 }, solution)),
   ]);
-  const offers = state.exam ? [] : [left > 0 && exercise.verdict?.status !== "passed", !solution];
+  const offers = state.exam ? [] : [left > 0 && exercise.verdict?.status !== "passed", !solution, exercise.form !== "questions"];
   redraw(actions, [offers, left], () => [
     offers[0] && button(`{{İpucu al|Get a hint}} (${left})`, () => ask("hint")),
     offers[1] && button("{{Çözümü göster|Show the solution}}", offerSolution, "plain"),
+    offers[2] && button("{{Baştan başla|Start over}}", () => find("#reset").click(), "plain"),
   ]);
+  showOutcome(exercise);
   showVerdict();
 });
 on("submit", check);

@@ -49,8 +49,10 @@ async function finish() {
 
 const [finished, solved] = recall("finished") ?? [];
 remember("finished", null);
-if (finished === parseInt(chapter) - 1) find("#notice").append(make("div", "note good finished", make("p", {}, `✓ {{${finished}. bölüm bitti. Çözülen alıştırma|Chapter ${finished} finished. Exercises solved}}: ${solved}`)));
-for (const type of ["wheel", "pointerdown", "keydown"]) addEventListener(type, () => all("#notice .finished")[0]?.remove());
+if (finished === parseInt(chapter) - 1) {
+  const head = make("b", {}, `✓ {{${finished}. bölümü bitirdiniz|You finished chapter ${finished} }}`);
+  find("main").before(make("div", { className: "note good finished", role: "status" }, head, make("p", {}, `{{Çözülen alıştırma|Exercises solved}}: ${solved}`)));
+}
 
 all("a[rel=next]")[0]?.addEventListener("click", (event) => {
   if (event.ctrlKey || event.metaKey || event.shiftKey) return;

@@ -24,7 +24,7 @@ declare var Prova: Workbench.Loader & {
 declare namespace Page {
   type Child = Node | string | false | null | undefined;
   type Tab = "cluster" | "shell" | "editor" | "objects";
-  type Task = Pick<Workbench.Exercise, "id" | "title" | "minutes" | "form" | "task" | "questions">;
+  type Task = Pick<Workbench.Exercise, "id" | "title" | "chapter" | "minutes" | "form" | "task" | "questions">;
   type Parts = Required<Omit<Workbench.Response, "error" | "writes" | "events" | "wake">>;
   type Events = { [E in Workbench.Event as E["do"]]: E };
   /** The parts and events of a response, and what the modules tell each other. */

@@ -20,8 +20,8 @@ async function seek() {
 }
 
 on("player", (player) => {
-  say(find("#tip"), player ? "{{Bir düğüm ya da pod seçin.|Select a node or a pod.}}" : "{{Küme henüz çalışmıyor.|The cluster is not running yet.}}");
   if (!player) return;
+  say(find("#tip"), "{{Bir düğüm ya da pod seçin.|Select a node or a pod.}}");
   Object.assign(slider, { min: player.from, max: player.until, disabled: false, ariaValueText: player.clock });
   if (!isSeeking && !player.seeking) slider.valueAsNumber = player.at;
   say(find("#clock"), player.clock);

@@ -31,21 +31,25 @@ for (const [index, box] of questions.entries()) {
   const id = box.id.replace("sinama-", "");
   const key = `quiz:{{tr|en}}:${id}`;
   const earlier = recall(key);
-  const field = fieldOf(box, earlier?.answer ?? "");
+  const draft = recall(`${key}:draft`);
+  const field = fieldOf(box, draft ?? earlier?.answer ?? "");
+  const isSubmitted = earlier && draft === null;
   const [badge, nudge] = [make("span", "badge good"), make("span", { className: "nudge", role: "status" })];
-  const feedback = make("div", { role: "status" }, earlier && (earlier.result ? explain(earlier.result) : receipt()));
-  const check = make("button", earlier ? "button" : "button due", "{{Yanıtımı denetle|Check my answer}}");
+  const feedback = make("div", { role: "status" }, isSubmitted && (earlier.result ? explain(earlier.result) : receipt()));
+  const check = make("button", isSubmitted ? "button" : "button due", "{{Yanıtımı denetle|Check my answer}}");
   const settle = () => check.classList.remove("due");
   const skip = button("{{Atla|Skip}}", () => {
     settle();
     reveal(box.nextElementSibling ?? box, "start");
   }, "plain skip");
   const form = make("form", {}, make("fieldset", {}, make("legend", {}, ...find("p", box).childNodes), field.node), make("p", "actions", check, skip, nudge), feedback);
-  form.oninput = () => {
+  field.node.addEventListener(box.dataset.input === "order" ? "click" : "input", () => {
+    if (field.value() === (recall(`${key}:draft`) ?? recall(key)?.answer)) return;
+    remember(`${key}:draft`, field.value());
     check.classList.add("due");
     fill(nudge);
     fill(feedback);
-  };
+  });
   /** @param {string} answer */
   const grade = async (answer) => {
     const result = (await deliver({ do: "quiz", chapter, id, answer }))?.events.find((own) => own.do === "quiz");
@@ -60,6 +64,7 @@ for (const [index, box] of questions.entries()) {
     say(nudge, answer ? "{{Denetleniyor…|Checking…}}" : "{{Önce yanıtlayın.|Answer first.}}");
     if (!answer) return find("input", form).focus();
     remember(key, { answer });
+    remember(`${key}:draft`, null);
     const graded = grade(answer);
     if (state.progress) await graded;
     if (!recall(key)?.result) fill(feedback, receipt());

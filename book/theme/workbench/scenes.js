@@ -29,6 +29,18 @@ export function idOf(node) {
   return `${chapter}/${node.id || `${run}-${at}-${twins.indexOf(node)}`}`;
 }
 
+/**
+ * A moment of a stage often names a cause, such as a crash, which the picture shows only by its effects.
+ * So it plays a few samples further, but never near the next moment.
+ */
+const momentEnds = new Map(all(".an:not([data-view]) > [data-i]").map((link) => {
+  const [stage, sample] = [link.getAttribute("href") ?? "", Number(link.dataset.i)];
+  const { a, adim, son } = all(stage)[0]?.dataset ?? {};
+  const gaps = all(`.an > [href="${stage}"]`).map((own) => (Number(own.dataset.i) - sample) / 2).filter((gap) => gap > 0);
+  const extra = Math.floor(Math.min(5, 8000 / Number(adim), Number(son) - sample, ...gaps));
+  return [link.parentElement, extra > 0 && Number(a) + (sample + extra) * Number(adim)];
+}));
+
 /** @param {HTMLElement} node @returns {Omit<Workbench.Scene, "id">} */
 function describe(node) {
   if (figures.includes(node)) {
@@ -38,7 +50,7 @@ function describe(node) {
   const { run: scenario = "", at, view, a, adim, son } = node.dataset;
   const { kind, layer, keys } = figures.map((own) => figureOf(own).spec).find((spec) => spec.scenario === scenario) ?? {};
   const scene = view ? { scenario, kind: view } : { scenario, kind, layer, keys };
-  if (!a) return node.matches(".an") ? { ...scene, until: at, pace: MOMENT_PACE } : { ...scene, at };
+  if (!a) return node.matches(".an") ? { ...scene, until: momentEnds.get(node) || at, pace: MOMENT_PACE } : { ...scene, at };
   const length = Number(adim) * Number(son);
   return { ...scene, at: +a, from: +a, until: +a + length, pace: Math.ceil(length / STAGE_SECONDS) };
 }

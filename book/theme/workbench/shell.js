@@ -1,6 +1,7 @@
 // Connects the terminal to the engine's shell, and offers the keys that a phone's keyboard lacks.
-import { button, debounced, fill, find, make, say } from "./dom.js";
+import { all, button, debounced, fill, find, make, say } from "./dom.js";
 import { emit, on, send, state } from "./engine.js";
+import { recall, remember } from "./memory.js";
 import { bench, isVisible, phone } from "./panel.js";
 
 const pane = find("#terminal");
@@ -61,11 +62,26 @@ on("player", (player) => find("#shell").classList.toggle("running", Boolean(play
 find("#tab-shell").addEventListener("click", (event) => event.isTrusted && focusShell());
 
 const KEYS = { Tab: "\t", "↑": "\x1b[A", "↓": "\x1b[B", "|": "|", "Ctrl+C": "\x03" };
-const isAtEnd = () => pane.scrollLeft > 0 && pane.scrollLeft + pane.clientWidth >= pane.scrollWidth - 2;
-const SWIPE = "{{Satırların devamı|Swipe for the rest}} →";
-const swipe = button(SWIPE, () => (pane.scrollLeft = isAtEnd() ? 0 : pane.scrollLeft + pane.clientWidth));
-pane.onscroll = () => say(swipe, isAtEnd() ? "← {{Satır başı|Start of the lines}}" : SWIPE);
-const wrap = button("{{Sığdır|Wrap}}", () => (wrap.ariaPressed = String((swipe.hidden = pane.classList.toggle("wrapped")))));
+const isCut = () => all(".xterm-rows span", pane).some((part) => part.textContent.trim() && part.getBoundingClientRect().right > pane.getBoundingClientRect().right + 2);
+const swipe = button("", () => (pane.scrollLeft = isCut() ? pane.scrollLeft + pane.clientWidth * 0.8 : 0));
+const wrap = button("", () => {
+  remember("wrap", !pane.matches(".wrapped"));
+  drawOverflow();
+});
+
+/** Wraps long lines if the reader chose that, and otherwise shows whether some go on beyond the screen. */
+function drawOverflow() {
+  const isWrapped = pane.classList.toggle("wrapped", Boolean(recall("wrap")));
+  const hasMore = find("#shell").classList.toggle("cut", phone.matches && !isWrapped && isCut());
+  say(wrap, isWrapped ? "{{Satırları bölmeden göster|Keep lines whole}}" : "{{Uzun satırları böl|Wrap long lines}}");
+  say(swipe, hasMore ? "{{Satırların devamı|Swipe for the rest}} →" : "← {{Satır başı|Start of the lines}}");
+  swipe.style.display = hasMore || pane.scrollLeft > 0 ? "" : "none";
+}
+
+drawOverflow();
+pane.onscroll = drawOverflow;
+new MutationObserver(debounced(50, drawOverflow)).observe(pane, { childList: true, subtree: true });
+on("layout", drawOverflow);
 fill(find("#keys"), make("div", {}, wrap, swipe), ...Object.entries(KEYS).map(([label, data]) => button(label, () => type(data))));
 // The keyboard stays up only while the terminal has the focus.
 find("#keys").onmousedown = (event) => event.preventDefault();

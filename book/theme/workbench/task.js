@@ -2,7 +2,7 @@
 import {} from "./site.js";
 import { all, button, find, make, redraw, say } from "./dom.js";
 import { editedFiles } from "./drafts.js";
-import { on, send, state } from "./engine.js";
+import { load, on, send, state } from "./engine.js";
 import { examRequest, goToPart, handIn, startExam } from "./exam.js";
 import { check, isCheckPending, previewTask } from "./exercise.js";
 import { dismiss } from "./notices.js";
@@ -23,14 +23,29 @@ const playRun = button("▶ {{Koşuyu oynat|Play the run}}", () => {
 
 /** @returns {Page.Tab} */
 const workTab = () => (state.exercise?.form === "files" ? "editor" : state.exercise?.form === "incident" || !location.hash ? "shell" : "cluster");
-/** @param {{ id: string }} exercise */
-const chapterLink = ({ id }) => all("a[data-exercises]").find((link) => parseInt(link.getAttribute("href") ?? "") === parseInt(id));
+/** An exercise that has moved to a later chapter keeps its id. @param {{ id: string, chapter?: string }} exercise */
+const chapterLink = ({ id, chapter }) => all("a[data-exercises]").find((link) => parseInt(link.getAttribute("href") ?? "") === parseInt(chapter || id));
+/** The ids of the exercises in the same chapter, or none until all are known. @param {Workbench.Exercise} exercise */
+function siblings(exercise) {
+  const ids = (Prova.tasks ?? []).filter((task) => task.chapter === exercise.chapter).map((task) => task.id).sort();
+  return ids.length === Number(chapterLink(exercise)?.dataset.exercises) ? ids : [];
+}
+
+/** @param {Workbench.Exercise | null} exercise */
+async function loadSiblings(exercise) {
+  if (!exercise || !chapterLink(exercise)) return;
+  for (let number = parseInt(exercise.chapter); number > 0 && !siblings(exercise).length; number--) {
+    await load(`tasks-${String(number).padStart(2, "0")}.js`).catch(() => null);
+  }
+  updateFrame();
+}
 
 /** The next exercise of the same chapter, or else the rest of the chapter. @param {Workbench.Exercise} exercise */
 function onward(exercise) {
   const [{ id, next }, chapter] = [exercise, chapterLink(exercise)?.getAttribute("href")];
   if (!chapter) return { label: "{{Yeni arıza|Another incident}} →", href: "practice.html" };
-  if (next && next > id && parseInt(next) === parseInt(id)) return { label: "{{Sonraki alıştırma|Next exercise}} →", href: `#exercise=${next}` };
+  const ids = siblings(exercise);
+  if (next && next > id && (ids.length ? ids.includes(next) : parseInt(next) === parseInt(id))) return { label: "{{Sonraki alıştırma|Next exercise}} →", href: `#exercise=${next}` };
   return { label: "{{Bölüme devam|Continue the chapter}} →", href: `${chapter}#after-exercises` };
 }
 
@@ -67,11 +82,13 @@ function updateFrame() {
   if (!hasBench || exam || exercise?.form !== "questions") playRun.remove();
   else if (!playRun.isConnected) find("#task .questions").before(playRun);
   const shown = start.hidden && !exam ? exercise : null;
-  redraw(find("#crumbs"), [shown?.id, shown?.next], () => {
+  const ids = shown ? siblings(shown) : [];
+  redraw(find("#crumbs"), [shown?.id, shown?.next, ids], () => {
     if (!shown) return [];
     const chapter = chapterLink(shown);
-    const back = chapter ? make("a", { href: `${chapter.getAttribute("href")}#alistirma-${shown.id}` }, `← {{${parseInt(shown.id)}. bölüm|Chapter ${parseInt(shown.id)} }}`) : make("a", { href: "practice.html" }, "← {{Pratik|Practice}}");
-    return [back, make("span", {}, `${chapter ? shown.id.split("-", 2).join("-") : shown.id} · ${shown.minutes} {{dk|min}}`), chapter && make("a", { href: onward(shown).href }, "{{Atla|Skip}} →")];
+    const back = chapter ? make("a", { href: `${chapter.getAttribute("href")}#alistirma-${shown.id}` }, `← {{${parseInt(shown.chapter)}. bölüm|Chapter ${parseInt(shown.chapter)} }}`) : make("a", { href: "practice.html" }, "← {{Pratik|Practice}}");
+    const place = ids.includes(shown.id) ? ` (${ids.indexOf(shown.id) + 1}/${ids.length})` : "";
+    return [back, make("span", {}, `${chapter ? shown.id.split("-", 2).join("-") : shown.id}${place} · ${shown.minutes} {{dk|min}}`), chapter && make("a", { href: onward(shown).href }, "{{Atla|Skip}} →")];
   });
   updatePrimary();
 }
@@ -108,18 +125,25 @@ function open(request) {
   return opening;
 }
 
+/** @param {string} text */
+function setTitle(text) {
+  say(find("h1"), text);
+  document.title = `${text} - Prova`;
+}
+
 async function route() {
   const [request, { tab, sheet }] = [addressed(), history.state ?? {}];
   const isTask = request?.do === "exercise" || request?.do === "exam";
   start.hidden = isTask;
   scrollTo(0, 0);
   document.documentElement.classList.toggle("solo", !request);
-  if (isTask && !state.exercise) say(find("h1"), "{{Görev açılıyor…|Opening the task…}}");
+  if (isTask && !state.exercise) setTitle("{{Görev açılıyor…|Opening the task…}}");
+  document.documentElement.classList.remove("arriving");
   if (request && !(request.do === "exercise" && request.id === state.exercise?.id)) await whileOpening(() => open(request));
   // A task that is shown stays readable.
   if (state.failure) return setPrimary("{{Yeniden başlat|Restart}}", () => location.reload());
   start.hidden = isTask && Boolean(state.exercise);
-  say(find("h1"), start.hidden && state.exercise?.title || title);
+  setTitle(start.hidden && state.exercise?.title || title);
   for (const link of all("a.dil")) Object.assign(link, { hash: location.hash });
   selectTab(tab ?? workTab());
   setSheet(Boolean(request && (state.player || state.exercise)) && (sheet ?? !isTask));
@@ -136,6 +160,7 @@ find(".atla").onclick = (event) => {
   find("main").focus();
 };
 on("exercise", updateFrame);
+on("exercise", loadSiblings);
 on("exam", updateFrame);
 on("player", updateFrame);
 on("layout", updatePrimary);
