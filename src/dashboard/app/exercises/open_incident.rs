@@ -30,6 +30,9 @@ const UNLOCK_VIEWS_HINT_LEVEL: u64 = 3;
 const INITIAL_RUN_LENGTH: Span = Span::mins(30);
 /// The clock pauses this long after the last command, because grading replays the whole run.
 const IDLE_TIMEOUT: Span = Span::mins(2);
+/// The end of a command that takes this long, such as `kubectl wait`, is recorded, so that the incident
+/// reopens in the state that the command reported.
+const RECORDED_WAIT: Span = Span::millis(500);
 
 /// Commands that modify the run without kubectl or switch to another run.
 const FORBIDDEN_COMMANDS: [Command; 6] = [
@@ -66,6 +69,8 @@ pub(super) struct IncidentJournal {
     /// The last command line. Cleared when one of its writes is recorded.
     command: String,
     typed_at: SimTime,
+    /// When the running command started.
+    running_since: Option<SimTime>,
     /// The text that is being checked.
     checked: Option<String>,
 }
@@ -295,7 +300,11 @@ impl Exercises {
             journal.typed_at = session.now();
             session.playing &= is_used;
         }
-        if has_slept || session.timeline().actions().len() > journal.recorded {
+        let started = journal.running_since.take().unwrap_or(session.now());
+        journal.running_since = kubectl.has_running_command().then_some(started);
+        let has_waited =
+            journal.running_since.is_none() && session.now() >= started + RECORDED_WAIT;
+        if has_slept || has_waited || session.timeline().actions().len() > journal.recorded {
             self.record_incident(ui, false);
         }
     }

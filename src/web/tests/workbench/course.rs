@@ -97,6 +97,15 @@ fn an_incident_hides_its_views_allows_only_kubectl_and_survives_a_reload() {
 }
 
 #[test]
+fn an_incident_reopens_in_the_state_that_a_command_waited_for() {
+    let mut bench = Bench::open(exercise("03-x"));
+    bench.run("kubectl run probe --image=nginx");
+    assert_has(&bench.run("kubectl wait --for=condition=Ready pod/probe"), "condition met");
+    let mut bench = bench.reload(exercise("03-x"));
+    assert_has(&bench.run("kubectl exec probe -- sh -c 'echo in-$(hostname)'"), "in-probe");
+}
+
+#[test]
 fn answers_join_the_progress_of_release_0_2() {
     let mut bench = Bench::with_files(stored_files(), exercise("09-a"));
     assert_has(&bench.state["files"], "app: my-guess");
