@@ -263,9 +263,8 @@ async function repairIncident(page) {
   await page.locator("#verdict .note.bad").waitFor();
   await page.locator("#task > .actions .plain").first().click();
   await page.locator("#notice button").first().click();
-  const repair = await page.innerText("#task .note pre");
-  await setSheet(page, true);
-  await paste(page, `${repair.trim()}\necho done-$?\n`);
+  await page.click("#task .note pre + button");
+  await paste(page, "echo done-$?\n");
   await prints(page, "done-0");
   await next(page);
   await page.locator("#verdict .success").waitFor();

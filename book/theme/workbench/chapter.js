@@ -101,6 +101,7 @@ new ResizeObserver(updateNext).observe(find("main"));
 on("asked", () => (reached = reachedScene()));
 on("opening", updateNext);
 on("layout", updateNext);
+on("finishEdit", updateNext);
 on("progress", updateNext);
 let wasPlaying = false;
 on("player", (player) => {

@@ -5,7 +5,7 @@ import { emit, load, on, send, state } from "./engine.js";
 import { choiceField, orderField, textField } from "./fields.js";
 import { recall, remember } from "./memory.js";
 import { dismiss, notify } from "./notices.js";
-import { setSheet } from "./panel.js";
+import { present, setSheet } from "./panel.js";
 import { drawVerdict } from "./verdict.js";
 
 const [text, form, verdict] = [make("div", {}), make("form", "questions"), make("div", { id: "verdict", role: "status" })];
@@ -97,8 +97,25 @@ async function ask(kind) {
 function offerSolution() {
   if (state.exercise?.state === "done") return ask("solution");
   const confirm = button("{{Çözümü göster|Show the solution}}", () => ask("solution"));
-  notify(false, make("p", {}, "{{Çözüme bakarsanız bu görev atlanmış sayılır.|If you look at the solution, this task counts as skipped.}}"), confirm);
+  notify(false, make("p", {}, "{{Çözüme bakarsanız bu görev, siz çözene kadar atlanmış sayılır.|If you look at the solution, this task counts as skipped until you solve it.}}"), confirm);
   confirm.focus();
+}
+
+/** In a solution of several files, each begins with its name in a comment. */
+const FILE_SEPARATOR = /^---\n(?=# \S+\.ya?ml$)/m;
+
+/** @param {string} code @param {Workbench.Exercise["form"]} kind */
+function drawSolution(code, kind) {
+  const listing = make("pre", {}, code);
+  const run = button("▶ {{Komutları çalıştır|Run the commands}}", () => {
+    present("shell");
+    send({ do: "run", text: code });
+  });
+  const copy = button("{{Kopyala|Copy}}", () => {
+    getSelection()?.selectAllChildren(listing);
+    if (document.execCommand("copy")) say(copy, "✓ {{Kopyalandı|Copied}}");
+  });
+  return [listing, kind === "incident" ? run : kind === "files" && copy];
 }
 
 const WHERE = {
@@ -144,7 +161,7 @@ on("exercise", (exercise) => {
   redraw(verdict, [id, exercise.verdict, exercise.debrief], () => drawVerdict(exercise));
   redraw(help, [hints, solution], () => [
     ...hints.map((hint, index) => make("div", "note hint", make("b", {}, `{{İpucu|Hint}} ${index + 1}`), make("p", {}, ...prose(hint)))),
-    solution && make("div", "note", make("b", {}, "{{Çözüm|Solution}}"), make("pre", { tabIndex: 0 }, solution)),
+    solution && make("div", "note", make("b", {}, "{{Çözüm|Solution}}"), ...solution.split(FILE_SEPARATOR).flatMap((code) => drawSolution(code, exercise.form))),
   ]);
   const offers = state.exam ? [] : [left > 0 && exercise.verdict?.status !== "passed", !solution, exercise.form !== "questions"];
   redraw(actions, [offers, left], () => [

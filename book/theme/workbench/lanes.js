@@ -16,6 +16,6 @@ export function drawLanes(stage, wanted = stage.matches(".kilitli") ? 0 : Infini
   const latest = captions.findLast((own) => Number(own.dataset.i) <= sample);
   for (const own of captions) own.classList.toggle("ahead", Number(own.dataset.i) > sample);
   stage.querySelector(".sonuc")?.classList.toggle("ahead", latest !== captions.at(-1));
-  const outcome = sample === last && all(".sonuc > :is(em, span)", stage).map((part) => part.textContent).filter(Boolean).join(" — ");
+  const outcome = sample === last && all(".sonuc > :is(em, b, span)", stage).map((part) => part.textContent + (part.matches("em:not(:empty)") ? " —" : "")).join(" ");
   return outcome || latest?.textContent.replace(/^[\d.,]+\ss\b/, "$& ·");
 }

@@ -74,6 +74,7 @@ export function updateNext() {
   const { player } = state;
   const isAtStage = currentScene().matches(".sahne:not(.kilitli)") && isOnScreen(currentScene().firstElementChild);
   if (state.opening && (isSheetOpen() || player && isAtStage)) setPrimary("{{Hazırlanıyor…|Preparing…}}", null);
+  else if (state.finishEdit) setPrimary("{{Kaydet ve kapat|Save and close}}", state.finishEdit);
   else if (isAtStage && player?.playing && !player.changed) setPrimary("{{Sonuca atla|Skip to the result}}", () => skipToResult(player.until));
   else if (isSheetOpen()) setPrimary("{{Okumaya dön|Back to the text}}", () => setSheet(false));
   else if (due) setPrimary(due.textContent, () => due.click());
