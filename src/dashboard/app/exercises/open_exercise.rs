@@ -159,6 +159,8 @@ impl Exercises {
         ui.cache = PageCache::default();
         match update {
             GradingUpdate::Judging => {
+                // A failure that is still shown belongs to the previous save.
+                ui.notice.take_if(|notice| notice.0.iter().any(|part| part.role == Role::Bad));
                 exercise_session.status = GradingStatus::Judging;
                 exercise_session.seeds = SeedResults::default();
             }

@@ -17,6 +17,7 @@ use crate::dashboard::picture::Headline;
 use crate::dashboard::screen_model::Focus;
 use crate::dashboard::workstation::with_kubectl;
 use crate::kernel::{SimTime, Span};
+use crate::texts::dashboard::guided_path::GuidedPathText;
 use crate::texts::exam_command::ExamText;
 use crate::texts::incidents::IncidentText;
 use crate::texts::{Key as _, fold_case_and_diacritics};
@@ -200,6 +201,7 @@ impl Exercises {
                 .note
                 .iter()
                 .for_each(|(_, note)| kubectl.print_course_text(Role::Warning, note));
+            kubectl.print(Role::Bad, GuidedPathText::Stuck.text(ui.display.lang));
         }
         if let (Some(session), Some(exercise_session)) = (&mut ui.session, &self.exercise_session) {
             session.task_pane = exercise_session.pane.clone();
