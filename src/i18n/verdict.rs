@@ -298,8 +298,8 @@ crate::texts! {
         Order { tr: "ilki {first}, ikincisi {then}", en: "the first one: {first}, the second one: {then}" },
         NeverCame { tr: "hiç olmadı", en: "never" },
         Requests {
-            tr: "{served} istek yanıtlandı, {lost} istek kayboldu; yanıtların yüzde 99'u en geç {latency}",
-            en: "{served} request(s) served, {lost} lost; 99 of 100 answers within {latency}",
+            tr: "{served} istek yanıtlandı, {lost} istek kayboldu; p99 gecikme {latency}",
+            en: "{served} request(s) served, {lost} lost; p99 latency {latency}",
         },
         Answered { tr: "; yanıt veren pod: {count}", en: "; pods that answered: {count}" },
         Near { tr: "; aynı düğümden gelen yanıt: {count}", en: "; answers from the client's own node: {count}" },

@@ -127,15 +127,15 @@ mod tests {
             ("first: 258.688s, then: -", "ilki 258,688 s, ikincisi hiç olmadı"),
             (
                 "served 8205, lost 1783, p99 32ms768us",
-                "8.205 istek yanıtlandı, 1.783 istek kayboldu; yanıtların yüzde 99'u en geç 32 ms",
+                "8.205 istek yanıtlandı, 1.783 istek kayboldu; p99 gecikme 32 ms",
             ),
             (
                 "served 2, lost 0, p99 -, pods 3",
-                "2 istek yanıtlandı, 0 istek kayboldu; yanıtların yüzde 99'u en geç -; yanıt veren pod: 3",
+                "2 istek yanıtlandı, 0 istek kayboldu; p99 gecikme -; yanıt veren pod: 3",
             ),
             (
                 "served 2, lost 0, p99 -, near 1",
-                "2 istek yanıtlandı, 0 istek kayboldu; yanıtların yüzde 99'u en geç -; aynı düğümden gelen yanıt: 1",
+                "2 istek yanıtlandı, 0 istek kayboldu; p99 gecikme -; aynı düğümden gelen yanıt: 1",
             ),
             ("12", "12 olay"),
             ("`event(Killing)`: not seen", "event(Killing): görülmedi"),
