@@ -209,28 +209,17 @@ fn invalid_figure_is_reported_with_its_line() {
     }
 }
 
-fn services_figure(exercise: &str, until: &str) -> FigurePage {
-    let mut figure = find_figure(&load_book(), "rehber");
-    figure.run = format!("exercises/{exercise}/stage");
-    [figure.from, figure.still, figure.until] =
-        ["40s", "50s", until].map(|time| time.parse().expect(time));
-    FigurePage { narrow: true, ..FigurePage::new(&figure) }
-}
-
 #[test]
 fn services_figure_keeps_lost_requests_and_the_time_of_an_endpoint_removal() {
-    let mut page = services_figure("09-f-olu-numara", "175s");
+    let mut figure = find_figure(&load_book(), "rehber");
+    figure.run = "exercises/09-f-olu-numara/stage".to_owned();
+    [figure.from, figure.still, figure.until] =
+        ["40s", "50s", "175s"].map(|time| time.parse().expect(time));
+    let mut page = FigurePage { narrow: true, ..FigurePage::new(&figure) };
     let [healthy, failing, recovered] =
         [50_000, 90_000, 170_000].map(|at| page.draw(at).expect("frame").svg);
     assert!(!healthy.contains(" lost<") && failing.contains(" lost<"));
     assert!(!failing.contains("not ready since"));
     assert!(recovered.contains(" lost<"), "{recovered}");
     assert_eq!(recovered.matches("n3 · not ready since second 11").count(), 1, "{recovered}");
-}
-
-#[test]
-fn services_figure_draws_requests_only_to_pods_that_receive_them() {
-    let svg = services_figure("09-d-yerel-mi-rastgele-mi", "85s").draw(60_000).expect("frame").svg;
-    // Three clients; then the pods of the cluster, of the clients' zone and of their node.
-    assert_eq!(svg.matches("flow").count(), 3 + 4 + 2 + 1, "{svg}");
 }

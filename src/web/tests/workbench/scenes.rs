@@ -21,6 +21,17 @@ fn a_scene_plays_to_its_bookmark_then_rests_and_stores_nothing() {
 }
 
 #[test]
+fn requests_are_drawn_only_to_pods_that_receive_them() {
+    let scenario = "exercises/09-d-yerel-mi-rastgele-mi/stage";
+    let bench = Bench::open(
+        json!({"do": "scene", "id": "a", "scenario": scenario, "at": "60s", "kind": "map", "layer": "services"}),
+    );
+    let svg = bench.state["picture"]["svg"].to_string();
+    // Three clients; then the pods of the cluster, of the clients' zone and of their node.
+    assert_eq!(svg.matches("flow").count(), 3 + 4 + 2 + 1, "{svg}");
+}
+
+#[test]
 fn a_selected_pod_is_deleted_with_kubectl_and_undo_brings_it_back() {
     let mut bench = Bench::open(first_pod("a"));
     let untouched = bench.share();
