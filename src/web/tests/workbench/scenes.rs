@@ -22,10 +22,10 @@ fn a_scene_plays_to_its_bookmark_then_rests_and_stores_nothing() {
 
 #[test]
 fn requests_are_drawn_only_to_pods_that_receive_them() {
-    let scenario = "exercises/09-d-yerel-mi-rastgele-mi/stage";
-    let bench = Bench::open(
-        json!({"do": "scene", "id": "a", "scenario": scenario, "at": "60s", "kind": "map", "layer": "services"}),
-    );
+    let mut bench = Bench::open(json!({"do": "exercise", "id": "09-d"}));
+    bench.send(json!({"do": "check", "answers": {"sade": "25", "salon": "50", "dugum": "100"}}));
+    bench.send(json!({"do": "view", "key": "map:services"}));
+    bench.send(json!({"do": "seek", "at": 60_000}));
     let svg = bench.state["picture"]["svg"].to_string();
     // Three clients; then the pods of the cluster, of the clients' zone and of their node.
     assert_eq!(svg.matches("flow").count(), 3 + 4 + 2 + 1, "{svg}");
