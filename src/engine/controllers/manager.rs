@@ -146,9 +146,9 @@ impl ControllerManager {
         self.process_client_input(cx);
     }
 
-    /// Whether this manager holds the Lease.
+    /// Whether this manager holds the Lease, or needs none because leader election is disabled.
     pub const fn is_leader(&self) -> bool {
-        self.elector.is_leader()
+        !self.config.leader_elect || self.elector.is_leader()
     }
 
     /// Whether the caches have synced and the controllers are running.

@@ -31,6 +31,15 @@ fn scheduler_does_not_wait_for_a_lease_when_leader_election_is_off() {
 }
 
 #[test]
+fn controller_manager_without_leader_election_counts_as_working() {
+    let scenario = format!(
+        r##"(title: "t", until: "20s", cluster: (nodes: [(name: "n")]), apply: [inline(r#"{MANIFEST}"#)])"##
+    );
+    let options = ["kube-controller-manager.leader-elect=false"];
+    assert_eq!(exit_codes("no-controller-election", &scenario, &options), [0, 0]);
+}
+
+#[test]
 fn zero_request_limit_means_unlimited() {
     let scenario = format!(
         r##"(title: "t", until: "20s", cluster: (nodes: [(name: "n")]), apply: [inline(r#"{MANIFEST}"#)],
