@@ -59,7 +59,12 @@ impl Runtime {
         if let Some(slowest) = starts.min() {
             return PodActivity::Starts(slowest);
         }
-        if sandbox.not_ready || running.iter().any(|process| process.hangs) {
+        // Only a readiness probe can tell that a program is not ready; it still serves requests.
+        let spec = &sandbox.pod.spec;
+        let mut containers = spec.init_containers.iter().chain(&*spec.containers);
+        let is_unready =
+            sandbox.not_ready && containers.any(|container| container.readiness_probe.is_some());
+        if is_unready || running.iter().any(|process| process.hangs) {
             return PodActivity::Hangs;
         }
         if !sandbox.extra_latency.is_zero() {

@@ -226,6 +226,12 @@ fn misspelt_image_model_is_located() {
 }
 
 #[test]
+fn not_ready_without_a_probe_does_not_fail_the_final_health_check() {
+    let verdict = verdict(&steps([r#"not_ready("deployment/cart")"#]));
+    assert_eq!((verdict.status, codes(&verdict)), (VerdictStatus::Inconclusive, vec!["no-effect"]));
+}
+
+#[test]
 fn tagged_steps_and_user_actions_may_miss() {
     let words = r#"not_ready("deployment/cart")"#;
     let in_note = format!(r#"steps: [(at: "20s", do: {words}, note: "[may miss]")]"#);
