@@ -20,3 +20,17 @@ fn a_solved_incident_leads_to_a_new_one_of_its_topic() {
     let next = practice::current(app.progress()).expect("an open incident");
     assert!(next.seed > 7 && next.topic == request.topic, "{next:?}");
 }
+
+#[test]
+fn a_command_in_another_terminal_is_an_attempt_only_if_it_writes() {
+    let id = Request::new(Some("services"), 1, 7).id();
+    let mut app = App::new(DisplayOptions::default(), LearnerProgress::default());
+    app.sit(&id).expect("an incident");
+    let mut attempts_after = |journal: &str| {
+        save(&mut app, &id, journal, 0);
+        app.progress().exercises[&id].attempts
+    };
+    let before = attempts_after("at 300s\n");
+    assert_eq!(attempts_after("at 302s\n"), before);
+    assert_eq!(attempts_after("at 302s\nkubectl create namespace scratch\n"), before + 1);
+}

@@ -76,6 +76,16 @@ pub(super) struct IncidentJournal {
     checked: Option<String>,
 }
 
+impl IncidentJournal {
+    /// Whether `text` only advances the clock, as a read-only command in another terminal does.
+    pub(super) fn only_clock_differs(&self, text: &str) -> bool {
+        let is_request = |line: &&str| !line.is_empty() && !line.starts_with("at ");
+        self.checked.is_none()
+            && text != self.text
+            && text.lines().filter(is_request).eq(self.text.lines().filter(is_request))
+    }
+}
+
 impl Exercises {
     pub(super) fn is_in_incident(&self) -> bool {
         self.exercise_session.as_ref().is_some_and(|session| session.exercise.incident.is_some())

@@ -29,6 +29,10 @@ impl Exercises {
         let Some(exercise_session) = &mut self.exercise_session else { return };
         let id = exercise_session.exercise.id.clone();
         let verdict = &attempt.verdict;
+        let has_only_read = exercise_session.exercise.incident.is_some()
+            && !verdict.passed()
+            && exercise_session.journal.only_clock_differs(&text);
+        let saved = saved && !has_only_read;
         if saved {
             ui.notice = None;
         }
