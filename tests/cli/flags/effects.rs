@@ -9,7 +9,10 @@ fn exit_codes(name: &str, scenario: &str, options: &[&str]) -> [i32; 2] {
         let options = options.iter().flat_map(|option| ["--set", option]);
         let args: Vec<&str> = ["run", "s.ron", "--lang", "en"].into_iter().chain(options).collect();
         let output = prova(&args, &dir);
-        assert!(!stdout_text(&output).contains("no scheduler works"), "{}", stdout_text(&output));
+        let text = stdout_text(&output);
+        for outage in ["no scheduler works", "no controller works"] {
+            assert!(!text.contains(outage), "{text}");
+        }
         process_exit_code(&output)
     })
 }
