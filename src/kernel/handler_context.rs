@@ -35,6 +35,8 @@ pub struct EngineState<M, N> {
     pub(super) detail: NoteDetailLevel,
     /// Actors to power on (true) or off after the current event.
     pub(super) power_changes: Vec<(Slot, bool)>,
+    /// See [`Cx::suspend_latency`].
+    pub(super) latency_suspended_at: Option<SimTime>,
 }
 
 /// The level of detail reported to observers. It does not affect the run.
@@ -107,7 +109,11 @@ impl<M: Message, N: From<KernelNote>> Cx<'_, M, N> {
     /// Sends on the ordered connection to `to`. Only a partition can drop the message.
     pub fn stream(&mut self, to: Slot, msg: impl Into<M>) {
         let pair = (self.me.slot, to);
-        let delivery = self.core.links.send_on_stream(&mut self.core.rng, self.core.now, pair);
+        let delivery = if self.is_latency_suspended() {
+            self.core.links.send_without_latency(self.core.now, pair)
+        } else {
+            self.core.links.send_on_stream(&mut self.core.rng, self.core.now, pair)
+        };
         self.dispatch(self.core.address(to), msg.into(), delivery);
     }
 
@@ -192,6 +198,26 @@ impl<M: Message, N: From<KernelNote>> Cx<'_, M, N> {
             return Some(Span::ZERO);
         }
         self.core.links.link_between(from, to).map(|link| link.latency)
+    }
+
+    /// Makes [`Self::stream`] take no time and draw no random number until the clock moves, so that an
+    /// exchange between idle actors leaves the rest of the run as it is. Only the routing module may call this.
+    #[doc(hidden)]
+    pub const fn suspend_latency(&mut self) {
+        self.core.latency_suspended_at = Some(self.core.now);
+    }
+
+    /// Whether [`Self::suspend_latency`] was called in this instant.
+    #[doc(hidden)]
+    #[inline]
+    pub fn is_latency_suspended(&self) -> bool {
+        self.core.latency_suspended_at == Some(self.core.now)
+    }
+
+    /// Whether every message on a stream has arrived before now. Only the routing module may call this.
+    #[doc(hidden)]
+    pub fn is_stream_idle(&self, pair: (Slot, Slot)) -> bool {
+        self.core.links.last_arrival(pair) < self.core.now
     }
 
     fn dispatch(&mut self, to: ActorId, msg: M, delivery: DeliveryOutcome) {

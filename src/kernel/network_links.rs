@@ -325,6 +325,24 @@ impl Links {
         state.transmit(route, stream, now)
     }
 
+    /// When the last message on a stream arrives.
+    pub(super) fn last_arrival(&self, pair: (Slot, Slot)) -> SimTime {
+        self.streams.get(&pair).map_or(SimTime::ZERO, |state| state.last_arrival)
+    }
+
+    /// Sends on a stream. The message waits only for the earlier ones.
+    #[cold]
+    pub(super) fn send_without_latency(
+        &mut self,
+        now: SimTime,
+        pair: (Slot, Slot),
+    ) -> DeliveryOutcome {
+        if self.is_cut(pair.0, pair.1) {
+            return DeliveryOutcome::Partitioned;
+        }
+        DeliveryOutcome::Arrives(self.last_arrival(pair).since(now))
+    }
+
     /// The current route from `a` to `b`, cached.
     fn route(&mut self, a: SiteId, b: SiteId) -> RouteState {
         if let Some(route) = self.routes.get(&(a, b)) {

@@ -98,6 +98,7 @@ impl<W: World> Sim<W> {
             notes: Vec::new(),
             detail: NoteDetailLevel::Nothing,
             power_changes: Vec::new(),
+            latency_suspended_at: None,
         };
         Sim { core, world }
     }

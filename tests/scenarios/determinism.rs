@@ -55,7 +55,7 @@ const UNLISTED: [&str; 5] = [
 ];
 
 /// Repeats a run in every mode and asserts that the digests agree.
-fn assert_repeatable(FinishedRun { name, plan, report }: &FinishedRun) {
+fn assert_repeatable(FinishedRun { name, plan, report, .. }: &FinishedRun) {
     let (shared, unobserved) =
         (plan.clone(), RunOptions { observe: false, ..RunOptions::default() });
     let thread = std::thread::spawn(move || digest(&shared, unobserved));
@@ -81,6 +81,23 @@ fn every_scenario_is_deterministic() {
     assert_matches_pinned(
         &all.map(|run| (run.name.clone(), run.report.digest.to_string())).collect(),
     );
+}
+
+/// Each line of the file has a scenario, and a hash of the pods outside `kube-system` that release 0.3.0
+/// listed at its end. Remove a line only if you change that scenario's own files.
+#[test]
+fn every_scenario_ends_with_the_pod_names_of_release_0_3_0() {
+    let pinned = include_str!("../compatibility/0.3.0/pod-names.txt");
+    let is_renamed = |line: &&str| {
+        let (name, hash) = line.split_once(' ').expect("a name and a hash");
+        let run = FINISHED_RUNS.iter().find(|run| run.name == name).expect("a listed scenario");
+        let pods = run.pods.iter().filter(|pod| pod.namespace != "kube-system");
+        let mut names: Vec<&str> = pods.map(|pod| pod.name.as_str()).collect();
+        names.sort_unstable();
+        format!("{:016x}", prova::kernel::fnv::hash_64(&names.join(" "))) != hash
+    };
+    let renamed: Vec<&str> = pinned.lines().filter(is_renamed).collect();
+    assert!(renamed.is_empty(), "see src/engine/wire/additions.rs: {renamed:#?}");
 }
 
 fn assert_matches_pinned(actual: &BTreeMap<String, String>) {

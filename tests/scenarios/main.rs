@@ -1,5 +1,6 @@
 //! Tests that every scenario loads without errors, meets its expectations and violates no invariant.
 
+mod additions;
 mod causes;
 #[path = "../common/mod.rs"]
 mod common;
@@ -23,6 +24,7 @@ mod timeline;
 
 use std::sync::{Arc, LazyLock};
 
+use prova::api::{Kind, Object, ObjectKey};
 use prova::lab::{ExpectationOutcome, Run, RunOptions, RunReport};
 use prova::scenario::expect::ExpectationSpec as _;
 use prova::scenario::{Overrides, Plan, load};
@@ -32,6 +34,8 @@ struct FinishedRun {
     name: String,
     plan: Arc<Plan>,
     report: RunReport,
+    /// The pods at the end.
+    pods: Vec<ObjectKey>,
 }
 
 impl FinishedRun {
@@ -39,7 +43,9 @@ impl FinishedRun {
         let plan = common::load_builtin_plan(name);
         let mut run =
             Run::new(plan.clone(), RunOptions::default()).expect("a checked plan is built");
-        FinishedRun { name: name.to_owned(), plan, report: run.finish() }
+        let report = run.finish();
+        let pods = run.sim().world().stored(Kind::Pod).iter().map(Object::key).collect();
+        FinishedRun { name: name.to_owned(), plan, report, pods }
     }
 }
 
@@ -52,7 +58,7 @@ static FINISHED_RUNS: LazyLock<Vec<FinishedRun>> = LazyLock::new(|| {
 fn every_scenario_meets_its_expectations() {
     let mut failures = Vec::new();
     let mut results = rows::ExpectationResults::new();
-    for FinishedRun { name, plan, report } in FINISHED_RUNS.iter() {
+    for FinishedRun { name, plan, report, .. } in FINISHED_RUNS.iter() {
         for (expectation, outcome) in plan.expect.iter().zip(&report.outcomes) {
             let (operator, note) = (expectation.value.word(), expectation.value.note());
             results.insert((name.clone(), note.to_owned()), (operator, !outcome.is_broken()));

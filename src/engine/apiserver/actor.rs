@@ -12,6 +12,7 @@ use crate::wire::etcd::{EtcdIn, EtcdReply, EtcdRequest, Key, WatchRequest};
 use crate::wire::external_writes::ExternalResult;
 use crate::wire::{Cx, Msg};
 
+use super::added_events::AddedEvents;
 use super::admission::{AdmissionRegistrations, REGISTRATIONS, Tolerations};
 use super::admission_webhook_calls::WebhookNetwork;
 use super::authorize::AuthzWebhookCache;
@@ -30,8 +31,10 @@ use super::watchcache::{CacheSyncState, KindCache};
 use super::watches::ClientWatches;
 use super::write_txn::read_request;
 
-/// The random stream for UIDs.
+/// The random stream for UIDs and name suffixes.
 pub(super) const UID: Purpose = Purpose::named("uid");
+/// The random stream for the UIDs and name suffixes of [additions](crate::wire::additions).
+pub(super) const ADDITION_UID: Purpose = Purpose::named("addition-uid");
 /// The random stream for Service IPs and ports.
 pub(super) const CLUSTER_IP: Purpose = Purpose::named("cluster-ip");
 /// The random stream for watch timeouts.
@@ -56,7 +59,9 @@ pub struct ApiServer {
     pub(super) calls: InFlightRequests,
     pub(super) connections: ClientConnections,
     pub(super) watching: ClientWatches,
-    pub(super) leases: EventLeases,
+    /// The etcd leases of ordinary Events, and of added ones.
+    pub(super) leases: [EventLeases; 2],
+    pub(super) added: AddedEvents,
     pub(super) specs: PodSpecInterner,
     pub(super) compactor: Compactor,
     pub(super) boot: BootstrapProgress,
@@ -111,7 +116,8 @@ impl ApiServer {
             config,
             connections: ClientConnections::default(),
             watching: ClientWatches::default(),
-            leases: EventLeases::default(),
+            leases: Default::default(),
+            added: AddedEvents::default(),
             specs: PodSpecInterner::default(),
             compactor: Compactor::default(),
             boot: BootstrapProgress::default(),
@@ -231,6 +237,8 @@ impl ApiServer {
                 }
             }
             ApiServerIn::External(write) => self.handle_external_write(cx, write),
+            ApiServerIn::AddedEvent(event) => self.enqueue_added_event(cx, from, *event),
+            ApiServerIn::WriteAddedEvents => self.write_next_added_event(cx),
             ApiServerIn::Watch(start) => {
                 if self.connections.try_accept_message(cx, from) {
                     self.start_watch(cx, from, *start);
@@ -269,7 +277,9 @@ impl ApiServer {
                 match requester {
                     EtcdRequester::Call(call) => self.handle_etcd_response(cx, call, *result),
                     EtcdRequester::List(kind) => self.handle_list_response(cx, kind, *result),
-                    EtcdRequester::Lease => self.handle_event_lease_response(cx, *result),
+                    EtcdRequester::Lease(pool) => {
+                        self.handle_event_lease_response(cx, pool, *result)
+                    }
                     EtcdRequester::EndpointLease => {
                         self.handle_endpoint_lease_response(cx, *result)
                     }

@@ -41,8 +41,8 @@ pub(super) enum EtcdRequester {
     Call(u64),
     /// The initial list of a watch cache.
     List(Kind),
-    /// A lease grant for Events.
-    Lease,
+    /// A lease grant for Events, with the index in `ApiServer::leases`.
+    Lease(usize),
     /// The renewal of this server's endpoint lease.
     EndpointLease,
     /// A load balancer's health check, with its start time.
@@ -134,7 +134,12 @@ impl EtcdClient {
         let id = self.next_id;
         self.next_id += 1;
         let sent_at = cx.now();
-        let member = self.pick_member(sent_at);
+        // An added Event does not advance the rotation.
+        let member = if cx.is_latency_suspended() {
+            self.current_watch_member()
+        } else {
+            self.pick_member(sent_at)
+        };
         self.pending.insert(id, PendingEtcdRequest { requester, sent_at, member });
         cx.stream(member, Msg::Etcd(EtcdIn::Client { id, request: Box::new(request) }));
         self.arm_deadline_timer(cx);

@@ -25,13 +25,14 @@ pub(super) struct EventLeases {
 
 impl EventLeases {
     /// Returns the current lease if another Event can be attached to it.
-    pub(super) fn try_reuse(&mut self, now: SimTime) -> Option<LeaseId> {
+    pub(super) fn fresh(&self, now: SimTime) -> Option<LeaseId> {
         let fresh = now.since(self.granted_at) <= REUSE_DURATION && self.attached < OBJECTS_MAX;
-        if self.current == NO_LEASE || !fresh {
-            return None;
-        }
-        self.attached += 1;
-        Some(self.current)
+        (self.current != NO_LEASE && fresh).then_some(self.current)
+    }
+
+    /// Like [`Self::fresh`], and counts the Event.
+    pub(super) fn try_reuse(&mut self, now: SimTime) -> Option<LeaseId> {
+        self.fresh(now).inspect(|_| self.attached += 1)
     }
 
     /// Queues a write until the next lease is granted. Returns whether the caller must request that lease.

@@ -217,6 +217,10 @@ impl InFlightRequests {
 }
 
 impl InFlightRequest {
+    pub(super) fn is_added_event(&self) -> bool {
+        self.request.id == crate::wire::additions::EVENT_CALL_ID && self.external.is_none()
+    }
+
     pub(super) fn new(
         cx: &Cx<'_>,
         client: Option<Slot>,

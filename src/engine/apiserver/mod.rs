@@ -28,6 +28,7 @@
 //! | `etcd_client` `watch_cache_sync` | the etcd client; keeping the caches in sync |
 //! | `watchcache` `watches` | current state, history, watchers |
 //! | `event_ttl_leases` `etcd_compaction` `bootstrap_objects` | TTL of Events, etcd compaction, bootstrap objects |
+//! | `added_events` | writing the Events that must not rename pods |
 //! | `endpoint_leases` | the endpoints of the Service `kubernetes` |
 //! | `status_errors` | `Status` errors with Kubernetes' messages |
 //! | `load_balancer` | the layer-4 load balancer in front of the servers, a separate actor |
@@ -38,6 +39,7 @@
 //! Layer: 3
 
 mod actor;
+mod added_events;
 mod admission;
 mod admission_webhook_calls;
 mod audit;

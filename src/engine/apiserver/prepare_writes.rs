@@ -3,11 +3,11 @@
 use std::sync::Arc;
 
 use crate::api::{Kind, Object, ObjectMeta, Time, certificate_signing_request, validation};
-use crate::wire::Cx;
 use crate::wire::api::{ApiCall, ApiOk, Status};
 use crate::wire::etcd::{Key, KeyValue, TxnResponse};
+use crate::wire::{Cx, additions};
 
-use super::actor::{ApiServer, CLUSTER_IP, UID};
+use super::actor::{ADDITION_UID, ApiServer, CLUSTER_IP, UID};
 use super::admission::{AdmissionStop, Attributes, Operation, PluginTrace};
 use super::authorize::AuthzContext;
 use super::etcd_client::EtcdRequester;
@@ -136,7 +136,8 @@ impl ApiServer {
         )?;
         let is_unnamed = requested.meta().name.is_empty();
         let now = cx.now();
-        let mut env = RegistryEnv { now, rng: cx.chance(UID) };
+        let stream = if additions::is_marked(requested.meta()) { ADDITION_UID } else { UID };
+        let mut env = RegistryEnv { now, rng: cx.chance(stream) };
         let mut object = registry::create(&mut env, requested)?;
         if !self.config.gates.serve(object.kind()) {
             return Err(status_errors::no_such_resource().into());
@@ -433,12 +434,15 @@ impl ApiServer {
         let PendingTxn { write, response } = pending;
         let mut write = self.with_encryption(write);
         if call.request.call.kind() == Kind::Event && write.object.is_some() {
-            match self.leases.try_reuse(cx.now()) {
+            // An added Event shares the ordinary lease if it can, because each lease ends with a write.
+            let is_added = call.is_added_event();
+            let (pool, shared) = (usize::from(is_added), self.leases[0].fresh(cx.now()));
+            match shared.filter(|_| is_added).or_else(|| self.leases[pool].try_reuse(cx.now())) {
                 Some(lease) => write.lease = lease,
                 None => {
-                    if self.leases.enqueue_and_check_needs_grant(id, write.clone()) {
+                    if self.leases[pool].enqueue_and_check_needs_grant(id, write.clone()) {
                         let request = EventLeases::build_grant_request(self.config.event_ttl);
-                        self.etcd.send_request(cx, EtcdRequester::Lease, request);
+                        self.etcd.send_request(cx, EtcdRequester::Lease(pool), request);
                     }
                     call.stage = RequestStage::Storage;
                     call.step = RequestState::Write(Box::new(PendingTxn { write, response }));

@@ -100,6 +100,9 @@ impl ApiServer {
         if call.external.is_some() {
             return self.store_result(&call, Err(status));
         }
+        if call.is_added_event() {
+            return self.on_added_event_written(cx, &Err(status));
+        }
         let Some(client) = call.client else {
             return self.handle_loopback_result(cx, call.request.id, Err(status));
         };
@@ -116,6 +119,7 @@ impl ApiServer {
         let mutating = call.request.call.is_mutating();
         let cost = if mutating { self.config.write_cost } else { self.config.read_cost };
         let cost = cost + self.config.object_cost * call.objects as u64;
+        let cost = if call.is_added_event() { Span::ZERO } else { cost };
         cx.after(cost, timer_message(ApiServerTimer::Proceed(id)));
     }
 
@@ -170,6 +174,7 @@ impl ApiServer {
             .for_each(|next| self.start_processing(cx, next));
         match call.client {
             Some(_) if call.external.is_some() => self.store_result(&call, result),
+            Some(_) if call.is_added_event() => self.on_added_event_written(cx, &result),
             Some(client) => {
                 let response = ApiResponse { id: call.request.id, result, retry: None };
                 let reply = ApiReply::Response(Box::new(response));

@@ -95,8 +95,8 @@ impl ApiServer {
             match requester {
                 EtcdRequester::Call(call) => self.on_etcd_request_lost(cx, call),
                 EtcdRequester::List(kind) => self.schedule_relist(cx, kind),
-                EtcdRequester::Lease => {
-                    self.fail_waiting_events(cx, &status_errors::etcd_unreachable())
+                EtcdRequester::Lease(pool) => {
+                    self.fail_waiting_events(cx, pool, &status_errors::etcd_unreachable())
                 }
                 EtcdRequester::Health(..)
                 | EtcdRequester::EndpointLease
@@ -147,8 +147,8 @@ impl ApiServer {
             match requester {
                 EtcdRequester::Call(call) => self.on_etcd_timeout(cx, call),
                 EtcdRequester::List(kind) => self.schedule_relist(cx, kind),
-                EtcdRequester::Lease => {
-                    self.fail_waiting_events(cx, &status_errors::deadline_exceeded())
+                EtcdRequester::Lease(pool) => {
+                    self.fail_waiting_events(cx, pool, &status_errors::deadline_exceeded())
                 }
                 EtcdRequester::Health(..)
                 | EtcdRequester::EndpointLease

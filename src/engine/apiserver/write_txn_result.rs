@@ -17,27 +17,34 @@ use super::{service_allocator, status_errors};
 
 impl ApiServer {
     /// Resumes or fails the Event writes that wait for a lease.
-    pub(super) fn handle_event_lease_response(&mut self, cx: &mut Cx<'_>, result: EtcdResult) {
+    pub(super) fn handle_event_lease_response(
+        &mut self,
+        cx: &mut Cx<'_>,
+        pool: usize,
+        result: EtcdResult,
+    ) {
         match result {
             Ok(EtcdResponse::LeaseGrant(granted)) => {
-                for (id, write) in self.leases.store_lease_and_take_waiting(granted.id, cx.now()) {
-                    let lease = self.leases.try_reuse(cx.now()).unwrap_or(granted.id);
+                for (id, write) in
+                    self.leases[pool].store_lease_and_take_waiting(granted.id, cx.now())
+                {
+                    let lease = self.leases[pool].try_reuse(cx.now()).unwrap_or(granted.id);
                     self.advance_request(cx, id, |server, cx, id, call| {
                         let write = GuardedWrite { lease, ..write };
                         server.send_etcd_request(cx, id, call, write.to_txn())
                     });
                 }
             }
-            Ok(_) => self.fail_waiting_events(cx, &status_errors::etcd_unreachable()),
+            Ok(_) => self.fail_waiting_events(cx, pool, &status_errors::etcd_unreachable()),
             Err(error) => {
-                self.fail_waiting_events(cx, &status_errors::status_from_etcd_error(error))
+                self.fail_waiting_events(cx, pool, &status_errors::status_from_etcd_error(error))
             }
         }
     }
 
     /// Fails the Event writes that wait for a lease.
-    pub(super) fn fail_waiting_events(&mut self, cx: &mut Cx<'_>, status: &Status) {
-        for (id, _) in self.leases.take_waiting() {
+    pub(super) fn fail_waiting_events(&mut self, cx: &mut Cx<'_>, pool: usize, status: &Status) {
+        for (id, _) in self.leases[pool].take_waiting() {
             self.advance_request(cx, id, |_, _, _, _| Some(Err(status.clone())));
         }
     }

@@ -12,7 +12,7 @@ use crate::wire::api::{
 };
 use crate::wire::apiserver_messages::ApiServerIn;
 use crate::wire::credentials::Login;
-use crate::wire::{Cx, Msg};
+use crate::wire::{Cx, Msg, additions};
 
 use super::config::{CallOptions, ClientConfig, Signer};
 use super::connection::{ConnectionEvent, ServerConnection};
@@ -24,6 +24,7 @@ use super::leader_election::LeaderInput;
 use super::ratelimit::TokenBucket;
 use super::reflector::{Reflector, RequestIds};
 
+mod added_events;
 mod calls_for_other_accounts;
 mod list_watch;
 mod retry;
@@ -97,6 +98,10 @@ pub struct ApiClient<T> {
     /// The calls rejected with `Retry-After`, with their retry times.
     postponed: Vec<(SimTime, Box<ApiRequest>)>,
     retry_timer: DeadlineTimer,
+    /// Whether the calls are a user's. What a user creates is never an [addition](additions).
+    is_for_user: bool,
+    /// The added Events that wait until an API server can be reached.
+    added_events: Vec<additions::AddedEvent>,
 }
 
 impl<T: Clone + std::fmt::Debug> ApiClient<T> {
@@ -118,6 +123,8 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
             health_timer: DeadlineTimer::default(),
             postponed: Vec::new(),
             retry_timer: DeadlineTimer::default(),
+            is_for_user: false,
+            added_events: Vec::new(),
         }
     }
 
@@ -140,6 +147,7 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
         self.send_timer.stop();
         self.health_timer.stop();
         self.postponed.clear();
+        self.added_events.clear();
         self.retry_timer.stop();
     }
 
@@ -290,6 +298,7 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
             | ApiReply::Refused(_) => {}
         }
         self.handle_connection_event(cx, event);
+        self.send_added_events(cx);
     }
 
     /// Handles a client timer. Drain [`ApiClient::next`] afterwards.
@@ -389,15 +398,18 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
         }
     }
 
+    fn own_signer(&self) -> Signer {
+        Signer { user: self.config.user.clone(), login: self.config.login.clone() }
+    }
+
     fn transmit_call(&mut self, cx: &mut Cx<'_>, waiting: QueuedCall<T>) {
-        let QueuedCall { origin, call, options, signer, spelling } = waiting;
+        let QueuedCall { origin, mut call, options, signer, spelling } = waiting;
+        self.mark_if_new_kind(&mut call);
         let id = self.ids.allocate_call_id();
         if !self.is_expecting_traffic() {
             self.connection.reset_idle_timer(cx.now());
         }
-        let default =
-            || Signer { user: self.config.user.clone(), login: self.config.login.clone() };
-        let Signer { user, login } = signer.unwrap_or_else(default);
+        let Signer { user, login } = signer.unwrap_or_else(|| self.own_signer());
         let request = ApiRequest { id, user, login, call, spelled: spelling };
         self.connection.try_send(cx, ApiServerIn::Request(Box::new(request)));
         let deadline = cx.now() + options.timeout.unwrap_or(self.config.timeout);

@@ -103,6 +103,10 @@ impl Correlator {
         now: SimTime,
     ) -> Option<CorrelationResult> {
         let mut digest = object_digest(involved);
+        // Additions are counted and limited separately, so that they cannot displace another Event.
+        if event.is_addition {
+            digest.fold(1);
+        }
         let object = finish_hash(digest);
         digest.fold(u64::from(event.kind == EventType::Warning));
         digest.fold_str(&event.reason);

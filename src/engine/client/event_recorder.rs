@@ -14,7 +14,7 @@ use crate::api::well_known_constants::NS_DEFAULT;
 use crate::api::{Event, EventType, Kind, ObjectMeta, ObjectReference, Resource, Str, Time};
 use crate::kernel::{EventId, Purpose, Shared, SimTime, Span, TimerToken};
 use crate::wire::api::{ApiCall, ApiOk, ClientTimer, Patch, Status, StatusReason};
-use crate::wire::{Cx, Note};
+use crate::wire::{Cx, Note, additions};
 
 use super::apiclient::{ApiClient, CallOrigin};
 use super::config::Signer;
@@ -55,17 +55,27 @@ pub struct EventDetails {
     pub reason: Str,
     /// A human-readable description.
     pub message: Str,
+    /// Whether the Event is an [addition](additions) although its reason is not new.
+    pub is_addition: bool,
 }
 
 impl EventDetails {
     /// Describes a `Normal` Event.
     pub fn normal(reason: impl Into<Str>, message: impl Into<Str>) -> Self {
-        EventDetails { kind: EventType::Normal, reason: reason.into(), message: message.into() }
+        let (reason, message) = (reason.into(), message.into());
+        EventDetails { kind: EventType::Normal, reason, message, is_addition: false }
     }
 
     /// Describes a `Warning` Event.
     pub fn warning(reason: impl Into<Str>, message: impl Into<Str>) -> Self {
-        EventDetails { kind: EventType::Warning, reason: reason.into(), message: message.into() }
+        let (reason, message) = (reason.into(), message.into());
+        EventDetails { kind: EventType::Warning, reason, message, is_addition: false }
+    }
+
+    /// Marks an Event that release 0.3.0 did not record in this situation. See [`additions`].
+    #[must_use]
+    pub fn added(self) -> Self {
+        EventDetails { is_addition: true, ..self }
     }
 }
 
@@ -179,15 +189,21 @@ impl EventRecorder {
         cx: &mut Cx<'_>,
         client: &mut ApiClient<T>,
         involved: &ObjectReference,
-        details: EventDetails,
+        mut details: EventDetails,
     ) {
-        if self.queue.len() >= self.config.queue_max {
+        let is_addition = details.is_addition || additions::is_new_reason(&details.reason);
+        details.is_addition = is_addition;
+        if self.queue.len() >= self.config.queue_max && !is_addition {
             self.dropped += 1;
             return;
         }
         let now = cx.now();
         let Some(correlated) = self.correlator.correlate(involved, &details, now) else { return };
         let event = Arc::new(self.build_event(cx, involved, details, correlated));
+        if is_addition {
+            let patch = (event.count > 1).then(|| patch_for_repeated_event(&event));
+            return client.add_event(cx, self.config.signer.clone(), (event, patch));
+        }
         let cause = cx.event();
         let write = EventWrite { event, cause, tries: 0, recreate: false };
         if self.queue.is_empty() && self.can_send() && self.bucket.try_take(now) {
@@ -322,8 +338,7 @@ impl EventRecorder {
             cx.note_in_detail(|| Note::Because(cause));
         }
         let call = if event.count > 1 && !write.recreate {
-            let patch = Box::new(Patch::Merge(patch_for_repeated_event(event)));
-            ApiCall::Patch { kind: Kind::Event, key: event.key(), patch }
+            patch_for_repeated_event(event)
         } else {
             ApiCall::Create { object: Arc::clone(event).into_object() }
         };
@@ -375,12 +390,13 @@ impl EventRecorder {
 }
 
 /// The merge patch for a repeated Event.
-fn patch_for_repeated_event(event: &Event) -> serde_json::Value {
-    serde_json::json!({
+fn patch_for_repeated_event(event: &Event) -> ApiCall {
+    let patch = serde_json::json!({
         "count": event.count,
         "message": event.message.as_str(),
         "lastTimestamp": event.last_timestamp,
-    })
+    });
+    ApiCall::Patch { kind: Kind::Event, key: event.key(), patch: Box::new(Patch::Merge(patch)) }
 }
 
 /// Event timestamps have one-second precision in the API.

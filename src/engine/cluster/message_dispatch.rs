@@ -175,6 +175,7 @@ impl World for Cluster {
                 self.kubectl.handle_member_reply(cx, from, reply);
             }
             (Msg::ApiServer(msg), ActorRole::ApiServer(n)) => {
+                self.suspend_latency_for_added_events(cx, n, &msg);
                 self.api_servers[n as usize].handle(cx, from, msg);
             }
             (Msg::Balancer(msg), ActorRole::Balancer) => self.balancer.handle(cx, from, msg),
@@ -358,6 +359,7 @@ impl World for Cluster {
                 cx.stream(from, BalancerIn::Refused(dead))
             }
             (Msg::ApiServer(ApiServerIn::Etcd(_) | ApiServerIn::Timer(_)), _)
+            | (Msg::ApiServer(ApiServerIn::AddedEvent(_) | ApiServerIn::WriteAddedEvents), _)
             | (Msg::Etcd(EtcdIn::PeerRefused), _)
             | (Msg::ApiServer(_), Some(ActorRole::Runtime(_) | ActorRole::Authorizer)) => {}
             (Msg::ApiServer(_) | Msg::Balancer(_), Some(_)) => {

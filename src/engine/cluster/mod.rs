@@ -15,6 +15,7 @@
 //! | `container_processes` | network storage; programs in containers that a higher layer runs |
 //! | `dns_lookup_shortcut` | the choice between simulated and direct DNS lookups |
 //! | `sleeping_probes` | waking sleeping probes before a pause |
+//! | `added_events` | the moment at which an added Event disturbs nothing |
 //! | `note_detail` | the level of detail in observer notes |
 //! | `cloud_provider_wiring` | cloud-provisioned machines |
 //! | `kubeadm` | the workloads in `kube-system` |
@@ -29,6 +30,7 @@
 //! Imports: kernel, api, programs, raft, wire, apiserver, autoscaler, controllers, etcd, hosts, kubelet, metrics, user_commands, proxy, runtime, scheduler, traffic
 
 mod actor_directory;
+mod added_events;
 mod build;
 mod cloud_provider_wiring;
 mod container_processes;

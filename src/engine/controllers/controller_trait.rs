@@ -300,17 +300,26 @@ pub struct PendingEvent {
     pub reason: Str,
     /// The human-readable message.
     pub message: Str,
+    /// Whether the Event is an [addition](crate::wire::additions) although its reason is not new.
+    pub is_addition: bool,
 }
 
 impl PendingEvent {
     /// Creates a `Normal` Event.
     pub fn normal(involved: ObjectReference, reason: Str, message: impl Into<Str>) -> Self {
-        PendingEvent { about: involved, kind: EventType::Normal, reason, message: message.into() }
+        let (kind, message) = (EventType::Normal, message.into());
+        PendingEvent { about: involved, kind, reason, message, is_addition: false }
     }
 
     /// Creates a `Warning` Event.
     pub fn warning(involved: ObjectReference, reason: Str, message: impl Into<Str>) -> Self {
-        PendingEvent { about: involved, kind: EventType::Warning, reason, message: message.into() }
+        PendingEvent { kind: EventType::Warning, ..PendingEvent::normal(involved, reason, message) }
+    }
+
+    /// Marks an Event that release 0.3.0 did not record in this situation.
+    #[must_use]
+    pub fn added(self) -> Self {
+        PendingEvent { is_addition: true, ..self }
     }
 }
 

@@ -323,6 +323,7 @@ impl ControllerManager {
                 kind: pending.kind,
                 reason: pending.reason,
                 message: pending.message,
+                is_addition: pending.is_addition,
             };
             self.recorders[controller].record(cx, &mut self.client, &pending.about, event);
         }

@@ -105,16 +105,16 @@ impl MemberDisk {
         self.flush.is_some()
     }
 
-    /// Starts an fsync and returns its duration.
+    /// Starts an fsync and returns its duration, which is zero without a random stream.
     pub(super) fn begin_fsync(
         &mut self,
         write: Write<Arc<Command>, RaftSnapshotPayload>,
         messages: Vec<PeerMessage>,
-        stream: &mut Stream,
+        stream: Option<&mut Stream>,
     ) -> Span {
         assert!(self.flush.is_none(), "one fsync at a time");
         self.flush = Some(PendingFsync { write, messages });
-        self.fsync.draw(stream)
+        stream.map_or(Span::ZERO, |stream| self.fsync.draw(stream))
     }
 
     pub(super) fn finish_fsync(&mut self) -> Option<CompletedFsync> {

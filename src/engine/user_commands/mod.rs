@@ -70,7 +70,8 @@ impl UserCommands {
     pub fn new(balancer: Slot) -> Self {
         let config = ClientConfig::new("kubernetes-admin").limited_to(QPS, BURST);
         UserCommands {
-            client: ApiClient::new(config, balancer, |timer| KubectlIn::Client(timer).into()),
+            client: ApiClient::new(config, balancer, |timer| KubectlIn::Client(timer).into())
+                .for_user(),
             jobs: OrderedMap::new(),
             delayed_calls: OrderedMap::new(),
             etcdctl: EtcdctlCommandRunner::default(),

@@ -45,6 +45,10 @@ pub enum ApiServerIn {
     /// A write from a client outside the simulation.
     #[doc(hidden)]
     External(std::sync::Arc<super::external_writes::ExternalWrite>),
+    /// An Event that is an [addition](super::additions). It needs no connection and gets no reply.
+    AddedEvent(Box<super::additions::AddedEvent>),
+    /// The timer after which the waiting added Events are written, if etcd is idle.
+    WriteAddedEvents,
 }
 
 /// A change to a dependency that is not a simulated component.
@@ -102,7 +106,8 @@ impl ApiServerIn {
             ApiServerIn::Reviewed(_) => "AdmissionAnswer",
             ApiServerIn::AccessReviewed { .. } => "AccessAnswer",
             ApiServerIn::Outside(_) => "Outside",
-            ApiServerIn::Timer(_) => "Timer",
+            ApiServerIn::AddedEvent(event) => event.request.call.verb(),
+            ApiServerIn::Timer(_) | ApiServerIn::WriteAddedEvents => "Timer",
         }
     }
 
@@ -119,6 +124,8 @@ impl ApiServerIn {
                 }
             }
             ApiServerIn::External(write) => digest.fold_content(&write.fingerprint),
+            ApiServerIn::AddedEvent(event) => event.request.call.digest(digest),
+            ApiServerIn::WriteAddedEvents => digest.fold(0xeb),
             ApiServerIn::Watch(start) => digest.fold(start.from << 8 | 0xf1),
             ApiServerIn::StopWatch(watch) => digest.fold(u64::from(*watch) << 8 | 0xf2),
             ApiServerIn::Ping => digest.fold(0xf3),

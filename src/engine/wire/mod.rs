@@ -8,6 +8,7 @@
 //! |---|---|
 //! | `api` `api_reply` `status_errors` | the API server's protocol: requests · responses and events · errors |
 //! | `apiserver_messages` `etcd` `scheduler_messages` `controller_manager_messages` `kubelet_messages` `node_machine_messages` `kube_proxy_messages` `traffic_client_messages` `metrics_server_messages` `kubectl_messages` | inboxes |
+//! | `additions` | the new objects and Events, which must not rename pods |
 //! | `audit_event` | audit events |
 //! | `authorization_webhook_messages` | inbox: the external authorization webhook |
 //! | `autoscaler_messages` `cloud_provider_messages` | inboxes: the cluster autoscaler and the cloud provider |
@@ -38,6 +39,8 @@
 //! Layer: 1
 //! Imports: kernel, raft, api, programs
 
+#[doc(hidden)]
+pub mod additions;
 pub mod admission_webhook_messages;
 pub mod api;
 pub mod apiserver_balancer_messages;

@@ -366,7 +366,7 @@ fn check_pod_event(case: &ConformanceCase) -> Result<(), String> {
     let notice = if cancels { EvictionEvent::Cancelled } else { EvictionEvent::Marked };
     let pod = text_or(input, "pod", "test/test");
     let (namespace, name) = pod.split_once('/').unwrap_or((pod, pod));
-    let PendingEvent { about: fields, kind, reason, message } =
+    let PendingEvent { about: fields, kind, reason, message, .. } =
         notice.about(&ObjectKey::new(namespace, name));
     let fields = [
         ("reason", reason.to_string()),

@@ -97,7 +97,7 @@ fn events_recorded_at_the_same_time_get_unique_names() {
         record_event(
             &mut sim,
             format!("web-{}", n / 3),
-            EventDetails::normal("Made", format!("{n}")),
+            EventDetails::normal("Created", format!("{n}")),
         );
     }
     sim.run_for(Span::secs(10));
@@ -121,7 +121,7 @@ fn events_are_queued_during_a_partition_and_overflow_is_dropped() {
     let mut sim = build_emitter_sim();
     partition_component(&mut sim, 0);
     for n in 0..1100 {
-        record_event(&mut sim, format!("web-{n}"), EventDetails::normal("Made", "so"));
+        record_event(&mut sim, format!("web-{n}"), EventDetails::normal("Created", "so"));
     }
     assert_eq!(sim.world().components[0].recorder.dropped(), 1100 - 1 - 1000);
     sim.run_for(Span::secs(60));

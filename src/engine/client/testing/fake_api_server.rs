@@ -60,6 +60,8 @@ impl FakeServer {
             ApiServerIn::Refused(_)
             | ApiServerIn::Healthz
             | ApiServerIn::External(_)
+            | ApiServerIn::AddedEvent(_)
+            | ApiServerIn::WriteAddedEvents
             | ApiServerIn::Etcd(_)
             | ApiServerIn::Reviewed(_)
             | ApiServerIn::AccessReviewed { .. }
@@ -99,6 +101,8 @@ impl FakeServer {
             | ApiServerIn::Refused(_)
             | ApiServerIn::Healthz
             | ApiServerIn::External(_)
+            | ApiServerIn::AddedEvent(_)
+            | ApiServerIn::WriteAddedEvents
             | ApiServerIn::Etcd(_)
             | ApiServerIn::Reviewed(_)
             | ApiServerIn::AccessReviewed { .. }

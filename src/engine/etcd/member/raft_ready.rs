@@ -50,7 +50,8 @@ impl Member {
                 }
                 self.inject_early_ack_bug(cx, after);
                 let after = if after.is_empty() { Vec::new() } else { std::mem::take(after) };
-                let span = self.disk.begin_fsync(write, after, cx.chance(FSYNC));
+                let stream = (!cx.is_latency_suspended()).then(|| cx.chance(FSYNC));
+                let span = self.disk.begin_fsync(write, after, stream);
                 cx.after(span, timer_msg(EtcdTimer::Synced));
             }
             Some(write) => {
