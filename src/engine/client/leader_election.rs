@@ -10,12 +10,13 @@ use std::sync::Arc;
 
 use crate::api::small_core_kinds::LeaseSpec;
 use crate::api::{Kind, Lease, ObjectKey, ObjectMeta, Resource, Str, Time, Uid};
-use crate::kernel::{Purpose, SimTime, Span, TimerToken};
+use crate::kernel::{Purpose, SimTime, Slot, Span, TimerToken};
 use crate::wire::api::{ApiCall, ApiOk, ClientTimer, ObjectPart, Status, StatusReason};
+use crate::wire::process_messages::ProcessMessage;
 use crate::wire::{Cx, Note};
 
 use super::apiclient::{ApiClient, CallOrigin};
-use super::backoff::add_jitter;
+use super::backoff::{BackOffEntry, add_jitter};
 use super::config::CallOptions;
 use super::deadline_timer::DeadlineTimer;
 
@@ -65,6 +66,14 @@ impl LeaderConfig {
     }
 }
 
+/// The control plane machine on which a candidate runs as a static pod.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct CandidateHost {
+    pub(crate) runtime: Slot,
+    /// The kubelet's first and longest delay before it restarts a container again.
+    pub(crate) crash_back_off: (Span, Span),
+}
+
 /// A change in leadership that the component must act on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[must_use]
@@ -111,6 +120,12 @@ pub struct LeaderElector {
     observed: Option<Arc<Lease>>,
     /// When the Lease was last seen to change, on this candidate's clock.
     observed_at: SimTime,
+    /// The candidate's machine, and the line that the process logs when it exits.
+    host: Option<(CandidateHost, &'static str)>,
+    /// The crash back-off of the candidate's container, which outlives the process.
+    exits: BackOffEntry,
+    /// When the back-off after the last exit ends.
+    back_off_until: Option<SimTime>,
 }
 
 impl LeaderElector {
@@ -126,7 +141,15 @@ impl LeaderElector {
             deadline: None,
             observed: None,
             observed_at: SimTime::ZERO,
+            host: None,
+            exits: BackOffEntry::default(),
+            back_off_until: None,
         }
+    }
+
+    /// Sets the candidate's machine, and the line that its process logs when it loses the Lease.
+    pub(crate) const fn set_host(&mut self, host: CandidateHost, exit_line: &'static str) {
+        self.host = Some((host, exit_line));
     }
 
     /// Starts trying to acquire the Lease.
@@ -137,7 +160,12 @@ impl LeaderElector {
     ) {
         let number = Uid::new(cx.chance(Purpose::named("client.leader.identity")).bits());
         self.identity = Str::from(format!("{}_{number}", self.config.identity));
-        self.try_acquire_or_renew(cx, client);
+        self.retry_at = self.back_off_until.take().filter(|until| *until > cx.now());
+        if self.retry_at.is_none() {
+            return self.try_acquire_or_renew(cx, client);
+        }
+        self.phase = ElectorPhase::Idle;
+        self.arm_timer(cx, client);
     }
 
     /// Handles an `Incoming::Leader` input from the client.
@@ -339,7 +367,28 @@ impl LeaderElector {
 
     fn step_down(&mut self, cx: &mut Cx<'_>) -> LeadershipChange {
         self.crash();
+        self.exit_container(cx);
         self.report_leadership_change(cx, LeadershipChange::Lost)
+    }
+
+    /// Ends the container of the candidate's static pod, which is named after the Lease and the machine.
+    ///
+    /// Simplified: the log lines lack klog's header. The process does not wait for the kubelet to restart
+    /// its container, but it stays out of the election for as long as the kubelet's back-off lasts.
+    fn exit_container(&mut self, cx: &mut Cx<'_>) {
+        let Some((host, exit_line)) = self.host else { return };
+        let ObjectKey { namespace, name } = &self.config.lease;
+        let log = arcstr::format!(
+            "\"Failed to renew lease\" lock=\"{namespace}/{name}\" err=\"context deadline exceeded\"\n\
+             \"{exit_line}\"\n"
+        );
+        let pod = ObjectKey::new(namespace.clone(), format!("{name}-{}", self.config.identity));
+        cx.hand_over(host.runtime, Span::ZERO, ProcessMessage::LeaseLost { pod, log });
+        let now = cx.now();
+        let backs_off = self.exits.holds(host.crash_back_off.1, now, now);
+        let restart = if backs_off { now + self.exits.delay() } else { now };
+        self.exits.next(host.crash_back_off, now, restart);
+        self.back_off_until = Some(restart);
     }
 
     fn report_leadership_change(

@@ -112,6 +112,7 @@ pub use informer::{Delta, Deltas, Informer, InformerId, InformerUpdate};
 pub(crate) use label_index::{
     LabelIndex, PER_POD_LABELS, SelectorIndex, selector_requirements, shared_labels,
 };
+pub(crate) use leader_election::CandidateHost;
 pub use leader_election::{LeaderConfig, LeaderElector, LeaderInput, LeadershipChange};
 pub use lister::{IndexFn, IndexId, IndexKey, Lister};
 pub use ratelimit::TokenBucket;

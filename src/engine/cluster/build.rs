@@ -8,6 +8,7 @@ use std::sync::Arc;
 use crate::api::service_account::pod_user_name;
 use crate::api::{Kind, Object, ObjectKey, Str, Taint, TaintEffect, rbac, well_known_constants};
 use crate::apiserver::{ApiLoadBalancer, ApiServer, WebhookNetwork, WebhookService, first_objects};
+use crate::client::CandidateHost;
 use crate::controllers::ControllerManager;
 use crate::etcd::{Member, MemberSet};
 use crate::hosts::{DockerHost, ManualDeploymentActors};
@@ -289,7 +290,6 @@ impl ActorBuilder<'_> {
             (0..count).map(|n| counts.slot(role(n))).collect()
         };
         let members: Arc<[Slot]> = slots(counts.etcd_members, ActorRole::Etcd).into();
-        let identity = |n: u32| self.nodes[n as usize].name.clone();
         let planes = 0..counts.control_planes;
         let kubelets = slots(counts.nodes, ActorRole::Kubelet);
         let metrics = &self.configs.metrics;
@@ -326,10 +326,7 @@ impl ActorBuilder<'_> {
             ),
             schedulers: planes
                 .clone()
-                .map(|n| Scheduler::new(self.configs.scheduler.clone(), balancer, identity(n)))
-                .map(|scheduler| {
-                    scheduler.with_hidden_taints(self.spec.kubernetes.omits_taint_names_in_events())
-                })
+                .map(|n| self.build_scheduler(n, balancer))
                 .map(Shared::new)
                 .collect(),
             controllers: planes
@@ -388,11 +385,27 @@ impl ActorBuilder<'_> {
         if self.spec.external_etcd { server.with_external_etcd() } else { server }
     }
 
+    fn candidate_host(&self, n: u32) -> CandidateHost {
+        let kubelet = &self.configs.kubelet;
+        CandidateHost {
+            runtime: self.counts.slot(ActorRole::Runtime(n)),
+            crash_back_off: (kubelet.crash_back_off_initial, kubelet.crash_back_off_max),
+        }
+    }
+
+    fn build_scheduler(&self, n: u32, balancer: Slot) -> Scheduler {
+        let identity = self.nodes[n as usize].name.clone();
+        Scheduler::new(self.configs.scheduler.clone(), balancer, identity)
+            .with_hidden_taints(self.spec.kubernetes.omits_taint_names_in_events())
+            .with_host(self.candidate_host(n))
+    }
+
     fn build_controller_manager(&self, n: u32, balancer: Slot) -> ControllerManager {
         let identity = self.nodes[n as usize].name.clone();
         let metrics = self.spec.metrics_server.then(|| self.counts.slot(ActorRole::Metrics));
         ControllerManager::new(self.configs.controllers.clone(), balancer, identity)
             .with_metrics(metrics)
+            .with_host(self.candidate_host(n))
     }
 
     fn build_clients(&self) -> Result<Vec<TrafficGenerator>, BuildError> {

@@ -27,7 +27,7 @@
 //! | `etcd_data` | etcd's disks: encryption, snapshots, restore |
 //!
 //! Layer: 4
-//! Imports: kernel, api, programs, raft, wire, apiserver, autoscaler, controllers, etcd, hosts, kubelet, metrics, user_commands, proxy, runtime, scheduler, traffic
+//! Imports: kernel, api, programs, raft, wire, client, apiserver, autoscaler, controllers, etcd, hosts, kubelet, metrics, user_commands, proxy, runtime, scheduler, traffic
 
 mod actor_directory;
 mod added_events;

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use crate::api::well_known_constants::NS_KUBE_SYSTEM;
 use crate::api::{Kind, ObjectKey, Str, Time};
 use crate::client::{
-    ApiClient, ClientConfig, DeadlineTimer, EventDetails, EventRecorder, EventsConfig, Incoming,
-    LeaderConfig, LeaderElector, LeadershipChange, Signer,
+    ApiClient, CandidateHost, ClientConfig, DeadlineTimer, EventDetails, EventRecorder,
+    EventsConfig, Incoming, LeaderConfig, LeaderElector, LeadershipChange, Signer,
 };
 use crate::kernel::{EventId, SimTime, Slot, Span, StartReason, Timer, TimerToken};
 use crate::wire::api::ClientTimer;
@@ -108,6 +108,15 @@ impl ControllerManager {
     #[must_use]
     pub fn with_metrics(mut self, server: Option<Slot>) -> Self {
         self.metrics = server;
+        self
+    }
+
+    /// Sets the manager's machine.
+    ///
+    /// Source: kubernetes/kubernetes:cmd/kube-controller-manager/app/controllermanager.go `OnStoppedLeading`.
+    #[must_use]
+    pub(crate) const fn with_host(mut self, host: CandidateHost) -> Self {
+        self.elector.set_host(host, "leaderelection lost");
         self
     }
 

@@ -267,6 +267,7 @@ impl Docker {
             | RuntimeReply::ProbeSteady { .. }
             | RuntimeReply::ProbesMayFail { .. }
             | RuntimeReply::LastWords { .. }
+            | RuntimeReply::LeaseLost { .. }
             | RuntimeReply::Resized { .. }
             | RuntimeReply::HookEnded { .. }
             | RuntimeReply::List(_)

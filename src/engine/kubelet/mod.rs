@@ -321,6 +321,7 @@ impl Kubelet {
                     worker.set_termination_message(container, code, message)
                 });
             }
+            RuntimeReply::LeaseLost { pod } => self.worker_cx.lost_leases.push(pod),
             RuntimeReply::Resized { pod, error } => {
                 self.notify_worker(cx, pod, error, WorkerContext::on_resized);
             }
@@ -351,10 +352,8 @@ impl Kubelet {
             RuntimeReply::Unavailable => self.worker_cx.on_runtime_unavailable(cx),
             // If the kubelet has not started yet, nothing needs to be done, because it lists the sandboxes
             // on startup.
-            RuntimeReply::Available if self.worker_cx.node.started => {
-                self.worker_cx.on_runtime_available(cx)
-            }
-            RuntimeReply::Available => {}
+            RuntimeReply::Available if !self.worker_cx.node.started => {}
+            RuntimeReply::Available => self.worker_cx.on_runtime_available(cx),
         }
     }
 

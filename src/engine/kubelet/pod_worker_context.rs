@@ -76,6 +76,8 @@ pub(super) struct WorkerContext {
     /// Whether to read the static pod manifests again. This is set when a static pod terminates, because a
     /// new version of it may be waiting to start.
     pub(super) reread_manifests: bool,
+    /// The static pods whose process has lost its Lease and has not been restarted yet.
+    pub(super) lost_leases: Vec<Uid>,
     /// The actors that await pod metrics.
     pub(super) scrapers: Vec<Slot>,
     /// Whether this kubelet process was already running when the simulation started.
@@ -112,6 +114,7 @@ impl WorkerContext {
             statuses: Timer::default(),
             resizes: OrderedSet::new(),
             reread_manifests: false,
+            lost_leases: Vec::new(),
             scrapers: Vec::new(),
             is_preexisting: false,
             network_is_set_up: false,
@@ -146,6 +149,7 @@ impl WorkerContext {
         self.statuses = Timer::default();
         self.resizes.clear();
         self.reread_manifests = false;
+        self.lost_leases.clear();
         self.scrapers.clear();
     }
 
@@ -165,6 +169,8 @@ impl WorkerContext {
 
     pub(super) fn record_event(&mut self, cx: &mut Cx<'_>, pod: &Pod, event: EventDetails) {
         let reference = ObjectReference::to(Kind::Pod, &pod.metadata);
+        let event =
+            if self.lost_leases.contains(&pod.metadata.uid) { event.added() } else { event };
         self.recorder.record(cx, &mut self.client, &reference, event);
     }
 

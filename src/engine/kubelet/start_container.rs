@@ -301,6 +301,7 @@ impl WorkerContext {
             )
         };
         self.record_event(cx, &worker.pod, event);
+        self.lost_leases.retain(|pod| *pod != worker.uid());
         let record = worker.container_record_mut(index);
         record.observed.held_back = None;
         record.retry_at = SimTime::ZERO;

@@ -10,8 +10,8 @@ use crate::api::{
     ReplicaSet, Service, StorageClass, Str, Uid,
 };
 use crate::client::{
-    ApiClient, DeadlineTimer, EventRecorder, EventsConfig, Incoming, Informer, InformerId,
-    LeaderElector, LeadershipChange,
+    ApiClient, CandidateHost, DeadlineTimer, EventRecorder, EventsConfig, Incoming, Informer,
+    InformerId, LeaderElector, LeadershipChange,
 };
 use crate::kernel::{Purpose, Slot, StartReason, Timer};
 use crate::wire::api::{ApiOk, Status};
@@ -171,6 +171,15 @@ impl Scheduler {
     #[must_use]
     pub(crate) const fn with_hidden_taints(mut self, hides: bool) -> Self {
         self.hides_taints = hides;
+        self
+    }
+
+    /// Sets the scheduler's machine.
+    ///
+    /// Source: kubernetes/kubernetes:cmd/kube-scheduler/app/server.go `OnStoppedLeading`.
+    #[must_use]
+    pub(crate) const fn with_host(mut self, host: CandidateHost) -> Self {
+        self.elector.set_host(host, "Leaderelection lost");
         self
     }
 

@@ -203,6 +203,9 @@ pub enum RuntimeReply {
         /// The termination message.
         words: Str,
     },
+    /// The container of this static pod exits because its process has lost a Lease. A real runtime does not
+    /// know that; the kubelet only uses it to mark the Events of the restart as [additions](super::additions).
+    LeaseLost { pod: Uid },
     /// The result of a resource update.
     Resized {
         pod: Uid,

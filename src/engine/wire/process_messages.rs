@@ -5,7 +5,7 @@ use std::sync::Arc;
 use prova_shell::{Pid, Stdin, Stream};
 
 use crate::api::pod_volumes::Volume;
-use crate::api::{Kind, Object, Pod, Str};
+use crate::api::{Kind, Object, ObjectKey, Pod, Str};
 use crate::kernel::{Digest, TimerToken};
 
 use super::Msg;
@@ -44,6 +44,11 @@ pub enum ProcessMessage {
     ExternalExit(ProcessId, i32),
     /// Such a program was asked for something that is not simulated, which the text names.
     ExternalNotSimulated(ProcessId, String),
+    /// The scheduler or controller manager in this static pod has lost its Lease. It prints `log` and exits.
+    LeaseLost {
+        pod: ObjectKey,
+        log: Str,
+    },
     /// The kubelet has rewritten a pod's volumes.
     SetUpVolumes(Arc<VolumeSources>),
     /// A container's command begins.
@@ -95,6 +100,7 @@ impl ProcessMessage {
             | Self::CloseInput(_)
             | Self::Interrupt(_)
             | Self::HangUp(_) => "Exec",
+            Self::LeaseLost { .. } => "LeaseLost",
             Self::SetUpVolumes(_) | Self::StorageChanged(_) => "SetUpVolumes",
             Self::ExternalOutput(..)
             | Self::ExternalExit(..)
@@ -127,6 +133,7 @@ impl ProcessMessage {
             Self::Wake(sandbox, _) => fold(0xda, sandbox.0.into(), &[]),
             Self::Network(message) => message.digest(digest),
             Self::StorageChanged(name) => fold(0xdb, 0, name.as_bytes()),
+            Self::LeaseLost { pod, .. } => fold(0xdc, 0, pod.name.as_bytes()),
         }
     }
 }

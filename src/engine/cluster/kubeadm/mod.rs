@@ -5,6 +5,7 @@
 //! gets its pods from the controllers, and is not ready until its network agent runs.
 //!
 //! Simplified: control plane processes are simulated separately from their pods and do not stop with them.
+//! A scheduler or controller manager that loses its Lease ends its container, but other exits do not.
 //! CoreDNS runs on the control plane machines, spread across them as kubeadm's documentation advises.
 //! Source: kubernetes.io/docs/setup/production-environment/tools/kubeadm/high-availability.
 

@@ -46,6 +46,7 @@ impl Runtime {
                     shell.table.external_not_simulated(id.pid, what)
                 });
             }
+            ProcessMessage::LeaseLost { pod, log } => self.exit_after_lost_lease(cx, &pod, &log),
             ProcessMessage::Network(message) => self.handle_network_message(cx, *message),
             ProcessMessage::SetUpVolumes(sources) => self.set_up_volumes(cx, &sources),
             ProcessMessage::RunCommand(id) => self.enter(cx, id),

@@ -2,7 +2,7 @@
 
 use prova_shell::{NotSimulated, ProcessTable, signals};
 
-use crate::api::Str;
+use crate::api::{ObjectKey, Str};
 use crate::kernel::{SimTime, Span};
 use crate::programs::shell::{self, ContainerImage, MainProgram, SigtermResponse};
 use crate::runtime::Runtime;
@@ -10,7 +10,7 @@ use crate::runtime::config::lookup_by_image;
 use crate::runtime::container_process::{CommandMode, ContainerProcess, PlannedExit};
 use crate::runtime::cri_calls::SIGKILLED;
 use crate::wire::Cx;
-use crate::wire::cri::{ContainerId, ContainerIndex, SandboxId};
+use crate::wire::cri::{ContainerId, ContainerIndex, RuntimeReply, SandboxId};
 use crate::wire::process_messages::ProcessMessage;
 
 use super::container_setup::termination_message_path;
@@ -198,6 +198,19 @@ impl Runtime {
             let (at, code) = (cx.now() + process.model.stops_after, process.model.stop_code);
             self.exit_no_later_than(cx, id, PlannedExit { at, code, oom: false });
         }
+    }
+
+    /// Ends the container of a control plane component, whose process is simulated by another actor.
+    pub(super) fn exit_after_lost_lease(&mut self, cx: &mut Cx<'_>, pod: &ObjectKey, log: &str) {
+        let Some(&id) = self.find_running_containers(pod, None).first() else { return };
+        self.enter(cx, id);
+        if let Some(shell) = self.shell_mut(id) {
+            shell.log.write(cx.now(), log.as_bytes());
+        }
+        if let Some(pod) = self.containers.get(&id).map(|process| process.pod) {
+            self.notify_kubelet(cx, RuntimeReply::LeaseLost { pod });
+        }
+        self.end_process(cx, id, PlannedExit { at: cx.now(), code: 1, oom: false });
     }
 
     /// Ends all processes of a container that has exited. Returns its termination message.

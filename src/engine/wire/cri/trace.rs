@@ -72,6 +72,7 @@ impl RuntimeReply {
             RuntimeReply::Started { .. } => "ContainerStarted",
             RuntimeReply::Changed { .. } => "ContainerChanged",
             RuntimeReply::LastWords { .. } => "LastWords",
+            RuntimeReply::LeaseLost { .. } => "LeaseLost",
             RuntimeReply::Resized { .. } => "ContainerResized",
             RuntimeReply::Probed { .. } | RuntimeReply::ProbeFailed { .. } => "ProbeResult",
             RuntimeReply::HookEnded { .. } => "HookEnded",
@@ -108,6 +109,7 @@ impl RuntimeReply {
                 since.rotate_left(32) ^ u64::from(container.0) << 8 ^ 7
             }
             RuntimeReply::LastWords { container, .. } => u64::from(container.0) << 8 | 0xb0,
+            RuntimeReply::LeaseLost { pod } => pod.bits() << 8 | 0xb1,
             RuntimeReply::Resized { pod, error } => {
                 pod.bits() << 9 | u64::from(error.is_empty()) << 8 | 16
             }
