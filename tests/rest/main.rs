@@ -12,6 +12,7 @@ mod inside_pods;
 mod kubectl_containers;
 mod kubectl_records;
 mod kubectl_verbs;
+mod leader_election;
 mod mutated;
 mod normal_form;
 mod pod_network;

@@ -27,6 +27,7 @@ use super::reflector::{Reflector, RequestIds};
 mod added_events;
 mod calls_for_other_accounts;
 mod list_watch;
+mod local_server;
 mod retry;
 
 /// An output of the client, which the component takes from [`ApiClient::next`].

@@ -39,6 +39,8 @@ pub(super) enum ConnectionEvent {
 #[derive(Clone, Debug)]
 pub(super) struct ServerConnection {
     balancer: Slot,
+    /// The server that the process dials directly, until it exits.
+    pinned: Option<Slot>,
     wrap: fn(ClientTimer) -> Msg,
     state: DialState,
     redial: ExponentialBackoff,
@@ -56,6 +58,7 @@ impl ServerConnection {
     pub(super) fn new(config: &ClientConfig, balancer: Slot, wrap: fn(ClientTimer) -> Msg) -> Self {
         ServerConnection {
             balancer,
+            pinned: None,
             wrap,
             state: DialState::Down,
             redial: ExponentialBackoff::new(config.redial),
@@ -73,9 +76,26 @@ impl ServerConnection {
         if let DialState::Open(server) = self.state { Some(server) } else { None }
     }
 
-    /// Starts connecting by asking the load balancer to select an API server.
+    /// The server, if the connection is open or being opened.
+    pub(super) const fn chosen_server(&self) -> Option<Slot> {
+        match self.state {
+            DialState::Opening(server) | DialState::Open(server) => Some(server),
+            DialState::Down | DialState::Resolving => None,
+        }
+    }
+
+    /// Makes later connection attempts go to `server`.
+    pub(super) const fn pin(&mut self, server: Slot) {
+        self.pinned = Some(server);
+    }
+
+    /// Starts connecting to the pinned API server, or to the one that the load balancer selects.
     pub(super) fn dial(&mut self, cx: &mut Cx<'_>, config: &ClientConfig) {
         self.state = DialState::Resolving;
+        if self.pinned.is_some() {
+            self.on_server_assigned(cx, self.pinned, config);
+            return;
+        }
         cx.stream(self.balancer, BalancerIn::Connect);
         self.attempt.stop();
         self.set_attempt_timer(cx, config.dial_timeout);
@@ -235,17 +255,27 @@ impl ServerConnection {
         cx: &mut Cx<'_>,
         config: &ClientConfig,
     ) -> ConnectionEvent {
-        let DialState::Open(server) = self.state else { return ConnectionEvent::None };
-        if cx.now() < self.next_check_at(config) {
+        if self.connected_server().is_none() || cx.now() < self.next_check_at(config) {
             return ConnectionEvent::None;
         }
         if self.pinged.is_some() {
             return ConnectionEvent::Lost;
         }
-        self.pinged = Some(cx.now());
-        self.sent_at_ping = self.counts.sent;
-        cx.stream(server, ApiServerIn::Ping);
+        self.ping(cx);
         ConnectionEvent::None
+    }
+
+    /// Sends a ping, unless the last one is unanswered.
+    pub(super) fn ping(&mut self, cx: &mut Cx<'_>) {
+        if let (DialState::Open(server), None) = (self.state, self.pinged) {
+            self.pinged = Some(cx.now());
+            self.sent_at_ping = self.counts.sent;
+            cx.stream(server, ApiServerIn::Ping);
+        }
+    }
+
+    pub(super) const fn awaits_pong(&self) -> bool {
+        self.pinged.is_some()
     }
 
     pub(super) fn next_check_at(&self, config: &ClientConfig) -> SimTime {
@@ -262,5 +292,6 @@ impl ServerConnection {
         self.redial.reset();
         self.attempt.stop();
         self.pinged = None;
+        self.pinned = None;
     }
 }

@@ -69,6 +69,7 @@ impl LeaderConfig {
 /// The control plane machine on which a candidate runs as a static pod.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct CandidateHost {
+    pub(crate) api_server: Slot,
     pub(crate) runtime: Slot,
     /// The kubelet's first and longest delay before it restarts a container again.
     pub(crate) crash_back_off: (Span, Span),
@@ -116,6 +117,10 @@ pub struct LeaderElector {
     retry_at: Option<SimTime>,
     /// When leadership expires unless the Lease is renewed.
     deadline: Option<SimTime>,
+    /// Whether the last call failed.
+    has_failed: bool,
+    /// When a candidate whose calls fail turns to the API server of its own machine.
+    move_at: Option<SimTime>,
     /// The Lease as last seen or written.
     observed: Option<Arc<Lease>>,
     /// When the Lease was last seen to change, on this candidate's clock.
@@ -139,6 +144,8 @@ impl LeaderElector {
             alarm: DeadlineTimer::default(),
             retry_at: None,
             deadline: None,
+            has_failed: false,
+            move_at: None,
             observed: None,
             observed_at: SimTime::ZERO,
             host: None,
@@ -204,6 +211,8 @@ impl LeaderElector {
         self.alarm.stop();
         self.retry_at = None;
         self.deadline = None;
+        self.has_failed = false;
+        self.move_at = None;
         self.observed = None;
         self.observed_at = SimTime::ZERO;
     }
@@ -220,10 +229,56 @@ impl LeaderElector {
         if self.deadline.is_some_and(|deadline| deadline <= cx.now()) {
             return self.step_down(cx);
         }
+        if self.move_at.take_if(|at| *at <= cx.now()).is_some() {
+            self.move_to_local_server(cx, client);
+        }
         if self.retry_at.is_some_and(|at| at <= cx.now()) {
             self.try_acquire_or_renew(cx, client);
         }
         LeadershipChange::Unchanged
+    }
+
+    /// The API server of the candidate's machine, if the client uses another one.
+    fn unused_local_server<T: Clone + std::fmt::Debug>(
+        &self,
+        client: &ApiClient<T>,
+    ) -> Option<Slot> {
+        let local = self.host?.0.api_server;
+        (client.chosen_server()? != local).then_some(local)
+    }
+
+    /// A leader moves for its last attempt. A standby without watches would never notice a dead server, so
+    /// after two failures it sends a ping, and moves if that gets no response.
+    fn plan_move<T: Clone + std::fmt::Debug>(
+        &mut self,
+        cx: &mut Cx<'_>,
+        client: &mut ApiClient<T>,
+    ) {
+        if let Some(deadline) = self.deadline {
+            self.move_at = Some(deadline.saturating_sub(self.config.retry_period));
+        } else if self.has_failed && client.ping_if_idle(cx) {
+            self.move_at = Some(cx.now() + self.config.retry_period);
+        }
+    }
+
+    /// Moves the connection to the candidate's own machine, so that the loss of another one does not affect it.
+    ///
+    /// Source: kubernetes/kubernetes#94398, since which kubeadm configures the local API server.
+    /// Simplified: the real process never uses the load balancer, so its work does not stall before this
+    /// move, and it loses the Lease when its own API server stops. Here each API server generates other
+    /// pod names, and stored files depend on the server that the load balancer chose.
+    fn move_to_local_server<T: Clone + std::fmt::Debug>(
+        &mut self,
+        cx: &mut Cx<'_>,
+        client: &mut ApiClient<T>,
+    ) {
+        if let Some(local) = self.unused_local_server(client)
+            && (self.is_leader || client.awaits_pong())
+        {
+            client.move_to_server(cx, local);
+            self.retry_at = None;
+            self.request_lease(cx, client);
+        }
     }
 
     fn try_acquire_or_renew<T: Clone + std::fmt::Debug>(
@@ -262,6 +317,10 @@ impl LeaderElector {
             Ok(ApiOk::List { .. } | ApiOk::Token(_) | ApiOk::Done) | Err(_) => None,
         };
         let missing = matches!(&result, Err(status) if status.reason == StatusReason::NotFound);
+        if result.is_err() && self.unused_local_server(client).is_some() {
+            self.plan_move(cx, client);
+        }
+        self.has_failed = result.is_err();
         match (self.phase, lease) {
             (ElectorPhase::Getting, Some(lease)) => self.on_lease_read(cx, client, lease),
             (ElectorPhase::Getting, None) if missing => {
@@ -348,6 +407,7 @@ impl LeaderElector {
         // A new leader starts its first renewal immediately.
         let next = if won { Span::ZERO } else { self.config.retry_period };
         self.retry_at = Some(now + next);
+        self.move_at = None;
         self.deadline = Some(now + next + self.config.renew_deadline);
         if won {
             self.report_leadership_change(cx, LeadershipChange::Won)
@@ -411,7 +471,7 @@ impl LeaderElector {
 
     fn arm_timer<T: Clone + std::fmt::Debug>(&mut self, cx: &mut Cx<'_>, client: &ApiClient<T>) {
         let wrap = client.timer_wrapper();
-        let at = self.retry_at.into_iter().chain(self.deadline).min();
+        let at = self.retry_at.into_iter().chain(self.deadline).chain(self.move_at).min();
         self.alarm.set_if(cx, at, |ticket| wrap(ClientTimer::Leader(ticket)));
     }
 

@@ -388,6 +388,7 @@ impl ActorBuilder<'_> {
     fn candidate_host(&self, n: u32) -> CandidateHost {
         let kubelet = &self.configs.kubelet;
         CandidateHost {
+            api_server: self.counts.slot(ActorRole::ApiServer(n)),
             runtime: self.counts.slot(ActorRole::Runtime(n)),
             crash_back_off: (kubelet.crash_back_off_initial, kubelet.crash_back_off_max),
         }
