@@ -121,10 +121,18 @@ impl RequestInfo {
         }
     }
 
-    /// The request attributes used for authorization.
+    /// The request attributes used for authorization. Connecting to a pod needs `create`, even with the `GET`
+    /// of a WebSocket.
+    ///
+    /// Source: kubernetes/kubernetes:pkg/registry/core/pod/rest/authorize.go `ensureAuthorizedForVerb`.
+    /// Simplified: a real WebSocket also needs `get`, without which kubectl falls back to a `POST`. Before
+    /// Kubernetes 1.35, it needed only `get`.
     pub(crate) fn access_attributes(&self) -> AccessAttributes<'_> {
+        let connects = self.group.is_empty()
+            && self.plural == "pods"
+            && matches!(self.subresource.as_str(), "exec" | "attach" | "portforward");
         AccessAttributes {
-            verb: &self.verb,
+            verb: if connects { "create" } else { &self.verb },
             group: &self.group,
             resource: &self.plural,
             subresource: &self.subresource,

@@ -22,5 +22,6 @@ mod session;
 #[path = "../common/size.rs"]
 pub mod size;
 mod steps;
+mod subresource_access;
 mod time_travel;
 mod writes;

@@ -18,10 +18,9 @@ use serde_json::Value;
 use super::container;
 use super::session_call::SessionCall;
 use super::session_output::SessionFollower;
-use crate::auth::{self, AccessAttributes};
 use crate::request_info::RequestInfo;
 use crate::status_responses::{self, bad_request};
-use crate::{RequestOutcome, ResponseStream, RestContext, StreamSource, resource_routing};
+use crate::{RequestOutcome, ResponseStream, RestContext, StreamSource, auth, resource_routing};
 
 /// The low bits of a runtime's session ID, which tie it to the pod and subresource that were authorized.
 const SCOPE_BITS: u32 = 18;
@@ -38,12 +37,6 @@ pub(crate) fn handle_session_request(
     target: &RequestInfo,
     request: &Request,
 ) -> Result<RequestOutcome, Response> {
-    // kubectl asks with GET and then with POST, so `create` suffices for both.
-    // Simplified: `get` alone allows only what changes nothing.
-    let may_create = authorize(env, target, request, "create");
-    if may_create.is_err() {
-        authorize(env, target, request, &target.verb)?;
-    }
     let (pod, call) = parse_call(env, target, request)?;
     let is_start = target.query.get("session").is_none();
     if !is_start && request.method == "GET" {
@@ -56,7 +49,6 @@ pub(crate) fn handle_session_request(
     if let Some(response) = answer {
         return Ok(RequestOutcome::Response(response));
     }
-    may_create?;
     if target.query.get("dryRun").is_some() {
         return Ok(RequestOutcome::Response(Response::json(200, &serde_json::json!({}))));
     }
@@ -74,25 +66,17 @@ pub(crate) fn prepare_session_call(
     target: &RequestInfo,
     request: &Request,
 ) -> Result<SessionCall, Response> {
-    authorize(env, target, request, "create")?;
     Ok(parse_call(env, target, request)?.1)
 }
 
-fn authorize(
-    env: RestContext<'_>,
-    target: &RequestInfo,
-    request: &Request,
-    verb: &str,
-) -> Result<(), Response> {
-    let user = auth::authenticate(env, &request.caller)?;
-    auth::authorize(env, &user, &AccessAttributes { verb, ..target.access_attributes() })
-}
-
+/// Authorizes a request and translates it.
 fn parse_call(
     env: RestContext<'_>,
     target: &RequestInfo,
     request: &Request,
 ) -> Result<(Arc<Pod>, SessionCall), Response> {
+    let user = auth::authenticate(env, &request.caller)?;
+    auth::authorize(env, &user, &target.access_attributes())?;
     let pod = super::find_pod(env, &resource_routing::resolve_target(env, target)?)?;
     let runtime = container::dial_backend(env, &pod)?;
     let scope =
