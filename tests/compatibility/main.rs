@@ -12,6 +12,9 @@ macro_rules! paths {
 }
 
 mod api;
+// The lints of today do not apply to released code.
+#[cfg(not(clippy))]
+mod benchmarks;
 mod commands;
 mod exercises;
 mod folder;

@@ -1,0 +1,60 @@
+//! The benchmarks of each release, without their global allocator. They use hidden items, and must compile.
+//!
+//! A file that a release left as it was is kept only under the earlier release.
+
+#![expect(dead_code, reason = "compiling is the test")]
+
+#[rustfmt::skip]
+#[path = "0.1.0/benches/cluster.rs"]
+mod cluster_0_1_0;
+#[rustfmt::skip]
+#[path = "0.1.0/benches/dashboard.rs"]
+mod dashboard_0_1_0;
+#[rustfmt::skip]
+#[path = "0.1.0/benches/queue.rs"]
+mod queue_0_1_0;
+#[rustfmt::skip]
+#[path = "0.1.0/benches/schedule.rs"]
+mod schedule_0_1_0;
+#[rustfmt::skip]
+#[path = "0.1.0/benches/timeline.rs"]
+mod timeline_0_1_0;
+#[rustfmt::skip]
+#[path = "0.1.0/benches/workloads/main.rs"]
+mod workloads_0_1_0;
+#[rustfmt::skip]
+#[path = "0.2.0/benches/cluster.rs"]
+mod cluster_0_2_0;
+#[rustfmt::skip]
+#[path = "0.2.0/benches/dashboard.rs"]
+mod dashboard_0_2_0;
+#[rustfmt::skip]
+#[path = "0.2.0/benches/growth.rs"]
+mod growth_0_2_0;
+#[rustfmt::skip]
+#[path = "0.2.0/benches/schedule.rs"]
+mod schedule_0_2_0;
+#[rustfmt::skip]
+#[path = "0.2.0/benches/workloads/main.rs"]
+mod workloads_0_2_0;
+#[rustfmt::skip]
+#[path = "0.3.0/benches/cluster.rs"]
+mod cluster_0_3_0;
+#[rustfmt::skip]
+#[path = "0.3.0/benches/dashboard.rs"]
+mod dashboard_0_3_0;
+#[rustfmt::skip]
+#[path = "0.3.0/benches/growth.rs"]
+mod growth_0_3_0;
+#[rustfmt::skip]
+#[path = "0.3.0/benches/queue.rs"]
+mod queue_0_3_0;
+#[rustfmt::skip]
+#[path = "0.3.0/benches/schedule.rs"]
+mod schedule_0_3_0;
+#[rustfmt::skip]
+#[path = "0.3.0/benches/timeline.rs"]
+mod timeline_0_3_0;
+#[rustfmt::skip]
+#[path = "0.3.0/benches/workloads/main.rs"]
+mod workloads_0_3_0;
