@@ -53,8 +53,13 @@ impl TestDir {
 
     /// A copy of the files that release 0.2.0 stored.
     pub(crate) fn from_0_2_0(name: &str) -> TestDir {
-        let folder = TestDir::empty(&format!("0.2.0-{name}"));
-        copy_dir(&release_dir().with_file_name("0.2.0").join("stored"), &folder.0);
+        TestDir::from_release("0.2.0", name)
+    }
+
+    /// A copy of the files that a release stored.
+    pub(crate) fn from_release(version: &str, name: &str) -> TestDir {
+        let folder = TestDir::empty(&format!("{version}-{name}"));
+        copy_dir(&release_dir().with_file_name(version).join("stored"), &folder.0);
         folder
     }
 

@@ -15,7 +15,7 @@ use crate::stored::{KEYS, PROGRESS, SESSION, load_plan, steps};
 
 /// Runs a command that must exit with 0.
 #[track_caller]
-fn run_ok(folder: &TestDir, command: &str) -> CommandOutput {
+pub(crate) fn run_ok(folder: &TestDir, command: &str) -> CommandOutput {
     let output = folder.run(command);
     assert_eq!(output.code, 0, "{command}: {output:?}");
     output

@@ -14,7 +14,11 @@ pub(crate) fn repository_file(path: &str) -> String {
 }
 
 pub(crate) fn load_fixture(name: &str) -> StoredFiles {
-    let text = repository_file(&format!("tests/compatibility/0.2.0/browser/{name}"));
+    fixture_of("0.2.0", name)
+}
+
+pub(crate) fn fixture_of(version: &str, name: &str) -> StoredFiles {
+    let text = repository_file(&format!("tests/compatibility/{version}/browser/{name}"));
     serde_json::from_str(&text).expect("a JSON object of strings")
 }
 
@@ -29,7 +33,11 @@ fn open_link(name: &str) -> TestPage {
 }
 
 pub(crate) fn stored_files() -> StoredFiles {
-    let entries = load_fixture("local-storage.json").into_iter();
+    stored_files_of("0.2.0")
+}
+
+pub(crate) fn stored_files_of(version: &str) -> StoredFiles {
+    let entries = fixture_of(version, "local-storage.json").into_iter();
     entries.map(|(key, text)| (key.replacen(KEY_PREFIX, "", 1), text)).collect()
 }
 

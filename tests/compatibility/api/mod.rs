@@ -1,4 +1,4 @@
-//! Uses every documented public item of release 0.2.0 in the ways that a dependent crate could.
+//! Uses every documented public item of releases 0.2.0 and 0.3.0 in the ways that a dependent crate could.
 //!
 //! Nothing here runs. A new variant of an exhaustive enum, a new field of an exhaustive struct, a
 //! new required item of a trait, a changed signature, a lost trait implementation and a lost path
@@ -89,6 +89,7 @@ macro_rules! variants {
     };
 }
 
+mod added_in_0_3_0;
 mod api_items;
 mod kernel_items;
 mod lab_items;

@@ -4,6 +4,7 @@ mod course;
 mod generated;
 mod scenes;
 mod shell;
+mod stored_0_3_0;
 
 use prova_web::Engine;
 use serde_json::{Value, json};
