@@ -16,7 +16,6 @@
 //! | `page_model` `selectable_lines` | page content and selectable lines |
 //! | `picture` | models of the cluster map, elections and charts |
 //! | `flow_diagram_model` | flow diagrams: an API call, a request, a work queue |
-//! | `autoscaling` | an autoscaler's decisions, and the load behind them |
 //! | `notable_facts` | selection of important facts |
 //! | `view_context` | the input of a view |
 //! | `views` | the views and their registry |
@@ -48,7 +47,6 @@ use prova_texts as texts;
 
 mod aliases;
 pub mod app;
-pub mod autoscaling;
 pub mod cells;
 pub mod color_palette;
 pub mod default_key_bindings;

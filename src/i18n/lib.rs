@@ -14,6 +14,8 @@ extern crate self as texts;
 
 mod aliases;
 pub mod argument;
+#[doc(hidden)]
+pub mod autoscaling;
 pub mod course;
 pub mod diagnostics;
 mod english_plurals;

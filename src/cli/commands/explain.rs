@@ -5,9 +5,9 @@ use clap::ArgMatches;
 use serde_json::{Value, json};
 
 use crate::api::{Kind, ObjectKey, Resource as _};
-use crate::dashboard::autoscaling::{CausalLink, extend_with_scaling_causes};
 use crate::kernel::{SimTime, StableSort as _};
 use crate::lab::Run;
+use crate::narration::autoscaling::{CausalLink, extend_with_scaling_causes};
 use crate::observe::{CausalChainEntry, Observation, describe_fact, explain_with_blocker};
 use crate::scenario::Overrides;
 use crate::scenario::did_you_mean::find_similar_words;

@@ -42,15 +42,14 @@ use crate::texts::dashboard::views::cluster_picture::PictureLabel;
 
 use super::page_model::Target;
 
+#[doc(hidden)]
+pub use crate::narration::autoscaling::{FormulaTerm, ScalingFormula, ValueUnit};
 pub use administrator_model::{AdministratorView, LastKnownMachineState};
 pub use branch_comparison_model::{
     AvailabilityGap, BranchComparison, BranchOutcome, TimeDifference, WorkloadAvailability,
 };
 #[doc(hidden)]
-pub use chart_model::{
-    AutoscalerChoice, FormulaTerm, MetricsChart, Plot, PlotKind, ScalingFormula, StepCurve,
-    ValueUnit,
-};
+pub use chart_model::{AutoscalerChoice, MetricsChart, Plot, PlotKind, StepCurve};
 pub use control_plane_model::{
     ControlPlaneDegradation, ElectedComponent, EtcdMemberState, EtcdMemberView, WriteOutage,
 };

@@ -1,17 +1,18 @@
 //! The chart of one autoscaler: the load, its metrics against their targets, the pods, and its formula.
 
 use crate::api::{HorizontalPodAutoscaler, Kind, ObjectKey, Pod, Resource as _};
-use crate::dashboard::autoscaling::{
-    ClientLoad, MetricReading, ScalingDecision, decision_history, scale_target,
-};
 use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{
     AutoscalerChoice, MetricsChart, Plot, PlotKind, ScalingFormula, StepCurve, ValueUnit,
 };
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{SimTime, Span, StableSort as _};
+use crate::narration::autoscaling::{
+    ClientLoad, MetricReading, ScalingDecision, decision_history, scale_target,
+};
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::chart::{ChartHeadline, ChartLabel as W, ScalingDecisionText};
+use crate::texts::autoscaling::{FormulaText, ScalingDecisionText, ScalingHeadline};
+use crate::texts::dashboard::views::chart::ChartLabel as W;
 
 use super::shared_helpers::display_key;
 use super::time_series::{SAMPLES, empty_chart, new_plot, pod_plots};
@@ -57,7 +58,7 @@ pub(super) fn build_autoscaler_chart(cx: &ViewContext<'_>) -> Option<MetricsChar
     };
     chart.formula = Some(latest.map_or_else(pending, |decision| decision.build_formula(lang)));
     chart.head.says = latest.map_or_else(
-        || ChartHeadline::NoMetrics.text(lang).to_owned(),
+        || ScalingHeadline::NoMetrics.text(lang).to_owned(),
         |decision| decision.headline(lang),
     );
     chart.head.more = summarize_load_and_pods(cx, &key, &chart.plots);
@@ -122,7 +123,8 @@ fn usage_plot(cx: &ViewContext<'_>, reading: &MetricReading, history: &[ScalingD
         Some(value) => value,
     };
     let curve = StepCurve { label, points: history.iter().map(point).collect() };
-    let target = W::Target.fill(lang, &[("value", unit.format_value(lang, reading.target))]);
+    let target =
+        FormulaText::Target.fill(lang, &[("value", unit.format_value(lang, reading.target))]);
     let rule = Some((reading.target, target));
     Plot { unit, rule, ..new_plot(PlotKind::Usage, &reading.label(lang), curve) }
 }

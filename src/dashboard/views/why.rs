@@ -1,11 +1,11 @@
 //! The causal chain view (Neden?): the causes of an object's state, a fact, a process or a message.
 
 use crate::api::{ConditionStatus, Kind, Node, ObjectKey, Resource as _, well_known_constants};
-use crate::dashboard::autoscaling::{CausalLink, extend_with_scaling_causes};
 use crate::dashboard::page_model::{Block, ChainLink, Page, Role, Target, Text};
 use crate::dashboard::picture::RecentEvent;
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{KernelNote, Slot};
+use crate::narration::autoscaling::{CausalLink, extend_with_scaling_causes};
 use crate::narration::{fact_sentence, number_format, object_state};
 use crate::observe::{
     CausalChainEntry, Fact, FactId, FactKind, build_causal_chain, explain_with_blocker,

@@ -12,6 +12,7 @@
 //! | `etcd_restore_losses` | the data lost by an etcd restore |
 //! | `object_state` | the state of an object |
 //! | `storage_wait_reason` | the reason why a pod is waiting for storage |
+//! | `autoscaling` | the calculations of a HorizontalPodAutoscaler, and the load behind them |
 //! | `expectations` | an expectation as a sentence |
 //! | `verdict` | a verdict, its reasons and assumptions |
 //! | `unfinished_drains` | pending and failed drains |
@@ -23,8 +24,9 @@
 //! | `number_format` | localized time and number formatting |
 //!
 //! Layer: 6
-//! Imports: kernel, api, wire, scenario, observe, lab, texts
+//! Imports: kernel, api, wire, controllers, scenario, observe, lab, texts
 
+pub mod autoscaling;
 #[doc(hidden)]
 pub mod client_names;
 pub mod etcd_key_tree;

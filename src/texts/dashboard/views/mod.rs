@@ -38,9 +38,7 @@ mod tests {
 
     #[test]
     fn all_messages_have_english_and_turkish_text() {
-        assert_all_keys_translated::<chart::ScalingCauseText>();
         assert_all_keys_translated::<chart::ChartLabel>();
-        assert_all_keys_translated::<chart::ScalingDecisionText>();
         assert_all_keys_translated::<chart::ChartHeadline>();
         assert_all_keys_translated::<compare::CompareViewText>();
         assert_all_keys_translated::<compare::BranchOutcomeText>();

@@ -3,17 +3,17 @@
 //! The controller syncs on a timer, so the causal graph leads only to the autoscaler's creation.
 
 use crate::api::{HorizontalPodAutoscaler, Kind, Resource as _};
-use crate::dashboard::picture::ValueUnit;
 use crate::kernel::SimTime;
 use crate::lab::Run;
 use crate::narration::client_names::client_name;
 use crate::narration::{fact_sentence, number_format};
 use crate::observe::{CausalChainEntry, Fact, FactId, FactKind, Observation};
-use crate::texts::dashboard::views::chart::ScalingCauseText;
+use crate::texts::autoscaling::ScalingCauseText;
 use crate::texts::{Key as _, Lang};
 use crate::wire::Note;
 
 use super::decision::{ScalingDecision, decision_history, replica_change};
+use super::formula::ValueUnit;
 use super::load::ClientLoad;
 use super::scale_target;
 

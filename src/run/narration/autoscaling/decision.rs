@@ -24,29 +24,29 @@ const STATUS_DELAY: Span = Span::secs(1);
 /// The inputs and result of one controller sync. Valid until the next decision, because a sync without
 /// changes writes no status.
 #[derive(Clone, Debug)]
-pub(crate) struct ScalingDecision {
+pub struct ScalingDecision {
     /// The fact that records the status update, or the fact that records the scaling operation if the status
     /// has not been written yet.
-    pub(crate) fact: FactId,
-    pub(crate) at: SimTime,
+    pub fact: FactId,
+    pub at: SimTime,
     /// The current replica count, from `status.currentReplicas`.
-    pub(crate) current: u64,
+    pub current: u64,
     /// The desired replica count, from `status.desiredReplicas`.
-    pub(crate) desired: u64,
+    pub desired: u64,
     /// Whether the sync changed the workload's replicas.
-    pub(crate) rescaled: bool,
-    pub(crate) readings: Vec<MetricReading>,
+    pub rescaled: bool,
+    pub readings: Vec<MetricReading>,
     /// The index of the metric that recommends the most replicas, and the replica count that it recommends.
-    pub(super) formula: Option<(usize, u64)>,
+    pub formula: Option<(usize, u64)>,
     /// Why `desired` differs from the formula's result.
-    pub(super) limit: Option<ScalingLimit>,
+    pub limit: Option<ScalingLimit>,
     /// The result after applying the tolerance, as recorded for the stabilization window.
-    pub(super) proposal: u64,
+    pub proposal: u64,
 }
 
 /// The reason that a decision differs from the formula's result.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum ScalingLimit {
+pub enum ScalingLimit {
     /// The value is within this many thousandths of a percent of the target.
     Tolerance(u64),
     /// An earlier, higher recommendation is still in the stabilization window.
@@ -72,21 +72,18 @@ pub(super) enum ScalingLimit {
 
 impl ScalingDecision {
     /// The metric that proposes the most replicas.
-    pub(crate) fn deciding_metric(&self) -> Option<&MetricReading> {
+    pub fn deciding_metric(&self) -> Option<&MetricReading> {
         self.readings.get(self.formula?.0)
     }
 
     /// The replica count used in the formula, at least 1.
-    pub(super) fn formula_replicas(&self) -> u64 {
+    pub fn formula_replicas(&self) -> u64 {
         self.current.max(1)
     }
 }
 
 /// Returns an autoscaler's decisions so far, oldest first.
-pub(crate) fn decision_history(
-    run: &Run,
-    scaler: &HorizontalPodAutoscaler,
-) -> Vec<ScalingDecision> {
+pub fn decision_history(run: &Run, scaler: &HorizontalPodAutoscaler) -> Vec<ScalingDecision> {
     let key = scaler.metadata.key();
     let mut history = recorded_decisions(run, &key);
     history.extend(pending_decision(run, scaler, &history));

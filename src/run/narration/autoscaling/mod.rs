@@ -8,23 +8,26 @@
 //! | `metric` | a metric's target and measured value |
 //! | `decision` | the calculation and limits behind a status update |
 //! | `load` | the request rate over time |
+//! | `formula` | the formula as terms, and the units of its values |
 //! | `sentences` | text descriptions of decisions |
 //! | `causes` | continues a causal chain from a scaled workload to the load |
 
 mod causes;
 mod decision;
+mod formula;
 mod load;
 mod metric;
 mod sentences;
 
 pub use causes::{CausalLink, extend_with_scaling_causes};
-pub(crate) use decision::{ScalingDecision, decision_history};
-pub(crate) use load::ClientLoad;
-pub(crate) use metric::MetricReading;
+pub use decision::{ScalingDecision, ScalingLimit, decision_history};
+pub use formula::{FormulaTerm, ScalingFormula, ValueUnit};
+pub use load::ClientLoad;
+pub use metric::MetricReading;
 
 use crate::api::{HorizontalPodAutoscaler, Kind, ObjectKey};
 
-pub(crate) fn scale_target(scaler: &HorizontalPodAutoscaler) -> (Kind, ObjectKey) {
+pub fn scale_target(scaler: &HorizontalPodAutoscaler) -> (Kind, ObjectKey) {
     let target = &scaler.spec.scale_target_ref;
     (target.kind, ObjectKey::new(scaler.metadata.namespace.clone(), target.name.clone()))
 }

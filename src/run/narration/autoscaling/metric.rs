@@ -3,13 +3,14 @@
 use serde_json::Value;
 
 use crate::api::{Object, Quantity};
-use crate::dashboard::picture::ValueUnit;
-use crate::texts::dashboard::views::chart::ChartLabel as W;
+use crate::texts::autoscaling::FormulaText as W;
 use crate::texts::{Key as _, Lang};
+
+use super::formula::ValueUnit;
 
 /// A metric. Values are in thousandths of their unit.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct MetricReading {
+pub struct MetricReading {
     /// `cpu`, `memory`, or the name of a custom or external metric.
     name: String,
     container: Option<String>,
@@ -17,10 +18,10 @@ pub(crate) struct MetricReading {
     source: &'static str,
     /// The name of the field in `target` and `current` that holds this metric's value.
     field: &'static str,
-    pub(crate) unit: ValueUnit,
-    pub(crate) target: u64,
+    pub unit: ValueUnit,
+    pub target: u64,
     /// `None` if the controller could not get the metric.
-    pub(crate) value: Option<u64>,
+    pub value: Option<u64>,
 }
 
 const SOURCES: [&str; 5] = ["resource", "containerResource", "pods", "object", "external"];
@@ -70,7 +71,7 @@ impl MetricReading {
     }
 
     /// Returns a copy with the value from its entry in `status.currentMetrics`.
-    pub(super) fn with_status(&self, status: Option<&Value>) -> MetricReading {
+    pub fn with_status(&self, status: Option<&Value>) -> MetricReading {
         let value = status.map(|status| &status[self.source]["current"][self.field]);
         MetricReading {
             value: value.and_then(|value| parse_milli_value(self.field, value)),
@@ -79,12 +80,12 @@ impl MetricReading {
     }
 
     /// Whether both readings are for the same metric, ignoring their target values.
-    pub(crate) fn is_same_metric(&self, other: &MetricReading) -> bool {
+    pub fn is_same_metric(&self, other: &MetricReading) -> bool {
         (&self.name, &self.container, self.source, self.field)
             == (&other.name, &other.container, other.source, other.field)
     }
 
-    pub(super) fn is_cpu(&self) -> bool {
+    pub fn is_cpu(&self) -> bool {
         self.is_resource() && self.name == "cpu"
     }
 
@@ -93,7 +94,7 @@ impl MetricReading {
     }
 
     /// The metric's display name.
-    pub(crate) fn label(&self, lang: Lang) -> String {
+    pub fn label(&self, lang: Lang) -> String {
         let name = match self.name.as_str() {
             "cpu" if self.is_resource() => "CPU",
             "memory" if self.is_resource() => W::Memory.text(lang),
@@ -105,12 +106,12 @@ impl MetricReading {
     }
 
     /// The measured value divided by the target, as the controller computes it.
-    pub(super) fn value_to_target_ratio(&self) -> Option<f64> {
+    pub fn value_to_target_ratio(&self) -> Option<f64> {
         Some(self.value? as f64 / self.target as f64)
     }
 
     /// Computes the desired replica count as `ceil(pods × value / target)`.
-    pub(super) fn desired_replicas(&self, pods: u64) -> Option<u64> {
+    pub fn desired_replicas(&self, pods: u64) -> Option<u64> {
         let sum = self.value?.saturating_mul(pods);
         // The controller calculates with the total value, whereas the status reports the per-pod average,
         // rounded up.

@@ -15,7 +15,7 @@ const TREND_SECS: usize = 3_600;
 
 /// The clients whose requests reach a workload. Rates are in thousandths of a request per second.
 #[derive(Debug)]
-pub(crate) struct ClientLoad {
+pub struct ClientLoad {
     /// Each client's name and rate curves, with their start times.
     clients: Vec<(String, Vec<(SimTime, RateCurve)>)>,
     /// The `load_change` steps that affected these clients.
@@ -24,7 +24,7 @@ pub(crate) struct ClientLoad {
 
 impl ClientLoad {
     /// Returns `None` if no client sends requests to the workload.
-    pub(crate) fn for_workload(run: &Run, (kind, key): (Kind, &ObjectKey)) -> Option<ClientLoad> {
+    pub fn for_workload(run: &Run, (kind, key): (Kind, &ObjectKey)) -> Option<ClientLoad> {
         let observation = run.seen()?;
         let workload = observation.model.get(kind, key)?.to_json();
         let labels = workload.pointer("/spec/template/metadata/labels")?;
@@ -77,20 +77,20 @@ impl ClientLoad {
         }
     }
 
-    pub(super) fn client_rates(&self, at: SimTime) -> impl Iterator<Item = (&str, u64)> {
+    pub fn client_rates(&self, at: SimTime) -> impl Iterator<Item = (&str, u64)> {
         self.clients.iter().map(move |(name, curves)| {
             let curve = curves.iter().rfind(|(from, _)| *from <= at);
             (name.as_str(), curve.map_or(0, |(from, curve)| curve.at(at.since(*from))))
         })
     }
 
-    pub(crate) fn total_rate(&self, at: SimTime) -> u64 {
+    pub fn total_rate(&self, at: SimTime) -> u64 {
         self.client_rates(at).map(|(_, rate)| rate).fold(0, u64::saturating_add)
     }
 
     /// The time and rate at the start of the last rise (or fall) before `at`. `None` if the last change was
     /// in the other direction.
-    pub(super) fn find_trend_start(&self, at: SimTime, rises: bool) -> Option<(SimTime, u64)> {
+    pub fn find_trend_start(&self, at: SimTime, rises: bool) -> Option<(SimTime, u64)> {
         let mut later = self.total_rate(at);
         let mut start = None;
         for second in (0..at.as_secs()).rev().take(TREND_SECS).map(SimTime::from_secs) {
@@ -106,7 +106,7 @@ impl ClientLoad {
     }
 
     /// The latest `load_change` step between `from` and `to`.
-    pub(super) fn last_load_change_between(&self, from: SimTime, to: SimTime) -> Option<FactId> {
+    pub fn last_load_change_between(&self, from: SimTime, to: SimTime) -> Option<FactId> {
         let within = |at: SimTime| at + Span::secs(1) >= from && at <= to;
         self.changes.iter().rfind(|(at, _)| within(*at)).map(|(_, id)| *id)
     }

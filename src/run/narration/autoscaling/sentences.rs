@@ -1,16 +1,16 @@
 //! Describes an autoscaler's decision: its formula, its limit and a headline.
 
-use crate::dashboard::picture::{FormulaTerm, ScalingFormula, ValueUnit};
 use crate::kernel::Span;
 use crate::narration::number_format;
-use crate::texts::dashboard::views::chart::{ChartHeadline, ChartLabel as W, ScalingDecisionText};
+use crate::texts::autoscaling::{FormulaText as W, ScalingDecisionText, ScalingHeadline};
 use crate::texts::{Key as _, Lang};
 
 use super::decision::{ScalingDecision, ScalingLimit};
+use super::formula::{FormulaTerm, ScalingFormula, ValueUnit};
 
 impl ScalingDecision {
     /// The formula with the actual values filled in.
-    pub(crate) fn build_formula(&self, lang: Lang) -> ScalingFormula {
+    pub fn build_formula(&self, lang: Lang) -> ScalingFormula {
         let pods = |count: u64| W::Pods.fill(lang, &[("count", count.to_string())]);
         let mut terms = Vec::new();
         if let Some((reading, (_, result))) = self.deciding_metric().zip(self.formula) {
@@ -69,31 +69,31 @@ impl ScalingDecision {
     }
 
     /// Summarizes the decision in one sentence.
-    pub(crate) fn headline(&self, lang: Lang) -> String {
+    pub fn headline(&self, lang: Lang) -> String {
         let reading = self.deciding_metric();
         let is_above = reading.is_some_and(|reading| reading.value > Some(reading.target));
         let grows = self.desired > self.current;
         let key = match (&self.limit, self.rescaled) {
-            (_, true) if reading.is_none() || grows != is_above => ChartHeadline::Rescaled,
-            (_, true) if grows => ChartHeadline::Grows,
-            (_, true) => ChartHeadline::Shrinks,
+            (_, true) if reading.is_none() || grows != is_above => ScalingHeadline::Rescaled,
+            (_, true) if grows => ScalingHeadline::Grows,
+            (_, true) => ScalingHeadline::Shrinks,
             (None | Some(ScalingLimit::Tolerance(_) | ScalingLimit::Rounding), _) => {
-                ChartHeadline::Enough
+                ScalingHeadline::Enough
             }
             (Some(ScalingLimit::DownWindow(_) | ScalingLimit::DownPolicy), _) => {
-                ChartHeadline::WaitsToShrink
+                ScalingHeadline::WaitsToShrink
             }
             (Some(ScalingLimit::UpWindow(_) | ScalingLimit::UpPolicy), _) => {
-                ChartHeadline::WaitsToGrow
+                ScalingHeadline::WaitsToGrow
             }
-            (Some(ScalingLimit::MaxReplicas), _) => ChartHeadline::AtMax,
-            (Some(ScalingLimit::MinReplicas), _) => ChartHeadline::AtMin,
-            (Some(ScalingLimit::UnmeasuredPods), _) => ChartHeadline::WaitsForPods,
-            (Some(ScalingLimit::NoMetrics), _) => ChartHeadline::NoMetrics,
+            (Some(ScalingLimit::MaxReplicas), _) => ScalingHeadline::AtMax,
+            (Some(ScalingLimit::MinReplicas), _) => ScalingHeadline::AtMin,
+            (Some(ScalingLimit::UnmeasuredPods), _) => ScalingHeadline::WaitsForPods,
+            (Some(ScalingLimit::NoMetrics), _) => ScalingHeadline::NoMetrics,
             (
                 Some(ScalingLimit::Disabled | ScalingLimit::NoRequest | ScalingLimit::Failed(_)),
                 _,
-            ) => ChartHeadline::Stuck,
+            ) => ScalingHeadline::Stuck,
         };
         let metric = reading.map(|reading| reading.label(lang)).unwrap_or_default();
         let (from, to) = (self.current.to_string(), self.desired.to_string());
