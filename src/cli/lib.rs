@@ -16,6 +16,7 @@
 //! | `shell_files` `kubectl_files` `editor_command` | the files of the shell and of kubectl; the user's editor |
 //! | `run_setup` | loading a plan and starting its run |
 //! | `reports` | narration, verdicts, JUnit files and recordings |
+//! | `explanation_text` | a diagnosis and a causal chain as text |
 //! | `prepared_run` `run_playback_loop` | a loaded plan; the loop that runs it |
 //! | `shards` | `--shard` and `--merge`: one job on many machines |
 //! | `shared_options` `clap_command_tree` | options that commands share; builders for clap |
@@ -53,6 +54,7 @@ mod engine_fingerprint;
 mod environment;
 mod exercises;
 mod exit_codes;
+mod explanation_text;
 mod input_sources;
 mod kubectl_files;
 mod output;

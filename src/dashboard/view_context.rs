@@ -1,6 +1,7 @@
 //! The input of a view: the simulation state at the cursor and the user's selection.
 
 use crate::lab::Run;
+use crate::narration::explanation::{Explanation, Subject, explain, explain_without_answers};
 use crate::observe::{Fact, FactKind, Observation};
 use crate::texts::{Lang, fold_case_and_diacritics};
 use crate::wire::Note;
@@ -35,9 +36,17 @@ pub struct ViewContext<'a> {
     pub filter: &'a TextFilter,
     /// Whether an exercise has unanswered questions whose answers the scenario's bookmarks would reveal.
     pub asks: bool,
+    /// Whether an unsolved exercise or an open prediction leaves it to the learner to find the causes.
+    pub hides_answers: bool,
 }
 
 impl ViewContext<'_> {
+    /// Explains a subject, as far as that gives no answer away.
+    pub fn explain(&self, subject: &Subject) -> Explanation {
+        let explain = if self.hides_answers { explain_without_answers } else { explain };
+        explain(self.run, subject, self.lang)
+    }
+
     /// Whether a fact is hidden because its name would reveal an answer.
     pub fn hides(&self, fact: &Fact) -> bool {
         self.asks && matches!(fact.what, FactKind::Noted(Note::Bookmark(_)))

@@ -156,6 +156,7 @@ impl Player {
             raw: false,
             filter: &TextFilter::default(),
             asks: false,
+            hides_answers: false,
         };
         Ok(FigureFrame {
             link: format!(

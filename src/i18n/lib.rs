@@ -17,6 +17,8 @@ pub mod argument;
 #[doc(hidden)]
 pub mod autoscaling;
 pub mod course;
+#[doc(hidden)]
+pub mod diagnosis;
 pub mod diagnostics;
 mod english_plurals;
 #[doc(hidden)]
@@ -29,6 +31,8 @@ pub mod network;
 pub mod verdict;
 #[doc(hidden)]
 pub mod version_compatibility;
+#[doc(hidden)]
+pub mod waits;
 
 #[doc(hidden)]
 pub use crate::aliases::texts::*;

@@ -44,6 +44,7 @@ fn with_context<R>(
         raw: false,
         filter: &choice.filter,
         asks: false,
+        hides_answers: false,
     })
 }
 

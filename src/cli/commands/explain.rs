@@ -1,18 +1,20 @@
-//! `prova explain`: shows an object's state at a given time and its causal chain, the value of an
-//! etcd key, permissions, the audit log, or the path of a request.
+//! `prova explain`: shows the diagnosis and the causal chain of an object, a component, a client or the cluster
+//! at a given time. Also shows the value of an etcd key, permissions, the audit log, or the path of a request.
 
 use clap::ArgMatches;
 use serde_json::{Value, json};
 
-use crate::api::{Kind, ObjectKey, Resource as _};
+use crate::api::{Object, ObjectKey};
 use crate::kernel::{SimTime, StableSort as _};
 use crate::lab::Run;
-use crate::narration::autoscaling::{CausalLink, extend_with_scaling_causes};
-use crate::observe::{CausalChainEntry, Observation, describe_fact, explain_with_blocker};
+use crate::narration::explanation::{self, Explanation, Subject, diagnose_object};
+use crate::observe::Observation;
 use crate::scenario::Overrides;
 use crate::scenario::did_you_mean::find_similar_words;
 use crate::scenario::scalar_types::{Duration, ObjectRef};
 use crate::texts::cli::{CliMessage, HelpText};
+use crate::texts::diagnosis::ExplanationText;
+use crate::texts::escaping::shell_quote;
 use crate::texts::minor_commands::MinorCommandText;
 use crate::texts::verdict::ExplainText;
 use crate::texts::{Key as _, Lang, diagnostics};
@@ -21,12 +23,14 @@ use super::SubcommandSpec;
 use crate::cli::clap_command_tree::{flag, option, positional_arg, subcommand};
 use crate::cli::commands::explain_audit_log::AuditLogQuery;
 use crate::cli::commands::explain_etcd_keys;
+use crate::cli::commands::explain_json::with_explanation;
 use crate::cli::commands::explain_network::NetworkQuery;
 use crate::cli::commands::explain_who_can::PermissionQuery;
 use crate::cli::exit_codes::CliExit;
+use crate::cli::explanation_text::{print_chain, print_findings};
 use crate::cli::output::console::{CliScreen, CliTextStyle};
 use crate::cli::output::progress::ProgressIndicator;
-use crate::cli::reports::run_summary;
+use crate::cli::prepared_run::{PreparedPlan, format_command_line};
 use crate::cli::run_playback_loop::advance_run;
 use crate::cli::run_setup::{load_inputs, start_run};
 use crate::cli::{number_format, object_state, shared_options};
@@ -45,7 +49,7 @@ struct ExplainArgs {
 }
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
-    subcommand(lang, names, HelpText::Explain, "DOSYA --at 2m NESNE | P0201")
+    subcommand(lang, names, HelpText::Explain, "DOSYA --at 2m [NESNE] | P0201")
         .arg(positional_arg(lang, "what", "DOSYA", HelpText::ExplainWhat).required(true))
         .arg(positional_arg(lang, "object", "NESNE", HelpText::ExplainObject))
         .arg(option(lang, ("at", "an"), "2m30s", HelpText::At))
@@ -65,6 +69,8 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
 }
 
 const LABEL_WIDTH: usize = 14;
+/// Among the objects that match a prefix, this many are diagnosed to find the one that is meant.
+const MAX_RANKED_OBJECTS: usize = 500;
 
 /// Explains a diagnostic code or an object.
 fn explain(args: &ExplainArgs, screen: &mut CliScreen) -> CliExit {
@@ -85,6 +91,11 @@ fn explain(args: &ExplainArgs, screen: &mut CliScreen) -> CliExit {
         screen,
     ) {
         Ok(prepared) => prepared,
+        // A single word that names no file is probably meant for `kubectl explain`.
+        Err(_) if args.object.is_none() && !std::path::Path::new(&args.subject).exists() => {
+            screen.error(MinorCommandText::ExplainHint.text(screen.lang));
+            return CliExit::Usage;
+        }
         Err(exit) => return exit,
     };
     let at = query.at.unwrap_or(prepared.plan.until);
@@ -117,7 +128,7 @@ fn explain(args: &ExplainArgs, screen: &mut CliScreen) -> CliExit {
     }
     match prefix {
         Some(prefix) => explain_etcd_keys::print_key_or_prefix(&run, &prefix, args.json, screen),
-        None => explain_object(&run, &query, args.json, screen),
+        None => explain_subject((&run, &prepared), &query, args, screen),
     }
 }
 
@@ -153,7 +164,7 @@ fn print_diagnostic_page(code: &str, screen: &mut CliScreen) -> CliExit {
 
 struct ObjectQuery {
     /// The object to explain. A prefix of its name is also accepted.
-    object: ObjectRef,
+    object: Option<ObjectRef>,
     /// The original argument.
     arg: String,
     /// The time. `None` means the end of the run.
@@ -161,10 +172,7 @@ struct ObjectQuery {
 }
 
 fn parse_query(args: &ExplainArgs, lang: Lang) -> Result<ObjectQuery, String> {
-    let Some(arg) = args.object.clone() else {
-        let missing = CliMessage::Missing.fill(lang, &[("word", "pod/…")]);
-        return Err(format!("{missing}. {}", MinorCommandText::ExplainHint.text(lang)));
-    };
+    let arg = args.object.clone().unwrap_or_else(|| "cluster".to_owned());
     // Permission, audit and network queries do not refer to an object.
     let needs_no_object = PermissionQuery::parse(&arg).is_some()
         || AuditLogQuery::parse(&arg).is_some()
@@ -173,8 +181,11 @@ fn parse_query(args: &ExplainArgs, lang: Lang) -> Result<ObjectQuery, String> {
     // An etcd key is not an object reference; it is looked up directly.
     let name = if arg.starts_with('/') { "*" } else { arg.trim_end_matches(['*', '…', '.']) };
     let name = if name.contains('/') { name.to_owned() } else { format!("pod/{name}") };
-    let object =
-        name.parse().map_err(|_| CliMessage::BadObject.fill(lang, &[("word", arg.as_str())]))?;
+    // A bare word that is no valid name of a pod may still be a client's.
+    let object = name.parse().ok();
+    if object.is_none() && arg.contains('/') {
+        return Err(CliMessage::BadObject.fill(lang, &[("word", arg.as_str())]));
+    }
     let at = match &args.at {
         None => None,
         Some(text) => {
@@ -186,74 +197,189 @@ fn parse_query(args: &ExplainArgs, lang: Lang) -> Result<ObjectQuery, String> {
     Ok(ObjectQuery { object, arg, at })
 }
 
-fn explain_object(
-    run: &Run,
+/// The subjects that an argument may mean, most likely first. A bare word is a pod's name or its prefix, or
+/// else the name of a component, a client or an object of another kind.
+fn find_subjects(run: &Run, query: &ObjectQuery, observation: &Observation) -> Vec<Subject> {
+    let objects = |target: &ObjectRef| {
+        let keys = find_matching_objects(run, target, observation).into_iter();
+        keys.map(|key| Subject::Object(target.kind, key)).collect::<Vec<_>>()
+    };
+    let matches = query.object.as_ref().map(objects).unwrap_or_default();
+    if !matches.is_empty() || query.arg.contains('/') {
+        return matches;
+    }
+    let mut others =
+        observation.model.everything().filter(|object| object.meta().name == query.arg);
+    let other = || others.next().map(|object| Subject::Object(object.kind(), object.key()));
+    Subject::named(run, &query.arg).or_else(other).into_iter().collect()
+}
+
+fn explain_subject(
+    (run, prepared): (&Run, &PreparedPlan),
     query: &ObjectQuery,
-    as_json: bool,
+    args: &ExplainArgs,
     screen: &mut CliScreen,
 ) -> CliExit {
-    let lang = screen.lang;
+    let lang = if args.json { Lang::En } else { screen.lang };
     let Some(observation) = run.seen() else { return CliExit::Success };
-    let keys = find_matching_objects(&query.object, observation);
-    let Some(key) = keys.first().cloned() else {
-        let args =
-            [("at", number_format::format_timestamp(lang, run.now())), ("word", query.arg.clone())];
-        let mut text = CliMessage::UnknownObject.fill(lang, &args);
-        let similar = similar_objects(&query.object, observation);
-        if !similar.is_empty() {
-            let hint = CliMessage::DidYouMean.fill(lang, &[("names", similar.join(", "))]);
-            text.push_str(&format!("\n  {hint}"));
-        }
-        return report_usage_error(&text, screen);
+    let subjects = if args.object.is_some() {
+        find_subjects(run, query, observation)
+    } else {
+        vec![Subject::Cluster]
     };
-    let kind = query.object.kind;
-    let mut reasons = explain_with_blocker(observation, (kind, &key), run.now());
-    // While etcd is full no object can change, so list that cause first.
-    if let Some(fact) = observation
-        .active_nospace_alarm_fact()
-        .filter(|fact| reasons.iter().all(|reason| reason.fact != *fact))
-    {
-        reasons.insert(0, CausalChainEntry { fact, depth: 0 });
-    }
-    if as_json {
-        let causes = extend_with_scaling_causes(run, &reasons, Lang::En);
-        screen.write_line(&to_json((kind, &key), run.now(), observation, &causes).to_string());
+    let Some(subject) = subjects.first() else {
+        return report_usage_error(
+            &describe_unknown_object(run, query, observation, screen.lang),
+            screen,
+        );
+    };
+    let name_of = |subject: &Subject| match subject {
+        Subject::Object(kind, key) => object_state::name(*kind, key),
+        Subject::Cluster if !args.json => ExplanationText::Cluster.text(lang).to_owned(),
+        Subject::Cluster
+        | Subject::Group(_)
+        | Subject::ApiServers
+        | Subject::Process(_)
+        | Subject::Client(_)
+        | Subject::Fact(_) => query.arg.clone(),
+    };
+    let object = if let Subject::Object(kind, key) = subject {
+        Some(observation.model.get(*kind, key))
+    } else {
+        None
+    };
+    let state = object
+        .flatten()
+        .map(|object| object_state::rows(object, &observation.model, lang))
+        .unwrap_or_default();
+    let exists = object.is_none_or(|object| object.is_some());
+    let explanation = explanation::explain(run, subject, lang);
+    if args.json {
+        let state: Value = state.into_iter().map(|(label, text)| json!([label, text])).collect();
+        let document = json!({
+            "schema": "prova.explain/1", "object": name_of(subject), "at_ns": run.now().as_nanos(),
+            "exists": exists, "state": state,
+        });
+        screen.write_line(&with_explanation(document, &explanation).to_string());
         return CliExit::Success;
     }
-    if keys.len() > 1 {
-        let others: Vec<String> =
-            keys.iter().skip(1).take(5).map(|key| key.name.to_string()).collect();
+    if subjects.len() > 1 {
+        let others: Vec<String> = subjects.iter().skip(1).take(5).map(name_of).collect();
         screen.print_info(&ExplainText::Others.fill(lang, &[("names", others.join(", "))]));
     }
-    print_explanation(
-        run.now(),
-        (kind, &key),
-        (observation, &extend_with_scaling_causes(run, &reasons, lang)),
-        screen,
+    let title = ExplainText::State.fill(
+        lang,
+        &[("object", name_of(subject)), ("at", number_format::format_timestamp(lang, run.now()))],
     );
+    screen.write_line(&screen.styled(&title, CliTextStyle::Bold));
+    if !exists {
+        screen.write_line(&format!("  {}", ExplainText::Gone.text(lang)));
+    }
+    print_explanation(&explanation, (subject, &state), screen);
+    if let Some(assignment) = explanation.adjustable_wait().and_then(|wait| wait.assignment()) {
+        let at = args.at.iter().map(|at| format!("--at {}", shell_quote(at)));
+        let options: Vec<String> =
+            at.chain(args.object.iter().map(|object| shell_quote(object).to_string())).collect();
+        let command = format_command_line(
+            "explain",
+            &prepared.names,
+            &prepared.overrides,
+            &options.join(" "),
+        );
+        let seed = args.overrides.seed.map(|seed| format!(" --seed {seed}")).unwrap_or_default();
+        let label = screen.styled(ExplanationText::Try.text(lang), CliTextStyle::Bold);
+        screen.write_line(&format!("{label} {command}{seed} --set {assignment}"));
+    }
     CliExit::Success
 }
 
+/// Prints the answer first. The state follows only where no diagnosis has said more, or with `-v`.
+fn print_explanation(
+    explanation: &Explanation,
+    (subject, state): (&Subject, &[(&str, String)]),
+    screen: &mut CliScreen,
+) {
+    let (lang, is_well) = (screen.lang, explanation.diagnosis.is_empty());
+    if is_well
+        && (*subject == Subject::Cluster
+            || explanation.remarks.is_empty() && explanation.chain.is_empty() && state.is_empty())
+    {
+        screen.write_line(&format!("  {}", ExplanationText::AllWell.text(lang)));
+    }
+    print_findings(explanation, screen);
+    let is_brief = |label: &str| {
+        ![ExplainText::Conditions, ExplainText::Containers]
+            .iter()
+            .any(|row| row.text(lang) == label)
+    };
+    let rows = state
+        .iter()
+        .filter(|(label, _)| is_brief(label) || screen.options.verbose)
+        .collect::<Vec<_>>();
+    for (label, text) in rows {
+        screen.write_wrapped(
+            &format!("  {label:LABEL_WIDTH$} "),
+            text,
+            CliTextStyle::Plain,
+            LABEL_WIDTH + 3,
+        );
+    }
+    print_chain(explanation, screen);
+}
+
+fn describe_unknown_object(
+    run: &Run,
+    query: &ObjectQuery,
+    observation: &Observation,
+    lang: Lang,
+) -> String {
+    let args =
+        [("at", number_format::format_timestamp(lang, run.now())), ("word", query.arg.clone())];
+    let text = CliMessage::UnknownObject.fill(lang, &args);
+    let similar = query
+        .object
+        .as_ref()
+        .map(|target| similar_objects(target, observation))
+        .unwrap_or_default();
+    if similar.is_empty() {
+        return text;
+    }
+    format!("{text}\n  {}", CliMessage::DidYouMean.fill(lang, &[("names", similar.join(", "))]))
+}
+
 /// Finds the object with this name, even if it was deleted, or else all objects with this name prefix.
-fn find_matching_objects(target: &ObjectRef, observation: &Observation) -> Vec<ObjectKey> {
+fn find_matching_objects(
+    run: &Run,
+    target: &ObjectRef,
+    observation: &Observation,
+) -> Vec<ObjectKey> {
     let exact = ObjectKey::new(target.namespace.as_str(), target.name.as_str());
-    let exists = observation.model.get(target.kind, &exact).is_some()
-        || observation.facts.newest(target.kind, &exact).is_some();
-    if exists {
+    if observation.model.get(target.kind, &exact).is_some()
+        || observation.facts.newest(target.kind, &exact).is_some()
+    {
         return vec![exact];
     }
     let is_match = |key: &ObjectKey| {
         key.name.starts_with(target.name.as_str())
             && (key.namespace == target.namespace || !target.kind.is_namespaced())
     };
-    let mut keys: Vec<(bool, ObjectKey)> = Vec::new();
-    for object in observation.model.all(target.kind) {
-        let healthy = crate::api::Pod::of(object).is_some_and(|pod| pod.is_ready());
-        if is_match(&object.key()) {
-            keys.push((healthy, object.key()));
-        }
-    }
-    // Unhealthy pods sort first, since they most likely need explaining.
+    let objects = observation.model.all(target.kind).filter(|object| is_match(&object.key()));
+    // What is wrong comes first, then what has restarted, since these most likely need explaining.
+    let urgency = |(index, object): (usize, &Object)| {
+        let level = (index < MAX_RANKED_OBJECTS)
+            .then(|| diagnose_object(run, (target.kind, &object.key()), Lang::En))
+            .flatten();
+        let pod = object.as_kind::<crate::api::Pod>();
+        let restarts = pod.map(|pod| {
+            pod.status.container_statuses.iter().map(|status| status.restart_count).max()
+        });
+        let is_unready = pod.is_some_and(|pod| !pod.is_ready());
+        (
+            std::cmp::Reverse((level.map(|finding| finding.level), is_unready, restarts)),
+            object.key(),
+        )
+    };
+    let mut keys: Vec<_> = objects.enumerate().map(urgency).collect();
     keys.stable_sort();
     keys.into_iter().map(|(_, key)| key).collect()
 }
@@ -276,118 +402,6 @@ fn similar_objects(target: &ObjectRef, observation: &Observation) -> Vec<String>
         ObjectRef { kind: target.kind, namespace, name }.to_string()
     };
     similar.into_iter().map(format_ref).collect()
-}
-
-fn print_explanation(
-    at: SimTime,
-    (kind, key): (Kind, &ObjectKey),
-    (observation, causes): (&Observation, &[CausalLink]),
-    screen: &mut CliScreen,
-) {
-    let lang = screen.lang;
-    let args = [
-        ("object", object_state::name(kind, key)),
-        ("at", number_format::format_timestamp(lang, at)),
-    ];
-    let title = ExplainText::State.fill(lang, &args);
-    screen.write_line(&screen.styled(&title, CliTextStyle::Bold));
-    match observation.model.get(kind, key) {
-        None => screen.write_line(&format!("  {}", ExplainText::Gone.text(lang))),
-        Some(object) => {
-            for (label, text) in object_state::rows(object, &observation.model, lang) {
-                screen.write_wrapped(
-                    &format!("  {label:LABEL_WIDTH$} "),
-                    &text,
-                    CliTextStyle::Plain,
-                    LABEL_WIDTH + 3,
-                );
-            }
-        }
-    }
-    screen.write_line("");
-    screen.write_line(&screen.styled(ExplainText::Why.text(lang), CliTextStyle::Bold));
-    if causes.is_empty() {
-        screen.write_line(&format!("  {}", ExplainText::NoCause.text(lang)));
-    }
-    let mut depth = None;
-    for cause in informative_causes(causes, observation) {
-        let Some((time, text)) = describe_cause(cause, observation, lang) else { continue };
-        let reason = cause.reason;
-        let connector = match depth {
-            None => "",
-            Some(before) if before == reason.depth => ExplainText::Beside.text(lang),
-            Some(_) => ExplainText::Because.text(lang),
-        };
-        depth = Some(reason.depth);
-        let stamp = screen.styled(&number_format::log_prefix(lang, time), CliTextStyle::Dim);
-        let head = format!("  {stamp} {connector:<8} ");
-        let indent = 2 + number_format::log_prefix(lang, time).chars().count() + 10;
-        screen.write_wrapped(&head, &text, CliTextStyle::Plain, indent);
-    }
-}
-
-fn describe_cause(
-    cause: &CausalLink,
-    observation: &Observation,
-    lang: Lang,
-) -> Option<(SimTime, String)> {
-    cause
-        .description
-        .clone()
-        .or_else(|| run_summary::describe_cause(cause.reason.fact, observation, lang))
-}
-
-/// Drops generic changes and leader elections from the causal chain.
-fn informative_causes<'a>(
-    causes: &'a [CausalLink],
-    observation: &Observation,
-) -> Vec<&'a CausalLink> {
-    let mut seen_objects = Vec::new();
-    let is_informative = |cause: &&CausalLink| {
-        if cause.description.is_some() {
-            return true;
-        }
-        let Some(fact) = observation.facts.get(cause.reason.fact) else { return false };
-        let Some(event) = describe_fact(fact, &observation.directory).into_iter().next() else {
-            return false;
-        };
-        if event.what == "object.columns" {
-            // If an object changed several times, show only its most recent change.
-            let is_first = !seen_objects.contains(&event.object);
-            seen_objects.push(event.object);
-            return is_first;
-        }
-        !matches!(event.what, "object.changed" | "lease.leader")
-    };
-    let informative: Vec<&CausalLink> = causes.iter().filter(is_informative).collect();
-    if informative.is_empty() { causes.iter().collect() } else { informative }
-}
-
-fn to_json(
-    (kind, key): (Kind, &ObjectKey),
-    at: SimTime,
-    observation: &Observation,
-    causes: &[CausalLink],
-) -> Value {
-    let chain: Vec<Value> = causes
-        .iter()
-        .filter_map(|cause| {
-            let (time, text) = describe_cause(cause, observation, Lang::En)?;
-            let reason = cause.reason;
-            Some(json!({"fact": reason.fact.0, "depth": reason.depth, "at_ns": time.as_nanos(), "text": text}))
-        })
-        .collect();
-    let object = observation.model.get(kind, key);
-    let state: Vec<Value> = object
-        .map(|object| object_state::rows(object, &observation.model, Lang::En))
-        .unwrap_or_default()
-        .into_iter()
-        .map(|(label, text)| json!([label, text]))
-        .collect();
-    json!({
-        "schema": "prova.explain/1", "object": object_state::name(kind, key), "at_ns": at.as_nanos(),
-        "exists": object.is_some(), "state": state, "because": chain,
-    })
 }
 
 #[cfg(test)]

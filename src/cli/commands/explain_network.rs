@@ -5,13 +5,17 @@ use serde_json::json;
 
 use crate::api::ObjectKey;
 use crate::lab::Run;
+use crate::narration::client_names::client_name;
+use crate::narration::explanation::{Subject, explain};
 use crate::narration::request_network_path::{self, PathSection};
 use crate::observe::Observation;
 use crate::texts::network::RequestPathText as W;
 use crate::texts::{Key as _, Lang};
 use crate::wire::dns;
 
+use crate::cli::commands::explain_json::with_explanation;
 use crate::cli::exit_codes::CliExit;
+use crate::cli::explanation_text::{print_chain, print_findings};
 use crate::cli::output::console::{CliScreen, CliTextStyle};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -47,23 +51,36 @@ impl NetworkQuery {
     pub(crate) fn print(&self, run: &Run, as_json: bool, screen: &mut CliScreen) -> CliExit {
         let Some(observation) = run.seen() else { return CliExit::Success };
         let lang = if as_json { Lang::En } else { screen.lang };
-        let sections = match self {
-            NetworkQuery::Dns(service) => vec![dns_section(run, (observation, service), lang)],
-            NetworkQuery::Request(client) => match observation.ways.of(client) {
-                Some(paths) => {
-                    request_network_path::build_path_sections(paths, observation, (lang, as_json))
-                }
-                None => return report_unknown_client(client, observation, screen),
-            },
+        let (mut sections, explanation) = match self {
+            NetworkQuery::Dns(service) => {
+                (vec![dns_section(run, (observation, service), lang)], None)
+            }
+            NetworkQuery::Request(name) => {
+                let client = Subject::client(run, name).unwrap_or_default();
+                let Some(paths) = observation.ways.of(&client) else {
+                    return report_unknown_client(name, observation, screen);
+                };
+                let sections =
+                    request_network_path::build_path_sections(paths, observation, (lang, as_json));
+                (sections, Some(explain(run, &Subject::Client(client), lang)))
+            }
         };
         if as_json {
             let entries =
                 sections.iter().map(|(title, lines)| json!({"title": title, "lines": lines}));
             let (entries, at) = (entries.collect::<Vec<_>>(), run.now().as_nanos());
-            screen.write_line(
-                &json!({"schema": "prova.network/1", "at_ns": at, "told": entries}).to_string(),
-            );
+            let document = json!({"schema": "prova.network/1", "at_ns": at, "told": entries});
+            screen.write_line(&explanation.iter().fold(document, with_explanation).to_string());
             return CliExit::Success;
+        }
+        let (losing, serving): (Vec<_>, Vec<_>) =
+            explanation.iter().partition(|explanation| !explanation.diagnosis.is_empty());
+        for explanation in losing {
+            print_findings(explanation, screen);
+            print_chain(explanation, screen);
+            // While requests are lost, the served ones are a distraction.
+            let lost = W::Lost.text(lang).split('{').next().unwrap_or_default();
+            sections.retain(|(title, _)| title.starts_with(lost) || screen.options.verbose);
         }
         for (title, lines) in &sections {
             screen.write_line(&screen.styled(title, CliTextStyle::Bold));
@@ -76,6 +93,10 @@ impl NetworkQuery {
                     width + 4,
                 );
             }
+        }
+        for explanation in serving {
+            print_findings(explanation, screen);
+            print_chain(explanation, screen);
         }
         CliExit::Success
     }
@@ -102,7 +123,8 @@ fn report_unknown_client(
     screen: &mut CliScreen,
 ) -> CliExit {
     let mut text = W::NoRequests.fill(screen.lang, &[("client", client)]);
-    let names: Vec<&str> = observation.metrics.clients.keys().map(|name| name.as_str()).collect();
+    let names: Vec<&str> =
+        observation.metrics.clients.keys().map(|name| client_name(screen.lang, name)).collect();
     if !names.is_empty() {
         text = format!("{text} {}", W::Clients.fill(screen.lang, &[("names", names.join(", "))]));
     }

@@ -14,6 +14,7 @@ mod exam;
 mod explain;
 mod explain_audit_log;
 mod explain_etcd_keys;
+mod explain_json;
 mod explain_network;
 mod explain_who_can;
 mod frame;

@@ -1,7 +1,8 @@
 //! Forks a run into branches and compares them.
 
 use crate::dashboard::page_model::{Page, Role, Text};
-use crate::dashboard::views::branch_comparison_page;
+use crate::dashboard::screen_model::Focus;
+use crate::dashboard::views::{branch_comparison_page, explain_target};
 use crate::kernel::{SimTime, StableSort as _};
 use crate::lab::{ForkChange, MarkKind};
 use crate::narration::number_format;
@@ -14,6 +15,7 @@ use crate::texts::dashboard::general::DashboardText;
 use crate::texts::diagnostics::DiagnosticHeading;
 use crate::texts::{Key as _, Lang};
 
+use super::App;
 use super::goto_parser::mark_name;
 use super::incremental_seek::PendingSeek;
 use super::open_scenario_state::{Branch, ComparisonBase, OpenScenario};
@@ -46,6 +48,24 @@ fn apply_change_to_source(text: Option<&str>, change: &ForkChange) -> Option<Str
         ForkChange::Seed(seed) => with_field(text, &["seed"], &seed.to_string()),
         ForkChange::Setting(name, value) => with_setting(text, name, value),
         ForkChange::WithoutStep(number) => without_step(text, *number),
+    }
+}
+
+impl App {
+    /// In the causes panel, offers another value for the setting behind the longest wait. Elsewhere, opens the menu.
+    pub(super) fn open_fork(&mut self) {
+        let session = self.ui.session.as_deref().filter(|session| session.focus == Focus::Why);
+        let explanation = session.and_then(|session| {
+            Some(explain_target(
+                &self.ui.view_context(session, Focus::Why),
+                &self.causes_panel_target(session)?,
+            ))
+        });
+        let wait = explanation.as_ref().and_then(|explanation| explanation.adjustable_wait());
+        match wait.and_then(|wait| wait.setting.clone().zip(wait.alternative.clone())) {
+            Some((name, value)) => self.open_follow_up_prompt(PromptKind::Setting(name), value),
+            None => self.ui.open_fork_menu(),
+        }
     }
 }
 

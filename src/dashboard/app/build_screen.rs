@@ -4,6 +4,7 @@ mod view_context;
 
 use std::sync::Arc;
 
+use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::lesson_panel::notes_page;
 use crate::dashboard::page_model::{Block, Page, Role, SizeTier, Target, Text};
 use crate::dashboard::picture::Headline;
@@ -11,7 +12,8 @@ use crate::dashboard::screen_model::{Focus, OverlayView, Panel, Screen, tier_for
 use crate::dashboard::selectable_lines::LineSelection;
 use crate::dashboard::view_context::{TextFilter, ViewContext};
 use crate::dashboard::views::{
-    VIEWS, build_comparison_page, causes_page, election_page, raft_page, side_panel_blocks,
+    VIEWS, build_comparison_page, causes_page_with_fork, election_page, raft_page,
+    side_panel_blocks,
 };
 use crate::kernel::{SimTime, StableSort as _};
 use crate::lab::compare;
@@ -37,6 +39,7 @@ pub(super) struct PageCache {
 /// The cache key: all state that a page depends on.
 #[derive(Clone, Debug, PartialEq)]
 struct PageKey {
+    hides_answers: bool,
     branch: usize,
     step: u64,
     at: u64,
@@ -349,6 +352,7 @@ impl App {
         let selection = selected_target(session, focus).cloned();
         Some(PageKey {
             branch: session.current,
+            hides_answers: session.hides_answers(),
             step: cursor.step,
             at: cursor.at.as_nanos(),
             lookahead,
@@ -404,7 +408,9 @@ impl App {
                     .filter(|_| session.explained.is_some() || !session.playing);
                 let has_column = self.has_causes_column(session);
                 let mut page = match &target {
-                    Some(target) => causes_page(&cx, target),
+                    Some(target) => {
+                        causes_page_with_fork(&cx, target, &self.words().key(Command::Fork))
+                    }
                     None if has_column => Page::default(),
                     None => notes_page(
                         "",
@@ -423,7 +429,7 @@ impl App {
     }
 
     /// The target whose causes are shown. On a wide screen it defaults to the current selection.
-    fn causes_panel_target(&self, session: &OpenScenario) -> Option<Target> {
+    pub(super) fn causes_panel_target(&self, session: &OpenScenario) -> Option<Target> {
         let selection = || {
             let (_, _, page) =
                 self.ui.cache.pages.iter().find(|(panel, ..)| *panel == Focus::Main)?;

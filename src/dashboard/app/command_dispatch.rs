@@ -184,7 +184,7 @@ impl App {
             Command::Mark => self.ui.open_bookmark_prompt(),
             Command::Marks => self.ui.open_bookmark_list(),
             Command::Compare => self.ui.open_compare_menu(),
-            Command::Fork => self.ui.open_fork_menu(),
+            Command::Fork => self.open_fork(),
             Command::Branches => self.ui.open_branch_menu(),
             Command::Menu => self.open_action_menu(),
             Command::Seeds => self.ui.open_seeds_prompt(),

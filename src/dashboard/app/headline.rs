@@ -10,6 +10,7 @@ use crate::dashboard::views::{VIEWS, headline};
 use crate::texts::dashboard::views::headlines::ViewHeadline;
 
 use super::App;
+use super::open_scenario_state::OpenScenario;
 
 impl App {
     /// Replaces the view's headline when it would give away an answer. The first override that applies wins.
@@ -73,5 +74,12 @@ impl App {
         result.more = result.more.replace("{key_list}", &self.words().key(Command::List));
         self.ui.cache.headline = Some((page, result.clone()));
         result
+    }
+}
+
+impl OpenScenario {
+    /// Whether a diagnosis would give away the answer to an exercise or to a prediction.
+    pub(super) fn hides_answers(&self) -> bool {
+        self.is_unsolved || self.prediction_headline.is_some()
     }
 }

@@ -117,6 +117,8 @@ pub(super) struct OpenScenario {
     /// Whether the exercise has unanswered questions. If so, timeline markers are hidden even at times that
     /// the user has already visited.
     pub(super) has_open_questions: bool,
+    /// Whether the run belongs to an exercise or incident that is not solved yet.
+    pub(super) is_unsolved: bool,
     /// The bookmarks for which a prediction was already requested.
     pub(super) prompted: OrderedSet<String>,
     pub(super) on_pause: PauseAction,
@@ -228,6 +230,7 @@ impl OpenScenario {
             reached: SimTime::ZERO,
             predictions: OrderedMap::new(),
             has_open_questions: false,
+            is_unsolved: false,
             prompted: OrderedSet::new(),
             on_pause: PauseAction::default(),
             election: None,

@@ -302,7 +302,7 @@ impl App {
         }
     }
 
-    fn open_follow_up_prompt(&mut self, kind: PromptKind, input: String) {
+    pub(super) fn open_follow_up_prompt(&mut self, kind: PromptKind, input: String) {
         match kind {
             PromptKind::Settings => self.ui.open_settings_menu(),
             PromptKind::Setting(name) => {

@@ -4,17 +4,18 @@
 //! provides the headlines of the shared pages: object, process, fact, message and causes.
 
 use crate::api::{Kind, Node, Object, ObjectKey, well_known_constants};
-use crate::dashboard::page_model::{Block, Page, Role, Target, Text};
+use crate::dashboard::page_model::{Block, ChainLink, Page, Role, Target, Text};
 use crate::dashboard::picture::Headline;
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{ActorState, EventId, Span, StableSort as _};
 use crate::lab::ExpectationOutcome;
+use crate::narration::explanation::Relation;
 use crate::narration::verdict::describe_broken_property;
 use crate::narration::{fact_sentence, number_format, observed_values};
 use crate::scenario::expect::Expectation;
-use crate::texts::Key as _;
 use crate::texts::dashboard::views::headlines::ViewHeadline as W;
 use crate::texts::etcd_properties::EtcdRunMessage;
+use crate::texts::{Key as _, Lang};
 
 use super::View;
 use super::shared_helpers::{
@@ -100,15 +101,36 @@ pub(crate) fn headline_for_page(page: &Page) -> Headline {
     }
 }
 
+/// The links from the effect to its root cause, without waits and without facts that merely came earlier.
+fn main_path(links: &[ChainLink]) -> Vec<&ChainLink> {
+    let is_aside = |link: &ChainLink| {
+        let is_faint = link.text.0.first().is_some_and(|segment| segment.role == Role::Faint);
+        let is_earlier = [Lang::Tr, Lang::En]
+            .iter()
+            .any(|lang| link.text.letters().starts_with(Relation::After.word(*lang)));
+        is_faint && (link.at.is_empty() || is_earlier)
+    };
+    let mut path: Vec<&ChainLink> = Vec::new();
+    for link in links.iter().filter(|link| !is_aside(link)) {
+        match path.last() {
+            // A diagnosis, whose links have no time, has further branches after its main one.
+            Some(last) if link.at.is_empty() && link.depth <= last.depth => break,
+            Some(_) | None => path.push(link),
+        }
+    }
+    path
+}
+
 /// Builds a headline that states the root cause and the effect of a causal chain.
 pub(crate) fn headline_for_causal_chain(cx: &ViewContext<'_>, page: &Page) -> Headline {
     let lang = cx.lang;
     match page.blocks.first() {
-        Some(Block::Chain(links)) => match links.as_slice() {
+        Some(Block::Chain(links)) => match main_path(links)[..] {
             [effect, .., first] => new(
                 W::FirstCause.fill(lang, &[("what", text_without_icon(&first.text))]),
                 W::Effect.fill(lang, &[("what", text_without_icon(&effect.text))]),
             ),
+            [only] if only.at.is_empty() => new(text_without_icon(&only.text), ""),
             [only] => new(text_without_icon(&only.text), W::NoCause.text(lang)),
             [] => headline_for_page(page),
         },

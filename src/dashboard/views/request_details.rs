@@ -7,13 +7,13 @@ use crate::dashboard::page_model::{Block, Page, PageRow, Role, SizeTier, Table, 
 use crate::dashboard::view_context::ViewContext;
 use crate::lab::differing_fields;
 use crate::narration::client_names::client_name;
+use crate::narration::explanation::Subject;
 use crate::narration::request_network_path::{self, PathSection};
-use crate::observe::{FactId, FactKind, RequestPath};
+use crate::observe::RequestPath;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::api_requests::RequestViewText;
 use crate::texts::dashboard::views::flow_diagrams::RequestFlowText;
 use crate::texts::network::RequestPathText as W;
-use crate::wire::Note;
 use crate::wire::observer_notes::CallNote;
 
 use super::client_request_diagram;
@@ -21,9 +21,7 @@ use super::shared_helpers::{display_key, status_line, text_column};
 use super::traffic_state::CLIENT_IDLE_TIMEOUT;
 
 /// The prefix of a link target that refers to a client's request diagram rather than to its table row.
-const TARGET_PREFIX: &str = "way:";
-/// The maximum number of recent facts searched for a lost request.
-const SCANNED_FACTS_MAX: usize = 100_000;
+pub(super) const TARGET_PREFIX: &str = "way:";
 
 /// Draws the most relevant request. Prefers active clients, then lost requests.
 pub(super) fn current_request_diagram(cx: &ViewContext<'_>) -> Option<FlowDiagram> {
@@ -84,14 +82,8 @@ pub(super) fn explain_client(cx: &ViewContext<'_>, target: &str) -> Option<Page>
                 Block::Prose(vec![client_request_diagram::summarize_request(cx, path)])
             }),
         );
-        let facts = &cx.seen.facts;
-        let is_loss = |id: &FactId| {
-            let kind = facts.get(*id).map(|fact| &fact.what);
-            matches!(kind, Some(FactKind::Noted(Note::Request(request))) if request.client == name)
-        };
-        let total = u32::try_from(facts.len()).unwrap_or(u32::MAX);
-        let loss = (0..total).rev().take(SCANNED_FACTS_MAX).map(FactId).find(is_loss);
-        blocks.extend(loss.map(|id| super::why::fact_cause_chain(cx, id)));
+        blocks
+            .extend(super::why::explanation_blocks(cx, &cx.explain(&Subject::Client(name.into()))));
     }
     (!blocks.is_empty())
         .then(|| Page { title: Text::new(Role::Strong, client_name(cx.lang, name)), blocks })

@@ -5,6 +5,7 @@ use crate::dashboard::picture::Headline;
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::StableSort as _;
 use crate::lab::{Assumption, RunReport, VerdictCause, VerdictStatus, unconditional_caveat};
+use crate::narration::explanation::{Explanation, explain_failure};
 use crate::narration::{expectations, verdict};
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::PictureHeadline as Situation;
@@ -80,9 +81,20 @@ fn build_verdict_page(cx: &ViewContext<'_>) -> Page {
     let notes = remarks.chain(assumptions).map(|text| Text::new(Role::Faint, text));
     let status = report.verdict.status;
     let headline = Text::new(status_role(status), verdict::headline(run, &report, lang));
-    let prose = std::iter::once(headline).chain(lines.into_iter().map(line)).chain(notes);
+    let prose = lines.into_iter().map(line).chain(notes);
+    let failure = explain_failure(run, &report, lang).filter(|_| !cx.hides_answers);
+    let diagnosis = failure.map(|failure| {
+        super::why::explanation_blocks(cx, &Explanation { chain: Vec::new(), ..failure })
+    });
+    let blocks = match diagnosis {
+        Some(diagnosis) => {
+            [vec![Block::Prose(vec![headline])], diagnosis, vec![Block::Prose(prose.collect())]]
+                .concat()
+        }
+        None => vec![Block::Prose(std::iter::once(headline).chain(prose).collect())],
+    };
     let title = Text::new(status_role(status), verdict::status_label(status, lang));
-    Page { title, blocks: vec![Block::Prose(prose.collect())] }
+    Page { title, blocks }
 }
 
 /// Adds the run's result to the map's headline when the run ends. Before that, if the run can no longer pass,
@@ -101,7 +113,10 @@ pub(super) fn add_verdict_to_headline(head: &mut Headline, cx: &ViewContext<'_>)
         W::Short.fill(lang, &[("status", verdict::status_label(report.verdict.status, lang))]);
     if let Some(reason) = verdict::main_reason(run, &report, lang) {
         head.says = if is_healthy { short } else { format!("{short} {}", head.says) };
-        head.more = reason;
+        // Where the headline names a problem, it already gives the diagnosis.
+        if is_healthy || head.more.is_empty() || report.verdict.status != VerdictStatus::Failed {
+            head.more = reason;
+        }
         return;
     }
     head.says = format!("{short} {}", head.says);

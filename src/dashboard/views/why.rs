@@ -1,57 +1,151 @@
-//! The causal chain view (Neden?): the causes of an object's state, a fact, a process or a message.
+//! The causes view (Neden?): draws the explanation of an object, a fact, a process or a message.
 
-use crate::api::{ConditionStatus, Kind, Node, ObjectKey, Resource as _, well_known_constants};
+use crate::api::{Kind, ObjectKey};
 use crate::dashboard::page_model::{Block, ChainLink, Page, Role, Target, Text};
 use crate::dashboard::picture::RecentEvent;
 use crate::dashboard::view_context::ViewContext;
-use crate::kernel::{KernelNote, Slot};
-use crate::narration::autoscaling::{CausalLink, extend_with_scaling_causes};
-use crate::narration::{fact_sentence, number_format, object_state};
-use crate::observe::{
-    CausalChainEntry, Fact, FactId, FactKind, build_causal_chain, explain_with_blocker,
-};
+use crate::narration::explanation::{Explanation, Relation, Subject, Wait};
+use crate::narration::{LineSeverity, fact_sentence, number_format, object_state};
+use crate::observe::FactId;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::why::CauseViewText;
-use crate::wire::Note;
 
-use super::shared_helpers::{fact_summary, last_heartbeat, process_name};
+use super::shared_helpers::{process_name, role_for_severity};
 
-/// Builds the page that lists the causes of `target`, latest first.
+/// The explanation of something that the user can select.
+pub fn explain_target(cx: &ViewContext<'_>, target: &Target) -> Explanation {
+    let subject = match target {
+        Target::Object(kind, key) => Some(Subject::Object(*kind, key.clone())),
+        Target::Fact(id) => Some(Subject::Fact(*id)),
+        Target::Process(slot) => Some(Subject::Process(*slot)),
+        Target::Message(event) | Target::Call(event) => {
+            cx.seen.facts.behind(*event).map(Subject::Fact)
+        }
+        Target::Named(name) => {
+            Subject::client(cx.run, name.trim_start_matches(super::request_details::TARGET_PREFIX))
+                .map(Subject::Client)
+        }
+        Target::Moment(_) => None,
+    };
+    subject.map(|subject| cx.explain(&subject)).unwrap_or_default()
+}
+
+/// Builds the page with the diagnosis of `target` and its causes, latest first.
 pub fn causes_page(cx: &ViewContext<'_>, target: &Target) -> Page {
+    causes_page_with_fork(cx, target, "")
+}
+
+/// Like [`causes_page`], and names the key that forks the run with another length of its longest wait.
+pub fn causes_page_with_fork(cx: &ViewContext<'_>, target: &Target, fork_key: &str) -> Page {
     if let Some(page) = view_specific_page(cx, target) {
         return page;
     }
-    let facts = &cx.seen.facts;
-    let (title, reasons) = match target {
+    let explanation = explain_target(cx, target);
+    let prose = |text: String| Block::Prose(vec![Text::new(Role::Faint, text)]);
+    let mut blocks = explanation_blocks(cx, &explanation);
+    let note = match explanation.chain.len() {
+        0 if blocks.is_empty() => Some(CauseViewText::Nothing),
+        0 => None,
+        1 => Some(CauseViewText::Alone),
+        _ => Some(CauseViewText::HowToRead),
+    };
+    let assignment = explanation
+        .adjustable_wait()
+        .filter(|_| !fork_key.is_empty() && !cx.hides_answers)
+        .and_then(Wait::assignment);
+    let fork = assignment.map(|assignment| {
+        CauseViewText::Fork.fill(cx.lang, &[("key", fork_key), ("assignment", &assignment)])
+    });
+    blocks.extend(fork.map(|fork| Block::Prose(vec![Text::new(Role::Accent, fork)])));
+    blocks.extend(note.map(|note| prose(note.text(cx.lang).to_owned())));
+    let title = match target {
         Target::Object(kind, key) => {
-            (fact_sentence::object_name(*kind, key), object_causes(cx, *kind, key))
+            // Show the cluster's Events next to the simulator's explanation.
+            blocks.extend(super::object_detail::latest_event_blocks(cx, *kind, key));
+            fact_sentence::object_name(*kind, key)
         }
-        Target::Fact(id) => (String::new(), fact_causes(cx, Some(*id))),
-        Target::Process(slot) => {
-            (process_name(cx, *slot), fact_causes(cx, most_relevant_process_fact(cx, *slot)))
-        }
-        Target::Message(event) | Target::Call(event) => {
-            (String::new(), fact_causes(cx, facts.behind(*event)))
-        }
-        Target::Moment(_) | Target::Named(_) => (String::new(), Vec::new()),
+        Target::Process(slot) => process_name(cx, *slot),
+        Target::Fact(_)
+        | Target::Message(_)
+        | Target::Call(_)
+        | Target::Moment(_)
+        | Target::Named(_) => String::new(),
     };
-    let prose = |key: CauseViewText| Block::Prose(vec![Text::new(Role::Faint, key.text(cx.lang))]);
-    let blocks = match reasons.as_slice() {
-        [] => vec![prose(CauseViewText::Nothing)],
-        _ => {
-            let links = cause_links(cx, &reasons);
-            let note =
-                if links.len() > 1 { CauseViewText::HowToRead } else { CauseViewText::Alone };
-            vec![Block::Chain(links), prose(note)]
-        }
-    };
-    // Show the cluster's Events next to the simulator's causal chain.
-    let events = if let Target::Object(kind, key) = target {
-        super::object_detail::latest_event_blocks(cx, *kind, key)
+    Page { title: Text::new(Role::Strong, title), blocks }
+}
+
+fn severity_text(cx: &ViewContext<'_>, severity: LineSeverity, sentence: &str) -> Text {
+    let role = role_for_severity(severity);
+    if role.sign(cx.ascii).is_some() {
+        Text::state(role, sentence, cx.ascii)
     } else {
-        Vec::new()
-    };
-    Page { title: Text::new(Role::Strong, title), blocks: [blocks, events].concat() }
+        Text::new(role, sentence)
+    }
+}
+
+/// A wait is drawn faintly and without a time, below what waited.
+fn wait_link(cx: &ViewContext<'_>, wait: &Wait, depth: u32) -> ChainLink {
+    ChainLink {
+        target: None,
+        depth: depth + 1,
+        at: String::new(),
+        text: Text::new(Role::Faint, wait.sentence(cx.lang)),
+    }
+}
+
+fn cause_links(cx: &ViewContext<'_>, explanation: &Explanation) -> Vec<ChainLink> {
+    let mut links = Vec::new();
+    for link in &explanation.chain {
+        let text = match link.relation {
+            Relation::After => {
+                Text::new(Role::Faint, format!("{} {}", link.relation.word(cx.lang), link.text))
+            }
+            Relation::Effect | Relation::Because | Relation::Besides => {
+                severity_text(cx, link.severity, &link.text)
+            }
+        };
+        let (target, at) = (
+            link.is_fact.then_some(Target::Fact(link.fact)),
+            number_format::format_timestamp(cx.lang, link.at),
+        );
+        links.push(ChainLink { target, depth: link.depth, at, text });
+        links.extend(link.waits.iter().map(|wait| wait_link(cx, wait, link.depth)));
+    }
+    links
+}
+
+/// Draws the diagnosis, the causal chain and then the remarks, each as a tree.
+pub(super) fn explanation_blocks(cx: &ViewContext<'_>, explanation: &Explanation) -> Vec<Block> {
+    let [diagnosis, remarks] = [&explanation.diagnosis, &explanation.remarks].map(|findings| {
+        let mut links = Vec::new();
+        for (depth, finding) in crate::narration::explanation::flatten(findings) {
+            let depth = u32::try_from(depth).unwrap_or(0);
+            let text = if depth == 0 {
+                severity_text(cx, finding.level.severity(), &finding.text)
+            } else {
+                Text::plain(finding.text.as_str())
+            };
+            links.push(ChainLink { target: None, depth, at: String::new(), text });
+            links.extend(
+                explanation.wait_outside_chain(finding).map(|wait| wait_link(cx, wait, depth)),
+            );
+        }
+        links
+    });
+    let parts = [
+        (CauseViewText::Diagnosis, diagnosis),
+        (CauseViewText::Causes, cause_links(cx, explanation)),
+        (CauseViewText::Remarks, remarks),
+    ];
+    let mut blocks = Vec::new();
+    for (heading, links) in parts.into_iter().filter(|(_, links)| !links.is_empty()) {
+        blocks.extend(
+            (!blocks.is_empty())
+                .then(|| Block::Heading(Text::new(Role::Title, heading.text(cx.lang)))),
+        );
+        blocks.push(Block::Chain(links));
+    }
+    blocks
 }
 
 /// Builds the explanation page for a selected item that only one particular view can interpret.
@@ -77,8 +171,8 @@ pub(super) fn object_cause_chain(
     kind: Kind,
     key: &ObjectKey,
 ) -> Option<Block> {
-    let reasons = object_causes(cx, kind, key);
-    (!reasons.is_empty()).then(|| Block::Chain(cause_links(cx, &reasons)))
+    let links = cause_links(cx, &cx.explain(&Subject::Object(kind, key.clone())));
+    (!links.is_empty()).then_some(Block::Chain(links))
 }
 
 /// Extra content for a side panel: the object's state and the cluster's latest Events.
@@ -130,108 +224,7 @@ pub fn recent_activity_page(cx: &ViewContext<'_>) -> Option<Page> {
     (!links.is_empty()).then(|| Page { title, blocks: vec![Block::Chain(links)] })
 }
 
-/// Returns the causes of an object's state. If a Node's machine had a fault after the Node last changed, the
-/// causes of that fault are returned instead.
-fn object_causes(cx: &ViewContext<'_>, kind: Kind, key: &ObjectKey) -> Vec<CausalChainEntry> {
-    let (facts, now) = (&cx.seen.facts, cx.run.now());
-    let reasons = explain_with_blocker(cx.seen, (kind, key), now);
-    let at = |id: FactId| facts.get(id).map(|fact| fact.at);
-    let fault = (kind == Kind::Node).then(|| facts.fault_on(&key.name)).flatten();
-    let unreported = fault.filter(|id| {
-        let since = at(*id);
-        since <= Some(now) && since > reasons.first().and_then(|newest| at(newest.fact))
-    });
-    unreported.map_or(reasons, |id| build_causal_chain(facts, id))
-}
-
 /// A fact's causal chain for embedding in another page.
 pub(super) fn fact_cause_chain(cx: &ViewContext<'_>, id: FactId) -> Block {
-    Block::Chain(cause_links(cx, &fact_causes(cx, Some(id))))
-}
-
-/// Returns the causes of a history entry. The result is empty if the entry has not been recorded yet.
-fn fact_causes(cx: &ViewContext<'_>, id: Option<FactId>) -> Vec<CausalChainEntry> {
-    let facts = &cx.seen.facts;
-    let id = id.filter(|id| facts.get(*id).is_some());
-    id.map_or_else(Vec::new, |id| build_causal_chain(facts, id))
-}
-
-/// Returns the latest recorded event about a process's lifecycle, a fault on its host or its Raft role. Falls
-/// back to the process's last action.
-fn most_relevant_process_fact(cx: &ViewContext<'_>, slot: Slot) -> Option<FactId> {
-    let facts = &cx.seen.facts;
-    let is_lifecycle = |kind: &FactKind| match kind {
-        FactKind::Noted(Note::Kernel(
-            KernelNote::Crashed(actor)
-            | KernelNote::Restarted(actor)
-            | KernelNote::Paused(actor)
-            | KernelNote::Resumed(actor),
-        )) => *actor == slot,
-        FactKind::Noted(_) | FactKind::Changed(_) => false,
-    };
-    let lifecycle =
-        facts.iter().filter(|(_, fact)| is_lifecycle(&fact.what)).last().map(|(id, _)| id);
-    let machine = cx.seen.directory.machine_of(slot);
-    let fault = machine.and_then(|machine| facts.fault_on(&machine.name));
-    let last_action =
-        || facts.iter().filter(|(_, fact)| fact.actor == slot).last().map(|(id, _)| id);
-    let is_raft =
-        |fact: &Fact| fact.actor == slot && matches!(fact.what, FactKind::Noted(Note::Raft(_)));
-    let role = facts.iter().filter(|(_, fact)| is_raft(fact)).last().map(|(id, _)| id);
-    lifecycle.or(fault).max(role).or_else(last_action)
-}
-
-fn cause_links(cx: &ViewContext<'_>, reasons: &[CausalChainEntry]) -> Vec<ChainLink> {
-    let facts = &cx.seen.facts;
-    let to_link = |reason: &CausalChainEntry| {
-        let fact = facts.get(reason.fact)?;
-        Some(ChainLink {
-            target: Some(Target::Fact(reason.fact)),
-            depth: reason.depth,
-            at: number_format::format_timestamp(cx.lang, fact.at),
-            text: fact_summary(fact, cx),
-        })
-    };
-    let to_links = |CausalLink { reason, description }: CausalLink| match description {
-        None => [to_link(&reason), missed_heartbeats_link(cx, &reason)],
-        Some((at, text)) => {
-            let at = number_format::format_timestamp(cx.lang, at);
-            [
-                Some(ChainLink { target: None, depth: reason.depth, at, text: Text::plain(text) }),
-                None,
-            ]
-        }
-    };
-    extend_with_scaling_causes(cx.run, reasons, cx.lang)
-        .into_iter()
-        .flat_map(to_links)
-        .flatten()
-        .collect()
-}
-
-/// Adds the missed heartbeats that link a fault to a node becoming `Unknown`.
-fn missed_heartbeats_link(cx: &ViewContext<'_>, reason: &CausalChainEntry) -> Option<ChainLink> {
-    let fact = cx.seen.facts.get(reason.fact)?;
-    let FactKind::Changed(change) = &fact.what else { return None };
-    let is_unknown = |node: &Node| {
-        node.status.conditions.status(&well_known_constants::READY)
-            == Some(ConditionStatus::Unknown)
-    };
-    let node = change.new.as_ref().and_then(Node::of).filter(|node| is_unknown(node))?;
-    // Only the transition to `Unknown` gets this link, not later changes to the node.
-    if change.old.as_ref().and_then(Node::of).is_some_and(|node| is_unknown(node)) {
-        return None;
-    }
-    let last = last_heartbeat(cx, &node.metadata.name).filter(|last| *last < fact.at)?;
-    let grace = cx.run.sim().world().silence_allowed()?;
-    let args = [
-        ("span", number_format::format_span(cx.lang, fact.at.since(last))),
-        ("grace", number_format::compact_duration(cx.lang, grace)),
-    ];
-    Some(ChainLink {
-        target: None,
-        depth: reason.depth + 1,
-        at: number_format::format_timestamp(cx.lang, last),
-        text: Text::new(Role::Warning, CauseViewText::Silence.fill(cx.lang, &args)),
-    })
+    Block::Chain(cause_links(cx, &cx.explain(&Subject::Fact(id))))
 }

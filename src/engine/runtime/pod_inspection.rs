@@ -5,7 +5,7 @@ use crate::api::service::dns_service_key;
 use crate::api::{Pod, Str};
 use crate::kernel::SimTime;
 use crate::wire::cri::{ContainerId, ContainerIndex, RunState};
-use crate::wire::node_machine_messages::{ProxyRules, ServiceRules, TargetEndpoint};
+use crate::wire::node_machine_messages::{AppModel, ProxyRules, ServiceRules, TargetEndpoint};
 
 use super::Runtime;
 use super::endpoint_selection::{EndpointSelection, NodeTopology};
@@ -23,6 +23,8 @@ pub struct ContainerRun<'r> {
     /// The restart count.
     pub attempt: u32,
     pub state: RunState,
+    /// How the program behaves.
+    pub model: &'r AppModel,
 }
 
 impl Runtime {
@@ -46,6 +48,7 @@ impl Runtime {
                     index: process.index,
                     attempt: process.attempt,
                     state: process.state,
+                    model: &process.model,
                 });
             }
         }

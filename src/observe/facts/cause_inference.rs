@@ -12,7 +12,7 @@ use crate::wire::observer_notes::{CallNote, RaftNote, RaftRole, RequestLossReaso
 use super::{Fact, FactId, FactKind, FactStore};
 use crate::observe::active_faults::runtime_slot;
 use crate::observe::committed_state::ObjectChange;
-use crate::observe::notable_changes::is_node_ready;
+use crate::observe::notable_changes::{is_container_restart, is_node_ready};
 
 const KUBELET_USER_PREFIX: &str = "system:node:";
 
@@ -265,10 +265,21 @@ impl FactStore {
         let affects_pod =
             |fact: &Fact| fact.is_about(Kind::Pod, pod) || fact.is_fault_affecting(pod);
         if call.user.starts_with(KUBELET_USER_PREFIX) && !origin_fact.is_some_and(affects_pod) {
-            // An Event is already linked to its object's history.
-            return self.previous.get(pod).copied().filter(|_| change.kind == Kind::Pod);
+            // An Event is already linked to its object's history. A container does not end because its pod
+            // was bound or became ready.
+            let is_progress = change.kind == Kind::Pod && !is_container_restart(change);
+            return self.previous.get(pod).copied().filter(|_| is_progress);
         }
-        origin
+        // The node controller visits all nodes in one pass, so only the pod's own node is a cause.
+        let is_other_node = |fact: &Fact| match (&fact.what, change.either()) {
+            (FactKind::Changed(other), Some(Object::Pod(pod))) => {
+                other.kind == Kind::Node
+                    && change.old.is_some()
+                    && other.key.name != pod.spec.node_name
+            }
+            _ => false,
+        };
+        origin.filter(|_| !origin_fact.is_some_and(is_other_node))
     }
 
     /// Indexes a command by each of its words, to avoid scanning thousands of simultaneous commands.

@@ -29,6 +29,7 @@ use crate::scenario::steps::Action;
 use crate::wire::cri::ContainerIndex;
 
 use super::Run;
+pub(crate) use broken_routes::check_http_route;
 pub use failed_commands::{CommandFailure, failed_commands};
 use jobs::{check_cron_job, check_job};
 use object_index::FinalStateIndex;

@@ -3,11 +3,12 @@
 use std::sync::Arc;
 
 use crate::cluster::BuildError;
+use crate::kernel::SimTime;
 use crate::scenario::plan::Plan;
 
 use super::action_journal::UserAction;
 use super::incremental_seek::SeekTarget;
-use super::run::Run;
+use super::run::{Run, RunOptions};
 use super::timeline::Timeline;
 
 /// The change that a fork applies.
@@ -37,6 +38,17 @@ impl ForkChange {
             | ForkChange::WithoutAction(_) => true,
             ForkChange::Nothing | ForkChange::Act(_) => false,
         }
+    }
+}
+
+impl Run {
+    /// Runs the same plan, seed and user actions again, up to an earlier time.
+    pub(crate) fn replay_until(&self, at: SimTime) -> Option<Run> {
+        let options = RunOptions { seed: Some(self.sim().seed()), observe: true };
+        let mut replay = Run::new(self.plan().clone(), options).ok()?;
+        replay.sync_actions(self.actions());
+        replay.play_until(at);
+        Some(replay)
     }
 }
 

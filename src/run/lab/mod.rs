@@ -72,6 +72,7 @@ pub use digest_recording::{
 pub use etcd_properties::LeaderStability;
 #[doc(hidden)]
 pub use etcd_properties::describe_violation as etcd_evidence;
+pub(crate) use final_health::check_http_route;
 pub use final_health::{
     CommandFailure, ControlPlaneOutage, MissingReference, UnhealthyReason, control_plane_outage,
     failed_commands, unhealthy_objects,

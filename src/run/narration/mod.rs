@@ -16,6 +16,7 @@
 //! | `expectations` | an expectation as a sentence |
 //! | `verdict` | a verdict, its reasons and assumptions |
 //! | `unfinished_drains` | pending and failed drains |
+//! | `explanation` | the diagnosis, the waits and the causal chain |
 //! | `failure_cause` | the most likely cause of a failed expectation |
 //! | `observed_values` | the observed values of a failed expectation |
 //! | `etcd_key_tree` | etcd's keys as a tree |
@@ -24,7 +25,7 @@
 //! | `number_format` | localized time and number formatting |
 //!
 //! Layer: 6
-//! Imports: kernel, api, wire, controllers, scenario, observe, lab, texts
+//! Imports: kernel, api, programs, wire, etcd, controllers, runtime, traffic, cluster, scenario, observe, lab, texts
 
 pub mod autoscaling;
 #[doc(hidden)]
@@ -32,6 +33,7 @@ pub mod client_names;
 pub mod etcd_key_tree;
 mod etcd_restore_losses;
 pub mod expectations;
+pub mod explanation;
 pub mod fact_sentence;
 pub mod failure_cause;
 mod fault_target;

@@ -66,6 +66,18 @@ pub fn compact_duration(lang: Lang, span: Span) -> String {
     }
 }
 
+/// Formats a duration for a sentence: to a tenth of a second, or to a millisecond if it is short.
+pub fn rounded_duration(lang: Lang, span: Span) -> String {
+    match span.as_nanos() {
+        1..1_000_000_000 => format_span(lang, span),
+        nanos => {
+            let tenths = nanos.saturating_add(50_000_000) / 100_000_000;
+            let text = format!("{}.{}", tenths / 10, tenths % 10);
+            format!("{} s", localize_decimal(lang, text.trim_end_matches(".0")))
+        }
+    }
+}
+
 fn format_seconds(lang: Lang, nanos: u64) -> String {
     let (secs, millis) = (nanos / 1_000_000_000, nanos / 1_000_000 % 1_000);
     format!("{} s", localize_decimal(lang, &format!("{secs}.{millis:03}")))

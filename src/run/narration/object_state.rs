@@ -207,7 +207,15 @@ pub fn explain_pod_not_ready(pod: &Pod, model: &CommittedState) -> String {
             let text = format!("{}, {}: {}", format_phase(pod), found.reason, found.message);
             causes.fold(text, |text, cause| format!("{text} ({cause})"))
         }
-        _ => format_phase(pod),
+        _ => match model
+            .get(Kind::Node, &ObjectKey::new("", pod.spec.node_name.clone()))
+            .and_then(Node::of)
+        {
+            Some(node) if !node.status.conditions.is_true(&well_known_constants::READY) => {
+                format!("{}, node/{} NotReady", format_phase(pod), node.metadata.name)
+            }
+            Some(_) | None => format_phase(pod),
+        },
     }
 }
 

@@ -14,6 +14,8 @@ use crate::texts::etcd_properties::EtcdRunMessage;
 use crate::texts::verdict::{VerdictStatusText, VerdictText as W};
 use crate::texts::{Key as _, Lang};
 
+pub(super) use unhealthy_objects::describe_unhealthy;
+
 use super::client_names::client_name;
 use super::{expectations, failure_cause, number_format, object_state, observed_values};
 

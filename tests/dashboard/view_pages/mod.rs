@@ -364,6 +364,7 @@ fn views_show_a_notice_when_details_were_not_recorded() {
             raw: false,
             filter: &filter,
             asks: false,
+            hides_answers: false,
         });
         assert_contains(&page, &[expected]);
     }

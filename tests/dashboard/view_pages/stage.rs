@@ -71,6 +71,7 @@ pub(crate) fn render_page(run: &Run, id: &str, choice: &ViewSelection) -> Page {
         raw: false,
         filter: &choice.filter,
         asks: false,
+        hides_answers: false,
     })
 }
 

@@ -31,6 +31,7 @@ impl UiState {
             raw: pane.yaml.is_some(),
             filter: &pane.filter,
             asks: session.has_open_questions,
+            hides_answers: session.hides_answers(),
         }
     }
 }

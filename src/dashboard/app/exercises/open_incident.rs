@@ -185,7 +185,7 @@ impl Exercises {
             };
             session.branches.iter_mut().for_each(|branch| branch.origin = None);
             session.timeline_mut().seek(clock);
-            session.focus = Focus::Task;
+            (session.focus, session.is_unsolved) = (Focus::Task, true);
             ui.session = Some(Box::new(session));
             ui.open_count += 1;
             kubectl.reset();

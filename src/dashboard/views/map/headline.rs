@@ -13,6 +13,7 @@ use crate::texts::dashboard::views::map_layers::LayerHeadline;
 use crate::texts::{Key as _, Lang};
 
 use super::consequences;
+use super::diagnosis::apply_diagnosis;
 use super::layers::{HeadlineText, LayerProblems};
 
 /// Builds the sentences shown above the map.
@@ -56,7 +57,7 @@ pub(super) fn build_headline(
             describe_booting_nodes,
         ])
     });
-    let (summary, mut detail) = found.unwrap_or_else(|| {
+    let (summary, detail) = found.unwrap_or_else(|| {
         consequences::headline_without_pod_failures(
             cluster,
             describe_healthy_cluster(cluster, lang),
@@ -64,6 +65,7 @@ pub(super) fn build_headline(
             lang,
         )
     });
+    let (summary, mut detail) = apply_diagnosis(cx, cluster, (summary, detail));
     // If there are two problems, report both. The map already shows the consequences of the first.
     let problems: [fn(&ClusterPicture, Lang) -> Option<HeadlineText>; 5] = [
         describe_write_outage,
@@ -196,7 +198,7 @@ fn describe_pod_impact(cluster: &ClusterPicture, node: &NodeView, lang: Lang) ->
 }
 
 /// Describes crashed or frozen nodes.
-fn describe_down_nodes(cluster: &ClusterPicture, lang: Lang) -> Option<HeadlineText> {
+pub(super) fn describe_down_nodes(cluster: &ClusterPicture, lang: Lang) -> Option<HeadlineText> {
     let down =
         |node: &&NodeView| matches!(node.fault, Some(MachineFault::Dead | MachineFault::Frozen));
     let down: Vec<&NodeView> = cluster.nodes().filter(down).collect();
@@ -319,7 +321,10 @@ fn describe_node_pressure(cluster: &ClusterPicture, lang: Lang) -> Option<Headli
     Some((key.fill(lang, &args), W::PressedMore.text(lang).to_owned()))
 }
 
-fn describe_unscheduled_pods(cluster: &ClusterPicture, lang: Lang) -> Option<HeadlineText> {
+pub(super) fn describe_unscheduled_pods(
+    cluster: &ClusterPicture,
+    lang: Lang,
+) -> Option<HeadlineText> {
     let first = cluster.waiting.first()?;
     let count = [("count", format_count(lang, cluster.queue))];
     if cluster.idle.contains(&ElectedComponent::Scheduler) {
@@ -369,7 +374,7 @@ fn describe_overload(cluster: &ClusterPicture, lang: Lang) -> Option<HeadlineTex
     (recent.lost > 0).then_some((summary, detail))
 }
 
-fn describe_failing_pod(cluster: &ClusterPicture, lang: Lang) -> Option<HeadlineText> {
+pub(super) fn describe_failing_pod(cluster: &ClusterPicture, lang: Lang) -> Option<HeadlineText> {
     let mut pods = cluster.nodes().flat_map(|node| &node.pods);
     let pod = pods.find(|pod| pod.look == PodDisplayState::Broken)?;
     // The application's other pods may still be healthy.
@@ -388,7 +393,10 @@ fn describe_failing_pod(cluster: &ClusterPicture, lang: Lang) -> Option<Headline
 }
 
 /// Describes a workload whose pods cannot be created.
-fn describe_missing_replicas(cluster: &ClusterPicture, lang: Lang) -> Option<HeadlineText> {
+pub(super) fn describe_missing_replicas(
+    cluster: &ClusterPicture,
+    lang: Lang,
+) -> Option<HeadlineText> {
     let shortfall = cluster.short.as_ref()?;
     let key = if shortfall.quota.is_some() { W::ShortQuota } else { W::Short };
     let args = [
@@ -399,7 +407,10 @@ fn describe_missing_replicas(cluster: &ClusterPicture, lang: Lang) -> Option<Hea
     Some((key.fill(lang, &args), W::ShortMore.fill(lang, &counts)))
 }
 
-fn describe_hidden_failing_pod(cluster: &ClusterPicture, lang: Lang) -> Option<HeadlineText> {
+pub(super) fn describe_hidden_failing_pod(
+    cluster: &ClusterPicture,
+    lang: Lang,
+) -> Option<HeadlineText> {
     let pod = cluster.ailing.as_ref()?;
     let args = [("name", pod.name.as_str()), ("word", pod.word.as_str())];
     let detail = match pod.among {
@@ -445,7 +456,7 @@ fn describe_recovery(cluster: &ClusterPicture, lang: Lang) -> Option<HeadlineTex
     (down > 0 && cluster.shut.is_none()).then_some((summary, detail))
 }
 
-fn describe_healthy_cluster(cluster: &ClusterPicture, lang: Lang) -> HeadlineText {
+pub(super) fn describe_healthy_cluster(cluster: &ClusterPicture, lang: Lang) -> HeadlineText {
     let all_pods = || cluster.nodes().flat_map(|node| &node.pods);
     let terminating = all_pods().filter(|pod| pod.look == PodDisplayState::Ends).count();
     let pods = all_pods().count() - terminating;

@@ -14,6 +14,7 @@
 //! | `layers` | layer selection and construction |
 //! | `countdowns` `request_routes` | timeout countdowns and client routes |
 //! | `headline` `consequences` | the headline and its notes on failing orders, lost data and timeouts |
+//! | `diagnosis` | the reasons in the headline |
 //! | `last_step_sentence` `message_sentences` | a sentence that describes the last step |
 //! | `without_kubernetes` | machines without Kubernetes, and their administrator |
 //! | `tables_without_kubernetes` | tables and detail pages for those machines |
@@ -22,6 +23,7 @@
 mod consequences;
 mod control_plane_degradation;
 mod countdowns;
+mod diagnosis;
 mod etcd_member_state;
 mod headline;
 pub(super) mod last_step_sentence;

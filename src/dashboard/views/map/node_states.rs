@@ -4,7 +4,7 @@ use crate::api::{
     ConditionStatus, KeyRef, Kind, Node as NodeText, ObjectKey, Resource as _, Str, Taint,
     well_known_constants,
 };
-use crate::cluster::{ActorRole, ClusterMachine};
+use crate::cluster::ClusterMachine;
 use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{
     MAX_NODE_CARDS, MachineFault, NodeView, PodDisplayState, ReportedStatus, ZoneView,
@@ -12,9 +12,9 @@ use crate::dashboard::picture::{
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::process_detail::is_control_plane;
 use crate::dashboard::views::shared_helpers::{last_heartbeat, natural_sort_key};
-use crate::kernel::{ActorState, OrderedMap, OrderedSet, Slot, Span, StableSort as _};
+use crate::kernel::{ActorState, OrderedMap, OrderedSet, Span, StableSort as _};
+use crate::narration::explanation::{self, machine_fault};
 use crate::observe::{FactKind, PodStateGroup, ResponseCounts};
-use crate::runtime::Runtime;
 use crate::scenario::plan::NodePlan;
 use crate::wire::Note;
 
@@ -23,7 +23,6 @@ use super::pod_states::{self, VersionLabels};
 /// Data that is read once and shared by all nodes.
 struct NodeScanContext {
     answers: OrderedMap<Str, ResponseCounts>,
-    api_servers: Vec<Slot>,
     grace: Span,
     /// Whether there are too many nodes to inspect each one.
     is_large: bool,
@@ -112,18 +111,10 @@ fn planned_node_zone(plan: &NodePlan) -> &str {
 }
 
 fn build_scan_context(cx: &ViewContext<'_>, is_large: bool) -> NodeScanContext {
-    let sim = cx.run.sim();
-    let world = sim.world();
-    let slots = (0..cx.seen.directory.counts().control_planes)
-        .map(|number| cx.seen.directory.slot(ActorRole::ApiServer(number)));
+    let world = cx.run.sim().world();
     let mut answers = cx.seen.flow.of_late(cx.run.now());
     count_pending_as_lost(cx, &mut answers);
-    NodeScanContext {
-        answers,
-        api_servers: slots.filter(|slot| sim.state(*slot) == ActorState::Running).collect(),
-        grace: world.silence_allowed().unwrap_or_default(),
-        is_large,
-    }
+    NodeScanContext { answers, grace: world.silence_allowed().unwrap_or_default(), is_large }
 }
 
 /// Counts in-flight requests to a crashed or frozen machine as lost, although the clients are still waiting.
@@ -161,7 +152,7 @@ fn build_unregistered_node_view(
         return None;
     }
     world.runtime_of(name).filter(|slot| !world.has_no_machine(*slot))?;
-    let fault = worst_fault(cx, name, shared);
+    let fault = worst_fault(cx, name);
     if fault.is_some_and(|fault| !was_registered || fault == MachineFault::Dead) {
         return None;
     }
@@ -208,7 +199,7 @@ fn build_registered_node_view(
         Some(ConditionStatus::False) | None => ReportedStatus::NotReady,
         Some(ConditionStatus::Unknown) => ReportedStatus::Unknown,
     };
-    let fault = worst_fault(cx, name, shared);
+    let fault = worst_fault(cx, name);
     let pods = if shared.is_large {
         Vec::new()
     } else {
@@ -266,42 +257,17 @@ fn requested_cpu(cx: &ViewContext<'_>, name: &str) -> i64 {
     PodStateGroup::asked(cx.seen.model.tally().on(name)).cpu
 }
 
-fn worst_fault(cx: &ViewContext<'_>, name: &str, shared: &NodeScanContext) -> Option<MachineFault> {
-    let (sim, directory) = (cx.run.sim(), &cx.seen.directory);
-    let host = directory.machine(name)?;
-    let find = |predicate: fn(ActorRole) -> bool| {
-        let has_role = |slot: &&Slot| directory.role(**slot).is_some_and(predicate);
-        host.slots.iter().find(has_role).copied()
-    };
-    let machine = find(|role| matches!(role, ActorRole::Runtime(_)))?;
-    let kubelet = find(|role| matches!(role, ActorRole::Kubelet(_)))?;
-    match sim.state(machine) {
-        ActorState::Crashed => return Some(MachineFault::Dead),
-        ActorState::Paused => return Some(MachineFault::Frozen),
-        ActorState::Running => {}
-    }
-    let severed = |slot: &Slot| sim.links().severs(kubelet, *slot);
-    let balancer = directory.slot(ActorRole::Balancer);
-    let servers = &shared.api_servers;
-    if !servers.is_empty() && (servers.iter().all(severed) || severed(&balancer)) {
-        return Some(MachineFault::Cut);
-    }
-    match sim.state(kubelet) {
-        ActorState::Crashed => Some(MachineFault::KubeletDead),
-        ActorState::Paused => Some(MachineFault::KubeletFrozen),
-        ActorState::Running => {
-            // In a large cluster, inspect only nodes that have had a fault.
-            let never_faulted = shared.is_large && cx.seen.facts.fault_on(name).is_none();
-            let is_up = never_faulted || sim.world().runtime(name).is_none_or(Runtime::daemon_up);
-            let proxy = find(|role| matches!(role, ActorRole::Proxy(_)));
-            let has_stopped = proxy.is_some_and(|slot| sim.state(slot) != ActorState::Running);
-            if is_up {
-                has_stopped.then_some(MachineFault::ProxyDead)
-            } else {
-                Some(MachineFault::RuntimeDead)
-            }
-        }
-    }
+/// The picture has its own type for a fault, whose path and methods are stable.
+fn worst_fault(cx: &ViewContext<'_>, name: &str) -> Option<MachineFault> {
+    Some(match machine_fault(cx.run, name)? {
+        explanation::MachineFault::Dead => MachineFault::Dead,
+        explanation::MachineFault::Frozen => MachineFault::Frozen,
+        explanation::MachineFault::Cut => MachineFault::Cut,
+        explanation::MachineFault::KubeletFrozen => MachineFault::KubeletFrozen,
+        explanation::MachineFault::KubeletDead => MachineFault::KubeletDead,
+        explanation::MachineFault::RuntimeDead => MachineFault::RuntimeDead,
+        explanation::MachineFault::ProxyDead => MachineFault::ProxyDead,
+    })
 }
 
 /// The state shown for all pods of a crashed or frozen machine, regardless of their previous state.

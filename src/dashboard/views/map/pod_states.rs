@@ -10,6 +10,7 @@ use crate::dashboard::picture::{
 };
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{OrderedMap, OrderedSet, Span, StableSort as _};
+use crate::narration::explanation::{FindingLevel, OVERLOAD_LATENCY, diagnose_object};
 use crate::narration::fact_sentence::workload_of;
 use crate::observe::{PodHealth, PodState, RequestTotals, is_system_pod};
 use crate::runtime::PodActivity;
@@ -18,9 +19,6 @@ use super::node_states::pod_state_for_fault;
 
 /// The version label of each ReplicaSet in a rollout, and whether it is the newest.
 pub(super) type VersionLabels = OrderedMap<ObjectKey, (String, bool)>;
-
-/// A pod whose requests wait longer than this is shown as overloaded.
-const OVERLOAD_LATENCY: Span = Span::millis(250);
 
 /// A pod that has not started within this time may be stuck.
 const STUCK_TIMEOUT: Span = Span::secs(10);
@@ -73,9 +71,22 @@ pub(super) fn pods_on_node(
         {
             (tile.look, tile.word) = (PodDisplayState::Broken, reason);
         }
+        if display == PodDisplayState::Works && !object.is_ready() && has_failing_probe(cx, object)
+        {
+            tile.look = PodDisplayState::Broken;
+        }
         tile
     };
     pods.into_iter().map(to_tile).collect()
+}
+
+/// Whether a probe keeps a working program from being ready.
+fn has_failing_probe(cx: &ViewContext<'_>, pod: &PodText) -> bool {
+    let finding = diagnose_object(cx.run, (Kind::Pod, &pod.metadata.key()), cx.lang);
+    let reason = finding.as_ref().and_then(|finding| finding.reasons.first());
+    reason.is_some_and(|reason| {
+        reason.level == FindingLevel::Problem && reason.field.ends_with("Probe")
+    })
 }
 
 /// The reason from the latest Event of a stuck pod. Its status shows only `ContainerCreating`.

@@ -5,6 +5,7 @@ use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{ClusterPicture, RecentEvent};
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{SimTime, Span, StableSort as _};
+use crate::narration::explanation::{machine_fault, waits_before};
 use crate::narration::fact_sentence::{format_fact, workload_of};
 use crate::narration::number_format;
 use crate::observe::{Fact, FactFields, FactId, FactKind, describe_fact};
@@ -60,7 +61,23 @@ pub(in crate::dashboard::views) fn latest_event_entries(
     found.extend(lost.map(|(_, entry)| entry));
     found.stable_sort_by_key(|(id, _)| *id);
     let found = found.split_off(found.len().saturating_sub(max));
-    found.into_iter().map(|(_, entry)| entry).collect()
+    found.into_iter().map(|(id, entry)| with_wait(cx, id, entry)).collect()
+}
+
+/// Adds the timeout that ended in an event: a node's grace period, a toleration or an election timeout.
+fn with_wait(cx: &ViewContext<'_>, id: FactId, mut entry: RecentEvent) -> RecentEvent {
+    let fact = cx.seen.facts.get(id).filter(|_| !cx.hides_answers);
+    let fields = fact.map(|fact| describe_fact(fact, &cx.seen.directory)).unwrap_or_default();
+    let is_timeout = fields.iter().any(|fields| {
+        [("status", "Unknown"), ("reason", "TaintManagerEviction"), ("role", "leader")]
+            .iter()
+            .any(|(name, value)| fields.field(name) == Some(value))
+    });
+    let wait = is_timeout.then(|| waits_before(cx.run, id, cx.lang).into_iter().next()).flatten();
+    entry
+        .text
+        .extend(wait.and_then(|wait| wait.summary(cx.lang)).map(|summary| format!(" ({summary})")));
+    entry
 }
 
 pub(super) fn last_lost_request(cx: &ViewContext<'_>) -> Option<Target> {
@@ -145,7 +162,9 @@ fn format_event_line(
             let key = key.map(|(namespace, name)| ObjectKey::new(namespace, name));
             let pod = key.and_then(|key| cx.seen.model.get(Kind::Pod, &key)).and_then(Pod::of);
             let node = pod.map(|pod| pod.spec.node_name.to_string()).unwrap_or_default();
-            let node = if node.is_empty() { field("node").to_owned() } else { node };
+            // The node at which a request entered is named only if that node is at fault.
+            let entry = Some(field("node")).filter(|entry| machine_fault(cx.run, entry).is_some());
+            let node = if node.is_empty() { entry.unwrap_or_default().to_owned() } else { node };
             let key = if node.is_empty() { W::Lost } else { W::LostAt };
             Some((true, key.fill(lang, &[("name", name()?), ("node", node)])))
         }

@@ -10,7 +10,7 @@
 //! | `load` | the request rate over time |
 //! | `formula` | the formula as terms, and the units of its values |
 //! | `sentences` | text descriptions of decisions |
-//! | `causes` | continues a causal chain from a scaled workload to the load |
+//! | `causes` | the decision, the metric and the load behind a rescale |
 
 mod causes;
 mod decision;
@@ -19,7 +19,7 @@ mod load;
 mod metric;
 mod sentences;
 
-pub use causes::{CausalLink, extend_with_scaling_causes};
+pub use causes::{decision_behind, describe_decision};
 pub use decision::{ScalingDecision, ScalingLimit, decision_history};
 pub use formula::{FormulaTerm, ScalingFormula, ValueUnit};
 pub use load::ClientLoad;

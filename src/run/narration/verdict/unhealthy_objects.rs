@@ -31,7 +31,7 @@ pub(super) fn describe_host_failure(failure: &HostFailure, lang: Lang) -> String
 }
 
 /// Describes an unhealthy object, for example `deployment/web: pod/web-…: Pending, ImagePullBackOff`.
-pub(super) fn describe_unhealthy(
+pub(crate) fn describe_unhealthy(
     (kind, key): (Kind, &ObjectKey),
     reason: &UnhealthyReason,
     model: &CommittedState,

@@ -20,10 +20,13 @@ crate::texts! {
         Machines { tr: "Makineler", en: "Machines" },
         Happened { tr: "Son olanlar, en yenisi üstte", en: "Recent activity, newest first" },
         Events { tr: "Event kayıtları", en: "Events" },
-        Silence {
-            tr: "son yaşam sinyali; kira sonraki {span} boyunca yenilenmedi (fark etme payı: {grace})",
-            en: "the last heartbeat; the Lease was not renewed for the next {span} (grace period: {grace})",
-        },
+        Diagnosis { tr: "Tanı", en: "Diagnosis" },
+        Causes { tr: "Buraya nasıl gelindi?", en: "What led to it" },
+        Remarks { tr: "Notlar", en: "Remarks" },
+        Fork { tr: "{key}: aynı koşuyu başka bir değerle deneyin ({assignment})", en: "{key}: fork the run with another value ({assignment})" },
+        Back { tr: "Özgün koşuya dön", en: "Back to the original run" },
+        Try { tr: "Başka bir değerle dene: {assignment}", en: "Try another value: {assignment}" },
+        NotAsWanted { tr: "Kümede istendiği gibi olmayan bir şey var.", en: "Something in the cluster is not as wanted." },
         Alone {
             tr: "Bunun bilinen bir nedeni yok: hikâye burada başlıyor.",
             en: "No cause of this is known: the story begins here.",

@@ -67,6 +67,9 @@ impl Exercises {
         let type_ahead = std::mem::take(&mut exercise_session.type_ahead);
         if self.is_in_incident() {
             self.show_incident(ui, kubectl, saved);
+            if let Some(session) = &mut ui.session {
+                session.is_unsolved = !self.is_done() || self.are_views_locked();
+            }
             if kubectl.has_keyboard_focus(ui) {
                 kubectl.paste_text(type_ahead.trim_start());
             }
@@ -116,6 +119,7 @@ impl Exercises {
                 // Hide future timeline markers and notes, so that they do not reveal the answers.
                 session.hides_future = exercise_session.exercise.kind.answers() && !passed;
                 session.has_open_questions = session.hides_future;
+                session.is_unsolved = !passed;
                 let is_first = old.is_none();
                 if let Some(old) = old {
                     session.inherit_state_from(*old);

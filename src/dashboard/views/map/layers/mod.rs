@@ -24,8 +24,8 @@ use crate::dashboard::picture::{
 };
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::shared_helpers::display_key;
-use crate::kernel::{SimTime, StableSort as _};
-use crate::observe::{FactId, FactKind, ObjectChange, PodHealth, PodState, is_system_pod};
+use crate::kernel::StableSort as _;
+use crate::observe::{PodHealth, PodState, is_system_pod};
 
 /// The two sentences of a headline: a summary of the situation, and its consequence.
 pub(super) type HeadlineText = (String, String);
@@ -146,17 +146,6 @@ pub(super) fn target_pod<'s>(cx: &ViewContext<'s>, target: &Target) -> Option<&'
     let Target::Object(Kind::Pod, key) = target else { return None };
     let Object::Pod(pod) = cx.seen.model.get(Kind::Pod, key)? else { return None };
     Some(pod)
-}
-
-pub(super) fn changes_newest_first<'s>(
-    cx: &ViewContext<'s>,
-) -> impl Iterator<Item = (SimTime, &'s ObjectChange)> + use<'s> {
-    let facts = &cx.seen.facts;
-    (0..u32::try_from(facts.len()).unwrap_or(u32::MAX)).rev().filter_map(move |id| {
-        let fact = facts.get(FactId(id))?;
-        let FactKind::Changed(change) = &fact.what else { return None };
-        Some((fact.at, &**change))
-    })
 }
 
 /// The non-system pods that are not in a terminal phase.

@@ -1,0 +1,55 @@
+//! The JSON form of an explanation, for `prova explain --json`.
+
+use serde_json::{Value, json};
+
+use crate::kernel::SimTime;
+use crate::narration::explanation::{Explanation, Finding, Wait, flatten};
+use crate::narration::fact_sentence::object_name;
+use crate::texts::Lang;
+
+/// `NodeGracePeriod` becomes `node-grace-period`.
+fn kebab_case(variant: impl std::fmt::Debug) -> String {
+    let name = format!("{variant:?}");
+    let words = name.chars().flat_map(|letter| {
+        letter.is_uppercase().then_some('-').into_iter().chain(letter.to_lowercase())
+    });
+    words.skip(1).collect()
+}
+
+fn non_empty(text: &str) -> Option<&str> {
+    Some(text).filter(|text| !text.is_empty())
+}
+
+fn wait_to_json(wait: &Wait) -> Value {
+    json!({
+        "kind": kebab_case(wait.kind), "open": wait.is_open, "since_ns": wait.since.as_nanos(),
+        "until_ns": wait.until.map(SimTime::as_nanos), "setting": wait.setting, "field": non_empty(wait.field),
+        "value": non_empty(&wait.value), "set": wait.assignment(), "ended_by": wait.ended_by.map(|fact| fact.0),
+        "text": wait.sentence(Lang::En),
+    })
+}
+
+fn findings_to_json(findings: &[Finding]) -> Value {
+    let entry = |(depth, finding): (usize, &Finding)| {
+        json!({
+            "level": kebab_case(finding.level), "depth": depth, "text": finding.text, "field": non_empty(finding.field),
+            "object": finding.object.as_ref().map(|(kind, key)| object_name(*kind, key)),
+        })
+    };
+    flatten(findings).into_iter().map(entry).collect()
+}
+
+/// Adds the fields of an English explanation to a document.
+pub(super) fn with_explanation(mut document: Value, explanation: &Explanation) -> Value {
+    let chain = explanation.chain.iter().map(|link| {
+        json!({
+            "fact": link.fact.0, "depth": link.depth, "at_ns": link.at.as_nanos(), "text": link.text,
+            "relation": kebab_case(link.relation),
+        })
+    });
+    document["because"] = chain.collect();
+    document["diagnosis"] = findings_to_json(&explanation.diagnosis);
+    document["remarks"] = findings_to_json(&explanation.remarks);
+    document["waits"] = explanation.waits().into_iter().map(wait_to_json).collect();
+    document
+}

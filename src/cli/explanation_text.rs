@@ -1,0 +1,93 @@
+//! Prints an explanation: the diagnosis, and the causal chain with its waits.
+
+use unicode_width::UnicodeWidthStr as _;
+
+use crate::narration::explanation::{Explanation, FindingLevel, Wait};
+use crate::narration::number_format;
+use crate::texts::Key as _;
+use crate::texts::diagnosis::ExplanationText;
+use crate::texts::verdict::ExplainText;
+use crate::texts::waits::ChainText;
+
+use crate::cli::output::console::{CliScreen, CliTextStyle};
+
+/// Without `-v`, the findings after this many lines are only counted.
+const MAX_FINDING_LINES: usize = 12;
+/// Deeper reasons are not indented further.
+const MAX_INDENT_LEVEL: usize = 4;
+
+fn print_wait(wait: &Wait, indent: usize, screen: &mut CliScreen) {
+    screen.write_wrapped(
+        &" ".repeat(indent),
+        &wait.sentence(screen.lang),
+        CliTextStyle::Dim,
+        indent,
+    );
+}
+
+/// Prints the diagnosis and the remarks. Each reason is indented below what it explains.
+pub(crate) fn print_findings(explanation: &Explanation, screen: &mut CliScreen) {
+    let (lang, findings) = (screen.lang, explanation.findings());
+    let mut previous_depth = 0;
+    for (index, (depth, finding)) in findings.iter().enumerate() {
+        if *depth == 0 && index >= MAX_FINDING_LINES && !screen.options.verbose {
+            let count =
+                findings[index..].iter().filter(|(depth, _)| *depth == 0).count().to_string();
+            return screen.write_line(&format!(
+                "  {}",
+                ExplanationText::More.fill(lang, &[("count", count)])
+            ));
+        }
+        let severity = finding.level.severity();
+        let (head, style) = match (*depth, finding.level) {
+            (0, level) => {
+                let sign = if screen.options.plain {
+                    format!("{}:", severity.word(lang))
+                } else {
+                    severity.sign().to_owned()
+                };
+                (
+                    format!("  {sign} "),
+                    if level == FindingLevel::Problem {
+                        CliTextStyle::Bad
+                    } else {
+                        CliTextStyle::Plain
+                    },
+                )
+            }
+            (depth, _) => {
+                let word =
+                    if depth > previous_depth { ChainText::Because } else { ChainText::Besides };
+                (
+                    format!("  {}{} ", "  ".repeat(depth.min(MAX_INDENT_LEVEL)), word.text(lang)),
+                    CliTextStyle::Plain,
+                )
+            }
+        };
+        let indent = 4 + 2 * (*depth).min(MAX_INDENT_LEVEL);
+        screen.write_wrapped(&head, &finding.text, style, head.width().max(indent));
+        if let Some(wait) = explanation.wait_outside_chain(finding) {
+            print_wait(wait, indent, screen);
+        }
+        previous_depth = *depth;
+    }
+}
+
+/// Prints the causal chain under its heading.
+pub(crate) fn print_chain(explanation: &Explanation, screen: &mut CliScreen) {
+    let lang = screen.lang;
+    if !explanation.chain.is_empty() {
+        screen.write_line(&screen.styled(ExplainText::Why.text(lang), CliTextStyle::Bold));
+    }
+    for link in &explanation.chain {
+        let stamp = number_format::log_prefix(lang, link.at);
+        let head = format!(
+            "  {} {:<7} ",
+            screen.styled(&stamp, CliTextStyle::Dim),
+            link.relation.word(lang)
+        );
+        let indent = stamp.width() + 11;
+        screen.write_wrapped(&head, &link.text, CliTextStyle::Plain, indent);
+        link.waits.iter().for_each(|wait| print_wait(wait, 4, screen));
+    }
+}

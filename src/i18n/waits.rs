@@ -1,0 +1,65 @@
+//! Messages about waits, and about the links of a causal chain that are not facts.
+
+crate::texts! {
+    /// A wait and its reason. A reason is a rule in the present tense, so it fits an open and a finished wait.
+    pub enum WaitText {
+        Waited { tr: "{span} bekledi: {reason}", en: "waited {span}: {reason}" },
+        Waiting { tr: "{since} anından beri bekliyor: {reason}", en: "waiting since {since}: {reason}" },
+        WaitingUntil { tr: "bekliyor ({since} → {until}): {reason}", en: "waiting from {since} until {until}: {reason}" },
+        NodeGrace { tr: "düğüm, {value} boyunca yaşam sinyali (Lease) gelmezse Unknown sayılır (node-monitor-grace-period)", en: "a node is marked Unknown after {value} without a heartbeat on its Lease (node-monitor-grace-period)" },
+        EvictionRate { tr: "düğüm denetleyicisi saniyede en çok {value} düğüme NoExecute lekesi koyar (node-eviction-rate)", en: "the node controller puts the NoExecute taint on at most {value} nodes per second (node-eviction-rate)" },
+        Toleration { tr: "pod, {taint} lekesine {value} boyunca tolerans gösterir, sonra tahliye edilir (tolerationSeconds)", en: "the pod tolerates the taint {taint} for {value}, and is then evicted (tolerationSeconds)" },
+        DefaultToleration { tr: "pod, lekeye {value} boyunca tolerans gösterir, sonra tahliye edilir ({flag})", en: "a pod tolerates the taint for {value}, and is then evicted ({flag})" },
+        Lease { tr: "yedekler, liderin kirası (Lease) {value} boyunca yenilenmezse görevi devralır (leader-elect-lease-duration); yaklaşık {retry} arayla denerler (leader-elect-retry-period)", en: "a standby takes over when the Lease has not been renewed for {value} (leader-elect-lease-duration); it tries about every {retry} (leader-elect-retry-period)" },
+        Election { tr: "takipçi, liderden ses gelmezse {min} ile {max} arasında rastgele seçilen bir sürenin sonunda aday olur (election-timeout)", en: "a follower that hears no leader campaigns after a random time between {min} and {max} (election-timeout)" },
+        ElectionRange { tr: "takipçi, liderden ses gelmezse {value} aralığından rastgele seçilen bir sürenin sonunda aday olur (raft.election_timeout)", en: "a follower that hears no leader campaigns after a random election timeout in {value} (raft.election_timeout)" },
+        RestartBackOff { tr: "kubelet yeniden başlatmadan önce bekler; bu geri çekilme süresi {value} ile başlar, her seferinde ikiye katlanır, en çok {max} olur (containerBackOffPeriod)", en: "the back-off before a restart begins at {value} and doubles up to {max} (containerBackOffPeriod)" },
+        ImageBackOff { tr: "kubelet imajı yeniden çekmeden önce bekler; bu geri çekilme süresi {value} ile başlar ve her seferinde ikiye katlanır (imageBackOffPeriod)", en: "the back-off before the next pull begins at {value} and doubles (imageBackOffPeriod)" },
+        JobBackOff { tr: "Job, başarısız podun yenisini yaratmadan önce bekler; bu süre {value} ile başlar, ikiye katlanır, en çok {max} olur (sabit)", en: "a Job replaces a failed pod after a back-off that begins at {value} and doubles up to {max} (fixed)" },
+        ProbeThreshold { tr: "{probe} art arda {count} kez başarısız olmalıdır (failureThreshold); yoklamalar arası {period} (periodSeconds)", en: "the {probe} must fail {count} time(s) in a row (failureThreshold), {period} apart (periodSeconds)" },
+        FirstProbe { tr: "program açılmalı ve {period} arayla çalışan {probe} başarılı olmalıdır (periodSeconds)", en: "the program must start and pass its {probe}, which runs every {period} (periodSeconds)" },
+        DelayedProbe { tr: "{probe}, konteyner başladıktan {delay} sonra (initialDelaySeconds) ve {period} arayla çalışır", en: "the {probe} first runs {delay} after the start (initialDelaySeconds), then every {period}" },
+        DefaultWindow { tr: "küçülürken son {value} içindeki en büyük sonuç geçerlidir (horizontal-pod-autoscaler-downscale-stabilization)", en: "for scaling down, the highest result of the last {value} counts (horizontal-pod-autoscaler-downscale-stabilization)" },
+        DownWindow { tr: "küçülürken son {value} içindeki en büyük sonuç geçerlidir (stabilizationWindowSeconds)", en: "for scaling down, the highest result of the last {value} counts (stabilizationWindowSeconds)" },
+        UpWindow { tr: "büyürken son {value} içindeki en küçük sonuç geçerlidir (stabilizationWindowSeconds)", en: "for scaling up, the lowest result of the last {value} counts (stabilizationWindowSeconds)" },
+        ImagePull { tr: "düğümün {image} imajını çekmesi gerekir (image-pull-bandwidth)", en: "the node must pull {image} (image-pull-bandwidth)" },
+        InitContainer { tr: "{name} adlı init konteyneri bitmeden sonraki konteynerler başlamaz", en: "the init container {name} must finish before the next containers start" },
+        Detach { tr: "birim, yanıt vermeyen bir düğümden ancak {value} sonra zorla sökülür (sabit); out-of-service lekesi beklemeyi hemen bitirir", en: "a volume is detached by force from a node that does not respond only after {value} (fixed); the out-of-service taint ends the wait at once" },
+        Boot { tr: "bulutta yeni bir makinenin açılması {value} sürer (autoscale.boot)", en: "a new cloud machine takes {value} to boot (autoscale.boot)" },
+        TerminationGrace { tr: "konteynerlerin preStop ve SIGTERM ile kapanmak için en çok {value} süresi vardır, sonra öldürülürler (terminationGracePeriodSeconds)", en: "containers have up to {value} for preStop and SIGTERM, and are then killed (terminationGracePeriodSeconds)" },
+        LoadBalancer { tr: "bulut sağlayıcının yük dengeleyiciyi kurması {value} sürer (cloud-balancer-takes)", en: "the cloud provider takes {value} to create a load balancer (cloud-balancer-takes)" },
+        Schedule { tr: "CronJob, zamanlamasındaki bir sonraki anı bekler (schedule: {value})", en: "a CronJob runs at the next time of its schedule, {value}" },
+        Scheduler { tr: "podları yalnızca lider zamanlayıcı yerleştirir", en: "only a leading scheduler places pods" },
+        SuitableNode { tr: "podun yerleşebileceği bir düğüm gerekir", en: "the pod needs a node that it fits" },
+        OtherNode { tr: "birimin önce eski düğümünden sökülmesi gerekir", en: "the volume must first be detached from its previous node" },
+        Configuration { tr: "podun kullandığı ConfigMap ya da Secret var olmalıdır", en: "the ConfigMap or Secret that the pod uses must exist" },
+    }
+}
+
+crate::texts! {
+    pub enum ChainText {
+        Because { tr: "çünkü", en: "because" },
+        Besides { tr: "ayrıca", en: "and" },
+        After { tr: "öncesi:", en: "after" },
+        Votes { tr: "önce {process} üyesinin seçim süresi doldu; günlüğü güncel olduğu için {all} oydan {votes} tanesini aldı", en: "the election timer of {process} ran out first, its log was up to date, and it got {votes} of {all} votes" },
+        RenewDeadline { tr: "kirasını (Lease) {value} içinde yenileyemedi (leader-elect-renew-deadline)", en: "it could not renew its Lease within {value} (leader-elect-renew-deadline)" },
+        NotSigned { tr: "kubelet'in sertifikası yenilenemedi: yeni sertifikaları denetleyici yöneticisi imzalar", en: "the kubelet's certificate was not renewed: only the controller manager signs a new one" },
+        RotationOff { tr: "kubelet sertifikasını yenilemiyor (rotateCertificates: false)", en: "the kubelet does not renew its certificate (rotateCertificates: false)" },
+        OnlyNode { tr: "öteki düğümler elendi: {filtered}", en: "the other nodes were filtered out: {filtered}" },
+        Scores { tr: "puanlar: {scores}; farkı en çok {plugin} yarattı", en: "the scores were {scores}, mostly due to {plugin}" },
+        Tie { tr: "puanlar: {scores}; eşitlik rastgele bozuldu", en: "the scores were {scores}, and a tie is broken at random" },
+        Filtered { tr: "{text}; elenenler: {filtered}", en: "{text}; filtered out: {filtered}" },
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::texts::assert_all_keys_translated;
+
+    #[test]
+    fn every_message_has_turkish_and_english_text() {
+        assert_all_keys_translated::<WaitText>();
+        assert_all_keys_translated::<ChainText>();
+    }
+}

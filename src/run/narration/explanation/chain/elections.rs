@@ -1,0 +1,88 @@
+//! Accounts for the time that etcd, the schedulers and the controller managers are without a leader.
+
+use crate::api::Lease;
+use crate::cluster::ElectionGroup;
+use crate::observe::{FactId, FactKind};
+use crate::texts::waits::ChainText;
+use crate::wire::observer_notes::{RaftNote, RaftRole};
+use crate::wire::{FaultEffect, Note};
+
+use super::diagnosis::group_of_lease;
+use super::{Args, Explainer, Step};
+
+impl Explainer<'_> {
+    /// A member campaigns when its election timer runs out, and leads when a majority has voted for it.
+    pub(super) fn raft_election(&self, id: FactId) -> Option<Step> {
+        let fact = self.fact(id)?;
+        let FactKind::Noted(Note::Raft(RaftNote::Role { role, .. })) = fact.what else {
+            return None;
+        };
+        let is_win =
+            |note: &Note| matches!(note, Note::Raft(RaftNote::Role { role: RaftRole::Leader, .. }));
+        let previous = self.latest_note(id, is_win).filter(|_| role != RaftRole::Follower)?;
+        let fault =
+            self.process_fault(&[self.fact(previous)?.actor], id).filter(|fault| *fault > previous);
+        let fault = fault.or_else(|| self.process_fault(&[fact.actor], id));
+        // After a lost quorum, the election waited for members to return.
+        let members = self.members(ElectionGroup::Etcd);
+        let recovery = self.latest_note(id, |note| {
+            matches!(note, Note::Fault { effect, actors, .. }
+                if *effect == FaultEffect::Heals || *effect == FaultEffect::Mends && actors.iter().any(|actor| members.contains(actor)))
+        });
+        let cause = recovery.filter(|recovery| *recovery > previous).max(fault)?;
+        let wait = self.election_wait(self.time_of(cause)).ended(fact.at);
+        if role != RaftRole::Leader {
+            return Some(Step::to(cause).after([wait]));
+        }
+        let (voters, process) = (self.voters().len(), self.observation.directory.name(fact.actor));
+        let args: Args<'_> =
+            &[("process", &process), ("votes", &(voters / 2 + 1)), ("all", &voters)];
+        Some(Step::to(cause).reason(fact.at, self.text(ChainText::Votes, args), Some(wait)))
+    }
+
+    /// A standby takes over when the Lease of the previous leader has expired.
+    pub(super) fn lease_election(&self, id: FactId) -> Option<Step> {
+        let lease = match &self.fact(id)?.what {
+            FactKind::Noted(Note::Leading { lease, leads: true, .. }) => lease,
+            FactKind::Noted(Note::Leading { lease, .. }) => return self.lost_lease(id, lease),
+            FactKind::Noted(_) => return None,
+            FactKind::Changed(change) => {
+                group_of_lease(change.kind, &change.key).map(|_| &change.key.name)?
+            }
+        };
+        let election = |wanted: bool| {
+            self.latest_note(id, |note| matches!(note, Note::Leading { lease: name, leads, .. } if name == lease && *leads == wanted))
+        };
+        let previous = election(true)?;
+        let leader = self.fact(previous)?.actor;
+        let fault = self.latest_note(id, |note| {
+            matches!(note, Note::Fault { effect: FaultEffect::Silences | FaultEffect::Cuts, actors, .. } if actors.contains(&leader))
+        });
+        let cause =
+            [fault, election(false)].into_iter().flatten().find(|cause| *cause > previous)?;
+        // The takeover shows the previous holder's last renewal.
+        let mut takeovers =
+            self.changes(FactId(id.0 + 1)).take_while(|(other, _)| *other > previous);
+        let takeover = takeovers
+            .find(|(_, change)| change.key.name == *lease)
+            .and_then(|(other, _)| self.updated::<Lease>(other));
+        let since = takeover
+            .and_then(|(old, _)| old.spec.renew_time)
+            .map_or(self.time_of(cause), |renewed| renewed.0);
+        Some(Step::to(cause).after([self.lease_wait(lease, since).ended(self.time_of(id))]))
+    }
+
+    /// A leader steps down when it cannot reach etcd through an API server until its renew deadline.
+    fn lost_lease(&self, id: FactId, lease: &str) -> Option<Step> {
+        let fact = self.fact(id)?;
+        let path =
+            [vec![fact.actor], self.api_servers(), self.members(ElectionGroup::Etcd)].concat();
+        let slow_disk = self
+            .named_fault(id, "slow_disk")
+            .filter(|slow| Some(*slow) > self.named_fault(id, "fast_disk"));
+        let deadline =
+            self.span(self.duration_setting(&format!("{lease}.leader-elect-renew-deadline")));
+        let text = self.text(ChainText::RenewDeadline, &[("value", &deadline)]);
+        Some(Step::to(self.process_fault(&path, id).max(slow_disk)).reason(fact.at, text, None))
+    }
+}

@@ -1,0 +1,140 @@
+//! Accounts for the time between a node's failure and the eviction of its pods, and for new machines.
+
+use crate::api::well_known_constants::{DISRUPTION_TARGET, NS_KUBE_NODE_LEASE, READY};
+use crate::api::{ConditionStatus, Kind, Node, Object, ObjectKey, Pod};
+use crate::cluster::ElectionGroup;
+use crate::controllers::taint_eviction::no_execute_taints;
+use crate::observe::FactId;
+use crate::texts::waits::{ChainText, WaitText};
+use crate::wire::Note;
+use crate::wire::api::StatusReason;
+use crate::wire::cloud_provider_messages::MachineEventKind;
+
+use super::{Explainer, MAX_UNEXPLAINED_DELAY, Step, WaitKind, versions};
+
+fn is_unknown(node: &Node) -> bool {
+    node.status.conditions.status(&READY) == Some(ConditionStatus::Unknown)
+}
+
+impl Explainer<'_> {
+    /// A node becomes `Unknown` when its heartbeats have been missing for the grace period.
+    pub(crate) fn node_detection(&self, id: FactId) -> Option<Step> {
+        let (_, node) =
+            self.updated::<Node>(id).filter(|(old, new)| is_unknown(new) && !is_unknown(old))?;
+        let (name, at) = (&node.metadata.name, self.time_of(id));
+        let cause = self
+            .process_fault(&self.node_agents(name), id)
+            .or_else(|| self.kubelet_rejection(name, id));
+        let cause = cause.or_else(|| self.process_fault(&self.api_servers(), id));
+        // Renewals are not facts, so the last one is known only while the node stays silent.
+        let renewed = self.last_renewal(&NS_KUBE_NODE_LEASE, name).filter(|renewed| *renewed < at);
+        let since = renewed.or(cause.map(|cause| self.time_of(cause)))?;
+        Some(Step::to(cause).after([self.node_grace_wait(since).ended(at)]))
+    }
+
+    /// The node controller taints a node because of its condition, at a limited rate.
+    pub(super) fn node_taint(&self, id: FactId) -> Option<Step> {
+        let (old, node) = self.updated::<Node>(id)?;
+        let mut added = node.spec.taints.iter().filter(|taint| !old.spec.taints.contains(taint));
+        added.find(|taint| {
+            ["node.kubernetes.io/unreachable", "node.kubernetes.io/not-ready"]
+                .contains(&taint.key.as_str())
+        })?;
+        let status = node.status.conditions.status(&READY);
+        let cause = self.transition(id, &node.metadata.key(), |node: &Node| {
+            node.status.conditions.status(&READY) == status
+        })?;
+        let (since, at) = (self.time_of(cause), self.time_of(id));
+        let name = "kube-controller-manager.node-eviction-rate";
+        let wait = self.wait(
+            WaitKind::NodeEvictionRate,
+            since,
+            WaitText::EvictionRate,
+            &[("value", &self.setting(name))],
+        );
+        let period = self.duration_setting("kube-controller-manager.node-monitor-period");
+        let is_limited = at.since(since) > period + MAX_UNEXPLAINED_DELAY;
+        Some(Step::to(cause).after(is_limited.then(|| self.set_by_setting(wait.ended(at), name))))
+    }
+
+    /// The taint eviction controller deletes a pod when its toleration runs out.
+    pub(super) fn taint_eviction(&self, id: FactId) -> Option<Step> {
+        let change = self.change(id)?;
+        let pod = match (versions::<Pod>(change), &change.new) {
+            ((Some(old), Some(new)), _)
+                if new.metadata.is_terminating() && !old.metadata.is_terminating() =>
+            {
+                new.status
+                    .conditions
+                    .get(&DISRUPTION_TARGET)
+                    .filter(|found| found.reason == "DeletionByTaintManager")?;
+                new
+            }
+            (_, Some(Object::Event(event)))
+                if event.message.starts_with("Marking for deletion") =>
+            {
+                let last =
+                    self.latest_change(id, (Kind::Pod, &event.involved_object.key()), |_| true)?;
+                let (old, new) = versions::<Pod>(self.change(last)?);
+                new.or(old)?
+            }
+            _ => return None,
+        };
+        let key = ObjectKey::new("", pod.spec.node_name.clone());
+        let tainted = self
+            .transition(id, &key, |node: &Node| !no_execute_taints(&node.spec.taints).is_empty())?;
+        let wait = self.toleration_wait(pod, versions(self.change(tainted)?).1?, id);
+        Some(Step::to(tainted).after(wait.map(|wait| wait.ended(self.time_of(id)))))
+    }
+
+    /// A cloud machine joins the cluster when it has booted.
+    pub(super) fn machine_boot(&self, id: FactId) -> Option<Step> {
+        if let Some(change) = self.change(id).filter(|change| change.kind == Kind::Node) {
+            let (old, new) = versions::<Node>(change);
+            let is_joining = |node: &Node| {
+                !node.status.conditions.is_true(&READY)
+                    || node.spec.taints.iter().any(|taint| taint.key.ends_with("/not-ready"))
+            };
+            let (booted, note) = self.machine_note(id, |note| note.machine == change.key.name)?;
+            let has_joined = new.is_some()
+                && old.is_none_or(is_joining)
+                && self.transition(id, &change.key, is_unknown) < Some(booted);
+            return (note.what == MachineEventKind::Booted && has_joined).then(|| Step::to(booted));
+        }
+        let Note::Machine(note) = self.note(id)? else { return None };
+        let (ordered, _) = self.machine_note(id, |other| {
+            other.machine == note.machine && other.what == MachineEventKind::Ordered
+        })?;
+        let wait = self.boot_wait(&note.group, self.time_of(ordered))?.ended(self.time_of(id));
+        (note.what == MachineEventKind::Booted).then(|| Step::to(ordered).after([wait]))
+    }
+
+    /// The API server rejects a component whose binding was deleted, or whose certificate was not renewed.
+    pub(super) fn rejection(&self, id: FactId) -> Option<Step> {
+        let Note::Denied(denial) = self.note(id)? else { return None };
+        let (user, at) = (denial.user.strip_prefix("system:")?, self.time_of(id));
+        if denial.reason == StatusReason::Forbidden {
+            let names = [user.rsplit(':').next()?, denial.user.as_str()];
+            let names_user = |binding: &Option<Object>| {
+                let json = binding.as_ref().map(Object::to_json).unwrap_or_default();
+                json["subjects"]
+                    .as_array()
+                    .into_iter()
+                    .flatten()
+                    .any(|subject| names.iter().any(|name| subject["name"] == *name))
+            };
+            let mut bindings = self.changes(id).filter(|(_, change)| {
+                matches!(change.kind, Kind::RoleBinding | Kind::ClusterRoleBinding)
+            });
+            let (removal, _) =
+                bindings.find(|(_, change)| names_user(&change.old) && !names_user(&change.new))?;
+            return Some(Step::to(removal));
+        }
+        user.strip_prefix("node:")?;
+        if self.setting("kubelet.rotateCertificates") == "false" {
+            return Some(Step::default().reason(at, self.text(ChainText::RotationOff, &[]), None));
+        }
+        let outage = self.process_fault(&self.members(ElectionGroup::Controllers), id)?;
+        Some(Step::to(outage).reason(at, self.text(ChainText::NotSigned, &[]), None))
+    }
+}

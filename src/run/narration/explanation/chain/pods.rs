@@ -1,0 +1,212 @@
+//! Accounts for the time that a pod spends starting, restarting and terminating.
+
+use crate::api::pod::ContainerStateTerminated;
+use crate::api::well_known_constants::READY;
+use crate::api::{Container, Event, Kind, Node, ObjectKey, Pod, PodPhase, Str};
+use crate::controllers::attach_detach::MAX_WAIT_FOR_UNMOUNT;
+use crate::kernel::{SimTime, Span, StableSort as _};
+use crate::observe::FactId;
+use crate::texts::waits::WaitText;
+use crate::wire::{FaultEffect, Note};
+
+use super::diagnosis::{containers_of, probes_of};
+use super::{Explainer, MAX_UNEXPLAINED_DELAY, Step, Wait, WaitKind, is_long, seconds, versions};
+
+fn restart_count(pod: &Pod, name: &Str) -> i32 {
+    containers_of(pod)
+        .find(|(_, status)| status.name == *name)
+        .map_or(0, |(_, status)| status.restart_count)
+}
+
+impl Explainer<'_> {
+    /// The wait of the container that started last for its first successful probe.
+    fn first_success(&self, pod: &Pod, at: SimTime) -> Option<Wait> {
+        let waits = containers_of(pod).filter_map(|(container, status)| {
+            let probe = probes_of(container).find(|(field, _)| *field != "livenessProbe")?;
+            Some(
+                self.first_probe_wait(probe, status.state.running.as_ref()?.started_at.0).ended(at),
+            )
+        });
+        waits.max_by_key(|wait| wait.since).filter(|wait| pod.is_ready() && is_long(wait))
+    }
+
+    /// A bound pod starts when its volumes and images are there and its init containers have finished.
+    pub(super) fn pod_startup(&self, id: FactId) -> Option<Step> {
+        let (_, pod) = self.updated::<Pod>(id).filter(|(old, new)| {
+            old.status.phase == PodPhase::Pending && new.status.phase == PodPhase::Running
+        })?;
+        let bound =
+            self.transition(id, &pod.metadata.key(), |pod: &Pod| !pod.spec.node_name.is_empty())?;
+        let period = || self.changes(id).take_while(|(other, _)| *other > bound);
+        let events = period().filter_map(|(id, change)| Some((id, versions::<Event>(change).1?)));
+        let events: Vec<(FactId, &Event)> =
+            events.filter(|(_, event)| event.involved_object.uid == pod.metadata.uid).collect();
+        let first = |reason: &str, text: &str| {
+            let found = events
+                .iter()
+                .rfind(|(_, event)| event.reason == reason && event.message.contains(text));
+            found.map(|(id, _)| self.time_of(*id))
+        };
+        let mut step = Step::to(bound).after(self.first_success(pod, self.time_of(id)));
+        for (container, status) in containers_of(pod) {
+            let image = format!("\"{}\"", container.image);
+            let pull = first("Pulling", &image).zip(first("Pulled", &image));
+            step.waits.extend(
+                pull.map(|(since, until)| {
+                    self.image_pull_wait(&container.image, since).ended(until)
+                }),
+            );
+            let init = status
+                .state
+                .terminated
+                .as_deref()
+                .filter(|_| pod.spec.init_containers.contains(container));
+            step.waits.extend(init.map(|exit| {
+                self.init_container_wait(&container.name, exit.started_at.0)
+                    .ended(exit.finished_at.0)
+            }));
+        }
+        if let Some((since, until)) =
+            first("FailedAttachVolume", "").zip(first("SuccessfulAttachVolume", ""))
+        {
+            let is_forced = until.since(since) + Span::mins(1) >= MAX_WAIT_FOR_UNMOUNT;
+            let wait = if is_forced {
+                self.forced_detach_wait(since)
+            } else {
+                self.wait(WaitKind::Blocked, since, WaitText::OtherNode, &[])
+            };
+            step.waits.push(wait.ended(until));
+        }
+        let source = period().find(|(_, change)| {
+            matches!(change.kind, Kind::ConfigMap | Kind::Secret)
+                && change.key.namespace == pod.metadata.namespace
+                && pod.uses(change.kind, &change.key.name)
+        });
+        if let Some((since, (source, _))) =
+            first("FailedMount", "").or(first("Failed", "")).zip(source)
+        {
+            let wait = self
+                .wait(WaitKind::Blocked, since, WaitText::Configuration, &[])
+                .ended(self.time_of(id));
+            step.waits.push(Wait { ended_by: Some(source), ..wait });
+            (step.cause, step.other_cause) = (Some(source), Some(bound));
+        }
+        step.waits.retain(is_long);
+        step.waits.stable_sort_by_key(|wait| std::cmp::Reverse(wait.since));
+        step.waits.dedup();
+        Some(step)
+    }
+
+    /// A pod becomes ready when a new container passes its probe, or when a fault ends.
+    pub(super) fn pod_readiness(&self, id: FactId) -> Option<Step> {
+        let (_, pod) =
+            self.updated::<Pod>(id).filter(|(old, new)| !old.is_ready() && new.is_ready())?;
+        let key = pod.metadata.key();
+        let previous = self.latest_change(id, (Kind::Pod, &key), |_| true)?;
+        let (before, _) = self.updated::<Pod>(previous)?;
+        if !before.is_ready()
+            || containers_of(pod)
+                .any(|(_, status)| status.restart_count > restart_count(before, &status.name))
+        {
+            return Some(Step::to(previous).after(self.first_success(pod, self.time_of(id))));
+        }
+        let recovery = self.latest_note(id, |note| {
+            matches!(note, Note::Fault { effect, machines, pods, .. }
+                if *effect == FaultEffect::Heals || *effect == FaultEffect::Mends && (machines.contains(&pod.spec.node_name) || pods.contains(&key)))
+        });
+        recovery.filter(|recovery| *recovery > previous).map(Step::to)
+    }
+
+    /// The end of a container's run, as the cause of a change to its pod.
+    fn exit_step(&self, id: (&Pod, &Container), exit: &ContainerStateTerminated) -> Step {
+        let mut finding = self.exit_finding(id, exit);
+        let at = finding.wait.as_ref().and_then(|wait| wait.until).unwrap_or(exit.finished_at.0);
+        let probe_failure = finding.reasons.pop().filter(|_| finding.wait.is_some());
+        let mut step = Step::to(finding.cause).reason(at, finding.text, finding.wait);
+        step.reasons.extend(probe_failure.map(|reason| (at, reason.text, None)));
+        step
+    }
+
+    /// The kubelet restarts a container because it ended, after a back-off.
+    pub(super) fn container_restart(&self, id: FactId) -> Option<Step> {
+        let (old, pod) = self.updated::<Pod>(id)?;
+        let (container, status) = containers_of(pod)
+            .find(|(_, status)| status.restart_count > restart_count(old, &status.name))?;
+        // A container that fails at once has ended again by the time that its restart is reported.
+        let Some(exit) = status.last_state.terminated.as_deref() else {
+            return Some(Step::default());
+        };
+        let restarted =
+            status.state.terminated.as_ref().map_or(self.time_of(id), |latest| latest.started_at.0);
+        let has_backed_off = status.restart_count > 1
+            && restarted.since(exit.finished_at.0) > MAX_UNEXPLAINED_DELAY
+            && exit.reason != "Unknown";
+        Some(
+            self.exit_step((pod, container), exit).after(
+                has_backed_off.then(|| self.restart_wait(exit.finished_at.0).ended(restarted)),
+            ),
+        )
+    }
+
+    /// A pod becomes unready, or ends, with its node, with a container, or by its readiness probe.
+    pub(super) fn pod_unready(&self, id: FactId) -> Option<Step> {
+        let (old, pod) = self.updated::<Pod>(id).filter(|(_, new)| new.status.reason.is_empty())?;
+        if !(old.is_ready() && !pod.is_ready() || !old.is_terminal() && pod.is_terminal()) {
+            return None;
+        }
+        let (key, at) = (pod.metadata.key(), self.time_of(id));
+        if pod.metadata.is_terminating() {
+            let marked = self.transition(id, &key, |pod: &Pod| pod.metadata.is_terminating())?;
+            let wait = self
+                .termination_wait(pod)
+                .map(|wait| wait.ended(at))
+                .filter(|wait| pod.is_terminal() && is_long(wait));
+            return Some(Step::to(marked).after(wait));
+        }
+        let node = ObjectKey::new("", pod.spec.node_name.clone());
+        let is_ready = |node: &Node| node.status.conditions.is_true(&READY);
+        let failed = self.transition(id, &node, |node: &Node| !is_ready(node));
+        if failed > self.transition(id, &node, is_ready) {
+            return Some(Step::to(failed));
+        }
+        let exits = containers_of(pod).filter_map(|(container, status)| {
+            let last =
+                status.last_state.terminated.as_deref().filter(|_| status.state.waiting.is_some());
+            Some((container, status.state.terminated.as_deref().or(last)?))
+        });
+        let exit = exits.max_by_key(|(_, exit)| (exit.exit_code != 0, exit.finished_at));
+        if let Some((container, exit)) = exit.filter(|(_, exit)| {
+            pod.is_terminal() || at.since(exit.finished_at.0) <= MAX_UNEXPLAINED_DELAY
+        }) {
+            return Some(self.exit_step((pod, container), exit));
+        }
+        let (container, status) = containers_of(pod)
+            .find(|(_, status)| !status.ready && status.state.running.is_some())?;
+        let (field, probe) = probes_of(container).find(|(field, _)| *field == "readinessProbe")?;
+        let fault = self.pod_fault(
+            &key,
+            &["hang", "not_ready", "slow_app"],
+            (status.state.running.as_ref()?.started_at.0, at),
+        );
+        let failures =
+            seconds(i64::from(probe.period_seconds) * (i64::from(probe.failure_threshold) - 1));
+        let since = fault.map_or(at.saturating_sub(failures), |fault| self.time_of(fault));
+        Some(Step::to(fault).after([self.probe_wait((field, probe), since).ended(at)]))
+    }
+
+    /// A terminating pod is removed when its containers have stopped.
+    pub(super) fn pod_removal(&self, id: FactId) -> Option<Step> {
+        let (Some(pod), None) = versions::<Pod>(self.change(id)?) else { return None };
+        let marked =
+            self.transition(id, &pod.metadata.key(), |pod: &Pod| pod.metadata.is_terminating())?;
+        let (since, at) = (self.time_of(marked), self.time_of(id));
+        let wait = self.termination_wait(versions(self.change(marked)?).1?)?;
+        let is_forced = self
+            .graph_step(id)
+            .cause
+            .is_some_and(|cause| cause > marked && self.observation.facts.is_beginning(cause));
+        let is_on_time = wait.until.is_some_and(|due| at <= due + MAX_UNEXPLAINED_DELAY);
+        (is_on_time && !is_forced)
+            .then(|| Step::to(marked).after(Some(Wait { since, ..wait }.ended(at)).filter(is_long)))
+    }
+}

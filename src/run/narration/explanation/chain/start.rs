@@ -1,0 +1,112 @@
+//! Chooses the fact at which the causal chain of a subject begins.
+
+use crate::api::{Kind, Object, ObjectKey};
+use crate::cluster::ElectionGroup;
+use crate::kernel::{KernelNote, Slot};
+use crate::narration::explanation::{Finding, FindingLevel, Subject, flatten};
+use crate::observe::{FactId, FactKind, explain_with_blocker};
+use crate::wire::Note;
+use crate::wire::observer_notes::{RaftNote, RaftRole};
+
+use super::Explainer;
+use super::diagnosis::group_of_lease;
+
+impl Explainer<'_> {
+    /// The chain begins at what is wrong. Only a healthy subject is explained by its latest change.
+    pub(crate) fn chain_start(&self, subject: &Subject, findings: &[Finding]) -> Option<FactId> {
+        let worst = findings.iter().rev().max_by_key(|finding| finding.level);
+        let cause = flatten(worst).into_iter().find_map(|(_, finding)| finding.cause);
+        let group = match subject {
+            Subject::Group(group) => Some(*group),
+            Subject::Object(kind, key) => group_of_lease(*kind, key),
+            Subject::Process(slot) => self.group_of(*slot).filter(|_| cause.is_none()),
+            Subject::Cluster | Subject::ApiServers | Subject::Client(_) | Subject::Fact(_) => None,
+        };
+        if let Some(group) = group {
+            return cause.max(self.latest_election(group));
+        }
+        let remarked = || flatten(findings).into_iter().find_map(|(_, finding)| finding.cause);
+        match worst.filter(|finding| finding.level == FindingLevel::Problem) {
+            Some(problem) => cause.or_else(|| self.last_edit(problem.deepest().object.as_ref()?)),
+            None if *subject == Subject::Cluster => {
+                cause.filter(|_| worst.is_some_and(|worst| worst.level != FindingLevel::Remark))
+            }
+            None => cause.or_else(remarked).or_else(|| self.latest_fact(subject)),
+        }
+    }
+
+    /// The last change that a user made to an object or to the workload that owns it.
+    fn last_edit(&self, (kind, key): &(Kind, ObjectKey)) -> Option<FactId> {
+        let mut object = self.model.get(*kind, key)?;
+        // Owner references cannot be trusted to be free of cycles.
+        for _ in 0..3 {
+            object = self.controller_of(object.meta()).unwrap_or(object);
+        }
+        self.latest_change(self.end(), (object.kind(), &object.key()), |change| {
+            match (&change.old, &change.new) {
+                (Some(Object::Pod(_) | Object::PersistentVolumeClaim(_)), _) => false,
+                (Some(old), Some(new)) if old.template().is_some() => {
+                    old.template() != new.template() || old.replicas() < new.replicas()
+                }
+                (Some(old), Some(new)) => !old.same_spec(new),
+                (None, _) | (_, None) => true,
+            }
+        })
+    }
+
+    fn latest_election(&self, group: ElectionGroup) -> Option<FactId> {
+        let members = self.members(group);
+        let found = self.facts(self.end()).find(|(_, fact)| {
+            let is_win = matches!(
+                fact.what,
+                FactKind::Noted(
+                    Note::Leading { leads: true, .. }
+                        | Note::Raft(RaftNote::Role { role: RaftRole::Leader, .. })
+                )
+            );
+            is_win && members.contains(&fact.actor)
+        });
+        found.map(|(id, _)| id)
+    }
+
+    /// The latest fact about a subject.
+    pub(crate) fn latest_fact(&self, subject: &Subject) -> Option<FactId> {
+        match subject {
+            Subject::Object(kind, key) => {
+                let newest = explain_with_blocker(self.observation, (*kind, key), self.now)
+                    .first()
+                    .map(|entry| entry.fact);
+                // Kubernetes may not have noticed a fault on the machine yet.
+                newest.max(
+                    (*kind == Kind::Node)
+                        .then(|| self.observation.facts.fault_on(&key.name))
+                        .flatten(),
+                )
+            }
+            Subject::Group(group) => self.latest_election(*group),
+            Subject::Process(slot) => self.latest_process_fact(*slot),
+            Subject::Client(client) => self.last_loss(client).map(|(id, _)| id),
+            Subject::Fact(id) => self.fact(*id).map(|_| *id),
+            Subject::Cluster | Subject::ApiServers => None,
+        }
+    }
+
+    /// The latest crash, start or Raft role of a process, or else its latest action.
+    fn latest_process_fact(&self, slot: Slot) -> Option<FactId> {
+        let state = self.facts(self.end()).find(|(_, fact)| match &fact.what {
+            FactKind::Noted(Note::Kernel(
+                KernelNote::Crashed(actor)
+                | KernelNote::Restarted(actor)
+                | KernelNote::Paused(actor)
+                | KernelNote::Resumed(actor),
+            )) => *actor == slot,
+            FactKind::Noted(Note::Raft(_)) => fact.actor == slot,
+            FactKind::Noted(_) | FactKind::Changed(_) => false,
+        });
+        let machine = self.observation.directory.machine_of(slot);
+        let fault = machine.and_then(|machine| self.observation.facts.fault_on(&machine.name));
+        let action =
+            || self.facts(self.end()).find(|(_, fact)| fact.actor == slot).map(|(id, _)| id);
+        state.map(|(id, _)| id).or(fault).or_else(action)
+    }
+}

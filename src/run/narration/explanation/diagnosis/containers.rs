@@ -1,0 +1,282 @@
+//! Diagnoses the containers of a pod: why one does not start, and why it ended.
+
+use crate::api::pod::{ContainerStateTerminated, ContainerStatus, RestartPolicy};
+use crate::api::{Container, Pod, well_known_constants as names};
+use crate::kernel::{SimTime, Span};
+use crate::runtime::{ContainerRun, LogCursor, PodActivity};
+use crate::texts::diagnosis::ContainerDiagnosis as W;
+use crate::texts::waits::WaitText;
+use crate::wire::cri::RunState;
+use crate::wire::{FaultEffect, Note};
+
+use super::waits::{Wait, WaitKind};
+use super::{Args, Explainer, Finding, FindingLevel, worst};
+
+/// A quoted line is cut after this many characters.
+const MAX_QUOTED_CHARS: usize = 160;
+/// A container that is not ready this long after a restart has another problem than the restart.
+const RECOVERY_TIME: Span = Span::secs(30);
+
+pub(super) type PodContainer<'p> = (&'p Pod, &'p Container);
+
+/// The init containers and containers of a pod that have a status, in start order.
+pub(crate) fn containers_of(pod: &Pod) -> impl Iterator<Item = (&Container, &ContainerStatus)> {
+    let statuses =
+        || pod.status.init_container_statuses.iter().chain(&pod.status.container_statuses);
+    let containers = pod.spec.init_containers.iter().chain(pod.spec.containers.iter());
+    containers.filter_map(move |container| {
+        Some((container, statuses().find(|status| status.name == container.name)?))
+    })
+}
+
+/// Whether a container must finish before the next one starts.
+fn must_complete((pod, container): PodContainer<'_>) -> bool {
+    container.restart_policy.is_none()
+        && pod.spec.init_containers.iter().any(|init| init.name == container.name)
+}
+
+/// Puts a user's text on one line of limited length.
+pub(super) fn quote(text: &str) -> String {
+    let line = text.trim().replace('\n', "; ").replace(char::is_control, " ");
+    let start: String = line.chars().take(MAX_QUOTED_CHARS).collect();
+    if start.len() < line.len() { format!("{start}…") } else { start }
+}
+
+impl<'r> Explainer<'r> {
+    /// The runs of a container that its node still has, oldest first.
+    pub(super) fn runs(&self, (pod, container): PodContainer<'_>) -> Vec<ContainerRun<'r>> {
+        let runtime = self.run.sim().world().runtime(&pod.spec.node_name);
+        let mut runs = runtime.map(|runtime| runtime.container_runs(pod)).unwrap_or_default();
+        runs.retain(|run| {
+            run.index.of(&run.pod.spec).is_some_and(|spec| spec.name == container.name)
+        });
+        runs
+    }
+
+    /// The last line that a run of the container printed, if that run began in the given second.
+    fn last_log_line(&self, id: PodContainer<'_>, started: SimTime) -> Option<String> {
+        let run = self.runs(id).into_iter().rfind(|run| match run.state {
+            RunState::Running { since } | RunState::Exited { since, .. } => {
+                since.as_secs() == started.as_secs()
+            }
+            RunState::Created => false,
+        })?;
+        let runtime = self.run.sim().world().runtime(&id.0.spec.node_name)?;
+        let lines = runtime.read_log(self.now, run.id, &mut LogCursor::default())?;
+        let mut lines = lines.iter().map(|(_, line)| quote(&String::from_utf8_lossy(line)));
+        lines.rfind(|line| !line.is_empty() && !line.starts_with("[prova]"))
+    }
+
+    /// The first container that keeps the pod from being ready, preferring one that has a problem.
+    pub(super) fn container_problem(&self, pod: &Pod) -> Option<Finding> {
+        worst(
+            containers_of(pod)
+                .filter_map(|(container, status)| self.container_finding((pod, container), status)),
+        )
+    }
+
+    fn container_finding(&self, id: PodContainer<'_>, status: &ContainerStatus) -> Option<Finding> {
+        let (pod, container) = id;
+        let last_exit = status.last_state.terminated.as_deref();
+        if let Some(exit) = status.state.terminated.as_deref() {
+            let is_done = must_complete(id) || pod.spec.restart_policy != RestartPolicy::Always;
+            return (exit.exit_code != 0 || !is_done).then(|| self.restarts(id, status, exit));
+        }
+        if let Some(waiting) = &status.state.waiting {
+            let args: Args<'_> = &[
+                ("name", &container.name),
+                ("reason", &waiting.reason),
+                ("message", &waiting.message),
+            ];
+            return match waiting.reason.as_str() {
+                "CrashLoopBackOff" => Some(self.restarts(id, status, last_exit?)),
+                "ErrImagePull" | "ImagePullBackOff" | "ErrImageNeverPull" | "InvalidImageName" => {
+                    Some(self.image_problem(id, &waiting.message))
+                }
+                "" | "ContainerCreating" | "PodInitializing" => self.image_pull(id),
+                _ if waiting.message.contains("runAsNonRoot") => {
+                    Some(self.problem(W::RunsAsRoot, args).field("securityContext.runAsUser"))
+                }
+                _ => Some(
+                    self.missing_reference(id)
+                        .unwrap_or_else(|| self.problem(W::CannotStart, args)),
+                ),
+            };
+        }
+        let started = status.state.running.as_ref()?.started_at.0;
+        let age = self.now.since(started);
+        // A container that keeps failing is not healthy while it briefly runs.
+        let recent_exit = last_exit.filter(|exit| {
+            let lifetime = exit.finished_at.0.since(exit.started_at.0);
+            status.restart_count > 1 && age <= lifetime + lifetime / 8 + Span::secs(1)
+                || !status.ready && age < RECOVERY_TIME
+        });
+        if let Some(exit) = recent_exit {
+            Some(self.restarts(id, status, exit))
+        } else if must_complete(id) {
+            Some(self.running_init_container(id, started))
+        } else {
+            (!status.ready).then(|| self.unready_container(id, status, started)).flatten()
+        }
+    }
+
+    fn running_init_container(&self, id: PodContainer<'_>, started: SimTime) -> Finding {
+        let (pod, container) = id;
+        let command = quote(&[&container.command[..], &container.args].concat().join(" "));
+        let command = if command.is_empty() { container.image.to_string() } else { command };
+        let finding =
+            self.in_progress(W::InitRunning, &[("name", &container.name), ("command", &command)]);
+        let log = || {
+            self.last_log_line(id, started).map(|line| self.remark(W::LastLine, &[("line", &line)]))
+        };
+        let wait = self.init_container_wait(&container.name, started);
+        finding
+            .field("initContainers")
+            .waiting(Some(wait))
+            .because(self.failed_dependency(pod, started).or_else(log))
+    }
+
+    fn image_pull(&self, (pod, container): PodContainer<'_>) -> Option<Finding> {
+        let is_pulling = matches!(self.activity(pod), Some(PodActivity::Fetches(_)));
+        let event = self.event(&pod.metadata, |event| is_pulling && event.reason == "Pulling")?;
+        let wait = self.image_pull_wait(&container.image, event.last_timestamp?.0);
+        let finding =
+            self.in_progress(W::Pulling, &[("name", &container.name)]).waiting(Some(wait));
+        event.message.contains(container.image.as_str()).then_some(finding)
+    }
+
+    fn image_problem(&self, (pod, container): PodContainer<'_>, message: &str) -> Finding {
+        let prefix = format!("Failed to pull image \"{}\"", container.image);
+        let failure = self.event(&pod.metadata, |event| event.message.starts_with(&prefix));
+        // The registry's answer is the last part of a long chain of wrapped errors.
+        let error =
+            failure.map_or(message, |event| event.message.rsplit(": ").next().unwrap_or(message));
+        let args: Args<'_> =
+            &[("name", &container.name), ("image", &container.image), ("error", &error)];
+        if container.image_pull_policy == "Never" {
+            return self.problem(W::NeverPulled, args).field("imagePullPolicy");
+        }
+        let wait = failure.and_then(|event| event.last_timestamp).map(|at| {
+            let wait = self.timer(
+                (WaitKind::ImageBackOff, WaitText::ImageBackOff),
+                at.0,
+                "kubelet.imageBackOffPeriod",
+            );
+            Wait { until: None, ..wait }
+        });
+        let fault = self.latest_note(self.end(), |note| {
+            matches!(note, Note::Fault { name: "image_pull_failure", target, .. } if target.contains(container.image.as_str()))
+        });
+        self.problem(W::PullFails, args).field("image").waiting(wait).caused_by(fault)
+    }
+
+    fn restarts(
+        &self,
+        id: PodContainer<'_>,
+        status: &ContainerStatus,
+        exit: &ContainerStateTerminated,
+    ) -> Finding {
+        let (pod, container) = id;
+        let policy = container.restart_policy.unwrap_or(pod.spec.restart_policy);
+        let reason = self.exit_finding(id, exit);
+        if policy == RestartPolicy::Never {
+            return reason;
+        }
+        let args: Args<'_> = &[
+            ("name", &container.name),
+            ("count", &status.restart_count),
+            ("policy", &format!("{policy:?}")),
+        ];
+        let key = if exit.exit_code == 0 && reason.field == "command" {
+            W::RestartsAfterSuccess
+        } else {
+            W::Restarts
+        };
+        self.problem(key, args).waiting(self.back_off_wait(status)).because([reason])
+    }
+
+    /// The last restart of a pod that is healthy now.
+    pub(super) fn past_restart(&self, pod: &Pod) -> Option<Finding> {
+        let exits = containers_of(pod).filter_map(|(container, status)| {
+            Some((container, status, status.last_state.terminated.as_deref()?))
+        });
+        let (container, status, exit) = exits.max_by_key(|(.., exit)| exit.finished_at)?;
+        let restart = self.transition(self.end(), &pod.metadata.key(), |pod: &Pod| {
+            containers_of(pod).any(|(_, other)| {
+                other.name == status.name && other.restart_count == status.restart_count
+            })
+        });
+        let mut remark = self
+            .restarts((pod, container), status, exit)
+            .at_level(FindingLevel::Remark)
+            .caused_by(restart);
+        // The chain of the restart gives its reasons.
+        remark.reasons.retain(|_| restart.is_none());
+        Some(remark.about(crate::api::Kind::Pod, &pod.metadata.key()))
+    }
+
+    /// Why a run of a container ended. The finding's cause is the injected fault, if there is one.
+    pub(crate) fn exit_finding(
+        &self,
+        id: PodContainer<'_>,
+        exit: &ContainerStateTerminated,
+    ) -> Finding {
+        let (pod, container) = id;
+        let (key, started) = (pod.metadata.key(), exit.started_at.0);
+        let period = (started, exit.finished_at.0 + Span::secs(1));
+        let line = self.last_log_line(id, started).unwrap_or_else(|| quote(&exit.message));
+        let args: Args<'_> = &[
+            ("name", &container.name),
+            ("code", &exit.exit_code),
+            ("span", &self.span(exit.finished_at.0.since(started))),
+            ("line", &line),
+            ("command", &quote(&container.command.join(" "))),
+        ];
+        let is_hook = |event: &crate::api::Event| {
+            event.reason == "FailedPostStartHook" && event.last_timestamp >= Some(exit.started_at)
+        };
+        if exit.reason == "OOMKilled" {
+            self.out_of_memory(id, period.1)
+        } else if let Some(crash) = self.pod_fault(&key, &["container_crash"], period) {
+            self.problem(W::Exited, args).caused_by(Some(crash))
+        } else if ["Unknown", "ContainerStatusUnknown"].contains(&exit.reason.as_str()) {
+            let crash = self.latest_note(self.end(), |note| {
+                matches!(note, Note::Fault { effect: FaultEffect::Silences, machines, pods, .. } if pods.is_empty() && machines.contains(&pod.spec.node_name))
+            });
+            self.problem(W::LostWithMachine, args)
+                .caused_by(crash.filter(|id| (period.0..=period.1).contains(&self.time_of(*id))))
+        } else if let Some(probe) = self.fatal_probe(id, exit) {
+            probe
+        } else if ["StartError", "ContainerCannotRun"].contains(&exit.reason.as_str()) {
+            self.problem(W::StartError, args).field("command")
+        } else if self.event(&pod.metadata, is_hook).is_some() {
+            self.problem(W::PostStartFailed, args).field("lifecycle.postStart")
+        } else {
+            let reason =
+                self.mount_problem(id, &line).or_else(|| self.failed_dependency(pod, started));
+            let finding =
+                self.problem(if line.is_empty() { W::Exited } else { W::ExitedSaying }, args);
+            finding.field("command").because(reason.filter(|_| exit.exit_code != 0))
+        }
+    }
+
+    fn out_of_memory(&self, id: PodContainer<'_>, at: SimTime) -> Finding {
+        let (pod, container) = id;
+        let limit = container.resources.limits.get(&names::MEMORY).map(ToString::to_string);
+        let leak = self.pod_fault(&pod.metadata.key(), &["memory_leak"], (SimTime::ZERO, at));
+        let needed =
+            self.runs(id).last().and_then(|run| run.model.memory).filter(|_| leak.is_none());
+        let text = match (&limit, needed) {
+            (None, _) => W::KilledByNode,
+            (Some(_), None) => W::OutOfMemory,
+            (Some(_), Some(_)) => W::NeedsMoreMemory,
+        };
+        let needed = format!("{}Mi", needed.unwrap_or(0) >> 20);
+        let args: Args<'_> = &[
+            ("name", &container.name),
+            ("limit", &limit.unwrap_or_default()),
+            ("needed", &needed),
+        ];
+        self.problem(text, args).field("resources.limits.memory").caused_by(leak)
+    }
+}

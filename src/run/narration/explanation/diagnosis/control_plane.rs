@@ -1,0 +1,278 @@
+//! Diagnoses etcd, the API servers, the schedulers and the controller managers.
+
+use crate::api::well_known_constants::NS_KUBE_SYSTEM;
+use crate::api::{Kind, ObjectKey};
+use crate::cluster::{ActorRole, ElectionGroup};
+use crate::kernel::{ActorState, Slot};
+use crate::lab::{ControlPlaneOutage, control_plane_outage};
+use crate::texts::diagnosis::ControlPlaneDiagnosis as W;
+use crate::wire::Note;
+use crate::wire::api::StatusReason;
+
+use super::{Args, Explainer, Finding};
+
+const SCHEDULER: &str = "kube-scheduler";
+const CONTROLLER_MANAGER: &str = "kube-controller-manager";
+
+/// The component that elects its leader with this Lease.
+pub(crate) fn group_of_lease(kind: Kind, key: &ObjectKey) -> Option<ElectionGroup> {
+    let group = match key.name.as_str() {
+        SCHEDULER => ElectionGroup::Scheduler,
+        CONTROLLER_MANAGER => ElectionGroup::Controllers,
+        _ => return None,
+    };
+    (kind == Kind::Lease && key.namespace == NS_KUBE_SYSTEM).then_some(group)
+}
+
+impl Explainer<'_> {
+    pub(crate) fn members(&self, group: ElectionGroup) -> Vec<Slot> {
+        let directory = &self.observation.directory;
+        let (role, count): (fn(u32) -> ActorRole, u32) = match group {
+            ElectionGroup::Etcd => (ActorRole::Etcd, directory.counts().etcd_members),
+            ElectionGroup::Scheduler => (ActorRole::Scheduler, directory.counts().control_planes),
+            ElectionGroup::Controllers => {
+                (ActorRole::Controllers, directory.counts().control_planes)
+            }
+        };
+        (0..count).map(|number| directory.slot(role(number))).collect()
+    }
+
+    pub(crate) fn group_of(&self, slot: Slot) -> Option<ElectionGroup> {
+        let groups = [ElectionGroup::Etcd, ElectionGroup::Scheduler, ElectionGroup::Controllers];
+        groups.into_iter().find(|group| self.members(*group).contains(&slot))
+    }
+
+    pub(crate) fn api_servers(&self) -> Vec<Slot> {
+        let directory = &self.observation.directory;
+        (0..directory.counts().control_planes)
+            .map(|number| directory.slot(ActorRole::ApiServer(number)))
+            .collect()
+    }
+
+    fn is_running(&self, slot: Slot) -> bool {
+        self.run.sim().state(slot) == ActorState::Running
+    }
+
+    fn leader(&self, group: ElectionGroup) -> Option<Slot> {
+        self.run.sim().world().leader(group, |slot| self.is_running(slot))
+    }
+
+    /// The etcd members that vote, according to the member that has applied the most entries.
+    pub(crate) fn voters(&self) -> Vec<Slot> {
+        let nodes = || self.run.sim().world().etcd().map(crate::etcd::Member::node);
+        let voters = nodes().max_by_key(|node| node.applied_index()).map(|node| node.voters());
+        let voters = voters.filter(|voters| !voters.ids().is_empty());
+        let members = self.members(ElectionGroup::Etcd).into_iter().zip(nodes());
+        let voting =
+            members.filter(|(_, node)| voters.is_none_or(|voters| voters.contains(node.id())));
+        voting.map(|(slot, _)| slot).collect()
+    }
+
+    fn stopped_processes(&self, slots: &[Slot]) -> Vec<Finding> {
+        let stopped = slots.iter().filter(|slot| !self.is_running(**slot)).map(|slot| {
+            let key = if self.run.sim().state(*slot) == ActorState::Paused {
+                W::ProcessPaused
+            } else {
+                W::ProcessDown
+            };
+            let finding =
+                self.problem(key, &[("process", &self.observation.directory.name(*slot))]);
+            finding.caused_by(self.process_fault(&[*slot], self.end()))
+        });
+        stopped.collect()
+    }
+
+    /// The members that are down, cut off from the majority, or slow to write.
+    fn member_problems(&self) -> Vec<Finding> {
+        let (sim, voters) = (self.run.sim(), self.voters());
+        let mut findings = self.stopped_processes(&voters);
+        for (slot, member) in self.members(ElectionGroup::Etcd).into_iter().zip(sim.world().etcd())
+        {
+            let is_severed = |other: &&Slot| {
+                sim.links().severs(slot, **other) || sim.links().severs(**other, slot)
+            };
+            let (fsync, usual) = (member.disk().fsync(), member.config().fsync);
+            let process = self.observation.directory.name(slot);
+            if !self.is_running(slot) || !voters.contains(&slot) {
+                continue;
+            } else if voters.iter().filter(is_severed).count() * 2 >= voters.len() {
+                let finding = self.problem(W::MemberIsolated, &[("process", &process)]);
+                findings.push(finding.caused_by(self.process_fault(&voters, self.end())));
+            } else if fsync != usual {
+                let args: Args<'_> = &[
+                    ("process", &process),
+                    ("span", &self.span(fsync.median())),
+                    ("usual", &self.span(usual.median())),
+                ];
+                findings.push(
+                    self.problem(W::SlowDisk, args)
+                        .caused_by(self.named_fault(self.end(), "slow_disk")),
+                );
+            }
+        }
+        findings
+    }
+
+    fn etcd_outage(&self) -> Option<Finding> {
+        let (sim, voters) = (self.run.sim(), self.voters());
+        if let Some(alarm) = self.observation.active_nospace_alarm_fact() {
+            let quota = self.setting("etcd.quota-backend-bytes");
+            return Some(self.problem(W::NoSpace, &[("quota", &quota)]).caused_by(Some(alarm)));
+        }
+        let running = || voters.iter().filter(|slot| self.is_running(**slot));
+        let reachable =
+            |from: &Slot| running().filter(|to| !sim.links().severs(*from, **to)).count();
+        let (alive, quorum) = (running().map(reachable).max().unwrap_or(0), voters.len() / 2 + 1);
+        if !voters.is_empty() && alive < quorum {
+            let args: Args<'_> = &[("alive", &alive), ("all", &voters.len()), ("quorum", &quorum)];
+            let problems = self.member_problems();
+            // The latest fault is the one that cost the quorum.
+            let cause = problems.iter().filter_map(|problem| problem.cause).max();
+            return Some(self.problem(W::NoQuorum, args).caused_by(cause).because(problems));
+        } else if voters.is_empty() || self.leader(ElectionGroup::Etcd).is_some() {
+            return None;
+        }
+        let wait = self.observation.metrics.leaderless_since.map(|since| self.election_wait(since));
+        Some(self.in_progress(W::NoEtcdLeader, &[]).waiting(wait).because(self.member_problems()))
+    }
+
+    /// Why the cluster accepts no writes, if it does not.
+    pub(super) fn write_outage(&self) -> Option<Finding> {
+        let servers = self.api_servers();
+        if !servers.is_empty() && !servers.iter().any(|slot| self.is_running(*slot)) {
+            return Some(
+                self.problem(W::NoApiServer, &[]).because(self.stopped_processes(&servers)),
+            );
+        }
+        self.etcd_outage().or_else(|| {
+            let is_cut_off = control_plane_outage(self.run) == Some(ControlPlaneOutage::Writes);
+            let cause = || self.process_fault(&[servers, self.voters()].concat(), self.end());
+            is_cut_off.then(|| self.problem(W::EtcdUnreachable, &[]).caused_by(cause()))
+        })
+    }
+
+    /// Why no scheduler or no controller manager works, if none does.
+    pub(super) fn group_outage(&self, group: ElectionGroup) -> Option<Finding> {
+        let members = self.members(group);
+        if members.is_empty() || self.leader(group).is_some() {
+            return None;
+        }
+        let (component, key) = if group == ElectionGroup::Scheduler {
+            (SCHEDULER, W::NoScheduler)
+        } else {
+            (CONTROLLER_MANAGER, W::NoControllers)
+        };
+        let stopped = self.stopped_processes(&members);
+        let blocker = self.write_outage().or_else(|| self.denial(|user| user.ends_with(component)));
+        let blocker =
+            blocker.or_else(|| self.member_problems().pop().filter(|_| stopped.is_empty()));
+        let has_standby = stopped.len() < members.len() && blocker.is_none();
+        let renewed = self.last_renewal(&NS_KUBE_SYSTEM, component).filter(|_| has_standby);
+        let finding =
+            self.in_progress(key, &[]).waiting(renewed.map(|at| self.lease_wait(component, at)));
+        Some(finding.because(blocker).because(stopped))
+    }
+
+    /// Why the controllers cannot act, if they cannot.
+    pub(super) fn controller_outage(&self) -> Option<Finding> {
+        self.write_outage().or_else(|| self.group_outage(ElectionGroup::Controllers))
+    }
+
+    /// The rejection of a user's request, unless a role or certificate was issued since.
+    pub(super) fn denial(&self, is_user: impl Fn(&str) -> bool) -> Option<Finding> {
+        let id = self.latest_note(
+            self.end(),
+            |note| matches!(note, Note::Denied(denial) if is_user(&denial.user)),
+        )?;
+        let Note::Denied(denial) = self.note(id)? else { return None };
+        let mut later = self.changes(self.end()).take_while(|(other, _)| *other > id);
+        let (key, is_mended) = if denial.reason == StatusReason::Forbidden {
+            (
+                W::Forbidden,
+                later.any(|(_, change)| {
+                    change.new.is_some() && change.kind.group() == Kind::Role.group()
+                }),
+            )
+        } else {
+            (W::Unauthorized, self.named_fault(self.end(), "renew_certificates") > Some(id))
+        };
+        let key =
+            if denial.enough.is_empty() && key == W::Forbidden { W::ForbiddenSaying } else { key };
+        let needed = denial
+            .enough
+            .split_once("--verb")
+            .map(|(_, rest)| format!("--verb{rest}"))
+            .unwrap_or_default();
+        let args: Args<'_> =
+            &[("user", &denial.user), ("message", &denial.log), ("needed", &needed)];
+        (!is_mended).then(|| self.problem(key, args).caused_by(Some(id)))
+    }
+
+    pub(super) fn control_plane_problems(&self) -> Vec<Finding> {
+        let groups = [ElectionGroup::Scheduler, ElectionGroup::Controllers];
+        let mut findings: Vec<Finding> = self.write_outage().into_iter().collect();
+        findings.extend(groups.into_iter().filter_map(|group| self.group_outage(group)));
+        findings.extend(self.member_problems());
+        findings.extend(self.stopped_processes(
+            &[self.api_servers(), self.members(groups[0]), self.members(groups[1])].concat(),
+        ));
+        if self.run.sim().world().misses_roles() {
+            findings
+                .extend(self.denial(|user| user.starts_with("system:serviceaccount:kube-system:")));
+        }
+        findings
+    }
+
+    pub(super) fn group_findings(&self, group: ElectionGroup) -> Vec<Finding> {
+        let is_etcd = group == ElectionGroup::Etcd;
+        let (members, outage) = if is_etcd {
+            (self.voters(), self.etcd_outage())
+        } else {
+            (self.members(group), self.group_outage(group))
+        };
+        let problems =
+            if is_etcd { self.member_problems() } else { self.stopped_processes(&members) };
+        let leader = self.leader(group).filter(|_| outage.is_none()).map(|slot| {
+            let process = self.observation.directory.name(slot);
+            let args: Args<'_> = &[
+                ("process", &process),
+                ("quorum", &(members.len() / 2 + 1)),
+                ("all", &members.len()),
+            ];
+            self.remark(if is_etcd { W::HasQuorum } else { W::Leads }, args)
+        });
+        outage.into_iter().chain(problems).chain(leader).collect()
+    }
+
+    pub(super) fn api_server_findings(&self) -> Vec<Finding> {
+        let (servers, outage) = (self.api_servers(), self.write_outage());
+        let stopped = self.stopped_processes(&servers);
+        let args: Args<'_> =
+            &[("count", &(servers.len() - stopped.len())), ("all", &servers.len())];
+        let serving = outage.is_none().then(|| self.remark(W::ServersUp, args));
+        outage.into_iter().chain(stopped).chain(serving).collect()
+    }
+
+    #[expect(clippy::wildcard_enum_match_arm, reason = "other processes have no state to explain")]
+    pub(super) fn process_findings(&self, slot: Slot) -> Vec<Finding> {
+        let directory = &self.observation.directory;
+        let related = match directory.role(slot) {
+            Some(ActorRole::ApiServer(_)) => self.api_server_findings(),
+            Some(ActorRole::Kubelet(_) | ActorRole::Runtime(_) | ActorRole::Proxy(_)) => {
+                let machine = directory.machine_of(slot);
+                return machine
+                    .and_then(|machine| self.node_problem(&machine.name))
+                    .into_iter()
+                    .collect();
+            }
+            Some(ActorRole::Traffic(number)) => {
+                let client = self.run.sim().world().clients().get(number as usize);
+                client
+                    .map(|traffic| self.client_findings(&traffic.client().name))
+                    .unwrap_or_default()
+            }
+            _ => self.group_of(slot).map(|group| self.group_findings(group)).unwrap_or_default(),
+        };
+        [self.stopped_processes(&[slot]), related].concat()
+    }
+}

@@ -1,0 +1,103 @@
+//! Diagnoses objects of any kind that are missing, terminating, restored or without their owner.
+
+use crate::api::{Kind, Object, ObjectKey, ObjectMeta, Pod, Str};
+use crate::scenario::did_you_mean::find_similar_words;
+use crate::texts::diagnosis::ObjectDiagnosis as W;
+use crate::wire::Note;
+
+use super::{Args, Explainer, Finding, list, name, worst};
+
+impl Explainer<'_> {
+    /// States that an object does not exist, and names a similar one.
+    pub(super) fn missing(&self, kind: Kind, key: &ObjectKey) -> Finding {
+        let neighbours =
+            || self.model.in_namespace(kind, &key.namespace).map(|other| &other.meta().name);
+        let similar = find_similar_words(&key.name, neighbours().map(Str::as_str));
+        let similar =
+            similar.first().map(|other| name(kind, &ObjectKey::new(key.namespace.clone(), other)));
+        let elsewhere = self.model.keys(kind).find(|other| other.name == key.name);
+        let is_built_in = |name: &str| {
+            ["kube-root-ca.crt", "kubernetes", "default"].contains(&name)
+                || name.starts_with("system")
+        };
+        let others = list(neighbours().filter(|name| !is_built_in(name)));
+        let deleted = self.latest_change(self.end(), (kind, key), |change| change.new.is_none());
+        let (text, other) = match (elsewhere, similar) {
+            _ if deleted.is_some() => (W::Deleted, String::new()),
+            (Some(other), _) => (W::InOtherNamespace, other.namespace.to_string()),
+            (None, Some(similar)) => (W::MissingSimilar, similar),
+            (None, None) if others.is_empty() => (W::Missing, others),
+            (None, None) => (W::MissingAmong, others),
+        };
+        let args: Args<'_> =
+            &[("object", &name(kind, key)), ("namespace", &key.namespace), ("other", &other)];
+        self.problem(text, args).caused_by(deleted)
+    }
+
+    pub(super) fn restore_remark(&self, kind: Kind, key: &ObjectKey) -> Option<Finding> {
+        let restore = self.latest_note(self.end(), |note| matches!(note, Note::Restored(_)))?;
+        let remark = self.remark(W::Restored, &[("at", &self.time(self.time_of(restore)))]);
+        self.fact(restore)?.is_about(kind, key).then(|| remark.caused_by(Some(restore)))
+    }
+
+    /// Explains why an object with a deletion timestamp still exists.
+    pub(super) fn pending_deletion(&self, object: &Object) -> Finding {
+        let (kind, meta, key) = (object.kind(), object.meta(), object.key());
+        let marked = self.latest_change(self.end(), (kind, &key), |change| {
+            change.old.as_ref().is_some_and(|old| !old.meta().is_terminating())
+        });
+        let finding =
+            self.in_progress(W::Terminating, &[("object", &name(kind, &key))]).caused_by(marked);
+        if kind == Kind::Namespace {
+            let contents = self.model.everything().filter(|other| {
+                other.meta().namespace == meta.name && other.meta().is_terminating()
+            });
+            return finding.because(worst(contents.filter_map(|other| self.object_finding(other))));
+        }
+        let mut pods =
+            self.all::<Pod>(&meta.namespace).take_while(|_| kind == Kind::PersistentVolumeClaim);
+        let user = pods.find(|pod| pod.claim_names().any(|claim| claim == meta.name)).map(|pod| {
+            let args: Args<'_> = &[
+                ("names", &list(meta.finalizers.iter())),
+                ("pod", &name(Kind::Pod, &pod.metadata.key())),
+            ];
+            self.problem(W::ClaimInUse, args).field("metadata.finalizers")
+        });
+        finding.because([user.unwrap_or_else(|| self.finalizers(meta))])
+    }
+
+    /// A finalizer outside Kubernetes' own needs a controller, which Prova does not simulate.
+    pub(super) fn finalizers(&self, meta: &ObjectMeta) -> Finding {
+        let is_built_in = |name: &Str| {
+            name.contains("kubernetes.io/")
+                || ["orphan", "foregroundDeletion"].contains(&name.as_str())
+        };
+        let args: Args<'_> = &[("names", &list(meta.finalizers.iter()))];
+        let finding = if meta.finalizers.iter().all(is_built_in) {
+            self.in_progress(W::Finalizers, args).because(self.controller_outage())
+        } else {
+            self.problem(W::UnknownFinalizers, args)
+        };
+        finding.field("metadata.finalizers")
+    }
+
+    /// Finds an object whose controller is gone, and which the garbage collector should have deleted.
+    pub(super) fn missing_owner(&self, object: &Object) -> Option<Finding> {
+        let meta = object.meta();
+        let owner = meta.controller().filter(|owner| owner.kind != Kind::Node)?;
+        if meta.is_terminating() || self.controller_of(meta).is_some() {
+            return None;
+        }
+        // An owner that was never deleted is of a kind that a dump left out.
+        let key = ObjectKey::new(meta.namespace.clone(), owner.name.clone());
+        let deleted =
+            self.latest_change(self.end(), (owner.kind, &key), |change| change.new.is_none())?;
+        let args: Args<'_> =
+            &[("object", &name(object.kind(), &object.key())), ("owner", &name(owner.kind, &key))];
+        let reason = self
+            .controller_outage()
+            .or_else(|| self.denial(|user| user.ends_with("garbage-collector")));
+        let finding = self.in_progress(W::OwnerDeleted, args).field("metadata.ownerReferences");
+        Some(finding.caused_by(reason.is_none().then_some(deleted)).because(reason))
+    }
+}

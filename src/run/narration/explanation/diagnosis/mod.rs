@@ -1,0 +1,212 @@
+//! The rules of a diagnosis. A rule states what is not as wanted, and descends to the object that blocks it.
+//!
+//! | File | Subject |
+//! |---|---|
+//! | `requests` | a client and its lost requests; NetworkPolicies |
+//! | `services` | Services and Ingresses |
+//! | `workloads` `jobs` `autoscalers` | what should have pods, and how many |
+//! | `pod_creation` | pods that the API server rejects or that no controller creates |
+//! | `pods` `scheduling` `containers` `probes` | a pod, from the scheduler's queue to its probes |
+//! | `references` `claims` | the ConfigMaps, Secrets, roles and volumes that a pod needs |
+//! | `lifecycle` | objects that are missing, terminating or without their owner |
+//! | `nodes` `control_plane` | machines, etcd and the components |
+
+mod autoscalers;
+mod claims;
+mod containers;
+mod control_plane;
+mod jobs;
+mod lifecycle;
+mod nodes;
+mod pod_creation;
+mod pods;
+mod probes;
+mod references;
+mod requests;
+mod scheduling;
+mod services;
+mod workloads;
+
+use crate::api::{Kind, Object, ObjectKey, Pod, gateway};
+use crate::narration::verdict::describe_unhealthy;
+
+use super::explainer::{self, Args, Explainer, list, name};
+use super::finding::{Finding, FindingLevel, worst};
+use super::{Subject, waits};
+
+pub(super) use containers::containers_of;
+pub(super) use control_plane::group_of_lease;
+pub use nodes::{MachineFault, machine_fault};
+pub use pods::OVERLOAD_LATENCY;
+pub(super) use probes::probes_of;
+
+/// The diagnosis descends through at most this many objects.
+const MAX_DEPTH: u32 = 5;
+/// The diagnosis of the cluster lists at most this many findings.
+const MAX_FINDINGS: usize = 50;
+/// Above this many pods, only those that the status of their workload points to are examined.
+const MAX_EXAMINED_PODS: usize = 2_000;
+
+/// The kinds that the diagnosis of the cluster examines, with causes before their symptoms.
+const EXAMINED_KINDS: [Kind; 16] = [
+    Kind::Deployment,
+    Kind::StatefulSet,
+    Kind::DaemonSet,
+    Kind::ReplicaSet,
+    Kind::ReplicationController,
+    Kind::CronJob,
+    Kind::Job,
+    Kind::Pod,
+    Kind::Service,
+    Kind::Ingress,
+    gateway::HTTP_ROUTE,
+    Kind::HorizontalPodAutoscaler,
+    Kind::PersistentVolumeClaim,
+    Kind::PodDisruptionBudget,
+    Kind::RoleBinding,
+    Kind::Namespace,
+];
+
+impl Explainer<'_> {
+    pub(super) fn diagnose(&self, subject: &Subject) -> Vec<Finding> {
+        match subject {
+            Subject::Cluster => {
+                let mut counts = [0, 0];
+                let findings = self.cluster_findings().map_while(|finding| {
+                    let index = usize::from(finding.level == FindingLevel::Remark);
+                    counts[index] += 1;
+                    (counts[0] <= MAX_FINDINGS)
+                        .then(|| (counts[index] <= MAX_FINDINGS).then_some(finding))
+                });
+                findings.flatten().collect()
+            }
+            Subject::Object(kind, key) => match group_of_lease(*kind, key) {
+                Some(group) => self.group_findings(group),
+                None => self.object_findings(*kind, key),
+            },
+            Subject::Group(group) => self.group_findings(*group),
+            Subject::ApiServers => self.api_server_findings(),
+            Subject::Process(slot) => self.process_findings(*slot),
+            Subject::Client(client) => self.client_findings(client),
+            Subject::Fact(_) => Vec::new(),
+        }
+    }
+
+    fn is_crowded(&self) -> bool {
+        self.model.count(Kind::Pod) > MAX_EXAMINED_PODS
+    }
+
+    /// The findings of the whole cluster, lazily, so that a headline pays only for the first.
+    pub(super) fn cluster_findings(&self) -> impl Iterator<Item = Finding> {
+        let machines = self.observation.directory.machines().iter();
+        let nodes = machines.filter_map(|machine| self.node_problem(&machine.name));
+        let kinds = EXAMINED_KINDS.into_iter().filter(|kind| {
+            self.run.plan().by_hand.is_none()
+                && !(self.is_crowded() && matches!(*kind, Kind::Pod | Kind::ReplicaSet))
+        });
+        let objects = kinds.flat_map(|kind| self.model.all(kind)).filter(|object| {
+            // A controlled object is examined with its controller, and a mirror pod with its component.
+            let owner = object.meta().controller().map(|owner| owner.kind);
+            matches!(owner, Some(Kind::Custom(_)))
+                || owner != Some(Kind::Node) && self.controller_of(object.meta()).is_none()
+        });
+        let backlog = self.model.backlog();
+        let unsettled = backlog.waiting().take(1).chain(backlog.failing().map(|(_, key)| key));
+        let clients = self.observation.metrics.clients.keys();
+        (self.control_plane_problems().into_iter().chain(nodes).chain(self.drain_problems(None)))
+            .chain(objects.filter_map(|object| self.object_finding(object)))
+            .chain(
+                unsettled
+                    .filter(|_| self.is_crowded())
+                    .filter_map(|key| self.object_problem(Kind::Pod, key)),
+            )
+            .chain(clients.filter_map(|client| self.client_problem(client)))
+    }
+
+    /// The most important finding about an object, which may be a remark on a doubtful configuration.
+    #[expect(clippy::wildcard_enum_match_arm, reason = "other kinds have no rule")]
+    fn object_finding(&self, object: &Object) -> Option<Finding> {
+        if self.depth.get() >= MAX_DEPTH {
+            return None;
+        }
+        self.depth.set(self.depth.get() + 1);
+        let finding = self.missing_owner(object).or_else(|| match object {
+            Object::Pod(pod) => self.pod_finding(pod),
+            _ if object.meta().is_terminating() => Some(self.pending_deletion(object)),
+            Object::Node(node) => self.node_problem(&node.metadata.name),
+            Object::Service(service) => self.service_finding(service),
+            Object::Job(job) => self.job_finding(object, job),
+            Object::CronJob(cron_job) => self.cron_job_finding(cron_job),
+            Object::HorizontalPodAutoscaler(scaler) => self.autoscaler_finding(scaler),
+            Object::PersistentVolumeClaim(claim) => self.claim_finding(claim),
+            Object::PodDisruptionBudget(budget) => self.budget_finding(budget),
+            _ if object.template().is_some() => self.workload_finding(object),
+            _ if object.kind() == Kind::Ingress => self.ingress_finding(object),
+            _ if object.kind() == Kind::RoleBinding => self.binding_finding(object),
+            _ if object.kind() == gateway::HTTP_ROUTE => {
+                let reason = crate::lab::check_http_route(object, self.model)?;
+                let text = describe_unhealthy(
+                    (object.kind(), &object.key()),
+                    &reason,
+                    self.model,
+                    self.lang,
+                );
+                Some(Finding::new(FindingLevel::Problem, text))
+            }
+            _ => None,
+        });
+        self.depth.set(self.depth.get() - 1);
+        finding.map(|finding| finding.about(object.kind(), &object.key()))
+    }
+
+    /// What is not as wanted about an object that exists.
+    pub(super) fn object_problem(&self, kind: Kind, key: &ObjectKey) -> Option<Finding> {
+        let finding = self.object_finding(self.model.get(kind, key)?);
+        finding.filter(|finding| finding.level != FindingLevel::Remark)
+    }
+
+    /// Everything that is known about an object that the user asked about.
+    #[expect(clippy::wildcard_enum_match_arm, reason = "other kinds have no remarks")]
+    fn object_findings(&self, kind: Kind, key: &ObjectKey) -> Vec<Finding> {
+        let Some(object) = self.model.get(kind, key) else {
+            return match kind {
+                Kind::Node => self.node_problem(&key.name).into_iter().collect(),
+                _ if self.observation.facts.newest(kind, key).is_some() => Vec::new(),
+                _ => vec![self.missing(kind, key)],
+            };
+        };
+        let mut findings: Vec<Finding> = self.object_finding(object).into_iter().collect();
+        // While writes fail, no status is current and no controller can act.
+        findings.extend(self.write_outage());
+        let is_well = findings.is_empty();
+        findings.extend(self.restore_remark(kind, key));
+        match object {
+            Object::Pod(pod) => findings.extend(self.pod_remarks(pod, is_well)),
+            Object::Node(node) => {
+                findings.extend(self.drain_problems(Some(&node.metadata.name)));
+                findings.extend(self.node_remarks(node, findings.is_empty()));
+            }
+            Object::Service(service) => findings.extend(self.service_remarks(service, is_well)),
+            Object::HorizontalPodAutoscaler(scaler) if is_well => {
+                findings.extend(self.scaling_remark(scaler))
+            }
+            Object::ResourceQuota(_) => {
+                let problems = self.cluster_findings();
+                let names_quota =
+                    |finding: &Finding| finding.deepest().text.contains(&name(kind, key));
+                findings.extend(problems.filter(names_quota).take(1));
+            }
+            _ if kind == Kind::NetworkPolicy => findings.extend(self.policy_remark(object)),
+            _ if matches!(kind, Kind::ConfigMap | Kind::Secret) => {
+                let mut users =
+                    self.all::<Pod>(&key.namespace).filter(|pod| pod.uses(kind, &key.name));
+                findings.extend(users.find_map(|pod| self.stale_configuration(pod)));
+            }
+            _ if object.template().is_some() => {
+                findings.extend(self.workload_remarks(object, is_well))
+            }
+            _ => {}
+        }
+        findings.into_iter().map(|finding| finding.about(kind, key)).collect()
+    }
+}

@@ -1,0 +1,315 @@
+//! Diagnoses a node: the actual state of its machine, what Kubernetes knows of it, and its drain.
+
+use crate::api::well_known_constants::{self as names, NS_KUBE_NODE_LEASE};
+use crate::api::{ConditionStatus, Kind, Node, ObjectKey, Pod, PodDisruptionBudget, Str, Taint};
+use crate::cluster::ActorRole;
+use crate::kernel::{ActorState, Slot};
+use crate::lab::Run;
+use crate::narration::unfinished_drains::{DrainStatus, unfinished_drains};
+use crate::observe::{FactId, PodStateGroup};
+use crate::runtime::Runtime;
+use crate::texts::diagnosis::NodeDiagnosis as W;
+use crate::wire::Note;
+use crate::wire::cloud_provider_messages::{MachineEventKind, MachineNote};
+
+use super::explainer::format_selector;
+use super::{Args, Explainer, Finding, FindingLevel, list, name};
+
+/// An actual fault on a machine, regardless of its reported status.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum MachineFault {
+    /// The machine is powered off.
+    Dead,
+    /// The machine is frozen.
+    Frozen,
+    /// The machine is partitioned from the API servers.
+    Cut,
+    /// The kubelet is frozen, but the pods keep running.
+    KubeletFrozen,
+    /// The kubelet is down, but the pods keep running.
+    KubeletDead,
+    /// containerd is down, but pods and heartbeats continue.
+    RuntimeDead,
+    /// kube-proxy is down or frozen. Its existing rules remain.
+    ProxyDead,
+}
+
+/// The most severe fault on a machine.
+pub fn machine_fault(run: &Run, name: &str) -> Option<MachineFault> {
+    let (sim, directory) = (run.sim(), run.sim().world().directory());
+    let machine = directory.machine(name)?;
+    let find = |is_wanted: fn(ActorRole) -> bool| {
+        machine.slots.iter().copied().find(|slot| directory.role(*slot).is_some_and(is_wanted))
+    };
+    let kubelet = find(|role| matches!(role, ActorRole::Kubelet(_)))?;
+    match sim.state(find(|role| matches!(role, ActorRole::Runtime(_)))?) {
+        ActorState::Crashed => return Some(MachineFault::Dead),
+        ActorState::Paused => return Some(MachineFault::Frozen),
+        ActorState::Running => {}
+    }
+    let is_severed = |role: ActorRole| sim.links().severs(kubelet, directory.slot(role));
+    let servers = (0..directory.counts().control_planes).map(ActorRole::ApiServer);
+    let mut servers =
+        servers.filter(|role| sim.state(directory.slot(*role)) == ActorState::Running).peekable();
+    if servers.peek().is_some() && (servers.all(is_severed) || is_severed(ActorRole::Balancer)) {
+        return Some(MachineFault::Cut);
+    }
+    // In a large cluster, only the runtimes of nodes that have had a fault are inspected.
+    let is_untouched =
+        || run.is_large() && run.seen().is_some_and(|seen| seen.facts.fault_on(name).is_none());
+    match sim.state(kubelet) {
+        ActorState::Crashed => Some(MachineFault::KubeletDead),
+        ActorState::Paused => Some(MachineFault::KubeletFrozen),
+        ActorState::Running
+            if is_untouched() || sim.world().runtime(name).is_none_or(Runtime::daemon_up) =>
+        {
+            let proxy = find(|role| matches!(role, ActorRole::Proxy(_)))?;
+            (sim.state(proxy) != ActorState::Running).then_some(MachineFault::ProxyDead)
+        }
+        ActorState::Running => Some(MachineFault::RuntimeDead),
+    }
+}
+
+pub(super) fn format_taint(taint: &Taint) -> String {
+    let value = if taint.value.is_empty() { String::new() } else { format!("={}", taint.value) };
+    format!("{}{value}:{}", taint.key, taint.effect.name())
+}
+
+impl<'r> Explainer<'r> {
+    /// The kubelet and the container runtime of a node.
+    pub(crate) fn node_agents(&self, node: &str) -> Vec<Slot> {
+        let directory = &self.observation.directory;
+        let slots = directory.machine(node).into_iter().flat_map(|machine| &machine.slots);
+        let is_agent = |slot: &Slot| {
+            matches!(directory.role(*slot), Some(ActorRole::Kubelet(_) | ActorRole::Runtime(_)))
+        };
+        slots.copied().filter(is_agent).collect()
+    }
+
+    fn fault_finding(&self, node: &Str, fault: MachineFault) -> Finding {
+        let key = match fault {
+            MachineFault::Dead => W::MachineDown,
+            MachineFault::Frozen => W::MachineFrozen,
+            MachineFault::Cut => W::Partitioned,
+            MachineFault::KubeletFrozen | MachineFault::KubeletDead => W::KubeletDown,
+            MachineFault::RuntimeDead => W::RuntimeDown,
+            MachineFault::ProxyDead => W::ProxyDown,
+        };
+        let cause = self.process_fault(&self.node_agents(node), self.end());
+        self.problem(key, &[("node", node)])
+            .caused_by(cause.or_else(|| self.observation.facts.fault_on(node)))
+    }
+
+    /// The latest note of the cloud provider that satisfies `matches`.
+    pub(crate) fn machine_note(
+        &self,
+        before: FactId,
+        matches: impl Fn(&MachineNote) -> bool,
+    ) -> Option<(FactId, &'r MachineNote)> {
+        let mut notes =
+            self.notes(before).take_while(|_| !self.run.plan().cluster.groups.is_empty());
+        notes.find_map(|(id, note)| {
+            let Note::Machine(machine) = note else { return None };
+            matches(machine).then_some((id, &**machine))
+        })
+    }
+
+    /// A machine that the cloud provider is still starting.
+    pub(super) fn booting_machine(&self, node: &Str) -> Option<Finding> {
+        let id = self.observation.facts.newest(Kind::Node, &ObjectKey::new("", node.clone()))?;
+        let Note::Machine(note) = self.note(id)? else { return None };
+        let finding = self.in_progress(W::Booting, &[("node", node)]).caused_by(Some(id));
+        (note.what == MachineEventKind::Ordered)
+            .then(|| finding.waiting(self.boot_wait(&note.group, self.time_of(id))))
+    }
+
+    pub(super) fn node_problem(&self, node_name: &Str) -> Option<Finding> {
+        let key = ObjectKey::new("", node_name.clone());
+        let fault = machine_fault(self.run, node_name);
+        let machine = || fault.map(|fault| self.fault_finding(node_name, fault));
+        let Some(node) = self.get::<Node>("", node_name) else {
+            return if self.run.plan().by_hand.is_some() {
+                machine()
+            } else {
+                self.booting_machine(node_name)
+            };
+        };
+        let ready = node.status.conditions.get(&names::READY);
+        let status = ready.map(|condition| condition.status);
+        let heartbeat = || self.last_renewal(&NS_KUBE_NODE_LEASE, node_name);
+        let changed = || {
+            self.transition(self.end(), &key, |node: &Node| {
+                node.status.conditions.status(&names::READY) == status
+            })
+        };
+        let finding = match status {
+            Some(ConditionStatus::Unknown) => {
+                let rejection = self.kubelet_rejection(node_name, self.end());
+                let rejection = rejection.map(|id| {
+                    self.problem(W::CertificateExpired, &[("node", node_name)]).caused_by(Some(id))
+                });
+                let reason = machine().or(rejection).or_else(|| self.write_outage());
+                self.problem(W::Unknown, &[("node", node_name)])
+                    .caused_by(changed())
+                    .because(reason)
+            }
+            Some(ConditionStatus::False) | None => {
+                let message = ready.map(|condition| condition.message.as_str()).unwrap_or_default();
+                let finding =
+                    self.in_progress(W::NotReady, &[("node", node_name), ("message", &message)]);
+                finding.caused_by(changed().filter(|_| fault.is_none())).because(machine())
+            }
+            Some(ConditionStatus::True)
+                if fault.is_some_and(|fault| fault < MachineFault::RuntimeDead) =>
+            {
+                let outage = self.controller_outage();
+                let wait =
+                    heartbeat().filter(|_| outage.is_none()).map(|at| self.node_grace_wait(at));
+                self.problem(W::Undetected, &[("node", node_name)])
+                    .waiting(wait)
+                    .because(machine())
+                    .because(outage)
+            }
+            Some(ConditionStatus::True) => machine().or_else(|| self.pressure(node))?,
+        };
+        Some(finding.about(Kind::Node, &key))
+    }
+
+    /// The rejection of a kubelet's credentials, after which it cannot renew its Lease.
+    pub(crate) fn kubelet_rejection(&self, node: &str, before: FactId) -> Option<FactId> {
+        let user = format!("system:node:{node}");
+        self.latest_note(before, |note| matches!(note, Note::Denied(denial) if denial.user == user))
+    }
+
+    fn pressure(&self, node: &Node) -> Option<Finding> {
+        let kinds = [names::MEMORY_PRESSURE, names::DISK_PRESSURE, names::PID_PRESSURE];
+        let condition = kinds.into_iter().find(|kind| node.status.conditions.is_true(kind))?;
+        let cause = self.transition(self.end(), &node.metadata.key(), |node: &Node| {
+            node.status.conditions.is_true(&condition)
+        });
+        Some(
+            self.problem(W::Pressure, &[("node", &node.metadata.name), ("condition", &condition)])
+                .caused_by(cause),
+        )
+    }
+
+    pub(super) fn cordon(&self, nodes: &[&Node]) -> Option<Finding> {
+        let key = nodes.first()?.metadata.key();
+        let finding = self.problem(
+            W::Cordoned,
+            &[("names", &list(nodes.iter().map(|node| &node.metadata.name)))],
+        );
+        let cause = self.transition(self.end(), &key, |node: &Node| node.spec.unschedulable);
+        Some(finding.about(Kind::Node, &key).field("spec.unschedulable").caused_by(cause))
+    }
+
+    /// Says which pods a node takes, and when it loses those that it has.
+    pub(super) fn node_remarks(&self, node: &Node, is_well: bool) -> Vec<Finding> {
+        let node_name = &node.metadata.name;
+        let cordon = node.spec.unschedulable.then(|| self.cordon(&[node])).flatten();
+        let mut remarks: Vec<Finding> =
+            cordon.map(|cordon| cordon.at_level(FindingLevel::Remark)).into_iter().collect();
+        let taints = || {
+            node.spec.taints.iter().filter(|taint| !taint.key.starts_with("node.kubernetes.io/"))
+        };
+        if let Some(first) = taints().next() {
+            let remark = self.remark(W::Tainted, &[("taints", &list(taints().map(format_taint)))]);
+            remarks.push(remark.field("spec.taints").caused_by(self.taint_added(
+                node_name,
+                first,
+                self.end(),
+            )));
+        }
+        remarks.extend(
+            self.next_eviction(node)
+                .map(|wait| self.remark(W::NotEvictedYet, &[]).waiting(Some(wait))),
+        );
+        if remarks.is_empty() && is_well {
+            let requested = PodStateGroup::asked(self.model.tally().on(node_name));
+            let allocatable =
+                node.status.allocatable.get(&names::CPU).map_or(0, |cpu| cpu.milli_value());
+            let args: Args<'_> = &[
+                ("count", &requested.pods),
+                ("used", &self.cores(requested.cpu)),
+                ("all", &self.cores(allocatable)),
+            ];
+            remarks.push(self.remark(W::TakesPods, args));
+        }
+        remarks
+    }
+
+    /// The unfinished drains of one node, or the running drains of all.
+    pub(super) fn drain_problems(&self, only: Option<&Str>) -> Vec<Finding> {
+        let mut commands = self.observation.pending_commands().iter();
+        if only.is_none() && !commands.any(|(_, command)| command.starts_with("kubectl drain")) {
+            return Vec::new();
+        }
+        let drains = unfinished_drains(self.observation).into_iter();
+        let findings =
+            drains.filter(|drain| only.is_none_or(|node| drain.node == *node)).map(|drain| {
+                let mut pods = self.model.pods_on(&drain.node);
+                let reason = match &drain.why {
+                    DrainStatus::Failed(error) => Some(
+                        self.problem(W::DrainFailed, &[("message", &error.replace('\n', " "))]),
+                    ),
+                    DrainStatus::Held(budget) => {
+                        pods.find_map(|pod| self.refused_eviction(pod, budget))
+                    }
+                    DrainStatus::Waits => {
+                        self.worst_pod(pods.filter(|pod| pod.metadata.is_terminating()).collect())
+                    }
+                };
+                let finding = self.in_progress(W::Draining, &[("node", &drain.node)]);
+                finding.about(Kind::Node, &ObjectKey::new("", drain.node.clone())).because(reason)
+            });
+        findings.collect()
+    }
+
+    pub(super) fn refused_eviction(&self, pod: &Pod, budget: &str) -> Option<Finding> {
+        let budget = self
+            .get::<PodDisruptionBudget>(&pod.metadata.namespace, budget)
+            .filter(|budget| budget.selects(pod))?;
+        let key = pod.metadata.key();
+        let refusal = self.latest_note(
+            self.end(),
+            |note| matches!(note, Note::EvictionRefused { pod, .. } if *pod == key),
+        )?;
+        let finding = self.problem(W::EvictionRefused, &[("pod", &name(Kind::Pod, &key))]);
+        Some(finding.caused_by(Some(refusal)).because([self.exhausted_budget(budget)]))
+    }
+
+    fn exhausted_budget(&self, budget: &PodDisruptionBudget) -> Finding {
+        let (spec, status, key) = (&budget.spec, &budget.status, budget.metadata.key());
+        let (field, value) = match (&spec.min_available, &spec.max_unavailable) {
+            (None, Some(max)) => ("spec.maxUnavailable", max.to_string()),
+            (min, _) => {
+                ("spec.minAvailable", min.as_ref().map(ToString::to_string).unwrap_or_default())
+            }
+        };
+        let args: Args<'_> = &[
+            ("budget", &name(Kind::PodDisruptionBudget, &key)),
+            ("desired", &status.desired_healthy),
+            ("healthy", &status.current_healthy),
+            ("field", &field),
+            ("value", &value),
+        ];
+        let unready =
+            self.all::<Pod>(&key.namespace).filter(|pod| budget.selects(pod) && !pod.is_ready());
+        let finding = self.problem(W::BudgetExhausted, args).about(Kind::PodDisruptionBudget, &key);
+        finding.field(field).because(self.worst_pod(unready.collect()))
+    }
+
+    /// Remarks on a budget that protects nothing, or that allows no eviction.
+    pub(super) fn budget_finding(&self, budget: &PodDisruptionBudget) -> Option<Finding> {
+        if budget.status.expected_pods == 0 && budget.status.observed_generation > 0 {
+            let selector = budget.spec.selector.as_ref().map(format_selector).unwrap_or_default();
+            let args: Args<'_> = &[
+                ("budget", &name(Kind::PodDisruptionBudget, &budget.metadata.key())),
+                ("selector", &selector),
+            ];
+            return Some(self.remark(W::BudgetEmpty, args).field("spec.selector"));
+        }
+        (budget.status.disruptions_allowed == 0)
+            .then(|| self.exhausted_budget(budget).at_level(FindingLevel::Remark))
+    }
+}

@@ -1,0 +1,217 @@
+//! Diagnoses failing probes: what a probe asks for, and what the program offers.
+
+use crate::api::pod::{ContainerStateTerminated, ContainerStatus, Probe};
+use crate::api::{Container, IntOrString, Pod};
+use crate::kernel::{SimTime, Span};
+use crate::programs::{rules, shell};
+use crate::runtime::PodActivity;
+use crate::texts::diagnosis::ProbeDiagnosis as W;
+
+use super::containers::{PodContainer, quote};
+use super::waits::seconds;
+use super::{Args, Explainer, Finding, list};
+
+/// A probe under its field name.
+type NamedProbe<'c> = (&'static str, &'c Probe);
+
+pub(crate) fn probes_of(container: &Container) -> impl Iterator<Item = NamedProbe<'_>> {
+    let probes = [
+        ("startupProbe", &container.startup_probe),
+        ("readinessProbe", &container.readiness_probe),
+        ("livenessProbe", &container.liveness_probe),
+    ];
+    probes.into_iter().filter_map(|(field, probe)| Some((field, probe.as_ref()?)))
+}
+
+fn probed_port(probe: &Probe) -> Option<IntOrString> {
+    let http = probe.http_get.as_ref().map(|get| get.port.clone());
+    let tcp = probe.tcp_socket.as_ref().map(|tcp| tcp.port.clone());
+    http.or(tcp).or(probe.grpc.as_ref().map(|grpc| IntOrString::Int(grpc.port)))
+}
+
+/// A probe's handler in the words of the manifest.
+fn format_handler(probe: &Probe) -> String {
+    let port = probed_port(probe).map(|port| port.to_string()).unwrap_or_default();
+    match (&probe.http_get, &probe.exec) {
+        (Some(get), _) => {
+            let scheme = if get.scheme == "HTTPS" { "scheme HTTPS, " } else { "" };
+            format!(
+                "httpGet {scheme}port {port}, path {}",
+                if get.path.is_empty() { "/" } else { &get.path }
+            )
+        }
+        (None, Some(exec)) => format!("exec {}", quote(&exec.command.join(" "))),
+        (None, None) if probe.grpc.is_some() => format!("grpc port {port}"),
+        (None, None) => format!("tcpSocket port {port}"),
+    }
+}
+
+impl Explainer<'_> {
+    /// Names the ports that a pod's programs listen on, if it is known that `port` is not among them.
+    pub(super) fn closed_port(&self, pod: &Pod, port: i32) -> Option<Finding> {
+        let catalog = &self.run.plan().cluster.catalog;
+        let sidecars = pod.spec.init_containers.iter().filter(|init| init.restart_policy.is_some());
+        let mut ports = Vec::new();
+        for container in pod.spec.containers.iter().chain(sidecars) {
+            let modeled = self.runs((pod, container)).last()?.model.ports.clone();
+            let is_open = |port: &i32| match &modeled {
+                Some(ports) => ports.contains(port),
+                None => rules::is_listening_on(catalog, container, *port).unwrap_or(true),
+            };
+            if is_open(&port) {
+                return None;
+            }
+            let declared = container.ports.iter().map(|port| port.container_port);
+            let known = modeled
+                .as_deref()
+                .map(<[i32]>::to_vec)
+                .or_else(|| shell::known_ports(catalog, container));
+            ports.extend(known.into_iter().flatten().chain(declared).filter(is_open));
+        }
+        let key = if ports.is_empty() { W::NoPort } else { W::OtherPort };
+        Some(self.problem(key, &[("port", &port), ("ports", &list(ports))]))
+    }
+
+    fn probe_port_problem(
+        &self,
+        (pod, container): PodContainer<'_>,
+        probe: &Probe,
+    ) -> Option<Finding> {
+        let port = probed_port(probe)?;
+        let Some(number) = container.resolve_port(&port) else {
+            return Some(self.problem(W::UnknownPortName, &[("port", &port)]));
+        };
+        self.closed_port(pod, number)
+    }
+
+    /// Why a probe fails in a run of the container that covers `period`.
+    fn probe_failure(
+        &self,
+        id: PodContainer<'_>,
+        (field, probe): NamedProbe<'_>,
+        period: (SimTime, SimTime),
+    ) -> Option<Finding> {
+        let pod = id.0;
+        let faults = [("hang", W::Hangs), ("not_ready", W::ReportsUnready), ("slow_app", W::Slow)];
+        let faults = faults
+            .into_iter()
+            .filter(|(name, _)| *name != "not_ready" || field == "readinessProbe");
+        let faults = faults.filter_map(|(name, key)| {
+            Some((self.pod_fault(&pod.metadata.key(), &[name], period)?, key))
+        });
+        if let Some(problem) = self.probe_port_problem(id, probe) {
+            return Some(problem.field(field));
+        } else if let Some((fault, key)) = faults.max() {
+            return Some(
+                self.problem(key, &[("timeout", &probe.timeout_seconds)]).caused_by(Some(fault)),
+            );
+        }
+        let model = self.runs(id).last()?.model;
+        let needed = if field == "livenessProbe" { model.listens_after } else { model.ready_after };
+        let failures = u64::try_from(probe.failure_threshold).unwrap_or(0);
+        let allowed = seconds(probe.initial_delay_seconds)
+            + seconds(probe.period_seconds).saturating_mul(failures);
+        if field != "readinessProbe"
+            && needed > Span::secs(1)
+            && needed + seconds(probe.period_seconds) > allowed
+        {
+            let args: Args<'_> =
+                &[("needed", &self.span(needed)), ("allowed", &self.span(allowed))];
+            return Some(self.problem(W::SlowStart, args).field(field));
+        }
+        let prefix = field.replace("Probe", " probe");
+        let event = self.event(&pod.metadata, |event| {
+            event.reason == "Unhealthy" && event.message.to_lowercase().starts_with(&prefix)
+        })?;
+        let message = event.message.split_once(": ").map_or("", |(_, message)| message).trim();
+        // The kubelet's message repeats the address, which the handler already gives.
+        let message =
+            if message.starts_with("Get \"") { message.split_once("\": ")?.1 } else { message };
+        let message = message.trim_start_matches("rpc error: code = Unknown desc = ");
+        let key = if message.is_empty() { W::CommandFails } else { W::Reports };
+        let reason = self.serving_problem(pod).or_else(|| self.failed_dependency(pod, period.0));
+        Some(self.problem(key, &[("message", &quote(message))]).field(field).because(reason))
+    }
+
+    /// A running container whose startup or readiness probe has not succeeded.
+    pub(super) fn unready_container(
+        &self,
+        id: PodContainer<'_>,
+        status: &ContainerStatus,
+        started: SimTime,
+    ) -> Option<Finding> {
+        let (pod, container) = id;
+        let wanted = if status.started != Some(true) && container.startup_probe.is_some() {
+            "startupProbe"
+        } else {
+            "readinessProbe"
+        };
+        let (field, probe) = probes_of(container).find(|(field, _)| *field == wanted)?;
+        let args: Args<'_> =
+            &[("name", &container.name), ("probe", &field), ("handler", &format_handler(probe))];
+        let warm_up = self.runs(id).last().map_or(Span::ZERO, |run| run.model.ready_after);
+        let successes = u64::try_from(probe.success_threshold).unwrap_or(1);
+        let probing = seconds(probe.period_seconds).saturating_mul(successes) + Span::secs(1);
+        let is_early =
+            self.now <= started + warm_up.max(seconds(probe.initial_delay_seconds)) + probing;
+        if is_early
+            && self.probe_port_problem(id, probe).is_none()
+            && self.activity(pod) != Some(PodActivity::Hangs)
+        {
+            let starting = (self.now < started + warm_up)
+                .then(|| self.in_progress(W::WarmingUp, &[("needed", &self.span(warm_up))]));
+            let wait = self.first_probe_wait((field, probe), started);
+            return Some(
+                self.in_progress(W::NotPassedYet, args)
+                    .field(field)
+                    .waiting(Some(wait))
+                    .because(starting),
+            );
+        }
+        let reason = self.probe_failure(id, (field, probe), (started, self.now));
+        let fault = reason.as_ref().and_then(|reason| reason.cause);
+        let unready = fault.and_then(|fault| {
+            self.transition(self.end(), &pod.metadata.key(), |pod: &Pod| !pod.is_ready())
+                .filter(|id| *id > fault)
+        });
+        Some(self.problem(W::Fails, args).field(field).caused_by(unready).because(reason))
+    }
+
+    /// The probe for which the kubelet killed a container. The status shows only an exit code, often 0.
+    pub(super) fn fatal_probe(
+        &self,
+        id: PodContainer<'_>,
+        exit: &ContainerStateTerminated,
+    ) -> Option<Finding> {
+        let (pod, container) = id;
+        // The kubelet throttles a pod's Events, so an older one counts if a signal could have ended this run too.
+        let may_be_killed = [0, 137, 143].contains(&exit.exit_code);
+        let prefix = format!("Container {} failed ", container.name);
+        let kill = self.event(&pod.metadata, |event| {
+            event.message.starts_with(&prefix)
+                && event.first_timestamp <= Some(exit.finished_at)
+                && (may_be_killed || event.last_timestamp >= Some(exit.started_at))
+        })?;
+        let (field, probe) = probes_of(container)
+            .find(|(field, _)| kill.message.contains(&field.replace("Probe", " probe")))?;
+        let reason =
+            self.probe_failure(id, (field, probe), (exit.started_at.0, exit.finished_at.0));
+        let args: Args<'_> =
+            &[("name", &container.name), ("probe", &field), ("handler", &format_handler(probe))];
+        let cause = reason.as_ref().and_then(|reason| reason.cause);
+        let since = cause.map_or(exit.started_at.0, |fault| self.time_of(fault));
+        let killed = kill
+            .last_timestamp
+            .map(|at| at.0)
+            .filter(|at| (since..=exit.finished_at.0).contains(at));
+        let wait =
+            self.probe_wait((field, probe), since).ended(killed.unwrap_or(exit.finished_at.0));
+        Some(
+            self.problem(W::Killed, args)
+                .field(field)
+                .waiting(Some(wait))
+                .caused_by(cause)
+                .because(reason),
+        )
+    }
+}

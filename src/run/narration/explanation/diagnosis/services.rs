@@ -1,0 +1,275 @@
+//! Diagnoses Services and Ingresses: from the selector or rule to the port of a pod.
+
+use crate::api::ingress::IngressRules;
+use crate::api::service::ServiceType;
+use crate::api::{IntOrString, Kind, Labels, Object, ObjectKey, Pod, Service, Str};
+use crate::scenario::did_you_mean::find_similar_words;
+use crate::texts::diagnosis::ServiceDiagnosis as W;
+use crate::wire::ingress_routing_table::{IngressTable, controller_for_image};
+
+use super::explainer::format_labels;
+use super::{Args, Explainer, Finding, FindingLevel, MAX_EXAMINED_PODS, list, name, worst};
+
+/// How well labels match a selector. A value that is nearly the same suggests a typing error.
+fn resemblance(selector: &Labels, labels: &Labels) -> usize {
+    let score = |(key, wanted): (&Str, &Str)| match labels.get(key) {
+        Some(value) if value == wanted => 4,
+        Some(value) if !find_similar_words(wanted, [value.as_str()]).is_empty() => 3,
+        _ if labels.iter().any(|(_, value)| value == wanted) => 2,
+        Some(_) => 1,
+        None => 0,
+    };
+    selector.iter().map(score).sum()
+}
+
+/// The labels that a user wrote, without those that controllers add.
+pub(super) fn own_labels(labels: &Labels) -> String {
+    let added = [
+        "pod-template-hash",
+        "controller-revision-hash",
+        "statefulset.kubernetes.io/pod-name",
+        "apps.kubernetes.io/pod-index",
+    ];
+    let text = format_labels(&added.iter().fold(labels.clone(), |labels, key| labels.without(key)));
+    if text.is_empty() { "<none>".to_owned() } else { text }
+}
+
+pub(super) fn ingress_rules(ingress: &Object) -> Option<IngressRules> {
+    let Object::Stored(stored) = ingress else { return None };
+    IngressRules::of(stored)
+}
+
+impl Explainer<'_> {
+    /// What is wrong with a Service that something calls. For its caller, any lack of endpoints is a problem.
+    pub(super) fn service_problem(&self, key: &ObjectKey) -> Option<Finding> {
+        let Some(object) = self.model.get(Kind::Service, key) else {
+            return Some(self.missing(Kind::Service, key));
+        };
+        let finding = self.object_finding(object)?;
+        if finding.level != FindingLevel::Remark {
+            return Some(finding);
+        }
+        (self.model.ready_endpoints(key) == 0).then(|| finding.at_level(FindingLevel::Problem))
+    }
+
+    pub(super) fn service_finding(&self, service: &Service) -> Option<Finding> {
+        let key = service.metadata.key();
+        let endpoints = self.model.ready_endpoints(&key);
+        if service.spec.kind == ServiceType::ExternalName || endpoints > 0 && self.is_crowded() {
+            return None;
+        }
+        let args: Args<'_> = &[("service", &name(Kind::Service, &key)), ("count", &endpoints)];
+        if service.spec.selector.is_empty() {
+            return (endpoints == 0 && key.name != "kubernetes")
+                .then(|| self.remark(W::NoSelector, args).field("spec.selector"));
+        }
+        let mut pods = self.model.pods_of(Kind::Service, &key);
+        pods.retain(|pod| !pod.is_terminal());
+        let ready: Vec<&Pod> = pods
+            .iter()
+            .copied()
+            .filter(|pod| pod.is_ready() && !pod.metadata.is_terminating())
+            .collect();
+        let port = self.target_port_problem(service, &ready);
+        if endpoints == 0 {
+            let reason = port
+                .or_else(|| self.no_backend(service, pods))
+                .or_else(|| self.controller_outage());
+            let level = reason.as_ref().map_or(FindingLevel::InProgress, |reason| reason.level);
+            return Some(self.in_progress(W::NoEndpoints, args).at_level(level).because(reason));
+        }
+        let failing = || {
+            let pod =
+                self.worst_pod(ready).filter(|finding| finding.level == FindingLevel::Problem)?;
+            Some(self.problem(W::FailingEndpoint, args).because([pod]))
+        };
+        port.or_else(failing).or_else(|| self.load_balancer(service, args))
+    }
+
+    fn target_port_problem(&self, service: &Service, ready: &[&Pod]) -> Option<Finding> {
+        let first = ready.first()?;
+        service.spec.ports.iter().filter(|port| port.protocol != "UDP").find_map(|port| {
+            let target = port.target_port.clone().unwrap_or(IntOrString::Int(port.port));
+            let args: Args<'_> = &[
+                ("service", &name(Kind::Service, &service.metadata.key())),
+                ("port", &port.port),
+                ("target", &target),
+            ];
+            let reason = match first.spec.resolve_port(&target, &port.protocol) {
+                Some(number) => self.closed_port(first, number)?,
+                None => {
+                    let ports = first.spec.containers.iter().flat_map(|container| &container.ports);
+                    let ports = list(ports.map(|port| {
+                        format!("{} {}", port.name, port.container_port).trim().to_owned()
+                    }));
+                    self.problem(W::UnknownPortName, &[("target", &target), ("ports", &ports)])
+                }
+            };
+            Some(self.problem(W::TargetPort, args).field("spec.ports.targetPort").because([reason]))
+        })
+    }
+
+    /// Why none of a Service's pods is ready, or why it has none.
+    fn no_backend(&self, service: &Service, pods: Vec<&Pod>) -> Option<Finding> {
+        let (selector, namespace) = (&service.spec.selector, &service.metadata.namespace);
+        let kinds = [Kind::Deployment, Kind::StatefulSet, Kind::DaemonSet];
+        let mut workloads =
+            kinds.into_iter().flat_map(|kind| self.model.in_namespace(kind, namespace));
+        let workload = workloads.find(|workload| {
+            workload
+                .template()
+                .is_some_and(|template| template.metadata.labels.contains_all(selector))
+        });
+        if let Some(workload) =
+            workload.filter(|_| pods.iter().all(|pod| pod.metadata.is_terminating()))
+        {
+            let (kind, key) = (workload.kind(), workload.key());
+            if workload.replicas() != Some(0) {
+                return self.object_finding(workload);
+            }
+            let scaled = self.latest_change(self.end(), (kind, &key), |change| {
+                change.old.as_ref().and_then(Object::replicas) != Some(0)
+            });
+            let remark = self.remark(W::ScaledToZero, &[("object", &name(kind, &key))]);
+            return Some(remark.about(kind, &key).field("spec.replicas").caused_by(scaled));
+        } else if !pods.is_empty() {
+            return self.worst_pod(pods);
+        }
+        let candidates =
+            || self.model.of::<Pod>().take(MAX_EXAMINED_PODS).filter(|pod| !pod.is_terminal());
+        let is_namesake = |pod: &Pod| pod.metadata.name.starts_with(service.metadata.name.as_str());
+        let neighbours = candidates().filter(|pod| pod.metadata.namespace == *namespace);
+        let nearest = neighbours.max_by_key(|pod| {
+            resemblance(selector, &pod.metadata.labels) + 2 * usize::from(is_namesake(pod))
+        });
+        let args: Args<'_> = &[("selector", &format_labels(selector)), ("namespace", namespace)];
+        let finding =
+            match (candidates().find(|pod| pod.metadata.labels.contains_all(selector)), nearest) {
+                (Some(pod), _) => self.problem(
+                    W::OtherNamespace,
+                    &[args, &[("other", &pod.metadata.namespace)]].concat(),
+                ),
+                (None, Some(pod)) => {
+                    let (pod_name, labels) =
+                        (name(Kind::Pod, &pod.metadata.key()), own_labels(&pod.metadata.labels));
+                    self.problem(
+                        W::OtherLabels,
+                        &[args, &[("pod", &pod_name), ("labels", &labels)]].concat(),
+                    )
+                }
+                (None, None) => self.problem(W::NoPods, args),
+            };
+        Some(
+            finding
+                .field("spec.selector")
+                .caused_by(self.last_endpoint_loss(&service.metadata.key())),
+        )
+    }
+
+    fn load_balancer(&self, service: &Service, args: Args<'_>) -> Option<Finding> {
+        let is_balanced = |service: &Service| service.spec.kind == ServiceType::LoadBalancer;
+        if !is_balanced(service) || service.ingress().next().is_some() {
+            return None;
+        } else if ["", "false", "none"]
+            .contains(&self.setting("kube-controller-manager.cloud-provider").as_str())
+        {
+            return Some(self.remark(W::NoCloudProvider, args).field("spec.type"));
+        }
+        let requested = self.transition(self.end(), &service.metadata.key(), is_balanced);
+        let wait = requested.map(|id| self.load_balancer_wait(self.time_of(id)));
+        Some(
+            self.in_progress(W::AddressPending, args)
+                .waiting(wait)
+                .caused_by(requested)
+                .because(self.controller_outage()),
+        )
+    }
+
+    /// Says how many of the selected pods are endpoints, why one is not, and why a client cannot reach them.
+    pub(super) fn service_remarks(&self, service: &Service, is_well: bool) -> Vec<Finding> {
+        let key = service.metadata.key();
+        let (mut pods, endpoints) =
+            (self.model.pods_of(Kind::Service, &key), self.model.ready_endpoints(&key));
+        pods.retain(|pod| !pod.is_terminal());
+        let args: Args<'_> = &[
+            ("count", &endpoints),
+            ("all", &pods.len()),
+            ("selector", &format_labels(&service.spec.selector)),
+        ];
+        let remark = (endpoints > 0 && !pods.is_empty()).then(|| self.remark(W::Endpoints, args));
+        pods.retain(|pod| !pod.is_ready());
+        let mut clients = self.observation.metrics.clients.keys().filter(|client| {
+            is_well && self.last_loss(client).is_some_and(|(_, loss)| *loss.told_of() == key)
+        });
+        let losses = clients.find_map(|client| self.client_problem(client));
+        losses
+            .into_iter()
+            .chain(remark.map(|remark| remark.because(self.worst_pod(pods))))
+            .collect()
+    }
+
+    pub(super) fn ingress_finding(&self, ingress: &Object) -> Option<Finding> {
+        let rules = ingress_rules(ingress)?;
+        let backend = rules.backends().find_map(|backend| {
+            let args: Args<'_> = &[
+                ("ingress", &name(Kind::Ingress, &rules.key)),
+                ("service", &name(Kind::Service, &backend.service)),
+                ("port", &backend.port),
+            ];
+            let service = self.get::<Service>(&backend.service.namespace, &backend.service.name);
+            let reason = match service.filter(|service| {
+                service.spec.kind != ServiceType::ExternalName && backend.port_of(service).is_none()
+            }) {
+                // This port name refers to an annotation of the AWS Load Balancer Controller.
+                _ if backend.port.to_string() == "use-annotation" => return None,
+                Some(service) => self.problem(
+                    W::OtherServicePort,
+                    &[("ports", &list(service.spec.ports.iter().map(|port| port.port)))],
+                ),
+                None => self.service_problem(&backend.service)?,
+            };
+            Some(self.in_progress(W::Backend, args).field("spec.rules.backend").because([reason]))
+        });
+        worst(self.class_problem(&rules).into_iter().chain(backend))
+    }
+
+    /// Finds an Ingress that no controller takes. Without any controller this is a remark, because manifests
+    /// usually leave the controller to the cluster.
+    pub(super) fn class_problem(&self, rules: &IngressRules) -> Option<Finding> {
+        let mut table = IngressTable::default();
+        for class in self.model.all(Kind::IngressClass) {
+            let Object::Stored(class) = class else { continue };
+            table.set_class(&class.metadata.name, Some(class));
+        }
+        let owners = [Kind::Deployment, Kind::DaemonSet, Kind::Pod]
+            .into_iter()
+            .flat_map(|kind| self.model.all(kind).take(MAX_EXAMINED_PODS));
+        let containers =
+            owners.filter_map(Object::pod_spec).flat_map(|spec| spec.containers.iter());
+        let mut controllers =
+            containers.filter_map(|container| controller_for_image(&container.image)).peekable();
+        let has_controller = controllers.peek().is_some();
+        if controllers.any(|controller| table.belongs(rules, controller)) {
+            return None;
+        }
+        let classes = list(self.model.keys(Kind::IngressClass).map(|key| &key.name));
+        let class = ObjectKey::new("", rules.class.clone().unwrap_or_default());
+        let args: Args<'_> = &[
+            ("ingress", &name(Kind::Ingress, &rules.key)),
+            ("class", &class.name),
+            ("names", &classes),
+        ];
+        let finding = match &rules.class {
+            _ if !has_controller => self.remark(W::NoController, args),
+            None if classes.is_empty() => self.problem(W::NoClasses, args),
+            None => self.problem(W::NoClass, args),
+            Some(_) if self.model.get(Kind::IngressClass, &class).is_some() => {
+                self.problem(W::OtherController, args)
+            }
+            Some(_) => self
+                .problem(W::UnknownClass, args)
+                .because([self.missing(Kind::IngressClass, &class)]),
+        };
+        Some(finding.field("spec.ingressClassName").about(Kind::Ingress, &rules.key))
+    }
+}

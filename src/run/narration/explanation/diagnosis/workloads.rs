@@ -1,0 +1,201 @@
+//! Diagnoses Deployments, StatefulSets, DaemonSets and ReplicaSets: missing pods and unfinished rollouts.
+
+use crate::api::deployment::StrategyType;
+use crate::api::stateful_set::UpdateStrategyType;
+use crate::api::{Deployment, HorizontalPodAutoscaler, Kind, Node, Object, Pod};
+use crate::controllers::deployment::replica_counts::resolve_surge_and_unavailable;
+use crate::kernel::StableSort as _;
+use crate::narration::autoscaling::scale_target;
+use crate::observe::is_system_pod;
+use crate::texts::diagnosis::WorkloadDiagnosis as W;
+
+use super::explainer::format_labels;
+use super::nodes::format_taint;
+use super::{Args, Explainer, Finding, list, machine_fault, name, worst};
+
+/// The number of pods of one workload that are examined for each finding.
+const MAX_PODS_PER_WORKLOAD: usize = 200;
+
+impl Explainer<'_> {
+    /// The most severe finding about any of these pods. Unready pods are examined first.
+    pub(super) fn worst_pod(&self, mut pods: Vec<&Pod>) -> Option<Finding> {
+        pods.stable_sort_by_key(|pod| (pod.metadata.is_terminating(), pod.is_ready()));
+        let pods = pods.into_iter().take(MAX_PODS_PER_WORKLOAD);
+        worst(pods.filter_map(|pod| self.object_problem(Kind::Pod, &pod.metadata.key())))
+    }
+
+    pub(super) fn workload_finding(&self, object: &Object) -> Option<Finding> {
+        let (kind, key, progress) = (object.kind(), object.key(), object.progress());
+        let wanted = object.replicas().or(progress.map(|progress| progress.wanted))?;
+        let old_pods = progress
+            .filter(|_| kind != Kind::ReplicationController)
+            .map_or(0, |progress| progress.have - progress.updated);
+        let ready = self.model.count_pods_of(object, |_, is_ready| is_ready)?;
+        if self.is_crowded()
+            && old_pods <= 0
+            && i64::try_from(ready).is_ok_and(|ready| ready >= wanted.into())
+        {
+            return None;
+        }
+        let mut pods = self.model.pods_of(kind, &key);
+        // A node's own pods fail with it, which the finding about the node already says.
+        let is_down_with_node = |pod: &Pod| {
+            kind == Kind::DaemonSet
+                && is_system_pod(pod)
+                && machine_fault(self.run, &pod.spec.node_name).is_some()
+        };
+        let excused = pods.iter().filter(|pod| is_down_with_node(pod)).count();
+        // A StatefulSet replaces a pod only when it is gone. The other controllers do not wait for that.
+        let is_recreating = matches!(object, Object::Deployment(deployment) if deployment.spec.strategy.kind == StrategyType::Recreate);
+        let is_replaced = |pod: &Pod| {
+            pod.metadata.is_terminating() && kind != Kind::StatefulSet && !is_recreating
+        };
+        pods.retain(|pod| !pod.is_terminal() && !is_replaced(pod) && !is_down_with_node(pod));
+        let wanted = usize::try_from(wanted).unwrap_or(0).saturating_sub(excused);
+        let ready =
+            pods.iter().filter(|pod| pod.is_ready() && !pod.metadata.is_terminating()).count();
+        let (count, updated) = (pods.len(), progress.map_or(0, |progress| progress.updated));
+        let args: Args<'_> = &[
+            ("object", &name(kind, &key)),
+            ("ready", &ready),
+            ("wanted", &wanted),
+            ("count", &count),
+            ("updated", &updated),
+        ];
+        let limit = self.rollout_limit(object).filter(|_| {
+            old_pods > 0 || is_recreating && pods.iter().any(|pod| pod.metadata.is_terminating())
+        });
+        let pod = self.worst_pod(pods);
+        let creation = (count < wanted || limit.is_some())
+            .then(|| self.creation_problem(object, pod.is_some()))
+            .flatten();
+        let text = match &limit {
+            Some(_) => W::RollingOut,
+            None if count < wanted => W::TooFewPods,
+            None if ready < wanted => W::TooFewReady,
+            None if pod.is_some() => W::SomePodFails,
+            None => return self.daemon_set_remark(object).filter(|_| wanted + excused == 0),
+        };
+        let mut reasons: Vec<Finding> = creation.into_iter().chain(pod).chain(limit).collect();
+        reasons.stable_sort_by_key(|reason| std::cmp::Reverse(reason.level));
+        Some(self.in_progress(text, args).because(reasons))
+    }
+
+    /// The rule of the update strategy that holds a rollout back.
+    #[expect(clippy::wildcard_enum_match_arm, reason = "other kinds have no rollouts")]
+    fn rollout_limit(&self, object: &Object) -> Option<Finding> {
+        let finding = match object {
+            Object::Deployment(deployment) => return self.deployment_limit(deployment),
+            Object::StatefulSet(set) => {
+                let strategy = &set.spec.update_strategy;
+                let partition =
+                    strategy.rolling_update.as_ref().map_or(0, |rolling| rolling.partition);
+                match strategy.kind {
+                    UpdateStrategyType::OnDelete => self.problem(W::OnDelete, &[]),
+                    UpdateStrategyType::RollingUpdate if partition > 0 => {
+                        self.problem(W::Partition, &[("partition", &partition)])
+                    }
+                    UpdateStrategyType::RollingUpdate => self.remark(W::OneAtATime, &[]),
+                }
+            }
+            Object::DaemonSet(_)
+                if object.to_json()["spec"]["updateStrategy"]["type"] == "OnDelete" =>
+            {
+                self.problem(W::OnDelete, &[])
+            }
+            Object::DaemonSet(_) => self.remark(W::OneAtATime, &[]),
+            _ => return None,
+        };
+        Some(finding.field("spec.updateStrategy"))
+    }
+
+    fn deployment_limit(&self, deployment: &Deployment) -> Option<Finding> {
+        let spec = &deployment.spec;
+        if spec.paused {
+            let paused = self.transition(
+                self.end(),
+                &deployment.metadata.key(),
+                |deployment: &Deployment| deployment.spec.paused,
+            );
+            return Some(self.problem(W::Paused, &[]).field("spec.paused").caused_by(paused));
+        } else if spec.strategy.kind == StrategyType::Recreate {
+            return Some(self.remark(W::Recreate, &[]).field("spec.strategy"));
+        }
+        let rolling = spec.strategy.rolling_update.as_ref()?;
+        let (surge, unavailable) = resolve_surge_and_unavailable(
+            Some(&rolling.max_surge),
+            Some(&rolling.max_unavailable),
+            spec.replicas,
+        )
+        .ok()?;
+        let key =
+            if spec.min_ready_seconds > 0 { W::RollingLimitsWithDelay } else { W::RollingLimits };
+        let args: Args<'_> =
+            &[("surge", &surge), ("unavailable", &unavailable), ("delay", &spec.min_ready_seconds)];
+        Some(self.remark(key, args).field("spec.strategy"))
+    }
+
+    /// Names the nodes that a DaemonSet leaves out.
+    fn daemon_set_remark(&self, object: &Object) -> Option<Finding> {
+        let spec =
+            object.pod_spec().filter(|_| object.kind() == Kind::DaemonSet && !self.is_crowded())?;
+        let pods = self.model.pods_of(object.kind(), &object.key());
+        let nodes = || {
+            self.model
+                .of::<Node>()
+                .filter(|node| pods.iter().all(|pod| pod.spec.node_name != node.metadata.name))
+        };
+        let reason = |node: &Node| {
+            let mut taints = node.spec.taints.iter().filter(|taint| taint.effect.forbids_placing());
+            match taints.find(|taint| {
+                !spec.tolerations.iter().any(|toleration| toleration.tolerates(taint, true))
+            }) {
+                _ if !node.metadata.labels.contains_all(&spec.node_selector) => {
+                    self.text(W::LacksLabels, &[("labels", &format_labels(&spec.node_selector))])
+                }
+                Some(taint) => self.text(W::UntoleratedTaint, &[("taint", &format_taint(taint))]),
+                None => "nodeAffinity".to_owned(),
+            }
+        };
+        nodes().next()?;
+        let args: Args<'_> = &[
+            ("object", &name(object.kind(), &object.key())),
+            ("names", &list(nodes().map(|node| &node.metadata.name))),
+            ("reasons", &list(nodes().map(reason))),
+        ];
+        Some(self.remark(W::SkipsNodes, args))
+    }
+
+    /// Says what decides the number of replicas, and what the pods of a healthy workload went through.
+    pub(super) fn workload_remarks(&self, object: &Object, is_well: bool) -> Vec<Finding> {
+        let (kind, key) = (object.kind(), object.key());
+        let mut scalers = self.all::<HorizontalPodAutoscaler>(&key.namespace);
+        let scaler = scalers.find(|scaler| scale_target(scaler) == (kind, key.clone()));
+        let mut pods = self.model.pods_of(kind, &key);
+        pods.truncate(MAX_PODS_PER_WORKLOAD);
+        let is_overloaded = || {
+            pods.iter()
+                .filter_map(|pod| self.serving_problem(pod))
+                .any(|problem| problem.field == "resources.limits.cpu")
+        };
+        let mut remarks = Vec::new();
+        if let Some(scaler) = scaler {
+            remarks.extend(self.autoscaler_finding(scaler).or_else(|| self.scaling_remark(scaler)));
+        } else if let Some(replicas) = object.replicas().filter(|_| is_well || is_overloaded()) {
+            let finding = match self.controller_of(object.meta()) {
+                Some(owner) => self.remark(
+                    W::ScaledByOwner,
+                    &[("owner", &name(owner.kind(), &owner.key())), ("count", &replicas)],
+                ),
+                None => self.remark(W::NoAutoscaler, &[("count", &replicas)]),
+            };
+            remarks.push(finding.field("spec.replicas"));
+        }
+        if is_well {
+            remarks.extend(self.daemon_set_remark(object));
+            remarks.extend(pods.iter().find_map(|pod| self.stale_configuration(pod)));
+            remarks.extend(pods.iter().find_map(|pod| self.past_restart(pod)));
+        }
+        remarks
+    }
+}

@@ -1,0 +1,136 @@
+//! One statement of a diagnosis, with the findings that explain it.
+
+use crate::api::{Kind, ObjectKey};
+use crate::narration::LineSeverity;
+use crate::observe::FactId;
+
+use super::waits::Wait;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum FindingLevel {
+    /// The state is as configured.
+    Remark,
+    /// The state is not as wanted yet, and nothing is known to block it.
+    InProgress,
+    Problem,
+}
+
+impl FindingLevel {
+    pub const fn severity(self) -> LineSeverity {
+        match self {
+            FindingLevel::Remark => LineSeverity::Neutral,
+            FindingLevel::InProgress => LineSeverity::Warning,
+            FindingLevel::Problem => LineSeverity::Bad,
+        }
+    }
+}
+
+#[derive(Clone, Debug)]
+pub struct Finding {
+    pub level: FindingLevel,
+    /// A clause without a final period, with the values that were compared.
+    pub text: String,
+    pub object: Option<(Kind, ObjectKey)>,
+    /// The field of `object` that decides, or empty.
+    pub field: &'static str,
+    /// The fact that brought this state about.
+    pub cause: Option<FactId>,
+    pub wait: Option<Wait>,
+    pub reasons: Vec<Finding>,
+}
+
+impl Finding {
+    pub(super) const fn new(level: FindingLevel, text: String) -> Finding {
+        Finding {
+            level,
+            text,
+            object: None,
+            field: "",
+            cause: None,
+            wait: None,
+            reasons: Vec::new(),
+        }
+    }
+
+    /// Names the object of this finding, and of those reasons that name none.
+    pub(super) fn about(mut self, kind: Kind, key: &ObjectKey) -> Finding {
+        if self.object.is_none() {
+            self.object = Some((kind, key.clone()));
+            self.reasons = self.reasons.into_iter().map(|reason| reason.about(kind, key)).collect();
+        }
+        self
+    }
+
+    pub(super) fn field(self, field: &'static str) -> Finding {
+        Finding { field, ..self }
+    }
+
+    pub(super) fn caused_by(self, cause: Option<FactId>) -> Finding {
+        Finding { cause, ..self }
+    }
+
+    pub(super) fn waiting(self, wait: Option<Wait>) -> Finding {
+        Finding { wait, ..self }
+    }
+
+    pub(super) fn at_level(self, level: FindingLevel) -> Finding {
+        Finding { level, ..self }
+    }
+
+    /// Adds reasons. Work in progress that a problem blocks is a problem too.
+    pub(super) fn because(mut self, reasons: impl IntoIterator<Item = Finding>) -> Finding {
+        for reason in reasons {
+            if self.level == FindingLevel::InProgress {
+                self.level = self.level.max(reason.level);
+            }
+            self.reasons.push(match &self.object {
+                Some((kind, key)) => reason.about(*kind, key),
+                None => reason,
+            });
+        }
+        self
+    }
+
+    /// The reason to show where there is room for one: the first that names a field, with what it was compared to.
+    pub fn main_reason(&self) -> Option<String> {
+        let first = self.reasons.first()?;
+        match first.reasons.first() {
+            Some(_) if first.field.is_empty() => first.main_reason(),
+            Some(next) => Some(format!("{}: {}", first.text, next.text)),
+            None => Some(first.text.clone()),
+        }
+    }
+
+    /// The end of the path of first reasons, which is the most specific statement.
+    pub fn deepest(&self) -> &Finding {
+        self.reasons.first().map_or(self, Finding::deepest)
+    }
+}
+
+/// The first of the most severe findings.
+pub(super) fn worst(findings: impl IntoIterator<Item = Finding>) -> Option<Finding> {
+    let mut worst: Option<Finding> = None;
+    for finding in findings {
+        if finding.level == FindingLevel::Problem {
+            return Some(finding);
+        } else if worst.as_ref().is_none_or(|worst| worst.level < finding.level) {
+            worst = Some(finding);
+        }
+    }
+    worst
+}
+
+/// Lists findings and their reasons with their depths. A statement that several findings share is listed once.
+pub fn flatten<'f>(findings: impl IntoIterator<Item = &'f Finding>) -> Vec<(usize, &'f Finding)> {
+    fn visit<'f>(finding: &'f Finding, depth: usize, lines: &mut Vec<(usize, &'f Finding)>) {
+        let is_same =
+            |other: &Finding| other.text == finding.text && other.object == finding.object;
+        if !lines.iter().any(|(_, listed)| is_same(listed)) {
+            lines.push((depth, finding));
+            finding.reasons.iter().for_each(|reason| visit(reason, depth + 1, lines));
+        }
+    }
+    let mut lines = Vec::new();
+    findings.into_iter().for_each(|finding| visit(finding, 0, &mut lines));
+    lines
+}

@@ -1,0 +1,170 @@
+//! Explains the state of a run: what is not as wanted (the diagnosis), and what led to it (the causal chain).
+//!
+//! Invariant: every sentence is derived from the state and the facts of the run, never from a scenario's name
+//! or notes. The front ends only draw the result.
+//!
+//! | File | Contents |
+//! |---|---|
+//! | `explainer` | the lookups and formatting that all rules share |
+//! | `finding` | one statement of a diagnosis |
+//! | `diagnosis` | the rules that produce findings, one file for each kind of subject |
+//! | `waits` | timeouts and other waits, each with the setting or field that decides its length |
+//! | `chain` | the causal chain, and the rules that account for the time between two facts |
+//! | `failed_verdict` | the diagnosis with which a failed verdict begins |
+
+mod chain;
+mod diagnosis;
+mod explainer;
+mod failed_verdict;
+mod finding;
+mod waits;
+
+use crate::api::{Kind, ObjectKey, Str};
+use crate::cluster::ElectionGroup;
+use crate::kernel::{SimTime, Slot};
+use crate::lab::Run;
+use crate::observe::FactId;
+use crate::texts::{Lang, fold_case_and_diacritics};
+
+use super::client_names::client_name;
+use explainer::Explainer;
+
+pub use chain::{Link, Relation};
+pub use diagnosis::{MachineFault, OVERLOAD_LATENCY, machine_fault};
+pub use failed_verdict::explain_failure;
+pub use finding::{Finding, FindingLevel, flatten};
+pub use waits::{Wait, WaitKind, node_timeouts, pod_timeout};
+
+/// What an explanation is about.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Subject {
+    /// Everything that is wrong now.
+    Cluster,
+    Object(Kind, ObjectKey),
+    /// etcd, the schedulers or the controller managers.
+    Group(ElectionGroup),
+    ApiServers,
+    Process(Slot),
+    /// A client of the scenario's `traffic`, under its name in the scenario file.
+    Client(Str),
+    Fact(FactId),
+}
+
+impl Subject {
+    /// Finds the component, process or client with this name, in either language.
+    pub fn named(run: &Run, name: &str) -> Option<Subject> {
+        let folded = fold_case_and_diacritics(name.trim()).replace(['_', ' '], "-");
+        let component = match folded.trim_start_matches("kube-") {
+            "cluster" | "kume" => Some(Subject::Cluster),
+            "etcd" => Some(Subject::Group(ElectionGroup::Etcd)),
+            "scheduler" | "zamanlayici" => Some(Subject::Group(ElectionGroup::Scheduler)),
+            "controller-manager" | "controllers" | "denetleyici-yoneticisi" => {
+                Some(Subject::Group(ElectionGroup::Controllers))
+            }
+            "apiserver" | "api-server" | "api-sunucusu" => Some(Subject::ApiServers),
+            _ => None,
+        };
+        let process = || run.sim().world().directory().find(name).map(Subject::Process);
+        Subject::client(run, name).map(Subject::Client).or(component).or_else(process)
+    }
+
+    /// The name in the scenario file of the client that is shown under `name`.
+    pub fn client(run: &Run, name: &str) -> Option<Str> {
+        let wanted = fold_case_and_diacritics(name.trim().trim_start_matches("client:"));
+        let clients = || run.sim().world().clients().iter().map(|traffic| &traffic.client().name);
+        let translated = clients().find(|client| {
+            let names = [client.as_str(), client_name(Lang::En, client)];
+            names.iter().any(|name| fold_case_and_diacritics(name) == wanted)
+        });
+        clients().find(|client| *client == name).or(translated).cloned()
+    }
+}
+
+/// The answer to "why".
+#[derive(Clone, Debug, Default)]
+pub struct Explanation {
+    pub at: SimTime,
+    /// What is not as wanted. Empty if all is well.
+    pub diagnosis: Vec<Finding>,
+    /// What is as configured but may surprise, such as a Deployment without an autoscaler.
+    pub remarks: Vec<Finding>,
+    /// The causes, from the effect back to the root.
+    pub chain: Vec<Link>,
+}
+
+impl Explanation {
+    /// The diagnosis and then the remarks, each finding with its depth.
+    pub fn findings(&self) -> Vec<(usize, &Finding)> {
+        flatten(self.diagnosis.iter().chain(&self.remarks))
+    }
+
+    /// A finding's wait, unless the chain shows that wait where it ended.
+    pub fn wait_outside_chain<'f>(&self, finding: &'f Finding) -> Option<&'f Wait> {
+        finding
+            .wait
+            .as_ref()
+            .filter(|wait| self.chain.iter().all(|link| !link.waits.contains(wait)))
+    }
+
+    /// The waits of the findings, followed by those of the chain.
+    pub fn waits(&self) -> Vec<&Wait> {
+        let open = self.findings().into_iter().filter_map(|(_, finding)| finding.wait.as_ref());
+        let mut waits: Vec<&Wait> = Vec::new();
+        for wait in open.chain(self.chain.iter().flat_map(|link| &link.waits)) {
+            if !waits.contains(&wait) {
+                waits.push(wait);
+            }
+        }
+        waits
+    }
+
+    /// The longest wait that a setting decides, which is the one most worth a fork.
+    pub fn adjustable_wait(&self) -> Option<&Wait> {
+        let adjustable = self.waits().into_iter().filter(|wait| wait.alternative.is_some());
+        adjustable.rev().max_by_key(|wait| wait.until.unwrap_or(self.at).since(wait.since))
+    }
+
+    /// The last fact of the chain that is a cause of its first.
+    pub fn root(&self) -> Option<&Link> {
+        let causes = self.chain.iter().take_while(|link| link.relation != Relation::After);
+        causes.filter(|link| link.is_fact && link.relation != Relation::Besides).last()
+    }
+}
+
+/// Explains a subject at the current time of the run.
+pub fn explain(run: &Run, subject: &Subject, lang: Lang) -> Explanation {
+    let Some(explainer) = Explainer::new(run, lang) else { return Explanation::default() };
+    let findings = explainer.diagnose(subject);
+    let start = explainer.chain_start(subject, &findings);
+    let (remarks, diagnosis) =
+        findings.into_iter().partition(|finding| finding.level == FindingLevel::Remark);
+    let chain = start.map(|fact| explainer.chain(fact, false)).unwrap_or_default();
+    Explanation { at: run.now(), diagnosis, remarks, chain }
+}
+
+/// Lists only the facts that led to a subject's latest change, for a learner who has to find the cause.
+pub fn explain_without_answers(run: &Run, subject: &Subject, lang: Lang) -> Explanation {
+    let chain = Explainer::new(run, lang)
+        .and_then(|explainer| Some(explainer.chain(explainer.latest_fact(subject)?, true)));
+    Explanation { at: run.now(), chain: chain.unwrap_or_default(), ..Explanation::default() }
+}
+
+/// The first finding of the cluster's diagnosis that satisfies `matches`. Cheaper than [`explain`].
+pub fn first_finding(run: &Run, lang: Lang, matches: impl Fn(&Finding) -> bool) -> Option<Finding> {
+    let explainer = Explainer::new(run, lang)?;
+    explainer
+        .cluster_findings()
+        .find(|finding| finding.level != FindingLevel::Remark && matches(finding))
+}
+
+/// What is not as wanted about one object.
+pub fn diagnose_object(run: &Run, (kind, key): (Kind, &ObjectKey), lang: Lang) -> Option<Finding> {
+    Explainer::new(run, lang)?.object_problem(kind, key)
+}
+
+/// The finished waits in the causal chain of a fact, latest first.
+pub fn waits_before(run: &Run, fact: FactId, lang: Lang) -> Vec<Wait> {
+    let chain = Explainer::new(run, lang).map(|explainer| explainer.chain(fact, false));
+    let causes = chain.into_iter().flatten().take_while(|link| link.relation != Relation::After);
+    causes.flat_map(|link| link.waits).collect()
+}
