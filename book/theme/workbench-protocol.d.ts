@@ -168,9 +168,17 @@ declare namespace Workbench {
   interface ObjectTable { kind: string; columns: string[]; rows: ObjectRow[] }
   interface ObjectRow { key: string; cells: string[]; tone: Tone }
 
+  /** The diagnosis, the causal chain or the remarks. A wait has the tone `faint`. */
+  interface ExplanationPart {
+    heading: string;
+    lines: { at: string; depth: number; text: string; tone: Tone | "faint" }[];
+  }
+
   interface Selection {
     key: string;
     title: string;
+    /** Null while the learner has to find the cause. The buttons fork the run, or return from a fork. */
+    explanation: { parts: ExplanationPart[]; buttons: { key: string; label: string }[] } | null;
     facts: [string, string][];
     /** `command` is null for what kubectl cannot do, such as cutting the power. */
     actions: { key: string; label: string; command: string | null }[];

@@ -6,6 +6,7 @@ crate::texts! {
         MissingSimilar { tr: "{object} yok; adı benzeyen {other} var", en: "{object} does not exist, but {other} does" },
         MissingAmong { tr: "{object} yok; var olanlar: {other}", en: "{object} does not exist; those that do: {other}" },
         InOtherNamespace { tr: "{object}, {namespace} ad alanında yok; aynı adlı nesne {other} ad alanında", en: "{object} does not exist in the namespace {namespace}; there is one in {other}" },
+        Cycle { tr: "bu da yine {object} nesnesine bağlı; kısır döngü kendiliğinden çözülmez", en: "that depends on {object} in turn, and this cycle does not resolve by itself" },
         Deleted { tr: "{object} silindi", en: "{object} was deleted" },
         Restored { tr: "etcd {at} anında bir anlık görüntüden geri yüklendi; bu nesne görüntüdeki hâline döndü", en: "etcd was restored from a snapshot at {at}, which set this object back to its state in the snapshot" },
         Terminating { tr: "{object} silinmek üzere işaretlendi, ama hâlâ duruyor", en: "{object} is marked for deletion, but still exists" },
@@ -295,7 +296,6 @@ crate::texts! {
         Cluster { tr: "küme", en: "the cluster" },
         AllWell { tr: "Her şey istendiği gibi.", en: "Everything is as wanted." },
         Diagnosis { tr: "Tanı ({at}):", en: "Diagnosis at {at}:" },
-        State { tr: "Durum", en: "State" },
         Try { tr: "Başka bir değerle deneyin:", en: "Try another value:" },
         More { tr: "{count} bulgu daha var (hepsi için -v)", en: "{count} more finding(s) (-v shows all)" },
     }

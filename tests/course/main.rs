@@ -15,6 +15,7 @@ mod learn;
 mod manifest_exercises;
 mod own_numbers;
 mod practice;
+mod practice_diagnosis;
 #[path = "../common/program.rs"]
 mod program;
 mod quiz;

@@ -8,6 +8,7 @@ mod determinism;
 mod dump_variants;
 mod dumps;
 mod empty_expectations;
+mod explanations;
 mod growth;
 mod judge;
 mod misspelt_expectations;

@@ -1,4 +1,4 @@
-// The tables of objects, and the card of the selected node or pod with what can be done to it.
+// The tables of objects, and the card of the selected node or pod: its explanation, and what can be done to it.
 import { button, find, make, redraw } from "./dom.js";
 import { on, send } from "./engine.js";
 import { isVisible, selectTab } from "./panel.js";
@@ -27,6 +27,22 @@ function drawAction({ key, label, command }) {
   return node;
 }
 
+/** @param {Workbench.ExplanationPart} part */
+function drawPart({ heading, lines }) {
+  const items = lines.map(({ at, depth, text, tone }) => {
+    const item = make("li", tone, ...(at ? [make("time", {}, at), " "] : []), text);
+    item.style.setProperty("--depth", String(Math.min(depth, 4)));
+    return item;
+  });
+  return [...(heading ? [make("b", {}, heading)] : []), make("ul", {}, ...items)];
+}
+
+/** @param {NonNullable<Workbench.Selection["explanation"]>} explanation */
+function drawExplanation({ parts, buttons }) {
+  const [first = [], ...rest] = parts.map(drawPart);
+  return [...first, ...buttons.map(({ key, label }) => button(label, () => send({ do: "act", key }))), ...rest.flat()];
+}
+
 on("objects", (tables) => {
   // A row that is replaced under a pressed pointer would lose the click.
   if (!find("#objects").matches(":active")) redraw(find("#objects"), tables, () => (tables?.length ? tables.map(drawTable) : [make("p", {}, "{{Gösterilecek nesne yok.|There are no objects to show.}}")]));
@@ -36,8 +52,11 @@ on("selection", (selection) => {
   if (!selection && card.contains(document.activeElement) && (opener instanceof SVGElement || opener instanceof HTMLElement)) opener.focus({ preventScroll: true });
   card.hidden = !selection;
   if (!selection) return;
-  const { title, facts, actions } = selection;
+  const { title, explanation, facts, actions } = selection;
   redraw(find(".bar", card), title, () => [make("b", {}, title), button("{{Kapat|Close}}", deselect)]);
+  // A button that is replaced under a pressed pointer would lose the click.
+  const why = find(".explanation", card);
+  if (!why.matches(":active")) redraw(why, explanation, () => (explanation ? drawExplanation(explanation) : []));
   redraw(find("dl", card), facts, () => facts.flatMap(([name, value]) => [make("dt", {}, name), make("dd", {}, value)]));
   redraw(find(".actions", card), actions, () => [...actions].sort((one, other) => Number(Boolean(one.command)) - Number(Boolean(other.command))).map(drawAction));
   if (!opens) return;

@@ -30,7 +30,7 @@ use crate::cli::exit_codes::CliExit;
 use crate::cli::explanation_text::{print_chain, print_findings};
 use crate::cli::output::console::{CliScreen, CliTextStyle};
 use crate::cli::output::progress::ProgressIndicator;
-use crate::cli::prepared_run::{PreparedPlan, format_command_line};
+use crate::cli::prepared_run::format_command_line;
 use crate::cli::run_playback_loop::advance_run;
 use crate::cli::run_setup::{load_inputs, start_run};
 use crate::cli::{number_format, object_state, shared_options};
@@ -128,7 +128,7 @@ fn explain(args: &ExplainArgs, screen: &mut CliScreen) -> CliExit {
     }
     match prefix {
         Some(prefix) => explain_etcd_keys::print_key_or_prefix(&run, &prefix, args.json, screen),
-        None => explain_subject((&run, &prepared), &query, args, screen),
+        None => explain_subject(&run, &query, args, screen),
     }
 }
 
@@ -215,7 +215,7 @@ fn find_subjects(run: &Run, query: &ObjectQuery, observation: &Observation) -> V
 }
 
 fn explain_subject(
-    (run, prepared): (&Run, &PreparedPlan),
+    run: &Run,
     query: &ObjectQuery,
     args: &ExplainArgs,
     screen: &mut CliScreen,
@@ -280,12 +280,8 @@ fn explain_subject(
         let at = args.at.iter().map(|at| format!("--at {}", shell_quote(at)));
         let options: Vec<String> =
             at.chain(args.object.iter().map(|object| shell_quote(object).to_string())).collect();
-        let command = format_command_line(
-            "explain",
-            &prepared.names,
-            &prepared.overrides,
-            &options.join(" "),
-        );
+        let names = std::slice::from_ref(&args.subject);
+        let command = format_command_line("explain", names, &args.overrides, &options.join(" "));
         let seed = args.overrides.seed.map(|seed| format!(" --seed {seed}")).unwrap_or_default();
         let label = screen.styled(ExplanationText::Try.text(lang), CliTextStyle::Bold);
         screen.write_line(&format!("{label} {command}{seed} --set {assignment}"));
@@ -293,7 +289,7 @@ fn explain_subject(
     CliExit::Success
 }
 
-/// Prints the answer first. The state follows only where no diagnosis has said more, or with `-v`.
+/// Prints the answer first. The long rows of the state, which the diagnosis covers, need `-v`.
 fn print_explanation(
     explanation: &Explanation,
     (subject, state): (&Subject, &[(&str, String)]),

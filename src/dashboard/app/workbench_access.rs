@@ -138,6 +138,18 @@ impl App {
         Some(ViewContext { chosen: None, inside: None, known: cx.seen, ..cx })
     }
 
+    /// Replays the run up to the current time in a new branch that has another value of a setting.
+    ///
+    /// Errors: the value is not valid for the setting.
+    pub fn fork_with_setting(&mut self, name: &str, value: &str) -> Result<(), String> {
+        self.ui.fork_with_setting(name, value)
+    }
+
+    /// Returns to the first branch, at the current time.
+    pub fn leave_fork(&mut self) {
+        self.ui.switch_to_branch(0);
+    }
+
     /// Whether the picture's headline would give away the cause that the learner is to find.
     pub fn hides_headline(&self) -> bool {
         self.exercises.hidden_cause_headline(&self.ui).is_some()

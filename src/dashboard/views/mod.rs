@@ -79,8 +79,8 @@ pub use compare::build_comparison_page;
 pub(crate) use map::last_step_sentence::capitalize_sentence;
 pub(crate) use metrics::is_autoscaling_scenario;
 pub use why::{
-    causes_page, causes_page_with_fork, explain_target, latest_events_page, recent_activity_page,
-    side_panel_blocks,
+    causes_page, causes_page_with_fork, explain_target, explanation_blocks, latest_events_page,
+    recent_activity_page, side_panel_blocks,
 };
 
 use crate::texts::dashboard::views::cluster_picture::PictureHeadline;

@@ -115,7 +115,7 @@ fn cause_links(cx: &ViewContext<'_>, explanation: &Explanation) -> Vec<ChainLink
 }
 
 /// Draws the diagnosis, the causal chain and then the remarks, each as a tree.
-pub(super) fn explanation_blocks(cx: &ViewContext<'_>, explanation: &Explanation) -> Vec<Block> {
+pub fn explanation_blocks(cx: &ViewContext<'_>, explanation: &Explanation) -> Vec<Block> {
     let [diagnosis, remarks] = [&explanation.diagnosis, &explanation.remarks].map(|findings| {
         let mut links = Vec::new();
         for (depth, finding) in crate::narration::explanation::flatten(findings) {

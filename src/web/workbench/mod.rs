@@ -6,12 +6,14 @@
 //! | `opening` | opens scenes, exercises and links |
 //! | `player` | the clock, faults and undo |
 //! | `picture` `objects` | the figure; the object tables and the selection |
+//! | `explanation` | the explanation on the selection's card, and its fork |
 //! | `terminal` | keys from a terminal emulator, and escape sequences for it |
 //! | `files` `saved_work` | the editor's files; the student's commands in the storage |
 //! | `course` `exam` | verdicts, practice, predictions, quizzes and progress; exams |
 
 mod course;
 mod exam;
+mod explanation;
 mod files;
 mod objects;
 mod opening;
@@ -89,6 +91,8 @@ struct Activity {
     reserved_height: i32,
     toggles: Vec<FaultToggle>,
     selected: Option<String>,
+    /// The setting that the open fork changes, as `name=value`.
+    fork: Option<String>,
     /// The last submitted answers, and why some were not taken.
     answers: Texts,
     answer_errors: Texts,

@@ -41,21 +41,25 @@ fn is_built_in(kind: Kind, key: &ObjectKey) -> bool {
         || rbac::is_default_object(kind, key)
 }
 
+pub(super) fn tone_of(texts: &[Text]) -> &'static str {
+    let has = |role| texts.iter().flat_map(|text| &text.0).any(|segment| segment.role == role);
+    let tones = [(Role::Bad, "bad"), (Role::Warning, "warning"), (Role::Good, "good")];
+    tones.iter().find(|(role, _)| has(*role)).map_or("plain", |(_, tone)| tone)
+}
+
 fn row_view(row: &PageRow) -> Option<Value> {
     let Some(Target::Object(kind, key)) = &row.target else { return None };
-    let has = |role| row.cells.iter().flat_map(|cell| &cell.0).any(|segment| segment.role == role);
-    let tones = [(Role::Bad, "bad"), (Role::Warning, "warning"), (Role::Good, "good")];
     (!is_built_in(*kind, key)).then(|| {
         json!({
             "key": format!("{}/{}/{}", kind.name(), key.namespace, key.name),
             "cells": row.cells.iter().map(Text::letters).collect::<Value>(),
-            "tone": tones.iter().find(|(role, _)| has(*role)).map_or("plain", |(_, tone)| tone),
+            "tone": tone_of(&row.cells),
         })
     })
 }
 
 /// Resolves the key of a table's row or of a figure's element.
-fn find_target(cx: &ViewContext<'_>, key: &str) -> Option<Target> {
+pub(super) fn find_target(cx: &ViewContext<'_>, key: &str) -> Option<Target> {
     if let [kind, namespace, name] = key.split('/').collect::<Vec<_>>()[..] {
         let (kind, key) = (kind.parse().ok()?, ObjectKey::new(namespace, name));
         return cx.seen.model.get(kind, &key).map(|_| Target::Object(kind, key));
@@ -149,6 +153,7 @@ impl Workbench {
         let action = |offer: &Offer| json!({ "key": offer.key(), "label": offer.label, "command": offer.command });
         Some(json!({
             "key": key,
+            "explanation": self.explanation_view(),
             "title": page.as_ref().map_or_else(|| key.replace(':', "/"), |page| page.title.letters()),
             "facts": find_target(&cx, key).and_then(|target| facts(&cx, &target)).unwrap_or_default(),
             "actions": offers.iter().map(action).collect::<Value>(),
@@ -159,7 +164,7 @@ impl Workbench {
         match self.offers().into_iter().find(|offer| offer.key() == key) {
             Some(Offer { command: Some(line), .. }) => self.run_lines(&line),
             Some(Offer { steps, .. }) => self.perform(&steps),
-            None => Ok(()),
+            None => self.fork_or_return(key),
         }
     }
 }

@@ -21,7 +21,7 @@ mod waits;
 
 use crate::api::{Kind, ObjectKey, Str};
 use crate::cluster::ElectionGroup;
-use crate::kernel::{SimTime, Slot};
+use crate::kernel::{SimTime, Slot, Span};
 use crate::lab::Run;
 use crate::observe::FactId;
 use crate::texts::{Lang, fold_case_and_diacritics};
@@ -34,6 +34,8 @@ pub use diagnosis::{MachineFault, OVERLOAD_LATENCY, machine_fault};
 pub use failed_verdict::explain_failure;
 pub use finding::{Finding, FindingLevel, flatten};
 pub use waits::{Wait, WaitKind, node_timeouts, pod_timeout};
+
+const LONG_PULL: Span = Span::secs(15);
 
 /// What an explanation is about.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -121,7 +123,11 @@ impl Explanation {
     /// The longest wait that a setting decides, which is the one most worth a fork.
     pub fn adjustable_wait(&self) -> Option<&Wait> {
         let adjustable = self.waits().into_iter().filter(|wait| wait.alternative.is_some());
-        adjustable.rev().max_by_key(|wait| wait.until.unwrap_or(self.at).since(wait.since))
+        let length = |wait: &&Wait| wait.until.unwrap_or(self.at).since(wait.since);
+        // Nearly every pod waits for its image, so a short pull is no reason for a fork.
+        let is_routine =
+            |wait: &&Wait| wait.kind == WaitKind::ImagePull && length(wait) < LONG_PULL;
+        adjustable.filter(|wait| !is_routine(wait)).rev().max_by_key(length)
     }
 
     /// The last fact of the chain that is a cause of its first.

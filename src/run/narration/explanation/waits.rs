@@ -19,6 +19,7 @@ use crate::observe::{FactId, is_system_pod};
 use crate::scenario::settings;
 use crate::texts::waits::WaitText as W;
 use crate::texts::{Key as _, Lang};
+use crate::wire::Note;
 use crate::wire::setting_definition::SettingValue;
 
 use super::explainer::{Args, Explainer, versions};
@@ -184,9 +185,27 @@ impl Explainer<'_> {
         Some(Lease::of(&lease)?.spec.renew_time?.0)
     }
 
-    pub(super) fn node_grace_wait(&self, last_heartbeat: SimTime) -> Wait {
+    pub(super) fn node_grace_wait(&self, last_heartbeat: SimTime, before: FactId) -> Wait {
         let name = "kube-controller-manager.node-monitor-grace-period";
-        self.timer((WaitKind::NodeGracePeriod, W::NodeGrace), last_heartbeat, name)
+        let length = self.duration_setting(name);
+        // One check passes until the controller sees a heartbeat, and another until it sees the timeout.
+        let period = self.duration_setting("kube-controller-manager.node-monitor-period");
+        let [value, delay, period] =
+            [length, period.saturating_mul(2), period].map(|span| self.span(span));
+        let args: Args<'_> = &[("value", &value), ("period", &period), ("delay", &delay)];
+        // A new leader has seen no heartbeat yet, so it gives every node a full grace period.
+        let since = self.controller_takeover(before).map(|id| self.time_of(id));
+        let since = since.map_or(last_heartbeat, |takeover| takeover.max(last_heartbeat));
+        let key = if since > last_heartbeat { W::NodeGraceRestarted } else { W::NodeGrace };
+        let wait = self.wait(WaitKind::NodeGracePeriod, since, key, args);
+        self.set_by_setting(wait.due(since + length), name)
+    }
+
+    /// The latest election of a controller manager.
+    fn controller_takeover(&self, before: FactId) -> Option<FactId> {
+        self.latest_note(before, |note| {
+            matches!(note, Note::Leading { lease, leads: true, .. } if lease == "kube-controller-manager")
+        })
     }
 
     pub(super) fn lease_wait(&self, component: &str, since: SimTime) -> Wait {

@@ -24,7 +24,7 @@ crate::texts! {
         Causes { tr: "Buraya nasıl gelindi?", en: "What led to it" },
         Remarks { tr: "Notlar", en: "Remarks" },
         Fork { tr: "{key}: aynı koşuyu başka bir değerle deneyin ({assignment})", en: "{key}: fork the run with another value ({assignment})" },
-        Back { tr: "Özgün koşuya dön", en: "Back to the original run" },
+        Back { tr: "Bu koşuda {assignment}. Özgün koşuya dön", en: "This run has {assignment}. Back to the original run" },
         Try { tr: "Başka bir değerle dene: {assignment}", en: "Try another value: {assignment}" },
         NotAsWanted { tr: "Kümede istendiği gibi olmayan bir şey var.", en: "Something in the cluster is not as wanted." },
         Alone {

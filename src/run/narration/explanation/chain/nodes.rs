@@ -29,7 +29,7 @@ impl Explainer<'_> {
         // Renewals are not facts, so the last one is known only while the node stays silent.
         let renewed = self.last_renewal(&NS_KUBE_NODE_LEASE, name).filter(|renewed| *renewed < at);
         let since = renewed.or(cause.map(|cause| self.time_of(cause)))?;
-        Some(Step::to(cause).after([self.node_grace_wait(since).ended(at)]))
+        Some(Step::to(cause).after([self.node_grace_wait(since, id).ended(at)]))
     }
 
     /// The node controller taints a node because of its condition, at a limited rate.

@@ -1,6 +1,6 @@
 //! Accounts for the time that a pod waits for a node, and for the scheduler's choice.
 
-use crate::api::{Kind, Pod, Str};
+use crate::api::{Kind, Node, Pod, Str};
 use crate::cluster::ElectionGroup;
 use crate::kernel::StableSort as _;
 use crate::observe::{FactId, FactKind};
@@ -78,8 +78,14 @@ impl Explainer<'_> {
         scored.stable_sort_by_key(|score| {
             (std::cmp::Reverse(score.total), Some(&score.node) != decision.node.as_ref())
         });
-        let filtered =
-            list(decision.filtered.iter().map(|(node, plugin, _)| format!("{node} ({plugin})")));
+        let filtered = decision.filtered.iter().filter(|(node, plugin, _)| {
+            // Every decision leaves out the control plane's machines, which explains nothing.
+            let mut taints =
+                self.get::<Node>("", node).into_iter().flat_map(|node| node.spec.taints.iter());
+            *plugin != "TaintToleration"
+                || !taints.any(|taint| taint.key.ends_with("/control-plane"))
+        });
+        let filtered = list(filtered.map(|(node, plugin, _)| format!("{node} ({plugin})")));
         let [best, second, ..] = scored[..] else {
             return (!filtered.is_empty())
                 .then(|| self.text(ChainText::OnlyNode, &[("filtered", &filtered)]));

@@ -49,7 +49,7 @@ impl Explainer<'_> {
                     old.template() != new.template() || old.replicas() < new.replicas()
                 }
                 (Some(old), Some(new)) => !old.same_spec(new),
-                (None, _) | (_, None) => true,
+                (None, _) | (_, None) => change.kind != Kind::Node,
             }
         })
     }

@@ -225,10 +225,15 @@ impl<'r> Explainer<'r> {
         let (key, started) = (pod.metadata.key(), exit.started_at.0);
         let period = (started, exit.finished_at.0 + Span::secs(1));
         let line = self.last_log_line(id, started).unwrap_or_else(|| quote(&exit.message));
+        // A status has whole seconds only.
+        let lifetime = match exit.finished_at.0.since(started) {
+            Span::ZERO => format!("<{}", self.span(Span::secs(1))),
+            lifetime => self.span(lifetime),
+        };
         let args: Args<'_> = &[
             ("name", &container.name),
             ("code", &exit.exit_code),
-            ("span", &self.span(exit.finished_at.0.since(started))),
+            ("span", &lifetime),
             ("line", &line),
             ("command", &quote(&container.command.join(" "))),
         ];

@@ -29,6 +29,7 @@ mod workloads;
 
 use crate::api::{Kind, Object, ObjectKey, Pod, gateway};
 use crate::narration::verdict::describe_unhealthy;
+use crate::texts::diagnosis::ObjectDiagnosis;
 
 use super::explainer::{self, Args, Explainer, list, name};
 use super::finding::{Finding, FindingLevel, worst};
@@ -41,7 +42,7 @@ pub use pods::OVERLOAD_LATENCY;
 pub(super) use probes::probes_of;
 
 /// The diagnosis descends through at most this many objects.
-const MAX_DEPTH: u32 = 5;
+const MAX_DEPTH: usize = 7;
 /// The diagnosis of the cluster lists at most this many findings.
 const MAX_FINDINGS: usize = 50;
 /// Above this many pods, only those that the status of their workload points to are examined.
@@ -126,10 +127,13 @@ impl Explainer<'_> {
     /// The most important finding about an object, which may be a remark on a doubtful configuration.
     #[expect(clippy::wildcard_enum_match_arm, reason = "other kinds have no rule")]
     fn object_finding(&self, object: &Object) -> Option<Finding> {
-        if self.depth.get() >= MAX_DEPTH {
+        let id = (object.kind(), object.key());
+        if self.path.borrow().contains(&id) {
+            return Some(self.problem(ObjectDiagnosis::Cycle, &[("object", &name(id.0, &id.1))]));
+        } else if self.path.borrow().len() >= MAX_DEPTH {
             return None;
         }
-        self.depth.set(self.depth.get() + 1);
+        self.path.borrow_mut().push(id);
         let finding = self.missing_owner(object).or_else(|| match object {
             Object::Pod(pod) => self.pod_finding(pod),
             _ if object.meta().is_terminating() => Some(self.pending_deletion(object)),
@@ -155,7 +159,7 @@ impl Explainer<'_> {
             }
             _ => None,
         });
-        self.depth.set(self.depth.get() - 1);
+        self.path.borrow_mut().pop();
         finding.map(|finding| finding.about(object.kind(), &object.key()))
     }
 

@@ -163,8 +163,9 @@ impl<'r> Explainer<'r> {
                 if fault.is_some_and(|fault| fault < MachineFault::RuntimeDead) =>
             {
                 let outage = self.controller_outage();
-                let wait =
-                    heartbeat().filter(|_| outage.is_none()).map(|at| self.node_grace_wait(at));
+                let wait = heartbeat()
+                    .filter(|_| outage.is_none())
+                    .map(|at| self.node_grace_wait(at, self.end()));
                 self.problem(W::Undetected, &[("node", node_name)])
                     .waiting(wait)
                     .because(machine())

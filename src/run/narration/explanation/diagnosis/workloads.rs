@@ -16,6 +16,16 @@ use super::{Args, Explainer, Finding, list, machine_fault, name, worst};
 /// The number of pods of one workload that are examined for each finding.
 const MAX_PODS_PER_WORKLOAD: usize = 200;
 
+/// The numbers of pods with the current and with an earlier template.
+fn count_updated_and_old(object: &Object) -> (i32, i32) {
+    if let Object::Deployment(deployment) = object {
+        let status = &deployment.status;
+        return (status.updated_replicas, status.replicas - status.updated_replicas);
+    }
+    let progress = object.progress().filter(|_| object.kind() != Kind::ReplicationController);
+    progress.map_or((0, 0), |progress| (progress.updated, progress.have - progress.updated))
+}
+
 impl Explainer<'_> {
     /// The most severe finding about any of these pods. Unready pods are examined first.
     pub(super) fn worst_pod(&self, mut pods: Vec<&Pod>) -> Option<Finding> {
@@ -27,9 +37,7 @@ impl Explainer<'_> {
     pub(super) fn workload_finding(&self, object: &Object) -> Option<Finding> {
         let (kind, key, progress) = (object.kind(), object.key(), object.progress());
         let wanted = object.replicas().or(progress.map(|progress| progress.wanted))?;
-        let old_pods = progress
-            .filter(|_| kind != Kind::ReplicationController)
-            .map_or(0, |progress| progress.have - progress.updated);
+        let (updated, old_pods) = count_updated_and_old(object);
         let ready = self.model.count_pods_of(object, |_, is_ready| is_ready)?;
         if self.is_crowded()
             && old_pods <= 0
@@ -54,7 +62,7 @@ impl Explainer<'_> {
         let wanted = usize::try_from(wanted).unwrap_or(0).saturating_sub(excused);
         let ready =
             pods.iter().filter(|pod| pod.is_ready() && !pod.metadata.is_terminating()).count();
-        let (count, updated) = (pods.len(), progress.map_or(0, |progress| progress.updated));
+        let count = pods.len();
         let args: Args<'_> = &[
             ("object", &name(kind, &key)),
             ("ready", &ready),

@@ -1,0 +1,127 @@
+//! The diagnosis of broken manifests names the values that were compared, in both languages.
+
+use prova::narration::explanation::{Explanation, Relation, Subject, explain_without_answers};
+use prova::texts::Lang;
+
+use super::{built_in, deployment, explain_named, run_until, scenario_of};
+
+fn findings(explanation: &Explanation) -> String {
+    let lines = explanation.findings().into_iter().map(|(_, finding)| finding.text.as_str());
+    lines.collect::<Vec<_>>().join("\n")
+}
+
+fn chain(explanation: &Explanation) -> String {
+    explanation.chain.iter().map(|link| link.text.as_str()).collect::<Vec<_>>().join("\n")
+}
+
+fn service(spec: &str) -> String {
+    format!("{{apiVersion: v1, kind: Service, metadata: {{name: web}}, spec: {{{spec}}}}}")
+}
+
+#[test]
+fn a_broken_manifest_is_diagnosed_with_the_values_that_were_compared() {
+    let nginx = |container: &str, pod: &str| deployment(&format!("image: nginx, {container}"), pod);
+    let settings =
+        "{apiVersion: v1, kind: ConfigMap, metadata: {name: settings}, data: {colour: red}}";
+    let key = "env: [{name: C, valueFrom: {configMapKeyRef: {name: settings, key: color}}}]";
+    let cases: [(Vec<String>, &[&str]); 9] = [
+        (
+            vec![nginx("resources: {requests: {cpu: 7}}", "")],
+            &["resources.requests", "7 CPU", "4 CPU"],
+        ),
+        (
+            vec![nginx("", "nodeSelector: {tier: gold}")],
+            &["spec.nodeSelector", "tier=gold", "n1, n2"],
+        ),
+        (
+            vec![nginx("readinessProbe: {httpGet: {port: 9090}}", "")],
+            &["readinessProbe", "9090", "80"],
+        ),
+        (
+            vec![nginx("command: [sh, -c, 'echo no licence; exit 3']", "")],
+            &["no licence", "3", "restartPolicy"],
+        ),
+        (
+            vec![nginx("envFrom: [{configMapRef: {name: setings}}]", ""), settings.to_owned()],
+            &["configmap/setings", "configmap/settings"],
+        ),
+        (vec![nginx(key, ""), settings.to_owned()], &["color", "colour"]),
+        (vec![nginx("", "serviceAccountName: robot")], &["serviceAccountName", "robot"]),
+        (
+            vec![nginx("", ""), service("selector: {app: wbe}, ports: [{port: 80}]")],
+            &["app=wbe", "app=web"],
+        ),
+        (
+            vec![
+                nginx("", ""),
+                service("selector: {app: web}, ports: [{port: 80, targetPort: 81}]"),
+            ],
+            &["targetPort", "81"],
+        ),
+    ];
+    for (documents, expected) in cases {
+        let documents: Vec<&str> = documents.iter().map(String::as_str).collect();
+        let run = run_until(&scenario_of(&documents, ""), &[], 90);
+        for lang in [Lang::En, Lang::Tr] {
+            let explanation = explain_named(&run, "cluster", lang);
+            let text = findings(&explanation);
+            assert!(!explanation.diagnosis.is_empty(), "{documents:?}\n{text}");
+            assert!(expected.iter().all(|value| text.contains(value)), "{expected:?}\n{text}");
+        }
+    }
+}
+
+#[test]
+fn a_healthy_cluster_has_no_diagnosis_and_says_why_nothing_scales() {
+    let web = deployment("image: nginx", "");
+    let run = run_until(
+        &scenario_of(&[&web, &service("selector: {app: web}, ports: [{port: 80}]")], ""),
+        &[],
+        60,
+    );
+    assert_eq!(findings(&explain_named(&run, "cluster", Lang::En)), "");
+    let explanation = explain_named(&run, "deployment/web", Lang::En);
+    assert!(explanation.diagnosis.is_empty());
+    assert!(findings(&explanation).contains("no HorizontalPodAutoscaler targets it"));
+}
+
+#[test]
+fn a_stuck_rollout_names_the_new_pod_and_the_strategy() {
+    let web = deployment("image: nginx", "");
+    let step = r#"(at: "40s", do: kubectl("set resources deployment web --requests=cpu=9"))"#;
+    let run = run_until(&scenario_of(&[&web], step), &[], 90);
+    let explanation = explain_named(&run, "deployment/web", Lang::En);
+    let text = findings(&explanation);
+    assert!(
+        ["rollout", "9 CPU", "maxUnavailable"].iter().all(|word| text.contains(word)),
+        "{text}"
+    );
+    assert!(chain(&explanation).contains("kubectl set resources"));
+}
+
+#[test]
+fn a_restart_is_caused_by_the_exit_and_not_by_the_binding() {
+    let web = deployment("image: nginx, command: [sh, -c, 'sleep 50; exit 4']", "");
+    let run = run_until(&scenario_of(&[&web], ""), &[], 80);
+    let explanation = explain_named(&run, "pod/web", Lang::En);
+    let causes = explanation.chain.iter().filter(|link| link.relation == Relation::Because);
+    let causes: Vec<&str> = causes.map(|link| link.text.as_str()).collect();
+    assert!(causes.iter().any(|text| text.contains("exited with code 4")), "{causes:?}");
+    assert!(causes.iter().all(|text| !text.contains("bound to node")), "{causes:?}");
+}
+
+#[test]
+fn a_webhook_that_must_admit_its_own_pod_is_called_a_cycle() {
+    let run = run_until(&built_in("admission-webhook"), &[], 240);
+    let text = findings(&explain_named(&run, "deployment/frontend", Lang::En));
+    assert!(text.contains("failurePolicy is Fail") && text.contains("cycle"), "{text}");
+}
+
+#[test]
+fn an_explanation_without_answers_has_no_finding_and_no_toleration() {
+    let run = run_until(&built_in("node-failure"), &[], 200);
+    let subject = Subject::named(&run, "cluster").expect("the cluster");
+    assert!(findings(&explain_named(&run, "cluster", Lang::En)).contains("n2"));
+    let hidden = explain_without_answers(&run, &subject, Lang::En);
+    assert!(hidden.findings().is_empty() && hidden.waits().is_empty());
+}

@@ -1,0 +1,73 @@
+//! Tests of explanations: the diagnosis of broken manifests, and the proof of chains and waits by replay.
+
+mod diagnosis;
+mod roots;
+mod waits;
+
+use std::sync::Arc;
+
+use prova::api::ObjectKey;
+use prova::kernel::SimTime;
+use prova::lab::{Run, RunOptions};
+use prova::narration::explanation::{Explanation, Subject, explain};
+use prova::scenario::source::{ReadError, Sources};
+use prova::scenario::{Overrides, load};
+use prova::texts::Lang;
+
+use crate::common::RepositoryFiles;
+
+const FILE: &str = "scenarios/under-test.ron";
+
+struct WithScenario<'t>(&'t str);
+
+impl Sources for WithScenario<'_> {
+    fn read(&self, name: &str) -> Result<String, ReadError> {
+        if name == FILE { Ok(self.0.to_owned()) } else { RepositoryFiles.read(name) }
+    }
+}
+
+fn built_in(name: &str) -> String {
+    RepositoryFiles.read(&format!("scenarios/{name}.ron")).expect("a built-in scenario")
+}
+
+/// A scenario with two workers that applies these YAML documents.
+fn scenario_of(documents: &[&str], steps: &str) -> String {
+    let manifests = documents.iter().map(|document| format!("inline(r#\"{document}\"#),"));
+    let manifests: String = manifests.collect();
+    format!(
+        r#"(title: "t", until: "20m", cluster: (nodes: [(name: "n", count: 2)]), apply: [{manifests}], steps: [{steps}])"#
+    )
+}
+
+/// A Deployment `web` with one replica. `container` and `pod` are further fields in YAML's flow style.
+fn deployment(container: &str, pod: &str) -> String {
+    format!(
+        "{{apiVersion: apps/v1, kind: Deployment, metadata: {{name: web}}, spec: {{selector: {{matchLabels: \
+         {{app: web}}}}, template: {{metadata: {{labels: {{app: web}}}}, spec: {{containers: [{{name: web, \
+         {container}}}], {pod}}}}}}}}}"
+    )
+}
+
+fn run_until(scenario: &str, settings: &[String], secs: u64) -> Run {
+    let overrides = Overrides { settings: settings.to_vec(), ..Overrides::default() };
+    let loaded = load(&[FILE], &overrides, &WithScenario(scenario));
+    let plan = loaded.value.unwrap_or_else(|| panic!("{:?}\n{scenario}", loaded.diagnostics));
+    let mut run = Run::new(Arc::new(plan), RunOptions::default()).expect("a checked plan is built");
+    run.play_until(SimTime::from_secs(secs));
+    run
+}
+
+/// Explains a component, or the newest object whose `kind/name` begins with `subject`.
+fn explain_named(run: &Run, subject: &str, lang: Lang) -> Explanation {
+    let object = subject.split_once('/').map(|(kind, prefix)| {
+        let kind = kind.parse().expect("a kind");
+        let objects = run.seen().expect("an observed run").model.all(kind);
+        let objects = objects.filter(|object| object.meta().name.starts_with(prefix));
+        let newest = objects.max_by_key(|object| object.meta().creation_timestamp);
+        Subject::Object(
+            kind,
+            newest.map_or(ObjectKey::new("default", prefix), |object| object.key()),
+        )
+    });
+    explain(run, &object.or_else(|| Subject::named(run, subject)).expect("a subject"), lang)
+}

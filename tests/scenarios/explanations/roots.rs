@@ -1,0 +1,125 @@
+//! Removes the step at the root of a causal chain, and checks that the explained fact no longer happens.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use prova::api::Kind;
+use prova::kernel::{SimTime, Span};
+use prova::lab::{Run, RunOptions};
+use prova::narration::explanation::{Subject, explain};
+use prova::observe::{Fact, Observation, describe_fact};
+use prova::scenario::Plan;
+use prova::texts::Lang;
+
+use crate::common::{load_builtin_plan, sampled_scenario_names};
+use crate::side_by_side::parallel_map;
+
+/// A fact that is merely delayed by up to this long still counts as happening.
+const TOLERANCE: Span = Span::secs(10);
+
+/// The facts that a user asks about, each with the field that tells its direction.
+const EXPLAINED_FACTS: [(&str, &str); 12] = [
+    ("node.ready", "ready"),
+    ("node.tainted", "taint"),
+    ("node.pressure", ""),
+    ("pod.ready", "ready"),
+    ("pod.restarted", ""),
+    ("pod.failed", ""),
+    ("pod.unschedulable", ""),
+    ("object.created", ""),
+    ("object.terminating", ""),
+    ("object.scaled", ""),
+    ("raft.role", "role"),
+    ("lease.leader", ""),
+];
+
+/// The facts that happen without their root too: the scenario, the second of the step, the fact, and why.
+const EXCEPTIONS: &[(&str, u64, &str, &str)] = &[];
+
+/// Describes a fact without what a replay changes by chance: a pod's generated name, and who wins an election.
+fn signature(observation: &Observation, fact: &Fact) -> Option<String> {
+    let fields = describe_fact(fact, &observation.directory).into_iter().next()?;
+    let (_, direction) = EXPLAINED_FACTS.iter().find(|(what, _)| *what == fields.what)?;
+    let value = fields.fields.iter().find(|(name, _)| name == direction);
+    let value = value.map_or("", |(_, value)| value);
+    let object = match &fields.object {
+        Some((Kind::Event, _)) => return None,
+        Some((Kind::Pod, key)) => {
+            let generated = key.name.rsplit_once('-').filter(|(_, suffix)| suffix.len() == 5);
+            generated.map_or(key.name.as_str(), |(prefix, _)| prefix)
+        }
+        Some((_, key)) => key.name.as_str(),
+        None => "",
+    };
+    let words = [fields.what, object, value].into_iter().filter(|word| !word.is_empty());
+    Some(words.collect::<Vec<_>>().join(" "))
+}
+
+fn count(run: &Run, wanted: &str, (from, to): (SimTime, SimTime)) -> usize {
+    let observation = run.seen().expect("an observed run");
+    let facts = observation.facts.iter().filter(|(_, fact)| (from..=to).contains(&fact.at));
+    facts.filter(|(_, fact)| signature(observation, fact).as_deref() == Some(wanted)).count()
+}
+
+/// For the time of each step, the first fact of each signature whose chain names that step as its root.
+fn facts_by_root(run: &Run) -> BTreeMap<SimTime, BTreeMap<String, SimTime>> {
+    let observation = run.seen().expect("an observed run");
+    let mut roots: BTreeMap<SimTime, BTreeMap<String, SimTime>> = BTreeMap::new();
+    for (id, fact) in observation.facts.iter() {
+        let Some(signature) = signature(observation, fact) else { continue };
+        let explanation = explain(run, &Subject::Fact(id), Lang::En);
+        let root = explanation.root().filter(|root| observation.facts.is_beginning(root.fact));
+        if let Some(root) =
+            root.filter(|root| run.plan().steps.iter().any(|step| step.at == root.at))
+        {
+            roots.entry(root.at).or_default().entry(signature).or_insert(fact.at);
+        }
+    }
+    roots
+}
+
+/// The number of facts that were checked, and those that happen without their root.
+fn replay_without_roots(name: &str) -> (usize, Vec<(u64, String)>) {
+    let start = |plan| Run::new(plan, RunOptions::default()).expect("a checked plan is built");
+    let plan = load_builtin_plan(name);
+    if !plan.steps.iter().any(|step| step.strikes()) {
+        return (0, Vec::new());
+    }
+    let mut original = start(plan.clone());
+    original.play_until(plan.until);
+    let (mut checked, mut survivors) = (0, Vec::new());
+    for (root, facts) in facts_by_root(&original) {
+        let mut changed = Plan::clone(&plan);
+        changed.steps.retain(|step| step.at != root);
+        let mut replay = start(Arc::new(changed));
+        for (signature, at) in facts {
+            let period = (root, (at + TOLERANCE).min(plan.until));
+            replay.play_until(period.1.max(replay.now()));
+            if count(&replay, &signature, period) >= count(&original, &signature, period) {
+                survivors.push((root.as_secs(), signature));
+            }
+            checked += 1;
+        }
+    }
+    (checked, survivors)
+}
+
+#[test]
+fn a_fact_does_not_happen_without_the_root_of_its_chain() {
+    let mut names: BTreeSet<String> = sampled_scenario_names().into_iter().collect();
+    names.insert("node-failure".to_owned());
+    let names: Vec<String> = names.into_iter().collect();
+    let results = parallel_map(&names, |name| replay_without_roots(name));
+    let checked: usize = results.iter().map(|(checked, _)| checked).sum();
+    let found = names.iter().zip(&results).flat_map(|(name, (_, survivors))| {
+        survivors.iter().map(move |(secs, signature)| (name.as_str(), *secs, signature.as_str()))
+    });
+    let listed = EXCEPTIONS.iter().filter(|(name, ..)| names.iter().any(|other| other == name));
+    let listed: BTreeSet<_> = listed.map(|(name, secs, fact, _)| (*name, *secs, *fact)).collect();
+    println!(
+        "{checked} facts checked in {} scenarios",
+        results.iter().filter(|(checked, _)| *checked > 0).count()
+    );
+    assert_eq!(found.collect::<BTreeSet<_>>(), listed);
+    assert!(checked >= 50, "only {checked} facts have a step as their root");
+}

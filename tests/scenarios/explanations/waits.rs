@@ -1,0 +1,172 @@
+//! Changes the setting or field that a wait names, and checks that the wait changes with it.
+
+use prova::kernel::Span;
+use prova::narration::explanation::{Wait, WaitKind};
+use prova::texts::Lang;
+
+use super::{built_in, deployment, explain_named, run_until, scenario_of};
+use crate::side_by_side::parallel_map;
+
+/// A question whose answer has a finished wait of one kind.
+struct Case {
+    kind: WaitKind,
+    scenario: String,
+    subject: &'static str,
+    secs: u64,
+    /// For a field: the text in the scenario that sets it, and a text that sets a larger value.
+    edit: Option<(&'static str, &'static str)>,
+}
+
+impl Case {
+    fn new(kind: WaitKind, scenario: String, subject: &'static str, secs: u64) -> Case {
+        Case { kind, scenario, subject, secs, edit: None }
+    }
+
+    fn edit(self, old: &'static str, new: &'static str) -> Case {
+        Case { edit: Some((old, new)), ..self }
+    }
+
+    /// The wait as the chain reports it, which is the time between two facts of the run.
+    fn measure(&self, scenario: &str, settings: &[String]) -> (Wait, Span) {
+        let run = run_until(scenario, settings, self.secs);
+        let explanation = explain_named(&run, self.subject, Lang::En);
+        let mut waits = explanation.chain.iter().flat_map(|link| &link.waits);
+        let wait = waits.find(|wait| wait.kind == self.kind && !wait.is_open);
+        let wait = wait.unwrap_or_else(|| panic!("no {:?} in {explanation:#?}", self.kind));
+        (wait.clone(), wait.until.expect("the end of a finished wait").since(wait.since))
+    }
+
+    fn check(&self) {
+        let (wait, before) = self.measure(&self.scenario, &[]);
+        let (changed, after) = if let Some((old, new)) = self.edit {
+            let field = wait.field.rsplit('.').next().unwrap_or_default();
+            assert!(
+                !field.is_empty() && old.starts_with(field) && self.scenario.contains(old),
+                "{wait:?}"
+            );
+            self.measure(&self.scenario.replace(old, new), &[])
+        } else {
+            self.measure(&self.scenario, &[wait.assignment().expect("a setting to change")])
+        };
+        let flag = wait.setting.as_deref().unwrap_or(wait.field).rsplit('.').next();
+        assert!(wait.reason.contains(flag.unwrap_or_default()), "{wait:?}");
+        assert_ne!(wait.value, changed.value, "{:?}", self.kind);
+        let (shorter, longer) = (before.min(after), before.max(after));
+        assert!(longer > shorter + shorter / 4, "{:?}: {before} and {after}", self.kind);
+    }
+}
+
+fn web(container: &str, pod: &str, steps: &str) -> String {
+    scenario_of(&[&deployment(&format!("image: nginx, {container}"), pod)], steps)
+}
+
+fn setting_cases() -> Vec<Case> {
+    let crashing = web(
+        "command: [sh, -c, 'test -f /d/b && exec sleep 9999; test -f /d/a && touch /d/b; touch /d/a; exit 1'], volumeMounts: [{name: d, mountPath: /d}]",
+        "volumes: [{name: d, emptyDir: {}}]",
+        "",
+    );
+    let two_failures = r#"(title: "t", until: "5m", cluster: (nodes: [(name: "n", count: 5)]),
+        steps: [(at: "60s", do: crash(node("n1"))), (at: "60s", do: crash(node("n2")))])"#;
+    vec![
+        Case::new(WaitKind::NodeGracePeriod, built_in("node-failure"), "node/n2", 200),
+        Case::new(WaitKind::NodeEvictionRate, two_failures.to_owned(), "node/n2", 200),
+        Case::new(WaitKind::Toleration, built_in("node-failure"), "pod/database", 440),
+        Case::new(WaitKind::ImagePull, built_in("node-failure"), "pod/database", 55),
+        Case::new(WaitKind::ElectionTimeout, built_in("leader-election"), "etcd", 65),
+        Case::new(WaitKind::Lease, built_in("leader-election"), "scheduler", 138),
+        Case::new(WaitKind::RestartBackOff, crashing, "pod/web", 90),
+        Case::new(WaitKind::StabilizationWindow, built_in("scale-up"), "deployment/frontend", 1500),
+        Case::new(WaitKind::LoadBalancer, built_in("service-types"), "service/bulut", 45),
+    ]
+}
+
+fn field_cases() -> Vec<Case> {
+    let hang = r#"(at: "60s", do: hang("deployment/web"))"#;
+    let tainted = r#"(at: "60s", do: kubectl("taint node n1 a=b:NoExecute"))"#;
+    let tolerating = "tolerations: [{key: a, operator: Exists, tolerationSeconds: 20, effect: NoExecute}], \
+        affinity: {nodeAffinity: {preferredDuringSchedulingIgnoredDuringExecution: [{weight: 100, preference: \
+        {matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [n1]}]}}]}}";
+    let bare_pod = "{apiVersion: v1, kind: Pod, metadata: {name: web}, spec: {terminationGracePeriodSeconds: 10, \
+        containers: [{name: web, image: nginx, lifecycle: {preStop: {sleep: {seconds: 10}}}}]}}";
+    let bare_pod = bare_pod.replace("{sleep: {seconds: 10}}", "{exec: {command: [sleep, '999']}}");
+    let cron_job = "{apiVersion: batch/v1, kind: CronJob, metadata: {name: tick}, spec: {schedule: '*/2 * * * *', \
+        jobTemplate: {spec: {template: {spec: {restartPolicy: Never, containers: [{name: c, image: busybox, \
+        command: [sleep, '999']}]}}}}}}";
+    let deleted = scenario_of(&[&bare_pod], r#"(at: "60s", do: kubectl("delete pod web"))"#);
+    let delayed = web("readinessProbe: {httpGet: {port: 80}, initialDelaySeconds: 20}", "", "");
+    let probed = web("livenessProbe: {httpGet: {port: 80}, failureThreshold: 2}", "", hang);
+    vec![
+        Case::new(WaitKind::Toleration, web("", tolerating, tainted), "pod/web", 200)
+            .edit("tolerationSeconds: 20", "tolerationSeconds: 60"),
+        Case::new(WaitKind::FirstProbe, delayed, "pod/web", 120)
+            .edit("initialDelaySeconds: 20", "initialDelaySeconds: 60"),
+        Case::new(WaitKind::ProbeThreshold, probed, "pod/web", 240)
+            .edit("failureThreshold: 2", "failureThreshold: 6"),
+        Case::new(WaitKind::TerminationGracePeriod, deleted, "pod/web", 200)
+            .edit("terminationGracePeriodSeconds: 10", "terminationGracePeriodSeconds: 40"),
+        Case::new(WaitKind::Schedule, scenario_of(&[cron_job], ""), "job/tick", 400)
+            .edit("schedule: '*/2", "schedule: '*/5"),
+        Case::new(WaitKind::Boot, built_in("cluster-autoscaler"), "node/yedek1", 600)
+            .edit(r#"boot: "90s""#, r#"boot: "150s""#),
+    ]
+}
+
+#[test]
+fn a_wait_changes_with_the_setting_that_it_names() {
+    parallel_map(&setting_cases(), Case::check);
+}
+
+#[test]
+fn a_wait_changes_with_the_field_that_it_names() {
+    parallel_map(&field_cases(), Case::check);
+}
+
+/// A pull fails for as long as the image is missing, so this wait shows in the number of attempts.
+#[test]
+fn failed_pulls_are_more_frequent_with_the_suggested_back_off() {
+    let scenario = scenario_of(
+        &[&deployment("image: 'ngnix:1.27'", "")],
+        r#"(at: "1s", do: image_pull_failure("ngnix:1.27"))"#,
+    );
+    let attempt = |settings: &[String]| {
+        let explanation = explain_named(&run_until(&scenario, settings, 30), "pod/web", Lang::En);
+        let wait = explanation.waits().into_iter().find(|wait| wait.kind == WaitKind::ImageBackOff);
+        wait.unwrap_or_else(|| panic!("{explanation:#?}")).clone()
+    };
+    let first = attempt(&[]);
+    assert_ne!(attempt(&[first.assignment().expect("a setting")]).since, first.since);
+}
+
+/// These lengths are constants of Kubernetes, so no replay can change them.
+#[test]
+fn fixed_waits_have_the_length_that_they_state() {
+    let job = "{apiVersion: batch/v1, kind: Job, metadata: {name: web}, spec: {template: {spec: {restartPolicy: \
+        Never, containers: [{name: c, image: busybox, command: [sh, -c, 'exit 1']}]}}}}";
+    let run = run_until(&scenario_of(&[job], ""), &[], 25);
+    let observation = run.seen().expect("an observed run");
+    let retries = observation
+        .facts
+        .iter()
+        .flat_map(|(id, _)| prova::narration::explanation::waits_before(&run, id, Lang::En));
+    let retry = retries.filter(|wait| wait.kind == WaitKind::JobBackOff).last().expect("a retry");
+    let length = retry.until.expect("an end").since(retry.since);
+    assert!(
+        (Span::secs(8)..Span::secs(12)).contains(&length) && retry.assignment().is_none(),
+        "{retry:?}"
+    );
+
+    let volume = "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data}, spec: {accessModes: \
+        [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}";
+    let user = deployment(
+        "image: nginx, volumeMounts: [{name: d, mountPath: /d}]",
+        "volumes: [{name: d, persistentVolumeClaim: {claimName: data}}]",
+    );
+    let steps = r#"(at: "60s", do: crash(node_of("deployment/web"))), (at: "130s", do: kubectl("delete pod -l app=web --force --grace-period=0"))"#;
+    let case = Case::new(WaitKind::Detach, scenario_of(&[volume, &user], steps), "pod/web", 600);
+    let (_, length) = case.measure(&case.scenario, &[]);
+    assert!(
+        (Span::mins(6)..Span::mins(7)).contains(&length.max(length + Span::secs(1))),
+        "{length}"
+    );
+}
