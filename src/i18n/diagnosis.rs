@@ -98,6 +98,9 @@ crate::texts! {
     pub enum ContainerDiagnosis {
         RunsAsRoot { tr: "{name} konteyneri başlatılamıyor: runAsNonRoot isteniyor, ama securityContext.runAsUser root dışında bir kullanıcı numarası vermiyor ({message})", en: "container {name} cannot start: runAsNonRoot is set, but securityContext.runAsUser gives no non-root user ID ({message})" },
         CannotStart { tr: "{name} konteyneri başlatılamıyor ({reason}): {message}", en: "container {name} cannot start ({reason}): {message}" },
+        Command { tr: "konteyner, imajın kendi programı yerine şunu çalıştırıyor (command): {command}", en: "it runs this instead of the image's own program (command): {command}" },
+        NotSidecar { tr: "bir init konteyneri ancak restartPolicy: Always ile ötekilerin yanında çalışmayı sürdürebilir", en: "an init container may keep running beside the others only with restartPolicy: Always" },
+        Logs { tr: "{name} konteyneri günlüğüne şunu yazıyor: {line}", en: "container {name} logs: {line}" },
         InitRunning { tr: "{name} adlı init konteyneri hâlâ çalışıyor: {command}", en: "the init container {name} is still running: {command}" },
         LastLine { tr: "günlüğünün son satırı: {line}", en: "the last line of its log is: {line}" },
         Pulling { tr: "{name} konteynerinin imajı çekiliyor", en: "the image of container {name} is being pulled" },
@@ -163,6 +166,12 @@ crate::texts! {
         NoKey { tr: "{field}, {object} içindeki {key} anahtarını istiyor; orada yalnızca şunlar var: {keys}", en: "its {field} names the key {key} of {object}, which has only: {keys}" },
         ReadOnlyMount { tr: "{path} salt okunur bağlanmış (volumeMounts)", en: "{path} is mounted read-only (volumeMounts)" },
         ReadOnlyRoot { tr: "securityContext.readOnlyRootFilesystem açık ve bu yola yazılabilir bir birim bağlanmamış", en: "securityContext.readOnlyRootFilesystem is set, and no writable volume is mounted at that path" },
+        LooksUp { tr: "program {host} adını arıyor", en: "the program looks up {host}" },
+        LooksUpFrom { tr: "program {host} adını arıyor ({source})", en: "the program looks up {host} ({source})" },
+        OutsideName { tr: "{host} bir Service adı değil; küme dışındaki adlar benzetilmez", en: "{host} is not the name of a Service, and names outside the cluster are not simulated" },
+        NodeResolver { tr: "spec.dnsPolicy: Default olduğu için pod, Service adlarını bilmeyen düğüm çözümleyicisini kullanıyor", en: "with spec.dnsPolicy: Default, the pod asks the node's resolver, which knows no Services" },
+        HostNetworkResolver { tr: "hostNetwork kullanan pod, spec.dnsPolicy ClusterFirstWithHostNet değilse Service adlarını bilmeyen düğüm çözümleyicisini kullanır", en: "a pod with hostNetwork asks the node's resolver, which knows no Services, unless spec.dnsPolicy is ClusterFirstWithHostNet" },
+        HostAlias { tr: "spec.hostAliases, {names} adını {ip} adresine bağlıyor; bu ad için DNS'e sorulmuyor", en: "spec.hostAliases maps {names} to {ip}, so DNS is not asked" },
         Stale { tr: "{object} {at} anında değişti, ama {pod} eski değerle çalışıyor: {field} yalnızca konteyner başlarken okunur", en: "{object} changed at {at}, but {pod} still has the old value: {field} is read only when a container starts" },
         GrantsNothing { tr: "{object}, {field} alanında var olmayan bir nesneyi gösteriyor", en: "{object} refers to a missing object in {field}" },
     }
@@ -195,6 +204,7 @@ crate::texts! {
         TooFewReady { tr: "{object} için {wanted} poddan {ready} tanesi hazır", en: "{object} has {ready} of {wanted} pods ready" },
         SomePodFails { tr: "{object} podlarından biri sağlıklı değil", en: "a pod of {object} is not healthy" },
         RollingOut { tr: "{object} güncellemesi bitmedi: {wanted} poddan {updated} tanesi yeni sürümde", en: "the rollout of {object} has not finished: {updated} of {wanted} pods are updated" },
+        TemplateChange { tr: "yeni şablonda değişen: {changes}", en: "the new template changes {changes}" },
         Paused { tr: "güncelleme duraklatıldı (spec.paused)", en: "the rollout is paused (spec.paused)" },
         Recreate { tr: "Recreate stratejisinde bütün eski podlar kapanmadan yenileri yaratılmaz", en: "with the Recreate strategy, all old pods must be gone before new ones are created" },
         RollingLimits { tr: "spec.strategy en çok {surge} fazla (maxSurge) ve {unavailable} eksik (maxUnavailable) poda izin veriyor; gerisi yeni podların hazır olmasını bekler", en: "spec.strategy allows {surge} extra (maxSurge) and {unavailable} unavailable pod(s) (maxUnavailable), so the rest waits for the new pods to be ready" },
@@ -245,6 +255,7 @@ crate::texts! {
         NoRequest { tr: "hedef, talebin yüzdesi olarak verilmiş; ama {object} içindeki {name} konteynerinde resources.requests.{resource} yok", en: "its target is a share of the request, and container {name} of {object} has no resources.requests.{resource}" },
         NoMetrics { tr: "ölçüm alınamıyor: {message}", en: "it has no metrics: {message}" },
         Reports { tr: "denetleyicinin bildirimi: {message}", en: "the controller reports: {message}" },
+        Overrode { tr: "{scaler}, elle verilen kopya sayısını {at} anında kendi aralığına geri çekti (minReplicas {min}, maxReplicas {max})", en: "at {at}, {scaler} set spec.replicas back into its own range (minReplicas {min}, maxReplicas {max})" },
         Calculation { tr: "{scaler} {period} arayla hesaplar (minReplicas {min}, maxReplicas {max}): {formula}", en: "{scaler} computes every {period} (minReplicas {min}, maxReplicas {max}): {formula}" },
     }
 }
@@ -263,7 +274,7 @@ crate::texts! {
         NoCloudProvider { tr: "{service} dış adres alamaz: bu kümede yük dengeleyici kuracak bir bulut sağlayıcı yok (cloud-provider)", en: "{service} gets no external address: the cluster has no cloud provider to create a load balancer (cloud-provider)" },
         AddressPending { tr: "{service} henüz dış adres almadı", en: "{service} has no external address yet" },
         Endpoints { tr: "{selector} seçicisine uyan {all} poddan {count} tanesi hazır uç", en: "{count} of the {all} pod(s) with {selector} (is|are) among its ready endpoints" },
-        Backend { tr: "{ingress} istekleri {service} servisinin {port} portuna gönderiyor (backend)", en: "the backend of {ingress} is port {port} of {service}" },
+        Backend { tr: "{ingress}, hedefi olan {service} servisinin {port} portuna ulaşamıyor (backend)", en: "{ingress} cannot reach its backend, port {port} of {service}" },
         OtherServicePort { tr: "serviste o port yok; var olanlar: {ports}", en: "the Service does not have that port; it has {ports}" },
         NoController { tr: "kümede Ingress denetleyicisi yok; {ingress} tek başına hiçbir isteği yönlendirmez", en: "the cluster has no Ingress controller, so {ingress} routes nothing" },
         NoClasses { tr: "hiçbir denetleyici {ingress} nesnesini üstlenmiyor: spec.ingressClassName verilmemiş, kümede IngressClass da yok", en: "no controller takes {ingress}: it has no spec.ingressClassName, and there is no IngressClass" },

@@ -9,14 +9,14 @@ use prova::course::practice::{self, Request};
 use prova::course::{Submission, load_submission};
 use prova::kernel::Span;
 use prova::lab::{Run, RunOptions};
-use prova::narration::explanation::{Subject, explain};
+use prova::narration::explanation::{Subject, explain, flatten};
 use prova::scenario::source::InMemorySources;
 use prova::texts::Lang;
 
 use crate::side_by_side::parallel_map;
 
-/// The diagnosis and the remarks for the whole cluster, a minute after the incident opens.
-fn diagnose(request: &Request) -> String {
+/// Each finding about the whole cluster with its reasons, a minute after the incident opens.
+fn diagnose(request: &Request) -> Vec<String> {
     let exercise = practice::generate(request, Lang::En).unwrap();
     let disk = InMemorySources::new().with(exercise.desk_file(), "sleep 60\n");
     let work = load_submission(&exercise, &exercise.desk_file(), &WorkspaceSources { disk: &disk });
@@ -24,27 +24,94 @@ fn diagnose(request: &Request) -> String {
     let mut run = Run::new(Arc::new(scenario.0), RunOptions::default()).unwrap();
     run.play_until(exercise.incident.unwrap().start_time() + Span::mins(1));
     let explanation = explain(&run, &Subject::Cluster, Lang::En);
-    let lines = explanation.findings().into_iter();
-    lines.map(|(depth, finding)| format!("{}{}\n", " ".repeat(depth), finding.text)).collect()
+    let text =
+        |finding| flatten([finding]).iter().map(|(_, line)| format!("  {}\n", line.text)).collect();
+    explanation.diagnosis.iter().chain(&explanation.remarks).map(text).collect()
 }
+
+/// What the symptom asks for is known only to the task: a permission, or the directory that must last.
+const NOT_DIAGNOSED: [&str; 3] = ["mount-path", "role-api-group", "role-subresource"];
+
+/// For each cause, the faulty object (or its kind) and field, as the diagnosis words them.
+const EXPECTED: &str = "
+autoscaler-maximum horizontalpodautoscaler/ maxReplicas
+autoscaler-no-request deployment/ resources.requests.cpu
+autoscaler-sidecar proxy resources.requests.cpu
+autoscaler-target horizontalpodautoscaler/ spec.scaleTargetRef
+binding-subject rolebinding/ subjects
+broken-releases deployment/ .image
+budget-blocks-drain poddisruptionbudget/ spec.minAvailable
+claim-name deployment/ claimName
+config-subpath configmap/ subPath
+config-volume-key configmap/ spec.volumes
+configmap-name deployment/ envFrom
+cordoned-nodes n1 spec.unschedulable
+cpu-request-unit deployment/ resources.requests
+cronjob-schedule cronjob/ spec.schedule
+cronjob-suspended cronjob/ spec.suspend
+dns-host-alias deployment/ spec.hostAliases
+dns-policy deployment/ spec.dnsPolicy
+dns-short-name configmap/ data.UPSTREAM
+dns-wrong-name configmap/ data.UPSTREAM
+empty-storage-class persistentvolumeclaim/ spec.storageClassName
+host-port deployment/ hostPort
+image-pull-policy deployment/ imagePullPolicy
+image-tag deployment/ image
+image-typo deployment/ image
+ingress-backend ingress/ backend
+ingress-class ingress/ spec.ingressClassName
+ingress-host ingress/ spec.rules
+ingress-port ingress/ backend
+init-image deployment/ image
+job-deadline cronjob/ activeDeadlineSeconds
+job-parallelism cronjob/ spec.parallelism
+leftover-command deployment/ command
+leftover-taint n1 tolerate
+limit-range-maximum deployment/ resources
+liveness-slow-start deployment/ livenessProbe
+memory-limit deployment/ resources.limits.memory
+node-label n1 label
+node-selector deployment/ spec.nodeSelector
+pod-security deployment/ securityContext.capabilities
+policy-denies-all networkpolicy/ spec.ingress
+policy-namespace networkpolicy/ spec.ingress
+policy-pod-label networkpolicy/ podSelector
+policy-service-port networkpolicy/ spec.ingress
+priority-class deployment/ spec.priorityClassName
+probe-scheme deployment/ scheme
+quota-needs-limit deployment/ limits.cpu
+read-only-root deployment/ readOnlyRootFilesystem
+readiness-path deployment/ readinessProbe
+readiness-port deployment/ readinessProbe
+rollout-no-room deployment/ spec.strategy
+rollout-paused deployment/ spec.paused
+run-as-root deployment/ runAsUser
+scheduler-name deployment/ spec.schedulerName
+secret-key secret/ env.valueFrom
+secret-namespace secret/ namespace
+service-account deployment/ spec.serviceAccountName
+service-extra-label service/ spec.selector
+service-port-name service/ targetPort
+service-selector service/ spec.selector
+service-target-port service/ targetPort
+sidecar-restart-policy deployment/ restartPolicy
+statefulset-partition statefulset/ partition
+storage-class persistentvolumeclaim/ spec.storageClassName
+toleration-effect deployment/ spec.tolerations";
 
 #[test]
 fn the_diagnosis_names_the_faulty_object_and_field() {
-    let folder =
-        std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/practice/causes"));
-    let mut names: Vec<String> = folder
-        .unwrap()
-        .map(|entry| entry.unwrap().path().file_stem().unwrap().to_string_lossy().into_owned())
-        .collect();
-    names.sort();
-    for text in parallel_map(&names, |name| {
-        let request = Request::new(Some(&Request::topic_of_cause(name)), 1, 1);
-        format!(
-            "### {name}\n$ {}\n{}",
-            practice::repair_script(&request).unwrap().chars().take(230).collect::<String>().trim(),
-            diagnose(&request)
-        )
-    }) {
-        println!("{text}");
-    }
+    let rows: Vec<Vec<&str>> =
+        EXPECTED.trim().lines().map(|row| row.split(' ').collect()).collect();
+    let topics = practice::topics(practice::current_edition(), Lang::En).unwrap();
+    let causes: usize = topics.iter().map(|topic| topic.causes).sum();
+    assert_eq!(rows.len() + NOT_DIAGNOSED.len(), causes);
+    let failures = parallel_map(&crate::size::sample(rows, 16), |row| {
+        let request = Request::new(Some(&Request::topic_of_cause(row[0])), 1, crate::size::seed());
+        let findings = diagnose(&request);
+        println!("{}\n{}", row[0], findings.concat());
+        let is_named = findings.iter().any(|text| row[1..].iter().all(|word| text.contains(word)));
+        (!is_named).then(|| row[0])
+    });
+    assert_eq!(failures.into_iter().flatten().collect::<Vec<_>>(), [""; 0]);
 }

@@ -51,7 +51,9 @@ fn signature(observation: &Observation, fact: &Fact) -> Option<String> {
         Some((_, key)) => key.name.as_str(),
         None => "",
     };
-    let words = [fields.what, object, value].into_iter().filter(|word| !word.is_empty());
+    let kind = fields.object.as_ref().filter(|_| fields.what.starts_with("object."));
+    let kind = kind.map_or("", |(kind, _)| kind.name());
+    let words = [fields.what, kind, object, value].into_iter().filter(|word| !word.is_empty());
     Some(words.collect::<Vec<_>>().join(" "))
 }
 

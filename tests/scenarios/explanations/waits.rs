@@ -1,16 +1,20 @@
 //! Changes the setting or field that a wait names, and checks that the wait changes with it.
 
 use prova::kernel::Span;
-use prova::narration::explanation::{Wait, WaitKind};
+use prova::narration::explanation::{Wait, WaitKind, waits_before};
 use prova::texts::Lang;
 
 use super::{built_in, deployment, explain_named, run_until, scenario_of};
 use crate::side_by_side::parallel_map;
 
+const PREFERS_N1: &str = "affinity: {nodeAffinity: {preferredDuringSchedulingIgnoredDuringExecution: \
+    [{weight: 100, preference: {matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [n1]}]}}]}}";
+
 /// A question whose answer has a finished wait of one kind.
 struct Case {
     kind: WaitKind,
     scenario: String,
+    /// Empty for the first such wait in the run.
     subject: &'static str,
     secs: u64,
     /// For a field: the text in the scenario that sets it, and a text that sets a larger value.
@@ -29,10 +33,15 @@ impl Case {
     /// The wait as the chain reports it, which is the time between two facts of the run.
     fn measure(&self, scenario: &str, settings: &[String]) -> (Wait, Span) {
         let run = run_until(scenario, settings, self.secs);
-        let explanation = explain_named(&run, self.subject, Lang::En);
-        let mut waits = explanation.chain.iter().flat_map(|link| &link.waits);
-        let wait = waits.find(|wait| wait.kind == self.kind && !wait.is_open);
-        let wait = wait.unwrap_or_else(|| panic!("no {:?} in {explanation:#?}", self.kind));
+        let waits: Vec<Wait> = if self.subject.is_empty() {
+            let facts = run.seen().expect("an observed run").facts.iter();
+            facts.flat_map(|(id, _)| waits_before(&run, id, Lang::En)).collect()
+        } else {
+            let chain = explain_named(&run, self.subject, Lang::En).chain;
+            chain.into_iter().flat_map(|link| link.waits).collect()
+        };
+        let wait = waits.iter().find(|wait| wait.kind == self.kind && !wait.is_open);
+        let wait = wait.unwrap_or_else(|| panic!("no {:?} in {waits:?}", self.kind));
         (wait.clone(), wait.until.expect("the end of a finished wait").since(wait.since))
     }
 
@@ -70,7 +79,7 @@ fn setting_cases() -> Vec<Case> {
         steps: [(at: "60s", do: crash(node("n1"))), (at: "60s", do: crash(node("n2")))])"#;
     vec![
         Case::new(WaitKind::NodeGracePeriod, built_in("node-failure"), "node/n2", 200),
-        Case::new(WaitKind::NodeEvictionRate, two_failures.to_owned(), "node/n2", 200),
+        Case::new(WaitKind::NodeEvictionRate, two_failures.to_owned(), "", 200),
         Case::new(WaitKind::Toleration, built_in("node-failure"), "pod/database", 440),
         Case::new(WaitKind::ImagePull, built_in("node-failure"), "pod/database", 55),
         Case::new(WaitKind::ElectionTimeout, built_in("leader-election"), "etcd", 65),
@@ -84,20 +93,18 @@ fn setting_cases() -> Vec<Case> {
 fn field_cases() -> Vec<Case> {
     let hang = r#"(at: "60s", do: hang("deployment/web"))"#;
     let tainted = r#"(at: "60s", do: kubectl("taint node n1 a=b:NoExecute"))"#;
-    let tolerating = "tolerations: [{key: a, operator: Exists, tolerationSeconds: 20, effect: NoExecute}], \
-        affinity: {nodeAffinity: {preferredDuringSchedulingIgnoredDuringExecution: [{weight: 100, preference: \
-        {matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [n1]}]}}]}}";
+    let toleration = "{key: a, operator: Exists, tolerationSeconds: 20, effect: NoExecute}";
+    let tolerating = &format!("tolerations: [{toleration}], {PREFERS_N1}");
     let bare_pod = "{apiVersion: v1, kind: Pod, metadata: {name: web}, spec: {terminationGracePeriodSeconds: 10, \
-        containers: [{name: web, image: nginx, lifecycle: {preStop: {sleep: {seconds: 10}}}}]}}";
-    let bare_pod = bare_pod.replace("{sleep: {seconds: 10}}", "{exec: {command: [sleep, '999']}}");
+        containers: [{name: web, image: nginx, lifecycle: {preStop: {exec: {command: [sleep, '999']}}}}]}}";
     let cron_job = "{apiVersion: batch/v1, kind: CronJob, metadata: {name: tick}, spec: {schedule: '*/2 * * * *', \
         jobTemplate: {spec: {template: {spec: {restartPolicy: Never, containers: [{name: c, image: busybox, \
         command: [sleep, '999']}]}}}}}}";
-    let deleted = scenario_of(&[&bare_pod], r#"(at: "60s", do: kubectl("delete pod web"))"#);
+    let deleted = scenario_of(&[bare_pod], r#"(at: "60s", do: kubectl("delete pod web"))"#);
     let delayed = web("readinessProbe: {httpGet: {port: 80}, initialDelaySeconds: 20}", "", "");
     let probed = web("livenessProbe: {httpGet: {port: 80}, failureThreshold: 2}", "", hang);
     vec![
-        Case::new(WaitKind::Toleration, web("", tolerating, tainted), "pod/web", 200)
+        Case::new(WaitKind::Toleration, web("", tolerating, tainted), "", 200)
             .edit("tolerationSeconds: 20", "tolerationSeconds: 60"),
         Case::new(WaitKind::FirstProbe, delayed, "pod/web", 120)
             .edit("initialDelaySeconds: 20", "initialDelaySeconds: 60"),
@@ -143,30 +150,25 @@ fn failed_pulls_are_more_frequent_with_the_suggested_back_off() {
 fn fixed_waits_have_the_length_that_they_state() {
     let job = "{apiVersion: batch/v1, kind: Job, metadata: {name: web}, spec: {template: {spec: {restartPolicy: \
         Never, containers: [{name: c, image: busybox, command: [sh, -c, 'exit 1']}]}}}}";
-    let run = run_until(&scenario_of(&[job], ""), &[], 25);
-    let observation = run.seen().expect("an observed run");
-    let retries = observation
-        .facts
-        .iter()
-        .flat_map(|(id, _)| prova::narration::explanation::waits_before(&run, id, Lang::En));
-    let retry = retries.filter(|wait| wait.kind == WaitKind::JobBackOff).last().expect("a retry");
-    let length = retry.until.expect("an end").since(retry.since);
-    assert!(
-        (Span::secs(8)..Span::secs(12)).contains(&length) && retry.assignment().is_none(),
-        "{retry:?}"
-    );
-
+    let retry = Case::new(WaitKind::JobBackOff, scenario_of(&[job], ""), "", 25);
     let volume = "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data}, spec: {accessModes: \
         [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}";
+    let mount = "image: nginx, volumeMounts: [{name: d, mountPath: /d}]";
     let user = deployment(
-        "image: nginx, volumeMounts: [{name: d, mountPath: /d}]",
-        "volumes: [{name: d, persistentVolumeClaim: {claimName: data}}]",
+        mount,
+        &format!(
+            "volumes: [{{name: d, persistentVolumeClaim: {{claimName: data}}}}], {PREFERS_N1}"
+        ),
     );
-    let steps = r#"(at: "60s", do: crash(node_of("deployment/web"))), (at: "130s", do: kubectl("delete pod -l app=web --force --grace-period=0"))"#;
-    let case = Case::new(WaitKind::Detach, scenario_of(&[volume, &user], steps), "pod/web", 600);
-    let (_, length) = case.measure(&case.scenario, &[]);
-    assert!(
-        (Span::mins(6)..Span::mins(7)).contains(&length.max(length + Span::secs(1))),
-        "{length}"
-    );
+    let steps = r#"(at: "60s", do: crash(node("n1"))),
+        (at: "130s", do: kubectl("delete pod -l app=web --force --grace-period=0"))"#;
+    let detach = Case::new(WaitKind::Detach, scenario_of(&[volume, &user], steps), "pod/web", 600);
+    for (case, secs) in [(retry, 10), (detach, 360)] {
+        let (wait, length) = case.measure(&case.scenario, &[]);
+        assert!(length.as_secs().abs_diff(secs) <= 3, "{wait:?}");
+        assert!(
+            wait.reason.contains(&format!("{secs} s")) && wait.assignment().is_none(),
+            "{wait:?}"
+        );
+    }
 }

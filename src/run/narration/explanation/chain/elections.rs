@@ -19,7 +19,11 @@ impl Explainer<'_> {
         };
         let is_win =
             |note: &Note| matches!(note, Note::Raft(RaftNote::Role { role: RaftRole::Leader, .. }));
-        let previous = self.latest_note(id, is_win).filter(|_| role != RaftRole::Follower)?;
+        let previous = self.latest_note(id, is_win)?;
+        let restore = self.latest_note(id, |note| matches!(note, Note::Restored(_)));
+        if restore > Some(previous) {
+            return Some(Step::to(restore));
+        }
         let fault =
             self.process_fault(&[self.fact(previous)?.actor], id).filter(|fault| *fault > previous);
         let fault = fault.or_else(|| self.process_fault(&[fact.actor], id));
@@ -29,6 +33,17 @@ impl Explainer<'_> {
             matches!(note, Note::Fault { effect, actors, .. }
                 if *effect == FaultEffect::Heals || *effect == FaultEffect::Mends && actors.iter().any(|actor| members.contains(actor)))
         });
+        if role == RaftRole::Follower {
+            // A member follows because it starts again, or because another member campaigns or leads.
+            let campaign = self.latest_note(id, |note| {
+                matches!(
+                    note,
+                    Note::Raft(RaftNote::Role { role: RaftRole::Candidate | RaftRole::Leader, .. })
+                )
+            });
+            let cause = campaign.max(recovery).max(fault)?;
+            return Some(Step::to(cause));
+        }
         let cause = recovery.filter(|recovery| *recovery > previous).max(fault)?;
         let wait = self.election_wait(self.time_of(cause)).ended(fact.at);
         if role != RaftRole::Leader {

@@ -173,6 +173,7 @@ impl Explainer<'_> {
             Self::node_taint,
             Self::taint_eviction,
             Self::machine_boot,
+            Self::node_registration,
             Self::rejection,
             Self::raft_election,
             Self::lease_election,
@@ -195,8 +196,8 @@ impl Explainer<'_> {
     fn graph_step(&self, id: FactId) -> Step {
         let facts = &self.observation.facts;
         let causes: Vec<FactId> = facts.causes(id).collect();
-        let cause =
-            causes.iter().find(|cause| facts.is_beginning(**cause)).or(causes.first()).copied();
+        let root = causes.iter().filter(|cause| facts.is_beginning(**cause)).max();
+        let cause = root.or(causes.first()).copied();
         let other_cause = causes
             .into_iter()
             .find(|other| Some(*other) != cause && self.is_direct_cause(*other, id));

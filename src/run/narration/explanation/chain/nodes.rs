@@ -6,9 +6,9 @@ use crate::cluster::ElectionGroup;
 use crate::controllers::taint_eviction::no_execute_taints;
 use crate::observe::FactId;
 use crate::texts::waits::{ChainText, WaitText};
-use crate::wire::Note;
 use crate::wire::api::StatusReason;
 use crate::wire::cloud_provider_messages::MachineEventKind;
+use crate::wire::{FaultEffect, Note};
 
 use super::{Explainer, MAX_UNEXPLAINED_DELAY, Step, WaitKind, versions};
 
@@ -81,6 +81,17 @@ impl Explainer<'_> {
             _ => return None,
         };
         let key = ObjectKey::new("", pod.spec.node_name.clone());
+        // A taint that the pod does not tolerate ends every wait.
+        let is_intolerable = |node: &Node| {
+            let mut taints = no_execute_taints(&node.spec.taints).into_iter();
+            taints.any(|taint| {
+                pod.spec.tolerations.iter().all(|other| !other.tolerates(&taint, false))
+            })
+        };
+        let last = self.transition(id, &key, is_intolerable);
+        if last.is_some() && last > self.transition(id, &key, |node: &Node| !is_intolerable(node)) {
+            return Some(Step::to(last));
+        }
         let tainted = self
             .transition(id, &key, |node: &Node| !no_execute_taints(&node.spec.taints).is_empty())?;
         let wait = self.toleration_wait(pod, versions(self.change(tainted)?).1?, id);
@@ -107,6 +118,16 @@ impl Explainer<'_> {
         })?;
         let wait = self.boot_wait(&note.group, self.time_of(ordered))?.ended(self.time_of(id));
         (note.what == MachineEventKind::Booted).then(|| Step::to(ordered).after([wait]))
+    }
+
+    /// A machine that was down from the start registers its node when it is switched on.
+    pub(super) fn node_registration(&self, id: FactId) -> Option<Step> {
+        let change =
+            self.change(id).filter(|change| change.kind == Kind::Node && change.old.is_none())?;
+        let start = self.latest_note(id, |note| {
+            matches!(note, Note::Fault { effect: FaultEffect::Mends, machines, .. } if machines.contains(&change.key.name))
+        });
+        start.map(Step::to)
     }
 
     /// The API server rejects a component whose binding was deleted, or whose certificate was not renewed.

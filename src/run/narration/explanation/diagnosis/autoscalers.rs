@@ -31,7 +31,9 @@ impl Explainer<'_> {
             let limit = conditions
                 .get("ScalingLimited")
                 .filter(|condition| condition.status == ConditionStatus::True);
-            limit.filter(|condition| condition.reason == "TooManyReplicas")?;
+            if limit.is_none_or(|condition| condition.reason != "TooManyReplicas") {
+                return self.override_remark(scaler);
+            }
             return Some(self.scaling_remark(scaler)?.field("spec.maxReplicas"));
         };
         let resource = failed
@@ -64,6 +66,18 @@ impl Explainer<'_> {
             self.problem(W::Reports, &[("message", &failed.message)])
         };
         Some(inactive.because([reason]))
+    }
+
+    /// States that the autoscaler's last action was to undo a number of replicas outside its range.
+    fn override_remark(&self, scaler: &HorizontalPodAutoscaler) -> Option<Finding> {
+        let event = self.event(&scaler.metadata, |event| event.reason == "SuccessfulRescale")?;
+        let args: Args<'_> = &[
+            ("scaler", &name(Kind::HorizontalPodAutoscaler, &scaler.metadata.key())),
+            ("at", &self.time(event.last_timestamp?.0)),
+            ("min", &scaler.spec.min_replicas),
+            ("max", &scaler.spec.max_replicas),
+        ];
+        event.message.contains("Current number of replicas").then(|| self.remark(W::Overrode, args))
     }
 
     pub(super) fn scaling_remark(&self, scaler: &HorizontalPodAutoscaler) -> Option<Finding> {

@@ -16,6 +16,8 @@ use super::{Args, Explainer, Finding, FindingLevel, worst};
 const MAX_QUOTED_CHARS: usize = 160;
 /// A container that is not ready this long after a restart has another problem than the restart.
 const RECOVERY_TIME: Span = Span::secs(30);
+/// An init container that has run for this long may be meant as a sidecar.
+const LONG_INITIALIZATION: Span = Span::secs(45);
 
 pub(super) type PodContainer<'p> = (&'p Pod, &'p Container);
 
@@ -94,7 +96,9 @@ impl<'r> Explainer<'r> {
                     Some(self.image_problem(id, &waiting.message))
                 }
                 "" | "ContainerCreating" | "PodInitializing" => self.image_pull(id),
-                _ if waiting.message.contains("runAsNonRoot") => {
+                _ if waiting.message.contains("runAsNonRoot")
+                    || waiting.message.contains("non-root policy") =>
+                {
                     Some(self.problem(W::RunsAsRoot, args).field("securityContext.runAsUser"))
                 }
                 _ => Some(
@@ -126,14 +130,32 @@ impl<'r> Explainer<'r> {
         let command = if command.is_empty() { container.image.to_string() } else { command };
         let finding =
             self.in_progress(W::InitRunning, &[("name", &container.name), ("command", &command)]);
-        let log = || {
-            self.last_log_line(id, started).map(|line| self.remark(W::LastLine, &[("line", &line)]))
-        };
+        let line = self.last_log_line(id, started);
+        let reason = self
+            .failed_dependency(pod, started)
+            .or_else(|| self.lookup_problem(id, line.as_ref()?));
+        let is_endless = reason.is_none() && self.now.since(started) > LONG_INITIALIZATION;
+        let log = || Some(self.remark(W::LastLine, &[("line", line.as_ref()?)]));
         let wait = self.init_container_wait(&container.name, started);
         finding
             .field("initContainers")
             .waiting(Some(wait))
-            .because(self.failed_dependency(pod, started).or_else(log))
+            .because(reason.or_else(log))
+            .because(is_endless.then(|| self.remark(W::NotSidecar, &[])))
+    }
+
+    /// What a pod that counts as healthy fails to reach.
+    pub(super) fn connection_remark(&self, pod: &Pod) -> Option<Finding> {
+        let lookup = || {
+            containers_of(pod).find_map(|(container, status)| {
+                let line = self
+                    .last_log_line((pod, container), status.state.running.as_ref()?.started_at.0)?;
+                let remark = self.remark(W::Logs, &[("name", &container.name), ("line", &line)]);
+                Some(remark.because([self.lookup_problem((pod, container), &line)?]))
+            })
+        };
+        let dependency = self.failed_dependency(pod, self.now.saturating_sub(RECOVERY_TIME));
+        dependency.or_else(lookup).map(|finding| finding.at_level(FindingLevel::Remark))
     }
 
     fn image_pull(&self, (pod, container): PodContainer<'_>) -> Option<Finding> {
@@ -149,8 +171,8 @@ impl<'r> Explainer<'r> {
         let prefix = format!("Failed to pull image \"{}\"", container.image);
         let failure = self.event(&pod.metadata, |event| event.message.starts_with(&prefix));
         // The registry's answer is the last part of a long chain of wrapped errors.
-        let error =
-            failure.map_or(message, |event| event.message.rsplit(": ").next().unwrap_or(message));
+        let answer = failure.and_then(|event| event.message.split(" [prova]").next());
+        let error = answer.and_then(|answer| answer.rsplit(": ").next()).unwrap_or(message);
         let args: Args<'_> =
             &[("name", &container.name), ("image", &container.image), ("error", &error)];
         if container.image_pull_policy == "Never" {
@@ -235,7 +257,7 @@ impl<'r> Explainer<'r> {
             ("code", &exit.exit_code),
             ("span", &lifetime),
             ("line", &line),
-            ("command", &quote(&container.command.join(" "))),
+            ("command", &quote(&[&container.command[..], &container.args].concat().join(" "))),
         ];
         let is_hook = |event: &crate::api::Event| {
             event.reason == "FailedPostStartHook" && event.last_timestamp >= Some(exit.started_at)
@@ -259,9 +281,14 @@ impl<'r> Explainer<'r> {
         } else {
             let reason =
                 self.mount_problem(id, &line).or_else(|| self.failed_dependency(pod, started));
+            let reason =
+                reason.or_else(|| self.lookup_problem(id, &line)).filter(|_| exit.exit_code != 0);
+            let command = (!container.command.is_empty()
+                && (exit.exit_code == 0 || line.is_empty()))
+            .then(|| self.remark(W::Command, args));
             let finding =
                 self.problem(if line.is_empty() { W::Exited } else { W::ExitedSaying }, args);
-            finding.field("command").because(reason.filter(|_| exit.exit_code != 0))
+            finding.field("command").because(reason.or(command))
         }
     }
 

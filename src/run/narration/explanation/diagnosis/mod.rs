@@ -8,6 +8,7 @@
 //! | `pod_creation` | pods that the API server rejects or that no controller creates |
 //! | `pods` `scheduling` `containers` `probes` | a pod, from the scheduler's queue to its probes |
 //! | `references` `claims` | the ConfigMaps, Secrets, roles and volumes that a pod needs |
+//! | `name_resolution` | a host name that a program cannot resolve |
 //! | `lifecycle` | objects that are missing, terminating or without their owner |
 //! | `nodes` `control_plane` | machines, etcd and the components |
 
@@ -17,6 +18,7 @@ mod containers;
 mod control_plane;
 mod jobs;
 mod lifecycle;
+mod name_resolution;
 mod nodes;
 mod pod_creation;
 mod pods;
@@ -114,6 +116,8 @@ impl Explainer<'_> {
         let backlog = self.model.backlog();
         let unsettled = backlog.waiting().take(1).chain(backlog.failing().map(|(_, key)| key));
         let clients = self.observation.metrics.clients.keys();
+        let pods = self.model.of::<Pod>().take_while(|_| !self.is_crowded());
+        let pods = pods.filter(|pod| !crate::observe::is_system_pod(pod));
         (self.control_plane_problems().into_iter().chain(nodes).chain(self.drain_problems(None)))
             .chain(objects.filter_map(|object| self.object_finding(object)))
             .chain(
@@ -122,6 +126,7 @@ impl Explainer<'_> {
                     .filter_map(|key| self.object_problem(Kind::Pod, key)),
             )
             .chain(clients.filter_map(|client| self.client_problem(client)))
+            .chain(pods.filter_map(|pod| self.stale_configuration(pod)).take(1))
     }
 
     /// The most important finding about an object, which may be a remark on a doubtful configuration.
@@ -191,7 +196,9 @@ impl Explainer<'_> {
                 findings.extend(self.node_remarks(node, findings.is_empty()));
             }
             Object::Service(service) => findings.extend(self.service_remarks(service, is_well)),
-            Object::HorizontalPodAutoscaler(scaler) if is_well => {
+            Object::HorizontalPodAutoscaler(scaler)
+                if findings.iter().all(|finding| finding.level == FindingLevel::Remark) =>
+            {
                 findings.extend(self.scaling_remark(scaler))
             }
             Object::ResourceQuota(_) => {

@@ -240,6 +240,7 @@ impl Explainer<'_> {
             },
         ));
         remarks.extend(self.stale_configuration(pod));
+        remarks.extend(self.connection_remark(pod).filter(|_| is_well));
         remarks
             .extend(self.account_denial(pod).map(|denial| denial.at_level(FindingLevel::Remark)));
         remarks

@@ -5,13 +5,15 @@ use crate::api::stateful_set::UpdateStrategyType;
 use crate::api::{Deployment, HorizontalPodAutoscaler, Kind, Node, Object, Pod};
 use crate::controllers::deployment::replica_counts::resolve_surge_and_unavailable;
 use crate::kernel::StableSort as _;
+use crate::lab::differing_fields;
 use crate::narration::autoscaling::scale_target;
 use crate::observe::is_system_pod;
 use crate::texts::diagnosis::WorkloadDiagnosis as W;
 
+use super::containers::quote;
 use super::explainer::format_labels;
 use super::nodes::format_taint;
-use super::{Args, Explainer, Finding, list, machine_fault, name, worst};
+use super::{Args, Explainer, Finding, FindingLevel, list, machine_fault, name, worst};
 
 /// The number of pods of one workload that are examined for each finding.
 const MAX_PODS_PER_WORKLOAD: usize = 200;
@@ -84,9 +86,26 @@ impl Explainer<'_> {
             None if pod.is_some() => W::SomePodFails,
             None => return self.daemon_set_remark(object).filter(|_| wanted + excused == 0),
         };
-        let mut reasons: Vec<Finding> = creation.into_iter().chain(pod).chain(limit).collect();
+        let change = limit.as_ref().and_then(|_| self.template_change(object));
+        let mut reasons: Vec<Finding> =
+            creation.into_iter().chain(pod).chain(change).chain(limit).collect();
         reasons.stable_sort_by_key(|reason| std::cmp::Reverse(reason.level));
         Some(self.in_progress(text, args).because(reasons))
+    }
+
+    /// The fields in which a Deployment's template differs from that of the ReplicaSet that it replaces.
+    fn template_change(&self, deployment: &Object) -> Option<Finding> {
+        let meta = deployment.meta();
+        let sets = self.model.in_namespace(Kind::ReplicaSet, &meta.namespace);
+        let sets =
+            sets.filter(|set| set.meta().controller().is_some_and(|owner| owner.uid == meta.uid));
+        let old =
+            sets.filter(|set| set.pod_spec() != deployment.pod_spec() && set.replicas() > Some(0));
+        let fields = differing_fields(old.max_by_key(|set| set.replicas())?, deployment);
+        let changes = list(fields.iter().filter_map(|(path, old, new)| {
+            Some(quote(&format!("{}: {old} → {new}", path.strip_prefix("spec.template.spec.")?)))
+        }));
+        (!changes.is_empty()).then(|| self.remark(W::TemplateChange, &[("changes", &changes)]))
     }
 
     /// The rule of the update strategy that holds a rollout back.
@@ -188,7 +207,10 @@ impl Explainer<'_> {
         };
         let mut remarks = Vec::new();
         if let Some(scaler) = scaler {
-            remarks.extend(self.autoscaler_finding(scaler).or_else(|| self.scaling_remark(scaler)));
+            remarks.extend(self.autoscaler_finding(scaler));
+            if remarks.iter().all(|finding| finding.level == FindingLevel::Remark) {
+                remarks.extend(self.scaling_remark(scaler));
+            }
         } else if let Some(replicas) = object.replicas().filter(|_| is_well || is_overloaded()) {
             let finding = match self.controller_of(object.meta()) {
                 Some(owner) => self.remark(
@@ -203,6 +225,7 @@ impl Explainer<'_> {
             remarks.extend(self.daemon_set_remark(object));
             remarks.extend(pods.iter().find_map(|pod| self.stale_configuration(pod)));
             remarks.extend(pods.iter().find_map(|pod| self.past_restart(pod)));
+            remarks.extend(pods.first().and_then(|pod| self.connection_remark(pod)));
         }
         remarks
     }

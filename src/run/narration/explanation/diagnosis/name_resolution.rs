@@ -1,0 +1,78 @@
+//! Diagnoses a host name that a program reports it cannot resolve or reach.
+
+use serde_json::Value;
+
+use crate::api::service::dns_service_key;
+use crate::api::{ConfigMap, Kind, ObjectKey};
+use crate::texts::diagnosis::ReferenceDiagnosis as W;
+
+use super::containers::PodContainer;
+use super::{Explainer, Finding, list, name};
+
+/// What wget, nc, curl, nslookup, nginx and Go programs print before a name that does not resolve.
+const LOOKUP_ERRORS: [&str; 6] = [
+    "bad address '",
+    "Could not resolve host: ",
+    "can't find ",
+    "can't resolve '",
+    "host not found in upstream \"",
+    ": lookup ",
+];
+
+fn unresolved_host(line: &str) -> Option<&str> {
+    let (_, rest) = LOOKUP_ERRORS.iter().find_map(|error| line.split_once(error))?;
+    let host =
+        rest.split(|letter: char| !letter.is_alphanumeric() && !".-_".contains(letter)).next();
+    host.filter(|host| !host.is_empty())
+}
+
+impl Explainer<'_> {
+    /// Why the name or address in a line of a container's log does not lead to a Service.
+    pub(super) fn lookup_problem(&self, id: PodContainer<'_>, line: &str) -> Option<Finding> {
+        let (pod, _) = id;
+        let spec = &self.model.get(Kind::Pod, &pod.metadata.key())?.to_json()["spec"];
+        let mut aliases = spec["hostAliases"].as_array().into_iter().flatten();
+        let is_in_line = |alias: &&Value| alias["ip"].as_str().is_some_and(|ip| line.contains(ip));
+        if let Some(alias) = aliases.find(is_in_line) {
+            let names = list(alias["hostnames"].as_array()?.iter().filter_map(Value::as_str));
+            let finding =
+                self.problem(W::HostAlias, &[("names", &names), ("ip", &alias["ip"].as_str()?)]);
+            return Some(finding.field("spec.hostAliases"));
+        }
+        let host = unresolved_host(line)?;
+        let mut labels = host.split('.');
+        let (service, namespace) =
+            (labels.next()?, labels.next().unwrap_or(&pod.metadata.namespace));
+        let is_namespace =
+            self.model.get(Kind::Namespace, &ObjectKey::new("", namespace)).is_some();
+        if !is_namespace && labels.next() != Some("svc") {
+            return Some(self.problem(W::OutsideName, &[("host", &host)]));
+        }
+        // Source: kubernetes.io/docs/concepts/services-networking/dns-pod-service, "Pod's DNS Policy".
+        let policy = spec["dnsPolicy"].as_str().unwrap_or("ClusterFirst");
+        if policy == "Default" || policy == "ClusterFirst" && spec["hostNetwork"] == true {
+            let key = if policy == "Default" { W::NodeResolver } else { W::HostNetworkResolver };
+            return Some(self.problem(key, &[]).field("spec.dnsPolicy"));
+        }
+        let key = ObjectKey::new(namespace, service);
+        let reason =
+            self.service_problem(&key).or_else(|| self.service_problem(&dns_service_key()))?;
+        let finding = match self.source_of_value(id, host) {
+            Some(source) => self.problem(W::LooksUpFrom, &[("host", &host), ("source", &source)]),
+            None => self.problem(W::LooksUp, &[("host", &host)]),
+        };
+        Some(finding.because([reason]))
+    }
+
+    /// The environment variable or the key of a ConfigMap from which a container has a text.
+    fn source_of_value(&self, (pod, container): PodContainer<'_>, text: &str) -> Option<String> {
+        let variable = container.env.iter().find(|variable| variable.value.contains(text));
+        let maps = self.all::<ConfigMap>(&pod.metadata.namespace);
+        let mut keys =
+            maps.filter(|map| pod.uses(Kind::ConfigMap, &map.metadata.name)).filter_map(|map| {
+                let (key, _) = map.data.iter().find(|(_, value)| value.contains(text))?;
+                Some(format!("{}, data.{key}", name(Kind::ConfigMap, &map.metadata.key())))
+            });
+        variable.map(|variable| format!("env {}", variable.name)).or_else(|| keys.next())
+    }
+}
