@@ -254,6 +254,9 @@ fn message_object(msg: &Msg) -> Option<(Kind, ObjectKey)> {
         Msg::ApiServer(ApiServerIn::Request(request)) => {
             Some((request.call.kind(), request.call.key()))
         }
+        Msg::ApiServer(ApiServerIn::AddedEvent(event)) => {
+            Some((event.request.call.kind(), event.request.call.key()))
+        }
         Msg::ApiServer(ApiServerIn::Watch(start)) => Some((start.kind, ObjectKey::default())),
         Msg::Runtime(RuntimeIn::Cri(CriCall::RunPodSandbox(pod))) => {
             Some((Kind::Pod, pod.metadata.key()))

@@ -71,10 +71,12 @@ impl Explainer<'_> {
         let previous = election(true)?;
         let leader = self.fact(previous)?.actor;
         let fault = self.latest_note(id, |note| {
-            matches!(note, Note::Fault { effect: FaultEffect::Silences | FaultEffect::Cuts, actors, .. } if actors.contains(&leader))
+            matches!(note, Note::Fault { effect: FaultEffect::Silences, actors, .. } if actors.contains(&leader))
         });
-        let cause =
-            [fault, election(false)].into_iter().flatten().find(|cause| *cause > previous)?;
+        let cause = [fault, election(false), self.process_fault(&[leader], id)]
+            .into_iter()
+            .flatten()
+            .find(|cause| *cause > previous)?;
         // The takeover shows the previous holder's last renewal.
         let mut takeovers =
             self.changes(FactId(id.0 + 1)).take_while(|(other, _)| *other > previous);

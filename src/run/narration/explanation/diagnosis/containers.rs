@@ -3,6 +3,7 @@
 use crate::api::pod::{ContainerStateTerminated, ContainerStatus, RestartPolicy};
 use crate::api::{Container, Pod, well_known_constants as names};
 use crate::kernel::{SimTime, Span};
+use crate::observe::{FactId, is_system_pod};
 use crate::runtime::{ContainerRun, LogCursor, PodActivity};
 use crate::texts::diagnosis::ContainerDiagnosis as W;
 use crate::texts::waits::WaitText;
@@ -288,8 +289,26 @@ impl<'r> Explainer<'r> {
             .then(|| self.remark(W::Command, args));
             let finding =
                 self.problem(if line.is_empty() { W::Exited } else { W::ExitedSaying }, args);
-            finding.field("command").because(reason.or(command))
+            finding
+                .field("command")
+                .caused_by(self.lease_loss(id, period))
+                .because(reason.or(command))
         }
+    }
+
+    /// The fact in which the scheduler or controller manager in a container lost its Lease during a run.
+    fn lease_loss(
+        &self,
+        (pod, container): PodContainer<'_>,
+        (from, to): (SimTime, SimTime),
+    ) -> Option<FactId> {
+        let facts =
+            self.facts(self.end()).take_while(|(_, fact)| is_system_pod(pod) && fact.at >= from);
+        let mut losses = facts.filter(|(id, fact)| {
+            fact.at <= to && matches!(self.note(*id), Some(Note::Leading { lease, leads: false, .. }) if *lease == container.name)
+        });
+        let machine = |slot| Some(&self.observation.directory.machine_of(slot)?.name);
+        losses.find(|(_, fact)| machine(fact.actor) == Some(&pod.spec.node_name)).map(|(id, _)| id)
     }
 
     fn out_of_memory(&self, id: PodContainer<'_>, at: SimTime) -> Finding {
