@@ -304,7 +304,7 @@ fn print_explanation(
     }
     print_findings(explanation, screen);
     let is_brief = |label: &str| {
-        ![ExplainText::Conditions, ExplainText::Containers]
+        ![ExplainText::Conditions, ExplainText::Containers, ExplainText::DeletionMark]
             .iter()
             .any(|row| row.text(lang) == label)
     };

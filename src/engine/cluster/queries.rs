@@ -109,12 +109,17 @@ impl Cluster {
         Some(&self.nodes.get(usize::try_from(number).ok()?)?.runtime)
     }
 
+    /// The kubelet of a node.
+    pub fn kubelet_on(&self, name: &str) -> Option<&crate::kubelet::Kubelet> {
+        let ActorRole::Runtime(number) = self.directory.role(self.runtime_of(name)?)? else {
+            return None;
+        };
+        Some(&self.nodes.get(usize::try_from(number).ok()?)?.kubelet)
+    }
+
     /// Whether a node's kubelet has stopped delaying the machine's shutdown.
     pub fn lets_go(&self, name: &str) -> bool {
-        let role = self.runtime_of(name).and_then(|slot| self.directory.role(slot));
-        let Some(ActorRole::Runtime(number)) = role else { return true };
-        let found = usize::try_from(number).ok().and_then(|number| self.nodes.get(number));
-        found.is_none_or(|node| node.kubelet.lets_go())
+        self.kubelet_on(name).is_none_or(|kubelet| kubelet.lets_go())
     }
 
     /// How long a graceful node shutdown waits for pods to terminate.

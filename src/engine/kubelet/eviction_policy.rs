@@ -164,6 +164,12 @@ impl EvictionManagerState {
         last.is_some_and(|last| now.since(last) < config.eviction_pressure_transition_period)
     }
 
+    /// For memory, disk and PIDs: the last observation of a shortage that has ended since.
+    pub(super) fn past_shortages(&self) -> [Option<SimTime>; 3] {
+        [self.memory, self.disk, self.pids]
+            .map(|history| history.last.filter(|_| history.since.is_none()))
+    }
+
     /// Returns the time of the next eviction check, or `None` if there is no current or recent pressure.
     pub(super) fn next_check_at(&self, config: &Config, now: SimTime) -> Option<SimTime> {
         let all = [self.memory, self.disk, self.pids];

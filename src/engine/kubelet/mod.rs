@@ -230,6 +230,11 @@ impl Kubelet {
         &self.worker_cx.facts
     }
 
+    /// For memory, disk and PIDs: the last observation of a shortage that has ended since.
+    pub fn past_shortages(&self) -> [Option<crate::kernel::SimTime>; 3] {
+        self.worker_cx.pressure.past_shortages()
+    }
+
     /// The node name.
     pub fn node(&self) -> &crate::api::Str {
         &self.worker_cx.facts.name

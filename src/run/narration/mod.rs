@@ -11,7 +11,6 @@
 //! | `fault_target` | the target of a fault |
 //! | `etcd_restore_losses` | the data lost by an etcd restore |
 //! | `object_state` | the state of an object |
-//! | `storage_wait_reason` | the reason why a pod is waiting for storage |
 //! | `autoscaling` | the calculations of a HorizontalPodAutoscaler, and the load behind them |
 //! | `expectations` | an expectation as a sentence |
 //! | `verdict` | a verdict, its reasons and assumptions |
@@ -44,7 +43,6 @@ pub mod request_network_path;
 mod severity_levels;
 #[doc(hidden)]
 pub mod shorten_messages;
-mod storage_wait_reason;
 pub mod unfinished_drains;
 #[doc(hidden)]
 pub mod verdict;

@@ -5,9 +5,11 @@ use crate::api::{
     ConditionStatus, Event, Kind, Node, Object, ObjectKey, Pod, Resource as _, Time,
     well_known_constants,
 };
+use crate::api::{PersistentVolumeClaim, Str};
 use crate::kernel::SimTime;
 use crate::observe::{CommittedState, format_quota_usage, status_columns};
 use crate::texts::verdict::ExplainText;
+use crate::texts::verdict::StorageStatusText;
 use crate::texts::{Key as _, Lang};
 
 #[doc(hidden)]
@@ -82,12 +84,32 @@ pub fn rows(object: &Object, model: &CommittedState, lang: Lang) -> Vec<(&'stati
             }
         }
     }
-    let links = super::storage_wait_reason::describe_storage(object, model, lang);
-    rows.extend(links.into_iter().map(|text| (ExplainText::Storage, text)));
+    rows.extend(
+        bound_claims(object, model, lang).into_iter().map(|text| (ExplainText::Storage, text)),
+    );
     if object.meta().is_terminating() {
         rows.push((ExplainText::DeletionMark, "deletionTimestamp".to_owned()));
     }
     rows.into_iter().map(|(label, value)| (label.text(lang), value)).collect()
+}
+
+/// The volume of a claim, or of each claim of a pod. The diagnosis explains a claim that has none.
+fn bound_claims(object: &Object, model: &CommittedState, lang: Lang) -> Vec<String> {
+    let meta = object.meta();
+    let mut names: Vec<Str> =
+        object.as_kind::<Pod>().into_iter().flat_map(|pod| pod.claim_names()).collect();
+    names.extend((object.kind() == Kind::PersistentVolumeClaim).then(|| meta.name.clone()));
+    let describe = |name: Str| {
+        let claim = model.get(
+            Kind::PersistentVolumeClaim,
+            &ObjectKey::new(meta.namespace.clone(), name.clone()),
+        )?;
+        let volume = &claim.as_kind::<PersistentVolumeClaim>()?.spec.volume_name;
+        (!volume.is_empty()).then(|| {
+            StorageStatusText::Bound.fill(lang, &[("claim", name.as_str()), ("volume", volume)])
+        })
+    };
+    names.into_iter().filter_map(describe).collect()
 }
 
 fn text_or_none_label(text: &str, lang: Lang) -> String {

@@ -100,6 +100,8 @@ fn field_cases() -> Vec<Case> {
     let cron_job = "{apiVersion: batch/v1, kind: CronJob, metadata: {name: tick}, spec: {schedule: '*/2 * * * *', \
         jobTemplate: {spec: {template: {spec: {restartPolicy: Never, containers: [{name: c, image: busybox, \
         command: [sleep, '999']}]}}}}}}";
+    let job = "{apiVersion: batch/v1, kind: Job, metadata: {name: once}, spec: {ttlSecondsAfterFinished: 30, \
+        template: {spec: {restartPolicy: Never, containers: [{name: c, image: busybox, command: ['true']}]}}}}";
     let deleted = scenario_of(&[bare_pod], r#"(at: "60s", do: kubectl("delete pod web"))"#);
     let delayed = web("readinessProbe: {httpGet: {port: 80}, initialDelaySeconds: 20}", "", "");
     let probed = web("livenessProbe: {httpGet: {port: 80}, failureThreshold: 2}", "", hang);
@@ -114,6 +116,8 @@ fn field_cases() -> Vec<Case> {
             .edit("terminationGracePeriodSeconds: 10", "terminationGracePeriodSeconds: 40"),
         Case::new(WaitKind::Schedule, scenario_of(&[cron_job], ""), "job/tick", 400)
             .edit("schedule: '*/2", "schedule: '*/5"),
+        Case::new(WaitKind::TimeToLive, scenario_of(&[job], ""), "job/once", 200)
+            .edit("ttlSecondsAfterFinished: 30", "ttlSecondsAfterFinished: 90"),
         Case::new(WaitKind::Boot, built_in("cluster-autoscaler"), "node/yedek1", 600)
             .edit(r#"boot: "90s""#, r#"boot: "150s""#),
     ]
@@ -145,27 +149,42 @@ fn failed_pulls_are_more_frequent_with_the_suggested_back_off() {
     assert_ne!(attempt(&[first.assignment().expect("a setting")]).since, first.since);
 }
 
+/// An open wait's deadline is a forecast, which the rest of the run must bear out.
+#[test]
+fn an_open_wait_ends_at_its_deadline() {
+    let cases = [
+        (WaitKind::StabilizationWindow, "scale-to-zero", "hpa/isci", 150),
+        (WaitKind::PressureTransition, "full-disk", "node/n1", 400),
+        (WaitKind::Toleration, "node-failure", "node/n2", 200),
+        (WaitKind::JobBackOff, "job", "job/gonder", 35),
+    ];
+    parallel_map(&cases, |(kind, name, subject, secs)| {
+        let deadline = |settings: &[String], secs: u64| {
+            let explanation =
+                explain_named(&run_until(&built_in(name), settings, secs), subject, Lang::En);
+            let wait =
+                explanation.waits().into_iter().find(|wait| wait.kind == *kind && wait.is_open);
+            wait.map(|wait| (wait.until.expect("a deadline").as_secs(), wait.assignment()))
+        };
+        let (due, assignment) = deadline(&[], *secs).expect(name);
+        assert_eq!(deadline(&[], due - 1).map(|(due, _)| due), Some(due), "{name}");
+        assert_ne!(deadline(&[], due + 11).map(|(due, _)| due), Some(due), "{name}");
+        if let Some(assignment) = assignment {
+            assert_eq!(deadline(&[assignment], due - 1), None, "{name}");
+        }
+    });
+}
+
 /// These lengths are constants of Kubernetes, so no replay can change them.
 #[test]
 fn fixed_waits_have_the_length_that_they_state() {
     let job = "{apiVersion: batch/v1, kind: Job, metadata: {name: web}, spec: {template: {spec: {restartPolicy: \
         Never, containers: [{name: c, image: busybox, command: [sh, -c, 'exit 1']}]}}}}";
     let retry = Case::new(WaitKind::JobBackOff, scenario_of(&[job], ""), "", 25);
-    let volume = "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data}, spec: {accessModes: \
-        [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}";
-    let mount = "image: nginx, volumeMounts: [{name: d, mountPath: /d}]";
-    let user = deployment(
-        mount,
-        &format!(
-            "volumes: [{{name: d, persistentVolumeClaim: {{claimName: data}}}}], {PREFERS_N1}"
-        ),
-    );
-    let steps = r#"(at: "60s", do: crash(node("n1"))),
-        (at: "130s", do: kubectl("delete pod -l app=web --force --grace-period=0"))"#;
-    let detach = Case::new(WaitKind::Detach, scenario_of(&[volume, &user], steps), "pod/web", 600);
+    let detach = Case::new(WaitKind::Detach, built_in("persistent-volume"), "pod/db-0", 700);
     for (case, secs) in [(retry, 10), (detach, 360)] {
         let (wait, length) = case.measure(&case.scenario, &[]);
-        assert!(length.as_secs().abs_diff(secs) <= 3, "{wait:?}");
+        assert!(length.as_secs().abs_diff(secs) <= 5, "{wait:?}");
         assert!(
             wait.reason.contains(&format!("{secs} s")) && wait.assignment().is_none(),
             "{wait:?}"

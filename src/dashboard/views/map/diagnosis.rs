@@ -100,14 +100,13 @@ pub(super) fn apply_diagnosis(
         first_finding(cx.run, lang, |finding| {
             is_problem(finding) && matches!(finding.object, Some((Kind::Service, _)))
         })
-    } else if cluster.short.is_some()
+    } else if !cluster.is_crowded()
         && describe_down_nodes(cluster, lang).is_some_and(|(text, _)| text == summary)
+        && let Some(rejection) = find_rejection(cx)
     {
         // The pods of a lost node are not replaced while their replacements are rejected.
-        let shortage =
-            describe_missing_replicas(cluster, lang).map(|(text, _)| text).unwrap_or_default();
-        let reason = find_rejection(cx).as_ref().and_then(reason).unwrap_or_default();
-        return (summary, format!("{shortage} {reason}").trim().to_owned());
+        let reason = reason(&rejection).unwrap_or_default();
+        return (summary, format!("{} {reason}", sentence(cx, &rejection.text)).trim().to_owned());
     } else {
         finding_behind(cx, cluster, &summary)
     };

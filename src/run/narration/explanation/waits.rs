@@ -28,6 +28,7 @@ use super::explainer::{Args, Explainer, versions};
 pub enum WaitKind {
     NodeGracePeriod,
     NodeEvictionRate,
+    PressureTransition,
     Toleration,
     Lease,
     ElectionTimeout,
@@ -44,6 +45,7 @@ pub enum WaitKind {
     TerminationGracePeriod,
     LoadBalancer,
     Schedule,
+    TimeToLive,
     /// A wait without a timer, which another fact ends.
     Blocked,
 }
@@ -161,7 +163,7 @@ impl Explainer<'_> {
             (Ok(number), ..) => {
                 vec![(number / 2).to_string(), number.saturating_mul(2).to_string()]
             }
-            (_, Ok(number), _) => vec![(number * 2.0).to_string()],
+            (_, Ok(number), _) => vec![(number / 2.0).to_string()],
             (.., Some(span)) => vec![(span / 2).write(), span.saturating_mul(2).write()],
             (.., None) => Vec::new(),
         };
@@ -190,9 +192,11 @@ impl Explainer<'_> {
         let length = self.duration_setting(name);
         // One check passes until the controller sees a heartbeat, and another until it sees the timeout.
         let period = self.duration_setting("kube-controller-manager.node-monitor-period");
-        let [value, delay, period] =
-            [length, period.saturating_mul(2), period].map(|span| self.span(span));
-        let args: Args<'_> = &[("value", &value), ("period", &period), ("delay", &delay)];
+        let args: Args<'_> = &[
+            ("value", &self.span(length)),
+            ("period", &self.span(period)),
+            ("last", &self.time(last_heartbeat)),
+        ];
         // A new leader has seen no heartbeat yet, so it gives every node a full grace period.
         let since = self.controller_takeover(before).map(|id| self.time_of(id));
         let since = since.map_or(last_heartbeat, |takeover| takeover.max(last_heartbeat));

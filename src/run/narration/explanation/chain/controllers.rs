@@ -1,14 +1,14 @@
 //! Accounts for what controllers do on a timer: autoscalers, Jobs, CronJobs and load balancers.
 
 use crate::api::{
-    CronJob, HorizontalPodAutoscaler, Kind, ObjectKey, OwnerReference, Pod, PodPhase, Service,
+    CronJob, HorizontalPodAutoscaler, Job, Kind, ObjectKey, OwnerReference, Pod, PodPhase, Service,
 };
 use crate::narration::autoscaling::{decision_behind, decision_history, describe_decision};
 use crate::observe::{FactId, build_causal_chain};
 use crate::texts::waits::WaitText;
 use crate::wire::Note;
 
-use super::{Explainer, MAX_UNEXPLAINED_DELAY, Step, WaitKind, versions};
+use super::{Explainer, MAX_UNEXPLAINED_DELAY, Step, WaitKind, seconds, versions};
 
 impl<'r> Explainer<'r> {
     /// An autoscaler syncs on a timer, so the causal graph leads only to its creation. The causes are its
@@ -21,7 +21,8 @@ impl<'r> Explainer<'r> {
         history.retain(|earlier| earlier.fact < decision.fact);
         let wait = self.stabilization_wait(scaler, (&decision, &history), decision.current);
         let wait = wait.filter(|wait| {
-            decision.rescaled && decision.at.since(wait.since) > MAX_UNEXPLAINED_DELAY
+            decision.rescaled
+                && wait.until.is_some_and(|due| due <= decision.at + MAX_UNEXPLAINED_DELAY)
         });
         // If the scenario supplies the metric, the graph knows the step that set it.
         let mut causes =
@@ -77,6 +78,26 @@ impl<'r> Explainer<'r> {
         })?;
         let wait = self.job_back_off_wait(self.time_of(ended)).ended(self.time_of(id));
         (pod.status.phase == PodPhase::Failed).then(|| Step::to(ended).after([wait]))
+    }
+
+    /// The TTL controller deletes a finished Job.
+    pub(super) fn job_expiry(&self, id: FactId) -> Option<Step> {
+        let (old, new) = versions::<Job>(self.change(id)?);
+        let job = old.filter(|old| {
+            !old.metadata.is_terminating() && new.is_none_or(|new| new.metadata.is_terminating())
+        })?;
+        let ttl = job.spec.ttl_seconds_after_finished?;
+        let finished = self.transition(id, &job.metadata.key(), Job::is_finished)?;
+        let (since, at) = (self.time_of(finished), self.time_of(id));
+        let wait = self.wait(
+            WaitKind::TimeToLive,
+            since,
+            WaitText::TimeToLive,
+            &[("value", &self.span(seconds(ttl)))],
+        );
+        let wait = wait.set_by_field("spec.ttlSecondsAfterFinished", ttl).ended(at);
+        (since + seconds(ttl) <= at + MAX_UNEXPLAINED_DELAY)
+            .then(|| Step::to(finished).after([wait]))
     }
 
     pub(super) fn load_balancer_address(&self, id: FactId) -> Option<Step> {

@@ -178,6 +178,8 @@ impl Explainer<'_> {
             Self::raft_election,
             Self::lease_election,
             Self::scheduling_decision,
+            Self::preemption,
+            Self::pressure_eviction,
             Self::container_restart,
             Self::pod_startup,
             Self::pod_readiness,
@@ -186,6 +188,7 @@ impl Explainer<'_> {
             Self::rescale,
             Self::scheduled_job,
             Self::job_retry,
+            Self::job_expiry,
             Self::load_balancer_address,
             Self::controlled_creation,
         ];

@@ -6,7 +6,7 @@ use crate::api::{Container, Event, Kind, Node, ObjectKey, Pod, PodPhase, Str};
 use crate::controllers::attach_detach::MAX_WAIT_FOR_UNMOUNT;
 use crate::kernel::{SimTime, Span, StableSort as _};
 use crate::observe::FactId;
-use crate::texts::waits::WaitText;
+use crate::texts::waits::{ChainText, WaitText};
 use crate::wire::{FaultEffect, Note};
 
 use super::diagnosis::{containers_of, probes_of};
@@ -192,6 +192,18 @@ impl Explainer<'_> {
             seconds(i64::from(probe.period_seconds) * (i64::from(probe.failure_threshold) - 1));
         let since = fault.map_or(at.saturating_sub(failures), |fault| self.time_of(fault));
         Some(Step::to(fault).after([self.probe_wait((field, probe), since).ended(at)]))
+    }
+
+    /// A kubelet that is short of a resource evicts the pod that ranks first.
+    pub(super) fn pressure_eviction(&self, id: FactId) -> Option<Step> {
+        let (_, pod) = self.updated::<Pod>(id).filter(|(old, new)| {
+            old.status.reason.is_empty()
+                && new.status.message.starts_with("The node was low on resource")
+        })?;
+        let text = self.text(ChainText::EvictionOrder, &[("priority", &pod.spec.priority)]);
+        let step = self.graph_step(id);
+        step.cause.filter(|cause| self.is_direct_cause(*cause, id))?;
+        Some(step.reason(self.time_of(id), text, None))
     }
 
     /// A terminating pod is removed when its containers have stopped.

@@ -1,5 +1,6 @@
 //! Accounts for the time that a pod waits for a node, and for the scheduler's choice.
 
+use crate::api::well_known_constants::DISRUPTION_TARGET;
 use crate::api::{Kind, Node, Pod, Str};
 use crate::cluster::ElectionGroup;
 use crate::kernel::StableSort as _;
@@ -8,6 +9,7 @@ use crate::texts::waits::{ChainText, WaitText};
 use crate::wire::Note;
 use crate::wire::observer_notes::SchedulingDecisionNote;
 
+use super::super::explainer::name;
 use super::{Args, Explainer, MIN_REPORTED_WAIT, Step, Wait, WaitKind, list, versions};
 
 impl Explainer<'_> {
@@ -57,6 +59,36 @@ impl Explainer<'_> {
         }]))
     }
 
+    /// The scheduler deletes a pod to make room for a pending pod of higher priority.
+    pub(super) fn preemption(&self, id: FactId) -> Option<Step> {
+        let (_, victim) = self
+            .updated::<Pod>(id)
+            .filter(|(old, new)| !old.metadata.is_terminating() && new.metadata.is_terminating())?;
+        victim
+            .status
+            .conditions
+            .get(&DISRUPTION_TARGET)
+            .filter(|found| found.reason == "PreemptionByScheduler")?;
+        let (created, preemptor) = self.notes(id).find_map(|(_, note)| {
+            let Note::Decision(decision) = note else { return None };
+            let created = self
+                .creation(id, (Kind::Pod, &decision.pod))
+                .filter(|_| decision.node.is_none())?;
+            let pod = versions::<Pod>(self.change(created)?).1?;
+            (pod.spec.priority > victim.spec.priority).then_some((created, pod))
+        })?;
+        let args: Args<'_> = &[
+            ("pod", &name(Kind::Pod, &preemptor.metadata.key())),
+            ("higher", &preemptor.spec.priority),
+            ("lower", &victim.spec.priority),
+        ];
+        Some(Step::to(created).reason(
+            self.time_of(id),
+            self.text(ChainText::Preempted, args),
+            None,
+        ))
+    }
+
     /// The change that made a node suitable between two attempts of the scheduler.
     fn node_release(&self, node: &Str, (rejected, decided): (FactId, FactId)) -> Option<FactId> {
         let mut changes = self.changes(decided).take_while(|(id, _)| *id > rejected);
@@ -96,12 +128,13 @@ impl Explainer<'_> {
             .zip(&second.plugins)
             .map(|((plugin, best), (_, second))| (best - second, *plugin));
         let scores = list(scored.iter().map(|score| format!("{} {}", score.node, score.total)));
-        let args: Args<'_> =
-            &[("scores", &scores), ("plugin", &leads.max().map_or("-", |(_, plugin)| plugin))];
-        let text = self.text(
-            if best.total == second.total { ChainText::Tie } else { ChainText::Scores },
-            args,
-        );
+        let plugin = leads.max().map_or("-", |(_, plugin)| plugin);
+        let key = match plugin {
+            _ if best.total == second.total => ChainText::Tie,
+            "NodeResourcesFit" => ChainText::ScoresByRequests,
+            _ => ChainText::Scores,
+        };
+        let text = self.text(key, &[("scores", &scores), ("plugin", &plugin)]);
         Some(if filtered.is_empty() {
             text
         } else {

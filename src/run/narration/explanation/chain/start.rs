@@ -8,8 +8,8 @@ use crate::observe::{FactId, FactKind, explain_with_blocker};
 use crate::wire::Note;
 use crate::wire::observer_notes::{RaftNote, RaftRole};
 
-use super::Explainer;
 use super::diagnosis::group_of_lease;
+use super::{Explainer, MAX_UNEXPLAINED_DELAY};
 
 impl Explainer<'_> {
     /// The chain begins at what is wrong. Only a healthy subject is explained by its latest change.
@@ -27,12 +27,23 @@ impl Explainer<'_> {
         }
         let remarked = || flatten(findings).into_iter().find_map(|(_, finding)| finding.cause);
         match worst.filter(|finding| finding.level == FindingLevel::Problem) {
-            Some(problem) => cause.or_else(|| self.last_edit(problem.deepest().object.as_ref()?)),
+            Some(problem) => cause.or_else(|| {
+                let object = problem.deepest().object.as_ref()?;
+                self.replacement(object).max(self.last_edit(object))
+            }),
             None if *subject == Subject::Cluster => {
                 cause.filter(|_| worst.is_some_and(|worst| worst.level != FindingLevel::Remark))
             }
             None => cause.or_else(remarked).or_else(|| self.latest_fact(subject)),
         }
+    }
+
+    /// The creation of a pod that is younger than its controller, and so replaces a pod or adds one.
+    fn replacement(&self, (kind, key): &(Kind, ObjectKey)) -> Option<FactId> {
+        let meta = self.model.get(*kind, key).filter(|_| *kind == Kind::Pod)?.meta();
+        let owner = self.controller_of(meta)?.meta().creation_timestamp?;
+        let is_younger = meta.creation_timestamp?.0.since(owner.0) > MAX_UNEXPLAINED_DELAY;
+        self.creation(self.end(), (*kind, key)).filter(|_| is_younger)
     }
 
     /// The last change that a user made to an object or to the workload that owns it.

@@ -10,6 +10,8 @@ use crate::texts::waits::WaitText;
 use super::waits::{Wait, WaitKind, seconds};
 use super::{Args, Explainer, Finding, name};
 
+const SYNC_PERIOD: &str = "kube-controller-manager.horizontal-pod-autoscaler-sync-period";
+
 impl Explainer<'_> {
     pub(super) fn autoscaler_finding(&self, scaler: &HorizontalPodAutoscaler) -> Option<Finding> {
         let key = scaler.metadata.key();
@@ -84,8 +86,7 @@ impl Explainer<'_> {
         let key = scaler.metadata.key();
         let history = decision_history(self.run, scaler);
         let (decision, earlier) = history.split_last()?;
-        let period =
-            self.duration_setting("kube-controller-manager.horizontal-pod-autoscaler-sync-period");
+        let period = self.duration_setting(SYNC_PERIOD);
         let formula = decision.build_formula(self.lang).to_sentence();
         let args: Args<'_> = &[
             ("scaler", &name(Kind::HorizontalPodAutoscaler, &key)),
@@ -117,8 +118,9 @@ impl Explainer<'_> {
         let keeps = |other: &ScalingDecision| {
             if is_down { other.proposal >= replicas } else { other.proposal <= replicas }
         };
-        // A recommendation stands until the next decision, because an unchanged sync writes no status.
-        let since = earlier.get(earlier.iter().rposition(keeps)? + 1).unwrap_or(decision).at;
+        // A recommendation is repeated until the sync before the next decision: an unchanged sync writes no status.
+        let changed = earlier.get(earlier.iter().rposition(keeps)? + 1).unwrap_or(decision).at;
+        let since = changed.saturating_sub(self.duration_setting(SYNC_PERIOD));
         let behavior = scaler.spec.behavior.as_ref();
         let rules = behavior.and_then(|behavior| {
             if is_down { behavior.scale_down.as_ref() } else { behavior.scale_up.as_ref() }

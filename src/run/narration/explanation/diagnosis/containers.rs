@@ -210,7 +210,9 @@ impl<'r> Explainer<'r> {
             ("count", &status.restart_count),
             ("policy", &format!("{policy:?}")),
         ];
-        let key = if exit.exit_code == 0 && reason.field == "command" {
+        let key = if must_complete(id) {
+            W::RetriesInit
+        } else if exit.exit_code == 0 && reason.field == "command" {
             W::RestartsAfterSuccess
         } else {
             W::Restarts

@@ -2,9 +2,16 @@
 
 use crate::api::cron_job::ConcurrencyPolicy;
 use crate::api::{CronJob, Job, Kind, Object, Pod, PodPhase, job};
-use crate::kernel::StableSort as _;
+use crate::api::{Time, cron_schedule::Schedule, time_zone::TimeZone};
+use crate::controllers::WallClock;
+use crate::controllers::job::pod_failure_backoff::{
+    BackoffRecord, INITIAL_BACKOFF, MAX_BACKOFF, pod_finish_time,
+};
+use crate::kernel::{SimTime, StableSort as _};
 use crate::texts::diagnosis::JobDiagnosis as W;
+use crate::wire::setting_definition::SettingValue as _;
 
+use super::waits::seconds;
 use super::{Args, Explainer, Finding, FindingLevel, name, worst};
 
 impl Explainer<'_> {
@@ -55,10 +62,54 @@ impl Explainer<'_> {
                 // A Job whose pods run is as it should be.
                 let level =
                     if reason.is_some() { FindingLevel::InProgress } else { FindingLevel::Remark };
-                let wait = ended.map(|id| self.job_back_off_wait(self.time_of(id)));
+                let failures = pods
+                    .iter()
+                    .filter(|pod| pod.status.phase == PodPhase::Failed)
+                    .map(|pod| pod_finish_time(pod));
+                let successes = pods
+                    .iter()
+                    .filter(|pod| pod.status.phase == PodPhase::Succeeded)
+                    .map(|pod| pod_finish_time(pod));
+                let record = BackoffRecord::default()
+                    .after_times(&successes.collect::<Vec<_>>(), &failures.collect::<Vec<_>>());
+                let due =
+                    self.now + record.remaining((INITIAL_BACKOFF, MAX_BACKOFF), Time(self.now));
+                let wait = ended
+                    .filter(|_| due > self.now)
+                    .map(|id| self.job_back_off_wait(self.time_of(id)).due(due));
                 self.in_progress(W::Unfinished, args).at_level(level).waiting(wait).because(reason)
             }
         })
+    }
+
+    /// The next time of a CronJob's schedule, and a time before it that the change to summer time skips.
+    pub(super) fn next_run(&self, cron_job: &CronJob) -> Option<Finding> {
+        let spec = Some(&cron_job.spec).filter(|spec| !spec.suspend)?;
+        let epoch = WallClock::read(&self.setting("kube-controller-manager.wall-clock"))?.0;
+        let to_unix = |at: SimTime| epoch.saturating_add(at.as_secs().cast_signed());
+        let zone_name = spec.time_zone.as_deref().unwrap_or("UTC");
+        let (zone, schedule) = (TimeZone::named(zone_name)?, spec.times().ok()?);
+        let format = |local: i64| {
+            WallClock(local).write().replace('T', " ").trim_end_matches(":00Z").to_owned()
+        };
+        let (now, last) = (
+            to_unix(self.now),
+            cron_job.status.last_schedule_time.or(cron_job.metadata.creation_timestamp)?,
+        );
+        let next = schedule.next(now)?;
+        let on_the_clock = Schedule::parse(&spec.schedule, TimeZone::named("UTC")?)
+            .ok()?
+            .next(zone.local(to_unix(last.0)))?;
+        let is_skipped = zone.local(zone.moment(on_the_clock)) != on_the_clock;
+        let args: Args<'_> = &[
+            ("now", &format(zone.local(now - now % 60))),
+            ("next", &format(zone.local(next))),
+            ("at", &self.span(seconds(next - epoch))),
+            ("zone", &zone_name),
+            ("skipped", &format(on_the_clock)),
+        ];
+        let skipped = is_skipped.then(|| self.remark(W::SkippedTime, args));
+        Some(self.remark(W::NextRun, args).field("spec.schedule").because(skipped))
     }
 
     pub(super) fn cron_job_finding(&self, cron_job: &CronJob) -> Option<Finding> {

@@ -9,6 +9,8 @@
 //! | `pods` `scheduling` `containers` `probes` | a pod, from the scheduler's queue to its probes |
 //! | `references` `claims` | the ConfigMaps, Secrets, roles and volumes that a pod needs |
 //! | `name_resolution` | a host name that a program cannot resolve |
+//! | `drains` | drains and PodDisruptionBudgets |
+//! | `history` | what a healthy object went through |
 //! | `lifecycle` | objects that are missing, terminating or without their owner |
 //! | `nodes` `control_plane` | machines, etcd and the components |
 
@@ -16,6 +18,8 @@ mod autoscalers;
 mod claims;
 mod containers;
 mod control_plane;
+mod drains;
+mod history;
 mod jobs;
 mod lifecycle;
 mod name_resolution;
@@ -193,6 +197,7 @@ impl Explainer<'_> {
             Object::Pod(pod) => findings.extend(self.pod_remarks(pod, is_well)),
             Object::Node(node) => {
                 findings.extend(self.drain_problems(Some(&node.metadata.name)));
+                findings.extend(self.delayed_drain(&node.metadata.name));
                 findings.extend(self.node_remarks(node, findings.is_empty()));
             }
             Object::Service(service) => findings.extend(self.service_remarks(service, is_well)),
@@ -201,6 +206,8 @@ impl Explainer<'_> {
             {
                 findings.extend(self.scaling_remark(scaler))
             }
+            Object::PersistentVolumeClaim(_) => findings.extend(self.replaced_claim(key)),
+            Object::CronJob(cron_job) => findings.extend(self.next_run(cron_job)),
             Object::ResourceQuota(_) => {
                 let problems = self.cluster_findings();
                 let names_quota =

@@ -1,19 +1,19 @@
 //! Diagnoses a node: the actual state of its machine, what Kubernetes knows of it, and its drain.
 
 use crate::api::well_known_constants::{self as names, NS_KUBE_NODE_LEASE};
-use crate::api::{ConditionStatus, Kind, Node, ObjectKey, Pod, PodDisruptionBudget, Str, Taint};
+use crate::api::{ConditionStatus, Kind, Node, ObjectKey, Str, Taint};
 use crate::cluster::ActorRole;
 use crate::kernel::{ActorState, Slot};
 use crate::lab::Run;
-use crate::narration::unfinished_drains::{DrainStatus, unfinished_drains};
 use crate::observe::{FactId, PodStateGroup};
 use crate::runtime::Runtime;
 use crate::texts::diagnosis::NodeDiagnosis as W;
+use crate::texts::waits::WaitText;
 use crate::wire::Note;
 use crate::wire::cloud_provider_messages::{MachineEventKind, MachineNote};
 
-use super::explainer::format_selector;
-use super::{Args, Explainer, Finding, FindingLevel, list, name};
+use super::waits::WaitKind;
+use super::{Args, Explainer, Finding, FindingLevel, list};
 
 /// An actual fault on a machine, regardless of its reported status.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -74,6 +74,10 @@ pub(super) fn format_taint(taint: &Taint) -> String {
     let value = if taint.value.is_empty() { String::new() } else { format!("={}", taint.value) };
     format!("{}{value}:{}", taint.key, taint.effect.name())
 }
+
+/// The faults that use up memory, disk space or inodes, and PIDs.
+const PRESSURE_FAULTS: [&[&str]; 3] =
+    [&["memory_leak"], &["fill_disk", "fill_inodes"], &["process_leak"]];
 
 impl<'r> Explainer<'r> {
     /// The kubelet and the container runtime of a node.
@@ -184,14 +188,22 @@ impl<'r> Explainer<'r> {
 
     fn pressure(&self, node: &Node) -> Option<Finding> {
         let kinds = [names::MEMORY_PRESSURE, names::DISK_PRESSURE, names::PID_PRESSURE];
-        let condition = kinds.into_iter().find(|kind| node.status.conditions.is_true(kind))?;
-        let cause = self.transition(self.end(), &node.metadata.key(), |node: &Node| {
-            node.status.conditions.is_true(&condition)
+        let index = kinds.iter().position(|kind| node.status.conditions.is_true(kind))?;
+        let (condition, node_name) = (&kinds[index], &node.metadata.name);
+        let fault = self.latest_note(self.end(), |note| {
+            matches!(note, Note::Fault { name, machines, .. }
+                if PRESSURE_FAULTS[index].contains(name) && machines.contains(node_name))
         });
-        Some(
-            self.problem(W::Pressure, &[("node", &node.metadata.name), ("condition", &condition)])
-                .caused_by(cause),
-        )
+        let cause = self.transition(self.end(), &node.metadata.key(), |node: &Node| {
+            node.status.conditions.is_true(condition)
+        });
+        let ended = self.run.sim().world().kubelet_on(node_name)?.past_shortages()[index];
+        let setting = "kubelet.evictionPressureTransitionPeriod";
+        let wait = ended
+            .map(|at| self.timer((WaitKind::PressureTransition, WaitText::Pressure), at, setting));
+        let text = if wait.is_some() { W::PastPressure } else { W::Pressure };
+        let finding = self.problem(text, &[("node", node_name), ("condition", condition)]);
+        Some(finding.caused_by(cause.or(fault)).waiting(wait))
     }
 
     pub(super) fn cordon(&self, nodes: &[&Node]) -> Option<Finding> {
@@ -237,80 +249,5 @@ impl<'r> Explainer<'r> {
             remarks.push(self.remark(W::TakesPods, args));
         }
         remarks
-    }
-
-    /// The unfinished drains of one node, or the running drains of all.
-    pub(super) fn drain_problems(&self, only: Option<&Str>) -> Vec<Finding> {
-        let mut commands = self.observation.pending_commands().iter();
-        if only.is_none() && !commands.any(|(_, command)| command.starts_with("kubectl drain")) {
-            return Vec::new();
-        }
-        let drains = unfinished_drains(self.observation).into_iter();
-        let findings =
-            drains.filter(|drain| only.is_none_or(|node| drain.node == *node)).map(|drain| {
-                let mut pods = self.model.pods_on(&drain.node);
-                let reason = match &drain.why {
-                    DrainStatus::Failed(error) => Some(
-                        self.problem(W::DrainFailed, &[("message", &error.replace('\n', " "))]),
-                    ),
-                    DrainStatus::Held(budget) => {
-                        pods.find_map(|pod| self.refused_eviction(pod, budget))
-                    }
-                    DrainStatus::Waits => {
-                        self.worst_pod(pods.filter(|pod| pod.metadata.is_terminating()).collect())
-                    }
-                };
-                let finding = self.in_progress(W::Draining, &[("node", &drain.node)]);
-                finding.about(Kind::Node, &ObjectKey::new("", drain.node.clone())).because(reason)
-            });
-        findings.collect()
-    }
-
-    pub(super) fn refused_eviction(&self, pod: &Pod, budget: &str) -> Option<Finding> {
-        let budget = self
-            .get::<PodDisruptionBudget>(&pod.metadata.namespace, budget)
-            .filter(|budget| budget.selects(pod))?;
-        let key = pod.metadata.key();
-        let refusal = self.latest_note(
-            self.end(),
-            |note| matches!(note, Note::EvictionRefused { pod, .. } if *pod == key),
-        )?;
-        let finding = self.problem(W::EvictionRefused, &[("pod", &name(Kind::Pod, &key))]);
-        Some(finding.caused_by(Some(refusal)).because([self.exhausted_budget(budget)]))
-    }
-
-    fn exhausted_budget(&self, budget: &PodDisruptionBudget) -> Finding {
-        let (spec, status, key) = (&budget.spec, &budget.status, budget.metadata.key());
-        let (field, value) = match (&spec.min_available, &spec.max_unavailable) {
-            (None, Some(max)) => ("spec.maxUnavailable", max.to_string()),
-            (min, _) => {
-                ("spec.minAvailable", min.as_ref().map(ToString::to_string).unwrap_or_default())
-            }
-        };
-        let args: Args<'_> = &[
-            ("budget", &name(Kind::PodDisruptionBudget, &key)),
-            ("desired", &status.desired_healthy),
-            ("healthy", &status.current_healthy),
-            ("field", &field),
-            ("value", &value),
-        ];
-        let unready =
-            self.all::<Pod>(&key.namespace).filter(|pod| budget.selects(pod) && !pod.is_ready());
-        let finding = self.problem(W::BudgetExhausted, args).about(Kind::PodDisruptionBudget, &key);
-        finding.field(field).because(self.worst_pod(unready.collect()))
-    }
-
-    /// Remarks on a budget that protects nothing, or that allows no eviction.
-    pub(super) fn budget_finding(&self, budget: &PodDisruptionBudget) -> Option<Finding> {
-        if budget.status.expected_pods == 0 && budget.status.observed_generation > 0 {
-            let selector = budget.spec.selector.as_ref().map(format_selector).unwrap_or_default();
-            let args: Args<'_> = &[
-                ("budget", &name(Kind::PodDisruptionBudget, &budget.metadata.key())),
-                ("selector", &selector),
-            ];
-            return Some(self.remark(W::BudgetEmpty, args).field("spec.selector"));
-        }
-        (budget.status.disruptions_allowed == 0)
-            .then(|| self.exhausted_budget(budget).at_level(FindingLevel::Remark))
     }
 }

@@ -3,7 +3,7 @@
 use crate::api::service::SERVICE_NAME_LABEL;
 use crate::api::stateful_set::PodManagementPolicy;
 use crate::api::well_known_constants::REPLICA_FAILURE;
-use crate::api::{EndpointSlice, Kind, LimitRange, Object, ObjectKey, Str};
+use crate::api::{EndpointSlice, Event, Kind, LimitRange, Object, ObjectKey, Str};
 use crate::observe::FactId;
 use crate::texts::diagnosis::CreationDiagnosis as W;
 
@@ -45,11 +45,16 @@ impl Explainer<'_> {
                 event.reason == "FailedCreate"
                     && (condition.is_some() || creator.kind() != Kind::ReplicaSet)
             });
-            event.map(|event| &event.message).or(condition.map(|condition| &condition.message))
+            let message =
+                event.map(|event| &event.message).or(condition.map(|condition| &condition.message));
+            Some((message?, event))
         });
-        if let Some(message) = message {
+        if let Some((message, event)) = message {
+            let rejection = || {
+                self.problem(W::Rejected, &[]).because([self.admission_rejection(message, object)])
+            };
             return Some(
-                self.problem(W::Rejected, &[]).because([self.admission_rejection(message, object)]),
+                event.and_then(|event| self.outdated_rejection(event)).unwrap_or_else(rejection),
             );
         }
         let is_ordered = matches!(object, Object::StatefulSet(set) if set.spec.pod_management_policy == PodManagementPolicy::OrderedReady);
@@ -61,6 +66,41 @@ impl Explainer<'_> {
             user.ends_with(&account) || user.ends_with("kube-system:replicaset-controller")
         };
         self.run.sim().world().misses_roles().then(|| self.denial(is_creator)).flatten()
+    }
+
+    /// States that something that decides on admission has changed since the last rejected attempt.
+    fn outdated_rejection(&self, event: &Event) -> Option<Finding> {
+        let (rejected, _) = self.model.changed(Kind::Event, &event.metadata.key())?;
+        let message = event
+            .message
+            .split_once("is forbidden: ")
+            .map_or(event.message.as_str(), |(_, reason)| reason);
+        let mut changes =
+            self.changes(self.end()).take_while(|(id, _)| self.time_of(*id) > rejected);
+        let (id, change) = changes.find(|(_, change)| {
+            let is_near =
+                change.key.namespace.is_empty() || change.key.namespace == event.metadata.namespace;
+            let is_edit = change
+                .old
+                .as_ref()
+                .zip(change.new.as_ref())
+                .is_none_or(|(old, new)| !old.same_spec(new));
+            let decides = match change.kind.name() {
+                "LimitRange" => message.contains(" usage per ") || message.contains("must specify"),
+                "ResourceQuota" | "ServiceAccount" | "PriorityClass" => {
+                    message.contains(change.key.name.as_str())
+                }
+                _ => false,
+            };
+            is_near && is_edit && decides
+        })?;
+        let args: Args<'_> = &[
+            ("at", &self.time(rejected)),
+            ("message", &message),
+            ("object", &name(change.kind, &change.key)),
+            ("changed", &self.time(self.time_of(id))),
+        ];
+        Some(self.in_progress(W::AwaitsRetry, args).caused_by(Some(id)))
     }
 
     /// Relates the API server's message to the object that is behind it.

@@ -154,7 +154,17 @@ impl Explainer<'_> {
             .or_else(|| self.container_problem(pod))
             .or_else(gate)
             .or_else(warning);
-        let text = if pod.status.phase == PodPhase::Pending { W::NotStarted } else { W::NotReady };
+        let is_backing_off = reason
+            .iter()
+            .filter_map(|reason| reason.wait.as_ref())
+            .any(|wait| wait.kind == super::waits::WaitKind::RestartBackOff);
+        let text = match pod.status.phase {
+            PodPhase::Pending => W::NotStarted,
+            _ if is_backing_off => W::CrashLoop,
+            PodPhase::Running | PodPhase::Succeeded | PodPhase::Failed | PodPhase::Unknown => {
+                W::NotReady
+            }
+        };
         Some(self.in_progress(text, args).because(reason))
     }
 
@@ -239,7 +249,8 @@ impl Explainer<'_> {
                 self.refused_eviction(pod, budget)
             },
         ));
-        remarks.extend(self.stale_configuration(pod));
+        remarks
+            .extend(self.stale_configuration(pod).into_iter().chain(self.replaced_claim_of(pod)));
         remarks.extend(self.connection_remark(pod).filter(|_| is_well));
         remarks
             .extend(self.account_denial(pod).map(|denial| denial.at_level(FindingLevel::Remark)));

@@ -5,6 +5,7 @@ use crate::api::well_known_constants::POD_SCHEDULED;
 use crate::api::{Kind, Node, Pod, Quantity, Str, Taint};
 use crate::cluster::ElectionGroup;
 use crate::kernel::StableSort as _;
+use crate::observe::is_system_pod;
 use crate::scenario::did_you_mean::find_similar_words;
 use crate::texts::diagnosis::SchedulingDiagnosis as W;
 use crate::wire::Note;
@@ -75,6 +76,16 @@ impl<'r> Explainer<'r> {
             reasons.push(
                 self.in_progress(W::Preempting, &[("node", &pod.status.nominated_node_name)]),
             );
+        }
+        let has_priorities = || {
+            self.model
+                .of::<Pod>()
+                .any(|other| other.spec.priority != spec.priority && !is_system_pod(other))
+        };
+        let has_no_victims =
+            condition.message.contains("No preemption victims") && !self.is_crowded();
+        if has_no_victims && pod.status.nominated_node_name.is_empty() && has_priorities() {
+            reasons.push(self.remark(W::NoVictims, &[("priority", &spec.priority)]));
         }
         reasons.extend(self.new_node_outlook(pod).into_iter().chain(outage()));
         reasons

@@ -260,7 +260,17 @@ impl Explainer<'_> {
             ("names", &classes),
         ];
         let finding = match &rules.class {
-            _ if !has_controller => self.remark(W::NoController, args),
+            _ if !has_controller => {
+                let class = rules
+                    .class
+                    .as_ref()
+                    .filter(|_| self.model.get(Kind::IngressClass, &class).is_none())
+                    .map(|_| {
+                        self.remark(W::UnknownClass, args)
+                            .because([self.missing(Kind::IngressClass, &class)])
+                    });
+                self.remark(W::NoController, args).because(class)
+            }
             None if classes.is_empty() => self.problem(W::NoClasses, args),
             None => self.problem(W::NoClass, args),
             Some(_) if self.model.get(Kind::IngressClass, &class).is_some() => {

@@ -1,8 +1,9 @@
 //! Diagnoses Deployments, StatefulSets, DaemonSets and ReplicaSets: missing pods and unfinished rollouts.
 
 use crate::api::deployment::StrategyType;
-use crate::api::stateful_set::UpdateStrategyType;
-use crate::api::{Deployment, HorizontalPodAutoscaler, Kind, Node, Object, Pod};
+use crate::api::stateful_set::{PodManagementPolicy, UpdateStrategyType};
+use crate::api::{Deployment, HorizontalPodAutoscaler, Kind, Node, Object, Pod, StatefulSet};
+use crate::controllers::controller_revisions::LABEL_REVISION;
 use crate::controllers::deployment::replica_counts::resolve_surge_and_unavailable;
 use crate::kernel::StableSort as _;
 use crate::lab::differing_fields;
@@ -18,14 +19,11 @@ use super::{Args, Explainer, Finding, FindingLevel, list, machine_fault, name, w
 /// The number of pods of one workload that are examined for each finding.
 const MAX_PODS_PER_WORKLOAD: usize = 200;
 
-/// The numbers of pods with the current and with an earlier template.
-fn count_updated_and_old(object: &Object) -> (i32, i32) {
-    if let Object::Deployment(deployment) = object {
-        let status = &deployment.status;
-        return (status.updated_replicas, status.replicas - status.updated_replicas);
-    }
-    let progress = object.progress().filter(|_| object.kind() != Kind::ReplicationController);
-    progress.map_or((0, 0), |progress| (progress.updated, progress.have - progress.updated))
+fn is_outdated(pod: &Pod, set: &StatefulSet) -> bool {
+    pod.metadata
+        .labels
+        .get(&LABEL_REVISION)
+        .is_some_and(|revision| *revision != set.status.update_revision)
 }
 
 impl Explainer<'_> {
@@ -36,10 +34,55 @@ impl Explainer<'_> {
         worst(pods.filter_map(|pod| self.object_problem(Kind::Pod, &pod.metadata.key())))
     }
 
+    /// The numbers of pods with the current and with an earlier template.
+    #[expect(clippy::wildcard_enum_match_arm, reason = "other kinds have no rollouts")]
+    fn count_updated_and_old(&self, object: &Object) -> (i32, i32) {
+        match (object, object.progress()) {
+            (Object::Deployment(deployment), _) => {
+                let status = &deployment.status;
+                (status.updated_replicas, status.replicas - status.updated_replicas)
+            }
+            // The status does not count a terminating pod as updated.
+            (Object::StatefulSet(set), _) => {
+                let pods = self.model.pods_of(Kind::StatefulSet, &object.key());
+                let old = pods.iter().filter(|pod| is_outdated(pod, set)).count();
+                (set.status.updated_replicas, i32::try_from(old).unwrap_or(i32::MAX))
+            }
+            (Object::DaemonSet(_), Some(progress)) => {
+                (progress.updated, progress.have - progress.updated)
+            }
+            _ => (0, 0),
+        }
+    }
+
+    /// Why a StatefulSet does not replace a pod that is broken or terminating.
+    fn identity_limit(&self, object: &Object, pods: &[&Pod]) -> Option<Finding> {
+        let Object::StatefulSet(set) = object else { return None };
+        let is_rolling = set.spec.update_strategy.kind == UpdateStrategyType::RollingUpdate
+            && set.spec.pod_management_policy == PodManagementPolicy::OrderedReady;
+        pods.iter().find_map(|pod| {
+            let args: Args<'_> = &[
+                ("pod", &name(Kind::Pod, &pod.metadata.key())),
+                (
+                    "images",
+                    &list(
+                        set.spec.template.spec.containers.iter().map(|container| &container.image),
+                    ),
+                ),
+            ];
+            if pod.metadata.is_terminating() {
+                return Some(self.remark(W::SameName, args));
+            }
+            // Source: kubernetes.io/docs/concepts/workloads/controllers/statefulset, "Forced rollback".
+            (is_rolling && is_outdated(pod, set) && !pod.is_ready())
+                .then(|| self.remark(W::ForcedRollback, args))
+        })
+    }
+
     pub(super) fn workload_finding(&self, object: &Object) -> Option<Finding> {
         let (kind, key, progress) = (object.kind(), object.key(), object.progress());
         let wanted = object.replicas().or(progress.map(|progress| progress.wanted))?;
-        let (updated, old_pods) = count_updated_and_old(object);
+        let (updated, old_pods) = self.count_updated_and_old(object);
         let ready = self.model.count_pods_of(object, |_, is_ready| is_ready)?;
         if self.is_crowded()
             && old_pods <= 0
@@ -75,9 +118,10 @@ impl Explainer<'_> {
         let limit = self.rollout_limit(object).filter(|_| {
             old_pods > 0 || is_recreating && pods.iter().any(|pod| pod.metadata.is_terminating())
         });
+        let identity = self.identity_limit(object, &pods);
         let pod = self.worst_pod(pods);
         let creation = (count < wanted || limit.is_some())
-            .then(|| self.creation_problem(object, pod.is_some()))
+            .then(|| self.creation_problem(object, pod.is_some() && count < wanted))
             .flatten();
         let text = match &limit {
             Some(_) => W::RollingOut,
@@ -88,7 +132,7 @@ impl Explainer<'_> {
         };
         let change = limit.as_ref().and_then(|_| self.template_change(object));
         let mut reasons: Vec<Finding> =
-            creation.into_iter().chain(pod).chain(change).chain(limit).collect();
+            creation.into_iter().chain(pod).chain(change).chain(identity.or(limit)).collect();
         reasons.stable_sort_by_key(|reason| std::cmp::Reverse(reason.level));
         Some(self.in_progress(text, args).because(reasons))
     }
@@ -205,7 +249,14 @@ impl Explainer<'_> {
                 .filter_map(|pod| self.serving_problem(pod))
                 .any(|problem| problem.field == "resources.limits.cpu")
         };
-        let mut remarks = Vec::new();
+        let mut remarks: Vec<Finding> = self.last_disruption(object).into_iter().collect();
+        if is_well {
+            remarks.extend(self.daemon_set_remark(object));
+            remarks.extend(pods.iter().find_map(|pod| self.stale_configuration(pod)));
+            remarks.extend(pods.iter().find_map(|pod| self.replaced_claim_of(pod)));
+            remarks.extend(pods.iter().find_map(|pod| self.past_restart(pod)));
+            remarks.extend(pods.first().and_then(|pod| self.connection_remark(pod)));
+        }
         if let Some(scaler) = scaler {
             remarks.extend(self.autoscaler_finding(scaler));
             if remarks.iter().all(|finding| finding.level == FindingLevel::Remark) {
@@ -220,12 +271,6 @@ impl Explainer<'_> {
                 None => self.remark(W::NoAutoscaler, &[("count", &replicas)]),
             };
             remarks.push(finding.field("spec.replicas"));
-        }
-        if is_well {
-            remarks.extend(self.daemon_set_remark(object));
-            remarks.extend(pods.iter().find_map(|pod| self.stale_configuration(pod)));
-            remarks.extend(pods.iter().find_map(|pod| self.past_restart(pod)));
-            remarks.extend(pods.first().and_then(|pod| self.connection_remark(pod)));
         }
         remarks
     }

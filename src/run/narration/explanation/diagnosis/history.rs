@@ -1,0 +1,58 @@
+//! Remarks on what an object went through, which its present state does not show.
+
+use crate::api::well_known_constants::DISRUPTION_TARGET;
+use crate::api::{Kind, Object, ObjectKey, Pod};
+use crate::texts::diagnosis::ObjectDiagnosis as W;
+
+use super::explainer::versions;
+use super::{Args, Explainer, Finding, name};
+
+impl Explainer<'_> {
+    /// States that a claim has only the name of an earlier claim, and not its data.
+    pub(super) fn replaced_claim(&self, key: &ObjectKey) -> Option<Finding> {
+        let claim = (Kind::PersistentVolumeClaim, key);
+        let deleted = self.latest_change(self.end(), claim, |change| change.new.is_none())?;
+        let created = self.creation(self.end(), claim).filter(|created| *created > deleted)?;
+        let marked = self.latest_change(deleted, claim, |change| {
+            change.old.as_ref().is_some_and(|old| !old.meta().is_terminating())
+        });
+        let [marked_at, gone, at] =
+            [marked.unwrap_or(deleted), deleted, created].map(|id| self.time(self.time_of(id)));
+        let args: Args<'_> =
+            &[("claim", &name(claim.0, key)), ("marked", &marked_at), ("gone", &gone), ("at", &at)];
+        Some(self.remark(W::ReplacedClaim, args).about(claim.0, key).caused_by(marked))
+    }
+
+    pub(super) fn replaced_claim_of(&self, pod: &Pod) -> Option<Finding> {
+        let mut keys =
+            pod.claim_names().map(|claim| ObjectKey::new(pod.metadata.namespace.clone(), claim));
+        keys.find_map(|key| self.replaced_claim(&key))
+    }
+
+    /// The last pod that a workload lost to an eviction, to preemption or with its node.
+    pub(super) fn last_disruption(&self, workload: &Object) -> Option<Finding> {
+        let meta = workload.meta();
+        let is_own = |pod: &Pod| {
+            let set = self.controller_of(&pod.metadata);
+            let owners = [pod.metadata.controller(), set.and_then(|set| set.meta().controller())];
+            owners.into_iter().flatten().any(|owner| owner.uid == meta.uid)
+        };
+        let is_lost = |pod: &Pod| pod.metadata.is_terminating() || pod.is_terminal();
+        let mut changes = self.changes(self.end()).take_while(|_| !self.is_crowded());
+        changes.find_map(|(id, change)| {
+            let (old, pod) = versions::<Pod>(change);
+            let pod = pod.filter(|pod| is_lost(pod) && !old.is_some_and(is_lost) && is_own(pod))?;
+            let condition =
+                pod.status.conditions.get(&DISRUPTION_TARGET).map(|found| &found.reason);
+            let reason =
+                Some(&pod.status.reason).filter(|reason| !reason.is_empty()).or(condition)?;
+            let args: Args<'_> = &[
+                ("pod", &name(Kind::Pod, &change.key)),
+                ("at", &self.time(self.time_of(id))),
+                ("node", &pod.spec.node_name),
+                ("reason", reason),
+            ];
+            Some(self.remark(W::LostPod, args))
+        })
+    }
+}
