@@ -360,6 +360,21 @@ crate::texts! {
     }
 }
 
+crate::texts! {
+    /// Clauses of the sentences in [`ExpectationText`](crate::verdict::ExpectationText).
+    #[doc(hidden)]
+    #[non_exhaustive]
+    pub enum ExpectationClause {
+        Must { tr: "olmalı", en: "must" },
+        Recorded { tr: "{event} kaydedilmiş {must}", en: "{event} {must} be recorded" },
+        IsTrue { tr: "“{that}” koşulu sağlanmış {must}", en: "it {must} be true that {that}" },
+        JobSucceeds {
+            tr: "{object} tamamlanmış ya da hiçbir podu başarısız olmadan çalışıyor {must}",
+            en: "{object} {must} be complete, or running with no failed pod",
+        },
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -370,5 +385,6 @@ mod tests {
         assert_all_keys_translated::<FaultTargetText>();
         assert_all_keys_translated::<NarrationMessage>();
         assert_all_keys_translated::<SymbolLabel>();
+        assert_all_keys_translated::<ExpectationClause>();
     }
 }

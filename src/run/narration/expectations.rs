@@ -12,10 +12,10 @@ use crate::scenario::expect::requests::Requests;
 use crate::scenario::expect::upkeep::Upkeep;
 use crate::scenario::expect::{Expectation, ExpectationSpec as _};
 use crate::scenario::scalar_types::{Duration, Ratio};
-use crate::texts::diagnostics::charts::ChartText;
 use crate::texts::etcd_properties::EtcdRunMessage;
+use crate::texts::narration::ExpectationClause;
 use crate::texts::verdict::{ExpectationText, VerdictText};
-use crate::texts::{Key as _, Lang};
+use crate::texts::{Key, Lang, LocalizedText};
 
 use super::client_names::client_name;
 use super::number_format;
@@ -34,11 +34,15 @@ pub fn title(expectation: &Expectation, lang: Lang) -> String {
 pub fn describe_expectation(expectation: &Expectation, lang: Lang) -> String {
     let window = |from: Span, until: Option<Span>| describe_window(from, until, lang);
     let describe = |key: ExpectationText, predicate: &Predicate, window: String| {
-        let text = match job_of_default_predicate(predicate) {
-            Some(job) => ChartText::JobSucceeds.fill(lang, &[("object", job.to_string())]),
-            None => describe_predicate(predicate, lang),
-        };
-        key.fill(lang, &[("that", text), ("window", window)])
+        let is_negated = key == ExpectationText::Never;
+        // "At any time" can follow only a single negative clause.
+        let is_simple =
+            !matches!(predicate, Predicate::All(_) | Predicate::Any(_) | Predicate::Not(_));
+        let key = if is_negated && !is_simple { ExpectationText::Always } else { key };
+        key.fill(
+            lang,
+            &[("that", describe_predicate(predicate, is_negated, lang)), ("window", window)],
+        )
     };
     let end = |from: Span, within: Option<Span>| within.map(|within| from + within);
     match expectation {
@@ -70,8 +74,8 @@ pub fn describe_expectation(expectation: &Expectation, lang: Lang) -> String {
         }
         Expectation::Before(spec) => {
             let args = [
-                ("first", describe_predicate(&spec.first, lang)),
-                ("then", describe_predicate(&spec.then, lang)),
+                ("first", describe_predicate(&spec.first, false, lang)),
+                ("then", describe_predicate(&spec.then, false, lang)),
             ];
             ExpectationText::Before.fill(lang, &args)
         }
@@ -90,7 +94,9 @@ pub fn describe_expectation(expectation: &Expectation, lang: Lang) -> String {
         Expectation::Guarantee(spec) => {
             let text = spec.property().map_or("", |property| property.text().template(lang));
             let window = window(spec.from.value.0, spec.until.as_ref().map(|until| until.value.0));
-            format!("{}: {text}{window}", spec.name.value)
+            let text =
+                ExpectationText::Requests.fill(lang, &[("bounds", text), ("window", &window)]);
+            format!("{}: {text}", spec.name.value)
         }
         Expectation::Requests(spec) => describe_requests(spec, lang),
         Expectation::Upkeep(spec) => describe_upkeep(spec, lang),
@@ -197,7 +203,8 @@ fn describe_upkeep(spec: &Upkeep, lang: Lang) -> String {
     ];
     let until = spec.until.as_ref().map(|until| until.value.0);
     let parts: Vec<String> = parts.into_iter().flatten().collect();
-    parts.join(", ") + &describe_window(Span::ZERO, until, lang)
+    let args = [("bounds", parts.join(", ")), ("window", describe_window(Span::ZERO, until, lang))];
+    ExpectationText::Requests.fill(lang, &args)
 }
 
 fn describe_requests(spec: &Requests, lang: Lang) -> String {
@@ -239,89 +246,109 @@ fn describe_requests(spec: &Requests, lang: Lang) -> String {
     }
 }
 
-fn describe_predicate(predicate: &Predicate, lang: Lang) -> String {
-    let for_object = |text: ExpectationText, object: &dyn ToString| {
-        text.fill(lang, &[("object", object.to_string())])
-    };
-    match predicate {
+/// A message and its arguments, without the modal verb.
+type Clause = (LocalizedText, Vec<(&'static str, String)>);
+
+fn clause<const N: usize>(key: impl Key, args: [(&'static str, String); N]) -> Clause {
+    (key.pair(), args.into())
+}
+
+fn add_modal_verb((message, mut args): Clause, is_negated: bool, lang: Lang) -> String {
+    let must =
+        if is_negated { ExpectationText::Not.pair() } else { ExpectationClause::Must.pair() };
+    args.push(("must", must.template(lang).to_owned()));
+    message.fill(lang, &args)
+}
+
+/// Says that the predicate must hold, or that it must not.
+fn describe_predicate(predicate: &Predicate, is_negated: bool, lang: Lang) -> String {
+    let finish = |clause| add_modal_verb(clause, is_negated, lang);
+    let object = |object: &dyn ToString| [("object", object.to_string())];
+    let is_true = |that: String| clause(ExpectationClause::IsTrue, [("that", that)]);
+    if let Some(job) = job_of_default_predicate(predicate) {
+        return finish(clause(ExpectationClause::JobSucceeds, object(job)));
+    }
+    finish(match predicate {
         Predicate::Ready(spec) => {
-            describe_replicas(spec, (ExpectationText::Ready, ExpectationText::ReadyCount), lang)
+            describe_replicas(spec, ExpectationText::Ready, ExpectationText::ReadyCount)
         }
         Predicate::Available(spec) => {
-            let texts = (ExpectationText::Available, ExpectationText::AvailableCount);
-            describe_replicas(spec, texts, lang)
+            describe_replicas(spec, ExpectationText::Available, ExpectationText::AvailableCount)
         }
-        Predicate::RolledOut(spec) => for_object(ExpectationText::RolledOut, &spec.of.value),
-        Predicate::Exists(spec) => for_object(ExpectationText::Exists, &spec.of.value),
-        Predicate::Encrypted(spec) => for_object(ExpectationText::Encrypted, &spec.of.value),
+        Predicate::RolledOut(spec) => clause(ExpectationText::RolledOut, object(&spec.of.value)),
+        Predicate::Exists(spec) => clause(ExpectationText::Exists, object(&spec.of.value)),
+        Predicate::Encrypted(spec) => clause(ExpectationText::Encrypted, object(&spec.of.value)),
         Predicate::Pods(spec) => describe_pods(spec, lang),
-        Predicate::Condition(spec) => describe_condition(spec, lang),
+        Predicate::Condition(spec) => describe_condition(spec),
         Predicate::Endpoints(spec) => {
             let bounds = describe_bounds([spec.at_least, spec.at_most, spec.exactly], lang);
             let service = spec.service.value.trim_start_matches("default/").to_owned();
-            ExpectationText::Endpoints.fill(lang, &[("service", service), ("bounds", bounds)])
+            clause(ExpectationText::Endpoints, [("service", service), ("bounds", bounds)])
         }
-        Predicate::Leader(election) => {
-            ExpectationText::Leader.fill(lang, &[("group", election.to_string())])
-        }
+        Predicate::Leader(group) => clause(ExpectationText::Leader, [("group", group.to_string())]),
         Predicate::Tainted(spec) => {
-            let effect =
-                spec.effect.map(|effect| format!(":{}", effect.name())).unwrap_or_default();
-            let args =
-                [("node", spec.node.value.clone()), ("taint", format!("{}{effect}", spec.key))];
-            ExpectationText::Tainted.fill(lang, &args)
+            let effect = spec.effect.map(|effect| format!(":{}", effect.name()));
+            let taint = format!("{}{}", spec.key, effect.unwrap_or_default());
+            clause(ExpectationText::Tainted, [("node", spec.node.value.clone()), ("taint", taint)])
         }
-        Predicate::Can(spec) => describe_access(spec, lang),
+        Predicate::Can(spec) => describe_access(spec),
         Predicate::WhoCan(spec) => describe_who_can(spec, lang),
         Predicate::Cordoned(node) => {
-            ExpectationText::Cordoned.fill(lang, &[("node", node.value.clone())])
+            clause(ExpectationText::Cordoned, [("node", node.value.clone())])
         }
-        Predicate::Event(filter) => describe_event(filter, lang),
-        Predicate::Field(spec) => {
-            let (object, path) = (spec.of.value.to_string(), spec.path.to_string());
-            let args = [("object", object), ("path", path), ("is", spec.is.0.clone())];
-            ExpectationText::Field.fill(lang, &args)
+        Predicate::Event(filter) => {
+            clause(ExpectationClause::Recorded, [("event", describe_event(filter, lang))])
         }
+        Predicate::Field(spec) => describe_value(
+            ExpectationText::Field,
+            &spec.of.value,
+            spec.path.to_string(),
+            &spec.is.0,
+        ),
         Predicate::Data(spec) => {
-            let mut args = vec![("object", spec.of.value.to_string()), ("path", spec.path.clone())];
-            match &spec.is {
-                Some(expected) => {
-                    args.push(("is", expected.0.clone()));
-                    ExpectationText::Data.fill(lang, &args)
-                }
-                None => ExpectationText::File.fill(lang, &args),
-            }
+            let key = if spec.is.is_some() { ExpectationText::Data } else { ExpectationText::File };
+            let expected = spec.is.as_ref().map_or("", |expected| &expected.0);
+            describe_value(key, &spec.of.value, spec.path.clone(), expected)
         }
-        Predicate::Answer(spec) => describe_command_output(spec, lang),
+        Predicate::Answer(spec) => describe_command_output(spec),
         Predicate::Linearizable(spec) => {
-            ExpectationText::Linearizable.fill(lang, &[("key", &spec.key)])
+            clause(ExpectationText::Linearizable, [("key", spec.key.clone())])
         }
-        Predicate::Holds(spec) => match &spec.property {
+        Predicate::Holds(spec) => is_true(match &spec.property {
             Some(name) => EtcdRunMessage::Holds.fill(lang, &[("property", &name.value)]),
             None => EtcdRunMessage::AllHold.text(lang).to_owned(),
-        },
-        Predicate::Etcd(EtcdState::Converged) => EtcdRunMessage::Converged.text(lang).to_owned(),
-        Predicate::Etcd(EtcdState::Serving) => EtcdRunMessage::Serving.text(lang).to_owned(),
-        Predicate::Audited(spec) => describe_audited(spec, lang),
-        Predicate::All(parts) => join_descriptions(parts, ExpectationText::And, lang),
-        Predicate::Any(parts) => join_descriptions(parts, ExpectationText::Or, lang),
-        Predicate::Not(part) => {
-            ExpectationText::Not.fill(lang, &[("that", describe_predicate(part, lang))])
+        }),
+        Predicate::Etcd(EtcdState::Converged) => {
+            is_true(EtcdRunMessage::Converged.text(lang).into())
         }
-    }
+        Predicate::Etcd(EtcdState::Serving) => is_true(EtcdRunMessage::Serving.text(lang).into()),
+        Predicate::Audited(spec) => describe_audited(spec),
+        Predicate::All(parts) => return join_clauses(parts, !is_negated, is_negated, lang),
+        Predicate::Any(parts) => return join_clauses(parts, is_negated, is_negated, lang),
+        Predicate::Not(part) => return describe_predicate(part, !is_negated, lang),
+    })
 }
 
-fn describe_condition(spec: &HasCondition, lang: Lang) -> String {
+fn describe_value(
+    key: ExpectationText,
+    object: &dyn ToString,
+    path: String,
+    value: &str,
+) -> Clause {
+    clause(key, [("object", object.to_string()), ("path", path), ("is", value.to_owned())])
+}
+
+fn describe_condition(spec: &HasCondition) -> Clause {
     let expected = match &spec.reason {
         Some(reason) => format!("{:?} ({reason})", spec.is),
         None => format!("{:?}", spec.is),
     };
     let args =
         [("object", spec.of.value.to_string()), ("kind", spec.kind.clone()), ("is", expected)];
-    ExpectationText::Condition.fill(lang, &args)
+    clause(ExpectationText::Condition, args)
 }
 
-fn describe_access(spec: &AccessCheck, lang: Lang) -> String {
+fn describe_access(spec: &AccessCheck) -> Clause {
     let args = [
         ("user", spec.user.clone()),
         ("verb", spec.verb.clone()),
@@ -329,11 +356,10 @@ fn describe_access(spec: &AccessCheck, lang: Lang) -> String {
         ("namespace", spec.namespace.clone()),
     ];
     let is_cluster_wide = spec.namespace.is_empty();
-    if is_cluster_wide { ExpectationText::CanAnywhere } else { ExpectationText::Can }
-        .fill(lang, &args)
+    clause(if is_cluster_wide { ExpectationText::CanAnywhere } else { ExpectationText::Can }, args)
 }
 
-fn describe_who_can(spec: &WhoCan, lang: Lang) -> String {
+fn describe_who_can(spec: &WhoCan, lang: Lang) -> Clause {
     let are = if spec.are.is_empty() {
         ExpectationText::Nobody.text(lang).to_owned()
     } else {
@@ -345,53 +371,59 @@ fn describe_who_can(spec: &WhoCan, lang: Lang) -> String {
         ("namespace", spec.namespace.clone()),
         ("are", are),
     ];
-    ExpectationText::WhoCan.fill(lang, &args)
+    clause(ExpectationText::WhoCan, args)
 }
 
-fn describe_command_output(spec: &CommandOutputPredicate, lang: Lang) -> String {
+fn describe_command_output(spec: &CommandOutputPredicate) -> Clause {
     let args = [("command", spec.to.clone()), ("says", spec.says.clone().unwrap_or_default())];
     let key = match (spec.failed, &spec.says) {
         (Some(true), _) => ExpectationText::Refused,
         (_, None) => ExpectationText::Answered,
         (_, Some(_)) => ExpectationText::Answer,
     };
-    key.fill(lang, &args)
+    clause(key, args)
 }
 
-fn describe_audited(spec: &Audited, lang: Lang) -> String {
+fn describe_audited(spec: &Audited) -> Clause {
     let code = spec.code.map(|code| code.to_string());
     let target = spec.of.as_ref().map(|target| target.value.to_string());
     let all = [spec.user.clone(), spec.verb.clone(), target, code];
     let entry = all.into_iter().flatten().collect::<Vec<_>>().join(" ");
-    ExpectationText::Audited.fill(lang, &[("entry", entry)])
+    clause(ExpectationText::Audited, [("entry", entry)])
 }
 
-fn join_descriptions(parts: &[Predicate], key: ExpectationText, lang: Lang) -> String {
-    let all = parts.iter().map(|part| describe_predicate(part, lang));
-    all.reduce(|left, right| key.fill(lang, &[("one", left), ("two", right)])).unwrap_or_default()
+/// Joins clauses with "and" or "or". A clause that has several parts itself is put in parentheses.
+fn join_clauses(parts: &[Predicate], needs_all: bool, is_negated: bool, lang: Lang) -> String {
+    let key = if needs_all { ExpectationText::And } else { ExpectationText::Or };
+    let clauses = parts.iter().map(|part| {
+        let text = describe_predicate(part, is_negated, lang);
+        if is_compound(part) { format!("({text})") } else { text }
+    });
+    clauses
+        .reduce(|left, right| key.fill(lang, &[("one", left), ("two", right)]))
+        .unwrap_or_default()
 }
 
-fn describe_replicas(
-    spec: &Replicas,
-    (plain, counted): (ExpectationText, ExpectationText),
-    lang: Lang,
-) -> String {
+fn is_compound(predicate: &Predicate) -> bool {
+    matches!(predicate, Predicate::All(_) | Predicate::Any(_))
+        || matches!(predicate, Predicate::Not(part) if is_compound(part))
+}
+
+fn describe_replicas(spec: &Replicas, plain: ExpectationText, counted: ExpectationText) -> Clause {
     let object = ("object", spec.of.value.to_string());
     match spec.replicas {
-        Some(count) => counted.fill(lang, &[object, ("count", count.to_string())]),
-        None => plain.fill(lang, &[object]),
+        Some(count) => clause(counted, [object, ("count", count.to_string())]),
+        None => clause(plain, [object]),
     }
 }
 
-fn describe_pods(spec: &PodsPredicate, lang: Lang) -> String {
+fn describe_pods(spec: &PodsPredicate, lang: Lang) -> Clause {
     let mut filters: Vec<String> = Vec::new();
     filters.extend(spec.of.as_ref().map(|target| target.value.to_string()));
     filters.extend(spec.phase.map(|phase| format!("{phase:?}")));
     filters.extend(spec.ready.map(|ready| format!("Ready={ready}")));
-    filters.extend(spec.on.as_ref().map(|node| format!("@{}", node.value)));
+    filters.extend(spec.on.as_ref().map(|node| format!("node/{}", node.value)));
     let bounds = describe_bounds([spec.at_least, spec.at_most, spec.exactly], lang);
-    if filters.is_empty() {
-        return ExpectationText::PodsAll.fill(lang, &[("bounds", bounds)]);
-    }
-    ExpectationText::Pods.fill(lang, &[("bounds", bounds), ("which", filters.join(" "))])
+    let key = if filters.is_empty() { ExpectationText::PodsAll } else { ExpectationText::Pods };
+    clause(key, [("bounds", bounds), ("which", filters.join(", "))])
 }
