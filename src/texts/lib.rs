@@ -30,6 +30,8 @@ pub mod shards;
 #[doc(hidden)]
 pub mod shell;
 pub mod storm;
+#[doc(hidden)]
+pub mod story;
 pub mod sweep_panics;
 pub mod sweep_plots;
 

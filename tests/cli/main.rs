@@ -33,6 +33,7 @@ mod shell;
 #[path = "../common/size.rs"]
 pub mod size;
 mod storm;
+mod story;
 mod sweep;
 mod untested;
 
@@ -118,7 +119,7 @@ fn passing_run_exits_with_0_and_prints_a_digest() {
     let first = prova(&["run", "a.ron"], &dir);
     assert_eq!(process_exit_code(&first), 0, "{}{}", stdout_text(&first), stderr_text(&first));
     let text = stdout_text(&first);
-    for part in ["1/1 beklenti tuttu", "web: 2 pod hazır", "çöktü", "prova run a.ron --seed 1"]
+    for part in ["1/1 beklenti tuttu", "hepsi hazır: web 2", "çöktü", "prova run a.ron --seed 1"]
     {
         assert!(text.contains(part), "{part}\n{text}");
     }
@@ -128,10 +129,9 @@ fn passing_run_exits_with_0_and_prints_a_digest() {
     assert!(stdout_text(&colored).contains('\u{1b}'));
     let plain = prova(&["calistir", "a.ron", "--duz"], &dir);
     assert!(!stdout_text(&plain).contains(['●', '✖', '✔', '▲', '○']), "{}", stdout_text(&plain));
-    assert!(
-        stdout_text(&plain).contains(" sorun: arıza:")
-            && stdout_text(&plain).contains("tuttu: web hazır")
-    );
+    assert!(stdout_text(&plain).contains(" sorun: arıza:"));
+    let verbose = stdout_text(&prova(&["calistir", "a.ron", "--duz", "-v"], &dir));
+    assert!(verbose.contains("tuttu: web hazır") && !verbose.contains('✔'), "{verbose}");
 }
 
 #[test]

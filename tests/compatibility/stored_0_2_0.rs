@@ -194,7 +194,7 @@ fn stored_image_catalog_entry_still_controls_container_behavior() {
     let env = "env: [{name: DATABASE_URL, value: db}],";
     for (fields, code, text) in [
         (String::new(), 1, "Error, 1"),
-        (format!("{env} securityContext: {{runAsNonRoot: true}},"), 0, "pod/shop ready"),
+        (format!("{env} securityContext: {{runAsNonRoot: true}},"), 0, "all ready: shop 1"),
         (format!("{env} resources: {{limits: {{memory: 64Mi}}}},"), 1, "OOMKilled"),
     ] {
         folder.write("shop.yaml", &manifest.replace("name: app,", &format!("name: app, {fields}")));

@@ -20,7 +20,7 @@ use crate::cli::output::console::CliScreen;
 use crate::cli::output::io_error_messages::describe_io_error;
 use crate::cli::output::progress::ProgressIndicator;
 use crate::cli::prepared_run::PreparedPlan;
-use crate::cli::reports::narrate::Narrator;
+use crate::cli::reports::narrate::{Highlight, Narrator};
 use crate::cli::reports::output_files::RunArgs;
 use crate::cli::reports::recording_format::RecordingWriter;
 use crate::cli::reports::{junit, output_files, print_verdict, run_summary};
@@ -30,6 +30,9 @@ use crate::cli::{number_format, shared_options};
 
 pub(super) const VERB: SubcommandSpec =
     SubcommandSpec { name: "run", alias: "calistir", define, run };
+
+/// Longer lines are hard to read, however wide the terminal is.
+const MAX_COLUMNS: usize = 100;
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
     let junit = Arg::new("junit").long("junit").value_name(value_name(lang, "DOSYA"));
@@ -106,10 +109,14 @@ fn run_and_report(
     run.skip_inspection();
     let mut writers =
         output_files::open_recording_writers(args, prepared, run.sim().seed(), screen)?;
+    // In a pipe, `--plain` and `--verbose` keep each sentence on one line, for logs and `grep`.
+    if !screen.options.plain && !screen.options.verbose {
+        screen.limit_width(MAX_COLUMNS);
+    }
     // Free the source texts: only a recording's header needs them, and a dump is large.
     prepared.sources.clear_cached_texts();
     let started = Instant::now();
-    run_with_readers(prepared, &mut run, args, &mut writers, screen);
+    let highlight = run_with_readers(prepared, &mut run, args, &mut writers, screen);
     if run.needs_pruned_facts() {
         // Repeat the run with the same seed, this time keeping the facts that explain the failure.
         run = start_run(prepared, screen)?;
@@ -126,7 +133,7 @@ fn run_and_report(
         let value = run_summary::to_json(prepared, &run, &report, screen.lang);
         screen.write_line(&value.to_string());
     } else if !screen.is_closed() {
-        print_verdict::print_report(prepared, &run, &report, screen);
+        print_verdict::print_report(prepared, (&run, &report), highlight, screen);
     }
     for (path, writer) in writers {
         if let Err(error) = writer.close() {
@@ -156,7 +163,7 @@ fn run_with_readers(
     args: &RunArgs,
     writers: &mut [(String, RecordingWriter)],
     screen: &mut CliScreen,
-) {
+) -> Option<Highlight> {
     let narrate = !args.json && !screen.options.quiet;
     if narrate {
         print_verdict::print_header(prepared, run.sim().seed(), screen);
@@ -170,18 +177,20 @@ fn run_with_readers(
         readers.push(writer);
     }
     let progress = ProgressIndicator::start(CliMessage::Running, screen);
-    if narrate {
+    let highlight = if narrate {
         let mut narrator = Narrator::new(screen, &prepared.plan);
         readers.push(&mut narrator);
         advance_run(run, None, &mut readers, &progress);
-        narrator.finish();
+        narrator.finish(run)
     } else {
         advance_run(run, None, &mut readers, &progress);
-    }
+        None
+    };
     // The readers may have stopped early, but the exit code must reflect the whole run.
     if run.now() < prepared.plan.until {
         run.play_until(prepared.plan.until);
     }
+    highlight
 }
 
 fn print_elapsed(run: &Run, real: Span, screen: &mut CliScreen) {

@@ -149,6 +149,11 @@ impl CliScreen {
         self.width
     }
 
+    /// Wraps later text at `columns` at the latest, also in a pipe.
+    pub(crate) fn limit_width(&mut self, columns: usize) {
+        self.width = Some(self.width.map_or(columns, |width| width.min(columns)));
+    }
+
     /// Whether a write has failed, so that further output is dropped.
     pub(crate) fn is_closed(&self) -> bool {
         self.closed
@@ -195,7 +200,11 @@ impl CliScreen {
     ) {
         let max_width = self.width.map_or(usize::MAX, |width| width.saturating_sub(indent).max(20));
         let mut first = true;
-        for part in wrap_words(text, max_width) {
+        // Without a width, the line breaks of the text are left as they are.
+        let lines = text
+            .split(|ch| ch == '\n' && self.width.is_some())
+            .flat_map(|line| wrap_words(line, max_width));
+        for part in lines.collect::<Vec<_>>() {
             let painted = self.styled(&part, paint);
             let prefix = if first { head.to_owned() } else { " ".repeat(indent) };
             self.write_line(&format!("{prefix}{painted}"));
@@ -280,21 +289,26 @@ pub(crate) fn is_colour_disabled() -> bool {
     set("NO_COLOR") || std::env::var_os("TERM").is_some_and(|term| term == "dumb")
 }
 
-/// Wraps text at spaces so that no line is wider than `max_width` columns.
+/// Wraps text at spaces so that no line is wider than `max_width` columns. A command that ends the text stays
+/// whole, and so does a number with its unit.
 fn wrap_words(text: &str, max_width: usize) -> Vec<String> {
+    const PROPOSED_COMMANDS: [&str; 3] = [": prova ", ": kubectl create role ", ": --set "];
     if text.width() <= max_width {
         return vec![text.to_owned()];
     }
-    let mut lines = vec![String::new()];
-    for word in text.split(' ') {
-        let line = lines.last_mut().expect("there is always a line");
-        if line.is_empty() {
-            line.push_str(word);
-        } else if line.width() + 1 + word.width() <= max_width {
-            line.push(' ');
-            line.push_str(word);
-        } else {
-            lines.push(word.to_owned());
+    let start = PROPOSED_COMMANDS.iter().filter_map(|start| text.rfind(start)).max();
+    let start = start.filter(|at| !text[*at..].contains(". "));
+    let (prose, command) = start.map_or((text, None), |at| (&text[..=at], Some(&text[at + 2..])));
+    let words: Vec<&str> = prose.split(' ').chain(command).collect();
+    let is_unit =
+        |word: &str| ["s", "ms", "%"].contains(&word.trim_end_matches([',', '.', ':', ';', ')']));
+    let mut lines: Vec<String> = Vec::new();
+    for word in words.chunk_by(|_, next| is_unit(next)).map(|words| words.join(" ")) {
+        match lines.last_mut() {
+            Some(line) if line.width() + 1 + word.width() <= max_width => {
+                *line += &format!(" {word}")
+            }
+            _ => lines.push(word),
         }
     }
     lines
@@ -311,5 +325,7 @@ mod tests {
         assert!(lines.iter().all(|line| line.width() <= 12), "{lines:?}");
         assert_eq!(lines.join(" "), text);
         assert_eq!(wrap_words("kısa", 80), ["kısa"]);
+        let lines = wrap_words("it took about 15 s. Try this: prova run a.yaml b.yaml", 17);
+        assert_eq!(lines, ["it took about", "15 s. Try this:", "prova run a.yaml b.yaml"]);
     }
 }

@@ -58,7 +58,8 @@ fn nodes_without_a_kubelet_are_grouped_and_not_reported_ready() {
     let node = "apiVersion: v1\nkind: Node\nmetadata: {name: paper-#}\nstatus: {allocatable: {cpu: \"1\"}}";
     let (_, text) =
         run_on_file(&["run", "--until", "3m"], ("paper.yaml", &numbered_documents(40, node)));
-    assert_contains_all(&text, &["P0605", "4 nodes ready", "the same for 35 more (Ready=Unknown)"]);
+    assert_contains_all(&text, &["P0605", "paper-0 is not ready: Ready=Unknown", "and 33 more"]);
+    assert!(!text.contains("is ready"), "{text}");
     assert!(text.lines().count() < 45, "{text}");
 }
 

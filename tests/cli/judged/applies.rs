@@ -65,7 +65,8 @@ fn manifest_files_are_applied_in_command_line_order() {
     let dir = create_dir("arguments");
     let (exit, text) = run(&["crd.yaml", "shop.yaml"], &dir);
     assert_eq!(exit, 0, "{text}");
-    assert_eq!(text.matches("❯ kubectl apply").count(), 2, "{text}");
+    let (_, verbose) = run(&["crd.yaml", "shop.yaml", "-v"], &dir);
+    assert_eq!(verbose.matches("❯ kubectl: kubectl apply").count(), 2, "{verbose}");
     assert!(text.contains("kubectl apply runs 2 times"), "{text}");
     // kubectl resolves all kinds in a directory before it creates the first object.
     let (exit, text) = run(&["."], &dir);

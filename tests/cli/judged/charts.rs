@@ -50,7 +50,7 @@ fn only_hooks_that_an_installation_skips_are_left_out() {
         "a.ron",
         r#"(title: "a", apply: ["a.yaml"], expect: [settles(that: exists("pod/check"))])"#,
     );
-    assert_run(test, &[MANIFEST, &hook], "a.ron", (0, "pod/check exists"));
+    assert_run(test, &[MANIFEST, &hook], "a.ron -v", (0, "✔ pod/check must exist"));
 }
 
 #[test]
@@ -59,7 +59,10 @@ fn custom_kind_is_refused_unless_its_definition_is_assumed() {
         ("charts-definitions", custom("example.com", "Route", "resources: [a], template: b"));
     let older = route.replace("/v1", "/v1beta1").replace("db", "old");
     let text = assert_run(test, &[MANIFEST, SERVICE, &route], "a.yaml", (1, "--assume-crds"));
-    assert!(text.lines().nth(3).unwrap().contains("a bare cluster refuses"), "{text}");
+    assert!(
+        text.lines().skip(1).take(2).collect::<String>().contains("a bare cluster refuses"),
+        "{text}"
+    );
     assert_run(
         test,
         &[MANIFEST, &route, &older],
@@ -137,8 +140,8 @@ fn generated_name_is_explained_and_its_job_is_judged() {
     let text = assert_run(
         "charts-name",
         &[job, job],
-        "a.yaml",
-        (0, "job/seed-00002 complete, or running"),
+        "a.yaml -v",
+        (0, "job/seed-00002 must be complete, or running"),
     );
     assert!(text.contains("`kubectl apply` refuses `generateName`"), "{text}");
 }

@@ -105,7 +105,7 @@ fn failure_takes_precedence_over_inconclusive_in_a_comparison() {
     dir_with_file("verdict-compare", "a.yaml", &inconclusive);
     let dir = dir_with_file("verdict-compare", "b.yaml", &failing);
     let output = prova(&["compare", "a.yaml", "b.yaml", "--until", "40s", "--lang", "en"], &dir);
-    for cause in ["a.yaml: Pod/default/p: spec.volumes[v].nfs", "b.yaml: …pod/p ready"] {
+    for cause in ["a.yaml: Pod/default/p: spec.volumes[v].nfs", "b.yaml: …pod/p must be ready"] {
         assert_eq!(Failed(cause).describe_mismatch(&output), None);
     }
 }
@@ -189,10 +189,10 @@ fn repeated_messages_are_collapsed_unless_verbose() {
     assert!(text.contains("and 27 more"), "{text}");
     let failing = numbered(failing);
     let (_, text) = run("verdict-folded", "m.yaml", &failing, &["--until", "40s"]);
-    assert!(text.contains("and 18 more") && !text.contains("pod/p29 ready"), "{text}");
+    assert!(text.contains("and 18 more") && !text.contains("pod/p29 must be ready"), "{text}");
     let dir = dir_with_file("verdict-folded", "m.yaml", &failing);
     let all = stdout_text(&prova(&["run", "m.yaml", "--until", "40s", "-v", "--lang", "en"], &dir));
-    assert!(all.contains("pod/p29 ready"), "{all}");
+    assert!(all.contains("pod/p29 must be ready"), "{all}");
 }
 
 #[test]
@@ -210,9 +210,10 @@ fn repeated_create_failures_are_collapsed_into_one_message() {
 #[test]
 fn a_pod_beyond_max_pods_stays_pending() {
     // The kube-system pods use two pod slots on each node.
-    for (setting, expected) in
-        [("max-pods=2", Failed("pod/p…3 Too many pods")), ("max-pods=20", Passed)]
-    {
+    for (setting, expected) in [
+        ("max-pods=2", Failed("n1, n2, n3: already at the limit of 2 pods")),
+        ("max-pods=20", Passed),
+    ] {
         let flags = ["--until", "40s", "--set", setting];
         assert_result("verdict-max-pods", "m.yaml", &pod_manifest("", ""), &flags, expected);
     }

@@ -1,7 +1,7 @@
 //! Checks that the outputs, screens and pictures in the docs match the real command output.
 //!
-//! A line ``` `prova …`: ``` introduces a `screen` block (the whole output) or a `shortened` block (the
-//! output of `run` with two cuts). A comment `<!-- prova … -->` introduces the image on the next line.
+//! A line ``` `prova …`: ``` introduces a `screen` block with the whole output.
+//! A comment `<!-- prova … -->` introduces the image on the next line.
 
 use super::{code_blocks, documentation_page_paths, read_page, repository_root};
 use crate::{process_exit_code, prova, stderr_text, stdout_text};
@@ -23,35 +23,32 @@ fn command_output(command: &str) -> String {
 
 #[test]
 fn manual_samples_are_real_output() {
-    for (info, min) in [("screen", 3), ("shortened", 1)] {
-        let mut count = 0;
-        for name in documentation_page_paths() {
-            let page = read_page(&name);
-            let fence = format!("```{info}\n");
-            let mut regenerated = String::new();
-            let mut rest = page.as_str();
-            for documented in code_blocks(&page, info) {
-                let (before, after) = rest.split_once(&format!("{fence}{documented}")).unwrap();
-                let line = before.trim_end().lines().last().unwrap_or_default();
-                let command = line.strip_prefix("`prova ").and_then(|rest| rest.strip_suffix("`:"));
-                let command = command.unwrap_or_else(|| panic!("{name}: `{line}` is no command"));
-                let real = command_output(command);
-                let real = if info == "shortened" { shorten_output(&real) } else { real };
-                assert!(
-                    should_update_snapshots() || documented == real,
-                    "{name}: `prova {command}` prints\n{real}"
-                );
-                regenerated.extend([before, fence.as_str(), real.as_str()]);
-                rest = after;
-                count += 1;
-            }
-            regenerated.push_str(rest);
-            if regenerated != page {
-                std::fs::write(repository_root().join(&name), regenerated).unwrap();
-            }
+    let mut count = 0;
+    for name in documentation_page_paths() {
+        let page = read_page(&name);
+        let fence = "```screen\n";
+        let mut regenerated = String::new();
+        let mut rest = page.as_str();
+        for documented in code_blocks(&page, "screen") {
+            let (before, after) = rest.split_once(&format!("{fence}{documented}")).unwrap();
+            let line = before.trim_end().lines().last().unwrap_or_default();
+            let command = line.strip_prefix("`prova ").and_then(|rest| rest.strip_suffix("`:"));
+            let command = command.unwrap_or_else(|| panic!("{name}: `{line}` is no command"));
+            let real = command_output(command);
+            assert!(
+                should_update_snapshots() || documented == real,
+                "{name}: `prova {command}` prints\n{real}"
+            );
+            regenerated.extend([before, fence, real.as_str()]);
+            rest = after;
+            count += 1;
         }
-        assert!(count >= min, "only {count} `{info}` blocks were found");
+        regenerated.push_str(rest);
+        if regenerated != page {
+            std::fs::write(repository_root().join(&name), regenerated).unwrap();
+        }
     }
+    assert!(count >= 4, "only {count} `screen` blocks were found");
 }
 
 #[test]
@@ -92,13 +89,4 @@ fn find_overflow(svg: &str) -> Option<&str> {
         let length = number(line, "textLength").or_else(|| number(line, "width"));
         number(line, "x").zip(length).is_some_and(|(x, length)| x + length > width)
     })
-}
-
-/// Removes the notes and most of the beginning from a run's output.
-fn shorten_output(run: &str) -> String {
-    let lines: Vec<&str> = run.lines().map(str::trim_end).collect();
-    let first = lines.iter().position(|line| line.starts_with('[')).unwrap();
-    let fault = lines.iter().position(|line| line.contains('✖')).unwrap();
-    let parts = [&lines[..2], &["…"], &lines[first..first + 8], &["…"], &lines[fault - 2..]];
-    format!("{}\n", parts.concat().join("\n"))
 }

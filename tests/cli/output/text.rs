@@ -80,7 +80,7 @@ fn control_characters_from_files_never_reach_the_output() {
 #[test]
 fn color_codes_are_escaped_only_if_they_come_from_input() {
     let dir = dir_with_control_chars("colours");
-    let text = stdout_text(&assert_exit_code(0, "prova run nasty.ron --color always", &dir));
+    let text = stdout_text(&assert_exit_code(0, "prova run nasty.ron -v --color always", &dir));
     assert!(text.contains("\u{1b}[94m✔\u{1b}[0m"), "{text}");
     assert!(text.contains(r"a\u001b]0;t\u0007\u001b[1m\u009b5m"), "{text}");
 }

@@ -25,7 +25,7 @@ fn manual_page_includes_the_recipe_files() {
 #[test]
 fn indexed_job_completes_despite_a_node_failure() {
     let (exit, output) = simulate_job("recipe-job", JOB);
-    assert!(exit == 0 && output.contains("✔ Every index completes"), "{output}");
+    assert!(exit == 0 && output.contains("job/sweep: Completed"), "{output}");
 }
 
 #[test]

@@ -74,7 +74,7 @@ pub(super) fn print_verdicts(series: &SweepSeries, screen: &mut CliScreen) {
         );
     }
     match series.rerun_inconclusive() {
-        Some((run, report)) => print_verdict::print_report(prepared, &run, &report, screen),
+        Some((run, report)) => print_verdict::print_report(prepared, (&run, &report), None, screen),
         None => print_failures(prepared, series, screen),
     }
     if let Some((sample, steps)) = series.shrunk_failure() {

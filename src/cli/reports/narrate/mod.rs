@@ -1,31 +1,43 @@
-//! The narrator: prints the facts of a run as a human-readable timeline.
+//! The narrator: prints a run as a story.
 //!
-//! Without `--verbose`, routine facts are aggregated (three pods of a Deployment that become ready together
-//! are one line) and redundant ones are omitted. With it, every fact gets a line.
+//! An outcome is one line, which folds its expected consequences and its repeats. With `--verbose`, every
+//! fact gets a line instead.
 //!
 //! | File | Contents |
 //! |---|---|
-//! | `ordered_line_buffer` | keeps lines in time order while some are incomplete |
-//! | `aggregate_facts` | selects and groups the facts to report |
-//! | `fact_group_summaries` | groups of facts and their summary lines |
-//! | `pod_tracking` | the tracked state of pods |
-//! | `fold_repeats` | collapses the same change to many objects |
-//! | `lost_requests` | episodes of lost requests |
+//! | `story` | passes each fact on, and tells commands and faults |
+//! | `timeline` `story_line` `times` | the order and folding of lines; one line; rounded times |
+//! | `start_up` | the start of a run |
+//! | `workloads` `pods` | the outcome of a workload's change; the troubles of pods |
+//! | `nodes` | nodes and endpoints |
+//! | `events` | Events, and the translation of their messages |
+//! | `load_changes` `scaling_series` | the load; an autoscaler's decisions |
+//! | `elections` | the elections of etcd |
+//! | `lost_requests` | periods of lost requests |
 
-mod aggregate_facts;
-mod fact_group_summaries;
-mod fold_repeats;
+mod elections;
+mod events;
+mod load_changes;
 mod lost_requests;
-mod ordered_line_buffer;
-mod pod_tracking;
+mod nodes;
+mod pods;
+mod scaling_series;
+mod start_up;
+mod story;
+mod story_line;
+mod timeline;
+mod times;
+mod workloads;
 
-use crate::kernel::SimTime;
+use crate::api::{Kind, ObjectKey};
+use crate::kernel::{OrderedSet, SimTime, Span};
 use crate::lab::{Checkpoint, Run};
 use crate::narration::LineSeverity;
 use crate::narration::client_names::process_name;
+use crate::narration::explanation::{WaitKind, waits_before};
 use crate::narration::fact_sentence::format_fact;
 use crate::narration::shorten_messages::truncate_lines;
-use crate::observe::{FactId, FactKind, Observation, describe_fact};
+use crate::observe::{Fact, FactId, FactKind, Observation, describe_fact};
 use crate::scenario::Plan;
 use crate::wire::Note;
 
@@ -33,8 +45,14 @@ use crate::cli::number_format;
 use crate::cli::output::console::{CliScreen, CliTextStyle};
 use crate::cli::run_playback_loop::RunReader;
 
-use aggregate_facts::FactAggregator;
-use ordered_line_buffer::{NarrationLine, OrderedLineBuffer};
+pub(super) use events::translate_status;
+use story::Story;
+use story_line::StoryLine;
+pub(super) use story_line::list_names;
+
+/// Every pod waits a few seconds for its image and its probes. Only longer waits get a line.
+const MIN_WAIT: Span = Span::secs(5);
+const MAX_WAITS: usize = 2;
 
 fn tone_style(tone: LineSeverity) -> CliTextStyle {
     match tone {
@@ -47,94 +65,137 @@ fn tone_style(tone: LineSeverity) -> CliTextStyle {
     }
 }
 
+/// An object and a moment of the story about which `prova explain` can say more.
+pub(crate) type Highlight = (SimTime, (Kind, ObjectKey));
+
 /// Prints the timeline of a run.
 pub(crate) struct Narrator<'s> {
     screen: &'s mut CliScreen,
-    buffer: OrderedLineBuffer,
-    aggregator: FactAggregator,
+    story: Story,
+
+    time_columns: usize,
+    highlight: Option<Highlight>,
+    /// The waits that were shown, each with the second in which it began.
+    shown_waits: OrderedSet<(WaitKind, u64)>,
 }
 
 impl<'s> Narrator<'s> {
     pub(crate) fn new(screen: &'s mut CliScreen, plan: &Plan) -> Self {
-        let aggregator = FactAggregator::new(screen.lang, plan);
-        Narrator { screen, buffer: OrderedLineBuffer::default(), aggregator }
-    }
-
-    /// Closes all open groups and prints the remaining lines.
-    pub(crate) fn finish(&mut self) {
-        self.aggregator.flush_expired(&mut self.buffer, SimTime::MAX);
-        self.print_finished_lines();
-    }
-
-    fn print_finished_lines(&mut self) {
-        for mut line in self.buffer.take_finished() {
-            if !self.screen.options.verbose {
-                line.text = truncate_lines(&line.text);
-            }
-            print_line(self.screen, &line);
+        Narrator {
+            story: Story::new(screen.lang, plan),
+            screen,
+            time_columns: times::column_width(plan.until),
+            highlight: None,
+            shown_waits: OrderedSet::new(),
         }
+    }
+
+    /// Prints the remaining lines, and returns the last outcome that had to wait, or else the last one.
+    pub(crate) fn finish(mut self, run: &Run) -> Option<Highlight> {
+        self.print_story(run, true);
+        self.highlight
+    }
+
+    fn print_story(&mut self, run: &Run, is_end: bool) {
+        if self.screen.options.verbose {
+            return;
+        }
+        let lang = self.screen.lang;
+        for mut line in self.story.take_finished(run, is_end) {
+            let StoryLine { from, to, tone, .. } = line;
+            let time =
+                times::format_range(lang, from.since(SimTime::ZERO), to.since(SimTime::ZERO));
+            let stamp = format!("{time:>width$}", width = self.time_columns);
+            let indent = self.print_line(&stamp, tone, &truncate_lines(&line.text(lang)));
+            let waits = self.new_waits(run, &line);
+            let has_waits = !waits.is_empty();
+            if !has_waits && line.details.is_empty() && !line.bookmark.is_empty() {
+                line.details.push(line.bookmark);
+            }
+            for detail in waits.iter().chain(&line.details) {
+                self.screen.write_wrapped(&" ".repeat(indent), detail, CliTextStyle::Dim, indent);
+            }
+            if let Some(object) = line.object.filter(|_| has_waits || self.shown_waits.is_empty()) {
+                self.highlight = Some((from, object));
+            }
+        }
+    }
+
+    /// What the line's outcome waited for, unless an earlier line has said so.
+    fn new_waits(&mut self, run: &Run, line: &StoryLine) -> Vec<String> {
+        let lang = self.screen.lang;
+        // A long run has dropped the causes of its facts.
+        let has_causes = run.seen().is_some_and(|seen| !seen.facts.is_incomplete());
+        let outcome = line.outcome.filter(|_| has_causes);
+        let mut waits = outcome.map(|fact| waits_before(run, fact, lang)).unwrap_or_default();
+        waits.retain(|wait| {
+            let until = wait.until.unwrap_or(line.from);
+            until >= line.waits_from
+                && (until.since(wait.since) >= MIN_WAIT || wait.kind == WaitKind::ElectionTimeout)
+                && self.shown_waits.insert((wait.kind, wait.since.as_secs()))
+        });
+        waits.iter().take(MAX_WAITS).rev().map(|wait| wait.sentence(lang)).collect()
+    }
+
+    fn print_fact(&mut self, fact: &Fact, observation: &Observation) {
+        let lang = self.screen.lang;
+        for fields in describe_fact(fact, &observation.directory) {
+            if crate::dashboard::notable_facts::is_unchanged(&fields) {
+                continue;
+            }
+            let (tone, text) = format_fact(&fields, lang);
+            let text = match &fact.what {
+                // Omit the actor: it is the first process to apply the change, not the one that requested it.
+                FactKind::Changed(_) => text,
+                FactKind::Noted(_) => {
+                    let name = observation.directory.name(fact.actor);
+                    format!("{}: {text}", process_name(lang, &name))
+                }
+            };
+            let format = if self.screen.options.plain {
+                number_format::format_timestamp
+            } else {
+                number_format::log_prefix
+            };
+            self.print_line(&format(lang, fact.at), tone, &text);
+        }
+    }
+
+    /// Prints a time, a symbol and a text. Returns the indent for the lines below it.
+    fn print_line(&mut self, stamp: &str, tone: LineSeverity, text: &str) -> usize {
+        let screen = &mut *self.screen;
+        if screen.options.plain {
+            screen.write_line(&format!(
+                "{} {}: {text}",
+                stamp.trim_start(),
+                tone.word(screen.lang)
+            ));
+            return 2;
+        }
+        let sign = screen.styled(tone.sign(), tone_style(tone));
+        let head = format!("{} {sign} ", screen.styled(stamp, CliTextStyle::Dim));
+        let indent = stamp.chars().count() + 3;
+        screen.write_wrapped(&head, text, tone_style(tone), indent);
+        indent
     }
 }
 
 impl RunReader for Narrator<'_> {
     fn on_fact(&mut self, id: FactId, observation: &Observation) {
         let Some(fact) = observation.facts.get(id) else { return };
-        let is_proxy_rules = matches!(&fact.what, FactKind::Noted(Note::Rules { .. }));
-        if is_proxy_rules && self.aggregator.is_large_cluster() && !self.screen.options.verbose {
-            return;
-        }
-        for fields in describe_fact(fact, &observation.directory) {
-            if self.screen.options.verbose {
-                if crate::dashboard::notable_facts::is_unchanged(&fields) {
-                    continue;
-                }
-                let (tone, text) = format_fact(&fields, self.screen.lang);
-                let text = match &fact.what {
-                    // Omit the actor: it is the first process to apply the change, not the one that
-                    // requested it.
-                    FactKind::Changed(_) => text,
-                    FactKind::Noted(_) => {
-                        let name = observation.directory.name(fact.actor);
-                        format!("{}: {text}", process_name(self.screen.lang, &name))
-                    }
-                };
-                self.buffer.push(NarrationLine { at: fact.at, tone, text, note: String::new() });
-            } else {
-                self.aggregator.flush_expired(&mut self.buffer, fact.at);
-                self.aggregator.add_fact(&mut self.buffer, fact.at, &fields, observation);
-            }
+        if self.screen.options.verbose {
+            self.print_fact(fact, observation);
+        } else if !matches!(&fact.what, FactKind::Noted(Note::Rules { .. } | Note::Decision(_))) {
+            self.story.add_fact(id, fact, observation);
         }
     }
 
     fn on_checkpoint(&mut self, run: &Run, _checkpoint: &Checkpoint) {
-        self.aggregator.flush_expired(&mut self.buffer, run.now());
-        self.aggregator.forget_old_events(run.now());
-        self.print_finished_lines();
+        self.print_story(run, false);
         self.screen.flush();
     }
 
     fn is_done(&self) -> bool {
         self.screen.is_closed()
-    }
-}
-
-/// Prints a timeline entry: timestamp, symbol, text, and a note below.
-pub(crate) fn print_line(screen: &mut CliScreen, line: &NarrationLine) {
-    let lang = screen.lang;
-    if screen.options.plain {
-        let at = number_format::format_timestamp(lang, line.at);
-        screen.write_line(&format!("{at} {}: {}", line.tone.word(lang), line.text));
-        if !line.note.is_empty() {
-            screen.write_line(&format!("  {}", line.note));
-        }
-        return;
-    }
-    let stamp = screen.styled(&number_format::log_prefix(lang, line.at), CliTextStyle::Dim);
-    let sign = screen.styled(line.tone.sign(), tone_style(line.tone));
-    let head = format!("{stamp} {sign} ");
-    let indent = number_format::log_prefix(lang, line.at).chars().count() + 3;
-    screen.write_wrapped(&head, &line.text, tone_style(line.tone), indent);
-    if !line.note.is_empty() {
-        screen.write_wrapped(&" ".repeat(indent), &line.note, CliTextStyle::Dim, indent);
     }
 }

@@ -1,0 +1,114 @@
+//! Tells the elections of etcd: the rounds without a winner in one line, and the winner with its votes.
+
+use crate::kernel::{OrderedSet, SimTime, Span};
+use crate::lab::Run;
+use crate::narration::LineSeverity;
+use crate::narration::number_format::rounded_duration;
+use crate::texts::narration::NarrationMessage;
+use crate::texts::story::StoryText;
+use crate::texts::{Key as _, Lang};
+
+use super::story::StoryFact;
+use super::story_line::{StoryLine, list_names};
+use super::timeline::Timeline;
+
+/// Rounds without a winner are told after this long, even if they go on.
+const MAX_SILENCE: Span = Span::mins(5);
+
+/// The roles that members have taken since the last line.
+#[derive(Debug, Default)]
+pub(super) struct Elections(Vec<Candidacy>);
+
+#[derive(Debug)]
+struct Candidacy {
+    at: SimTime,
+    member: String,
+    term: u64,
+    /// The fact that the member has won.
+    victory: Option<crate::observe::FactId>,
+}
+
+impl Elections {
+    pub(super) fn on_role(&mut self, fact: StoryFact<'_>) {
+        let (member, term) =
+            (fact.field("member").to_owned(), fact.field("term").parse().unwrap_or(0));
+        let victory = (fact.field("role") == "leader").then_some(fact.id);
+        if victory.is_some() {
+            self.0.retain(|earlier| earlier.term != term);
+        }
+        if victory.is_some() || fact.field("role") == "candidate" {
+            self.0.push(Candidacy { at: fact.at, member, term, victory });
+        }
+    }
+
+    pub(super) fn since(&self) -> Option<SimTime> {
+        self.0.first().map(|candidacy| candidacy.at)
+    }
+
+    pub(super) fn close(
+        &mut self,
+        timeline: &mut Timeline,
+        (run, is_end): (&Run, bool),
+        lang: Lang,
+    ) {
+        while let Some(index) = self.0.iter().position(|candidacy| candidacy.victory.is_some()) {
+            timeline.add(self.0[index].victory_line(run, lang));
+            tell_lost_rounds(timeline, &self.0[..index], lang);
+            self.0.drain(..=index);
+        }
+        if self.since().is_some_and(|since| is_end || run.now().since(since) > MAX_SILENCE) {
+            tell_lost_rounds(timeline, &std::mem::take(&mut self.0), lang);
+        }
+    }
+}
+
+fn tell_lost_rounds(timeline: &mut Timeline, rounds: &[Candidacy], lang: Lang) {
+    let Some((first, last)) = rounds.first().zip(rounds.last()) else { return };
+    let members: OrderedSet<&String> = rounds.iter().map(|round| &round.member).collect();
+    let terms = if first.term == last.term {
+        first.term.to_string()
+    } else {
+        format!("{}–{}", first.term, last.term)
+    };
+    let args = [("terms", terms), ("names", list_names(lang, members.iter()))];
+    let mut line = StoryLine::new(first.at, LineSeverity::Neutral, StoryText::NoMajority, &args);
+    line.to = last.at;
+    timeline.add(line);
+}
+
+impl Candidacy {
+    fn victory_line(&self, run: &Run, lang: Lang) -> StoryLine {
+        let mut args = vec![("member", self.member.clone()), ("term", self.term.to_string())];
+        let mut line = match count_votes(run, self.term) {
+            Some((votes, voters)) => {
+                args.extend([("votes", votes.to_string()), ("voters", voters.to_string())]);
+                StoryLine::new(self.at, LineSeverity::Lead, StoryText::Elected, &args)
+            }
+            None => StoryLine::new(self.at, LineSeverity::Lead, NarrationMessage::Elected, &args),
+        };
+        let mut periods =
+            run.seen().into_iter().flat_map(|seen| seen.metrics.leaderless.iter().rev());
+        let period = periods.find(|(from, length)| *from < self.at && *from + *length >= self.at);
+        line.clauses.extend(period.map(|(_, length)| {
+            StoryText::Leaderless.fill(lang, &[("span", rounded_duration(lang, *length))])
+        }));
+        line.outcome = self.victory;
+        line
+    }
+}
+
+/// The number of votes for the leader of a term, and the number of voters. Members remember their vote only
+/// until the next term.
+fn count_votes(run: &Run, term: u64) -> Option<(usize, usize)> {
+    let world = run.sim().world();
+    let nodes: Vec<_> = (0..world.etcd().len())
+        .filter_map(|index| Some(world.etcd_member(index)?.node()))
+        .collect();
+    let leader =
+        nodes.iter().find(|node| node.term() == term && node.leader() == Some(node.id()))?;
+    let votes =
+        nodes.iter().filter(|node| node.term() == term && node.vote() == Some(leader.id())).count();
+    let is_current =
+        nodes.iter().all(|node| node.term() <= term) && votes >= leader.voters().majority();
+    is_current.then(|| (votes, leader.voters().ids().len()))
+}

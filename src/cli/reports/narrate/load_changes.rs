@@ -1,0 +1,110 @@
+//! Tells when the clients' request rates rise and fall, which the plan says in advance.
+
+use crate::kernel::{OrderedMap, SimTime, Span};
+use crate::narration::client_names::client_name;
+use crate::narration::{LineSeverity, number_format};
+use crate::scenario::Plan;
+use crate::scenario::schema::Traffic;
+use crate::scenario::steps::Action;
+use crate::texts::Lang;
+use crate::texts::story::StoryText;
+use crate::wire::traffic_client_messages::RateCurve;
+
+use super::story_line::{StoryLine, list_names};
+
+/// One line for each period in which the rates of some clients change in one direction, in time order.
+pub(super) fn load_lines(plan: &Plan, lang: Lang) -> Vec<StoryLine> {
+    let rate = |rate: u64| number_format::format_rate(lang, rate);
+    let mut changes: OrderedMap<(SimTime, SimTime, StoryText, String), Vec<String>> =
+        OrderedMap::new();
+    let curves: Vec<_> = plan.traffic.iter().map(|client| client_curves(plan, client)).collect();
+    let points: Vec<_> = curves.iter().map(|curves| rate_points(curves, plan.until)).collect();
+    let first_request =
+        points.iter().flatten().filter(|(_, rate)| *rate > 0).map(|(at, _)| *at).min();
+    for ((client, curves), points) in plan.traffic.iter().zip(&curves).zip(&points) {
+        let name = client_name(lang, &client.name.value);
+        for (at, curve) in curves {
+            let Some(period) = curve.repeats_every else { continue };
+            let rates = curve.points.iter().map(|(_, rate)| *rate);
+            let [low, high] =
+                [rates.clone().min(), rates.max()].map(|value| rate(value.unwrap_or(0)));
+            let key = (
+                *at,
+                *at,
+                StoryText::LoadCycles,
+                number_format::approximate_duration(lang, period),
+            );
+            changes.entry(key).or_default().push(format!("{name} {low}–{high}"));
+        }
+        let segments: Vec<_> = points.windows(2).filter(|pair| pair[0] != pair[1]).collect();
+        let direction = |pair: &[(SimTime, u64)]| pair[1].1.cmp(&pair[0].1);
+        // A sudden start is not part of a rise that follows it.
+        let is_start =
+            |pair: &[(SimTime, u64)]| pair[0].1 == 0 && pair[1].0.since(pair[0].0) <= Span::secs(1);
+        for trend in
+            segments.chunk_by(|one, next| direction(one) == direction(next) && !is_start(one))
+        {
+            let ((from, before), (to, after)) = (trend[0][0], trend[trend.len() - 1][1]);
+            // That the first clients begin is no news.
+            if before != after && !(is_start(trend[0]) && Some(to) <= first_request) {
+                let message =
+                    if after > before { StoryText::LoadRises } else { StoryText::LoadFalls };
+                let text = format!("{name} {} → {}", rate(before), rate(after));
+                changes.entry((from, to, message, String::new())).or_default().push(text);
+            }
+        }
+    }
+    let line = |((from, to, message, span), clients): (
+        &(SimTime, SimTime, StoryText, String),
+        &Vec<String>,
+    )| {
+        let args = [("names", list_names(lang, clients)), ("span", span.clone())];
+        let mut line = StoryLine::new(*from, LineSeverity::Act, *message, &args);
+        let steps = plan
+            .steps
+            .iter()
+            .filter(|step| step.at == *from && matches!(step.action.value, Action::LoadChange(_)));
+        line.details.extend(steps.map(|step| step.note.clone()).find(|note| !note.is_empty()));
+        line.to = *to;
+        line
+    };
+    changes.iter().map(line).collect()
+}
+
+/// A client's curves, each with the time from which it applies.
+fn client_curves(plan: &Plan, client: &Traffic) -> Vec<(SimTime, RateCurve)> {
+    let (start, curve) = (client.start.value.0, client.rate.value.curve(false));
+    let until = client.until.as_ref().map(|until| until.value.0);
+    let first = match curve.repeats_every {
+        Some(_) => (SimTime::ZERO + start, curve),
+        None => (SimTime::ZERO, curve.between(start, until)),
+    };
+    let later = plan.steps.iter().filter_map(|step| {
+        let Action::LoadChange(change) = &step.action.value else { return None };
+        (change.traffic.value == client.name.value)
+            .then(|| (step.at, change.rate.value.curve(false)))
+    });
+    std::iter::once(first).chain(later).collect()
+}
+
+/// The corners of the rate over the whole run. A repeating curve has a line of its own, and counts as flat.
+fn rate_points(curves: &[(SimTime, RateCurve)], end: SimTime) -> Vec<(SimTime, u64)> {
+    let ends = curves.iter().skip(1).map(|(at, _)| end.min(*at)).chain([end]);
+    let pieces = curves.iter().zip(ends).filter(|((from, _), to)| from <= to).flat_map(
+        |((from, curve), to)| {
+            let corners = curve.points.iter().map(|(at, _)| *from + *at).filter(move |at| *at < to);
+            let times = [*from].into_iter().chain(corners).chain([to]);
+            times.map(|at| {
+                (
+                    at,
+                    curve.at(if curve.repeats_every.is_some() {
+                        Span::ZERO
+                    } else {
+                        at.since(*from)
+                    }),
+                )
+            })
+        },
+    );
+    pieces.collect()
+}

@@ -1,0 +1,165 @@
+//! Tells an autoscaler's decisions in one direction as a series, with its first and last calculation.
+
+use std::sync::Arc;
+
+use crate::api::{HorizontalPodAutoscaler, Kind, Object};
+use crate::kernel::{SimTime, Span};
+use crate::lab::Run;
+use crate::narration::LineSeverity;
+use crate::narration::autoscaling::{
+    ScalingDecision, ScalingLimit, decision_history, scale_target,
+};
+use crate::narration::fact_sentence::object_name;
+use crate::observe::{FactId, ObjectChange};
+use crate::texts::story::StoryText;
+use crate::texts::{Key as _, Lang};
+
+use super::story::Story;
+use super::story_line::{Folding, StoryLine};
+use super::timeline::Timeline;
+use super::times::format_range;
+use super::workloads::workload_name;
+
+/// A longer pause between two decisions ends a series.
+const MAX_PAUSE: Span = Span::mins(5);
+/// A series is told after this long, even if it goes on.
+const MAX_LENGTH: Span = Span::hours(2);
+/// A series with more sizes shows only the first and last ones.
+const MAX_SHOWN_SIZES: usize = 10;
+
+/// The series that have not been told yet, oldest first.
+#[derive(Debug, Default)]
+pub(super) struct ScalingSeries(Vec<Series>);
+
+#[derive(Debug)]
+struct Series {
+    scaler: Arc<HorizontalPodAutoscaler>,
+    workload: String,
+    sizes: Vec<i32>,
+    /// The first and the last decision.
+    ends: [(FactId, SimTime); 2],
+    /// The time that each new pod took to become ready.
+    start_times: Vec<Span>,
+}
+
+impl Story {
+    pub(super) fn on_autoscaler_change(
+        &mut self,
+        decision: (FactId, SimTime),
+        change: &ObjectChange,
+        scaler: &Arc<HorizontalPodAutoscaler>,
+    ) {
+        let Some(Object::HorizontalPodAutoscaler(old)) = &change.old else { return };
+        let status = &scaler.status;
+        if status.conditions.is_true("ScalingActive") {
+            let name = object_name(Kind::HorizontalPodAutoscaler, &change.key);
+            self.timeline.withdraw(&name, &name, decision.1);
+        }
+        if old.status.last_scale_time == status.last_scale_time {
+            return;
+        }
+        let workload = workload_name(&scale_target(scaler).1);
+        self.episode(&workload, decision.1).is_autoscaled = true;
+        let (from, to) = (status.current_replicas, status.desired_replicas);
+        let latest = self.series.0.iter_mut().rfind(|series| series.workload == workload);
+        match latest
+            .filter(|series| series.sizes.last() == Some(&from) && series.grows() == (to > from))
+        {
+            Some(series) => {
+                series.sizes.push(to);
+                series.ends[1] = decision;
+            }
+            None => self.series.0.push(Series {
+                scaler: scaler.clone(),
+                workload,
+                sizes: vec![from, to],
+                ends: [decision; 2],
+                start_times: Vec::new(),
+            }),
+        }
+    }
+}
+
+impl ScalingSeries {
+    pub(super) fn since(&self) -> Option<SimTime> {
+        self.0.first().map(|series| series.ends[0].1)
+    }
+
+    /// Returns `false` if the workload's series has been told already.
+    pub(super) fn on_pods_ready(
+        &mut self,
+        workload: &str,
+        start_times: impl Iterator<Item = Span>,
+    ) -> bool {
+        let series = self.0.iter_mut().rfind(|series| series.workload == workload);
+        series.map(|series| series.start_times.extend(start_times)).is_some()
+    }
+
+    pub(super) fn close(
+        &mut self,
+        timeline: &mut Timeline,
+        (run, is_end): (&Run, bool),
+        lang: Lang,
+    ) {
+        let is_over = |series: &mut Series| {
+            let [first, last] = series.ends.map(|(_, at)| run.now().since(at));
+            is_end || last > MAX_PAUSE || first > MAX_LENGTH
+        };
+        for series in self.0.extract_if(.., is_over) {
+            timeline.add(series.line(run, lang));
+        }
+    }
+}
+
+impl Series {
+    fn grows(&self) -> bool {
+        self.sizes.last() > self.sizes.first()
+    }
+
+    fn line(&self, run: &Run, lang: Lang) -> StoryLine {
+        let mut sizes: Vec<String> = self.sizes.iter().map(i32::to_string).collect();
+        if sizes.len() > MAX_SHOWN_SIZES {
+            sizes.splice(3..sizes.len() - 3, ["…".to_owned()]);
+        }
+        let (tone, message) = if self.grows() {
+            (LineSeverity::Good, StoryText::Grows)
+        } else {
+            (LineSeverity::Neutral, StoryText::Shrinks)
+        };
+        let args = [("subject", self.workload.clone()), ("steps", sizes.join(" → "))];
+        let [(first, from), (last, to)] = self.ends;
+        let mut line =
+            StoryLine::new(from, tone, message, &args).about(&self.workload, Folding::Never);
+        (line.to, line.outcome, line.object) = (to, Some(first), Some(scale_target(&self.scaler)));
+        if let Some((min, max)) = self.start_times.iter().min().zip(self.start_times.iter().max()) {
+            line.clauses.push(
+                StoryText::NewPodsReady.fill(lang, &[("span", format_range(lang, *min, *max))]),
+            );
+        }
+        for decision in decision_history(run, &self.scaler) {
+            let label = match (decision.fact == first, decision.fact == last) {
+                (true, true) => StoryText::OnlyDecision,
+                (true, false) => StoryText::FirstDecision,
+                (false, true) => StoryText::LastDecision,
+                (false, false) => continue,
+            };
+            line.details.push(label.fill(lang, &[("formula", describe_decision(&decision, lang))]));
+        }
+        line
+    }
+}
+
+/// The formula, and the limit that changed its result.
+fn describe_decision(decision: &ScalingDecision, lang: Lang) -> String {
+    let formula = decision.build_formula(lang);
+    let terms: String = formula.terms.iter().map(|(_, term)| term.as_str()).collect();
+    let message = match decision.limit {
+        _ if terms.is_empty() => return formula.outcome,
+        None => return terms,
+        Some(ScalingLimit::MaxReplicas) => StoryText::AtMax,
+        Some(ScalingLimit::MinReplicas) => StoryText::AtMin,
+        Some(ScalingLimit::DownWindow(_) | ScalingLimit::UpWindow(_)) => StoryText::InWindow,
+        Some(_) => return format!("{terms}. {}", formula.outcome),
+    };
+    format!("{terms}; {}", message.fill(lang, &[("count", decision.desired.to_string())]))
+}

@@ -1,0 +1,137 @@
+//! Tells the start of a run in one line: what was applied, and what became ready.
+
+use crate::kernel::{SimTime, Span};
+use crate::narration::LineSeverity;
+use crate::narration::fact_sentence::format_fact;
+use crate::scenario::Plan;
+use crate::texts::narration::NarrationMessage;
+use crate::texts::story::StoryText;
+use crate::texts::{Key as _, Lang};
+
+use super::story::{Story, StoryFact};
+use super::story_line::{StoryLine, list_names};
+use super::workloads::QUIET_TIME;
+
+/// The line is printed after this long even if workloads are still making progress.
+const MAX_LENGTH: Span = Span::mins(5);
+
+#[derive(Debug, Default)]
+pub(super) struct StartUp {
+    /// The times of the first command and the latest progress, until the line is complete.
+    period: Option<(SimTime, SimTime)>,
+    objects: usize,
+    /// The plan's initial `kubectl apply` commands that have not begun yet.
+    applies_left: usize,
+    /// The times of the steps that apply objects too.
+    later_applies: Vec<SimTime>,
+    /// The command that is running, and its sentence.
+    running: Option<(String, String)>,
+    /// Replaces the number of applied objects if some were refused.
+    failed_command: Option<String>,
+    /// The numbers of containers and machines of a scenario without Kubernetes.
+    by_hand: Option<(usize, usize)>,
+    /// The workloads that have become ready, with their numbers of pods.
+    ready: Vec<String>,
+    /// The workloads that have failed, or became ready only after a step.
+    late: Vec<String>,
+}
+
+impl StartUp {
+    pub(super) fn new(plan: &Plan) -> Self {
+        let applying = plan.steps.iter().filter(|step| !step.objects.is_empty());
+        StartUp {
+            objects: plan.objects.len(),
+            applies_left: if plan.objects.is_empty() { 0 } else { plan.applies().count() },
+            later_applies: applying.map(|step| step.at).collect(),
+            by_hand: plan
+                .by_hand
+                .as_ref()
+                .map(|manual| (manual.containers.len(), plan.cluster.nodes.len())),
+            ..StartUp::default()
+        }
+    }
+
+    pub(super) fn since(&self) -> Option<SimTime> {
+        self.period.map(|(from, _)| from)
+    }
+
+    /// Returns whether the command applies the plan's own objects.
+    pub(super) fn on_command(&mut self, fact: StoryFact<'_>, lang: Lang) -> bool {
+        let command = fact.field("command");
+        let is_initial = self.applies_left > 0
+            && command.starts_with("kubectl apply")
+            && !self.later_applies.contains(&fact.at);
+        if is_initial {
+            self.applies_left -= 1;
+            self.running = Some((command.to_owned(), format_fact(fact.fields, lang).1));
+            self.period.get_or_insert((fact.at, fact.at));
+        }
+        is_initial
+    }
+
+    pub(super) fn on_answer(&mut self, fact: StoryFact<'_>) {
+        let Some((_, sentence)) =
+            self.running.take_if(|(command, _)| command == fact.field("command"))
+        else {
+            return;
+        };
+        self.extend(fact.at);
+        if fact.fields.field("error").is_some() {
+            self.failed_command = Some(sentence);
+        }
+    }
+
+    pub(super) fn on_manual_setup(&mut self, at: SimTime) {
+        self.period = self.period.or(self.by_hand.map(|_| (at, at)));
+    }
+
+    pub(super) fn on_ready(&mut self, at: SimTime, workload: &str, pods: usize) {
+        self.ready.extend((pods > 0).then(|| format!("{workload} {pods}")));
+        self.extend(at);
+    }
+
+    pub(super) fn on_late(&mut self, workload: &str) {
+        self.late.push(workload.to_owned());
+    }
+
+    fn extend(&mut self, at: SimTime) {
+        self.period = self.period.map(|(from, to)| (from, to.max(at)));
+    }
+}
+
+impl Story {
+    pub(super) fn close_start_up(&mut self, now: SimTime, is_end: bool) {
+        let (lang, start_up) = (self.lang, &mut self.start_up);
+        let Some((from, to)) = start_up.period else { return };
+        let is_applied = start_up.applies_left == 0 && start_up.running.is_none();
+        let is_over =
+            is_applied && now.since(to) > QUIET_TIME && !self.workloads.is_starting_up(now);
+        if !is_over && !is_end && now.since(from) < MAX_LENGTH {
+            return;
+        }
+        let unready = [std::mem::take(&mut start_up.late), self.workloads.end_start_up()].concat();
+        let command = start_up
+            .failed_command
+            .take()
+            .or(start_up.running.take().map(|(_, sentence)| sentence));
+        let text = match start_up.by_hand {
+            Some((count, nodes)) => NarrationMessage::SetUpByHand
+                .fill(lang, &[("count", count.to_string()), ("nodes", nodes.to_string())]),
+            None => command.clone().unwrap_or_else(|| {
+                StoryText::Applied.fill(lang, &[("count", start_up.objects.to_string())])
+            }),
+        };
+        let mut line = StoryLine::sentence(from, (LineSeverity::Act, text));
+        line.to = to;
+        let is_healthy = is_applied && unready.is_empty() && command.is_none();
+        let label = if is_healthy { StoryText::AllReady } else { StoryText::SomeReady };
+        for (label, names) in [(label, &start_up.ready), (StoryText::NotReady, &unready)] {
+            line.clauses.extend(
+                (!names.is_empty())
+                    .then(|| label.fill(lang, &[("names", list_names(lang, names))])),
+            );
+        }
+        *start_up = StartUp::default();
+        self.timeline.add(line);
+    }
+}

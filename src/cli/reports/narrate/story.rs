@@ -1,0 +1,255 @@
+//! Passes each fact to the part of the story that it belongs to, and tells the steps of the scenario.
+
+use crate::api::{Kind, Node, Object, ObjectKey, Resource as _};
+use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span, StableSort as _};
+use crate::lab::Run;
+use crate::narration::LineSeverity;
+use crate::narration::fact_sentence::{describe_target, field, format_fact};
+use crate::observe::{Fact, FactFields, FactId, FactKind, Observation, describe_fact};
+use crate::scenario::Plan;
+use crate::scenario::steps::Action;
+use crate::texts::narration::NarrationMessage;
+use crate::texts::verdict::VerdictText;
+use crate::texts::{Key as _, Lang};
+
+use super::elections::Elections;
+use super::events::translate_fact;
+use super::load_changes::load_lines;
+use super::lost_requests::RequestLosses;
+use super::pods::NarratedPod;
+use super::scaling_series::ScalingSeries;
+use super::start_up::StartUp;
+use super::story_line::{Folding, StoryLine};
+use super::timeline::{START_UP_LIMIT, Timeline};
+use super::workloads::Workloads;
+
+/// How often the open parts of the story are checked for their end.
+const TICK: Span = Span::secs(1);
+/// The end of the boot phase, whose elections and endpoints are not reported.
+pub(super) const BOOT_END: SimTime = SimTime::from_secs(5);
+/// An expected consequence follows its cause within this time.
+pub(super) const CONSEQUENCE_WINDOW: Span = Span::secs(5);
+
+/// One aspect of a fact.
+#[derive(Clone, Copy)]
+pub(super) struct StoryFact<'f> {
+    pub(super) id: FactId,
+    pub(super) at: SimTime,
+    pub(super) fields: &'f FactFields,
+    pub(super) observation: &'f Observation,
+}
+
+impl StoryFact<'_> {
+    pub(super) fn field(&self, name: &str) -> &str {
+        field(self.fields, name)
+    }
+
+    /// The name of the fact's object.
+    pub(super) fn name(&self) -> &str {
+        self.fields.object.as_ref().map_or("", |(_, key)| key.name.as_str())
+    }
+
+    /// The fact as a line of its own.
+    pub(super) fn line(&self, lang: Lang) -> StoryLine {
+        self.as_outcome(StoryLine::sentence(self.at, translate_fact(self.fields, lang)))
+    }
+
+    pub(super) fn as_outcome(&self, mut line: StoryLine) -> StoryLine {
+        (line.outcome, line.object) = (Some(self.id), self.fields.object.clone());
+        line
+    }
+}
+
+pub(super) struct Story {
+    pub(super) lang: Lang,
+    pub(super) timeline: Timeline,
+    pub(super) start_up: StartUp,
+    pub(super) pods: OrderedMap<ObjectKey, NarratedPod>,
+    pub(super) workloads: Workloads,
+    pub(super) series: ScalingSeries,
+    /// The nodes that have been ready at least once.
+    pub(super) ready_nodes: OrderedSet<String>,
+    /// The taints that were reported, with their nodes.
+    pub(super) taints: OrderedSet<(String, String)>,
+    pub(super) last_pod_change: SimTime,
+    last_command: (SimTime, String),
+    elections: Elections,
+    losses: RequestLosses,
+    /// The notes of the steps that have not been told yet.
+    notes: Vec<(SimTime, String)>,
+    /// Each bookmark's note, and whether a condition decides its time.
+    bookmarks: OrderedMap<String, (String, bool)>,
+    reached_bookmarks: Vec<(SimTime, String)>,
+    /// The changes of the load that are still to come, latest first.
+    load: Vec<StoryLine>,
+    last_tick: SimTime,
+}
+
+impl Story {
+    pub(super) fn new(lang: Lang, plan: &Plan) -> Self {
+        let objects = plan.cluster.snapshot.as_ref().map_or(&[][..], |dump| &dump.objects);
+        let nodes = objects.iter().filter_map(Node::of);
+        let noted = plan.steps.iter().filter(|step| {
+            !step.note.is_empty() && !matches!(step.action.value, Action::LoadChange(_))
+        });
+        let marks = plan
+            .bookmarks
+            .iter()
+            .map(|mark| (mark.name.value.clone(), (mark.note.clone(), mark.at.is_none())));
+        Story {
+            lang,
+            timeline: Timeline::default(),
+            start_up: StartUp::new(plan),
+            pods: OrderedMap::new(),
+            workloads: Workloads::default(),
+            series: ScalingSeries::default(),
+            ready_nodes: nodes.map(|node| node.metadata.name.to_string()).collect(),
+            taints: OrderedSet::new(),
+            last_pod_change: SimTime::ZERO,
+            last_command: (SimTime::ZERO, String::new()),
+            elections: Elections::default(),
+            losses: RequestLosses::default(),
+            notes: noted.map(|step| (step.at, step.note.clone())).collect(),
+            bookmarks: marks.collect(),
+            reached_bookmarks: Vec::new(),
+            load: load_lines(plan, lang).into_iter().rev().collect(),
+            last_tick: SimTime::ZERO,
+        }
+    }
+
+    pub(super) fn add_fact(&mut self, id: FactId, fact: &Fact, observation: &Observation) {
+        if fact.at.since(self.last_tick) >= TICK {
+            self.tick(fact.at, false);
+        }
+        let mut pod = None;
+        if let FactKind::Changed(change) = &fact.what {
+            pod = self.track_pod(fact.at, change, observation);
+            self.on_workload_change(fact.at, change);
+            if let Some(Object::HorizontalPodAutoscaler(scaler)) = &change.new {
+                self.on_autoscaler_change((id, fact.at), change, scaler);
+            }
+        }
+        let mut aspects = describe_fact(fact, &observation.directory);
+        // A restart comes before the readiness that is written with it.
+        aspects.stable_sort_by_key(|fields| fields.what != "pod.restarted");
+        for fields in &aspects {
+            self.add_aspect(StoryFact { id, at: fact.at, fields, observation }, pod.as_ref());
+        }
+    }
+
+    fn add_aspect(&mut self, fact: StoryFact<'_>, pod: Option<&NarratedPod>) {
+        let lang = self.lang;
+        match fact.fields.what {
+            "kubectl" => self.on_command(fact),
+            "fault" if fact.field("name") == "load_change" => self.timeline.last_step = fact.at,
+            "fault" => self.add_step(fact, &describe_target(fact.field("target"), lang)),
+            "bookmark" => self.reached_bookmarks.push((fact.at, fact.field("name").to_owned())),
+            "hand.set-up" | "hand.first-table" => self.start_up.on_manual_setup(fact.at),
+            what if what.starts_with("hand.") => self.add_own_line(fact, fact.field("machine")),
+            what if what.starts_with("machine.") => self.add_own_line(fact, fact.field("node")),
+            what if what.starts_with("node.") => self.on_node_fact(fact),
+            "access.denied" => self.add_own_line(fact, fact.field("user")),
+            "pod.held" | "access.warned" | "etcd.restored" => self.add_own_line(fact, fact.name()),
+            "raft.role" if fact.at > BOOT_END => self.elections.on_role(fact),
+            "lease.leader" if fact.at > BOOT_END => self.add_own_line(fact, ""),
+            "endpoints.ready" => self.on_endpoints(fact),
+
+            "request.lost" => self.losses.record(fact, lang),
+            "event" => self.on_event(fact),
+            _ if matches!(fact.fields.object, Some((Kind::Pod, _))) => self.on_pod_fact(fact, pod),
+            "object.created" => self.on_job_created(fact),
+            _ => {}
+        }
+    }
+
+    pub(super) fn add_own_line(&mut self, fact: StoryFact<'_>, subject: &str) {
+        self.timeline.add(fact.line(self.lang).about(subject, Folding::Alike));
+    }
+
+    fn on_command(&mut self, fact: StoryFact<'_>) {
+        let command = fact.field("command");
+        let is_finished = fact.fields.field("answer").or(fact.fields.field("error")).is_some();
+        if !is_finished {
+            self.last_command = (fact.at, command.to_owned());
+            if !self.start_up.on_command(fact, self.lang) {
+                self.add_step(fact, "");
+            }
+            return;
+        }
+        self.start_up.on_answer(fact);
+        let mut line = fact.line(self.lang);
+        if let Some(error) = fact.fields.field("error").filter(|_| self.last_command.1 == command) {
+            // The line above names the command.
+            let error = crate::narration::shorten_messages::fold_similar_lines(error, self.lang);
+            line =
+                StoryLine::new(fact.at, LineSeverity::Bad, VerdictText::Refused, &[("why", error)]);
+        }
+        // What kubectl prints on success adds nothing, but the answer of etcdctl is what was asked for.
+        if line.tone == LineSeverity::Bad
+            || command.starts_with("etcdctl") && fact.field("answer").len() > 2
+        {
+            self.timeline.add(line);
+        }
+    }
+
+    /// Tells a command or a fault, with the scenario's note. Only a fault has a `target`.
+    fn add_step(&mut self, fact: StoryFact<'_>, target: &str) {
+        let mut line = StoryLine::sentence(fact.at, format_fact(fact.fields, self.lang));
+        let note = self.notes.iter().position(|(at, _)| *at == fact.at);
+        line.details.extend(note.map(|index| self.notes.remove(index).1));
+        if !target.is_empty() {
+            line = line.about(target, Folding::Alike);
+        }
+        self.timeline.add_step(line);
+    }
+
+    /// Whether a command has just named this object, so that its change needs no line.
+    pub(super) fn follows_command(&self, fact: StoryFact<'_>) -> bool {
+        let (at, command) = &self.last_command;
+        fact.at.since(*at) <= CONSEQUENCE_WINDOW
+            && command.split([' ', '/']).any(|word| word == fact.name())
+    }
+
+    /// Ends the parts of the story that are over at `now`, or all of them.
+    fn tick(&mut self, now: SimTime, is_end: bool) {
+        self.last_tick = now;
+        while let Some(line) = self.load.pop_if(|line| line.from <= now) {
+            self.timeline.add(line);
+        }
+        self.close_episodes(now, is_end);
+        self.close_start_up(now, is_end);
+        self.losses.close(&mut self.timeline, (now, is_end), self.lang);
+    }
+
+    /// Returns the lines that can no longer change.
+    pub(super) fn take_finished(&mut self, run: &Run, is_end: bool) -> Vec<StoryLine> {
+        let (now, lang) = (run.now(), self.lang);
+        self.tick(now, is_end);
+        self.pods.retain(|_, pod| pod.deleted_at.is_none_or(|at| now.since(at) < START_UP_LIMIT));
+        self.series.close(&mut self.timeline, (run, is_end), lang);
+        self.elections.close(&mut self.timeline, (run, is_end), lang);
+        let open = [
+            self.start_up.since(),
+            self.series.since(),
+            self.elections.since(),
+            self.losses.since(),
+        ];
+        let horizon = open.into_iter().flatten().min().unwrap_or(SimTime::MAX);
+        // The line of a bookmark's moment may be added as late as the report of a stalled change.
+        let now = if is_end { SimTime::MAX } else { now };
+        let is_due = |(at, _): &mut (SimTime, String)| {
+            *at + TICK <= horizon && now.since(*at) > START_UP_LIMIT
+        };
+        for (at, name) in self.reached_bookmarks.extract_if(.., is_due) {
+            let (note, is_observed) = self.bookmarks.get(&name).cloned().unwrap_or_default();
+            let text = NarrationMessage::Bookmark.fill(lang, &[("name", &name)]);
+            let text = if note.is_empty() { text } else { format!("{name}: {note}") };
+            self.timeline.add_bookmark(
+                StoryLine::sentence(at, (LineSeverity::Mark, text)),
+                note,
+                is_observed,
+            );
+        }
+        std::iter::from_fn(|| self.timeline.pop_finished(now, horizon)).collect()
+    }
+}

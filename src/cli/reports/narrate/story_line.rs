@@ -1,0 +1,184 @@
+//! One line of the story, with everything that was folded into it.
+
+use crate::api::{Kind, ObjectKey};
+use crate::kernel::{OrderedMap, OrderedSet, SimTime};
+use crate::narration::{LineSeverity, number_format};
+use crate::observe::FactId;
+use crate::texts::narration::NarrationMessage;
+use crate::texts::story::StoryText;
+use crate::texts::{Key, Lang, LocalizedText};
+
+use super::story::CONSEQUENCE_WINDOW;
+
+const MAX_LISTED_NAMES: usize = 6;
+
+/// Which later lines with the same pattern are folded into a line.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Folding {
+    Never,
+    /// Its repeats until the next step, and the same change to other subjects.
+    Alike,
+    /// As `Alike`, but the first few subjects get a line each, because their figures differ.
+    Similar,
+    /// As `Similar`, and also across steps: the state that it reports has never ended.
+    Lasting,
+    /// As `Similar`, but no repeats, because each has figures of its own.
+    Outcome,
+}
+
+/// When a warning turns out to be a normal part of starting, and is dropped.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Withdrawal {
+    Never,
+    /// If its object is ready soon.
+    IfReady,
+    /// If its object is ready soon, and no step has helped it.
+    IfReadyUnaided,
+}
+
+#[derive(Clone, Debug)]
+pub(super) struct StoryLine {
+    pub(super) from: SimTime,
+    pub(super) to: SimTime,
+    pub(super) tone: LineSeverity,
+    /// Besides `args`, it may use `{count}`, `{names}` and `{nodes}`, which describe `members`.
+    message: LocalizedText,
+    args: Vec<(&'static str, String)>,
+    pub(super) subject: String,
+    /// What the line says, apart from its subject.
+    pub(super) pattern: String,
+    pub(super) folding: Folding,
+    pub(super) withdrawal: Withdrawal,
+    /// The objects that the line counts, each with its node and the number of times that it was added.
+    pub(super) members: OrderedMap<String, (String, u64)>,
+    /// The other subjects to which the same happened.
+    pub(super) others: Vec<String>,
+    /// Expected consequences, as a label and a name.
+    pub(super) effects: OrderedSet<(StoryText, String)>,
+    /// The change in the number of ready endpoints, by Service.
+    pub(super) endpoints: OrderedMap<String, (String, String)>,
+    /// Sentences that continue the line.
+    pub(super) clauses: Vec<String>,
+    /// Lines below it, such as the author's note.
+    pub(super) details: Vec<String>,
+    /// The note of a bookmark at this moment, shown if nothing else is below the line.
+    pub(super) bookmark: String,
+    /// The fact whose waits are shown below the line.
+    pub(super) outcome: Option<FactId>,
+    /// Waits that ended earlier belong to earlier lines.
+    pub(super) waits_from: SimTime,
+    /// The object about which `prova explain` can say more.
+    pub(super) object: Option<(Kind, ObjectKey)>,
+}
+
+impl StoryLine {
+    pub(super) fn new(
+        at: SimTime,
+        tone: LineSeverity,
+        message: impl Key,
+        args: &[(&'static str, String)],
+    ) -> Self {
+        StoryLine {
+            from: at,
+            to: at,
+            tone,
+            message: message.pair(),
+            args: args.to_vec(),
+            subject: String::new(),
+            pattern: String::new(),
+            folding: Folding::Never,
+            withdrawal: Withdrawal::Never,
+            members: OrderedMap::new(),
+            others: Vec::new(),
+            effects: OrderedSet::new(),
+            endpoints: OrderedMap::new(),
+            clauses: Vec::new(),
+            details: Vec::new(),
+            bookmark: String::new(),
+            outcome: None,
+            waits_from: at.saturating_sub(CONSEQUENCE_WINDOW),
+            object: None,
+        }
+    }
+
+    /// A line whose sentence is complete.
+    pub(super) fn sentence(at: SimTime, (tone, text): (LineSeverity, String)) -> Self {
+        StoryLine::new(at, tone, NarrationMessage::Command, &[("command", text)])
+    }
+
+    /// Lets lines that differ from this one at most in their subject be folded into it.
+    pub(super) fn about(mut self, subject: &str, folding: Folding) -> Self {
+        let values = self.args.iter().map(|(_, value)| value.replacen(subject, "", 1));
+        self.pattern = values.fold(self.message.en.to_owned(), |pattern, value| pattern + &value);
+        (self.subject, self.folding) = (subject.to_owned(), folding);
+        self.with_member(subject, "")
+    }
+
+    pub(super) fn with_member(mut self, name: &str, node: &str) -> Self {
+        self.members = [(name.to_owned(), (node.to_owned(), 1))].into_iter().collect();
+        self
+    }
+
+    pub(super) fn concerns(&self, subject: &str) -> bool {
+        self.subject == subject
+            || self.members.contains_key(subject)
+            || self.others.iter().any(|other| other == subject)
+    }
+
+    pub(super) fn text(&self, lang: Lang) -> String {
+        let mut args = self.args.clone();
+        args.extend([
+            ("count", self.members.len().to_string()),
+            ("names", list_names(lang, self.members.keys())),
+            ("nodes", list_nodes(lang, self.members.values().map(|(node, _)| node))),
+        ]);
+        let mut text = self.message.fill(lang, &args);
+        let mut clauses = self.clauses.clone();
+        let others = list_names(lang, &self.others);
+        if !others.is_empty() && text.ends_with(&self.subject) {
+            text = format!("{text}, {others}");
+        } else if !others.is_empty() {
+            clauses.push(StoryText::Likewise.fill(lang, &[("names", others)]));
+        }
+        if let Some(times @ 2..) = self.members.values().map(|(_, times)| *times).max() {
+            let args = [("text", text), ("count", number_format::format_count(lang, times))];
+            text = StoryText::Times.fill(lang, &args);
+        }
+        let changes = self.endpoints.iter().map(|(service, (from, to))| {
+            (StoryText::Endpoints, format!("{service} {from} → {to}"))
+        });
+        let effects: Vec<_> = self.effects.iter().cloned().chain(changes).collect();
+        clauses.extend(effects.chunk_by(|one, next| one.0 == next.0).map(|group| {
+            let names = list_names(lang, group.iter().map(|(_, name)| name));
+            group[0].0.fill(lang, &[("names", names)])
+        }));
+        clauses.into_iter().fold(text, |text, clause| format!("{text}; {clause}"))
+    }
+}
+
+/// Lists the first few names and counts the rest.
+pub(in crate::cli::reports) fn list_names(
+    lang: Lang,
+    names: impl IntoIterator<Item = impl AsRef<str>>,
+) -> String {
+    let mut names = names.into_iter();
+    let listed = names.by_ref().take(MAX_LISTED_NAMES).map(|name| name.as_ref().to_owned());
+    let listed = listed.collect::<Vec<_>>().join(", ");
+    match names.count() {
+        0 => listed,
+        rest => format!(
+            "{listed} {}",
+            NarrationMessage::AndMore.fill(lang, &[("count", rest.to_string())])
+        ),
+    }
+}
+
+/// Lists each node once.
+pub(super) fn list_nodes<'n>(lang: Lang, nodes: impl IntoIterator<Item = &'n String>) -> String {
+    let nodes: OrderedSet<&String> = nodes.into_iter().filter(|node| !node.is_empty()).collect();
+    if nodes.is_empty() {
+        NarrationMessage::NoNode.text(lang).to_owned()
+    } else {
+        list_names(lang, nodes.iter())
+    }
+}

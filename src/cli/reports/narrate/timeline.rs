@@ -1,0 +1,202 @@
+//! Keeps the lines of the story in time order, and folds repeats into them until they are printed.
+
+use std::collections::VecDeque;
+
+use crate::kernel::{SimTime, Span};
+use crate::narration::LineSeverity;
+
+use super::story_line::{Folding, StoryLine, Withdrawal};
+
+/// The time that starting may take. What is unfinished after so long without progress is reported.
+pub(super) const START_UP_LIMIT: Span = Span::secs(60);
+/// Every line is held for this long, because a stalled change is reported at the time of its last progress.
+const MIN_HOLD: Span = Span::secs(65);
+/// A line is printed after this long even if it still repeats, so that a long run shows progress.
+const MAX_HOLD: Span = Span::hours(2);
+const MAX_HELD_LINES: usize = 40;
+/// The longest pause between two repeats that are folded. It exceeds every back-off of Kubernetes.
+const REPEAT_WINDOW: Span = Span::mins(20);
+/// The longest pause between two subjects of one line. The node controller taints a node every 10 s.
+const SUBJECT_WINDOW: Span = Span::secs(15);
+/// The number of subjects that get a line each if their figures differ.
+const MAX_SIMILAR_LINES: usize = 3;
+
+/// The lines that have not been printed yet.
+#[derive(Debug, Default)]
+pub(super) struct Timeline {
+    lines: VecDeque<StoryLine>,
+    /// The time of the latest command or fault. A repeat after it may have another cause.
+    pub(super) last_step: SimTime,
+}
+
+impl Timeline {
+    /// Adds a command or a fault.
+    pub(super) fn add_step(&mut self, line: StoryLine) {
+        let at = line.from;
+        if self.add(line) {
+            self.last_step = at;
+        }
+    }
+
+    /// Returns `false` if the line was folded into an earlier one.
+    pub(super) fn add(&mut self, line: StoryLine) -> bool {
+        let Some(earlier) = self.find_fold_target(&line).map(|index| &mut self.lines[index]) else {
+            let index = self.lines.partition_point(|other| other.from <= line.from);
+            self.lines.insert(index, line);
+            return true;
+        };
+        earlier.to = earlier.to.max(line.to);
+        if earlier.subject == line.subject {
+            for (name, (node, _)) in line.members.iter() {
+                earlier.members.entry(name.clone()).or_insert((node.clone(), 0)).1 += 1;
+            }
+        } else if !earlier.concerns(&line.subject) {
+            earlier.others.push(line.subject);
+        }
+        false
+    }
+
+    fn find_fold_target(&self, line: &StoryLine) -> Option<usize> {
+        let alike = self.lines.iter().enumerate().rev().filter(|(_, earlier)| {
+            line.folding != Folding::Never
+                && line.details.is_empty()
+                && earlier.pattern == line.pattern
+                && earlier.withdrawal == line.withdrawal
+                && self.is_open(earlier, line.from)
+        });
+        let mut recent =
+            alike.clone().filter(|(_, earlier)| line.from.since(earlier.to) <= SUBJECT_WINDOW);
+        let separate = if line.folding == Folding::Alike { 1 } else { MAX_SIMILAR_LINES };
+        let shared = recent.clone().nth(separate - 1).and(recent.next());
+        // A warning that may be withdrawn cannot stand for other subjects.
+        let shared = shared.filter(|_| line.withdrawal == Withdrawal::Never);
+        if line.folding == Folding::Outcome {
+            return shared
+                .filter(|(_, earlier)| earlier.subject != line.subject)
+                .map(|(index, _)| index);
+        }
+        let repeated = alike.clone().find(|(_, earlier)| earlier.concerns(&line.subject));
+        repeated.or(shared).map(|(index, _)| index)
+    }
+
+    /// Whether a repeat at `now` would be folded into the line.
+    fn is_open(&self, line: &StoryLine, now: SimTime) -> bool {
+        let pause = now.since(line.to);
+        match line.folding {
+            Folding::Never => false,
+            Folding::Outcome => pause <= SUBJECT_WINDOW,
+            Folding::Lasting if pause <= START_UP_LIMIT => true,
+            Folding::Alike | Folding::Similar | Folding::Lasting => {
+                line.to >= self.last_step && pause <= REPEAT_WINDOW
+            }
+        }
+    }
+
+    /// The latest line since `since` that `matches` accepts.
+    pub(super) fn latest(
+        &mut self,
+        since: SimTime,
+        matches: impl Fn(&StoryLine) -> bool,
+    ) -> Option<&mut StoryLine> {
+        self.lines
+            .iter_mut()
+            .filter(|line| line.to >= since && matches(line))
+            .max_by_key(|line| line.to)
+    }
+
+    /// Drops the warnings about an object that has become ready in time.
+    pub(super) fn withdraw(&mut self, subject: &str, member: &str, now: SimTime) {
+        self.lines.retain_mut(|line| {
+            let is_routine = match line.withdrawal {
+                Withdrawal::Never => false,
+                Withdrawal::IfReady => true,
+                Withdrawal::IfReadyUnaided => line.from >= self.last_step,
+            };
+            if !is_routine || now.since(line.from) > START_UP_LIMIT {
+                return true;
+            }
+            if line.subject == subject {
+                line.members.remove(member);
+            }
+            !line.members.is_empty()
+        });
+    }
+
+    /// Puts a bookmark's note below the line of its moment, if there is one.
+    pub(super) fn add_bookmark(&mut self, bookmark: StoryLine, note: String, is_observed: bool) {
+        let at = bookmark.from;
+        let is_near = |line: &&mut StoryLine| {
+            // What happens just after a start-up has begun does not describe all of it.
+            let is_period =
+                line.tone == LineSeverity::Act && line.to.since(line.from) >= Span::secs(1);
+            line.from == at
+                || line.from.since(at).max(at.since(line.from)) <= Span::millis(100) && !is_period
+        };
+        match self.lines.iter_mut().filter(|line| line.tone != LineSeverity::Mark).find(is_near) {
+            Some(line) if line.bookmark.is_empty() => line.bookmark = note,
+            None if is_observed || !note.is_empty() => drop(self.add(bookmark)),
+            Some(_) | None => {}
+        }
+    }
+
+    /// Removes the next line if it can no longer change. No line will be added before `horizon`.
+    pub(super) fn pop_finished(&mut self, now: SimTime, horizon: SimTime) -> Option<StoryLine> {
+        let line = self.lines.front()?;
+        let age = now.since(line.from);
+        let is_waiting = (self.is_open(line, now) || now.since(line.to) < MIN_HOLD)
+            && age < MAX_HOLD
+            && self.lines.len() <= MAX_HELD_LINES;
+        let is_finished = line.from <= horizon && age >= MIN_HOLD && !is_waiting;
+        is_finished.then(|| self.lines.pop_front()).flatten()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::texts::Lang;
+
+    fn line(secs: u64, subject: &str, folding: Folding) -> StoryLine {
+        let sentence = (LineSeverity::Warning, format!("{subject} fails"));
+        StoryLine::sentence(SimTime::from_secs(secs), sentence).about(subject, folding)
+    }
+
+    fn texts(mut timeline: Timeline) -> Vec<String> {
+        std::iter::from_fn(|| timeline.pop_finished(SimTime::MAX, SimTime::MAX))
+            .map(|line| line.text(Lang::En))
+            .collect()
+    }
+
+    #[test]
+    fn repeats_are_folded_until_the_next_step() {
+        let mut timeline = Timeline::default();
+        for secs in [10, 200, 400] {
+            timeline.add(line(secs, "web", Folding::Alike));
+        }
+        timeline.add_step(line(410, "step", Folding::Never));
+        timeline.add(line(420, "web", Folding::Alike));
+        assert_eq!(texts(timeline), ["web fails (3 times)", "step fails", "web fails"]);
+    }
+
+    #[test]
+    fn similar_lines_share_one_after_the_first_few() {
+        let mut timeline = Timeline::default();
+        for (secs, subject) in [(1, "w1"), (2, "w2"), (3, "w3"), (4, "w4"), (5, "w5"), (50, "w6")] {
+            timeline.add(line(secs, subject, Folding::Similar));
+        }
+        assert_eq!(
+            texts(timeline),
+            ["w1 fails", "w2 fails", "w3 fails; likewise w4, w5", "w6 fails"]
+        );
+    }
+
+    #[test]
+    fn endless_repeats_do_not_hold_back_the_timeline() {
+        let mut timeline = Timeline::default();
+        let printed_at = (1..1_000).map(|minute| minute * 60).find(|secs| {
+            timeline.add(line(*secs, "web", Folding::Lasting));
+            timeline.pop_finished(SimTime::from_secs(*secs), SimTime::MAX).is_some()
+        });
+        assert_eq!(printed_at, Some(60 + MAX_HOLD.as_secs()));
+    }
+}

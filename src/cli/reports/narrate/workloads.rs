@@ -1,0 +1,323 @@
+//! Folds everything that follows from one change of a workload into its outcome.
+//!
+//! An episode begins when a workload is created, scaled or given a new template, or when its pods come or go.
+//! It is told when the workload is as wanted again, or when it has stalled.
+
+use crate::api::{Kind, Object, ObjectKey, WorkloadProgress};
+use crate::kernel::{OrderedMap, SimTime, Span};
+use crate::narration::LineSeverity;
+use crate::narration::number_format::rounded_duration;
+use crate::observe::{FactId, ObjectChange};
+use crate::texts::Lang;
+use crate::texts::story::StoryText;
+
+use super::story::{Story, StoryFact};
+use super::story_line::{Folding, StoryLine, list_nodes};
+use super::timeline::START_UP_LIMIT;
+
+/// The controllers take their next step within this time, so a longer pause ends an episode.
+pub(super) const QUIET_TIME: Span = Span::millis(2_500);
+
+#[derive(Debug, Default)]
+pub(super) struct Workloads {
+    /// Each workload's object and latest status, by the name under which its pods are reported.
+    known: OrderedMap<String, ((Kind, ObjectKey), WorkloadProgress)>,
+    episodes: OrderedMap<String, Episode>,
+}
+
+#[derive(Debug, Default)]
+pub(super) struct Episode {
+    since: SimTime,
+    /// The time of the latest progress.
+    last: SimTime,
+    /// Whether the workload itself was created.
+    is_new: bool,
+    is_start_up: bool,
+    pub(super) is_autoscaled: bool,
+    /// Whether its pods are expected to end, as those of a Job are.
+    pub(super) is_batch: bool,
+    /// Whether it was reported as stalled.
+    is_stalled: bool,
+    replicas_before: Option<i32>,
+    /// The images of a new template.
+    images: Option<String>,
+    /// The new pods that are not ready yet, with the times of their creation.
+    starting: OrderedMap<ObjectKey, SimTime>,
+    /// The node of each pod that became ready, and the time that the pod took.
+    ready: Vec<(String, Span)>,
+    /// The node of each pod that was removed.
+    removed: Vec<String>,
+    /// The fact that the last new pod is ready.
+    outcome: Option<FactId>,
+}
+
+impl Workloads {
+    /// Whether a workload of the initial manifests is still making progress.
+    pub(super) fn is_starting_up(&self, now: SimTime) -> bool {
+        self.episodes
+            .values()
+            .any(|episode| episode.is_start_up && now.since(episode.last) <= START_UP_LIMIT)
+    }
+
+    /// Returns the workloads of the initial manifests that are not ready. Each gets its own line later.
+    pub(super) fn end_start_up(&mut self) -> Vec<String> {
+        let open = self.episodes.iter_mut().filter(|(_, episode)| episode.is_start_up);
+        open.map(|(name, episode)| {
+            (episode.is_start_up, episode.is_stalled) = (false, true);
+            let progress = self.known.get(name).map(|(_, progress)| progress);
+            progress.map_or(name.clone(), |progress| {
+                format!("{name} {}/{}", progress.ready, progress.wanted)
+            })
+        })
+        .collect()
+    }
+}
+
+/// The name under which a workload is reported.
+pub(super) fn workload_name(key: &ObjectKey) -> String {
+    if key.namespace == "default" {
+        key.name.to_string()
+    } else {
+        format!("{}/{}", key.namespace, key.name)
+    }
+}
+
+impl Story {
+    /// Returns the workload's episode, which makes progress at `at`.
+    pub(super) fn episode(&mut self, workload: &str, at: SimTime) -> &mut Episode {
+        let is_start_up =
+            self.start_up.since().is_some_and(|since| self.timeline.last_step <= since);
+        let begin = || Episode { since: at, is_start_up, ..Episode::default() };
+        let episode = self.workloads.episodes.entry(workload.to_owned()).or_insert_with(begin);
+        episode.last = at;
+        episode
+    }
+
+    pub(super) fn on_workload_change(&mut self, at: SimTime, change: &ObjectChange) {
+        let Some((object, progress)) =
+            change.either().and_then(|object| Some((object, progress_of(object)?)))
+        else {
+            return;
+        };
+        if object.meta().controller().is_some_and(|owner| owner.kind == Kind::Deployment) {
+            return;
+        }
+        let name = workload_name(&change.key);
+        if change.new.is_none() || object.meta().is_terminating() {
+            self.workloads.known.remove(&name);
+            return;
+        }
+        let state = ((change.kind, change.key.clone()), progress);
+        let before = self.workloads.known.insert(name.clone(), state).map(|(_, before)| before);
+        let Some(old) = &change.old else {
+            self.episode(&name, at).is_new = true;
+            return;
+        };
+        let has_new_template = old.template() != object.template();
+        if has_new_template || old.replicas() != object.replicas() {
+            self.begin_change(&name, at, has_new_template);
+            let episode = self.episode(&name, at);
+            if has_new_template {
+                episode.images = Some(template_images(object));
+            } else {
+                episode.replicas_before = episode.replicas_before.or(old.replicas());
+            }
+        } else if before != Some(progress) && self.workloads.episodes.contains_key(&name) {
+            self.episode(&name, at);
+        }
+    }
+
+    /// Restarts an unfinished episode that a new template or a late rescale replaces.
+    fn begin_change(&mut self, name: &str, at: SimTime, has_new_template: bool) {
+        let Some(episode) = self.workloads.episodes.get_mut(name) else { return };
+        if !episode.is_start_up && (episode.is_stalled || has_new_template) {
+            let starting = std::mem::take(&mut episode.starting);
+            *episode = Episode { since: at, starting, ..Episode::default() };
+        }
+    }
+
+    pub(super) fn on_pod_created(&mut self, workload: &str, pod: &ObjectKey, at: SimTime) {
+        self.episode(workload, at).starting.insert(pod.clone(), at);
+    }
+
+    /// Records that a new pod is ready, or has ended before that.
+    pub(super) fn on_pod_started(
+        &mut self,
+        workload: &str,
+        fact: StoryFact<'_>,
+        node: Option<&str>,
+    ) {
+        let Some(episode) = self.workloads.episodes.get_mut(workload) else { return };
+        let pod = fact.fields.object.as_ref();
+        let Some(created) = pod.and_then(|(_, key)| episode.starting.remove(key)) else { return };
+        episode.last = fact.at;
+        if let Some(node) = node {
+            episode.ready.push((node.to_owned(), fact.at.since(created)));
+            episode.outcome = Some(fact.id);
+            // What is still missing is reported again.
+            episode.is_stalled &= episode.is_batch;
+        }
+    }
+
+    pub(super) fn on_pod_removed(&mut self, workload: &str, fact: StoryFact<'_>, node: &str) {
+        self.on_pod_started(workload, fact, None);
+        self.episode(workload, fact.at).removed.push(node.to_owned());
+    }
+
+    /// Tells the episodes that are complete or have stalled.
+    pub(super) fn close_episodes(&mut self, now: SimTime, is_end: bool) {
+        let Workloads { known, episodes } = &mut self.workloads;
+        episodes.retain(|name, episode| {
+            let idle = if is_end { Span::hours(1) } else { now.since(episode.last) };
+            let (object, progress) =
+                known.get(name).map(|(object, progress)| (object, *progress)).unzip();
+            let is_complete = idle > QUIET_TIME && episode.is_complete(progress);
+            let has_stalled = idle > START_UP_LIMIT && !episode.is_stalled && !episode.is_start_up;
+            if !is_complete && !has_stalled {
+                return true;
+            }
+            episode.is_stalled |= !is_complete;
+            let is_trouble = |line: &StoryLine| line.tone.is_trouble() && line.concerns(name);
+            let has_warning = self.timeline.latest(episode.since, is_trouble).is_some();
+            let has_failed = progress.is_none() && episode.ready.is_empty();
+            let is_late = has_warning && (has_failed || self.timeline.last_step > episode.since);
+            if is_complete && episode.is_start_up && !is_late {
+                let wanted = progress.and_then(|progress| usize::try_from(progress.wanted).ok());
+                self.start_up.on_ready(episode.last, name, wanted.unwrap_or(episode.ready.len()));
+                return false;
+            }
+            if is_complete && episode.is_start_up {
+                self.start_up.on_late(name);
+            }
+            let start_times = episode.ready.iter().map(|(_, took)| *took);
+            let is_folded = is_complete
+                && episode.is_autoscaled
+                && self.series.on_pods_ready(name, start_times);
+            let message = if is_complete {
+                episode.outcome_message(progress, has_warning)
+            } else {
+                episode.stall_message(progress.is_some(), has_warning)
+            };
+            if let Some(message) = message.filter(|_| !is_folded) {
+                let mut line = episode.line(name, message, progress.unwrap_or_default(), self.lang);
+                line.object = object.cloned();
+                self.timeline.add(line);
+            }
+            !is_complete
+        });
+    }
+}
+
+/// The status of any workload. Deployments and ReplicaSets do not implement [`Object::progress`].
+fn progress_of(workload: &Object) -> Option<WorkloadProgress> {
+    let (have, ready, available, updated, observed) =
+        if let Object::Deployment(deployment) = workload {
+            let status = &deployment.status;
+            (
+                status.replicas,
+                status.ready_replicas,
+                status.available_replicas,
+                status.updated_replicas,
+                status.observed_generation,
+            )
+        } else if let Object::ReplicaSet(set) = workload {
+            let status = &set.status;
+            (
+                status.replicas,
+                status.ready_replicas,
+                status.available_replicas,
+                status.replicas,
+                status.observed_generation,
+            )
+        } else {
+            return workload.progress();
+        };
+    let wanted = workload.replicas()?;
+    let rolled_out = observed >= workload.meta().generation && updated.min(available) >= wanted;
+    Some(WorkloadProgress { wanted, have, ready, available, updated, rolled_out })
+}
+
+fn template_images(workload: &Object) -> String {
+    let containers =
+        workload.template().into_iter().flat_map(|template| template.spec.containers.iter());
+    containers.map(|container| container.image.as_str()).collect::<Vec<_>>().join(", ")
+}
+
+impl Episode {
+    fn is_complete(&self, progress: Option<WorkloadProgress>) -> bool {
+        self.starting.is_empty()
+            && progress.is_none_or(|progress| {
+                progress.have == progress.wanted
+                    && (!self.is_new || progress.ready >= progress.wanted)
+                    && (self.images.is_none() || progress.rolled_out)
+            })
+    }
+
+    fn outcome_message(
+        &self,
+        progress: Option<WorkloadProgress>,
+        has_warning: bool,
+    ) -> Option<(LineSeverity, StoryText)> {
+        let exists = progress.is_some();
+        let is_scaled =
+            progress.zip(self.replicas_before).is_some_and(|(now, before)| now.wanted != before);
+        Some(match (self.ready.is_empty(), self.removed.is_empty()) {
+            (false, _) if self.images.is_some() && exists => {
+                (LineSeverity::Good, StoryText::RolledOut)
+            }
+            (true, _) if self.images.is_some() && exists => {
+                (LineSeverity::Good, StoryText::TemplateTaken)
+            }
+            (false, _) if is_scaled => (LineSeverity::Good, StoryText::ScaledReady),
+            (true, _) if is_scaled => (LineSeverity::Neutral, StoryText::Scaled),
+            // That the pods of a Job start is expected; their end is the outcome.
+            (false, _) if self.is_batch && !self.is_stalled => return None,
+            (false, false) if !self.is_batch => (LineSeverity::Good, StoryText::PodsReplaced),
+            (false, _) => (LineSeverity::Good, StoryText::PodsReady),
+            (true, false) if !has_warning => (LineSeverity::Neutral, StoryText::PodsRemoved),
+            (true, _) => return None,
+        })
+    }
+
+    /// A warning about the workload already says why nothing has happened.
+    fn stall_message(&self, exists: bool, has_warning: bool) -> Option<(LineSeverity, StoryText)> {
+        let message = match (self.starting.is_empty(), self.ready.is_empty()) {
+            _ if self.images.is_some() && exists => StoryText::RolloutStands,
+            (_, false) if exists => StoryText::PodsMissing,
+            _ if has_warning => return None,
+            (false, _) => StoryText::PodsStarting,
+            (true, _) if self.removed.is_empty() => StoryText::PodsMissing,
+            (true, _) => StoryText::PodsRemoved,
+        };
+        Some((LineSeverity::Warning, message))
+    }
+
+    fn line(
+        &self,
+        name: &str,
+        (tone, message): (LineSeverity, StoryText),
+        progress: WorkloadProgress,
+        lang: Lang,
+    ) -> StoryLine {
+        let args = [
+            ("subject", name.to_owned()),
+            ("pods", self.ready.len().to_string()),
+            ("removed", self.removed.len().to_string()),
+            ("starting", self.starting.len().to_string()),
+            ("from", list_nodes(lang, &self.removed)),
+            ("to", list_nodes(lang, self.ready.iter().map(|(node, _)| node))),
+            ("span", rounded_duration(lang, self.last.since(self.since))),
+            ("before", self.replicas_before.unwrap_or(0).to_string()),
+            ("wanted", progress.wanted.to_string()),
+            ("updated", progress.updated.to_string()),
+            ("ready", progress.ready.to_string()),
+            ("images", self.images.clone().unwrap_or_default()),
+        ];
+        let mut line =
+            StoryLine::new(self.last, tone, message, &args).about(name, Folding::Outcome);
+        line.pattern = format!("{message:?}");
+        line.waits_from = self.since + QUIET_TIME;
+        line.outcome = self.outcome.filter(|_| tone == LineSeverity::Good);
+        line
+    }
+}

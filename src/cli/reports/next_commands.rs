@@ -1,0 +1,117 @@
+//! Ends a report with the commands that ask why, repeat the run and show its chapter.
+
+use unicode_width::UnicodeWidthStr as _;
+
+use crate::course::chapter::{chapter_source, localized_chapter};
+use crate::lab::{RunReport, VerdictStatus};
+use crate::narration::fact_sentence::object_name;
+use crate::texts::escaping::shell_quote;
+use crate::texts::story::StoryEnding;
+use crate::texts::verdict::VerdictText;
+use crate::texts::{Key as _, Lang};
+
+use crate::cli::catalog_option;
+use crate::cli::chapter_argument::chapter_ids;
+use crate::cli::input_sources::built_in_path;
+use crate::cli::output::console::{CliScreen, CliTextStyle};
+use crate::cli::prepared_run::{PreparedPlan, format_command_line};
+use crate::cli::reports::narrate::Highlight;
+
+pub(super) fn print_next_commands(
+    prepared: &PreparedPlan,
+    report: &RunReport,
+    highlight: Option<Highlight>,
+    screen: &mut CliScreen,
+) {
+    let lang = screen.lang;
+    let built_in = built_in_name(prepared);
+    let names = built_in.map_or(prepared.names.clone(), |name| vec![name.to_owned()]);
+    let command = |verb: &str, options: &str| {
+        format_command_line(verb, &names, &prepared.overrides, options)
+            + &catalog_option::format_options(&prepared.sources.catalog)
+    };
+    let seed = format!("--seed {}", report.seed);
+    // Without an object, `explain` says what is wrong at the end.
+    let question = match highlight {
+        _ if report.verdict.status == VerdictStatus::Failed => Some(seed.clone()),
+        Some((at, (kind, key))) => {
+            let at = (at.as_secs() + 1).min(report.end.as_secs());
+            let seed = prepared.overrides.seed.map(|_| format!(" {seed}")).unwrap_or_default();
+            Some(format!("--at {at}s {}{seed}", shell_quote(&object_name(kind, &key))))
+        }
+        None => None,
+    };
+    // `explain` takes a single file, and cannot read a pipe again.
+    let can_explain =
+        built_in.is_some() || matches!(&names[..], [name] if std::path::Path::new(name).is_file());
+    if let Some(options) = question.filter(|_| can_explain) {
+        let remark = if screen.options.verbose { "" } else { StoryEnding::EveryEvent.text(lang) };
+        print_command(
+            screen,
+            StoryEnding::AskWhy.text(lang),
+            &command("explain", &options),
+            remark,
+        );
+    }
+    let digest = format!("{} {}", VerdictText::Digest.text(lang), report.digest);
+    print_command(screen, StoryEnding::SameRun.text(lang), &command("run", &seed), &digest);
+    if let Some(name) = built_in {
+        let (label, option) = find_chapter(name, lang)
+            .unwrap_or_else(|| (StoryEnding::BesideNotes.text(lang).to_owned(), String::new()));
+        print_command(
+            screen,
+            &label,
+            &format!("prova dashboard {}{option}", shell_quote(name)),
+            "",
+        );
+    }
+}
+
+/// Prints a command so that it can be copied to the end of its line.
+fn print_command(screen: &mut CliScreen, label: &str, command: &str, remark: &str) {
+    let dim = |text: String| screen.styled(&text, CliTextStyle::Dim);
+    let fits =
+        format!("{label}: {command}  # {remark}").width() <= screen.width().unwrap_or(usize::MAX);
+    screen.write_line(&match remark {
+        "" => format!("{} {command}", dim(format!("{label}:"))),
+        _ if fits => {
+            format!("{} {command}{}", dim(format!("{label}:")), dim(format!("  # {remark}")))
+        }
+        _ => format!("{}\n  {command}", dim(format!("{label} ({remark}):"))),
+    });
+}
+
+/// The short name of the scenario, if it is built in.
+fn built_in_name(prepared: &PreparedPlan) -> Option<&str> {
+    let [path] = &prepared.names[..] else { return None };
+    let name = path.strip_prefix("scenarios/")?.strip_suffix(".ron")?;
+    (built_in_path(name).as_ref() == Some(path) && !std::path::Path::new(name).exists())
+        .then_some(name)
+}
+
+/// The chapter with the most passages about a scenario, or else with the most mentions of it, and the
+/// option that makes the dashboard show it.
+fn find_chapter(scenario: &str, lang: Lang) -> Option<(String, String)> {
+    let passage = format!("{{{{#an {scenario} ");
+    let mentions = [
+        format!("\"{scenario}\""),
+        format!("`{scenario}`"),
+        format!("run {scenario}`"),
+        format!(" {scenario}: "),
+        format!(" {scenario} \""),
+    ];
+    let relevance = |id: String| {
+        let (_, text, _) = chapter_source(&id, Lang::Tr)?;
+        let mentioned: usize = mentions.iter().map(|mention| text.matches(mention).count()).sum();
+        (mentioned > 0).then(|| ((text.matches(&passage).count(), mentioned), id))
+    };
+    let ((passages, _), id) =
+        chapter_ids().into_iter().rev().filter_map(relevance).max_by_key(|(score, _)| *score)?;
+    let number = id.split('-').next()?.trim_start_matches('0');
+    let chapter = localized_chapter(&id, lang)?.value?;
+    let title = chapter.head.name(lang).split(':').next()?;
+    let label = format!("{}, {title}", StoryEnding::Chapter.fill(lang, &[("number", number)]));
+    // The dashboard finds a chapter by its passages itself.
+    let option = if passages > 0 { String::new() } else { format!(" --lesson {number}") };
+    Some((label, option))
+}

@@ -1,0 +1,224 @@
+//! The story that `prova run` tells: its size, and the rules that fold facts into lines.
+
+use unicode_width::UnicodeWidthStr as _;
+
+use super::{dir_with_file, folder, process_exit_code, prova, stdout_text};
+
+/// Two replicas behind a Service. `PROBE` stands for further fields of the container.
+const WEB: &str = r#"
+{apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {replicas: 2,
+ selector: {matchLabels: {app: web}}, template: {metadata: {labels: {app: web}},
+ spec: {containers: [{name: c, image: "a/web:1", ports: [{containerPort: 80}], PROBE}]}}}}
+---
+{apiVersion: v1, kind: Service, metadata: {name: web}, spec: {selector: {app: web}, ports: [{port: 80}]}}"#;
+
+/// Runs `WEB` with more fields of the container and of the scenario.
+fn run_web(name: &str, (container, fields): (&str, &str), options: &[&str]) -> String {
+    let manifest = WEB.replace("PROBE", container);
+    let scenario = format!(r##"(title: "t", apply: [inline(r#"{manifest}"#)], {fields})"##);
+    let dir = dir_with_file(&format!("story-{name}"), "a.ron", &scenario);
+    let output = prova(&[&["run", "a.ron"], options].concat(), &dir);
+    assert!([0, 1].contains(&process_exit_code(&output)), "{output:?}");
+    stdout_text(&output)
+}
+
+/// The entries of an English timeline, each with the lines below it and without its time.
+fn timeline(output: &str) -> Vec<String> {
+    let mut entries: Vec<String> = Vec::new();
+    let head = regex_lite::Regex::new(r"^ *[0-9.–]+ s ([●○·▲✖❯◆★] .*)").unwrap();
+    for line in output.split("\n\n").nth(1).unwrap().lines() {
+        match head.captures(line) {
+            Some(found) => entries.push(found[1].to_owned()),
+            None => *entries.last_mut().unwrap() += &format!(" {}", line.trim()),
+        }
+    }
+    entries
+}
+
+fn web_timeline(name: &str, container: &str, fields: &str) -> Vec<String> {
+    timeline(&run_web(name, (container, fields), &["--lang", "en"]))
+}
+
+/// Asserts that the entries begin with these texts, and that there are no others.
+#[track_caller]
+fn assert_entries(entries: &[String], starts: &[&str]) {
+    let matches = entries.iter().zip(starts).all(|(entry, start)| entry.starts_with(start));
+    assert!(matches && entries.len() == starts.len(), "{entries:#?}");
+}
+
+#[track_caller]
+fn assert_has(text: &str, parts: &[&str]) {
+    let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
+    for part in parts {
+        assert!(text.contains(part), "{part}\n{text}");
+    }
+}
+
+/// Runs a built-in scenario in both languages, checks the size of both stories, and returns the English one.
+fn one_screen_story(scenario: &str) -> String {
+    let [_, english] = ["tr", "en"].map(|lang| {
+        let output = prova(&["run", scenario, "--lang", lang], &folder("story"));
+        let text = stdout_text(&output);
+        assert_eq!(process_exit_code(&output), 0, "{text}");
+        assert!(text.lines().count() <= 45, "{text}");
+        assert!(text.lines().all(|line| line.width() <= 100), "{text}");
+        assert!(text.ends_with(&format!(": prova dashboard {scenario}\n")), "{text}");
+        text
+    });
+    english
+}
+
+#[test]
+fn node_failure_fits_one_screen_with_its_two_waits() {
+    let story = one_screen_story("node-failure");
+    let entries = timeline(&story);
+    let entry = |part: &str| entries.iter().find(|entry| entry.contains(part)).unwrap();
+    assert_has(
+        entry("n2 is not ready"),
+        &["NoExecute", "database 1 → 0", "node-monitor-grace-period"],
+    );
+    assert_has(entry("pods are evicted"), &["waited 300 s"]);
+    assert_has(&story, &["10/10 expectations held", "Still down: n2", "Chapter 14"]);
+    assert!(!story.contains('✔'), "{story}");
+}
+
+#[test]
+fn leader_election_fits_one_screen_with_its_votes() {
+    let story = one_screen_story("leader-election");
+    assert_has(&story, &["2 of 3 votes", "leader-elect-lease-duration", "backend: 2 → 4 pods"]);
+    let question = story.lines().find_map(|line| line.strip_prefix("Ask why: prova ")).unwrap();
+    let args: Vec<&str> = question.split("  #").next().unwrap().split(' ').collect();
+    assert_eq!(process_exit_code(&prova(&args, &folder("story"))), 0, "{question}");
+}
+
+#[test]
+fn scale_up_fits_one_screen_with_one_series_for_each_direction() {
+    let entries = timeline(&one_screen_story("scale-up"));
+    assert_entries(
+        &entries,
+        &[
+            "❯ 8 objects applied; all ready",
+            "❯ the load rises (requests/s): customers 15 → 120",
+            "● frontend grows 3 → 4 → ",
+            "● backend grows 2 → 3 → ",
+            "❯ the load falls",
+            "○ backend shrinks 6 → ",
+            "○ frontend shrinks 12 → ",
+        ],
+    );
+    assert_has(&entries[2], &["first: ceil(3 pods × CPU", "last: ceil(", "maxReplicas allows 12"]);
+}
+
+#[test]
+fn outcome_folds_its_pods_and_endpoints() {
+    let fields = r#"until: "3m", steps: [
+        (at: "30s", do: scale("deployment/web", 3)),
+        (at: "60s", do: set_image("deployment/web", "a/web:2")),
+        (at: "150s", do: scale("deployment/web", 1)),
+    ]"#;
+    assert_entries(
+        &web_timeline("outcomes", "", fields),
+        &[
+            "❯ 2 objects applied; all ready: web 2",
+            "❯ kubectl scale",
+            "● web: 2 → 3 pods, ready after",
+            "❯ kubectl set image",
+            "● web: rolled out (a/web:2); 3 pods replaced",
+            "❯ kubectl scale",
+            "○ web: 3 → 1 pod",
+        ],
+    );
+    let verbose = run_web("outcomes", ("", fields), &["--lang", "en", "-v"]);
+    assert_has(&verbose, &["ready endpoints of service web 2 → 3", "Pulling"]);
+}
+
+#[test]
+fn pods_of_a_job_are_told_by_their_end() {
+    let job = "{apiVersion: batch/v1, kind: Job, metadata: {name: j}, spec: {completions: 3, template: \
+               {spec: {restartPolicy: Never, containers: [{name: c, image: busybox, command: [sleep, '9']}]}}}}";
+    let fields = format!(r#"until: "2m", steps: [(at: "30s", do: apply(inline("{job}")))]"#);
+    assert_entries(
+        &web_timeline("job", "", &fields)[1..],
+        &["❯ kubectl apply", "○ j: 3 pods ended: Succeeded", "○ job/j: Completed"],
+    );
+}
+
+#[test]
+fn change_that_stalls_is_told_without_an_outcome() {
+    let fields = r#"until: "3m", steps: [
+        (at: "30s", do: crash(scheduler(1))), (at: "40s", do: scale("deployment/web", 3)),
+    ]"#;
+    let entries = web_timeline("stalled", "", fields);
+    assert_entries(&entries[2..], &["❯ kubectl scale", "▲ web: 1 pod created, but not ready"]);
+}
+
+#[test]
+fn probe_failures_are_told_only_if_they_outlast_the_start() {
+    let probe = "readinessProbe: {httpGet: {path: /, port: 80}, periodSeconds: 2}";
+    let starting_in =
+        |time: &str| format!(r#"until: "3m", cluster: (images: {{"a/web": (ready: "{time}")}})"#);
+    let verbose = run_web("probes", (probe, &starting_in("20s")), &["--lang", "en", "-v"]);
+    assert_has(&verbose, &["Readiness probe failed"]);
+    assert_entries(
+        &web_timeline("probes", probe, &starting_in("20s")),
+        &["❯ 2 objects applied; all ready"],
+    );
+    assert_entries(
+        &web_timeline("probes", probe, &starting_in("2m")),
+        &[
+            "❯ 2 objects applied; not ready: web 0/2",
+            "▲ web: Readiness probe failed",
+            "● web: 2 pods ready after",
+        ],
+    );
+}
+
+#[test]
+fn failed_verdict_begins_with_its_diagnosis_and_has_no_english_in_turkish() {
+    let container = r#"resources: {requests: {cpu: "64"}}"#;
+    let story = run_web(
+        "failed",
+        (container, r#"until: "1m", expect: [settles(that: ready("deployment/web"))]"#),
+        &[],
+    );
+    let mut verdict = story.lines().skip_while(|line| !line.starts_with("Sonuç"));
+    assert!(verdict.nth(1).unwrap().starts_with("Tanı"), "{story}");
+    assert_has(&story, &["düğümde cpu yetmiyor", "deployment/web hazır olmalı ve öyle kalmalı"]);
+    assert!(!story.contains("Insufficient") && !story.contains("available"), "{story}");
+}
+
+#[test]
+fn load_step_is_told_with_its_rates_and_note() {
+    let fields = r#"until: "1m", traffic: [(name: "a", service: "web", rate: constant(1), start: "30s")],
+        steps: [(at: "40s", do: load_change("a", constant(4)), note: "Rush")]"#;
+    assert_entries(
+        &web_timeline("load", "", fields)[1..],
+        &["❯ the load rises (requests/s): a 1 → 4 Rush"],
+    );
+}
+
+#[test]
+fn negated_expectations_are_sentences() {
+    let fields = r#"until: "20s", expect: [
+        never(that: cordoned("n1"), until: "10s"),
+        never(that: all([cordoned("n1"), not(exists("service/web"))])),
+        eventually(that: ready("deployment/web", 1), from: "5s", within: "10s"),
+    ]"#;
+    assert_has(
+        &run_web("sentences", ("", fields), &["--lang", "en", "-v"]),
+        &[
+            "node n1 must not be cordoned at any time in the first 10 s",
+            "at all times, node n1 must not be cordoned or service/web must exist",
+            "at some point between 5 s and 15 s, deployment/web must have at least 1 ready replica (",
+        ],
+    );
+}
+
+#[test]
+fn long_notes_are_wrapped_but_their_commands_and_lists_are_not() {
+    let (full, command) = ("word ".repeat(18), format!("prova run {}", "a.yaml ".repeat(15)));
+    let fields = format!(r#"until: "10s", notes: "{full}\nend\n* item\nTry this: {command}""#);
+    let story = run_web("notes", ("", &fields), &[]);
+    let notes: Vec<&str> = story.lines().skip(1).take(4).map(str::trim).collect();
+    assert_eq!(notes, [&format!("{full}end"), "* item", "Try this:", command.trim()]);
+}
