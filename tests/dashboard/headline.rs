@@ -98,3 +98,39 @@ fn scenario_without_kubernetes_shows_no_components() {
     keys(&mut app, "3 / kube-proxy@ enter");
     assert!(!screen_text(&mut app).contains("kube-proxy@n1"));
 }
+
+const WRONG_PROBE: &str = r##"(title: "t", until: "3m", cluster: (nodes: [(name: "n", count: 2)]), apply: [inline(r#"
+{apiVersion: v1, kind: Pod, metadata: {name: web}, spec: {containers: [{name: web, image: nginx, readinessProbe: {httpGet: {port: 9090}}}]}}
+"#)])"##;
+
+fn english() -> DisplayOptions {
+    DisplayOptions { size: (140, 50), lang: prova::texts::Lang::En, ..DisplayOptions::default() }
+}
+
+#[test]
+fn headline_and_why_panel_give_the_diagnosis_of_a_failing_probe() {
+    let mut app = crate::stage::open_text(WRONG_PROBE, english());
+    keys(&mut app, "g 2m enter 1");
+    let text = screen_text(&mut app);
+    assert!(text.contains("readinessProbe") && !text.contains("All is well"), "{text}");
+    keys(&mut app, "w");
+    let text = screen_text(&mut app);
+    assert!(text.contains("nothing listens on port 9090"), "{text}");
+}
+
+#[test]
+fn headline_does_not_claim_replacements_that_a_webhook_rejects() {
+    let mut app = open("admission-webhook", english());
+    keys(&mut app, "g 4m enter 1");
+    let text = screen_text(&mut app);
+    assert!(text.contains("webhook podlar.bekci") && !text.contains("have replaced"), "{text}");
+}
+
+#[test]
+fn the_fork_key_in_the_why_panel_changes_the_setting_of_the_longest_wait() {
+    let mut app = open("node-failure", english());
+    keys(&mut app, "g 200s enter 1 w c enter");
+    let settings = &app.timeline().expect("a run").1.run().plan().cluster.settings;
+    let value = settings.get("kube-apiserver.default-unreachable-toleration-seconds");
+    assert_eq!(value.map(String::as_str), Some("150"), "{settings:?}");
+}

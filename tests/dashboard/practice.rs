@@ -34,3 +34,17 @@ fn a_command_in_another_terminal_is_an_attempt_only_if_it_writes() {
     assert_eq!(attempts_after("at 302s\n"), before);
     assert_eq!(attempts_after("at 302s\nkubectl create namespace scratch\n"), before + 1);
 }
+
+#[test]
+fn an_unsolved_incident_shows_no_diagnosis_even_after_its_hints() {
+    use prova::narration::explanation::{Subject, explain};
+
+    let id = Request::new(Some(&Request::topic_of_cause("service-selector")), 1, 1).id();
+    let mut app = App::new(DisplayOptions::default(), LearnerProgress::default());
+    app.sit(&id).expect("an incident");
+    save(&mut app, &id, "", 0);
+    (0..3).for_each(|_| app.reveal_hint());
+    let cx = app.visible_state().expect("the third hint opens the views");
+    assert!(!explain(cx.run, &Subject::Cluster, cx.lang).diagnosis.is_empty());
+    assert!(cx.explain(&Subject::Cluster).findings().is_empty());
+}

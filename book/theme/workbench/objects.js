@@ -39,8 +39,9 @@ function drawPart({ heading, lines }) {
 
 /** @param {NonNullable<Workbench.Selection["explanation"]>} explanation */
 function drawExplanation({ parts, buttons }) {
-  const [first = [], ...rest] = parts.map(drawPart);
-  return [...first, ...buttons.map(({ key, label }) => button(label, () => send({ do: "act", key }))), ...rest.flat()];
+  // A long chain scrolls by itself, so that the actions stay in view.
+  const lines = make("div", { tabIndex: 0, role: "group", ariaLabel: "{{Neden?|Why?}}" }, ...parts.flatMap(drawPart));
+  return [...(parts.length ? [lines] : []), ...buttons.map(({ key, label }) => button(label, () => send({ do: "act", key })))];
 }
 
 on("objects", (tables) => {

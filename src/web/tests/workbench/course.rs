@@ -81,6 +81,9 @@ fn an_incident_hides_its_views_allows_only_kubectl_and_survives_a_reload() {
     (0..3).for_each(|_| bench.send(json!({"do": "hint"})));
     assert_eq!(bench.state["picture"]["breaks"], json!([]));
     assert!(
+        bench.state["selection"].is_object() && bench.state["selection"]["explanation"].is_null()
+    );
+    assert!(
         items(&bench.state["selection"]["actions"])
             .iter()
             .all(|action| action["command"].is_string())

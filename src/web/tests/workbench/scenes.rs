@@ -46,6 +46,29 @@ fn a_selected_pod_is_deleted_with_kubectl_and_undo_brings_it_back() {
 }
 
 #[test]
+fn a_card_begins_with_the_explanation_and_forks_at_its_longest_wait() {
+    let mut bench =
+        Bench::open(json!({"do": "scene", "id": "a", "scenario": "node-failure", "at": "300s"}));
+    bench.send(json!({"do": "select", "key": "node:n2"}));
+    let original = bench.state["selection"]["explanation"].clone();
+    println!("{}", bench.state["selection"]);
+    assert_has(&original["parts"][0]["lines"][0]["text"], "node/n2 is not Ready");
+    assert_has(&original, "not been evicted yet");
+    let fork = &original["buttons"][0];
+    assert_has(&fork["label"], "default-unreachable-toleration-seconds=150");
+
+    let at = bench.state["player"]["at"].clone();
+    bench.send(json!({"do": "act", "key": fork["key"]}));
+    let forked = bench.state["selection"]["explanation"].clone();
+    assert_eq!(bench.state["player"]["at"], at);
+    assert!(!forked.to_string().contains("not been evicted yet"), "{forked}");
+
+    let back = items(&forked["buttons"]).last().expect("a way back");
+    bench.send(json!({"do": "act", "key": back["key"]}));
+    assert_eq!(bench.state["selection"]["explanation"], original);
+}
+
+#[test]
 fn a_reload_and_a_link_give_the_same_run() {
     let mut bench = Bench::open(first_pod("a"));
     bench.run("kubectl apply -f mine.yaml\nsleep 70");
