@@ -393,7 +393,7 @@ crate::texts! {
         Beside { tr: "ayrıca", en: "besides" },
         NoCause { tr: "bu nesneyle ilgili bir olay görülmedi", en: "nothing was recorded about this object" },
         Others { tr: "aynı adla başlayan başkaları da var: {names}", en: "others begin with the same name: {names}" },
-        Gone { tr: "bu anda artık yok (ya da henüz yok)", en: "does not exist (any more, or yet)" },
+        Gone { tr: "artık yok", en: "does not exist any more" },
         Columns { tr: "özet", en: "summary" },
         Phase { tr: "aşama", en: "phase" },
         Node { tr: "düğüm", en: "node" },

@@ -47,8 +47,8 @@ crate::texts! {
             en: "Run two scenarios and compare downtime, lost orders and manual actions",
         },
         Explain {
-            tr: "Bir nesnenin bir andaki durumunu ve nedenlerini anlatır",
-            en: "Show the state of an object at a given time, and its causes",
+            tr: "Bir anda neyin aksadığını ve nedenini anlatır",
+            en: "Show what is wrong at a given time, and why",
         },
         Dashboard {
             tr: "Gösterge paneli: senaryoyu oynatır, durdurur, geri sarar, çatallar, nedenini söyler",
@@ -132,8 +132,8 @@ crate::texts! {
         Recording { tr: "--trace ya da --record ile yazılmış dosya", en: "File written by --trace or --record" },
         ExplainWhat { tr: "senaryo dosyası ya da P0201 gibi bir kod", en: "Scenario file, or an error code such as P0201" },
         ExplainObject {
-            tr: "nesne: pod/web, node/n2, deployment/shop/web; adın başı da yeter. etcd için anahtar: /registry/pods. Ya da \"who-can delete pods -n shop\": kimin izni var? \"audit delete pods -n shop\": kim yaptı? \"can-i delete pods --as ayse\": izni var mı? \"request İSTEMCİ\": isteğin yolu. \"dns SERVİS\": DNS kayıtları",
-            en: "Object (pod/web, node/n2, deployment/shop/web; a name prefix is enough), etcd key (/registry/pods), or query: \"who-can delete pods -n shop\", \"audit delete pods -n shop\", \"can-i delete pods --as ayse\", \"request CLIENT\" (path of a request), \"dns SERVICE\" (DNS records)",
+            tr: "nesne: pod/web, node/n2, deployment/shop/web; adın başı da yeter. Bileşen ya da istemci: etcd, scheduler, müşteriler. Verilmezse aksayan her şey. etcd için anahtar: /registry/pods. Ya da \"who-can delete pods -n shop\": kimin izni var? \"audit delete pods -n shop\": kim yaptı? \"can-i delete pods --as ayse\": izni var mı? \"request İSTEMCİ\": isteğin yolu. \"dns SERVİS\": DNS kayıtları",
+            en: "Object (pod/web, node/n2, deployment/shop/web; a name prefix is enough), component or client (etcd, scheduler, customers), nothing (all that is wrong), etcd key (/registry/pods), or query: \"who-can delete pods -n shop\", \"audit delete pods -n shop\", \"can-i delete pods --as ayse\", \"request CLIENT\" (path of a request), \"dns SERVICE\" (DNS records)",
         },
         Shell { tr: "bash, zsh, fish, elvish ya da powershell", en: "bash, zsh, fish, elvish or powershell" },
         Seed { tr: "rastlantının tohumu", en: "Random seed" },

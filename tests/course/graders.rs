@@ -88,7 +88,7 @@ fn nearest_cause_belongs_to_the_part_that_failed() {
         &format!(r#"(title: "t", until: "90s", apply: [{}, {}], {rest})"#, pod("n1"), pod("n3")),
     );
     let (_, output) = run_prova("--lang en run a.ron", &[], &dir);
-    let cause = output.lines().find(|line| line.contains("nearest cause"));
+    let cause = output.lines().find(|line| line.trim_start().starts_with("cause:"));
     assert!(cause.is_some_and(|line| line.contains("n3 crashed")), "{output}");
 }
 

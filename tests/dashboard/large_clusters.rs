@@ -108,5 +108,8 @@ fn large_cluster_summary_reports_unready_pods() {
     assert!(screen_text(&mut app).contains("yolunda"));
     keys(&mut app, "g 55s enter");
     let text = screen_text(&mut app);
-    assert!(text.contains("frontend podu hazır değil") && text.contains("Bütün kümede"), "{text}");
+    assert!(
+        text.contains("frontend podu hazır değil") && text.contains("1 koduyla çıktı"),
+        "{text}"
+    );
 }

@@ -399,7 +399,10 @@ fn why_panel_omits_unrelated_unreachable_nodes() {
         let mut app = open_at("partition", "150s", (80, 45));
         keys(&mut app, &format!(": nodes space {node} enter w"));
         let text = screen_text(&mut app);
-        assert!(text.contains("ağ bölündü") && text.contains("fark etme"), "{text}");
+        assert!(
+            text.contains("ağ bölündü") && text.contains("node-monitor-grace-period"),
+            "{text}"
+        );
         assert!(!text.contains(&format!("{other} adlı düğüm")), "{text}");
     }
 }
@@ -411,7 +414,7 @@ fn election_is_traced_back_to_the_leader_crash() {
     let text = screen_text(&mut app);
     let (_, chain) = text.split_once("Neden?").expect("the chain, below its headline");
     let positions =
-        ["lideri seçildi", "aday oldu", "arıza: etcd lideri"].map(|part| chain.find(part));
+        ["lideri seçildi", "seçim süresi doldu", "arıza: etcd lideri"].map(|part| chain.find(part));
     assert!(positions[0].is_some() && positions.is_sorted(), "{text}");
 }
 

@@ -10,9 +10,9 @@ use crate::texts::Lang;
 /// `NodeGracePeriod` becomes `node-grace-period`.
 fn kebab_case(variant: impl std::fmt::Debug) -> String {
     let name = format!("{variant:?}");
-    let words = name.chars().flat_map(|letter| {
-        letter.is_uppercase().then_some('-').into_iter().chain(letter.to_lowercase())
-    });
+    let words = name
+        .chars()
+        .flat_map(|ch| ch.is_uppercase().then_some('-').into_iter().chain(ch.to_lowercase()));
     words.skip(1).collect()
 }
 

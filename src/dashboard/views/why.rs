@@ -46,7 +46,7 @@ pub fn causes_page_with_fork(cx: &ViewContext<'_>, target: &Target, fork_key: &s
     let note = match explanation.chain.len() {
         0 if blocks.is_empty() => Some(CauseViewText::Nothing),
         0 => None,
-        1 => Some(CauseViewText::Alone),
+        1 => explanation.diagnosis.is_empty().then_some(CauseViewText::Alone),
         _ => Some(CauseViewText::HowToRead),
     };
     let assignment = explanation

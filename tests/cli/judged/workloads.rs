@@ -225,7 +225,7 @@ fn explain_shows_workload_status_and_causes() {
             &["storage-capacity", "csistoragecapacity/n1", "--at", "100s"],
             &["changed: Capacity 10Gi"],
         ),
-        (&["preemption", "deployment/report"], &["no node for pod/payment"]),
+        (&["preemption", "deployment/report"], &["preempted it for pod/payment"]),
         (&["m.yaml", "pod/p"], &["superuser password is not specified"]),
     ];
     for (args, parts) in rows {

@@ -86,6 +86,39 @@ fn a_healthy_cluster_has_no_diagnosis_and_says_why_nothing_scales() {
 }
 
 #[test]
+fn a_service_of_an_unknown_program_without_declared_ports_is_not_called_broken() {
+    let documents =
+        [deployment("image: 'own:1'", ""), service("selector: {app: web}, ports: [{port: 80}]")];
+    let run = run_until(&scenario_of(&[&documents[0], &documents[1]], ""), &[], 60);
+    assert_eq!(findings(&explain_named(&run, "cluster", Lang::En)), "");
+}
+
+#[test]
+fn what_the_present_state_does_not_show_is_explained_too() {
+    let rows = [
+        ("resize", 100, "pod/web", "resizePolicy"),
+        ("resize", 150, "pod/veri", "Deferred"),
+        ("missing-config", 100, "pod/kasa", "exists now"),
+        ("resource-quota", 75, "deployment/kiosk", "limitrange/defaults changed after that"),
+        ("scheduler-stopped", 55, "pod/gec", "a restarted process"),
+        ("out-of-service", 500, "statefulset/db", "two pods of one name"),
+        ("stateful-set", 300, "statefulset/orders", "Delete the pod by hand"),
+        ("deleted-claim", 300, "pod/siparis-0", "without the old data"),
+        ("cron-job", 3000, "cronjob/yedek", "daylight saving"),
+        ("injected-helper", 130, "pod/iki", "failurePolicy: Ignore"),
+        ("graceful-shutdown", 70, "service/aceleci", "preStop"),
+        ("device-taints", 100, "deployment/egitim", "devicetaintrule/sicak"),
+        ("storage-capacity", 100, "statefulset/veri", "60Gi"),
+    ];
+    crate::side_by_side::parallel_map(&rows, |(name, secs, subject, expected)| {
+        let explanation = explain_named(&run_until(&built_in(name), &[], *secs), subject, Lang::En);
+        let waits: String = explanation.waits().iter().map(|wait| wait.reason.as_str()).collect();
+        let text = [findings(&explanation), chain(&explanation), waits].join("\n");
+        assert!(text.contains(expected), "{name}: {text}");
+    });
+}
+
+#[test]
 fn a_stuck_rollout_names_the_new_pod_and_the_strategy() {
     let web = deployment("image: nginx", "");
     let step = r#"(at: "40s", do: kubectl("set resources deployment web --requests=cpu=9"))"#;

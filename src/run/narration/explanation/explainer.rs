@@ -1,6 +1,6 @@
 //! The lookups and formatting that the rules of a diagnosis and of a causal chain share.
 
-use std::cell::RefCell;
+use std::cell::Cell;
 use std::fmt::Display;
 
 use crate::api::{Event, Kind, LabelRequirement, LabelSelector, Labels, Object, ObjectKey};
@@ -32,14 +32,14 @@ pub(super) struct Explainer<'r> {
     pub(super) now: SimTime,
     /// The objects that the diagnosis has descended through. Objects can depend on each other in a cycle, as
     /// a webhook does that must admit its own pod.
-    pub(super) path: RefCell<Vec<(Kind, ObjectKey)>>,
+    pub(super) path: Cell<Vec<(Kind, ObjectKey)>>,
 }
 
 impl<'r> Explainer<'r> {
     pub(super) fn new(run: &'r Run, lang: Lang) -> Option<Self> {
         let observation = run.seen()?;
         let (model, now) = (&observation.model, run.now());
-        Some(Explainer { run, observation, model, lang, now, path: RefCell::default() })
+        Some(Explainer { run, observation, model, lang, now, path: Cell::default() })
     }
 
     pub(super) fn text(&self, key: impl Key, args: Args<'_>) -> String {

@@ -140,7 +140,8 @@ impl Explanation {
 /// Explains a subject at the current time of the run.
 pub fn explain(run: &Run, subject: &Subject, lang: Lang) -> Explanation {
     let Some(explainer) = Explainer::new(run, lang) else { return Explanation::default() };
-    let findings = explainer.diagnose(subject);
+    let mut findings = explainer.diagnose(subject);
+    findings.iter_mut().for_each(|finding| finding.drop_missed_deadlines(run.now()));
     let start = explainer.chain_start(subject, &findings);
     let (remarks, diagnosis) =
         findings.into_iter().partition(|finding| finding.level == FindingLevel::Remark);

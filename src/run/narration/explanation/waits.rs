@@ -144,7 +144,7 @@ impl Explainer<'_> {
     /// The value of a setting in this run.
     pub(super) fn setting(&self, name: &str) -> String {
         let cluster = &self.run.plan().cluster;
-        let mut older = cluster.kubernetes.older_defaults().into_iter();
+        let mut older = cluster.kubernetes.older_defaults();
         let older =
             older.find(|(flag, _)| name.ends_with(flag)).map(|(_, value)| value.to_string());
         let default = || Some(settings::find(name).ok()?.default.clone());
@@ -206,7 +206,7 @@ impl Explainer<'_> {
     }
 
     /// The latest election of a controller manager.
-    fn controller_takeover(&self, before: FactId) -> Option<FactId> {
+    pub(super) fn controller_takeover(&self, before: FactId) -> Option<FactId> {
         self.latest_note(before, |note| {
             matches!(note, Note::Leading { lease, leads: true, .. } if lease == "kube-controller-manager")
         })

@@ -172,6 +172,7 @@ impl Explainer<'_> {
             Self::node_detection,
             Self::node_taint,
             Self::taint_eviction,
+            Self::device_eviction,
             Self::machine_boot,
             Self::node_registration,
             Self::rejection,

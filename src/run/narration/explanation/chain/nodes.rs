@@ -4,13 +4,15 @@ use crate::api::well_known_constants::{DISRUPTION_TARGET, NS_KUBE_NODE_LEASE, RE
 use crate::api::{ConditionStatus, Kind, Node, Object, ObjectKey, Pod};
 use crate::cluster::ElectionGroup;
 use crate::controllers::taint_eviction::no_execute_taints;
+use crate::kernel::Span;
 use crate::observe::FactId;
 use crate::texts::waits::{ChainText, WaitText};
 use crate::wire::api::StatusReason;
 use crate::wire::cloud_provider_messages::MachineEventKind;
+use crate::wire::setting_definition::SettingValue as _;
 use crate::wire::{FaultEffect, Note};
 
-use super::{Explainer, MAX_UNEXPLAINED_DELAY, Step, WaitKind, versions};
+use super::{Explainer, MAX_UNEXPLAINED_DELAY, Step, Wait, WaitKind, versions};
 
 fn is_unknown(node: &Node) -> bool {
     node.status.conditions.status(&READY) == Some(ConditionStatus::Unknown)
@@ -29,7 +31,30 @@ impl Explainer<'_> {
         // Renewals are not facts, so the last one is known only while the node stays silent.
         let renewed = self.last_renewal(&NS_KUBE_NODE_LEASE, name).filter(|renewed| *renewed < at);
         let since = renewed.or(cause.map(|cause| self.time_of(cause)))?;
-        Some(Step::to(cause).after([self.node_grace_wait(since, id).ended(at)]))
+        let mut wait = self.node_grace_wait(since, id).ended(at);
+        if renewed.is_none() && wait.since == since {
+            let length = self.span(Span::read(&wait.value).unwrap_or_default());
+            wait.reason = self.text(WaitText::NodeGraceAfterFault, &[("value", &length)]);
+        }
+        let takeover = self.controller_takeover(id).filter(|_| wait.since > since);
+        let outage = takeover.map(|takeover| Wait {
+            ended_by: Some(takeover),
+            ..self.wait(WaitKind::Blocked, since, WaitText::Controllers, &[]).ended(wait.since)
+        });
+        let components = [self.api_servers(), self.members(ElectionGroup::Controllers)].concat();
+        let other_cause = takeover.and_then(|takeover| {
+            self.latest_note(takeover, |note| {
+                matches!(note, Note::Fault { effect: FaultEffect::Silences, actors, .. } if components.iter().any(|slot| actors.contains(slot)))
+            })
+        });
+        Some(
+            Step {
+                other_cause: other_cause.filter(|other| Some(*other) != cause),
+                ..Step::to(cause)
+            }
+            .after([wait])
+            .after(outage),
+        )
     }
 
     /// The node controller taints a node because of its condition, at a limited rate.
@@ -96,6 +121,32 @@ impl Explainer<'_> {
             .transition(id, &key, |node: &Node| !no_execute_taints(&node.spec.taints).is_empty())?;
         let wait = self.toleration_wait(pod, versions(self.change(tainted)?).1?, id);
         Some(Step::to(tainted).after(wait.map(|wait| wait.ended(self.time_of(id)))))
+    }
+
+    /// The device taint eviction controller deletes a pod when the toleration of its claim runs out.
+    pub(super) fn device_eviction(&self, id: FactId) -> Option<Step> {
+        let (_, pod) = self
+            .updated::<Pod>(id)
+            .filter(|(old, new)| !old.metadata.is_terminating() && new.metadata.is_terminating())?;
+        pod.status
+            .conditions
+            .get(&DISRUPTION_TARGET)
+            .filter(|found| found.reason == "DeletionByDeviceTaintManager")?;
+        let (tainted, _) = self.changes(id).find(|(_, change)| {
+            matches!(change.kind.name(), "DeviceTaintRule" | "ResourceSlice")
+                && change
+                    .new
+                    .as_ref()
+                    .is_some_and(|new| new.to_json()["spec"].to_string().contains("\"NoExecute\""))
+                && change
+                    .old
+                    .as_ref()
+                    .zip(change.new.as_ref())
+                    .is_none_or(|(old, new)| !old.same_spec(new))
+        })?;
+        let wait =
+            self.wait(WaitKind::Toleration, self.time_of(tainted), WaitText::DeviceToleration, &[]);
+        Some(Step::to(tainted).after(Some(wait.ended(self.time_of(id))).filter(super::is_long)))
     }
 
     /// A cloud machine joins the cluster when it has booted.

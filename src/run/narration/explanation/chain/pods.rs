@@ -151,7 +151,9 @@ impl Explainer<'_> {
     /// A pod becomes unready, or ends, with its node, with a container, or by its readiness probe.
     pub(super) fn pod_unready(&self, id: FactId) -> Option<Step> {
         let (old, pod) = self.updated::<Pod>(id).filter(|(_, new)| new.status.reason.is_empty())?;
-        if !(old.is_ready() && !pod.is_ready() || !old.is_terminal() && pod.is_terminal()) {
+        let (became_unready, has_ended) =
+            (old.is_ready() && !pod.is_ready(), !old.is_terminal() && pod.is_terminal());
+        if !became_unready && !has_ended {
             return None;
         }
         let (key, at) = (pod.metadata.key(), self.time_of(id));
@@ -191,14 +193,21 @@ impl Explainer<'_> {
         let failures =
             seconds(i64::from(probe.period_seconds) * (i64::from(probe.failure_threshold) - 1));
         let since = fault.map_or(at.saturating_sub(failures), |fault| self.time_of(fault));
-        Some(Step::to(fault).after([self.probe_wait((field, probe), since).ended(at)]))
+        Some(
+            Step::to(fault)
+                .after(Some(self.probe_wait((field, probe), since).ended(at)).filter(is_long)),
+        )
     }
 
     /// A kubelet that is short of a resource evicts the pod that ranks first.
     pub(super) fn pressure_eviction(&self, id: FactId) -> Option<Step> {
         let (_, pod) = self.updated::<Pod>(id).filter(|(old, new)| {
             old.status.reason.is_empty()
-                && new.status.message.starts_with("The node was low on resource")
+                && ["memory", "ephemeral-storage"].iter().any(|resource| {
+                    new.status
+                        .message
+                        .starts_with(&format!("The node was low on resource: {resource}"))
+                })
         })?;
         let text = self.text(ChainText::EvictionOrder, &[("priority", &pod.spec.priority)]);
         let step = self.graph_step(id);

@@ -19,7 +19,9 @@ impl Explainer<'_> {
         let group = match subject {
             Subject::Group(group) => Some(*group),
             Subject::Object(kind, key) => group_of_lease(*kind, key),
-            Subject::Process(slot) => self.group_of(*slot).filter(|_| cause.is_none()),
+            Subject::Process(slot) => {
+                self.group_of(*slot).filter(|_| cause.is_none() || self.is_running(*slot))
+            }
             Subject::Cluster | Subject::ApiServers | Subject::Client(_) | Subject::Fact(_) => None,
         };
         if let Some(group) = group {

@@ -185,12 +185,12 @@ impl<'r> Explainer<'r> {
     pub(super) fn unreachable_volume(&self, pod: &Pod, nodes: &str) -> Option<Finding> {
         self.bound_volumes(pod).into_iter().find_map(|volume| {
             let terms = &volume.spec.node_affinity.as_ref()?.required.as_ref()?.node_selector_terms;
-            let place =
+            let topology =
                 list(terms.iter().flat_map(|term| &term.match_expressions).map(format_requirement));
             let key = volume.metadata.key();
             let args: Args<'_> = &[
                 ("volume", &name(Kind::PersistentVolume, &key)),
-                ("place", &place),
+                ("topology", &topology),
                 ("names", &nodes),
             ];
             Some(

@@ -1,20 +1,21 @@
-//! Diagnoses the containers of a pod: why one does not start, and why it ended.
+//! Diagnoses the containers of a pod: why one does not start, and why it restarts.
 
 use crate::api::pod::{ContainerStateTerminated, ContainerStatus, RestartPolicy};
-use crate::api::{Container, Pod, well_known_constants as names};
+use crate::api::{Container, Pod};
 use crate::kernel::{SimTime, Span};
-use crate::observe::{FactId, is_system_pod};
 use crate::runtime::{ContainerRun, LogCursor, PodActivity};
 use crate::texts::diagnosis::ContainerDiagnosis as W;
 use crate::texts::waits::WaitText;
+use crate::wire::Note;
 use crate::wire::cri::RunState;
-use crate::wire::{FaultEffect, Note};
 
 use super::waits::{Wait, WaitKind};
 use super::{Args, Explainer, Finding, FindingLevel, worst};
 
 /// A quoted line is cut after this many characters.
 const MAX_QUOTED_CHARS: usize = 160;
+/// This many lines at the end of a log are searched for an error.
+const MAX_READ_LINES: usize = 8;
 /// A container that is not ready this long after a restart has another problem than the restart.
 const RECOVERY_TIME: Span = Span::secs(30);
 /// An init container that has run for this long may be meant as a sidecar.
@@ -57,7 +58,12 @@ impl<'r> Explainer<'r> {
     }
 
     /// The last line that a run of the container printed, if that run began in the given second.
-    fn last_log_line(&self, id: PodContainer<'_>, started: SimTime) -> Option<String> {
+    pub(super) fn last_log_line(&self, id: PodContainer<'_>, started: SimTime) -> Option<String> {
+        self.last_log_lines(id, started)?.into_iter().next()
+    }
+
+    /// The last few lines of a run, latest first.
+    fn last_log_lines(&self, id: PodContainer<'_>, started: SimTime) -> Option<Vec<String>> {
         let run = self.runs(id).into_iter().rfind(|run| match run.state {
             RunState::Running { since } | RunState::Exited { since, .. } => {
                 since.as_secs() == started.as_secs()
@@ -66,8 +72,23 @@ impl<'r> Explainer<'r> {
         })?;
         let runtime = self.run.sim().world().runtime(&id.0.spec.node_name)?;
         let lines = runtime.read_log(self.now, run.id, &mut LogCursor::default())?;
-        let mut lines = lines.iter().map(|(_, line)| quote(&String::from_utf8_lossy(line)));
-        lines.rfind(|line| !line.is_empty() && !line.starts_with("[prova]"))
+        let lines = lines.iter().rev().map(|(_, line)| quote(&String::from_utf8_lossy(line)));
+        Some(
+            lines
+                .filter(|line| !line.is_empty() && !line.starts_with("[prova]"))
+                .take(MAX_READ_LINES)
+                .collect(),
+        )
+    }
+
+    /// The latest of the last lines of a run that reports a failed lookup, and why it failed.
+    pub(super) fn failed_lookup(
+        &self,
+        id: PodContainer<'_>,
+        started: SimTime,
+    ) -> Option<(String, Finding)> {
+        let mut lines = self.last_log_lines(id, started)?.into_iter();
+        lines.find_map(|line| self.lookup_problem(id, &line).map(|finding| (line, finding)))
     }
 
     /// The first container that keeps the pod from being ready, preferring one that has a problem.
@@ -134,8 +155,11 @@ impl<'r> Explainer<'r> {
         let line = self.last_log_line(id, started);
         let reason = self
             .failed_dependency(pod, started)
-            .or_else(|| self.lookup_problem(id, line.as_ref()?));
-        let is_endless = reason.is_none() && self.now.since(started) > LONG_INITIALIZATION;
+            .or_else(|| Some(self.failed_lookup(id, started)?.1));
+        let is_endless = reason.is_none()
+            && !command.contains("until ")
+            && !command.contains("while !")
+            && self.now.since(started) > LONG_INITIALIZATION;
         let log = || Some(self.remark(W::LastLine, &[("line", line.as_ref()?)]));
         let wait = self.init_container_wait(&container.name, started);
         finding
@@ -149,10 +173,12 @@ impl<'r> Explainer<'r> {
     pub(super) fn connection_remark(&self, pod: &Pod) -> Option<Finding> {
         let lookup = || {
             containers_of(pod).find_map(|(container, status)| {
-                let line = self
-                    .last_log_line((pod, container), status.state.running.as_ref()?.started_at.0)?;
-                let remark = self.remark(W::Logs, &[("name", &container.name), ("line", &line)]);
-                Some(remark.because([self.lookup_problem((pod, container), &line)?]))
+                let started = status.state.running.as_ref()?.started_at.0;
+                let (line, reason) = self.failed_lookup((pod, container), started)?;
+                Some(
+                    self.remark(W::Logs, &[("name", &container.name), ("line", &line)])
+                        .because([reason]),
+                )
             })
         };
         let dependency = self.failed_dependency(pod, self.now.saturating_sub(RECOVERY_TIME));
@@ -202,7 +228,9 @@ impl<'r> Explainer<'r> {
         let (pod, container) = id;
         let policy = container.restart_policy.unwrap_or(pod.spec.restart_policy);
         let reason = self.exit_finding(id, exit);
-        if policy == RestartPolicy::Never {
+        if policy == RestartPolicy::Never && status.restart_count == 0
+            || reason.field == "resizePolicy"
+        {
             return reason;
         }
         let args: Args<'_> = &[
@@ -212,6 +240,8 @@ impl<'r> Explainer<'r> {
         ];
         let key = if must_complete(id) {
             W::RetriesInit
+        } else if policy == RestartPolicy::Never {
+            W::RestartsByRule
         } else if exit.exit_code == 0 && reason.field == "command" {
             W::RestartsAfterSuccess
         } else {
@@ -238,98 +268,5 @@ impl<'r> Explainer<'r> {
         // The chain of the restart gives its reasons.
         remark.reasons.retain(|_| restart.is_none());
         Some(remark.about(crate::api::Kind::Pod, &pod.metadata.key()))
-    }
-
-    /// Why a run of a container ended. The finding's cause is the injected fault, if there is one.
-    pub(crate) fn exit_finding(
-        &self,
-        id: PodContainer<'_>,
-        exit: &ContainerStateTerminated,
-    ) -> Finding {
-        let (pod, container) = id;
-        let (key, started) = (pod.metadata.key(), exit.started_at.0);
-        let period = (started, exit.finished_at.0 + Span::secs(1));
-        let line = self.last_log_line(id, started).unwrap_or_else(|| quote(&exit.message));
-        // A status has whole seconds only.
-        let lifetime = match exit.finished_at.0.since(started) {
-            Span::ZERO => format!("<{}", self.span(Span::secs(1))),
-            lifetime => self.span(lifetime),
-        };
-        let args: Args<'_> = &[
-            ("name", &container.name),
-            ("code", &exit.exit_code),
-            ("span", &lifetime),
-            ("line", &line),
-            ("command", &quote(&[&container.command[..], &container.args].concat().join(" "))),
-        ];
-        let is_hook = |event: &crate::api::Event| {
-            event.reason == "FailedPostStartHook" && event.last_timestamp >= Some(exit.started_at)
-        };
-        if exit.reason == "OOMKilled" {
-            self.out_of_memory(id, period.1)
-        } else if let Some(crash) = self.pod_fault(&key, &["container_crash"], period) {
-            self.problem(W::Exited, args).caused_by(Some(crash))
-        } else if ["Unknown", "ContainerStatusUnknown"].contains(&exit.reason.as_str()) {
-            let crash = self.latest_note(self.end(), |note| {
-                matches!(note, Note::Fault { effect: FaultEffect::Silences, machines, pods, .. } if pods.is_empty() && machines.contains(&pod.spec.node_name))
-            });
-            self.problem(W::LostWithMachine, args)
-                .caused_by(crash.filter(|id| (period.0..=period.1).contains(&self.time_of(*id))))
-        } else if let Some(probe) = self.fatal_probe(id, exit) {
-            probe
-        } else if ["StartError", "ContainerCannotRun"].contains(&exit.reason.as_str()) {
-            self.problem(W::StartError, args).field("command")
-        } else if self.event(&pod.metadata, is_hook).is_some() {
-            self.problem(W::PostStartFailed, args).field("lifecycle.postStart")
-        } else {
-            let reason =
-                self.mount_problem(id, &line).or_else(|| self.failed_dependency(pod, started));
-            let reason =
-                reason.or_else(|| self.lookup_problem(id, &line)).filter(|_| exit.exit_code != 0);
-            let command = (!container.command.is_empty()
-                && (exit.exit_code == 0 || line.is_empty()))
-            .then(|| self.remark(W::Command, args));
-            let finding =
-                self.problem(if line.is_empty() { W::Exited } else { W::ExitedSaying }, args);
-            finding
-                .field("command")
-                .caused_by(self.lease_loss(id, period))
-                .because(reason.or(command))
-        }
-    }
-
-    /// The fact in which the scheduler or controller manager in a container lost its Lease during a run.
-    fn lease_loss(
-        &self,
-        (pod, container): PodContainer<'_>,
-        (from, to): (SimTime, SimTime),
-    ) -> Option<FactId> {
-        let facts =
-            self.facts(self.end()).take_while(|(_, fact)| is_system_pod(pod) && fact.at >= from);
-        let mut losses = facts.filter(|(id, fact)| {
-            fact.at <= to && matches!(self.note(*id), Some(Note::Leading { lease, leads: false, .. }) if *lease == container.name)
-        });
-        let machine = |slot| Some(&self.observation.directory.machine_of(slot)?.name);
-        losses.find(|(_, fact)| machine(fact.actor) == Some(&pod.spec.node_name)).map(|(id, _)| id)
-    }
-
-    fn out_of_memory(&self, id: PodContainer<'_>, at: SimTime) -> Finding {
-        let (pod, container) = id;
-        let limit = container.resources.limits.get(&names::MEMORY).map(ToString::to_string);
-        let leak = self.pod_fault(&pod.metadata.key(), &["memory_leak"], (SimTime::ZERO, at));
-        let needed =
-            self.runs(id).last().and_then(|run| run.model.memory).filter(|_| leak.is_none());
-        let text = match (&limit, needed) {
-            (None, _) => W::KilledByNode,
-            (Some(_), None) => W::OutOfMemory,
-            (Some(_), Some(_)) => W::NeedsMoreMemory,
-        };
-        let needed = format!("{}Mi", needed.unwrap_or(0) >> 20);
-        let args: Args<'_> = &[
-            ("name", &container.name),
-            ("limit", &limit.unwrap_or_default()),
-            ("needed", &needed),
-        ];
-        self.problem(text, args).field("resources.limits.memory").caused_by(leak)
     }
 }

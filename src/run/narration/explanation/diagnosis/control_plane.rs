@@ -6,9 +6,12 @@ use crate::cluster::{ActorRole, ElectionGroup};
 use crate::kernel::{ActorState, Slot};
 use crate::lab::{ControlPlaneOutage, control_plane_outage};
 use crate::texts::diagnosis::ControlPlaneDiagnosis as W;
+use crate::texts::waits::WaitText;
+use crate::wire::FaultEffect;
 use crate::wire::Note;
 use crate::wire::api::StatusReason;
 
+use super::waits::WaitKind;
 use super::{Args, Explainer, Finding};
 
 const SCHEDULER: &str = "kube-scheduler";
@@ -49,7 +52,7 @@ impl Explainer<'_> {
             .collect()
     }
 
-    fn is_running(&self, slot: Slot) -> bool {
+    pub(crate) fn is_running(&self, slot: Slot) -> bool {
         self.run.sim().state(slot) == ActorState::Running
     }
 
@@ -168,8 +171,25 @@ impl Explainer<'_> {
             blocker.or_else(|| self.member_problems().pop().filter(|_| stopped.is_empty()));
         let has_standby = stopped.len() < members.len() && blocker.is_none();
         let renewed = self.last_renewal(&NS_KUBE_SYSTEM, component).filter(|_| has_standby);
-        let finding =
-            self.in_progress(key, &[]).waiting(renewed.map(|at| self.lease_wait(component, at)));
+        // A process that has just started has not seen the Lease before, so it waits for the whole duration.
+        let start = self.latest_note(self.end(), |note| {
+            matches!(note, Note::Fault { effect: FaultEffect::Mends, actors, .. } if members.iter().any(|slot| actors.contains(slot)))
+        });
+        let start = start.filter(|start| {
+            renewed.is_some_and(|at| at < self.time_of(*start)) && members.len() == 1
+        });
+        let wait = match start {
+            Some(start) => {
+                let name = format!("{component}.leader-elect-lease-duration");
+                Some(self.timer(
+                    (WaitKind::Lease, WaitText::LeaseAfterStart),
+                    self.time_of(start),
+                    &name,
+                ))
+            }
+            None => renewed.map(|at| self.lease_wait(component, at)),
+        };
+        let finding = self.in_progress(key, &[]).waiting(wait).caused_by(start);
         Some(finding.because(blocker).because(stopped))
     }
 
@@ -253,7 +273,6 @@ impl Explainer<'_> {
         outage.into_iter().chain(stopped).chain(serving).collect()
     }
 
-    #[expect(clippy::wildcard_enum_match_arm, reason = "other processes have no state to explain")]
     pub(super) fn process_findings(&self, slot: Slot) -> Vec<Finding> {
         let directory = &self.observation.directory;
         let related = match directory.role(slot) {

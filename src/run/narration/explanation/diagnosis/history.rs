@@ -29,6 +29,28 @@ impl Explainer<'_> {
         keys.find_map(|key| self.replaced_claim(&key))
     }
 
+    /// A mutating webhook for pods that was down when a pod was created, and whose failure is ignored.
+    pub(super) fn skipped_webhook(&self, pod: &Pod) -> Option<Finding> {
+        let configurations = self.model.all("MutatingWebhookConfiguration".parse().ok()?);
+        let mut webhooks = configurations.flat_map(|object| {
+            object.to_json()["webhooks"].as_array().cloned().unwrap_or_default()
+        });
+        webhooks.find_map(|webhook| {
+            let service = &webhook["clientConfig"]["service"];
+            let key = ObjectKey::new(service["namespace"].as_str()?, service["name"].as_str()?);
+            let applies = webhook["failurePolicy"] == "Ignore"
+                && webhook["rules"].to_string().contains("\"pods\"");
+            let loss = self
+                .last_endpoint_loss(&key)
+                .filter(|_| applies && self.model.ready_endpoints(&key) == 0)?;
+            self.creation(self.end(), (Kind::Pod, &pod.metadata.key()))
+                .filter(|created| *created > loss)?;
+            let args: Args<'_> =
+                &[("webhook", &webhook["name"].as_str()?), ("service", &name(Kind::Service, &key))];
+            Some(self.remark(W::WebhookSkipped, args).caused_by(Some(loss)))
+        })
+    }
+
     /// The last pod that a workload lost to an eviction, to preemption or with its node.
     pub(super) fn last_disruption(&self, workload: &Object) -> Option<Finding> {
         let meta = workload.meta();

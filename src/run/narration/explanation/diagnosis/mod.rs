@@ -6,8 +6,8 @@
 //! | `services` | Services and Ingresses |
 //! | `workloads` `jobs` `autoscalers` | what should have pods, and how many |
 //! | `pod_creation` | pods that the API server rejects or that no controller creates |
-//! | `pods` `scheduling` `containers` `probes` | a pod, from the scheduler's queue to its probes |
-//! | `references` `claims` | the ConfigMaps, Secrets, roles and volumes that a pod needs |
+//! | `pods` `scheduling` `containers` `exits` `probes` | a pod, from the scheduler's queue to its probes |
+//! | `references` `claims` `devices` | the ConfigMaps, Secrets, roles, volumes and devices that a pod needs |
 //! | `name_resolution` | a host name that a program cannot resolve |
 //! | `drains` | drains and PodDisruptionBudgets |
 //! | `history` | what a healthy object went through |
@@ -18,7 +18,9 @@ mod autoscalers;
 mod claims;
 mod containers;
 mod control_plane;
+mod devices;
 mod drains;
+mod exits;
 mod history;
 mod jobs;
 mod lifecycle;
@@ -137,12 +139,15 @@ impl Explainer<'_> {
     #[expect(clippy::wildcard_enum_match_arm, reason = "other kinds have no rule")]
     fn object_finding(&self, object: &Object) -> Option<Finding> {
         let id = (object.kind(), object.key());
-        if self.path.borrow().contains(&id) {
+        let mut path = self.path.take();
+        let (is_cycle, is_deep) = (path.contains(&id), path.len() >= MAX_DEPTH);
+        path.extend((!is_cycle && !is_deep).then(|| id.clone()));
+        self.path.set(path);
+        if is_cycle {
             return Some(self.problem(ObjectDiagnosis::Cycle, &[("object", &name(id.0, &id.1))]));
-        } else if self.path.borrow().len() >= MAX_DEPTH {
+        } else if is_deep {
             return None;
         }
-        self.path.borrow_mut().push(id);
         let finding = self.missing_owner(object).or_else(|| match object {
             Object::Pod(pod) => self.pod_finding(pod),
             _ if object.meta().is_terminating() => Some(self.pending_deletion(object)),
@@ -168,7 +173,9 @@ impl Explainer<'_> {
             }
             _ => None,
         });
-        self.path.borrow_mut().pop();
+        let mut path = self.path.take();
+        path.pop();
+        self.path.set(path);
         finding.map(|finding| finding.about(object.kind(), &object.key()))
     }
 

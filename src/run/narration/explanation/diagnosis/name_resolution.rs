@@ -21,8 +21,7 @@ const LOOKUP_ERRORS: [&str; 6] = [
 
 fn unresolved_host(line: &str) -> Option<&str> {
     let (_, rest) = LOOKUP_ERRORS.iter().find_map(|error| line.split_once(error))?;
-    let host =
-        rest.split(|letter: char| !letter.is_alphanumeric() && !".-_".contains(letter)).next();
+    let host = rest.split(|ch: char| !ch.is_alphanumeric() && !".-_".contains(ch)).next();
     host.filter(|host| !host.is_empty())
 }
 

@@ -191,8 +191,15 @@ impl<'r> Explainer<'r> {
         let index = kinds.iter().position(|kind| node.status.conditions.is_true(kind))?;
         let (condition, node_name) = (&kinds[index], &node.metadata.name);
         let fault = self.latest_note(self.end(), |note| {
-            matches!(note, Note::Fault { name, machines, .. }
-                if PRESSURE_FAULTS[index].contains(name) && machines.contains(node_name))
+            let Note::Fault { name, machines, pods, .. } = note else { return false };
+            let ran_here = |key| {
+                self.transition(self.end(), key, |pod: &crate::api::Pod| {
+                    pod.spec.node_name == *node_name
+                })
+                .is_some()
+            };
+            PRESSURE_FAULTS[index].contains(name)
+                && (machines.contains(node_name) || pods.iter().any(ran_here))
         });
         let cause = self.transition(self.end(), &node.metadata.key(), |node: &Node| {
             node.status.conditions.is_true(condition)

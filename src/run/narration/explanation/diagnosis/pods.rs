@@ -1,5 +1,6 @@
 //! Diagnoses a pod, in the order of its life: scheduling, volumes, init containers, containers, termination.
 
+use crate::api::pod::RestartPolicy;
 use crate::api::service_account::pod_user_name;
 use crate::api::well_known_constants::{self as names, DISRUPTION_TARGET};
 use crate::api::{ConditionStatus, EventType, Kind, Node, ObjectKey, Pod, PodPhase};
@@ -9,6 +10,7 @@ use crate::runtime::PodActivity;
 use crate::texts::diagnosis::PodDiagnosis as W;
 use crate::wire::Note;
 
+use super::list;
 use super::{
     Args, Explainer, Finding, FindingLevel, MachineFault, containers_of, machine_fault, name,
     probes_of,
@@ -128,7 +130,19 @@ impl Explainer<'_> {
         if pod.is_ready() {
             let restarts =
                 || Some(self.problem(W::Restarting, args).because([self.container_problem(pod)?]));
-            return self.serving_problem(pod).or_else(restarts);
+            let resize = || {
+                let pending = pod.status.conditions.get("PodResizePending")?;
+                let args =
+                    [args, &[("reason", &pending.reason), ("message", &pending.message)]].concat();
+                let cause = self.transition(self.end(), &pod.metadata.key(), |other: &Pod| {
+                    other.spec.containers == pod.spec.containers
+                });
+                Some(self.problem(W::ResizePending, &args).field("resources").caused_by(cause))
+            };
+            return self.serving_problem(pod).or_else(restarts).or_else(resize);
+        }
+        if let Some(finding) = self.partly_finished(pod) {
+            return Some(finding);
         }
         let gate = || {
             let ready = pod
@@ -145,15 +159,24 @@ impl Explainer<'_> {
             let event = self.event(&pod.metadata, |event| {
                 event.kind == EventType::Warning && event.reason != "FailedScheduling"
             })?;
-            pod.status.pod_ip.is_empty().then(|| {
-                self.problem(W::Warning, &[("reason", &event.reason), ("message", &event.message)])
-            })
+            let at = self.time(event.last_timestamp?.0);
+            let args: Args<'_> =
+                &[("reason", &event.reason), ("message", &event.message), ("at", &at)];
+            // A source that were still missing would have been found among the volumes.
+            let is_resolved = event.reason == "FailedMount" && event.message.ends_with("not found");
+            let finding = if is_resolved {
+                self.in_progress(W::AwaitsMount, args)
+            } else {
+                self.problem(W::Warning, args)
+            };
+            pod.status.pod_ip.is_empty().then_some(finding)
         };
         let reason = self
             .volume_problem(pod)
             .or_else(|| self.container_problem(pod))
             .or_else(gate)
-            .or_else(warning);
+            .or_else(warning)
+            .or_else(|| self.past_restart(pod));
         let is_backing_off = reason
             .iter()
             .filter_map(|reason| reason.wait.as_ref())
@@ -166,6 +189,26 @@ impl Explainer<'_> {
             }
         };
         Some(self.in_progress(text, args).because(reason))
+    }
+
+    /// A pod that does not end, because only some of its containers have finished.
+    fn partly_finished(&self, pod: &Pod) -> Option<Finding> {
+        let statuses = || pod.status.container_statuses.iter();
+        let finished = statuses().filter(|status| {
+            status.state.terminated.as_ref().is_some_and(|exit| exit.exit_code == 0)
+        });
+        let running = statuses().filter(|status| status.state.running.is_some());
+        let (finished, running) =
+            (list(finished.map(|status| &status.name)), list(running.map(|status| &status.name)));
+        let args: Args<'_> = &[
+            ("pod", &name(Kind::Pod, &pod.metadata.key())),
+            ("finished", &finished),
+            ("running", &running),
+        ];
+        let applies = pod.spec.restart_policy != RestartPolicy::Always
+            && !finished.is_empty()
+            && !running.is_empty();
+        applies.then(|| self.in_progress(W::PartlyFinished, args).field("spec.containers"))
     }
 
     /// Finds a program that hangs, is slow or is overloaded.
@@ -239,6 +282,17 @@ impl Explainer<'_> {
         {
             remarks.push(self.remark(W::NoController, &[]));
         }
+        if pod.metadata.controller().is_some_and(|owner| owner.kind == Kind::Node) {
+            remarks.push(self.remark(W::Mirror, &[("node", &pod.spec.node_name)]));
+        }
+        let mut unready = containers_of(pod)
+            .filter(|(_, status)| !status.ready && status.state.running.is_some());
+        if unready.any(|(container, status)| {
+            container.readiness_probe.is_some() && status.restart_count == 0
+        }) {
+            remarks.push(self.remark(W::ReadinessOnly, &[]));
+        }
+        remarks.extend(self.skipped_webhook(pod));
         let drains = crate::narration::unfinished_drains::unfinished_drains(self.observation);
         remarks.extend(drains.iter().filter(|drain| drain.node == pod.spec.node_name).find_map(
             |drain| {

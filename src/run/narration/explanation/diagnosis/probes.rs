@@ -51,6 +51,9 @@ impl Explainer<'_> {
     pub(super) fn closed_port(&self, pod: &Pod, port: i32) -> Option<Finding> {
         let catalog = &self.run.plan().cluster.catalog;
         let sidecars = pod.spec.init_containers.iter().filter(|init| init.restart_policy.is_some());
+        // An unknown program in a pod that declares no port is modeled as listening on all of them.
+        let declares_no_port =
+            pod.spec.containers.iter().all(|container| container.ports.is_empty());
         let mut ports = Vec::new();
         for container in pod.spec.containers.iter().chain(sidecars) {
             let modeled = self.runs((pod, container)).last()?.model.ports.clone();
@@ -58,7 +61,7 @@ impl Explainer<'_> {
                 Some(ports) => ports.contains(port),
                 None => rules::is_listening_on(catalog, container, *port).unwrap_or(true),
             };
-            if is_open(&port) {
+            if is_open(&port) || declares_no_port && modeled.is_none() {
                 return None;
             }
             let declared = container.ports.iter().map(|port| port.container_port);

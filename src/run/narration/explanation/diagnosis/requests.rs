@@ -85,9 +85,28 @@ impl<'r> Explainer<'r> {
             return None;
         }
         let (id, request) = self.last_loss(client)?;
-        let reason = self.loss_reason(request);
+        let reason = self.stopping_pod(id, request).or_else(|| self.loss_reason(request));
         let finding = self.loss_count(client, W::Losing).at_level(FindingLevel::Problem);
         Some(finding.caused_by(reason.is_none().then_some(id)).because(reason))
+    }
+
+    /// A request that a node's rules sent to a pod that had been told to stop just before.
+    fn stopping_pod(&self, loss: FactId, request: &RequestNote) -> Option<Finding> {
+        let key =
+            request.pod.as_ref().filter(|_| request.lost == Some(RequestLossReason::Refused))?;
+        let marked = self.transition(loss, key, |pod: &Pod| pod.metadata.is_terminating())?;
+        let pod = super::explainer::versions::<Pod>(self.change(marked)?).1?;
+        let has_hook = pod
+            .spec
+            .containers
+            .iter()
+            .filter_map(|container| container.lifecycle.as_ref())
+            .any(|hooks| hooks.pre_stop.is_some());
+        let finding =
+            self.problem(W::StoppingPod, &[("pod", &name(Kind::Pod, key))]).about(Kind::Pod, key);
+        let hook = (!has_hook).then(|| self.remark(W::NoPreStop, &[]).field("lifecycle.preStop"));
+        (self.time_of(loss).since(self.time_of(marked)) <= RECENT_LOSS)
+            .then(|| finding.caused_by(Some(marked)).because(hook))
     }
 
     fn loss_reason(&self, request: &RequestNote) -> Option<Finding> {
@@ -252,7 +271,9 @@ impl<'r> Explainer<'r> {
         if let Some(problem) = self.client_problem(client) {
             return vec![problem];
         }
-        let mut remarks = vec![self.loss_count(client, W::LostEarlier)];
+        let stopping =
+            self.last_loss(client).and_then(|(id, request)| self.stopping_pod(id, request));
+        let mut remarks = vec![self.loss_count(client, W::LostEarlier).because(stopping)];
         // Requests are lost on a failed node until the node controller marks that node.
         let detection = self.last_loss(client).and_then(|(loss, _)| {
             let (fault, end) =

@@ -14,7 +14,7 @@ use crate::wire::observer_notes::SchedulingDecisionNote;
 
 use super::explainer::{format_labels, format_requirement, format_selector};
 use super::nodes::format_taint;
-use super::{Args, Explainer, Finding, FindingLevel, list};
+use super::{Args, Explainer, Finding, FindingLevel, MachineFault, list, machine_fault};
 
 const CONTROL_PLANE_TAINT: &str = "node-role.kubernetes.io/control-plane";
 /// The number of nodes that are compared with the pod for each reason.
@@ -70,13 +70,24 @@ impl<'r> Explainer<'r> {
         }
         if reasons.is_empty() {
             let message = condition.message.split(" preemption:").next().unwrap_or_default();
-            reasons.push(self.problem(W::Reports, &[("message", &message)]));
+            let key =
+                if message.contains("(pod is not owner)") { W::ForeignClaim } else { W::Reports };
+            reasons.push(self.problem(key, &[("message", &message)]));
         }
         if !pod.status.nominated_node_name.is_empty() {
             reasons.push(
                 self.in_progress(W::Preempting, &[("node", &pod.status.nominated_node_name)]),
             );
         }
+        let machines = self.observation.directory.machines().iter().take(MAX_COMPARED_NODES);
+        let absent = list(machines.map(|machine| &machine.name).filter(|name| {
+            self.get::<Node>("", name).is_none()
+                && machine_fault(self.run, name) == Some(MachineFault::Dead)
+                && self.observation.facts.fault_on(name).is_some()
+        }));
+        reasons.extend(
+            (!absent.is_empty()).then(|| self.remark(W::AbsentMachines, &[("names", &absent)])),
+        );
         let has_priorities = || {
             self.model
                 .of::<Pod>()
@@ -158,6 +169,15 @@ impl<'r> Explainer<'r> {
                         self.problem(key, args).field("spec.topologySpreadConstraints")
                     },
                 )
+            }
+            "DynamicResources" if rejection.message.contains("cannot allocate") => {
+                Some(self.device_shortage(pod, &names))
+            }
+            "VolumeBinding" if rejection.message.contains("free storage") => {
+                self.storage_shortage(pod)
+            }
+            "VolumeRestrictions" if rejection.message.contains("ReadWriteOncePod") => {
+                self.exclusive_claim(pod)
             }
             "VolumeBinding" | "VolumeZone" => self.unreachable_volume(pod, &names),
             _ => None,

@@ -35,7 +35,6 @@ impl Explainer<'_> {
     }
 
     /// The numbers of pods with the current and with an earlier template.
-    #[expect(clippy::wildcard_enum_match_arm, reason = "other kinds have no rollouts")]
     fn count_updated_and_old(&self, object: &Object) -> (i32, i32) {
         match (object, object.progress()) {
             (Object::Deployment(deployment), _) => {
@@ -116,7 +115,11 @@ impl Explainer<'_> {
             ("updated", &updated),
         ];
         let limit = self.rollout_limit(object).filter(|_| {
-            old_pods > 0 || is_recreating && pods.iter().any(|pod| pod.metadata.is_terminating())
+            let is_paused =
+                matches!(object, Object::Deployment(deployment) if deployment.spec.paused);
+            old_pods > 0
+                || is_paused && count < wanted
+                || is_recreating && pods.iter().any(|pod| pod.metadata.is_terminating())
         });
         let identity = self.identity_limit(object, &pods);
         let pod = self.worst_pod(pods);
@@ -262,7 +265,9 @@ impl Explainer<'_> {
             if remarks.iter().all(|finding| finding.level == FindingLevel::Remark) {
                 remarks.extend(self.scaling_remark(scaler));
             }
-        } else if let Some(replicas) = object.replicas().filter(|_| is_well || is_overloaded()) {
+        } else if let Some(replicas) =
+            object.replicas().filter(|_| is_well && remarks.is_empty() || is_overloaded())
+        {
             let finding = match self.controller_of(object.meta()) {
                 Some(owner) => self.remark(
                     W::ScaledByOwner,

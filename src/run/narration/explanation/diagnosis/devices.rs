@@ -1,0 +1,104 @@
+//! Diagnoses a pod that the scheduler rejects for lack of a device, of storage capacity or of a free claim.
+
+use serde_json::Value;
+
+use crate::api::{Kind, Object, ObjectKey, Pod};
+use crate::texts::diagnosis::SchedulingDiagnosis as W;
+
+use super::{Args, Explainer, Finding, list, name};
+
+fn items(json: &Value) -> impl Iterator<Item = &Value> {
+    json.as_array().into_iter().flatten()
+}
+
+fn text(json: &Value) -> &str {
+    json.as_str().unwrap_or_default()
+}
+
+impl Explainer<'_> {
+    fn documents(&self, kind: &str) -> Vec<Value> {
+        let objects = kind.parse().into_iter().flat_map(|kind: Kind| self.model.all(kind));
+        objects.map(Object::to_json).collect()
+    }
+
+    /// Compares the devices of the cluster with those that are allocated or tainted.
+    pub(super) fn device_shortage(&self, pod: &Pod, names: &str) -> Finding {
+        let (claims, slices) = (self.documents("ResourceClaim"), self.documents("ResourceSlice"));
+        let is_own = |claim: &&Value| {
+            items(&claim["metadata"]["ownerReferences"])
+                .any(|owner| owner["name"] == pod.metadata.name.as_str())
+        };
+        let requests = claims
+            .iter()
+            .filter(is_own)
+            .flat_map(|claim| items(&claim["spec"]["devices"]["requests"]));
+        let classes = list(requests.map(|request| text(&request["exactly"]["deviceClassName"])));
+        let allocated = claims
+            .iter()
+            .flat_map(|claim| items(&claim["status"]["allocation"]["devices"]["results"]));
+        let allocated: Vec<String> = allocated
+            .map(|result| format!("{}/{}", text(&result["pool"]), text(&result["device"])))
+            .collect();
+        let args: Args<'_> = &[
+            ("names", &names),
+            ("classes", &if classes.is_empty() { "spec.resourceClaims" } else { &classes }),
+            ("used", &allocated.len()),
+            ("devices", &list(&allocated)),
+            ("all", &slices.iter().flat_map(|slice| items(&slice["spec"]["devices"])).count()),
+        ];
+        let rules = self.documents("DeviceTaintRule");
+        let rules = list(rules.iter().map(|rule| {
+            let (taint, selector) = (
+                &rule["spec"]["taint"],
+                rule["spec"]["deviceSelector"].to_string().replace('"', ""),
+            );
+            format!(
+                "{} {}:{} {selector}",
+                text(&rule["metadata"]["name"]),
+                text(&taint["key"]),
+                text(&taint["effect"])
+            )
+        }));
+        let tainted =
+            (!rules.is_empty()).then(|| self.remark(W::TaintedDevices, &[("rules", &rules)]));
+        self.problem(W::NoDevice, args).field("spec.resourceClaims").because(tainted)
+    }
+
+    /// Compares a pod's unbound claim with the capacity that the storage driver reports.
+    pub(super) fn storage_shortage(&self, pod: &Pod) -> Option<Finding> {
+        let mut claims = pod.claim_names().filter_map(|claim| {
+            self.model.get(
+                Kind::PersistentVolumeClaim,
+                &ObjectKey::new(pod.metadata.namespace.clone(), claim),
+            )
+        });
+        let claim = claims.find(|claim| claim.to_json()["status"]["phase"] != "Bound")?;
+        let (spec, mut capacities) =
+            (&claim.to_json()["spec"], self.documents("CSIStorageCapacity"));
+        capacities.retain(|capacity| capacity["storageClassName"] == spec["storageClassName"]);
+        let args: Args<'_> = &[
+            ("claim", &name(claim.kind(), &claim.key())),
+            ("wanted", &text(&spec["resources"]["requests"]["storage"])),
+            ("free", &list(capacities.iter().map(|capacity| text(&capacity["capacity"])))),
+        ];
+        Some(
+            self.problem(W::NoCapacity, args)
+                .about(claim.kind(), &claim.key())
+                .field("spec.resources"),
+        )
+    }
+
+    /// Names the pod that holds a claim with the access mode `ReadWriteOncePod`.
+    pub(super) fn exclusive_claim(&self, pod: &Pod) -> Option<Finding> {
+        let others = self.all::<Pod>(&pod.metadata.namespace);
+        let mut others =
+            others.filter(|other| !other.spec.node_name.is_empty() && !other.is_terminal());
+        others.find_map(|other| {
+            let claim =
+                pod.claim_names().find(|claim| other.claim_names().any(|name| name == *claim))?;
+            let args: Args<'_> =
+                &[("claim", &claim), ("pod", &name(Kind::Pod, &other.metadata.key()))];
+            Some(self.problem(W::ExclusiveClaim, args).field("spec.accessModes"))
+        })
+    }
+}

@@ -1,0 +1,135 @@
+//! Diagnoses why a run of a container ended.
+
+use crate::api::pod::ContainerStateTerminated;
+use crate::api::{Kind, Pod, well_known_constants as names};
+use crate::kernel::{SimTime, Span};
+use crate::observe::{FactId, is_system_pod};
+use crate::texts::diagnosis::ContainerDiagnosis as W;
+use crate::wire::{FaultEffect, Note};
+
+use super::containers::{PodContainer, quote};
+use super::explainer::versions;
+use super::waits::seconds;
+use super::{Args, Explainer, Finding};
+
+impl Explainer<'_> {
+    /// Why a run of a container ended. The finding's cause is the injected fault, if there is one.
+    pub(crate) fn exit_finding(
+        &self,
+        id: PodContainer<'_>,
+        exit: &ContainerStateTerminated,
+    ) -> Finding {
+        let (pod, container) = id;
+        let (key, started) = (pod.metadata.key(), exit.started_at.0);
+        let period = (started, exit.finished_at.0 + Span::secs(1));
+        let line = self.last_log_line(id, started).unwrap_or_else(|| quote(&exit.message));
+        // A status has whole seconds only.
+        let lifetime = match exit.finished_at.0.since(started) {
+            Span::ZERO => format!("<{}", self.span(Span::secs(1))),
+            lifetime => self.span(lifetime),
+        };
+        let args: Args<'_> = &[
+            ("name", &container.name),
+            ("code", &exit.exit_code),
+            ("span", &lifetime),
+            ("line", &line),
+            ("command", &quote(&[&container.command[..], &container.args].concat().join(" "))),
+        ];
+        if exit.reason == "OOMKilled" {
+            self.out_of_memory(id, period.1)
+        } else if let Some(crash) = self.pod_fault(&key, &["container_crash"], period) {
+            self.problem(W::Exited, args).caused_by(Some(crash))
+        } else if ["Unknown", "ContainerStatusUnknown"].contains(&exit.reason.as_str()) {
+            let crash = self.latest_note(self.end(), |note| {
+                matches!(note, Note::Fault { effect: FaultEffect::Silences, machines, pods, .. } if pods.is_empty() && machines.contains(&pod.spec.node_name))
+            });
+            let text = if crash.is_some() { W::LostWithMachine } else { W::Exited };
+            self.problem(text, args)
+                .caused_by(crash.filter(|id| (period.0..=period.1).contains(&self.time_of(*id))))
+        } else if let Some(probe) = self.fatal_probe(id, exit) {
+            probe
+        } else if ["StartError", "ContainerCannotRun"].contains(&exit.reason.as_str()) {
+            self.problem(W::StartError, args).field("command")
+        } else if let Some(kill) = self.kill_by_kubelet(id, exit, args) {
+            kill
+        } else {
+            let reason =
+                self.mount_problem(id, &line).or_else(|| self.failed_dependency(pod, started));
+            let reason = reason
+                .or_else(|| Some(self.failed_lookup(id, started)?.1))
+                .filter(|_| exit.exit_code != 0);
+            let command = (!container.command.is_empty() && (exit.exit_code == 0))
+                .then(|| self.remark(W::Command, args));
+            let finding =
+                self.problem(if line.is_empty() { W::Exited } else { W::ExitedSaying }, args);
+            finding
+                .field("command")
+                .caused_by(self.lease_loss(id, period))
+                .because(reason.or(command))
+        }
+    }
+
+    /// A run that the kubelet ended because of a failed postStart hook or a resize.
+    fn kill_by_kubelet(
+        &self,
+        (pod, container): PodContainer<'_>,
+        exit: &ContainerStateTerminated,
+        args: Args<'_>,
+    ) -> Option<Finding> {
+        // The Events of a crash loop are rate-limited, so a short run counts without an Event of its own.
+        let grace = seconds(pod.spec.termination_grace_period_seconds) + Span::secs(2);
+        let is_short = exit.finished_at.0.since(exit.started_at.0) <= grace;
+        let has_hook = container.lifecycle.as_ref().is_some_and(|hooks| hooks.post_start.is_some());
+        let hook = self.event(&pod.metadata, |event| {
+            event.reason == "FailedPostStartHook"
+                && (is_short || event.last_timestamp >= Some(exit.started_at))
+        });
+        if has_hook && hook.is_some() {
+            return Some(self.problem(W::PostStartFailed, args).field("lifecycle.postStart"));
+        }
+        let message = format!("Container {} resize requires restart", container.name);
+        self.event(&pod.metadata, |event| {
+            event.message == message && event.last_timestamp >= Some(exit.started_at)
+        })?;
+        let resize = self.latest_change(self.end(), (Kind::Pod, &pod.metadata.key()), |change| {
+            let (old, new) = versions::<Pod>(change);
+            old.zip(new).is_some_and(|(old, new)| old.spec.containers != new.spec.containers)
+        });
+        Some(self.problem(W::Resized, args).field("resizePolicy").caused_by(resize))
+    }
+
+    /// The fact in which the scheduler or controller manager in a container lost its Lease during a run.
+    fn lease_loss(
+        &self,
+        (pod, container): PodContainer<'_>,
+        (from, to): (SimTime, SimTime),
+    ) -> Option<FactId> {
+        let facts =
+            self.facts(self.end()).take_while(|(_, fact)| is_system_pod(pod) && fact.at >= from);
+        let mut losses = facts.filter(|(id, fact)| {
+            fact.at <= to && matches!(self.note(*id), Some(Note::Leading { lease, leads: false, .. }) if *lease == container.name)
+        });
+        let machine = |slot| Some(&self.observation.directory.machine_of(slot)?.name);
+        losses.find(|(_, fact)| machine(fact.actor) == Some(&pod.spec.node_name)).map(|(id, _)| id)
+    }
+
+    fn out_of_memory(&self, id: PodContainer<'_>, at: SimTime) -> Finding {
+        let (pod, container) = id;
+        let limit = container.resources.limits.get(&names::MEMORY).map(ToString::to_string);
+        let leak = self.pod_fault(&pod.metadata.key(), &["memory_leak"], (SimTime::ZERO, at));
+        let needed =
+            self.runs(id).last().and_then(|run| run.model.memory).filter(|_| leak.is_none());
+        let text = match (&limit, needed) {
+            (None, _) => W::KilledByNode,
+            (Some(_), None) => W::OutOfMemory,
+            (Some(_), Some(_)) => W::NeedsMoreMemory,
+        };
+        let needed = format!("{}Mi", needed.unwrap_or(0) >> 20);
+        let args: Args<'_> = &[
+            ("name", &container.name),
+            ("limit", &limit.unwrap_or_default()),
+            ("needed", &needed),
+        ];
+        self.problem(text, args).field("resources.limits.memory").caused_by(leak)
+    }
+}
