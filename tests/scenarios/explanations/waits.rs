@@ -159,9 +159,11 @@ fn an_open_wait_ends_at_its_deadline() {
         (WaitKind::JobBackOff, "job", "job/gonder", 35),
     ];
     parallel_map(&cases, |(kind, name, subject, secs)| {
+        // `full-disk` ends before its wait does.
+        let scenario = built_in(name).replace(r#"until: "8m""#, r#"until: "12m""#);
         let deadline = |settings: &[String], secs: u64| {
             let explanation =
-                explain_named(&run_until(&built_in(name), settings, secs), subject, Lang::En);
+                explain_named(&run_until(&scenario, settings, secs), subject, Lang::En);
             let wait =
                 explanation.waits().into_iter().find(|wait| wait.kind == *kind && wait.is_open);
             wait.map(|wait| (wait.until.expect("a deadline").as_secs(), wait.assignment()))
