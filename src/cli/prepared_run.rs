@@ -59,7 +59,7 @@ pub(super) fn format_command_line(
             None => quoted(name),
         }));
     }
-    args.push(options.to_owned());
+    args.extend((!options.is_empty()).then(|| options.to_owned()));
     args.extend(overrides.nodes.map(|nodes| format!("--nodes {nodes}")));
     args.extend(overrides.until.iter().map(|until| format!("--until {}", quoted(until))));
     args.extend(overrides.settings.iter().map(|set| format!("--set {}", quoted(set))));

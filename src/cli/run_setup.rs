@@ -1,10 +1,14 @@
 //! Loads a plan from the files named on the command line and starts its run.
 
+use std::path::Path;
 use std::sync::Arc;
 
 use serde_json::Value;
 
+use crate::course::embedded_assets::WORKSPACE_DIR;
+use crate::course::learner_progress::{self, ExerciseState};
 use crate::course::scenario_translations::ScenarioTranslations;
+use crate::dashboard::hosting::PROGRESS_FILE;
 use crate::kernel::StableSort as _;
 use crate::lab::{Run, RunOptions};
 use crate::narration::client_names::client_name;
@@ -25,6 +29,23 @@ use super::output::console::CliScreen;
 use super::output::progress::ProgressIndicator;
 use crate::cli::prepared_run::PreparedPlan;
 use crate::cli::reports::output_files::is_recording;
+
+/// Whether a file lies in the folder of an exercise that its workspace records as neither solved nor skipped.
+fn is_in_unsolved_exercise(name: &str) -> bool {
+    let path = std::fs::canonicalize(name).unwrap_or_default();
+    path.ancestors().any(|folder| {
+        let exercises = folder.parent().filter(|parent| parent.ends_with(WORKSPACE_DIR));
+        let Some((workspace, id)) = exercises.and_then(Path::parent).zip(folder.file_name()) else {
+            return false;
+        };
+        let text = std::fs::read_to_string(workspace.join(PROGRESS_FILE)).unwrap_or_default();
+        let progress = learner_progress::parse(PROGRESS_FILE, &text).value.unwrap_or_default();
+        !matches!(
+            progress.state(&id.to_string_lossy()),
+            ExerciseState::Done | ExerciseState::Skipped
+        )
+    })
+}
 
 /// Loads a plan from command-line arguments, printing diagnostics on failure.
 ///
@@ -49,6 +70,7 @@ pub(super) fn load_inputs(
             return Err(CliExit::Io);
         }
     };
+    screen.hides_answers = names.iter().any(|name| is_in_unsolved_exercise(name));
     let overrides = Overrides { folders: fully_listed_folders(inputs), ..overrides.clone() };
     let mut prepared =
         load_resolved(names, &overrides, sources, json, screen).inspect_err(|_| {

@@ -11,6 +11,10 @@ crate::texts! {
         ReplacedClaim { tr: "{claim}, {marked} anında silindi ve {gone} anında, onu kullanan pod kalmayınca yok oldu; {at} anında aynı adla yaratılan talep yenidir ve eski veriyi taşımaz", en: "{claim} was deleted at {marked}, and was gone at {gone}, when no pod used it; the claim of that name from {at} is a new one, without the old data" },
         LostPod { tr: "en son {at} anında, {node} üzerindeki {pod} podunu kaybetti ({reason})", en: "the last pod that it lost was {pod} on {node}, at {at} ({reason})" },
         WebhookSkipped { tr: "pod yaratılırken {service} servisinin hazır uç noktası yoktu; failurePolicy: Ignore olduğu için {webhook} adlı webhook podu değiştiremedi, pod olduğu gibi kabul edildi", en: "when the pod was created, {service} had no ready endpoint, so with failurePolicy: Ignore it was admitted without the changes of the webhook {webhook}" },
+        Refused { tr: "{at} anındaki komut reddedildi ({command}): {message}", en: "the command at {at} was refused ({command}): {message}" },
+        Orphaned { tr: "spec.nodeName, var olmayan {node} düğümünü gösteriyordu; böyle podları pod çöp toplayıcısı siler", en: "its spec.nodeName was {node}, which does not exist, and the pod garbage collector deletes such pods" },
+        NoRollout { tr: "şablonda {new} var, ama podlar hâlâ {old} çalıştırıyor: {kind}, çalışan podları yenilemez; şablonu yalnızca yeni podlarda kullanır", en: "the template has {new}, but pods still run {old}: a {kind} does not replace running pods, and uses its template only for new ones" },
+        Starting { tr: "küme açılıyor; henüz hazır düğüm yok", en: "the cluster is starting, and no node is ready yet" },
         Restored { tr: "etcd {at} anında bir anlık görüntüden geri yüklendi; bu nesne görüntüdeki hâline döndü", en: "etcd was restored from a snapshot at {at}, which set this object back to its state in the snapshot" },
         Terminating { tr: "{object} silinmek üzere işaretlendi, ama hâlâ duruyor", en: "{object} is marked for deletion, but still exists" },
         ClaimInUse { tr: "{pod} bu talebi kullandığı sürece {names} kaldırılmaz (metadata.finalizers)", en: "the finalizer {names} stays as long as {pod} uses the claim" },
@@ -24,7 +28,7 @@ crate::texts! {
     pub enum ControlPlaneDiagnosis {
         ProcessDown { tr: "{process} çalışmıyor", en: "{process} is down" },
         ProcessPaused { tr: "{process} donmuş durumda", en: "{process} is frozen" },
-        MemberIsolated { tr: "{process} üyesinin çoğunlukla bağlantısı kesik", en: "{process} is cut off from the majority" },
+        MemberIsolated { tr: "{process} ile üyelerin çoğunluğu arasındaki bağlantı kesik", en: "{process} is cut off from the majority" },
         SlowDisk { tr: "{process} üyesinde her diske yazma {span} sürüyor; olağan süre {usual}", en: "each write to the disk of {process} takes {span} instead of {usual}" },
         NoSpace { tr: "etcd dolu (NOSPACE) ve yazmaları reddediyor; sınır {quota} bayt (quota-backend-bytes)", en: "etcd is full (NOSPACE) and rejects writes; its limit is {quota} bytes (quota-backend-bytes)" },
         NoQuorum { tr: "etcd yazamıyor: {all} üyeden yalnızca {alive} tanesi birlikte çalışıyor, yeter çoğunluk {quorum}", en: "etcd accepts no writes: only {alive} of {all} members can work together, and a quorum is {quorum}" },
@@ -37,7 +41,7 @@ crate::texts! {
         ForbiddenSaying { tr: "API sunucusu {user} kullanıcısını reddediyor (403): {message}", en: "the API server rejects {user} with 403 Forbidden: {message}" },
         Unauthorized { tr: "API sunucusu {user} kullanıcısının kimliğini kabul etmiyor (401): {message}", en: "the API server rejects the credentials of {user} with 401: {message}" },
         Leads { tr: "lider {process}; kirayı (Lease) o tutuyor", en: "{process} leads: it holds the Lease" },
-        HasQuorum { tr: "lider {process}; {all} üyeden {quorum} tanesi yeter çoğunluk olduğu için yazmalar kesinleşiyor", en: "{process} leads, and writes are committed, because {quorum} of {all} members are a quorum" },
+        HasQuorum { tr: "şu anki lider {process}; çoğunluk için {all} üyeden {quorum} tanesi yettiğinden yazmalar kesinleşiyor", en: "{process} leads, and writes are committed, because {quorum} of {all} members are a quorum" },
         ServersUp { tr: "{all} API sunucusundan {count} tanesi çalışıyor", en: "{count} of {all} API servers answer" },
     }
 }
@@ -84,7 +88,7 @@ crate::texts! {
         OnMissingNode { tr: "{pod}, {node} adlı düğüme bağlı (spec.nodeName)", en: "{pod} is bound to the node {node} (spec.nodeName)" },
         OnTaintedNode { tr: "{pod} tahliye edilecek: {node} düğümünde NoExecute lekesi var", en: "{pod} will be evicted, because {node} has a NoExecute taint" },
         DownButReady { tr: "{pod}, {node} ile birlikte durdu; yine de hazır görünüyor", en: "{pod} went down with {node}, but is still reported ready" },
-        DownWithNode { tr: "{pod}, {node} ile birlikte durdu; tahliye edilmeden yerine yenisi yaratılmaz", en: "{pod} went down with {node}, and nothing replaces it before it is evicted" },
+        DownWithNode { tr: "{pod}, {node} ile birlikte durdu; tahliye edilene kadar yerine yenisi yaratılmaz", en: "{pod} went down with {node}, and nothing replaces it before it is evicted" },
         OnUnreadyNode { tr: "{pod} hazır sayılmıyor; düğümü ({node}) sağlıklı değil", en: "{pod} does not count as ready while its node {node} is unhealthy" },
         ToleratesForever { tr: "podun bu lekeye süresiz toleransı var (spec.tolerations); hiç tahliye edilmez", en: "the pod tolerates the taint without a time limit (spec.tolerations), so it is never evicted" },
         NotTainted { tr: "düğümde henüz NoExecute lekesi yok: düğüm denetleyicisi lekeleri sırayla koyar, çok düğüm birden düşerse yavaşlar ya da durur (node-eviction-rate, unhealthy-zone-threshold)", en: "the node has no NoExecute taint yet: the node controller taints one node at a time, and slows down or stops when many fail together (node-eviction-rate, unhealthy-zone-threshold)" },
@@ -124,6 +128,7 @@ crate::texts! {
         Exited { tr: "{name} konteynerinin programı {span} sonra {code} koduyla çıktı", en: "the program of container {name} exited with code {code} after {span}" },
         ExitedSaying { tr: "{name} konteynerinin programı {span} sonra {code} koduyla çıktı; günlüğünün son satırı: {line}", en: "the program of container {name} exited with code {code} after {span}; the last line of its log is: {line}" },
         LostWithMachine { tr: "{name} konteyneri makinesiyle birlikte durdu", en: "container {name} stopped with its machine" },
+        CommandNotFound { tr: "{name} konteynerinin komutu ({command}) başlatılamadı (StartError)", en: "the command of container {name} ({command}) could not be started (StartError)" },
         StartError { tr: "{name} konteynerinin komutu (command: {command}) başlatılamadı: {line}", en: "the command of container {name} ({command}) could not be started: {line}" },
         Resized { tr: "kubelet, kaynakları değişince {name} konteynerini yeniden başlattı: resizePolicy bu kaynak için RestartContainer diyor", en: "the kubelet restarted container {name} for a resize, because its resizePolicy for that resource is RestartContainer" },
         PostStartFailed { tr: "{name} konteynerinin lifecycle.postStart kancası başarısız oldu; kubelet konteyneri öldürdü", en: "the lifecycle.postStart hook of container {name} failed, so the kubelet killed it" },
@@ -146,6 +151,7 @@ crate::texts! {
         Slow { tr: "program yavaş yanıt veriyor; yoklama en çok {timeout} s bekler (timeoutSeconds)", en: "the program answers slowly, and the probe waits for at most {timeout} s (timeoutSeconds)" },
         SlowStart { tr: "programın açılması {needed} sürüyor, yoklama ise en çok {allowed} bekliyor (initialDelaySeconds + failureThreshold × periodSeconds)", en: "the program needs {needed} to start, and the probe allows at most {allowed} (initialDelaySeconds + failureThreshold × periodSeconds)" },
         WarmingUp { tr: "programın açılması {needed} sürüyor", en: "the program needs {needed} to start" },
+        TimesOut { tr: "yoklama {timeout} s içinde yanıt alamıyor (timeoutSeconds): {message}", en: "the probe gets no answer within {timeout} s (timeoutSeconds): {message}" },
         CommandFails { tr: "yoklamanın komutu 0 dışında bir kodla çıkıyor", en: "the probe's command exits with a code other than 0" },
         Reports { tr: "yoklamanın sonucu: {message}", en: "the probe gets: {message}" },
     }
@@ -165,7 +171,7 @@ crate::texts! {
         ForeignClaim { tr: "geçici (ephemeral) biriminin talebiyle aynı adda bir talep zaten var ve bu poda ait değil: {message}", en: "a claim with the name of its ephemeral volume's claim already exists, and does not belong to this pod: {message}" },
         AbsentMachines { tr: "{names} makinesi kapalı ve düğüm olarak kayıtlı değil", en: "the machine {names} is off, and is not registered as a node" },
         Preempting { tr: "{node} üzerindeki daha düşük öncelikli podlar ona yer açmak için kapatılıyor", en: "pods of lower priority on {node} are being preempted to make room" },
-        Insufficient { tr: "{names} üzerinde yeterli {resource} yok: pod {wanted} talep ediyor (resources.requests); en boş düğüm {node}, orada da {all} içinden {free} boş", en: "too little {resource} is free on {names}: the pod requests {wanted} (resources.requests), and {node} has the most, {free} free of {all}" },
+        Insufficient { tr: "{names} üzerinde yeterli {resource} yok: pod {wanted} talep ediyor (resources.requests); en boş düğümde ({node}) bile yalnızca {free} boş (toplam {all})", en: "too little {resource} is free on {names}: the pod requests {wanted} (resources.requests), and {node} has the most, {free} free of {all}" },
         TooManyPods { tr: "{names} en çok {all} pod alır (maxPods) ve dolu", en: "{names}: already at the limit of {all} pods (maxPods)" },
         NoLabel { tr: "pod {wanted} istiyor ({field}); {names} üzerinde böyle bir etiket yok", en: "its {field} requires {wanted}, and there is no such label on {names}" },
         OtherLabel { tr: "pod {wanted} istiyor ({field}); {names} üzerindeki etiketler ise {found}", en: "its {field} requires {wanted}, but the labels on {names} are {found}" },
@@ -186,12 +192,12 @@ crate::texts! {
         Needs { tr: "{field}, {object} nesnesini istiyor", en: "its {field} names {object}" },
         NoKey { tr: "{field}, {object} içindeki {key} anahtarını istiyor; orada yalnızca şunlar var: {keys}", en: "its {field} names the key {key} of {object}, which has only: {keys}" },
         ReadOnlyMount { tr: "{path} salt okunur bağlanmış (volumeMounts)", en: "{path} is mounted read-only (volumeMounts)" },
-        ReadOnlyRoot { tr: "securityContext.readOnlyRootFilesystem açık ve bu yola yazılabilir bir birim bağlanmamış", en: "securityContext.readOnlyRootFilesystem is set, and no writable volume is mounted at that path" },
+        ReadOnlyRoot { tr: "securityContext.readOnlyRootFilesystem açık ve bu yolda yazılabilir bir birim bağlı değil", en: "securityContext.readOnlyRootFilesystem is set, and no writable volume is mounted at that path" },
         LooksUp { tr: "program {host} adını arıyor", en: "the program looks up {host}" },
         LooksUpFrom { tr: "program {host} adını arıyor ({source})", en: "the program looks up {host} ({source})" },
         OutsideName { tr: "{host} bir Service adı değil; küme dışındaki adlar benzetilmez", en: "{host} is not the name of a Service, and names outside the cluster are not simulated" },
         NodeResolver { tr: "spec.dnsPolicy: Default olduğu için pod, Service adlarını bilmeyen düğüm çözümleyicisini kullanıyor", en: "with spec.dnsPolicy: Default, the pod asks the node's resolver, which knows no Services" },
-        HostNetworkResolver { tr: "hostNetwork kullanan pod, spec.dnsPolicy ClusterFirstWithHostNet değilse Service adlarını bilmeyen düğüm çözümleyicisini kullanır", en: "a pod with hostNetwork asks the node's resolver, which knows no Services, unless spec.dnsPolicy is ClusterFirstWithHostNet" },
+        HostNetworkResolver { tr: "spec.dnsPolicy ClusterFirstWithHostNet değilse hostNetwork kullanan pod, adları düğümün DNS çözümleyicisine sorar; o da Service adlarını bilmez", en: "a pod with hostNetwork asks the node's resolver, which knows no Services, unless spec.dnsPolicy is ClusterFirstWithHostNet" },
         HostAlias { tr: "spec.hostAliases, {names} adını {ip} adresine bağlıyor; bu ad için DNS'e sorulmuyor", en: "spec.hostAliases maps {names} to {ip}, so DNS is not asked" },
         Stale { tr: "{object} {at} anında değişti, ama {pod} eski değerle çalışıyor: {field} yalnızca konteyner başlarken okunur", en: "{object} changed at {at}, but {pod} still has the old value: {field} is read only when a container starts" },
         GrantsNothing { tr: "{object}, {field} alanında var olmayan bir nesneyi gösteriyor", en: "{object} refers to a missing object in {field}" },
@@ -201,7 +207,7 @@ crate::texts! {
 crate::texts! {
     pub enum ClaimDiagnosis {
         Unbound { tr: "{claim} henüz bir birime bağlanmadı", en: "{claim} is not bound to a volume" },
-        Lost { tr: "{claim} birimini ({volume}) ve içindeki veriyi kaybetti", en: "{claim} has lost its volume {volume}, and the data in it" },
+        Lost { tr: "{claim}, bağlı olduğu birimi ({volume}) ve içindeki veriyi kaybetti", en: "{claim} has lost its volume {volume}, and the data in it" },
         NamesVolume { tr: "talep yalnızca {volume} birimini kabul ediyor (spec.volumeName)", en: "it accepts only the volume {volume} (spec.volumeName)" },
         AwaitsConsumer { tr: "{claim}, onu kullanan ilk pod bir düğüme yerleşince birim alacak ({class} sınıfında WaitForFirstConsumer)", en: "{claim} gets its volume when a pod that uses it is scheduled (the StorageClass {class} has WaitForFirstConsumer)" },
         Provisioning { tr: "birimi {provisioner} yaratacak", en: "it waits for {provisioner} to create the volume" },
@@ -222,7 +228,8 @@ crate::texts! {
 crate::texts! {
     pub enum WorkloadDiagnosis {
         TooFewPods { tr: "{object} {wanted} pod istiyor, ama {count} tane var", en: "{object} has {count} of {wanted} pods" },
-        TooFewReady { tr: "{object} için {wanted} poddan {ready} tanesi hazır", en: "{object} has {ready} of {wanted} pods ready" },
+        TooFewReady { tr: "{object} {wanted} pod istiyor; hazır pod sayısı {ready}", en: "{object} has {ready} of {wanted} pods ready" },
+        NotAvailableYet { tr: "{object} için kullanılabilir pod sayısı {count}: bir pod ancak {delay} s hazır kaldıktan sonra sayılır (minReadySeconds)", en: "{object} has {count} available pod(s): a pod counts only after it has been ready for {delay} s (minReadySeconds)" },
         SomePodFails { tr: "{object} podlarından biri sağlıklı değil", en: "a pod of {object} is not healthy" },
         RollingOut { tr: "{object} güncellemesi bitmedi: {wanted} poddan {updated} tanesi yeni sürümde", en: "the rollout of {object} has not finished: {updated} of {wanted} pods are updated" },
         TemplateChange { tr: "yeni şablonda değişen: {changes}", en: "the new template changes {changes}" },
@@ -234,11 +241,11 @@ crate::texts! {
         ForcedRollback { tr: "{pod} eski bir şablondan kalma; şimdiki şablonda {images} var, ama StatefulSet podu güncellemeden önce hazır olmasını bekler. Podu elle silin", en: "{pod} is from an earlier template; the current one has {images}, but a StatefulSet waits for a pod to be ready before it updates it. Delete the pod by hand" },
         OnDelete { tr: "spec.updateStrategy OnDelete; bir pod ancak elle silinince güncellenir", en: "spec.updateStrategy is OnDelete, so a pod is updated only when it is deleted" },
         Partition { tr: "sıra numarası {partition} değerinden küçük podlar güncellenmez (spec.updateStrategy.rollingUpdate.partition)", en: "pods with an ordinal below {partition} are not updated (spec.updateStrategy.rollingUpdate.partition)" },
-        OneAtATime { tr: "podlar sırayla güncellenir; her biri öncekinin hazır olmasını bekler", en: "pods are updated in turn, each after the previous one is ready" },
+        OneAtATime { tr: "podlar sırayla güncellenir; her biri öncekinin hazır olmasını bekler (maxUnavailable)", en: "pods are updated in turn, each after the previous one is ready (maxUnavailable)" },
         SkipsNodes { tr: "{object} şu düğümlerde çalışmıyor: {names} ({reasons})", en: "{object} has no pod on {names} ({reasons})" },
         LacksLabels { tr: "nodeSelector {labels} istiyor", en: "its nodeSelector requires {labels}" },
         UntoleratedTaint { tr: "{taint} lekesine toleransı yok", en: "it does not tolerate the taint {taint}" },
-        ScaledByOwner { tr: "kopya sayısını ({count}) {owner} belirliyor", en: "{owner} sets its replicas to {count}" },
+        ScaledByOwner { tr: "spec.replicas değerini (şimdi {count}) sahibi olan {owner} nesnesinin denetleyicisi belirler", en: "its spec.replicas, now {count}, is set by the controller of its owner, {owner}" },
         NoAutoscaler { tr: "bu iş yükünü hedefleyen bir HorizontalPodAutoscaler yok; yük ne olursa olsun spec.replicas {count} kalır", en: "no HorizontalPodAutoscaler targets it, so spec.replicas stays {count} whatever the load" },
     }
 }
@@ -266,7 +273,7 @@ crate::texts! {
         Suspended { tr: "{job} askıya alınmış (spec.suspend); yeni bir şey başlatmaz", en: "{job} is suspended (spec.suspend), so it starts nothing" },
         NoParallelism { tr: "{job} pod yaratmıyor: spec.parallelism 0", en: "{job} creates no pod, because spec.parallelism is 0" },
         Unfinished { tr: "{job} bitmedi: gereken {completions} poddan {succeeded} tanesi başarıyla bitti, {failed} pod başarısız oldu", en: "{job} has not finished: {succeeded} of {completions} completions, {failed} failed pod(s)" },
-        NotScheduledYet { tr: "{job} için bir Job yok; zamanlaması {schedule} (spec.schedule)", en: "{job} has no Job; it runs only at the times of its spec.schedule, {schedule}" },
+        NotScheduledYet { tr: "{job} için şu an bir Job yok; yalnızca şu takvime göre çalışır: {schedule} (spec.schedule)", en: "{job} has no Job; it runs only at the times of its spec.schedule, {schedule}" },
         NextRun { tr: "saat şimdi {now} ({zone}); sıradaki çalışma {next}, yani {at} anında", en: "it is {now} ({zone}), and the next run is on {next}, at {at}" },
         SkippedTime { tr: "{skipped} bu saat diliminde yaşanmaz: yaz saatine geçilirken atlanır", en: "{skipped} does not exist in this time zone: the change to daylight saving time skips it" },
         JobUnsuccessful { tr: "{job} için yaratılan son Job başarılı olmadı", en: "the latest Job of {job} has not succeeded" },
@@ -290,7 +297,7 @@ crate::texts! {
     pub enum ServiceDiagnosis {
         NoSelector { tr: "{service} için seçici (spec.selector) verilmemiş; uçları elle yazılmadıkça boş kalır", en: "{service} has no spec.selector, so it has no endpoints unless they are written by hand" },
         NoEndpoints { tr: "{service} için hazır uç yok", en: "{service} has no ready endpoints" },
-        FailingEndpoint { tr: "{service}, {count} ucundan sağlıksız olan birine hâlâ istek gönderiyor", en: "{service} still sends requests to a failing pod among its {count} ready endpoint(s)" },
+        FailingEndpoint { tr: "{service}, sağlıksız bir poda hâlâ istek gönderiyor (hazır uç sayısı: {count})", en: "{service} still sends requests to a failing pod among its {count} ready endpoint(s)" },
         TargetPort { tr: "{service}, {port} portuna geleni podun {target} portuna gönderiyor (targetPort)", en: "{service} forwards port {port} to targetPort {target}" },
         UnknownPortName { tr: "podlarda {target} adında bir port yok; tanımlı portlar: {ports}", en: "the pods have no port named {target}; they declare: {ports}" },
         ScaledToZero { tr: "{object} sıfır kopyaya indirilmiş (spec.replicas)", en: "{object} is scaled to zero (spec.replicas)" },
@@ -298,6 +305,7 @@ crate::texts! {
         OtherLabels { tr: "spec.selector {selector} istiyor, buna uyan pod yok; en yakını olan {pod} podunun etiketleri {labels}", en: "no pod matches its spec.selector {selector}; the nearest, {pod}, has the labels {labels}" },
         NoPods { tr: "spec.selector {selector} istiyor, ama {namespace} ad alanında hiç pod yok", en: "its spec.selector is {selector}, and the namespace {namespace} has no pods" },
         NoCloudProvider { tr: "{service} dış adres alamaz: bu kümede yük dengeleyici kuracak bir bulut sağlayıcı yok (cloud-provider)", en: "{service} gets no external address: the cluster has no cloud provider to create a load balancer (cloud-provider)" },
+        Affinity { tr: "spec.sessionAffinity: ClientIP olduğu için bir istemcinin bütün istekleri aynı poda gider", en: "with spec.sessionAffinity: ClientIP, all requests of one client go to the same pod" },
         AddressPending { tr: "{service} henüz dış adres almadı", en: "{service} has no external address yet" },
         Endpoints { tr: "{selector} seçicisine uyan {all} poddan {count} tanesi hazır uç", en: "{count} of the {all} pod(s) with {selector} (is|are) among its ready endpoints" },
         Backend { tr: "{ingress}, hedefi olan {service} servisinin {port} portuna ulaşamıyor (backend)", en: "{ingress} cannot reach its backend, port {port} of {service}" },
@@ -312,13 +320,14 @@ crate::texts! {
 
 crate::texts! {
     pub enum RequestDiagnosis {
-        Losing { tr: "{client} istek kaybediyor ({why}): şimdiye kadar {all} istekten {lost} tanesi", en: "the client {client} is losing requests ({why}): {lost} of {all} so far" },
+        Losing { tr: "{client} istemcisinin istekleri kayboluyor ({why}): şimdiye kadar {all} istekten {lost} tanesi kayboldu", en: "the client {client} is losing requests ({why}): {lost} of {all} so far" },
         LostEarlier { tr: "{client}, {first} ile {last} arasında {all} isteğinden {lost} tanesini kaybetti; o zamandan beri kayıp yok", en: "the client {client} lost {lost} of {all} requests between {first} and {last}, and none since" },
         NoneLost { tr: "{client}, {all} isteğinden hiçbirini kaybetmedi", en: "the client {client} has lost none of its {all} requests" },
         UntilDetected { tr: "düğüm Unknown sayılana kadar podları servisin uçları arasında kaldı", en: "the pods of the failed node stayed among the endpoints until the node was marked Unknown" },
         NoControlPlaneNeeded { tr: "istekler kontrol düzleminden geçmez; düğümlerde hazır duran kube-proxy kuralları onları doğrudan podlara götürür", en: "requests do not pass through the control plane: the kube-proxy rules on the nodes lead straight to the pods" },
         StoppingPod { tr: "silinen {pod}, SIGTERM alınca bağlantı kabul etmeyi bıraktı; düğümlerin kuralları ise ona istek göndermeyi bir süre daha sürdürdü", en: "{pod} was deleted and stopped accepting connections at SIGTERM, while the nodes' rules still sent requests to it" },
         NoPreStop { tr: "SIGTERM sinyalini kurallar güncellenene kadar geciktirecek bir lifecycle.preStop yok", en: "it has no lifecycle.preStop that would delay SIGTERM until the rules are updated" },
+        StaleRules { tr: "kube-proxy kuralları istekleri hâlâ artık var olmayan {pod} poduna gönderiyor", en: "the kube-proxy rules still send requests to {pod}, which no longer exists" },
         EntryNode { tr: "istekler kümeye {node} üzerinden giriyor", en: "its requests enter at {node}" },
         NotExposed { tr: "istemci kümenin dışında, {service} ise ClusterIP türünde (spec.type)", en: "the client is outside the cluster, and {service} is of type ClusterIP (spec.type)" },
         LocalOnly { tr: "{service} için {field}: Local seçilmiş; isteğin geldiği düğümde hazır pod yok", en: "{service} has {field}: Local, and the node that got the request has no ready pod" },
@@ -333,7 +342,8 @@ crate::texts! {
 crate::texts! {
     pub enum ExplanationText {
         Cluster { tr: "küme", en: "the cluster" },
-        AllWell { tr: "Her şey istendiği gibi.", en: "Everything is as wanted." },
+        Unsolved { tr: "Bu dosya çözülmemiş bir alıştırmaya ait; tanı, alıştırma çözülünce ya da atlanınca gösterilir.", en: "This file belongs to an unsolved exercise. The diagnosis is shown once it is solved or skipped." },
+        AllWell { tr: "Her şey olması gerektiği gibi.", en: "Everything is as wanted." },
         Diagnosis { tr: "Tanı ({at}):", en: "Diagnosis at {at}:" },
         Try { tr: "Başka bir değerle deneyin:", en: "Try another value:" },
         More { tr: "{count} bulgu daha var (hepsi için -v)", en: "{count} more finding(s) (-v shows all)" },

@@ -115,3 +115,18 @@ fn the_diagnosis_names_the_faulty_object_and_field() {
     });
     assert_eq!(failures.into_iter().flatten().collect::<Vec<_>>(), [""; 0]);
 }
+
+#[test]
+fn the_file_of_an_exercise_is_diagnosed_only_after_it_is_solved_or_skipped() {
+    use crate::teachers::{run_prova, test_dir};
+
+    let dir = test_dir("explain-exercise");
+    run_prova("learn 06-a-beklemede --once", &[], &dir);
+    let is_diagnosed = |verb: &str| {
+        let line = format!("{verb} alistirmalar/06-a-beklemede/arama.yaml --lang en");
+        run_prova(&line, &[], &dir).1.contains("disk=ssd")
+    };
+    assert!(!is_diagnosed("explain") && !is_diagnosed("run"));
+    run_prova("learn 06-a-beklemede --skip", &[], &dir);
+    assert!(is_diagnosed("explain") && is_diagnosed("run"));
+}

@@ -7,11 +7,11 @@ use serde_json::{Value, json};
 use crate::api::{Object, ObjectKey};
 use crate::kernel::{SimTime, StableSort as _};
 use crate::lab::Run;
-use crate::narration::explanation::{self, Explanation, Subject, diagnose_object};
+use crate::narration::explanation::{self, Explanation, Subject, Wait, diagnose_object};
 use crate::observe::Observation;
-use crate::scenario::Overrides;
 use crate::scenario::did_you_mean::find_similar_words;
 use crate::scenario::scalar_types::{Duration, ObjectRef};
+use crate::scenario::{Overrides, settings};
 use crate::texts::cli::{CliMessage, HelpText};
 use crate::texts::diagnosis::ExplanationText;
 use crate::texts::escaping::shell_quote;
@@ -204,7 +204,17 @@ fn find_subjects(run: &Run, query: &ObjectQuery, observation: &Observation) -> V
         let keys = find_matching_objects(run, target, observation).into_iter();
         keys.map(|key| Subject::Object(target.kind, key)).collect::<Vec<_>>()
     };
-    let matches = query.object.as_ref().map(objects).unwrap_or_default();
+    let mut matches = query.object.as_ref().map(objects).unwrap_or_default();
+    if let Some(target) = query.object.as_ref().filter(|_| matches.is_empty()) {
+        // An object that was never created is explained if the API server refused it.
+        let subject = Subject::Object(
+            target.kind,
+            ObjectKey::new(target.namespace.as_str(), target.name.as_str()),
+        );
+        let diagnosis = explanation::explain(run, &subject, Lang::En).diagnosis;
+        matches
+            .extend(diagnosis.iter().any(|finding| !finding.reasons.is_empty()).then_some(subject));
+    }
     if !matches.is_empty() || query.arg.contains('/') {
         return matches;
     }
@@ -253,7 +263,12 @@ fn explain_subject(
         .map(|object| object_state::rows(object, &observation.model, lang))
         .unwrap_or_default();
     let exists = object.is_none_or(|object| object.is_some());
-    let explanation = explanation::explain(run, subject, lang);
+    let explain = if screen.hides_answers {
+        explanation::explain_without_answers
+    } else {
+        explanation::explain
+    };
+    let explanation = explain(run, subject, lang);
     if args.json {
         let state: Value = state.into_iter().map(|(label, text)| json!([label, text])).collect();
         let document = json!({
@@ -272,21 +287,39 @@ fn explain_subject(
         &[("object", name_of(subject)), ("at", number_format::format_timestamp(lang, run.now()))],
     );
     screen.write_line(&screen.styled(&title, CliTextStyle::Bold));
-    if !exists {
+    if !exists && explanation.diagnosis.is_empty() {
         screen.write_line(&format!("  {}", ExplainText::Gone.text(lang)));
     }
     print_explanation(&explanation, (subject, &state), screen);
-    if let Some(assignment) = explanation.adjustable_wait().and_then(|wait| wait.assignment()) {
-        let at = args.at.iter().map(|at| format!("--at {}", shell_quote(at)));
-        let options: Vec<String> =
-            at.chain(args.object.iter().map(|object| shell_quote(object).to_string())).collect();
-        let names = std::slice::from_ref(&args.subject);
-        let command = format_command_line("explain", names, &args.overrides, &options.join(" "));
-        let seed = args.overrides.seed.map(|seed| format!(" --seed {seed}")).unwrap_or_default();
+    if let Some(command) = explanation
+        .adjustable_wait()
+        .filter(|_| !screen.hides_answers)
+        .and_then(|wait| command_with_other_value(wait, args))
+    {
         let label = screen.styled(ExplanationText::Try.text(lang), CliTextStyle::Bold);
-        screen.write_line(&format!("{label} {command}{seed} --set {assignment}"));
+        screen.write_line(&format!("{label} {command}"));
     }
     CliExit::Success
+}
+
+/// The same question, with another value of the setting that decides a wait.
+fn command_with_other_value(wait: &Wait, args: &ExplainArgs) -> Option<String> {
+    let mut overrides = args.overrides.clone();
+    overrides.settings.retain(|assignment| {
+        let setting = assignment.split_once('=').and_then(|(name, _)| settings::find(name).ok());
+        setting.map(|setting| setting.full_name()) != wait.setting
+    });
+    overrides.settings.push(wait.assignment()?);
+    let at = args.at.iter().map(|at| format!("--at {}", shell_quote(at)));
+    let object = args.object.iter().map(|object| shell_quote(object).to_string());
+    let seed = overrides.seed.map(|seed| format!("--seed {seed}"));
+    let options: Vec<String> = at.chain(object).chain(seed).collect();
+    Some(format_command_line(
+        "explain",
+        std::slice::from_ref(&args.subject),
+        &overrides,
+        &options.join(" "),
+    ))
 }
 
 /// Prints the answer first. The long rows of the state, which the diagnosis covers, need `-v`.
@@ -296,7 +329,9 @@ fn print_explanation(
     screen: &mut CliScreen,
 ) {
     let (lang, is_well) = (screen.lang, explanation.diagnosis.is_empty());
-    if is_well
+    if screen.hides_answers {
+        screen.write_line(&format!("  {}", ExplanationText::Unsolved.text(lang)));
+    } else if is_well
         && (*subject == Subject::Cluster
             || explanation.remarks.is_empty() && explanation.chain.is_empty() && state.is_empty())
     {
@@ -310,7 +345,7 @@ fn print_explanation(
     };
     let rows = state
         .iter()
-        .filter(|(label, _)| is_brief(label) || screen.options.verbose)
+        .filter(|(label, _)| is_brief(label) || screen.options.verbose || screen.hides_answers)
         .collect::<Vec<_>>();
     for (label, text) in rows {
         screen.write_wrapped(

@@ -91,6 +91,8 @@ pub(crate) struct CliScreen {
     pub(crate) course: Option<String>,
     /// Whether the result is printed as JSON.
     pub(crate) is_json: bool,
+    /// Whether the input belongs to an unsolved exercise, whose answer a diagnosis would give away.
+    pub(crate) hides_answers: bool,
     /// The progress line, which is cleared before each write.
     pub(super) progress: ProgressLine,
     out: BufWriter<Stdout>,
@@ -115,6 +117,7 @@ impl CliScreen {
             catalog: Vec::new(),
             course: None,
             is_json: false,
+            hides_answers: false,
             progress: ProgressLine::default(),
             out,
             colour,

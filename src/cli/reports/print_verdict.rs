@@ -95,7 +95,7 @@ pub(crate) fn print_report(
     screen: &mut CliScreen,
 ) {
     print_headline(run, report, screen);
-    let explanation = explain_failure(run, report, screen.lang);
+    let explanation = explain_failure(run, report, screen.lang).filter(|_| !screen.hides_answers);
     if let Some(explanation) = &explanation {
         print_diagnosis(run, explanation, screen);
     }
@@ -106,7 +106,12 @@ pub(crate) fn print_report(
         print_row(screen, VerdictText::Digest.text(screen.lang), &report.digest.to_string());
         return;
     }
-    final_state::print_final_state(run, report, explanation.is_some(), screen);
+    final_state::print_final_state(
+        run,
+        report,
+        explanation.is_some() || screen.hides_answers,
+        screen,
+    );
     print_assumptions(run, report, screen);
     print_next_commands(prepared, report, highlight, screen);
     if report.verdict.found_a_bug() {

@@ -365,6 +365,9 @@ impl ClusterPicture {
             .or(pressured)
             .or(short)
             .or(blocked)
+            .or_else(|| {
+                self.waiting.first().filter(|_| !self.idle.is_empty()).map(|pod| &pod.target)
+            })
             .or(member)
             .or(unhealthy)
             .or_else(|| self.notable_activity_target())

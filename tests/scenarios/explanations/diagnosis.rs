@@ -108,6 +108,20 @@ fn what_the_present_state_does_not_show_is_explained_too() {
         ("injected-helper", 130, "pod/iki", "failurePolicy: Ignore"),
         ("graceful-shutdown", 70, "service/aceleci", "preStop"),
         ("device-taints", 100, "deployment/egitim", "devicetaintrule/sicak"),
+        ("admission-policy", 70, "deployment/frontend", "kopya-siniri"),
+        ("admission-policy", 30, "deployment/kalabalik", "was refused"),
+        ("extended-resources", 30, "job/egitim", "example.com/gpu"),
+        ("reconcile", 160, "pod/yabanci", "adopted it"),
+        ("node-unreachable", 650, "pod/tek-basina", "kubelet confirms"),
+        (
+            "replication-controller",
+            150,
+            "replicationcontroller/legacy",
+            "does not replace running pods",
+        ),
+        ("which-pod", 100, "service/yapiskan", "sessionAffinity"),
+        ("system-pods", 420, "cluster", "daemonset/kube-system/kube-proxy was deleted"),
+        ("first-pod", 1, "cluster", "is starting"),
         ("storage-capacity", 100, "statefulset/veri", "60Gi"),
     ];
     crate::side_by_side::parallel_map(&rows, |(name, secs, subject, expected)| {
@@ -116,6 +130,12 @@ fn what_the_present_state_does_not_show_is_explained_too() {
         let text = [findings(&explanation), chain(&explanation), waits].join("\n");
         assert!(text.contains(expected), "{name}: {text}");
     });
+}
+
+#[test]
+fn a_pod_that_terminates_on_a_dead_node_is_no_rollout() {
+    let run = run_until(&built_in("node-failure"), &[], 430);
+    assert!(explain_named(&run, "deployment/database", Lang::En).diagnosis.is_empty());
 }
 
 #[test]

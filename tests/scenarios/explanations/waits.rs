@@ -61,7 +61,7 @@ impl Case {
         assert!(wait.reason.contains(flag.unwrap_or_default()), "{wait:?}");
         assert_ne!(wait.value, changed.value, "{:?}", self.kind);
         let (shorter, longer) = (before.min(after), before.max(after));
-        assert!(longer > shorter + shorter / 4, "{:?}: {before} and {after}", self.kind);
+        assert!(longer > shorter + shorter / 8, "{:?}: {before} and {after}", self.kind);
     }
 }
 
@@ -161,19 +161,23 @@ fn an_open_wait_ends_at_its_deadline() {
     parallel_map(&cases, |(kind, name, subject, secs)| {
         // `full-disk` ends before its wait does.
         let scenario = built_in(name).replace(r#"until: "8m""#, r#"until: "12m""#);
-        let deadline = |settings: &[String], secs: u64| {
+        let open_wait = |settings: &[String], secs: u64| {
             let explanation =
                 explain_named(&run_until(&scenario, settings, secs), subject, Lang::En);
             let wait =
                 explanation.waits().into_iter().find(|wait| wait.kind == *kind && wait.is_open);
-            wait.map(|wait| (wait.until.expect("a deadline").as_secs(), wait.assignment()))
+            wait.cloned()
         };
-        let (due, assignment) = deadline(&[], *secs).expect(name);
-        assert_eq!(deadline(&[], due - 1).map(|(due, _)| due), Some(due), "{name}");
-        assert_ne!(deadline(&[], due + 11).map(|(due, _)| due), Some(due), "{name}");
-        if let Some(assignment) = assignment {
-            assert_eq!(deadline(&[assignment], due - 1), None, "{name}");
-        }
+        let wait = open_wait(&[], *secs).expect(name);
+        let due = wait.until.expect("a deadline").as_secs();
+        let is_open = |settings: &[String], secs| {
+            open_wait(settings, secs).is_some_and(|later| later.since == wait.since)
+        };
+        assert!(is_open(&[], due - 1) && !is_open(&[], due + 11), "{name}");
+        assert!(
+            wait.assignment().is_none_or(|assignment| !is_open(&[assignment], due - 1)),
+            "{name}"
+        );
     });
 }
 

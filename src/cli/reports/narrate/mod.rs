@@ -126,7 +126,7 @@ impl<'s> Narrator<'s> {
         let lang = self.screen.lang;
         // A long run has dropped the causes of its facts.
         let has_causes = run.seen().is_some_and(|seen| !seen.facts.is_incomplete());
-        let outcome = line.outcome.filter(|_| has_causes);
+        let outcome = line.outcome.filter(|_| has_causes && !self.screen.hides_answers);
         let mut waits = outcome.map(|fact| waits_before(run, fact, lang)).unwrap_or_default();
         waits.retain(|wait| {
             let until = wait.until.unwrap_or(line.from);

@@ -1,14 +1,11 @@
 //! One statement of a diagnosis, with the findings that explain it.
 
 use crate::api::{Kind, ObjectKey};
-use crate::kernel::{SimTime, Span};
+use crate::kernel::SimTime;
 use crate::narration::LineSeverity;
 use crate::observe::FactId;
 
 use super::waits::Wait;
-
-/// Periodic checks can delay the end of a wait by up to this long.
-const MAX_DELAY_OF_TIMER: Span = Span::secs(15);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum FindingLevel {
@@ -95,10 +92,10 @@ impl Finding {
         self
     }
 
-    /// Forgets the deadlines that the run has disproved, as when a component has restarted its timer.
+    /// Forgets the deadlines that have passed, because a component checks periodically or has restarted its timer.
     pub(super) fn drop_missed_deadlines(&mut self, now: SimTime) {
         if let Some(wait) = self.wait.as_mut().filter(|wait| wait.is_open) {
-            wait.until = wait.until.filter(|until| now <= *until + MAX_DELAY_OF_TIMER);
+            wait.until = wait.until.filter(|until| now <= *until);
         }
         self.reasons.iter_mut().for_each(|reason| reason.drop_missed_deadlines(now));
     }

@@ -155,7 +155,7 @@ impl Explainer<'_> {
         Span::read(&self.setting(name)).unwrap_or_default()
     }
 
-    /// Attributes a wait to a setting. The alternative is half of the value, or else twice the value, because
+    /// Attributes a wait to a setting. The alternative is the first valid one of a few values, because
     /// settings constrain each other.
     pub(super) fn set_by_setting(&self, wait: Wait, name: &str) -> Wait {
         let value = self.setting(name);
@@ -164,7 +164,10 @@ impl Explainer<'_> {
                 vec![(number / 2).to_string(), number.saturating_mul(2).to_string()]
             }
             (_, Ok(number), _) => vec![(number / 2.0).to_string()],
-            (.., Some(span)) => vec![(span / 2).write(), span.saturating_mul(2).write()],
+            (.., Some(span)) => [span / 2, span - span / 5, span.saturating_mul(2)]
+                .iter()
+                .map(Span::write)
+                .collect(),
             (.., None) => Vec::new(),
         };
         let current = &self.run.plan().cluster.settings;

@@ -5,9 +5,10 @@ use crate::api::{
 };
 use crate::narration::autoscaling::{decision_behind, decision_history, describe_decision};
 use crate::observe::{FactId, build_causal_chain};
-use crate::texts::waits::WaitText;
+use crate::texts::waits::{ChainText, WaitText};
 use crate::wire::Note;
 
+use super::super::explainer::name;
 use super::{Explainer, MAX_UNEXPLAINED_DELAY, Step, WaitKind, seconds, versions};
 
 impl<'r> Explainer<'r> {
@@ -78,6 +79,22 @@ impl<'r> Explainer<'r> {
         })?;
         let wait = self.job_back_off_wait(self.time_of(ended)).ended(self.time_of(id));
         (pod.status.phase == PodPhase::Failed).then(|| Step::to(ended).after([wait]))
+    }
+
+    /// A controller adopts a pod that has its labels, and deletes it if it then has too many.
+    pub(super) fn surplus_pod(&self, id: FactId) -> Option<Step> {
+        let (_, pod) = self
+            .updated::<Pod>(id)
+            .filter(|(old, new)| !old.metadata.is_terminating() && new.metadata.is_terminating())?;
+        let owner = pod.metadata.controller()?;
+        let created = self
+            .creation(id, (Kind::Pod, &pod.metadata.key()))
+            .filter(|created| self.creator(*created).is_none())?;
+        let owner =
+            name(owner.kind, &ObjectKey::new(pod.metadata.namespace.clone(), owner.name.clone()));
+        let text = self.text(ChainText::Adopted, &[("owner", &owner)]);
+        (self.graph_step(id).cause == Some(created))
+            .then(|| Step::to(created).reason(self.time_of(id), text, None))
     }
 
     /// The TTL controller deletes a finished Job.

@@ -190,6 +190,7 @@ impl Explainer<'_> {
             Self::scheduled_job,
             Self::job_retry,
             Self::job_expiry,
+            Self::surplus_pod,
             Self::load_balancer_address,
             Self::controlled_creation,
         ];

@@ -227,6 +227,10 @@ impl Explainer<'_> {
             .cause
             .is_some_and(|cause| cause > marked && self.observation.facts.is_beginning(cause));
         let is_on_time = wait.until.is_some_and(|due| at <= due + MAX_UNEXPLAINED_DELAY);
+        if !is_on_time && !is_forced && pod.metadata.finalizers.is_empty() {
+            let wait = self.wait(WaitKind::Blocked, since, WaitText::Confirmation, &[]);
+            return Some(Step::to(marked).after([wait.ended(at)]));
+        }
         (is_on_time && !is_forced)
             .then(|| Step::to(marked).after(Some(Wait { since, ..wait }.ended(at)).filter(is_long)))
     }

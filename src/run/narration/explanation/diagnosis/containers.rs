@@ -3,6 +3,7 @@
 use crate::api::pod::{ContainerStateTerminated, ContainerStatus, RestartPolicy};
 use crate::api::{Container, Pod};
 use crate::kernel::{SimTime, Span};
+use crate::observe::FactId;
 use crate::runtime::{ContainerRun, LogCursor, PodActivity};
 use crate::texts::diagnosis::ContainerDiagnosis as W;
 use crate::texts::waits::WaitText;
@@ -247,7 +248,21 @@ impl<'r> Explainer<'r> {
         } else {
             W::Restarts
         };
-        self.problem(key, args).waiting(self.back_off_wait(status)).because([reason])
+        let restart = self.last_restart(pod, status).filter(|_| reason.cause.is_none());
+        self.problem(key, args)
+            .waiting(self.back_off_wait(status))
+            .caused_by(restart)
+            .because([reason])
+    }
+
+    fn last_restart(&self, pod: &Pod, status: &ContainerStatus) -> Option<FactId> {
+        let is_counted = |other: &ContainerStatus| {
+            other.name == status.name && other.restart_count == status.restart_count
+        };
+        let restart = self.transition(self.end(), &pod.metadata.key(), |pod: &Pod| {
+            containers_of(pod).any(|(_, other)| is_counted(other))
+        });
+        restart.filter(|_| status.restart_count > 0)
     }
 
     /// The last restart of a pod that is healthy now.
@@ -256,11 +271,7 @@ impl<'r> Explainer<'r> {
             Some((container, status, status.last_state.terminated.as_deref()?))
         });
         let (container, status, exit) = exits.max_by_key(|(.., exit)| exit.finished_at)?;
-        let restart = self.transition(self.end(), &pod.metadata.key(), |pod: &Pod| {
-            containers_of(pod).any(|(_, other)| {
-                other.name == status.name && other.restart_count == status.restart_count
-            })
-        });
+        let restart = self.last_restart(pod, status);
         let mut remark = self
             .restarts((pod, container), status, exit)
             .at_level(FindingLevel::Remark)

@@ -33,6 +33,14 @@ impl Explainer<'_> {
             .filter(is_own)
             .flat_map(|claim| items(&claim["spec"]["devices"]["requests"]));
         let classes = list(requests.map(|request| text(&request["exactly"]["deviceClassName"])));
+        let limits = pod.spec.limits();
+        let extended = list(
+            limits
+                .iter()
+                .filter(|(name, _)| name.contains('/'))
+                .map(|(name, count)| format!("resources.limits {name}: {count}")),
+        );
+        let classes = [extended, classes].into_iter().find(|text| !text.is_empty());
         let allocated = claims
             .iter()
             .flat_map(|claim| items(&claim["status"]["allocation"]["devices"]["results"]));
@@ -41,7 +49,7 @@ impl Explainer<'_> {
             .collect();
         let args: Args<'_> = &[
             ("names", &names),
-            ("classes", &if classes.is_empty() { "spec.resourceClaims" } else { &classes }),
+            ("classes", &classes.as_deref().unwrap_or("spec.resourceClaims")),
             ("used", &allocated.len()),
             ("devices", &list(&allocated)),
             ("all", &slices.iter().flat_map(|slice| items(&slice["spec"]["devices"])).count()),

@@ -49,7 +49,8 @@ impl Explainer<'_> {
         } else if let Some(probe) = self.fatal_probe(id, exit) {
             probe
         } else if ["StartError", "ContainerCannotRun"].contains(&exit.reason.as_str()) {
-            self.problem(W::StartError, args).field("command")
+            let text = if line.is_empty() { W::CommandNotFound } else { W::StartError };
+            self.problem(text, args).field("command")
         } else if let Some(kill) = self.kill_by_kubelet(id, exit, args) {
             kill
         } else {

@@ -2,7 +2,8 @@
 
 use crate::api::well_known_constants::DISRUPTION_TARGET;
 use crate::api::{Kind, Object, ObjectKey, Pod};
-use crate::texts::diagnosis::ObjectDiagnosis as W;
+use crate::texts::diagnosis::{ObjectDiagnosis as W, PodDiagnosis};
+use crate::wire::Note;
 
 use super::explainer::versions;
 use super::{Args, Explainer, Finding, name};
@@ -49,6 +50,57 @@ impl Explainer<'_> {
                 &[("webhook", &webhook["name"].as_str()?), ("service", &name(Kind::Service, &key))];
             Some(self.remark(W::WebhookSkipped, args).caused_by(Some(loss)))
         })
+    }
+
+    /// The last command about an object that the API server refused, unless the object was edited since.
+    pub(super) fn refused_command(&self, kind: Kind, key: &ObjectKey) -> Option<Finding> {
+        let (quoted, plural) = (format!("\"{}\"", key.name), kind.name().to_lowercase());
+        let (id, command, error) = self.notes(self.end()).find_map(|(id, note)| {
+            let Note::Kubectl { command, outcome: Some(Err(error)) } = note else { return None };
+            (error.contains(&quoted) && error.to_lowercase().contains(&plural))
+                .then_some((id, command, error))
+        })?;
+        let edit = self.latest_change(self.end(), (kind, key), |change| {
+            change
+                .old
+                .as_ref()
+                .zip(change.new.as_ref())
+                .is_none_or(|(old, new)| !old.same_spec(new))
+        });
+        let args: Args<'_> = &[
+            ("at", &self.time(self.time_of(id))),
+            ("command", command),
+            ("message", &error.trim().replace('\n', " ")),
+        ];
+        (edit < Some(id)).then(|| self.remark(W::Refused, args))
+    }
+
+    /// Why a pod that no longer exists was removed or is not replaced.
+    pub(super) fn deleted_pod(&self, key: &ObjectKey) -> Option<Finding> {
+        let deleted =
+            self.latest_change(self.end(), (Kind::Pod, key), |change| change.new.is_none())?;
+        let pod = versions::<Pod>(self.change(deleted)?).0?;
+        let node = &pod.spec.node_name;
+        if !node.is_empty() && self.observation.directory.machine(node).is_none() {
+            return Some(self.remark(W::Orphaned, &[("node", node)]).field("spec.nodeName"));
+        }
+        pod.metadata.controller().is_none().then(|| self.remark(PodDiagnosis::NoController, &[]))
+    }
+
+    /// A ReplicaSet or ReplicationController whose template has changed under its running pods.
+    pub(super) fn unrolled_template(&self, object: &Object, pods: &[&Pod]) -> Option<Finding> {
+        let spec = object
+            .pod_spec()
+            .filter(|_| matches!(object.kind(), Kind::ReplicaSet | Kind::ReplicationController))?;
+        let image = &spec.containers.first()?.image;
+        let old = pods
+            .iter()
+            .filter_map(|pod| pod.spec.containers.first())
+            .find(|container| container.image != *image)?;
+        Some(self.remark(
+            W::NoRollout,
+            &[("kind", &object.kind().name()), ("old", &old.image), ("new", image)],
+        ))
     }
 
     /// The last pod that a workload lost to an eviction, to preemption or with its node.

@@ -35,7 +35,9 @@ mod scheduling;
 mod services;
 mod workloads;
 
-use crate::api::{Kind, Object, ObjectKey, Pod, gateway};
+use crate::api::well_known_constants::READY;
+use crate::api::{Kind, Node, Object, ObjectKey, Pod, gateway};
+use crate::kernel::SimTime;
 use crate::narration::verdict::describe_unhealthy;
 use crate::texts::diagnosis::ObjectDiagnosis;
 
@@ -51,6 +53,7 @@ pub(super) use probes::probes_of;
 
 /// The diagnosis descends through at most this many objects.
 const MAX_DEPTH: usize = 7;
+const STARTUP_TIME: SimTime = SimTime::from_secs(5);
 /// The diagnosis of the cluster lists at most this many findings.
 const MAX_FINDINGS: usize = 50;
 /// Above this many pods, only those that the status of their workload points to are examined.
@@ -79,6 +82,9 @@ const EXAMINED_KINDS: [Kind; 16] = [
 impl Explainer<'_> {
     pub(super) fn diagnose(&self, subject: &Subject) -> Vec<Finding> {
         match subject {
+            Subject::Cluster if self.is_starting() => {
+                vec![self.in_progress(ObjectDiagnosis::Starting, &[])]
+            }
             Subject::Cluster => {
                 let mut counts = [0, 0];
                 let findings = self.cluster_findings().map_while(|finding| {
@@ -99,6 +105,14 @@ impl Explainer<'_> {
             Subject::Client(client) => self.client_findings(client),
             Subject::Fact(_) => Vec::new(),
         }
+    }
+
+    /// Whether the first nodes are still registering, which is no fault.
+    fn is_starting(&self) -> bool {
+        let is_ready = |node: &Node| node.status.conditions.is_true(&READY);
+        self.now < STARTUP_TIME
+            && self.run.plan().by_hand.is_none()
+            && !self.model.of::<Node>().any(is_ready)
     }
 
     fn is_crowded(&self) -> bool {
@@ -191,15 +205,20 @@ impl Explainer<'_> {
         let Some(object) = self.model.get(kind, key) else {
             return match kind {
                 Kind::Node => self.node_problem(&key.name).into_iter().collect(),
+                Kind::Pod if self.observation.facts.newest(kind, key).is_some() => {
+                    self.deleted_pod(key).into_iter().collect()
+                }
                 _ if self.observation.facts.newest(kind, key).is_some() => Vec::new(),
-                _ => vec![self.missing(kind, key)],
+                _ => vec![self.missing(kind, key).because(self.refused_command(kind, key))],
             };
         };
         let mut findings: Vec<Finding> = self.object_finding(object).into_iter().collect();
         // While writes fail, no status is current and no controller can act.
         findings.extend(self.write_outage());
         let is_well = findings.is_empty();
-        findings.extend(self.restore_remark(kind, key));
+        findings.extend(
+            self.refused_command(kind, key).into_iter().chain(self.restore_remark(kind, key)),
+        );
         match object {
             Object::Pod(pod) => findings.extend(self.pod_remarks(pod, is_well)),
             Object::Node(node) => {
@@ -228,7 +247,12 @@ impl Explainer<'_> {
                 findings.extend(users.find_map(|pod| self.stale_configuration(pod)));
             }
             _ if object.template().is_some() => {
-                findings.extend(self.workload_remarks(object, is_well))
+                let is_explained = !findings.is_empty();
+                let remarks = self.workload_remarks(object, is_well).into_iter();
+                // The lack of an autoscaler is worth a line only if nothing else explains the number of pods.
+                findings.extend(remarks.filter(|remark| {
+                    !(is_well && is_explained && remark.field == "spec.replicas")
+                }));
             }
             _ => {}
         }

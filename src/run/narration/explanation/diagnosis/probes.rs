@@ -131,9 +131,19 @@ impl Explainer<'_> {
         let message =
             if message.starts_with("Get \"") { message.split_once("\": ")?.1 } else { message };
         let message = message.trim_start_matches("rpc error: code = Unknown desc = ");
-        let key = if message.is_empty() { W::CommandFails } else { W::Reports };
+        let key = match message {
+            "" => W::CommandFails,
+            _ if message.contains("timed out") || message.contains("deadline exceeded") => {
+                W::TimesOut
+            }
+            _ => W::Reports,
+        };
         let reason = self.serving_problem(pod).or_else(|| self.failed_dependency(pod, period.0));
-        Some(self.problem(key, &[("message", &quote(message))]).field(field).because(reason))
+        Some(
+            self.problem(key, &[("message", &quote(message)), ("timeout", &probe.timeout_seconds)])
+                .field(field)
+                .because(reason),
+        )
     }
 
     /// A running container whose startup or readiness probe has not succeeded.

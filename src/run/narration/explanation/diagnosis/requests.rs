@@ -156,9 +156,25 @@ impl<'r> Explainer<'r> {
             | RequestLossReason::Refused
             | RequestLossReason::TimedOut => {
                 let local = || self.local_policy(service).filter(|_| request.pod.is_none());
-                self.service_problem(service).or_else(pod).or_else(entry_node).or_else(local)
+                self.service_problem(service)
+                    .or_else(pod)
+                    .or_else(entry_node)
+                    .or_else(local)
+                    .or_else(|| self.stale_rules(request))
             }
         }
+    }
+
+    /// A request that the rules of a node sent to a pod that no longer exists.
+    fn stale_rules(&self, request: &RequestNote) -> Option<Finding> {
+        let key = request.pod.as_ref().filter(|key| self.model.get(Kind::Pod, key).is_none())?;
+        let proxy = ObjectKey::new("kube-system", "kube-proxy");
+        let reason = match self.model.get(Kind::DaemonSet, &proxy) {
+            Some(_) => self.object_problem(Kind::DaemonSet, &proxy).or_else(|| self.write_outage()),
+            None => Some(self.missing(Kind::DaemonSet, &proxy))
+                .filter(|missing| missing.cause.is_some()),
+        };
+        Some(self.problem(W::StaleRules, &[("pod", &name(Kind::Pod, key))]).because(reason))
     }
 
     fn local_policy(&self, key: &ObjectKey) -> Option<Finding> {

@@ -204,6 +204,12 @@ impl Explainer<'_> {
         let losses = clients.find_map(|client| self.client_problem(client));
         losses
             .into_iter()
+            .chain(
+                (self.model.get(Kind::Service, &key).is_some_and(|object| {
+                    object.to_json()["spec"]["sessionAffinity"] == "ClientIP"
+                }))
+                .then(|| self.remark(W::Affinity, &[]).field("spec.sessionAffinity")),
+            )
             .chain(remark.map(|remark| remark.because(self.worst_pod(pods))))
             .collect()
     }

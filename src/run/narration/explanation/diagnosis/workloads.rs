@@ -98,7 +98,11 @@ impl Explainer<'_> {
         };
         let excused = pods.iter().filter(|pod| is_down_with_node(pod)).count();
         // A StatefulSet replaces a pod only when it is gone. The other controllers do not wait for that.
-        let is_recreating = matches!(object, Object::Deployment(deployment) if deployment.spec.strategy.kind == StrategyType::Recreate);
+        let is_old = |pod: &&Pod| {
+            self.controller_of(&pod.metadata).is_some_and(|set| set.pod_spec() != object.pod_spec())
+        };
+        let is_recreating = matches!(object, Object::Deployment(deployment) if deployment.spec.strategy.kind == StrategyType::Recreate)
+            && pods.iter().any(is_old);
         let is_replaced = |pod: &Pod| {
             pod.metadata.is_terminating() && kind != Kind::StatefulSet && !is_recreating
         };
@@ -131,13 +135,27 @@ impl Explainer<'_> {
             None if count < wanted => W::TooFewPods,
             None if ready < wanted => W::TooFewReady,
             None if pod.is_some() => W::SomePodFails,
-            None => return self.daemon_set_remark(object).filter(|_| wanted + excused == 0),
+            None if wanted + excused == 0 => return self.daemon_set_remark(object),
+            None => return self.availability_delay(object),
         };
         let change = limit.as_ref().and_then(|_| self.template_change(object));
         let mut reasons: Vec<Finding> =
             creation.into_iter().chain(pod).chain(change).chain(identity.or(limit)).collect();
         reasons.stable_sort_by_key(|reason| std::cmp::Reverse(reason.level));
         Some(self.in_progress(text, args).because(reasons))
+    }
+
+    /// Ready pods that do not count as available yet.
+    fn availability_delay(&self, object: &Object) -> Option<Finding> {
+        let Object::Deployment(deployment) = object else { return None };
+        let (status, delay) = (&deployment.status, deployment.spec.min_ready_seconds);
+        let args: Args<'_> = &[
+            ("object", &name(object.kind(), &object.key())),
+            ("count", &status.available_replicas),
+            ("delay", &delay),
+        ];
+        (delay > 0 && status.available_replicas < status.ready_replicas)
+            .then(|| self.in_progress(W::NotAvailableYet, args).field("spec.minReadySeconds"))
     }
 
     /// The fields in which a Deployment's template differs from that of the ReplicaSet that it replaces.
@@ -253,6 +271,7 @@ impl Explainer<'_> {
                 .any(|problem| problem.field == "resources.limits.cpu")
         };
         let mut remarks: Vec<Finding> = self.last_disruption(object).into_iter().collect();
+        remarks.extend(self.unrolled_template(object, &pods));
         if is_well {
             remarks.extend(self.daemon_set_remark(object));
             remarks.extend(pods.iter().find_map(|pod| self.stale_configuration(pod)));
