@@ -114,7 +114,7 @@ impl Explainer<'_> {
         let mut next = Some((start, Relation::Effect));
         while let Some((id, relation)) = next.filter(|_| links.len() < MAX_CHAIN_LENGTH) {
             let rule = if hides_answers {
-                self.node_detection(id).or_else(|| self.rescale(id))
+                self.node_detection(id).or_else(|| self.node_taint(id)).or_else(|| self.rescale(id))
             } else {
                 self.apply_rules(id)
             };

@@ -1,7 +1,7 @@
 //! Accounts for the time that a pod spends starting, restarting and terminating.
 
 use crate::api::pod::ContainerStateTerminated;
-use crate::api::well_known_constants::READY;
+use crate::api::well_known_constants::{READY, TAINT_OUT_OF_SERVICE};
 use crate::api::{Container, Event, Kind, Node, ObjectKey, Pod, PodPhase, Str};
 use crate::controllers::attach_detach::MAX_WAIT_FOR_UNMOUNT;
 use crate::kernel::{SimTime, Span, StableSort as _};
@@ -229,7 +229,19 @@ impl Explainer<'_> {
         let is_on_time = wait.until.is_some_and(|due| at <= due + MAX_UNEXPLAINED_DELAY);
         if !is_on_time && !is_forced && pod.metadata.finalizers.is_empty() {
             let wait = self.wait(WaitKind::Blocked, since, WaitText::Confirmation, &[]);
-            return Some(Step::to(marked).after([wait.ended(at)]));
+            let node = (Kind::Node, &ObjectKey::new("", pod.spec.node_name.clone()));
+            let is_out_of_service = |node: &Node| {
+                node.spec.taints.iter().any(|taint| taint.key == TAINT_OUT_OF_SERVICE)
+            };
+            let removal = self.latest_change(id, node, |change| change.new.is_none());
+            let ended_by = removal
+                .max(self.transition(id, node.1, is_out_of_service))
+                .filter(|end| *end > marked);
+            let step = Step {
+                other_cause: ended_by.and(Some(marked)),
+                ..Step::to(ended_by.unwrap_or(marked))
+            };
+            return Some(step.after([Wait { ended_by, ..wait.ended(at) }]));
         }
         (is_on_time && !is_forced)
             .then(|| Step::to(marked).after(Some(Wait { since, ..wait }.ended(at)).filter(is_long)))

@@ -85,28 +85,36 @@ impl<'r> Explainer<'r> {
             return None;
         }
         let (id, request) = self.last_loss(client)?;
-        let reason = self.stopping_pod(id, request).or_else(|| self.loss_reason(request));
+        let reason = self.loss_reason(request).or_else(|| self.stopping_pod(id, request));
         let finding = self.loss_count(client, W::Losing).at_level(FindingLevel::Problem);
         Some(finding.caused_by(reason.is_none().then_some(id)).because(reason))
     }
 
     /// A request that a node's rules sent to a pod that had been told to stop just before.
     fn stopping_pod(&self, loss: FactId, request: &RequestNote) -> Option<Finding> {
-        let key =
-            request.pod.as_ref().filter(|_| request.lost == Some(RequestLossReason::Refused))?;
-        let marked = self.transition(loss, key, |pod: &Pod| pod.metadata.is_terminating())?;
-        let pod = super::explainer::versions::<Pod>(self.change(marked)?).1?;
-        let has_hook = pod
-            .spec
-            .containers
-            .iter()
-            .filter_map(|container| container.lifecycle.as_ref())
-            .any(|hooks| hooks.pre_stop.is_some());
+        let service =
+            Some(request.told_of()).filter(|_| request.lost == Some(RequestLossReason::Refused))?;
+        let selector = &self.get::<Service>(&service.namespace, &service.name)?.spec.selector;
+        // A refusal does not name the pod, so this takes the pod of the Service that was deleted last.
+        let mut recent = self
+            .changes(loss)
+            .take_while(|(id, _)| self.time_of(loss).since(self.time_of(*id)) <= RECENT_LOSS);
+        let (marked, key, pod) = recent.find_map(|(id, change)| {
+            let (old, pod) =
+                self.updated::<Pod>(id).filter(|_| change.key.namespace == service.namespace)?;
+            let is_deletion =
+                old.is_ready() && !old.metadata.is_terminating() && pod.metadata.is_terminating();
+            (is_deletion && pod.metadata.labels.contains_all(selector)).then_some((
+                id,
+                &change.key,
+                pod,
+            ))
+        })?;
+        let lacks_hook = pod.spec.containers.iter().all(|container| container.pre_stop().is_none());
+        let hook = lacks_hook.then(|| self.remark(W::NoPreStop, &[]).field("lifecycle.preStop"));
         let finding =
             self.problem(W::StoppingPod, &[("pod", &name(Kind::Pod, key))]).about(Kind::Pod, key);
-        let hook = (!has_hook).then(|| self.remark(W::NoPreStop, &[]).field("lifecycle.preStop"));
-        (self.time_of(loss).since(self.time_of(marked)) <= RECENT_LOSS)
-            .then(|| finding.caused_by(Some(marked)).because(hook))
+        Some(finding.caused_by(Some(marked)).because(hook))
     }
 
     fn loss_reason(&self, request: &RequestNote) -> Option<Finding> {
