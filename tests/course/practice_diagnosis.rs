@@ -118,7 +118,7 @@ fn the_diagnosis_names_the_faulty_object_and_field() {
 
 #[test]
 fn the_file_of_an_exercise_is_diagnosed_only_after_it_is_solved_or_skipped() {
-    use crate::teachers::{run_prova, test_dir};
+    use crate::teachers::{run_prova, test_dir, write_file};
 
     let dir = test_dir("explain-exercise");
     run_prova("learn 06-a-beklemede --once", &[], &dir);
@@ -127,6 +127,18 @@ fn the_file_of_an_exercise_is_diagnosed_only_after_it_is_solved_or_skipped() {
         run_prova(&line, &[], &dir).1.contains("disk=ssd")
     };
     assert!(!is_diagnosed("explain") && !is_diagnosed("run"));
+    let json = run_prova("explain alistirmalar/06-a-beklemede/arama.yaml --json", &[], &dir).1;
+    assert!(json.contains(r#""diagnosis_hidden":true"#), "{json}");
+    let scenario = r#"(title: "t", until: "30s", traffic: [(name: "c", service: "web", rate: constant(2), start: "10s")],
+        apply: [inline("{apiVersion: v1, kind: Service, metadata: {name: web}, spec: {selector: {app: wep}, ports: [{port: 80}]}}")])"#;
+    write_file(&dir, "alistirmalar/06-a-beklemede/own.ron", scenario);
+    let names_selector = || {
+        run_prova("explain alistirmalar/06-a-beklemede/own.ron --lang en", &["request c"], &dir)
+            .1
+            .contains("app=wep")
+    };
+    assert!(!names_selector());
     run_prova("learn 06-a-beklemede --skip", &[], &dir);
+    assert!(names_selector());
     assert!(is_diagnosed("explain") && is_diagnosed("run"));
 }

@@ -273,7 +273,7 @@ fn explain_subject(
         let state: Value = state.into_iter().map(|(label, text)| json!([label, text])).collect();
         let document = json!({
             "schema": "prova.explain/1", "object": name_of(subject), "at_ns": run.now().as_nanos(),
-            "exists": exists, "state": state,
+            "exists": exists, "state": state, "diagnosis_hidden": screen.hides_answers,
         });
         screen.write_line(&with_explanation(document, &explanation).to_string());
         return CliExit::Success;

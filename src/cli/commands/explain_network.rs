@@ -62,7 +62,9 @@ impl NetworkQuery {
                 };
                 let sections =
                     request_network_path::build_path_sections(paths, observation, (lang, as_json));
-                (sections, Some(explain(run, &Subject::Client(client), lang)))
+                let explanation =
+                    (!screen.hides_answers).then(|| explain(run, &Subject::Client(client), lang));
+                (sections, explanation)
             }
         };
         if as_json {

@@ -1,6 +1,9 @@
 //! The diagnosis of broken manifests names the values that were compared, in both languages.
 
-use prova::narration::explanation::{Explanation, Relation, Subject, explain_without_answers};
+use prova::api::{Kind, ObjectKey};
+use prova::narration::explanation::{
+    Explanation, Relation, Subject, WaitKind, explain, explain_without_answers,
+};
 use prova::texts::Lang;
 
 use super::{built_in, deployment, explain_named, run_until, scenario_of};
@@ -172,9 +175,14 @@ fn a_webhook_that_must_admit_its_own_pod_is_called_a_cycle() {
 
 #[test]
 fn an_explanation_without_answers_has_no_finding_and_no_toleration() {
-    let run = run_until(&built_in("node-failure"), &[], 200);
-    let subject = Subject::named(&run, "cluster").expect("the cluster");
-    assert!(findings(&explain_named(&run, "cluster", Lang::En)).contains("n2"));
+    let run = run_until(&built_in("node-failure"), &[], 420);
+    let subject = Subject::Object(Kind::Pod, ObjectKey::new("default", "database-bb4766599-l7kxt"));
+    let names_toleration = |explanation: &Explanation| {
+        explanation.waits().iter().any(|wait| wait.kind == WaitKind::Toleration)
+    };
+    let full = explain(&run, &subject, Lang::En);
+    assert!(!full.diagnosis.is_empty() && names_toleration(&full), "{full:?}");
     let hidden = explain_without_answers(&run, &subject, Lang::En);
-    assert!(hidden.findings().is_empty() && hidden.waits().is_empty());
+    assert!(!hidden.chain.is_empty(), "{hidden:?}");
+    assert!(hidden.findings().is_empty() && !names_toleration(&hidden), "{hidden:?}");
 }

@@ -61,7 +61,9 @@ impl Case {
         assert!(wait.reason.contains(flag.unwrap_or_default()), "{wait:?}");
         assert_ne!(wait.value, changed.value, "{:?}", self.kind);
         let (shorter, longer) = (before.min(after), before.max(after));
-        assert!(longer > shorter + shorter / 8, "{:?}: {before} and {after}", self.kind);
+        // A Lease must outlast its renew deadline, so the suggested value is only a fifth shorter.
+        let min_change = if self.kind == WaitKind::Lease { shorter / 8 } else { shorter / 4 };
+        assert!(longer > shorter + min_change, "{:?}: {before} and {after}", self.kind);
     }
 }
 

@@ -17,7 +17,7 @@ const MAX_LENGTH: Span = Span::mins(5);
 
 #[derive(Debug, Default)]
 pub(super) struct StartUp {
-    /// The times of the first command and the latest progress, until the line is complete.
+    /// From the first `kubectl apply` to the latest progress of the start. `None` while no start is being summarized.
     period: Option<(SimTime, SimTime)>,
     objects: usize,
     /// The plan's initial `kubectl apply` commands that have not begun yet.

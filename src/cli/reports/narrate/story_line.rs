@@ -65,7 +65,7 @@ pub(super) struct StoryLine {
     pub(super) bookmark: String,
     /// The fact whose waits are shown below the line.
     pub(super) outcome: Option<FactId>,
-    /// Waits that ended earlier belong to earlier lines.
+    /// The line shows only the waits that ended at or after this time; earlier lines show the others.
     pub(super) waits_from: SimTime,
     /// The object about which `prova explain` can say more.
     pub(super) object: Option<(Kind, ObjectKey)>,
