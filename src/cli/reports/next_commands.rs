@@ -17,6 +17,26 @@ use crate::cli::output::console::{CliScreen, CliTextStyle};
 use crate::cli::prepared_run::{PreparedPlan, format_command_line};
 use crate::cli::reports::narrate::Highlight;
 
+/// The chapter that teaches the topic of a scenario that no chapter mentions, by the start of its name.
+const RELATED_CHAPTERS: [(&str, &[&str]); 16] = [
+    ("01", &["before-kubernetes", "with-kubernetes"]),
+    ("04", &["api-flood", "asked-again", "stolen-node", "who-deleted"]),
+    ("05", &["replication-controller"]),
+    ("06", &["device", "extended-resources", "preemption"]),
+    ("07", &["graceful-shutdown", "restart-rules"]),
+    ("09", &["proxy-modes"]),
+    ("11", &["etcd-"]),
+    ("12", &["raft/", "two-managers"]),
+    ("13", &["bugs/"]),
+    ("15", &["node-shutdown", "node-upgrade"]),
+    ("16", &["storage-capacity", "zonal-volume"]),
+    ("17", &["scale"]),
+    ("18", &["fault-tour", "own-cluster"]),
+    ("19", &["cron-job"]),
+    ("20", &["full-disk", "inodes-and-pids", "resize-pod"]),
+    ("21", &["gateway", "ingress", "network-policy"]),
+];
+
 pub(super) fn print_next_commands(
     prepared: &PreparedPlan,
     report: &RunReport,
@@ -105,8 +125,13 @@ fn find_chapter(scenario: &str, lang: Lang) -> Option<(String, String)> {
         let mentioned: usize = mentions.iter().map(|mention| text.matches(mention).count()).sum();
         (mentioned > 0).then(|| ((text.matches(&passage).count(), mentioned), id))
     };
-    let ((passages, _), id) =
-        chapter_ids().into_iter().rev().filter_map(relevance).max_by_key(|(score, _)| *score)?;
+    let related = || {
+        let covers = |names: &[&str]| names.iter().any(|name| scenario.starts_with(name));
+        let (number, _) = RELATED_CHAPTERS.iter().find(|(_, names)| covers(names))?;
+        Some(((0, 0), chapter_ids().into_iter().find(|id| id.starts_with(number))?))
+    };
+    let mentioning = chapter_ids().into_iter().rev().filter_map(relevance);
+    let ((passages, _), id) = mentioning.max_by_key(|(score, _)| *score).or_else(related)?;
     let number = id.split('-').next()?.trim_start_matches('0');
     let chapter = localized_chapter(&id, lang)?.value?;
     let title = chapter.head.name(lang).split(':').next()?;
@@ -114,4 +139,17 @@ fn find_chapter(scenario: &str, lang: Lang) -> Option<(String, String)> {
     // The dashboard finds a chapter by its passages itself.
     let option = if passages > 0 { String::new() } else { format!(" --lesson {number}") };
     Some((label, option))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_built_in_scenario_has_a_chapter() {
+        let mut names: Vec<String> = crate::cli::input_sources::built_in_names().collect();
+        assert!(names.len() > 100, "{names:?}");
+        names.retain(|name| find_chapter(name, Lang::En).is_none());
+        assert!(names.is_empty(), "{names:?}");
+    }
 }
