@@ -116,6 +116,7 @@ crate::texts! {
         Error { tr: "{why}", en: "Error: {why}" },
         Pull { tr: "{image} imajı çekilemedi: {why}", en: "Failed to pull image \"{image}\": {why}" },
         Registry { tr: "imaj deposu yanıt vermiyor", en: "the registry does not answer" },
+        NoServer { tr: "hiçbir API sunucusuna ulaşılamıyor", en: "no API server can be reached" },
         Mount { tr: "{volume} birimi bağlanamadı: {why}", en: "MountVolume.SetUp failed for volume \"{volume}\" : {why}" },
         MountLate { tr: "birimler zamanında bağlanamadı: {names}", en: "Unable to attach or mount volumes: unmounted volumes=[{names}]{_}" },
         MultiAttach { tr: "{volume} birimi başka bir düğüme takılı (Multi-Attach)", en: "Multi-Attach error for volume \"{volume}\"{_}" },

@@ -9,6 +9,7 @@ use crate::observe::{Fact, FactFields, FactId, FactKind, Observation, describe_f
 use crate::scenario::Plan;
 use crate::scenario::steps::Action;
 use crate::texts::narration::NarrationMessage;
+use crate::texts::story::ComponentMessage;
 use crate::texts::verdict::VerdictText;
 use crate::texts::{Key as _, Lang};
 
@@ -181,6 +182,9 @@ impl Story {
         if let Some(error) = fact.fields.field("error").filter(|_| self.last_command.1 == command) {
             // The line above names the command.
             let error = crate::narration::shorten_messages::fold_similar_lines(error, self.lang);
+            // kubectl's errors stay as they are, except for the one that Prova words itself.
+            let unreachable = ComponentMessage::NoServer.pair();
+            let error = error.replace(unreachable.en, ComponentMessage::NoServer.text(self.lang));
             line =
                 StoryLine::new(fact.at, LineSeverity::Bad, VerdictText::Refused, &[("why", error)]);
         }
