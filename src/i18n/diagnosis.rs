@@ -14,7 +14,7 @@ crate::texts! {
         Refused { tr: "{at} anındaki komut reddedildi ({command}): {message}", en: "the command at {at} was refused ({command}): {message}" },
         Orphaned { tr: "spec.nodeName, var olmayan {node} düğümünü gösteriyordu; böyle podları pod çöp toplayıcısı siler", en: "its spec.nodeName was {node}, which does not exist, and the pod garbage collector deletes such pods" },
         NoRollout { tr: "şablonda {new} var, ama podlar hâlâ {old} çalıştırıyor: {kind}, çalışan podları yenilemez; şablonu yalnızca yeni podlarda kullanır", en: "the template has {new}, but pods still run {old}: a {kind} does not replace running pods, and uses its template only for new ones" },
-        Starting { tr: "küme açılıyor; henüz hazır düğüm yok", en: "the cluster is starting, and no node is ready yet" },
+        Starting { tr: "küme açılıyor; düğümlerin hepsi henüz hazır değil", en: "the cluster is starting, and not every node is ready yet" },
         Restored { tr: "etcd {at} anında bir anlık görüntüden geri yüklendi; bu nesne görüntüdeki hâline döndü", en: "etcd was restored from a snapshot at {at}, which set this object back to its state in the snapshot" },
         Terminating { tr: "{object} silinmek üzere işaretlendi, ama hâlâ duruyor", en: "{object} is marked for deletion, but still exists" },
         ClaimInUse { tr: "{pod} bu talebi kullandığı sürece {names} kaldırılmaz (metadata.finalizers)", en: "the finalizer {names} stays as long as {pod} uses the claim" },
@@ -40,6 +40,7 @@ crate::texts! {
         Forbidden { tr: "API sunucusu {user} kullanıcısını reddediyor (403): hiçbir rolünde şu izin yok: {needed}", en: "the API server rejects {user} with 403 Forbidden: none of its roles has {needed}" },
         ForbiddenSaying { tr: "API sunucusu {user} kullanıcısını reddediyor (403): {message}", en: "the API server rejects {user} with 403 Forbidden: {message}" },
         Unauthorized { tr: "API sunucusu {user} kullanıcısının kimliğini kabul etmiyor (401): {message}", en: "the API server rejects the credentials of {user} with 401: {message}" },
+        Throttled { tr: "API sunucusu dolu; kuyruğa sığmayan istekleri 429 ile geri çeviriyor", en: "the API server is over its concurrency limit, and rejects requests with 429" },
         Leads { tr: "lider {process}; kirayı (Lease) o tutuyor", en: "{process} leads: it holds the Lease" },
         HasQuorum { tr: "şu anki lider {process}; çoğunluk için {all} üyeden {quorum} tanesi yettiğinden yazmalar kesinleşiyor", en: "{process} leads, and writes are committed, because {quorum} of {all} members are a quorum" },
         ServersUp { tr: "{all} API sunucusundan {count} tanesi çalışıyor", en: "{count} of {all} API servers answer" },
@@ -54,6 +55,7 @@ crate::texts! {
         KubeletDown { tr: "{node} üzerindeki kubelet çalışmıyor; konteynerleri çalışmayı sürdürüyor", en: "the kubelet on {node} does not run; its containers keep running" },
         RuntimeDown { tr: "{node} üzerindeki containerd çalışmıyor; orada konteyner başlatılamaz", en: "containerd on {node} is down, so no container can start there" },
         ProxyDown { tr: "{node} üzerindeki kube-proxy çalışmıyor; oradaki servis kuralları güncellenmiyor", en: "kube-proxy on {node} does not run, so its Service rules are not updated" },
+        Deleted { tr: "node/{node} silindi, ama makinesi çalışıyor; kubelet yeniden başlayana kadar düğümü yeniden kaydetmez", en: "node/{node} was deleted, but its machine runs; the kubelet registers it again only when it restarts" },
         Booting { tr: "{node} makinesi sipariş edildi, henüz açılıyor", en: "the machine {node} was ordered and is still booting" },
         Unknown { tr: "node/{node} hazır değil (Unknown): yaşam sinyali gelmiyor", en: "node/{node} is not Ready (Unknown): its heartbeats have stopped" },
         NotReady { tr: "node/{node} hazır değil: {message}", en: "node/{node} is not Ready: {message}" },
@@ -120,6 +122,7 @@ crate::texts! {
         LastLine { tr: "günlüğünün son satırı: {line}", en: "the last line of its log is: {line}" },
         Pulling { tr: "{name} konteynerinin imajı çekiliyor", en: "the image of container {name} is being pulled" },
         NeverPulled { tr: "{image} imajı düğümde yok ve {name} konteynerinde imagePullPolicy: Never yazıyor", en: "the node does not have the image {image}, and container {name} has imagePullPolicy: Never" },
+        NoRegistry { tr: "imaj deposu yanıt vermiyor", en: "the registry does not answer" },
         PullFails { tr: "{name} konteynerinin imajı ({image}) çekilemiyor: {error}", en: "the image {image} of container {name} cannot be pulled: {error}" },
         RetriesInit { tr: "{name} adlı init konteyneri başarıyla bitmeden ötekiler başlamaz; kubelet onu şimdiye kadar {count} kez yeniden denedi", en: "the init container {name} must succeed before the others start, and the kubelet has retried it {count} time(s) so far" },
         RestartsByRule { tr: "restartPolicy: Never olsa da bir restartPolicyRules kuralı {name} konteynerini yeniden başlatıyor; şimdiye kadar {count} kez", en: "despite restartPolicy: Never, a rule in restartPolicyRules restarts container {name}, {count} time(s) so far" },
@@ -222,6 +225,17 @@ crate::texts! {
         AttachedElsewhere { tr: "{volume} hâlâ {other} düğümüne takılı; oradan sökülmeden {node} düğümüne takılamaz", en: "{volume} is still attached to {other}, and cannot be attached to {node} at the same time" },
         InUse { tr: "{pod} onu orada kullanıyor", en: "{pod} uses it there" },
         OutOfReach { tr: "{volume} birimine yalnızca {topology} koşuluna uyan düğümler ulaşır; {names} ulaşamaz", en: "only nodes with {topology} can reach {volume}, which rules out {names}" },
+    }
+}
+
+crate::texts! {
+    pub enum DataDiagnosis {
+        Lost { tr: "veri kayboldu: {path}", en: "data is lost: {path}" },
+        StorageGone { tr: "veriyi {name} yazmıştı; yazdığı yer artık yok", en: "it was written by {name}, and the storage that held it is gone" },
+        Stranded { tr: "yeni {name} podu verisini bulamıyor: {path}", en: "the new pod of {name} cannot find its data: {path}" },
+        StayedOn { tr: "dosya silinmedi, eski yerinde kaldı: {location}", en: "the file was not deleted; it stayed on {location}" },
+        OrdersLost { tr: "eski siparişler kayboldu", en: "the earlier orders are lost" },
+        StartedEmpty { tr: "veritabanı ({name}) çalışıyor, ama önceki verisi olmadan açıldı", en: "the database ({name}) runs, but it started without its earlier data" },
     }
 }
 

@@ -33,7 +33,7 @@ fn why_panel_defaults_to_object_in_status_headline() {
     let rows = [
         ("rolling-update", "70s", "Neden?  pod/frontend"),
         ("cluster-dns", "75s", "isteği"),
-        ("refused-pods", "75s", "FailedCreate"),
+        ("refused-pods", "75s", "Neden?  deployment/odeme/kasa"),
     ];
     for (scenario, at, expected) in rows {
         let mut app =
@@ -133,4 +133,28 @@ fn the_fork_key_in_the_why_panel_changes_the_setting_of_the_longest_wait() {
     let settings = &app.timeline().expect("a run").1.run().plan().cluster.settings;
     let value = settings.get("kube-apiserver.default-unreachable-toleration-seconds");
     assert_eq!(value.map(String::as_str), Some("150"), "{settings:?}");
+}
+
+#[test]
+fn diagnosis_has_the_problems_that_the_headline_reports() {
+    use prova::narration::explanation::{Subject, explain};
+    let rows = [
+        ("api-flood", "g 250s", "cannot keep up", "over its concurrency limit"),
+        ("where-data-lives", "g 100s", "Data is lost", "data is lost"),
+        (
+            "node-failure",
+            "g 30s enter : eylem space delete(\"node/n1\") enter g 40s",
+            "The Node is deleted",
+            "node/n1 was deleted",
+        ),
+    ];
+    for (scenario, line, headline, finding) in rows {
+        let mut app = open(scenario, english());
+        keys(&mut app, &format!("{line} enter 1"));
+        let text = screen_text(&mut app);
+        assert!(text.contains(headline), "{text}");
+        let run = app.timeline().expect("a run").1.run();
+        let diagnosis = explain(run, &Subject::Cluster, prova::texts::Lang::En).diagnosis;
+        assert!(diagnosis.iter().any(|found| found.text.contains(finding)), "{diagnosis:?}");
+    }
 }

@@ -15,6 +15,7 @@
 //! | `expectations` | an expectation as a sentence |
 //! | `verdict` | a verdict, its reasons and assumptions |
 //! | `unfinished_drains` | pending and failed drains |
+//! | `written_data` | whether the files and orders that pods wrote are still available |
 //! | `explanation` | the diagnosis, the waits and the causal chain |
 //! | `failure_cause` | the most likely cause of a failed expectation |
 //! | `observed_values` | the observed values of a failed expectation |
@@ -46,6 +47,8 @@ pub mod shorten_messages;
 pub mod unfinished_drains;
 #[doc(hidden)]
 pub mod verdict;
+#[doc(hidden)]
+pub mod written_data;
 
 #[doc(hidden)]
 pub use crate::aliases::narration::*;

@@ -2,12 +2,11 @@
 
 use crate::cluster::{ActorRole, ElectionGroup};
 use crate::dashboard::page_model::Target;
-use crate::dashboard::picture::{EtcdMemberState, EtcdMemberView, WriteOutage};
+use crate::dashboard::picture::{EtcdMemberState, EtcdMemberView};
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::shared_helpers::is_process_running;
 use crate::kernel::{ActorState, Slot};
 use crate::raft::{Role as RaftRole, VoterSet};
-use crate::wire::etcd::AlarmType;
 
 /// The actual state of each etcd member.
 pub(super) fn collect_member_states(cx: &ViewContext<'_>) -> Vec<EtcdMemberView> {
@@ -73,28 +72,4 @@ pub(in crate::dashboard::views) fn member_role(
         }
         (ActorState::Running, RaftRole::Leader | RaftRole::Follower) => EtcdMemberState::Follower,
     }
-}
-
-/// The reason why the cluster cannot accept writes, if any.
-pub(super) fn detect_write_outage(
-    cx: &ViewContext<'_>,
-    members: &[EtcdMemberView],
-) -> Option<WriteOutage> {
-    let (sim, directory) = (cx.run.sim(), &cx.seen.directory);
-    let servers = (0..directory.counts().control_planes).map(ActorRole::ApiServer);
-    let mut states = servers.map(|server| sim.state(directory.slot(server)));
-    if !states.any(|state| state == ActorState::Running) {
-        return Some(WriteOutage::NoApi);
-    }
-    let (alive, total) = EtcdMemberView::voters(members);
-    if alive * 2 <= total {
-        return Some(WriteOutage::NoMajority);
-    }
-    if sim.world().etcd().any(|member| member.store().has_alarm(AlarmType::NoSpace)) {
-        return Some(WriteOutage::NoSpace);
-    }
-    let is_leader = |member: &EtcdMemberView| member.standing == EtcdMemberState::Leader;
-    // A missing leader is not an outage before the first election.
-    let had_election = cx.seen.metrics.elections > 0;
-    (had_election && !members.iter().any(is_leader)).then_some(WriteOutage::NoLeader)
 }

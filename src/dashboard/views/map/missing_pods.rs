@@ -1,19 +1,14 @@
 //! Collects missing pods, and the evictions that a disruption budget blocks.
 
-use crate::api::{Event, Kind, Object, PodPhase, prometheus_operator, well_known_constants};
+use crate::api::{Kind, Object, PodPhase, prometheus_operator, well_known_constants};
 use crate::controllers::prometheus_operator::{operator_container, set_of, stateful_set};
 use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{BlockedDrain, ReplicaShortage};
 use crate::dashboard::view_context::ViewContext;
-use crate::narration::unfinished_drains::{DrainStatus, unfinished_drains};
-use crate::observe::{Fact, FactKind};
+use crate::narration::explanation::{Condition, Finding};
 
 /// The workload kinds whose pods are counted, in addition to standalone ReplicaSets.
 const WORKLOAD_KINDS: [Kind; 3] = [Kind::Deployment, Kind::StatefulSet, Kind::DaemonSet];
-
-/// The API server's error prefixes for an exhausted quota and for a pod that omits resources required by a
-/// quota.
-const QUOTA_ERROR_PREFIXES: [&str; 2] = ["exceeded quota: ", "failed quota: "];
 
 /// The actual and desired pod counts of a workload.
 fn replica_counts(cx: &ViewContext<'_>, object: &Object) -> Option<[u64; 2]> {
@@ -62,34 +57,23 @@ fn count_awaiting_operator(cx: &ViewContext<'_>) -> u64 {
     prometheus_operator::KINDS.iter().flat_map(|kind| model.all(*kind)).filter_map(pending).sum()
 }
 
-/// Finds a workload that is short of pods because their creation is rejected.
-pub(super) fn find_rejected_creation(cx: &ViewContext<'_>) -> Option<ReplicaShortage> {
-    let model = &cx.seen.model;
-    let failures = model.of::<Event>().filter(|event| event.reason == "FailedCreate");
-    failures.into_iter().find_map(|event| {
-        let involved = &event.involved_object;
-        let creator = model.get(involved.kind, &involved.key())?;
-        let [actual, desired] = replica_counts(cx, creator)?;
-        let owner = creator.meta().controller();
-        let name = owner.map_or(&creator.meta().name, |owner| &owner.name);
-        let is_event = |fact: &Fact| {
-            matches!(&fact.what, FactKind::Changed(change) if change.kind == Kind::Event && change.key.name == event.metadata.name)
-        };
-        let target = || super::recent_events::find_newest_fact(cx, is_event).unwrap_or(Target::Object(involved.kind, involved.key()));
-        let detail = QUOTA_ERROR_PREFIXES.iter().find_map(|prefix| Some(event.message.split_once(prefix)?.1));
-        let quota = detail.and_then(|rest| rest.split([',', ':']).next()).map(str::to_owned);
-        (actual < desired).then(|| ReplicaShortage { target: target(), name: name.to_string(), have: actual, wanted: desired, quota })
+/// The pod counts of the workload whose pods the API server rejects, according to a finding.
+pub(super) fn replica_shortage(cx: &ViewContext<'_>, finding: &Finding) -> Option<ReplicaShortage> {
+    let (kind, key) =
+        finding.object.as_ref().filter(|_| finding.condition == Condition::CreationRejected)?;
+    let [have, wanted] = replica_counts(cx, cx.seen.model.get(*kind, key)?)?;
+    let mut causes = finding.reasons.iter().filter_map(|reason| reason.object.as_ref());
+    let quota = causes.find(|(kind, _)| *kind == Kind::ResourceQuota);
+    Some(ReplicaShortage {
+        target: Target::Object(*kind, key.clone()),
+        name: key.name.to_string(),
+        have,
+        wanted,
+        quota: quota.map(|(_, key)| key.name.to_string()),
     })
 }
 
-/// Finds a drain that a PodDisruptionBudget blocks.
-pub(super) fn find_blocked_drain(cx: &ViewContext<'_>) -> Option<BlockedDrain> {
-    // Skip the history scan if there is no budget.
-    if cx.seen.model.count(Kind::PodDisruptionBudget) == 0 {
-        return None;
-    }
-    unfinished_drains(cx.seen).into_iter().find_map(|drain| match drain.why {
-        DrainStatus::Held(budget) => Some(BlockedDrain { node: drain.node, budget }),
-        DrainStatus::Waits | DrainStatus::Failed(_) => None,
-    })
+pub(super) fn blocked_drain(finding: &Finding) -> Option<BlockedDrain> {
+    let Condition::DrainBlocked(budget) = &finding.condition else { return None };
+    Some(BlockedDrain { node: finding.object.as_ref()?.1.name.clone(), budget: budget.clone() })
 }

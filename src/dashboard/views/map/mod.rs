@@ -9,25 +9,25 @@
 //! | `pod_states` | running and pending pods |
 //! | `workload_state` | Deployment rollouts and the autoscaler |
 //! | `missing_pods` | pods whose creation is rejected, and blocked drains |
-//! | `etcd_member_state` | etcd member states and write outages |
-//! | `control_plane_degradation` | degradation of the control plane |
+//! | `etcd_member_state` | etcd member states |
+//! | `control_plane_degradation` | write outages and degradation of the control plane |
 //! | `layers` | layer selection and construction |
 //! | `countdowns` `request_routes` | timeout countdowns and client routes |
-//! | `headline` `consequences` | the headline and its notes on failing orders, lost data and timeouts |
-//! | `diagnosis` | the reasons in the headline |
+//! | `headline` | the most severe finding of the diagnosis, its impact and the next timeout |
+//! | `captions` `machine_captions` | the wording of a finding in the headline |
 //! | `last_step_sentence` `message_sentences` | a sentence that describes the last step |
 //! | `without_kubernetes` | machines without Kubernetes, and their administrator |
 //! | `tables_without_kubernetes` | tables and detail pages for those machines |
 //! | `recent_events` | the latest events |
 
-mod consequences;
+mod captions;
 mod control_plane_degradation;
 mod countdowns;
-mod diagnosis;
 mod etcd_member_state;
 mod headline;
 pub(super) mod last_step_sentence;
 mod layers;
+mod machine_captions;
 mod message_sentences;
 mod missing_pods;
 mod node_states;
@@ -38,20 +38,17 @@ mod tables_without_kubernetes;
 mod without_kubernetes;
 mod workload_state;
 
-use crate::api::{Kind, ObjectKey, well_known_constants};
-use crate::cluster::ElectionGroup;
 use crate::dashboard::page_model::{Block, Page, Target, Text};
 use crate::dashboard::picture::{
-    ClientSummary, ClusterPicture, ElectedComponent, LayerKind, MAX_NODE_CARDS, Picture,
-    PodDisplayState,
+    ClientSummary, ClusterPicture, LayerKind, MAX_NODE_CARDS, Picture, PodDisplayState,
 };
 use crate::dashboard::view_context::ViewContext;
+use crate::narration::explanation::leading_findings;
 use crate::texts::dashboard::views::cluster_map as words;
 
 pub(super) use etcd_member_state::{current_leader, is_partitioned, member_role};
 pub(super) use tables_without_kubernetes::explanation_page as why_by_hand;
 
-use super::shared_helpers::is_process_running;
 use super::{View, cluster_map_list};
 
 pub(super) const VIEW: View = View::new("map", Some('1'), (words::NAME, words::HINT), build_page)
@@ -103,21 +100,19 @@ fn build_cluster(cx: &ViewContext<'_>, subject: Option<LayerKind>) -> ClusterPic
         cx.run.plan().cluster.nodes.len() > MAX_NODE_CARDS,
     );
     let versions = workload_state::version_labels(&sets);
-    let etcd = etcd_member_state::collect_member_states(cx);
-    let outage = etcd_member_state::detect_write_outage(cx, &etcd);
+    let findings = leading_findings(cx.run, cx.lang);
     let (queue, waiting) = pod_states::unscheduled_pods(cx);
     let mut cluster = ClusterPicture {
         zones: node_states::build_zones(cx, &versions),
         waiting,
         queue,
-        short: missing_pods::find_rejected_creation(cx),
-        held: missing_pods::find_blocked_drain(cx),
+        short: findings.iter().find_map(|finding| missing_pods::replica_shortage(cx, finding)),
+        held: findings.iter().find_map(missing_pods::blocked_drain),
         rollout: workload_state::first_rollout(cx, &sets, &versions),
         customers: client_totals(cx),
         seconds: cx.seen.flow.seconds().collect(),
         log: recent_events::recent_entries(cx),
-        etcd,
-        shut: outage,
+        etcd: etcd_member_state::collect_member_states(cx),
         ..ClusterPicture::default()
     };
     cluster.ailing = pod_states::first_hidden_failing_pod(cx, cluster.is_crowded());
@@ -128,20 +123,15 @@ fn build_cluster(cx: &ViewContext<'_>, subject: Option<LayerKind>) -> ClusterPic
     }
     let overloaded = first_overloaded_workload(&cluster);
     cluster.scaler = workload_state::find_relevant_autoscaler(cx, overloaded.as_deref());
-    // Leases cannot be renewed during a write outage, so a lost Lease is not reported separately.
-    if cluster.shut.is_none() {
-        cluster.idle = leaderless_components(cx);
-        cluster.strains = control_plane_degradation::collect_degradations(cx, &cluster.etcd);
-    }
+    control_plane_degradation::show_control_plane(cx, &findings, &mut cluster);
     if cluster.customers.is_some_and(|customers| customers.late.lost > 0) {
         cluster.loss = recent_events::last_lost_request(cx);
     }
     cluster.routes = request_routes::build_routes(cx, &cluster);
     cluster.countdowns = countdowns::collect_countdowns(cx, &cluster);
-    let (layer, concerns) = layers::build_layer(cx, &cluster, subject);
-    cluster.layer = layer;
+    cluster.layer = layers::build_layer(cx, (&cluster, &findings), subject);
     cluster.news = recent_events::entries_to_highlight(cx, &cluster);
-    cluster.head = headline::build_headline(cx, &cluster, concerns);
+    cluster.head = headline::build_headline(cx, &cluster, &findings);
     cluster.head.step = last_step_sentence::describe_last_step(cx);
     cluster
 }
@@ -149,24 +139,6 @@ fn build_cluster(cx: &ViewContext<'_>, subject: Option<LayerKind>) -> ClusterPic
 fn first_overloaded_workload(cluster: &ClusterPicture) -> Option<String> {
     let mut pods = cluster.nodes().flat_map(|node| &node.pods);
     pods.find(|pod| pod.look == PodDisplayState::Full && !pod.lags).map(|pod| pod.name.clone())
-}
-
-/// The leader-elected components that had a leader and now have none.
-fn leaderless_components(cx: &ViewContext<'_>) -> Vec<ElectedComponent> {
-    let world = cx.run.sim().world();
-    let has_lease = |lease: &'static str| {
-        let key = ObjectKey::new(well_known_constants::NS_KUBE_SYSTEM, lease);
-        world.find(Kind::Lease, &key).is_some()
-    };
-    let has_leader =
-        |group: ElectionGroup| world.leader(group, |slot| is_process_running(cx, slot)).is_some();
-    let components = [
-        (ElectedComponent::Scheduler, ElectionGroup::Scheduler, "kube-scheduler"),
-        (ElectedComponent::Controllers, ElectionGroup::Controllers, "kube-controller-manager"),
-    ];
-    let idle =
-        components.into_iter().filter(|(_, group, lease)| !has_leader(*group) && has_lease(lease));
-    idle.map(|(component, ..)| component).collect()
 }
 
 fn client_totals(cx: &ViewContext<'_>) -> Option<ClientSummary> {

@@ -173,7 +173,7 @@ pub(super) fn first_hidden_failing_pod(
 }
 
 /// The name of the pod's workload, or the pod's name for StatefulSet and standalone pods.
-fn display_name(cx: &ViewContext<'_>, object: &PodText) -> String {
+pub(super) fn display_name(cx: &ViewContext<'_>, object: &PodText) -> String {
     let key = object.metadata.key();
     let owner = object.metadata.controller().filter(|owner| owner.kind != Kind::StatefulSet);
     match owner {

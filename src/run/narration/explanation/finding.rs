@@ -5,6 +5,7 @@ use crate::kernel::SimTime;
 use crate::narration::LineSeverity;
 use crate::observe::FactId;
 
+use super::condition::Condition;
 use super::waits::Wait;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -29,6 +30,7 @@ impl FindingLevel {
 #[derive(Clone, Debug)]
 pub struct Finding {
     pub level: FindingLevel,
+    pub condition: Condition,
     /// A clause without a final period, with the values that were compared.
     pub text: String,
     pub object: Option<(Kind, ObjectKey)>,
@@ -44,6 +46,7 @@ impl Finding {
     pub(super) const fn new(level: FindingLevel, text: String) -> Finding {
         Finding {
             level,
+            condition: Condition::Other,
             text,
             object: None,
             field: "",

@@ -7,12 +7,14 @@
 //! |---|---|
 //! | `explainer` | the lookups and formatting that all rules share |
 //! | `finding` | one statement of a diagnosis |
+//! | `condition` | the classes of findings that a headline tells apart |
 //! | `diagnosis` | the rules that produce findings, one file for each kind of subject |
 //! | `waits` | timeouts and other waits, each with the setting or field that decides its length |
 //! | `chain` | the causal chain, and the rules that account for the time between two facts |
 //! | `failed_verdict` | the diagnosis with which a failed verdict begins |
 
 mod chain;
+mod condition;
 mod diagnosis;
 mod explainer;
 mod failed_verdict;
@@ -30,6 +32,7 @@ use super::client_names::client_name;
 use explainer::Explainer;
 
 pub use chain::{Link, Relation};
+pub use condition::Condition;
 pub use diagnosis::{MachineFault, OVERLOAD_LATENCY, machine_fault};
 pub use failed_verdict::explain_failure;
 pub use finding::{Finding, FindingLevel, flatten};
@@ -156,12 +159,11 @@ pub fn explain_without_answers(run: &Run, subject: &Subject, lang: Lang) -> Expl
     Explanation { at: run.now(), chain: chain.unwrap_or_default(), ..Explanation::default() }
 }
 
-/// The first finding of the cluster's diagnosis that satisfies `matches`. Cheaper than [`explain`].
-pub fn first_finding(run: &Run, lang: Lang, matches: impl Fn(&Finding) -> bool) -> Option<Finding> {
-    let explainer = Explainer::new(run, lang)?;
-    explainer
-        .cluster_findings()
-        .find(|finding| finding.level != FindingLevel::Remark && matches(finding))
+/// The diagnosis of the cluster for a headline: classified findings, the most severe first.
+///
+/// It is cheaper than [`explain`], because it leaves out most findings of a kind that has many.
+pub fn leading_findings(run: &Run, lang: Lang) -> Vec<Finding> {
+    Explainer::new(run, lang).map(|explainer| explainer.leading_findings()).unwrap_or_default()
 }
 
 /// What is not as wanted about one object.

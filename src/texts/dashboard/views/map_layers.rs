@@ -110,15 +110,7 @@ crate::texts! {
         MostPagesNoOrders { tr: "Çoğu sayfa açılıyor, siparişler başarısız ({name}).", en: "Most pages load, but orders fail at {name}." },
         NoEndpoints { tr: "{name} servisinin hiç ucu (endpoint) yok.", en: "The Service {name} has no endpoints." },
         NoEndpointsMore { tr: "Ona gelen istekleri yanıtlayacak pod yok.", en: "No pod answers the requests that it gets." },
-        DataGone { tr: "Veri kayboldu: {path}.", en: "Data is lost: {path}." },
-        DataGoneMore { tr: "Veriyi {name} yazmıştı; yazdığı yer artık yok.", en: "{name} wrote it; the place that held it is gone." },
-        DataLeft { tr: "{name} verisini bulamıyor: {path}.", en: "{name} cannot find its data: {path}." },
-        DataLeftMore { tr: "Dosya silinmedi, eski yerinde kaldı: {place}.", en: "The file was not deleted; it stayed on {place}." },
-        OrdersGone { tr: "Eski siparişler kayboldu.", en: "The earlier orders are lost." },
-        OrdersGoneMore { tr: "{name} çalışıyor, ama önceki verisi olmadan açıldı.", en: "{name} runs, but it started without its earlier data." },
         StaleConfiguration { tr: "{name} eski yapılandırmayla çalışıyor.", en: "{name} runs with stale configuration." },
         StaleUntilRestart { tr: "{source} değişti; pod yeni değeri yeniden başlayınca görür.", en: "{source} has changed; the pod sees that when it restarts." },
-        StaleUntilSync { tr: "{source} değişti; kubelet dosyayı birazdan yeniler.", en: "{source} has changed; the kubelet will update the file soon." },
-        SourceMissing { tr: "{name} podunun istediği {source} yok.", en: "{source}, which {name} needs, does not exist." },
     }
 }

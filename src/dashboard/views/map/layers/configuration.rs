@@ -11,12 +11,13 @@ use crate::dashboard::picture::{
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::shared_helpers::display_key;
 use crate::kernel::{OrderedMap, SimTime};
+use crate::narration::written_data::first_line;
 use crate::observe::FactKind;
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::map_layers::{LayerHeadline, LayerLabel as W};
+use crate::texts::dashboard::views::map_layers::LayerLabel as W;
 use crate::wire::Note;
 
-use super::{HeadlineText, OBJECTS_MAX, application_pods, pod_tile, truncate_to_one_line};
+use super::{OBJECTS_MAX, application_pods, pod_tile};
 
 /// Every namespace has this ConfigMap, and every pod mounts it.
 const ROOT_CA: &str = "kube-root-ca.crt";
@@ -206,7 +207,6 @@ impl<'s> ConfigHistory<'s> {
 pub(super) fn build_config_diagrams(
     cx: &ViewContext<'_>,
     cluster: &ClusterPicture,
-    concern: &mut Option<HeadlineText>,
 ) -> Vec<ConnectionChain> {
     let history = ConfigHistory::from_facts(cx);
     let mut consumers: OrderedMap<ConfigSourceKey, Vec<PodOrClientTile>> = OrderedMap::new();
@@ -218,9 +218,7 @@ pub(super) fn build_config_diagrams(
     }
     for pod in application_pods(cx) {
         for reference in pod_references(pod) {
-            let (tile, headline) =
-                consumer_tile(cx, &history, (pod, pod_tile(cluster, pod)), &reference);
-            *concern = concern.take().or(headline);
+            let tile = consumer_tile(cx, &history, (pod, pod_tile(cluster, pod)), &reference);
             let tiles = consumers.entry(reference.source).or_default();
             // If a pod references the same ConfigMap or Secret several times, show the reference with the
             // most severe problem.
@@ -241,54 +239,31 @@ pub(super) fn build_config_diagrams(
     consumers.into_iter().map(chain).collect()
 }
 
-/// Builds the tile of a pod that uses a ConfigMap or Secret, and a headline if that configuration is missing
-/// or stale.
+/// Builds the tile of a pod that uses a ConfigMap or Secret.
 fn consumer_tile(
     cx: &ViewContext<'_>,
     history: &ConfigHistory<'_>,
     (pod, mut tile): (&Pod, PodOrClientTile),
     reference: &ConfigReference<'_>,
-) -> (PodOrClientTile, Option<HeadlineText>) {
+) -> PodOrClientTile {
     let lang = cx.lang;
-    let (kind, key) = &reference.source;
     let usage = if reference.is_file { W::AsFile } else { W::AsEnv }.text(lang);
-    let args =
-        [("name", tile.name.clone()), ("source", format!("{} {}", kind.name(), display_key(key)))];
-    let (note, headline) =
-        match (find_missing_config(cx, reference), history.find_stale_key(pod, reference)) {
-            (Some(MissingConfig::Key(key)), _) => (W::NoKey.fill(lang, &[("key", key)]), None),
-            (Some(MissingConfig::Object), _) => (
-                W::Missing.text(lang).to_owned(),
-                Some((LayerHeadline::SourceMissing.fill(lang, &args), String::new())),
-            ),
-            (None, Some((key, value))) => {
-                tile.state = tile.state.max(ElementState::Degraded);
-                let value = value
-                    .filter(|_| *kind == Kind::ConfigMap)
-                    .map(|value| format!("{key}={}", truncate_to_one_line(&value)));
-                let note = value.map_or_else(
-                    || W::Stale.text(lang).to_owned(),
-                    |value| W::StaleValue.fill(lang, &[("value", value)]),
-                );
-                let detail = if reference.is_synced {
-                    LayerHeadline::StaleUntilSync
-                } else {
-                    LayerHeadline::StaleUntilRestart
-                };
-                (
-                    note,
-                    Some((
-                        LayerHeadline::StaleConfiguration.fill(lang, &args),
-                        detail.fill(lang, &args),
-                    )),
-                )
-            }
-            (None, None) => return (PodOrClientTile { note: usage.to_owned(), ..tile }, None),
-        };
-    (
-        PodOrClientTile { note: format!("{note} ({usage})"), link: WireState::Closed, ..tile },
-        headline,
-    )
+    let note = match (find_missing_config(cx, reference), history.find_stale_key(pod, reference)) {
+        (Some(MissingConfig::Key(key)), _) => W::NoKey.fill(lang, &[("key", key)]),
+        (Some(MissingConfig::Object), _) => W::Missing.text(lang).to_owned(),
+        (None, Some((key, value))) => {
+            tile.state = tile.state.max(ElementState::Degraded);
+            let value = value
+                .filter(|_| reference.source.0 == Kind::ConfigMap)
+                .map(|value| format!("{key}={}", first_line(&value)));
+            value.map_or_else(
+                || W::Stale.text(lang).to_owned(),
+                |value| W::StaleValue.fill(lang, &[("value", value)]),
+            )
+        }
+        (None, None) => return PodOrClientTile { note: usage.to_owned(), ..tile },
+    };
+    PodOrClientTile { note: format!("{note} ({usage})"), link: WireState::Closed, ..tile }
 }
 
 fn source_card(
@@ -308,8 +283,7 @@ fn source_card(
         return ObjectCard { footer: W::DoesNotExist.text(cx.lang).to_owned(), state, ..card };
     };
     for (key, value) in config_data(object).into_iter().flat_map(Labels::iter).take(KEYS_MAX) {
-        let value =
-            if kind == Kind::Secret { "****".to_owned() } else { truncate_to_one_line(value) };
+        let value = if kind == Kind::Secret { "****".to_owned() } else { first_line(value) };
         card.lines.push(format!("{key}={value}"));
     }
     if consumers.is_empty() {

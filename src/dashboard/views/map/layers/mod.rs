@@ -6,7 +6,7 @@
 //! | `components` `pod_startup` | Kubernetes components and pod startup steps |
 //! | `services` | Services, their clients and their endpoints |
 //! | `configuration` | ConfigMaps and Secrets, and the pods that use them |
-//! | `volumes` `written_data` | claims, disks and data loss tracking |
+//! | `volumes` | claims, disks and the files on them |
 
 mod components;
 mod configuration;
@@ -14,7 +14,6 @@ mod pod_startup;
 mod scenario_subject;
 mod services;
 mod volumes;
-mod written_data;
 
 use crate::api::{Kind, Object, Pod};
 use crate::dashboard::page_model::Target;
@@ -25,26 +24,9 @@ use crate::dashboard::picture::{
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::shared_helpers::display_key;
 use crate::kernel::StableSort as _;
+use crate::narration::explanation::{Condition, Finding};
+use crate::narration::written_data::written_files;
 use crate::observe::{PodHealth, PodState, is_system_pod};
-
-/// The two sentences of a headline: a summary of the situation, and its consequence.
-pub(super) type HeadlineText = (String, String);
-
-/// Problems that can exist while all nodes and pods are healthy. They are reported even if their layer is
-/// hidden.
-#[derive(Debug, Default)]
-pub(super) struct LayerProblems {
-    /// The headline about files that pods wrote and can no longer read.
-    pub(super) data: Option<HeadlineText>,
-    /// The headline about customer orders that the simulated databases have lost.
-    pub(super) orders: Option<HeadlineText>,
-    /// A Service without endpoints.
-    pub(super) service: Option<HeadlineText>,
-    /// True if a Service has no endpoints and no pod is about to become an endpoint.
-    pub(super) is_service_stranded: bool,
-    /// Configuration that is missing or stale.
-    pub(super) configuration: Option<HeadlineText>,
-}
 
 const CHAINS_MAX: usize = 24;
 /// The maximum number of objects of one kind that a layer examines.
@@ -56,55 +38,43 @@ const MACHINES_MAX: usize = 6;
 /// problem, or else the layer for the scenario's topic.
 pub(super) fn build_layer(
     cx: &ViewContext<'_>,
-    cluster: &ClusterPicture,
+    (cluster, findings): (&ClusterPicture, &[Finding]),
     selected: Option<LayerKind>,
-) -> (Layer, LayerProblems) {
-    let writes = written_data::written_files(cx, cluster.is_crowded());
-    let (service, is_service_stranded) = services::describe_empty_service(cx, cluster).unzip();
-    let mut problems = LayerProblems {
-        data: written_data::describe_lost_files(cx, &writes),
-        orders: written_data::describe_lost_orders(cx),
-        service,
-        is_service_stranded: is_service_stranded == Some(true),
-        configuration: None,
-    };
-    let subject = selected.unwrap_or_else(|| choose_layer_kind(cx, cluster, &problems));
+) -> Layer {
+    let subject = selected.unwrap_or_else(|| choose_layer_kind(cx, cluster, findings));
     let mut nodes = Vec::new();
     let mut chains = match subject {
-        LayerKind::Machines => return (Layer::Machines, problems),
+        LayerKind::Machines => return Layer::Machines,
         LayerKind::Components => {
-            return (
-                Layer::Components(Box::new(components::build_components(cx, cluster))),
-                problems,
-            );
+            return Layer::Components(Box::new(components::build_components(cx, cluster)));
         }
         LayerKind::Services => {
             nodes = services::proxy_rule_tiles(cx, cluster);
             services::build_service_diagrams(cx, cluster)
         }
-        LayerKind::Configuration => {
-            configuration::build_config_diagrams(cx, cluster, &mut problems.configuration)
+        LayerKind::Configuration => configuration::build_config_diagrams(cx, cluster),
+        LayerKind::Volumes => {
+            volumes::build_storage_diagrams(cx, cluster, &written_files(cx.run, cx.seen))
         }
-        LayerKind::Volumes => volumes::build_storage_diagrams(cx, cluster, &writes),
     };
     // Prefer the machines layer if no pod uses the configuration.
     let is_unused =
         subject == LayerKind::Configuration && chains.iter().all(|chain| chain.sinks.is_empty());
     if selected.is_none() && (chains.is_empty() || is_unused) {
-        return (Layer::Machines, problems);
+        return Layer::Machines;
     }
     let omitted = chains.len().saturating_sub(CHAINS_MAX);
     if omitted > 0 {
         chains.stable_sort_by_key(|chain: &ConnectionChain| std::cmp::Reverse(chain.worst_state()));
         chains.truncate(CHAINS_MAX);
     }
-    (Layer::Chains(LayerChains { subject, all: chains, hidden: omitted, nodes }), problems)
+    Layer::Chains(LayerChains { subject, all: chains, hidden: omitted, nodes })
 }
 
 fn choose_layer_kind(
     cx: &ViewContext<'_>,
     cluster: &ClusterPicture,
-    problems: &LayerProblems,
+    findings: &[Finding],
 ) -> LayerKind {
     if cluster.is_crowded() {
         return LayerKind::Machines;
@@ -131,11 +101,16 @@ fn choose_layer_kind(
     let unschedulable = cluster.waiting.iter().filter(|pod| pod.lack == PendingReason::Match);
     let stuck = broken.map(|pod| &pod.target).chain(unschedulable.map(|pod| &pod.target));
     let stuck: Vec<&Pod> = stuck.filter_map(|target| target_pod(cx, target)).collect();
-    if problems.data.is_some() || stuck.iter().any(|pod| volumes::is_waiting_for_claim(cx, pod)) {
+    let has = |condition: Condition| findings.iter().any(|finding| finding.condition == condition);
+    if has(Condition::DataLost) || stuck.iter().any(|pod| volumes::is_waiting_for_claim(cx, pod)) {
         LayerKind::Volumes
     } else if stuck.iter().any(|pod| configuration::has_missing_config(cx, pod)) {
         LayerKind::Configuration
-    } else if problems.is_service_stranded && stuck.is_empty() && planned == LayerKind::Machines {
+    } else if has(Condition::NoEndpoints)
+        && cluster.missing == 0
+        && stuck.is_empty()
+        && planned == LayerKind::Machines
+    {
         LayerKind::Services
     } else {
         planned
@@ -192,10 +167,4 @@ fn pod_tile(cluster: &ClusterPicture, pod: &Pod) -> PodOrClientTile {
         state,
         link: WireState::Open,
     }
-}
-
-/// Truncates a user-supplied value to fit on one line.
-fn truncate_to_one_line(text: &str) -> String {
-    let prefix: String = text.trim().chars().take_while(|ch| !ch.is_control()).take(40).collect();
-    if prefix.len() < text.trim().len() { format!("{prefix}…") } else { prefix }
 }

@@ -10,23 +10,21 @@ use crate::dashboard::picture::{
 };
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::shared_helpers::display_key;
-use crate::kernel::{OrderedSet, Span, StableSort as _};
+use crate::kernel::{OrderedSet, StableSort as _};
 use crate::narration::client_names::client_name;
 use crate::narration::number_format;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::PictureLabel;
-use crate::texts::dashboard::views::map_layers::{LayerHeadline, LayerLabel as W};
+use crate::texts::dashboard::views::map_layers::LayerLabel as W;
 use crate::traffic::TrafficGenerator;
 
 use super::super::request_routes;
-use super::{HeadlineText, MACHINES_MAX, application_pods, pod_tile, target_pod};
+use super::{MACHINES_MAX, application_pods, pod_tile, target_pod};
 
 const SERVICES_MAX: usize = 200;
 /// The maximum number of endpoints examined per Service.
 const ENDPOINTS_MAX: usize = 200;
 const UNSELECTED_PODS_MAX: usize = 3;
-/// The time allowed for a new Service's pods to be created.
-const NEW_SERVICE_GRACE: Span = Span::secs(2);
 
 fn application_services<'s>(cx: &ViewContext<'s>) -> impl Iterator<Item = &'s Service> + use<'s> {
     let is_application = |service: &&Service| {
@@ -46,44 +44,6 @@ fn has_no_endpoints(cx: &ViewContext<'_>, service: &Service) -> bool {
             && slice.endpoints.iter().any(|endpoint| endpoint.conditions.ready)
     };
     service.spec.external_name.is_empty() && !slices.iter().any(serves)
-}
-
-/// Describes a Service that has a selector but no endpoints. The returned flag is true if no pod is about to
-/// become an endpoint.
-pub(super) fn describe_empty_service(
-    cx: &ViewContext<'_>,
-    cluster: &ClusterPicture,
-) -> Option<(HeadlineText, bool)> {
-    let is_stranded = |service: &Service| {
-        let is_new = service
-            .metadata
-            .creation_timestamp
-            .is_some_and(|created| cx.run.now().since(created.0) < NEW_SERVICE_GRACE);
-        let pods = || cx.seen.model.pods_of(Kind::Service, &service.metadata.key());
-        let has_port = || {
-            cx.seen
-                .model
-                .slices_of(&service.metadata.key())
-                .iter()
-                .any(|slice| !slice.ports.is_empty())
-        };
-        !cluster.is_crowded()
-            && !is_new
-            && cluster.missing == 0
-            && (pods().is_empty()
-                || !service.spec.is_headless()
-                    && !has_port()
-                    && pods().iter().all(|pod| pod.is_ready()))
-    };
-    let empty = application_services(cx)
-        .filter(|service| !service.spec.selector.is_empty() && has_no_endpoints(cx, service));
-    let (service, is_stranded) = empty
-        .take(MACHINES_MAX)
-        .map(|service| (service, is_stranded(service)))
-        .min_by_key(|(_, stranded)| !stranded)?;
-    let summary =
-        LayerHeadline::NoEndpoints.fill(cx.lang, &[("name", display_key(&service.metadata.key()))]);
-    Some(((summary, LayerHeadline::NoEndpointsMore.text(cx.lang).to_owned()), is_stranded))
 }
 
 pub(super) fn build_service_diagrams(

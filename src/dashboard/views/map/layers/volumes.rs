@@ -14,13 +14,13 @@ use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::shared_helpers::display_key;
 use crate::kernel::OrderedMap;
 use crate::narration::number_format;
+use crate::narration::written_data::{
+    BackingStore, FileOutcome, WrittenFile, backing_store_for_path, database_pods,
+    database_with_lost_orders, first_line, volume_stores,
+};
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::map_layers::LayerLabel as W;
 
-use super::written_data::{
-    BackingStore, FileOutcome, WrittenFile, backing_store_for_path, database_pods,
-    describe_lost_orders, volume_stores,
-};
 use super::{OBJECTS_MAX, application_pods, pod_tile};
 
 fn get_claim<'s>(cx: &ViewContext<'s>, key: &ObjectKey) -> Option<&'s PersistentVolumeClaim> {
@@ -114,7 +114,7 @@ pub(super) fn build_storage_diagrams<'s>(
         };
         usage.writes.push(write);
     }
-    for pod in database_pods(cx) {
+    for pod in database_pods(cx.run, cx.seen) {
         // A database stores its orders in its first volume mount.
         let mount =
             pod.spec.containers.first().and_then(|container| container.volume_mounts.first());
@@ -226,7 +226,7 @@ fn claim_cards(
 
 /// Formats a file as `name: content`.
 fn format_file(write: &WrittenFile<'_>) -> String {
-    let name = super::truncate_to_one_line(write.path.rsplit('/').next().unwrap_or(write.path));
+    let name = first_line(write.path.rsplit('/').next().unwrap_or(write.path));
     write.text.as_ref().map_or_else(|| name.clone(), |text| format!("{name}: {text}"))
 }
 
@@ -256,7 +256,7 @@ fn lost_data_card(cx: &ViewContext<'_>, usage: &StorageUsage<'_>) -> Option<Obje
     let lost: Vec<_> =
         usage.writes.iter().filter(|write| write.outcome != FileOutcome::Readable).collect();
     let mut lines: Vec<String> = lost.iter().map(|write| format_file(write)).collect();
-    if usage.stores_orders && describe_lost_orders(cx).is_some() {
+    if usage.stores_orders && database_with_lost_orders(cx.run, cx.seen).is_some() {
         lines.push(text(W::OldOrders));
     }
     let (footer, state) = match lost.first().map(|write| &write.outcome) {

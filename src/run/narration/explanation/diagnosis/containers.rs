@@ -5,6 +5,7 @@ use crate::api::{Container, Pod};
 use crate::kernel::{SimTime, Span};
 use crate::observe::FactId;
 use crate::runtime::{ContainerRun, LogCursor, PodActivity};
+use crate::texts::Key as _;
 use crate::texts::diagnosis::ContainerDiagnosis as W;
 use crate::texts::waits::WaitText;
 use crate::wire::Note;
@@ -201,6 +202,8 @@ impl<'r> Explainer<'r> {
         // The registry's answer is the last part of a long chain of wrapped errors.
         let answer = failure.and_then(|event| event.message.split(" [prova]").next());
         let error = answer.and_then(|answer| answer.rsplit(": ").next()).unwrap_or(message);
+        // This answer is Prova's own, and not that of a real registry.
+        let error = error.replace(W::NoRegistry.pair().en, &self.text(W::NoRegistry, &[]));
         let args: Args<'_> =
             &[("name", &container.name), ("image", &container.image), ("error", &error)];
         if container.image_pull_policy == "Never" {

@@ -3,7 +3,7 @@
 use crate::api::well_known_constants::NS_KUBE_SYSTEM;
 use crate::api::{Kind, ObjectKey};
 use crate::cluster::{ActorRole, ElectionGroup};
-use crate::kernel::{ActorState, Slot};
+use crate::kernel::{ActorState, Slot, Span};
 use crate::lab::{ControlPlaneOutage, control_plane_outage};
 use crate::texts::diagnosis::ControlPlaneDiagnosis as W;
 use crate::texts::waits::WaitText;
@@ -12,10 +12,12 @@ use crate::wire::Note;
 use crate::wire::api::StatusReason;
 
 use super::waits::WaitKind;
-use super::{Args, Explainer, Finding};
+use super::{Args, Condition, Explainer, Finding, STARTUP_TIME};
 
 const SCHEDULER: &str = "kube-scheduler";
 const CONTROLLER_MANAGER: &str = "kube-controller-manager";
+/// An API server counts as overloaded for this long after it has throttled a request.
+const THROTTLE_WINDOW: Span = Span::secs(5);
 
 /// The component that elects its leader with this Lease.
 pub(crate) fn group_of_lease(kind: Kind, key: &ObjectKey) -> Option<ElectionGroup> {
@@ -80,7 +82,15 @@ impl Explainer<'_> {
             };
             let finding =
                 self.problem(key, &[("process", &self.observation.directory.name(*slot))]);
-            finding.caused_by(self.process_fault(&[*slot], self.end()))
+            let condition = match self.observation.directory.role(*slot) {
+                Some(ActorRole::ApiServer(_)) => Condition::ApiServerDown(*slot),
+                Some(ActorRole::Etcd(_)) => {
+                    let alive = slots.iter().filter(|slot| self.is_running(**slot)).count();
+                    Condition::MemberDown { spare: alive.saturating_sub(slots.len() / 2) }
+                }
+                _ => Condition::Other,
+            };
+            finding.caused_by(self.process_fault(&[*slot], self.end())).classified(condition)
         });
         stopped.collect()
     }
@@ -99,7 +109,9 @@ impl Explainer<'_> {
             if !self.is_running(slot) || !voters.contains(&slot) {
                 continue;
             } else if voters.iter().filter(is_severed).count() * 2 >= voters.len() {
-                let finding = self.problem(W::MemberIsolated, &[("process", &process)]);
+                let finding = self
+                    .problem(W::MemberIsolated, &[("process", &process)])
+                    .classified(Condition::MemberIsolated(slot));
                 findings.push(finding.caused_by(self.process_fault(&voters, self.end())));
             } else if fsync != usual {
                 let args: Args<'_> = &[
@@ -109,6 +121,7 @@ impl Explainer<'_> {
                 ];
                 findings.push(
                     self.problem(W::SlowDisk, args)
+                        .classified(Condition::SlowDisk(slot))
                         .caused_by(self.named_fault(self.end(), "slow_disk")),
                 );
             }
@@ -120,7 +133,8 @@ impl Explainer<'_> {
         let (sim, voters) = (self.run.sim(), self.voters());
         if let Some(alarm) = self.observation.active_nospace_alarm_fact() {
             let quota = self.setting("etcd.quota-backend-bytes");
-            return Some(self.problem(W::NoSpace, &[("quota", &quota)]).caused_by(Some(alarm)));
+            let finding = self.problem(W::NoSpace, &[("quota", &quota)]).caused_by(Some(alarm));
+            return Some(finding.classified(Condition::EtcdFull));
         }
         let running = || voters.iter().filter(|slot| self.is_running(**slot));
         let reachable =
@@ -131,26 +145,28 @@ impl Explainer<'_> {
             let problems = self.member_problems();
             // The latest fault is the one that cost the quorum.
             let cause = problems.iter().filter_map(|problem| problem.cause).max();
-            return Some(self.problem(W::NoQuorum, args).caused_by(cause).because(problems));
+            let finding = self.problem(W::NoQuorum, args).caused_by(cause).because(problems);
+            return Some(finding.classified(Condition::NoQuorum { alive, voters: voters.len() }));
         } else if voters.is_empty() || self.leader(ElectionGroup::Etcd).is_some() {
             return None;
         }
         let wait = self.observation.metrics.leaderless_since.map(|since| self.election_wait(since));
-        Some(self.in_progress(W::NoEtcdLeader, &[]).waiting(wait).because(self.member_problems()))
+        let finding = self.in_progress(W::NoEtcdLeader, &[]).classified(Condition::NoEtcdLeader);
+        Some(finding.waiting(wait).because(self.member_problems()))
     }
 
     /// Why the cluster accepts no writes, if it does not.
     pub(super) fn write_outage(&self) -> Option<Finding> {
         let servers = self.api_servers();
         if !servers.is_empty() && !servers.iter().any(|slot| self.is_running(*slot)) {
-            return Some(
-                self.problem(W::NoApiServer, &[]).because(self.stopped_processes(&servers)),
-            );
+            let finding = self.problem(W::NoApiServer, &[]).classified(Condition::NoApiServer);
+            return Some(finding.because(self.stopped_processes(&servers)));
         }
         self.etcd_outage().or_else(|| {
             let is_cut_off = control_plane_outage(self.run) == Some(ControlPlaneOutage::Writes);
             let cause = || self.process_fault(&[servers, self.voters()].concat(), self.end());
-            is_cut_off.then(|| self.problem(W::EtcdUnreachable, &[]).caused_by(cause()))
+            let finding = || self.problem(W::EtcdUnreachable, &[]).caused_by(cause());
+            is_cut_off.then(|| finding().classified(Condition::EtcdUnreachable))
         })
     }
 
@@ -160,11 +176,13 @@ impl Explainer<'_> {
         if members.is_empty() || self.leader(group).is_some() {
             return None;
         }
-        let (component, key) = if group == ElectionGroup::Scheduler {
-            (SCHEDULER, W::NoScheduler)
+        let (component, key, condition) = if group == ElectionGroup::Scheduler {
+            (SCHEDULER, W::NoScheduler, Condition::NoScheduler)
         } else {
-            (CONTROLLER_MANAGER, W::NoControllers)
+            (CONTROLLER_MANAGER, W::NoControllers, Condition::NoControllers)
         };
+        // The first election is a part of the cluster's start.
+        let condition = if self.now < STARTUP_TIME { Condition::Settling } else { condition };
         let stopped = self.stopped_processes(&members);
         let blocker = self.write_outage().or_else(|| self.denial(|user| user.ends_with(component)));
         let blocker =
@@ -189,7 +207,8 @@ impl Explainer<'_> {
             }
             None => renewed.map(|at| self.lease_wait(component, at)),
         };
-        let finding = self.in_progress(key, &[]).waiting(wait).caused_by(start);
+        let finding =
+            self.in_progress(key, &[]).waiting(wait).caused_by(start).classified(condition);
         Some(finding.because(blocker).because(stopped))
     }
 
@@ -236,11 +255,47 @@ impl Explainer<'_> {
         findings.extend(self.stopped_processes(
             &[self.api_servers(), self.members(groups[0]), self.members(groups[1])].concat(),
         ));
-        if self.run.sim().world().misses_roles() {
-            findings
-                .extend(self.denial(|user| user.starts_with("system:serviceaccount:kube-system:")));
-        }
+        findings.extend(self.unauthorized_component());
+        findings.extend(self.forbidden_component());
+        findings.extend(self.throttling());
         findings
+    }
+
+    /// A scheduler or controller manager whose certificate was rejected in its latest request.
+    fn unauthorized_component(&self) -> Option<Finding> {
+        let mut calls = self.observation.tape.calls().rev().map(|call| &call.note);
+        let newest = calls.find(|note| note.user.starts_with("system:kube-"))?;
+        newest.denial.as_ref().filter(|denial| denial.reason == StatusReason::Unauthorized)?;
+        let finding = self.denial(|user| newest.user == user)?;
+        Some(finding.classified(Condition::ComponentUnauthorized(newest.request)))
+    }
+
+    fn forbidden_component(&self) -> Option<Finding> {
+        fn component(user: &str) -> Option<&str> {
+            let user = user.strip_prefix("system:")?;
+            let account = user.strip_prefix("serviceaccount:kube-system:");
+            account.or(user.starts_with("kube-").then_some(user))
+        }
+        if !self.run.sim().world().misses_roles() {
+            return None;
+        }
+        let finding = self.denial(|user| component(user).is_some())?;
+        let Note::Denied(denial) = self.note(finding.cause?)? else { return None };
+        let name = component(&denial.user).filter(|_| denial.reason == StatusReason::Forbidden)?;
+        Some(finding.classified(Condition::ComponentForbidden(name.to_owned())))
+    }
+
+    /// An API server that is over its concurrency limit.
+    fn throttling(&self) -> Option<Finding> {
+        let calls = self.observation.tape.calls().rev();
+        let mut recent = calls.take_while(|call| self.now.since(call.at) <= THROTTLE_WINDOW);
+        let rejected = recent.find(|call| {
+            let status = call.note.refused.as_ref().map(|rejection| rejection.0);
+            // An eviction that a disruption budget blocks gets the same status code.
+            status == Some(StatusReason::TooManyRequests) && call.note.part != "eviction"
+        })?;
+        let condition = Condition::Throttled(rejected.note.request);
+        Some(self.problem(W::Throttled, &[]).classified(condition))
     }
 
     pub(super) fn group_findings(&self, group: ElectionGroup) -> Vec<Finding> {
@@ -270,7 +325,7 @@ impl Explainer<'_> {
         let args: Args<'_> =
             &[("count", &(servers.len() - stopped.len())), ("all", &servers.len())];
         let serving = outage.is_none().then(|| self.remark(W::ServersUp, args));
-        outage.into_iter().chain(stopped).chain(serving).collect()
+        outage.into_iter().chain(stopped).chain(self.throttling()).chain(serving).collect()
     }
 
     pub(super) fn process_findings(&self, slot: Slot) -> Vec<Finding> {

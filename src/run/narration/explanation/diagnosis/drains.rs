@@ -6,7 +6,7 @@ use crate::texts::diagnosis::NodeDiagnosis as W;
 use crate::wire::Note;
 
 use super::explainer::format_selector;
-use super::{Args, Explainer, Finding, FindingLevel, name};
+use super::{Args, Condition, Explainer, Finding, FindingLevel, name};
 
 impl Explainer<'_> {
     /// Says why the last drain of a node, which has finished, had to wait.
@@ -56,7 +56,12 @@ impl Explainer<'_> {
                         self.worst_pod(pods.filter(|pod| pod.metadata.is_terminating()).collect())
                     }
                 };
-                let finding = self.in_progress(W::Draining, &[("node", &drain.node)]);
+                let condition = match drain.why {
+                    DrainStatus::Held(budget) => Condition::DrainBlocked(budget),
+                    DrainStatus::Failed(_) | DrainStatus::Waits => Condition::Other,
+                };
+                let finding =
+                    self.in_progress(W::Draining, &[("node", &drain.node)]).classified(condition);
                 finding.about(Kind::Node, &ObjectKey::new("", drain.node.clone())).because(reason)
             });
         findings.collect()

@@ -10,6 +10,7 @@
 //! | `references` `claims` `devices` | the ConfigMaps, Secrets, roles, volumes and devices that a pod needs |
 //! | `name_resolution` | a host name that a program cannot resolve |
 //! | `drains` | drains and PodDisruptionBudgets |
+//! | `stored_data` | files and orders that were lost |
 //! | `history` | what a healthy object went through |
 //! | `lifecycle` | objects that are missing, terminating or without their owner |
 //! | `nodes` `control_plane` | machines, etcd and the components |
@@ -33,17 +34,18 @@ mod references;
 mod requests;
 mod scheduling;
 mod services;
+mod stored_data;
 mod workloads;
 
 use crate::api::well_known_constants::READY;
 use crate::api::{Kind, Node, Object, ObjectKey, Pod, gateway};
-use crate::kernel::SimTime;
+use crate::kernel::{SimTime, StableSort as _};
 use crate::narration::verdict::describe_unhealthy;
 use crate::texts::diagnosis::ObjectDiagnosis;
 
 use super::explainer::{self, Args, Explainer, list, name};
 use super::finding::{Finding, FindingLevel, worst};
-use super::{Subject, waits};
+use super::{Condition, Subject, waits};
 
 pub(super) use containers::containers_of;
 pub(super) use control_plane::group_of_lease;
@@ -56,6 +58,9 @@ const MAX_DEPTH: usize = 7;
 const STARTUP_TIME: SimTime = SimTime::from_secs(5);
 /// The diagnosis of the cluster lists at most this many findings.
 const MAX_FINDINGS: usize = 50;
+/// A headline chooses among this many findings about nodes, and among as many about other objects.
+const MAX_LEADING_FINDINGS: usize = 24;
+const MAX_LEADING_FINDINGS_IF_LARGE: usize = 3;
 /// Above this many pods, only those that the status of their workload points to are examined.
 const MAX_EXAMINED_PODS: usize = 2_000;
 
@@ -110,19 +115,64 @@ impl Explainer<'_> {
     /// Whether the first nodes are still registering, which is no fault.
     fn is_starting(&self) -> bool {
         let is_ready = |node: &Node| node.status.conditions.is_true(&READY);
+        let control_planes = self.observation.directory.counts().control_planes as usize;
+        let expected = self.run.plan().cluster.nodes.len() + control_planes;
         self.now < STARTUP_TIME
             && self.run.plan().by_hand.is_none()
-            && !self.model.of::<Node>().any(is_ready)
+            && self.model.of::<Node>().filter(|node| is_ready(node)).count() < expected
     }
 
     fn is_crowded(&self) -> bool {
         self.model.count(Kind::Pod) > MAX_EXAMINED_PODS
     }
 
-    /// The findings of the whole cluster, lazily, so that a headline pays only for the first.
+    /// The findings of the whole cluster, lazily, because a large cluster can have thousands.
     pub(super) fn cluster_findings(&self) -> impl Iterator<Item = Finding> {
         let machines = self.observation.directory.machines().iter();
         let nodes = machines.filter_map(|machine| self.node_problem(&machine.name));
+        let causes = self.control_plane_problems().into_iter().chain(nodes);
+        causes.chain(self.drain_problems(None)).chain(self.application_findings())
+    }
+
+    pub(super) fn leading_findings(&self) -> Vec<Finding> {
+        if self.is_starting() {
+            let starting = self.in_progress(ObjectDiagnosis::Starting, &[]);
+            return vec![starting.classified(Condition::ClusterStarting)];
+        }
+        let limit =
+            if self.run.is_large() { MAX_LEADING_FINDINGS_IF_LARGE } else { MAX_LEADING_FINDINGS };
+        let machines = self.observation.directory.machines().iter().map(|machine| &machine.name);
+        let mut machines: Vec<_> =
+            machines.map(|name| (machine_fault(self.run, name), name)).collect();
+        machines.stable_sort_by_key(|(fault, _)| (fault.is_none(), *fault));
+        let nodes = machines.into_iter().filter_map(|(_, name)| self.node_problem(name));
+        let applications = self.application_findings().filter_map(Finding::into_classified);
+        // A workload names only one of its pods, and its findings may be beyond the limit.
+        let unsettled = self.unsettled_pods().chain(self.client_problems());
+        let others = self.control_plane_problems().into_iter().chain(nodes.take(limit));
+        let others = others.chain(self.drain_problems(None)).chain(unsettled);
+        let mut findings: Vec<Finding> = Vec::new();
+        for finding in others.filter_map(Finding::into_classified).chain(applications.take(limit)) {
+            if findings.iter().all(|other| other.text != finding.text) {
+                findings.push(finding);
+            }
+        }
+        findings.stable_sort_by_key(|finding| finding.condition.clone());
+        findings
+    }
+
+    /// The first pod that waits for a node, and the first that fails.
+    fn unsettled_pods(&self) -> impl Iterator<Item = Finding> {
+        let backlog = self.model.backlog();
+        let keys = backlog.waiting().take(1).chain(backlog.failing().map(|(_, key)| key));
+        keys.filter_map(|key| self.object_problem(Kind::Pod, key))
+    }
+
+    fn client_problems(&self) -> impl Iterator<Item = Finding> {
+        self.observation.metrics.clients.keys().filter_map(|client| self.client_problem(client))
+    }
+
+    fn application_findings(&self) -> impl Iterator<Item = Finding> {
         let kinds = EXAMINED_KINDS.into_iter().filter(|kind| {
             self.run.plan().by_hand.is_none()
                 && !(self.is_crowded() && matches!(*kind, Kind::Pod | Kind::ReplicaSet))
@@ -133,19 +183,12 @@ impl Explainer<'_> {
             matches!(owner, Some(Kind::Custom(_)))
                 || owner != Some(Kind::Node) && self.controller_of(object.meta()).is_none()
         });
-        let backlog = self.model.backlog();
-        let unsettled = backlog.waiting().take(1).chain(backlog.failing().map(|(_, key)| key));
-        let clients = self.observation.metrics.clients.keys();
         let pods = self.model.of::<Pod>().take_while(|_| !self.is_crowded());
         let pods = pods.filter(|pod| !crate::observe::is_system_pod(pod));
-        (self.control_plane_problems().into_iter().chain(nodes).chain(self.drain_problems(None)))
-            .chain(objects.filter_map(|object| self.object_finding(object)))
-            .chain(
-                unsettled
-                    .filter(|_| self.is_crowded())
-                    .filter_map(|key| self.object_problem(Kind::Pod, key)),
-            )
-            .chain(clients.filter_map(|client| self.client_problem(client)))
+        (objects.filter_map(|object| self.object_finding(object)))
+            .chain(self.is_crowded().then(|| self.unsettled_pods()).into_iter().flatten())
+            .chain(self.lost_files().into_iter().chain(self.lost_orders()))
+            .chain(self.client_problems())
             .chain(pods.filter_map(|pod| self.stale_configuration(pod)).take(1))
     }
 

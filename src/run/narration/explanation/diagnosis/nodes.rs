@@ -13,7 +13,7 @@ use crate::wire::Note;
 use crate::wire::cloud_provider_messages::{MachineEventKind, MachineNote};
 
 use super::waits::WaitKind;
-use super::{Args, Explainer, Finding, FindingLevel, list};
+use super::{Args, Condition, Explainer, Finding, FindingLevel, list};
 
 /// An actual fault on a machine, regardless of its reported status.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -101,6 +101,7 @@ impl<'r> Explainer<'r> {
         };
         let cause = self.process_fault(&self.node_agents(node), self.end());
         self.problem(key, &[("node", node)])
+            .classified(Condition::Machine(fault))
             .caused_by(cause.or_else(|| self.observation.facts.fault_on(node)))
     }
 
@@ -123,8 +124,21 @@ impl<'r> Explainer<'r> {
         let id = self.observation.facts.newest(Kind::Node, &ObjectKey::new("", node.clone()))?;
         let Note::Machine(note) = self.note(id)? else { return None };
         let finding = self.in_progress(W::Booting, &[("node", node)]).caused_by(Some(id));
+        let finding = finding
+            .about(Kind::Node, &ObjectKey::new("", node.clone()))
+            .classified(Condition::NodeBooting);
         (note.what == MachineEventKind::Ordered)
             .then(|| finding.waiting(self.boot_wait(&note.group, self.time_of(id))))
+    }
+
+    /// A machine that runs although its Node object was deleted.
+    fn deleted_node(&self, key: &ObjectKey, fault: Option<MachineFault>) -> Option<Finding> {
+        let (deletion, world) =
+            (self.observation.facts.newest(Kind::Node, key)?, self.run.sim().world());
+        let exists = world.runtime_of(&key.name).is_some_and(|slot| !world.has_no_machine(slot));
+        let finding = self.problem(W::Deleted, &[("node", &key.name)]).caused_by(Some(deletion));
+        (exists && fault != Some(MachineFault::Dead))
+            .then(|| finding.about(Kind::Node, key).classified(Condition::NodeDeleted))
     }
 
     pub(super) fn node_problem(&self, node_name: &Str) -> Option<Finding> {
@@ -135,7 +149,7 @@ impl<'r> Explainer<'r> {
             return if self.run.plan().by_hand.is_some() {
                 machine()
             } else {
-                self.booting_machine(node_name)
+                self.booting_machine(node_name).or_else(|| self.deleted_node(&key, fault))
             };
         };
         let ready = node.status.conditions.get(&names::READY);
@@ -150,10 +164,18 @@ impl<'r> Explainer<'r> {
             Some(ConditionStatus::Unknown) => {
                 let rejection = self.kubelet_rejection(node_name, self.end());
                 let rejection = rejection.map(|id| {
-                    self.problem(W::CertificateExpired, &[("node", node_name)]).caused_by(Some(id))
+                    self.problem(W::CertificateExpired, &[("node", node_name)])
+                        .caused_by(Some(id))
+                        .classified(Condition::KubeletRejected)
                 });
+                let has_returned = fault.is_none() && rejection.is_none();
                 let reason = machine().or(rejection).or_else(|| self.write_outage());
                 self.problem(W::Unknown, &[("node", node_name)])
+                    .classified(if has_returned {
+                        Condition::NodeReturned
+                    } else {
+                        Condition::Other
+                    })
                     .caused_by(changed())
                     .because(reason)
             }
@@ -161,7 +183,10 @@ impl<'r> Explainer<'r> {
                 let message = ready.map(|condition| condition.message.as_str()).unwrap_or_default();
                 let finding =
                     self.in_progress(W::NotReady, &[("node", node_name), ("message", &message)]);
-                finding.caused_by(changed().filter(|_| fault.is_none())).because(machine())
+                finding
+                    .caused_by(changed().filter(|_| fault.is_none()))
+                    .because(machine())
+                    .classified_at(FindingLevel::InProgress, Condition::NodeNotReady)
             }
             Some(ConditionStatus::True)
                 if fault.is_some_and(|fault| fault < MachineFault::RuntimeDead) =>
@@ -210,7 +235,7 @@ impl<'r> Explainer<'r> {
             .map(|at| self.timer((WaitKind::PressureTransition, WaitText::Pressure), at, setting));
         let text = if wait.is_some() { W::PastPressure } else { W::Pressure };
         let finding = self.problem(text, &[("node", node_name), ("condition", condition)]);
-        Some(finding.caused_by(cause.or(fault)).waiting(wait))
+        Some(finding.caused_by(cause.or(fault)).waiting(wait).classified(Condition::NodePressure))
     }
 
     pub(super) fn cordon(&self, nodes: &[&Node]) -> Option<Finding> {

@@ -8,7 +8,7 @@ use crate::observe::FactId;
 use crate::texts::diagnosis::CreationDiagnosis as W;
 
 use super::explainer::versions;
-use super::{Args, Explainer, Finding, list, name};
+use super::{Args, Condition, Explainer, Finding, list, name};
 
 /// The text between two markers, or up to the end.
 fn between<'t>(text: &'t str, start: &str, end: &str) -> Option<&'t str> {
@@ -53,9 +53,9 @@ impl Explainer<'_> {
             let rejection = || {
                 self.problem(W::Rejected, &[]).because([self.admission_rejection(message, object)])
             };
-            return Some(
-                event.and_then(|event| self.outdated_rejection(event)).unwrap_or_else(rejection),
-            );
+            let finding =
+                event.and_then(|event| self.outdated_rejection(event)).unwrap_or_else(rejection);
+            return Some(finding.classified(Condition::CreationRejected));
         }
         let is_ordered = matches!(object, Object::StatefulSet(set) if set.spec.pod_management_policy == PodManagementPolicy::OrderedReady);
         if is_ordered && has_unready_pod {

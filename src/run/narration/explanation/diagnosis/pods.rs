@@ -12,8 +12,8 @@ use crate::wire::Note;
 
 use super::list;
 use super::{
-    Args, Explainer, Finding, FindingLevel, MachineFault, containers_of, machine_fault, name,
-    probes_of,
+    Args, Condition, Explainer, Finding, FindingLevel, MachineFault, containers_of, machine_fault,
+    name, probes_of,
 };
 
 /// A pod whose requests queue for longer than this is overloaded. The value is specific to Prova.
@@ -33,9 +33,10 @@ impl Explainer<'_> {
             _ if pod.metadata.is_terminating() => self.terminating_pod(pod, args),
             PodPhase::Succeeded => return None,
             PodPhase::Failed => self.failed_pod(pod, args),
-            _ if pod.spec.node_name.is_empty() => {
-                self.in_progress(W::Unscheduled, args).because(self.scheduling_reasons(pod))
-            }
+            _ if pod.spec.node_name.is_empty() => self
+                .in_progress(W::Unscheduled, args)
+                .classified(Condition::PodUnscheduled)
+                .because(self.scheduling_reasons(pod)),
             PodPhase::Pending | PodPhase::Running | PodPhase::Unknown => {
                 self.pod_on_failed_node(pod, args).or_else(|| self.running_pod(pod, args))?
             }
@@ -165,7 +166,7 @@ impl Explainer<'_> {
             // A source that were still missing would have been found among the volumes.
             let is_resolved = event.reason == "FailedMount" && event.message.ends_with("not found");
             let finding = if is_resolved {
-                self.in_progress(W::AwaitsMount, args)
+                self.in_progress(W::AwaitsMount, args).classified(Condition::PodFails)
             } else {
                 self.problem(W::Warning, args)
             };
@@ -188,7 +189,11 @@ impl Explainer<'_> {
                 W::NotReady
             }
         };
-        Some(self.in_progress(text, args).because(reason))
+        let fails = reason.iter().any(|reason| {
+            reason.level == FindingLevel::Problem || reason.condition == Condition::PodFails
+        });
+        let condition = if fails { Condition::PodFails } else { Condition::Other };
+        Some(self.in_progress(text, args).because(reason).classified(condition))
     }
 
     /// A pod that does not end, because only some of its containers have finished.
@@ -229,9 +234,13 @@ impl Explainer<'_> {
                     .zip(cause)
                     .map(|(probe, cause)| self.probe_wait(probe, self.time_of(cause)));
                 let text = if probe.is_some() { W::Hangs } else { W::HangsUnprobed };
-                Some(self.problem(text, args).caused_by(cause).waiting(wait))
+                let finding = self.problem(text, args).classified(Condition::PodHangs);
+                Some(finding.caused_by(cause).waiting(wait))
             }
-            PodActivity::Lags => Some(self.problem(W::Slow, args).caused_by(fault(&["slow_app"]))),
+            PodActivity::Lags => {
+                let finding = self.problem(W::Slow, args).classified(Condition::PodSlow);
+                Some(finding.caused_by(fault(&["slow_app"])))
+            }
             PodActivity::Works(delay) if delay > OVERLOAD_LATENCY => {
                 let limit = pod
                     .spec
@@ -240,7 +249,8 @@ impl Explainer<'_> {
                     .map_or_else(|| "-".to_owned(), ToString::to_string);
                 let span = self.span(delay);
                 let args = [args, &[("span", &span), ("limit", &limit)]].concat();
-                Some(self.problem(W::Overloaded, &args).field("resources.limits.cpu"))
+                let finding = self.problem(W::Overloaded, &args).field("resources.limits.cpu");
+                Some(finding.classified(Condition::PodOverloaded))
             }
             PodActivity::Fetches(_)
             | PodActivity::Starts(_)

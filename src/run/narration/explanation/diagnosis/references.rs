@@ -5,7 +5,7 @@ use crate::api::{Container, Kind, Object, ObjectKey, Pod, Str};
 use crate::texts::diagnosis::ReferenceDiagnosis as W;
 
 use super::containers::PodContainer;
-use super::{Args, Explainer, Finding, FindingLevel, containers_of, list, name};
+use super::{Args, Condition, Explainer, Finding, FindingLevel, containers_of, list, name};
 
 /// A ConfigMap or Secret that a pod needs.
 struct Reference<'p> {
@@ -173,6 +173,7 @@ impl Explainer<'_> {
                 let remark = self
                     .remark(W::Stale, args)
                     .about(Kind::Pod, &pod.metadata.key())
+                    .classified(Condition::StaleConfiguration(reference.kind, key.clone()))
                     .field(reference.field);
                 Some(remark.caused_by(self.observation.facts.newest(reference.kind, &key)))
             })

@@ -19,7 +19,7 @@ use crate::wire::observer_notes::{RequestLossReason, RequestNote};
 
 use super::explainer::format_selector;
 use super::services::{ingress_rules, own_labels};
-use super::{Args, Explainer, Finding, FindingLevel, list, name};
+use super::{Args, Condition, Explainer, Finding, FindingLevel, list, name};
 
 /// A client counts as losing requests for this long after its last loss.
 const RECENT_LOSS: Span = Span::secs(5);
@@ -86,7 +86,10 @@ impl<'r> Explainer<'r> {
         }
         let (id, request) = self.last_loss(client)?;
         let reason = self.loss_reason(request).or_else(|| self.stopping_pod(id, request));
-        let finding = self.loss_count(client, W::Losing).at_level(FindingLevel::Problem);
+        let finding = self
+            .loss_count(client, W::Losing)
+            .at_level(FindingLevel::Problem)
+            .classified(Condition::RequestsLost);
         Some(finding.caused_by(reason.is_none().then_some(id)).because(reason))
     }
 

@@ -8,7 +8,9 @@ use crate::texts::diagnosis::ServiceDiagnosis as W;
 use crate::wire::ingress_routing_table::{IngressTable, controller_for_image};
 
 use super::explainer::format_labels;
-use super::{Args, Explainer, Finding, FindingLevel, MAX_EXAMINED_PODS, list, name, worst};
+use super::{
+    Args, Condition, Explainer, Finding, FindingLevel, MAX_EXAMINED_PODS, list, name, worst,
+};
 
 /// How well labels match a selector. A value that is nearly the same suggests a typing error.
 fn resemblance(selector: &Labels, labels: &Labels) -> usize {
@@ -76,7 +78,13 @@ impl Explainer<'_> {
                 .or_else(|| self.no_backend(service, pods))
                 .or_else(|| self.controller_outage());
             let level = reason.as_ref().map_or(FindingLevel::InProgress, |reason| reason.level);
-            return Some(self.in_progress(W::NoEndpoints, args).at_level(level).because(reason));
+            let finding = self.in_progress(W::NoEndpoints, args).at_level(level).because(reason);
+            let condition = if level == FindingLevel::InProgress {
+                Condition::Other
+            } else {
+                Condition::NoEndpoints
+            };
+            return Some(finding.classified(condition));
         }
         let failing = || {
             let pod =

@@ -14,10 +14,11 @@ use crate::texts::diagnosis::WorkloadDiagnosis as W;
 use super::containers::quote;
 use super::explainer::format_labels;
 use super::nodes::format_taint;
-use super::{Args, Explainer, Finding, FindingLevel, list, machine_fault, name, worst};
+use super::{Args, Condition, Explainer, Finding, FindingLevel, list, machine_fault, name, worst};
 
 /// The number of pods of one workload that are examined for each finding.
 const MAX_PODS_PER_WORKLOAD: usize = 200;
+const MAX_PODS_IF_LARGE: usize = 16;
 
 fn is_outdated(pod: &Pod, set: &StatefulSet) -> bool {
     pod.metadata
@@ -30,7 +31,8 @@ impl Explainer<'_> {
     /// The most severe finding about any of these pods. Unready pods are examined first.
     pub(super) fn worst_pod(&self, mut pods: Vec<&Pod>) -> Option<Finding> {
         pods.stable_sort_by_key(|pod| (pod.metadata.is_terminating(), pod.is_ready()));
-        let pods = pods.into_iter().take(MAX_PODS_PER_WORKLOAD);
+        let limit = if self.run.is_large() { MAX_PODS_IF_LARGE } else { MAX_PODS_PER_WORKLOAD };
+        let pods = pods.into_iter().take(limit);
         worst(pods.filter_map(|pod| self.object_problem(Kind::Pod, &pod.metadata.key())))
     }
 
@@ -142,7 +144,13 @@ impl Explainer<'_> {
         let mut reasons: Vec<Finding> =
             creation.into_iter().chain(pod).chain(change).chain(identity.or(limit)).collect();
         reasons.stable_sort_by_key(|reason| std::cmp::Reverse(reason.level));
-        Some(self.in_progress(text, args).because(reasons))
+        let condition =
+            if text == W::RollingOut { Condition::RollingOut } else { Condition::Other };
+        Some(
+            self.in_progress(text, args)
+                .because(reasons)
+                .classified_at(FindingLevel::InProgress, condition),
+        )
     }
 
     /// Ready pods that do not count as available yet.

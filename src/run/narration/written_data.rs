@@ -2,24 +2,20 @@
 
 use crate::api::volume_source::StorageMedium;
 use crate::api::{Kind, Object, ObjectKey, Pod, PodPhase, Str};
-use crate::dashboard::view_context::ViewContext;
-use crate::dashboard::views::shared_helpers::display_key;
 use crate::kernel::{OrderedMap, OrderedSet};
-use crate::narration::fact_sentence::workload_of;
-use crate::observe::{FactId, FactKind};
+use crate::lab::Run;
+use crate::observe::{FactId, FactKind, Observation, is_system_pod};
 use crate::scenario::steps::Action;
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::map_layers::LayerHeadline;
 use crate::wire::Note;
 
-use super::{HeadlineText, application_pods, short_name, truncate_to_one_line};
+use super::fact_sentence::workload_of;
 
 /// The maximum number of written files to track.
 const WRITES_MAX: usize = 64;
 
 /// The storage that backs a path in a container.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum BackingStore {
+pub enum BackingStore {
     /// The container's own file system.
     Container,
     /// The name of an `emptyDir` volume.
@@ -32,12 +28,10 @@ pub(super) enum BackingStore {
 }
 
 /// The name and backing store of each of a pod's volumes, except configuration volumes.
-pub(super) fn volume_stores(pod: &Pod) -> impl Iterator<Item = (&Str, BackingStore)> {
+pub fn volume_stores(pod: &Pod) -> impl Iterator<Item = (&Str, BackingStore)> {
     pod.spec.volumes.iter().enumerate().filter_map(|(index, volume)| {
         let text = |field: &str| {
-            Some(truncate_to_one_line(
-                pod.spec.rest.at(&format!("/volumes/{index}/{field}"))?.as_str()?,
-            ))
+            Some(first_line(pod.spec.rest.at(&format!("/volumes/{index}/{field}"))?.as_str()?))
         };
         let claim = volume.claim_of(&pod.metadata.name);
         let store = claim
@@ -52,7 +46,7 @@ pub(super) fn volume_stores(pod: &Pod) -> impl Iterator<Item = (&Str, BackingSto
 }
 
 /// The store that backs `path`, or `None` for read-only configuration.
-pub(super) fn backing_store_for_path(
+pub fn backing_store_for_path(
     pod: &Pod,
     container: Option<&str>,
     path: &str,
@@ -71,7 +65,7 @@ pub(super) fn backing_store_for_path(
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum FileOutcome {
+pub enum FileOutcome {
     /// The pod or its replacement can read the file.
     Readable,
     /// The file is on this node or volume, which the pod no longer uses.
@@ -80,26 +74,26 @@ pub(super) enum FileOutcome {
     Lost,
 }
 
-pub(super) struct WrittenFile<'s> {
+pub struct WrittenFile<'s> {
     /// The pod that wrote the file, at the time of the write.
-    pub(super) writer: &'s Pod,
+    pub writer: &'s Pod,
     /// The current version of the pod that wrote the file, or the pod that replaced it.
-    pub(super) successor: Option<&'s Pod>,
-    pub(super) store: BackingStore,
-    pub(super) path: &'s str,
+    pub successor: Option<&'s Pod>,
+    pub store: BackingStore,
+    pub path: &'s str,
     /// The file's content, if still known.
-    pub(super) text: Option<String>,
-    pub(super) outcome: FileOutcome,
+    pub text: Option<String>,
+    pub outcome: FileOutcome,
 }
 
 /// Collects the files that pods have written. A large cluster is searched only if its scenario writes files.
-pub(super) fn written_files<'s>(cx: &ViewContext<'s>, is_large: bool) -> Vec<WrittenFile<'s>> {
-    if is_large && !cx.run.plan().steps.iter().any(|step| step.action.value.word() == "write") {
+pub fn written_files<'s>(run: &Run, observation: &'s Observation) -> Vec<WrittenFile<'s>> {
+    if run.is_large() && !run.plan().steps.iter().any(|step| step.action.value.word() == "write") {
         return Vec::new();
     }
     // Keep only the latest write to each file.
     let mut latest: OrderedMap<(&ObjectKey, &str), FactId> = OrderedMap::new();
-    for (id, fact) in cx.seen.facts.iter() {
+    for (id, fact) in observation.facts.iter() {
         if let FactKind::Noted(Note::Fault { name: "write", target, pods, .. }) = &fact.what
             && let Some((_, path)) = target.split_once(':')
         {
@@ -110,18 +104,18 @@ pub(super) fn written_files<'s>(cx: &ViewContext<'s>, is_large: bool) -> Vec<Wri
         .into_iter()
         .rev()
         .take(WRITES_MAX)
-        .filter_map(|(file, id)| trace_written_file(cx, file, id))
+        .filter_map(|(file, id)| trace_written_file((run, observation), file, id))
         .collect()
 }
 
 /// Returns an object as it was when the history entry `id` was recorded.
 fn object_version_at_fact<'s>(
-    cx: &ViewContext<'s>,
+    observation: &'s Observation,
     id: FactId,
     kind: Kind,
     key: &ObjectKey,
 ) -> Option<&'s Object> {
-    let facts = &cx.seen.facts;
+    let facts = &observation.facts;
     let change = |id: u32| {
         let FactKind::Changed(change) = &facts.get(FactId(id))?.what else { return None };
         (change.kind == kind && change.key == *key).then_some(change)
@@ -129,34 +123,39 @@ fn object_version_at_fact<'s>(
     let before = (0..id.0).rev().find_map(change).and_then(|change| change.new.as_ref());
     // An object imported from a cluster dump has no recorded history until it first changes.
     let after = || (id.0..u32::try_from(facts.len()).ok()?).find_map(change)?.old.as_ref();
-    before.or_else(after).or_else(|| cx.seen.model.get(kind, key))
+    before.or_else(after).or_else(|| observation.model.get(kind, key))
 }
 
-fn workload_name(cx: &ViewContext<'_>, pod: &Pod) -> Option<String> {
+fn workload_name(observation: &Observation, pod: &Pod) -> Option<String> {
     let owner = pod.metadata.controller().filter(|owner| owner.kind != Kind::StatefulSet)?;
     let owner = format!("{}/{}", owner.kind.name(), owner.name);
-    Some(workload_of(Kind::Pod, &pod.metadata.key(), Some(&owner), cx.seen))
+    Some(workload_of(Kind::Pod, &pod.metadata.key(), Some(&owner), observation))
 }
 
 fn trace_written_file<'s>(
-    cx: &ViewContext<'s>,
+    (run, observation): (&Run, &'s Observation),
     (key, path): (&ObjectKey, &'s str),
     id: FactId,
 ) -> Option<WrittenFile<'s>> {
-    let (model, at) = (&cx.seen.model, cx.seen.facts.get(id)?.at);
-    let Object::Pod(writer) = object_version_at_fact(cx, id, Kind::Pod, key)? else { return None };
-    let step = cx.run.plan().steps.iter().rev().filter(|step| step.at <= at).find_map(|step| {
+    let (model, at) = (&observation.model, observation.facts.get(id)?.at);
+    let Object::Pod(writer) = object_version_at_fact(observation, id, Kind::Pod, key)? else {
+        return None;
+    };
+    let step = run.plan().steps.iter().rev().filter(|step| step.at <= at).find_map(|step| {
         let Action::Write(step) = &step.action.value else { return None };
         (step.path == path).then_some(step)
     });
     let container = step.and_then(|step| step.container.as_deref());
     let store = backing_store_for_path(writer, container, path)?;
-    let read = |pod: &Pod| cx.seen.disks.read(model, (pod, container), path);
-    let name = workload_name(cx, writer);
-    let is_successor =
-        |pod: &&Pod| pod.metadata.key() == *key || name.is_some() && workload_name(cx, pod) == name;
+    let read = |pod: &Pod| observation.disks.read(model, (pod, container), path);
+    let name = workload_name(observation, writer);
+    let is_successor = |pod: &&Pod| {
+        pod.metadata.key() == *key || name.is_some() && workload_name(observation, pod) == name
+    };
     let is_writer = |pod: &Pod| pod.metadata.uid == writer.metadata.uid;
-    let successor = application_pods(cx)
+    let successor = model
+        .of::<Pod>()
+        .filter(|pod| !is_system_pod(pod) && !pod.is_terminal())
         .filter(is_successor)
         .max_by_key(|pod| (is_writer(pod), read(pod).is_some()));
     let found = successor.and_then(read);
@@ -172,37 +171,36 @@ fn trace_written_file<'s>(
         BackingStore::HostPath(_) => stranded_on(&writer.spec.node_name),
         BackingStore::Server(server) => stranded_on(server),
         BackingStore::Claim(claim) => {
-            match claim_data_location(cx, id, claim, &writer.spec.node_name) {
+            match claim_data_location(observation, id, claim, &writer.spec.node_name) {
                 Some(location) => stranded_on(&location),
                 None => FileOutcome::Lost,
             }
         }
     };
-    let text = found
-        .map(|text| truncate_to_one_line(text))
-        .or_else(|| step.map(|step| truncate_to_one_line(&step.text.0)));
+    let text =
+        found.map(|text| first_line(text)).or_else(|| step.map(|step| first_line(&step.text.0)));
     Some(WrittenFile { writer, successor, store, path, text, outcome })
 }
 
 /// The volume or node that holds a claim's data, or `None` if the data was deleted.
 fn claim_data_location(
-    cx: &ViewContext<'_>,
+    observation: &Observation,
     id: FactId,
     claim: &ObjectKey,
     node: &Str,
 ) -> Option<Str> {
     let Object::PersistentVolumeClaim(claim) =
-        object_version_at_fact(cx, id, Kind::PersistentVolumeClaim, claim)?
+        object_version_at_fact(observation, id, Kind::PersistentVolumeClaim, claim)?
     else {
         return None;
     };
     let key = ObjectKey::new("", claim.spec.volume_name.clone());
-    let now = cx.seen.model.get(Kind::PersistentVolume, &key);
+    let now = observation.model.get(Kind::PersistentVolume, &key);
     let last = || {
-        cx.seen
+        observation
             .facts
             .newest(Kind::PersistentVolume, &key)
-            .and_then(|id| object_version_at_fact(cx, id, Kind::PersistentVolume, &key))
+            .and_then(|id| object_version_at_fact(observation, id, Kind::PersistentVolume, &key))
     };
     let Object::PersistentVolume(volume) = now.or_else(last)? else { return None };
     // Deleting a PersistentVolume with the `Retain` policy keeps its disk.
@@ -212,40 +210,9 @@ fn claim_data_location(
     })
 }
 
-/// Builds the headline for files that are lost or unreachable.
-pub(super) fn describe_lost_files(
-    cx: &ViewContext<'_>,
-    writes: &[WrittenFile<'_>],
-) -> Option<HeadlineText> {
-    let lost: Vec<&WrittenFile<'_>> =
-        writes.iter().filter(|file| file.outcome == FileOutcome::Lost).collect();
-    let first = lost
-        .first()
-        .copied()
-        .or_else(|| writes.iter().find(|file| file.outcome != FileOutcome::Readable))?;
-    let name = workload_name(cx, first.writer).unwrap_or_else(|| short_name(first.writer));
-    let paths: OrderedSet<String> =
-        lost.iter().map(|file| truncate_to_one_line(file.path)).collect();
-    let paths: Vec<String> = paths.into_iter().take(2).collect();
-    let (summary, detail, path, location) = match &first.outcome {
-        FileOutcome::Stranded(location) => (
-            LayerHeadline::DataLeft,
-            LayerHeadline::DataLeftMore,
-            truncate_to_one_line(first.path),
-            location.clone(),
-        ),
-        FileOutcome::Lost | FileOutcome::Readable => {
-            (LayerHeadline::DataGone, LayerHeadline::DataGoneMore, paths.join(", "), String::new())
-        }
-    };
-    let args = [("name", name), ("path", path), ("place", location)];
-    Some((summary.fill(cx.lang, &args), detail.fill(cx.lang, &args)))
-}
-
 /// Returns the database Services, which store the orders that simulated clients submit.
-fn database_services<'s>(cx: &ViewContext<'s>) -> OrderedSet<&'s ObjectKey> {
-    cx.run
-        .sim()
+fn database_services(run: &Run) -> OrderedSet<&ObjectKey> {
+    run.sim()
         .world()
         .clients()
         .iter()
@@ -254,20 +221,31 @@ fn database_services<'s>(cx: &ViewContext<'s>) -> OrderedSet<&'s ObjectKey> {
 }
 
 /// Returns the database pods, which store the orders that simulated clients submit.
-pub(super) fn database_pods<'s>(cx: &ViewContext<'s>) -> Vec<&'s Pod> {
-    let pods =
-        database_services(cx).into_iter().flat_map(|key| cx.seen.model.pods_of(Kind::Service, key));
+pub fn database_pods<'s>(run: &Run, observation: &'s Observation) -> Vec<&'s Pod> {
+    let pods = database_services(run)
+        .into_iter()
+        .flat_map(|key| observation.model.pods_of(Kind::Service, key));
     pods.filter(|pod| !pod.metadata.is_terminating() && !pod.is_terminal()).collect()
 }
 
-/// Reports that orders were lost if the storage locations that contain orders outnumber the database pods.
-pub(super) fn describe_lost_orders(cx: &ViewContext<'_>) -> Option<HeadlineText> {
-    let locations = cx.seen.disks.databases().len();
-    let name = display_key(database_services(cx).first()?);
-    (locations > 1 && locations > database_pods(cx).len()).then(|| {
-        (
-            LayerHeadline::OrdersGone.text(cx.lang).to_owned(),
-            LayerHeadline::OrdersGoneMore.fill(cx.lang, &[("name", name)]),
-        )
-    })
+/// The database Service whose orders were lost, because more storage locations hold orders than it has pods.
+pub fn database_with_lost_orders<'s>(
+    run: &'s Run,
+    observation: &Observation,
+) -> Option<&'s ObjectKey> {
+    let locations = observation.disks.databases().len();
+    let service = *database_services(run).first()?;
+    (locations > 1 && locations > database_pods(run, observation).len()).then_some(service)
+}
+
+/// The name under which the pod that wrote a file is reported.
+pub fn writer_name(observation: &Observation, pod: &Pod) -> String {
+    workload_name(observation, pod)
+        .unwrap_or_else(|| workload_of(Kind::Pod, &pod.metadata.key(), None, observation))
+}
+
+/// Truncates a user-supplied value to fit on one line.
+pub fn first_line(text: &str) -> String {
+    let prefix: String = text.trim().chars().take_while(|ch| !ch.is_control()).take(40).collect();
+    if prefix.len() < text.trim().len() { format!("{prefix}…") } else { prefix }
 }

@@ -1,0 +1,273 @@
+//! The wording of a finding in the map's headline, which has room for one short sentence and its reason.
+
+use crate::api::Kind;
+use crate::dashboard::page_model::Target;
+use crate::dashboard::picture::{
+    ClusterPicture, ElectedComponent, NodeView, PendingReason, ReportedStatus,
+};
+use crate::dashboard::view_context::ViewContext;
+use crate::dashboard::views::capitalize_sentence;
+use crate::dashboard::views::shared_helpers::display_key;
+use crate::narration::explanation::{Condition, Finding};
+use crate::narration::number_format::{format_cores, format_count};
+use crate::observe::PodState;
+use crate::texts::dashboard::views::cluster_picture::PictureHeadline as W;
+use crate::texts::dashboard::views::map_layers::LayerHeadline;
+use crate::texts::dashboard::views::why::CauseViewText;
+use crate::texts::{Key, Lang};
+
+use super::control_plane_degradation::degradation;
+use super::layers::target_pod;
+use super::machine_captions::{format_node_names, machine_caption};
+use super::pod_states::display_name;
+
+/// The two sentences of a headline: a summary of the situation, and its reason or consequence.
+pub(super) type HeadlineText = (String, String);
+
+/// The number of findings that have the same kind of condition as this one, including itself.
+pub(super) fn count_alike(finding: &Finding, findings: &[Finding]) -> usize {
+    let kind = std::mem::discriminant(&finding.condition);
+    findings.iter().filter(|other| std::mem::discriminant(&other.condition) == kind).count()
+}
+
+pub(super) fn describe_finding(
+    cx: &ViewContext<'_>,
+    cluster: &ClusterPicture,
+    (finding, findings): (&Finding, &[Finding]),
+) -> HeadlineText {
+    let sentence =
+        |clause: &str| format!("{}.", capitalize_sentence(clause, cx.lang).trim_end_matches('.'));
+    let reason = finding.main_reason().map(|reason| sentence(&reason));
+    let is_about_application = finding.object.as_ref().is_some_and(|(kind, _)| *kind != Kind::Node)
+        || finding.condition == Condition::RequestsLost;
+    let caption = control_plane_caption(cx, (finding, findings))
+        .or_else(|| node_caption(cluster, finding, cx.lang))
+        .or_else(|| pod_caption(cx, cluster, finding))
+        .or_else(|| application_caption(cx, cluster, finding));
+    match caption {
+        Some((summary, detail)) => {
+            let shows_reason = is_about_application
+                && !cx.hides_answers
+                && finding.condition != Condition::RollingOut;
+            (summary, reason.filter(|_| shows_reason).unwrap_or(detail))
+        }
+        // Lost data is what a learner sees, and not yet its cause.
+        None if cx.hides_answers && finding.condition != Condition::DataLost => {
+            (CauseViewText::NotAsWanted.text(cx.lang).to_owned(), String::new())
+        }
+        None => (sentence(&finding.text), reason.unwrap_or_default()),
+    }
+}
+
+fn fill(summary: impl Key, detail: impl Key, lang: Lang, args: &[(&str, String)]) -> HeadlineText {
+    (summary.fill(lang, args), detail.fill(lang, args))
+}
+
+fn format_size(lang: Lang, count: usize) -> String {
+    format_count(lang, u64::try_from(count).unwrap_or(u64::MAX))
+}
+
+#[expect(clippy::wildcard_enum_match_arm, reason = "other conditions have other captions")]
+fn control_plane_caption(
+    cx: &ViewContext<'_>,
+    (finding, findings): (&Finding, &[Finding]),
+) -> Option<HeadlineText> {
+    let lang = cx.lang;
+    Some(match finding.condition {
+        Condition::NoApiServer => fill(W::NoApi, W::NoApiMore, lang, &[]),
+        Condition::EtcdFull => fill(W::NoSpace, W::NoMajorityMore, lang, &[]),
+        Condition::NoEtcdLeader => fill(W::NoLeader, W::NoLeaderMore, lang, &[]),
+        Condition::NoQuorum { alive: 0, .. } => fill(W::NoMember, W::NoMajorityMore, lang, &[]),
+        Condition::NoQuorum { alive, voters } => {
+            let args = [("all", voters.to_string()), ("alive", alive.to_string())];
+            fill(W::NoMajority, W::NoMajorityMore, lang, &args)
+        }
+        Condition::MemberIsolated(_) => {
+            let names = findings.iter().filter_map(|other| {
+                let Condition::MemberIsolated(slot) = other.condition else { return None };
+                Some(cx.seen.directory.name(slot).to_string())
+            });
+            let names = names.collect::<Vec<String>>().join(", ");
+            fill(W::MemberCut, W::MemberCutMore, lang, &[("names", names)])
+        }
+        Condition::MemberDown { spare } => (
+            W::MembersDown.fill(lang, &[("count", count_alike(finding, findings).to_string())]),
+            W::MembersDownMore.fill(lang, &[("count", spare.to_string())]),
+        ),
+        Condition::NoScheduler => fill(W::IdleScheduler, W::IdleMore, lang, &[]),
+        Condition::NoControllers => fill(W::IdleControllers, W::IdleMore, lang, &[]),
+        _ => degradation(cx, finding, findings)?.said,
+    })
+}
+
+/// The diagnosis lists only some of the nodes in one condition, so the caption counts them on the map.
+#[expect(clippy::wildcard_enum_match_arm, reason = "other conditions have other captions")]
+fn node_caption(cluster: &ClusterPicture, finding: &Finding, lang: Lang) -> Option<HeadlineText> {
+    let alike = |is_alike: fn(&NodeView) -> bool| {
+        let nodes: Vec<&NodeView> = cluster.nodes().filter(|node| is_alike(node)).collect();
+        vec![("names", format_node_names(&nodes)), ("count", format_size(lang, nodes.len()))]
+    };
+    let node = || {
+        let (_, key) = finding.object.as_ref()?;
+        cluster.nodes().find(|node| node.name == key.name)
+    };
+    Some(match &finding.condition {
+        Condition::ClusterStarting
+            if cluster.nodes().all(|node| node.belief == ReportedStatus::Nothing) =>
+        {
+            fill(W::Building, W::BuildingMore, lang, &[])
+        }
+        Condition::ClusterStarting | Condition::NodeNotReady | Condition::NodeBooting => {
+            let ready = cluster.nodes().filter(|node| node.belief == ReportedStatus::Ready).count();
+            let args =
+                [("nodes", cluster.nodes().count().to_string()), ("ready", ready.to_string())];
+            fill(W::NotAllReady, W::BuildingNodes, lang, &args)
+        }
+        Condition::Machine(_) => machine_caption(cluster, node()?, lang)?,
+        Condition::NodePressure => {
+            let mut args = alike(|node| node.pressure.is_some());
+            args.push(("word", node()?.pressure.as_ref()?.to_string()));
+            let has_several = cluster.nodes().filter(|node| node.pressure.is_some()).count() > 1;
+            fill(if has_several { W::ManyPressed } else { W::Pressed }, W::PressedMore, lang, &args)
+        }
+        Condition::NodeDeleted => {
+            let args = alike(|node| node.belief == ReportedStatus::Deleted);
+            fill(W::NodeDeleted, W::NodeDeletedMore, lang, &args)
+        }
+        Condition::NodeReturned => {
+            let args = alike(|node| node.belief == ReportedStatus::Unknown && node.fault.is_none());
+            fill(W::Returned, W::ReturnedMore, lang, &args)
+        }
+        Condition::DrainBlocked(budget) => {
+            let args = [("node", node()?.name.to_string()), ("budget", budget.to_string())];
+            fill(W::Held, W::HeldMore, lang, &args)
+        }
+        _ => return None,
+    })
+}
+
+#[expect(clippy::wildcard_enum_match_arm, reason = "other conditions have other captions")]
+fn pod_caption(
+    cx: &ViewContext<'_>,
+    cluster: &ClusterPicture,
+    finding: &Finding,
+) -> Option<HeadlineText> {
+    let (lang, (kind, key)) = (cx.lang, finding.object.clone()?);
+    let target = Target::Object(kind, key);
+    let pod = target_pod(cx, &target)?;
+    let tile = cluster.nodes().flat_map(|node| &node.pods).find(|tile| tile.target == target);
+    let name = display_name(cx, pod);
+    Some(match &finding.condition {
+        Condition::PodUnscheduled => describe_unscheduled_pods(cluster, &target, lang)?,
+        Condition::PodSlow => fill(W::Slowed, W::SlowedMore, lang, &[("name", name)]),
+        Condition::PodOverloaded => {
+            let next = cluster.scaler.as_ref().and_then(|scaler| scaler.next);
+            let detail = if next.is_some() { W::OverloadScaler } else { W::OverloadMore };
+            let seconds = next.unwrap_or_default().as_secs().to_string();
+            fill(W::Overload, detail, lang, &[("name", name), ("secs", seconds)])
+        }
+        Condition::PodHangs if !cx.hides_answers => return None,
+        Condition::PodHangs | Condition::PodFails => {
+            let word =
+                tile.map_or_else(|| PodState::of(pod).word.into_owned(), |tile| tile.word.clone());
+            let rollout = cluster.rollout.as_ref();
+            let stuck =
+                rollout.filter(|rollout| rollout.name == name && tile.is_some_and(|tile| tile.new));
+            let detail = stuck.map(|rollout| {
+                let args =
+                    [("old", rollout.versions[0].clone()), ("ready", rollout.ready[0].to_string())];
+                W::RolloutStuck.fill(lang, &args)
+            });
+            // The application's other pods may still be healthy.
+            let version = tile.and_then(|tile| tile.version.as_ref());
+            let name = version.map_or(name.clone(), |version| format!("{name} {version}"));
+            let key = if word == "Running" { W::Unready } else { W::Broken };
+            let mut summary = key.fill(lang, &[("name", name), ("word", word)]);
+            if let Some(count) = cluster.ailing.as_ref().and_then(|pod| pod.among) {
+                summary = format!(
+                    "{summary} {}",
+                    W::AilingAmong.fill(lang, &[("count", format_size(lang, count))])
+                );
+            }
+            (summary, detail.unwrap_or_default())
+        }
+        Condition::StaleConfiguration(kind, key) => {
+            let args =
+                [("name", name), ("source", format!("{} {}", kind.name(), display_key(key)))];
+            fill(LayerHeadline::StaleConfiguration, LayerHeadline::StaleUntilRestart, lang, &args)
+        }
+        _ => return None,
+    })
+}
+
+fn describe_unscheduled_pods(
+    cluster: &ClusterPicture,
+    target: &Target,
+    lang: Lang,
+) -> Option<HeadlineText> {
+    let count = [("count", format_size(lang, cluster.queue))];
+    if cluster.idle.contains(&ElectedComponent::Scheduler) {
+        return Some(fill(W::NoScheduler, W::IdleMore, lang, &count));
+    }
+    let pod =
+        cluster.waiting.iter().find(|pod| pod.target == *target).or(cluster.waiting.first())?;
+    Some(match pod.lack {
+        PendingReason::Look => (W::Placing.fill(lang, &count), String::new()),
+        PendingReason::Memory => (W::NoMemory.fill(lang, &count), String::new()),
+        PendingReason::Match => (W::NoMatch.fill(lang, &count), String::new()),
+        PendingReason::Cpu => {
+            let args = [("name", pod.name.clone()), ("cpu", format_cores(lang, pod.cpu))];
+            (W::NoRoom.fill(lang, &count), W::NoRoomMore.fill(lang, &args))
+        }
+    })
+}
+
+#[expect(clippy::wildcard_enum_match_arm, reason = "other conditions have other captions")]
+fn application_caption(
+    cx: &ViewContext<'_>,
+    cluster: &ClusterPicture,
+    finding: &Finding,
+) -> Option<HeadlineText> {
+    let lang = cx.lang;
+    let name = finding.object.as_ref().map(|(_, key)| display_key(key)).unwrap_or_default();
+    Some(match finding.condition {
+        Condition::CreationRejected => {
+            let shortage = super::missing_pods::replica_shortage(cx, finding)?;
+            let key = if shortage.quota.is_some() { W::ShortQuota } else { W::Short };
+            let args = [
+                ("name", shortage.name),
+                ("quota", shortage.quota.unwrap_or_default()),
+                ("have", shortage.have.to_string()),
+                ("wanted", shortage.wanted.to_string()),
+            ];
+            fill(key, W::ShortMore, lang, &args)
+        }
+        Condition::NoEndpoints => fill(
+            LayerHeadline::NoEndpoints,
+            LayerHeadline::NoEndpointsMore,
+            lang,
+            &[("name", name)],
+        ),
+        Condition::RequestsLost => {
+            let recent = cluster
+                .customers
+                .map(|customers| customers.late)
+                .filter(|recent| recent.lost > 0)?;
+            let args = [("served", recent.served.to_string()), ("lost", recent.lost.to_string())];
+            fill(W::Losing, W::LosingMore, lang, &args)
+        }
+        Condition::RollingOut => {
+            let rollout = cluster.rollout.as_ref()?;
+            let [old, new] = rollout.versions.clone();
+            let args = [
+                ("name", rollout.name.clone()),
+                ("old", old),
+                ("new", new),
+                ("ready", rollout.ready.iter().sum::<usize>().to_string()),
+                ("wanted", rollout.wanted.to_string()),
+            ];
+            fill(W::Rollout, W::RolloutMore, lang, &args)
+        }
+        _ => return None,
+    })
+}

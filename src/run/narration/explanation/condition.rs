@@ -1,0 +1,84 @@
+//! Classifies findings, so that a headline can report the most severe one in few words.
+
+use crate::api::{Kind, ObjectKey, Str};
+use crate::kernel::{EventId, Slot};
+
+use super::diagnosis::MachineFault;
+use super::finding::{Finding, FindingLevel};
+
+/// What a finding states. The variants are ordered by severity, with causes before their symptoms.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Condition {
+    ClusterStarting,
+    NoApiServer,
+    NoQuorum {
+        alive: usize,
+        voters: usize,
+    },
+    EtcdFull,
+    NoEtcdLeader,
+    EtcdUnreachable,
+    Machine(MachineFault),
+    MemberIsolated(Slot),
+    KubeletRejected,
+    NodeNotReady,
+    NodePressure,
+    PodUnscheduled,
+    NoScheduler,
+    NoControllers,
+    PodSlow,
+    PodOverloaded,
+    PodHangs,
+    PodFails,
+    CreationRejected,
+    DataLost,
+    NoEndpoints,
+    RequestsLost,
+    /// The name of the PodDisruptionBudget that blocks a drain.
+    DrainBlocked(Str),
+    RollingOut,
+    NodeDeleted,
+    /// The machine runs again, but its heartbeats have not arrived yet.
+    NodeReturned,
+    /// The number of further members whose failure would cost the quorum.
+    MemberDown {
+        spare: usize,
+    },
+    ComponentUnauthorized(EventId),
+    /// The name of the component that lacks a permission.
+    ComponentForbidden(String),
+    ApiServerDown(Slot),
+    Throttled(EventId),
+    SlowDisk(Slot),
+    NodeBooting,
+    /// Any other problem.
+    Other,
+    /// Any other work in progress.
+    Settling,
+    /// The ConfigMap or Secret that changed after a container had read it.
+    StaleConfiguration(Kind, ObjectKey),
+}
+
+impl Finding {
+    /// The first classified finding on the path of first reasons. Without one, this finding. A remark counts
+    /// only if it is classified itself.
+    pub(super) fn into_classified(self) -> Option<Finding> {
+        let mut path = std::iter::successors(Some(&self), |finding| finding.reasons.first());
+        let classified = path.find(|finding| finding.condition != Condition::Other);
+        match (self.level, classified) {
+            (FindingLevel::Remark, _) => (self.condition != Condition::Other).then_some(self),
+            (_, Some(finding)) => Some(finding.clone()),
+            (FindingLevel::Problem, None) => Some(self),
+            (FindingLevel::InProgress, None) => Some(self.classified(Condition::Settling)),
+        }
+    }
+
+    pub(super) fn classified(self, condition: Condition) -> Finding {
+        Finding { condition, ..self }
+    }
+
+    /// Classifies this finding only if it has the given level.
+    pub(super) fn classified_at(self, level: FindingLevel, condition: Condition) -> Finding {
+        if self.level == level { self.classified(condition) } else { self }
+    }
+}
