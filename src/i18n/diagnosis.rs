@@ -131,6 +131,8 @@ crate::texts! {
         Exited { tr: "{name} konteynerinin programı {span} sonra {code} koduyla çıktı", en: "the program of container {name} exited with code {code} after {span}" },
         ExitedSaying { tr: "{name} konteynerinin programı {span} sonra {code} koduyla çıktı; günlüğünün son satırı: {line}", en: "the program of container {name} exited with code {code} after {span}; the last line of its log is: {line}" },
         LostWithMachine { tr: "{name} konteyneri makinesiyle birlikte durdu", en: "container {name} stopped with its machine" },
+        LimitTooLow { tr: "{name} konteyneri başlatılamıyor: bellek sınırı 1 MiB bile değil (resources.limits.memory: {limit}); m binde bir bayt, Mi ise mebibayt demektir", en: "container {name} cannot start: its memory limit is below 1 MiB (resources.limits.memory: {limit}); m is a thousandth of a byte, and Mi a mebibyte" },
+        NoRepository { tr: "böyle bir imaj deposu yok ya da depo kimlik bilgisi istiyor; adın yazımını denetleyin", en: "the repository does not exist or needs credentials; check the spelling" },
         CommandNotFound { tr: "{name} konteynerinin komutu ({command}) başlatılamadı (StartError)", en: "the command of container {name} ({command}) could not be started (StartError)" },
         StartError { tr: "{name} konteynerinin komutu (command: {command}) başlatılamadı: {line}", en: "the command of container {name} ({command}) could not be started: {line}" },
         Resized { tr: "kubelet, kaynakları değişince {name} konteynerini yeniden başlattı: resizePolicy bu kaynak için RestartContainer diyor", en: "the kubelet restarted container {name} for a resize, because its resizePolicy for that resource is RestartContainer" },

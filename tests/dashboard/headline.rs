@@ -158,3 +158,18 @@ fn diagnosis_has_the_problems_that_the_headline_reports() {
         assert!(diagnosis.iter().any(|found| found.text.contains(finding)), "{diagnosis:?}");
     }
 }
+
+#[test]
+fn configuration_is_stale_only_after_a_value_that_the_pod_reads_has_changed() {
+    let scenario = r##"(title: "t", until: "3m", apply: [inline(r#"
+{apiVersion: v1, kind: ConfigMap, metadata: {name: cfg}, data: {a: "1", b: "1"}}
+---
+{apiVersion: v1, kind: Pod, metadata: {name: web}, spec: {containers: [{name: web, image: nginx, env: [{name: A, valueFrom: {configMapKeyRef: {name: cfg, key: a}}}]}]}}
+"#)], steps: [(at: "30s", do: kubectl(r#"patch configmap cfg -p '{"data":{"b":"2"}}'"#)), (at: "60s", do: kubectl(r#"patch configmap cfg -p '{"data":{"a":"2"}}'"#))])"##;
+    let mut app = crate::stage::open_text(scenario, english());
+    for (at, is_stale) in [("50s", false), ("70s", true)] {
+        keys(&mut app, &format!("g {at} enter 1"));
+        let text = screen_text(&mut app);
+        assert_eq!(text.contains("runs with stale configuration"), is_stale, "{text}");
+    }
+}

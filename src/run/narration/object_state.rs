@@ -202,7 +202,8 @@ pub fn explain_pod_not_ready(pod: &Pod, model: &CommittedState) -> String {
     if let Some(problem) =
         init.chain(others).find_map(|(prefix, container)| container_problem(prefix, container))
     {
-        let cause = pull_error(pod, model).and_then(|error| error.rsplit(": ").next());
+        let cause = pull_error(pod, model)
+            .and_then(|error| error.split(" [prova]").next()?.rsplit(": ").next());
         let cause = cause.or_else(|| failed_probe(pod, model));
         let cause = cause.map(|cause| format!(" ({cause})")).unwrap_or_default();
         return format!("{}, {problem}{cause}", format_phase(pod));

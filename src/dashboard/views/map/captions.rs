@@ -51,12 +51,17 @@ pub(super) fn describe_finding(
                 && finding.condition != Condition::RollingOut;
             (summary, reason.filter(|_| shows_reason).unwrap_or(detail))
         }
-        // Lost data is what a learner sees, and not yet its cause.
-        None if cx.hides_answers && finding.condition != Condition::DataLost => {
+        None if cx.hides_answers && !is_symptom(&finding.condition) => {
             (CauseViewText::NotAsWanted.text(cx.lang).to_owned(), String::new())
         }
         None => (sentence(&finding.text), reason.unwrap_or_default()),
     }
+}
+
+/// Whether a finding without a caption states only what a learner can see, and not yet its cause.
+fn is_symptom(condition: &Condition) -> bool {
+    *condition < Condition::KubeletRejected
+        || [Condition::DataLost, Condition::OrdersLost].contains(condition)
 }
 
 fn fill(summary: impl Key, detail: impl Key, lang: Lang, args: &[(&str, String)]) -> HeadlineText {
@@ -73,11 +78,13 @@ fn control_plane_caption(
     (finding, findings): (&Finding, &[Finding]),
 ) -> Option<HeadlineText> {
     let lang = cx.lang;
+    let is_isolated = |reason: &Finding| matches!(reason.condition, Condition::MemberIsolated(_));
     Some(match finding.condition {
         Condition::NoApiServer => fill(W::NoApi, W::NoApiMore, lang, &[]),
         Condition::EtcdFull => fill(W::NoSpace, W::NoMajorityMore, lang, &[]),
         Condition::NoEtcdLeader => fill(W::NoLeader, W::NoLeaderMore, lang, &[]),
         Condition::NoQuorum { alive: 0, .. } => fill(W::NoMember, W::NoMajorityMore, lang, &[]),
+        Condition::NoQuorum { .. } if finding.reasons.iter().any(is_isolated) => return None,
         Condition::NoQuorum { alive, voters } => {
             let args = [("all", voters.to_string()), ("alive", alive.to_string())];
             fill(W::NoMajority, W::NoMajorityMore, lang, &args)
@@ -158,6 +165,9 @@ fn pod_caption(
     let tile = cluster.nodes().flat_map(|node| &node.pods).find(|tile| tile.target == target);
     let name = display_name(cx, pod);
     Some(match &finding.condition {
+        Condition::PodUnscheduled if finding.deepest().field == "spec.schedulingGates" => {
+            (W::Placing.fill(lang, &[("count", format_size(lang, cluster.queue))]), String::new())
+        }
         Condition::PodUnscheduled => describe_unscheduled_pods(cluster, &target, lang)?,
         Condition::PodSlow => fill(W::Slowed, W::SlowedMore, lang, &[("name", name)]),
         Condition::PodOverloaded => {

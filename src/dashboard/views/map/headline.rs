@@ -29,10 +29,12 @@ pub(super) fn build_headline(
         !matches!(finding.condition, Condition::Machine(_)) || cluster.nodes().any(is_node)
     };
     let first =
-        findings.iter().find(is_drawn).filter(|finding| finding.condition < Condition::Other);
+        findings.iter().find(is_drawn).filter(|finding| finding.condition < Condition::Settling);
     // The counts describe pods that start or stop better than a finding about one of them.
     let first = first.or(findings.first()).filter(|finding| match &finding.condition {
-        Condition::StaleConfiguration(..) => !is_changing && shows_configuration,
+        Condition::StaleConfiguration(..) => {
+            !is_changing && (shows_configuration || !cx.hides_answers)
+        }
         Condition::Other => !is_changing || !cx.hides_answers,
         condition => !is_changing || *condition != Condition::Settling,
     });
@@ -43,9 +45,10 @@ pub(super) fn build_headline(
     };
     // A narrow screen truncates the detail, so the impact on clients comes first.
     let mut impact = orders.filter(|orders| *orders != summary);
-    for finding in first.iter().flat_map(|_| findings.iter().filter(is_drawn)) {
+    for finding in first.iter().flat_map(|_| findings) {
         let (other, reason) = describe(finding);
-        if other != summary && finding.condition == Condition::DataLost {
+        let is_loss = [Condition::DataLost, Condition::OrdersLost].contains(&finding.condition);
+        if other != summary && (is_loss || !is_drawn(&finding)) {
             impact = impact.or(Some(other));
         } else if other != summary && first.is_some_and(|first| is_second_problem(first, finding)) {
             let needs_reason = finding.condition == Condition::CreationRejected;
@@ -79,7 +82,7 @@ fn is_second_problem(first: &Finding, other: &Finding) -> bool {
             | Condition::PodUnscheduled
             | Condition::CreationRejected
             | Condition::NodeReturned
-    );
+    ) && other.condition != first.condition;
     // Without a quorum, the stopped members are the first problem itself.
     let has_quorum = first.condition > Condition::EtcdUnreachable;
     // A user waits for a drain, so a blocked one is always reported.

@@ -61,7 +61,11 @@ fn count_awaiting_operator(cx: &ViewContext<'_>) -> u64 {
 pub(super) fn replica_shortage(cx: &ViewContext<'_>, finding: &Finding) -> Option<ReplicaShortage> {
     let (kind, key) =
         finding.object.as_ref().filter(|_| finding.condition == Condition::CreationRejected)?;
-    let [have, wanted] = replica_counts(cx, cx.seen.model.get(*kind, key)?)?;
+    let workload = cx.seen.model.get(*kind, key)?;
+    let [all, wanted] = replica_counts(cx, workload)?;
+    // In a rollout, only pods with the new template are missing.
+    let updated = workload.progress().and_then(|progress| u64::try_from(progress.updated).ok());
+    let have = updated.filter(|_| all >= wanted).unwrap_or(all);
     let mut causes = finding.reasons.iter().filter_map(|reason| reason.object.as_ref());
     let quota = causes.find(|(kind, _)| *kind == Kind::ResourceQuota);
     Some(ReplicaShortage {

@@ -36,7 +36,6 @@ pub enum Condition {
     RequestsLost,
     /// The name of the PodDisruptionBudget that blocks a drain.
     DrainBlocked(Str),
-    RollingOut,
     NodeDeleted,
     /// The machine runs again, but its heartbeats have not arrived yet.
     NodeReturned,
@@ -50,9 +49,11 @@ pub enum Condition {
     ApiServerDown(Slot),
     Throttled(EventId),
     SlowDisk(Slot),
-    NodeBooting,
+    OrdersLost,
     /// Any other problem.
     Other,
+    RollingOut,
+    NodeBooting,
     /// Any other work in progress.
     Settling,
     /// The ConfigMap or Secret that changed after a container had read it.

@@ -108,6 +108,10 @@ impl Finding {
         let first = self.reasons.first()?;
         match first.reasons.first() {
             Some(_) if first.field.is_empty() => first.main_reason(),
+            // A probe is long to describe, and a narrow line would lose its reason.
+            Some(next) if first.field.ends_with("Probe") => {
+                Some(format!("{} ({})", next.text, first.field))
+            }
             Some(next) => Some(format!("{}: {}", first.text, next.text)),
             None => Some(first.text.clone()),
         }

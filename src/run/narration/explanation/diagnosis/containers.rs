@@ -202,8 +202,11 @@ impl<'r> Explainer<'r> {
         // The registry's answer is the last part of a long chain of wrapped errors.
         let answer = failure.and_then(|event| event.message.split(" [prova]").next());
         let error = answer.and_then(|answer| answer.rsplit(": ").next()).unwrap_or(message);
-        // This answer is Prova's own, and not that of a real registry.
-        let error = error.replace(W::NoRegistry.pair().en, &self.text(W::NoRegistry, &[]));
+        let error = if answer.is_some_and(|answer| answer.contains("repository does not exist")) {
+            self.text(W::NoRepository, &[])
+        } else {
+            error.replace(W::NoRegistry.pair().en, &self.text(W::NoRegistry, &[]))
+        };
         let args: Args<'_> =
             &[("name", &container.name), ("image", &container.image), ("error", &error)];
         if container.image_pull_policy == "Never" {

@@ -35,6 +35,7 @@ impl Explainer<'_> {
             ("line", &line),
             ("command", &quote(&[&container.command[..], &container.args].concat().join(" "))),
         ];
+        let memory_limit = container.resources.limits.get(&names::MEMORY);
         if exit.reason == "OOMKilled" {
             self.out_of_memory(id, period.1)
         } else if let Some(crash) = self.pod_fault(&key, &["container_crash"], period) {
@@ -48,6 +49,11 @@ impl Explainer<'_> {
                 .caused_by(crash.filter(|id| (period.0..=period.1).contains(&self.time_of(*id))))
         } else if let Some(probe) = self.fatal_probe(id, exit) {
             probe
+        } else if let Some(limit) =
+            memory_limit.filter(|limit| exit.reason == "StartError" && limit.value() < 1 << 20)
+        {
+            let args = [args, &[("limit", limit)]].concat();
+            self.problem(W::LimitTooLow, &args).field("resources.limits.memory")
         } else if ["StartError", "ContainerCannotRun"].contains(&exit.reason.as_str()) {
             let text = if line.is_empty() { W::CommandNotFound } else { W::StartError };
             self.problem(text, args).field("command")

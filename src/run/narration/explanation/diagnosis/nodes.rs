@@ -137,8 +137,10 @@ impl<'r> Explainer<'r> {
             (self.observation.facts.newest(Kind::Node, key)?, self.run.sim().world());
         let exists = world.runtime_of(&key.name).is_some_and(|slot| !world.has_no_machine(slot));
         let finding = self.problem(W::Deleted, &[("node", &key.name)]).caused_by(Some(deletion));
+        let condition = if fault.is_some() { Condition::Other } else { Condition::NodeDeleted };
+        let finding = finding.because(fault.map(|fault| self.fault_finding(&key.name, fault)));
         (exists && fault != Some(MachineFault::Dead))
-            .then(|| finding.about(Kind::Node, key).classified(Condition::NodeDeleted))
+            .then(|| finding.about(Kind::Node, key).classified(condition))
     }
 
     pub(super) fn node_problem(&self, node_name: &Str) -> Option<Finding> {

@@ -158,7 +158,10 @@ impl Explainer<'_> {
         };
         let warning = || {
             let event = self.event(&pod.metadata, |event| {
-                event.kind == EventType::Warning && event.reason != "FailedScheduling"
+                // Other components than the kubelet write these.
+                let is_foreign =
+                    ["FailedScheduling", "NodeNotReady"].contains(&event.reason.as_str());
+                event.kind == EventType::Warning && !is_foreign
             })?;
             let at = self.time(event.last_timestamp?.0);
             let args: Args<'_> =

@@ -2,6 +2,7 @@
 
 use crate::api::pod_volumes::Volume;
 use crate::api::{Container, Kind, Object, ObjectKey, Pod, Str};
+use crate::kernel::SimTime;
 use crate::texts::diagnosis::ReferenceDiagnosis as W;
 
 use super::containers::PodContainer;
@@ -14,6 +15,15 @@ struct Reference<'p> {
     name: &'p Str,
     keys: Vec<&'p Str>,
     optional: Option<bool>,
+}
+
+impl Reference<'_> {
+    /// The values that a container reads from a version of the object.
+    fn values(&self, object: Option<&Object>) -> Vec<serde_json::Value> {
+        let data = object.map(|object| object.to_json()["data"].take()).unwrap_or_default();
+        let of_keys = self.keys.iter().map(|key| data[key.as_str()].clone());
+        if self.keys.is_empty() { vec![data.clone()] } else { of_keys.collect() }
+    }
 }
 
 fn environment_references(container: &Container) -> Vec<Reference<'_>> {
@@ -160,10 +170,12 @@ impl Explainer<'_> {
                 .chain(sub_path_references((pod, container)));
             references.find_map(|reference| {
                 let key = ObjectKey::new(pod.metadata.namespace.clone(), reference.name.clone());
-                let (at, _) = self
-                    .model
-                    .changed(reference.kind, &key)
-                    .filter(|(at, _)| at.as_secs() > started.as_secs())?;
+                let is_later = |at: SimTime| at.as_secs() > started.as_secs();
+                self.model.changed(reference.kind, &key).filter(|(at, _)| is_later(*at))?;
+                let edit = self.latest_change(self.end(), (reference.kind, &key), |change| {
+                    reference.values(change.old.as_ref()) != reference.values(change.new.as_ref())
+                })?;
+                let at = Some(self.time_of(edit)).filter(|at| is_later(*at))?;
                 let args: Args<'_> = &[
                     ("object", &name(reference.kind, &key)),
                     ("at", &self.time(at)),
@@ -175,7 +187,7 @@ impl Explainer<'_> {
                     .about(Kind::Pod, &pod.metadata.key())
                     .classified(Condition::StaleConfiguration(reference.kind, key.clone()))
                     .field(reference.field);
-                Some(remark.caused_by(self.observation.facts.newest(reference.kind, &key)))
+                Some(remark.caused_by(Some(edit)))
             })
         })
     }

@@ -36,6 +36,7 @@ impl Explainer<'_> {
     pub(super) fn lost_orders(&self) -> Option<Finding> {
         let service = database_with_lost_orders(self.run, self.observation)?;
         let reason = self.problem(W::StartedEmpty, &[("name", &service.name)]);
-        Some(self.problem(W::OrdersLost, &[]).about(Kind::Service, service).because([reason]))
+        let finding = self.problem(W::OrdersLost, &[]).classified(Condition::OrdersLost);
+        Some(finding.about(Kind::Service, service).because([reason]))
     }
 }
