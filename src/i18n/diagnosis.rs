@@ -113,6 +113,7 @@ crate::texts! {
 
 crate::texts! {
     pub enum ContainerDiagnosis {
+        WindowsLineEnds { tr: "{script} betiğinin satır sonları CRLF; kabuk, satır başı karakterini (\\r) komutun parçası sayar; dosyayı LF satır sonlarıyla kaydedin", en: "the script {script} has CRLF line ends, and the shell takes the carriage return for a part of each command; save it with LF line ends" },
         RunsAsRoot { tr: "{name} konteyneri başlatılamıyor: runAsNonRoot isteniyor, ama securityContext.runAsUser root dışında bir kullanıcı numarası vermiyor ({message})", en: "container {name} cannot start: runAsNonRoot is set, but securityContext.runAsUser gives no non-root user ID ({message})" },
         CannotStart { tr: "{name} konteyneri başlatılamıyor ({reason}): {message}", en: "container {name} cannot start ({reason}): {message}" },
         Command { tr: "konteyner, imajın kendi programı yerine şunu çalıştırıyor (command): {command}", en: "it runs this instead of the image's own program (command): {command}" },
@@ -336,6 +337,7 @@ crate::texts! {
 
 crate::texts! {
     pub enum RequestDiagnosis {
+        ErrorStatus { tr: "{pod} isteğe {status} durum koduyla yanıt verdi", en: "{pod} answered the request with the status {status}" },
         Losing { tr: "{client} istemcisinin istekleri kayboluyor ({why}): şimdiye kadar {all} istekten {lost} tanesi kayboldu", en: "the client {client} is losing requests ({why}): {lost} of {all} so far" },
         LostEarlier { tr: "{client}, {first} ile {last} arasında {all} isteğinden {lost} tanesini kaybetti; o zamandan beri kayıp yok", en: "the client {client} lost {lost} of {all} requests between {first} and {last}, and none since" },
         NoneLost { tr: "{client}, {all} isteğinden hiçbirini kaybetmedi", en: "the client {client} has lost none of its {all} requests" },
@@ -366,6 +368,20 @@ crate::texts! {
     }
 }
 
+crate::texts! {
+    /// What a verdict assumes about the programs of a workload.
+    pub enum ProgramAssumption {
+        Workload { tr: "{object} için varsayılanlar: {guesses}.", en: "Assumed for {object}: {guesses}." },
+        File { tr: "{subject} var ve beklenen içeriği taşıyor", en: "{subject} exists with the expected content" },
+        Response { tr: "{subject} isteği başarılı oluyor", en: "the request {subject} succeeds" },
+        Exit { tr: "{subject} 0 koduyla çıkıyor", en: "{subject} exits with 0" },
+        Output { tr: "{subject} beklenen çıktıyı veriyor", en: "{subject} gives the expected output" },
+        Server { tr: "{subject} çalışmayı sürdürüyor", en: "{subject} keeps running" },
+        Variable { tr: "imaj {subject} değişkenini tanımlamıyor", en: "the image does not set {subject}" },
+        ShellOption { tr: "imajın kabuğunda {subject} seçeneği var", en: "the image's shell has {subject}" },
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -389,5 +405,6 @@ mod tests {
         assert_all_keys_translated::<ServiceDiagnosis>();
         assert_all_keys_translated::<RequestDiagnosis>();
         assert_all_keys_translated::<ExplanationText>();
+        assert_all_keys_translated::<ProgramAssumption>();
     }
 }

@@ -49,8 +49,8 @@ crate::texts! {
         Waits { tr: "{object}: {field} konteynerlerin başlamasını engelleyebilir", en: "{object}: {field} could keep containers from starting" },
         Ends { tr: "{object}: {field} içindeki program kendiliğinden bitebilir; bu, çalıştırılmadan bilinemez", en: "{object}: the program in {field} could end by itself; that cannot be known without running it" },
         Fails {
-            tr: "{object}: {field} başarıyla da bitebilir, başarısız da olabilir; bu, ayraç içindekine bağlı",
-            en: "{object}: {field} could succeed or fail; that depends on the part in brackets",
+            tr: "{object}: {field} başarıyla da bitebilir, başarısız da olabilir; sonuç, parantez içindeki simüle edilmeyen kısma bağlı",
+            en: "{object}: {field} could succeed or fail; that depends on the part in parentheses, which is not simulated",
         },
         Forbidden {
             tr: "{object}: programın gerek duyduğu izin verilmemiş ({field}); program bu yüzden başarısız olabilir",

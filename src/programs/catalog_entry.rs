@@ -84,6 +84,8 @@ program! {
     pub(crate) startup_seconds: Option<u16>,
     /// The memory in use right after startup.
     pub(crate) memory: Option<MemoryRule>,
+    /// The memory of the idle program \[MiB\], whatever the container requests.
+    pub(crate) idle_mebibytes: Option<u16>,
     /// The minimum memory use when no heap size is configured.
     pub(crate) default_heap: Option<MemoryRule>,
     /// Whether the program touches its whole heap at startup.
@@ -162,6 +164,8 @@ pub enum ProgramModel {
     AnyOwner,
     /// Issues the Secrets for Certificates.
     CertManager,
+    /// The entrypoint runs its arguments as a command, or else passes them to `curl`.
+    Curl,
     /// Models distroless images: only `debug` tags include a shell, base images contain no program, and
     /// `nonroot` tags set a non-root user.
     Distroless,

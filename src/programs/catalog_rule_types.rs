@@ -322,6 +322,15 @@ pub(crate) struct ImageContents {
     /// Executables in addition to those of the base image.
     #[serde(default)]
     pub(crate) executables: WordList,
+    /// Executables that other images of this base may have, and that this one lacks.
+    #[serde(default)]
+    pub(crate) absent: WordList,
+    /// The versions whose dash has no `set -o pipefail`.
+    #[serde(default)]
+    pub(crate) without_pipefail: Option<ImageVersionRange>,
+    /// The versions whose dash has it.
+    #[serde(default)]
+    pub(crate) with_pipefail: Option<ImageVersionRange>,
     /// Entries in `/` in addition to the standard ones.
     #[serde(default)]
     pub(crate) top_level: Vec<String>,

@@ -1,4 +1,4 @@
-//! Models of the programs in containers: a catalogue of images and a model of the shell.
+//! Models of the programs in containers: a catalogue of images and of commands.
 //!
 //! Programs are never executed. The engine and the caveats query this package for their behavior, and
 //! hard-code no third-party images. `book/manual/catalog.md` describes the entries.
@@ -13,7 +13,7 @@
 //! | `rules` | rules for memory, ports, users, options and rejected settings |
 //! | `models` | behavior written in Rust, such as nginx's configuration; enabled by [`ProgramModel`] |
 //! | `servers` | what known servers answer and log |
-//! | `shell` | a shell model that predicts how a container's command exits |
+//! | `shell` | the behavior of a container's command, and of the programs that a script starts |
 //! | `container_index` `probe_outcome` | a container's index in its pod; probe outcomes |
 //!
 //! Layer: 1

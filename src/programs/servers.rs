@@ -23,6 +23,8 @@ pub(crate) struct Server {
     root: Option<String>,
     /// The image's `index.html` in that directory.
     index: Option<String>,
+    /// Whether it lists a directory that has no index, and serves files for any method, as Apache does.
+    lists_directories: bool,
     startup_log: Vec<String>,
     request_log: Option<String>,
     request_cpu_millis: Option<u16>,
@@ -33,6 +35,8 @@ pub(crate) struct Server {
 struct Response {
     path: Option<String>,
     status: Option<u16>,
+    /// The command-line option that sets the status.
+    status_option: Option<String>,
     body: String,
 }
 
@@ -41,8 +45,8 @@ struct Response {
 pub enum Page {
     /// A file and its contents.
     File(Vec<u8>),
-    /// A directory.
-    Directory,
+    /// A directory, and the names that are known to be in it.
+    Directory(Vec<String>),
     /// Nothing.
     Missing,
     /// Whatever the image or an unknown program put there.
@@ -54,6 +58,8 @@ pub enum Page {
 pub struct HttpRequest<'a> {
     /// The client's address.
     pub client: &'a str,
+    /// The server's address.
+    pub address: &'a str,
     /// The method.
     pub method: &'a str,
     /// The path with its query.
@@ -100,17 +106,24 @@ pub(crate) fn document_root<'a>(
     Some((server.root.as_deref()?, server.index.as_deref()))
 }
 
+pub(crate) fn lists_directories(program: &crate::Program) -> bool {
+    program.servers.iter().any(|server| server.lists_directories)
+}
+
 /// The page with which a web server or a proxy reports a status.
 pub fn status_page(status: u16) -> HttpResponse {
     let reason = match status {
         301 => "Moved Permanently",
+        302 => "Found",
         400 => "Bad Request",
         403 => "Forbidden",
         404 => "Not Found",
         405 => "Not Allowed",
         502 => "Bad Gateway",
         503 => "Service Temporarily Unavailable",
-        _ => "Internal Server Error",
+        504 => "Gateway Time-out",
+        500 => "Internal Server Error",
+        _ => "",
     };
     let title = format!("{status} {reason}");
     let page = format!(
@@ -119,7 +132,31 @@ pub fn status_page(status: u16) -> HttpResponse {
     with_content_type(status, page.into_bytes())
 }
 
-fn with_content_type(status: u16, body: Vec<u8>) -> HttpResponse {
+/// `/1.26.2`, or nothing if the tag has no version.
+pub(crate) fn version_suffix(image: &str) -> String {
+    let version = reference::tag(image).split('-').next().filter(|version| version.contains('.'));
+    version.map(|version| format!("/{version}")).unwrap_or_default()
+}
+
+/// Redirects the request for a directory to its path with a final slash.
+pub(crate) fn redirect(request: &HttpRequest<'_>, path: &str) -> HttpResponse {
+    let mut response = status_page(301);
+    let host = request.header("Host").unwrap_or_default();
+    response.1.push(("Location".to_owned(), format!("http://{host}{path}/")));
+    response
+}
+
+/// The response for a path that does not end with a slash.
+pub(crate) fn file_response(request: &HttpRequest<'_>, path: &str, page: Page) -> HttpResponse {
+    match page {
+        Page::File(_) if !matches!(request.method, "GET" | "HEAD") => status_page(405),
+        Page::File(bytes) => with_content_type(200, bytes),
+        Page::Directory(_) => redirect(request, path),
+        Page::Missing | Page::Unknown => status_page(404),
+    }
+}
+
+pub(crate) fn with_content_type(status: u16, body: Vec<u8>) -> HttpResponse {
     let media_type = if body.starts_with(b"<") { "text/html" } else { "text/plain" };
     (status, vec![("Content-Type".to_owned(), media_type.to_owned())], body)
 }
@@ -143,15 +180,30 @@ impl<'a> ServerProcess<'a> {
         server.filter(|_| !is_private_lookalike(self.catalog, self.container))
     }
 
-    /// The lines that the server prints when it starts. `executable` is the program that a script has reached.
-    pub(crate) fn startup_log(&self, executable: Option<&str>) -> Option<String> {
+    /// Whether the catalogue knows of a request to which it answers with an error.
+    pub fn has_error_statuses(&self) -> bool {
+        let program = self.catalog.mirrored(&self.container.image);
+        let has_status =
+            |response: &Response| response.status.is_some() || response.status_option.is_some();
+        !program.http_paths.is_empty()
+            || program
+                .servers
+                .iter()
+                .any(|server| server.root.is_some() || server.responses.iter().any(has_status))
+    }
+
+    /// The value of its `Server` header, if it sends one.
+    pub fn name(&self) -> Option<String> {
+        Some(self.expand(&self.server()?.name, &HttpRequest::default()))
+            .filter(|name| !name.is_empty())
+    }
+
+    /// The lines that the server prints when it starts.
+    pub(crate) fn startup_log(&self) -> Option<String> {
         let server = self.server()?;
-        let name = executable.and_then(|path| path.rsplit('/').next());
-        let is_started =
-            name.is_none_or(|name| server.executables.iter().any(|known| known == name));
         let lines =
             server.startup_log.iter().map(|line| self.expand(line, &HttpRequest::default()) + "\n");
-        (is_started && !server.startup_log.is_empty()).then(|| lines.collect())
+        (!server.startup_log.is_empty()).then(|| lines.collect())
     }
 
     /// The line that the server prints for a request.
@@ -209,18 +261,21 @@ impl<'a> ServerProcess<'a> {
             .find(|response| response.path.as_ref().is_none_or(is_requested));
         let mut response = match fixed {
             Some(fixed) => with_content_type(
-                fixed.status.unwrap_or(200),
+                fixed
+                    .status_option
+                    .as_ref()
+                    .and_then(|name| self.option(name)?.parse().ok())
+                    .or(fixed.status)
+                    .unwrap_or(200),
                 self.expand(&fixed.body, request).into_bytes(),
             ),
             None => self.serve_file(server, request, read)?,
         };
-        if !server.name.is_empty() {
-            response.1.insert(0, ("Server".to_owned(), server.name.clone()));
-        }
+        response.1.splice(..0, self.name().map(|name| ("Server".to_owned(), name)));
         Some(response)
     }
 
-    /// Simplified: every server answers with the statuses of nginx, and lists no directory.
+    /// Simplified: every server has the error pages of nginx.
     fn serve_file(
         &self,
         server: &Server,
@@ -243,19 +298,23 @@ impl<'a> ServerProcess<'a> {
                 .iter()
                 .any(|mount| file.starts_with(mount.mount_path.as_str()))
             || pages.is_none_or(|pages| pages.paths.iter().any(|known| known == path));
-        Some(match read(&file) {
-            Page::File(_) if !matches!(request.method, "GET" | "HEAD") => status_page(405),
-            Page::File(bytes) => with_content_type(200, bytes),
-            Page::Directory => {
-                let mut response = status_page(301);
-                let host = request.header("Host").unwrap_or_default();
-                response.1.push(("Location".to_owned(), format!("http://{host}{path}/")));
-                response
+        let page = read(&file);
+        let is_missing = matches!(page, Page::Missing | Page::Unknown);
+        Some(match (page, is_missing.then(|| read(&location))) {
+            (Page::Unknown, _) if may_exist => return None,
+            (Page::File(bytes), _) if server.lists_directories => with_content_type(200, bytes),
+            (_, Some(Page::Directory(names))) if server.lists_directories => {
+                let items = names.iter().map(|name| {
+                    format!("<li>{}</li>\n", name.replace('&', "&amp;").replace('<', "&lt;"))
+                });
+                with_content_type(
+                    200,
+                    format!("<h1>Index of {path}</h1>\n<ul>\n{}</ul>\n", items.collect::<String>())
+                        .into_bytes(),
+                )
             }
-            Page::Unknown if may_exist => return None,
-            Page::Missing | Page::Unknown => {
-                status_page(if matches!(read(&location), Page::Directory) { 403 } else { 404 })
-            }
+            (_, Some(Page::Directory(_))) => status_page(403),
+            (page, _) => file_response(request, path, page),
         })
     }
 
@@ -274,7 +333,24 @@ impl<'a> ServerProcess<'a> {
 
     fn placeholder(&self, name: &str, request: &HttpRequest<'_>) -> Option<String> {
         let value = match name.split_once(':').unwrap_or((name, "")) {
-            ("pod", "") => self.pod.metadata.name.as_str(),
+            ("pod", "") => self
+                .pod
+                .spec
+                .rest
+                .get("hostname")
+                .and_then(|name| name.as_str())
+                .unwrap_or(&self.pod.metadata.name),
+            ("address", "") => request.address,
+            ("version", "") => return Some(version_suffix(&self.container.image)),
+            ("number", "") => {
+                return self
+                    .placeholder("tag", request)
+                    .filter(|tag| tag.starts_with(|ch: char| ch.is_ascii_digit()));
+            }
+            ("line", rest) => {
+                let (label, name) = rest.split_once(':')?;
+                return Some(format!("{label}: {}\n", self.placeholder(name, request)?));
+            }
             ("tag", "") => reference::tag(&self.container.image).trim_start_matches('v'),
             ("client", "") => request.client,
             ("method", "") => request.method,

@@ -4,6 +4,8 @@ use std::fmt;
 
 use crate::files::Files;
 use crate::network::NetworkRequest;
+use crate::program_model::ProgramModels;
+use crate::unknown::Guess;
 
 /// A process ID. A session is identified by the ID of its first process.
 pub type Pid = u32;
@@ -46,6 +48,21 @@ pub struct Host<'a> {
     pub flavour: Flavour,
     /// Called with the base name of each program that is not a builtin, a function or a script.
     pub lookup: &'a dyn Fn(&str) -> Lookup,
+    pub dialect: Dialect,
+    /// Called when a process runs a program, or needs a feature, that is not simulated.
+    pub models: Option<ProgramModels<'a>>,
+}
+
+/// Which shell `sh` is.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Dialect {
+    /// It accepts all that BusyBox's does.
+    #[default]
+    Unknown,
+    /// The image has BusyBox.
+    Ash,
+    /// `has_pipefail` is `None` if the release is unknown.
+    Dash { has_pipefail: Option<bool> },
 }
 
 /// Whose messages and formats the commands use.
@@ -109,6 +126,8 @@ pub enum NotSimulated {
     File(String),
     /// A host outside the cluster, or a server whose answer is unknown.
     Host(String),
+    /// The output of this program, or this variable, on which a script branches.
+    Output(String),
 }
 
 impl fmt::Display for NotSimulated {
@@ -116,7 +135,7 @@ impl fmt::Display for NotSimulated {
         match self {
             Self::Program(argv) => f.write_str(argv.first().map_or("", String::as_str)),
             Self::Feature { command, feature } => write!(f, "{command} {feature}"),
-            Self::File(name) | Self::Host(name) => f.write_str(name),
+            Self::File(name) | Self::Host(name) | Self::Output(name) => f.write_str(name),
         }
     }
 }
@@ -141,6 +160,12 @@ pub enum Event {
     /// its line, or only the background job. Elsewhere the whole session ends: PID 1 becomes opaque, and any
     /// other session exits with 126.
     NotSimulated { session: Pid, what: NotSimulated },
+    /// The session goes on with a guess. It is decisive if the script's course depends on it.
+    Assumed { session: Pid, guess: Guess, is_decisive: bool },
+    /// The session goes on without a feature that is not simulated.
+    Skipped { session: Pid, what: NotSimulated },
+    /// The model that was given for the process `program` has begun to run.
+    ProgramStarted { session: Pid, program: Pid },
 }
 
 /// The result of `ProcessTable::run`.

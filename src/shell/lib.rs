@@ -1,4 +1,5 @@
-//! A POSIX shell with processes, files and common commands, on a virtual clock. It behaves as BusyBox's `sh`.
+//! A POSIX shell with processes, files and common commands, on a virtual clock. It behaves as BusyBox's `sh`,
+//! as dash or as bash.
 //!
 //! A [`ProcessTable`] is a state machine without clock, disk or network. Its owner calls
 //! [`ProcessTable::run`] with a [`Host`] and handles the [`Event`]s. A clone is a checkpoint.
@@ -11,6 +12,7 @@
 //! | `arithmetic` `pattern` | arithmetic expressions; glob patterns |
 //! | `evaluator` | the shell: expansion, control flow, builtins |
 //! | `process_table` | sessions, scheduling, signals |
+//! | `program_model` `unknown` | programs that are not simulated; unknown text, statuses and guesses |
 //! | `streams` | file descriptors, pipes and open files |
 //! | `command` | the interface that commands implement |
 //! | `utilities` | the commands that concern processes, and `echo`, `printf` and `test` |
@@ -32,13 +34,20 @@ pub mod limits;
 pub mod network;
 pub mod pattern;
 mod process_table;
+mod program_model;
 mod streams;
+mod unknown;
 mod utilities;
 
 pub use files::{Files, Mount, User, Volume};
 pub use host::{
-    Event, Flavour, Host, Lookup, NotSimulated, Pid, Progress, Spawn, Stdin, Stream, signals,
+    Dialect, Event, Flavour, Host, Lookup, NotSimulated, Pid, Progress, Spawn, Stdin, Stream,
+    signals,
 };
 pub use network::{NetworkReply, NetworkRequest};
 pub use process_table::ProcessTable;
+pub use program_model::{
+    Certainty, Position, ProgramBehavior, ProgramCall, ProgramModels, RequiredRequest, Wrapper,
+};
+pub use unknown::{Guess, GuessKind, UNKNOWN_WORD, is_unknown};
 pub use utilities::is_simulated;

@@ -42,6 +42,25 @@ pub enum NetworkRequest {
     },
 }
 
+impl NetworkRequest {
+    /// The host, and the port unless it is 0.
+    pub fn destination(&self) -> (&str, u16) {
+        match self {
+            Self::Resolve { name: host } | Self::Ping { host } => (host, 0),
+            Self::Connect { host, port } | Self::Http { host, port, .. } => (host, *port),
+        }
+    }
+
+    /// What is asked for: `db`, `db:5432` or `web:80/cart`.
+    pub(crate) fn subject(&self) -> String {
+        match self {
+            Self::Resolve { name: host } | Self::Ping { host } => host.clone(),
+            Self::Connect { host, port } => format!("{host}:{port}"),
+            Self::Http { host, port, path, .. } => format!("{host}:{port}{path}"),
+        }
+    }
+}
+
 /// A DNS resource record.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct NameRecord {

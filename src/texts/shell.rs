@@ -36,6 +36,10 @@ crate::texts! {
             tr: "Düğümler ve adresleri için: kubectl get nodes -o wide, kubectl describe node",
             en: "For nodes and their addresses: kubectl get nodes -o wide, kubectl describe node",
         },
+        UseMinikubeEquivalents {
+            tr: "Burada minikube ip ve minikube service AD --url çalışır. Ingress için: prova shell ingress --at 2m; tunnel yerine: --set cloud-provider=true. Küme ve kubectl top zaten hazır.",
+            en: "Only minikube ip and minikube service NAME --url work. For an Ingress: prova shell ingress --at 2m; for tunnel: --set cloud-provider=true. The cluster and kubectl top already work.",
+        },
         UseKubectl { tr: "Başına kubectl yazın.", en: "Write kubectl before it." },
         NoUrl {
             tr: "Buradan internete çıkılmaz; dosyayı indirip -f ile adını verin.",

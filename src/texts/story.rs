@@ -68,6 +68,10 @@ crate::texts! {
         NotReady { tr: "Hazır olmayanlar: {names}", en: "Not ready: {names}" },
         NotReached { tr: "Ulaşılmayan yer imleri: {names}", en: "Bookmarks not reached: {names}" },
         Assumed { tr: "Varsayım: {what}", en: "Assumed: {what}" },
+        Programs {
+            tr: "{count} iş yükünün programı beklendiği gibi çalışıyor",
+            en: "{count} workload(s) (has|have) working programs",
+        },
         Images { tr: "{count} imaj çekilebiliyor", en: "{count} image(s) can be pulled" },
         FromInside { tr: "{names} kümenin içinden istek gönderiyor", en: "requests of {names} start inside the cluster" },
         AskWhy { tr: "Nedenini sorun", en: "Ask why" },

@@ -22,9 +22,11 @@ mod flags;
 mod input;
 mod judged;
 mod manual;
+mod one_answer;
 #[cfg(target_os = "linux")]
 mod output;
 mod packaging;
+mod processes;
 #[path = "../common/program.rs"]
 mod program;
 #[cfg(unix)]

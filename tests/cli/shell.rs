@@ -14,7 +14,7 @@ fn empty_folder(name: &str) -> PathBuf {
 }
 
 /// Returns the exit code, stdout and stderr.
-fn run(args: &str, script: &str, dir: &Path) -> (i32, String, String) {
+pub(crate) fn run(args: &str, script: &str, dir: &Path) -> (i32, String, String) {
     let mut command = crate::program::command();
     command
         .args(args.split(' '))

@@ -75,7 +75,7 @@ fn each_obstacle_has_its_own_error() {
         ("target-port", "wrong", "Connection refused"),
         ("service-port", "wrong:81", "timed out"),
         ("name", "web.kube-system", "bad address"),
-        ("internet", "example.com", "example.com is not simulated"),
+        ("internet", "example.com", "the response of example.com:80/ is not simulated"),
     ] {
         assert_contains(
             &run_client(&mut session, name, &format!("wget -T 2 -qO- {host}")),
@@ -91,7 +91,7 @@ fn no_script_branches_on_the_body_of_an_unknown_program() {
     let discarded = run_client(&mut session, "c", "wget -qO /dev/null api/absent");
     assert_contains(&discarded, &["[prova] pod api answered"]);
     let log = run_client(&mut session, "b", "wget -qO- api | grep UP || echo down");
-    assert!(log.contains("api:80 is not simulated") && !log.contains("down"), "{log}");
+    assert!(log.contains("the output of wget is not simulated") && !log.contains("down"), "{log}");
 }
 
 #[test]

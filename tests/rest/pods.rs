@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use crate::session::{CONFIG_MAPS, EMPTY, MERGE, RestSession, config_map};
 
 const PODS: &str = "/api/v1/namespaces/default/pods";
-const PREDICTED: &str = "is not simulated; the container's behavior is predicted from here on\n";
+const ASSUMED: &str = "is not simulated; it is assumed to exit with 0\n";
 
 fn session_with_step(step: &str) -> RestSession {
     RestSession::new(&EMPTY.replace("steps: []", &format!(r#"steps: [(at: "3m", do: {step})]"#)))
@@ -73,14 +73,14 @@ fn log_contains_script_output_and_exit_code() {
     session.advance(120);
     let digest = session.timeline.run().sim().digest();
     let full_log = format!(
-        "{early}two\n[prova] the program uptime {PREDICTED}[prova] container exited, exit code 3\n"
+        "{early}two\n[prova] the program uptime {ASSUMED}[prova] container exited, exit code 3\n"
     );
     assert_eq!(kubectl_output(&mut session, "logs p"), full_log);
     assert_eq!(session.timeline.run().sim().digest(), digest);
 }
 
 #[test]
-fn log_omits_script_branches_whose_condition_cannot_be_evaluated() {
+fn log_names_the_assumption_on_which_a_script_branches() {
     let mut session = RestSession::new(EMPTY);
     run_script(
         &mut session,
@@ -90,7 +90,7 @@ fn log_omits_script_branches_whose_condition_cannot_be_evaluated() {
     session.advance(40);
     assert_eq!(
         kubectl_output(&mut session, "logs p"),
-        format!("[prova] the program pgrep {PREDICTED}")
+        format!("[prova] the program pgrep {ASSUMED}yes\nend\n")
     );
 }
 
@@ -164,7 +164,7 @@ fn log_keeps_lines_printed_while_waiting_for_a_service() {
     run_script(
         &mut session,
         "p",
-        "until nslookup web >/dev/null; do echo waiting; sleep 5; done; echo found",
+        "until nslookup web.default.svc.cluster.local >/dev/null; do echo waiting; sleep 5; done; echo found",
     );
     session.advance(60);
     let waiting = kubectl_output(&mut session, "logs p");
@@ -341,7 +341,9 @@ fn exec_requests_use_current_dns_proxy_rules_and_partitions() {
     session.advance(90);
     let address = kubectl_output(&mut session, "get service web -o jsonpath={.spec.clusterIP}");
     let record = format!("Name:\tweb.default.svc.cluster.local\nAddress: {address}\n");
-    assert_kubectl(&mut session, "exec p -- nslookup web", 0, &record);
+    assert_kubectl(&mut session, "exec p -- nslookup web.default.svc.cluster.local", 0, &record);
+    // BusyBox finds a short name, but fails because the other search domains lack it.
+    assert_kubectl(&mut session, "exec p -- nslookup web", 1, &record);
     assert_kubectl(&mut session, "exec p -- nslookup nobody", 1, "NXDOMAIN");
     assert_kubectl(
         &mut session,

@@ -279,7 +279,17 @@ fn print_assumptions(run: &Run, report: &RunReport, screen: &mut CliScreen) {
     let lang = screen.lang;
     let is_brief = !screen.options.verbose && !screen.options.quiet;
     let mut common = Vec::new();
-    for assumption in &report.verdict.assumptions {
+    // A scenario describes its programs itself, so their assumptions are only counted.
+    let is_counted = |assumption: &&Assumption| {
+        is_brief && !run.plan().is_bare && matches!(assumption, Assumption::ProgramsBehave { .. })
+    };
+    let (counted, listed): (Vec<_>, Vec<_>) =
+        report.verdict.assumptions.iter().partition(is_counted);
+    common.extend(
+        (!counted.is_empty())
+            .then(|| StoryEnding::Programs.fill(lang, &[("count", counted.len().to_string())])),
+    );
+    for assumption in listed {
         if let (Assumption::ImagesCanBePulled { count, .. }, true) = (assumption, is_brief) {
             common.push(StoryEnding::Images.fill(lang, &[("count", count.to_string())]));
         } else {

@@ -65,6 +65,7 @@ fn failed_stage(trace: &RequestPath) -> Option<ClientRequestStage> {
         | RequestLossReason::NoRule
         | RequestLossReason::Unavailable
         | RequestLossReason::BadBackend => ClientRequestStage::Rule,
+        RequestLossReason::ErrorStatus(_) => ClientRequestStage::Pod,
         RequestLossReason::TimedOut | RequestLossReason::Refused => match last {
             _ if trace.end.barred.is_some() => ClientRequestStage::Policy,
             Some(hop) if is_awaiting_dns(hop) => ClientRequestStage::Name,
@@ -274,6 +275,7 @@ fn build_failed_stage(
     lang: Lang,
 ) -> FlowStage {
     let end = &trace.end;
+    let status;
     let word = match end.lost {
         _ if stage == ClientRequestStage::Policy => W::Dropped.text(lang),
         Some(RequestLossReason::NoName) => W::NoName.text(lang),
@@ -281,6 +283,10 @@ fn build_failed_stage(
         Some(RequestLossReason::Closed) => W::Shut.text(lang),
         Some(RequestLossReason::Pending) => W::NoAddress.text(lang),
         Some(RequestLossReason::NoEndpoint) => W::NoEnd.text(lang),
+        Some(RequestLossReason::ErrorStatus(code)) => {
+            status = code.to_string();
+            &status
+        }
         Some(RequestLossReason::NoRule) => "404",
         Some(RequestLossReason::BadBackend) => "500",
         Some(RequestLossReason::Unavailable) => "503",

@@ -54,7 +54,12 @@ fn is_within(path: &str, directory: &str) -> bool {
 
 /// The modification time is before the run, so that every write changes it.
 fn user_inode(content: Content, mode: u32) -> Inode {
-    Inode { content, mode, uid: USER_ID, gid: USER_ID, mtime: EPOCH_UNIX_SECS.cast_signed() - 1 }
+    Inode {
+        uid: USER_ID,
+        gid: USER_ID,
+        mtime: EPOCH_UNIX_SECS.cast_signed() - 1,
+        ..Inode::new(content, mode)
+    }
 }
 
 impl Workstation {
@@ -160,7 +165,7 @@ impl SessionFiles {
         let result = access(Files {
             volumes: std::slice::from_mut(&mut volume),
             mounts: &[Mount { path: "/".to_owned(), ..Mount::default() }],
-            user: &User { uid: USER_ID, gid: USER_ID, groups: Vec::new() },
+            user: &User { uid: USER_ID, gid: USER_ID, groups: Vec::new(), lacks_chown: false },
         });
         (result, volume)
     }

@@ -9,6 +9,7 @@
 //! |---|---|
 //! | `files` | the session's files, laid over the working folder |
 //! | `programs` | `sleep`, `watch`, the editor, `save` and `rewind` |
+//! | `minikube` | `minikube ip` and `minikube service --url` |
 //! | `kubectl` | the built-in kubectl as a process |
 //! | `network` | requests to the cluster and to forwarded ports |
 //! | `refusals` | messages about what is not simulated |
@@ -18,6 +19,7 @@ mod command_line;
 mod files;
 mod kubectl;
 mod line_editor;
+mod minikube;
 mod network;
 mod programs;
 mod refusals;
@@ -376,6 +378,8 @@ impl Workstation {
                 files,
                 hostname: "workstation",
                 flavour: Flavour::Gnu,
+                dialect: prova_shell::Dialect::Unknown,
+                models: None,
                 lookup: &|name| {
                     if PROGRAMS.contains(&name) { Lookup::External } else { Lookup::Simulated }
                 },
@@ -417,7 +421,12 @@ impl Workstation {
                 self.note(&refusals::describe(&what, self.lang));
                 self.watch_of(session).into_iter().for_each(|watch| watch.is_refused = true);
             }
-            Event::Prompt { .. } | Event::Exited { .. } | Event::Signalled { .. } => {}
+            Event::Prompt { .. }
+            | Event::Exited { .. }
+            | Event::Signalled { .. }
+            | Event::Assumed { .. }
+            | Event::Skipped { .. }
+            | Event::ProgramStarted { .. } => {}
         }
     }
 }

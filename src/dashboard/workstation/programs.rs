@@ -19,9 +19,9 @@ use super::files::host_name;
 use super::kubectl::KubectlProcess;
 use super::{HostFiles, Output, Recipient, Workstation};
 
-pub(super) const PROGRAMS: [&str; 13] = [
+pub(super) const PROGRAMS: [&str; 14] = [
     "kubectl", "k", "sleep", "watch", "vi", "vim", "nano", "save", "rewind", "clear", "help",
-    "yardim", "yardım",
+    "yardim", "yardım", "minikube",
 ];
 
 /// What `sleep infinity` waits for.
@@ -131,6 +131,7 @@ impl Workstation {
                 self.save_session(job)
             }
             "save" => self.save(job),
+            "minikube" => self.run_minikube(job, timeline),
             "rewind" => self.rewind(job, timeline),
             "clear" => {
                 self.output.push(Output::Clear);

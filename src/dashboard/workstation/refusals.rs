@@ -11,16 +11,17 @@ const KUBECTL_REFUSAL: &str = " is not built in; use kubectl with `prova serve`"
 pub(super) fn describe(what: &NotSimulated, lang: Lang) -> String {
     let subject = what.to_string();
     let advice = match what {
-        NotSimulated::Feature { .. } => ShellText::UseCommonOptions,
+        NotSimulated::Feature { command, .. } if command == "minikube" => {
+            ShellText::UseMinikubeEquivalents
+        }
+        NotSimulated::Feature { .. } | NotSimulated::Output(_) => ShellText::UseCommonOptions,
         NotSimulated::File(_) => ShellText::UseWorkingFolder,
         NotSimulated::Host(_) => ShellText::UseClusterAddress,
         NotSimulated::Program(_) => match subject.as_str() {
             "jq" | "yq" => ShellText::UseJsonPath,
             "docker" | "podman" | "crictl" | "nerdctl" => ShellText::UsePods,
             "helm" | "kustomize" => ShellText::UseRenderedManifests,
-            "minikube" | "kind" | "kubeadm" | "ssh" | "systemctl" | "journalctl" => {
-                ShellText::UseNodeObjects
-            }
+            "kind" | "kubeadm" | "ssh" | "systemctl" | "journalctl" => ShellText::UseNodeObjects,
             "less" | "more" => ShellText::UseHead,
             word if prova_kubectl::is_verb(word) => ShellText::UseKubectl,
             _ => ShellText::UseHelp,

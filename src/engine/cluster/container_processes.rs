@@ -4,9 +4,10 @@ use prova_shell::{NetworkReply, Volume};
 
 use crate::api::{Object, Str};
 use crate::kernel::{OrderedMap, OrderedSet, Shared, Slot, Span};
-use crate::runtime::{ExternalProgram, Runtime};
+use crate::runtime::{ExternalProgram, ProgramFinding, Runtime, WorkloadId};
 use crate::wire::Cx;
-use crate::wire::cri::ContainerId;
+use crate::wire::cri::{ContainerId, CriCall};
+use crate::wire::network_messages::Exchange;
 use crate::wire::node_machine_messages::RuntimeIn;
 use crate::wire::process_messages::ProcessMessage;
 
@@ -19,7 +20,13 @@ pub(super) struct SharedProcessState {
     pub(super) external_programs_revision: u64,
     /// The replies that clients outside the cluster have not collected yet.
     pub(super) outside_replies: OrderedMap<u64, NetworkReply>,
+    /// The requests of pods to the API server, which a higher layer answers.
+    pub(super) api_requests: Vec<Exchange>,
+    findings: Shared<OrderedMap<WorkloadId, OrderedSet<ProgramFinding>>>,
 }
+
+/// A workload's guesses beyond this many are dropped, but never its first finding of a kind.
+const MAX_FINDINGS: usize = 24;
 
 /// A PersistentVolume. Simplified: every machine sees a write at once, even across a partition.
 #[derive(Clone, Debug, Default)]
@@ -46,14 +53,24 @@ impl Cluster {
     }
 
     /// The container whose files a message needs.
-    fn entered_container(&self, node: u32, message: &ProcessMessage) -> Option<ContainerId> {
+    fn entered_container(&self, node: u32, message: &RuntimeIn) -> Option<ContainerId> {
+        let runtime = &self.nodes[node as usize].runtime;
+        let message = if let RuntimeIn::Cri(CriCall::Probe { container, probe, .. }) = message {
+            return runtime.needs_files(*container, (Some(*probe), None)).then_some(*container);
+        } else if let RuntimeIn::Cri(CriCall::RunHook { container, hook, .. }) = message {
+            return runtime.needs_files(*container, (None, Some(*hook))).then_some(*container);
+        } else if let RuntimeIn::Process(message) = message {
+            &**message
+        } else {
+            return None;
+        };
         if let ProcessMessage::RunCommand(container) | ProcessMessage::Start { container, .. } =
             message
         {
             return Some(*container);
         }
         let ProcessMessage::Network(message) = message else { return None };
-        self.nodes[node as usize].runtime.server_of(message)
+        runtime.server_of(message)
     }
 
     pub(super) fn deliver_to_runtime(
@@ -63,8 +80,7 @@ impl Cluster {
         node: u32,
         msg: RuntimeIn,
     ) {
-        if let RuntimeIn::Process(message) = &msg
-            && let Some(container) = self.entered_container(node, message)
+        if let Some(container) = self.entered_container(node, &msg)
             && self.hosts.is_none()
         {
             let keys = self.nodes[node as usize].runtime.unread_objects(container);
@@ -76,6 +92,19 @@ impl Cluster {
         runtime.handle(cx, from, msg);
         let Some(changes) = runtime.take_shared_changes() else { return };
         self.processes.external_programs_revision += u64::from(changes.has_external_programs);
+        for (workload, finding) in changes.findings {
+            let is_dropped = |known: &OrderedSet<ProgramFinding>| {
+                let has_kind = || {
+                    known.iter().any(|other| {
+                        std::mem::discriminant(other) == std::mem::discriminant(&finding)
+                    })
+                };
+                known.contains(&finding) || known.len() >= MAX_FINDINGS && has_kind()
+            };
+            if !self.processes.findings.get(&workload).is_some_and(is_dropped) {
+                self.processes.findings.entry(workload).or_default().insert(finding);
+            }
+        }
         for (name, written) in changes.storage {
             let storage = self.processes.storage.entry(name.clone()).or_default();
             storage.nodes.insert(node);
@@ -91,6 +120,25 @@ impl Cluster {
         }
     }
 
+    /// What the run has assumed about the programs of each workload, and what it could not simulate.
+    #[doc(hidden)]
+    pub fn program_findings(
+        &self,
+    ) -> impl Iterator<Item = (&WorkloadId, &OrderedSet<ProgramFinding>)> {
+        self.processes.findings.iter()
+    }
+
+    #[doc(hidden)]
+    pub const fn has_api_requests(&self) -> bool {
+        !self.processes.api_requests.is_empty()
+    }
+
+    /// Removes and returns the requests of pods to the API server.
+    #[doc(hidden)]
+    pub fn take_api_requests(&mut self) -> Vec<Exchange> {
+        std::mem::take(&mut self.processes.api_requests)
+    }
+
     /// The running programs that a higher layer executes, with the address of each one's container runtime.
     #[doc(hidden)]
     pub fn external_programs(&self) -> Vec<(Slot, ExternalProgram)> {
@@ -101,7 +149,7 @@ impl Cluster {
         on_nodes.collect()
     }
 
-    /// A number that changes whenever [`Cluster::external_programs`] does.
+    /// A number that changes whenever [`Cluster::external_programs`] does, or a pod calls the API server.
     #[doc(hidden)]
     pub const fn external_programs_revision(&self) -> u64 {
         self.processes.external_programs_revision

@@ -202,7 +202,12 @@ impl WorkerContext {
         let success = outcome == ProbeOutcome::Success;
         let result = counters.get_mut(kind).observe(kind, &probe, success);
         if !success {
-            let message = probe_failure_message(worker, index, kind, outcome) + output.trim_end();
+            let mut message = probe_failure_message(worker, index, kind, outcome);
+            // The output of an HTTP probe is its status, which replaces the usual one.
+            if probe.http_get.is_some() && !output.is_empty() {
+                message.truncate(message.trim_end_matches(|ch: char| ch.is_ascii_digit()).len());
+            }
+            message += output.trim_end();
             self.record_event(cx, &worker.pod, EventDetails::warning("Unhealthy", message));
         }
         match (kind, result) {

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use crate::api::{Container, Uid, well_known_constants};
 use crate::kernel::{SimTime, Slot, Span, Timer};
 use crate::wire::cri::{ContainerIndex, ProbeKind, ProbeOutcome, RunState, SandboxId};
-use crate::wire::node_machine_messages::{AppModel, ProxyRules};
+use crate::wire::node_machine_messages::AppModel;
 
 use super::in_pod_informers::{InPodInformers, InformerSyncState};
 
@@ -30,9 +30,12 @@ pub(super) struct ContainerProcess {
     pub(super) mode: CommandMode,
     /// Whether a script computes without a pause.
     pub(super) is_busy: bool,
-    /// The Services that existed when the container was created, which determine its environment variables.
-    /// They are kept only while the command is waiting for a Service.
-    pub(super) service_links: Option<Arc<ProxyRules>>,
+    /// Whether its server is known to answer some requests with an error.
+    pub(super) has_error_statuses: bool,
+    /// For each kind of probe, whether its request has reached the server.
+    pub(super) has_probed: [bool; 3],
+    /// Whether a client's request for a URL has reached the server.
+    pub(super) has_served_url: bool,
     /// The informer caches of a program that watches the API server.
     pub(super) informers: Vec<InPodInformers>,
     /// The manifest's first port, if the program listens on it. Cached because most requests target it and
@@ -73,7 +76,7 @@ pub(super) enum CommandMode {
     /// The shell runs it and decides how the container ends.
     Evaluated,
     /// The shell runs it or a part of it, but the model decides how the container ends.
-    Predicted,
+    Overridden,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -136,8 +139,9 @@ impl ContainerProcess {
             behavior: None,
             mode: CommandMode::Opaque,
             is_busy: false,
-            service_links: None,
-
+            has_error_statuses: false,
+            has_probed: [false; 3],
+            has_served_url: false,
             informers: Vec::new(),
             first_open_port,
             state: RunState::Created,
@@ -275,6 +279,12 @@ impl ContainerProcess {
     /// A loop without a pause takes one core.
     fn base_cpu_milli(&self) -> u64 {
         self.model.idle_cpu_milli.max(if self.is_busy { 1000 } else { 0 })
+    }
+
+    pub(super) fn replace_model(&mut self, now: SimTime, model: AppModel) {
+        let extra = self.work.background.saturating_sub(self.base_cpu_milli());
+        self.model = Arc::new(model);
+        self.set_background_cpu(now, extra);
     }
 
     pub(super) fn set_busy(&mut self, now: SimTime, is_busy: bool) {

@@ -71,12 +71,12 @@ impl Runtime {
             }
             CriCall::Probe { container, probe, timeout } => {
                 if self.start_handler(cx, container, HandlerKind::Probe(probe), timeout).is_none() {
-                    self.run_probe(cx, container, (probe, timeout));
+                    self.run_probe(cx, container, (probe, timeout), false);
                 }
             }
             CriCall::RunHook { container, hook, timeout } => {
                 if self.start_handler(cx, container, HandlerKind::Hook(hook), timeout).is_none() {
-                    self.run_hook(cx, container, (hook, timeout), Span::ZERO);
+                    self.run_hook(cx, container, (hook, timeout));
                 }
             }
             CriCall::ListPodSandbox => self.send_sandbox_list(cx),
@@ -173,10 +173,7 @@ impl Runtime {
         };
         let left = self.sandboxes.get(&id).map_or(0, |sandbox| sandbox.tmpfs_bytes_of(index));
         process.memory = process.memory.saturating_add(left);
-        if behavior.as_ref().is_some_and(|behavior| behavior.in_vain.is_some()) {
-            self.awaiting_service.insert(container);
-            process.service_links = Some(self.rules.clone());
-        }
+        process.has_error_statuses = !is_healthy && self.has_error_statuses(&pod, spec);
         process.behavior = behavior;
         self.containers.insert(container, Shared::new(process));
         if let Some(sandbox) = self.sandboxes.get_mut(&id) {
@@ -195,12 +192,6 @@ impl Runtime {
         self.fail_on_port_conflict(id);
         self.start_command(cx, id, since);
         self.schedule_natural_exit(cx, id, since);
-        self.record_awaited_service(cx, id);
-        // The Service that the container is waiting for may have become available since the container was
-        // created.
-        if self.awaiting_service.contains(&id) && !self.recheck_waiting_container(cx, id) {
-            self.awaiting_service.remove(&id);
-        }
         self.check_memory_pressure(cx);
         self.notify_proxy(cx, id, true);
         self.start_informers(cx, id, false);
@@ -229,7 +220,7 @@ impl Runtime {
         let is_denied = pod.is_some_and(|spec| {
             shell::is_non_executable_mount(&self.config.catalog, (spec, process.index), &program)
         });
-        let reason = if is_denied {
+        let reason = if is_denied && self.is_missing_from_volume(id, &program) != Some(true) {
             "permission denied".to_owned()
         } else if program.contains('/') {
             format!("stat {program}: no such file or directory")
@@ -281,6 +272,9 @@ impl Runtime {
             && let Some(end) = process.end
         {
             let sandbox = process.sandbox;
+            if end.code == 0 {
+                self.record_assumed_exit(id);
+            }
             self.notify_probes_may_fail(cx, sandbox, true);
             self.end_process(cx, id, end);
         }

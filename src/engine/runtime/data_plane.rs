@@ -4,8 +4,10 @@ use std::sync::Arc;
 
 use crate::api::ObjectKey;
 use crate::kernel::{Slot, TimerToken};
+use crate::programs::servers::HttpRequest;
 use crate::wire::cri::ContainerId;
 use crate::wire::dns::DnsLookupResult;
+use crate::wire::ingress_routing_table::{Url, controller_for_image};
 use crate::wire::node_machine_messages::{
     DialRequest, ProxyRules, RuntimeIn, RuntimeTimer, ServeRequest, TargetEndpoint,
 };
@@ -15,6 +17,7 @@ use crate::wire::traffic_client_messages::TrafficIn;
 use crate::wire::{Cx, Note};
 
 use super::container_process::ContainerProcess;
+use super::http_responses::{PROXY_TIMEOUT, ProxyClient, Served};
 use super::ingress_forwarding::IngressRouting;
 use super::sandbox::Sandbox;
 use super::service_routing::{self, ConnectionRoute};
@@ -22,14 +25,6 @@ use super::steady_probes::MAX_STEADY_LATENCY;
 use super::{DnsLookupMode, Runtime, handler_specs};
 
 impl Runtime {
-    /// Installs the rules in the kernel (`iptables-restore`), where they outlive the proxy.
-    pub(super) fn write_rules(&mut self, cx: &mut Cx<'_>, rules: Arc<ProxyRules>) {
-        self.rules = rules;
-        if !self.awaiting_service.is_empty() {
-            self.recheck_waiting_containers(cx);
-        }
-    }
-
     /// Routes a connection that is addressed to a Service by choosing one of the Service's endpoints.
     ///
     /// Simplified: a connection and its single request are one message each way, and lost packets are not
@@ -47,13 +42,17 @@ impl Runtime {
                     let route = route.map(Box::new);
                     cx.send(client, TrafficIn::Refused { request, why: reason, led: route });
                 }
-                IngressRouting::Forward(route, choice) => {
+                IngressRouting::Forward(route, choice, rewritten) => {
                     cx.note_in_detail(|| {
                         let (called, choice) = (route.service.clone(), Some(choice.clone()));
                         Note::Hop(Arc::new(ConnectionHop { called, choice, ..self.base_hop(dial) }))
                     });
                     cx.send(client, TrafficIn::Led { request, way: Box::new(route) });
-                    self.send_to_endpoint(cx, (&rules, dial), choice);
+                    let rewritten = rewritten.map(|path| DialRequest {
+                        url: Some(Arc::new(Url { path, ..Url::clone(url) })),
+                        ..dial.clone()
+                    });
+                    self.send_to_endpoint(cx, (&rules, rewritten.as_ref().unwrap_or(dial)), choice);
                 }
             };
         }
@@ -135,7 +134,7 @@ impl Runtime {
             return Runtime::report_policy_drop(cx, (client, request), policy);
         }
         let from = self.connection_source(rules, dial, node);
-        let serve = ServeRequest { client, request, target, from };
+        let serve = ServeRequest { client, request, target, from, url: dial.url.clone() };
         match machine {
             Some(local) if local == cx.me() => self.serve_pod_request(cx, &serve),
             Some(remote) => cx.send(remote, RuntimeIn::Serve(Box::new(serve))),
@@ -169,17 +168,88 @@ impl Runtime {
             cx.send(client, TrafficIn::Refused { request, why: reason, led: route });
             return;
         };
-        let taken = process.enqueue_request(now, (client, request), slow);
-        if let (Some(id), Some(done_at)) = (container, taken)
-            && !process.done.armed()
-        {
-            process.done.arm(cx, done_at.since(now), |ticket| {
-                RuntimeIn::Timer(RuntimeTimer::Done(id, ticket)).into()
-            });
+        let Some(id) = container else { return };
+        let is_first_url =
+            serve.url.is_some() && !std::mem::replace(&mut process.has_served_url, true);
+        if !process.hangs && (process.has_error_statuses || is_first_url) {
+            return self.serve_url(cx, id, serve, is_first_url);
         }
-        if process.queueing_delay(now) + slow > MAX_STEADY_LATENCY {
+        if enqueue(cx, (id, process), (client, request), slow) {
             let sandbox = process.sandbox;
             self.wake_probes(cx, sandbox);
+        }
+    }
+
+    /// Asks a container's server for the status of a client's request. Without a URL, the client asks for `/`.
+    fn serve_url(
+        &mut self,
+        cx: &mut Cx<'_>,
+        id: ContainerId,
+        serve: &ServeRequest,
+        is_first_url: bool,
+    ) {
+        self.catch_up(cx, id);
+        let (host, target) =
+            serve.url.as_ref().map_or(("", "/"), |url| (url.host.as_str(), url.path.as_str()));
+        let headers = [("Host".to_owned(), host.to_owned())];
+        let request =
+            HttpRequest { method: "GET", target, headers: &headers, ..HttpRequest::default() };
+        // A client speaks whatever protocol the port expects.
+        let tls = self.nginx_of(id).and_then(|nginx| nginx.is_tls(serve.target.port)) == Some(true);
+        let status = match self.serve(cx.now(), id, (&request, serve.target.port), tls) {
+            Served::Response((status, ..)) => status,
+            Served::Proxy(upstream) => {
+                return self.call_upstream(
+                    cx,
+                    id,
+                    (ProxyClient::Traffic(serve.client, serve.request), PROXY_TIMEOUT),
+                    upstream,
+                );
+            }
+            Served::WrongProtocol | Served::Unknown => {
+                let is_router = || {
+                    self.server_process(cx.now(), id).is_some_and(|server| {
+                        controller_for_image(&server.container.image).is_some()
+                    })
+                };
+                if is_first_url && target != "/" && !is_router() {
+                    self.record_guess(
+                        id,
+                        prova_shell::GuessKind::Response,
+                        &format!("GET {target}"),
+                    );
+                }
+                200
+            }
+        };
+        self.answer_traffic(cx, id, (serve.client, serve.request), status);
+    }
+
+    /// A status of 400 or more is a lost request.
+    pub(super) fn answer_traffic(
+        &mut self,
+        cx: &mut Cx<'_>,
+        id: ContainerId,
+        (client, request): (Slot, u64),
+        status: u16,
+    ) {
+        let slow = self
+            .process_and_sandbox(id)
+            .map(|(_, sandbox)| sandbox.extra_latency)
+            .unwrap_or_default();
+        let Some(process) =
+            self.containers.get_mut(&id).filter(|process| status < 400 && process.is_running())
+        else {
+            let why = if status < 400 {
+                RequestLossReason::Refused
+            } else {
+                RequestLossReason::ErrorStatus(status)
+            };
+            cx.send(client, TrafficIn::Refused { request, why, led: None });
+            return;
+        };
+        if enqueue(cx, (id, process), (client, request), slow) {
+            self.wake_pod_probes(cx, id);
         }
     }
 
@@ -197,7 +267,7 @@ impl Runtime {
 
     /// The container that listens on `port`. If the pod declares no ports, its first container accepts all of
     /// them.
-    fn find_listener(&self, sandbox: &Sandbox, port: i32) -> Option<ContainerId> {
+    pub(super) fn find_listener(&self, sandbox: &Sandbox, port: i32) -> Option<ContainerId> {
         let spec = &sandbox.pod.spec;
         let running = || {
             let entries = sandbox.containers.iter().copied();
@@ -243,6 +313,24 @@ impl Runtime {
                 .arm(cx, wait, |ticket| RuntimeIn::Timer(RuntimeTimer::Done(id, ticket)).into());
         }
     }
+}
+
+/// Queues a client's request. Returns whether the queue is so long that probes may time out.
+fn enqueue(
+    cx: &mut Cx<'_>,
+    (id, process): (ContainerId, &mut ContainerProcess),
+    request: (Slot, u64),
+    slow: crate::kernel::Span,
+) -> bool {
+    let now = cx.now();
+    if let Some(done_at) =
+        process.enqueue_request(now, request, slow).filter(|_| !process.done.armed())
+    {
+        process.done.arm(cx, done_at.since(now), |ticket| {
+            RuntimeIn::Timer(RuntimeTimer::Done(id, ticket)).into()
+        });
+    }
+    process.queueing_delay(now) + slow > MAX_STEADY_LATENCY
 }
 
 impl Sandbox {

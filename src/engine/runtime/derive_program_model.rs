@@ -2,17 +2,16 @@
 //! pod.
 //!
 //! An `AppModel` represents a program. The container's role gives the default (long-running or terminating),
-//! the command refines it if it can be parsed (`shell`), and the scenario's image overrides take precedence
+//! the command refines it (`shell`), and the scenario's image overrides take precedence
 //! over both.
 
-use std::cell::Cell;
 use std::sync::Arc;
 
 use crate::api::pod::RestartPolicy;
 use crate::api::service::ServiceType;
-use crate::api::{ObjectKey, Pod, Service, Str, Uid};
+use crate::api::{Container, ObjectKey, Pod, Service, Str, Uid};
 use crate::kernel::{Shared, SimTime, Span};
-use crate::wire::cri::{ContainerId, ContainerIndex, RunState};
+use crate::wire::cri::{ContainerId, ContainerIndex};
 use crate::wire::node_machine_messages::{AppModel, AppModelOverrides, ProxyRules, TargetEndpoint};
 use crate::wire::{Cx, Note};
 
@@ -26,16 +25,15 @@ use super::sandbox::Sandbox;
 use crate::programs::rules::extra_startup_time;
 use crate::programs::shell::{self, CommandBehavior, ServiceDependency, SigtermResponse};
 
-/// Applies a command's behavior to a model. The program starts `delay` after the container.
-fn apply_behavior(behavior: &CommandBehavior, base: &AppModel, delay: Span) -> AppModel {
+/// Applies a command's behavior to a model.
+fn apply_behavior(behavior: &CommandBehavior, base: &AppModel) -> AppModel {
     let mut model = base.clone();
     match behavior.end {
         shell::ProcessEnd::Exits(after, code) => {
-            (model.runs_for, model.exit_code) = (Some(delay + after), code);
+            (model.runs_for, model.exit_code) = (Some(after), code);
         }
         shell::ProcessEnd::Never => model.runs_for = None,
         shell::ProcessEnd::Unknown(after) => {
-            let after = delay + after;
             model.runs_for = model.runs_for.map(|span| span + after);
             model.listens_after += after;
             model.ready_after += after;
@@ -45,8 +43,8 @@ fn apply_behavior(behavior: &CommandBehavior, base: &AppModel, delay: Span) -> A
         && !matches!(behavior.end, shell::ProcessEnd::Unknown(_))
     {
         // In `prepare; nc -lk 8080`, nothing listens until `prepare` finishes.
-        model.listens_after += delay + after;
-        model.ready_after += delay + after;
+        model.listens_after += after;
+        model.ready_after += after;
     }
     match behavior.term {
         SigtermResponse::Unknown => {}
@@ -122,23 +120,21 @@ impl Runtime {
         }
         let lookups = ServiceLookupLog::default();
         let behavior = self.analyze_command(pod, index, (&self.rules, &lookups));
-        let program =
-            (self.build_model(pod, index, (behavior.as_ref(), Span::ZERO)), behavior.map(Box::new));
+        let program = (self.build_model(pod, index, behavior.as_ref()), behavior.map(Box::new));
         if is_cacheable {
             self.program_cache.insert(start, lookups, &program);
         }
         program
     }
 
-    /// Builds the model of a container whose command is delayed by `delay`.
     fn build_model(
         &self,
         pod: &Pod,
         index: ContainerIndex,
-        (behavior, delay): (Option<&CommandBehavior>, Span),
+        behavior: Option<&CommandBehavior>,
     ) -> Arc<AppModel> {
         let base = self.default_model(pod, index);
-        let model = behavior.map(|behavior| Arc::new(apply_behavior(behavior, base, delay)));
+        let model = behavior.map(|behavior| Arc::new(apply_behavior(behavior, base)));
         let model = model.unwrap_or_else(|| base.clone());
         let container = index.of(&pod.spec);
         let ports = container
@@ -184,8 +180,25 @@ impl Runtime {
         lookup(pod.metadata.uid).or_else(|| controller.and_then(lookup))
     }
 
+    /// What the scenario says about a container's program.
+    pub(super) fn overrides<'a>(
+        &'a self,
+        pod: &Pod,
+        container: &Container,
+    ) -> impl Iterator<Item = &'a AppModelOverrides> + use<'a> {
+        lookup_by_image(&self.config.apps.by_image, &container.image)
+            .into_iter()
+            .chain(self.owner_overrides(pod, &container.name))
+    }
+
+    /// Whether the scenario says when or how a container exits.
+    pub(super) fn is_exit_overridden(&self, pod: &Pod, container: &Container) -> bool {
+        self.overrides(pod, container)
+            .any(|model| model.runs_for.is_some() || model.exit_code.is_some())
+    }
+
     pub(super) fn model_without_command(&self, pod: &Pod, index: ContainerIndex) -> Arc<AppModel> {
-        self.build_model(pod, index, (None, Span::ZERO))
+        self.build_model(pod, index, None)
     }
 
     /// The model of a long-running container whose dependencies are all reachable.
@@ -196,7 +209,7 @@ impl Runtime {
             &pod.metadata,
             &|_| Some(true),
         );
-        (*self.build_model(pod, index, (behavior.as_ref(), Span::ZERO))).clone()
+        (*self.build_model(pod, index, behavior.as_ref())).clone()
     }
 
     /// The default model for the container's role in the pod.
@@ -233,6 +246,13 @@ impl Runtime {
         if self.known_healthy.is_injected(pod, index) {
             return None;
         }
+        let is_script = shell::is_script(&self.config.catalog, &pod.spec, index);
+        if is_script
+            && !self.is_exit_overridden(pod, index.of(&pod.spec)?)
+            && !self.is_from_dump(pod, index)
+        {
+            return Some(CommandBehavior::of_script());
+        }
         let links = |name: &str| {
             let found = linked_service(rules, pod, name);
             if found.is_some() {
@@ -244,28 +264,17 @@ impl Runtime {
         };
         let links: Option<shell::ServiceLinks<'_>> =
             if has_service_rules(rules) { Some(&links) } else { None };
-        let container = (&*pod.spec, index);
-        let results = Cell::new(Vec::new());
+        // A dry run cannot wait for a Service, so a script's are assumed to be there.
         let check = |need: &ServiceDependency| {
             lookups.record_result();
-            let found = self.can_reach(need, pod);
-            let mut entries: Vec<(ServiceDependency, Option<bool>)> = results.take();
-            if !entries.iter().any(|(other, _)| other == need) {
-                entries.push((need.clone(), found));
-            }
-            results.set(entries);
-            found
+            if is_script { Some(true) } else { self.can_reach(need, pod) }
         };
-        let mut behavior = shell::predict_behavior_with_links(
+        shell::predict_behavior_with_links(
             &self.config.catalog,
-            container,
+            (&pod.spec, index),
             &pod.metadata,
             (&check, links),
-        )?;
-        if behavior.in_vain.is_some() {
-            behavior.heard = results.into_inner();
-        }
-        Some(behavior)
+        )
     }
 
     /// Whether a pod on this node can resolve or connect to a Service, or `None` if unknown.
@@ -310,90 +319,31 @@ impl Runtime {
         Some(targets.any(|target| self.is_allowed_by_policies(pod, &target)))
     }
 
-    /// Re-evaluates the containers that wait for a Service after a rule change.
-    ///
-    /// Simplified: they proceed immediately instead of at their next retry.
-    pub(super) fn recheck_waiting_containers(&mut self, cx: &mut Cx<'_>) {
-        for id in std::mem::take(&mut self.awaiting_service) {
-            if self.recheck_waiting_container(cx, id) {
-                self.awaiting_service.insert(id);
-            }
-        }
-    }
-
-    /// Returns whether the container is still waiting. If not, its command continues.
-    pub(super) fn recheck_waiting_container(&mut self, cx: &mut Cx<'_>, id: ContainerId) -> bool {
-        let Some(process) = self.containers.get(&id) else { return false };
-        let (index, since) = match process.state {
-            RunState::Running { since } => (process.index, since),
-            RunState::Created => return true,
-            RunState::Exited { .. } => return false,
-        };
-        let previous =
-            process.behavior.as_ref().map(|behavior| (behavior.in_vain, behavior.asks.clone()));
-        let before = previous.as_ref().and_then(|(waited, _)| *waited);
-        let sandbox = self.sandboxes.get(&process.sandbox);
-        let (Some(before), Some(pod)) = (before, sandbox.map(|sandbox| sandbox.pod.clone())) else {
-            return false;
-        };
-        // If all lookups give the same results, the behavior is unchanged.
-        let results =
-            process.behavior.as_ref().map(|behavior| &*behavior.heard).unwrap_or_default();
-        if !results.is_empty()
-            && results.iter().all(|(need, found)| self.can_reach(need, &pod) == *found)
-        {
-            return true;
-        }
-        // The container's environment does not change.
-        let links = process.service_links.clone().unwrap_or_else(|| self.rules.clone());
-        let Some(behavior) =
-            self.analyze_command(&pod, index, (&links, &ServiceLookupLog::default()))
-        else {
-            return false;
-        };
-        if previous == Some((behavior.in_vain, behavior.asks.clone())) {
-            let process = self.containers.get_mut(&id);
-            if let Some(current) = process.and_then(|process| process.behavior.as_mut()) {
-                current.heard = behavior.heard;
-            }
-            return true;
-        }
-        let delay = cx.now().since(since).saturating_sub(before);
-        let model = self.build_model(&pod, index, (Some(&behavior), delay));
-        let waits = behavior.in_vain.is_some();
-        self.wake_pod_probes(cx, id);
-        if let Some(process) = self.containers.get_mut(&id) {
-            process.model = model;
-            process.behavior = Some(Box::new(behavior));
-            process.service_links = waits.then_some(links);
-        }
-        self.schedule_natural_exit(cx, id, since);
-        self.record_awaited_service(cx, id);
-        waits
-    }
-
-    /// Makes a program fail if its port is already in use by another container in the same pod, or by a
-    /// host-network pod with the same address.
-    ///
-    /// Source: nginx/nginx:src/core/ngx_connection.c `ngx_open_listening_sockets`: five tries, half a
-    /// second apart. Simplified: others try once.
-    pub(super) fn fail_on_port_conflict(&mut self, id: ContainerId) {
-        let Some(process) = self.containers.get(&id) else { return };
-        let Some(ports) = process.model.ports.clone() else { return };
-        let Some(sandbox) = self.sandboxes.get(&process.sandbox) else { return };
+    /// Whether one of a container's ports is in use by another container in the same pod, or by a host-network
+    /// pod with the same address.
+    pub(super) fn has_port_conflict(&self, id: ContainerId) -> bool {
+        let Some((process, sandbox)) = self.process_and_sandbox(id) else { return false };
+        let Some(ports) = &process.model.ports else { return false };
         let shares_network = |other: &&Shared<Sandbox>| {
             let on_host = sandbox.pod.spec.host_network && other.pod.spec.host_network;
-            on_host && other.ready || std::ptr::eq::<Sandbox>(&***other, &**sandbox)
+            on_host && other.ready || std::ptr::eq::<Sandbox>(&***other, sandbox)
         };
         let sandboxes = self.sandboxes.values().filter(shares_network);
         let others =
             sandboxes.flat_map(|sandbox| &sandbox.containers).filter(|other| **other != id);
         let mut others = others.filter_map(|other| self.containers.get(other));
-        let taken = others.any(|other| {
+        others.any(|other| {
             let bound = other.model.ports.as_ref().filter(|_| other.is_running());
             bound.is_some_and(|bound| bound.iter().any(|port| ports.contains(port)))
-        });
-        if let Some(process) = self.containers.get_mut(&id).filter(|_| taken) {
+        })
+    }
+
+    /// Source: nginx/nginx:src/core/ngx_connection.c `ngx_open_listening_sockets`: five tries, half a
+    /// second apart. Simplified: others try once.
+    pub(super) fn fail_on_port_conflict(&mut self, id: ContainerId) {
+        if self.has_port_conflict(id)
+            && let Some(process) = self.containers.get_mut(&id)
+        {
             let runs_for = Some(Span::millis(2500));
             let ports = Some(Arc::new([]) as Arc<[i32]>);
             let model = AppModel { runs_for, exit_code: 1, ports, ..(*process.model).clone() };
@@ -401,10 +351,17 @@ impl Runtime {
         }
     }
 
-    pub(super) fn record_awaited_service(&self, cx: &mut Cx<'_>, id: ContainerId) {
-        let Some(process) = self.containers.get(&id) else { return };
-        let awaited = process.behavior.as_ref().and_then(|behavior| behavior.asks.as_ref());
-        let Some((need, sandbox)) = awaited.zip(self.sandboxes.get(&process.sandbox)) else {
+    /// Notes that a container's script has failed to reach a host, if that is a Service.
+    pub(super) fn record_awaited_service(
+        &self,
+        cx: &mut Cx<'_>,
+        id: ContainerId,
+        (host, port): (&str, u16),
+    ) {
+        let need = shell::classify_host(host, Some(port.into()), port > 0)
+            .filter(|need| need.service != shell::LOCALHOST);
+        let Some((need, (process, sandbox))) = need.as_ref().zip(self.process_and_sandbox(id))
+        else {
             return;
         };
         let pod = &sandbox.pod;
@@ -439,7 +396,7 @@ impl Runtime {
             // The shell reports the exit.
         } else if let Some(runs_for) = runs_for {
             let at = since + runs_for;
-            let at = if process.mode == CommandMode::Predicted { at.max(cx.now()) } else { at };
+            let at = if process.mode == CommandMode::Overridden { at.max(cx.now()) } else { at };
             self.schedule_exit(cx, id, PlannedExit { at, code, oom: false });
         } else if !process.terminating {
             process.exit.stop();

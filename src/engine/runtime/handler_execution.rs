@@ -1,19 +1,38 @@
-//! Executes the kubelet's probes and lifecycle hooks against the simulated programs.
+//! Answers the kubelet's probes and lifecycle hooks from a container's model and from its server's responses.
 
 use std::cell::Cell;
 
-use crate::api::{PodSpec, Str};
-use crate::kernel::{SimTime, Span};
-use crate::programs::Catalog;
+use prova_shell::GuessKind;
+
+use crate::api::PodSpec;
+use crate::api::pod_probes::HttpGetAction;
+use crate::kernel::Span;
+use crate::programs::servers::HttpRequest;
+use crate::programs::shell::{self, FileChanges, ServiceDependency};
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerId, HookKind, ProbeKind, ProbeOutcome, RuntimeReply};
 
 use super::Runtime;
 use super::container_process::ContainerProcess;
 use super::handler_specs::{self, HookAction};
+use super::http_responses::{ProxyClient, Served};
 use super::sandbox::Sandbox;
 use super::steady_probes::MAX_STEADY_LATENCY;
-use crate::programs::shell::{self, FileChanges, ServiceDependency, ServiceLookup};
+
+/// Source: kubernetes/kubernetes:pkg/probe/http/http.go `RedirectChecker`.
+const MAX_REDIRECTS: usize = 10;
+
+/// A probe's outcome, or a status that no outcome stands for.
+pub(super) type ProbeResult = Result<ProbeOutcome, u16>;
+
+/// Source: kubernetes/kubernetes:pkg/probe/http/http.go `DoHTTPProbe`.
+pub(super) const fn outcome_of(status: u16) -> ProbeResult {
+    match status {
+        ..400 => Ok(ProbeOutcome::Success),
+        404 => Ok(ProbeOutcome::NotFound),
+        _ => Err(status),
+    }
+}
 
 impl Runtime {
     pub(super) fn process_and_sandbox(
@@ -24,89 +43,150 @@ impl Runtime {
         Some((process, self.sandboxes.get(&process.sandbox)?))
     }
 
+    /// Answers a probe that no command decides. `is_volatile` says that it must not be skipped.
     pub(super) fn run_probe(
         &mut self,
         cx: &mut Cx<'_>,
-        container: ContainerId,
+        id: ContainerId,
         request: (ProbeKind, Span),
-    ) {
-        let Some((process, sandbox)) = self.process_and_sandbox(container) else { return };
-        let asks_service = Cell::new(false);
-        let lookup = |need: &ServiceDependency| {
-            asks_service.set(asks_service.get() || need.service != shell::LOCALHOST);
-            self.can_reach_from(sandbox, need)
-        };
+        mut is_volatile: bool,
+    ) -> Option<()> {
+        let ((process, sandbox), kind) = (self.process_and_sandbox(id)?, request.0);
+        let (pod, known_healthy) = (sandbox.pod.clone(), process.known_healthy);
+        let container = process.index.of(&pod.spec)?;
+        let port = handler_specs::probed_port(container, kind).filter(|_| !known_healthy);
         let (delay, outcome) =
-            self.evaluate_probe(cx.now(), (container, process, sandbox), request, &lookup);
-        let reply = RuntimeReply::Probed { pod: process.pod, container, probe: request.0, outcome };
-        self.reply(cx, self.config.call + delay, reply);
-        if outcome != ProbeOutcome::Success {
-            let due = cx.now() + self.config.call + delay;
-            if let Some(process) = self.containers.get_mut(&container) {
-                process.record_probe_failure(request.0, due);
-            }
-        } else if delay <= MAX_STEADY_LATENCY
-            && !asks_service.get()
-            && self.is_probe_success_stable(cx.now(), (process, sandbox), request)
+            if port.is_some_and(|port| !self.is_port_open((process, sandbox), port)) {
+                (Span::ZERO, ProbeOutcome::Refused)
+            } else {
+                process.probe(cx.now(), request, (sandbox.extra_latency, sandbox.not_ready))
+            };
+        let mut result = Ok(outcome);
+        if let Some((probe, port)) = handler_specs::probe_spec(container, kind)
+            .zip(port)
+            .filter(|_| outcome == ProbeOutcome::Success)
         {
-            self.report_steady_probe(cx, container, request.0);
+            let get = probe.http_get.as_ref().filter(|get| get.host.is_empty());
+            match get.and_then(|get| self.serve_probe(cx, (id, kind), (get, port))) {
+                Some(Served::Response((status, ..))) => result = outcome_of(status),
+                Some(Served::WrongProtocol) if self.nginx_of(id).is_some() => {
+                    result = Ok(ProbeOutcome::Misunderstood)
+                }
+                Some(Served::Proxy(upstream)) => {
+                    self.call_upstream(cx, id, (ProxyClient::Probe(kind), request.1), upstream);
+                    return Some(());
+                }
+                Some(Served::Unknown | Served::WrongProtocol) | None => {
+                    let (process, asks_service) = (self.containers.get(&id)?, Cell::new(false));
+                    let lookup = |need: &ServiceDependency| {
+                        asks_service.set(true);
+                        self.can_reach(need, &pod)
+                    };
+                    let (catalog, age) =
+                        (&self.config.catalog, cx.now().since(process.running_since()?));
+                    let failure =
+                        shell::known_probe_failure(catalog, (&pod.spec, process.index), probe)
+                            .or_else(|| {
+                                shell::runtime_probe_failure(
+                                    catalog,
+                                    (container, age),
+                                    probe,
+                                    &lookup,
+                                )
+                            });
+                    (result, is_volatile) =
+                        (Ok(failure.unwrap_or(outcome)), is_volatile || asks_service.get());
+                }
+            }
         }
+        self.report_probe(cx, (id, kind), delay, result);
+        if result == Ok(ProbeOutcome::Success)
+            && delay <= MAX_STEADY_LATENCY
+            && !is_volatile
+            && self.is_probe_success_stable(cx.now(), self.process_and_sandbox(id)?, request)
+        {
+            self.report_steady_probe(cx, id, kind);
+        }
+        Some(())
     }
 
-    /// The latency and outcome of a probe.
-    fn evaluate_probe(
-        &self,
-        now: SimTime,
-        (id, process, sandbox): (ContainerId, &ContainerProcess, &Sandbox),
-        request: (ProbeKind, Span),
-        lookup: ServiceLookup<'_>,
-    ) -> (Span, ProbeOutcome) {
-        let container = process.index.of(&sandbox.pod.spec);
-        let port = container.and_then(|container| handler_specs::probed_port(container, request.0));
-        let closed = !process.known_healthy
-            && port.is_some_and(|port| !self.is_port_open((process, sandbox), port));
-        let spec: &PodSpec = &sandbox.pod.spec;
-        let refused = || {
-            let probe = handler_specs::probe_spec(container?, request.0)
-                .filter(|_| !process.known_healthy)?;
-            if let Some(outcome) = self.probe_served_files(now, id, probe) {
-                return Some(outcome);
-            }
-            let age = now.since(process.running_since()?);
-            shell::known_probe_failure(&self.config.catalog, (spec, process.index), probe).or_else(
-                || {
-                    shell::runtime_probe_failure(
-                        &self.config.catalog,
-                        (container?, age),
-                        probe,
-                        lookup,
-                    )
-                },
-            )
-        };
-        if closed {
-            (Span::ZERO, ProbeOutcome::Refused)
+    /// Sends a probe's request to the container that listens. Returns `None` if no status of its server is known.
+    fn serve_probe(
+        &mut self,
+        cx: &mut Cx<'_>,
+        (id, kind): (ContainerId, ProbeKind),
+        (get, port): (&HttpGetAction, i32),
+    ) -> Option<Served> {
+        let (process, sandbox) = self.process_and_sandbox(id)?;
+        let listener = if sandbox.containers.len() == 1 {
+            id
         } else {
-            let result = process.probe(now, request, (sandbox.extra_latency, sandbox.not_ready));
-            let command = container.and_then(|container| {
-                handler_specs::probe_spec(container, request.0)?.exec.as_ref()
-            });
-            let forced_unready = sandbox.not_ready && request.0 == ProbeKind::Readiness;
-            match command.filter(|_| !forced_unready && !process.known_healthy) {
-                Some(exec) => {
-                    let target = (process, spec, now);
-                    exec_probe_outcome(
-                        &self.config.catalog,
-                        target,
-                        (&exec.command, request.1, lookup),
-                        result,
-                    )
-                }
-                None if result.1 == ProbeOutcome::Success => {
-                    (result.0, refused().unwrap_or(result.1))
-                }
-                None => result,
+            self.find_listener(sandbox, port).unwrap_or(id)
+        };
+        let is_new = !process.has_probed[kind as usize];
+        if !is_new && !self.containers.get(&listener)?.has_error_statuses {
+            return None;
+        }
+        let address = sandbox.ip.clone();
+        self.catch_up(cx, listener);
+        let given = get
+            .http_headers
+            .iter()
+            .map(|header| (header.name.to_string(), header.value.to_string()));
+        let headers: Vec<(String, String)> =
+            [("Host".to_owned(), format!("{address}:{port}"))].into_iter().chain(given).collect();
+        let mut target = format!("/{}", get.path.trim_start_matches('/'));
+        let mut served = Served::Unknown;
+        for _ in 0..MAX_REDIRECTS {
+            let request = HttpRequest {
+                method: "GET",
+                target: &target,
+                headers: &headers,
+                ..HttpRequest::default()
+            };
+            served = self.serve(cx.now(), listener, (&request, port), get.scheme == "HTTPS");
+            let Served::Response((300..400, headers, _)) = &served else { break };
+            let Some((_, location)) = headers.iter().find(|(name, _)| name == "Location") else {
+                break;
+            };
+            let path =
+                location.strip_prefix(&format!("http://{address}:{port}")).unwrap_or(location);
+            if !path.starts_with('/') {
+                break;
             }
+            target = path.to_owned();
+        }
+        let is_stock =
+            self.containers.get(&listener)?.has_error_statuses && !self.is_entered(listener);
+        if is_new && matches!(served, Served::Unknown) && !is_stock {
+            self.record_guess(id, GuessKind::Response, &format!("GET {target}"));
+        }
+        self.containers.get_mut(&id)?.has_probed[kind as usize] = true;
+        Some(served)
+    }
+
+    pub(super) fn report_probe(
+        &mut self,
+        cx: &mut Cx<'_>,
+        (container, probe): (ContainerId, ProbeKind),
+        delay: Span,
+        result: ProbeResult,
+    ) {
+        let Some(pod) = self.containers.get(&container).map(|process| process.pod) else { return };
+        let reply = match result {
+            Ok(outcome) => RuntimeReply::Probed { pod, container, probe, outcome },
+            Err(status) => RuntimeReply::ProbeFailed {
+                pod,
+                container,
+                probe,
+                output: arcstr::format!("{status}"),
+            },
+        };
+        self.reply(cx, self.config.call + delay, reply);
+        if result != Ok(ProbeOutcome::Success)
+            && let Some(process) = self.containers.get_mut(&container)
+        {
+            process.record_probe_failure(probe, cx.now() + self.config.call + delay);
         }
     }
 
@@ -123,36 +203,16 @@ impl Runtime {
         opens(process) || running.any(|other| opens(other))
     }
 
-    /// Whether a command in a running container can reach a Service or a port of its own pod.
-    fn can_reach_from(&self, sandbox: &Sandbox, need: &ServiceDependency) -> Option<bool> {
-        if need.service != shell::LOCALHOST {
-            return self.can_reach(need, &sandbox.pod);
-        }
-        let port = need.port?;
-        let all = sandbox.containers.iter().filter_map(|id| self.containers.get(id));
-        let mut running = all.filter(|process| process.is_running());
-        // If the port may be open, the result is unknown, because it depends on the program that is
-        // listening.
-        let may_listen = |process: &ContainerProcess| {
-            process.model.ports.as_ref().is_none_or(|ports| ports.contains(&port))
-        };
-        (!running.any(|process| may_listen(process))).then_some(false)
-    }
-
-    /// Predicts a hook that began `elapsed` ago.
+    /// Answers a hook that the container's shell does not run.
     pub(super) fn run_hook(
         &self,
         cx: &mut Cx<'_>,
         container: ContainerId,
         (hook, timeout): (HookKind, Span),
-        elapsed: Span,
     ) {
         let Some((process, sandbox)) = self.process_and_sandbox(container) else { return };
         let spec: &PodSpec = &sandbox.pod.spec;
-        let files = match hook {
-            HookKind::PostStart => program_files(&self.config.catalog, process, spec, cx.now()),
-            HookKind::PreStop => container_files(&self.config.catalog, process, spec, cx.now()),
-        };
+        let files = FileChanges::default().and_others(true);
         let (duration, outcome) = match handler_specs::hook_action(
             &self.config.catalog,
             (spec, process.index),
@@ -181,51 +241,6 @@ impl Runtime {
         let (duration, outcome) =
             if late { (timeout, ProbeOutcome::TimedOut) } else { (duration, outcome) };
         let reply = RuntimeReply::HookEnded { pod: process.pod, container, hook, outcome };
-        self.reply(cx, self.config.call + duration.saturating_sub(elapsed), reply);
-    }
-}
-
-/// The files that a container's program has created and removed so far.
-fn program_files(
-    catalog: &Catalog,
-    process: &ContainerProcess,
-    spec: &PodSpec,
-    now: SimTime,
-) -> FileChanges {
-    let (behavior, since) = (process.behavior.as_ref(), process.running_since());
-    let files = behavior.zip(since).map(|(behavior, since)| behavior.files.after(now.since(since)));
-    files.unwrap_or_else(|| FileChanges::at_start(catalog, spec, process.index))
-}
-
-/// Like `program_files`, but allows for unknown files written by a postStart hook.
-fn container_files(
-    catalog: &Catalog,
-    process: &ContainerProcess,
-    spec: &PodSpec,
-    now: SimTime,
-) -> FileChanges {
-    let hook = process.index.of(spec).and_then(|container| container.post_start());
-    let others = hook.is_some_and(|hook| hook.exec.is_some());
-    program_files(catalog, process, spec, now).and_others(others)
-}
-
-/// Uses the command's exit code if it is known, otherwise the program's `result`.
-fn exec_probe_outcome(
-    catalog: &Catalog,
-    (process, spec, now): (&ContainerProcess, &PodSpec, SimTime),
-    (command, timeout, lookup): (&[Str], Span, ServiceLookup<'_>),
-    result: (Span, ProbeOutcome),
-) -> (Span, ProbeOutcome) {
-    if !process.is_running() || process.hangs {
-        return result;
-    }
-    let files = container_files(catalog, process, spec, now);
-    match shell::predict_exec(catalog, (spec, process.index), command, files, lookup) {
-        (None, _) => (timeout, ProbeOutcome::TimedOut),
-        (Some(duration), _) if duration > timeout => (timeout, ProbeOutcome::TimedOut),
-        (Some(_), Some(shell::NOT_STARTED)) => (Span::ZERO, ProbeOutcome::Errored),
-        (Some(duration), Some(0)) => (duration, ProbeOutcome::Success),
-        (Some(duration), Some(_)) => (duration, ProbeOutcome::Unhealthy),
-        (Some(_), None) => result,
+        self.reply(cx, self.config.call + duration, reply);
     }
 }

@@ -1,7 +1,7 @@
 //! The data plane of an ingress controller: its pods forward each request to the Service named by
 //! the Ingress or Gateway API rules.
 
-use crate::api::{ObjectKey, PodSpec, Service};
+use crate::api::{ObjectKey, PodSpec, Service, Str};
 use crate::kernel::Purpose;
 use crate::wire::Cx;
 use crate::wire::gateway_routing_table::{GatewayProgram, RouteDecision};
@@ -23,7 +23,8 @@ const BACKEND_STREAM: Purpose = Purpose::named("backend");
 pub(super) enum IngressRouting {
     /// The program responds itself: it is not an ingress controller, or it redirects.
     Respond,
-    Forward(MatchedRoute, EndpointChoice),
+    /// With the path that replaces the request's, if any.
+    Forward(MatchedRoute, EndpointChoice, Option<Str>),
     Error(Option<MatchedRoute>, RequestLossReason),
 }
 
@@ -58,15 +59,15 @@ impl Runtime {
         };
         if let Some((informer, rules)) = informers(InformerGroup::Ingresses) {
             let table = rules.ingress_rules();
-            if let Some((route, backend)) = table.and_then(|table| {
-                table.lead((program, &|namespace| informer.is_watching_namespace(namespace)), url)
+            if let Some((route, backend, path)) = table.and_then(|table| {
+                table.route((program, &|namespace| informer.is_watching_namespace(namespace)), url)
             }) {
-                return pick_upstream(cx, rules, route, |service| backend.port_of(service));
+                return pick_upstream(cx, rules, (route, path), |service| backend.port_of(service));
             }
         }
         let routed = informers(InformerGroup::Gateways).and_then(|(informer, rules)| {
             route_by_gateway(cx, rules, (spec, url)).filter(|routing| match routing {
-                IngressRouting::Forward(route, _) | IngressRouting::Error(Some(route), _) => {
+                IngressRouting::Forward(route, ..) | IngressRouting::Error(Some(route), _) => {
                     informer.is_watching_namespace(&route.by.namespace)
                 }
                 IngressRouting::Respond | IngressRouting::Error(None, _) => true,
@@ -94,7 +95,7 @@ fn route_by_gateway(
             if table.fault(&route.by.namespace, backend, service).is_some() {
                 return Some(IngressRouting::Error(Some(route), RequestLossReason::BadBackend));
             }
-            pick_upstream(cx, rules, route, |_| Some(backend.port()))
+            pick_upstream(cx, rules, (route, None), |_| Some(backend.port()))
         }
     })
 }
@@ -107,7 +108,7 @@ fn route_by_gateway(
 fn pick_upstream(
     cx: &mut Cx<'_>,
     rules: &ProxyRules,
-    route: MatchedRoute,
+    (route, path): (MatchedRoute, Option<Str>),
     port: impl FnOnce(&Service) -> Option<i32>,
 ) -> IngressRouting {
     let service = rules.get(&route.service);
@@ -120,7 +121,7 @@ fn pick_upstream(
     };
     let index = cx.chance(UPSTREAM_POD_STREAM).index(endpoints.count);
     match endpoints.describe_choice(SelectionMethod::Controller, endpoints.endpoint_at(index)) {
-        Some(choice) => IngressRouting::Forward(route, choice),
+        Some(choice) => IngressRouting::Forward(route, choice, path),
         None => IngressRouting::Error(Some(route), RequestLossReason::Unavailable),
     }
 }

@@ -14,6 +14,7 @@
 //! | `pod_inspection` | containers and the network, for `logs` and `exec` |
 //! | `processes` | the shell, files and logs inside containers |
 //! | `pod_requests` | network requests of the shell's commands |
+//! | `http_responses` | a server's response to a command, a probe or a client; proxies |
 //! | `config` | latencies, images, behaviour of applications |
 //! | `image_store` | the image store and pulls |
 //! | `container_process` | one container: lifecycle, work, CPU, queue |
@@ -52,6 +53,7 @@ mod dump_readiness;
 mod endpoint_selection;
 mod handler_execution;
 mod handler_specs;
+mod http_responses;
 mod image_store;
 mod in_machine_faults;
 mod in_pod_informers;
@@ -76,7 +78,7 @@ mod watches_required_by_image;
 use std::sync::Arc;
 
 use crate::api::{ObjectKey, Str, Uid};
-use crate::kernel::{OrderedMap, OrderedSet, Shared, Slot, StartReason};
+use crate::kernel::{OrderedMap, Shared, Slot, StartReason};
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerId, RuntimeReply, SandboxId};
 use crate::wire::kubelet_messages::KubeletIn;
@@ -100,8 +102,8 @@ pub use node_usage::NodeResourceLimits;
 pub use pod_inspection::ContainerRun;
 #[doc(hidden)]
 pub use processes::{
-    ExternalProgram, FileContent, LogCursor, LogLine, MAX_CATCH_UP_ROUNDS, MAX_LOG_BYTES, Session,
-    SessionOutput,
+    ExternalProgram, FileContent, LogCursor, LogLine, MAX_CATCH_UP_ROUNDS, MAX_LOG_BYTES,
+    ProgramFinding, Session, SessionOutput, WorkloadId, placeholder_token,
 };
 use sandbox::Sandbox;
 
@@ -148,8 +150,7 @@ pub struct Runtime {
     sandboxes: OrderedMap<SandboxId, Shared<Sandbox>>,
     containers: OrderedMap<ContainerId, Shared<ContainerProcess>>,
     processes: processes::NodeProcesses,
-    /// Containers that wait for a Service to become reachable.
-    awaiting_service: OrderedSet<ContainerId>,
+    upstream_calls: http_responses::UpstreamCalls,
     /// The sandboxes that have a probe that is expected to keep succeeding, with their pod UIDs.
     steady: OrderedMap<SandboxId, Uid>,
     lets_probes_sleep: bool,
@@ -180,7 +181,7 @@ impl Runtime {
             sandboxes: OrderedMap::new(),
             containers: OrderedMap::new(),
             processes: processes::NodeProcesses::default(),
-            awaiting_service: OrderedSet::new(),
+            upstream_calls: http_responses::UpstreamCalls::default(),
             steady: OrderedMap::new(),
             lets_probes_sleep: true,
             last_host: 1,
@@ -209,7 +210,8 @@ impl Runtime {
         match msg {
             RuntimeIn::Cri(call) => self.handle_cri_call(cx, call),
             RuntimeIn::Process(message) => self.handle_process_message(cx, *message),
-            RuntimeIn::Rules(rules) => self.write_rules(cx, rules),
+            // The rules are in the kernel (`iptables-restore`), where they outlive the proxy.
+            RuntimeIn::Rules(rules) => self.rules = rules,
             RuntimeIn::Dial(dial) => self.dial(cx, &dial, DnsLookupMode::Travel),
             RuntimeIn::Query(query) => self.serve_dns_query(cx, query),
             RuntimeIn::Resolved(query) => self.on_dns_response(cx, *query),
@@ -238,7 +240,7 @@ impl Runtime {
         self.crash_processes();
         self.sandboxes.clear();
         self.containers.clear();
-        self.awaiting_service.clear();
+        self.upstream_calls = http_responses::UpstreamCalls::default();
         self.steady.clear();
         self.rules = Arc::default();
         self.balancer_state = service_routing::LoadBalancingState::default();

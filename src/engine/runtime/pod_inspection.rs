@@ -55,6 +55,12 @@ impl Runtime {
         runs
     }
 
+    /// The node's IP address.
+    #[doc(hidden)]
+    pub const fn address(&self) -> &Str {
+        &self.machine.address
+    }
+
     /// The packet rules in the machine's kernel.
     #[doc(hidden)]
     pub fn packet_rules(&self) -> &ProxyRules {

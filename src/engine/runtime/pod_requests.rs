@@ -2,17 +2,15 @@
 //!
 //! Simplified: a server answers a request that it has accepted even if it ends meanwhile.
 
-use std::cell::Cell;
 use std::sync::Arc;
 
 use prova_shell::network::{ASSUMED_HEADER, NetworkReply, NetworkRequest};
 
-use crate::api::pod::Probe;
 use crate::api::{Container, Pod};
 use crate::kernel::{SimTime, Span};
-use crate::programs::servers::{HttpRequest, HttpResponse, Page, ServerProcess, status_page};
+use crate::programs::servers::{HttpRequest, HttpResponse, status_page};
 use crate::wire::Cx;
-use crate::wire::cri::{ContainerId, ProbeOutcome};
+use crate::wire::cri::ContainerId;
 use crate::wire::ingress_routing_table::Url;
 use crate::wire::network_messages::{Exchange, LOOPBACK, NetworkMessage, Requester, tcp_endpoint};
 use crate::wire::network_policy_table::ConnectionSource;
@@ -20,8 +18,8 @@ use crate::wire::node_machine_messages::TargetEndpoint;
 use crate::wire::observer_notes::RequestLossReason;
 use crate::wire::process_messages::RequestOrigin;
 
+use super::http_responses::{PROXY_TIMEOUT, ProxyClient, Served};
 use super::ingress_forwarding::IngressRouting;
-use super::processes::FileContent;
 use super::steady_probes::MAX_STEADY_LATENCY;
 use super::{MachineSpec, Runtime};
 
@@ -49,18 +47,21 @@ fn ignores_bodies(container: &Container) -> bool {
         && !contains_any(&["|", "$(", "`", "grep", "tar ", "diff ", ".sh"])
 }
 
-fn http_request(exchange: &Exchange) -> Option<(HttpRequest<'_>, bool)> {
+pub(super) fn http_request(exchange: &Exchange) -> Option<(HttpRequest<'_>, bool)> {
     let NetworkRequest::Http { method, path, headers, tls, .. } = &exchange.request else {
         return None;
     };
     // An ingress controller terminates TLS.
     Some((
-        HttpRequest { client: &exchange.source, method, target: path, headers },
+        HttpRequest { client: &exchange.source, address: "", method, target: path, headers },
         *tls && !exchange.is_forwarded,
     ))
 }
 
-fn http_reply(exchange: &Exchange, (status, mut headers, mut body): HttpResponse) -> NetworkReply {
+pub(super) fn http_reply(
+    exchange: &Exchange,
+    (status, mut headers, mut body): HttpResponse,
+) -> NetworkReply {
     headers.push(("Content-Length".to_owned(), body.len().to_string()));
     if http_request(exchange).is_some_and(|(request, _)| request.method == "HEAD") {
         body.clear();
@@ -160,6 +161,9 @@ impl Runtime {
             NetworkMessage::Reply(Requester::Process(origin), reply) => {
                 self.on_network_reply(cx, origin, reply)
             }
+            NetworkMessage::Reply(Requester::Upstream(id), reply) => {
+                self.on_upstream_reply(cx, id, reply);
+            }
             NetworkMessage::Route(_) | NetworkMessage::Reply(Requester::Outside(_), _) => {}
         }
     }
@@ -202,7 +206,14 @@ impl Runtime {
             return Err(exchange.timed_out());
         }
         exchange.destination().1.ok_or_else(connected)?;
-        let Some((_, id, process)) = self.find_target_container(target) else {
+        let on_loopback =
+            sandbox.containers.iter().filter(|_| exchange.source == LOOPBACK).find_map(|id| {
+                let process: &super::ContainerProcess =
+                    self.containers.get(id).filter(|process| process.is_running())?;
+                self.nginx_of(*id)?.has_port(target.port).then_some((&**sandbox, *id, process))
+            });
+        let Some((_, id, process)) = on_loopback.or_else(|| self.find_target_container(target))
+        else {
             // An unknown program may listen on a port that it does not declare, so no script may rely on a refusal.
             let mut processes = sandbox.containers.iter().filter_map(|id| self.containers.get(id));
             let may_listen =
@@ -234,10 +245,9 @@ impl Runtime {
             };
         match routing {
             IngressRouting::Respond => {
-                let (delay, reply) = self
-                    .respond(cx, &exchange, id)
-                    .unwrap_or_else(|| (Span::ZERO, unknown_response(target)));
-                exchange.reply(cx, delay, reply);
+                if self.respond(cx, &exchange, (id, target)).is_none() {
+                    exchange.reply(cx, Span::ZERO, unknown_response(target));
+                }
             }
             IngressRouting::Error(_, reason) => {
                 let statuses =
@@ -248,7 +258,12 @@ impl Runtime {
                     .map_or(503, |(_, status)| *status);
                 exchange.reply(cx, Span::ZERO, http_reply(&exchange, status_page(status)));
             }
-            IngressRouting::Forward(_, choice) => {
+            IngressRouting::Forward(_, choice, rewritten) => {
+                if let (NetworkRequest::Http { path, .. }, Some(rewritten)) =
+                    (&mut exchange.request, rewritten)
+                {
+                    path.replace_range(..path.find('?').unwrap_or(path.len()), &rewritten);
+                }
                 exchange.pod = self.pod_at(&target.address).cloned();
                 (exchange.source, exchange.is_forwarded) = (target.address.clone(), true);
                 match self.machine.routes.machine_of(&choice.node) {
@@ -261,83 +276,47 @@ impl Runtime {
         }
     }
 
-    fn read_page(&self, now: SimTime, id: ContainerId, path: &str) -> Page {
-        match self.read_file(now, id, path) {
-            FileContent::Bytes(bytes) => Page::File(bytes),
-            FileContent::Directory => Page::Directory,
-            FileContent::Missing => Page::Missing,
-            FileContent::Unknown => Page::Unknown,
-        }
-    }
-
-    /// The outcome of an HTTP probe of a file server whose files a user has changed, which no prediction knows.
-    ///
-    /// Simplified: the Event reports a 403 as 404.
-    pub(super) fn probe_served_files(
-        &self,
-        now: SimTime,
-        id: ContainerId,
-        probe: &Probe,
-    ) -> Option<ProbeOutcome> {
-        let get = probe.http_get.as_ref().filter(|get| {
-            self.is_pod_modified(id) && get.host.is_empty() && get.scheme != "HTTPS"
-        })?;
-        let (process, sandbox) = self.process_and_sandbox(id)?;
-        let (pod, container) = (&*sandbox.pod, process.index.of(&sandbox.pod.spec)?);
-        let server = ServerProcess { catalog: &self.config.catalog, pod, container, now };
-        let target = format!("/{}", get.path.trim_start_matches('/'));
-        let request = HttpRequest { method: "GET", target: &target, ..HttpRequest::default() };
-        let is_file = Cell::new(false);
-        let (status, ..) = server.respond(&request, &|path| {
-            is_file.set(true);
-            self.read_page(now, id, path)
-        })?;
-        let is_own_port = process.is_listening_on_port(
-            server.catalog,
-            container,
-            container.resolve_port(&get.port)?,
-        );
-        // Source: kubernetes/kubernetes:pkg/probe/http/http.go `DoHTTPProbe`.
-        let outcome = if status < 400 { ProbeOutcome::Success } else { ProbeOutcome::NotFound };
-        (is_file.get() && is_own_port).then_some(outcome)
-    }
-
-    /// Lets a container work on a request and log it. `None` if its response is unknown.
+    /// Lets a container work on a request, log it and reply. Returns `None` if its response is unknown.
     fn respond(
         &mut self,
         cx: &mut Cx<'_>,
         exchange: &Exchange,
-        id: ContainerId,
-    ) -> Option<(Span, NetworkReply)> {
+        (id, target): (ContainerId, &TargetEndpoint),
+    ) -> Option<()> {
         self.enter(cx, id);
-        let (now, (request, tls), process) =
-            (cx.now(), http_request(exchange)?, self.containers.get(&id)?);
-        let sandbox = self.sandboxes.get(&process.sandbox)?;
-        let (pod, container) = (&*sandbox.pod, process.index.of(&sandbox.pod.spec)?);
-        let server = ServerProcess { catalog: &self.config.catalog, pod, container, now };
-        if server.rejects_protocol(tls) {
-            return None;
-        }
-        let known = server.respond(&request, &|path| self.read_page(now, id, path));
-        let line = known.as_ref().and_then(|response| server.request_log(&request, response));
-        let response = known.or_else(|| {
-            let text = format!(
-                "[prova] pod {} answered; the status and body of its response are not simulated\n",
-                pod.metadata.name
-            );
-            let headers = vec![(ASSUMED_HEADER.to_owned(), text.trim_end().to_owned())];
-            exchange.accepts_placeholder.then(|| (200, headers, text.into_bytes()))
-        })?;
-        let (cpu, slow, sandbox) = (server.request_cpu(), sandbox.extra_latency, process.sandbox);
+        let (now, (request, tls)) = (cx.now(), http_request(exchange)?);
+        let request = HttpRequest { address: &target.address, ..request };
+        let known = match self.serve(now, id, (&request, target.port), tls) {
+            Served::Response(response) => Some(response),
+            Served::Proxy(upstream) => {
+                let client = ProxyClient::Command(Box::new(exchange.clone()), target.port);
+                self.call_upstream(cx, id, (client, PROXY_TIMEOUT), upstream);
+                return Some(());
+            }
+            Served::WrongProtocol => return None,
+            Served::Unknown => None,
+        };
+        let (process, sandbox) = self.process_and_sandbox(id)?;
+        let (cpu, slow, sandbox) =
+            (self.server_process(now, id)?.request_cpu(), sandbox.extra_latency, process.sandbox);
         let process = self.containers.get_mut(&id)?;
         let delay = process.work_on_request(now, cpu) + slow;
         if process.queueing_delay(now) + slow > MAX_STEADY_LATENCY {
             self.wake_probes(cx, sandbox);
         }
-        if let Some(line) = line {
-            self.append_log(cx, id, &line);
+        if let Some(response) = &known {
+            self.log_request(cx, id, (&request, target.port), response);
         }
-        Some((delay, http_reply(exchange, response)))
+        let response = known.or_else(|| {
+            let text = format!(
+                "[prova] pod {} answered; the status and body of its response are not simulated\n",
+                target.pod.name
+            );
+            let headers = vec![(ASSUMED_HEADER.to_owned(), text.trim_end().to_owned())];
+            exchange.accepts_placeholder.then(|| (200, headers, text.into_bytes()))
+        })?;
+        exchange.reply(cx, delay, http_reply(exchange, response));
+        Some(())
     }
 }
 

@@ -46,11 +46,7 @@ impl Runtime {
         let Some(container) = process.index.of(&sandbox.pod.spec) else { return false };
         let Some(probe) = handler_specs::probe_spec(container, kind) else { return false };
         if probe.exec.is_some() {
-            let age = now.since(process.running_since().unwrap_or(now));
-            return process
-                .behavior
-                .as_ref()
-                .is_none_or(|behavior| behavior.files.after(age) == behavior.files);
+            return true;
         }
         // Checking the maximum container age is sufficient, because a program that starts failing after some
         // time never recovers.

@@ -300,7 +300,7 @@ impl TrafficGenerator {
             door: self.client.door,
             source: u32::try_from(number % u64::from(self.client.sources.max(1))).unwrap_or(0),
             pod: None,
-            url: None,
+            url: self.client.url.clone(),
         };
         cx.send(machine, RuntimeIn::Dial(Box::new(dial)));
     }

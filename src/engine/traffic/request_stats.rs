@@ -50,7 +50,7 @@ impl ClientRequestStats {
     pub(super) fn record_loss(&mut self, reason: RequestLossReason) {
         match reason {
             RequestLossReason::NoEndpoint | RequestLossReason::Unavailable => self.no_endpoint += 1,
-            RequestLossReason::Refused => self.refused += 1,
+            RequestLossReason::Refused | RequestLossReason::ErrorStatus(_) => self.refused += 1,
             RequestLossReason::TimedOut => self.timed_out += 1,
             RequestLossReason::Closed
             | RequestLossReason::Pending

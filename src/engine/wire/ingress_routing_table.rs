@@ -2,11 +2,13 @@
 
 use std::sync::Arc;
 
-use crate::api::ingress::{IngressBackend, IngressRules, find_best_rule};
+use crate::api::ingress::{IngressBackend, IngressRules, PathRule, find_best_rule};
 use crate::api::{Kind, ObjectKey, Str, Time, Unstructured};
 use crate::kernel::OrderedMap;
 
 use crate::programs::reference::repository;
+
+use super::ingress_annotations::{self, PathOptions};
 
 #[doc(hidden)]
 pub use crate::aliases::wire_ingress_routing_table::*;
@@ -22,7 +24,7 @@ const DEFAULT_CLASS: &str = "ingressclass.kubernetes.io/is-default-class";
 /// `traefikDefaultIngressClassController`; nginx/kubernetes-ingress:internal/k8s/controller.go
 /// `IngressControllerName`.
 const CONTROLLERS: &[(&str, &str)] = &[
-    ("ingress-nginx/controller", "k8s.io/ingress-nginx"),
+    ("ingress-nginx/controller", ingress_annotations::CONTROLLER),
     ("traefik", "traefik.io/ingress-controller"),
     ("nginx/nginx-ingress", "nginx.org/ingress-controller"),
 ];
@@ -76,7 +78,7 @@ pub struct MatchedRoute {
 #[derive(Clone, Debug, Default)]
 pub struct IngressTable {
     /// The Ingresses, sorted from oldest to newest.
-    ingresses: OrderedMap<(Option<Time>, ObjectKey), Arc<IngressRules>>,
+    ingresses: OrderedMap<(Option<Time>, ObjectKey), Arc<(IngressRules, PathOptions)>>,
     classes: OrderedMap<Str, IngressClassInfo>,
 }
 
@@ -91,7 +93,10 @@ impl IngressTable {
     pub fn set_ingress(&mut self, key: &ObjectKey, ingress: Option<&Unstructured>) {
         self.ingresses.retain(|(_, existing), _| existing != key);
         let rules = ingress.and_then(|ingress| {
-            Some((ingress.metadata.creation_timestamp, IngressRules::of(ingress)?))
+            let rules = IngressRules::of(ingress)?;
+            let options =
+                PathOptions::new(&ingress.metadata, rules.paths.iter().map(|rule| &rule.path));
+            Some((ingress.metadata.creation_timestamp, (rules, options)))
         });
         if let Some((since, rules)) = rules {
             self.ingresses.insert((since, key.clone()), Arc::new(rules));
@@ -133,15 +138,60 @@ impl IngressTable {
         (controller, watches): (&str, &dyn Fn(&Str) -> bool),
         url: &Url,
     ) -> Option<(MatchedRoute, &IngressBackend)> {
-        let ingresses = self.ingresses.values().map(AsRef::as_ref);
-        let ingresses = ingresses
-            .filter(|ingress| self.belongs(ingress, controller) && watches(&ingress.key.namespace));
-        let (ingress, rule, backend) = find_best_rule(ingresses, (&url.host, &url.path))?;
+        self.route((controller, watches), url).map(|(route, backend, _)| (route, backend))
+    }
+
+    /// The same, with the path that the controller sends on if it has rewritten it.
+    pub fn route(
+        &self,
+        (controller, watches): (&str, &dyn Fn(&Str) -> bool),
+        url: &Url,
+    ) -> Option<(MatchedRoute, &IngressBackend, Option<Str>)> {
+        let entries = self.ingresses.values().map(AsRef::as_ref);
+        let entries = entries.filter(|(ingress, _)| {
+            self.belongs(ingress, controller) && watches(&ingress.key.namespace)
+        });
+        let by_regex = (controller == ingress_annotations::CONTROLLER)
+            .then(|| match_by_regex(entries.clone(), url))
+            .flatten();
+        let (ingress, rule, backend) = match &by_regex {
+            Some((ingress, rule, _)) => (*ingress, Some(*rule), &rule.backend),
+            None => find_best_rule(entries.map(|(ingress, _)| ingress), (&url.host, &url.path))?,
+        };
         let rule =
             rule.map(|rule| format!("{}{}", rule.host, rule.path).into()).unwrap_or_default();
         let (by, service) = (ingress.key.clone(), backend.service.clone());
-        Some((MatchedRoute { kind: Kind::Ingress, by, rule, service }, backend))
+        Some((
+            MatchedRoute { kind: Kind::Ingress, by, rule, service },
+            backend,
+            by_regex.map(|(.., path)| path),
+        ))
     }
+}
+
+/// Once an Ingress asks for regular expressions, ingress-nginx tries all paths of its host as such, longest first.
+fn match_by_regex<'r>(
+    entries: impl Iterator<Item = &'r (IngressRules, PathOptions)> + Clone,
+    url: &Url,
+) -> Option<(&'r IngressRules, &'r PathRule, Str)> {
+    entries.clone().find(|(_, options)| options.uses_regex)?;
+    let rules = entries.flat_map(|(ingress, options)| {
+        ingress.paths.iter().enumerate().map(move |(index, rule)| (ingress, options, index, rule))
+    });
+    let host_score = |rule: &PathRule| {
+        Some(
+            PathRule { path: "/".into(), kind: Default::default(), ..rule.clone() }
+                .fits(&url.host, "/")?
+                .0,
+        )
+    };
+    let best = rules.clone().filter_map(|(.., rule)| host_score(rule)).max()?;
+    let of_host = rules.filter(|(.., rule)| host_score(rule) == Some(best));
+    of_host.clone().find(|(_, options, ..)| options.uses_regex)?;
+    let matching = of_host.filter_map(|(ingress, options, index, rule)| {
+        Some((ingress, rule, options.forwarded_path((index, &rule.path), &url.path)?))
+    });
+    matching.min_by_key(|(_, rule, _)| std::cmp::Reverse(rule.path.len()))
 }
 
 #[cfg(test)]

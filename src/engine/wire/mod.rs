@@ -19,7 +19,7 @@
 //! | `gateway_routing_table` | Gateway API routing |
 //! | `request_hop` | one machine's routing of a connection: name, rule, pod |
 //! | `manual_deployment_messages` | inboxes without Kubernetes: an administrator, and Docker on each machine |
-//! | `ingress_routing_table` | Ingress routing |
+//! | `ingress_routing_table` `ingress_annotations` | Ingress routing |
 //! | `credentials` | credentials and impersonation |
 //! | `stats_summary` | the stats summary of a node and its pods |
 //! | `observer_notes` | facts for the observers |
@@ -62,6 +62,8 @@ pub mod etcdctl_commands;
 #[doc(hidden)]
 pub mod external_writes;
 pub mod gateway_routing_table;
+#[doc(hidden)]
+pub mod ingress_annotations;
 pub mod ingress_routing_table;
 pub mod kube_proxy_messages;
 pub mod kubectl_messages;

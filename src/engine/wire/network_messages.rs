@@ -20,6 +20,8 @@ pub enum Requester {
     Process(RequestOrigin),
     /// A client outside the cluster, which chooses the number.
     Outside(u64),
+    /// A proxy in a pod, with the number of its call.
+    Upstream(u64),
 }
 
 /// A request on its way.
@@ -39,6 +41,8 @@ pub struct Exchange {
     pub is_forwarded: bool,
     /// Whether its first packet was dropped and sent again.
     pub is_retransmitted: bool,
+    /// How many proxies have passed it on.
+    pub proxy_hops: u8,
 }
 
 #[derive(Clone, Debug)]
@@ -70,6 +74,7 @@ impl Exchange {
             accepts_placeholder: true,
             is_forwarded: false,
             is_retransmitted: false,
+            proxy_hops: 0,
         }
     }
 

@@ -226,6 +226,8 @@ pub struct ServeRequest {
     pub target: TargetEndpoint,
     /// The source, for NetworkPolicy checks.
     pub from: ConnectionSource,
+    /// The requested URL, if the client has one.
+    pub url: Option<Arc<Url>>,
 }
 
 /// A fault to inject into a machine, or to clear.

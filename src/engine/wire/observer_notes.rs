@@ -362,4 +362,6 @@ pub enum RequestLossReason {
     BadBackend,
     /// DNS resolution failed: no DNS pod is ready, or the queried one did not respond.
     NoDns,
+    /// The pod's server answered with this status, which is 400 or more.
+    ErrorStatus(u16),
 }

@@ -187,6 +187,7 @@ const fn digest_code(reason: RequestLossReason) -> u64 {
         RequestLossReason::NoRule => 5,
         RequestLossReason::Unavailable => 6,
         RequestLossReason::BadBackend => 7,
+        RequestLossReason::ErrorStatus(_) => 8,
     }
 }
 

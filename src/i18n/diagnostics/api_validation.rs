@@ -322,6 +322,16 @@ super::codes! {
                service accounts or persistent volumes, which only the API server knows. Objects other than pods do \
                nothing in the folder either. The kubelet skips such a file and logs the reason only on the machine.";
     }
+    INGRESS_ANNOTATION = "P0340" {
+        "{name} notu yönlendirmeyi değiştirir, ama benzetilmiyor",
+        "the annotation {name} changes the routing, but is not simulated";
+        help: "bu Ingress'ten geçen trafikle ilgili sonuçlar belirsiz sayılır",
+              "a verdict on the traffic through this Ingress is inconclusive";
+        page: "Prova, ingress-nginx notlarından yalnızca `rewrite-target` ile `use-regex` notlarını uygular. Kimlik \
+               doğrulama, canary ve yeniden yönlendirme gibi notlar yokmuş gibi davranır.",
+              "Of the annotations of ingress-nginx, Prova applies only `rewrite-target` and `use-regex`. It routes \
+               requests as if those for authentication, canaries, redirects and the like were absent.";
+    }
     MILLIBYTES = "P0339" {
         "kesirli bayt değeri: {value} içindeki `m` megabayt değil, baytın binde biri demektir",
         "fractional byte value: the `m` in {value} means thousandths of a byte, not megabytes";

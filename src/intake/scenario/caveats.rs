@@ -20,7 +20,6 @@ pub(super) mod missing_ingress_controller;
 mod missing_rbac_permissions;
 pub(super) mod missing_service_account_tokens;
 pub(super) mod network_policy_unspecified_caller;
-mod nginx_config;
 pub(super) mod object_index;
 mod pod_node_prerequisites;
 pub(super) mod predict_generated_secrets;
@@ -41,7 +40,10 @@ use super::schema::Traffic;
 use crate::api::persistent_volume_claim::template_storage_class;
 use crate::api::service::ServiceType;
 use crate::api::storage_capacity::{CsiStorageCapacity, is_capacity_tracking_enabled};
-use crate::api::{Kind, Object, PersistentVolumeClaim, Resource as _, StorageClass};
+use crate::api::{
+    Kind, Object, ObjectKey, ObjectMeta, PersistentVolumeClaim, Resource as _, StorageClass,
+    Unstructured,
+};
 use crate::kernel::{OrderedSet, StableSort as _};
 use crate::programs::Catalog;
 use crate::scenario::manifest::Manifest;
@@ -145,7 +147,6 @@ fn collect_caveats(catalog: &Catalog, given: &[&Object], manifests: &[&Manifest]
             caveats.extend(service_target_ports::target_port_caveats(object, spec, &all));
             caveats.extend(probes::probe_caveats(object, spec, &all));
             caveats.extend(stateful_set_peer_dns::peer_dns_caveat(object, spec, &all));
-            caveats.extend(nginx_config::nginx_caveats(object, spec, &all));
         }
         if let Object::Service(service) = object
             && service.spec.kind == ServiceType::ExternalName
@@ -318,6 +319,13 @@ impl Caveat {
         }
     }
 
+    /// A caveat about an object that a run has found.
+    #[doc(hidden)]
+    pub fn about((kind, key): &(Kind, ObjectKey), field: &str, turn: CaveatKind) -> Caveat {
+        let metadata = ObjectMeta::named(key.namespace.clone(), key.name.clone());
+        Caveat::new(&Object::Stored(Unstructured { kind: *kind, metadata }.into()), field, turn)
+    }
+
     /// The affected object.
     #[doc(hidden)]
     pub fn subject(&self) -> &ObjectRef {
@@ -464,35 +472,4 @@ impl Caveat {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::scenario::load::load_manifests;
-    use crate::scenario::source::InMemorySources;
-
-    pub(super) fn find_caveats_in_yaml(text: String) -> Vec<Caveat> {
-        let sources = InMemorySources::new().with("a.yaml", text);
-        let read = load_manifests(&["a.yaml"], &sources).value.expect("manifests");
-        find_caveats(Catalog::built_in(), &read.iter().collect::<Vec<_>>())
-    }
-
-    #[test]
-    fn warns_about_unknown_provisioner_for_unused_pvc_with_immediate_binding() {
-        let count = |mode: &str, more: &str| {
-            let text = format!(
-                "apiVersion: storage.k8s.io/v1\nkind: StorageClass\nmetadata: {{name: fast}}\nprovisioner: \
-                 nfs.example.com\nvolumeBindingMode: {mode}\n---\napiVersion: v1\nkind: PersistentVolumeClaim\n\
-                 metadata: {{name: a}}\nspec: {{accessModes: [ReadWriteOnce], storageClassName: fast, resources: \
-                 {{requests: {{storage: 1Gi}}}}}}\n{more}"
-            );
-            find_caveats_in_yaml(text)
-                .iter()
-                .filter(|caveat| caveat.turn == CaveatKind::Asks)
-                .count()
-        };
-        let volume = "---\napiVersion: v1\nkind: PersistentVolume\nmetadata: {name: v}\nspec: {accessModes: \
-                      [ReadWriteOnce], storageClassName: fast, capacity: {storage: 1Gi}, hostPath: {path: /x}}\n";
-        assert_eq!(count("Immediate", ""), 1);
-        assert_eq!(count("WaitForFirstConsumer", ""), 0, "not requested yet");
-        assert_eq!(count("Immediate", volume), 0, "it gets this one");
-    }
-}
+mod tests;

@@ -324,8 +324,13 @@ fn job_can_finish(catalog: &Catalog, job: &Job, all: Option<&ObjectIndex<'_>>) -
         let Ok(index) = u16::try_from(index) else { return true };
         let behavior =
             shell::predict_behavior(catalog, (spec, ContainerIndex(index)), meta, &exists);
-        let never =
-            behavior.as_ref().is_some_and(|behavior| behavior.end == shell::ProcessEnd::Never);
+        let never = behavior.as_ref().is_some_and(|behavior| match behavior.end {
+            shell::ProcessEnd::Never => true,
+            shell::ProcessEnd::Unknown(_) => {
+                shell::waits_for_server(catalog, spec, ContainerIndex(index))
+            }
+            shell::ProcessEnd::Exits(..) => false,
+        });
         !never && (behavior.is_some() || !shell::is_server(catalog, container))
     })
 }

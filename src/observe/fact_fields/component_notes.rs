@@ -173,5 +173,6 @@ pub fn loss_reason_name(reason: RequestLossReason) -> &'static str {
         RequestLossReason::Unavailable => "unavailable",
         RequestLossReason::BadBackend => "bad-backend",
         RequestLossReason::NoDns => "no-dns",
+        RequestLossReason::ErrorStatus(_) => "error-status",
     }
 }

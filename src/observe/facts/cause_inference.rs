@@ -156,7 +156,9 @@ impl FactStore {
                     .find_map(|slot| self.active_faults.process_fault_since(slot, sent));
                 fault.or_else(|| endpoints(&dns_service_key()))
             }
-            RequestLossReason::NoRule | RequestLossReason::BadBackend => None,
+            RequestLossReason::NoRule
+            | RequestLossReason::BadBackend
+            | RequestLossReason::ErrorStatus(_) => None,
             RequestLossReason::Closed
             | RequestLossReason::Pending
             | RequestLossReason::NoName

@@ -2,8 +2,7 @@
 //!
 //! Short models are defined next to the rule that they refine; search for `ProgramModel::`.
 
-pub mod nginx_config_parser;
-mod nginx_directive_contexts;
+pub mod nginx;
 pub(crate) mod postgres_argument_checks;
 mod postgres_settings_table;
 pub(crate) mod redis_argument_checks;

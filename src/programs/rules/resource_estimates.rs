@@ -15,7 +15,8 @@ const DEFAULT_MEMORY: u64 = 48 << 20;
 /// Source: moby/moby:daemon/daemon_unix.go `linuxMinMemory`.
 const MIN_MEMORY: u64 = 6 << 20;
 
-/// Estimates a container's memory usage in bytes: half of its request, or else half of its limit.
+/// Estimates a container's memory usage in bytes. Without a figure in the catalogue, it is half of the request, or else
+/// half of the limit.
 pub fn estimate_memory_bytes(catalog: &Catalog, container: &Container) -> u64 {
     let amount = |list: &ResourceList| {
         let bytes = list.get(&well_known_constants::MEMORY)?.value();
@@ -42,7 +43,12 @@ pub fn estimate_memory_bytes(catalog: &Catalog, container: &Container) -> u64 {
     } else {
         0
     };
-    request.map_or(DEFAULT_MEMORY, |bytes| bytes / 2).max(MIN_MEMORY).max(min).max(heap)
+    let idle = match program.idle_mebibytes {
+        Some(mebibytes) => u64::from(mebibytes) << 20,
+        None if min > 0 || command.first().is_some_and(|name| name == "sleep") => 0,
+        None => request.map_or(DEFAULT_MEMORY, |bytes| bytes / 2),
+    };
+    idle.max(MIN_MEMORY).max(min).max(heap)
 }
 
 /// Whether an option or a mounted file (not read here) may disable MySQL's performance schema, which uses

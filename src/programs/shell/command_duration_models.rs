@@ -7,8 +7,8 @@
 use crate::kernel::Span;
 pub(super) use crate::reference::contains_word;
 
-use super::ServiceDependency;
-use super::contacted_hosts::ContactedHost;
+use prova_shell::Wrapper;
+
 use super::stress_resource_usage::{self, StressLoad};
 
 /// The modeled behavior of a command.
@@ -19,21 +19,11 @@ pub(super) enum CommandModel {
         duration: Span,
         code: Option<i32>,
     },
-    /// Exits immediately and is assumed to succeed.
-    AssumedSuccess,
     RunsForever,
     /// Runs forever and consumes these resources.
     GeneratesLoad(StressLoad),
     /// The behavior depends on the image.
     Unknown,
-    /// Succeeds if the host is reachable.
-    Contacts(ServiceDependency),
-    /// Succeeds if these files exist.
-    Reads(Vec<String>),
-    /// Runs the command that starts at this argument index, with an optional timeout.
-    Wraps(usize, Option<Span>),
-    /// Runs this shell script.
-    Script(String),
     /// Exits with this code if the file is missing. Otherwise the behavior is unknown.
     RequiresFile(String, i32),
 }
@@ -53,23 +43,23 @@ const INSTANT_COMMANDS: &str = "addgroup adduser awk base64 basename blkid bzip2
     ps pwd readlink realpath rev rm rmdir route sed seq sha1sum sha256sum shred sort split ss \
     ssh-keygen strings stty swapoff sync sysctl tac tar tee touch tput tr tree truncate tty \
     ulimit umask uname uniq unlink unzip update-ca-certificates uptime useradd usermod uuidgen \
-    wc who whoami xargs xxd xz yq zcat zip";
+    wc who whoami xargs xxd xz yq zcat zip \
+    cat curl dig getent head host less ls more nc ncat netcat nslookup stat tail wget";
 /// Commands that exit immediately and report the result of a check in their exit code.
-const CHECK_COMMANDS: &str = "[[ cmp diff egrep fgrep fuser grep kill killall mountpoint pgrep pidof pkill read type \
-    which";
-/// Commands that contact a host, which is assumed to respond.
-const NETWORK_CLIENTS: &str = "curl dig getent host nc ncat netcat nslookup wget";
+const CHECK_COMMANDS: &str =
+    "cmp diff egrep fgrep fuser grep kill killall mountpoint pgrep pidof pkill which";
+/// Commands that create files whose names are not known.
+const FILE_CREATING_COMMANDS: &str = "bzip2 cp cpio dd fallocate gpg gunzip gzip install keytool ln mkdir mkfifo mktemp mount mv \
+    openssl split ssh-keygen tar tee touch truncate unzip xargs xz zip";
 /// Commands that download or install something and exit.
 const DOWNLOAD_COMMANDS: &str = "apk apt apt-get aws dnf gcloud git gsutil kubectl pip pip3 yum";
 /// The assumed duration of a download. Simplified: the real duration depends on what is downloaded.
 const DOWNLOAD_TIME: Span = Span::secs(5);
 /// Commands that run another command, with the minimum number of operands before it.
 const WRAPPERS: &[(&str, usize)] = &[
-    ("builtin", 0),
     ("busybox", 0),
     ("catatonit", 0),
     ("chroot", 1),
-    ("command", 0),
     ("dumb-init", 0),
     ("gosu", 1),
     ("ionice", 0),
@@ -123,11 +113,50 @@ const INFINITE_LOOP_MARKERS: &[&str] = &[
 /// The assumed run time of an inline script. Simplified: the real run time depends on the script.
 const INLINE_SCRIPT_TIME: Span = Span::secs(5);
 
-/// Whether a program may create untracked files, by downloading or by running a script.
-pub(super) fn may_create_files(name: &str) -> bool {
+/// Whether a command may create files that it does not get from the shell.
+pub(super) fn may_create_files(argv: &[String]) -> bool {
+    let name = argv.first().and_then(|path| path.rsplit('/').next()).unwrap_or_default();
+    let has_output = || {
+        let is_option = |word: &String| {
+            word.starts_with("--output")
+                || word.starts_with('-') && !word.starts_with("--") && word.contains(['o', 'O'])
+        };
+        argv.iter().any(is_option)
+    };
+    let discards = argv.iter().any(|word| {
+        ["-", "/dev/null", "--spider"].contains(&word.as_str()) || word.ends_with("O-")
+    });
     contains_word(DOWNLOAD_COMMANDS, name)
-        || ["curl", "wget"].contains(&name)
+        || contains_word(FILE_CREATING_COMMANDS, name)
+        || !discards && (name == "wget" || name == "curl" && has_output())
         || INTERPRETERS.iter().any(|(program, ..)| *program == name)
+}
+
+/// Whether a command reports the result of a check in its exit code.
+pub(super) fn is_check(name: &str) -> bool {
+    contains_word(CHECK_COMMANDS, name)
+}
+
+/// Finds the command that a program such as `tini` runs, after its options and operands.
+pub(super) fn wrapper(path: &str, arguments: &[Argument]) -> Option<Wrapper> {
+    let name = path.rsplit('/').next().unwrap_or(path);
+    let (_, operands) = WRAPPERS.iter().find(|(wrapper, _)| *wrapper == name)?;
+    let is_option = |argument: &&Argument| {
+        argument.as_deref().is_some_and(|text| {
+            text.starts_with('-')
+                || text.contains('=')
+                || text.parse::<i32>().is_ok() && *operands == 0
+        })
+    };
+    let has_user =
+        name == "sudo" && arguments.iter().flatten().next().is_some_and(|option| option == "-u");
+    let first =
+        if has_user { 2 } else { arguments.iter().take_while(is_option).count() + operands };
+    (first < arguments.len()).then(|| Wrapper {
+        first: first + 1,
+        is_init: contains_word("catatonit dumb-init tini", name),
+        changes_user: contains_word("gosu su-exec sudo", name),
+    })
 }
 
 /// Whether a modeled program can listen on a port.
@@ -155,23 +184,12 @@ pub(super) fn model_command(name: &str, arguments: &[Argument], stdin: bool) -> 
     }
     match name {
         _ if is_own_program => CommandModel::Unknown,
-        "true" | ":" => immediate_exit_model(0),
-        "false" => immediate_exit_model(1),
         "sleep" => model_sleep(arguments),
         "pause" => CommandModel::RunsForever,
         "yes" | "watch" | "inotifywait" => CommandModel::RunsForever,
         "top" if !has_flag('n') => CommandModel::RunsForever,
         "tail" if has_flag('f') || has_flag('F') || has_option(&["--follow", "--follow=name"]) => {
             CommandModel::RunsForever
-        }
-        "cat" | "head" | "tail" | "ls" | "stat" | "less" | "more" => {
-            let files: Vec<String> =
-                args().filter(|arg| arg.starts_with('/')).map(str::to_owned).collect();
-            if name == "cat" && arguments.is_empty() && stdin {
-                CommandModel::RunsForever
-            } else {
-                CommandModel::Reads(files)
-            }
         }
         "ping" => {
             let count = option_value(arguments, "-c").and_then(|count| count.parse::<u64>().ok());
@@ -189,32 +207,13 @@ pub(super) fn model_command(name: &str, arguments: &[Argument], stdin: bool) -> 
             CommandModel::GeneratesLoad(stress_resource_usage::parse_load(arguments))
         }
         "nginx" if has_option(&["-t", "-T", "-v", "-V", "-h", "-s"]) => immediate_exit_model(0),
-        "timeout" => {
-            let time =
-                arguments.iter().flatten().find_map(|arg| parse_sleep_duration(arg).flatten());
-            let options = arguments
-                .iter()
-                .take_while(|arg| arg.as_deref().is_some_and(|arg| arg.starts_with('-')));
-            CommandModel::Wraps(options.count() + 1, time)
-        }
-        "env" => model_wrapper(arguments, 0),
         _ => model_from_tables(name, arguments, stdin),
     }
 }
 
 fn model_from_tables(name: &str, arguments: &[Argument], stdin: bool) -> CommandModel {
-    if let Some((_, operands)) = WRAPPERS.iter().find(|(wrapper, _)| *wrapper == name) {
-        return model_wrapper(arguments, *operands);
-    }
-    match super::contacted_hosts::contacted_host(name, arguments) {
-        Some(ContactedHost::InCluster(need)) => return CommandModel::Contacts(need),
-        Some(ContactedHost::Other) => return CommandModel::AssumedSuccess,
-        None => {}
-    }
     if contains_word(INSTANT_COMMANDS, name) {
         immediate_exit_model(0)
-    } else if contains_word(NETWORK_CLIENTS, name) {
-        CommandModel::AssumedSuccess
     } else if contains_word(CHECK_COMMANDS, name) {
         CommandModel::Done { duration: Span::ZERO, code: None }
     } else if contains_word(DOWNLOAD_COMMANDS, name) {
@@ -237,44 +236,12 @@ fn model_from_tables(name: &str, arguments: &[Argument], stdin: bool) -> Command
     }
 }
 
-/// Finds the wrapped command after the options, the `NAME=value` pairs and `operands` further arguments.
-fn model_wrapper(arguments: &[Argument], operands: usize) -> CommandModel {
-    let is_option = |argument: &&Argument| {
-        argument.as_deref().is_some_and(|text| text.starts_with('-') || text.contains('='))
-    };
-    let first = arguments.iter().take_while(is_option).count() + operands;
-    if first < arguments.len() { CommandModel::Wraps(first, None) } else { immediate_exit_model(0) }
-}
-
-/// Models `sh -ec 'script'`, `sh file`, or an interactive shell.
+/// Models a shell that the simulated one does not stand in for, or whose script is unknown.
 fn model_shell(arguments: &[Argument], stdin: bool) -> CommandModel {
-    let mut rest = arguments.iter();
-    let mut reads_script = false;
-    let mut prefix = "";
-    while let Some(argument) = rest.next() {
-        let Some(text) = argument else { return CommandModel::Unknown };
-        match text.strip_prefix(['-', '+']) {
-            Some(chars) if !text.starts_with("--") => {
-                reads_script |= chars.contains('c');
-                prefix = match (chars.contains('e'), chars.contains('u')) {
-                    (true, true) => "set -eu\n",
-                    (true, false) => "set -e\n",
-                    (false, true) => "set -u\n",
-                    (false, false) => prefix,
-                };
-                if chars.ends_with('o') {
-                    rest.next();
-                }
-            }
-            Some(_) => {}
-            None if reads_script => return CommandModel::Script(format!("{prefix}{text}")),
-            None => return CommandModel::RequiresFile(text.clone(), 2),
-        }
-    }
-    match (reads_script, stdin) {
-        (true, _) => immediate_exit_model(2),
-        (false, true) => CommandModel::RunsForever,
-        (false, false) => immediate_exit_model(0),
+    match (arguments.is_empty(), stdin) {
+        (false, _) => CommandModel::Unknown,
+        (true, true) => CommandModel::RunsForever,
+        (true, false) => immediate_exit_model(0),
     }
 }
 
@@ -340,8 +307,7 @@ pub(super) fn option_value<'a>(arguments: &'a [Argument], option: &str) -> Optio
 fn model_sleep(arguments: &[Argument]) -> CommandModel {
     let mut total = Span::ZERO;
     for argument in arguments {
-        // An unknown duration is assumed to be short.
-        let Some(text) = argument else { continue };
+        let Some(text) = argument else { return CommandModel::Unknown };
         match parse_sleep_duration(text) {
             Some(Some(span)) => total += span,
             Some(None) => return CommandModel::RunsForever,
@@ -356,7 +322,7 @@ fn model_sleep(arguments: &[Argument]) -> CommandModel {
 }
 
 /// Parses `5`, `0.5` or `2m`. Returns `Some(None)` for `infinity` and `None` for invalid input.
-pub(super) fn parse_sleep_duration(word: &str) -> Option<Option<Span>> {
+fn parse_sleep_duration(word: &str) -> Option<Option<Span>> {
     if ["infinity", "inf"].contains(&word) {
         return Some(None);
     }

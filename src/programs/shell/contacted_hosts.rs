@@ -1,73 +1,44 @@
-//! Finds the hosts that a command contacts: init containers often wait until a Service resolves or
-//! responds.
+//! The servers that well-known clients need, and the Services that host names refer to.
+
+use prova_shell::{NetworkRequest, RequiredRequest};
 
 use super::ServiceDependency;
 use super::command_duration_models::{Argument, contains_word};
+use super::process_model::Process;
 
 /// DNS lookup tools and their options that take a value.
 const DNS_TOOLS: &[(&str, &str)] = &[
     ("dig", "-b -c -f -k -p -q -t -x -y"),
     ("getent", "-s --service"),
     ("host", "-c -m -N -p -R -t -W"),
-    ("nslookup", ""),
 ];
-/// Each client's host options, port options and default port.
-const DATABASE_CLIENTS: &[(&str, &str, &str, i32)] = &[
-    ("mariadb", "-h --host", "-P --port", 3306),
-    ("mariadb-admin", "-h --host", "-P --port", 3306),
-    ("mysql", "-h --host", "-P --port", 3306),
-    ("mysqladmin", "-h --host", "-P --port", 3306),
-    ("pg_isready", "-h --host", "-p --port", 5432),
-    ("psql", "-h --host", "-p --port", 5432),
-    ("redis-cli", "-h", "-p", 6379),
-];
-/// Clients that default to `localhost`: program, host options, port options and default port. MySQL clients
-/// are excluded because they default to a Unix socket.
+/// Database clients: their names, host options, port options, default port, and exit code without a server.
 ///
-/// Source: the manuals of mongosh(1), pg_isready(1), psql(1) and redis-cli(1).
-const LOCALHOST_CLIENTS: &[(&str, &str, &str, i32)] = &[
-    ("mongo", "--host", "--port", 27017),
-    ("mongosh", "--host", "--port", 27017),
-    ("pg_isready", "-h --host", "-p --port", 5432),
-    ("psql", "-h --host", "-p --port", 5432),
-    ("redis-cli", "-h -s -u", "-p", 6379),
-    ("valkey-cli", "-h -s -u", "-p", 6379),
-];
-/// Environment variables that point PostgreSQL clients to another server.
-/// Source: postgresql.org/docs/current/libpq-envars.html.
-pub(super) const POSTGRES_HOST_VARIABLES: [&str; 3] = ["PGHOST", "PGPORT", "PGSERVICE"];
-/// The options of network clients that take a value.
-///
-/// Source: the manuals of curl(1), wget(1) and ncat(1); busybox.net/downloads/BusyBox.html.
-const OPTIONS_WITH_VALUES: &[(&str, &str)] = &[
+/// Source: the manuals of mongosh(1), mysql(1), pg_isready(1), psql(1) and redis-cli(1).
+const DATABASE_CLIENTS: [(&str, &str, &str, u16, i32); 5] = [
     (
-        "curl",
-        "-A -b -c -C -d -D -e -E -F -H -K -m -o -P -Q -r -t -T -u -U -w -x -X -y -Y -z \
-         --cacert --cert --connect-timeout --cookie --cookie-jar --data --data-binary --data-raw \
-         --data-urlencode --form --header --interface --json --key --max-time --oauth2-bearer \
-         --output --proxy --referer --request --resolve --retry --retry-delay --retry-max-time \
-         --upload-file --user --user-agent --write-out",
+        "mariadb mariadb-admin mariadb-dump mysql mysqladmin mysqldump",
+        "-h --host",
+        "-P --port",
+        3306,
+        1,
     ),
+    ("mongo mongodump mongorestore mongosh", "--host", "--port", 27017, 1),
+    ("pg_isready psql", "-h --host", "-p --port", POSTGRES_PORT, 2),
     (
-        "wget",
-        "-a -A -D -e -i -l -o -O -P -Q -R -t -T -U -w --body-data --ca-certificate --header \
-         --method --output-document --output-file --password --post-data --post-file --timeout \
-         --tries --user --user-agent --waitretry",
+        "createdb dropdb pg_basebackup pg_dump pg_dumpall pg_restore pgbench",
+        "-h --host",
+        "-p --port",
+        POSTGRES_PORT,
+        1,
     ),
-    ("nc", "-e -i -I -m -O -p -q -s -T -w -x -X --wait --source --source-port --exec"),
+    ("redis-benchmark redis-cli valkey-cli", "-h", "-p", 6379, 1),
 ];
+const POSTGRES_PORT: u16 = 5432;
 /// Top-level domains that resolve outside the cluster.
 const PUBLIC_TLDS: &str = "ai app at au be biz br ca cc ch cloud cn co com cz de dev dk edu es eu fi fm fr \
     gg gov gr in info int io it jp kr local me mil net nl no nz online org pl pt ru se sh site so \
     tech to tr tv uk us xyz";
-
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum ContactedHost {
-    /// The host is a Service in the cluster or the container's own pod.
-    InCluster(ServiceDependency),
-    /// An external or unknown host.
-    Other,
-}
 
 /// The arguments that are neither options nor option values. Unknown arguments are `None`.
 fn positional_args<'a>(arguments: &'a [Argument], value_options: &str) -> Vec<Option<&'a str>> {
@@ -109,64 +80,146 @@ fn option_value<'a>(arguments: &'a [Argument], options: &str) -> Option<Option<&
     None
 }
 
-pub(super) fn contacted_host(name: &str, arguments: &[Argument]) -> Option<ContactedHost> {
-    if let Some((_, value_options)) = DNS_TOOLS.iter().find(|(program, _)| *program == name) {
-        let mut words = positional_args(arguments, value_options).into_iter();
-        let is_host = |arg: &Option<&str>| {
-            arg.is_none_or(|arg| {
-                !["hosts", "ahosts", "ahostsv4"].contains(&arg) && !arg.starts_with(['@', '+'])
-            })
-        };
-        return Some(classify_host(words.find(is_host)??, None, false));
-    }
-    if let Some((_, host, port, default_port)) =
-        DATABASE_CLIENTS.iter().find(|(program, ..)| *program == name)
-    {
-        let host = option_value(arguments, host)?;
-        let port =
-            option_value(arguments, port).map_or(Some(*default_port), |port| port?.parse().ok());
-        return Some(host.map_or(ContactedHost::Other, |host| classify_host(host, port, true)));
-    }
-    let name = if ["ncat", "netcat"].contains(&name) { "nc" } else { name };
-    let (_, value_options) = OPTIONS_WITH_VALUES.iter().find(|(program, _)| *program == name)?;
-    let mut words = positional_args(arguments, value_options);
-    if name == "nc" {
-        // The port is the last word, the host the one before it.
-        let port = words.pop()?;
-        let host = words.pop()?;
-        let port = port.and_then(|port| port.parse().ok());
-        return Some(host.map_or(ContactedHost::Other, |host| classify_host(host, port, true)));
-    }
-    let url = option_value(arguments, "--url").or_else(|| words.first().copied())?;
-    Some(url.map_or(ContactedHost::Other, classify_url))
+/// Whether a program needs a server.
+pub(super) fn is_client(name: &str) -> bool {
+    DNS_TOOLS.iter().any(|(tool, _)| *tool == name)
+        || DATABASE_CLIENTS.iter().any(|(names, ..)| contains_word(names, name))
 }
 
-/// The `localhost` server that a client connects to by default. `None` if a host is given or the command
-/// makes no connection.
-pub(super) fn implicit_localhost_target(
-    name: &str,
-    arguments: &[Argument],
-) -> Option<ServiceDependency> {
-    let name = name.rsplit('/').next().unwrap_or(name);
-    let (_, host_options, port, default_port) =
-        LOCALHOST_CLIENTS.iter().find(|(program, ..)| *program == name)?;
-    let names_host =
-        |arg: &str| arg.contains("://") || arg.contains("host=") || arg.contains("port=");
-    let has_host = arguments.iter().flatten().any(|arg| names_host(arg));
-    let is_info_flag = |arg: &str| ["--version", "--help"].contains(&arg);
-    if has_host
-        || option_value(arguments, host_options).is_some()
-        || arguments.iter().flatten().any(|arg| is_info_flag(arg))
-    {
+/// Where a client connects if its arguments name no host.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum DefaultServer {
+    /// The image may configure one.
+    Unknown,
+    Localhost,
+    /// As `Localhost`, and no configuration file names another socket.
+    LocalSocket,
+}
+
+/// The output of `redis-cli ping`. `server` is the container that the client runs in.
+pub(super) fn ping_output(process: &Process<'_>, server: &crate::api::Container) -> Option<String> {
+    let arguments = process.arguments;
+    let is_ping = arguments.last()?.as_ref()?.eq_ignore_ascii_case("ping");
+    let mut words = server.command.iter().chain(&server.args);
+    let is_refused = words.any(|word| word.contains("--requirepass"))
+        && option_value(arguments, "-h")
+            .is_none_or(|host| matches!(host, Some("localhost" | "127.0.0.1")))
+        && option_value(arguments, "-a --pass -u").is_none()
+        && !process.variables.contains_key("REDISCLI_AUTH");
+    let output = if is_refused { "NOAUTH Authentication required.\n" } else { "PONG\n" };
+    (is_ping && process.name().ends_with("-cli")).then(|| output.to_owned())
+}
+
+/// Returns `None` unless the process is a known client, and `Some(None)` if its server is unknown.
+pub(super) fn required_request(
+    process: &Process<'_>,
+    default: DefaultServer,
+) -> Option<Option<RequiredRequest>> {
+    let (name, arguments) = (process.name(), process.arguments);
+    if arguments.iter().flatten().any(|word| contains_word("--help --version -V", word)) {
         return None;
     }
-    let port =
-        option_value(arguments, port).map_or(Some(*default_port), |port| port?.parse().ok())?;
-    let service = super::LOCALHOST.to_owned();
-    Some(ServiceDependency { pod: None, service, namespace: None, port: Some(port), answers: true })
+    if let Some((_, value_options)) = DNS_TOOLS.iter().find(|(program, _)| *program == name) {
+        let is_host = |word: &Option<&str>| {
+            word.is_none_or(|word| {
+                !contains_word("hosts ahosts ahostsv4", word) && !word.starts_with(['@', '+'])
+            })
+        };
+        let host = positional_args(arguments, value_options).into_iter().find(is_host).flatten();
+        let is_lookup =
+            name != "getent" || arguments.iter().flatten().any(|word| word.contains("hosts"));
+        // `dig` succeeds whenever a server answers.
+        let (needs_name, exit_code) = match name {
+            "dig" => (false, 9),
+            "getent" => (true, 2),
+            _ => (true, 1),
+        };
+        return Some(host.filter(|_| is_lookup).map(|host| RequiredRequest {
+            request: NetworkRequest::Resolve { name: host.to_owned() },
+            needs_name,
+            error: format!("[prova] {name} cannot resolve {host}"),
+            exit_code,
+        }));
+    }
+    let (address, exit_code) = match (name, arguments) {
+        ("ncat" | "netcat", [.., Some(host), Some(port)]) if !host.starts_with('-') => {
+            (port.parse().ok().map(|port| (host.clone(), port)), 1)
+        }
+        _ => {
+            let (_, hosts, ports, port, exit_code) =
+                DATABASE_CLIENTS.iter().find(|(names, ..)| contains_word(names, name))?;
+            (database_address(process, (hosts, ports, *port), default), *exit_code)
+        }
+    };
+    Some(address.map(|(host, port)| RequiredRequest {
+        error: format!("[prova] {name} cannot connect to {host}:{port}"),
+        request: NetworkRequest::Connect { host, port },
+        needs_name: true,
+        exit_code,
+    }))
 }
 
-pub(super) fn classify_url(url: &str) -> ContactedHost {
+/// Source: postgresql.org/docs/current/libpq-envars.html. Simplified: a Unix socket counts as `localhost`.
+fn database_address(
+    process: &Process<'_>,
+    (hosts, ports, default_port): (&str, &str, u16),
+    default: DefaultServer,
+) -> Option<(String, u16)> {
+    let arguments = process.arguments;
+    if let Some((_, rest)) = arguments.iter().flatten().find_map(|word| word.split_once("://")) {
+        let authority = rest
+            .rsplit('@')
+            .next()?
+            .split(['/', '?'])
+            .next()
+            .filter(|hosts| !hosts.contains(','))?;
+        let (host, port) = authority
+            .split_once(':')
+            .map_or((authority, Some(default_port)), |(host, port)| (host, port.parse().ok()));
+        return Some((host.to_owned(), port?)).filter(|_| !host.is_empty());
+    }
+    let is_postgres = default_port == POSTGRES_PORT;
+    let variable =
+        |name: &str| process.variables.get(name).filter(|_| is_postgres).map(Option::as_deref);
+    let names_server = arguments.iter().any(|word| {
+        word.as_ref()
+            .is_none_or(|word| word.contains("host=") || word.contains("port=") || word == "-s")
+    });
+    // MySQL's clients find their socket in a configuration file.
+    let has_unknown_socket = default_port == 3306
+        && (default != DefaultServer::LocalSocket
+            || option_value(arguments, "-S --socket --defaults-file --defaults-extra-file")
+                .is_some());
+    // A connection string of libpq, such as `host=db port=5433`.
+    let keyword = |key: &str| {
+        let mut pairs = arguments.iter().flatten().flat_map(|word| word.split_whitespace());
+        pairs
+            .find_map(|pair| pair.strip_prefix(key))
+            .filter(|_| is_postgres)
+            .map(|value| Some(value.trim_matches('\'')))
+    };
+    let has_default = default != DefaultServer::Unknown
+        && !has_unknown_socket
+        && !process.variables.contains_key("MYSQL_HOST")
+        && !names_server
+        && !process.has_more
+        && variable("PGSERVICE").is_none();
+    let host = keyword("host=")
+        .or(option_value(arguments, hosts))
+        .or(variable("PGHOST"))
+        .unwrap_or(has_default.then_some(super::LOCALHOST))?;
+    let port = keyword("port=")
+        .or(option_value(arguments, ports))
+        .or(variable("PGPORT"))
+        .map_or(Some(default_port), |port| port?.parse().ok())?;
+    let is_socket = host.starts_with('/') || host.is_empty();
+    let is_plain = !host.contains([',', ':'])
+        && (is_socket || !host.contains('/'))
+        && !(has_unknown_socket && host == super::LOCALHOST);
+    is_plain.then(|| (if is_socket { super::LOCALHOST } else { host }.to_owned(), port))
+}
+
+pub(super) fn classify_url(url: &str) -> Option<ServiceDependency> {
     let (scheme, rest) = url.split_once("://").unwrap_or(("http", url));
     let authority = rest.split(['/', '?', '#']).next().unwrap_or_default();
     let authority = authority.rsplit('@').next().unwrap_or_default();
@@ -183,13 +236,13 @@ pub(super) fn classify_url(url: &str) -> ContactedHost {
 /// pods (`db-0.db.prod.svc`). A two-label name could be either.
 ///
 /// Source: kubernetes/dns:docs/specification.md.
-fn classify_host(host: &str, port: Option<i32>, answers: bool) -> ContactedHost {
+pub fn classify_host(host: &str, port: Option<i32>, answers: bool) -> Option<ServiceDependency> {
     let labels: Vec<&str> = host.trim_end_matches('.').split('.').collect();
     let is_name = labels[0].starts_with(|ch: char| ch.is_ascii_lowercase());
     let last = labels.last().copied().unwrap_or_default();
     let svc_index = labels.iter().position(|label| *label == "svc");
     let (pod, service, namespace) = match (svc_index, labels.as_slice()) {
-        _ if !is_name && host != "127.0.0.1" => return ContactedHost::Other,
+        _ if !is_name && host != "127.0.0.1" => return None,
         (_, _) if host == "127.0.0.1" => (None, super::LOCALHOST, None),
         (None | Some(0), [service]) => (None, *service, None),
         (None, [service, namespace]) if !contains_word(PUBLIC_TLDS, last) => {
@@ -197,16 +250,10 @@ fn classify_host(host: &str, port: Option<i32>, answers: bool) -> ContactedHost 
         }
         (Some(2), [service, namespace, ..]) => (None, *service, Some(*namespace)),
         (Some(3), [pod, service, namespace, ..]) => (Some(*pod), *service, Some(*namespace)),
-        _ => return ContactedHost::Other,
+        _ => return None,
     };
     let [pod, namespace] = [pod, namespace].map(|label| label.map(str::to_owned));
-    ContactedHost::InCluster(ServiceDependency {
-        pod,
-        service: service.to_owned(),
-        namespace,
-        port,
-        answers,
-    })
+    Some(ServiceDependency { pod, service: service.to_owned(), namespace, port, answers })
 }
 
 #[cfg(test)]
@@ -223,10 +270,10 @@ mod tests {
             ("redis:7", "redis-cli ping", unset, None),
             ("redis:7", "redis-cli -a $PASSWORD -p 6380 ping", unset, Some(1)),
             ("redis:7", "sh -c|redis-cli -p 6380 ping | grep PONG", unset, Some(1)),
-            ("redis:7", "sh -c|redis-cli -p 6380 ping | grep -v PONG", unset, None),
+            ("redis:7", "sh -c|redis-cli -p 6380 ping | grep -v PONG", unset, Some(1)),
             ("redis:7", "sh -c|redis-cli ping | grep PONG", unset, None),
             ("redis:7", "redis-cli -h cache -p 6380 ping", unset, None),
-            ("postgres:16", "pg_isready -U postgres -p 5433", unset, Some(1)),
+            ("postgres:16", "pg_isready -U postgres -p 5433", unset, Some(2)),
             ("postgres:16", "pg_isready -U postgres -p 5433", ("PGHOST", "db"), None),
             ("mongo:7", "mongosh --port 27018 --eval db.version()", unset, Some(1)),
         ];

@@ -20,8 +20,8 @@ use super::command_duration_models::contains_word;
 #[derive(Clone, Copy, Debug)]
 pub(super) struct ContainerFs<'s> {
     pub(super) catalog: &'s Catalog,
-    spec: &'s PodSpec,
-    index: ContainerIndex,
+    pub(super) spec: &'s PodSpec,
+    pub(super) index: ContainerIndex,
     pub(super) container: &'s Container,
 }
 
@@ -34,6 +34,10 @@ pub(super) const ROOT_DIRS: &str =
     "bin boot dev etc home lib lib64 media mnt opt proc root run sbin srv sys tmp usr var";
 /// Top-level directories that are empty in every image.
 const EMPTY_ROOT_DIRS: &str = "boot media mnt srv tmp";
+
+/// Keywords and builtins that do not exist as executables.
+const SHELL_KEYWORDS: &str = "! . break case continue eval exec exit export for if local return set shift source trap \
+    unset until while { (";
 
 /// Whether an image has no shell or standard utilities.
 fn has_no_shell(program: &Program, image: &str) -> bool {
@@ -175,24 +179,28 @@ impl<'s> ContainerFs<'s> {
         run_as_user.map_or(is_non_root_image, |user| user != 0)
     }
 
-    /// Whether creating `file` is known to fail.
-    ///
-    /// Simplified: non-root users can write only to volumes and world-writable directories.
-    pub(super) fn is_unwritable(&self, file: &str) -> bool {
-        if let Some(mount) = self.find_mount(file) {
-            let volume = self.spec.volumes.iter().find(|volume| volume.name == mount.name);
-            let is_read_only = |volume: &Volume| {
-                volume.config_map.is_some() || volume.secret.is_some() || volume.projected.is_some()
-            };
-            return mount.read_only || volume.is_some_and(is_read_only);
-        }
-        let is_read_only_root = self.index.secured(self.spec, "readOnlyRootFilesystem")
-            == Some(&serde_json::Value::Bool(true));
-        let is_world_writable =
-            ["/dev", "/proc", "/tmp", "/var/tmp"].iter().any(|dir| is_within_dir(file, dir));
-        let is_device = is_within_dir(file, "/dev") || is_within_dir(file, "/proc");
-        is_read_only_root && !is_device
-            || self.has_known_contents() && self.is_not_root() && !is_world_writable
+    /// Whether a mount is read-only, as the files of API objects always are.
+    pub(super) fn is_read_only(&self, mount: &VolumeMount) -> bool {
+        let volume = self.spec.volumes.iter().find(|volume| volume.name == mount.name);
+        let has_objects = |volume: &Volume| {
+            volume.config_map.is_some() || volume.secret.is_some() || volume.projected.is_some()
+        };
+        mount.read_only || volume.is_some_and(has_objects)
+    }
+
+    pub(super) fn reads_message_from_log(&self) -> bool {
+        self.untyped_field("terminationMessagePolicy") == Some("FallbackToLogsOnError")
+    }
+
+    /// Whether this is the official nginx, whose configuration is simulated.
+    pub(super) fn is_nginx(&self) -> bool {
+        self.program_or_mirror().is(ProgramModel::Nginx)
+            && !super::is_private_lookalike(self.catalog, self.container)
+    }
+
+    /// Whether the runtime cannot start a program, because it is missing or only a shell knows it.
+    pub(super) fn lacks_executable(&self, path: &str) -> bool {
+        contains_word(SHELL_KEYWORDS, path) || self.has_program(path) == Some(false)
     }
 
     /// Whether `path` is in a new volume that only root can write to, and that no other container mounts (and
@@ -354,7 +362,9 @@ impl<'s> ContainerFs<'s> {
         }
         // A distribution's base image has no application that could have brought curl along.
         let is_absent = program == "curl" && self.has_no_variables();
-        image.has_executable(tag(&self.container.image), program).or(is_absent.then_some(false))
+        let tag = tag(&self.container.image);
+        let is_absent = is_absent || image.absent.contains_name(program) && !tag.contains("alpine");
+        image.has_executable(tag, program).or(is_absent.then_some(false))
     }
 }
 

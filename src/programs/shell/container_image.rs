@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use prova_shell::files::{Content, Inode};
-use prova_shell::{Flavour, Lookup, Spawn, Stdin, User, Volume};
+use prova_shell::{Dialect, Flavour, Lookup, Mount, Pid, ProcessTable, Spawn, Stdin, User, Volume};
 use serde_json::{Value, json};
 
 use crate::Catalog;
@@ -12,16 +12,19 @@ use crate::api::{Container, Pod, PodSpec, Service, Str};
 use crate::catalog_rule_types::BaseImage;
 use crate::container_index::ContainerIndex;
 use crate::kernel::SimTime;
-use crate::reference::{contains_word, tag};
+use crate::models::nginx::image_files;
+use crate::reference::{contains_word, parse_tag_version, tag};
 use crate::rules::default_user;
 use crate::servers::{ServerProcess, document_root};
 
+use super::command_duration_models::wrapper;
+use super::contacted_hosts::is_client;
 use super::container_filesystem::{ContainerFs, ROOT_DIRS, is_within_dir};
 use super::environment::{Environment, host_name};
 use super::image_contents::is_named_like_utility;
 use super::image_defaults::{effective_command, is_old_busybox, is_server};
 use super::service_env_vars::service_env_variables;
-use super::{CommandBehavior, ServiceDependency};
+use super::{ProgramHistory, ServiceLinks};
 
 /// Source: containerd/containerd:pkg/oci/spec.go `defaultUnixEnv`.
 const DEFAULT_PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
@@ -49,18 +52,67 @@ pub enum MainProgram {
 #[derive(Clone, Debug)]
 pub struct Launch {
     pub spawn: Spawn,
-    /// Whether every argument is known.
-    pub is_known: bool,
     pub unknown_variables: Vec<String>,
     /// Whether there may be further variables, such as the image's.
     pub has_image_variables: bool,
 }
 
+impl Launch {
+    /// Starts the container's command, a probe or a hook, which goes on where a result is unknown.
+    pub fn start(&self, table: &mut ProcessTable, spawn: Spawn) -> Pid {
+        let pid = table.spawn(spawn);
+        table.set_unknown_variables(pid, &self.unknown_variables, self.has_image_variables);
+        table.assume_unknown_results(pid);
+        pid
+    }
+}
+
+impl ContainerFs<'_> {
+    pub(super) fn main_program(&self) -> MainProgram {
+        let container = self.container;
+        // The default command of a language's image is its interpreter, for which `sh` only stands in.
+        let is_interpreter = container.command.is_empty()
+            && container.args.is_empty()
+            && self.program_or_mirror().interpreter;
+        let is_server = || is_server(self.catalog, container);
+        match effective_command(self.catalog, container).filter(|_| !is_interpreter) {
+            Some(argv) if is_plain_sleep(&argv) => MainProgram::Sleep,
+            Some(argv) if self.needs_shell(&argv) => MainProgram::Script,
+            Some(_) | None
+                if image_files::is_customized(container) && self.is_nginx() && is_server() =>
+            {
+                MainProgram::Script
+            }
+            Some(_) | None if self.has_known_contents() && is_server() => MainProgram::KnownServer,
+            Some(_) | None => MainProgram::Unknown,
+        }
+    }
+
+    /// Whether a command's program is a simulated one, may be a mounted script, runs another or needs the network.
+    fn needs_shell(&self, argv: &[Str]) -> bool {
+        let Some(path) = argv.first().filter(|path| !self.lacks_executable(path)) else {
+            return false;
+        };
+        let name = path.rsplit('/').next().unwrap_or_default();
+        let is_wrapper = || {
+            let arguments: Vec<_> = argv[1..].iter().map(|word| Some(word.to_string())).collect();
+            wrapper(path, &arguments).is_some()
+        };
+        (name == "kubectl" || prova_shell::is_simulated(name)) && !is_named_like_utility(path)
+            || path.contains('/') && self.is_mounted(path)
+            || is_client(name)
+            || is_wrapper()
+            || name == super::image_contents::ENTRYPOINT_SCRIPT
+                && argv.len() > 1
+                && self.has_known_contents()
+    }
+}
+
 /// A container together with the catalogue's knowledge of its image.
 #[derive(Clone, Copy, Debug)]
 pub struct ContainerImage<'p> {
-    fs: ContainerFs<'p>,
-    pod: &'p Pod,
+    pub(super) fs: ContainerFs<'p>,
+    pub(super) pod: &'p Pod,
     index: ContainerIndex,
 }
 
@@ -87,42 +139,85 @@ impl<'p> ContainerImage<'p> {
     }
 
     pub fn main_program(&self) -> MainProgram {
-        let container = self.container();
-        // The default command of a language's image is its interpreter, which only the prediction treats as `sh`.
-        let is_interpreter = container.command.is_empty()
-            && container.args.is_empty()
-            && self.fs.program_or_mirror().interpreter;
-        match effective_command(self.fs.catalog, container).filter(|_| !is_interpreter) {
-            Some(argv) if is_plain_sleep(&argv) => MainProgram::Sleep,
-            Some(argv) if self.can_run(&argv) => MainProgram::Script,
-            Some(_) | None
-                if self.fs.has_known_contents() && is_server(self.fs.catalog, container) =>
-            {
-                MainProgram::KnownServer
-            }
-            Some(_) | None => MainProgram::Unknown,
-        }
+        self.fs.main_program()
     }
 
-    /// Whether a command's program is a simulated one, or may be a mounted script.
-    pub fn can_run(&self, argv: &[Str]) -> bool {
-        let Some(path) = argv.first().filter(|path| !self.lacks(path)) else { return false };
-        let name = path.rsplit('/').next().unwrap_or_default();
-        (name == "kubectl" || prova_shell::is_simulated(name)) && !is_named_like_utility(path)
-            || path.contains('/') && self.fs.is_mounted(path)
+    /// Whether the runtime cannot start a program in the container as the image and the mounts make it.
+    pub fn lacks(&self, program: &str, history: ProgramHistory) -> bool {
+        let may_be_installed = history.has_prepared
+            && !program.contains(['/', ' '])
+            && !self.fs.can_never_have_program(program);
+        self.fs.lacks_executable(program) && !may_be_installed
     }
 
-    /// Whether the image is known to lack a program.
-    pub fn lacks(&self, program: &str) -> bool {
-        self.fs.has_program(program) == Some(false)
-    }
-
-    pub fn lookup(&self, name: &str) -> Lookup {
+    pub fn lookup(&self, name: &str, history: ProgramHistory) -> Lookup {
         match name {
-            _ if self.lacks(name) => Lookup::Missing,
+            _ if self.lacks(name, history) => Lookup::Missing,
             "kubectl" => Lookup::External,
+            "ps" if super::has_shared_pid_namespace(&self.pod.spec) => Lookup::Unknown,
             _ => Lookup::Simulated,
         }
+    }
+
+    /// Which shell `sh` is.
+    pub fn dialect(&self, history: ProgramHistory) -> Dialect {
+        let (image, Some(contents)) = (&self.container().image, self.fs.image_contents()) else {
+            return Dialect::Unknown;
+        };
+        if self.flavour() != Flavour::Gnu {
+            // An installed package may replace BusyBox's commands, and older Alpine has another `nslookup`.
+            let is_old =
+                contents.base == BaseImage::Alpine && parse_tag_version(tag(image)) < (3, 11);
+            return if history.has_prepared || is_old { Dialect::Unknown } else { Dialect::Ash };
+        }
+        let has_release =
+            |names: &str| tag(image).split('-').any(|word| contains_word(names, word));
+        let is_in = |range: Option<crate::version_range::ImageVersionRange>| {
+            range.is_some_and(|range| range.matches_image(image))
+        };
+        let has_pipefail = if has_release("trixie forky sid") {
+            Some(true)
+        } else if has_release(
+            "jessie stretch buster bullseye bookworm xenial bionic focal jammy noble",
+        ) || is_in(contents.without_pipefail)
+        {
+            Some(false)
+        } else {
+            is_in(contents.with_pipefail).then_some(true)
+        };
+        Dialect::Dash { has_pipefail }
+    }
+
+    /// Whether a volume may change the files that the image's known server serves.
+    pub fn serves_mounted_files(&self) -> bool {
+        let container = self.container();
+        !container.volume_mounts.is_empty()
+            && document_root(self.fs.catalog, &container.image)
+                .is_some_and(|(root, _)| self.fs.is_mounted(root))
+    }
+
+    pub fn termination_message_path(&self) -> &'p str {
+        self.field("terminationMessagePath")
+            .as_str()
+            .filter(|path| path.len() > 1)
+            .unwrap_or("/dev/termination-log")
+    }
+
+    /// Adds the termination message file and `/dev/shm` to the root file system, and returns the mounts of all three.
+    pub fn mount_root(&self, root: &mut Volume, volume: usize, mtime: i64) -> Vec<Mount> {
+        root.insert("dev/termination-log", Inode { mtime, mode: 0o666, ..Inode::file(&[]) });
+        root.insert("dev/shm", Inode { mtime, ..Inode::new(Content::Directory, 0o1777) });
+        let mount = |path: &str, sub_path: &str, read_only| Mount {
+            path: prova_shell::files::absolute_path("/", path),
+            volume,
+            sub_path: sub_path.to_owned(),
+            read_only,
+        };
+        vec![
+            mount("/", "", self.field("securityContext/readOnlyRootFilesystem") == true),
+            mount(self.termination_message_path(), "dev/termination-log", false),
+            mount("/dev/shm", "dev/shm", false),
+        ]
     }
 
     pub fn flavour(&self) -> Flavour {
@@ -157,6 +252,7 @@ impl<'p> ContainerImage<'p> {
             uid: field("runAsUser").and_then(id).unwrap_or(default),
             gid: field("runAsGroup").and_then(id).unwrap_or(0),
             groups: field("fsGroup").into_iter().chain(more).filter_map(id).collect(),
+            lacks_chown: super::required_privileges::lacks_chown(self.fs),
         }
     }
 
@@ -166,13 +262,30 @@ impl<'p> ContainerImage<'p> {
         let find = |name: &str| {
             services.iter().rev().find(|service| service.metadata.name == name).cloned()
         };
+        let mut launch = self.launch_with_links(resolved, Some(&find));
+        let is_set = |name: &String| {
+            launch.unknown_variables.contains(name)
+                || launch.spawn.env.iter().any(|(key, _)| key == name)
+        };
+        let links = services.iter().flat_map(|service| service_env_variables(service));
+        let links: Vec<(String, String)> = links.filter(|(name, _)| !is_set(name)).collect();
+        launch.spawn.env.extend(links);
+        launch.has_image_variables |= services.is_empty();
+        launch
+    }
+
+    /// The same, with only the Service variables that the container mentions. `links` is `None` if they are unknown.
+    pub(super) fn launch_with_links(
+        &self,
+        resolved: &Container,
+        links: Option<ServiceLinks<'_>>,
+    ) -> Launch {
         let pod = (&self.pod.metadata, &*self.pod.spec);
-        let environment = Environment::for_container(self.fs.catalog, resolved, pod, Some(&find));
+        let environment = Environment::for_container(self.fs.catalog, resolved, pod, links);
         let home = if self.user().uid == 0 { "/root" } else { "/" };
         let defaults = [("PATH", DEFAULT_PATH), ("HOSTNAME", &self.hostname()), ("HOME", home)]
             .map(|(name, value)| (name.to_owned(), value.to_owned()));
         let mut env = defaults.to_vec();
-        env.extend(services.iter().flat_map(|service| service_env_variables(service)));
         env.retain(|(name, _)| !environment.variables.contains_key(name));
         let mut unknown_variables = Vec::new();
         for (name, value) in environment.variables.iter() {
@@ -183,24 +296,44 @@ impl<'p> ContainerImage<'p> {
         }
         let words = effective_command(self.fs.catalog, resolved).unwrap_or_else(|| {
             let name = crate::reference::repository(&resolved.image).rsplit('/').next();
-            name.map(Str::from).into_iter().chain(resolved.args.iter().cloned()).collect()
+            let is_nginx = self.fs.is_nginx();
+            let name = if is_nginx { Some("nginx") } else { name };
+            let defaults =
+                ["-g", "daemon off;"].into_iter().filter(|_| is_nginx && resolved.args.is_empty());
+            name.into_iter()
+                .chain(defaults)
+                .map(Str::from)
+                .chain(resolved.args.iter().cloned())
+                .collect()
         });
-        let argv: Vec<String> = environment.expand_command(&words).into_iter().flatten().collect();
+        let argv: Vec<String> = environment
+            .expand_command(&words)
+            .into_iter()
+            .map(|word| word.unwrap_or_else(|| prova_shell::UNKNOWN_WORD.to_owned()))
+            .collect();
         let stdin = match (self.field("tty") == true, self.field("stdin") == true) {
             (true, _) => Stdin::Terminal,
             (false, true) => Stdin::Open,
             (false, false) => Stdin::Closed,
         };
-        let (is_known, cwd) =
-            (argv.len() == words.len(), self.fs.working_dir().unwrap_or_default());
-        let has_image_variables =
-            environment.has_more || !self.fs.has_no_variables() || services.is_empty();
-        Launch {
-            spawn: Spawn { argv, env, cwd, stdin },
-            is_known,
-            unknown_variables,
-            has_image_variables,
+        let cwd = self.fs.working_dir().unwrap_or_default();
+        if links.is_none() {
+            // Without a cluster, Services and `envFrom` may set a variable that the command mentions.
+            let mentioned = words
+                .iter()
+                .flat_map(|word| word.split(|ch: char| ch != '_' && !ch.is_ascii_alphanumeric()));
+            let imported = mentioned.filter(|name| {
+                environment.has_more
+                    && name.starts_with(char::is_uppercase)
+                    && env.iter().all(|(set, _)| set != name)
+            });
+            let names = super::service_env_vars::referenced_variables(resolved).chain(imported);
+            unknown_variables.extend(
+                names.filter(|name| !environment.variables.contains_key(*name)).map(str::to_owned),
+            );
         }
+        let has_image_variables = environment.has_more || !self.fs.has_no_variables();
+        Launch { spawn: Spawn { argv, env, cwd, stdin }, unknown_variables, has_image_variables }
     }
 
     /// The root file system at the container's start. Where the image is unknown, so are its permissions,
@@ -251,6 +384,9 @@ impl<'p> ContainerImage<'p> {
                 root.insert(path, directory(path));
             }
         }
+        if self.fs.is_nginx() {
+            image_files::add_to(&mut root, &self.container().image, mtime);
+        }
         if let Some(path) = self.fs.working_dir().filter(|path| root.get(path).is_err()) {
             let is_new = self.fs.has_file(&path) == Some(false);
             root.insert(&path, if is_new { directory("/") } else { directory(&path) });
@@ -281,14 +417,9 @@ impl<'p> ContainerImage<'p> {
     }
 
     /// The lines with which a known server starts, unless it is predicted to fail.
-    pub fn startup_log(
-        &self,
-        catalog: &Catalog,
-        now: SimTime,
-        executable: Option<&str>,
-    ) -> Option<String> {
+    pub fn startup_log(&self, catalog: &Catalog, now: SimTime) -> Option<String> {
         let lines = ServerProcess { catalog, pod: self.pod, container: self.container(), now }
-            .startup_log(executable)?;
+            .startup_log()?;
         let behavior = super::predict_behavior(
             catalog,
             (&self.pod.spec, self.index),
@@ -311,11 +442,16 @@ impl<'p> ContainerImage<'p> {
         // Its configuration may direct logs or sockets to a sidecar's volume.
         let Container { args, command, volume_mounts, .. } = self.container();
         let is_configured = volume_mounts.len() > 1 || !args.is_empty() || !command.is_empty();
-        !is_document_root && (is_data || is_shared && is_configured)
+        // nginx writes only to the paths that its configuration names.
+        let is_unused = self.fs.is_nginx()
+            && !["/var/cache", "/var/run", "/run"]
+                .iter()
+                .any(|directory| is_within_dir(path, directory));
+        !is_document_root && !is_unused && (is_data || is_shared && is_configured)
     }
 
     /// The lines with which a known program explains its predicted failure.
-    pub fn failure_lines(&self, behavior: &CommandBehavior) -> Option<String> {
+    pub fn failure_lines(&self) -> Option<String> {
         // The prediction words them only for a termination message.
         let (mut spec, (list, index)) = (PodSpec::clone(&self.pod.spec), self.position());
         let mut containers =
@@ -325,13 +461,11 @@ impl<'p> ContainerImage<'p> {
         fields.insert("terminationMessagePolicy".to_owned(), json!("FallbackToLogsOnError"));
         containers[index] = fields.into();
         spec.rest.set(list, Some(containers.into()));
-        let lookup =
-            |need: &ServiceDependency| behavior.heard.iter().find(|(other, _)| other == need)?.1;
         let again = super::predict_behavior(
             self.fs.catalog,
             (&spec, self.index),
             &self.pod.metadata,
-            &lookup,
+            &|_| None,
         )?;
         Some(again.last_words?.trim_matches(['…', '\n']).to_owned())
     }

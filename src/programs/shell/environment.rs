@@ -10,10 +10,11 @@ use crate::api::{Container, ObjectMeta, PodSpec, Str};
 use crate::kernel::OrderedMap;
 
 use super::command_duration_models::Argument;
-use super::expansion::MAX_VALUE_BYTES;
 use super::service_env_conflicts;
 use super::service_env_vars::{self, ServiceLinks};
 
+/// A longer value is treated as unknown, so that references cannot multiply its size without bound.
+const MAX_VALUE_BYTES: usize = 64 << 10;
 /// Longer hostnames are truncated.
 const MAX_HOSTNAME_LEN: usize = 63;
 
@@ -23,8 +24,6 @@ pub(super) struct Environment {
     pub(super) variables: OrderedMap<String, Argument>,
     /// Whether `envFrom` may add further variables.
     pub(super) has_more: bool,
-    /// Whether the Service link variables that the command or program reads are included.
-    pub(super) has_links: bool,
 }
 
 impl Environment {
@@ -35,8 +34,7 @@ impl Environment {
         links: Option<ServiceLinks<'_>>,
     ) -> Self {
         let has_more = !container.env_from.is_empty();
-        let has_links = links.is_some();
-        let mut env = Environment { variables: OrderedMap::new(), has_more, has_links };
+        let mut env = Environment { variables: OrderedMap::new(), has_more };
         // `env` in the manifest overrides Service links.
         if let Some(links) = links {
             let names = service_env_vars::referenced_variables(container).chain(

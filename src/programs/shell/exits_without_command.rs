@@ -85,7 +85,7 @@ pub(super) fn default_command_exit(
     {
         return Some(
             behavior_with_end(ProcessEnd::Exits(TIME_TO_EXIT, 1), true)
-                .with_error_message(POSTGRES_DATA_DIR_ERROR, Some(fs)),
+                .with_error_message(POSTGRES_DATA_DIR_ERROR, fs),
         );
     }
     let setup =
@@ -108,7 +108,7 @@ pub(super) fn default_command_exit(
     } else {
         ProcessEnd::Unknown(Span::ZERO)
     };
-    Some(behavior_with_end(end, is_certain).with_error_message(&setup.message, Some(fs)))
+    Some(behavior_with_end(end, is_certain).with_error_message(&setup.message, fs))
 }
 
 /// Since version 5, Ghost requires an external database unless it runs in development mode.
@@ -130,6 +130,14 @@ fn mounts_legacy_postgres_dir(container: &Container) -> bool {
     let mut mounts = container.volume_mounts.iter();
     is_new
         && mounts.any(|mount| mount.mount_path.trim_end_matches('/') == "/var/lib/postgresql/data")
+}
+
+impl CommandBehavior {
+    /// Sets the log line that explains the failure as the termination message.
+    fn with_error_message(self, line: &str, fs: ContainerFs<'_>) -> CommandBehavior {
+        let is_read = self.is_sure && !line.is_empty() && fs.reads_message_from_log();
+        CommandBehavior { last_words: is_read.then(|| format!("{line}\n…").into()), ..self }
+    }
 }
 
 pub(super) fn behavior_with_end(end: ProcessEnd, is_certain: bool) -> CommandBehavior {

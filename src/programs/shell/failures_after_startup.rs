@@ -10,7 +10,7 @@ use crate::kernel::Span;
 use crate::probe_outcome::ProbeOutcome;
 use crate::word_list::ContainsName as _;
 
-use super::contacted_hosts::{ContactedHost, classify_url};
+use super::contacted_hosts::classify_url;
 use super::{CommandBehavior, ProcessEnd, ServiceDependency, ServiceLookup, exits_without_command};
 
 /// How long a program keeps trying to connect to its database before it exits.
@@ -56,11 +56,11 @@ fn is_dependency_unreachable(
     let address = address.rsplit('@').next().unwrap_or_default();
     let port = if address.contains(':') { String::new() } else { format!(":{default_port}") };
     match classify_url(&format!("tcp://{address}{port}")) {
-        ContactedHost::InCluster(need) if default_port == 0 => {
+        Some(need) if default_port == 0 => {
             lookup(&ServiceDependency { port: None, answers: false, ..need }) == Some(false)
         }
-        ContactedHost::InCluster(need) => lookup(&need) == Some(false),
-        ContactedHost::Other => false,
+        Some(need) => lookup(&need) == Some(false),
+        None => false,
     }
 }
 

@@ -5,7 +5,7 @@ use crate::Program;
 use crate::ProgramModel;
 use crate::api::pod::RestartPolicy;
 use crate::api::{Container, PodSpec, Str};
-use crate::catalog_rule_types::{DefaultBehavior, Entrypoint};
+use crate::catalog_rule_types::{DefaultBehavior, Entrypoint, ImageContents};
 use crate::container_index::ContainerIndex;
 use crate::reference::{may_be_private, parse_tag_version, repository, tag};
 
@@ -168,6 +168,18 @@ pub(super) fn effective_command(catalog: &Catalog, container: &Container) -> Opt
             Some(std::iter::once(Str::from("stress")).chain(args.iter().cloned()).collect())
         }
         Some(first) => {
+            if program.is(ProgramModel::Curl) {
+                let name = first.rsplit('/').next().unwrap_or_default();
+                let is_command = !first.contains("://")
+                    && (name == "curl" || ImageContents::is_standard_utility(name));
+                return Some(
+                    (!is_command)
+                        .then(|| Str::from("curl"))
+                        .into_iter()
+                        .chain(args.iter().cloned())
+                        .collect(),
+                );
+            }
             if entrypoint_prepends_node(program, container, first) {
                 return Some(
                     std::iter::once(Str::from("node")).chain(args.iter().cloned()).collect(),

@@ -1,15 +1,15 @@
-//! Models a container's command to predict when the container exits.
+//! The behavior of a container's command, and of the programs that a script starts.
 //!
-//! Programs are not run, but the result of `false`, `sleep 5` or `sh -c "prepare; exit 3"` is evident, and an
-//! image without a main program exits immediately. A small shell interpreter evaluates the command in
-//! simulated time. Unknown programs are left to the image's model.
+//! The shell of `prova-shell` runs scripts. It asks this module about every other program, and so does the
+//! runtime if such a program is the container's command.
 //!
 //! | File | Contents |
 //! |---|---|
-//! | `syntax_analysis` `arithmetic` | the use of the parser and the arithmetic of `prova-shell` |
+//! | `process_model` `direct_start` | one process; a container whose command needs no shell |
+//! | `script_programs` `nginx_process` `file_effects` | the programs that a script starts, and their writes |
+//! | `dry_run` | a bounded run of the shell without a cluster |
 //! | `environment` `service_env_vars` | a program's environment; Service environment variables |
-//! | `interpreter` `control_flow` `subshell` `builtins` `expansion` | the interpreter: time, results, exits |
-//! | `command_duration_models` `command_results` | models of well-known commands, and their outcomes |
+//! | `command_duration_models` | models of well-known commands |
 //! | `stress_resource_usage` | resource usage of load generators |
 //! | `contacted_hosts` | commands that wait for a Service |
 //! | `image_defaults` `exits_without_command` | the default commands of images |
@@ -20,65 +20,60 @@
 //! | `container_image` | the command, environment, user and root file system for the simulated shell |
 //! | `failures_after_startup` | programs that fail after startup |
 //! | `probe_responses` `known_health_ports` | probe responses and health ports of well-known servers |
-//! | `script_stdout` `termination_message` | a script's output; the termination message |
 //! | `python_exit_codes` | exit codes of small Python programs |
 //! | `daemonizing_servers` | servers that daemonize |
 //! | `skipped_entrypoint_failures` | servers started without their image's entrypoint |
 //! | `localhost_bound_servers` | servers that bind to `127.0.0.1` |
-//!
-//! Simplified: only files that a script creates or removes by name are tracked.
 
-mod arithmetic;
-mod builtins;
 mod command_duration_models;
-mod command_results;
 mod contacted_hosts;
 mod container_filesystem;
 mod container_image;
-mod control_flow;
 mod daemonizing_servers;
+mod direct_start;
+mod dry_run;
 mod environment;
 mod exits_without_command;
-mod expansion;
 mod failures_after_startup;
+mod file_effects;
 mod image_contents;
 mod image_defaults;
-mod interpreter;
 mod known_health_ports;
 mod localhost_bound_servers;
 mod new_volume_failures;
+mod nginx_process;
 mod probe_responses;
+mod process_model;
 mod program_argument_checks;
 mod python_exit_codes;
 mod required_privileges;
 mod required_startup_files;
-mod script_stdout;
+mod script_programs;
 mod service_env_conflicts;
 mod service_env_vars;
 mod skipped_entrypoint_failures;
 mod stress_resource_usage;
-mod subshell;
-mod syntax_analysis;
-mod termination_message;
 #[cfg(test)]
 mod tests;
 
 use crate::Catalog;
-use crate::api::{ObjectMeta, PodSpec, Str};
+use crate::api::{ObjectMeta, Pod, PodSpec, Str};
 use crate::container_index::ContainerIndex;
 use crate::kernel::Span;
 
-use command_duration_models::Argument;
+#[doc(hidden)]
+pub use contacted_hosts::classify_host;
 use container_filesystem::ContainerFs;
 #[doc(hidden)]
 pub use container_image::{ContainerImage, Launch, MainProgram, is_plain_sleep};
 use environment::Environment;
 pub use failures_after_startup::runtime_probe_failure;
+#[doc(hidden)]
+pub use file_effects::allow_unknown_files;
 pub use image_defaults::{
     first_arg_is_operand, is_long_running, is_private_lookalike, is_server, known_ports,
     may_override_ports,
 };
-use interpreter::{Interpreter, PossibleExit, SigtermTrapEffect, Termination};
 pub use known_health_ports::{
     is_port_opened_by_options, is_serving_health_checks as answers_health,
 };
@@ -86,6 +81,8 @@ pub use localhost_bound_servers::is_bound_only_to_localhost;
 pub use probe_responses::known_probe_failure;
 #[doc(hidden)]
 pub use prova_shell::limits::{self, MAX_SYNTAX_DEPTH as NESTING_MAX};
+#[doc(hidden)]
+pub use script_programs::{ProgramHistory, ProgramRole, ScriptPrograms, StartedProgram};
 pub use service_env_vars::ServiceLinks;
 pub use stress_resource_usage::StressLoad;
 
@@ -160,7 +157,7 @@ pub struct CommandBehavior {
     pub in_vain: Option<Span>,
     /// The first Service that could not be reached.
     pub asks: Option<ServiceDependency>,
-    /// All Service lookups and their results. Filled in by callers that re-evaluate the command.
+    /// Always empty.
     pub heard: Vec<(ServiceDependency, Option<bool>)>,
     /// The files that the command creates and removes.
     pub files: FileChanges,
@@ -171,34 +168,13 @@ pub struct CommandBehavior {
 /// A timestamped log of the files that a command creates and removes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct FileChanges {
-    changes: Vec<(String, Span, bool)>,
+    /// The path, the time, and the file unless it was removed.
+    changes: Vec<(String, Span, Option<prova_shell::files::Inode>)>,
     /// Whether a program may have created files that are not in `changes`.
     has_untracked: bool,
 }
 
-const MAX_FILE_CHANGES: usize = 32;
-
 impl FileChanges {
-    fn record_change(&mut self, file: String, at: Span, exists: bool) {
-        if self.changes.len() >= MAX_FILE_CHANGES {
-            self.has_untracked = true;
-        } else if self.exists(&file) != Some(exists) {
-            self.changes.push((file, at, exists));
-        }
-    }
-
-    /// Whether a file exists after all changes, or `None` if no change affects it.
-    fn exists(&self, file: &str) -> Option<bool> {
-        let mut last = self.changes.iter().rev();
-        let state = last.find(|(path, ..)| path == file).map(|(.., exists)| *exists);
-        // Creating a file implies that its directory exists.
-        let is_child =
-            |path: &str| path.strip_prefix(file).is_some_and(|rest| rest.starts_with('/'));
-        state.or_else(|| {
-            self.changes.iter().any(|(path, _, exists)| *exists && is_child(path)).then_some(true)
-        })
-    }
-
     /// The initial state of a container, with no recorded changes.
     pub fn at_start(catalog: &Catalog, spec: &PodSpec, index: ContainerIndex) -> Self {
         let is_known =
@@ -212,6 +188,14 @@ impl FileChanges {
         FileChanges { has_untracked: self.has_untracked || has_untracked, ..self }
     }
 
+    /// Whether an executable that the image lacks may have been created.
+    fn may_have(&self, fs: ContainerFs<'_>, path: &str) -> bool {
+        let is_created =
+            self.changes.iter().any(|(file, _, inode)| inode.is_some() && file == path);
+        is_created
+            || self.has_untracked && fs.has_known_contents() && !fs.can_never_have_program(path)
+    }
+
     /// The changes made up to `span` after the start.
     #[must_use]
     pub fn after(&self, span: Span) -> Self {
@@ -220,7 +204,7 @@ impl FileChanges {
     }
 }
 
-/// Interprets a container's command. `lookup` reports whether a Service is reachable.
+/// Predicts how a container's command ends; a script gets a dry run. `lookup` says whether a Service is reachable.
 pub fn predict_behavior(
     catalog: &Catalog,
     container: (&PodSpec, ContainerIndex),
@@ -238,52 +222,62 @@ pub fn predict_behavior_with_links(
     meta: &ObjectMeta,
     (lookup, links): (ServiceLookup<'_>, Option<ServiceLinks<'_>>),
 ) -> Option<CommandBehavior> {
-    let container = index.of(spec)?;
-    let environment = Environment::for_container(catalog, container, (meta, spec), links);
-    let fs = ContainerFs::new(catalog, spec, index);
-    let refused = required_privileges::privilege_failure(catalog, spec, index);
-    let misconfigured = || exits_without_command::invalid_settings_failure(fs?, &environment);
-    let fails = || skipped_entrypoint_failures::direct_start_failure(fs?);
-    let denied = || new_volume_failures::new_volume_failure(fs?);
-    if let Some(behavior) = refused.or_else(misconfigured).or_else(denied).or_else(fails) {
-        return Some(behavior);
+    let fs = ContainerFs::new(catalog, spec, index)?;
+    if fs.main_program() != MainProgram::Script {
+        let environment = Environment::for_container(catalog, fs.container, (meta, spec), links);
+        return direct_start::direct_behavior(fs, &environment, lookup);
     }
-    let args = environment.expand_command(&container.args);
-    let missing_file = fs.and_then(|fs| required_startup_files::missing_file_failure(fs, &args));
-    if missing_file.is_some() {
-        return missing_file;
+    let pod = Pod { metadata: meta.clone(), spec: spec.clone().into(), ..Pod::default() };
+    let image = ContainerImage::new(catalog, &pod, index)?;
+    Some(dry_run::run_command(image, &image.launch_with_links(fs.container, links), lookup))
+}
+
+/// Whether a container's script ends up waiting for a server of the catalogue.
+#[doc(hidden)]
+pub fn waits_for_server(catalog: &Catalog, spec: &PodSpec, index: ContainerIndex) -> bool {
+    let pod = Pod { spec: spec.clone().into(), ..Pod::default() };
+    let image =
+        ContainerImage::new(catalog, &pod, index).filter(|_| is_script(catalog, spec, index));
+    image.is_some_and(|image| {
+        dry_run::waits_for_server(image, &image.launch_with_links(image.fs.container, None))
+    })
+}
+
+/// Whether the shell runs a container's command.
+#[doc(hidden)]
+pub fn is_script(catalog: &Catalog, spec: &PodSpec, index: ContainerIndex) -> bool {
+    ContainerFs::new(catalog, spec, index)
+        .is_some_and(|fs| fs.main_program() == MainProgram::Script)
+}
+
+/// Whether a container gives the official nginx a configuration of its own, which the run reads.
+#[doc(hidden)]
+pub fn has_nginx_configuration(catalog: &Catalog, container: &crate::api::Container) -> bool {
+    crate::models::nginx::image_files::is_customized(container)
+        && catalog.mirrored(&container.image).is(crate::ProgramModel::Nginx)
+}
+
+impl CommandBehavior {
+    /// The behavior of a script before it has run: it does not listen, and only the shell ends it.
+    #[doc(hidden)]
+    pub fn of_script() -> Self {
+        exits_without_command::behavior_with_end(ProcessEnd::Never, true)
     }
-    let Some(words) = image_defaults::effective_command(catalog, container) else {
-        let ends = exits_without_command::default_command_exit(fs?, &environment);
-        return ends
-            .or_else(|| failures_after_startup::dependency_failure(catalog, container, lookup));
-    };
-    let mut shell = Interpreter::new(lookup, image_defaults::has_stdin(spec, index));
-    shell.fs = fs;
-    let log = script_stdout::CapturedOutput {
-        includes_stderr: true,
-        ..script_stdout::CapturedOutput::default()
-    };
-    shell.output = termination_message::should_capture_log(fs).then_some(log);
-    let words = environment.expand_command(&words);
-    (shell.variables, shell.has_more) = (environment.variables, environment.has_more);
-    shell.has_links = environment.has_links;
-    if let Some(host) = environment::host_name(meta, spec) {
-        shell.variables.entry("HOSTNAME".to_owned()).or_insert(Some(host));
-    }
-    shell.namespace = meta.namespace.to_string();
-    let restarts = image_defaults::is_always_restarted(spec, index);
-    let mut termination = shell.run_to_completion(&words);
-    if termination == Termination::Exits(NOT_STARTED)
-        && container.command.is_empty()
-        && image_defaults::has_entrypoint_script(catalog, container)
-    {
-        // The entrypoint script starts, then fails to find the executable.
-        termination = Termination::Exits(command_results::NOT_FOUND);
-        shell.starts = true;
-    }
-    let is_pid1 = !has_shared_pid_namespace(spec);
-    Some(select_behavior(shell, termination, (restarts, is_pid1)))
+}
+
+/// How many lines of the log a termination message may have.
+/// Source: kubernetes/kubernetes:pkg/kubelet/container/runtime.go `MaxContainerTerminationMessageLogLines`.
+#[doc(hidden)]
+pub const MAX_MESSAGE_LINES: usize = 80;
+
+/// A container's termination message: the end of its file, or else of these lines of its log.
+///
+/// Source: the same file, `MaxContainerTerminationMessageLength` and `…LogLength`.
+#[doc(hidden)]
+pub fn termination_message(file: &[u8], log: &[u8]) -> Option<Str> {
+    let (bytes, max_bytes) = if file.is_empty() { (log, 2048) } else { (file, 4096) };
+    let message = String::from_utf8_lossy(&bytes[bytes.len().saturating_sub(max_bytes)..]);
+    (!message.is_empty()).then(|| Str::from(&*message))
 }
 
 /// Whether `program` is mounted from a ConfigMap or Secret without execute permission.
@@ -306,105 +300,22 @@ pub fn predict_exec(
     files: FileChanges,
     lookup: ServiceLookup<'_>,
 ) -> (Option<Span>, Option<i32>) {
-    let mut shell = Interpreter::new(lookup, false);
-    shell.fs = ContainerFs::new(catalog, container.0, container.1);
-    shell.is_exec = true;
-    shell.files = files;
-    let words: Vec<Argument> = command.iter().map(|word| Some(word.to_string())).collect();
-    match shell.run_to_completion(&words) {
-        Termination::Exits(code) => {
-            let is_known = !shell.uncertain && !shell.uncertain_code;
-            (Some(shell.elapsed), shell.status.filter(|_| is_known).map(|_| code))
-        }
-        Termination::Never => (None, None),
-        Termination::Unknown => (Some(shell.elapsed), None),
+    let (spec, index) = container;
+    let Some(fs) = ContainerFs::new(catalog, spec, index) else { return (Some(Span::ZERO), None) };
+    if command.first().is_some_and(|path| fs.lacks_executable(path) && !files.may_have(fs, path)) {
+        return (Some(Span::ZERO), Some(NOT_STARTED));
+    } else if let Some(seconds) = command.get(1).filter(|_| is_plain_sleep(command)) {
+        return seconds
+            .parse()
+            .map_or((None, None), |seconds| (Some(Span::secs(seconds)), Some(0)));
     }
-}
-
-/// Selects one of the command's possible outcomes.
-fn select_behavior(
-    shell: Interpreter<'_>,
-    termination: Termination,
-    (restarts, is_pid1): (bool, bool),
-) -> CommandBehavior {
-    let is_expected = |termination: &Termination| match termination {
-        Termination::Exits(code) => !restarts && *code == 0,
-        Termination::Never => restarts,
-        Termination::Unknown => true,
+    let pod = Pod { spec: spec.clone().into(), ..Pod::default() };
+    let Some(image) = ContainerImage::new(catalog, &pod, index) else {
+        return (Some(Span::ZERO), None);
     };
-    let last = PossibleExit { after: shell.elapsed, termination, depends_on: None };
-    let better = shell
-        .alternative_exits
-        .iter()
-        .find(|other| is_expected(&other.termination) && !is_expected(&last.termination));
-    let early =
-        shell.alternative_exits.iter().any(|other| other.termination == Termination::Exits(0));
-    let is_sure = !shell.uncertain
-        && if restarts {
-            better.is_none() && !(is_expected(&last.termination) && early)
-        } else {
-            !shell.uncertain_code
-        };
-    let PossibleExit { after, termination, depends_on } =
-        better.cloned().unwrap_or_else(|| last.clone());
-    let term = sigterm_response(&shell, &termination, is_pid1);
-    let hangs_on = if restarts {
-        None
-    } else if shell.uncertain_code
-        || matches!(termination, Termination::Exits(_)) && shell.is_status_unknown()
-    {
-        shell.unknown_value.or(shell.unknown_command)
-    } else {
-        // Find the unknown value that determines whether the script succeeds or fails.
-        let all = shell.alternative_exits.iter().chain(std::iter::once(&last));
-        let mut bad =
-            all.filter(|other| is_expected(&other.termination) != is_expected(&termination));
-        bad.find_map(|other| other.depends_on.clone().or_else(|| depends_on.clone()))
-    };
-    let end = match termination {
-        Termination::Exits(code) => ProcessEnd::Exits(after, code),
-        Termination::Never => ProcessEnd::Never,
-        Termination::Unknown => ProcessEnd::Unknown(after),
-    };
-    let ports: Option<Vec<i32>> = shell.ports.iter().copied().collect();
-    let ports = ports.filter(|ports| !ports.is_empty());
-    let Interpreter { starts, load, files, termination_message, output, .. } = shell;
-    let log = output.filter(|_| {
-        termination == last.termination && !matches!(termination, Termination::Exits(0))
-    });
-    let last_words = termination_message
-        .or_else(|| Some(termination_message::message_from_log_tail(&log?.text)));
-    let last_words = last_words.and_then(|message| termination_message::format_message(&message));
-    CommandBehavior {
-        starts,
-        ports,
-        end,
-        is_sure,
-        hangs_on,
-        term,
-        serves: shell.listens_after,
-        load,
-        in_vain: shell.first_failed_lookup,
-        asks: shell.missing_service,
-        heard: Vec::new(),
-        files,
-        last_words: last_words.filter(|_| is_sure && !shell.uncertain_code),
-    }
-}
-
-fn sigterm_response(
-    shell: &Interpreter<'_>,
-    termination: &Termination,
-    is_pid1: bool,
-) -> SigtermResponse {
-    match (termination, shell.trap) {
-        (Termination::Unknown, None) => SigtermResponse::Unknown,
-        (_, Some(SigtermTrapEffect::Exits(code))) if shell.longest < Span::MAX => {
-            SigtermResponse::Ends(shell.longest, code)
-        }
-        (_, None) if !is_pid1 => SigtermResponse::Ends(Span::ZERO, TERMINATED),
-        _ => SigtermResponse::Nothing,
-    }
+    let mut launch = image.launch_with_links(fs.container, None);
+    launch.spawn.argv = command.iter().map(Str::to_string).collect();
+    dry_run::run_exec(image, &launch, &files, lookup)
 }
 
 /// The exit code of a process killed by SIGTERM: 128 + 15.

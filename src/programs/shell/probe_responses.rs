@@ -59,7 +59,8 @@ pub fn known_probe_failure(
     let fs = ContainerFs::new(catalog, spec, index)?;
 
     let is_customized = folders.iter().skip(1).any(|folder| fs.is_mounted(folder));
-    if fs.is_in_empty_volume(&pages.root) && !is_customized {
+    let lists_directory = get.path.ends_with('/') && crate::servers::lists_directories(program);
+    if fs.is_in_empty_volume(&pages.root) && !is_customized && !lists_directory {
         // Simplified: a real server returns 403 when the directory itself is requested.
         return Some(ProbeOutcome::NotFound);
     }

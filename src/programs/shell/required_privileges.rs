@@ -12,9 +12,8 @@ use crate::container_index::ContainerIndex;
 use crate::kernel::Span;
 use crate::reference::{parse_tag_version, tag};
 
-use super::command_duration_models::Argument;
 use super::container_filesystem::ContainerFs;
-use super::{CommandBehavior, FileChanges, ProcessEnd, exits_without_command, image_defaults};
+use super::{CommandBehavior, ProcessEnd, exits_without_command, image_defaults};
 
 const TIME_TO_EXIT: Span = Span::millis(500);
 
@@ -77,15 +76,9 @@ pub(super) fn privilege_failure(
     let cannot_write = program.writes.as_ref().is_some_and(|rule| {
         (is_read_only || user != 0 && rule.root_only) && !has_writable_mounts(rule, fs)
     });
-    let cannot_change = program.capabilities.as_ref().is_some_and(|rule| {
-        user == 0
-            && rule.versions.matches_image(image)
-            && (rule.with_command || container.command.is_empty())
-            && rule.names.iter().any(|capability| is_capability_dropped(capabilities, capability))
-    });
     let lacks_ownership =
         program.is(ProgramModel::PostgresImage) && user != 0 && is_pgdata_root_owned(container, fs);
-    (cannot_write || cannot_change || lacks_ownership)
+    (cannot_write || lacks_capability(fs) || lacks_ownership)
         .then(|| exits_without_command::behavior_with_end(ProcessEnd::Exits(TIME_TO_EXIT, 1), true))
 }
 
@@ -120,34 +113,20 @@ fn is_pgdata_root_owned(container: &Container, fs: ContainerFs<'_>) -> bool {
     is_volume && (fs.is_in_empty_volume(folder) || fs.is_in_provisioned_dir(folder))
 }
 
-/// Whether `chown`, `chgrp` or `chmod` fails with `EPERM`. Only the owner can change a file's mode, and only
-/// root with `CAP_CHOWN` can change its owner.
-///
-/// Source: man7.org/linux/man-pages/man2/{chown,chmod}.2.html (`EPERM`).
-/// Simplified: new volumes are owned by root. The command is assumed to succeed on other paths, whose owners
-/// are unknown.
-pub(super) fn is_chown_or_chmod_denied(
-    fs: ContainerFs<'_>,
-    (name, arguments): (&str, &[Argument]),
-    files: &FileChanges,
-) -> bool {
-    let changes_owner = match name.rsplit('/').next().unwrap_or(name) {
-        "chgrp" | "chown" => true,
-        "chmod" => false,
-        _ => return false,
-    };
-    let mut words = arguments.iter().flatten().filter(|arg| !arg.starts_with('-'));
-    let Some(first) = words.next() else { return false };
-    if fs.is_not_root() {
-        return words.any(|arg| fs.is_fresh_mount_point(arg) && files.exists(arg) != Some(true));
-    }
-    let is_privileged =
-        fs.security_context_field("privileged").and_then(Value::as_bool) == Some(true);
-    let owner = first.split([':', '.']).next().unwrap_or_default();
-    changes_owner
-        && !is_privileged
-        && !["", "0", "root"].contains(&owner)
-        && words.next().is_some()
+/// Whether the container runs as root without a capability that its program needs.
+pub(super) fn lacks_capability(fs: ContainerFs<'_>) -> bool {
+    let (container, capabilities) = (fs.container, fs.security_context_field("capabilities"));
+    fs.program_or_mirror().capabilities.as_ref().is_some_and(|rule| {
+        fs.security_context_field("runAsUser").and_then(Value::as_i64).unwrap_or(0) == 0
+            && rule.versions.matches_image(&container.image)
+            && (rule.with_command || container.command.is_empty())
+            && rule.names.iter().any(|capability| is_capability_dropped(capabilities, capability))
+    })
+}
+
+/// Whether even root may not give a file to another user.
+pub(super) fn lacks_chown(fs: ContainerFs<'_>) -> bool {
+    fs.security_context_field("privileged").and_then(Value::as_bool) != Some(true)
         && is_capability_dropped(fs.security_context_field("capabilities"), "CHOWN")
 }
 
@@ -243,40 +222,6 @@ mod tests {
         assert!(fails(&disk, "db", path) && !fails(&disk, "db", below));
         assert!(fails(&folder, "", path) && !fails(&folder, "", below));
         assert!(!fails(&serde_json::json!({}), "", path));
-    }
-
-    #[test]
-    fn chmod_is_denied_only_on_new_volumes() {
-        let denied = |volume: &Value, before: &str| {
-            let mut volume = volume.clone();
-            volume["name"] = serde_json::json!("v");
-            let mounts = serde_json::json!([{"name": "v", "mountPath": "/data"}]);
-            let json = serde_json::json!({"spec": {
-                "initContainers": [
-                    {"name": "a", "image": before, "volumeMounts": if before.is_empty() {
-                        serde_json::json!([])
-                    } else {
-                        mounts.clone()
-                    }},
-                    {"name": "b", "image": "busybox", "volumeMounts": mounts},
-                ],
-                "containers": [{"name": "c", "image": "shop/web", "volumeMounts": mounts}],
-                "securityContext": {"runAsUser": 1000}, "volumes": [volume],
-            }});
-            let pod = crate::api::Object::from_json(crate::api::Kind::Pod, json).expect("a pod");
-            let spec = pod.pod_spec().expect("a pod's spec");
-            let fs = ContainerFs::new(Catalog::built_in(), spec, ContainerIndex(1))
-                .expect("a container");
-            let words = ["775", "/data"].map(|arg| Some(arg.to_owned()));
-            is_chown_or_chmod_denied(fs, ("chmod", &words), &FileChanges::default())
-        };
-        let path = |kind: &str| serde_json::json!({"hostPath": {"path": "/srv/d", "type": kind}});
-        let empty = serde_json::json!({"emptyDir": {}});
-        assert!(denied(&empty, "") && denied(&path("DirectoryOrCreate"), ""));
-        assert!(!denied(&path("Directory"), "") && !denied(&path(""), ""));
-        assert!(!denied(&serde_json::json!({"nfs": {"server": "a", "path": "/"}}), ""));
-        // An earlier container may have changed the owner.
-        assert!(!denied(&empty, "busybox"));
     }
 
     #[test]

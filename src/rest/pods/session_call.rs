@@ -78,14 +78,14 @@ impl SessionCall {
             let next = sim.next_at().filter(|next| *next <= self.sent_at + MAX_TRIAL_TIME)?;
             sim.run_until(next, &mut NoopObserver);
             let (cluster, session) = (sim.world(), self.session(&sim)?);
-            // A higher layer runs kubectl, so it cannot run on the clone.
+            // A higher layer runs kubectl and answers for the API server, which it cannot do on the clone.
             let runs_kubectl =
                 std::mem::replace(&mut revision, cluster.external_programs_revision()) != revision
                     && cluster
                         .external_programs()
                         .iter()
                         .any(|(node, program)| *node == slot && program.id.container == *container);
-            if session.has_changed || runs_kubectl {
+            if session.has_changed || runs_kubectl || cluster.has_api_requests() {
                 return None;
             }
             if !session.awaits_reply {

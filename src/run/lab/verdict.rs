@@ -7,6 +7,7 @@ mod assumptions;
 pub(crate) mod empty_expectations;
 pub(crate) mod expectation_subject;
 mod pending_requests;
+mod program_findings;
 mod relevant_caveats;
 mod uncalled_webhooks;
 mod unknown_objects;
@@ -209,6 +210,7 @@ impl Verdict {
         for caveat in caveats.finish(run, verdict.status) {
             verdict.add_reason(VerdictStatus::Inconclusive, VerdictCause::Caveat(caveat.clone()));
         }
+        program_findings::add_caveats(&mut verdict, run);
         uncalled_webhooks::add_caveats(&mut verdict, run);
         verdict
     }

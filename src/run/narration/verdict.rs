@@ -3,6 +3,8 @@
 mod fold_repeats;
 mod unhealthy_objects;
 
+use prova_engine::shell::{Guess, GuessKind};
+
 use crate::lab::{
     Assumption, CommandFailure, ControlPlaneOutage, ExpectationOutcome, Run, RunReport, Untested,
     Verdict, VerdictCause, VerdictReason, VerdictStatus,
@@ -10,6 +12,7 @@ use crate::lab::{
 use crate::observe::PropertyViolation;
 use crate::scenario::caveats::{Caveat, CaveatKind};
 use crate::scenario::expect::Expectation;
+use crate::texts::diagnosis::ProgramAssumption;
 use crate::texts::etcd_properties::EtcdRunMessage;
 use crate::texts::verdict::{VerdictStatusText, VerdictText as W};
 use crate::texts::{Key as _, Lang};
@@ -255,6 +258,14 @@ pub fn describe_assumption(assumption: &Assumption, lang: Lang) -> String {
         Assumption::LegacyTemplates => {
             VerdictStatusText::LegacyTemplatesAssumed.text(lang).to_owned()
         }
+        Assumption::ProgramsBehave { kind, key, guesses } => {
+            let texts: Vec<String> =
+                guesses.iter().map(|guess| describe_guess(guess, lang)).collect();
+            ProgramAssumption::Workload.fill(
+                lang,
+                &[("object", object_state::name(*kind, key)), ("guesses", texts.join("; "))],
+            )
+        }
         Assumption::DnsResolves => W::DnsAssumed.text(lang).to_owned(),
         Assumption::ImagesCanBePulled { named, count } => {
             let names = fold_repeats::format_name_list(
@@ -265,6 +276,19 @@ pub fn describe_assumption(assumption: &Assumption, lang: Lang) -> String {
             VerdictStatusText::ImagesAssumed.fill(lang, &[("names", names)])
         }
     }
+}
+
+fn describe_guess(guess: &Guess, lang: Lang) -> String {
+    let text = match guess.kind {
+        GuessKind::File => ProgramAssumption::File,
+        GuessKind::Response => ProgramAssumption::Response,
+        GuessKind::Exit => ProgramAssumption::Exit,
+        GuessKind::Output => ProgramAssumption::Output,
+        GuessKind::Server => ProgramAssumption::Server,
+        GuessKind::Variable => ProgramAssumption::Variable,
+        GuessKind::ShellOption => ProgramAssumption::ShellOption,
+    };
+    text.fill(lang, &[("subject", guess.subject.as_str())])
 }
 
 pub fn describe_caveat(caveat: &Caveat, lang: Lang) -> String {
@@ -283,7 +307,12 @@ pub fn inconclusive_reason(
     let expected =
         expected.filter(|_| verdict.expectation(number) == VerdictStatus::Inconclusive)?;
     let is_broken = report.outcomes.get(number).is_some_and(ExpectationOutcome::is_broken);
-    let found = run.plan().doubts.iter().find(|caveat| caveat.turns(&expected.value, is_broken));
+    let found = run
+        .plan()
+        .doubts
+        .iter()
+        .chain(verdict.caveats())
+        .find(|caveat| caveat.turns(&expected.value, is_broken));
     let is_about_requests = matches!(expected.value, Expectation::Requests(_));
     let other = verdict.reasons.iter().find(|reason| match is_about_requests {
         true => matches!(reason.cause, VerdictCause::RequestsWaiting(..)),

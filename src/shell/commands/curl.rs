@@ -116,7 +116,7 @@ impl Transfer {
 
     fn on_response(mut self, cx: &mut Context, body: &[u8]) -> Outcome {
         if self.url.tls && !self.options.has("k") && !self.options.has("cacert") {
-            return Err(cx.unsupported("https:// without -k"));
+            return Err(cx.unsupported("https:// without --cacert or -k"));
         }
         let (status, first) = (self.status, status_line(self.status));
         if self.options.has("o") || self.options.has("O") {

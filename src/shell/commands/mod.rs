@@ -10,11 +10,14 @@ mod base64;
 mod basename;
 mod cat;
 mod chmod;
+mod chown;
 mod cp;
 mod curl;
 mod cut;
 mod date;
 mod diff;
+mod du;
+mod getent;
 mod grep;
 mod head;
 mod hostname;
@@ -29,7 +32,7 @@ mod rm;
 mod sed;
 mod seq;
 mod sort;
-mod support;
+pub(crate) mod support;
 mod tail;
 mod tar;
 mod tee;
@@ -53,11 +56,14 @@ pub(crate) fn find(name: &str) -> Option<Start> {
         "basename" => basename::start,
         "cat" => cat::start,
         "chmod" => chmod::start,
+        "chown" | "chgrp" => chown::start,
         "cp" => cp::start,
         "curl" => curl::start,
         "cut" => cut::start,
         "date" => date::start,
         "diff" => diff::start,
+        "du" => du::start,
+        "getent" => getent::start,
         "grep" | "egrep" => grep::start,
         "head" => head::start,
         "hostname" => hostname::start,

@@ -1,13 +1,23 @@
 //! `nslookup`: queries the cluster's DNS.
-//!
-//! Simplified: the search list always applies, and its domains that lack the name are not reported.
 
 use core::net::Ipv4Addr;
 
 use super::support::*;
+use crate::host::Dialect;
 use crate::network::NameRecord;
 
 const DNS_SERVICE: &str = "kube-dns.kube-system.svc.cluster.local";
+const NO_SERVER: &str = ";; connection timed out; no servers could be reached\n\n";
+
+/// The names that BusyBox has still to ask for, and the results so far.
+#[derive(Clone)]
+struct Queries {
+    names: Vec<String>,
+    kind: String,
+    timeout: u64,
+    output: String,
+    has_failed: bool,
+}
 
 pub(super) fn start(cx: &mut Context, args: &[String]) -> Outcome {
     // Its long options have one dash.
@@ -41,6 +51,16 @@ pub(super) fn start(cx: &mut Context, args: &[String]) -> Outcome {
         return Err(NotSimulated::Host(other.clone()).into());
     }
     let timeout = options.nanos("timeout")?.unwrap_or(5 * SECOND_NANOS);
+    let is_address = name.parse::<Ipv4Addr>().is_ok();
+    if cx.dialect == Dialect::Ash && cx.flavour == Flavour::Busybox && !is_address {
+        let search = settings.lines().find_map(|line| line.strip_prefix("search")).unwrap_or("");
+        // BusyBox asks for a name with a dot as it is, and for any other in every search domain.
+        let domains = search.split_whitespace().filter(|_| !name.contains('.'));
+        let mut names: Vec<String> = domains.map(|domain| format!("{name}.{domain}")).collect();
+        names.extend(names.is_empty().then(|| name.trim_end_matches('.').to_owned()));
+        let output = format!("Server:\t\t{server}\nAddress:\t{server}:53\n\n");
+        return query_each(cx, Queries { names, kind, timeout, output, has_failed: false });
+    }
     exchange(cx, NetworkRequest::Resolve { name: name.clone() }, timeout, move |cx, reply| {
         let records = match (reply == NetworkReply::NoName, reply) {
             (_, NetworkReply::Records(records)) => Some(records),
@@ -50,19 +70,48 @@ pub(super) fn start(cx: &mut Context, args: &[String]) -> Outcome {
             return print_numbered(cx, &server, &name, records.as_deref());
         }
         let Some(records) = records else {
-            cx.print(";; connection timed out; no servers could be reached\n\n");
+            cx.print(NO_SERVER);
             return exit(false);
         };
-        let shown = records.iter().filter(|record| record.kind == kind || record.kind == "CNAME");
-        let answer = match shown.map(format_record).collect::<String>() {
-            _ if records.is_empty() => format!("** server can't find {name}: NXDOMAIN\n"),
-            lines if lines.is_empty() => format!("*** Can't find {name}: No answer\n"),
-            lines => lines,
-        };
+        let answer = format_answer(&name, &kind, &records);
         let mark = if is_gnu(cx) { '#' } else { ':' };
         print_line(cx, format!("Server:\t\t{server}\nAddress:\t{server}{mark}53\n\n{answer}"));
         exit(!records.is_empty())
     })
+}
+
+/// Fails if any of the names does not exist, even if another does.
+///
+/// Source: busybox:networking/nslookup.c `add_query_with_search`, `send_queries`.
+fn query_each(cx: &mut Context, mut queries: Queries) -> Outcome {
+    if queries.names.is_empty() {
+        cx.print(&queries.output);
+        return exit(!queries.has_failed);
+    }
+    let name = queries.names.remove(0);
+    let request = NetworkRequest::Resolve { name: format!("{name}.") };
+    exchange(cx, request, queries.timeout, move |cx, reply| {
+        let records = if let NetworkReply::Records(records) = reply {
+            records
+        } else if reply == NetworkReply::NoName {
+            Vec::new()
+        } else {
+            cx.print(NO_SERVER);
+            return exit(false);
+        };
+        queries.output += &(format_answer(&name, &queries.kind, &records) + "\n");
+        queries.has_failed |= records.is_empty();
+        query_each(cx, queries.clone())
+    })
+}
+
+fn format_answer(name: &str, kind: &str, records: &[NameRecord]) -> String {
+    let shown = records.iter().filter(|record| record.kind == kind || record.kind == "CNAME");
+    match shown.map(format_record).collect::<String>() {
+        _ if records.is_empty() => format!("** server can't find {name}: NXDOMAIN\n"),
+        lines if lines.is_empty() => format!("*** Can't find {name}: No answer\n"),
+        lines => lines,
+    }
 }
 
 fn format_record(NameRecord { name, kind, data }: &NameRecord) -> String {

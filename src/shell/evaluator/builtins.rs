@@ -11,6 +11,7 @@ use crate::files::{Access, FileError};
 use crate::grammar::quote;
 use crate::host::{NotSimulated, signals};
 use crate::limits::MAX_DEFINITIONS;
+use crate::unknown::{self, GuessKind, STATUS_UNKNOWN};
 use crate::utilities::{self, Options};
 
 /// Their errors end a script, and assignments before them last.
@@ -110,6 +111,7 @@ impl Shell {
     /// `exit` and `return`.
     fn leave(&mut self, cx: &mut Context, returns: bool, code: Option<&String>) -> Outcome {
         let code = match code {
+            Some(text) if unknown::is_unknown(text) => Some(STATUS_UNKNOWN),
             Some(text) if self.scope.is_bash => Some(number::<i32>(text)? & 0xff),
             Some(text) => Some(number::<u32>(text)?.cast_signed() & 0xff),
             None => None,
@@ -271,8 +273,12 @@ fn change_directory(cx: &mut Context, arguments: &[String]) -> Result<i32, Stop>
     } else {
         operand.or(variables.get("HOME"))
     };
-    let target = target.filter(|target| !target.is_empty()).unwrap_or(".");
-    let path = cx.absolute(target);
+    let target = target.filter(|target| !target.is_empty()).unwrap_or(".").to_owned();
+    let path = cx.absolute(&target);
+    if cx.assumes() && cx.files.stat(&path) == Err(FileError::Unknown) {
+        cx.files.assume_directory(&path);
+        cx.guess(GuessKind::File, &path);
+    }
     let entered = cx.files.stat(&path).and_then(|inode| {
         if inode.is_directory() {
             cx.files.access(&path, Access::Execute)

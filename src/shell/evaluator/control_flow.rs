@@ -3,18 +3,19 @@
 use std::sync::Arc;
 
 use super::{Cleanup, Expanded, Frame, Scope, Shell, error};
-use crate::command::{Context, Step};
+use crate::command::{Context, Step, Stop};
 use crate::grammar::{Node, WhileLoop, Word};
 use crate::host::Pid;
 use crate::limits::MAX_DEFINITIONS;
 use crate::pattern::Pattern;
 use crate::process_table::{Environment, Revision};
+use crate::unknown;
 use crate::utilities::test;
 
 #[derive(Clone, Debug)]
 pub(super) struct RunningLoop {
-    definition: Arc<WhileLoop>,
-    is_testing: bool,
+    pub(super) definition: Arc<WhileLoop>,
+    pub(super) is_testing: bool,
     /// The status of the last iteration.
     status: i32,
     iterations: u64,
@@ -37,6 +38,12 @@ impl Shell {
     pub(super) fn start_node(&mut self, cx: &mut Context, node: &Node) -> Expanded<Step> {
         match node.clone() {
             Node::Simple(command) => return self.start_simple(cx, &command),
+            Node::Test(_) | Node::Arithmetic(_) if self.scope.is_dash => {
+                let name =
+                    if let Node::Arithmetic(inner) = node { inner.source.trim() } else { "[[" };
+                self.scope.status = self.fail_as_missing(cx, name);
+                self.push(Frame::Check);
+            }
             Node::Test(words) => {
                 self.scope.status = self.extended_test(cx, &words)?;
                 self.push(Frame::Check);
@@ -108,7 +115,14 @@ impl Shell {
         word: &Word,
         arms: &[(Vec<Word>, Node)],
     ) -> Expanded<Step> {
-        let text = self.expand_text(cx, word)?;
+        let mut text = self.expand_text(cx, word)?;
+        if text.contains([unknown::OUTPUT, unknown::VALUE]) {
+            return Err(Stop::from(cx.unknown_output()).into());
+        } else if unknown::is_unknown(&text) {
+            text = text.replace(unknown::IMAGE_VALUE, "");
+            test::guess_variable_is_unset(cx);
+            cx.rely_on_last_guess();
+        }
         for (patterns, body) in arms {
             for pattern in patterns {
                 let pattern = self.expand_pattern(cx, pattern)?;
@@ -143,7 +157,7 @@ impl Shell {
     ) -> Step {
         let definition = running.definition.clone();
         if std::mem::take(&mut running.is_testing) {
-            if (self.scope.status == 0) == definition.until {
+            if (self.scope.status & 0xff == 0) == definition.until {
                 return self.finish(running.status);
             }
             self.push(Frame::While(running));

@@ -7,7 +7,9 @@ use super::{Expanded, Interruption, Shell, error};
 use crate::arithmetic;
 use crate::command::{Context, Stop};
 use crate::grammar::{Modifier, Part, Word, is_name};
+use crate::host::NotSimulated;
 use crate::pattern::Pattern;
+use crate::unknown::{self, STATUS_UNKNOWN};
 
 /// Variables that a real shell maintains and this one does not, besides those that start with `BASH`.
 const UNSUPPORTED_VARIABLES: &str =
@@ -67,6 +69,9 @@ impl Shell {
         if self.scope.is_bash && text.contains('[') {
             return Err(cx.unsupported(text));
         }
+        if unknown::is_unknown(text) {
+            return Err(cx.unknown_output().into());
+        }
         cx.charge_within_limit(16 * text.len())?;
         let mut variables = ArithmeticVariables { shell: self, cx, stop: None };
         arithmetic::evaluate(text, &mut variables)
@@ -104,7 +109,22 @@ impl Shell {
                     self.used_substitutions += 1;
                 }
                 Part::Arithmetic(expression) => {
-                    pieces.push(expanded, self.expand_arithmetic(cx, &expression.word)?.to_string())
+                    match self.expand_arithmetic(cx, &expression.word) {
+                        Err(Interruption::Stop(Stop::NotSimulated(NotSimulated::Output(_)))) => {
+                            pieces.push(expanded, unknown::OUTPUT)
+                        }
+                        value => pieces.push(expanded, value?.to_string()),
+                    }
+                }
+                Part::Unsupported(_) if self.scope.is_dash => {
+                    return Err(error("Bad substitution").into());
+                }
+                // An array is a value like any other that is unknown.
+                Part::Unsupported(text)
+                    if cx.assumes() && (text.starts_with("NAME=") || text.contains('[')) =>
+                {
+                    cx.set_unknown_source(text);
+                    pieces.push(expanded, unknown::OUTPUT)
                 }
                 Part::Unsupported(text) => return Err(cx.unsupported(text).into()),
             }
@@ -132,8 +152,8 @@ impl Shell {
                     let text = value.insert(self.expand_text(cx, word)?);
                     self.assign(cx, name, text)?;
                 }
+                ('?', false) if image_value(cx, name)?.is_some() => value = image_value(cx, name)?,
                 ('?', false) => {
-                    check_known_unset(cx, name)?;
                     let message =
                         Some(self.expand_text(cx, word)?).filter(|message| !message.is_empty());
                     let default =
@@ -143,8 +163,8 @@ impl Shell {
                 _ => {}
             }
         } else if value.is_none() {
-            check_known_unset(cx, name)?;
-            if self.has_option('u') {
+            value = image_value(cx, name)?;
+            if value.is_none() && self.has_option('u') {
                 return Err(self.unset_error(name, "parameter not set"));
             }
         }
@@ -176,6 +196,12 @@ impl Shell {
     ) -> Expanded<String> {
         Ok(match modifier {
             None | Some(Modifier::Fallback { .. }) => value,
+            Some(Modifier::Replace { .. } | Modifier::Slice { .. }) if self.scope.is_dash => {
+                return Err(error("Bad substitution").into());
+            }
+            Some(_) if unknown::is_unknown(&value) => {
+                value.chars().filter(|ch| unknown::MARKERS.contains(ch)).collect()
+            }
             Some(Modifier::Length) => value.chars().count().to_string(),
             Some(Modifier::Trim { pattern, at_end, longest }) => {
                 let lengths = Pattern::new(&self.expand_pattern(cx, pattern)?)
@@ -222,14 +248,15 @@ impl Shell {
     fn parameter(&mut self, cx: &mut Context, name: &str) -> Result<Option<String>, Stop> {
         if let Some(variable) = cx.variables().entry(name).cloned() {
             if variable.is_unknown {
-                return Err(cx.unsupported(format!("${name}")));
+                return unknown_value(cx, name, unknown::VALUE);
             }
             cx.charge_within_limit(variable.value.as_deref().map_or(0, str::len))?;
             return Ok(variable.value.as_deref().map(str::to_owned));
         }
         let scope = &self.scope;
         Ok(Some(match name {
-            "?" => scope.status.to_string(),
+            "?" if scope.status & STATUS_UNKNOWN != 0 => unknown::OUTPUT.to_string(),
+            "?" => (scope.status & 0xff).to_string(),
             "#" => scope.arguments.len().to_string(),
             "$" => scope.pid.to_string(),
             "-" => scope.options.replace(PIPEFAIL, ""),
@@ -240,6 +267,7 @@ impl Shell {
                     cx.variables().get("IFS").unwrap_or(" ").chars().take(1).collect();
                 scope.arguments.join(&separator)
             }
+            "RANDOM" | "EPOCHSECONDS" if scope.is_dash => return Ok(None),
             "RANDOM" => {
                 cx.has_effect = true;
                 // The constants of SplitMix64.
@@ -256,7 +284,7 @@ impl Shell {
             _ if scope.is_bash && name.starts_with("BASH")
                 || super::builtins::is_listed(UNSUPPORTED_VARIABLES, name) =>
             {
-                return Err(cx.unsupported(format!("${name}")));
+                return unknown_value(cx, name, unknown::VALUE);
             }
             _ => {
                 let index = name.parse::<usize>().ok().and_then(|number| number.checked_sub(1));
@@ -266,13 +294,24 @@ impl Shell {
     }
 }
 
-fn check_known_unset(cx: &Context, name: &str) -> Result<(), Stop> {
+/// The marker that stands for the value of a variable, in a session that may go on without it.
+fn unknown_value(cx: &mut Context, name: &str, marker: char) -> Result<Option<String>, Stop> {
+    let variable = format!("${name}");
+    if !cx.assumes() {
+        return Err(cx.unsupported(variable));
+    }
+    cx.set_unknown_source(&variable);
+    Ok(Some(marker.into()))
+}
+
+/// The value of a variable that the manifest does not set. `None` if the image does not set it either.
+fn image_value(cx: &mut Context, name: &str) -> Result<Option<String>, Stop> {
     let variables = &cx.current().env.variables;
     let may_be_set = variables.is_incomplete && variables.entry(name).is_none() && is_name(name);
-    if may_be_set && !name.contains(char::is_lowercase) {
-        return Err(cx.unsupported(format!("${name}")));
+    if may_be_set && !name.contains(char::is_lowercase) && name != "RANDOM" {
+        return unknown_value(cx, name, unknown::IMAGE_VALUE);
     }
-    Ok(())
+    Ok(None)
 }
 
 struct ArithmeticVariables<'a, 'h> {
@@ -284,7 +323,14 @@ struct ArithmeticVariables<'a, 'h> {
 impl arithmetic::Variables for ArithmeticVariables<'_, '_> {
     fn get(&mut self, name: &str) -> Option<String> {
         let value = self.shell.parameter(self.cx, name).and_then(|value| {
-            value.map_or_else(|| check_known_unset(self.cx, name).map(|()| String::new()), Ok)
+            // A counter that is unset begins at 0, as it does if the image does not set it.
+            let value =
+                value.map_or_else(|| image_value(self.cx, name).map(|_| String::new()), Ok)?;
+            if unknown::is_unknown(&value) {
+                Err(self.cx.unknown_output().into())
+            } else {
+                Ok(value)
+            }
         });
         value.map_err(|stop| self.stop = Some(stop)).ok()
     }

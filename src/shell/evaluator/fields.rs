@@ -116,8 +116,19 @@ impl Pieces {
     }
 }
 
-/// The sorted paths that match.
+/// The paths that match. Those in an unknown directory are one unknown path.
 fn glob(cx: &mut Context, pattern: &str) -> Result<Vec<String>, Stop> {
+    match matching_paths(cx, pattern) {
+        Err(Stop::NotSimulated(what)) if cx.assumes() => {
+            cx.set_unknown_source(&what.to_string());
+            let directory = pattern.split(['*', '?', '[']).next().unwrap_or_default();
+            Ok(vec![format!("{directory}{}", crate::unknown::VALUE)])
+        }
+        paths => paths,
+    }
+}
+
+fn matching_paths(cx: &mut Context, pattern: &str) -> Result<Vec<String>, Stop> {
     // Simplified: the image is assumed to have no file that matches a URL, `[INFO]`, `ready?` or `{.items[*]}`.
     let is_prose = pattern.contains(['=', ':', '{']) || !pattern.contains(['*', '/']);
     if Pattern::new(pattern).as_literal().is_some() {

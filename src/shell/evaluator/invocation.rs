@@ -4,7 +4,8 @@ use std::sync::Arc;
 
 use super::{Frame, Scope, Shell, error};
 use crate::command::{Context, Input, Outcome, Step, Stop};
-use crate::grammar::{Node, SyntaxError, parse_line};
+use crate::grammar::{Node, SyntaxError, is_posix_line, parse_line};
+use crate::host::Dialect;
 use crate::limits::MAX_VARIABLE_BYTES;
 use crate::process_table::Body;
 
@@ -34,8 +35,10 @@ pub(super) struct LineReader {
 /// Starts `sh` or `bash`.
 pub(crate) fn start(cx: &mut Context, arguments: &[String]) -> Outcome {
     let (name, pid) = (cx.current().argv[0].as_str().into(), cx.current().pid);
-    let scope =
-        Scope { name, pid, started_at: cx.now(), is_bash: cx.name() == "bash", ..Scope::default() };
+    let is_bash = cx.name() == "bash";
+    let is_dash =
+        cx.name() == "dash" || cx.name() == "sh" && matches!(cx.dialect, Dialect::Dash { .. });
+    let scope = Scope { name, pid, started_at: cx.now(), is_bash, is_dash, ..Scope::default() };
     let mut shell = Shell { scope, random: cx.random_seed(), ..Shell::default() };
     shell.initialize_variables(cx)?;
     let mut operands = shell.set_options(cx, arguments, "cils")?.unwrap_or_default().iter();
@@ -78,7 +81,7 @@ impl Shell {
     /// Returns the operands, unless there are neither operands nor `--`.
     pub(super) fn set_options<'a>(
         &mut self,
-        cx: &Context,
+        cx: &mut Context,
         arguments: &'a [String],
         more_letters: &str,
     ) -> Result<Option<&'a [String]>, Stop> {
@@ -95,8 +98,15 @@ impl Shell {
             for mut flag in letters.chars() {
                 if flag == 'o' {
                     let name = words.next().map_or("", String::as_str);
+                    if name.ends_with('\r') {
+                        return Err(error(format!("illegal option -o {name}")));
+                    } else if name == "pipefail" {
+                        self.check_pipefail(cx)?;
+                    }
                     let option = LONG_OPTIONS.iter().find(|option| option.0 == name);
                     flag = option.ok_or_else(|| cx.unsupported(format!("-o {name}")))?.1;
+                } else if flag == '\r' {
+                    return Err(error("illegal option -\r"));
                 } else if !more_letters.contains(flag)
                     && LONG_OPTIONS.iter().all(|option| option.1 != flag)
                 {
@@ -117,6 +127,9 @@ impl Shell {
         let (node, rest) =
             parse_line(&text[offset..], false).map_err(|reason| self.syntax_error(cx, &reason))?;
         let end = text.len() - rest.len();
+        if self.scope.is_dash && !is_posix_line(&text[offset..]) {
+            return Err(error("Syntax error: dash has no `function` and no `<<<`"));
+        }
         cx.charge(4 * (end - offset));
         if !rest.trim_start().is_empty() {
             self.push(Frame::Script(text.clone(), end));

@@ -96,12 +96,10 @@ impl Shell {
             self.push(Frame::Children(pids));
             return Step::Wait(None);
         }
-        let codes = pids.into_iter().filter_map(|pid| cx.exit_code(pid));
-        let status =
-            codes.fold(
-                0,
-                |before, code| if code == 0 && self.has_option(PIPEFAIL) { before } else { code },
-            );
+        let codes = pids.into_iter().filter_map(|pid| cx.flagged_exit_code(pid));
+        let status = codes.fold(0, |before, code| {
+            if code & 0xff == 0 && before != 0 && self.has_option(PIPEFAIL) { before } else { code }
+        });
         self.finish(status)
     }
 
@@ -130,7 +128,7 @@ impl Shell {
         super::variables::check_size(output.len())?;
         let text = String::from_utf8_lossy(&output).replace('\0', "");
         self.substitutions
-            .push((text.trim_end_matches('\n').into(), cx.exit_code(pid).unwrap_or(0)));
+            .push((text.trim_end_matches('\n').into(), cx.flagged_exit_code(pid).unwrap_or(0)));
         Ok(Step::Continue)
     }
 

@@ -8,15 +8,20 @@
 //! | `jobs` | subshells, pipelines, background jobs |
 //! | `expansion` `fields` | parameters and substitutions; field splitting, globs and braces |
 //! | `builtins` `variables` `read` | the commands that change the shell |
+//! | `dash` | the differences of dash |
+//! | `assumptions` `lookahead` | going on without a result; what a script has still to run |
 //!
 //! Source: pubs.opengroup.org/onlinepubs/9799919799/utilities/V3_chap02.html
 
+mod assumptions;
 mod builtins;
 mod control_flow;
+mod dash;
 mod expansion;
 mod fields;
 mod invocation;
 mod jobs;
+mod lookahead;
 mod read;
 mod simple_command;
 mod variables;
@@ -31,6 +36,7 @@ use crate::grammar::Node;
 use crate::host::Pid;
 use crate::limits::MAX_STACK_FRAMES;
 use crate::process_table::Variable;
+use crate::unknown::{STATUS_FLAGS, STATUS_UNKNOWN};
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Shell {
@@ -66,6 +72,7 @@ struct Scope {
     pid: Pid,
     started_at: u64,
     is_bash: bool,
+    is_dash: bool,
     call_depth: usize,
 }
 
@@ -162,7 +169,10 @@ impl Shell {
     }
 
     fn resume(&mut self, cx: &mut Context, frame: Frame) -> Outcome {
-        let succeeded = self.scope.status == 0;
+        let (succeeded, flags) = (self.scope.status & 0xff == 0, self.scope.status & STATUS_FLAGS);
+        if flags != 0 {
+            self.check_status(cx, &frame)?;
+        }
         match frame {
             Frame::Run(node) => return self.attempt(cx, node),
             Frame::List(nodes, index) => self.continue_list(nodes, index),
@@ -174,9 +184,12 @@ impl Shell {
                     } else {
                         self.push(Frame::Run(node));
                     }
+                } else {
+                    // Only `|| true` is skipped on an unknown status, and then both ways succeed.
+                    self.scope.status &= !STATUS_UNKNOWN;
                 }
             }
-            Frame::Negate => self.scope.status = succeeded.into(),
+            Frame::Negate => self.scope.status = i32::from(succeeded) | flags,
             Frame::Branch(parts) => {
                 self.push(Frame::Run(if succeeded { &parts.1 } else { &parts.2 }.clone()))
             }

@@ -4,10 +4,11 @@ use super::builtins::{SPECIAL_BUILTINS, is_builtin, is_listed};
 use super::variables::DECLARATIONS;
 use super::{Cleanup, Expanded, Frame, Shell};
 use crate::command::{Context, Outcome, Step, Stop};
-use crate::files::{Device, FileError};
+use crate::files::{Device, FileError, absolute_path};
 use crate::grammar::{Node, Redirect, RedirectKind, SimpleCommand, Word, is_name_char, quote};
 use crate::host::Stream;
 use crate::streams::Descriptor;
+use crate::unknown::{self, GuessKind};
 
 impl Shell {
     pub(super) fn start_simple(
@@ -88,8 +89,23 @@ impl Shell {
             let pid = cx.spawn(argv.to_vec())?.pid;
             return Ok(self.await_children(cx, vec![pid]));
         }
+        if name == "time" && cx.assumes() {
+            return self.run_command(cx, arguments, false);
+        }
         cx.builtin = Some(name.clone());
-        let outcome = self.run_builtin(cx, name, arguments);
+        let in_dash =
+            self.scope.is_dash.then(|| self.run_dash_builtin(cx, name, arguments)).flatten();
+        let status = in_dash.or_else(|| Self::status_for_unknown_arguments(cx, name, arguments));
+        let outcome = match status {
+            Some(status) => Ok(self.finish(status)),
+            None => self.run_builtin(cx, name, arguments),
+        };
+        let outcome = match outcome {
+            Err(Stop::NotSimulated(what)) if cx.assumes() => {
+                Ok(self.finish(Self::assume_builtin(cx, name, what)))
+            }
+            outcome => outcome,
+        };
         cx.builtin = None;
         match cx.write_error.take().map_or(outcome, Err) {
             Err(Stop::Failed(code, message)) if is_special && !self.scope.is_bash => {
@@ -164,8 +180,34 @@ impl Shell {
             (None, _) if path.starts_with("/dev/tcp/") || path.starts_with("/dev/udp/") => {
                 Err(cx.unsupported(path))
             }
+            (None, _) if cx.assumes() => self.open_or_assume(cx, kind, &target).map(Some),
             (None, _) => self.open_file(cx, kind, &target).map(Some),
         }
+    }
+
+    /// Opens a file. If it or its directory is unknown, both are assumed to exist.
+    fn open_or_assume(
+        &self,
+        cx: &mut Context,
+        kind: RedirectKind,
+        name: &str,
+    ) -> Result<Descriptor, Stop> {
+        let path = cx.absolute(name);
+        let open = |cx: &mut Context| {
+            let opened = (!unknown::is_unknown(name)).then(|| self.open_file(cx, kind, name));
+            opened.filter(|opened| !matches!(opened, Err(Stop::NotSimulated(_))))
+        };
+        if let Some(opened) = open(cx) {
+            return opened;
+        } else if kind == RedirectKind::Read {
+            cx.guess(GuessKind::File, &path);
+            cx.set_unknown_source(&path);
+            return cx.reader(format!("{}\n", unknown::OUTPUT).into_bytes().into());
+        }
+        let directory = absolute_path(&path, "..");
+        cx.guess(GuessKind::File, &directory);
+        cx.files.assume_directory(&directory);
+        open(cx).unwrap_or(Ok(Descriptor::Null))
     }
 
     fn open_file(

@@ -2,12 +2,16 @@
 //!
 //! Simplified: `..` is resolved lexically. New files get the umask 022, which callers may correct.
 
+mod permissions;
 mod volume;
 
 use std::collections::BTreeSet;
 use std::fmt;
 use std::sync::Arc;
 
+use crate::unknown::{OUTPUT, has_marker};
+
+pub use permissions::{Access, User};
 pub use volume::{Content, Inode, Volume};
 
 /// Why a file operation failed. Displayed as the C library's `strerror` text.
@@ -101,47 +105,6 @@ pub struct Mount {
     pub sub_path: String,
     /// Whether writes fail.
     pub read_only: bool,
-}
-
-/// The credentials of a process. The default is root.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub struct User {
-    /// The user ID.
-    pub uid: u32,
-    /// The primary group.
-    pub gid: u32,
-    /// The supplementary groups.
-    pub groups: Vec<u32>,
-}
-
-/// A kind of access, as its permission bit.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Access {
-    /// `r`.
-    Read = 4,
-    /// `w`.
-    Write = 2,
-    /// `x`.
-    Execute = 1,
-}
-
-impl User {
-    fn check(&self, inode: &Inode, access: Access) -> Result<(), FileError> {
-        let bits = if self.uid == 0 {
-            6 | u32::from(inode.is_directory() || inode.mode & 0o111 != 0)
-        } else if self.uid == inode.uid {
-            inode.mode >> 6
-        } else if self.gid == inode.gid || self.groups.contains(&inode.gid) {
-            inode.mode >> 3
-        } else {
-            inode.mode
-        };
-        if bits & access as u32 == 0 { Err(FileError::Denied) } else { Ok(()) }
-    }
-
-    fn owns(&self, inode: &Inode) -> bool {
-        self.uid == 0 || self.uid == inode.uid
-    }
 }
 
 /// The absolute, normalized form of a path. An empty path stays empty, and names no file.
@@ -243,24 +206,45 @@ impl<'a> Files<'a> {
 
     /// Creates or replaces a regular file. Bytes for a device are discarded.
     pub fn write(&mut self, path: &str, bytes: &[u8], now: i64) -> Result<(), FileError> {
-        let content = Content::File(Arc::new(bytes.to_vec()));
+        let content = if has_marker(bytes) {
+            Content::ImageFile
+        } else {
+            Content::File(Arc::new(bytes.to_vec()))
+        };
         match self.access(path, Access::Write) {
             Ok(inode) if inode.is_directory() => Err(FileError::IsDirectory),
             Ok(inode) if inode.is_file() => {
-                self.store(path, Inode { content, mtime: now, ..inode })
+                self.store(path, Inode { content, mtime: now, is_output: false, ..inode })
             }
             Ok(_) => Ok(()),
             Err(FileError::NotFound | FileError::Unknown) => self.create(path, content, now),
             Err(error) => Err(error),
+        }?;
+        self.mark_output(path, bytes)
+    }
+
+    fn mark_output(&mut self, path: &str, bytes: &[u8]) -> Result<(), FileError> {
+        let is_output = has_marker(bytes) && String::from_utf8_lossy(bytes).contains(OUTPUT);
+        match is_output.then(|| self.stat(path)) {
+            Some(Ok(inode)) if inode.is_file() => self.store(path, Inode { is_output, ..inode }),
+            Some(_) | None => Ok(()),
         }
+    }
+
+    /// Whether a file holds the output of a program that is not simulated.
+    pub fn holds_output(&self, path: &str) -> bool {
+        self.stat(path).is_ok_and(|inode| inode.is_output)
     }
 
     /// Appends to a regular file, creating it if necessary. If the image may have the file, the
     /// write succeeds and its bytes stay unknown.
     pub fn append(&mut self, path: &str, bytes: &[u8], now: i64) -> Result<(), FileError> {
         let size_bytes = match self.access(path, Access::Write).map(|inode| inode.content) {
+            Ok(Content::File(_)) if has_marker(bytes) => return self.write(path, bytes, now),
             Ok(Content::File(old)) => old.len() + bytes.len(),
-            Ok(Content::ImageFile) => return self.touch(path, now),
+            Ok(Content::ImageFile) => {
+                return self.touch(path, now).and_then(|()| self.mark_output(path, bytes));
+            }
             Err(FileError::Unknown) if !self.is_assumed_new(path) => {
                 return self.create(path, Content::ImageFile, now);
             }
@@ -325,6 +309,48 @@ impl<'a> Files<'a> {
             return Err(FileError::NotPermitted);
         }
         self.store(path, Inode { mode: mode & 0o7777, ..inode })
+    }
+
+    /// Changes the owner and the group. `is_named` says that one of them has an ID that is unknown.
+    ///
+    /// Source: man7.org/linux/man-pages/man2/chown.2.html.
+    pub fn set_owner(
+        &mut self,
+        path: &str,
+        (uid, gid): (Option<u32>, Option<u32>),
+        is_named: bool,
+    ) -> Result<(), FileError> {
+        let (inode, user) = (self.stat(path)?, self.user);
+        self.locate_writable(path)?;
+        let (uid, gid) = (uid.unwrap_or(inode.uid), gid.unwrap_or(inode.gid));
+        let is_member = gid == inode.gid || gid == user.gid || user.groups.contains(&gid);
+        let is_allowed = user.uid == 0 && !user.lacks_chown
+            || user.uid == inode.uid
+                && uid == inode.uid
+                && is_member
+                && !(is_named && user.uid == 0);
+        if !is_allowed {
+            // The owners of an image's files are not known.
+            let is_in_image =
+                self.mount_point(path) == Some("/") && user.uid != 0 && inode.uid != user.uid;
+            return Err(if is_in_image { FileError::Unknown } else { FileError::NotPermitted });
+        }
+        let owner_bits = inode.mode >> 6 & 0o7;
+        let mode = if is_named { inode.mode | owner_bits << 3 | owner_bits } else { inode.mode };
+        self.store(path, Inode { uid, gid, mode, ..inode })
+    }
+
+    /// The mount point of the file system that holds a path.
+    pub fn mount_point(&self, path: &str) -> Option<&'a str> {
+        self.locate(path).ok().map(|(mount, _)| mount.path.as_str())
+    }
+
+    /// Records that a path which the image may have is a directory.
+    pub(crate) fn assume_directory(&mut self, path: &str) {
+        if let (Err(FileError::Unknown), Ok((mount, key))) = (self.lookup(path), self.locate(path))
+        {
+            self.volumes[mount.volume].insert(&key, Inode::new(Content::ImageDirectory, 0o777));
+        }
     }
 
     /// Removes a file, or a directory without known entries. A path that the image may have is
@@ -435,7 +461,7 @@ impl<'a> Files<'a> {
         let directory = self.writable_parent(path)?;
         let setgid = directory.mode & 0o2000;
         let gid = if setgid == 0 { self.user.gid } else { directory.gid };
-        let mut inode = Inode { content, uid: self.user.uid, gid, mode: 0o644, mtime: now };
+        let mut inode = Inode { uid: self.user.uid, gid, mtime: now, ..Inode::new(content, 0o644) };
         if inode.is_directory() {
             inode.mode = 0o755 | setgid;
         }

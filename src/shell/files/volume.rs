@@ -34,12 +34,14 @@ pub struct Inode {
     pub mode: u32,
     /// The modification time in Unix seconds.
     pub mtime: i64,
+    /// Whether its unknown bytes are the output of a program that is not simulated.
+    pub is_output: bool,
 }
 
 impl Inode {
     /// An inode that root owns.
     pub fn new(content: Content, mode: u32) -> Self {
-        Self { content, uid: 0, gid: 0, mode, mtime: 0 }
+        Self { content, uid: 0, gid: 0, mode, mtime: 0, is_output: false }
     }
 
     /// A regular file that root owns, with mode 0644.

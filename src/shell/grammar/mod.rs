@@ -13,8 +13,8 @@ mod words;
 use std::fmt;
 use std::sync::{Arc, OnceLock};
 
-pub(crate) use parser::parse_line;
 pub use parser::parse_script;
+pub(crate) use parser::{is_posix_line, parse_line};
 
 /// A command. Cloning it is cheap.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -31,6 +31,13 @@ pub(crate) fn parse_line(text: &str, may_continue: bool) -> Parsed<(Node, &str)>
     Ok((node, parser.rest))
 }
 
+/// Whether the first command line of the text has neither `function` nor a here-string.
+pub(crate) fn is_posix_line(text: &str) -> bool {
+    let mut parser = Parser::new(text, 0);
+    while parser.eat("\n") {}
+    parser.list(true).is_err() || !parser.has_extension
+}
+
 pub(super) struct Parser<'a> {
     pub(super) rest: &'a str,
     pub(super) depth: u32,
@@ -38,11 +45,13 @@ pub(super) struct Parser<'a> {
     pub(super) may_continue: bool,
     /// The here-documents that start on the next line.
     pub(super) pending: Vec<HereDocument>,
+    /// Whether it has read syntax that dash lacks.
+    has_extension: bool,
 }
 
 impl<'a> Parser<'a> {
     pub(super) fn new(rest: &'a str, depth: u32) -> Self {
-        Self { rest, depth, may_continue: false, pending: Vec::new() }
+        Self { rest, depth, may_continue: false, pending: Vec::new(), has_extension: false }
     }
 
     pub(super) fn nested<T>(&mut self, parse: impl FnOnce(&mut Self) -> Parsed<T>) -> Parsed<T> {
@@ -208,7 +217,10 @@ impl<'a> Parser<'a> {
                 "for" => self.for_loop()?,
                 "case" => self.case()?,
                 "[[" => self.test()?,
-                "function" => return self.required_word().and_then(|name| self.function(&name)),
+                "function" => {
+                    self.has_extension = true;
+                    return self.required_word().and_then(|name| self.function(&name));
+                }
                 _ => {
                     self.rest = start;
                     return self.simple_command();
@@ -384,6 +396,7 @@ impl<'a> Parser<'a> {
                 return Ok(true);
             }
             "<<<" => {
+                self.has_extension = true;
                 target.push('\n');
                 Text
             }

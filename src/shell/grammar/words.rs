@@ -145,7 +145,7 @@ impl<'a> Parser<'a> {
         if body == Err(SyntaxError::TooDeep)
             && let Some(end) = closing_parenthesis(start)
         {
-            // Only its output is unknown: the rest of the script can still be predicted.
+            // Only its output is unknown: the rest of the script can still be read.
             self.rest = &start[end + 1..];
             return Ok(Part::Unsupported("$($(…))".into()));
         }

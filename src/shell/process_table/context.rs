@@ -5,13 +5,15 @@ use std::sync::Arc;
 use super::{Body, Process, ProcessTable, Revision, Variables};
 use crate::command::{Input, Step, Stop};
 use crate::files::{FileError, Files, absolute_path};
-use crate::host::{Event, Flavour, Host, Lookup, NotSimulated, Pid};
+use crate::host::{Dialect, Event, Flavour, Host, Lookup, NotSimulated, Pid};
 use crate::limits::{
     BYTES_PER_STEP, MAX_BUFFER_BYTES, MAX_OUTPUT_BYTES, MAX_PROCESSES, MAX_STEP_WORK_BYTES,
     PIPE_BYTES, STEPS_PER_REQUEST,
 };
 use crate::network::{NetworkReply, NetworkRequest};
+use crate::program_model::ProgramModels;
 use crate::streams::{Buffer, BufferId, Descriptor};
+use crate::unknown;
 
 const NANOS_PER_SECOND: u64 = 1_000_000_000;
 
@@ -19,6 +21,8 @@ pub(crate) struct Context<'a> {
     pub(crate) files: Files<'a>,
     pub(crate) hostname: &'a str,
     pub(crate) flavour: Flavour,
+    pub(crate) dialect: Dialect,
+    pub(super) models: Option<ProgramModels<'a>>,
     pub(crate) table: &'a mut ProcessTable,
     /// The name of the builtin that the shell is running.
     pub(crate) builtin: Option<String>,
@@ -27,8 +31,10 @@ pub(crate) struct Context<'a> {
     pub(crate) write_error: Option<Stop>,
     /// The process has done something that keeps a loop from being parked.
     pub(crate) has_effect: bool,
-    pub(super) has_broken_pipe: bool,
+    pub(crate) has_broken_pipe: bool,
     pub(super) lookup: &'a dyn Fn(&str) -> Lookup,
+    /// Whether the current step is that of a shell.
+    pub(super) is_shell: bool,
     pub(super) index: usize,
     pub(super) work_bytes: usize,
     now: u64,
@@ -45,6 +51,8 @@ impl<'a> Context<'a> {
             },
             hostname: host.hostname,
             flavour: host.flavour,
+            dialect: host.dialect,
+            models: host.models,
             table,
             builtin: None,
             next_body: None,
@@ -52,6 +60,7 @@ impl<'a> Context<'a> {
             has_effect: false,
             has_broken_pipe: false,
             lookup: host.lookup,
+            is_shell: false,
             index,
             work_bytes: 0,
             now: host.now,
@@ -146,6 +155,7 @@ impl<'a> Context<'a> {
         };
         if let Input::Data(bytes) = &input {
             self.charge(bytes.len());
+            self.process().has_unknown_input |= unknown::has_marker(bytes);
         }
         input
     }
@@ -166,7 +176,11 @@ impl<'a> Context<'a> {
 
     pub(super) fn write(&mut self, fd: u16, bytes: &[u8]) {
         self.charge(bytes.len());
-        if bytes.is_empty() || self.current().has_exited || self.has_broken_pipe {
+        // What a filter makes of unknown text is unknown, unless it only copies it.
+        let is_unknown = self.current().has_unknown_input
+            && !self.is_shell
+            && !matches!(self.name(), "cat" | "tee");
+        if bytes.is_empty() || self.current().has_exited || self.has_broken_pipe || is_unknown {
             return;
         }
         if let Err(error) = self.try_write(fd, bytes)
@@ -367,10 +381,16 @@ impl<'a> Context<'a> {
         (process.argv, process.is_interactive) = (argv.into(), false);
         process.env.traps.retain(|_, action| action.is_empty());
         process.saved_descriptors.clear();
+        process.has_unknown_input = false;
         Step::Continue
     }
 
     pub(crate) fn exit_code(&mut self, child: Pid) -> Option<i32> {
+        self.flagged_exit_code(child).map(|code| code & 0xff)
+    }
+
+    /// The exit code with the flags that say how well it is known.
+    pub(crate) fn flagged_exit_code(&mut self, child: Pid) -> Option<i32> {
         self.process().exit_codes.remove(&child)
     }
 

@@ -7,14 +7,16 @@
 //! | `termination` | signals and exits |
 //! | `context` | a running process's access to the table and the host |
 //! | `program_lookup` | finds and starts programs and scripts |
+//! | `modeled_programs` | runs the programs that are not simulated |
 
 mod context;
+mod modeled_programs;
 mod process;
 mod program_lookup;
 mod scheduler;
 mod termination;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 pub(crate) use context::Context;
@@ -27,6 +29,7 @@ use crate::host::{Event, NotSimulated, Pid, Spawn, Stdin, Stream, signals};
 use crate::limits::{BURST_STEPS, MAX_BUFFER_BYTES, STEPS_PER_SECOND};
 use crate::network::NetworkReply;
 use crate::streams::{Buffer, BufferId, Descriptor};
+use crate::unknown::{self, Guess};
 
 /// Linux's highest process ID.
 const MAX_PID: Pid = 1 << 22;
@@ -36,11 +39,11 @@ const MAX_PID: Pid = 1 << 22;
 pub struct ProcessTable {
     /// Oldest first.
     pub(crate) processes: Vec<Process>,
-    sessions: BTreeMap<Pid, Session>,
+    pub(crate) sessions: BTreeMap<Pid, Session>,
     buffers: BTreeMap<BufferId, Buffer>,
     /// A descriptor has been closed since the buffers' readers and writers were last counted.
     needs_sweep: bool,
-    events: Vec<Event>,
+    pub(crate) events: Vec<Event>,
     last_pid: Pid,
     turns: u64,
     /// For buffers and requests.
@@ -50,7 +53,7 @@ pub struct ProcessTable {
 }
 
 #[derive(Clone, Debug, Default)]
-struct Session {
+pub(crate) struct Session {
     input: BufferId,
     stdin: Stdin,
     /// The remaining budget. One expensive step can make it negative.
@@ -58,6 +61,14 @@ struct Session {
     refilled_at: u64,
     /// Counts the actions that keep a loop from being parked, such as output or reading the clock.
     effects: u64,
+    /// Whether it goes on where a result is unknown.
+    pub(crate) assumes: bool,
+    /// The guesses that were reported, each with whether it was decisive.
+    pub(crate) guesses: BTreeSet<(Guess, bool)>,
+    pub(crate) last_guess: Option<Guess>,
+    pub(crate) skipped: Vec<NotSimulated>,
+    /// The program or variable that last produced unknown text.
+    pub(crate) unknown_source: String,
 }
 
 impl ProcessTable {
@@ -132,6 +143,29 @@ impl ProcessTable {
             };
             process.env.variables.replace(name, Some(unknown));
         }
+    }
+
+    /// Lets a session go on where a result is unknown, and report what it assumes.
+    pub fn assume_unknown_results(&mut self, session: Pid) {
+        self.sessions.entry(session).and_modify(|session| session.assumes = true);
+    }
+
+    /// Whether a session's first process is a shell in a loop that only a signal ends.
+    pub fn is_in_endless_loop(&self, session: Pid) -> bool {
+        self.shell(session).is_some_and(Shell::is_in_endless_loop)
+    }
+
+    pub fn is_alive(&self, pid: Pid) -> bool {
+        self.process(pid).is_some()
+    }
+
+    /// Whether a process has a trap or a handler for a signal.
+    pub fn handles(&self, pid: Pid, signal: u8) -> bool {
+        self.process(pid).is_some_and(|process| process.env.traps.contains_key(&signal))
+    }
+
+    fn has_open_stdin(&self, pid: Pid) -> bool {
+        self.session_of_stream(pid, 0).is_some_and(|session| session.stdin != Stdin::Closed)
     }
 
     /// Too much unread input ends the session.
@@ -282,7 +316,12 @@ impl ProcessTable {
         };
         wait.input = (!has_ended).then_some(id);
         external.read_bytes += bytes.len();
-        if external.read_bytes > MAX_BUFFER_BYTES {
+        if unknown::has_marker(&bytes) {
+            let what = NotSimulated::Output(String::new());
+            self.external_not_simulated(pid, what);
+            self.events.push(Event::Cancelled { pid });
+            return (Vec::new(), false);
+        } else if external.read_bytes > MAX_BUFFER_BYTES {
             self.external_output(pid, Stream::Stderr, b"out of memory\n");
             self.external_exit(pid, 1);
             self.events.push(Event::Cancelled { pid });
@@ -380,6 +419,9 @@ impl ProcessTable {
     }
 
     fn emit(&mut self, to: Pid, on: Stream, more: &[u8]) {
+        if unknown::has_marker(more) {
+            return self.emit(to, on, &unknown::to_printable(more));
+        }
         if let Some(Event::Output { session, stream, bytes }) = self.events.last_mut()
             && (*session, *stream) == (to, on)
         {

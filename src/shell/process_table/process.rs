@@ -40,6 +40,10 @@ pub(crate) struct Process {
     pub(super) reply: Option<NetworkReply>,
     /// An instant, and how much the process has written to a session's output in it.
     pub(super) written: (u64, usize),
+    /// The modeled program that it runs, or whose daemon it is.
+    pub(super) program: Option<Pid>,
+    /// Whether it has read text that is unknown.
+    pub(crate) has_unknown_input: bool,
 }
 
 /// Changes whenever a loop without effects might take another course: the files' version and a signal count.
@@ -54,6 +58,7 @@ pub(crate) struct Environment {
     pub(crate) descriptors: BTreeMap<u16, Descriptor>,
     /// An empty action ignores the signal. Only those are inherited.
     pub(crate) traps: BTreeMap<u8, Arc<str>>,
+    pub(super) is_user_changed: bool,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -66,7 +71,7 @@ pub(crate) enum Body {
     External(External),
 }
 
-/// A program that the owner of the table runs or predicts.
+/// A program that the owner of the table runs.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct External {
     pub(super) is_opaque: bool,

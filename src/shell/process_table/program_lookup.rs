@@ -5,11 +5,15 @@ use super::{Body, Context};
 use crate::command::{Outcome, Step, Stop};
 use crate::files::{Access, Content, FileError};
 use crate::host::{Event, Flavour, Lookup, NotSimulated};
+use crate::unknown::is_unknown;
 use crate::utilities::find;
 
 /// Where the image's programs are.
 const PROGRAM_DIRECTORIES: [&str; 6] =
     ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"];
+/// The commands that can take an argument that is unknown.
+const WRAPPING_COMMANDS: [&str; 10] =
+    ["[", "ash", "bash", "dash", "echo", "env", "nohup", "sh", "test", "timeout"];
 
 impl Context<'_> {
     /// A file with known contents and this name in a directory of `PATH`.
@@ -28,8 +32,8 @@ impl Context<'_> {
         };
         let (lookup, content) =
             ((self.lookup)(base), self.files.stat(&self.absolute(name)).map(|inode| inode.content));
-        let is_standard =
-            PROGRAM_DIRECTORIES.contains(&directory) && !matches!(content, Ok(Content::File(_)));
+        let is_standard = PROGRAM_DIRECTORIES.contains(&self.absolute(directory).as_str())
+            && !matches!(content, Ok(Content::File(_)));
         let is_elsewhere = lookup == Lookup::External
             && name.starts_with('/')
             && content == Err(FileError::Unknown);
@@ -65,8 +69,17 @@ impl Context<'_> {
         else {
             return self.fail_to_start("", FileError::NotFound);
         };
-        if let Some(path) = self.search_path(name, Access::Execute) {
+        let passes_arguments_on = WRAPPING_COMMANDS.contains(&self.name());
+        let is_missing = self.installed(name) == Some(Lookup::Missing);
+        if is_unknown(name) {
+            return Err(NotSimulated::Program(argv.to_vec()).into());
+        } else if let Some(path) = self.search_path(name, Access::Execute) {
             return self.start_script(&path, arguments);
+        } else if arguments.iter().any(|word| is_unknown(word))
+            && self.installed(name).is_some()
+            && !(passes_arguments_on || is_missing)
+        {
+            return Err(NotSimulated::Program(argv.to_vec()).into());
         }
         match (self.installed(name), find(self.name())) {
             (None, _) => self.start_script(name, arguments),
@@ -96,7 +109,7 @@ impl Context<'_> {
         let bytes =
             match self.files.access(&path, Access::Execute).and_then(|_| self.files.read(&path)) {
                 Ok(bytes) if !bytes.starts_with(b"\x7fELF") => bytes,
-                Err(FileError::Unknown) if !name.starts_with('/') => {
+                Err(FileError::Unknown) if !name.starts_with('/') && !self.assumes() => {
                     return Err(NotSimulated::File(path).into());
                 }
                 Ok(_) | Err(FileError::Unknown) => {
@@ -110,6 +123,10 @@ impl Context<'_> {
         if interpreter.is_none() && self.is_started_by_runtime() {
             self.eprint(format!("exec {name}: exec format error\n"));
             return Ok(Step::Exit(255));
+        }
+        // A carriage return is a part of the interpreter's name.
+        if interpreter.is_some_and(|line| line.ends_with('\r') && !line.contains(" -")) {
+            return self.fail_to_start(name, FileError::NotFound);
         }
         let words = interpreter.unwrap_or("sh").split([' ', '\t']).filter(|word| !word.is_empty());
         let argv: Vec<String> =

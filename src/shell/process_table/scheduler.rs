@@ -8,6 +8,7 @@ use crate::command::{Outcome, Step, Stop};
 use crate::host::{Host, Progress, Stream, signals};
 use crate::limits::{BURST_STEPS, BYTES_PER_STEP, STEPS_PER_SECOND};
 use crate::streams::Buffer;
+use crate::unknown::{STATUS_ASSUMED, STATUS_FLAGS, STATUS_GUESSED, STATUS_UNKNOWN};
 
 const NANOS_PER_STEP: u64 = 1_000_000_000 / STEPS_PER_SECOND.unsigned_abs();
 /// How long a process runs before the next one does.
@@ -118,6 +119,7 @@ impl ProcessTable {
 impl Context<'_> {
     fn step(&mut self) -> Outcome {
         let mut body = std::mem::take(&mut self.process().body);
+        self.is_shell = matches!(body, Body::Shell(_));
         let outcome = match &mut body {
             Body::Starting => self.start_program(),
             Body::Shell(shell) => shell.step(self),
@@ -132,8 +134,43 @@ impl Context<'_> {
                     .map_or(Ok(Step::Wait(None)), |result| Ok(Step::Exit(result?)))
             }
         };
+        let outcome = match outcome {
+            outcome if self.is_shell => outcome,
+            Err(Stop::NotSimulated(what)) => self.start_modeled_program(what),
+            Ok(Step::Exit(_)) | Err(Stop::Failed(..)) if self.current().has_unknown_input => {
+                Ok(Step::Exit(self.end_on_unknown_input()))
+            }
+            outcome => outcome,
+        };
         self.process().body = self.next_body.take().unwrap_or(body);
         outcome
+    }
+
+    /// The status of a command whose input was unknown.
+    fn end_on_unknown_input(&mut self) -> i32 {
+        if !matches!(self.name(), "cat" | "tee") {
+            self.print_unknown();
+        }
+        if matches!(self.name(), "diff" | "egrep" | "grep") {
+            STATUS_UNKNOWN
+        } else {
+            STATUS_ASSUMED
+        }
+    }
+
+    fn exit(&mut self, code: i32) {
+        let Process { pid, session, .. } = *self.current();
+        let (code, flags) = (code & 0xff, if code < 0 { 0 } else { code & STATUS_FLAGS });
+        if pid == session && pid != 1 && flags & STATUS_UNKNOWN != 0 {
+            // A probe or hook such as `status | grep UP` takes no branch, so its success can be assumed.
+            self.guess(crate::GuessKind::Output, &self.unknown_output().to_string());
+            return self.table.exit(pid, 0);
+        } else if pid == session && flags & STATUS_UNKNOWN != 0 {
+            return self.table.stop_not_simulated(self.index, self.unknown_output());
+        } else if pid == session && code != 0 && flags & (STATUS_ASSUMED | STATUS_GUESSED) != 0 {
+            self.rely_on_last_guess();
+        }
+        self.table.exit(pid, code | flags);
     }
 
     fn conclude(&mut self, outcome: Outcome) {
@@ -149,7 +186,7 @@ impl Context<'_> {
                 self.warn(message);
                 self.table.exit(pid, code);
             }
-            Ok(Step::Exit(code)) => self.table.exit(pid, code & 0xff),
+            Ok(Step::Exit(code)) => self.exit(code),
             Ok(Step::Continue) => {}
             Ok(Step::Wait(until)) => {
                 let wait = &mut self.process().wait;

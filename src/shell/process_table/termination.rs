@@ -64,7 +64,7 @@ impl ProcessTable {
             parent.wait.is_blocked = false;
         }
         if pid == session {
-            self.events.push(Event::Exited { session, code });
+            self.events.push(Event::Exited { session, code: code & 0xff });
             self.input_mut(session).into_iter().for_each(|input| input.has_writer = false);
         }
         if pid == 1 {

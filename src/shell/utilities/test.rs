@@ -2,8 +2,10 @@
 
 use crate::command::{Context, Outcome, Step, Stop};
 use crate::files::{Access, Content, FileError};
+use crate::host::NotSimulated;
 use crate::limits::MAX_SYNTAX_DEPTH;
 use crate::pattern::Pattern;
+use crate::unknown::{self, GuessKind, STATUS_GUESSED, STATUS_UNKNOWN};
 
 const COMPARISONS: [&str; 15] = [
     "=", "==", "!=", "<", ">", "-eq", "-ne", "-lt", "-le", "-gt", "-ge", "=~", "-nt", "-ot", "-ef",
@@ -21,17 +23,32 @@ pub(super) fn test(cx: &mut Context, arguments: &[String]) -> Outcome {
 
 /// Returns the exit code. In an extended test, `[[`, the right side of a comparison is a pattern.
 pub(crate) fn evaluate(cx: &mut Context, words: &[String], is_extended: bool) -> Result<i32, Stop> {
-    let words: Vec<&str> = words.iter().map(String::as_str).collect();
-    let mut test = Test { cx, rest: &words, is_extended, is_skipping: false };
+    let is_image_variable = |word: &String| word.chars().eq([unknown::IMAGE_VALUE]);
+    let flags = if words.iter().any(is_image_variable) {
+        guess_variable_is_unset(cx);
+        STATUS_GUESSED
+    } else {
+        0
+    };
+    let words: Vec<&str> =
+        words.iter().map(|word| if is_image_variable(word) { "" } else { word }).collect();
+    let mut test = Test { cx, rest: &words, is_extended, is_skipping: false, flags };
     let result = if words.is_empty() { Ok(false) } else { test.junction(true, 0) };
     let message = match (result, test.rest.first()) {
-        (Ok(holds), None) => return Ok((!holds).into()),
+        (Ok(holds), None) => return Ok(i32::from(!holds) | test.flags),
+        (Err(Stop::NotSimulated(NotSimulated::Output(_))), _) => return Ok(STATUS_UNKNOWN),
         (Ok(_), Some(word)) => format!("{word}: unknown operand"),
         (Err(Stop::Failed(_, message)), _) => message,
         (Err(stop), _) => return Err(stop),
     };
     cx.eprint(format!("sh: {message}\n"));
-    Ok(2)
+    Ok(2 | flags)
+}
+
+/// Reports that the variable which was expanded last is assumed to be unset.
+pub(crate) fn guess_variable_is_unset(cx: &mut Context) {
+    let name = cx.unknown_output().to_string();
+    cx.guess(GuessKind::Variable, name.trim_start_matches('$'));
 }
 
 struct Test<'a, 'h> {
@@ -40,6 +57,8 @@ struct Test<'a, 'h> {
     is_extended: bool,
     /// Inside an operand of `&&` or `||` that does not matter.
     is_skipping: bool,
+    /// The flags for the exit status.
+    flags: i32,
 }
 
 impl Test<'_, '_> {
@@ -83,9 +102,9 @@ impl Test<'_, '_> {
                     .ok_or_else(|| invalid("closing paren expected"));
             }
             [operator, operand, ..] if is_unary(operator) => {
-                (self.is_skipping || self.unary(operator, operand)?, 2)
+                (self.is_skipping || self.unary_or_guess(operator, operand)?, 2)
             }
-            [text, ..] => (!text.is_empty(), 1),
+            [text, ..] => (self.unary_or_guess("-n", text)?, 1),
             [] => return Err(invalid("argument expected")),
         };
         self.rest = &self.rest[length..];
@@ -94,6 +113,9 @@ impl Test<'_, '_> {
 
     fn compare(&mut self, left: &str, operator: &str, right: &str) -> Result<bool, Stop> {
         let cx = &mut *self.cx;
+        if unknown::is_unknown(left) || unknown::is_unknown(right) {
+            return Err(cx.unknown_output().into());
+        }
         let number = |text: &str| match text.trim().parse::<i64>() {
             Ok(number) => Ok(number),
             // Bash evaluates the text as an expression, and BusyBox fails.
@@ -130,6 +152,26 @@ impl Test<'_, '_> {
             }
             _ => return Err(cx.unsupported(operator)),
         })
+    }
+
+    /// A file that is unknown is assumed to exist.
+    fn unary_or_guess(&mut self, operator: &str, operand: &str) -> Result<bool, Stop> {
+        let is_text = ["-n", "-z"].contains(&operator);
+        if is_text && !operand.is_empty() && operand.chars().all(|ch| ch == unknown::OUTPUT)
+            || operator == "-s" && self.cx.files.holds_output(&self.cx.absolute(operand))
+        {
+            return Err(self.cx.unknown_output().into());
+        }
+        let result =
+            (is_text || !unknown::is_unknown(operand)).then(|| self.unary(operator, operand));
+        match result {
+            None | Some(Err(Stop::NotSimulated(_))) if self.cx.assumes() => {
+                self.cx.guess(GuessKind::File, &self.cx.absolute(operand));
+                self.flags = STATUS_GUESSED;
+                Ok(true)
+            }
+            result => result.unwrap_or(Ok(false)),
+        }
     }
 
     fn unary(&self, operator: &str, operand: &str) -> Result<bool, Stop> {

@@ -149,7 +149,7 @@ fn long_values_and_error_lists_are_truncated() {
 }
 
 #[test]
-fn script_continues_after_a_too_deeply_nested_substitution() {
+fn too_deeply_nested_substitution_makes_the_verdict_inconclusive() {
     let exit_of = |depth: usize| {
         let script = format!("echo {}true{}; exit 3", "$( ".repeat(depth), " )".repeat(depth));
         let container = json!({"name": "c", "image": "busybox", "command": ["sh", "-c", script]});
@@ -158,5 +158,5 @@ fn script_continues_after_a_too_deeply_nested_substitution() {
         let dir = crate::dir_with_file("input-shell", "a.json", &pod.to_string());
         process_exit_code(&prova(&["run", "-q", "--until", "40s", "a.json"], &dir))
     };
-    assert_eq!([exit_of(limits::SHELL_DEPTH as usize), exit_of(30_000)], [1, 1]);
+    assert_eq!([exit_of(limits::SHELL_DEPTH as usize), exit_of(30_000)], [7, 7]);
 }

@@ -21,7 +21,7 @@ fn config_map(key: &str, text: &str) -> String {
 fn job_with_an_unknown_outcome_is_inconclusive() {
     let rows = [
         (
-            Inconclusive("command ($(date +%u))"),
+            Inconclusive("command (date)"),
             job_manifest(r#"[sh, -c, "[ $(date +%u) = 4 ] || exit 1"]"#),
         ),
         // Virtual time begins on a Thursday.
@@ -349,22 +349,23 @@ fn verdict_reflects_config_files_defined_in_manifests() {
         pod_manifest("", &more)
     };
     let rows = [
-        (Passed, web("server {\n  listen 8080;\n}", 8080)),
+        (Passed, web("server {\n  listen 8080;\n  return 200;\n}", 8080)),
         // The declared ports are only informational.
         (
             Passed,
-            web("server {\n  listen 8080;\n}", 8080)
+            web("server {\n  listen 8080;\n  return 200;\n}", 8080)
                 .replace("readinessProbe", "ports: [{containerPort: 80}], readinessProbe"),
         ),
-        (Inconclusive("data[d.conf] (listen 8080…not 80)"), web("server {\n  listen 8080;\n}", 80)),
-        (Inconclusive("data[d.conf] (listen 80)"), web("server {\n  listen 80\n  root /x;\n}", 80)),
+        (Failed("statuscode: 404"), web("server {\n  listen 8080;\n}", 8080)),
+        (Failed("the program listens on 8080"), web("server {\n  listen 8080;\n}", 80)),
+        (Failed("invalid parameter \"root\""), web("server {\n  listen 80\n  root /x;\n}", 80)),
         (
-            Inconclusive("data[d.conf] (backend)"),
+            Failed("host not found in upstream"),
             web("server {\n  listen 80;\n  location / { proxy_pass http://backend:8080; }\n}", 80),
         ),
         (Passed, script("sleep 3600")),
         (Failed("CrashLoopBackOff"), script("echo a\nexit 1")),
-        (Inconclusive("command (/s/run.sh)"), script("sync\nexit 1")),
+        (Failed("CrashLoopBackOff"), script("sync\nexit 1")),
         (Passed, writes(20)),
         (Inconclusive("limits.ephemeral-storage"), writes(200)),
     ];
@@ -382,10 +383,7 @@ fn unverifiable_sub_path_mount_makes_verdict_inconclusive() {
     let profile = "annotations: {container.apparmor.security.beta.kubernetes.io/c: localhost/x}";
     let rows = [
         (Passed, mount(map, "/etc/nginx/conf.d/default.conf", "a.conf")),
-        (
-            Inconclusive("volumeMounts (/etc/nginx/conf.d/default.conf)"),
-            mount(empty, "/etc/nginx/conf.d/default.conf", "a.conf"),
-        ),
+        (Failed("Is a directory"), mount(empty, "/etc/nginx/conf.d/default.conf", "a.conf")),
         (
             Inconclusive("volumeMounts (/etc/nginx/conf.d)"),
             mount(map, "/etc/nginx/conf.d", "a.conf"),

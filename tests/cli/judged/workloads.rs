@@ -1,6 +1,6 @@
 //! Workloads under load and faults, and their `explain` output.
 
-use super::ExpectedOutcome::{FailedProbe, Inconclusive, Passed};
+use super::ExpectedOutcome::{Failed, FailedProbe, Inconclusive, Passed};
 use super::{
     assert_exit_codes, dir_with_file, exit_code_mismatch, pod_manifest, prova, stdout_text,
 };
@@ -208,7 +208,7 @@ fn script_fails_when_a_per_replica_service_is_missing() {
     };
     assert_exit_codes(
         "judged-lookups",
-        &[(Passed, manifests(2)), (Inconclusive("command (/s/init.sh)"), manifests(1))],
+        &[(Passed, manifests(2)), (Failed("service/db-1"), manifests(1))],
     );
 }
 

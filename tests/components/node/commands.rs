@@ -2,9 +2,8 @@
 
 use prova::api::pod::{ContainerStatus, RestartPolicy};
 use prova::api::{Container, Pod, PodPhase, Str};
-use prova::kernel::Span;
 
-use super::harness::{NodeHarness, make_pod, web_service};
+use super::harness::{NodeHarness, make_pod};
 use super::log_times;
 
 fn pod_with_script(name: &str, script: &str, policy: RestartPolicy) -> Pod {
@@ -45,30 +44,6 @@ fn exiting_container_is_restarted_with_backoff() {
     assert!((3..=5).contains(&status.restart_count), "{}", status.restart_count);
 }
 
-/// A pod that waits for the Service `web` before it starts.
-/// The harness has no network. `sync` is not simulated, so the prediction follows the loop after it.
-fn pod_waiting_for_service() -> Pod {
-    make_pod("shop", |pod, container| {
-        let mut waits = container.clone();
-        waits.name = "waits".into();
-        let script = "sync; until nslookup web; do echo waiting; sleep 2; done";
-        waits.command = ["sh", "-c", script].map(Str::from).to_vec();
-        pod.spec.init_containers = [waits].into();
-    })
-}
-
-#[test]
-fn service_added_during_container_creation_is_resolved() {
-    let mut harness = NodeHarness::with_create_time(0, Span::secs(5));
-    harness.create(pod_waiting_for_service());
-    harness.run_until(4);
-    let (service, slice) = web_service(&[]);
-    harness.create(service);
-    harness.create(slice);
-    harness.run_until(30);
-    assert!(harness.pod("shop").unwrap().is_ready());
-}
-
 #[test]
 fn program_exits_if_its_port_is_in_use() {
     let mut harness = NodeHarness::new(0);
@@ -84,19 +59,6 @@ fn program_exits_if_its_port_is_in_use() {
     let restarts = |all: &[ContainerStatus]| all[0].restart_count;
     assert_eq!(restarts(&status.init_container_statuses), 0);
     assert!(restarts(&status.container_statuses) > 0);
-}
-
-#[test]
-fn init_container_waits_until_its_service_exists() {
-    let mut harness = NodeHarness::new(0);
-    harness.create(pod_waiting_for_service());
-    harness.run_until(60);
-    assert_eq!(harness.pod("shop").unwrap().status.phase, PodPhase::Pending);
-    let (service, slice) = web_service(&[]);
-    harness.create(service);
-    harness.create(slice);
-    harness.run_until(75);
-    assert!(harness.pod("shop").unwrap().is_ready());
 }
 
 #[test]

@@ -133,6 +133,9 @@ fn seed_outcome(sample: &Sample) -> SeedOutcome {
 }
 
 fn variant_name(assumption: &Assumption) -> String {
+    if let Assumption::ProgramsBehave { kind, key, .. } = assumption {
+        return format!("{}/{key}", kind.name());
+    }
     format!("{assumption:?}").chars().take_while(char::is_ascii_alphanumeric).collect()
 }
 

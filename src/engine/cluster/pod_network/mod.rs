@@ -36,6 +36,8 @@ struct Router<'a, 'c> {
     /// The machine of the calling pod; `None` outside the cluster.
     local: Option<&'a Runtime>,
     assumes_dns: bool,
+    /// Whether the request is a pod's to the API server.
+    is_api_request: bool,
 }
 
 impl Cluster {
@@ -55,10 +57,23 @@ impl Cluster {
         let node = if let ActorRole::Runtime(number) = role { Some(number) } else { None };
         if let NetworkMessage::Route(exchange) = message {
             let local = node.map(|node| &*self.nodes[node as usize].runtime);
-            let mut router = Router { cluster: self, cx, exchange, local, assumes_dns: false };
+            let mut router = Router {
+                cluster: self,
+                cx,
+                exchange,
+                local,
+                assumes_dns: false,
+                is_api_request: false,
+            };
             let route = router.route();
             let assumes_dns = router.assumes_dns;
-            router.send(route);
+            if router.is_api_request {
+                let exchange = router.exchange;
+                self.processes.api_requests.push(exchange);
+                self.processes.external_programs_revision += 1;
+            } else {
+                router.send(route);
+            }
             self.assumes_dns |= assumes_dns;
         } else if let NetworkMessage::Reply(Requester::Outside(id), reply) = message {
             self.processes.outside_replies.insert(id, reply);
@@ -193,7 +208,13 @@ impl<'a> Router<'a, '_> {
                 tcp_endpoint(pod.metadata.key(), address, port.unwrap_or(0)),
                 machine.machine().node.clone(),
             )),
-            (_, None, None) if !is_in_pod_range => Err(self.not_simulated()),
+            (local, None, None) if !is_in_pod_range => {
+                // A packet that a policy drops never leaves the pod, so nothing outside matters.
+                let target = tcp_endpoint(ObjectKey::new("", ""), address, port.unwrap_or(0));
+                let is_dropped =
+                    local.is_some_and(|local| local.denies_egress(&self.exchange, &target));
+                Err(if is_dropped { self.exchange.timed_out() } else { self.not_simulated() })
+            }
             // No pod has the address, or the client has no route into the cluster.
             (None, ..) | (_, None, None) => Err(self.exchange.timed_out()),
         }
@@ -217,6 +238,7 @@ impl<'a> Router<'a, '_> {
         is_external: bool,
     ) -> Route {
         if service.namespace == "default" && service.name == "kubernetes" {
+            self.is_api_request = self.local.is_some() && port == Some(443);
             return Err(self.not_simulated());
         }
         let matched = entry.rules(service).zip(port).filter(|(rules, port)| {

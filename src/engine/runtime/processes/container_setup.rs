@@ -3,13 +3,15 @@
 use std::sync::Arc;
 
 use prova_shell::files::{Content, FileError, Inode, absolute_path};
-use prova_shell::{Mount, NotSimulated, ProcessTable, Spawn, Volume};
+use prova_shell::{Mount, ProcessTable, Spawn, Volume};
 use serde_json::Value;
 
 use crate::api::service::dns_service_key;
 use crate::api::{Container, Kind, Pod, Service};
 use crate::kernel::{Shared, SimTime};
-use crate::programs::shell::{CommandBehavior, ContainerImage, Launch, MainProgram, ProcessEnd};
+use crate::programs::shell::{
+    ContainerImage, MainProgram, ProgramHistory, ProgramRole, allow_unknown_files,
+};
 use crate::runtime::Runtime;
 use crate::runtime::sandbox::Sandbox;
 use crate::wire::Cx;
@@ -19,7 +21,8 @@ use super::log::Log;
 use super::mentions;
 use super::pod_processes::{ContainerSetup, ContainerShell, PodProcesses, Schedule, unix_seconds};
 use super::projected_volumes::{Projection, is_projected, resource_value};
-use super::storage::{allow_unknown_files, is_storage};
+use super::running_servers::RunningServers;
+use super::storage::is_storage;
 
 /// Source: kubernetes/kubernetes:plugin/pkg/admission/serviceaccount/admission.go.
 pub(super) const SERVICE_ACCOUNT_PATH: &str = "/var/run/secrets/kubernetes.io/serviceaccount";
@@ -27,16 +30,8 @@ pub(super) const SERVICE_ACCOUNT_PATH: &str = "/var/run/secrets/kubernetes.io/se
 const DEFAULT_NAMESERVER: &str = "10.96.0.10";
 /// Simplified: beyond this many Services, only those that the container mentions have variables.
 const MAX_LINKED_SERVICES: usize = 100;
-/// Words with which a loop that is predicted to be endless may still end, or reach out of its pod.
+/// Words with which an endless loop may still end, or reach out of its pod.
 const EFFECT_WORDS: &str = "break curl eval exec exit kill kubectl nc nslookup ping return set source test timeout until wget";
-
-pub(super) fn termination_message_path(image: ContainerImage<'_>) -> &str {
-    image
-        .field("terminationMessagePath")
-        .as_str()
-        .filter(|path| path.len() > 1)
-        .unwrap_or("/dev/termination-log")
-}
 
 fn items(value: Option<&Value>) -> impl Iterator<Item = &Value> {
     value.and_then(Value::as_array).into_iter().flatten()
@@ -110,13 +105,14 @@ fn resolv_conf(pod: &Pod, nameserver: &str) -> Option<String> {
     )
 }
 
-/// Whether a script is an endless loop that nothing outside its pod can notice.
-fn is_self_contained(pod: &Pod, behavior: Option<&CommandBehavior>, argv: &[String]) -> bool {
+/// Whether nothing outside its pod can notice what an inline script does.
+fn is_self_contained(pod: &Pod, argv: &[String]) -> bool {
     let containers = pod.spec.init_containers.iter().chain(&*pod.spec.containers);
     let mut probes = containers
         .flat_map(|container| container.readiness_probe.iter().chain(&container.liveness_probe));
-    behavior.is_some_and(|behavior| behavior.is_sure && behavior.end == ProcessEnd::Never)
-        && !probes.any(|probe| probe.exec.is_some())
+    let has_volumes = !pod.spec.volumes.is_empty();
+    mentions(argv, "tail while")
+        && !probes.any(|probe| probe.exec.is_some() || probe.http_get.is_some() && has_volumes)
         && !mentions(argv, EFFECT_WORDS)
         && argv.iter().all(|word| {
             let mut conditions = word.split("while ").skip(1);
@@ -136,53 +132,55 @@ impl Runtime {
         let (config, index) = (self.config.clone(), process.index);
         let image = ContainerImage::new(&config.catalog, &sandbox.pod, index)?;
         let resolved = self.with_downward_api(&sandbox, image.container());
-        let Launch { spawn, is_known, unknown_variables, has_image_variables } =
-            image.launch(&resolved, &self.linked_services(&sandbox.pod, &resolved, since));
-        let program = process.main_program(image);
+        let launch = image.launch(&resolved, &self.linked_services(&sandbox.pod, &resolved, since));
+        let (program, spawn) = (process.main_program(image), &launch.spawn);
         let mut pod = self.processes.pods.remove(&process.sandbox).unwrap_or_default();
         let mut mounts = self.mount_own_files(&mut pod, (&sandbox, index, image), program, since);
-        self.mount_volumes(&mut pod, (&sandbox, index, image), (&spawn, since), &mut mounts);
+        self.mount_volumes(&mut pod, (&sandbox, index, image), (spawn, since), &mut mounts);
         let (mut table, mut schedule) = (ProcessTable::new(), Schedule::default());
-        let mut log = Shared::new(Log::new(since, (&config.catalog, image), program));
-        let unknown = (program == MainProgram::Script && !is_known)
-            .then(|| NotSimulated::Program(spawn.argv.clone()));
-        if program == MainProgram::Script && is_known {
-            let pid = table.spawn(spawn.clone());
-            table.set_unknown_variables(pid, &unknown_variables, has_image_variables);
+        if program == MainProgram::Script {
+            launch.start(&mut table, spawn.clone());
             schedule.is_self_contained = !pod.volume_indexes.keys().any(|name| is_storage(name))
-                && is_self_contained(&sandbox.pod, process.behavior.as_deref(), &spawn.argv);
+                && is_self_contained(&sandbox.pod, &spawn.argv);
         } else {
             table.spawn_opaque(spawn.argv.clone());
-            unknown
-                .iter()
-                .for_each(|what| log.not_simulated(since, (&config.catalog, image), what));
         }
         schedule.wake_by(cx.now());
-        let (user, hostname, flavour) = (image.user(), image.hostname(), image.flavour());
+        let model = self.model_without_command(&sandbox.pod, index);
+        // A script that is not run, as in a dump, may have installed programs.
+        let mut history = ProgramHistory::default();
+        history.has_prepared =
+            program == MainProgram::Unknown && image.main_program() == MainProgram::Script;
         let setup = Arc::new(ContainerSetup {
             pod: sandbox.pod.clone(),
             index,
-            spawn,
+            launch,
+            role: ProgramRole {
+                runs_for: model.runs_for,
+                stops_after: model.stops_after,
+                stop_code: model.stop_code,
+            },
             mounts,
-            unknown_variables,
-            has_image_variables,
-            user,
-            hostname,
-            flavour,
+            user: image.user(),
+            hostname: image.hostname(),
+            flavour: image.flavour(),
+            dialect: image.dialect(history),
+            is_sleep: program == MainProgram::Sleep,
         });
         let shell = ContainerShell {
             setup,
             table,
-            log,
+            log: Shared::new(Log::new(since, (&config.catalog, image), program)),
             schedule,
             handlers: Vec::new(),
-            is_modified: false,
-            is_incomplete: false,
-            predicted_stop: None,
+            history,
+            servers: RunningServers::default(),
+            is_signalled: false,
+            last_request: None,
+            failed_hosts: Vec::new(),
         };
         pod.containers.insert(id, shell);
         self.processes.pods.insert(process.sandbox, pod);
-        unknown.iter().for_each(|what| self.fall_back_to_prediction(cx, id, what));
         Some(())
     }
 
@@ -272,24 +270,15 @@ impl Runtime {
                 .map_or(Inode::new(Content::ImageFile, 0o644), |text| Inode::file(text.as_bytes()));
             root.insert(path, Inode { mtime, ..inode });
         }
-        root.insert("dev/termination-log", Inode { mtime, mode: 0o666, ..Inode::file(&[]) });
-        root.insert("dev/shm", Inode { mtime, ..Inode::new(Content::Directory, 0o1777) });
         root.remove("var/run/secrets");
         if program == MainProgram::Unknown {
-            allow_unknown_files(&mut root, "", 0);
+            allow_unknown_files(&mut root, "", 0, false);
         }
-        let volume = pod.replace_volume(&format!("root/{}", index.0), root);
-        let mount = |path: &str, sub_path: &str, read_only| Mount {
-            path: absolute_path("/", path),
-            volume,
-            sub_path: sub_path.to_owned(),
-            read_only,
-        };
-        vec![
-            mount("/", "", image.field("securityContext/readOnlyRootFilesystem") == true),
-            mount(termination_message_path(image), "dev/termination-log", false),
-            mount("/dev/shm", "dev/shm", false),
-        ]
+        let name = format!("root/{}", index.0);
+        let mounts =
+            image.mount_root(&mut root, pod.replace_volume(&name, Volume::default()), mtime);
+        pod.replace_volume(&name, root);
+        mounts
     }
 
     /// Source: kubernetes/kubernetes:pkg/kubelet/kubelet_pods.go `makeMounts`.

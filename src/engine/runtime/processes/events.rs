@@ -70,7 +70,14 @@ impl Runtime {
         origin: RequestOrigin,
         reply: NetworkReply,
     ) {
-        self.with_shell(cx, origin.container, |shell| shell.table.answer(origin.id, reply));
+        let mut failed = None;
+        self.with_shell(cx, origin.container, |shell| {
+            failed = shell.note_reply(origin.id, &reply);
+            shell.table.answer(origin.id, reply);
+        });
+        if let Some((host, port)) = failed {
+            self.record_awaited_service(cx, origin.container, (&host, port));
+        }
     }
 
     /// Runs the loops of a container's pod that have had no timer.
@@ -112,7 +119,9 @@ impl Runtime {
         pod.revision += 1;
         let events = pod.advance(&self.config.catalog, now);
         let has_written = pod.files_version() != version;
-        for (id, shell) in pod.containers.iter() {
+        let mut changed = Vec::new();
+        for (id, shell) in pod.containers.iter_mut() {
+            changed.extend(std::mem::take(&mut shell.servers.has_changed).then_some(*id));
             if self
                 .containers
                 .get(id)
@@ -126,7 +135,11 @@ impl Runtime {
             self.notify_probes_may_fail(cx, sandbox, is_timer);
             self.note_change_in_sessions(sandbox);
         }
+        for id in changed {
+            self.apply_running_servers(cx, id);
+        }
         for (id, event) in events {
+            self.record_event(id, &event);
             self.forward_to_sessions(id, &event);
             self.forward_to_handler(cx, id, &event, has_written);
             self.apply_event(cx, id, event);
@@ -156,10 +169,16 @@ impl Runtime {
             {
                 // A real disk has room, so the failure says nothing about the script.
                 if let Some(shell) = self.shell_mut(container) {
-                    shell.log.notice(cx.now(), "larger files are not simulated; the container's behavior is predicted from here on");
+                    shell.log.notice(
+                        cx.now(),
+                        "larger files are not simulated; the script cannot go on without them",
+                    );
                     shell.make_opaque();
                 }
-                self.fall_back_to_prediction(cx, container, &NotSimulated::File("/".to_owned()));
+                self.record_finding(container, |name| {
+                    super::ProgramFinding::NotSimulated(name, "> 4 MiB".to_owned())
+                });
+                self.abandon_script(cx, container);
             }
             Event::Exited { session: MAIN, code } if self.shell_decides(container) => {
                 self.exit_no_later_than(
@@ -174,17 +193,22 @@ impl Runtime {
                     shell.make_opaque();
                 }
             }
-            Event::NotSimulated { session: MAIN, what } => {
+            Event::NotSimulated { session: MAIN, .. } => {
                 if self.shell(container).is_some_and(|shell| shell.table.is_opaque(MAIN)) {
                     self.wake_probes(cx, sandbox);
-                    self.fall_back_to_prediction(cx, container, &what);
+                    self.abandon_script(cx, container);
                 }
             }
             Event::Network { session: pid, id, request } => {
                 let is_client = self.shell(container).is_some_and(|shell| match pid {
-                    MAIN => shell.setup.spawn.stdin != prova_shell::Stdin::Closed,
+                    MAIN => shell.setup.launch.spawn.stdin != prova_shell::Stdin::Closed,
                     _ => shell.handlers.iter().all(|handler| handler.pid != pid),
                 });
+                if let Some(shell) = self.shell_mut(container).filter(|_| pid == MAIN && !is_client)
+                {
+                    let (host, port) = request.destination();
+                    shell.last_request = Some((id, host.to_owned(), port));
+                }
                 self.send_network_request(cx, RequestOrigin { container, id, is_client }, request);
             }
             Event::External { pid, argv, cwd, .. } => {
@@ -199,6 +223,9 @@ impl Runtime {
             Event::Output { .. }
             | Event::Prompt { .. }
             | Event::Exited { .. }
+            | Event::Assumed { .. }
+            | Event::Skipped { .. }
+            | Event::ProgramStarted { .. }
             | Event::NotSimulated { .. } => {}
         }
     }

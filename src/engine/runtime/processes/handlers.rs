@@ -1,10 +1,11 @@
-//! Runs exec probes and exec hooks in the shell. The prediction decides those that it cannot simulate.
+//! Runs exec probes and exec hooks in the container's shell.
 
 use prova_shell::{Event, Pid, Spawn, Stdin};
 
 use crate::api::{Container, Str};
 use crate::kernel::{SimTime, Span};
-use crate::programs::shell::{MainProgram, is_plain_sleep};
+use crate::programs::shell::{is_non_executable_mount, is_plain_sleep};
+use crate::runtime::steady_probes::MAX_STEADY_LATENCY;
 use crate::runtime::{Runtime, handler_specs};
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerId, HookKind, ProbeKind, ProbeOutcome, RuntimeReply, SandboxId};
@@ -13,8 +14,6 @@ use super::mentions;
 
 /// Source: kubernetes/kubernetes:pkg/probe/exec/exec.go `maxReadLength`.
 const MAX_OUTPUT_BYTES: usize = 10 << 10;
-/// Commands that ask about the container's own program, which the catalogue knows better.
-const PROGRAM_CHECKS: &str = "curl kill nc ps wget";
 /// Words that make a result depend on more than files.
 const VOLATILE_WORDS: &str = "date kill ps RANDOM";
 
@@ -34,6 +33,14 @@ pub(super) struct Handler {
     output: Vec<u8>,
     /// Whether the result can differ while the files stay the same.
     is_volatile: bool,
+    /// Whether its result rests on a guess.
+    is_assumed: bool,
+}
+
+impl Handler {
+    pub(super) const fn is_probe(&self) -> bool {
+        matches!(self.kind, HandlerKind::Probe(_))
+    }
 }
 
 fn command_of(container: &Container, kind: HandlerKind) -> Option<&[Str]> {
@@ -46,12 +53,23 @@ fn command_of(container: &Container, kind: HandlerKind) -> Option<&[Str]> {
 }
 
 impl Runtime {
-    /// Whether a session or a `write` step has changed a file in a container's pod.
-    pub(in crate::runtime) fn is_pod_modified(&self, id: ContainerId) -> bool {
-        self.pod_of(id).is_some_and(|pod| pod.containers.values().any(|shell| shell.is_modified))
+    /// Whether a probe or hook will be the first to need a container's files.
+    pub(crate) fn needs_files(
+        &self,
+        id: ContainerId,
+        (probe, hook): (Option<ProbeKind>, Option<HookKind>),
+    ) -> bool {
+        let kind = probe.map(HandlerKind::Probe).or(hook.map(HandlerKind::Hook));
+        let command =
+            self.process_and_sandbox(id).filter(|(process, _)| !process.known_healthy).zip(kind);
+        command
+            .and_then(|((process, sandbox), kind)| {
+                command_of(process.index.of(&sandbox.pod.spec)?, kind)
+            })
+            .is_some_and(|argv| !is_plain_sleep(argv))
     }
 
-    /// Starts a probe or hook in the shell. Returns `None` if it is left to the prediction.
+    /// Starts a probe or hook in the shell. Returns `None` if the container's model answers it.
     pub(in crate::runtime) fn start_handler(
         &mut self,
         cx: &mut Cx<'_>,
@@ -66,51 +84,47 @@ impl Runtime {
             || process.known_healthy
             || process.hangs
             || !process.is_running()
-            || is_plain_sleep(command)
+            || is_plain_sleep(command) && matches!(kind, HandlerKind::Hook(_))
         {
             return None;
         }
-        let image = self.image_of(id)?;
-        let is_opaque =
-            !self.shell_decides(id) && process.main_program(image) != MainProgram::Sleep;
-        let is_post_start = kind == HandlerKind::Hook(HookKind::PostStart);
-        let can_run = image.can_run(command);
         let argv: Vec<String> = command.iter().map(Str::to_string).collect();
-        // The prediction knows what the rest of an incomplete script does to files.
-        let is_stale = matches!(kind, HandlerKind::Probe(_))
-            && self.shell(id).is_some_and(|shell| shell.is_incomplete && !shell.is_modified);
-        if is_stale || !can_run && !is_post_start {
-            return None;
-        }
+        let is_denied = is_non_executable_mount(
+            &self.config.catalog,
+            (&sandbox.pod.spec, process.index),
+            argv.first()?,
+        );
         self.enter(cx, id);
-        let text = self.with_script_files(id, &argv);
-        if !can_run || is_opaque && mentions(&text, PROGRAM_CHECKS) {
-            if is_post_start {
-                self.expose_files_to_script(
-                    cx.now(),
-                    id,
-                    &text.join(" "),
-                    &prova_shell::NotSimulated::Program(argv),
-                );
-                self.with_shell(cx, id, |_| {});
-            }
-            return None;
-        }
         self.shell(id)?;
-        let (started, is_volatile) = (cx.now(), mentions(&text, VOLATILE_WORDS));
-        self.with_shell(cx, id, |shell| {
-            let pid = shell.table.spawn(Spawn {
-                argv,
-                stdin: Stdin::Closed,
-                ..shell.setup.spawn.clone()
-            });
-            shell.table.set_unknown_variables(
-                pid,
-                &shell.setup.unknown_variables,
-                shell.setup.has_image_variables,
+        let is_volatile = mentions(&self.with_script_files(id, &argv), VOLATILE_WORDS)
+            || self.pod_of(id)?.has_proxy();
+        let (started, output) = (cx.now(), Vec::new());
+        let mut handler = Handler {
+            kind,
+            pid: 0,
+            started,
+            deadline: started + timeout,
+            output,
+            is_volatile,
+            is_assumed: false,
+        };
+        if is_denied || self.exec_error(id, argv.first()).is_some() {
+            handler.is_volatile = true;
+            self.finish_handler(
+                cx,
+                id,
+                &handler,
+                if handler.is_probe() { ProbeOutcome::Errored } else { ProbeOutcome::Unhealthy },
             );
-            let (deadline, output) = (started + timeout, Vec::new());
-            shell.handlers.push(Handler { kind, pid, started, deadline, output, is_volatile });
+            return Some(());
+        }
+        self.with_shell(cx, id, |shell| {
+            let launch = &shell.setup.launch;
+            handler.pid = launch.start(
+                &mut shell.table,
+                Spawn { argv, stdin: Stdin::Closed, ..launch.spawn.clone() },
+            );
+            shell.handlers.push(handler);
             shell.schedule.is_self_contained = false;
         });
         Some(())
@@ -126,27 +140,56 @@ impl Runtime {
         let pid = super::sessions::session_of(event)?;
         let position = self.shell(id)?.handlers.iter().position(|handler| handler.pid == pid)?;
         let handlers = &mut self.shell_mut(id)?.handlers;
-        if let Event::Output { bytes, .. } = event {
-            let output = &mut handlers[position].output;
-            output.extend(bytes.iter().take(MAX_OUTPUT_BYTES - output.len()));
-        } else if let Event::Exited { code, .. } = event {
-            let mut handler = handlers.remove(position);
-            handler.is_volatile |= has_written;
-            let outcome = if *code == 0 { ProbeOutcome::Success } else { ProbeOutcome::Unhealthy };
-            self.finish_handler(cx, id, &handler, outcome);
-        } else if let Event::NotSimulated { what, .. } = event {
-            let Handler { kind, started, deadline, .. } = handlers.remove(position);
-            let (timeout, elapsed) = (deadline.since(started), cx.now().since(started));
-            match kind {
-                HandlerKind::Probe(probe) => self.run_probe(cx, id, (probe, timeout)),
-                HandlerKind::Hook(hook) => {
-                    self.run_hook(cx, id, (hook, timeout), elapsed);
-                    let script = command_of(self.image_of(id)?.container(), kind)?.join(" ");
-                    self.expose_files_to_script(cx.now(), id, &script, what);
-                }
+        let handler = &mut handlers[position];
+        handler.is_volatile |= has_written;
+        let code = match event {
+            Event::Exited { code, .. } => *code,
+            Event::NotSimulated { .. } => {
+                handler.is_assumed = true;
+                0
             }
-        } else {
-            handlers[position].is_volatile = true;
+            Event::Output { bytes, .. } => {
+                handler.output.extend(bytes.iter().take(MAX_OUTPUT_BYTES - handler.output.len()));
+                return Some(());
+            }
+            Event::Network { request, .. }
+                if ["localhost", "127.0.0.1"].contains(&request.destination().0) =>
+            {
+                return Some(());
+            }
+            Event::Assumed { .. } | Event::Skipped { .. } => {
+                handler.is_assumed = true;
+                return Some(());
+            }
+            Event::Network { .. }
+            | Event::Prompt { .. }
+            | Event::External { .. }
+            | Event::Cancelled { .. }
+            | Event::Signalled { .. }
+            | Event::ProgramStarted { .. } => {
+                handler.is_volatile = true;
+                return Some(());
+            }
+        };
+        let handler = handlers.remove(position);
+        match handler.kind {
+            // A probe that asks an unknown program succeeds when the container's model is ready.
+            HandlerKind::Probe(probe) if handler.is_assumed && code == 0 => {
+                let is_volatile =
+                    handler.is_volatile || cx.now().since(handler.started) > MAX_STEADY_LATENCY;
+                self.run_probe(cx, id, (probe, handler.deadline.since(cx.now())), is_volatile);
+            }
+            HandlerKind::Probe(_) | HandlerKind::Hook(_) => {
+                if matches!(event, Event::NotSimulated { .. }) {
+                    self.expose_files_to_script(cx.now(), id);
+                }
+                self.finish_handler(
+                    cx,
+                    id,
+                    &handler,
+                    if code == 0 { ProbeOutcome::Success } else { ProbeOutcome::Unhealthy },
+                );
+            }
         }
         Some(())
     }
@@ -176,7 +219,9 @@ impl Runtime {
         let is_steady = self.lets_probes_sleep
             && probe != ProbeKind::Startup
             && !(process.terminating || handler.is_volatile)
-            && handler.started == now
+            && (handler.started == now
+                || outcome == ProbeOutcome::Success
+                    && now.since(handler.started) <= MAX_STEADY_LATENCY)
             && process.last_failure_delivery_time(probe) < now;
         let reply = if outcome == ProbeOutcome::Unhealthy {
             let output = Str::from(&*String::from_utf8_lossy(&handler.output));

@@ -1,27 +1,19 @@
-//! Starts, signals and ends a container's command, and hands it over to the prediction.
+//! Starts, signals and ends a container's command.
 
-use prova_shell::{NotSimulated, ProcessTable, signals};
+use prova_shell::{ProcessTable, signals};
 
-use crate::api::{ObjectKey, Str};
+use crate::api::{ObjectKey, Pod, Str};
 use crate::kernel::{SimTime, Span};
 use crate::programs::shell::{self, ContainerImage, MainProgram, SigtermResponse};
 use crate::runtime::Runtime;
-use crate::runtime::config::lookup_by_image;
 use crate::runtime::container_process::{CommandMode, ContainerProcess, PlannedExit};
 use crate::runtime::cri_calls::SIGKILLED;
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerId, ContainerIndex, RuntimeReply, SandboxId};
 use crate::wire::process_messages::ProcessMessage;
 
-use super::container_setup::termination_message_path;
-use super::mentions;
 use super::pod_processes::{ContainerShell, MAIN, PodProcesses};
 use super::storage::FileContent;
-
-/// Source: kubernetes/kubernetes:pkg/kubelet/container/runtime.go `MaxContainerTerminationMessageLength`.
-const MAX_MESSAGE_BYTES: usize = 4096;
-/// Source: the same file, `MaxContainerTerminationMessageLogLength` and `…LogLines`.
-const MAX_MESSAGE_FROM_LOG: (usize, usize) = (2048, 80);
 
 impl ContainerProcess {
     pub(super) fn can_start(&self) -> bool {
@@ -65,6 +57,11 @@ impl Runtime {
         self.pod_mut(id)?.containers.get_mut(&id)
     }
 
+    /// Whether a container has a shell and files.
+    pub(in crate::runtime) fn is_entered(&self, id: ContainerId) -> bool {
+        self.shell(id).is_some()
+    }
+
     pub(super) fn shell_decides(&self, id: ContainerId) -> bool {
         self.containers.get(&id).is_some_and(|process| process.mode == CommandMode::Evaluated)
     }
@@ -82,59 +79,53 @@ impl Runtime {
             return;
         }
         let Some(image) = self.image_of(id) else { return };
-        // A dump lacks the files and variables with which its pods are known to work.
-        let mut indexes =
-            (0..u16::MAX).map(ContainerIndex).take_while(|index| index.of(&pod.spec).is_some());
-        let is_ephemeral = usize::from(process.index.0)
-            >= pod.spec.init_containers.len() + pod.spec.regular_containers().len();
-        let is_from_dump = !is_ephemeral
-            && indexes.any(|index| {
-                self.known_healthy.contains(pod, index)
-                    && !self.known_healthy.is_injected(pod, index)
-            });
-        if process.behavior.is_none() || is_from_dump || image.main_program() != MainProgram::Script
-        {
-            return self.expose_volumes_to_program(cx, id);
+        let is_script = process.behavior.is_some()
+            && image.main_program() == MainProgram::Script
+            && !self.is_from_dump(pod, process.index);
+        if !is_script {
+            let serves_files = image.serves_mounted_files() && !process.known_healthy;
+            self.expose_volumes_to_program(cx, id);
+            if serves_files {
+                cx.after(since.since(cx.now()), ProcessMessage::RunCommand(id));
+            }
+            return;
         }
-        let container = image.container();
-        let by_image = lookup_by_image(&self.config.apps.by_image, &container.image);
-        let is_overridden =
-            by_image.into_iter().chain(self.owner_overrides(pod, &container.name)).any(|model| {
-                model.runs_for.or(model.stops_after).is_some()
-                    || model.exit_code.is_some()
-                    || model.ignores_sigterm.is_some()
-            });
+        let is_overridden = self.is_exit_overridden(pod, image.container());
         if let Some(process) = self.containers.get_mut(&id) {
             process.mode =
-                if is_overridden { CommandMode::Predicted } else { CommandMode::Evaluated };
+                if is_overridden { CommandMode::Overridden } else { CommandMode::Evaluated };
         }
         cx.after(since.since(cx.now()), ProcessMessage::RunCommand(id));
     }
 
-    /// Lets the prediction decide how a container ends.
-    pub(super) fn fall_back_to_prediction(
-        &mut self,
-        cx: &mut Cx<'_>,
-        id: ContainerId,
-        what: &NotSimulated,
-    ) {
-        let Some(shell) = self.shell_mut(id) else { return };
-        shell.is_incomplete = true;
-        let (stop, setup) = (shell.predicted_stop, shell.setup.clone());
-        self.expose_files_to_script(cx.now(), id, &setup.spawn.argv.join(" "), what);
-        let Some(process) = self.containers.get_mut(&id) else { return };
-        let Some(since) =
-            process.running_since().filter(|_| process.mode == CommandMode::Evaluated)
-        else {
-            return;
+    /// Whether a container is in a pod of a dump, which lacks the files and variables with which it is known to work.
+    pub(in crate::runtime) fn is_from_dump(&self, pod: &Pod, index: ContainerIndex) -> bool {
+        let mut indexes =
+            (0..u16::MAX).map(ContainerIndex).take_while(|index| index.of(&pod.spec).is_some());
+        let is_ephemeral = usize::from(index.0)
+            >= pod.spec.init_containers.len() + pod.spec.regular_containers().len();
+        !is_ephemeral
+            && indexes.any(|index| {
+                self.known_healthy.contains(pod, index)
+                    && !self.known_healthy.is_injected(pod, index)
+            })
+    }
+
+    /// Lets a container whose script cannot go on behave as an unknown program would.
+    pub(super) fn abandon_script(&mut self, cx: &mut Cx<'_>, id: ContainerId) -> Option<()> {
+        self.shell_mut(id)?.history.has_prepared = true;
+        self.expose_files_to_script(cx.now(), id);
+        let (process, sandbox) = self.process_and_sandbox(id).filter(|_| self.shell_decides(id))?;
+        let model = self.model_without_command(&sandbox.pod, process.index);
+        let (span, code) = if process.terminating {
+            (Some(model.stops_after), model.stop_code)
+        } else {
+            (model.runs_for, model.exit_code)
         };
-        process.mode = CommandMode::Predicted;
-        let code = process.model.exit_code;
-        let natural =
-            process.model.runs_for.map(|span| PlannedExit { at: since + span, code, oom: false });
-        for end in natural.into_iter().chain(stop) {
-            self.exit_no_later_than(cx, id, PlannedExit { at: end.at.max(cx.now()), ..end });
-        }
+        let process = self.containers.get_mut(&id)?;
+        (process.mode, process.model) = (CommandMode::Overridden, model);
+        self.exit_no_later_than(cx, id, PlannedExit { at: cx.now() + span?, code, oom: false });
+        Some(())
     }
 
     pub(in crate::runtime) fn exit_no_later_than(
@@ -149,33 +140,40 @@ impl Runtime {
         }
     }
 
-    /// Sends SIGTERM, and SIGKILL after `timeout`. `predicted` applies unless a script handles the signal.
+    /// Sends SIGTERM to PID 1, and SIGKILL after `timeout`. `modeled` applies unless the shell decides.
     pub(in crate::runtime) fn terminate(
         &mut self,
         cx: &mut Cx<'_>,
         id: ContainerId,
-        predicted: PlannedExit,
+        modeled: PlannedExit,
         timeout: Span,
     ) {
-        let hangs = self.containers.get(&id).is_some_and(|process| process.hangs);
-        let Some(shell) = self.shell(id).filter(|_| self.shell_decides(id) && !hangs) else {
-            return self.exit_no_later_than(cx, id, predicted);
+        let is_modeled = self
+            .process_and_sandbox(id)
+            .zip(self.image_of(id).filter(|_| self.shell_decides(id)))
+            .is_none_or(|((process, sandbox), image)| {
+                process.hangs
+                    || self
+                        .overrides(&sandbox.pod, image.container())
+                        .any(|model| model.stops_after.is_some() || model.ignores_sigterm.is_some())
+            });
+        let Some(shell) = self.shell(id).filter(|_| !is_modeled) else {
+            return self.exit_no_later_than(cx, id, modeled);
         };
-        let (setup, is_first) = (&shell.setup, shell.predicted_stop.is_none());
-        // Without a trap the prediction is exact, and an endless loop need not catch up.
-        let is_exact =
-            shell.schedule.is_self_contained || shell::has_shared_pid_namespace(&setup.pod.spec);
-        if is_exact && !mentions(&setup.spawn.argv, "trap") {
-            return self.exit_no_later_than(cx, id, predicted);
-        }
-        self.exit_no_later_than(
-            cx,
-            id,
-            PlannedExit { at: cx.now() + timeout, code: SIGKILLED, oom: false },
-        );
-        if is_first {
+        let (has_handler, is_first) =
+            (shell.table.handles(MAIN, signals::TERM), !shell.is_signalled);
+        // An endless loop without a trap ignores the signal, so it need not catch up.
+        let is_deaf = shell.schedule.is_looping && !has_handler;
+        let (after, code) =
+            if !has_handler && shell::has_shared_pid_namespace(&shell.setup.pod.spec) {
+                (Span::ZERO, shell::TERMINATED)
+            } else {
+                (timeout, SIGKILLED)
+            };
+        self.exit_no_later_than(cx, id, PlannedExit { at: cx.now() + after, code, oom: false });
+        if is_first && !is_deaf {
             self.with_shell(cx, id, |shell| {
-                (shell.predicted_stop, shell.schedule.is_self_contained) = (Some(predicted), false);
+                (shell.is_signalled, shell.schedule.is_self_contained) = (true, false);
                 shell.table.signal(MAIN, signals::TERM);
             });
         }
@@ -234,19 +232,15 @@ impl Runtime {
         if shell.schedule.wake_at.is_none_or(|at| at > cx.now()) {
             shell.table = ProcessTable::new();
         }
-        let (bytes, max) =
-            match self.pod_of(id)?.read(id, termination_message_path(self.image_of(id)?)) {
-                FileContent::Bytes(bytes) if !bytes.is_empty() => (bytes, MAX_MESSAGE_BYTES),
-                FileContent::Bytes(_)
-                | FileContent::Directory
-                | FileContent::Missing
-                | FileContent::Unknown => (
-                    self.shell(id).filter(|_| reads_log)?.log.tail(MAX_MESSAGE_FROM_LOG.1),
-                    MAX_MESSAGE_FROM_LOG.0,
-                ),
-            };
-        let message = String::from_utf8_lossy(&bytes[bytes.len().saturating_sub(max)..]);
-        (!message.is_empty()).then(|| Str::from(&*message))
+        let file = self.pod_of(id)?.read(id, self.image_of(id)?.termination_message_path());
+        let log = self
+            .shell(id)
+            .filter(|_| reads_log)
+            .map(|shell| shell.log.tail(shell::MAX_MESSAGE_LINES));
+        shell::termination_message(
+            if let FileContent::Bytes(bytes) = &file { bytes } else { &[] },
+            &log.unwrap_or_default(),
+        )
     }
 
     pub(in crate::runtime) fn remove_shell(&mut self, id: ContainerId) {

@@ -2,9 +2,9 @@
 //!
 //! Invariant: a line that no container printed begins with `[prova]`.
 
-use prova_shell::NotSimulated;
+use prova_shell::{Event, GuessKind, NotSimulated};
 
-use crate::kernel::{Shared, SimTime};
+use crate::kernel::{OrderedSet, Shared, SimTime};
 use crate::programs::Catalog;
 use crate::programs::shell::{ContainerImage, MainProgram, ProcessEnd};
 use crate::runtime::Runtime;
@@ -13,12 +13,14 @@ use crate::runtime::cri_calls::SIGKILLED;
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerId, RunState};
 
-use super::pod_processes::PodProcesses;
+use super::pod_processes::{MAIN, PodProcesses};
 
 /// At this size, the older half of a log is dropped.
 pub const MAX_LOG_BYTES: usize = 512 << 10;
 /// Source: containerd/containerd:internal/cri/config/config_unix.go `MaxContainerLogLineSize`.
 const MAX_LINE_BYTES: usize = 16 << 10;
+
+const MAX_NOTICES: usize = 64;
 
 /// A line with its line break, and the time at which it was completed.
 pub type LogLine = (SimTime, Vec<u8>);
@@ -32,6 +34,8 @@ pub(super) struct Log {
     dropped_lines: u64,
     /// Whether everything that the container printed is simulated.
     is_exact: bool,
+    /// The notices that are not repeated.
+    notices: OrderedSet<String>,
 }
 
 /// A reader's position in a log. The default is the beginning.
@@ -48,6 +52,7 @@ pub(super) fn describe(what: &NotSimulated) -> String {
         NotSimulated::Program(_) => "the program ",
         NotSimulated::File(_) => "the content of ",
         NotSimulated::Host(_) => "the response of ",
+        NotSimulated::Output(_) => "the output of ",
         NotSimulated::Feature { .. } => "",
     };
     format!("{subject}{what} is not simulated").replace(char::is_control, " ")
@@ -68,7 +73,7 @@ impl Log {
         }
         log.notice(at, "container started");
         if matches!(program, MainProgram::KnownServer | MainProgram::Unknown) {
-            match source.1.startup_log(source.0, at, None) {
+            match source.1.startup_log(source.0, at) {
                 Some(lines) => log.write(at, lines.as_bytes()),
                 None => log.notice(at, "output that is not simulated"),
             }
@@ -76,23 +81,50 @@ impl Log {
         log
     }
 
-    pub(super) fn not_simulated(
-        &mut self,
-        at: SimTime,
-        (catalog, image): (&Catalog, ContainerImage<'_>),
-        what: &NotSimulated,
-    ) {
-        self.is_exact = false;
-        if let NotSimulated::Program(argv) = what
-            && let Some(lines) = image.startup_log(catalog, at, argv.first().map(String::as_str))
-        {
-            self.complete_line(at);
-            return self.write(at, lines.as_bytes());
+    /// Marks the point at which the container's script meets something that is unknown.
+    pub(super) fn explain(&mut self, at: SimTime, event: &Event) {
+        if let Event::NotSimulated { session: MAIN, what } = event {
+            self.notice_once(at, format!("{}; the script cannot go on without it", describe(what)));
+        } else if let Event::Skipped { session: MAIN, what } = event {
+            self.notice_once(at, format!("{}; the container goes on without it", describe(what)));
+        } else if let Event::Assumed { session: MAIN, guess, is_decisive: false } = event {
+            let subject = guess.subject.clone();
+            match guess.kind {
+                GuessKind::File => self.notice_once(
+                    at,
+                    format!("{}; it is assumed to exist", describe(&NotSimulated::File(subject))),
+                ),
+                GuessKind::Response => {
+                    self.notice_once(
+                        at,
+                        format!(
+                            "{}; it is assumed to succeed",
+                            describe(&NotSimulated::Host(subject))
+                        ),
+                    );
+                }
+                GuessKind::Exit
+                | GuessKind::Output
+                | GuessKind::Server
+                | GuessKind::Variable
+                | GuessKind::ShellOption => {}
+            }
         }
-        self.notice(
-            at,
-            &format!("{}; the container's behavior is predicted from here on", describe(what)),
-        );
+    }
+
+    pub(super) fn notice_once(&mut self, at: SimTime, text: String) {
+        self.is_exact = false;
+        if self.notices.len() < MAX_NOTICES && !self.notices.contains(&text) {
+            self.notice(at, &text);
+            self.notices.insert(text);
+        }
+    }
+
+    /// Adds the lines of a server, whose other output is unknown.
+    pub(super) fn write_lines(&mut self, at: SimTime, lines: &str) {
+        self.is_exact = false;
+        self.complete_line(at);
+        self.write(at, lines.as_bytes());
     }
 
     pub(super) fn notice(&mut self, at: SimTime, text: &str) {
@@ -161,7 +193,7 @@ impl Log {
                 && matches!(behavior.end, ProcessEnd::Exits(_, predicted) if predicted == code)
                 && image.main_program() != MainProgram::Script
         });
-        if let Some(lines) = failure.and_then(|behavior| image.failure_lines(behavior)) {
+        if let Some(lines) = failure.and_then(|_| image.failure_lines()) {
             self.write(at, lines.as_bytes());
         }
         let end = match code {

@@ -1,14 +1,16 @@
 //! The processes, files and logs inside containers.
 //!
-//! The shell runs a container's command and decides how the container ends. From the first thing that it
-//! cannot simulate, the prediction of `programs` decides. A container without a script has no state here
-//! until a session, probe, hook or request enters it.
+//! The shell runs a container's script and decides how the container ends. A program that it does not simulate
+//! is one of its processes, which follows a model from `programs`. A container without a script has no state
+//! here until a session, probe, hook or request enters it.
 //!
 //! | File | Contents |
 //! |---|---|
 //! | `pod_processes` | the shells and volumes of one pod, and running them up to a time |
 //! | `lifecycle` | starting, signalling and ending a container's command |
 //! | `events` | messages, timers, and the effects of processes on the cluster |
+//! | `running_servers` | the ports and resources of the programs that a script starts |
+//! | `findings` | what was assumed or not simulated, for the verdict |
 //! | `handlers` | exec probes and hooks |
 //! | `sessions` | `exec` and `attach`; programs that run outside the engine |
 //! | `container_setup` | a new container's environment, mounts and files in `/etc` |
@@ -18,11 +20,13 @@
 
 mod container_setup;
 mod events;
+mod findings;
 mod handlers;
 mod lifecycle;
 mod log;
 mod pod_processes;
 mod projected_volumes;
+mod running_servers;
 mod sessions;
 mod storage;
 
@@ -33,9 +37,11 @@ use crate::kernel::{OrderedMap, Shared};
 use crate::wire::cri::SandboxId;
 use crate::wire::process_messages::{ProcessId, SessionId};
 
+pub use findings::{ProgramFinding, WorkloadId};
 pub(super) use handlers::HandlerKind;
 pub use log::{LogCursor, LogLine, MAX_LOG_BYTES};
 pub use pod_processes::MAX_CATCH_UP_ROUNDS;
+pub use projected_volumes::placeholder_token;
 pub use sessions::{ExternalProgram, Session, SessionOutput};
 pub use storage::FileContent;
 
@@ -57,6 +63,7 @@ pub(crate) struct SharedChanges {
     /// The network storage that was attached (`None`) or written.
     pub(crate) storage: Vec<(Str, Option<Volume>)>,
     pub(crate) has_external_programs: bool,
+    pub(crate) findings: Vec<(WorkloadId, ProgramFinding)>,
 }
 
 /// Whether a command's text contains one of these space-separated words.

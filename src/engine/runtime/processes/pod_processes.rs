@@ -1,22 +1,23 @@
 //! The shells and volumes of one pod. They need no event context, so a reader can run a copy up to the
 //! present without changing the world.
 
+use std::cell::Cell;
 use std::sync::Arc;
 
 use prova_shell::{
-    Event, Files, Flavour, Host, Lookup, Mount, Pid, ProcessTable, Spawn, User, Volume,
+    Event, Files, Flavour, Host, Lookup, Mount, NetworkReply, Pid, ProcessTable, User, Volume,
 };
 
 use crate::api::meta::EPOCH_UNIX_SECS;
 use crate::api::{Object, Pod, Str};
 use crate::kernel::{OrderedMap, Shared, SimTime, Span, Timer};
 use crate::programs::Catalog;
-use crate::programs::shell::ContainerImage;
-use crate::runtime::container_process::PlannedExit;
+use crate::programs::shell::{ContainerImage, Launch, ProgramHistory, ProgramRole, ScriptPrograms};
 use crate::wire::cri::{ContainerId, ContainerIndex};
 
 use super::handlers::Handler;
 use super::log::Log;
+use super::running_servers::RunningServers;
 
 /// The first process of a container.
 pub(super) const MAIN: Pid = 1;
@@ -26,6 +27,7 @@ pub const MAX_CATCH_UP_ROUNDS: u64 = 20_000;
 const BUSY_ROUND_COST: u64 = 200;
 /// An endless loop needs no timer after this many rounds without input or effect.
 const QUIET_ROUNDS: u32 = 8;
+const MAX_FAILED_HOSTS: usize = 16;
 /// How soon a waiting process sees another container's write.
 pub(super) const FILE_EVENT_DELAY: Span = Span::millis(1);
 
@@ -52,12 +54,14 @@ pub(super) struct ContainerShell {
     pub(super) log: Shared<Log>,
     pub(super) handlers: Vec<Handler>,
     pub(super) schedule: Schedule,
-    /// Whether a session or hook changed something that the prediction does not know of.
-    pub(super) is_modified: bool,
-    /// Whether a script was cut short, whose rest may have installed programs.
-    pub(super) is_incomplete: bool,
-    /// The predicted response to the SIGTERM that the script is handling.
-    pub(super) predicted_stop: Option<PlannedExit>,
+    pub(super) history: ProgramHistory,
+    pub(super) servers: RunningServers,
+    /// Whether PID 1 has got the kubelet's SIGTERM.
+    pub(super) is_signalled: bool,
+    /// The number, host and port of the script's latest request.
+    pub(super) last_request: Option<(u64, String, u16)>,
+    /// The hosts that the script has failed to reach.
+    pub(super) failed_hosts: Vec<String>,
 }
 
 /// What is fixed when a container starts.
@@ -65,13 +69,15 @@ pub(super) struct ContainerShell {
 pub(super) struct ContainerSetup {
     pub(super) pod: Arc<Pod>,
     pub(super) index: ContainerIndex,
-    pub(super) spawn: Spawn,
-    pub(super) unknown_variables: Vec<String>,
-    pub(super) has_image_variables: bool,
+    pub(super) launch: Launch,
+    pub(super) role: ProgramRole,
     pub(super) mounts: Vec<Mount>,
     pub(super) user: User,
     pub(super) hostname: String,
     pub(super) flavour: Flavour,
+    pub(super) dialect: prova_shell::Dialect,
+    /// Whether the command is a single `sleep`.
+    pub(super) is_sleep: bool,
 }
 
 /// When a container's processes must run.
@@ -80,8 +86,10 @@ pub(super) struct Schedule {
     pub(super) wake_at: Option<SimTime>,
     pub(super) ended_at: Option<SimTime>,
     pub(super) is_busy: bool,
-    /// Whether the command is an endless loop that affects only its log and the pod's files.
+    /// Whether the command affects only its log and the pod's files.
     pub(super) is_self_contained: bool,
+    /// Whether it is in a loop that only a signal ends.
+    pub(super) is_looping: bool,
     pub(super) quiet_rounds: u32,
     watches_files: bool,
 }
@@ -101,15 +109,75 @@ pub(super) fn unix_seconds(at: SimTime) -> i64 {
 }
 
 impl ContainerShell {
-    /// Replaces a script that has ended by a process that only the prediction ends.
+    /// Replaces a script that has ended by a process that only the container's model ends.
     pub(super) fn make_opaque(&mut self) {
         self.table = ProcessTable::new();
-        self.table.spawn_opaque(self.setup.spawn.argv.clone());
+        self.table.spawn_opaque(self.setup.launch.spawn.argv.clone());
     }
 
-    /// Whether the part of the script that was not run may have installed a program.
-    pub(super) fn may_have_installed(&self, name: &str) -> bool {
-        self.is_incomplete && super::mentions(&self.setup.spawn.argv, name)
+    /// Returns the host and port of the script's request if this is the first failure to reach that host.
+    pub(super) fn note_reply(&mut self, id: u64, reply: &NetworkReply) -> Option<(String, u16)> {
+        let has_failed = matches!(
+            reply,
+            NetworkReply::NoName
+                | NetworkReply::NoServer
+                | NetworkReply::Refused { .. }
+                | NetworkReply::TimedOut { .. }
+        );
+        let (_, host, port) = self.last_request.take_if(|(number, ..)| *number == id)?;
+        let is_new = has_failed
+            && self.failed_hosts.len() < MAX_FAILED_HOSTS
+            && !self.failed_hosts.contains(&host);
+        self.failed_hosts.extend(is_new.then(|| host.clone()));
+        is_new.then_some((host, port))
+    }
+
+    /// Runs the processes, with the catalogue's models for the programs that are not simulated.
+    fn run(
+        &mut self,
+        image: ContainerImage<'_>,
+        volumes: &mut [Volume],
+        at: SimTime,
+    ) -> prova_shell::Progress {
+        let (setup, handlers) = (&*self.setup, &self.handlers);
+        let programs = ScriptPrograms {
+            image,
+            launch: &setup.launch.spawn,
+            role: setup.role,
+            now: at,
+            is_probe: &|session| {
+                handlers.iter().any(|handler| handler.pid == session && handler.is_probe())
+            },
+            history: Cell::new(self.history),
+            started: Cell::default(),
+        };
+        // A probe cannot rely on the list of processes, which lacks those of an unknown program.
+        let hides_processes = !handlers.is_empty()
+            && (self.servers.container().is_some()
+                || self.table.is_opaque(MAIN) && !setup.is_sleep);
+        let lookup = |name: &str| match image.lookup(name, programs.history.get()) {
+            Lookup::Simulated if name == "ps" && hides_processes => Lookup::Unknown,
+            found @ (Lookup::Simulated | Lookup::Missing | Lookup::External | Lookup::Unknown) => {
+                found
+            }
+        };
+        let progress = self.table.run(&mut Host {
+            now: at.as_nanos(),
+            epoch_seconds: unix_seconds(SimTime::ZERO),
+            files: Files { volumes, mounts: &setup.mounts, user: &setup.user },
+            hostname: &setup.hostname,
+            flavour: setup.flavour,
+            dialect: if self.history.has_prepared {
+                image.dialect(self.history)
+            } else {
+                setup.dialect
+            },
+            lookup: &lookup,
+            models: Some(&|call, files| programs.model(call, files)),
+        });
+        self.history = programs.history.get();
+        self.servers.announced.extend(programs.started.take());
+        progress
     }
 }
 
@@ -117,6 +185,13 @@ impl PodProcesses {
     /// A number that changes with every write.
     pub(super) fn files_version(&self) -> u64 {
         self.volumes.iter().map(Volume::version).sum()
+    }
+
+    /// Whether a request to the pod's own address may leave the pod.
+    pub(super) fn has_proxy(&self) -> bool {
+        self.containers
+            .values()
+            .any(|shell| shell.servers.nginx().is_some_and(|nginx| nginx.is_proxy()))
     }
 
     /// The container that must run next, if it is due by `now`.
@@ -135,7 +210,9 @@ impl PodProcesses {
                     || shell.schedule.watches_files && !shell.schedule.is_self_contained
             });
         let needs_timer = |schedule: &Schedule| {
-            is_observed || !schedule.is_self_contained || schedule.quiet_rounds < QUIET_ROUNDS
+            is_observed
+                || !(schedule.is_self_contained && schedule.is_looping)
+                || schedule.quiet_rounds < QUIET_ROUNDS
         };
         let wakes = running()
             .map(|shell| shell.schedule)
@@ -192,22 +269,14 @@ impl PodProcesses {
     fn run_container(&mut self, catalog: &Catalog, id: ContainerId, at: SimTime) -> Vec<Event> {
         let version = self.files_version();
         let Some(shell) = self.containers.get_mut(&id) else { return Vec::new() };
-        let (setup, is_incomplete) = (&*shell.setup, shell.is_incomplete);
-        let image = ContainerImage::new(catalog, &setup.pod, setup.index);
-        let lookup = |name: &str| match image.map(|image| image.lookup(name)) {
-            Some(Lookup::Missing) if is_incomplete && super::mentions(&setup.spawn.argv, name) => {
-                Lookup::Simulated
-            }
-            found => found.unwrap_or(Lookup::Unknown),
+        let setup = shell.setup.clone();
+        let Some(image) = ContainerImage::new(catalog, &setup.pod, setup.index) else {
+            shell.schedule.wake_at = None;
+            return Vec::new();
         };
-        let progress = shell.table.run(&mut Host {
-            now: at.as_nanos(),
-            epoch_seconds: unix_seconds(SimTime::ZERO),
-            files: Files { volumes: &mut self.volumes, mounts: &setup.mounts, user: &setup.user },
-            hostname: &setup.hostname,
-            flavour: setup.flavour,
-            lookup: &lookup,
-        });
+        let progress = shell.run(image, &mut self.volumes, at);
+        shell.schedule.is_looping = shell.schedule.is_self_contained
+            && (shell.schedule.is_looping || shell.table.is_in_endless_loop(MAIN));
         let schedule = &mut shell.schedule;
         schedule.wake_at = progress.wake_at.map(SimTime::from_nanos).filter(|_| at < SimTime::MAX);
         schedule.wake_at = schedule.wake_at.map(|next| next.max(at + Span::nanos(1)));
@@ -216,15 +285,16 @@ impl PodProcesses {
         for event in &progress.events {
             if let Event::Output { session: MAIN, bytes, .. } = event {
                 shell.log.write(at, bytes);
-            } else if let (Event::NotSimulated { session: MAIN, what }, Some(image)) =
-                (event, image)
-            {
-                shell.log.not_simulated(at, (catalog, image), what);
+                continue;
+            } else if let Event::ProgramStarted { session, program } = event {
+                shell.on_program_started(at, (*session, *program));
             } else {
-                schedule.quiet_rounds = 0;
+                shell.log.explain(at, event);
             }
+            shell.schedule.quiet_rounds = 0;
         }
-        let is_input = !schedule.is_self_contained;
+        shell.forget_ended_programs();
+        let is_input = !(shell.schedule.is_self_contained && shell.schedule.is_looping);
         if self.files_version() != version {
             self.notify_of_write(at, Some(id));
             if is_input {

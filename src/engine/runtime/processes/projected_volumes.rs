@@ -61,6 +61,11 @@ pub(super) struct Projection<'a> {
     pub(super) mtime: i64,
 }
 
+/// Simplified: a pod's token is no JSON Web Token. It authenticates only the requests of that pod.
+pub fn placeholder_token(pod: &Pod) -> String {
+    format!("prova-placeholder-token.{}.{}", pod.metadata.namespace, pod.spec.service_account_name)
+}
+
 impl Projection<'_> {
     fn inode(&self, content: Content, mode: u32) -> Inode {
         Inode { mtime: self.mtime, ..Inode::new(content, mode) }
@@ -73,11 +78,8 @@ impl Projection<'_> {
         self.inode(content, mode.and_then(|mode| u32::try_from(mode).ok()).unwrap_or(0o644))
     }
 
-    /// Simplified: the token only names its account. It is no JSON Web Token and authenticates nobody.
     fn token(&self) -> Inode {
-        let (namespace, account) =
-            (&self.pod.metadata.namespace, &self.pod.spec.service_account_name);
-        self.file(Some(format!("prova-placeholder-token.{namespace}.{account}").into_bytes()), None)
+        self.file(Some(placeholder_token(self.pod).into_bytes()), None)
     }
 
     /// The volume that admission adds to every pod.
@@ -288,6 +290,33 @@ impl Runtime {
         let mounted = spec.volumes.iter().filter(|_| !is_mounted).flat_map(referenced_objects);
         let all = mounted.chain([(Kind::ServiceAccount, &spec.service_account_name)]);
         all.map(|(kind, name)| (kind, ObjectKey::new(namespace, name.as_str()))).collect()
+    }
+
+    /// Whether a path is in a ConfigMap or Secret volume that has no such file.
+    pub(in crate::runtime) fn is_missing_from_volume(
+        &self,
+        id: ContainerId,
+        path: &str,
+    ) -> Option<bool> {
+        let (pod, mounts) =
+            (&self.process_and_sandbox(id)?.1.pod, &self.image_of(id)?.container().volume_mounts);
+        let mount = mounts
+            .iter()
+            .filter(|mount| path.starts_with(mount.mount_path.as_str()))
+            .max_by_key(|mount| mount.mount_path.len())?;
+        let position = pod.spec.volumes.iter().position(|volume| volume.name == mount.name)?;
+        let volume = Projection {
+            machine: &self.machine,
+            pod,
+            objects: &self.pod_of(id)?.objects,
+            mtime: 0,
+        }
+        .volume(position);
+        let inner = format!("{}/{}", mount.sub_path, &path[mount.mount_path.len()..]);
+        Some(
+            volume.get(&prova_shell::files::absolute_path("/", &format!("/{inner}")))
+                == Err(prova_shell::files::FileError::NotFound),
+        )
     }
 
     pub(crate) fn provide_objects(&mut self, id: ContainerId, objects: &[Object]) {

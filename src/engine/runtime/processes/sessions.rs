@@ -128,6 +128,9 @@ pub(super) const fn session_of(event: &Event) -> Option<Pid> {
         | Event::Exited { session, .. }
         | Event::Network { session, .. }
         | Event::External { session, .. }
+        | Event::Assumed { session, .. }
+        | Event::Skipped { session, .. }
+        | Event::ProgramStarted { session, .. }
         | Event::NotSimulated { session, .. } => Some(*session),
         Event::Cancelled { .. } | Event::Signalled { .. } => None,
     }
@@ -159,7 +162,7 @@ impl Runtime {
         let mut session =
             Session { sandbox, container, pid: MAIN, stdin, start_error, ..Session::default() };
         if let Some(shell) = self.shell_mut(container).filter(|_| session.start_error.is_none()) {
-            let main = &shell.setup.spawn;
+            let main = &shell.setup.launch.spawn;
             session.is_bash =
                 argv.iter().chain(&main.argv).next().is_some_and(|name| name.ends_with("bash"));
             session.is_listing = argv.len() <= 2 && argv.first().is_some_and(|name| name == "ls");
@@ -177,7 +180,7 @@ impl Runtime {
                 // No verdict depends on a session, so a variable that the manifest does not set is empty.
                 shell.table.set_unknown_variables(
                     session.pid,
-                    &shell.setup.unknown_variables,
+                    &shell.setup.launch.unknown_variables,
                     false,
                 );
             }
@@ -189,19 +192,21 @@ impl Runtime {
     }
 
     /// Source: opencontainers/runc:libcontainer/setns_init_linux.go.
-    fn exec_error(&self, id: ContainerId, program: Option<&String>) -> Option<String> {
+    pub(super) fn exec_error(&self, id: ContainerId, program: Option<&String>) -> Option<String> {
         let Some(shell) = self.shell(id).filter(|shell| shell.schedule.ended_at.is_none()) else {
             return Some("cannot exec in a stopped container".to_owned());
         };
-        let program = program
-            .filter(|program| self.image_of(id).is_some_and(|image| image.lacks(program)))?;
+        let program = program.filter(|program| {
+            self.image_of(id).is_some_and(|image| image.lacks(program, shell.history))
+        })?;
         let reason = if program.contains('/') {
-            if matches!(self.pod_of(id)?.read(id, program), FileContent::Bytes(_)) {
+            let content = self.pod_of(id)?.read(id, program);
+            if matches!(content, FileContent::Bytes(_))
+                || content == FileContent::Unknown && shell.history.has_prepared
+            {
                 return None;
             }
             format!("stat {program}: no such file or directory")
-        } else if shell.may_have_installed(program) {
-            return None;
         } else {
             "executable file not found in $PATH".to_owned()
         };
@@ -296,7 +301,8 @@ impl Runtime {
                         format!("[prova] {}\n", describe(what)).into_bytes(),
                     ));
                 }
-                Event::Cancelled { .. } => {}
+                Event::ProgramStarted { .. } => session.has_changed = true,
+                Event::Cancelled { .. } | Event::Assumed { .. } | Event::Skipped { .. } => {}
             }
         }
     }
@@ -308,10 +314,6 @@ impl Runtime {
             open.filter(|session| session.sandbox == sandbox && session.exit_code.is_none())
         {
             session.has_changed = true;
-            let pod = self.processes.pods.get_mut(&sandbox);
-            if let Some(shell) = pod.and_then(|pod| pod.containers.get_mut(&session.container)) {
-                shell.is_modified = true;
-            }
         }
     }
 

@@ -5,15 +5,16 @@
 
 use prova_shell::files::{Content, FileError, Inode, absolute_path};
 use prova_shell::limits::{MAX_FILE_BYTES, MAX_VOLUME_BYTES, MAX_VOLUME_FILES};
-use prova_shell::{Files, NotSimulated, User, Volume};
+use prova_shell::{Files, User, Volume};
 use serde_json::Value;
 
 use crate::api::persistent_volume::PROVISIONED_BY;
 use crate::api::{
     Object, PersistentVolume, PersistentVolumeClaim, Pod, PodSpec, Resource as _, Str,
 };
-use crate::kernel::{OrderedSet, SimTime};
-use crate::programs::shell::MainProgram;
+use crate::kernel::SimTime;
+use crate::programs::servers::Page;
+use crate::programs::shell::{MainProgram, allow_unknown_files};
 use crate::runtime::Runtime;
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerId, SandboxId};
@@ -52,24 +53,6 @@ fn saved_name(pod: &Pod, volume: &str) -> Str {
 
 pub(super) fn fs_group(spec: &PodSpec) -> Option<u32> {
     u32::try_from(spec.rest.at("/securityContext/fsGroup")?.as_u64()?).ok()
-}
-
-/// Lets the directories from `path` down have unknown entries, and grants them the permissions in `mode`.
-pub(super) fn allow_unknown_files(volume: &mut Volume, path: &str, mode: u32) {
-    let before = volume.clone();
-    for (rest, inode) in
-        before.get(path).map(|top| ("", top)).into_iter().chain(before.descendants(path))
-    {
-        let (content, mode) = if inode.is_directory() {
-            (Content::ImageDirectory, mode)
-        } else {
-            (inode.content.clone(), mode & 0o666)
-        };
-        volume.insert(
-            &format!("{path}/{rest}"),
-            Inode { content, mode: inode.mode | mode, ..*inode },
-        );
-    }
 }
 
 fn directory(is_empty: bool, mode: u32) -> Inode {
@@ -157,16 +140,6 @@ impl PodProcesses {
     }
 }
 
-/// The distinct words of a script from the word `first` on, or all of them if it does not occur.
-fn words_from<'s>(script: &'s str, first: &str) -> OrderedSet<&'s str> {
-    let is_separator = |ch: char| {
-        ch.is_whitespace() || matches!(ch, ';' | '&' | '|' | '<' | '>' | '(' | ')' | '\'' | '"')
-    };
-    let words: Vec<&str> = script.split(is_separator).filter(|word| !word.is_empty()).collect();
-    let start = words.iter().position(|word| *word == first).unwrap_or(0);
-    words[start..].iter().copied().collect()
-}
-
 impl Runtime {
     /// The index in `processes` of the pod's volume at `position`, which is created at its first use.
     pub(super) fn open_volume(
@@ -234,57 +207,29 @@ impl Runtime {
         let mut processes = self.processes.pods.remove(&sandbox).unwrap_or_default();
         for position in written {
             let index = self.open_volume(&mut processes, &pod, position, unix_seconds(cx.now()));
-            let volume = &mut processes.volumes[index];
-            allow_unknown_files(volume, "", mode);
-            // An empty file is usually a log that was created for the program.
-            for (path, inode) in volume.clone().descendants("") {
-                if inode.is_file() && inode.bytes().is_empty() {
-                    volume.insert(path, Inode { content: Content::ImageFile, ..*inode });
-                }
-            }
+            allow_unknown_files(&mut processes.volumes[index], "", mode, true);
         }
         processes.notify_of_write(cx.now(), None);
         self.processes.pods.insert(sandbox, processes);
         self.run_pod(cx, sandbox, false);
     }
 
-    /// Records that the rest of a script, from `what` on, may write anywhere. The files that it names
-    /// become unknown.
-    pub(super) fn expose_files_to_script(
-        &mut self,
-        now: SimTime,
-        id: ContainerId,
-        script: &str,
-        what: &NotSimulated,
-    ) {
+    /// Records that the rest of a script, which is not run, may write anywhere.
+    pub(super) fn expose_files_to_script(&mut self, now: SimTime, id: ContainerId) {
         let Some(setup) = self.shell(id).map(|shell| shell.setup.clone()) else { return };
         let Some(pod) = self.pod_mut(id) else { return };
-        let rest = words_from(script, what.to_string().split(' ').next().unwrap_or_default());
-        let names: OrderedSet<&str> =
-            rest.iter().filter_map(|word| word.rsplit('/').next()).collect();
-        let removes = rest.contains("rm") || rest.contains("mv");
-        let may_change_owners = rest
+        for mount in setup
+            .mounts
             .iter()
-            .any(|word| ["chown", "chmod", "chgrp", ".sh"].iter().any(|end| word.ends_with(end)));
-        for mount in setup.mounts.iter().filter(|mount| !mount.read_only) {
-            let volume = &mut pod.volumes[mount.volume];
-            for (path, inode) in volume
-                .clone()
-                .descendants(&mount.sub_path)
-                .into_iter()
-                .filter(|(_, inode)| inode.is_file())
-            {
-                let is_named = path.rsplit('/').next().is_some_and(|name| names.contains(name));
-                let path = format!("{}/{path}", mount.sub_path);
-                if is_named && removes {
-                    volume.remove(&path);
-                } else if is_named || inode.bytes().is_empty() && !path.ends_with("termination-log")
-                {
-                    volume.insert(&path, Inode { content: Content::ImageFile, ..*inode });
-                }
-            }
-            let changes_owner = mount.path != "/" && may_change_owners;
-            allow_unknown_files(volume, &mount.sub_path, if changes_owner { 0o777 } else { 0 });
+            .filter(|mount| !mount.read_only && !mount.sub_path.starts_with("dev/"))
+        {
+            let is_volume = mount.path != "/";
+            allow_unknown_files(
+                &mut pod.volumes[mount.volume],
+                &mount.sub_path,
+                if is_volume { 0o777 } else { 0 },
+                is_volume,
+            );
         }
         pod.notify_of_write(now, None);
     }
@@ -326,6 +271,29 @@ impl Runtime {
         pod.read(id, path)
     }
 
+    /// What a server finds at a path. Its pod must have caught up.
+    pub(in crate::runtime) fn read_page(&self, id: ContainerId, path: &str) -> Page {
+        let Some((pod, shell)) = self.pod_of(id).zip(self.shell(id)) else { return Page::Unknown };
+        match pod.read(id, path) {
+            FileContent::Bytes(bytes) => Page::File(bytes),
+            FileContent::Directory => {
+                let files = Files {
+                    volumes: &mut pod.volumes.clone(),
+                    mounts: &shell.setup.mounts,
+                    user: &User::default(),
+                };
+                Page::Directory(files.known_names(&absolute_path("/", path)))
+            }
+            FileContent::Missing => Page::Missing,
+            FileContent::Unknown => Page::Unknown,
+        }
+    }
+
+    pub(in crate::runtime) fn is_in_volume(&self, id: ContainerId, path: &str) -> bool {
+        let mounts = self.shell(id).into_iter().flat_map(|shell| &shell.setup.mounts);
+        mounts.filter(|mount| mount.path != "/").any(|mount| path.starts_with(&mount.path))
+    }
+
     /// Writes a file for a scenario's `write` step, unless its mount is read-only.
     pub(in crate::runtime) fn write_file(
         &mut self,
@@ -334,17 +302,30 @@ impl Runtime {
         path: &str,
         text: &str,
     ) -> Option<()> {
+        let path = absolute_path("/", path);
+        self.change_files(cx, id, |files, now| {
+            files.create_directories(&absolute_path(&path, ".."), now).ok()?;
+            files.write(&path, text.as_bytes(), now).ok()
+        })
+    }
+
+    /// Changes a container's files as root. `change` also gets the Unix time.
+    pub(in crate::runtime) fn change_files(
+        &mut self,
+        cx: &mut Cx<'_>,
+        id: ContainerId,
+        change: impl FnOnce(&mut Files<'_>, i64) -> Option<()>,
+    ) -> Option<()> {
         self.enter(cx, id);
-        let (setup, path, now) =
-            (self.shell(id)?.setup.clone(), absolute_path("/", path), unix_seconds(cx.now()));
+        let setup = self.shell(id)?.setup.clone();
         let pod = self.pod_mut(id)?;
-        let mut files =
-            Files { volumes: &mut pod.volumes, mounts: &setup.mounts, user: &User::default() };
-        files.create_directories(&absolute_path(&path, ".."), now).ok()?;
-        files.write(&path, text.as_bytes(), now).ok()?;
+        change(
+            &mut Files { volumes: &mut pod.volumes, mounts: &setup.mounts, user: &User::default() },
+            unix_seconds(cx.now()),
+        )?;
         pod.notify_of_write(cx.now(), None);
         self.wake_pod_probes(cx, id);
-        self.with_shell(cx, id, |shell| shell.is_modified = true);
+        self.with_shell(cx, id, |_| {});
         Some(())
     }
 

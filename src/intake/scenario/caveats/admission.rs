@@ -6,7 +6,7 @@ use serde_json::Value;
 use super::object_index::ObjectIndex;
 use super::{Caveat, CaveatKind};
 use crate::api::cel::Expression;
-use crate::api::{Kind, LabelSelector, Labels, Object, ObjectKey, ObjectMeta, Unstructured};
+use crate::api::{Kind, LabelSelector, Labels, Object, ObjectKey};
 use crate::kernel::StableSort as _;
 use crate::scenario::manifest::rules_match_create;
 
@@ -14,9 +14,11 @@ impl Caveat {
     /// The caveat for an object that was written without calling `webhook`, which has a URL.
     #[doc(hidden)]
     pub fn uncalled_webhook(webhook: &str, kind: Kind, key: &ObjectKey) -> Caveat {
-        let metadata = ObjectMeta::named(key.namespace.clone(), key.name.clone());
-        let object = Object::Stored(Unstructured { kind, metadata }.into());
-        Caveat::new(&object, &format!("{webhook} (clientConfig.url)"), CaveatKind::Answers)
+        Caveat::about(
+            &(kind, key.clone()),
+            &format!("{webhook} (clientConfig.url)"),
+            CaveatKind::Answers,
+        )
     }
 }
 

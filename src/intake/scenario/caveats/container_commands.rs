@@ -8,12 +8,11 @@ use super::object_index::ObjectIndex;
 use super::predict_generated_secrets::is_placeholder_secret;
 use super::{Caveat, CaveatKind};
 use crate::api::job::CompletionMode;
-use crate::api::pod::RestartPolicy;
 use crate::api::pod_env::EnvVar;
-use crate::api::{Container, Kind, Object, ObjectMeta, PodSpec, Service, Str};
-use crate::kernel::{OrderedSet, Span};
+use crate::api::{Container, Kind, Object, ObjectMeta, PodSpec, Str};
+use crate::kernel::OrderedSet;
 use crate::programs::Catalog;
-use crate::programs::shell::{self, CommandBehavior, ProcessEnd, ServiceDependency};
+use crate::programs::shell::{self, CommandBehavior, ProcessEnd};
 use crate::wire::cri::ContainerIndex;
 
 /// The completion index of an Indexed Job's pods.
@@ -56,21 +55,7 @@ pub(super) fn command_caveats(
                 let field = format!("spec.containers[{}].args ({file})", container.name);
                 caveats.push(Caveat::new(object, &field, kind));
             }
-            if let Some((file, read)) = script {
-                let effective = spec.with_container(usize::from(position), read);
-                // The simulation does not run such scripts, so it would not reveal a missing Service.
-                let lookup = |need: &ServiceDependency| {
-                    is_resolvable(need, &meta.namespace, objects).then_some(true)
-                };
-                for meta in sample_pod_metadata(object, meta) {
-                    let behavior =
-                        shell::predict_behavior(catalog, (&effective, index), &meta, &lookup);
-                    caveats.extend(behavior.and_then(|behavior| {
-                        script_exit_caveat(object, (container, &file), spec, &behavior)
-                    }));
-                }
-                continue;
-            }
+            let is_script = shell::is_script(catalog, &effective, index);
             // Assume that every awaited Service is available.
             let behavior =
                 shell::predict_behavior(catalog, (&effective, index), meta, &|_| Some(true));
@@ -87,7 +72,9 @@ pub(super) fn command_caveats(
                 caveats.push(Caveat::new(object, &field, CaveatKind::Fails));
             }
             caveats.extend(
-                behavior.and_then(|behavior| behavior_caveat(object, container, &behavior)),
+                behavior.and_then(|behavior| {
+                    behavior_caveat(object, (container, is_script), &behavior)
+                }),
             );
             if !services.is_empty() && !uses_cluster_dns(spec) {
                 caveats.push(Caveat::new(object, "spec.dnsPolicy", CaveatKind::Unready));
@@ -179,26 +166,6 @@ pub(super) fn find_script_path<'w>(argv: &[&'w str]) -> Option<&'w str> {
     is_simple.then(|| find_script_path(&argv)).flatten()
 }
 
-/// A caveat if the script fails or exits when it should keep running.
-fn script_exit_caveat(
-    object: &Object,
-    (container, file): (&Container, &Str),
-    spec: &PodSpec,
-    behavior: &CommandBehavior,
-) -> Option<Caveat> {
-    let is_init = spec.init_containers.iter().any(|init| init.name == container.name);
-    let must_run = container.restart_policy.is_some()
-        || !is_init && spec.restart_policy == RestartPolicy::Always;
-    let ProcessEnd::Exits(after, code) = behavior.end else { return None };
-    // A container that succeeds after running this long restarts without backoff.
-    // Source: kubernetes/kubernetes:pkg/kubelet/kubelet.go `MaxContainerBackOff`, doubled.
-    let must_run = must_run && (code != 0 || after < Span::mins(10));
-    let turn = if must_run { CaveatKind::Ends } else { CaveatKind::Fails };
-    let field = format!("spec.containers[{}].command ({file})", container.name);
-    (must_run || code != 0 || behavior.hangs_on.is_some())
-        .then(|| Caveat::new(object, &field, turn))
-}
-
 /// Whether the programs of a pod can look up Services.
 ///
 /// Source: kubernetes/kubernetes:pkg/kubelet/network/dns/dns.go `getPodDNSType`.
@@ -223,33 +190,9 @@ fn service_exists(name: &str, objects: &ObjectIndex<'_>) -> bool {
         || objects.objects_of_kind(Kind::Service).any(|service| service.meta().name == name)
 }
 
-/// Whether the Service reliably resolves from `namespace`. A headless Service resolves only while it has
-/// pods.
-fn is_resolvable(need: &ServiceDependency, namespace: &str, objects: &ObjectIndex<'_>) -> bool {
-    let namespace = need.namespace.as_deref().unwrap_or(namespace);
-    let service = objects.find_by_name(Kind::Service, (namespace, &need.service));
-    let is_sure = |object: &Object| {
-        object
-            .as_kind::<Service>()
-            .is_some_and(|service| need.answers || !service.spec.is_headless())
-    };
-    is_built_in_name(&need.service) || service.is_some_and(is_sure)
-}
-
-/// Returns the metadata of the pods to check. For a StatefulSet these are the first few pods and the last
-/// one, since a script may depend on the ordinal. For other kinds it is just `first`.
-fn sample_pod_metadata(object: &Object, first: &ObjectMeta) -> Vec<ObjectMeta> {
-    let Object::StatefulSet(set) = object else { return vec![first.clone()] };
-    let named = |number| ObjectMeta {
-        name: format!("{}-{number}", set.metadata.name).into(),
-        ..first.clone()
-    };
-    sample_indexes(set.spec.replicas).into_iter().map(named).collect()
-}
-
 fn behavior_caveat(
     object: &Object,
-    container: &Container,
+    (container, is_script): (&Container, bool),
     behavior: &CommandBehavior,
 ) -> Option<Caveat> {
     let field = format!("spec.containers[{}].command", container.name);
@@ -261,6 +204,8 @@ fn behavior_caveat(
         return Some(Caveat::new(object, &format!("{field} (∞)"), CaveatKind::Fails));
     }
     match &behavior.hangs_on {
+        // The run itself reports what a script depends on, except that its date is not the real one.
+        value if is_script && value.as_deref() != Some("date") => None,
         Some(value) => Some(Caveat::new(object, &format!("{field} ({value})"), CaveatKind::Fails)),
         // A Job's pods are expected to exit.
         None if behavior.is_sure || is_job_or_cron_job(object) => None,

@@ -7,7 +7,6 @@
 use super::host_volumes::VolumeBindings;
 use super::impossible_mounts::MountContext;
 use super::missing_files::find_missing_file;
-use super::nginx_config::is_nginx_listening_on;
 use super::object_index::ObjectIndex;
 use super::{Caveat, CaveatKind};
 use crate::api::pod_probes::Probe;
@@ -35,9 +34,9 @@ pub(super) fn probe_caveats(
             let port = probe
                 .as_ref()
                 .and_then(|probe| find_unverifiable_port(catalog, container, probe, spec));
-            if let Some(port) =
-                port.filter(|port| !is_nginx_listening_on((object, spec), objects, *port))
-            {
+            if let Some(port) = port.filter(|_| {
+                !spec.containers.iter().any(|other| shell::has_nginx_configuration(catalog, other))
+            }) {
                 let field = format!("spec.containers[{}].{name} ({port})", container.name);
                 caveats.push(Caveat::new(object, &field, CaveatKind::Unready));
             }

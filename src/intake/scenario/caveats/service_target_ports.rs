@@ -135,25 +135,6 @@ fn mounted_file_contents(
     found.flat_map(Object::texts).collect()
 }
 
-/// Whether all other containers are known not to listen on `port`. Declared ports are ignored, since programs
-/// may open more.
-pub(super) fn is_closed_in_other_containers(
-    catalog: &Catalog,
-    spec: &PodSpec,
-    web: &Container,
-    port: i32,
-) -> bool {
-    let is_shut = |container: &Container| {
-        shell::known_ports(catalog, container).is_some_and(|ports| !ports.contains(&port))
-    };
-    let sidecars =
-        spec.init_containers.iter().filter(|container| container.restart_policy.is_some());
-    let mut all =
-        spec.containers.iter().chain(sidecars).filter(|container| container.name != web.name);
-    // With `hostNetwork`, another process on the node may be listening on the port.
-    !spec.host_network && all.all(is_shut)
-}
-
 /// Caveats for Services whose target port appears to be closed.
 pub(super) fn target_port_caveats(
     object: &Object,

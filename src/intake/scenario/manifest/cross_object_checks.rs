@@ -18,6 +18,7 @@ pub(crate) const SYSTEM_NAMESPACES: &[&str] =
 /// Runs cross-object checks on the objects from all loaded files.
 pub(crate) fn check_cross_object_rules(manifests: &[&Manifest], diagnostics: &mut Diagnostics) {
     check_duplicates(manifests, diagnostics);
+    super::ingress_annotations::warn_of_annotations(manifests, diagnostics);
     super::millibytes::warn_of_millibytes(manifests, diagnostics);
     CustomKinds::from_manifests(manifests.iter().copied())
         .warn_missing_crds(manifests, diagnostics);

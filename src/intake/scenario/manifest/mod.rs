@@ -9,6 +9,7 @@ mod common_error_causes;
 mod cross_object_checks;
 mod document_to_object;
 mod explicit_nulls;
+mod ingress_annotations;
 mod json_to_api_types;
 mod millibytes;
 mod normalize_to_stored_form;

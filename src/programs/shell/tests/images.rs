@@ -9,7 +9,7 @@ fn missing_programs_and_files_fail_in_known_images() {
         ("busybox", "slep 3600; sleep 2", exits_after(2, 0)),
         ("busybox", "echo x > /nowhere/x && sleep 9", exits_after(0, 1)),
         ("busybox", "cat /config/x && sleep 9", exits_after(0, 1)),
-        ("busybox", "cd /nowhere && sleep 9", exits_after(0, 1)),
+        ("busybox", "cd /nowhere && sleep 9", exits_after(0, 2)),
         ("busybox", "mkdir -p /app/x; cd /app && touch y && sleep 9", exits_after(9, 0)),
         ("busybox", "[ -f /config/x ] || exit 3; sleep 9", exits_after(0, 3)),
         ("busybox", "cp /etc/hosts /tmp/x; cat /tmp/x && sleep 9", exits_after(9, 0)),

@@ -23,15 +23,15 @@ fn command_substitution_captures_function_output() {
         ("N=3-1-2; exit ${N%%-*}", Some(3)),
         ("N=a-b-c; [ ${N#*-} = b-c ] && [ ${N%-*} = a-b ] && exit 9", Some(9)),
         ("f() { echo 7 >&2; }; exit $(f 2>&1)", Some(7)),
-        ("[ -z \"$(eval \"$X\")\" ] || exit 1", None),
-        ("[ -n \"$(command -v chown)\" ] || exit 1", None),
+        ("[ -z \"$(eval \"$X\")\" ] || exit 1", Some(0)),
+        ("[ -n \"$(command -v chown)\" ] || exit 1", Some(0)),
         ("f() { date; }; exit $(f)", None),
-        ("f() { echo 1 | tr 1 2; }; exit $(f)", None),
-        ("f() { shift; echo $1; }; exit $(f 0 1)", None),
-        ("f() { { echo 0; } >/tmp/a; }; exit $(f)", None),
+        ("f() { echo 1 | tr 1 2; }; exit $(f)", Some(2)),
+        ("f() { shift; echo $1; }; exit $(f 0 1)", Some(1)),
+        ("f() { { echo 0; } >/tmp/a; }; exit $(f)", Some(0)),
         ("f() { if [ $X = a ]; then echo 0; else echo 1; fi; }; exit $(f)", None),
         ("f() { if [ $X = a ]; then return; fi; echo 1; }; [ -z \"$(f)\" ] || exit 1", None),
-        ("set -e; f() { echo 0; false; }; X=$(f); exit $X", None),
+        ("set -e; f() { echo 0; false; }; X=$(f); exit $X", Some(1)),
     ];
     for (script, expected) in rows {
         assert_eq!(exit_code_of(script, true), expected, "{script}");
@@ -41,12 +41,12 @@ fn command_substitution_captures_function_output() {
 }
 
 #[test]
-fn service_lookup_output_is_modeled_as_an_unknown_non_empty_string() {
+fn script_reads_the_result_of_a_lookup() {
     let found = "IP=$(getent hosts db | awk '{ print $1 }')";
     let needs = format!("{found}; if [ -z \"$IP\" ]; then exit 1; fi");
     assert_eq!((exit_code_of(&needs, true), exit_code_of(&needs, false)), (Some(0), Some(1)));
-    assert_eq!(exit_code_of(&format!("{found}; [ $IP != 10.0.0.1 ] || exit 1"), true), None);
-    assert_eq!(exit_code_of(&format!("{found}; case $IP in 10.*) exit 1;; esac"), true), None);
+    assert_eq!(exit_code_of(&format!("{found}; [ $IP != 10.0.0.1 ] || exit 1"), true), Some(0));
+    assert_eq!(exit_code_of(&format!("{found}; case $IP in 10.*) exit 1;; esac"), true), Some(1));
     assert_eq!(exit_code_of("[ \"$(redis-cli -h db ping)\" = PONG ] || exit 1", true), Some(0));
     assert_eq!(exit_code_of("[ -n \"$(redis-cli -h db get key)\" ] || exit 1", true), None);
 }
@@ -64,7 +64,7 @@ fn fallback_to_logs_on_error_uses_the_log_tail() {
     };
     let message =
         |script: &str| message_of("busybox", &["sh", "-c", script], "FallbackToLogsOnError");
-    assert_eq!(message("echo one; date; echo two >&2; echo no >/tmp/a; exit 1"), "one\n…two\n");
+    assert_eq!(message("echo one; date; echo two >&2; echo no >/tmp/a; exit 1"), "one\ntwo\n");
     assert_eq!(message("echo log; echo file >/dev/termination-log; exit 1"), "file\n");
     assert_eq!(message("echo all is well"), "");
     assert_eq!(message("date; exit 1"), "");

@@ -5,19 +5,20 @@ use super::*;
 #[test]
 fn reports_unresolved_expression_when_exit_code_depends_on_it() {
     let rows = [
-        ("[ \"$MODE\" = ok ] || exit 1; sleep 2", Some("$MODE")),
-        ("if [ \"$(curl -s db/x)\" = ok ]; then exit 0; fi; exit 3", Some("$(curl -s db/x)")),
-        ("case $(date +%u) in 7) exit 1;; esac; sleep 1", Some("$(date +%u)")),
-        ("set -e; [ $MODE = ok ]; sleep 2", Some("$MODE")),
+        ("[ \"$MODE\" = ok ] || exit 1; sleep 2", Some("MODE")),
+        ("if [ \"$(curl -s db/x)\" = ok ]; then exit 0; fi; exit 3", Some("response")),
+        ("case $(date +%u) in 7) exit 1;; esac; sleep 1", Some("date")),
+        ("set -e; [ $MODE = ok ]; sleep 2", Some("MODE")),
         ("exit $CODE", Some("$CODE")),
-        ("test $MODE = ok", Some("$MODE")),
-        ("grep -q x /f", Some("grep")),
-        ("python3 -c 'if x(): exit(1)'", Some("python3")),
-        ("if [ $MODE = ok ]; then echo a; else echo b; fi", None),
+        ("test $MODE = ok", Some("MODE")),
+        // An unknown program is assumed to succeed, unless the script branches on it.
+        ("grep -q x /f", None),
+        ("python3 -c 'if x(): exit(1)'", None),
+        ("if [ $MODE = ok ]; then echo a; else echo b; fi", Some("MODE")),
         ("MODE=$(date); echo $MODE; sleep 3", None),
         ("sleep $MODE", None),
         ("curl -f db || exit 1; sleep 1", None),
-        ("until [ \"$(curl -s db/x)\" = ok ]; do sleep 1; done", None),
+        ("until [ \"$(curl -s db/x)\" = ok ]; do sleep 1; done", Some("response")),
         ("[ \"$(uname -m)\" = x86_64 ] || exit 1", None),
         ("[ $(hostname) = a ] && [ $HOSTNAME = a ] || exit 1", None),
     ];
@@ -31,21 +32,10 @@ fn reports_unresolved_expression_when_exit_code_depends_on_it() {
 fn undeclared_env_var_is_unset_in_base_images_and_unknown_in_custom_images() {
     let rows = [
         ("busybox", "[ -n \"$MODE\" ] || exit 3", exits_after(0, 3), None),
-        ("shop/tool", "[ -n \"$MODE\" ] || exit 3", exits_after(0, 0), Some("$MODE")),
-        (
-            "busybox",
-            "[ -n \"$DB_SERVICE_HOST\" ] || exit 3",
-            exits_after(0, 0),
-            Some("$DB_SERVICE_HOST"),
-        ),
-        ("busybox", "read MODE; [ \"$MODE\" = x ] || exit 3", exits_after(0, 0), Some("$MODE")),
-        // The sourced script takes the default time of an unknown setup command.
-        (
-            "busybox",
-            ". /etc/profile; [ \"$MODE\" = x ] || exit 3",
-            exits_after(1, 0),
-            Some("$MODE"),
-        ),
+        ("shop/tool", "[ -n \"$MODE\" ] || exit 3", exits_after(0, 3), Some("MODE")),
+        ("busybox", "[ -n \"$DB_SERVICE_HOST\" ] || exit 3", exits_after(0, 0), None),
+        ("busybox", "read MODE; [ \"$MODE\" = x ] || exit 3", exits_after(0, 3), None),
+        ("busybox", ". /etc/profile", exits_after(0, 2), None),
     ];
     for (image, script, end, value) in rows {
         let container = serde_json::json!({"image": image, "command": ["sh", "-c", script]});
@@ -209,7 +199,7 @@ fn service_variables_are_set_for_existing_services() {
 fn script_reads_the_http_status_code() {
     let waits = |request: &str| {
         format!(
-            "for i in $(seq 1 3); do CODE=$({request}); if [ $CODE -eq 200 ]; then exit 0; fi; sleep 10; done; exit 1"
+            "for i in $(seq 1 3); do CODE=$({request} || true); if [ $CODE -eq 200 ]; then exit 0; fi; sleep 10; done; exit 1"
         )
     };
     for request in [

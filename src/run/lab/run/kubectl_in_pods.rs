@@ -59,6 +59,7 @@ impl Run {
             (self.sim.last_event(), self.sim.world().external_programs_revision());
         let mut processes = std::mem::take(&mut self.kubectl_processes.processes);
         if revision != self.kubectl_processes.revision {
+            self.answer_api_requests_from_pods();
             let mut known = std::mem::take(&mut processes);
             for (runtime, program) in self.sim.world().external_programs() {
                 let index = known.iter().position(|process| process.key() == (runtime, program.id));

@@ -38,6 +38,13 @@ pub enum Assumption {
     },
     /// The setting `legacy-templates`, which keeps the pod names of 0.2.0, does not change the result.
     LegacyTemplates,
+    /// What was guessed about the files, responses and results of a workload's programs.
+    #[doc(hidden)]
+    ProgramsBehave {
+        kind: Kind,
+        key: crate::api::ObjectKey,
+        guesses: Vec<prova_engine::shell::Guess>,
+    },
 }
 
 pub(super) fn collect_assumptions(run: &Run) -> Vec<Assumption> {
@@ -47,6 +54,7 @@ pub(super) fn collect_assumptions(run: &Run) -> Vec<Assumption> {
         .chain(run.plan().has_legacy_templates().then_some(Assumption::LegacyTemplates))
         .chain(storage)
         .chain(sidecar_assumption(run))
+        .chain(super::program_findings::assumptions(run))
         .chain(image_assumption(run))
         .collect()
 }

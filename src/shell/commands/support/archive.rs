@@ -83,7 +83,10 @@ pub fn unpack_archive(mut archive: &[u8]) -> Option<Vec<(String, Inode)>> {
             long_name.take().unwrap_or_else(|| format!("{prefix}/{}", text(&header[..NAME_BYTES])));
         let [mode, uid, gid] = [100, 108, 116].map(|start| octal(start, 8).unwrap_or(0));
         let mtime = octal(136, 12).unwrap_or(0).into();
-        members.push((member_name(&name), Inode { content, uid, gid, mode: mode & 0o7777, mtime }));
+        members.push((
+            member_name(&name),
+            Inode { uid, gid, mtime, ..Inode::new(content, mode & 0o7777) },
+        ));
     }
     Some(members)
 }

@@ -59,7 +59,7 @@ pub(super) fn escaped(ch: char) -> char {
 }
 
 /// Sends a request and continues with its reply, or with `TimedOut` at the deadline.
-pub(super) fn exchange(
+pub(crate) fn exchange(
     cx: &mut Context,
     request: NetworkRequest,
     timeout_nanos: u64,
@@ -69,10 +69,19 @@ pub(super) fn exchange(
     let resolver_deadline = cx.now().saturating_add(5 * SECOND_NANOS);
     let mut deadline = cx.now().saturating_add(timeout_nanos);
     let mut at_deadline = NetworkReply::TimedOut { address: String::new() };
+    let subject = cx.assumes().then(|| request.subject());
     cx.send(request);
     resume(move |cx| {
-        match cx.reply() {
-            Some(NetworkReply::NotSimulated(what)) => return Err(NotSimulated::Host(what).into()),
+        let reply = cx.reply();
+        if let (Some(subject), Some(NetworkReply::Http { headers, .. })) = (&subject, &reply)
+            && http::header(headers, crate::network::ASSUMED_HEADER).is_some()
+        {
+            cx.guess(crate::GuessKind::Response, subject);
+        }
+        match reply {
+            Some(NetworkReply::NotSimulated(what)) => {
+                return Err(NotSimulated::Host(subject.clone().unwrap_or(what)).into());
+            }
             Some(reply @ NetworkReply::TimedOut { .. }) => at_deadline = reply,
             Some(reply @ NetworkReply::NoServer) => {
                 (at_deadline, deadline) = (reply, deadline.min(resolver_deadline))

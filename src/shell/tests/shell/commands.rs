@@ -50,8 +50,10 @@ fn mounts_share_their_volume_and_keep_their_restrictions() {
 
 #[test]
 fn fs_group_lets_a_user_write_and_owns_the_new_files() {
-    let mut container =
-        Container { user: User { uid: 1000, gid: 3000, groups: vec![2000] }, ..mounted() };
+    let mut container = Container {
+        user: User { uid: 1000, gid: 3000, groups: vec![2000], ..User::default() },
+        ..mounted()
+    };
     let script = "cd /srv/data; touch f && ls -l f";
     assert_eq!(output(&mut container, script), "touch: f: Permission denied\n");
     container.volumes[1].apply_fs_group(2000, false);

@@ -67,6 +67,8 @@ impl Container {
             epoch_seconds: 1_767_225_600,
             files: Files { volumes: &mut self.volumes, mounts: &self.mounts, user: &self.user },
             hostname: "web",
+            dialect: prova_shell::Dialect::Unknown,
+            models: None,
             flavour: self.flavour,
             lookup: &|name| match name {
                 "kubectl" => Lookup::External,

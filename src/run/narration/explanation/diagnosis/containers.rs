@@ -156,8 +156,9 @@ impl<'r> Explainer<'r> {
             self.in_progress(W::InitRunning, &[("name", &container.name), ("command", &command)]);
         let line = self.last_log_line(id, started);
         let reason = self
-            .failed_dependency(pod, started)
-            .or_else(|| Some(self.failed_lookup(id, started)?.1));
+            .failed_lookup(id, started)
+            .map(|(_, finding)| finding)
+            .or_else(|| self.failed_dependency(pod, started));
         let is_endless = reason.is_none()
             && !command.contains("until ")
             && !command.contains("while !")

@@ -4,6 +4,7 @@ use crate::api::pod::ContainerStateTerminated;
 use crate::api::{Kind, Pod, well_known_constants as names};
 use crate::kernel::{SimTime, Span};
 use crate::observe::{FactId, is_system_pod};
+use crate::runtime::FileContent;
 use crate::texts::diagnosis::ContainerDiagnosis as W;
 use crate::wire::{FaultEffect, Note};
 
@@ -55,15 +56,18 @@ impl Explainer<'_> {
             let args = [args, &[("limit", limit)]].concat();
             self.problem(W::LimitTooLow, &args).field("resources.limits.memory")
         } else if ["StartError", "ContainerCannotRun"].contains(&exit.reason.as_str()) {
-            let text = if line.is_empty() { W::CommandNotFound } else { W::StartError };
-            self.problem(text, args).field("command")
+            let error = exit.message.split_once("exec: ").map_or(line.as_str(), |(_, error)| error);
+            let text = if error.is_empty() { W::CommandNotFound } else { W::StartError };
+            self.problem(text, &[&args[..3], &[("line", &quote(error)), args[4]]].concat())
+                .field("command")
         } else if let Some(kill) = self.kill_by_kubelet(id, exit, args) {
             kill
         } else {
-            let reason =
-                self.mount_problem(id, &line).or_else(|| self.failed_dependency(pod, started));
-            let reason = reason
+            let reason = self
+                .windows_line_ends(id)
+                .or_else(|| self.mount_problem(id, &line))
                 .or_else(|| Some(self.failed_lookup(id, started)?.1))
+                .or_else(|| self.failed_dependency(pod, started))
                 .filter(|_| exit.exit_code != 0);
             let command = (!container.command.is_empty() && (exit.exit_code == 0))
                 .then(|| self.remark(W::Command, args));
@@ -74,6 +78,26 @@ impl Explainer<'_> {
                 .caused_by(self.lease_loss(id, period))
                 .because(reason.or(command))
         }
+    }
+
+    /// The container's script, if its lines end with CRLF.
+    fn windows_line_ends(&self, (pod, container): PodContainer<'_>) -> Option<Finding> {
+        let (runtime, run) = self
+            .run
+            .sim()
+            .world()
+            .runtime(&pod.spec.node_name)
+            .zip(self.runs((pod, container)).pop())?;
+        let mut words = container.command.iter().chain(&container.args);
+        let has_crlf = |path: &&str| {
+            let content = path.starts_with('/').then(|| runtime.read_file(self.now, run.id, path));
+            let is_script = |bytes: &[u8]| bytes.starts_with(b"#!") || path.ends_with(".sh");
+            matches!(content, Some(FileContent::Bytes(bytes)) if is_script(&bytes) && bytes.windows(2).any(|pair| pair == b"\r\n"))
+        };
+        let inline = words.clone().any(|word| word.contains("\r\n")).then_some("(command)");
+        let script = inline
+            .or_else(|| words.find_map(|word| word.split_whitespace().take(8).find(has_crlf)))?;
+        Some(self.problem(W::WindowsLineEnds, &[("script", &script)]))
     }
 
     /// A run that the kubelet ended because of a failed postStart hook or a resize.

@@ -155,6 +155,16 @@ impl<'r> Explainer<'r> {
                 self.object_finding(self.model.get(Kind::Service, service)?)
             }
             RequestLossReason::Leaves => None,
+            RequestLossReason::ErrorStatus(status) => {
+                let pod = request.pod.as_ref()?;
+                Some(
+                    self.problem(
+                        W::ErrorStatus,
+                        &[("pod", &name(Kind::Pod, pod)), ("status", &status)],
+                    )
+                    .about(Kind::Pod, pod),
+                )
+            }
             RequestLossReason::Unavailable | RequestLossReason::BadBackend => {
                 let route = request
                     .led

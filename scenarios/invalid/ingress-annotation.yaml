@@ -1,0 +1,9 @@
+apiVersion: networking.k8s.io/v1
+kind: Ingress
+metadata:
+  name: shop
+  annotations:
+    nginx.ingress.kubernetes.io/canary: "true"
+spec:
+  defaultBackend:
+    service: {name: web, port: {number: 80}}

@@ -1,0 +1,113 @@
+//! Collects what a run has assumed about programs, and what it could not simulate, for the verdict.
+
+use prova_shell::{Event, Guess, GuessKind};
+
+use crate::api::{Kind, ObjectKey, Str};
+use crate::programs::shell::MainProgram;
+use crate::runtime::Runtime;
+use crate::runtime::container_process::CommandMode;
+use crate::wire::cri::ContainerId;
+
+use super::pod_processes::MAIN;
+
+/// Something in a container that the run does not know.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum ProgramFinding {
+    /// The run went on with a guess.
+    Assumed(Guess),
+    /// A script's course depended on a guess, so its failure proves nothing.
+    ReliedOn(Str, Guess),
+    /// The container with this name needed something that is not simulated.
+    NotSimulated(Str, String),
+}
+
+/// A pod's controller, or the pod itself.
+pub type WorkloadId = (Kind, ObjectKey);
+
+impl Runtime {
+    pub(in crate::runtime) fn record_finding(
+        &mut self,
+        id: ContainerId,
+        finding: impl FnOnce(Str) -> ProgramFinding,
+    ) {
+        let Some((process, sandbox)) = self.process_and_sandbox(id) else { return };
+        let (meta, spec) = (&sandbox.pod.metadata, &sandbox.pod.spec);
+        let is_ephemeral = usize::from(process.index.0)
+            >= spec.init_containers.len() + spec.regular_containers().len();
+        let Some(container) =
+            process.index.of(spec).filter(|_| !process.known_healthy && !is_ephemeral)
+        else {
+            return;
+        };
+        let (kind, name) =
+            meta.controller().map_or((Kind::Pod, &meta.name), |owner| (owner.kind, &owner.name));
+        let entry = (
+            (kind, ObjectKey::new(meta.namespace.clone(), name.clone())),
+            finding(container.name.clone()),
+        );
+        self.processes.changes.get_or_insert_default().findings.push(entry);
+    }
+
+    pub(in crate::runtime) fn record_guess(
+        &mut self,
+        id: ContainerId,
+        kind: GuessKind,
+        subject: &str,
+    ) {
+        self.record_finding(id, |_| ProgramFinding::Assumed(Guess::new(kind, subject)));
+    }
+
+    /// Records the guesses of a container's command, probes and hooks.
+    pub(super) fn record_event(&mut self, id: ContainerId, event: &Event) {
+        let is_described =
+            self.containers.get(&id).is_some_and(|process| process.mode == CommandMode::Overridden);
+        if is_described && super::sessions::session_of(event) == Some(MAIN) {
+            return;
+        }
+        let is_automatic = |session| {
+            session == MAIN
+                || self.shell(id).is_some_and(|shell| {
+                    shell.handlers.iter().any(|handler| handler.pid == session)
+                })
+        };
+        if let Event::Assumed { guess, is_decisive, .. } = event {
+            let guess = guess.clone();
+            self.record_finding(id, |name| {
+                if *is_decisive {
+                    ProgramFinding::ReliedOn(name, guess)
+                } else {
+                    ProgramFinding::Assumed(guess)
+                }
+            });
+        } else if let Event::Skipped { session, what } | Event::NotSimulated { session, what } =
+            event
+            && is_automatic(*session)
+        {
+            self.record_finding(id, |name| {
+                ProgramFinding::NotSimulated(
+                    name,
+                    Guess::new(GuessKind::Exit, &what.to_string()).subject,
+                )
+            });
+        }
+    }
+
+    /// Records that an unknown program has succeeded only because its role says so.
+    pub(in crate::runtime) fn record_assumed_exit(&mut self, id: ContainerId) {
+        let Some(((process, sandbox), image)) = self.process_and_sandbox(id).zip(self.image_of(id))
+        else {
+            return;
+        };
+        let container = image.container();
+        if process.mode == CommandMode::Opaque
+            && !process.terminating
+            && image.main_program() == MainProgram::Unknown
+            && !self
+                .overrides(&sandbox.pod, container)
+                .any(|model| model.runs_for.is_some() || model.exit_code.is_some())
+        {
+            let name = container.command.first().unwrap_or(&container.image).clone();
+            self.record_guess(id, GuessKind::Exit, &name);
+        }
+    }
+}

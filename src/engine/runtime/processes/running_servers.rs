@@ -1,0 +1,161 @@
+//! Follows the programs that a script starts: their ports, their resources and their lines in the log.
+
+use std::sync::Arc;
+
+use prova_shell::Pid;
+
+use crate::api::Container;
+use crate::kernel::SimTime;
+use crate::programs::models::nginx::NginxConfig;
+use crate::programs::shell::{MainProgram, StartedProgram, StressLoad};
+use crate::runtime::Runtime;
+use crate::runtime::container_process::PlannedExit;
+use crate::runtime::cri_calls::SIGKILLED;
+use crate::wire::Cx;
+use crate::wire::cri::ContainerId;
+use crate::wire::node_machine_messages::AppModel;
+
+use super::pod_processes::{ContainerShell, MAIN};
+
+/// The programs of a container that listen or take resources.
+#[derive(Clone, Debug, Default)]
+pub(super) struct RunningServers {
+    /// The programs that have been modeled, and that may still wait for their own servers.
+    pub(super) announced: Vec<StartedProgram>,
+    /// Each program with its start.
+    running: Vec<(SimTime, StartedProgram)>,
+    /// Whether the container's model is out of date.
+    pub(super) has_changed: bool,
+}
+
+impl RunningServers {
+    pub(super) fn nginx(&self) -> Option<&NginxConfig> {
+        self.running.iter().rev().find_map(|(_, program)| program.nginx.as_deref())
+    }
+
+    pub(super) fn container(&self) -> Option<&Container> {
+        self.running.iter().rev().find_map(|(_, program)| program.container.as_deref())
+    }
+
+    /// The ports of all programs, or `None` if some are unknown.
+    fn ports(&self) -> Option<Vec<i32>> {
+        let lists: Option<Vec<Vec<i32>>> =
+            self.running.iter().filter_map(|(_, program)| program.ports.clone()).collect();
+        lists.map(|lists| lists.concat())
+    }
+}
+
+impl ContainerShell {
+    pub(super) fn on_program_started(&mut self, at: SimTime, (session, pid): (Pid, Pid)) {
+        let servers = &mut self.servers;
+        let Some(index) = servers.announced.iter().position(|program| program.pid == pid) else {
+            return;
+        };
+        let mut program = servers.announced.remove(index);
+        if let Some(lines) = program.log.take().filter(|_| session == MAIN) {
+            self.log.write_lines(at, &lines);
+        } else if let Some(notice) = program.notice.take() {
+            self.log.notice_once(at, notice);
+        }
+        if program.is_reload {
+            match servers.running.iter_mut().find(|(_, other)| other.nginx.is_some()) {
+                Some((_, nginx)) => (nginx.ports, nginx.nginx) = (program.ports, program.nginx),
+                None if self.table.is_opaque(MAIN) => {
+                    servers.running.push((SimTime::ZERO, StartedProgram { pid: MAIN, ..program }))
+                }
+                None => return,
+            }
+        } else if program.ports.is_some() || program.load != StressLoad::default() {
+            servers.running.push((at, program));
+        } else {
+            return;
+        }
+        servers.has_changed = true;
+    }
+
+    pub(super) fn forget_ended_programs(&mut self) {
+        let (servers, table) = (&mut self.servers, &self.table);
+        let count = servers.running.len();
+        servers.running.retain(|(_, program)| {
+            table.is_program_running(program.pid) || table.is_opaque(program.pid)
+        });
+        servers.announced.retain(|program| table.is_alive(program.pid));
+        servers.has_changed |= servers.running.len() != count;
+    }
+}
+
+impl Runtime {
+    /// The configuration of a container's nginx, if the shell has read it.
+    pub(in crate::runtime) fn nginx_of(&self, id: ContainerId) -> Option<&NginxConfig> {
+        self.shell(id)?.servers.nginx()
+    }
+
+    /// The container as it would be if the server that its script has started were its command.
+    pub(in crate::runtime) fn server_container(&self, id: ContainerId) -> Option<&Container> {
+        self.shell(id)?.servers.container()
+    }
+
+    /// Makes a container's model listen as its running programs do.
+    pub(super) fn apply_running_servers(&mut self, cx: &mut Cx<'_>, id: ContainerId) -> Option<()> {
+        let ((process, sandbox), shell, image) =
+            (self.process_and_sandbox(id)?, self.shell(id)?, self.image_of(id)?);
+        let (since, servers, pod) = (process.running_since()?, &shell.servers, &sandbox.pod);
+        let has_program =
+            matches!(process.main_program(image), MainProgram::KnownServer | MainProgram::Unknown);
+        if has_program && !servers.running.iter().any(|(_, program)| program.pid == MAIN) {
+            return None;
+        }
+        let (role, mut model) =
+            (self.model_without_command(pod, process.index), AppModel::clone(&process.model));
+        let overrides = || self.overrides(pod, image.container());
+        if overrides().all(|model| model.ports.is_none()) {
+            model.ports = servers.ports().map(Arc::from);
+        }
+        let first = servers.running.iter().find(|(_, program)| program.ports.is_some());
+        if let Some((start, _)) =
+            first.filter(|_| overrides().all(|model| model.listens_after.is_none()))
+        {
+            model.listens_after = start.since(since) + role.listens_after;
+            model.ready_after = start.since(since) + role.ready_after;
+        }
+        let load = servers
+            .running
+            .iter()
+            .map(|(_, program)| program.load)
+            .rfind(|load| *load != StressLoad::default());
+        let memory = load
+            .and_then(|load| load.memory)
+            .filter(|bytes| role.memory.is_none() && model.memory != Some(*bytes));
+        model.memory = memory.or(model.memory);
+        model.idle_cpu_milli = load.and_then(|load| load.cpu_milli).unwrap_or(role.idle_cpu_milli);
+        let newest = servers.running.last().map(|(_, program)| program.pid);
+        let container = servers.container().unwrap_or(image.container());
+        let has_error_statuses =
+            servers.nginx().is_some() || self.has_error_statuses(pod, container);
+        let process = self.containers.get_mut(&id)?;
+        process.replace_model(cx.now(), model);
+        (process.memory, process.has_error_statuses) =
+            (memory.unwrap_or(process.memory), has_error_statuses);
+        if process.is_out_of_memory() {
+            self.exit_no_later_than(
+                cx,
+                id,
+                PlannedExit { at: cx.now() + role.listens_after, code: SIGKILLED, oom: true },
+            );
+        } else if memory.is_some() {
+            self.check_memory_pressure(cx);
+        }
+        self.wake_pod_probes(cx, id);
+        if let Some(program) = newest.filter(|_| self.has_port_conflict(id)) {
+            let now = cx.now();
+            self.with_shell(cx, id, |shell| {
+                shell.log.notice_once(
+                    now,
+                    "another container of the pod listens on the same port".to_owned(),
+                );
+                shell.table.end_program(program, 1);
+            });
+        }
+        Some(())
+    }
+}

@@ -1,0 +1,118 @@
+//! The behavior of a container whose command needs no shell, and the catalogue's rules for any program's start.
+
+use crate::kernel::Span;
+
+use super::command_duration_models::Argument;
+use super::container_filesystem::ContainerFs;
+use super::environment::Environment;
+use super::exits_without_command::{
+    behavior_with_end, default_command_exit, invalid_settings_failure,
+};
+use super::image_defaults::{
+    effective_command, has_entrypoint_script, has_stdin, is_always_restarted, is_server,
+};
+use super::process_model::{Lifetime, Process};
+use super::{
+    CommandBehavior, NOT_STARTED, ProcessEnd, ServiceLookup, SigtermResponse, TERMINATED,
+    failures_after_startup, has_shared_pid_namespace, new_volume_failures, required_privileges,
+    required_startup_files, skipped_entrypoint_failures,
+};
+
+/// The shell's exit code for a command that it does not find.
+const NOT_FOUND: i32 = 127;
+
+/// How the catalogue's program fails at its start. `is_prepared` says that another one may have set up its data.
+pub(super) fn catalog_failure(
+    fs: ContainerFs<'_>,
+    environment: &Environment,
+    is_prepared: bool,
+) -> Option<CommandBehavior> {
+    let (catalog, container) = (fs.catalog, fs.container);
+    let unprepared = || {
+        let failure = new_volume_failures::new_volume_failure(fs)
+            .or_else(|| skipped_entrypoint_failures::direct_start_failure(fs));
+        failure.filter(|_| !is_prepared)
+    };
+    let by_entrypoint = container.command.is_empty()
+        && (is_server(catalog, container) || effective_command(catalog, container).is_none());
+    required_privileges::privilege_failure(catalog, fs.spec, fs.index)
+        .or_else(|| invalid_settings_failure(fs, environment))
+        .or_else(unprepared)
+        .or_else(|| {
+            let args = environment.expand_command(&container.args);
+            required_startup_files::missing_file_failure(fs, &args).filter(|_| !is_prepared)
+        })
+        .or_else(|| by_entrypoint.then(|| default_command_exit(fs, environment))?)
+}
+
+/// Returns `None` if the image's default command runs, and nothing is known against it.
+pub(super) fn direct_behavior(
+    fs: ContainerFs<'_>,
+    environment: &Environment,
+    lookup: ServiceLookup<'_>,
+) -> Option<CommandBehavior> {
+    let (catalog, container) = (fs.catalog, fs.container);
+    if let Some(failure) = catalog_failure(fs, environment, false) {
+        return Some(failure);
+    }
+    let Some(words) = effective_command(catalog, container) else {
+        return failures_after_startup::dependency_failure(catalog, container, lookup);
+    };
+    let words: Vec<Argument> = environment.expand_command(&words);
+    let path = words.first().cloned().flatten().unwrap_or_else(|| "…".to_owned());
+    if fs.lacks_executable(&path) {
+        // An entrypoint script starts, and then fails to find the executable.
+        let starts = container.command.is_empty() && has_entrypoint_script(catalog, container);
+        let end = ProcessEnd::Exits(Span::ZERO, if starts { NOT_FOUND } else { NOT_STARTED });
+        return Some(CommandBehavior { starts, ..behavior_with_end(end, true) });
+    }
+    let has_file = |file: &str| {
+        let directory = if file.starts_with('/') { String::new() } else { fs.working_dir()? };
+        fs.has_file(&prova_shell::files::absolute_path(&directory, file)).filter(|exists| !exists)
+    };
+    let process = Process {
+        path: &path,
+        arguments: words.get(1..).unwrap_or_default(),
+        variables: &environment.variables,
+        has_more: environment.has_more,
+        has_stdin: has_stdin(fs.spec, fs.index),
+        has_file: &has_file,
+    };
+    Some(to_behavior(fs, &process))
+}
+
+fn to_behavior(fs: ContainerFs<'_>, process: &Process<'_>) -> CommandBehavior {
+    let lifetime = process.lifetime(fs);
+    let port = process.port(&lifetime);
+    let mut behavior = CommandBehavior {
+        serves: port.map(|_| Span::ZERO),
+        ports: port.flatten().map(|port| vec![port]),
+        term: response_without_handler(fs),
+        ..behavior_with_end(ProcessEnd::Never, true)
+    };
+    match lifetime {
+        Lifetime::Exits(duration, code) => {
+            behavior.end = ProcessEnd::Exits(duration, code.unwrap_or(0));
+            let is_open = code.is_none() && !is_always_restarted(fs.spec, fs.index);
+            behavior.hangs_on = is_open.then(|| process.path.to_owned());
+        }
+        Lifetime::Fails(code, _) => behavior.end = ProcessEnd::Exits(Span::ZERO, code),
+        Lifetime::Daemonizes => behavior.end = ProcessEnd::Exits(Span::ZERO, 0),
+        Lifetime::Forever(load) => behavior.load = load,
+        Lifetime::Unknown | Lifetime::MayDaemonize => {
+            (behavior.end, behavior.term) =
+                (ProcessEnd::Unknown(Span::ZERO), SigtermResponse::Unknown);
+            behavior.is_sure = lifetime == Lifetime::Unknown;
+        }
+    }
+    behavior
+}
+
+/// Only PID 1 ignores a signal for which it has no handler.
+pub(super) fn response_without_handler(fs: ContainerFs<'_>) -> SigtermResponse {
+    if has_shared_pid_namespace(fs.spec) {
+        SigtermResponse::Ends(Span::ZERO, TERMINATED)
+    } else {
+        SigtermResponse::Nothing
+    }
+}

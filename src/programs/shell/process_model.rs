@@ -1,0 +1,100 @@
+//! What the tables of well-known commands say about one process.
+
+use crate::kernel::{OrderedMap, Span};
+
+use super::command_duration_models::{Argument, CommandModel, contains_word, model_command};
+use super::container_filesystem::ContainerFs;
+use super::daemonizing_servers::{Daemonizes, daemon_behavior, listen_port};
+use super::program_argument_checks::{ProgramInvocation, argument_failure};
+use super::python_exit_codes::python_exit_code;
+use super::required_startup_files::find_missing_file;
+use super::stress_resource_usage::StressLoad;
+
+/// Package managers, which require root.
+pub(super) const INSTALLERS: &str = "apk apt apt-get dnf microdnf yum";
+
+/// A program with its arguments and environment.
+#[derive(Clone, Copy)]
+pub(super) struct Process<'a> {
+    pub(super) path: &'a str,
+    pub(super) arguments: &'a [Argument],
+    pub(super) variables: &'a OrderedMap<String, Argument>,
+    /// Whether variables that are not in `variables` may be set.
+    pub(super) has_more: bool,
+    pub(super) has_stdin: bool,
+    /// Whether a file exists, if that is known.
+    pub(super) has_file: &'a dyn Fn(&str) -> Option<bool>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum Lifetime {
+    /// The exit code is `None` if it reports the result of a check.
+    Exits(Span, Option<i32>),
+    /// It exits at once with this code and this message.
+    Fails(i32, String),
+    /// It has no handler for SIGTERM.
+    Forever(StressLoad),
+    /// It exits at once and leaves a server behind.
+    Daemonizes,
+    /// Its position in the script and the container's role decide.
+    Unknown,
+    /// As `Unknown`, unless its configuration makes it a daemon.
+    MayDaemonize,
+}
+
+impl Process<'_> {
+    pub(super) fn name(&self) -> &str {
+        self.path.rsplit('/').next().unwrap_or(self.path)
+    }
+
+    /// `None` if it does not listen, and `Some(None)` if its port is unknown.
+    pub(super) fn port(&self, lifetime: &Lifetime) -> Option<Option<i32>> {
+        let may_listen =
+            matches!(lifetime, Lifetime::Daemonizes | Lifetime::Unknown | Lifetime::MayDaemonize);
+        let port = listen_port(self.path, self.arguments).or(may_listen.then_some(None));
+        port.filter(|_| !matches!(lifetime, Lifetime::Fails(..)))
+    }
+
+    pub(super) fn lifetime(&self, fs: ContainerFs<'_>) -> Lifetime {
+        let (name, words) = (self.name(), self.arguments);
+        let invocation = ProgramInvocation {
+            name: Some(name),
+            words,
+            variables: self.variables,
+            has_more: self.has_more,
+        };
+        if let Some((code, true)) = argument_failure(fs, invocation) {
+            return Lifetime::Fails(code, format!("{name} rejects its options or variables"));
+        } else if contains_word(INSTALLERS, name) && fs.is_not_root() {
+            return Lifetime::Fails(1, format!("{name} needs root"));
+        }
+        let known: Vec<Option<&str>> = words.iter().map(Option::as_deref).collect();
+        let required = find_missing_file(fs, self.path, &known)
+            .filter(|(file, _)| (self.has_file)(file) != Some(true));
+        let missing =
+            |file: &str, code| Lifetime::Fails(code, format!("{name} cannot find {file}"));
+        if let Some((file, code)) = required {
+            return missing(file, code);
+        }
+        match (
+            model_command(self.path, words, self.has_stdin),
+            daemon_behavior(self.path, words, Some(fs)),
+        ) {
+            (CommandModel::RequiresFile(file, code), _)
+                if (self.has_file)(&file) == Some(false) =>
+            {
+                missing(&file, code)
+            }
+            (_, Some(Daemonizes::Yes)) => Lifetime::Daemonizes,
+            (_, Some(Daemonizes::Maybe)) => Lifetime::MayDaemonize,
+            (CommandModel::Done { duration, code }, None) => {
+                let by_python =
+                    || name.contains("python").then(|| python_exit_code(words, self.variables))?;
+                Lifetime::Exits(duration, code.or_else(by_python))
+            }
+            (CommandModel::RunsForever, None) => Lifetime::Forever(StressLoad::default()),
+            (CommandModel::GeneratesLoad(load), None) => Lifetime::Forever(load),
+            (CommandModel::Unknown | CommandModel::RequiresFile(..), None) => Lifetime::Unknown,
+        }
+    }
+}

@@ -1,0 +1,474 @@
+//! Answers the shell's question about a program that it does not simulate.
+//!
+//! The catalogue and the tables of commands see the process's own arguments, environment and files. Where they
+//! say nothing, the last program of a script is the container's main program, and an earlier one succeeds.
+
+use std::cell::Cell;
+use std::sync::Arc;
+
+use prova_shell::files::{FileError, absolute_path};
+use prova_shell::{
+    Certainty, Files, Guess, GuessKind, NotSimulated, Pid, Position, ProgramBehavior, ProgramCall,
+    Spawn, Wrapper, is_unknown, signals,
+};
+
+use crate::api::pod_env::{EnvVar, REDACTED_VALUE};
+use crate::api::{Container, PodSpec, Str};
+use crate::kernel::{SimTime, Span};
+use crate::models::nginx::NginxConfig;
+use crate::servers::ServerProcess;
+
+use super::command_duration_models::{
+    Argument, contains_word, is_check, may_create_files, wrapper,
+};
+use super::contacted_hosts::{DefaultServer, is_client, ping_output, required_request};
+use super::container_filesystem::ContainerFs;
+use super::container_image::ContainerImage;
+use super::direct_start::catalog_failure;
+use super::environment::Environment;
+use super::file_effects::{expose_mounts, forget_edited_files};
+use super::image_contents::ENTRYPOINT_SCRIPT;
+use super::image_defaults::{has_entrypoint_script, is_always_restarted, is_server};
+use super::process_model::{Lifetime, Process};
+use super::{
+    ProcessEnd, StressLoad, has_shared_pid_namespace, service_env_conflicts, service_env_vars,
+};
+
+/// The session of a container's command.
+pub(super) const MAIN: Pid = 1;
+/// The assumed duration of an unknown program that is not the main one.
+const SETUP_TIME: Span = Span::secs(1);
+/// The commands that look at other processes or signal them.
+const PROCESS_COMMANDS: &str = "fuser killall pgrep pidof pkill ps top";
+
+/// How a container's main program behaves if nothing else is known about it.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct ProgramRole {
+    /// `None` if it keeps running.
+    pub runs_for: Option<Span>,
+    pub stops_after: Span,
+    pub stop_code: i32,
+}
+
+/// What the earlier programs of a container may have done.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct ProgramHistory {
+    /// Whether one may have installed programs or set up data.
+    pub has_prepared: bool,
+    has_daemon: bool,
+}
+
+/// What the shell's owner needs to know of a program when it begins to run.
+#[derive(Clone, Debug, Default)]
+pub struct StartedProgram {
+    pub pid: Pid,
+    /// The lines for the container's log, if the program's own are known.
+    pub log: Option<String>,
+    /// Says what is assumed about the program, if it is unknown.
+    pub notice: Option<String>,
+    /// `None` if it does not listen, and `Some(None)` if its ports are unknown.
+    pub ports: Option<Option<Vec<i32>>>,
+    pub load: StressLoad,
+    /// The container as it would be if the program were its command.
+    pub container: Option<Arc<Container>>,
+    pub nginx: Option<Arc<NginxConfig>>,
+    /// Whether it only gives the running nginx a new configuration.
+    pub is_reload: bool,
+    /// Whether the container's role decides how long it runs.
+    pub is_main: bool,
+}
+
+/// The models of the programs in one container, for one run of its process table.
+pub struct ScriptPrograms<'a> {
+    pub image: ContainerImage<'a>,
+    pub launch: &'a Spawn,
+    pub role: ProgramRole,
+    pub now: SimTime,
+    /// Whether a session is that of a probe, which is assumed to change nothing.
+    pub is_probe: &'a dyn Fn(Pid) -> bool,
+    pub history: Cell<ProgramHistory>,
+    /// The programs that were announced.
+    pub started: Cell<Vec<StartedProgram>>,
+}
+
+fn base_name(path: &str) -> &str {
+    path.rsplit('/').next().unwrap_or(path)
+}
+
+impl ScriptPrograms<'_> {
+    /// How a program behaves, or `None` if its session may not assume it.
+    pub fn model(&self, call: &ProgramCall<'_>, files: &mut Files<'_>) -> Option<ProgramBehavior> {
+        let fs = self.image.fs;
+        let is_program = matches!(call.reason, NotSimulated::Program(_));
+        let is_entrypoint = base_name(call.argv.first()?) == ENTRYPOINT_SCRIPT
+            && call.argv.len() > 1
+            && has_entrypoint_script(fs.catalog, fs.container);
+        let argv = &call.argv[usize::from(is_entrypoint)..];
+        let uses_entrypoint =
+            is_entrypoint || fs.container.command.is_empty() && argv == self.launch.argv;
+        let arguments: Vec<Argument> =
+            argv[1..].iter().map(|word| (!is_unknown(word)).then(|| word.clone())).collect();
+        let wraps = if is_entrypoint && prova_shell::is_simulated(base_name(&argv[0])) {
+            Some(Wrapper { first: 1, is_init: false, changes_user: false })
+        } else {
+            wrapper(&argv[0], &arguments).filter(|_| is_program && !is_entrypoint)
+        };
+        if wraps.is_some() {
+            return Some(ProgramBehavior { wraps, ..ProgramBehavior::default() });
+        }
+        let spec = self.spec_for(call, argv, uses_entrypoint);
+        let effective = ContainerFs::new(fs.catalog, &spec, fs.index)?;
+        if base_name(&argv[0]) == "nginx" && fs.is_nginx() && arguments.iter().all(Option::is_some)
+        {
+            return self.model_nginx(call, files, (effective, uses_entrypoint));
+        } else if !call.assumes {
+            return None;
+        }
+        let environment = Environment::for_container(
+            fs.catalog,
+            effective.container,
+            (&self.image.pod.metadata, &spec),
+            None,
+        );
+        let has_file = |file: &str| match files.stat(&absolute_path(call.cwd, file)) {
+            Err(FileError::NotFound) => Some(false),
+            Err(FileError::Unknown) if !self.history.get().has_prepared => None,
+            Ok(_) | Err(_) => Some(true),
+        };
+        let process = Process {
+            path: &argv[0],
+            arguments: &arguments,
+            variables: &environment.variables,
+            has_more: environment.has_more,
+            has_stdin: call.has_stdin,
+            has_file: &has_file,
+        };
+        let failure = (is_program && !call.is_user_changed)
+            .then(|| self.catalog_failure(effective, &environment));
+        if let Some(failure) = failure.flatten() {
+            return Some(failure);
+        }
+        let lifetime = process.lifetime(effective);
+        let (mut behavior, started) = self.model_lifetime(call, (effective, &process), &lifetime);
+        behavior.certainty =
+            self.certainty(call, files, &process, &lifetime).unwrap_or(behavior.certainty);
+        if !(self.is_probe)(call.session) {
+            self.expose_files(call, files, effective, &lifetime);
+        }
+        Some(self.announce(call, behavior, started))
+    }
+
+    /// The pod's spec as it would be if the process were the container's command.
+    fn spec_for(&self, call: &ProgramCall<'_>, argv: &[String], uses_entrypoint: bool) -> PodSpec {
+        let fs = self.image.fs;
+        // The kubelet's expansion must not apply a second time.
+        let escape = |text: &str| Str::from(text.replace("$(", "$$("));
+        let is_relevant = |(name, value): &&(String, Option<String>)| {
+            let is_link = service_env_vars::may_be_service_variable(name)
+                && fs.container.env.iter().all(|variable| variable.name != *name)
+                && self
+                    .launch
+                    .env
+                    .iter()
+                    .any(|(key, given)| key == name && Some(given) == value.as_ref());
+            !is_link
+                || service_env_conflicts::conflicting_variables(fs.program())
+                    .any(|other| other == name)
+        };
+        let env = call.env.iter().filter(is_relevant).map(|(name, value)| EnvVar {
+            name: name.into(),
+            value: escape(value.as_deref().unwrap_or(REDACTED_VALUE)),
+            value_from: None,
+        });
+        let words: Vec<Str> = argv.iter().map(|word| escape(word)).collect();
+        let (command, args) =
+            if uses_entrypoint { (Vec::new(), words) } else { (words, Vec::new()) };
+        let container = Container { command, args, env: env.collect(), ..fs.container.clone() };
+        fs.spec.with_container(usize::from(fs.index.0), container)
+    }
+
+    fn catalog_failure(
+        &self,
+        fs: ContainerFs<'_>,
+        environment: &Environment,
+    ) -> Option<ProgramBehavior> {
+        // The files of a new disk, such as `lost+found`, are not simulated, and a script may have removed them.
+        let may_remove =
+            self.launch.argv.iter().any(|word| word.contains("rm ") || word.ends_with(".sh"));
+        let is_prepared =
+            self.history.get().has_prepared || may_remove && fs.container.command.is_empty();
+        let failure =
+            catalog_failure(fs, environment, is_prepared).filter(|failure| failure.is_sure)?;
+        let ProcessEnd::Exits(after, exit_code) = failure.end else { return None };
+        let name = fs.container.command.iter().chain(&fs.container.args).next()?;
+        let error = failure.last_words.map_or_else(
+            || format!("[prova] {name} cannot start with these options, variables, volumes and privileges\n"),
+            |line| format!("{}\n", line.trim_end_matches(['…', '\n'])),
+        );
+        Some(ProgramBehavior {
+            duration: Some(after.as_nanos()),
+            exit_code,
+            error,
+            output: Some(String::new()),
+            ..ProgramBehavior::default()
+        })
+    }
+
+    /// The behavior of a server that runs until it gets a signal.
+    pub(super) fn server(
+        &self,
+        fs: ContainerFs<'_>,
+        is_daemon: bool,
+    ) -> (ProgramBehavior, StartedProgram) {
+        let process = ServerProcess {
+            catalog: fs.catalog,
+            pod: self.image.pod,
+            container: fs.container,
+            now: self.now,
+        };
+        let behavior = ProgramBehavior {
+            duration: is_daemon.then_some(0),
+            detaches: is_daemon,
+            on_termination: Some((self.role.stops_after.as_nanos(), 0)),
+            ..ProgramBehavior::default()
+        };
+        let container = Some(Arc::new(fs.container.clone()));
+        (
+            behavior,
+            StartedProgram {
+                log: process.startup_log(),
+                ports: Some(None),
+                container,
+                ..StartedProgram::default()
+            },
+        )
+    }
+
+    fn model_lifetime(
+        &self,
+        call: &ProgramCall<'_>,
+        (fs, process): (ContainerFs<'_>, &Process<'_>),
+        lifetime: &Lifetime,
+    ) -> (ProgramBehavior, StartedProgram) {
+        let name = process.name();
+        let guess = Guess::new(GuessKind::Exit, name);
+        let mut behavior = ProgramBehavior {
+            certainty: Certainty::Assumed(guess.clone()),
+            ..ProgramBehavior::default()
+        };
+        let ports = process.port(lifetime).map(|port| port.map(|port| vec![port]));
+        let mut started = StartedProgram::default();
+        if let Some(request) = required_request(process, self.default_server(call)) {
+            (behavior.duration, behavior.output) =
+                (Some(0), ping_output(process, self.image.fs.container));
+            behavior.requests.extend(request);
+            return (behavior, started);
+        }
+        match lifetime {
+            Lifetime::Exits(duration, code) => {
+                let is_quick = call.session != MAIN && ports.is_some();
+                (behavior.duration, behavior.exit_code) =
+                    (Some(if is_quick { 0 } else { duration.as_nanos() }), code.unwrap_or(0));
+                behavior.certainty = match code {
+                    None => Certainty::Guessed(guess),
+                    Some(0) => Certainty::Assumed(guess),
+                    Some(_) => Certainty::Known,
+                };
+                behavior.signal = signal_by_name(process);
+            }
+            Lifetime::Fails(code, message) => {
+                let error = format!("[prova] {message}\n");
+                behavior = ProgramBehavior {
+                    duration: Some(0),
+                    exit_code: *code,
+                    error,
+                    ..ProgramBehavior::default()
+                };
+            }
+            Lifetime::Forever(load) => {
+                (behavior.certainty, started.load, started.ports) = (Certainty::Known, *load, ports)
+            }
+            Lifetime::Daemonizes => return self.server(fs, true),
+            Lifetime::Unknown if is_server(fs.catalog, fs.container) => {
+                return self.server(fs, false);
+            }
+            Lifetime::Unknown | Lifetime::MayDaemonize => {
+                self.model_unknown(call, name, (&mut behavior, &mut started));
+                started.ports = ports.filter(|_| started.is_main || behavior.detaches);
+                started.container = Some(Arc::new(fs.container.clone()));
+            }
+        }
+        (behavior, started)
+    }
+
+    fn default_server(&self, call: &ProgramCall<'_>) -> DefaultServer {
+        let fs = self.image.fs;
+        // Without a mount, a script in a server's image has neither a configuration nor a socket from elsewhere.
+        let is_alone = fs.container.volume_mounts.is_empty()
+            && !self.history.get().has_prepared
+            && fs.program().runs.is_some();
+        match call.session == MAIN {
+            true if is_alone => DefaultServer::LocalSocket,
+            true if !fs.has_known_contents() => DefaultServer::Unknown,
+            true | false => DefaultServer::Localhost,
+        }
+    }
+
+    /// The rule for a program without an entry.
+    fn model_unknown(
+        &self,
+        call: &ProgramCall<'_>,
+        name: &str,
+        (behavior, started): (&mut ProgramBehavior, &mut StartedProgram),
+    ) {
+        let (fs, history) = (self.image.fs, self.history.get());
+        let must_run = call.session == MAIN && is_always_restarted(fs.spec, fs.index);
+        started.is_main = match call.position {
+            Position::Background => true,
+            Position::Last => call.session == MAIN,
+            Position::BeforeHarmless => must_run,
+            Position::BeforeSimulated | Position::Earlier => false,
+        };
+        behavior.on_termination = Some((self.role.stops_after.as_nanos(), self.role.stop_code));
+        if !started.is_main {
+            behavior.duration = Some(if call.session == MAIN { SETUP_TIME.as_nanos() } else { 0 });
+            // As in `start-server; tail -f log`, it may leave the container's server behind.
+            behavior.detaches =
+                must_run && call.position == Position::BeforeSimulated && !history.has_daemon;
+            self.history.set(ProgramHistory {
+                has_daemon: history.has_daemon || behavior.detaches,
+                ..history
+            });
+        } else if let Some(span) = self.role.runs_for {
+            behavior.duration = Some(span.as_nanos());
+        } else if call.position == Position::BeforeHarmless {
+            behavior.certainty = Certainty::Assumed(Guess::new(GuessKind::Server, name));
+        } else {
+            behavior.certainty = Certainty::Known;
+        }
+    }
+
+    /// How certain the result is, where that does not follow from the program alone.
+    fn certainty(
+        &self,
+        call: &ProgramCall<'_>,
+        files: &Files<'_>,
+        process: &Process<'_>,
+        lifetime: &Lifetime,
+    ) -> Option<Certainty> {
+        let name = process.name();
+        let assume = |kind, subject| {
+            if is_check(name) {
+                Certainty::Guessed(Guess::new(kind, subject))
+            } else {
+                Certainty::Assumed(Guess::new(kind, subject))
+            }
+        };
+        let is_ending = matches!(lifetime, Lifetime::Exits(..));
+        match call.reason {
+            _ if contains_word(PROCESS_COMMANDS, name)
+                && has_shared_pid_namespace(self.image.fs.spec) =>
+            {
+                let feature = "with shareProcessNamespace or hostPID".to_owned();
+                Some(Certainty::Skipped(NotSimulated::Feature {
+                    command: name.to_owned(),
+                    feature,
+                }))
+            }
+            NotSimulated::Feature { .. }
+                if process.port(lifetime).is_none() || is_ending || !name.starts_with('n') =>
+            {
+                Some(Certainty::Skipped(call.reason.clone()))
+            }
+            NotSimulated::File(path)
+                if is_check(name) && files.holds_output(&absolute_path(call.cwd, path)) =>
+            {
+                Some(Certainty::UnknownInput)
+            }
+            NotSimulated::File(path) if is_ending => Some(assume(GuessKind::File, path)),
+            NotSimulated::Host(address) if is_ending => Some(assume(GuessKind::Response, address)),
+            NotSimulated::Program(_) if is_check(name) && prova_shell::is_simulated(name) => {
+                Some(Certainty::UnknownInput)
+            }
+            NotSimulated::Program(_)
+            | NotSimulated::Feature { .. }
+            | NotSimulated::File(_)
+            | NotSimulated::Host(_)
+            | NotSimulated::Output(_) => None,
+        }
+    }
+
+    fn expose_files(
+        &self,
+        call: &ProgramCall<'_>,
+        files: &mut Files<'_>,
+        fs: ContainerFs<'_>,
+        lifetime: &Lifetime,
+    ) {
+        let name = call.argv.first().map_or("", |path| base_name(path));
+        let is_unknown_program =
+            matches!(lifetime, Lifetime::Unknown | Lifetime::MayDaemonize | Lifetime::Daemonizes);
+        let changes_owners =
+            contains_word("chgrp chmod chown find install setfacl", name) || name.ends_with("sh");
+        forget_edited_files(call, files, self.unix_time());
+        if fs.has_known_contents() && is_server(fs.catalog, fs.container) {
+            expose_mounts(files, false, &|path| {
+                path != "/" && self.image.server_may_write(path, true)
+            });
+        } else if is_unknown_program || changes_owners || may_create_files(call.argv) {
+            expose_mounts(files, changes_owners, &|_| true);
+            let history = self.history.get();
+            self.history.set(ProgramHistory {
+                has_prepared: history.has_prepared || !is_client(name),
+                ..history
+            });
+        }
+    }
+
+    pub(super) fn unix_time(&self) -> i64 {
+        (crate::api::meta::EPOCH_UNIX_SECS + self.now.as_secs()).cast_signed()
+    }
+
+    /// Tells the owner about a program that listens, takes resources or leaves a gap in the log.
+    pub(super) fn announce(
+        &self,
+        call: &ProgramCall<'_>,
+        mut behavior: ProgramBehavior,
+        mut started: StartedProgram,
+    ) -> ProgramBehavior {
+        let is_unknown_program = matches!(call.reason, NotSimulated::Program(_))
+            && started.log.is_none()
+            && behavior.error.is_empty();
+        if call.session == MAIN && is_unknown_program && behavior.output.is_none() {
+            let end = if behavior.duration.is_none() {
+                "keep running".to_owned()
+            } else {
+                format!("exit with {}", behavior.exit_code)
+            };
+            let name = Guess::new(GuessKind::Exit, &call.argv[0]).subject;
+            started.notice =
+                Some(format!("the program {name} is not simulated; it is assumed to {end}"));
+        }
+        behavior.is_announced = started.notice.is_some()
+            || started.ports.is_some()
+            || started.load != StressLoad::default();
+        if behavior.is_announced {
+            let mut all = self.started.take();
+            all.push(StartedProgram { pid: call.pid, ..started });
+            self.started.set(all);
+        }
+        behavior
+    }
+}
+
+/// The name and the signal of `killall -QUIT nginx`.
+fn signal_by_name(process: &Process<'_>) -> Option<(String, u8)> {
+    contains_word("killall pkill", process.name()).then_some(())?;
+    match process.arguments {
+        [Some(name)] => Some((name.clone(), signals::TERM)),
+        [Some(option), Some(name)] => {
+            Some((name.clone(), signals::parse(option.strip_prefix('-')?)?))
+        }
+        _ => None,
+    }
+}

@@ -1,0 +1,212 @@
+//! Runs a program that is not simulated as a process that follows its owner's model of it.
+
+use super::{Body, Context, ProcessTable};
+use crate::command::{Outcome, Step, Stop, resume};
+use crate::commands::support::exchange;
+use crate::host::{Event, NotSimulated, Pid, signals};
+use crate::limits::BYTES_PER_STEP;
+use crate::network::NetworkReply;
+use crate::program_model::{Certainty, Position, ProgramBehavior, ProgramCall};
+use crate::unknown::{self, GuessKind, STATUS_ASSUMED, STATUS_GUESSED, STATUS_UNKNOWN};
+
+const STOP_SIGNALS: [u8; 3] = [signals::INT, signals::QUIT, signals::TERM];
+/// The cost of asking the owner, which bounds a loop of programs.
+const STEPS_PER_MODEL: usize = 20;
+/// How long a client waits for its server.
+const CLIENT_TIMEOUT_NANOS: u64 = 3_000_000_000;
+
+impl ProcessTable {
+    /// Whether the program that [`Event::ProgramStarted`] announced, or its daemon, still runs.
+    pub fn is_program_running(&self, program: Pid) -> bool {
+        self.live().any(|process| process.program == Some(program))
+    }
+
+    /// Ends a modeled program with this exit code.
+    pub fn end_program(&mut self, program: Pid, code: i32) {
+        let running = self.live().filter(|process| process.program == Some(program));
+        for pid in running.map(|process| process.pid).collect::<Vec<Pid>>() {
+            self.exit(pid, code);
+        }
+    }
+
+    /// What the shells above a process will run after it.
+    fn position(&self, mut pid: Pid) -> Position {
+        let mut position = Position::Last;
+        while let Some(parent) = self.process(pid).and_then(|child| self.process(child.parent)) {
+            if let Body::Shell(shell) = &parent.body {
+                match shell.position_of(pid) {
+                    Position::Background if position == Position::Last => {
+                        return Position::Background;
+                    }
+                    Position::Background => return position,
+                    outer => position = position.min(outer),
+                }
+            }
+            pid = parent.pid;
+        }
+        position
+    }
+}
+
+impl Context<'_> {
+    /// Lets the current process go on as the owner's model of its program, if there is one.
+    pub(super) fn start_modeled_program(&mut self, reason: NotSimulated) -> Outcome {
+        let Some(models) = self.models else { return Err(reason.into()) };
+        let process = &self.table.processes[self.index];
+        let known = |text: &str| (!unknown::is_unknown(text)).then(|| text.to_owned());
+        let exported = process.env.variables.iter().filter(|(_, variable)| variable.is_exported);
+        let env = exported.filter_map(|(name, variable)| {
+            Some((
+                name.to_owned(),
+                known(variable.value.as_deref()?).filter(|_| !variable.is_unknown),
+            ))
+        });
+        let call = ProgramCall {
+            pid: process.pid,
+            session: process.session,
+            argv: &process.argv,
+            env: env.collect(),
+            cwd: &process.env.cwd,
+            position: self.table.position(process.pid),
+            has_stdin: self.table.has_open_stdin(process.pid),
+            is_user_changed: process.env.is_user_changed,
+            assumes: self.assumes(),
+            reason: &reason,
+        };
+        let Some(behavior) = models(&call, &mut self.files) else { return Err(reason.into()) };
+        self.charge(STEPS_PER_MODEL * BYTES_PER_STEP);
+        match behavior.wraps {
+            Some(wrapper) => {
+                let argv = self.current().argv.get(wrapper.first..).unwrap_or_default().to_vec();
+                self.process().env.is_user_changed |= wrapper.changes_user;
+                if wrapper.is_init { supervise(self, argv) } else { Ok(self.exec(&argv)) }
+            }
+            None => send_requests(self, behavior, 0),
+        }
+    }
+
+    /// Reports what the model assumes, and returns the flag for the program's exit status.
+    fn report_certainty(&mut self, behavior: &ProgramBehavior) -> i32 {
+        let name = self.name().to_owned();
+        if behavior.output.is_none() {
+            self.set_unknown_source(&name);
+        }
+        match &behavior.certainty {
+            Certainty::Known => {
+                if behavior.exit_code != 0 {
+                    // What was assumed before might have prevented the failure.
+                    self.rely_on_last_guess();
+                }
+                0
+            }
+            Certainty::Assumed(guess) | Certainty::Guessed(guess) => {
+                self.guess(guess.kind, &guess.subject);
+                if behavior.detaches && guess.kind == GuessKind::Exit {
+                    // The program might as well be the server that keeps the container running.
+                    self.rely_on_last_guess();
+                }
+                let is_check = matches!(behavior.certainty, Certainty::Guessed(_));
+                if is_check { STATUS_GUESSED } else { STATUS_ASSUMED }
+            }
+            Certainty::UnknownInput => STATUS_UNKNOWN,
+            Certainty::Skipped(what) => {
+                self.skip_feature(what.clone());
+                STATUS_ASSUMED
+            }
+        }
+    }
+}
+
+/// Runs a command as the child of an init process, which passes signals on to it.
+fn supervise(cx: &mut Context, argv: Vec<String>) -> Outcome {
+    let child = cx.spawn(argv)?.pid;
+    cx.process().env.traps.extend(STOP_SIGNALS.map(|signal| (signal, ":".into())));
+    resume(move |cx| {
+        while let Some(signal) = cx.process().pending_signals.pop_first() {
+            cx.kill(child, signal);
+        }
+        Ok(cx.flagged_exit_code(child).map_or(Step::Wait(None), Step::Exit))
+    })
+}
+
+/// Contacts the servers that the program needs, from this one on, and then runs it.
+fn send_requests(cx: &mut Context, behavior: ProgramBehavior, index: usize) -> Outcome {
+    let Some(needed) = behavior.requests.get(index).cloned() else { return run(cx, &behavior) };
+    let step = exchange(cx, needed.request.clone(), CLIENT_TIMEOUT_NANOS, {
+        let behavior = behavior.clone();
+        move |cx, reply| {
+            let has_failed = match reply {
+                NetworkReply::NoName => needed.needs_name,
+                NetworkReply::NoServer
+                | NetworkReply::Refused { .. }
+                | NetworkReply::TimedOut { .. } => true,
+                NetworkReply::Records(_)
+                | NetworkReply::Connected { .. }
+                | NetworkReply::Http { .. }
+                | NetworkReply::NotSimulated(_) => false,
+            };
+            if has_failed {
+                cx.eprint(format!("{}\n", needed.error));
+                return Ok(Step::Exit(needed.exit_code));
+            }
+            send_requests(cx, behavior.clone(), index + 1)
+        }
+    })?;
+    let Step::Become(mut request) = step else { return Ok(step) };
+    resume(move |cx| match request.step(cx) {
+        // A server outside the simulation is assumed to answer.
+        Err(Stop::NotSimulated(NotSimulated::Host(host))) => {
+            cx.guess(GuessKind::Response, &host);
+            send_requests(cx, behavior.clone(), index + 1)
+        }
+        outcome => outcome,
+    })
+}
+
+fn run(cx: &mut Context, behavior: &ProgramBehavior) -> Outcome {
+    let (flag, pid, session) =
+        (cx.report_certainty(behavior), cx.current().pid, cx.current().session);
+    if behavior.is_announced {
+        cx.ask_owner(Event::ProgramStarted { session, program: pid });
+        cx.process().program = Some(pid);
+    }
+    cx.eprint(&behavior.error);
+    match &behavior.output {
+        Some(text) => cx.print(text),
+        None => cx.print_unknown(),
+    }
+    if let Some((name, signal)) = &behavior.signal {
+        let is_named = |argv: &[String]| {
+            argv.first().is_some_and(|path| path.rsplit('/').next() == Some(name))
+        };
+        let targets = cx.table.live().filter(|other| other.pid != pid && is_named(&other.argv));
+        for target in targets.map(|other| other.pid).collect::<Vec<Pid>>() {
+            cx.kill(target, *signal);
+        }
+    }
+    if behavior.detaches
+        && let Step::Become(daemon) = wait(None, 0, behavior.on_termination)?
+    {
+        let daemon = cx.fork(Body::Command(daemon))?;
+        (daemon.parent, daemon.program) = (1, Some(pid));
+        daemon.env.descriptors.clear();
+    }
+    let end = behavior.duration.map(|nanos| cx.now().saturating_add(nanos));
+    wait(end, behavior.exit_code | flag, behavior.on_termination)
+}
+
+/// Exits with `code` at `end`, or as `on_termination` says after a signal.
+fn wait(mut end: Option<u64>, mut code: i32, mut on_termination: Option<(u64, i32)>) -> Outcome {
+    resume(move |cx| {
+        if let Some((nanos, stop_code)) = on_termination {
+            cx.process().env.traps.extend(STOP_SIGNALS.map(|signal| (signal, ":".into())));
+            let stop = cx.now().saturating_add(nanos);
+            if cx.process().pending_signals.pop_first().is_some()
+                && end.is_none_or(|end| stop < end)
+            {
+                (end, code, on_termination) = (Some(stop), stop_code, None);
+            }
+        }
+        Ok(if end.is_some_and(|end| end <= cx.now()) { Step::Exit(code) } else { Step::Wait(end) })
+    })
+}

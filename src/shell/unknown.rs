@@ -1,0 +1,149 @@
+//! Results that Prova does not know, and how a script goes on without them.
+//!
+//! Unknown text is a marker character, which travels through variables, pipes and arguments like any other.
+//! An exit status carries a flag above its low byte. A session that assumes results may use both freely, but
+//! it stops where it would branch on the output of a program that is not simulated.
+
+use crate::command::Context;
+use crate::host::{Event, NotSimulated};
+
+/// Stands for the output of a program. The markers are Unicode noncharacters, which no text contains.
+pub(crate) const OUTPUT: char = '\u{fdd0}';
+/// Stands for the value of a variable that is set.
+pub(crate) const VALUE: char = '\u{fdd1}';
+/// Stands for a variable that only the image could have set.
+pub(crate) const IMAGE_VALUE: char = '\u{fdd2}';
+pub(crate) const MARKERS: [char; 3] = [OUTPUT, VALUE, IMAGE_VALUE];
+
+/// A word or a text that is unknown, for the owner of a process table.
+pub const UNKNOWN_WORD: &str = "\u{fdd1}";
+
+/// The status depends on unknown output.
+pub(crate) const STATUS_UNKNOWN: i32 = 1 << 8;
+/// The status is that of a program which is assumed to succeed.
+pub(crate) const STATUS_ASSUMED: i32 = 1 << 9;
+/// The status is the result of a check that could as well have had the other.
+pub(crate) const STATUS_GUESSED: i32 = 1 << 10;
+pub(crate) const STATUS_FLAGS: i32 = STATUS_UNKNOWN | STATUS_ASSUMED | STATUS_GUESSED;
+
+/// A session reports at most this many different guesses.
+const MAX_GUESSES: usize = 64;
+const MAX_SUBJECT_CHARS: usize = 120;
+
+/// What is assumed about the subject of a [`Guess`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum GuessKind {
+    /// The file exists, with the content that the script needs.
+    File,
+    /// The request succeeds.
+    Response,
+    /// The program exits with 0.
+    Exit,
+    /// The output of the program, or the value of the variable, is the one that is expected.
+    Output,
+    /// The program keeps running.
+    Server,
+    /// The image does not set the variable.
+    Variable,
+    /// The image's shell has the option.
+    ShellOption,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Guess {
+    pub kind: GuessKind,
+    pub subject: String,
+}
+
+impl Guess {
+    pub fn new(kind: GuessKind, subject: &str) -> Guess {
+        let printable = |ch: char| if ch.is_control() { ' ' } else { ch };
+        let subject = subject.replace(MARKERS, "…");
+        Guess { kind, subject: subject.chars().take(MAX_SUBJECT_CHARS).map(printable).collect() }
+    }
+}
+
+/// Whether a word has a part that is unknown.
+pub fn is_unknown(text: &str) -> bool {
+    text.contains(MARKERS)
+}
+
+pub(crate) fn has_marker(bytes: &[u8]) -> bool {
+    bytes.contains(&0xb7) && bytes.windows(3).any(|part| matches!(part, [0xef, 0xb7, 0x90..=0x92]))
+}
+
+/// Replaces each marker with an ellipsis, which has the same length in UTF-8.
+pub(crate) fn to_printable(bytes: &[u8]) -> Vec<u8> {
+    let mut printable = bytes.to_vec();
+    for start in 0..bytes.len().saturating_sub(2) {
+        if has_marker(&bytes[start..start + 3]) {
+            printable[start..start + 3].copy_from_slice("…".as_bytes());
+        }
+    }
+    printable
+}
+
+impl Context<'_> {
+    /// Whether this session goes on where a result is unknown.
+    pub(crate) fn assumes(&self) -> bool {
+        self.table.sessions.get(&self.current().session).is_some_and(|session| session.assumes)
+    }
+
+    pub(crate) fn guess(&mut self, kind: GuessKind, subject: &str) {
+        let (guess, session) = (Guess::new(kind, subject), self.current().session);
+        let state = self.table.sessions.entry(session).or_default();
+        if state.guesses.len() < MAX_GUESSES && state.guesses.insert((guess.clone(), false)) {
+            self.table.events.push(Event::Assumed {
+                session,
+                guess: guess.clone(),
+                is_decisive: false,
+            });
+        }
+        self.table.sessions.entry(session).or_default().last_guess = Some(guess);
+    }
+
+    /// Reports that the script's course depends on the latest guess, so that a failure would prove nothing.
+    pub(crate) fn rely_on_last_guess(&mut self) {
+        let session = self.current().session;
+        let state = self.table.sessions.entry(session).or_default();
+        if let Some(guess) = state.last_guess.clone()
+            && state.guesses.len() < 2 * MAX_GUESSES
+            && state.guesses.insert((guess.clone(), true))
+        {
+            self.table.events.push(Event::Assumed { session, guess, is_decisive: true });
+        }
+    }
+
+    /// Reports a feature that is skipped, after which neither a success nor a failure is certain.
+    pub(crate) fn skip_feature(&mut self, what: NotSimulated) {
+        let session = self.current().session;
+        let skipped = &mut self.table.sessions.entry(session).or_default().skipped;
+        if skipped.len() < MAX_GUESSES && !skipped.contains(&what) {
+            skipped.push(what.clone());
+            self.table.events.push(Event::Skipped { session, what });
+        }
+    }
+
+    /// The reason to stop at a branch on unknown text.
+    pub(crate) fn unknown_output(&self) -> NotSimulated {
+        let session = self.table.sessions.get(&self.current().session);
+        let source = session.map(|session| session.unknown_source.clone()).unwrap_or_default();
+        NotSimulated::Output(source)
+    }
+
+    /// Remembers where unknown text has come from, for the message about a branch on it.
+    pub(crate) fn set_unknown_source(&mut self, source: &str) {
+        let session = self.current().session;
+        self.table.sessions.entry(session).or_default().unknown_source =
+            Guess::new(GuessKind::Exit, source).subject;
+    }
+
+    /// Writes unknown output, unless it would only be shown.
+    pub(crate) fn print_unknown(&mut self) {
+        if !self.table.is_session_stream(self.current().pid, 1) {
+            self.process().has_unknown_input = false;
+            self.print(format!("{OUTPUT}\n"));
+            (self.write_error, self.has_broken_pipe) = (None, false);
+        }
+    }
+}

@@ -1,0 +1,138 @@
+//! Programs that a script starts, and what a verdict says about those that are unknown.
+
+use serde_json::{Value, json};
+
+use crate::{folder, prova, stdout_text};
+
+/// The report of a run of these objects.
+fn report(name: &str, objects: &[Value]) -> Value {
+    let dir = folder(&format!("processes-{name}"));
+    let path = dir.join("objects.json");
+    std::fs::write(
+        &path,
+        json!({"apiVersion": "v1", "kind": "List", "items": objects}).to_string(),
+    )
+    .unwrap();
+    serde_json::from_str(&stdout_text(&prova(
+        &["run", path.to_str().unwrap(), "--json", "--lang", "en"],
+        &dir,
+    )))
+    .unwrap()
+}
+
+fn job(image: &str, script: &str) -> Value {
+    let spec = json!({"restartPolicy": "Never", "containers": [{"name": "c", "image": image, "command": ["sh", "-c", script]}]});
+    json!({"apiVersion": "batch/v1", "kind": "Job", "metadata": {"name": "j"}, "spec": {"backoffLimit": 0, "template": {"spec": spec}}})
+}
+
+fn shell(name: &str, script: &str) -> String {
+    let (_, output, errors) =
+        crate::shell::run("shell", script, &folder(&format!("processes-{name}")));
+    output + &errors
+}
+
+#[test]
+fn script_goes_on_after_a_program_that_is_not_simulated() {
+    let rows = [
+        ("shop/app:1", "migrate; sleep 30; exit 1", "failed"),
+        ("shop/app:1", "A=3; migrate; [ $A = 3 ]", "passed"),
+        ("shop/app:1", "[ \"$(status)\" = up ] || exit 1", "inconclusive"),
+        ("shop/app:1", "if check; then exit 1; fi", "inconclusive"),
+        ("busybox:1.36", "tar czf /tmp/a.tgz /etc", "inconclusive"),
+        ("postgres:16", "psql -h db -c 'select 1'", "failed"),
+        ("postgres:16", "echo start; exec docker-entrypoint.sh postgres", "failed"),
+        ("redis:7", "echo start; exec redis-server --maxmemmory 1mb", "failed"),
+        ("shop/app:1", "status > /tmp/o; grep -q OK /tmp/o", "inconclusive"),
+        ("shop/app:1", "status > /tmp/o; [ -s /tmp/o ]", "inconclusive"),
+        ("nginx:1.27", "echo start; exec nginx -g 'daemon off;'", "failed"),
+        ("postgres:16", "psql 'host=db user=u'", "failed"),
+        ("mysql:8", "mysqladmin ping -h localhost", "failed"),
+        ("debian:12", "set -o pipefail", "failed"),
+        ("debian:13", "set -o pipefail", "passed"),
+        ("busybox:1.36", "nslookup kubernetes", "failed"),
+        ("busybox:1.28", "nslookup kubernetes", "passed"),
+        ("registry.k8s.io/kubectl:v1.34.0", "true", "failed"),
+    ];
+    for (number, (image, script, status)) in rows.into_iter().enumerate() {
+        assert_eq!(
+            report(&format!("script-{number}"), &[job(image, script)])["status"],
+            status,
+            "{image} {script}"
+        );
+    }
+}
+
+#[test]
+fn verdict_names_the_guesses_of_a_workload_in_one_line() {
+    let report = report("guesses", &[job("shop/app:1", "cat /app/VERSION; migrate; echo done")]);
+    let expected =
+        "Assumed for job/j: /app/VERSION exists with the expected content; migrate exits with 0.";
+    assert_eq!(
+        (&report["status"], &report["assumptions"][0]),
+        (&json!("passed"), &json!(expected))
+    );
+}
+
+#[test]
+fn diagnosis_names_crlf_line_ends() {
+    let job = job("busybox:1.36", "set -e\r\necho start\r\n");
+    let dir = crate::dir_with_file("processes-crlf", "job.json", &job.to_string());
+    let output = stdout_text(&prova(&["run", "job.json", "--lang", "en"], &dir));
+    assert!(output.contains("the script (command) has CRLF line ends"), "{output}");
+}
+
+#[test]
+fn only_pid_1_gets_sigterm() {
+    let seconds = |script: &str| {
+        shell("sigterm", &format!(
+            "kubectl run p --image=shop/app:1 --command -- sh -c '{script}' > /dev/null; sleep 60
+            start=$(date +%s); kubectl delete pod p > /dev/null; echo $((($(date +%s) - start) / 8 * 8))"
+        ))
+    };
+    let scripts = [
+        "echo a; app; echo b",
+        "echo a; exec app",
+        "trap \"sleep 8; exit\" TERM; app & wait",
+        "exec tini -- app",
+    ];
+    assert_eq!(scripts.map(seconds), ["24\n", "0\n", "8\n", "0\n"]);
+}
+
+#[test]
+fn nginx_proxies_logs_to_a_volume_and_reloads() {
+    let script = r#"kubectl create deployment api --image=hashicorp/http-echo -- /http-echo -text=hi -status-code=202 -listen=:80
+        kubectl expose deployment api --port=80
+        kubectl apply -f - <<'END'
+apiVersion: v1
+kind: Pod
+metadata: {name: p}
+spec:
+  volumes: [{name: v, emptyDir: {}}]
+  containers: [{name: c, image: "nginx:1.26.2", volumeMounts: [{name: v, mountPath: /var/log/nginx}]}]
+END
+        sleep 60
+        kubectl exec p -- curl -sI localhost | grep Server
+        kubectl exec p -- sh -c 'echo "server { location / { proxy_pass http://api; } }" > /etc/nginx/conf.d/default.conf; nginx -s reload'
+        kubectl exec p -- curl -s -w '%{http_code}\n' localhost/a
+        kubectl exec p -- grep -c 'GET /a HTTP/1.1" 202' /var/log/nginx/access.log"#;
+    let output = shell("nginx", script).replace('\r', "");
+    assert!(output.ends_with("Server: nginx/1.26.2\nhi\n202\n1\n"), "{output}");
+}
+
+#[test]
+fn idioms_of_other_courses_work() {
+    let script = r#"kubectl create deployment web --image=nginx; kubectl create service nodeport web --tcp=80 --node-port=30080
+        kubectl run p --image=curlimages/curl -- sleep 9999; sleep 30
+        kubectl run once --restart=Never --image=curlimages/curl -- -s web; sleep 30; echo
+        kubectl logs once | grep -c '<h1>'
+        [ "$(minikube service web --url)" = "http://$(minikube ip):30080" ] && curl -s $(minikube ip):30080 | grep -c '<h1>'
+        status() { kubectl exec p -- sh -c "curl -sk -o /dev/null -w '%{http_code} ' -H \"Authorization: Bearer $1\" https://kubernetes/api/v1/namespaces/default/pods"; }
+        token='$(cat /var/run/secrets/kubernetes.io/serviceaccount/token)'
+        status "$token"; kubectl create rolebinding v --clusterrole=view --serviceaccount=default:default > /dev/null
+        sleep 5; status "$token"; status wrong
+        echo '{"apiVersion": "networking.k8s.io/v1", "kind": "NetworkPolicy", "metadata": {"name": "n"},
+            "spec": {"podSelector": {}, "policyTypes": ["Egress"]}}' | kubectl apply -f - > /dev/null
+        sleep 30; kubectl exec p -- curl -s -m 3 198.51.100.7 2> /dev/null; echo $?"#;
+    let output = shell("idioms", script);
+    assert!(output.ends_with("\n1\n1\n403 200 401 28\n"), "{output}");
+}
