@@ -74,11 +74,13 @@ pub struct MatchedRoute {
     pub service: ObjectKey,
 }
 
+type ParsedIngress = Arc<(IngressRules, PathOptions)>;
+
 /// The ingress controllers' cache of Ingresses and IngressClasses.
 #[derive(Clone, Debug, Default)]
 pub struct IngressTable {
     /// The Ingresses, sorted from oldest to newest.
-    ingresses: OrderedMap<(Option<Time>, ObjectKey), Arc<(IngressRules, PathOptions)>>,
+    ingresses: OrderedMap<(Option<Time>, ObjectKey), ParsedIngress>,
     classes: OrderedMap<Str, IngressClassInfo>,
 }
 

@@ -213,10 +213,10 @@ fn database_address(
         .or(variable("PGPORT"))
         .map_or(Some(default_port), |port| port?.parse().ok())?;
     let is_socket = host.starts_with('/') || host.is_empty();
-    let is_plain = !host.contains([',', ':'])
-        && (is_socket || !host.contains('/'))
-        && !(has_unknown_socket && host == super::LOCALHOST);
-    is_plain.then(|| (if is_socket { super::LOCALHOST } else { host }.to_owned(), port))
+    let is_unknown = host.contains([',', ':'])
+        || !is_socket && host.contains('/')
+        || has_unknown_socket && host == super::LOCALHOST;
+    (!is_unknown).then(|| (if is_socket { super::LOCALHOST } else { host }.to_owned(), port))
 }
 
 pub(super) fn classify_url(url: &str) -> Option<ServiceDependency> {

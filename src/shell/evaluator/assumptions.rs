@@ -51,7 +51,7 @@ impl Shell {
     ) -> Option<i32> {
         let first = arguments.iter().position(|word| unknown::is_unknown(word))?;
         let has_unknown_name =
-            !arguments[first].split_once('=').is_some_and(|(name, _)| !unknown::is_unknown(name));
+            arguments[first].split_once('=').is_none_or(|(name, _)| unknown::is_unknown(name));
         match name {
             "." | "source" | "export" if has_unknown_name => cx.variables().is_incomplete = true,
             "eval" if arguments[0].starts_with(unknown::MARKERS) => {

@@ -39,7 +39,10 @@ impl ProcessTable {
                         return Position::Background;
                     }
                     Position::Background => return position,
-                    outer => position = position.min(outer),
+                    outer @ (Position::Earlier
+                    | Position::BeforeSimulated
+                    | Position::BeforeHarmless
+                    | Position::Last) => position = position.min(outer),
                 }
             }
             pid = parent.pid;

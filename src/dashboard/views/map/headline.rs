@@ -13,6 +13,7 @@ use crate::texts::{Key as _, Lang};
 
 use super::captions::{HeadlineText, describe_finding};
 
+#[expect(clippy::wildcard_enum_match_arm, reason = "a new condition is shown by default")]
 pub(super) fn build_headline(
     cx: &ViewContext<'_>,
     cluster: &ClusterPicture,

@@ -142,25 +142,25 @@ fn expected_form(name: &str, context: &'static str) -> Option<(&'static str, boo
         })
     };
     if harmless(context).is_some() || (context, name) == ("upstream", "server") {
-        let most = match name {
+        let max = match name {
             "server" | "worker_cpu_affinity" => usize::MAX,
             "hash" | "random" | "user" | "zone" => 2,
             "ip_hash" | "least_conn" => 0,
             _ => 1,
         };
-        Some((context, false, usize::from(most > 0 && name != "random"), most))
+        Some((context, false, usize::from(max > 0 && name != "random"), max))
     } else if let Some((_, contexts)) = BLOCKS.iter().find(|(block, _)| *block == name) {
-        let least = usize::from(contains_word("location upstream", name));
-        Some((contexts, true, least, least + usize::from(name == "location")))
-    } else if let Some((_, contexts, least, most)) =
+        let min = usize::from(contains_word("location upstream", name));
+        Some((contexts, true, min, min + usize::from(name == "location")))
+    } else if let Some((_, contexts, min, max)) =
         STATEMENTS.iter().find(|(known, ..)| *known == name)
     {
-        Some((contexts, false, *least, *most))
+        Some((contexts, false, *min, *max))
     } else if contains_word(HARMLESS_WITH_ONE_ARGUMENT, name) {
         Some((IN_HTTP, false, 1, 1))
-    } else if let Some((_, most)) = HARMLESS.iter().find(|(names, _)| contains_word(names, name)) {
-        let least = 1 + usize::from(contains_word(WITH_TWO_ARGUMENTS, name));
-        Some((IN_HTTP, name == "types", least.min(*most), *most))
+    } else if let Some((_, max)) = HARMLESS.iter().find(|(names, _)| contains_word(names, name)) {
+        let min = 1 + usize::from(contains_word(WITH_TWO_ARGUMENTS, name));
+        Some((IN_HTTP, name == "types", min.min(*max), *max))
     } else {
         harmless("").map(|(other, _)| (*other, false, 0, usize::MAX))
     }
@@ -169,7 +169,7 @@ fn expected_form(name: &str, context: &'static str) -> Option<(&'static str, boo
 /// Returns whether the directive is simulated or harmless, or the error with which nginx rejects it.
 pub(super) fn check(directive: &Directive, context: &'static str) -> Result<bool, String> {
     let Directive { name, args, block, .. } = directive;
-    let Some((contexts, has_block, least, most)) = expected_form(name, context) else {
+    let Some((contexts, has_block, min, max)) = expected_form(name, context) else {
         return Ok(false);
     };
     let message = if !contains_word(contexts, context) {
@@ -178,7 +178,7 @@ pub(super) fn check(directive: &Directive, context: &'static str) -> Result<bool
         format!("directive \"{name}\" is not terminated by \";\"")
     } else if block.is_none() && has_block {
         format!("directive \"{name}\" has no opening \"{{\"")
-    } else if !(least..=most).contains(&args.len()) {
+    } else if !(min..=max).contains(&args.len()) {
         format!("invalid number of arguments in \"{name}\" directive")
     } else if let Some(message) = invalid_value(directive) {
         message
