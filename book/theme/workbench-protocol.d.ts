@@ -211,6 +211,8 @@ declare namespace Workbench {
     /** Null until the student asks for it, unless the stored work passes. */
     verdict: Verdict | null;
     debrief: { why: Prose; real: Prose } | null;
+    /** What each command was worth, once an incident is solved or given up. */
+    review: Review | null;
     solution: string | null;
     /** The next unfinished exercise of the course. It may belong to another chapter. */
     next: string | null;
@@ -227,6 +229,14 @@ declare namespace Workbench {
     answer: string;
     /** Why the last answer was not taken. */
     error: string | null;
+  }
+
+  interface Review {
+    title: string;
+    method: string;
+    commands: { number: number; commands: string[]; effect: string; lost_requests: number; alternative: number | null; label: string; verdict: string }[];
+    futures: { name: string; served: number[]; lost: number[] }[];
+    chart: string[];
   }
 
   interface Verdict {

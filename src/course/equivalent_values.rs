@@ -9,8 +9,10 @@ use super::object_fields::{ObjectFields, PathSegments};
 /// The ends of paths, without list indexes, and the JSON value that means the same as leaving the field out.
 ///
 /// Source: the field descriptions of the Kubernetes API reference.
-const DEFAULTS: [(&str, &str); 29] = [
+const DEFAULTS: [(&str, &str); 31] = [
     ("spec.replicas", "1"),
+    ("spec.completions", "1"),
+    ("spec.parallelism", "1"),
     ("spec.restartPolicy", r#""Always""#),
     ("spec.dnsPolicy", r#""ClusterFirst""#),
     ("spec.schedulerName", r#""default-scheduler""#),

@@ -409,8 +409,8 @@ fn describe_command_result(expectation: &Expectation, run: &Run, lang: Lang) -> 
         command.starts_with("kubectl exec") && command.starts_with(spec.to.as_str())
     })?;
     let (key, output) = match outcome {
-        Ok(output) => (GradingMessage::OtherOutput, output.as_str()),
-        Err(_) => (GradingMessage::NoOutput, ""),
+        Ok(output) if !output.trim().is_empty() => (GradingMessage::OtherOutput, output.as_str()),
+        Ok(_) | Err(_) => (GradingMessage::NoOutput, ""),
     };
     Some(key.fill(lang, &[("command", command.as_str()), ("output", output)]))
 }

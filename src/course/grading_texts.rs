@@ -12,6 +12,9 @@ crate::texts! {
         OtherOutput { tr: "`{command}` beklenenden farklı bir çıktı verdi: {output}", en: "`{command}` printed something other than expected: {output}" },
         NoOutput { tr: "`{command}` beklenen değerleri yazdıramadı", en: "`{command}` could not print the expected values" },
         HiddenOutput { tr: "beklenen çıktı yok", en: "the expected output is missing" },
+        PodsNotReady { tr: "podların bir kısmı hazır değil ya da eski şablonla çalışıyor", en: "some pods are not ready, or still run an earlier template" },
+        RecordLost { tr: "kayıt yazılamadı ya da sonradan okunamadı", en: "the record could not be written, or could not be read later" },
+        OtherState { tr: "küme şu anki hâliyle bunu sağlamıyor", en: "the cluster does not provide this as it is" },
         Provisional {
             tr: "Ön sonuç: ilk tohumda {held}/{held} tuttu. {all} tohum daha deneniyor …",
             en: "Provisional: {held}/{held} hold on the first seed. Trying {all} more seeds …",

@@ -15,6 +15,8 @@
 //! | `topic_to_run_table` | course topics and the runs that demonstrate them |
 //! | `quiz` | questions with known answers |
 //! | `quiz_gift` | quizzes in Moodle's GIFT format |
+//! | `review` | what each command of a repair was worth |
+//! | `weakening` | the rule that a repair weakens nothing |
 //! | `exam` | exam codes, and the file that a student hands in |
 //! | `shown_solutions` | whether a learner has seen an exercise's solution |
 //! | `exercise_schema` | the schema of `exercise.ron` |
@@ -98,6 +100,8 @@ pub mod progress_recovery;
 pub mod quiz;
 #[doc(hidden)]
 pub mod quiz_gift;
+#[doc(hidden)]
+pub mod review;
 pub mod ron_loader;
 mod run_verdict_rule;
 pub mod scenario_translations;
@@ -108,6 +112,7 @@ pub mod topic_to_run_table;
 #[doc(hidden)]
 pub mod typed_answers;
 mod verdict_wording;
+mod weakening;
 
 #[doc(hidden)]
 pub use crate::aliases::course::*;

@@ -58,35 +58,7 @@ pub(super) fn flatten_user_objects<'o>(
 
 impl ObjectFields {
     pub(super) fn from_object(object: &Object) -> ObjectFields {
-        static IGNORED: LazyLock<Vec<PathSegments>> =
-            LazyLock::new(|| IGNORED_FIELDS.into_iter().map(parse_path).collect());
-        let (mut values, mut stack) =
-            (OrderedMap::new(), vec![(PathSegments::new(), object.to_json())]);
-        while let Some((at, value)) = stack.pop() {
-            // A recreated Service gets a new cluster IP.
-            let is_address = at == ["spec", "clusterIP"] && value != "None";
-            let is_empty_map = at.last().is_some_and(|key| key == "annotations" || key == "labels");
-            if IGNORED.contains(&at) || is_address {
-                continue;
-            }
-            let child_path = |step: String| [at.as_slice(), &[step]].concat();
-            match value {
-                Value::Object(map) if !map.is_empty() || is_empty_map => {
-                    stack.extend(map.into_iter().map(|(key, value)| (child_path(key), value)));
-                }
-                Value::Array(list) => {
-                    stack.extend(
-                        list.into_iter()
-                            .enumerate()
-                            .map(|(n, value)| (child_path(n.to_string()), value)),
-                    );
-                }
-                Value::Null => {}
-                Value::Object(_) | Value::Bool(_) | Value::Number(_) | Value::String(_) => {
-                    values.insert(at, value);
-                }
-            }
-        }
+        let values = flatten(object.to_json());
         let is_stored_workload = object.template().is_some() && !object.meta().uid.is_unset();
         let implied_requests =
             if is_stored_workload { requests_from_limits(&values) } else { Vec::new() };
@@ -97,6 +69,11 @@ impl ObjectFields {
             source: object.clone(),
             implied_requests,
         }
+    }
+
+    /// The same object with the fields of a rewritten form of it.
+    pub(super) fn with_fields(&self, json: Value) -> ObjectFields {
+        ObjectFields { values: flatten(json), ..self.clone() }
     }
 
     /// Returns the object's display name, such as `deployment/web` or `role/shop/reader`.
@@ -133,6 +110,38 @@ impl ObjectFields {
         }
         prefix.len() <= field.len() && prefix.iter().zip(field).all(|(a, b)| a == "*" || a == b)
     }
+}
+
+fn flatten(json: Value) -> OrderedMap<PathSegments, Value> {
+    static IGNORED: LazyLock<Vec<PathSegments>> =
+        LazyLock::new(|| IGNORED_FIELDS.into_iter().map(parse_path).collect());
+    let (mut values, mut stack) = (OrderedMap::new(), vec![(PathSegments::new(), json)]);
+    while let Some((at, value)) = stack.pop() {
+        // A recreated Service gets a new cluster IP.
+        let is_address = at == ["spec", "clusterIP"] && value != "None";
+        let is_empty_map = at.last().is_some_and(|key| key == "annotations" || key == "labels");
+        if IGNORED.contains(&at) || is_address {
+            continue;
+        }
+        let child_path = |step: String| [at.as_slice(), &[step]].concat();
+        match value {
+            Value::Object(map) if !map.is_empty() || is_empty_map => {
+                stack.extend(map.into_iter().map(|(key, value)| (child_path(key), value)));
+            }
+            Value::Array(list) => {
+                stack.extend(
+                    list.into_iter()
+                        .enumerate()
+                        .map(|(n, value)| (child_path(n.to_string()), value)),
+                );
+            }
+            Value::Null => {}
+            Value::Object(_) | Value::Bool(_) | Value::Number(_) | Value::String(_) => {
+                values.insert(at, value);
+            }
+        }
+    }
+    values
 }
 
 /// A request for each limit that has none.

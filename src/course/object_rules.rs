@@ -11,6 +11,7 @@ use super::access_rules::{AllowedPermissions, RequiredPermissions};
 use super::equivalent_values::{is_equivalent, is_same_value, parse_quantity};
 use super::grading_texts::GradingMessage;
 use super::object_fields::{ObjectFields, PathSegments, format_path};
+use super::weakening::Allowances;
 
 /// A rule that a solution must meet.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
@@ -44,6 +45,8 @@ pub enum ObjectRule {
     AddsOnly(Vec<String>),
     /// Every changed or deleted object matches one of these patterns.
     ChangesOnly(Vec<String>),
+    /// No probe, limit, policy, right, budget, security setting, program, replica or data is removed or loosened.
+    NothingWeakened(Allowances),
     /// A user has at least these permissions.
     May(RequiredPermissions),
     /// A user has at most these permissions.
@@ -122,6 +125,7 @@ impl ObjectRule {
                 let mut protected = before.iter().filter(|object| !fits(object, patterns));
                 protected.find_map(|old| describe_first_difference(old, after, &|_| true, lang))
             }
+            ObjectRule::NothingWeakened(allowances) => allowances.find_violation(evidence, lang),
             ObjectRule::May(rule) => rule.find_violation(&run.seen()?.model, lang),
             ObjectRule::MayOnly(rule) => rule.find_violation(&run.seen()?.model, lang),
             ObjectRule::Holds(predicate) => {

@@ -66,12 +66,16 @@ fn to_html(text: &str) -> String {
     let text = text.trim().replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;");
     // At the start of an answer, these would begin a weight or the name of a format.
     let mut html = text.replace('%', "&#37;").replace('[', "&#91;").replace('\n', "<br>");
-    for (marker, tag) in [("`", "code"), ("**", "strong")] {
-        while html.matches(marker).count() > 1 {
-            html = html.replacen(marker, &format!("<{tag}>"), 1);
-            html = html.replacen(marker, &format!("</{tag}>"), 1);
-        }
+    while let Some((before, (code, after))) =
+        html.split_once('`').and_then(|(before, rest)| Some((before, rest.split_once('`')?)))
+    {
+        // As entities, the stars of code are not taken for emphasis below.
+        html = format!("{before}<code>{}</code>{after}", code.replace("**", "&#42;&#42;"));
     }
+    while html.matches("**").count() > 1 {
+        html = html.replacen("**", "<strong>", 1).replacen("**", "</strong>", 1);
+    }
+    let html = html.replace("&#42;", "*");
     escape(&html)
 }
 

@@ -5,7 +5,7 @@ use crate::scenario::expect::predicate::Predicate;
 use crate::texts::verdict::ObservationText;
 use crate::texts::{Key as _, Lang};
 
-use super::exercise_schema::Exercise;
+use super::exercise_schema::{Exercise, ObjectRule};
 use super::grading::{CheckResult, GradeReport};
 use super::grading_texts::GradingMessage;
 use super::typed_answers::AnswerText;
@@ -20,14 +20,43 @@ const TERMS: [(&str, &str); 6] = [
     ("eviction", "tahliye"),
 ];
 
-/// Whether a predicate reads what `kubectl logs`, `describe` and the like print. `exec` shows only a symptom.
-fn reads_diagnosis(predicate: &Predicate) -> bool {
-    if let Predicate::All(parts) | Predicate::Any(parts) = predicate {
-        parts.iter().any(reads_diagnosis)
-    } else if let Predicate::Not(part) = predicate {
-        reads_diagnosis(part)
+/// What the failure of a predicate means for the application. `None` if its own words already say so.
+fn consequence(predicate: &Predicate) -> Option<GradingMessage> {
+    match predicate {
+        Predicate::All(parts) | Predicate::Any(parts) => parts.iter().find_map(consequence),
+        Predicate::Not(part) => consequence(part).map(|_| GradingMessage::OtherState),
+        Predicate::Ready(_) | Predicate::Available(_) | Predicate::RolledOut(_) => {
+            Some(GradingMessage::PodsNotReady)
+        }
+        Predicate::Data(_) => Some(GradingMessage::RecordLost),
+        // The output of `logs` or `describe` would show the cause, and that of `exec` only a symptom.
+        Predicate::Answer(answer) => {
+            (!answer.to.starts_with("kubectl exec")).then_some(GradingMessage::HiddenOutput)
+        }
+        Predicate::Pods(_) | Predicate::Endpoints(_) => None,
+        Predicate::Condition(_)
+        | Predicate::Exists(_)
+        | Predicate::Encrypted(_)
+        | Predicate::Leader(_)
+        | Predicate::Tainted(_)
+        | Predicate::Cordoned(_)
+        | Predicate::Event(_)
+        | Predicate::Field(_)
+        | Predicate::Can(_)
+        | Predicate::WhoCan(_)
+        | Predicate::Audited(_)
+        | Predicate::Linearizable(_)
+        | Predicate::Holds(_)
+        | Predicate::Etcd(_) => Some(GradingMessage::OtherState),
+    }
+}
+
+/// Whether a rule's failure is worded as a field or a predicate, which may be the cause.
+fn names_a_field(rule: &ObjectRule) -> bool {
+    if let ObjectRule::All(rules) | ObjectRule::Any(rules) = rule {
+        rules.iter().all(names_a_field)
     } else {
-        matches!(predicate, Predicate::Answer(answer) if !answer.to.starts_with("kubectl exec"))
+        matches!(rule, ObjectRule::Has(_) | ObjectRule::Holds(_) | ObjectRule::Not(_))
     }
 }
 
@@ -66,24 +95,35 @@ impl GradeReport {
         }
     }
 
-    /// Hides the logs that an incident's checks have read, since finding them is the task.
+    /// Words the failures of an incident as consequences, since finding their causes is the task.
     pub(super) fn hide_diagnoses(&mut self, exercise: &Exercise) {
-        for (number, check) in exercise.checks.iter().enumerate() {
-            let is_revealing = match &check.that {
-                Expectation::Always(spec) | Expectation::Never(spec) => reads_diagnosis(&spec.that),
+        let checks = exercise.checks.iter().enumerate().map(|(number, check)| {
+            let message = match &check.that {
+                Expectation::Always(spec) => consequence(&spec.that),
+                Expectation::Never(spec) => {
+                    consequence(&spec.that).map(|_| GradingMessage::OtherState)
+                }
                 Expectation::Eventually(spec) | Expectation::Settles(spec) => {
-                    reads_diagnosis(&spec.that)
+                    consequence(&spec.that)
                 }
                 Expectation::Before(_)
                 | Expectation::Count(_)
                 | Expectation::Guarantee(_)
                 | Expectation::Requests(_)
-                | Expectation::Upkeep(_) => false,
+                | Expectation::Upkeep(_) => None,
             };
-            let name = exercise.check_name(number);
-            let failed = self.lines.iter_mut().find(|line| !line.held && line.name == name);
-            if let Some(line) = failed.filter(|_| is_revealing) {
-                GradingMessage::HiddenOutput.text(exercise.lang).clone_into(&mut line.seen);
+            (exercise.check_name(number), message)
+        });
+        let rules = exercise.rules.iter().map(|rule| {
+            (rule.name.clone(), names_a_field(&rule.that).then_some(GradingMessage::OtherState))
+        });
+        for (name, message) in checks.chain(rules) {
+            let failed = self
+                .lines
+                .iter_mut()
+                .find(|line| !line.held && line.name == name && !line.seen.is_empty());
+            if let Some((line, message)) = failed.zip(message) {
+                message.text(exercise.lang).clone_into(&mut line.seen);
             }
         }
     }

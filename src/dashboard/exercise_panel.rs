@@ -66,6 +66,8 @@ pub enum TaskItem {
     Question(String),
     /// A link to another exercise.
     Exercise(String),
+    /// The command with this number in the review of an incident.
+    Command(usize),
 }
 
 impl TaskItem {
@@ -75,6 +77,7 @@ impl TaskItem {
             TaskItem::Line(number) => format!("line/{number}"),
             TaskItem::Seed(number) => format!("seed/{number}"),
             TaskItem::Question(name) => format!("question/{name}"),
+            TaskItem::Command(number) => format!("command/{number}"),
             TaskItem::Exercise(id) => format!("exercise/{id}"),
         })
     }
@@ -86,6 +89,7 @@ impl TaskItem {
         match kind {
             "line" => rest.parse().ok().map(TaskItem::Line),
             "seed" => rest.parse().ok().map(TaskItem::Seed),
+            "command" => rest.parse().ok().map(TaskItem::Command),
             "question" => Some(TaskItem::Question(rest.to_owned())),
             "exercise" => Some(TaskItem::Exercise(rest.to_owned())),
             _ => None,

@@ -7,8 +7,8 @@ crate::texts! {
             en: "Homework and exams: issue a class's codes, or open the incidents of a code",
         },
         Examples {
-            tr: "Öğretmen:\n  prova exam sinif.csv --secret SÖZCÜK --minutes 60 > kodlar.csv\n  prova grade teslimler --exam kodlar.csv\nÖğrenci:\n  prova exam KOD",
-            en: "Teacher:\n  prova exam class.csv --secret WORD --minutes 60 > codes.csv\n  prova grade handed-in --exam codes.csv\nStudent:\n  prova exam CODE",
+            tr: "Öğretmen:\n  prova exam sinif.csv --secret SÖZCÜK --minutes 60 --out kodlar.csv\n  prova grade teslimler --exam kodlar.csv\nÖğrenci:\n  prova exam KOD",
+            en: "Teacher:\n  prova exam class.csv --secret WORD --minutes 60 --out codes.csv\n  prova grade handed-in --exam codes.csv\nStudent:\n  prova exam CODE",
         },
         InputHelp {
             tr: "öğrencinin kodu; --secret ile birlikte sınıf listesi (CSV ya da her satırda bir ad)",
@@ -54,8 +54,42 @@ crate::texts! {
             en: "Issued {count} code(s) of {parts} part(s). Give each student only their own.\nKeep the list: `prova grade FOLDER --exam LIST` needs it.",
         },
         NotText {
-            tr: "bu bir metin dosyası değil; hesap tablosunu CSV olarak kaydedin",
-            en: "this is not a text file; save the spreadsheet as CSV",
+            tr: "bu, düz metin bir tablo değil; hesap tablosunu CSV olarak kaydedin",
+            en: "this is not a text file with a plain table; save the spreadsheet as CSV",
+        },
+        Garbled {
+            tr: "bu satırdaki harfler bozulmuş; listeyi “CSV UTF-8” olarak kaydedin, Prova'nın çıktısı içinse > yerine --out kullanın",
+            en: "the letters in this row are garbled; save the list as “CSV UTF-8”, and for Prova's own output use --out in place of >",
+        },
+        RecipientLine {
+            tr: "bu satırda birkaç adres ya da adla birleşik bir adres var; her satıra bir öğrenciyi ad,adres biçiminde yazın",
+            en: "this row has several addresses, or one that is joined with a name; write one student on each line, as name,address",
+        },
+        RepeatedHeading {
+            tr: "aynı başlık iki kez geçiyor; yan yana duran listeleri alt alta getirin",
+            en: "a heading occurs twice; put lists that stand side by side below each other",
+        },
+        UnknownColumn {
+            tr: "“{column}” sütunu ad ya da numara içeriyor gibi, ama başlığı tanınmadı; başlığı “Ad Soyad” ya da “Öğrenci No” yapın",
+            en: "the column “{column}” seems to hold names or IDs, but its heading is not known; call it “Full name” or “ID number”",
+        },
+        OutHelp { tr: "çıktıyı bu dosyaya yazar; tablolar Türkçe Excel'de sütunlara ayrılmış açılır", en: "Write to this file; a table opens in columns in Turkish Excel" },
+        MoodleHelp { tr: "--out dosyasını Moodle'ın okuduğu biçimde, virgüllerle yazar", en: "Write the file of --out as Moodle imports it, with commas" },
+        OutIsInput { tr: "{file} bu komutta zaten kullanılıyor; üzerine yazılmaması için başka bir ad verin", en: "this command already uses {file}; give another name, so that it is not overwritten" },
+        Written { tr: "{file} yazıldı.", en: "Wrote {file}." },
+        BlankIdentifier {
+            tr: "uyarı: şu sütunlarda boş hücre var ve Moodle bu yüzden aktarımın tamamını iptal eder: {gaps}. Kullanıcıları şununla eşleyin: {complete}",
+            en: "warning: these columns have blank cells, for which Moodle cancels the whole import: {gaps}. Identify users by: {complete}",
+        },
+        NoCompleteColumn {
+            tr: "uyarı: şu sütunlarda boş hücre var ve Moodle bu yüzden aktarımın tamamını iptal eder: {gaps}. Aktarmadan önce birini tamamlayın",
+            en: "warning: these columns have blank cells, for which Moodle cancels the whole import: {gaps}. Complete one before you import",
+        },
+        AmbiguousName { tr: "bu ad birden çok öğrenciye uyuyor ({students}); dosyayı kimin teslim ettiğini denetleyin", en: "this name fits several students ({students}); check who handed in the file" },
+        TooLarge { tr: "dosya 8 MiB'den büyük olduğu için okunmadı", en: "the file was not read, because it is larger than 8 MiB" },
+        NotUnpacked {
+            tr: "arşivden çıkarılamadı: bozuk, şifreli, çok büyük ya da bir bağlantı",
+            en: "not unpacked: it is damaged, encrypted, too large or a link",
         },
         EmptyList {
             tr: "listede öğrenci yok; her satıra bir öğrenci yazın",

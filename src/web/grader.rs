@@ -28,6 +28,8 @@ pub(crate) struct IncrementalGrader {
 #[derive(Debug)]
 enum GradingPhase {
     FirstSeed,
+    /// An incident's journal is reviewed, after its verdict has been shown.
+    Review(Box<Exercise>, String),
     /// The remaining seeds are being graded. The learner has to wait for them only if the first seed passed,
     /// and then only until one fails.
     Seeds {
@@ -114,6 +116,13 @@ impl IncrementalGrader {
                 let seeds = |work| GradingPhase::Seeds { work, remaining: MORE_SEEDS, is_awaited };
                 self.job = more.map(Box::new).map(seeds);
                 app.news(update);
+                self.queue_review(app);
+            }
+            GradingPhase::Review(exercise, journal) => {
+                app.set_review(
+                    &journal,
+                    prova_course::review::review(&exercise, &journal).ok().flatten(),
+                );
             }
             GradingPhase::Seeds { work, mut remaining, is_awaited } => {
                 let Some(seed) = remaining.next() else { return false };
@@ -133,6 +142,14 @@ impl IncrementalGrader {
         true
     }
 
+    pub(crate) fn queue_review(&mut self, app: &mut App) {
+        if self.job.is_none() {
+            self.job = app
+                .take_review_request()
+                .map(|(exercise, journal)| GradingPhase::Review(Box::new(exercise), journal));
+        }
+    }
+
     pub(crate) fn is_at_first_seed(&self) -> bool {
         matches!(self.job, Some(GradingPhase::FirstSeed))
     }
@@ -150,6 +167,7 @@ impl IncrementalGrader {
         let done = match &self.job {
             None => return Value::Null,
             Some(GradingPhase::FirstSeed) => 0,
+            Some(GradingPhase::Review(..)) => total,
             Some(GradingPhase::Seeds { remaining, .. }) => total - remaining.clone().count(),
         };
         json!({ "done": done, "all": total, "awaited": self.is_awaited() })

@@ -18,14 +18,14 @@ fn code_of(student: &str, parts: u64) -> ExamCode {
     settings.issue("plum", student).unwrap()
 }
 
-fn file_with(code: ExamCode, journal: &str) -> ExamFile {
+pub(crate) fn file_with(code: ExamCode, journal: &str) -> ExamFile {
     let mut file = ExamFile::start(code, 1_000);
     file.record(0, journal, 1_060).unwrap();
     file
 }
 
 /// A file whose first part is repaired, and whose time ran out long ago.
-fn repaired(code: ExamCode) -> ExamFile {
+pub(crate) fn repaired(code: ExamCode) -> ExamFile {
     file_with(code, &practice::repair_script(&code.requests().unwrap()[0]).unwrap())
 }
 
@@ -37,7 +37,7 @@ fn stored_file(dir: &Path, code: ExamCode) -> ExamFile {
     ExamFile::parse(&std::fs::read_to_string(dir.join(code.file_name())).unwrap()).unwrap()
 }
 
-fn run_at_prompt(code: ExamCode, script: &str, dir: &Path) -> String {
+pub(crate) fn run_at_prompt(code: ExamCode, script: &str, dir: &Path) -> String {
     write_file(dir, "script", script);
     let mut command = crate::program::command();
     command.args(["exam", &code.to_string(), "--lang", "en"]).current_dir(dir);

@@ -41,3 +41,13 @@ fn one_chapter_or_all_are_exported_in_the_chosen_language() {
     assert!(english.contains(&chapter) && !turkish.contains(&chapter));
     assert_eq!(run_prova("quiz 99 --gift", &[], &dir).0, 2);
 }
+
+#[test]
+fn stars_in_code_stay_literal() {
+    let text = r#"[(id: "a", ask: "**Is** `logs/**` the same as `**/logs`?", why: "w", kind: Short(["no"]))]"#;
+    let gift = quiz_gift::to_gift("t", &quiz::parse("q.ron", text).value.unwrap());
+    assert!(
+        gift.contains("<strong>Is</strong> <code>logs/**</code> the same as <code>**/logs</code>?"),
+        "{gift}"
+    );
+}

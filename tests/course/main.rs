@@ -10,6 +10,7 @@ mod figures;
 mod gift;
 mod graders;
 mod habits;
+mod handed_in;
 mod language;
 mod learn;
 mod manifest_exercises;
@@ -19,6 +20,7 @@ mod practice_diagnosis;
 #[path = "../common/program.rs"]
 mod program;
 mod quiz;
+mod review;
 mod search;
 mod seeds;
 #[path = "../side_by_side/mod.rs"]

@@ -32,11 +32,11 @@ fn run_with_cause(cause: &str, line: &str, dir: &Path) -> (i32, String) {
     run_prova(line, &["--course", "course", "--lang", "en"], dir)
 }
 
-fn of_cause(name: &str, seed: u64) -> Request {
+pub(crate) fn of_cause(name: &str, seed: u64) -> Request {
     Request::new(Some(&Request::topic_of_cause(name)), 1, seed)
 }
 
-fn failed_checks(request: &Request, journal: &str) -> Vec<String> {
+pub(crate) fn failed_checks(request: &Request, journal: &str) -> Vec<String> {
     let exercise = practice::generate(request, Lang::En).unwrap();
     let disk = InMemorySources::new().with(exercise.desk_file(), journal);
     let work = load_submission(&exercise, &exercise.desk_file(), &WorkspaceSources { disk: &disk });

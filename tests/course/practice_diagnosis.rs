@@ -49,6 +49,11 @@ cordoned-nodes n1 spec.unschedulable
 cpu-request-unit deployment/ resources.requests
 cronjob-schedule cronjob/ spec.schedule
 cronjob-suspended cronjob/ spec.suspend
+dead-node-capacity cpu
+dead-node-selector nodeSelector
+dead-node-toleration node/spare toleration
+dead-node-volume node/spare
+dead-node-webhook webhook
 dns-host-alias deployment/ spec.hostAliases
 dns-policy deployment/ spec.dnsPolicy
 dns-short-name configmap/ data.UPSTREAM
@@ -72,8 +77,12 @@ liveness-slow-start deployment/ livenessProbe
 memory-limit deployment/ resources.limits.memory
 node-label n1 label
 node-selector deployment/ spec.nodeSelector
+peak-no-room cpu
+peak-quota resourcequota/
+peak-second-autoscaler horizontalpodautoscaler/
 pod-security deployment/ securityContext.capabilities
 policy-denies-all networkpolicy/ spec.ingress
+policy-egress networkpolicy/ egress
 policy-namespace networkpolicy/ spec.ingress
 policy-pod-label networkpolicy/ podSelector
 policy-service-port networkpolicy/ spec.ingress
@@ -97,6 +106,7 @@ service-target-port service/ targetPort
 sidecar-restart-policy deployment/ restartPolicy
 statefulset-partition statefulset/ partition
 storage-class persistentvolumeclaim/ spec.storageClassName
+stray-pod-label port
 toleration-effect deployment/ spec.tolerations";
 
 #[test]

@@ -6,7 +6,7 @@ import { choiceField, orderField, textField } from "./fields.js";
 import { recall, remember } from "./memory.js";
 import { dismiss, notify } from "./notices.js";
 import { present, setSheet } from "./panel.js";
-import { drawVerdict } from "./verdict.js";
+import { drawReview, drawVerdict } from "./verdict.js";
 
 const [text, form, verdict] = [make("div", {}), make("form", "questions"), make("div", { id: "verdict", role: "status" })];
 const [help, actions] = [make("div", { ariaLive: "polite" }), make("p", "actions")];
@@ -158,7 +158,7 @@ on("exercise", (exercise) => {
   const { id, hints, hints_left: left, solution } = exercise;
   drawSheet(exercise);
   preview = null;
-  redraw(verdict, [id, exercise.verdict, exercise.debrief], () => drawVerdict(exercise));
+  redraw(verdict, [id, exercise.verdict, exercise.debrief, exercise.review], () => [...drawVerdict(exercise), ...drawReview(exercise.review)]);
   redraw(help, [hints, solution], () => [
     ...hints.map((hint, index) => make("div", "note hint", make("b", {}, `{{İpucu|Hint}} ${index + 1}`), make("p", {}, ...prose(hint)))),
     solution && make("div", "note", make("b", {}, "{{Çözüm|Solution}}"), ...solution.split(FILE_SEPARATOR).flatMap((code) => drawSolution(code, exercise.form))),

@@ -1,4 +1,4 @@
-// Draws the verdict of an exercise, and the debrief after a success.
+// Draws the verdict of an exercise, the debrief after a success, and the review of an incident.
 import { button, make, prose } from "./dom.js";
 import { send } from "./engine.js";
 import { present } from "./panel.js";
@@ -11,6 +11,18 @@ function drawCheck({ held, demand, details, at }, canShow) {
   });
   const sign = make("span", { className: "sign", role: "img", ariaLabel: held ? "{{tuttu|held}}" : "{{tutmadı|failed}}" }, held ? "✓" : "✗");
   return make("li", held ? "good" : "bad", sign, make("div", {}, ...prose(demand), ...details.map((text) => make("p", "kaynak", ...prose(text))), show));
+}
+
+/** @param {Workbench.Review | null} review @returns {Page.Child[]} */
+export function drawReview(review) {
+  if (!review) return [];
+  const commands = review.commands.map(({ number, label, effect, verdict }) => {
+    const retry = button("{{Buradan yeniden dene|Try again from here}}", () => send({ do: "run", text: `retry ${number}` }), "plain");
+    const result = make("p", effect === "harmful" ? "note bad" : "kaynak", verdict);
+    return make("li", { value: number }, make("code", {}, label), result, retry);
+  });
+  const chart = review.chart.length > 0 && make("pre", { tabIndex: 0 }, review.chart.join("\n"));
+  return [make("h3", {}, review.title), make("p", "kaynak", review.method), make("ol", "review", ...commands), chart];
 }
 
 /** @param {Workbench.Exercise} exercise @returns {Page.Child[]} */

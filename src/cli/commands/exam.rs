@@ -1,6 +1,7 @@
 //! `prova exam`: issues the codes of a class, or opens a student's exam.
 
 pub(super) mod class_list;
+mod class_list_checks;
 mod session;
 mod storage;
 mod student;
@@ -16,8 +17,8 @@ use crate::texts::exam_command::ExamText;
 use crate::texts::incidents::IncidentText;
 use crate::texts::{Key as _, Lang};
 
-use super::SubcommandSpec;
 use super::grade::table::csv_line;
+use super::{SubcommandSpec, table_file};
 use crate::cli::clap_command_tree::{
     flag, number_option, option, positional_arg, repeatable_option, subcommand,
 };
@@ -31,7 +32,7 @@ pub(super) const VERB: SubcommandSpec =
     SubcommandSpec { name: "exam", alias: "sinav", define, run };
 
 const DEFAULT_PARTS: u64 = 3;
-const TEACHER_OPTIONS: [&str; 5] = ["secret", "topics", "level", "parts", "minutes"];
+const TEACHER_OPTIONS: [&str; 6] = ["out", "secret", "topics", "level", "parts", "minutes"];
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
     let (input, word, topics) = match lang {
@@ -57,6 +58,7 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
         .arg(number_option(lang, ("level", "duzey"), ExamText::LevelHelp))
         .arg(number_option(lang, ("parts", "sorular"), ExamText::PartsHelp))
         .arg(number_option(lang, ("minutes", "dakika"), ExamText::MinutesHelp))
+        .args([table_file::out_arg(lang), table_file::moodle_arg(lang)])
         .group(clap::ArgGroup::new("action").args(["check", "reset", "serve", "words"]))
 }
 
@@ -132,7 +134,7 @@ fn issue_codes(
             code.map_err(|error| report_failure(screen, &error.text(lang), CliExit::Usage))?;
         text += &csv_line(student.cells().into_iter().chain([code.to_string().as_str()]));
     }
-    screen.write(&text);
+    table_file::write_table(&text, &[list], matches, screen)?;
     let args = [("count", students.len().to_string()), ("parts", settings.parts.to_string())];
     screen.print_info(&ExamText::Issued.fill(lang, &args));
     Ok(CliExit::Success)

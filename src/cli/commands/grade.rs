@@ -1,12 +1,12 @@
 //! `prova grade`: grades a directory of student submissions and prints a table.
 
+mod archive;
 mod copied_journals;
 mod exam_files;
 mod exams;
+mod html_report;
 mod students;
 pub(super) mod table;
-
-use std::path::Path;
 
 use clap::{ArgAction, ArgMatches};
 use indicatif::ProgressBar;
@@ -18,13 +18,15 @@ use crate::texts::exam_command::ExamText;
 use crate::texts::grade_command::GradeCommandText;
 use crate::texts::{Key as _, Lang};
 
-use super::SubcommandSpec;
+use super::{SubcommandSpec, table_file};
 use crate::cli::clap_command_tree::{flag, option, positional_arg, subcommand};
 use crate::cli::exercises::{grade_workspace, learn_subcommands};
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::CliScreen;
+use crate::cli::output::file_error::wrap_read_error;
 use crate::cli::output::io_error_messages;
 use crate::cli::shared_options;
+use archive::Submissions;
 use students::{Student, SubprocessGrader};
 
 use crate::cli::environment::env_var;
@@ -63,9 +65,24 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
         )
         .arg(flag(lang, "csv", None, GradeCommandText::Csv).conflicts_with("json"))
         .arg(flag(lang, "json", None, HelpText::Json))
+        .args([
+            table_file::out_arg(lang),
+            table_file::moodle_arg(lang).conflicts_with("json"),
+            super::learn::review_arg(),
+        ])
+        .arg(option(lang, ("html", "rapor"), "DOSYA", GradeCommandText::HtmlHelp))
 }
 
 fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
+    if let Some(file) =
+        matches.get_one::<String>("html").filter(|file| matches.get_one("out") == Some(*file))
+    {
+        return report_error(
+            &ExamText::OutIsInput.fill(screen.lang, &[("file", file)]),
+            CliExit::Usage,
+            screen,
+        );
+    }
     grade_submissions(matches, screen).unwrap_or_else(|exit| exit)
 }
 
@@ -73,14 +90,16 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
 fn grade_submissions(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExit, CliExit> {
     let lang = screen.lang;
     let folder = shared_options::string_value(matches, "folder").unwrap_or_default();
-    let is_one_file = Path::new(&folder).is_file();
+    let submissions = Submissions::open(&folder)
+        .map_err(|error| wrap_read_error(&folder, error).report(screen))?;
+    let is_one_file = submissions.root().is_file();
     if is_one_file && matches.contains_id("exercises") {
         return Err(report_error(ExamText::NeedsCodes.text(lang), CliExit::Usage, screen));
     }
     if is_one_file || matches.contains_id("exam") {
-        return exams::grade_exams(&folder, matches, screen);
+        return exams::grade_exams(&submissions, matches, screen);
     }
-    let students = students::find_students(Path::new(&folder)).map_err(|error| {
+    let students = students::find_students(submissions.root()).map_err(|error| {
         report_error(
             &format!("{folder}: {}", io_error_messages::describe_io_error(&error, lang)),
             CliExit::Io,
@@ -99,7 +118,14 @@ fn grade_submissions(matches: &ArgMatches, screen: &mut CliScreen) -> Result<Cli
     let class = shared_options::string_value(matches, "class")
         .or_else(|| env_var(grade_workspace::CLASS_ENV_VAR));
     let runs_programs = matches.get_flag("run-programs");
-    let grader = SubprocessGrader { class, course: screen.course.clone(), runs_programs, lang };
+    let wants_reviews = matches.contains_id("html");
+    let grader = SubprocessGrader {
+        class,
+        course: screen.course.clone(),
+        runs_programs,
+        wants_reviews,
+        lang,
+    };
     let progress = progress_bar(students.len() * ids.len(), screen);
     let row = |student: Student| {
         let grades = exercises.iter().map(|exercise| grader.grade(&student, exercise));
@@ -113,15 +139,51 @@ fn grade_submissions(matches: &ArgMatches, screen: &mut CliScreen) -> Result<Cli
             copied_journals::mark_copies(&mut rows, column, exercise, lang);
         }
     }
+    for Student { workspace, other_workspaces, .. } in rows.iter_mut().map(|row| &mut row.student) {
+        workspace
+            .iter_mut()
+            .chain(other_workspaces)
+            .for_each(|path| *path = submissions.shown_path(path));
+    }
+    for name in &submissions.skipped {
+        screen.error(&table::replace_control_chars(&format!(
+            "{name}: {}",
+            ExamText::NotUnpacked.text(lang)
+        )));
+    }
+    write_grades((&ids, &rows), grader.class.is_some(), matches, screen)
+}
+
+fn write_grades(
+    (ids, rows): (&[&str], &[StudentGrades]),
+    has_class_seeds: bool,
+    matches: &ArgMatches,
+    screen: &mut CliScreen,
+) -> Result<CliExit, CliExit> {
+    let (lang, value) = (screen.lang, |name| shared_options::string_value(matches, name));
+    let folder = value("folder").unwrap_or_default();
     if matches.get_flag("json") {
-        screen.write_line(&table::to_json(&ids, &rows, grader.class.is_some()).to_string());
-    } else if matches.get_flag("csv") {
-        screen.write(&table::to_csv(&ids, &rows));
+        table_file::write_text(
+            value("out"),
+            &format!("{}\n", table::to_json(ids, rows, has_class_seeds)),
+            &[&folder],
+            screen,
+        )?;
+    } else if matches.get_flag("csv") || matches.contains_id("out") {
+        table_file::write_table(&table::to_csv(ids, rows), &[&folder], matches, screen)?;
         let notices = rows.iter().filter_map(|row| row.student.workspace_notice(lang));
         let notices = notices.chain(rows.iter().flat_map(table::review_remarks));
         notices.for_each(|notice| screen.error(&notice));
     } else {
-        table::print_table(&ids, &rows, screen);
+        table::print_table(ids, rows, screen);
+    }
+    if matches.contains_id("html") {
+        table_file::write_text(
+            value("html"),
+            &table::to_html(ids, rows, lang),
+            &[&folder],
+            screen,
+        )?;
     }
     Ok(CliExit::Success)
 }

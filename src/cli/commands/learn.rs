@@ -6,6 +6,7 @@ use clap::ArgMatches;
 
 use crate::course::learner_progress::{ExerciseState, LearnerProgress};
 use crate::course::practice::{self, Request};
+use crate::course::review::ReviewText;
 use crate::course::{embedded_assets, exercise_author_checks};
 use crate::scenario::did_you_mean::find_similar_words;
 use crate::scenario::{Overrides, limits};
@@ -22,8 +23,8 @@ use crate::cli::exercises::learn_subcommands::{
     print_task, reset_exercise_files,
 };
 use crate::cli::exercises::{
-    grade_workspace, incident_shell, learner_program_runner, learner_workspace, line_mode,
-    repair_progress,
+    grade_workspace, incident_review, incident_shell, learner_program_runner, learner_workspace,
+    line_mode, repair_progress,
 };
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::CliScreen;
@@ -51,6 +52,10 @@ struct LearnArgs {
     reset: bool,
     /// Skip the exercise.
     skip: bool,
+    /// Go back to before this command of an incident.
+    retry: Option<u64>,
+    /// Whether JSON has the review of an incident. Default: if it is solved or skipped.
+    review: Option<bool>,
     /// Check once and exit.
     once: bool,
     /// Print a machine-readable grade instead of a verdict.
@@ -70,8 +75,10 @@ struct LearnArgs {
 }
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
-    let actions =
-        ["list", "verify", "hint", "solution", "reset", "skip", "once", "repair", "serve", "words"];
+    let actions = [
+        "list", "verify", "hint", "solution", "reset", "skip", "once", "repair", "serve", "words",
+        "retry",
+    ];
     subcommand(lang, names, HelpText::Learn, "[ALIŞTIRMA] [-- get pods]")
         .arg(positional_arg(lang, "id", "ALIŞTIRMA", HelpText::LearnId))
         .arg(
@@ -85,6 +92,8 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
         .arg(flag(lang, "solution", Some("cozum"), HelpText::LearnSolution))
         .arg(flag(lang, "reset", Some("bastan"), HelpText::LearnReset))
         .arg(flag(lang, "skip", Some("atla"), HelpText::LearnSkip))
+        .arg(number_option(lang, ("retry", "yeniden"), ReviewText::RetryHelp))
+        .arg(review_arg())
         .arg(flag(lang, "once", Some("bir-kez"), HelpText::LearnOnce))
         .arg(flag(lang, "json", None, HelpText::LearnJson).requires("once"))
         .arg(option(lang, ("class", "sinif"), "AD", HelpText::LearnClass).requires("json"))
@@ -95,6 +104,11 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
         .args(shared_options::theme_args(lang))
         .arg(shared_options::mouse_arg(lang))
         .group(clap::ArgGroup::new("wish").args(actions))
+}
+
+/// The option with which `prova grade` asks its subprocesses for a review, or spares them one.
+pub(super) fn review_arg() -> clap::Arg {
+    clap::Arg::new("review").long("review").value_parser(clap::value_parser!(bool)).hide(true)
 }
 
 fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
@@ -116,6 +130,8 @@ pub(super) fn run_with_id(
         solution: matches.get_flag("solution"),
         reset: matches.get_flag("reset"),
         skip: matches.get_flag("skip"),
+        retry: shared_options::integer_value(matches, "retry"),
+        review: matches.try_get_one("review").ok().flatten().copied(),
         once: matches.get_flag("once"),
         json: matches.get_flag("json"),
         class: shared_options::string_value(matches, "class")
@@ -156,7 +172,7 @@ fn dispatch(args: &LearnArgs, screen: &mut CliScreen) -> Result<CliExit, CliExit
             Some(id) if request.is_some() => vec![id],
             prefix => exercises_with_prefix(prefix, screen)?,
         };
-        return grade_workspace::grade_exercises(&ids, args.class.as_deref(), screen);
+        return grade_workspace::grade_exercises(&ids, args.class.as_deref(), args.review, screen);
     }
     if args.repair {
         return repair_progress::repair_progress(screen);
@@ -189,7 +205,16 @@ fn run_action(
         }
         learner_workspace::save_record(&progress, id).map_err(|error| error.report(screen))?;
         screen.write_line(&CourseMessage::WasSkipped.fill(screen.lang, &[("id", id)]));
+        incident_review::print_review(&exercise, false, screen);
         return Ok(CliExit::Success);
+    }
+    if let Some(number) = args.retry {
+        return incident_review::retry(
+            &exercise,
+            &progress,
+            number.try_into().unwrap_or(0),
+            screen,
+        );
     }
     if args.reset {
         return reset_exercise_files(&exercise, screen);

@@ -35,6 +35,7 @@ mod settings;
 mod shell;
 pub(super) mod storm;
 mod sweep;
+mod table_file;
 mod usage_errors;
 mod version;
 

@@ -50,6 +50,10 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
         .arg(flag(lang, "solution", Some("cozum"), HelpText::LearnSolution))
         .arg(flag(lang, "reset", Some("bastan"), HelpText::LearnReset))
         .arg(flag(lang, "skip", Some("atla"), HelpText::LearnSkip))
+        .arg(
+            number_option(lang, ("retry", "yeniden"), crate::course::review::ReviewText::RetryHelp)
+                .conflicts_with("json"),
+        )
         .arg(flag(lang, "once", Some("bir-kez"), HelpText::LearnOnce))
         .arg(flag(lang, "line", Some("satir"), HelpText::LearnLine))
         .arg(flag(lang, "json", None, PracticeText::JsonHelp).conflicts_with_all(without_json))

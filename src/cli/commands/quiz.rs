@@ -15,7 +15,7 @@ use crate::texts::course::CourseMessage;
 use crate::texts::exam_command::ExamText;
 use crate::texts::{Key as _, Lang};
 
-use super::SubcommandSpec;
+use super::{SubcommandSpec, table_file};
 use crate::cli::chapter_argument::{chapter_ids, find_chapter, report_unknown_id};
 use crate::cli::clap_command_tree::{flag, positional_arg, subcommand};
 use crate::cli::exercises::lesson_progress_file;
@@ -29,12 +29,13 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
     subcommand(lang, names, HelpText::Quiz, "[BÖLÜM]")
         .arg(positional_arg(lang, "chapter", "BÖLÜM", HelpText::QuizChapter))
         .arg(flag(lang, "gift", None, ExamText::GiftHelp))
+        .arg(table_file::out_arg(lang).requires("gift"))
 }
 
 fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     let Some(input) = matches.get_one::<String>("chapter").map(String::as_str) else {
         if matches.get_flag("gift") {
-            return print_gift(&chapters_with_quiz(), screen);
+            return print_gift(&chapters_with_quiz(), matches, screen);
         }
         list_quizzes(screen);
         return CliExit::Success;
@@ -44,7 +45,7 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
         return report_unknown_id(CourseMessage::NoQuiz, input, &ids, screen);
     };
     if matches.get_flag("gift") {
-        return print_gift(&[id.to_owned()], screen);
+        return print_gift(&[id.to_owned()], matches, screen);
     }
     let Some(loaded) = localized_quiz(id, screen.lang) else {
         return report_unknown_id(CourseMessage::NoQuiz, input, &ids, screen);
@@ -57,7 +58,7 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     run_quiz(id, &questions, screen)
 }
 
-fn print_gift(ids: &[String], screen: &mut CliScreen) -> CliExit {
+fn print_gift(ids: &[String], matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     let (lang, mut text) = (screen.lang, String::new());
     for (id, loaded) in ids.iter().filter_map(|id| Some((id, localized_quiz(id, lang)?))) {
         let Some(questions) = &loaded.value else {
@@ -67,8 +68,9 @@ fn print_gift(ids: &[String], screen: &mut CliScreen) -> CliExit {
         let number = id.split('-').next().unwrap_or(id);
         text += &quiz_gift::to_gift(&format!("{number} {}", chapter_title(id, lang)), questions);
     }
-    screen.write(&text);
-    CliExit::Success
+    table_file::write_text(matches.get_one("out").cloned(), &text, &[], screen)
+        .err()
+        .unwrap_or(CliExit::Success)
 }
 
 fn chapter_title(id: &str, lang: Lang) -> String {

@@ -14,7 +14,9 @@ use crate::course::exercise_revision::{RevisionStatus, workspace_path};
 use crate::course::{
     Exercise, Submission, grade_extra_seeds, grade_submission, load_submission, ron_loader,
 };
-use crate::course::{learner_progress, shown_solutions};
+use crate::course::{
+    ExerciseState, LearnerProgress, incident_journal, learner_progress, review, shown_solutions,
+};
 use crate::scenario::source::{ReadError, Sources};
 use crate::texts::grade_command::GradeCommandText;
 use crate::texts::version_compatibility::VersionCompatibilityMessage;
@@ -32,11 +34,17 @@ pub(crate) const CLASS_ENV_VAR: &str = "PROVA_CLASS";
 /// Restricts reads to the directory of one exercise.
 struct ExerciseDirSources {
     folder: String,
+    journal: Option<String>,
     disk: InputSources,
 }
 
 impl Sources for ExerciseDirSources {
     fn read(&self, name: &str) -> Result<String, ReadError> {
+        let name = self
+            .journal
+            .as_deref()
+            .filter(|_| name.ends_with(incident_journal::FILE))
+            .unwrap_or(name);
         if name.starts_with(&self.folder) { self.disk.read(name) } else { Err(ReadError::NotFound) }
     }
 }
@@ -47,6 +55,7 @@ impl Sources for ExerciseDirSources {
 pub(crate) fn grade_exercises(
     ids: &[&str],
     class: Option<&str>,
+    wants_review: Option<bool>,
     screen: &mut CliScreen,
 ) -> Result<CliExit, CliExit> {
     let mut grades = Vec::new();
@@ -54,6 +63,19 @@ pub(crate) fn grade_exercises(
         let exercise = learn_subcommands::load_exercise(id, screen)?;
         let mut grade = grade_exercise(&exercise, class, screen.lang)
             .map_err(|error| learn_subcommands::report_invalid_exercise(&error, screen))?;
+        let is_skipped = || {
+            read_progress(screen.lang)
+                .is_some_and(|progress| progress.state(id) == ExerciseState::Skipped)
+        };
+        if exercise.incident.is_some()
+            && wants_review.unwrap_or_else(|| grade["result"] == "passed" || is_skipped())
+        {
+            let journal =
+                InputSources::new(screen.lang).read(grade["journal"].as_str().unwrap_or_default());
+            let review =
+                journal.ok().and_then(|journal| review::review(&exercise, &journal).ok()?);
+            grade["review"] = json!(review.map(|review| review.to_json(screen.lang)));
+        }
         grade["id"] = json!(exercise.id);
         grade["title"] = json!(exercise.title);
         grades.push(grade);
@@ -69,7 +91,31 @@ pub(crate) fn grade_exercises(
 
 /// Returns `missing`, `invalid`, `failed` or `passed`, with the observed values.
 fn grade_exercise(exercise: &Exercise, class: Option<&str>, lang: Lang) -> Result<Value, String> {
-    let submission = read_submission(exercise, lang);
+    let mut grade = grade_file(exercise, None, class, lang)?;
+    if exercise.incident.is_some() {
+        // Trying again after a success must not cost the mark.
+        let solved = workspace_path(exercise, review::SOLVED_FILE);
+        grade["journal"] = json!(exercise.desk_file());
+        if grade["result"] != "passed" && Path::new(&solved).exists() {
+            grade = grade_file(exercise, Some(solved.clone()), class, lang)?;
+            grade["journal"] = json!(solved);
+        }
+    }
+    Ok(grade)
+}
+
+fn read_progress(lang: Lang) -> Option<LearnerProgress> {
+    learner_progress::parse(PROGRESS_FILE, &InputSources::new(lang).read(PROGRESS_FILE).ok()?).value
+}
+
+/// `journal` names a file that stands in for an incident's journal.
+fn grade_file(
+    exercise: &Exercise,
+    journal: Option<String>,
+    class: Option<&str>,
+    lang: Lang,
+) -> Result<Value, String> {
+    let submission = read_submission(exercise, journal, lang);
     let revision = started_revision::read_revision(exercise)
         .refine_with_submission(exercise, submission.as_ref().ok());
     let mut grade = match submission {
@@ -92,8 +138,7 @@ fn grade_exercise(exercise: &Exercise, class: Option<&str>, lang: Lang) -> Resul
 /// Returns the evidence that the learner had the solution, if there is any.
 fn solution_remark(exercise: &Exercise) -> Option<GradeCommandText> {
     let disk = InputSources::new(exercise.lang);
-    let progress = disk.read(PROGRESS_FILE).ok();
-    let progress = progress.and_then(|text| learner_progress::parse(PROGRESS_FILE, &text).value);
+    let progress = read_progress(exercise.lang);
     if Path::new(&workspace_path(exercise, shown_solutions::MARKER_FILE)).exists()
         || progress.is_some_and(|progress| progress.is_solution_shown(&exercise.id))
     {
@@ -131,7 +176,11 @@ fn grade_readable_file(
 }
 
 /// Errors: if the submission is missing or unreadable, returns the grade to report for it.
-fn read_submission(exercise: &Exercise, lang: Lang) -> Result<Submission, Value> {
+fn read_submission(
+    exercise: &Exercise,
+    journal: Option<String>,
+    lang: Lang,
+) -> Result<Submission, Value> {
     let invalid = |error: String| json!({"result": "invalid", "why": error});
     let program = exercise.program.as_ref().map(|_| learner_program_runner::source_path(exercise));
     let files = program.map_or_else(|| exercise.watched_files(), |source| vec![source]);
@@ -143,7 +192,7 @@ fn read_submission(exercise: &Exercise, lang: Lang) -> Result<Submission, Value>
             .map_err(|(error, _)| invalid(error))?;
     }
     let folder = format!("{}/{}/", embedded_assets::WORKSPACE_DIR, exercise.id);
-    let disk = ExerciseDirSources { folder, disk: InputSources::new(lang) };
+    let disk = ExerciseDirSources { folder, journal, disk: InputSources::new(lang) };
     let loaded =
         load_submission(exercise, &exercise.desk_file(), &WorkspaceSources { disk: &disk });
     let errors = ron_loader::render_load_errors(&loaded, lang);

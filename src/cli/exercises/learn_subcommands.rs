@@ -273,5 +273,8 @@ pub(crate) fn grade_and_save(
         screen.write_line(&tip.fill(lang, &[("id", exercise.id.as_str())]));
     }
     learner_workspace::save_record(progress, &exercise.id).map_err(|error| error.report(screen))?;
+    if solved {
+        super::incident_review::print_review(exercise, options.line_mode, screen);
+    }
     Ok(if solved { CliExit::Success } else { CliExit::Failed })
 }

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use crate::course::exercise_schema::Exercise;
 use crate::course::learner_progress::{ExerciseState, LearnerProgress};
-use crate::course::{embedded_assets, practice};
+use crate::course::{embedded_assets, practice, review};
 use crate::texts::course::CourseMessage;
 use crate::texts::incidents::IncidentText;
 use crate::texts::learn_line_mode::LineModeText;
@@ -202,12 +202,18 @@ impl<'p> LineModeSession<'p> {
     fn is_cluster_command(&self, line: &str) -> bool {
         self.cluster.as_ref().is_some_and(ExerciseCluster::is_reading)
             || self.exercise.incident.is_some()
-                && (line.trim().is_empty() || parse_action(line).is_none())
+                && (line.trim().is_empty()
+                    || parse_action(line).is_none() && review::parse_retry(line).is_none())
     }
 
     /// Executes one input line. Returns `true` to quit.
     fn handle_line(&mut self, line: &str, screen: &mut CliScreen) -> Result<bool, CliExit> {
         let confirm_reset = std::mem::take(&mut self.confirm_reset);
+        if let Some(number) = review::parse_retry(line) {
+            self.cluster = None;
+            return super::incident_review::retry(&self.exercise, self.progress, number, screen)
+                .map(|_| false);
+        }
         let Some(action) = parse_action(line) else {
             let usage = COMMANDS.iter().filter_map(|command| {
                 Some(format!("{} {}", command.shortcuts.first()?, command.word.text(screen.lang)))

@@ -2,7 +2,8 @@
 
 pub(super) mod custom_course;
 pub(super) mod grade_workspace;
-pub(super) mod incident_shell;
+pub(super) mod incident_review;
+pub(crate) mod incident_shell;
 pub(super) mod learn_subcommands;
 pub(super) mod learner_program_runner;
 pub(super) mod learner_workspace;

@@ -77,7 +77,9 @@ pub(super) fn print_exercise_verdict(
         screen.write_wrapped("  ", &text, CliTextStyle::Warning, 4);
     }
     for line in &verdict.lines {
-        print_check(line, screen);
+        // The name of an incident's case is the author's, and tells the learner nothing.
+        let case = line.case.clone().filter(|_| exercise.incident.is_none());
+        print_check(&CheckResult { case, ..line.clone() }, screen);
     }
     let failed_at = verdict.lines.iter().filter(|line| !line.held).find_map(|line| line.at);
     if exercise.has_hidden_scenario() {

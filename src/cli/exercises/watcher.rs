@@ -20,6 +20,7 @@ use crate::course::Exercise;
 use crate::course::exercise_attempt::MORE_SEEDS;
 use crate::course::exercise_schema::localized_exercise;
 use crate::course::grading_seeds::find_lowest;
+use crate::course::review;
 use crate::dashboard::app::{App, GradingUpdate};
 use crate::dashboard::hosting;
 use crate::dashboard::page_model::Role;
@@ -39,6 +40,8 @@ pub(crate) struct ExerciseWatcher {
     /// The number of the latest job. Results of older jobs are discarded.
     latest_job: Arc<AtomicU64>,
     workers: Vec<JoinHandle<()>>,
+    /// Reviews an incident, and returns the review with its journal.
+    review: Option<std::thread::JoinHandle<(Option<review::Review>, String)>>,
 }
 
 #[derive(Debug)]
@@ -75,6 +78,7 @@ impl ExerciseWatcher {
             receiver,
             latest_job: Arc::default(),
             workers: Vec::new(),
+            review: None,
         }
     }
 
@@ -84,7 +88,7 @@ impl ExerciseWatcher {
 
     /// Whether a grading job is running.
     pub(crate) fn is_busy(&self) -> bool {
-        !self.workers.is_empty()
+        self.review.is_some() || !self.workers.is_empty()
     }
 
     /// Creates an exercise's files and grades their current state.
@@ -174,6 +178,17 @@ impl ExerciseWatcher {
             dirty = true;
         }
         self.workers.retain(|worker| !worker.is_finished());
+        if let Some((exercise, journal)) = app.take_review_request() {
+            self.review = Some(std::thread::spawn(move || {
+                (review::review(&exercise, &journal).ok().flatten(), journal)
+            }));
+        }
+        if let Some(Ok((review, journal))) =
+            self.review.take_if(|worker| worker.is_finished()).map(std::thread::JoinHandle::join)
+        {
+            app.set_review(&journal, review);
+            dirty = true;
+        }
         dirty
     }
 

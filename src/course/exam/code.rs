@@ -48,7 +48,7 @@ pub struct ExamCode(u128);
 impl ExamSettings {
     /// Derives the code of a student, who is identified by any text.
     pub fn issue(&self, secret: &str, student: &str) -> Result<ExamCode, ExamError> {
-        let edition = practice::current_edition();
+        let edition = practice::edition_of_level(self.level);
         let (known, mut topics) = (topic_names(edition)?, 0_u128);
         for topic in &self.topics {
             let Some(index) = known.iter().position(|name| name == topic) else {

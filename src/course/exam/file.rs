@@ -54,8 +54,10 @@ impl ExamFile {
     }
 
     pub fn parse(text: &str) -> Result<ExamFile, ExamError> {
+        let json =
+            Some(text.trim_start_matches('\u{feff}')).filter(|text| text.contains("prova.exam"));
         let value: Value =
-            serde_json::from_str(text.trim_start_matches('\u{feff}')).unwrap_or_default();
+            json.and_then(|json| serde_json::from_str(json).ok()).unwrap_or_default();
         match value["schema"].as_str() {
             Some(SCHEMA) => {}
             Some(other) if other.starts_with("prova.exam/") => return Err(ExamError::NewerRelease),

@@ -111,7 +111,10 @@ pub fn next_request(progress: &LearnerProgress, topic: Option<&str>, level: Opti
             recent.iter().rev().rposition(|causes| causes.iter().any(is_drawn)),
         )
     };
-    let base = Request::new(topic, level.unwrap_or(last_level), last_seed);
+    let base = Request {
+        edition: super::current_edition(),
+        ..Request::new(topic, level.unwrap_or(last_level), last_seed)
+    };
     let candidates =
         (1..).map(|step| Request { seed: last_seed.wrapping_add(step), ..base.clone() });
     let mut unused = candidates

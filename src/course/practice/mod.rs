@@ -41,6 +41,7 @@ use crate::texts::{Key as _, Lang};
 pub use history::{TopicResult, begin, current, next_id, next_request, topic_results};
 pub use messages::PracticeText;
 pub use request::{LEVELS, Purpose, Request};
+pub(crate) use templates::edition_of_level;
 pub use templates::{Topic, current_edition, topics};
 pub use verification::verify;
 

@@ -107,6 +107,8 @@ pub(super) struct Part {
     pub(super) repair: Script,
     pub(super) almost: Vec<Script>,
     pub(super) also_right: Vec<Script>,
+    /// Whether it comes from a teacher's course.
+    is_custom: bool,
     /// Appended to the names of its checks, rules and cases, which the other cause may use too.
     name_suffix: &'static str,
 }
@@ -130,6 +132,7 @@ impl Part {
                 .map(|miss| variant(&miss.script))
                 .collect::<Result<_, _>>()?,
             also_right: body.also_right.iter().map(variant).collect::<Result<_, _>>()?,
+            is_custom: template.is_added,
             name_suffix: "",
             repair,
             file,
@@ -235,6 +238,16 @@ fn with_restart_values(
         } else {
             scope.at(cause.role).value("name")?
         });
+    }
+    // A change to another stateless role, such as to its ConfigMap, shows only in its next pods.
+    // A teacher's cause may rely on those pods staying.
+    let is_restartable = |cause: &Part| {
+        !cause.is_custom && cause.body.restart.is_none_or(|time| time.0 >= RESTART_TIME)
+    };
+    if causes.iter().all(is_restartable) {
+        for role in [Role::Front, Role::Back] {
+            apps.push(scope.at(role).value("name")?);
+        }
     }
     let mut values = scope.computed.clone();
     values.extend([

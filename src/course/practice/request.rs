@@ -47,10 +47,18 @@ pub struct Request {
 }
 
 impl Request {
-    /// A request for practice in the current edition.
+    /// A request for practice with all causes. It names the earliest edition that gives the same incident, so that a
+    /// seed keeps its id and its journal.
     pub fn new(topic: Option<&str>, level: u8, seed: u64) -> Request {
         let topic = topic.filter(|topic| *topic != ANY_TOPIC).map(str::to_owned);
-        Request { purpose: Purpose::Practice, topic, level, seed, edition: current_edition() }
+        let current =
+            Request { purpose: Purpose::Practice, topic, level, seed, edition: current_edition() };
+        let [built_in, added] = current.edition.to_le_bytes();
+        let mut earlier = (1..built_in).map(|edition| Request {
+            edition: u16::from_le_bytes([edition, added]),
+            ..current.clone()
+        });
+        earlier.find(|earlier| super::selection::is_same(earlier, &current)).unwrap_or(current)
     }
 
     /// The topic that consists of only this cause.

@@ -73,6 +73,22 @@ pub(super) fn select(request: &Request) -> Result<Selection, Problem> {
     selection.ok_or_else(|| Problem::new(PracticeText::NoApplication, ""))
 }
 
+/// Whether two editions of a request choose the same templates.
+pub(super) fn is_same(first: &Request, second: &Request) -> bool {
+    let names = |request: &Request| {
+        let selection = select(request).ok()?;
+        let oddities = selection.oddities(request, Templates::get().ok()?);
+        let placed = selection.causes.iter().chain(&oddities).map(|placement| placement.template);
+        Some(
+            placed
+                .chain([selection.application])
+                .map(|template| &template.name)
+                .collect::<Vec<_>>(),
+        )
+    };
+    names(first).is_some_and(|first| names(second) == Some(first))
+}
+
 fn can_combine(first: &Template, second: &Template) -> bool {
     let mut touched = first.header.touches.iter().chain(&second.header.touches);
     first.header.topic != second.header.topic && !touched.any(|word| word == "*")

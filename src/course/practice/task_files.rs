@@ -31,7 +31,7 @@ pub(super) fn build(request: &Request, parts: &Parts) -> Result<Files, Problem> 
     parts.causes.iter().try_for_each(|cause| validate_names(cause, parts))?;
     let mut notes = OrderedMap::from([(
         CHANGES_RULE.to_owned(),
-        Ron::text(PracticeText::OnlyNeededChanges.text(Lang::En)),
+        Ron::text(PracticeText::NothingWeakened.text(Lang::En)),
     )]);
     parts.iter().for_each(|part| add_requirements(part, &mut exercise, &mut notes));
     exercise.push("rules", changes_rule(parts));
@@ -201,31 +201,28 @@ fn add_requirements(part: &Part, exercise: &mut Ron, notes: &mut OrderedMap<Stri
     }
 }
 
-/// The rule that allows what any part allows, and nothing else.
+/// The rule that nothing is weakened, apart from what a part allows.
 fn changes_rule(parts: &Parts) -> Ron {
-    let (mut added, mut free) = (Vec::new(), Vec::new());
-    let mut changed = OrderedMap::<String, Vec<&str>>::new();
+    let (mut added, mut changed) = (Vec::new(), OrderedMap::<String, Vec<&str>>::new());
     for Part { body, namespace, .. } in parts.iter() {
         added.extend(body.may_add.iter().map(|object| qualify(object, namespace)));
         for (object, paths) in &body.may_change {
-            let object = qualify(object, namespace);
-            free.extend(paths.is_empty().then(|| object.clone()));
-            let allowed = changed
-                .entry(object)
-                .or_insert_with(|| vec!["metadata.labels", "metadata.annotations"]);
-            allowed.extend(paths.iter().map(String::as_str));
+            let allowed = changed.entry(qualify(object, namespace)).or_default();
+            // The empty path covers the whole object.
+            allowed.extend(paths.iter().map(String::as_str).chain(paths.is_empty().then_some("")));
         }
     }
-    let mut rules = vec![
-        format!("adds_only({added:?})"),
-        format!("changes_only({})", Ron::texts(changed.keys())),
-    ];
-    // `only` needs the object to exist at the start, which one that may be added does not.
-    changed.retain(|object, _| !free.contains(object) && !added.contains(object));
-    rules.extend(changed.iter().map(|(object, paths)| format!("only({object:?}, {paths:?})")));
+    let changed: Vec<String> =
+        changed.iter().map(|(object, paths)| format!("{object:?}: {paths:?}")).collect();
     Ron::record([
         ("name", Ron::text(CHANGES_RULE)),
-        ("note", Ron::text(PracticeText::OnlyNeededChanges.text(Lang::Tr))),
-        ("that", Ron::Source(format!("all([{}])", rules.join(",\n")))),
+        ("note", Ron::text(PracticeText::NothingWeakened.text(Lang::Tr))),
+        (
+            "that",
+            Ron::Source(format!(
+                "nothing_weakened(may_change: {{{}}}, may_add: {added:?})",
+                changed.join(",\n")
+            )),
+        ),
     ])
 }

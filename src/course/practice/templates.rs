@@ -82,7 +82,7 @@ pub(super) struct Template {
     pub(super) tree: SyntaxNode,
     pub(super) header: Header,
     /// Whether a custom course adds it.
-    is_added: bool,
+    pub(super) is_added: bool,
 }
 
 /// Parses a file, and deserializes those of its fields that are among the words of `fields`.
@@ -260,9 +260,20 @@ impl Templates {
 
 /// The edition that has all templates, including those of the custom course.
 pub fn current_edition() -> u16 {
+    edition_of_level(*super::LEVELS.end())
+}
+
+/// The earliest edition that has all templates which a level can draw, so that its codes change only if they must.
+pub(crate) fn edition_of_level(level: u8) -> u16 {
     let Ok(Templates { applications, causes, oddities, .. }) = Templates::get() else { return 1 };
+    let is_drawn = |cause: &&Template| {
+        let is_preferred = |other: &Template| {
+            other.header.topic == cause.header.topic && other.header.level == level
+        };
+        cause.is_added || cause.header.level == level || !causes.iter().any(is_preferred)
+    };
     u16::from_le_bytes([false, true].map(|is_added| {
-        let all = applications.iter().chain(causes).chain(oddities);
+        let all = applications.iter().chain(causes.iter().filter(is_drawn)).chain(oddities);
         all.filter(|template| template.is_added == is_added)
             .map(|template| template.header.since)
             .max()

@@ -31,10 +31,11 @@ impl Runtime {
             }
             RuntimeFault::Daemon { up } => self.set_containerd_running(cx, up),
             RuntimeFault::Write { pod, container, path, text } => {
-                if let Some(id) = self.find_running_containers(&pod, container.as_ref()).first() {
-                    self.write_file(cx, *id, &path, &text);
-                }
-                if let Some(container) = self.running_container_name(&pod, container.as_ref()) {
+                let id = self.find_running_containers(&pod, container.as_ref()).first().copied();
+                let is_read_only = id.is_some_and(|id| self.write_file(cx, id, &path, &text));
+                if let Some(container) =
+                    self.running_container_name(&pod, container.as_ref()).filter(|_| !is_read_only)
+                {
                     cx.note(|| Note::Wrote { pod, container, path, text });
                 }
             }

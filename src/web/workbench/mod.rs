@@ -178,7 +178,10 @@ impl Workbench {
                 return Err(ExamText::NoHints.text(lang).to_owned());
             }
             Request::Hint => self.host.app.reveal_hint(),
-            Request::Solution => self.open.solution = self.host.app.reveal_solution(),
+            Request::Solution => {
+                self.open.solution = self.host.app.reveal_solution();
+                self.host.grader.queue_review(&mut self.host.app);
+            }
             Request::Predict { chapter, name, option } => self.predict(&chapter, name, option)?,
             Request::Quiz { chapter, id, answer } => self.answer_quiz(&chapter, &id, &answer)?,
             Request::Read { chapter, finished } => {

@@ -5,6 +5,9 @@ use csv_core::{ReadFieldResult, ReaderBuilder};
 use crate::texts::exam_command::ExamText;
 use crate::texts::{Key as _, Lang, fold_case_and_diacritics};
 
+use super::class_list_checks::{
+    find_missed_column, find_unreadable, has_second_block, is_recipient_line,
+};
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::CliScreen;
 use crate::cli::output::file_error::wrap_read_error;
@@ -16,22 +19,32 @@ pub(crate) const STUDENT_COLUMNS: [&str; 4] = ["student", "idnumber", "email", "
 
 /// The recognized headings of each column, as [`folded_words`] without spaces, best first.
 const HEADINGS: [&str; 7] = [
-    "fullname adsoyad adisoyadi advesoyad adivesoyadi ogrenciadisoyadi isimsoyisim tamad tamadi \
+    "fullname adsoyad adisoyadi advesoyad adivesoyadi ogrenciadisoyadi ogrenciadsoyad ogradisoyadi isimsoyisim tamad tamadi \
      namesurname firstnamelastname firstnamesurname studentname student ogrenci",
     "firstname givenname first ad adi ogrenciadi isim name",
     "lastname surname familyname last soyad soyadi ogrencisoyadi soyisim",
-    "idnumber studentid studentnumber studentno ogrencino ogrencinumarasi ogrno okulno \
+    "idnumber studentid studentnumber studentno ogrencino ogrencinumarasi ogrno ogrnumarasi okulno okulnumarasi \
      kimliknumarasi idnumarasi numara numarasi number id no",
     "email emailaddress eposta epostaadresi mail",
     "username kullaniciadi login",
     "code kod",
 ];
 
+/// How the row below a table begins, as [`folded_words`].
+const TOTALS: [&str; 6] = [
+    "total ",
+    "toplam ",
+    "genel toplam ",
+    "ogrenci sayisi ",
+    "kayit sayisi ",
+    "number of students ",
+];
+
 /// How many rows are searched for the headings, which may stand below a title.
 const MAX_HEADER_ROW: usize = 20;
 
 /// A row's line number and its cells.
-type Row = (usize, Vec<String>);
+pub(crate) type Row = (usize, Vec<String>);
 type Columns = [Option<usize>; HEADINGS.len()];
 
 #[derive(Clone, Debug, Default)]
@@ -57,12 +70,26 @@ impl ListedStudent {
         self.cells().into_iter().find(|cell| !cell.is_empty()).unwrap_or_default()
     }
 
-    /// Whether the row is empty, a ruled line, or the count below the table.
-    fn is_decoration(&self) -> bool {
-        let words = folded_words(&self.cells().join(" "));
-        words.first().is_none_or(|word| {
-            self.email.is_empty() && ["total", "toplam"].contains(&word.as_str())
-        })
+    /// The label with the next identifier, which tells namesakes apart.
+    pub(crate) fn full_label(&self) -> String {
+        self.cells()
+            .into_iter()
+            .filter(|cell| !cell.is_empty())
+            .take(2)
+            .collect::<Vec<_>>()
+            .join(" · ")
+    }
+
+    /// Whether the row is empty, a ruled line, the title of a section, or the count below the table.
+    fn is_decoration(&self, row: &[String]) -> bool {
+        let is_count = |cell: &str| {
+            let words = folded_words(cell).join(" ") + " ";
+            TOTALS.iter().any(|total| words.starts_with(total))
+        };
+        folded_words(&self.cells().join(" ")).is_empty()
+            || !self.email.contains('@')
+                && (self.cells().into_iter().chain(row.first().map(String::as_str)).any(is_count)
+                    || self.name.is_empty() && self.id.contains(' '))
     }
 
     /// What the code is derived from. The name comes last, because its spelling gets corrected.
@@ -89,18 +116,19 @@ pub(crate) fn read_class_list(
     file: &str,
     screen: &mut CliScreen,
 ) -> Result<Vec<ListedStudent>, CliExit> {
-    let text =
-        read_text_file::read(file).map_err(|error| wrap_read_error(file, error).report(screen))?;
-    parse_class_list(&text, screen.lang).map_err(|(line, error)| {
+    let decoded = read_text_file::read_decoded(file)
+        .map_err(|error| wrap_read_error(file, error).report(screen))?;
+    let students = match find_unreadable(&decoded.text, decoded.guessed_encoding.is_some()) {
+        Some((line, cause)) => Err((line, cause.text(screen.lang).to_owned())),
+        None => parse_class_list(&decoded.text, screen.lang),
+    };
+    students.map_err(|(line, error)| {
         report_failure(screen, &format!("{file}:{line}: {error}"), CliExit::Invalid)
     })
 }
 
 fn parse_class_list(text: &str, lang: Lang) -> Result<Vec<ListedStudent>, (usize, String)> {
     let error = |line: usize, key: ExamText| Err((line, key.text(lang).to_owned()));
-    if text.contains('\0') {
-        return error(1, ExamText::NotText);
-    }
     let tables = b"|,;\t".map(|delimiter| split_rows(text, delimiter)).into_iter();
     let rows = tables.max_by_key(|rows| {
         let headings = find_header(rows).map(|(_, columns)| columns.iter().flatten().count());
@@ -108,6 +136,11 @@ fn parse_class_list(text: &str, lang: Lang) -> Result<Vec<ListedStudent>, (usize
     });
     let rows = rows.unwrap_or_default();
     let header = find_header(&rows);
+    if let Some((index, _)) =
+        header.filter(|(index, columns)| has_second_block(&rows[*index].1, &columns[..4]))
+    {
+        return error(rows[index].0, ExamText::RepeatedHeading);
+    }
     let mut students: Vec<ListedStudent> = Vec::new();
     for row in rows.iter().skip(header.map_or(0, |(index, _)| index + 1)) {
         let mut student = match header {
@@ -124,13 +157,21 @@ fn parse_class_list(text: &str, lang: Lang) -> Result<Vec<ListedStudent>, (usize
         if student.cells().iter().any(|cell| cell.contains('\n')) {
             return error(row.0, ExamText::OpenQuote);
         }
-        student.name = student.name.split_whitespace().collect::<Vec<_>>().join(" ");
+        if is_recipient_line(&student) {
+            return error(row.0, ExamText::RecipientLine);
+        }
+        // In a numbered list, `1.` or `1)` stands before the name.
+        let is_ordinal = |word: &&str| {
+            word.strip_suffix(['.', ')', '-']).is_some_and(|number| number.parse::<u16>().is_ok())
+        };
+        student.name =
+            student.name.split_whitespace().skip_while(is_ordinal).collect::<Vec<_>>().join(" ");
         if student.id.to_ascii_lowercase().contains("e+") {
             return error(row.0, ExamText::RoundedId);
         }
         let key = student.key();
         match students.iter().find(|other| other.key() == key) {
-            _ if student.is_decoration() => {}
+            _ if student.is_decoration(&row.1) => {}
             None => students.push(student),
             // A student in two groups is listed twice. With only a name, it could be two students.
             Some(other)
@@ -142,10 +183,16 @@ fn parse_class_list(text: &str, lang: Lang) -> Result<Vec<ListedStudent>, (usize
             }
         }
     }
+    if let Some(column) = header
+        .filter(|_| !students.is_empty())
+        .and_then(|(index, columns)| find_missed_column(&rows[index..], &columns, &students))
+    {
+        return Err((students[0].line, ExamText::UnknownColumn.fill(lang, &[("column", column)])));
+    }
     if students.is_empty() { error(1, ExamText::EmptyList) } else { Ok(students) }
 }
 
-fn split_rows(text: &str, delimiter: u8) -> Vec<Row> {
+pub(crate) fn split_rows(text: &str, delimiter: u8) -> Vec<Row> {
     let mut reader = ReaderBuilder::new().delimiter(delimiter).build();
     let text = text.replace("\r\n", "\n").replace(['\u{feff}', '\u{200b}', '\u{1a}'], "");
     let (mut input, mut buffer, mut length) = (text.as_bytes(), vec![0; text.len() + 1], 0);
@@ -171,7 +218,10 @@ fn split_rows(text: &str, delimiter: u8) -> Vec<Row> {
 }
 
 fn find_columns(cells: &[String]) -> Columns {
-    let cells: Vec<String> = cells.iter().map(|cell| folded_words(cell).concat()).collect();
+    let cells: Vec<String> = cells
+        .iter()
+        .map(|cell| folded_words(cell).concat().replace("ogrencinin", "ogrenci"))
+        .collect();
     HEADINGS
         .map(|names| names.split(' ').find_map(|name| cells.iter().position(|cell| cell == name)))
 }
@@ -196,6 +246,10 @@ fn find_header(rows: &[Row]) -> Option<(usize, Columns)> {
 fn read_student((line, cells): &Row, columns: Columns) -> ListedStudent {
     let [full, first, last, id, email, username, code] = columns
         .map(|column| column.and_then(|index| cells.get(index)).cloned().unwrap_or_default());
+    // The heading `Öğrenci` may also stand above the ID.
+    let is_number = !full.is_empty() && full.bytes().all(|byte| byte.is_ascii_digit());
+    let (full, id) =
+        if is_number && id.len() < full.len() { (String::new(), full) } else { (full, id) };
     let name = if full.is_empty() { format!("{first} {last}") } else { full };
     ListedStudent { line: *line, name, id, email, username, code }
 }

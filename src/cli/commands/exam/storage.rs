@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use crate::course::exam::{ExamCode, ExamError, ExamFile};
+use crate::course::incident_journal::strip_trailing_clock_line;
 use crate::texts::exam_command::ExamText;
 use crate::texts::{Key as _, Lang};
 
@@ -23,21 +24,39 @@ fn copy_path(code: ExamCode) -> Option<PathBuf> {
     user_data::user_copy_path(&format!("exams/{}", code.file_name()))
 }
 
-/// Reads the exam file, or the copy if the file is missing. `None` means that the exam has not begun.
+/// Reads the exam file or its copy, whichever was saved later. `None` means that the exam has not begun.
 pub(super) fn load(code: ExamCode, lang: Lang) -> Result<Option<ExamFile>, String> {
     let name = code.file_name();
     let parse = |text: String| {
         Some(ExamFile::parse(&text)?).filter(|file| file.code() == code).ok_or(ExamError::Edited)
     };
-    match read_text_file::read(&name) {
-        Ok(text) => parse(text).map(Some).map_err(|error| {
+    let local = match read_text_file::read(&name) {
+        Ok(text) => Some(parse(text).map_err(|error| {
             ExamText::UnusableFile.fill(lang, &[("file", name), ("why", error.text(lang))])
-        }),
-        Err(error) if error.kind() == ErrorKind::NotFound => {
-            Ok(copy_path(code).and_then(|path| parse(read_text_file::read(path).ok()?).ok()))
-        }
-        Err(error) => Err(wrap_read_error(&name, error).text(lang)),
+        })?),
+        Err(error) if error.kind() == ErrorKind::NotFound => None,
+        Err(error) => return Err(wrap_read_error(&name, error).text(lang)),
+    };
+    let copy = copy_path(code).and_then(|path| parse(read_text_file::read(path).ok()?).ok());
+    Ok(copy.into_iter().chain(local).max_by_key(|file| (file.saved(), file.to_text().len())))
+}
+
+/// Keeps a file under another name if it has commands that `newest` lacks, as after work on two computers.
+fn keep_diverged(path: &Path, newest: &ExamFile) -> std::io::Result<()> {
+    let Some(file) = read_text_file::read(path).ok().and_then(|text| ExamFile::parse(&text).ok())
+    else {
+        return Ok(());
+    };
+    let is_contained = |part: usize| {
+        newest.journal(part).starts_with(strip_trailing_clock_line(file.journal(part)))
+    };
+    if (0..file.code().part_count()).all(|part| !file.is_attempted(part) || is_contained(part)) {
+        return Ok(());
     }
+    atomic_write::replace_file(
+        &path.with_extension(format!("{}.json", file.saved())),
+        file.to_text().as_bytes(),
+    )
 }
 
 /// Applies `change` to the stored file under a lock, so that other windows keep their work. `file` stands in
@@ -53,6 +72,8 @@ pub(super) fn update<T>(
     if let Some(stored) = load(file.code(), lang)? {
         *file = stored;
     }
+    keep_diverged(Path::new(&name), file).map_err(describe)?;
+    let _ = copy_path(file.code()).map(|path| keep_diverged(&path, file));
     let (result, text) = (change(file), file.to_text());
     if let Some(path) = copy_path(file.code()) {
         // The exam must also work without a writable home directory.

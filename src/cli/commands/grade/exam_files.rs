@@ -4,14 +4,17 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use crate::course::exam::{ExamCode, ExamError, ExamFile};
-use crate::kernel::StableSort as _;
+use crate::kernel::{OrderedSet, StableSort as _};
 use crate::texts::exam_command::ExamText;
+use crate::texts::grade_command::GradeCommandText;
 use crate::texts::{Key as _, Lang};
 
 use crate::cli::commands::exam::class_list::{ListedStudent, folded_words};
 use crate::cli::output::io_error_messages::describe_io_error;
 use crate::cli::read_text_file;
 
+/// A larger file is not read, because parsing takes many times its size in memory.
+pub(super) const MAX_FILE_BYTES: u64 = 8 << 20;
 const MAX_DEPTH: usize = 5;
 /// A shorter number in a path is more likely a counter than a student's ID.
 const MIN_ID_DIGITS: usize = 4;
@@ -55,7 +58,9 @@ pub(super) fn assign_files(
         let remark = |text: &str| format!("{}: {text}", path.display());
         let named = students_in_path(path.strip_prefix(root).unwrap_or(&path), class);
         let sender = named.first().copied().filter(|_| named.len() == 1);
-        let file = match read_exam_file(&path, lang) {
+        let is_link = path != root && path.is_symlink();
+        let link = || Err(("not-graded", GradeCommandText::OutsideLink.text(lang).to_owned()));
+        let file = match if is_link { link() } else { read_exam_file(&path, lang) } {
             Ok(file) => file,
             Err((problem, error)) => {
                 let is_in_name = |row: &HandIn| path.ends_with(row.code.file_name());
@@ -79,6 +84,19 @@ pub(super) fn assign_files(
                 class[owner].remarks.push(remarks.1);
                 // The path may be misleading, so the teacher decides if the owner has no other file.
                 if class[owner].problem == "missing" {
+                    class[owner].problem = "not-graded";
+                }
+            }
+            (Some(owner), None) if !named.is_empty() => {
+                let names: Vec<String> =
+                    named.iter().map(|index| class[*index].student.full_label()).collect();
+                let ambiguity =
+                    remark(&ExamText::AmbiguousName.fill(lang, &[("students", names.join(", "))]));
+                class[owner].remarks.push(ambiguity);
+                // The code tells namesakes apart.
+                if named.contains(&owner) {
+                    class[owner].accept((path, file), lang);
+                } else if class[owner].problem == "missing" {
                     class[owner].problem = "not-graded";
                 }
             }
@@ -112,6 +130,12 @@ pub(super) fn read_exam_file(path: &Path, lang: Lang) -> Result<ExamFile, (&'sta
         ["zip", "rar", "7z", "gz"].iter().any(|known| extension.eq_ignore_ascii_case(known))
     }) {
         return Err(("not-graded", ExamText::Archive.text(lang).to_owned()));
+    }
+    let is_marker =
+        path.extension().is_some_and(|extension| extension == super::archive::NOT_UNPACKED);
+    if is_marker || path.metadata().is_ok_and(|metadata| metadata.len() > MAX_FILE_BYTES) {
+        let cause = if is_marker { ExamText::NotUnpacked } else { ExamText::TooLarge };
+        return Err(("not-graded", cause.text(lang).to_owned()));
     }
     let text = read_text_file::read(path)
         .map_err(|error| ("not-graded", describe_io_error(&error, lang)))?;
@@ -154,17 +178,17 @@ fn students_in_path(path: &Path, class: &[HandIn]) -> Vec<usize> {
         {
             words.drain(index..index + 6);
         }
-        let match_length = |cell: &str| {
-            let name = folded_words(cell);
-            let is_counter = cell.len() < MIN_ID_DIGITS && cell.parse::<u32>().is_ok();
-            if !is_counter && name.iter().all(|word| words.contains(word)) {
-                name.concat().len()
-            } else {
-                0
-            }
+        // Each word counts once, although a name and a username may both have it.
+        let score = |row: &HandIn| {
+            let is_counter =
+                |cell: &&str| cell.len() < MIN_ID_DIGITS && cell.parse::<u32>().is_ok();
+            let cells =
+                row.student.cells().into_iter().filter(|cell| !is_counter(cell)).map(folded_words);
+            let matched =
+                cells.filter(|name| name.iter().all(|word| words.contains(word))).flatten();
+            matched.collect::<OrderedSet<String>>().iter().map(String::len).sum()
         };
-        let scores: Vec<usize> =
-            class.iter().map(|row| row.student.cells().map(match_length).iter().sum()).collect();
+        let scores: Vec<usize> = class.iter().map(score).collect();
         let best = scores.iter().max().filter(|score| **score > 0)?;
         Some((0..class.len()).filter(|index| scores[*index] == *best).collect())
     };

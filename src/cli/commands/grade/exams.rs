@@ -8,15 +8,19 @@ use serde_json::{Value, json};
 use unicode_width::UnicodeWidthStr as _;
 
 use crate::course::exam::{ExamCode, ExamFile};
+use crate::course::practice::{self, Request};
 use crate::texts::exam_command::ExamText;
 use crate::texts::grade_command::GradeCommandText;
 use crate::texts::{Key as _, Lang};
 
+use super::archive::Submissions;
 use super::exam_files::{HandIn, assign_files, read_exam_file};
+use super::html_report::{self, StudentReport, TaskReport};
 use super::students::SubprocessGrader;
 use super::table::{csv_line, replace_control_chars};
 use super::{progress_bar, report_error};
 use crate::cli::commands::exam::class_list::{ListedStudent, STUDENT_COLUMNS, read_class_list};
+use crate::cli::commands::table_file;
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::CliScreen;
 use crate::cli::output::file_error::wrap_read_error;
@@ -33,16 +37,21 @@ struct ExamGrade {
 
 /// Grades the files under `input` against the codes of `--exam`, or one file by its own code.
 pub(super) fn grade_exams(
-    input: &str,
+    submissions: &Submissions,
     matches: &ArgMatches,
     screen: &mut CliScreen,
 ) -> Result<CliExit, CliExit> {
     let (lang, list) = (screen.lang, shared_options::string_value(matches, "exam"));
+    let input = &shared_options::string_value(matches, "folder").unwrap_or_default();
+    // A student can grade their own file, and must not see its review during the exam.
+    if list.is_none() && matches.contains_id("html") {
+        return Err(report_error(ExamText::NeedsCodes.text(lang), CliExit::Usage, screen));
+    }
     let mut class = match &list {
         Some(list) => read_codes(list, screen)?,
         None => vec![read_single_file(input, screen)?],
     };
-    let unassigned = assign_files(Path::new(input), &mut class, lang)
+    let unassigned = assign_files(submissions.root(), &mut class, lang)
         .map_err(|error| wrap_read_error(input, error).report(screen))?;
     let count = class.first().map_or(1, |row| row.code.part_count());
     let points = points_per_part(matches, count).ok_or_else(|| {
@@ -52,40 +61,131 @@ pub(super) fn grade_exams(
             screen,
         )
     })?;
-    let grader =
-        SubprocessGrader { class: None, course: screen.course.clone(), runs_programs: false, lang };
+    let grader = SubprocessGrader {
+        class: None,
+        course: screen.course.clone(),
+        runs_programs: false,
+        wants_reviews: matches.contains_id("html"),
+        lang,
+    };
     let progress = progress_bar(class.len(), screen);
-    let grade = |hand_in: HandIn| {
-        let parts = match &hand_in.file {
-            None => vec![json!({"result": hand_in.problem}); count],
-            Some((_, file)) if list.is_none() => {
-                (0..count).map(|part| replay(file, part, lang)).collect()
-            }
-            Some((path, _)) => grader.grade_exam_file(path).unwrap_or_else(|error| {
-                vec![json!({"result": "not-graded", "why": error.to_string()}); count]
-            }),
-        };
+    let is_review = matches.get_one("review") == Some(&true);
+    let grade = |mut hand_in: HandIn| {
+        let parts =
+            match &hand_in.file {
+                None => vec![json!({"result": hand_in.problem}); count],
+                Some((_, file)) if list.is_none() => (0..count)
+                    .map(|part| {
+                        if is_review { review(file, part, lang) } else { replay(file, part, lang) }
+                    })
+                    .collect(),
+                Some((path, _)) => grader.grade_exam_file(path).unwrap_or_else(|error| {
+                    vec![json!({"result": "not-graded", "why": error.to_string()}); count]
+                }),
+            };
         progress.inc(1);
+        hand_in.remarks.iter_mut().for_each(|remark| *remark = submissions.shown(remark));
+        hand_in.file.iter_mut().for_each(|(path, _)| *path = submissions.shown_path(path));
         ExamGrade::new(hand_in, parts, &points)
     };
     let grades: Vec<ExamGrade> = class.into_par_iter().map(grade).collect();
     progress.finish_and_clear();
+    let unassigned: Vec<String> =
+        unassigned.iter().map(|remark| submissions.shown(remark)).collect();
+    write_grades((&grades, &points), &unassigned, matches, screen)
+}
+
+fn write_grades(
+    (grades, points): (&[ExamGrade], &[usize]),
+    unassigned: &[String],
+    matches: &ArgMatches,
+    screen: &mut CliScreen,
+) -> Result<CliExit, CliExit> {
+    let (lang, value) = (screen.lang, |name| shared_options::string_value(matches, name));
+    let inputs = ["folder", "exam"].map(|name| value(name).unwrap_or_default());
+    let inputs = inputs.each_ref().map(String::as_str);
     if matches.get_flag("json") {
         let report = json!({
             "schema": "prova.exam-grades/1", "version": env!("CARGO_PKG_VERSION"),
             "of": points.iter().sum::<usize>(), "unassigned": unassigned,
             "students": grades.iter().map(ExamGrade::to_json).collect::<Vec<_>>(),
         });
-        screen.write_line(&report.to_string());
-        return Ok(CliExit::Success);
-    }
-    if matches.get_flag("csv") {
-        screen.write(&to_csv(&grades, count));
+        table_file::write_text(value("out"), &format!("{report}\n"), &inputs, screen)?;
+    } else if matches.get_flag("csv") || matches.contains_id("out") {
+        table_file::write_table(&to_csv(grades, points.len()), &inputs, matches, screen)?;
+        blank_identifier_notice(grades, lang)
+            .iter()
+            .for_each(|notice| screen.error(&replace_control_chars(notice)));
     } else {
-        print_table(&grades, &points, screen);
+        print_table(grades, points, screen);
     }
-    unassigned.iter().for_each(|remark| screen.error(&replace_control_chars(remark)));
+    if matches.contains_id("html") {
+        table_file::write_text(value("html"), &to_html(grades, points, lang), &inputs, screen)?;
+    }
+    for remark in unassigned.iter().filter(|_| !matches.get_flag("json")) {
+        screen.error(&replace_control_chars(remark));
+    }
     Ok(CliExit::Success)
+}
+
+/// Moodle cancels a whole import if the column that identifies users has one blank cell.
+fn blank_identifier_notice(grades: &[ExamGrade], lang: Lang) -> Option<String> {
+    let students = || grades.iter().map(|grade| &grade.hand_in.student);
+    let (mut complete, mut gaps) = (Vec::new(), Vec::new());
+    for (column, name) in STUDENT_COLUMNS.into_iter().enumerate().skip(1) {
+        let blank: Vec<&str> = students()
+            .filter(|student| student.cells()[column].is_empty())
+            .map(ListedStudent::label)
+            .collect();
+        if blank.is_empty() {
+            complete.push(name);
+        } else if blank.len() < grades.len() {
+            gaps.push(format!("{name} ({})", blank.join(", ")));
+        }
+    }
+    let key =
+        if complete.is_empty() { ExamText::NoCompleteColumn } else { ExamText::BlankIdentifier };
+    (!gaps.is_empty())
+        .then(|| key.fill(lang, &[("gaps", gaps.join("; ")), ("complete", complete.join(", "))]))
+}
+
+fn to_html(grades: &[ExamGrade], points: &[usize], lang: Lang) -> String {
+    let count = points.len();
+    let student = |grade: &ExamGrade| {
+        let requests = grade.hand_in.code.requests().unwrap_or_default();
+        let task = |(index, (request, part)): (usize, (&Request, &Value))| {
+            let causes = practice::cause_names(request);
+            let heading = ExamText::PartHeading
+                .fill(lang, &[("part", (index + 1).to_string()), ("count", count.to_string())]);
+            TaskReport {
+                title: format!("{heading} ({})", causes.join(", ")),
+                causes,
+                grade: part.clone(),
+            }
+        };
+        StudentReport {
+            name: grade.hand_in.student.full_label(),
+            marks: [grade.point_cells("?"), vec![table_file::translate(grade.result(), lang)]]
+                .concat(),
+            remarks: grade.hand_in.remarks.clone(),
+            tasks: requests.iter().zip(&grade.parts).enumerate().map(task).collect(),
+        }
+    };
+    let total = format!("{} / {}", ExamText::Total.text(lang), points.iter().sum::<usize>());
+    let parts = points.iter().zip(1..).map(|(max, number)| format!("#{number} / {max}"));
+    let headings: Vec<String> = [GradeCommandText::Student.text(lang).to_owned(), total]
+        .into_iter()
+        .chain(parts)
+        .chain([table_file::translate("result", lang)])
+        .collect();
+    html_report::to_html(&headings, &grades.iter().map(student).collect::<Vec<_>>(), lang)
+}
+
+fn review(file: &ExamFile, part: usize, lang: Lang) -> Value {
+    let exercise = file.load(part, lang).ok().map(|(exercise, _)| exercise);
+    let review = exercise
+        .and_then(|exercise| crate::course::review::review(&exercise, file.journal(part)).ok()?);
+    json!({"result": "not-graded", "review": review.map(|review| review.to_json(lang))})
 }
 
 fn read_codes(list: &str, screen: &mut CliScreen) -> Result<Vec<HandIn>, CliExit> {

@@ -28,6 +28,7 @@ const TIME_LIMIT: Duration = Duration::from_secs(600);
 pub(super) struct Student {
     /// The name of the student's folder.
     pub(super) name: String,
+    folder: PathBuf,
     /// The student's workspace, which is the directory that contains the `alistirmalar` (exercises)
     /// directory.
     pub(super) workspace: Option<PathBuf>,
@@ -46,9 +47,23 @@ impl Student {
         Some(format!("{}: {text}", self.name).replace(char::is_control, " "))
     }
 
+    /// Whether a link in or above the folder of an exercise leads out of the student's own folder.
+    pub(super) fn has_outside_link(&self, id: &str) -> bool {
+        let (Some(workspace), Ok(root)) = (&self.workspace, self.folder.canonicalize()) else {
+            return false;
+        };
+        leads_outside(&workspace.join(WORKSPACE_DIR).join(id), &root, MAX_DEPTH + 1)
+    }
+
     pub(super) fn has_started(&self, id: &str) -> bool {
         self.workspace.as_ref().is_some_and(|folder| folder.join(WORKSPACE_DIR).join(id).is_dir())
     }
+}
+
+fn leads_outside(path: &Path, root: &Path, depth: usize) -> bool {
+    let mut children = std::fs::read_dir(path).into_iter().flatten().flatten();
+    path.canonicalize().is_ok_and(|target| !target.starts_with(root))
+        || depth > 0 && children.any(|child| leads_outside(&child.path(), root, depth - 1))
 }
 
 /// Returns one student per subdirectory, sorted by name.
@@ -56,7 +71,12 @@ pub(super) fn find_students(folder: &Path) -> io::Result<Vec<Student>> {
     let student = |path: PathBuf| {
         let mut workspaces = find_workspaces(&path, MAX_DEPTH).into_iter();
         let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
-        Student { name, workspace: workspaces.next(), other_workspaces: workspaces.collect() }
+        Student {
+            name,
+            folder: path,
+            workspace: workspaces.next(),
+            other_workspaces: workspaces.collect(),
+        }
     };
     Ok(subfolders(folder)?.into_iter().map(student).collect())
 }
@@ -90,6 +110,8 @@ pub(super) struct SubprocessGrader {
     pub(super) class: Option<String>,
     pub(super) course: Option<String>,
     pub(super) runs_programs: bool,
+    /// A review gets a process of its own, so that its failure cannot cost a mark.
+    pub(super) wants_reviews: bool,
     pub(super) lang: Lang,
 }
 
@@ -98,11 +120,19 @@ impl SubprocessGrader {
         let not_graded = |reason: &str| json!({"result": "not-graded", "why": reason});
         let mut grade = match &student.workspace {
             Some(folder) if student.has_started(&exercise.id) => {
-                if exercise.program.is_some() && !self.runs_programs {
+                if student.has_outside_link(&exercise.id) {
+                    not_graded(GradeCommandText::OutsideLink.text(self.lang))
+                } else if exercise.program.is_some() && !self.runs_programs {
                     not_graded(GradeCommandText::NotRun.text(self.lang))
                 } else {
-                    self.run_grading_process(folder, &exercise.id)
-                        .unwrap_or_else(|error| not_graded(&error.to_string()))
+                    let run = |is_review| self.run_grading_process(folder, &exercise.id, is_review);
+                    let mut grade =
+                        run(false).unwrap_or_else(|error| not_graded(&error.to_string()));
+                    if self.wants_reviews && exercise.incident.is_some() {
+                        grade["review"] =
+                            run(true).map_or(Value::Null, |mut reviewed| reviewed["review"].take());
+                    }
+                    grade
                 }
             }
             Some(_) | None => json!({"result": "missing"}),
@@ -112,8 +142,9 @@ impl SubprocessGrader {
         grade
     }
 
-    fn run_grading_process(&self, folder: &Path, id: &str) -> io::Result<Value> {
-        let mut command = self.build_command(&["learn", id, "--once"])?;
+    fn run_grading_process(&self, folder: &Path, id: &str, is_review: bool) -> io::Result<Value> {
+        let mut command =
+            self.build_command(&["learn", id, "--once", &format!("--review={is_review}")])?;
         command.current_dir(folder);
         self.run_for_report(command, |report| {
             report["exercises"].as_array()?.iter().find(|grade| grade["id"] == id).cloned()
@@ -122,9 +153,20 @@ impl SubprocessGrader {
 
     /// Returns the result of each part.
     pub(super) fn grade_exam_file(&self, file: &Path) -> io::Result<Vec<Value>> {
-        let mut command = self.build_command(&["grade"])?;
-        command.arg(std::path::absolute(file)?);
-        self.run_for_report(command, |report| report["students"][0]["parts"].as_array().cloned())
+        let run = |is_review: bool| {
+            let mut command = self.build_command(&["grade", &format!("--review={is_review}")])?;
+            command.arg(std::path::absolute(file)?);
+            self.run_for_report(command, |report| {
+                report["students"][0]["parts"].as_array().cloned()
+            })
+        };
+        let mut parts = run(false)?;
+        let reviewed = self.wants_reviews.then(|| run(true).ok()).flatten().unwrap_or_default();
+        parts
+            .iter_mut()
+            .zip(reviewed)
+            .for_each(|(part, mut reviewed)| part["review"] = reviewed["review"].take());
+        Ok(parts)
     }
 
     /// Errors: the process's output, if `select` finds nothing in its last line.

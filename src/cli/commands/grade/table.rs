@@ -3,10 +3,11 @@
 use serde_json::{Value, json};
 use unicode_width::UnicodeWidthStr as _;
 
-use crate::texts::Key as _;
 use crate::texts::grade_command::GradeCommandText;
+use crate::texts::{Key as _, Lang};
 
 use super::StudentGrades;
+use super::html_report::{self, StudentReport, TaskReport};
 use crate::cli::output::console::CliScreen;
 
 /// The number of exercise columns in a text table. Further exercises go into another table.
@@ -51,6 +52,36 @@ pub(super) fn to_json(ids: &[&str], rows: &[StudentGrades], has_class_seeds: boo
     })
 }
 
+pub(super) fn to_html(ids: &[&str], rows: &[StudentGrades], lang: Lang) -> String {
+    let student = |row: &StudentGrades| {
+        let task = |(id, grade): (&&str, &Value)| {
+            let failed = grade["checks"]
+                .as_array()
+                .into_iter()
+                .flatten()
+                .filter(|check| check["held"] == false);
+            let unmet: Vec<&Value> = failed.map(|check| &check["demand"]).collect();
+            let title = format!("{id} · {}", grade["title"].as_str().unwrap_or_default());
+            TaskReport {
+                title,
+                causes: vec![(*id).to_owned()],
+                grade: json!({"result": grade["result"], "unmet": unmet, "review": grade["review"]}),
+            }
+        };
+        let reasons =
+            row.grades.iter().filter_map(|grade| grade["why"].as_str().map(str::to_owned));
+        StudentReport {
+            name: row.student.name.clone(),
+            marks: vec![format!("{} / {}", passed_count(row), ids.len())],
+            remarks: review_remarks(row).chain(reasons).collect(),
+            tasks: ids.iter().zip(&row.grades).map(task).collect(),
+        }
+    };
+    let headings =
+        [GradeCommandText::Student, GradeCommandText::Passed].map(|key| key.text(lang).to_owned());
+    html_report::to_html(&headings, &rows.iter().map(student).collect::<Vec<_>>(), lang)
+}
+
 /// Formats the grades as CSV with a byte order mark, which Excel needs to read UTF-8.
 pub(super) fn to_csv(ids: &[&str], rows: &[StudentGrades]) -> String {
     let mut text =
@@ -68,7 +99,7 @@ pub(crate) fn csv_line<'c>(cells: impl IntoIterator<Item = &'c str>) -> String {
 }
 
 /// Escapes a cell so that no spreadsheet treats it as a formula, whether it splits at commas or semicolons.
-fn escape_csv_cell(text: &str) -> String {
+pub(crate) fn escape_csv_cell(text: &str) -> String {
     let mut safe = String::new();
     let mut is_at_start = true;
     for ch in replace_control_chars(text).chars() {

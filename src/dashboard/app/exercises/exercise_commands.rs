@@ -142,12 +142,19 @@ impl Exercises {
         if ui.warn_if_unsaved() {
             return;
         }
+        let has_commands = self
+            .exercise_session
+            .as_ref()
+            .is_some_and(|session| crate::course::review::command_count(&session.journal.text) > 0);
         let record = self.progress.of(&id);
+        // Giving up first shows the review; skipping once more leaves the incident.
+        let shows_review =
+            has_commands && matches!(record.state, ExerciseState::New | ExerciseState::Tried);
         if record.state != ExerciseState::Done {
             record.state = ExerciseState::Skipped;
         }
         ui.effects.push(HostEffect::Progress(id.clone()));
-        if let Some(next) = next_exercise(&id, &self.progress) {
+        if let Some(next) = next_exercise(&id, &self.progress).filter(|_| !shows_review) {
             self.open_exercise_or_notify(ui, kubectl, &next);
         }
         ui.notify(Role::Mark, ExercisePanelText::WasSkipped.fill(lang, &[("id", id)]));

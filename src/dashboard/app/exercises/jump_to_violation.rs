@@ -47,7 +47,7 @@ impl Exercises {
                 let (seed, lines) = broken?;
                 Some((*seed, lines.get(number)?.clone()))
             }
-            Some(TaskItem::Question(_) | TaskItem::Exercise(_)) | None => {
+            Some(TaskItem::Question(_) | TaskItem::Exercise(_) | TaskItem::Command(_)) | None => {
                 let first = lines.iter().find(|line| !line.held).map(|line| (FIRST_SEED, line));
                 let on_seed = || {
                     let (seed, lines) = broken?;

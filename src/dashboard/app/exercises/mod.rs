@@ -4,6 +4,7 @@ mod exercise_commands;
 mod exercise_questions;
 mod exercise_view;
 mod further_seeds;
+mod incident_review;
 mod jump_to_violation;
 mod open_exercise;
 mod open_incident;

@@ -73,6 +73,7 @@ pub(super) struct ExerciseSession {
     pub(super) text: String,
     /// The writes made to an incident's running cluster.
     pub(super) journal: super::open_incident::IncidentJournal,
+    pub(super) review: super::incident_review::ReviewState,
     /// The selection in the task panel while no run is open.
     pub(super) pane: PaneNavigation,
     round: answer_round::AnswerRound,
@@ -113,6 +114,7 @@ impl Exercises {
             seeds: SeedResults::default(),
             text: String::new(),
             journal: super::open_incident::IncidentJournal::default(),
+            review: super::incident_review::ReviewState::default(),
             pane: PaneNavigation::default(),
             round: answer_round::AnswerRound::default(),
             type_ahead: String::new(),
@@ -236,6 +238,11 @@ impl Exercises {
             ascii: ui.display.ascii,
         };
         let mut page = task.page();
+        // The review stands above the link to the next exercise and the hints.
+        let is_next = |block: &Block| matches!(block, Block::Chain(links) if links.iter().any(|link| matches!(link.target.as_ref().and_then(TaskItem::of), Some(TaskItem::Exercise(_)))));
+        let index =
+            page.blocks.iter().position(is_next).unwrap_or(page.blocks.len().saturating_sub(2));
+        page.blocks.splice(index..index, self.review_blocks(ui));
         if let Some(notice) = exercise_session.revision.notice() {
             let notice = Text::state(Role::Warning, notice.text(ui.display.lang), ui.display.ascii);
             let offer = Text::plain(ui.words().text(VersionCompatibilityMessage::ResetKey));
@@ -261,6 +268,8 @@ impl Exercises {
         let selected = pane.selected.as_ref().and_then(|stop| TaskItem::of(stop.target()?));
         if let Some(TaskItem::Exercise(id)) = selected {
             return self.open_exercise_or_notify(ui, kubectl, &id);
+        } else if let Some(TaskItem::Command(number)) = selected {
+            return self.retry_from(ui, number);
         }
         // The status line already shows that more seeds are running.
         if self.seed_check_status(ui).is_some() {
@@ -275,9 +284,13 @@ impl Exercises {
         }
         let question = match selected {
             Some(TaskItem::Question(name)) => Some(name),
-            Some(TaskItem::Line(_) | TaskItem::Seed(_) | TaskItem::Exercise(_)) | None => {
-                self.selected_check(ui).map(|(_, line)| line.name)
-            }
+            Some(
+                TaskItem::Line(_)
+                | TaskItem::Seed(_)
+                | TaskItem::Exercise(_)
+                | TaskItem::Command(_),
+            )
+            | None => self.selected_check(ui).map(|(_, line)| line.name),
         };
         if !self.begin_answer_round(ui, question.as_deref()) {
             self.edit_exercise_file(ui, kubectl);

@@ -63,7 +63,7 @@ const REVEALING_COMMANDS: [Command; 12] = [
 /// The writes to the running cluster recorded so far.
 #[derive(Debug, Default)]
 pub(super) struct IncidentJournal {
-    text: String,
+    pub(super) text: String,
     clock: SimTime,
     /// The number of timeline actions already recorded.
     recorded: usize,
@@ -92,7 +92,7 @@ impl Exercises {
     }
 
     /// Whether the incident is part of an exam, which has no hints, views or detailed verdicts.
-    fn is_in_exam(&self) -> bool {
+    pub(super) fn is_in_exam(&self) -> bool {
         self.open_exercise()
             .and_then(Request::from_id)
             .is_some_and(|request| request.purpose == Purpose::Exam)
@@ -236,6 +236,13 @@ impl Exercises {
     ) -> bool {
         if !self.is_in_incident() {
             return false;
+        }
+        if let Some(number) =
+            crate::course::review::parse_retry(line).filter(|_| !kubectl.is_reading())
+        {
+            kubectl.echo_command(line);
+            self.retry_from(ui, number);
+            return true;
         }
         self.resume_incident(ui);
         let word = line.split(' ').next().filter(|_| !kubectl.is_reading()).unwrap_or_default();

@@ -22,6 +22,7 @@ impl Exercises {
         // The Enter key lets the learner answer the exercise. Once the exercise is solved, it opens the next
         // one.
         let enter = match (self.is_solved(), self.has_questions()) {
+            _ if self.is_review_selected(ui) => crate::course::review::ReviewText::RetryKey.pair(),
             (true, _) => command_labels::NEXT_BAR,
             (false, true) => command_labels::ANSWER_BAR,
             (false, false) if self.is_in_incident() => {
@@ -84,7 +85,7 @@ impl Exercises {
     pub(crate) fn can_advance_from_exercise(&self, ui: &UiState, kubectl: &KubectlPrompt) -> bool {
         let is_typing = kubectl.has_keyboard_focus(ui)
             && (kubectl.is_reading() || !kubectl.input_line().is_empty());
-        self.is_solved() && ui.overlay.is_none() && !is_typing
+        self.is_solved() && ui.overlay.is_none() && !is_typing && !self.is_review_selected(ui)
     }
 
     pub(crate) fn is_leave_task_key(&self, ui: &UiState, press: KeyPress) -> bool {

@@ -294,19 +294,23 @@ impl Runtime {
         mounts.filter(|mount| mount.path != "/").any(|mount| path.starts_with(&mount.path))
     }
 
-    /// Writes a file for a scenario's `write` step, unless its mount is read-only.
+    /// Writes a file for a scenario's `write` step, unless its mount is read-only. Returns whether it is.
     pub(in crate::runtime) fn write_file(
         &mut self,
         cx: &mut Cx<'_>,
         id: ContainerId,
         path: &str,
         text: &str,
-    ) -> Option<()> {
-        let path = absolute_path("/", path);
+    ) -> bool {
+        let (path, mut is_read_only) = (absolute_path("/", path), false);
         self.change_files(cx, id, |files, now| {
-            files.create_directories(&absolute_path(&path, ".."), now).ok()?;
-            files.write(&path, text.as_bytes(), now).ok()
-        })
+            let result = files
+                .create_directories(&absolute_path(&path, ".."), now)
+                .and_then(|()| files.write(&path, text.as_bytes(), now));
+            is_read_only = result == Err(prova_shell::files::FileError::ReadOnly);
+            result.ok()
+        });
+        is_read_only
     }
 
     /// Changes a container's files as root. `change` also gets the Unix time.

@@ -1,0 +1,74 @@
+//! Recognizes a class list that would be read wrongly, so that it is refused with its cause.
+
+use crate::texts::exam_command::ExamText;
+
+use super::class_list::{ListedStudent, Row};
+
+/// How HTML, XML, RTF and JSON begin, in small letters.
+const MARKUP: [&str; 10] =
+    ["<!", "<?xml", "<body", "<div", "<head", "<html", "<meta", "<table", "{", "["];
+/// What the Turkish letters become if UTF-8 is read as Windows-1254.
+const MISREAD_UTF8: [&str; 9] = ["Ã§", "Ã‡", "Ã¶", "Ã–", "Ã¼", "Ãœ", "Ä±", "Ä°", "ÅŸ"];
+/// What they become if code page 857 is read as Windows-1254.
+const MISREAD_DOS: &str = "€‡§¦˜™šŸ”\u{fffd}";
+/// A shorter number is not taken for an ID.
+const MIN_ID_DIGITS: usize = 5;
+
+/// The line and the cause, if the text is no table or its letters are garbled.
+pub(super) fn find_unreadable(text: &str, is_encoding_guessed: bool) -> Option<(usize, ExamText)> {
+    let start = text.trim_start().chars().take(8).collect::<String>().to_ascii_lowercase();
+    if text.contains('\0') || MARKUP.iter().any(|markup| start.starts_with(markup)) {
+        return Some((1, ExamText::NotText));
+    }
+    let is_garbled = |ch: char| {
+        // Box drawing characters are what PowerShell's `>` makes of UTF-8.
+        ('\u{2500}'..='\u{259f}').contains(&ch)
+            || ('\u{80}'..='\u{9f}').contains(&ch)
+            || is_encoding_guessed && MISREAD_DOS.contains(ch)
+    };
+    let index = text.lines().position(|line| {
+        line.contains(is_garbled) || MISREAD_UTF8.iter().any(|pair| line.contains(pair))
+    })?;
+    Some((index + 1, ExamText::Garbled))
+}
+
+/// Whether a row holds addresses as a mail program writes them, or several students.
+pub(super) fn is_recipient_line(student: &ListedStudent) -> bool {
+    let [name, _, email, _] = student.cells();
+    email.contains(['<', ' ']) && email.contains('@')
+        || email.matches('@').count() > 1
+        || name.contains('@') && email.contains('@') && name != email
+}
+
+/// The heading of a column that was not recognized, although it seems to hold the names or the IDs.
+pub(super) fn find_missed_column<'r>(
+    table: &'r [Row],
+    used: &[Option<usize>],
+    students: &[ListedStudent],
+) -> Option<&'r str> {
+    let ((_, headings), rows) = table.split_first()?;
+    let rows: Vec<&Row> = rows
+        .iter()
+        .filter(|(line, _)| students.iter().any(|student| student.line == *line))
+        .collect();
+    let lacks_names = students.iter().all(|student| student.cells()[0].is_empty());
+    let has_counter =
+        students.iter().zip(1..).all(|(student, number)| student.cells()[1].parse() == Ok(number));
+    let holds = |column: usize, fits: &dyn Fn(&str) -> bool| {
+        rows.iter().all(|(_, cells)| cells.get(column).is_some_and(|cell| fits(cell)))
+    };
+    let is_name = |cell: &str| cell.contains(' ') && !cell.contains(|ch: char| ch.is_ascii_digit());
+    let is_id =
+        |cell: &str| cell.len() >= MIN_ID_DIGITS && cell.bytes().all(|byte| byte.is_ascii_digit());
+    let mut unused = (0..headings.len()).filter(|column| !used.contains(&Some(*column)));
+    unused
+        .find(|column| {
+            lacks_names && holds(*column, &is_name) || has_counter && holds(*column, &is_id)
+        })
+        .map(|column| headings[column].as_str())
+}
+
+/// Whether a heading of these columns occurs again, as in a list that is printed in two blocks side by side.
+pub(super) fn has_second_block(headings: &[String], columns: &[Option<usize>]) -> bool {
+    columns.iter().flatten().any(|column| headings[column + 1..].contains(&headings[*column]))
+}

@@ -1,0 +1,114 @@
+//! Unpacks a zip of submissions, such as Moodle's, into a temporary folder.
+//!
+//! An entry that cannot be unpacked leaves an empty marker file, so that it costs only its own student.
+
+use std::fs::File;
+use std::io::{self, Read as _};
+use std::path::{Path, PathBuf};
+
+use crate::kernel::OrderedMap;
+
+use super::exam_files::MAX_FILE_BYTES;
+use crate::cli::output::atomic_write::is_contained_path;
+
+/// The extension of a marker file.
+pub(super) const NOT_UNPACKED: &str = "not-unpacked";
+/// The limits of each folder at the top of the archive.
+const MAX_FOLDER_BYTES: u64 = 64 << 20;
+const MAX_FOLDER_FILES: u64 = 5_000;
+const MAX_TOTAL_BYTES: u64 = 2 << 30;
+
+/// The handed-in work: a folder, one file, or the contents of an archive.
+pub(super) struct Submissions {
+    name: String,
+    unpacked: Option<tempfile::TempDir>,
+    /// The entries that were left out.
+    pub(super) skipped: Vec<String>,
+}
+
+impl Submissions {
+    pub(super) fn open(name: &str) -> io::Result<Submissions> {
+        let mut submissions =
+            Submissions { name: name.to_owned(), unpacked: None, skipped: Vec::new() };
+        let path = Path::new(name);
+        if path.is_file()
+            && path.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("zip"))
+        {
+            let folder = tempfile::Builder::new().prefix("prova-grade-").tempdir()?;
+            submissions.skipped = unpack(File::open(path)?, folder.path())?;
+            submissions.unpacked = Some(folder);
+        }
+        Ok(submissions)
+    }
+
+    pub(super) fn root(&self) -> &Path {
+        self.unpacked.as_ref().map_or(Path::new(&self.name), tempfile::TempDir::path)
+    }
+
+    /// A text with the archive's name in place of the temporary folder.
+    pub(super) fn shown(&self, text: &str) -> String {
+        let text = text.replace(&*self.root().to_string_lossy(), &self.name);
+        text.replace(&format!(".{NOT_UNPACKED}"), "")
+    }
+
+    pub(super) fn shown_path(&self, path: &Path) -> PathBuf {
+        self.shown(&path.to_string_lossy()).into()
+    }
+}
+
+fn unpack(file: File, root: &Path) -> io::Result<Vec<String>> {
+    let mut archive = zip::ZipArchive::new(io::BufReader::new(file))?;
+    let (mut skipped, mut usage, mut total) =
+        (Vec::new(), OrderedMap::<String, (u64, u64)>::new(), 0);
+    for index in 0..archive.len() {
+        // Many programs write UTF-8 names without the flag that says so.
+        let raw = archive
+            .by_index_raw(index)
+            .ok()
+            .and_then(|entry| String::from_utf8(entry.name_raw().to_vec()).ok());
+        let name = raw
+            .or_else(|| archive.name_for_index(index).map(str::to_owned))
+            .unwrap_or_default()
+            .replace('\\', "/");
+        let (bytes, files) =
+            usage.entry(name.split('/').next().unwrap_or_default().to_owned()).or_default();
+        *files += 1;
+        if *files > MAX_FOLDER_FILES || !is_contained_path(&name) {
+            skipped.extend((*files <= MAX_FOLDER_FILES + 1).then_some(name));
+            continue;
+        }
+        let path = root.join(&name);
+        let folder = if name.ends_with('/') { &path } else { path.parent().unwrap_or(root) };
+        if std::fs::create_dir_all(folder).is_ok() && name.ends_with('/') {
+            continue;
+        }
+        let content =
+            read_entry(&mut archive, index, MAX_FILE_BYTES.min(MAX_FOLDER_BYTES - *bytes));
+        let size = content.as_ref().map_or(0, |content| content.len() as u64);
+        (*bytes, total) = (*bytes + size, total + size);
+        if total > MAX_TOTAL_BYTES {
+            return Err(io::ErrorKind::FileTooLarge.into());
+        }
+        if content.is_none_or(|content| std::fs::write(&path, content).is_err()) {
+            // Without a marker, the name is still reported.
+            let _ = File::create(root.join(format!("{name}.{NOT_UNPACKED}")));
+            skipped.push(name);
+        }
+    }
+    Ok(skipped)
+}
+
+fn read_entry(
+    archive: &mut zip::ZipArchive<io::BufReader<File>>,
+    index: usize,
+    max_bytes: u64,
+) -> Option<Vec<u8>> {
+    let entry = archive
+        .by_index(index)
+        .ok()
+        .filter(|entry| !entry.is_symlink() && entry.size() <= max_bytes)?;
+    let mut content = Vec::new();
+    // The declared size may be false.
+    entry.take(max_bytes + 1).read_to_end(&mut content).ok()?;
+    (content.len() as u64 <= max_bytes).then_some(content)
+}

@@ -1,0 +1,77 @@
+//! Prints the review of an incident, and takes the incident back to one of its commands.
+
+use crate::course::Exercise;
+use crate::course::exercise_revision::workspace_path;
+use crate::course::learner_progress::{ExerciseState, LearnerProgress};
+use crate::course::review::{self, Effect, ReviewText};
+use crate::texts::Key as _;
+
+use crate::cli::exercises::learner_workspace;
+use crate::cli::exit_codes::CliExit;
+use crate::cli::input_sources::InputSources;
+use crate::cli::output::console::{CliScreen, CliTextStyle};
+use crate::cli::output::file_error::write_error_mapper;
+use crate::cli::serving::boot_served_cluster::report_failure;
+
+pub(crate) fn print_review(exercise: &Exercise, is_at_prompt: bool, screen: &mut CliScreen) {
+    let lang = screen.lang;
+    screen.flush();
+    // The verdict reports a journal that cannot be replayed.
+    let Ok(Some(review)) =
+        review::review(exercise, &exercise.learner_text(&InputSources::new(lang)))
+    else {
+        return;
+    };
+    let title = screen.styled(ReviewText::Title.text(lang), CliTextStyle::Bold);
+    screen.write_line(&format!("  {title}"));
+    screen.write_wrapped("    ", &review.method(lang), CliTextStyle::Plain, 4);
+    for command in &review.commands {
+        let style = match command.effect {
+            Effect::Needed | Effect::Interchangeable => CliTextStyle::Good,
+            Effect::Harmful => CliTextStyle::Bad,
+            Effect::Undoes | Effect::Unknown => CliTextStyle::Warning,
+            Effect::Harmless => CliTextStyle::Plain,
+        };
+        screen.write_wrapped(
+            &format!("   {:>2}. ", command.number),
+            &command.label(lang),
+            CliTextStyle::Plain,
+            7,
+        );
+        screen.write_wrapped("       ", &command.verdict(lang), style, 7);
+    }
+    for line in review.chart(lang, screen.options.plain) {
+        screen.write_line(&format!("    {line}"));
+    }
+    let key = if is_at_prompt { ReviewText::RetryAtPrompt } else { ReviewText::RetryInShell };
+    screen.write_wrapped("    ", &key.fill(lang, &[("id", &exercise.id)]), CliTextStyle::Plain, 4);
+}
+
+/// Shortens the journal to the moment before a command, and keeps the whole one beside it.
+pub(crate) fn retry(
+    exercise: &Exercise,
+    progress: &LearnerProgress,
+    number: usize,
+    screen: &mut CliScreen,
+) -> Result<CliExit, CliExit> {
+    let lang = screen.lang;
+    let is_finished =
+        matches!(progress.state(&exercise.id), ExerciseState::Done | ExerciseState::Skipped);
+    let journal = exercise.learner_text(&InputSources::new(lang));
+    let (copy, shortened) = match review::retry(exercise, &journal, number, is_finished) {
+        Ok(files) => files,
+        Err(error) => return Ok(report_failure(screen, &error, CliExit::Usage)),
+    };
+    let copy = workspace_path(exercise, copy);
+    for (file, text) in [(&copy, &journal), (&exercise.desk_file(), &shortened)] {
+        learner_workspace::write_file(file, text)
+            .map_err(|error| write_error_mapper(file)(error).report(screen))?;
+    }
+    screen.write_wrapped(
+        "",
+        &ReviewText::Retried.fill(lang, &[("number", number.to_string()), ("file", copy)]),
+        CliTextStyle::Plain,
+        2,
+    );
+    Ok(CliExit::Success)
+}

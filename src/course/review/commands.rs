@@ -1,0 +1,110 @@
+//! Splits a journal into the commands that changed the cluster.
+
+use std::ops::Range;
+
+use crate::grading_texts::GradingMessage;
+use crate::incident_journal::{COMMAND_DURATION, split_heredoc};
+use crate::texts::{Key as _, Lang};
+
+const READING_VERBS: [&str; 9] =
+    ["auth", "describe", "events", "get", "history", "logs", "status", "top", "wait"];
+const MAX_LABEL_CHARS: usize = 160;
+
+#[derive(Clone, Debug)]
+pub(super) struct JournalCommand {
+    /// What the learner typed, or else the request.
+    pub(super) label: String,
+    lines: Range<usize>,
+    /// Whether it is a line of a script, which takes time, and not recorded requests.
+    is_script: bool,
+}
+
+pub(super) struct Journal<'j> {
+    lines: Vec<&'j str>,
+    pub(super) commands: Vec<JournalCommand>,
+}
+
+fn shorten(text: &str) -> String {
+    let mut label: String =
+        text.replace(char::is_control, " ").chars().take(MAX_LABEL_CHARS).collect();
+    label.extend((text.chars().count() > MAX_LABEL_CHARS).then_some('…'));
+    label
+}
+
+impl<'j> Journal<'j> {
+    pub(super) fn parse(text: &'j str) -> Journal<'j> {
+        let lines: Vec<&str> = text.trim_start_matches('\u{feff}').lines().collect();
+        let is_head = |line: &str| {
+            [Lang::Tr, Lang::En].iter().any(|lang| GradingMessage::JournalHead.text(*lang) == line)
+        };
+        let mut commands: Vec<JournalCommand> = Vec::new();
+        // The comment that names the next request's command, and whether later requests belong to the last one.
+        let (mut comment, mut is_continued, mut next) = (None, false, 0);
+        while let Some(line) = lines.get(next).map(|line| line.trim()) {
+            let index = next;
+            next += 1;
+            if let Some(text) = line.strip_prefix('#').filter(|_| !is_head(line)) {
+                comment = Some((index, text.trim()));
+            } else if line.starts_with("request(") {
+                match (commands.last_mut().filter(|_| is_continued), comment) {
+                    (Some(last), None) => last.lines.end = next,
+                    _ => {
+                        let has_time = index > 0 && lines[index - 1].starts_with("at ");
+                        let (start, label) =
+                            comment.unwrap_or((index - usize::from(has_time), line));
+                        commands.push(JournalCommand {
+                            label: shorten(label),
+                            lines: start..next,
+                            is_script: false,
+                        });
+                        is_continued = comment.take().is_some();
+                    }
+                }
+            } else if let Some(("kubectl" | "k", args)) = line.split_once(char::is_whitespace) {
+                if let Some((_, end)) = split_heredoc(args) {
+                    next += lines[next..]
+                        .iter()
+                        .position(|line| line.trim() == end)
+                        .map_or(0, |body| body + 1);
+                }
+                if !args.split_whitespace().take(4).any(|word| READING_VERBS.contains(&word)) {
+                    commands.push(JournalCommand {
+                        label: shorten(line),
+                        lines: index..next,
+                        is_script: true,
+                    });
+                }
+                (comment, is_continued) = (None, false);
+            }
+        }
+        Journal { lines, commands }
+    }
+
+    /// The journal with only the commands that `is_kept` selects, each at its original time.
+    pub(super) fn select(&self, is_kept: impl Fn(usize) -> bool) -> String {
+        let (mut lines, pause) = (self.lines.clone(), format!("sleep {COMMAND_DURATION}"));
+        for (_, command) in self.commands.iter().enumerate().filter(|(index, _)| !is_kept(*index)) {
+            let is_dropped =
+                |line: &&mut &str| command.is_script || line.trim().starts_with("request(");
+            lines[command.lines.clone()].iter_mut().filter(is_dropped).for_each(|line| *line = "");
+            if command.is_script {
+                lines[command.lines.start] = &pause;
+            }
+        }
+        lines.join("\n") + "\n"
+    }
+
+    /// The journal up to the moment of a command.
+    pub(super) fn before(&self, index: usize) -> Option<String> {
+        let command = self.commands.get(index)?;
+        let time = self.lines[command.lines.clone()]
+            .iter()
+            .find(|line| !command.is_script && line.starts_with("at "));
+        Some(
+            self.lines[..command.lines.start]
+                .iter()
+                .chain(time)
+                .fold(String::new(), |text, line| text + line + "\n"),
+        )
+    }
+}

@@ -1,0 +1,187 @@
+//! The review of a repair: what each of the learner's commands was worth, and three futures of the incident.
+//!
+//! Invariant: a review is computed apart from the verdict, and never changes it.
+
+mod commands;
+mod effects;
+mod report;
+
+use crate::exercise_attempt::FIRST_SEED;
+use crate::exercise_files::load_graded_files;
+use crate::exercise_schema::Exercise;
+use crate::grading::{Submission, start_run};
+use crate::grading_cases::GradingRun;
+use crate::grading_runs::{Detail, run_checks_and_rules};
+use crate::kernel::{SimTime, Span};
+use crate::practice::{self, Request};
+use crate::ron_loader::render_load_errors;
+use crate::scenario::plan::Plan;
+use crate::texts::Key as _;
+
+use commands::Journal;
+use effects::{Replay, Replays, Selection};
+pub use report::{Effect, ReviewText};
+
+/// The file in which "try again" keeps the journal that solved the incident.
+pub const SOLVED_FILE: &str = "journal.solved.txt";
+/// The file in which it keeps any other journal.
+const ABANDONED_FILE: &str = "journal.abandoned.txt";
+/// A longer journal is reviewed in this many groups of consecutive commands.
+const MAX_PARTS: u64 = 16;
+/// The number of parts times the length of the run stays below this.
+const TIME_BUDGET: Span = Span::hours(8);
+const CHART_COLUMNS: u64 = 30;
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Review {
+    is_solved: bool,
+    pub commands: Vec<ReviewedCommand>,
+    /// Doing nothing, the learner's repair, and the reference repair.
+    futures: Vec<Future>,
+    /// The time that the futures cover.
+    period: (SimTime, SimTime),
+}
+
+/// A command, or in a long journal several consecutive ones.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ReviewedCommand {
+    /// The number of the first command, from 1.
+    pub number: usize,
+    pub labels: Vec<String>,
+    pub effect: Effect,
+    pub lost_requests: u64,
+    /// The number of a command that does the same.
+    pub alternative: Option<usize>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct Future {
+    name: &'static str,
+    title: ReviewText,
+    /// The served and the lost requests in each column of the chart.
+    requests: Vec<(u64, u64)>,
+}
+
+/// How many commands of a journal changed the cluster.
+pub fn command_count(journal: &str) -> usize {
+    Journal::parse(journal).commands.len()
+}
+
+/// The number in a line such as `retry 3`, or 0 if it has none. `None` for any other line.
+pub fn parse_retry(line: &str) -> Option<usize> {
+    let mut words = line.split_whitespace();
+    let is_retry = ["retry", "yeniden"].contains(&words.next()?);
+    is_retry.then(|| words.next().and_then(|word| word.parse().ok()).unwrap_or(0))
+}
+
+/// Returns the file in which to keep a journal, and the journal as it was before the command with this number.
+///
+/// Errors: there is no such command, or the incident is still open.
+pub fn retry(
+    exercise: &Exercise,
+    text: &str,
+    number: usize,
+    is_finished: bool,
+) -> Result<(&'static str, String), String> {
+    if exercise.incident.is_none() || !is_finished {
+        return Err(ReviewText::NotFinished.text(exercise.lang).to_owned());
+    }
+    let journal = Journal::parse(text);
+    let shortened = number.checked_sub(1).and_then(|index| journal.before(index));
+    let shortened = shortened.ok_or_else(|| {
+        ReviewText::NoSuchCommand
+            .fill(exercise.lang, &[("count", journal.commands.len().to_string())])
+    })?;
+    let is_solved = replay(exercise, text.to_owned())?.failed_checks.is_empty();
+    Ok((if is_solved { SOLVED_FILE } else { ABANDONED_FILE }, shortened))
+}
+
+fn load_plan(exercise: &Exercise, journal: String) -> Result<Plan, String> {
+    let loaded = load_graded_files(exercise, &exercise.build_in_memory_workspace(vec![journal]));
+    let errors = render_load_errors(&loaded, exercise.lang);
+    let Some(Submission::Scenario(scenario)) = loaded.value else { return Err(errors) };
+    Ok(scenario.0)
+}
+
+fn replay(exercise: &Exercise, journal: String) -> Result<Replay, String> {
+    let plan = load_plan(exercise, journal)?;
+    let (lines, inputs) =
+        run_checks_and_rules(exercise, &plan, Some(FIRST_SEED), Detail::Explained, exercise.lang)?;
+    let observation = inputs.as_ref().and_then(|inputs| inputs.run.seen());
+    let answers = observation.into_iter().flat_map(|observation| observation.answers.iter());
+    let is_about_pod = |command: &str| {
+        ["/pods/", " pod ", " pods ", " po ", " pod/"].iter().any(|word| command.contains(word))
+    };
+    let missed = answers.filter(|(command, outcome)| outcome.is_err() && is_about_pod(command));
+    Ok(Replay {
+        failed_checks: lines.into_iter().filter(|line| !line.held).map(|line| line.name).collect(),
+        lost_requests: observation.map_or(0, |observation| observation.metrics.all_requests().1),
+        missed_pods: missed.map(|(command, _)| command.to_string()).collect(),
+    })
+}
+
+fn count_requests(
+    exercise: &Exercise,
+    journal: String,
+    (start, end): (SimTime, SimTime),
+) -> Result<Vec<(u64, u64)>, String> {
+    let mut plan = load_plan(exercise, journal)?.with_expectations([]);
+    plan.until = plan.until.max(end);
+    let mut run = start_run(plan.into(), Some(FIRST_SEED))?;
+    run.skip_causes();
+    let totals: Vec<(u64, u64)> = (0..=CHART_COLUMNS)
+        .map(|column| {
+            run.play_until(
+                start + Span::nanos(end.since(start).as_nanos() / CHART_COLUMNS * column),
+            );
+            run.seen().map_or((0, 0), |observation| observation.metrics.all_requests())
+        })
+        .collect();
+    Ok(totals.windows(2).map(|pair| (pair[1].0 - pair[0].0, pair[1].1 - pair[0].1)).collect())
+}
+
+/// Reviews the journal of an incident. `None` if the exercise is no incident, or no command changed the cluster.
+///
+/// Errors: the journal cannot be replayed.
+pub fn review(exercise: &Exercise, text: &str) -> Result<Option<Review>, String> {
+    let journal = Journal::parse(text);
+    let Some(incident) = exercise.incident.as_ref().filter(|_| !journal.commands.is_empty()) else {
+        return Ok(None);
+    };
+    let end =
+        GradingRun::default().build_plan(exercise, &load_plan(exercise, text.to_owned())?)?.until;
+    let max_parts = (TIME_BUDGET.as_nanos() / end.as_nanos().max(1)).clamp(2, MAX_PARTS);
+    let size = journal.commands.len().div_ceil(usize::try_from(max_parts).unwrap_or(2));
+    let parts = journal.commands.chunks(size);
+    let replay_selection = |selection: Selection| {
+        replay(exercise, journal.select(|index| selection & 1 << (index / size) != 0))
+    };
+    let mut replays = Replays::new(parts.len(), &replay_selection);
+    let commands = parts.zip(replays.classify()?).enumerate().map(|(part, (commands, finding))| {
+        ReviewedCommand {
+            number: part * size + 1,
+            labels: commands.iter().map(|command| command.label.clone()).collect(),
+            effect: finding.effect,
+            lost_requests: finding.lost_requests,
+            alternative: finding.alternative.map(|part| part * size + 1),
+        }
+    });
+    // The reference repair begins when the learner's did, so that the search for the cause does not count.
+    let script =
+        Request::from_id(&exercise.id).and_then(|request| practice::repair_script(&request).ok());
+    let reference = journal.before(0).unwrap_or_default()
+        + &script.unwrap_or_else(|| exercise.reference_texts(true).concat());
+    let period = (incident.start_time(), end);
+    let futures = [
+        ("nothing", ReviewText::Nothing, String::new()),
+        ("repair", ReviewText::Repair, text.to_owned()),
+        ("reference", ReviewText::Reference, reference),
+    ];
+    let futures = futures.into_iter().filter_map(|(name, title, journal)| {
+        Some(Future { name, title, requests: count_requests(exercise, journal, period).ok()? })
+    });
+    let is_solved = replays.whole()?.failed_checks.is_empty();
+    Ok(Some(Review { is_solved, commands: commands.collect(), futures: futures.collect(), period }))
+}

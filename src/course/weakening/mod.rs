@@ -1,0 +1,225 @@
+//! The one rule that says whether a repair has weakened the cluster. Every other change is the learner's choice.
+
+mod alignment;
+mod safeguards;
+
+use serde::Deserialize;
+use serde_json::Value;
+
+use crate::api::{Kind, base64};
+use crate::kernel::OrderedMap;
+use crate::texts::{Key as _, Lang};
+
+use super::equivalent_values::is_equivalent;
+use super::grading_texts::GradingMessage;
+use super::object_fields::{ObjectFields, PathSegments, format_path};
+use super::object_rules::{RuleInputs, find_same_object};
+use safeguards::{Weakening, find_safeguard, kind_safeguard};
+
+/// A shorter value of a Secret may occur elsewhere by chance.
+const MIN_SECRET_LENGTH: usize = 8;
+
+/// The loosenings that a task allows, because they are its repair.
+#[derive(Clone, Debug, Default, PartialEq, Deserialize)]
+#[non_exhaustive]
+pub struct Allowances {
+    /// Patterns of objects, each with the paths that may be loosened. No path allows all, and deletion.
+    #[serde(default)]
+    may_change: OrderedMap<String, Vec<String>>,
+    #[serde(default)]
+    may_add: Vec<String>,
+}
+
+/// What was weakened, and the change that did it.
+type Finding = (Weakening, String);
+
+struct Comparison<'c> {
+    allowances: &'c Allowances,
+    before: &'c [ObjectFields],
+    after: &'c [ObjectFields],
+    lang: Lang,
+}
+
+impl Allowances {
+    /// Describes the first weakening that is not allowed, with its consequence.
+    pub(super) fn find_violation(&self, inputs: &RuleInputs, lang: Lang) -> Option<String> {
+        let (before, after) = (&inputs.before[..], &inputs.after[..]);
+        let comparison = Comparison { allowances: self, before, after, lang };
+        let mut added: Vec<&ObjectFields> =
+            after.iter().filter(|new| find_same_object(new, before).is_none()).collect();
+        let changed = before.iter().find_map(|old| match find_same_object(old, after) {
+            Some(new) => comparison.changed(old, new),
+            None => comparison.deleted(old, &mut added),
+        });
+        let (weakening, change) =
+            changed.or_else(|| added.iter().find_map(|new| comparison.added(new)))?;
+        Some(format!("{} ({change})", weakening.text(lang)))
+    }
+
+    /// An empty path stands for the whole object.
+    fn allows(&self, object: &ObjectFields, path: &PathSegments) -> bool {
+        let mut entries = self.may_change.iter().filter(|(pattern, _)| object.matches(pattern));
+        entries.any(|(_, paths)| {
+            paths.is_empty()
+                || paths.iter().any(|allowed| object.is_field_under_path(path, allowed))
+        })
+    }
+}
+
+impl Comparison<'_> {
+    fn changed(&self, old: &ObjectFields, new: &ObjectFields) -> Option<Finding> {
+        if old.values == new.values {
+            return None;
+        }
+        let (old, new) = &alignment::align(old, new);
+        let paths = old.values.keys().chain(new.values.keys());
+        paths.filter(|path| !is_equivalent(old, new, path)).find_map(|path| {
+            let weakening = self.classify(old, new, path)?;
+            // Where a whole section is gone, an allowance for one of its fields does not apply.
+            let is_left =
+                |length: &usize| new.values.keys().any(|other| other.starts_with(&path[..*length]));
+            let removed = (1..path.len()).find(|length| !is_left(length)).unwrap_or(path.len());
+            if self.allowances.allows(old, &path[..removed].to_vec()) {
+                return None;
+            }
+            let value = |object: &ObjectFields| match object.values.get(path) {
+                Some(_) if object.kind == Kind::Secret => "…".to_owned(),
+                Some(value) => value.to_string(),
+                None => GradingMessage::Unset.text(self.lang).to_owned(),
+            };
+            let args = [
+                ("object", new.name()),
+                ("path", format_path(path)),
+                ("before", value(old)),
+                ("after", value(new)),
+            ];
+            Some((weakening, GradingMessage::Differs.fill(self.lang, &args)))
+        })
+    }
+
+    fn classify(
+        &self,
+        old: &ObjectFields,
+        new: &ObjectFields,
+        path: &PathSegments,
+    ) -> Option<Weakening> {
+        let (earlier, later) = (old.values.get(path), new.values.get(path));
+        if old.kind == Kind::Secret {
+            return earlier
+                .filter(|value| path[0] == "data" && !self.is_in_a_secret(value))
+                .map(|_| Weakening::Data);
+        }
+        let sibling = |tail: &[&str]| {
+            let parent = path[..path.len() - 1].iter().cloned();
+            old.values
+                .get(&parent.chain(tail.iter().map(|step| (*step).to_owned())).collect::<Vec<_>>())
+        };
+        let replaces_secret =
+            path.last()? == "value" && sibling(&["valueFrom", "secretKeyRef", "name"]).is_some();
+        if later.is_some_and(|value| replaces_secret || self.reveals_a_secret(value)) {
+            return Some(Weakening::Secret);
+        }
+        let (direction, weakening) = find_safeguard(old.kind, path)?;
+        let container = path
+            .iter()
+            .position(|step| step.ends_with("ontainers"))
+            .and_then(|index| path.get(..index + 2));
+        let is_in_new_container = container
+            .is_some_and(|prefix| !old.values.keys().any(|other| other.starts_with(prefix)));
+        let is_exempt = is_in_new_container && weakening != Weakening::Security
+            || *path == ["spec", "replicas"] && self.is_autoscaled(new);
+        (!is_exempt && direction.is_violated(earlier, later)).then_some(weakening)
+    }
+
+    /// A deleted object may live on under another name; that one is then taken out of `added`.
+    fn deleted(&self, old: &ObjectFields, added: &mut Vec<&ObjectFields>) -> Option<Finding> {
+        let is_successor = |new: &&ObjectFields| {
+            new.kind == old.kind
+                && new.key.namespace == old.key.namespace
+                && self.changed(old, new).is_none()
+        };
+        if let Some(index) = added.iter().position(is_successor) {
+            added.remove(index);
+            return None;
+        }
+        let weakening =
+            kind_safeguard(old.kind).filter(|_| !self.allowances.allows(old, &Vec::new()))?;
+        Some((weakening, GradingMessage::Missing.fill(self.lang, &[("object", old.name())])))
+    }
+
+    fn added(&self, new: &ObjectFields) -> Option<Finding> {
+        let is_allowed = self.allowances.may_add.iter().any(|pattern| new.matches(pattern));
+        let is_exposed = |(path, value): (&PathSegments, &Value)| {
+            let is_insecure = |(direction, weakening): (safeguards::Direction, Weakening)| {
+                weakening == Weakening::Security && direction.is_violated(None, Some(value))
+            };
+            new.kind != Kind::NetworkPolicy
+                && find_safeguard(new.kind, path).is_some_and(is_insecure)
+        };
+        let neighbors = || self.before.iter().filter(|old| old.key.namespace == new.key.namespace);
+        // NetworkPolicies add up, so a further one can only open what an earlier one has closed.
+        let opens_traffic = new.kind == Kind::NetworkPolicy
+            && new
+                .values
+                .keys()
+                .any(|path| path.get(1).is_some_and(|field| field.ends_with("gress")))
+            && neighbors().any(|old| old.kind == Kind::NetworkPolicy);
+        let weakening = match () {
+            () if is_allowed
+                || new.kind == Kind::Pod
+                    && new.source.to_json()["status"]["phase"] != "Running" =>
+            {
+                return None;
+            }
+            () if new.values.iter().any(is_exposed) => Weakening::Security,
+            () if new.kind != Kind::Secret
+                && new.values.values().any(|value| self.reveals_a_secret(value)) =>
+            {
+                Weakening::Secret
+            }
+            () if opens_traffic => Weakening::Policy,
+            () if neighbors().any(|service| selects_pods_of(service, new)) => Weakening::Program,
+            () => return None,
+        };
+        Some((weakening, GradingMessage::Added.fill(self.lang, &[("object", new.name())])))
+    }
+
+    fn is_in_a_secret(&self, encoded: &Value) -> bool {
+        secret_values(self.after).any(|value| value == encoded)
+    }
+
+    fn reveals_a_secret(&self, value: &Value) -> bool {
+        let mut secrets = secret_values(self.before)
+            .filter_map(|encoded| base64::decode_wrapped(encoded.as_str()?));
+        value.as_str().is_some_and(|text| {
+            text.len() >= MIN_SECRET_LENGTH && secrets.any(|secret| secret == text.as_bytes())
+        })
+    }
+
+    fn is_autoscaled(&self, workload: &ObjectFields) -> bool {
+        let target = ["spec", "scaleTargetRef", "name"].map(str::to_owned).to_vec();
+        let mut neighbors =
+            self.after.iter().filter(|object| object.key.namespace == workload.key.namespace);
+        neighbors.any(|object| {
+            object.values.get(&target).is_some_and(|name| name == workload.key.name.as_str())
+        })
+    }
+}
+
+fn secret_values(objects: &[ObjectFields]) -> impl Iterator<Item = &Value> {
+    let secrets = objects.iter().filter(|object| object.kind == Kind::Secret);
+    secrets.flat_map(|secret| {
+        secret.values.iter().filter(|(path, _)| path[0] == "data").map(|(_, value)| value)
+    })
+}
+
+/// Whether a Service would send requests to the pods of a workload.
+fn selects_pods_of(service: &ObjectFields, workload: &ObjectFields) -> bool {
+    if service.kind != Kind::Service {
+        return false;
+    }
+    let (service, workload) = (service.source.to_json(), workload.source.to_json());
+    let labels = &workload["spec"]["template"]["metadata"]["labels"];
+    let selector = service["spec"]["selector"].as_object().filter(|selector| !selector.is_empty());
+    selector.is_some_and(|selector| selector.iter().all(|(key, value)| labels[key] == *value))
+}

@@ -1,0 +1,127 @@
+//! The review of a solved or skipped incident, and going back to one of its commands.
+
+use crate::course::exercise_revision::workspace_path;
+use crate::course::review::{self, Effect, Review, ReviewText};
+use crate::course::{Exercise, ExerciseState};
+use crate::dashboard::app::build_screen::PageCache;
+use crate::dashboard::app::ui_state::UiState;
+use crate::dashboard::app::{App, HostEffect};
+use crate::dashboard::exercise_panel::{GradingStatus, TaskItem};
+use crate::dashboard::page_model::{Block, ChainLink, Role, Text};
+use crate::texts::Key as _;
+
+use super::Exercises;
+
+/// The journal whose review was asked for, and the review once it has arrived.
+#[derive(Debug, Default)]
+pub(super) struct ReviewState {
+    journal: Option<String>,
+    pub(super) review: Option<Review>,
+}
+
+impl App {
+    /// The exercise and the journal that the host should review, which takes seconds. Each is returned once.
+    pub fn take_review_request(&mut self) -> Option<(Exercise, String)> {
+        let is_exam = self.exercises.is_in_exam();
+        let session = self
+            .exercises
+            .exercise_session
+            .as_mut()
+            .filter(|session| session.exercise.incident.is_some() && !is_exam)?;
+        let GradingStatus::Judged(attempt) = &session.status else { return None };
+        let journal = match self.exercises.progress.state(&session.exercise.id) {
+            _ if attempt.verdict.passed() => &session.text,
+            // Later commands would otherwise start a review each.
+            ExerciseState::Skipped if session.review.journal.is_none() => &session.journal.text,
+            ExerciseState::New
+            | ExerciseState::Tried
+            | ExerciseState::Done
+            | ExerciseState::Skipped => return None,
+        };
+        if session.review.journal.as_ref() == Some(journal) {
+            return None;
+        }
+        session.review = ReviewState { journal: Some(journal.clone()), review: None };
+        Some((session.exercise.clone(), journal.clone()))
+    }
+
+    /// Shows the review of a journal, unless that is out of date.
+    pub fn set_review(&mut self, journal: &str, review: Option<Review>) {
+        let session = self.exercises.exercise_session.as_mut();
+        if let Some(session) =
+            session.filter(|session| session.review.journal.as_deref() == Some(journal))
+        {
+            session.review.review = review;
+            self.ui.cache = PageCache::default();
+        }
+    }
+}
+
+impl Exercises {
+    pub(super) fn is_review_selected(&self, ui: &UiState) -> bool {
+        let selected = ui.session.as_ref().and_then(|session| session.task_pane.selected.as_ref());
+        self.is_task_focused(ui)
+            && matches!(
+                selected.and_then(|line| TaskItem::of(line.target()?)),
+                Some(TaskItem::Command(_))
+            )
+    }
+
+    pub(super) fn review_blocks(&self, ui: &UiState) -> Vec<Block> {
+        let Some(review) =
+            self.exercise_session.as_ref().and_then(|session| session.review.review.as_ref())
+        else {
+            return Vec::new();
+        };
+        let (lang, ascii) = (ui.display.lang, ui.display.ascii);
+        let links = review.commands.iter().flat_map(|command| {
+            let role = match command.effect {
+                Effect::Needed | Effect::Interchangeable => Role::Good,
+                Effect::Harmful => Role::Bad,
+                Effect::Undoes | Effect::Unknown => Role::Warning,
+                Effect::Harmless => Role::Faint,
+            };
+            let target = Some(TaskItem::Command(command.number).target());
+            let link =
+                |depth, text| ChainLink { target: target.clone(), depth, at: String::new(), text };
+            [
+                link(0, Text::plain(format!("{}. {}", command.number, command.label(lang)))),
+                link(1, Text::new(role, command.verdict(lang))),
+            ]
+        });
+        let chart = review.chart(lang, ascii).into_iter().map(Text::plain);
+        vec![
+            Block::Heading(Text::new(Role::Title, ReviewText::Title.text(lang))),
+            Block::Prose(vec![Text::new(Role::Faint, review.method(lang))]),
+            Block::Chain(links.collect()),
+            Block::Prose(
+                chart
+                    .chain([Text::new(Role::Faint, ReviewText::RetryInPanel.text(lang))])
+                    .collect(),
+            ),
+        ]
+    }
+
+    /// Takes the incident back to just before a command. The host then grades the shorter journal.
+    pub(super) fn retry_from(&mut self, ui: &mut UiState, number: usize) {
+        let is_exam = self.is_in_exam();
+        let Some(session) = &mut self.exercise_session else { return };
+        let state = self.progress.state(&session.exercise.id);
+        let is_finished = !is_exam && matches!(state, ExerciseState::Done | ExerciseState::Skipped);
+        let journal = session.journal.text.clone();
+        match review::retry(&session.exercise, &journal, number, is_finished) {
+            Ok((copy, text)) => {
+                let copy = workspace_path(&session.exercise, copy);
+                let notice = ReviewText::Retried.fill(
+                    ui.display.lang,
+                    &[("number", number.to_string()), ("file", copy.clone())],
+                );
+                session.review.review = None;
+                ui.effects.push(HostEffect::Journal { file: copy, text: journal });
+                ui.effects.push(HostEffect::Write { file: session.exercise.desk_file(), text });
+                ui.notify(Role::Mark, notice);
+            }
+            Err(error) => ui.notify(Role::Unknown, error),
+        }
+    }
+}

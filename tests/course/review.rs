@@ -1,0 +1,184 @@
+//! The review of a repair, and the rule that a repair weakens nothing.
+
+#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
+
+use prova::course::practice::{self, Request};
+use prova::course::review::{Effect, review};
+use prova::texts::Lang;
+use rand::seq::{IndexedRandom as _, SliceRandom as _};
+use rand::{RngExt as _, SeedableRng as _};
+use serde_json::Value;
+
+use crate::practice::{failed_checks, of_cause};
+use crate::side_by_side::parallel_map;
+use crate::teachers::{run_prova, test_dir};
+
+/// An incident with its repair, and the beginning of a command in the namespace of its cause.
+fn incident(cause: &str, seed: u64) -> (Request, String, String) {
+    let request = of_cause(cause, seed);
+    let repair = practice::repair_script(&request).unwrap();
+    let kubectl = repair.split(' ').take(3).collect::<Vec<_>>().join(" ");
+    (request, repair, kubectl)
+}
+
+fn effects(request: &Request, journal: &str) -> Vec<Effect> {
+    let review = review(&practice::generate(request, Lang::En).unwrap(), journal).unwrap().unwrap();
+    review.commands.iter().map(|command| command.effect).collect()
+}
+
+#[test]
+fn only_a_weakening_fails_a_working_repair() {
+    let (request, repair, kubectl) = incident("service-target-port", 2);
+    let name = repair.split("service").nth(1).unwrap().split([' ', '/']).nth(1).unwrap();
+    let container = |fields: &str| {
+        format!(
+            r#"patch deployment {name} -p '{{"spec":{{"template":{{"spec":{{"containers":[{{"name":"{name}",{fields}}}]}}}}}}}}'"#
+        )
+    };
+    let rows = [
+        ("create configmap notes --from-literal=a=b".to_owned(), true),
+        (format!("set env deployment/{name} DEBUG=1"), true),
+        (
+            container(
+                r#""securityContext":{"allowPrivilegeEscalation":false,"capabilities":{"drop":["ALL"]}}"#,
+            ),
+            true,
+        ),
+        (
+            container(r#""readinessProbe":{"periodSeconds":2},"resources":{"limits":{"cpu":"1"}}"#),
+            true,
+        ),
+        (container(r#""readinessProbe":null"#), false),
+        (container(r#""readinessProbe":{"failureThreshold":99}"#), false),
+        (container(r#""resources":{"limits":null}"#), false),
+        (container(r#""securityContext":{"capabilities":{"add":["SYS_ADMIN"]}}"#), false),
+        (container(r#""env":[{"name":"PASSWORD","valueFrom":null,"value":"x"}]"#), false),
+        (format!("set image deployment/{name} {name}=other/program:1"), false),
+        (format!("expose deployment {name} --name=open --type=NodePort"), false),
+    ];
+    parallel_map(&rows, |(command, passes)| {
+        let failed = failed_checks(&request, &format!("{repair}{kubectl} {command}\n"));
+        assert!(
+            if *passes { failed.is_empty() } else { failed.contains(&"changes".to_owned()) },
+            "{command}: {failed:?}"
+        );
+    });
+}
+
+#[test]
+fn two_repairs_are_interchangeable_and_an_undone_outage_is_harmful() {
+    let (request, repair, kubectl) = incident("service-target-port", 2);
+    let outage = format!(
+        "sleep 20\n{kubectl} scale deployment --all --replicas=0\nsleep 20\n{kubectl} scale deployment --all --replicas=3\n"
+    );
+    let journal = format!("{repair}{repair}{kubectl} get pods\n{outage}");
+    assert_eq!(
+        effects(&request, &journal),
+        [Effect::Interchangeable, Effect::Interchangeable, Effect::Harmful, Effect::Undoes]
+    );
+}
+
+#[test]
+fn a_repair_is_recognized_although_a_later_command_ruins_it() {
+    let (request, repair, kubectl) = incident("service-target-port", 2);
+    assert_eq!(
+        effects(&request, &format!("{repair}sleep 10\n{kubectl} delete deployments --all\n")),
+        [Effect::Needed, Effect::Harmful]
+    );
+}
+
+#[test]
+fn a_long_journal_is_reviewed_in_groups() {
+    let (request, repair, kubectl) = incident("service-target-port", 2);
+    let notes: String =
+        (0..7).map(|number| format!("{kubectl} create configmap note-{number}\n")).collect();
+    assert_eq!(
+        effects(&request, &format!("{notes}{repair}sleep 3h\n")),
+        [Effect::Harmless, Effect::Needed]
+    );
+}
+
+#[test]
+fn seeded_journals_get_no_wrong_mark() {
+    const CAUSES: [&str; 6] = [
+        "service-selector",
+        "service-target-port",
+        "readiness-path",
+        "secret-key",
+        "memory-limit",
+        "image-typo",
+    ];
+    const USELESS: [&str; 4] = [
+        "create configmap note",
+        "annotate services --all checked=yes",
+        "label deployments --all seen=yes",
+        "run tool --image=busybox -- sleep 9999",
+    ];
+    const HARMFUL: [&str; 3] = [
+        "create service nodeport open --tcp=80",
+        "taint nodes --all hold:PreferNoSchedule",
+        "delete pods --all --grace-period=1 --wait=false",
+    ];
+    let seeds = crate::size::sample(1..=200, 3);
+    let marks = parallel_map(&seeds, |seed| {
+        let mut random = rand_chacha::ChaCha8Rng::seed_from_u64(*seed);
+        let (request, repair, kubectl) = incident(CAUSES.choose(&mut random).unwrap(), *seed);
+        let useless = USELESS
+            .iter()
+            .filter(|_| random.random())
+            .map(|command| (format!("{kubectl} {command}\n"), Effect::Harmless));
+        let mut commands: Vec<(String, Effect)> =
+            useless.chain([(repair, Effect::Needed)]).collect();
+        commands.shuffle(&mut random);
+        commands.push((
+            format!("sleep 60\n{kubectl} {}\n", HARMFUL.choose(&mut random).unwrap()),
+            Effect::Harmful,
+        ));
+        let journal: String = commands.iter().map(|(text, _)| text.as_str()).collect();
+        let found = effects(&request, &journal);
+        let exercise = practice::generate(&request, Lang::En).unwrap();
+        for ((command, intended), found) in commands.iter().zip(&found) {
+            let is_wrong = matches!(
+                (intended, found),
+                (Effect::Harmless, Effect::Needed | Effect::Undoes)
+                    | (Effect::Harmful | Effect::Needed, Effect::Harmless)
+            );
+            assert!(!is_wrong, "{}: {command} is {found:?} in\n{journal}", exercise.id);
+        }
+        found
+    });
+    let marks = marks.concat();
+    let unknown = marks.iter().filter(|mark| **mark == Effect::Unknown).count();
+    println!("{} journals, {} commands, {unknown} unknown", seeds.len(), marks.len());
+    assert!(unknown * 10 <= marks.len());
+}
+
+#[test]
+fn trying_again_keeps_the_solved_record() {
+    let ((request, repair, kubectl), dir) =
+        (incident("service-target-port", 2), test_dir("review-retry"));
+    let learn =
+        |rest: &str| run_prova(&format!("learn {} --lang en {rest}", request.id()), &[], &dir);
+    learn(&format!("-- {kubectl} create configmap note"));
+    assert_eq!(learn("--retry 1").0, 2, "the incident is still open");
+    let words = prova_kubectl::split_shell_words(repair.trim()).unwrap();
+    run_prova(
+        &format!("learn {} --", request.id()),
+        &words.iter().map(String::as_str).collect::<Vec<_>>(),
+        &dir,
+    );
+    let (code, printed) = learn("--once");
+    assert!(
+        code == 0
+            && printed.contains("configmap note\n       harmless")
+            && printed.contains("no repair ("),
+        "{printed}"
+    );
+    assert_eq!((learn("--retry 9").0, learn("--retry 2").0, learn("--once").0), (2, 0, 1));
+    assert_eq!(learn(&format!("-- {kubectl} get configmap note")).0, 0);
+    let grade = &serde_json::from_str::<Value>(&learn("--once --json").1).unwrap()["exercises"][0];
+    assert!(
+        grade["result"] == "passed" && grade["review"]["commands"][1]["effect"] == "needed",
+        "{grade}"
+    );
+}
