@@ -33,9 +33,12 @@ pub mod verdict;
 pub mod version_compatibility;
 #[doc(hidden)]
 pub mod waits;
+mod word_wrap;
 
 #[doc(hidden)]
 pub use crate::aliases::texts::*;
+#[doc(hidden)]
+pub use word_wrap::wrap_words;
 
 use std::fmt::Write as _;
 
@@ -97,7 +100,7 @@ impl LocalizedText {
 /// Replaces each `{name}` of `template` by the argument `name`.
 ///
 /// Arguments are inserted verbatim, including any braces. `{shell_name}` inserts the argument `name` with
-/// shell quoting, for suggested commands.
+/// shell quoting, for suggested commands. `{name:possessive}` adds the Turkish suffix of a number: `14'ü`, `12'si`.
 ///
 /// Plurals agree with the nearest preceding numeric argument: `{count} pod(s)` gives `1 pod` and `2 pods`.
 /// Other forms are written `(singular|plural)`: `entr(y|ies)`, `(is|are)`.
@@ -113,13 +116,15 @@ pub fn fill_placeholders<V: AsRef<str>>(template: &str, args: &[(&str, V)]) -> S
             rest = tail;
             continue;
         };
-        let name = &tail[..close];
+        let possessive = tail[..close].strip_suffix(POSSESSIVE);
+        let name = possessive.unwrap_or(&tail[..close]);
         let shell_name = name.strip_prefix("shell_");
         let arg = args.iter().find(|(key, _)| *key == shell_name.unwrap_or(name));
         let value = arg.map(|(_, value)| value.as_ref());
         number = number.infer_from_value(value.unwrap_or_default());
         match value {
             Some(value) if shell_name.is_some() => out.push_str(&escaping::shell_quote(value)),
+            Some(value) if possessive.is_some() => out.extend([value, possessive_suffix(value)]),
             Some(value) => out.push_str(value),
             None => {
                 // Writing to a String cannot fail.
@@ -132,8 +137,27 @@ pub fn fill_placeholders<V: AsRef<str>>(template: &str, args: &[(&str, V)]) -> S
     out
 }
 
+const POSSESSIVE: &str = ":possessive";
+
+/// The Turkish suffix in "14'ü" (14 of them), which follows the last word of the spoken number.
+fn possessive_suffix(number: &str) -> &'static str {
+    const ONES: [&str; 10] = ["'ı", "'i", "'si", "'ü", "'ü", "'i", "'sı", "'si", "'i", "'u"];
+    const TENS: [&str; 10] = ["", "'u", "'si", "'u", "'ı", "'si", "'ı", "'i", "'i", "'ı"];
+    let digits =
+        number.bytes().rev().filter(u8::is_ascii_digit).map(|digit| usize::from(digit - b'0'));
+    match digits.enumerate().find(|(_, digit)| *digit > 0) {
+        None => ONES[0],
+        Some((0, digit)) => ONES[digit],
+        Some((1, digit)) => TENS[digit],
+        Some((2, _)) => "'ü",
+        Some((3..=5, _)) => "'i",
+        Some(_) => "'u",
+    }
+}
+
 /// Placeholder names are lowercase. Any other braces are literal text.
 fn is_placeholder(name: &str) -> bool {
+    let name = name.trim_end_matches(POSSESSIVE);
     !name.is_empty() && name.bytes().all(|byte| byte.is_ascii_lowercase() || byte == b'_')
 }
 
@@ -144,6 +168,7 @@ pub fn extract_placeholder_names(template: &str) -> Vec<&str> {
         .skip(1)
         .filter_map(|part| part.split_once('}').map(|(name, _)| name))
         .filter(|name| is_placeholder(name))
+        .map(|name| name.trim_end_matches(POSSESSIVE))
         .collect();
     names.sort_unstable();
     names.dedup();
@@ -270,6 +295,14 @@ pub fn assert_translation_complete(name: &str, pair: LocalizedText) {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn possessive_suffix_follows_the_spoken_number() {
+        for expected in ["0'ı", "6'sı", "12'si", "14'ü", "30'u", "50'si", "200'ü", "5.000'i"] {
+            let number = expected.split('\'').next().unwrap_or_default();
+            assert_eq!(fill_placeholders("{count:possessive}", &[("count", number)]), expected);
+        }
+    }
 
     #[test]
     fn fill_replaces_known_placeholders_and_keeps_unknown_ones() {

@@ -14,7 +14,6 @@ use std::io::{BufWriter, ErrorKind, IsTerminal, Stdout, Write as _};
 use std::sync::LazyLock;
 
 use terminal_size::{Height, Width, terminal_size_of};
-use unicode_width::UnicodeWidthStr as _;
 
 use crate::texts::cli::CliMessage;
 use crate::texts::escaping::escape_unprintable;
@@ -206,7 +205,7 @@ impl CliScreen {
         // Without a width, the line breaks of the text are left as they are.
         let lines = text
             .split(|ch| ch == '\n' && self.width.is_some())
-            .flat_map(|line| wrap_words(line, max_width));
+            .flat_map(|line| crate::texts::wrap_words(line, max_width));
         for part in lines.collect::<Vec<_>>() {
             let painted = self.styled(&part, paint);
             let prefix = if first { head.to_owned() } else { " ".repeat(indent) };
@@ -290,45 +289,4 @@ fn terminal_width(size: Option<(Width, Height)>) -> Option<usize> {
 pub(crate) fn is_colour_disabled() -> bool {
     let set = |name: &str| std::env::var_os(name).is_some_and(|value| !value.is_empty());
     set("NO_COLOR") || std::env::var_os("TERM").is_some_and(|term| term == "dumb")
-}
-
-/// Wraps text at spaces so that no line is wider than `max_width` columns. A command that ends the text stays
-/// whole, and so does a number with its unit.
-fn wrap_words(text: &str, max_width: usize) -> Vec<String> {
-    const PROPOSED_COMMANDS: [&str; 3] = [": prova ", ": kubectl create role ", ": --set "];
-    if text.width() <= max_width {
-        return vec![text.to_owned()];
-    }
-    let start = PROPOSED_COMMANDS.iter().filter_map(|start| text.rfind(start)).max();
-    let start = start.filter(|at| !text[*at..].contains(". "));
-    let (prose, command) = start.map_or((text, None), |at| (&text[..=at], Some(&text[at + 2..])));
-    let words: Vec<&str> = prose.split(' ').chain(command).collect();
-    let is_unit =
-        |word: &str| ["s", "ms", "%"].contains(&word.trim_end_matches([',', '.', ':', ';', ')']));
-    let mut lines: Vec<String> = Vec::new();
-    for word in words.chunk_by(|_, next| is_unit(next)).map(|words| words.join(" ")) {
-        match lines.last_mut() {
-            Some(line) if line.width() + 1 + word.width() <= max_width => {
-                *line += &format!(" {word}")
-            }
-            _ => lines.push(word),
-        }
-    }
-    lines
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn wrapping_breaks_at_spaces_and_preserves_words() {
-        let text = "bir iki üç dört beş altı yedi sekiz dokuz on";
-        let lines = wrap_words(text, 12);
-        assert!(lines.iter().all(|line| line.width() <= 12), "{lines:?}");
-        assert_eq!(lines.join(" "), text);
-        assert_eq!(wrap_words("kısa", 80), ["kısa"]);
-        let lines = wrap_words("it took about 15 s. Try this: prova run a.yaml b.yaml", 17);
-        assert_eq!(lines, ["it took about", "15 s. Try this:", "prova run a.yaml b.yaml"]);
-    }
 }
