@@ -3,6 +3,7 @@
 use serde_json::Value;
 
 use crate::api::Quantity;
+use crate::programs::reference::familiar_name;
 
 use super::object_fields::{ObjectFields, PathSegments};
 
@@ -55,7 +56,8 @@ pub(super) fn is_equivalent(old: &ObjectFields, new: &ObjectFields, path: &PathS
 pub(super) fn is_same_value(path: &PathSegments, left: &Value, right: &Value) -> bool {
     let is_same = match path.as_slice() {
         [.., last] if last == "image" => {
-            official_image(left).is_some_and(|name| Some(name) == official_image(right))
+            let names = left.as_str().zip(right.as_str());
+            names.is_some_and(|(left, right)| familiar_name(left) == familiar_name(right))
         }
         [.., list, _] if ["requests", "limits", "hard", "capacity"].contains(&list.as_str()) => {
             let amounts = parse_quantity(left).zip(parse_quantity(right));
@@ -73,22 +75,12 @@ pub(super) fn parse_quantity(value: &Value) -> Option<Quantity> {
     value.as_str().map_or_else(|| value.to_string().parse(), str::parse).ok()
 }
 
-/// The short name of an official image. Other images keep their spelling, which selects their model in
-/// `cluster.images`.
-fn official_image(image: &Value) -> Option<&str> {
-    let name = image.as_str()?;
-    let name = ["docker.io/", "index.docker.io/"]
-        .iter()
-        .find_map(|host| name.strip_prefix(host))
-        .unwrap_or(name);
-    Some(name.strip_prefix("library/").unwrap_or(name)).filter(|name| !name.contains('/'))
-}
-
-fn effective_value(object: &ObjectFields, path: &PathSegments) -> Option<Value> {
+/// The value that applies: the written one, or else what other fields, other objects or a default make it.
+pub(super) fn effective_value(object: &ObjectFields, path: &PathSegments) -> Option<Value> {
     let (last, parent) = path.split_last()?;
     let child =
         |parent: &[String], name: &str| object.values.get(&[parent, &[name.to_owned()]].concat());
-    match (object.values.get(path), last.as_str()) {
+    match (object.values.get(path).or(object.implied.get(path)), last.as_str()) {
         (Some(name @ Value::String(_)), "port") => {
             // The path ends like `readinessProbe.httpGet.port`.
             let ports =

@@ -52,7 +52,8 @@ const GRADED_FIELDS: [&str; 12] = [
     "waives",
 ];
 /// Fields that do not affect grading: prose, and fields that the exercise's checks replace.
-const UNGRADED_FIELDS: [&str; 6] = ["title", "notes", "note", "ask", "bookmarks", "expect"];
+const UNGRADED_FIELDS: [&str; 7] =
+    ["title", "notes", "note", "otherwise", "ask", "bookmarks", "expect"];
 
 /// How a learner's file relates to the current revision of the exercise.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -418,6 +418,12 @@ impl Exercise {
         markdown_to_blocks::parse_blocks_keeping_backticks(&self.markdown())
     }
 
+    /// The task without its title and without Markdown, for a terminal of this width.
+    #[doc(hidden)]
+    pub fn plain_task(&self, columns: usize) -> String {
+        markdown_to_blocks::to_plain_text(&self.blocks(), columns)
+    }
+
     fn markdown(&self) -> String {
         // In Turkish, `60.` is an ordinal number. Task descriptions never contain numbered lists.
         let lines = self.text().lines().map(|line| {

@@ -20,6 +20,7 @@ use super::incident_journal::Incident;
 use super::object_fields::{self, ObjectFields};
 use super::object_rules::{RuleInputs, describe_first_difference};
 use super::run_verdict_rule;
+use super::stored_objects::stored_objects;
 
 /// The name of the check that fails when a provided object is redefined.
 const PROVIDED_OBJECTS_CHECK: &str = "given";
@@ -58,7 +59,7 @@ impl Findings {
     fn record_opening(&mut self, run: &mut Run, opens: Option<SimTime>) {
         let Some(opens) = opens.filter(|_| self.opening.is_none()) else { return };
         run.play_until(opens);
-        self.opening = Some((stored_objects(run), ProtectedStateBaseline::from_run(run)));
+        self.opening = Some((stored_objects(run, &[]), ProtectedStateBaseline::from_run(run)));
     }
 
     fn finish_run(
@@ -165,7 +166,7 @@ pub(super) fn run_checks_and_rules(
         (None, _) => None,
         (Some(run), Some((before, protected))) => {
             baseline = protected;
-            Some(RuleInputs { before, after: stored_objects(&run), run })
+            Some(RuleInputs { after: stored_objects(&run, &before), before, run })
         }
         (Some(run), None) => {
             let start = load_starter_plan(exercise)?;
@@ -258,12 +259,6 @@ fn build_untimed_check_result(
         case: None,
         sides: None,
     }
-}
-
-fn stored_objects(run: &Run) -> Vec<ObjectFields> {
-    object_fields::flatten_user_objects(
-        run.seen().into_iter().flat_map(|observation| observation.model.everything()),
-    )
 }
 
 /// Collects the starter manifests and the learner's, including those that the learner's steps apply.

@@ -7,7 +7,7 @@ use std::fmt::Write as _;
 
 use serde::Deserialize;
 
-use crate::kernel::{SimTime, Span, StableSort as _};
+use crate::kernel::{OrderedMap, SimTime, Span, StableSort as _};
 use crate::lab::{Run, UserAction};
 use crate::observe::FactKind;
 use crate::scenario::LoadOutcome;
@@ -23,6 +23,7 @@ use crate::texts::{Key as _, Lang};
 use crate::wire::Note;
 
 use super::exercise_files;
+use super::exercise_schema::BilingualText;
 use super::exercise_schema::Exercise;
 use super::grading::{self, Submission};
 use super::grading_texts::GradingMessage;
@@ -47,6 +48,9 @@ pub struct Incident {
     /// How long the cluster is observed after the settling period. Default: one minute.
     #[serde(default = "one_minute")]
     pub watch: Duration,
+    /// What it means for the application that a check or rule fails, by its name.
+    #[serde(default)]
+    pub(super) otherwise: OrderedMap<String, BilingualText>,
 }
 
 fn one_minute() -> Duration {

@@ -27,7 +27,7 @@
 //! | `grading` | grades the learner's file |
 //! | `exercise_files` `incident_journal` | the learner's manifests on a hidden scenario; the journal of an incident |
 //! | `grading_runs` `grading_cases` `grading_seeds` `grading_texts` | grading runs, extra cases, further seeds and grader messages |
-//! | `object_rules` `object_fields` `equivalent_values` `access_rules` | rules on the learner's objects, their fields and their permissions |
+//! | `object_rules` `object_fields` `stored_objects` `equivalent_values` `access_rules` | rules on the learner's objects, their fields and their permissions |
 //! | `built_in_rules` `run_verdict_rule` | default rules for incidents and manifest exercises |
 //! | `exercise_attempt` | the verdict and runs of one attempt |
 //! | `learner_program` | runs an exercise with the learner's program |
@@ -43,11 +43,11 @@
 //! [`Sources`](crate::scenario::source::Sources).
 //!
 //! Layer: 6
-//! Imports: api, kernel, observe, scenario, lab, narration, texts, wire
+//! Imports: api, kernel, programs, observe, scenario, lab, narration, texts, wire
 
 // Modules have the same `crate::` path in every package.
 extern crate self as course;
-use prova_run::{api, kernel, lab, narration, observe, scenario, texts, wire};
+use prova_run::{api, kernel, lab, narration, observe, programs, scenario, texts, wire};
 
 mod access_rules;
 mod aliases;
@@ -108,6 +108,7 @@ pub mod scenario_translations;
 #[doc(hidden)]
 pub mod shown_solutions;
 pub mod solution_variants;
+mod stored_objects;
 pub mod topic_to_run_table;
 #[doc(hidden)]
 pub mod typed_answers;

@@ -33,6 +33,26 @@ pub(super) fn parse_blocks_keeping_backticks(text: &str) -> Vec<TextBlock> {
     convert_to_blocks(text, "`")
 }
 
+/// Wraps the blocks below the title. Code is indented, and keeps its lines.
+pub(super) fn to_plain_text(blocks: &[TextBlock], columns: usize) -> String {
+    let wrap = |lead: &str, text: &str| {
+        let lines = crate::texts::wrap_words(text, columns.saturating_sub(lead.len()).max(20));
+        format!("{lead}{}\n", lines.join(&format!("\n{}", " ".repeat(lead.len()))))
+    };
+    let is_list = |block: &TextBlock| matches!(block, TextBlock::Item(_) | TextBlock::Row(_));
+    let render = |block: &TextBlock| match block {
+        TextBlock::Heading(1, _) | TextBlock::Exercise(_) | TextBlock::Quiz(_) => String::new(),
+        TextBlock::Heading(_, text) | TextBlock::Text(text) => wrap("", text),
+        TextBlock::Item(text) => wrap("- ", text),
+        TextBlock::Quote(text) => wrap("  ", text),
+        TextBlock::Row(cells) => wrap("  ", &cells.join("  ·  ")),
+        TextBlock::Code(lines) => lines.iter().map(|line| format!("    {line}\n")).collect(),
+    };
+    let groups = blocks.chunk_by(|block, next| is_list(block) && is_list(next));
+    let paragraphs: Vec<String> = groups.map(|group| group.iter().map(render).collect()).collect();
+    paragraphs.join("\n").trim_matches('\n').to_owned()
+}
+
 fn convert_to_blocks(text: &str, code_mark: &'static str) -> Vec<TextBlock> {
     let markdown = |text: &str| parse_markdown(text, code_mark);
     let (mut blocks, mut rest) = (Vec::new(), String::new());

@@ -37,8 +37,8 @@ pub(super) struct ObjectFields {
     pub(super) key: ObjectKey,
     pub(super) values: OrderedMap<PathSegments, Value>,
     pub(super) source: Object,
-    /// The requests that the pods of a stored workload get from its limits.
-    pub(super) implied_requests: Vec<(PathSegments, Value)>,
+    /// Fields that a stored workload does not have, but behaves as if it had.
+    pub(super) implied: OrderedMap<PathSegments, Value>,
 }
 
 /// Flattens the user-managed objects. The last object with a given name wins.
@@ -59,16 +59,8 @@ pub(super) fn flatten_user_objects<'o>(
 impl ObjectFields {
     pub(super) fn from_object(object: &Object) -> ObjectFields {
         let values = flatten(object.to_json());
-        let is_stored_workload = object.template().is_some() && !object.meta().uid.is_unset();
-        let implied_requests =
-            if is_stored_workload { requests_from_limits(&values) } else { Vec::new() };
-        ObjectFields {
-            kind: object.kind(),
-            key: object.key(),
-            values,
-            source: object.clone(),
-            implied_requests,
-        }
+        let (kind, key, source) = (object.kind(), object.key(), object.clone());
+        ObjectFields { kind, key, values, source, implied: OrderedMap::new() }
     }
 
     /// The same object with the fields of a rewritten form of it.
@@ -144,19 +136,8 @@ fn flatten(json: Value) -> OrderedMap<PathSegments, Value> {
     values
 }
 
-/// A request for each limit that has none.
-fn requests_from_limits(values: &OrderedMap<PathSegments, Value>) -> Vec<(PathSegments, Value)> {
-    let request = |(path, value): (&PathSegments, &Value)| {
-        let [parent @ .., list, name] = path.as_slice() else { return None };
-        let path = (list == "limits")
-            .then(|| [parent, &["requests".to_owned(), name.clone()]].concat())?;
-        (!values.contains_key(&path)).then(|| (path, value.clone()))
-    };
-    values.iter().filter_map(request).collect()
-}
-
 /// Splits a path such as `a.b[0].c['d.e/f']` into segments.
-fn parse_path(text: &str) -> PathSegments {
+pub(super) fn parse_path(text: &str) -> PathSegments {
     let mut steps = PathSegments::new();
     for (number, part) in text.split(['[', ']']).enumerate() {
         if number % 2 == 1 {

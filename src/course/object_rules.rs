@@ -11,7 +11,7 @@ use super::access_rules::{AllowedPermissions, RequiredPermissions};
 use super::equivalent_values::{is_equivalent, is_same_value, parse_quantity};
 use super::grading_texts::GradingMessage;
 use super::object_fields::{ObjectFields, PathSegments, format_path};
-use super::weakening::Allowances;
+use super::weakening::{Allowances, selects_pods_of};
 
 /// A rule that a solution must meet.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
@@ -47,6 +47,8 @@ pub enum ObjectRule {
     ChangesOnly(Vec<String>),
     /// No probe, limit, policy, right, budget, security setting, program, replica or data is removed or loosened.
     NothingWeakened(Allowances),
+    /// A Service selects the pods of one workload, and would select those of no other in any namespace.
+    Selects(ServiceSelection),
     /// A user has at least these permissions.
     May(RequiredPermissions),
     /// A user has at most these permissions.
@@ -68,6 +70,15 @@ pub struct FieldSelection {
     of: String,
     #[serde(default)]
     paths: Vec<String>,
+}
+
+/// Names a Service and the workload behind it.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+#[serde(rename = "Selects")]
+#[non_exhaustive]
+pub struct ServiceSelection {
+    service: String,
+    workload: String,
 }
 
 /// Requires a field to have a given value.
@@ -126,6 +137,15 @@ impl ObjectRule {
                 protected.find_map(|old| describe_first_difference(old, after, &|_| true, lang))
             }
             ObjectRule::NothingWeakened(allowances) => allowances.find_violation(evidence, lang),
+            ObjectRule::Selects(ServiceSelection { service, workload }) => {
+                let selects_only_it = |service: &ObjectFields| {
+                    let selected: Vec<&ObjectFields> =
+                        after.iter().filter(|other| selects_pods_of(service, other)).collect();
+                    matches!(selected[..], [only] if only.matches(workload))
+                };
+                let mut services = after.iter().filter(|object| object.matches(service));
+                (!services.any(selects_only_it)).then(String::new)
+            }
             ObjectRule::May(rule) => rule.find_violation(&run.seen()?.model, lang),
             ObjectRule::MayOnly(rule) => rule.find_violation(&run.seen()?.model, lang),
             ObjectRule::Holds(predicate) => {
@@ -234,13 +254,9 @@ impl FieldRequirement {
                 && self.at_most.as_ref().is_none_or(|max| is_less_or_equal(value, max))
         };
         let has_value = |object: &&ObjectFields| {
-            object
-                .values
-                .iter()
-                .chain(object.implied_requests.iter().map(|(field, value)| (field, value)))
-                .any(|(field, value)| {
-                    object.is_field_under_path(field, &self.path) && fits(field, value)
-                })
+            object.values.iter().chain(object.implied.iter()).any(|(field, value)| {
+                object.is_field_under_path(field, &self.path) && fits(field, value)
+            })
         };
         let selected: Vec<&ObjectFields> =
             objects.iter().filter(|object| object.matches(&self.of)).collect();

@@ -117,13 +117,20 @@ impl GradeReport {
         let rules = exercise.rules.iter().map(|rule| {
             (rule.name.clone(), names_a_field(&rule.that).then_some(GradingMessage::OtherState))
         });
+        // The cases of generated incidents have names only in English, and each check's sentence covers its case.
+        if super::practice::Request::from_id(&exercise.id).is_some() {
+            self.lines.iter_mut().for_each(|line| line.case = None);
+        }
         for (name, message) in checks.chain(rules) {
-            let failed = self
-                .lines
-                .iter_mut()
-                .find(|line| !line.held && line.name == name && !line.seen.is_empty());
-            if let Some((line, message)) = failed.zip(message) {
-                message.text(exercise.lang).clone_into(&mut line.seen);
+            let stated =
+                exercise.incident.as_ref().and_then(|incident| incident.otherwise.get(&name));
+            let stated = stated.map(|consequence| consequence.text(exercise.lang));
+            let text = stated.or(message.map(|message| message.text(exercise.lang)));
+            let failed = self.lines.iter_mut().find(|line| {
+                !line.held && line.name == name && (stated.is_some() || !line.seen.is_empty())
+            });
+            if let Some((line, text)) = failed.zip(text) {
+                text.clone_into(&mut line.seen);
             }
         }
     }

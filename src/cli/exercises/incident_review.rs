@@ -1,7 +1,6 @@
 //! Prints the review of an incident, and takes the incident back to one of its commands.
 
 use crate::course::Exercise;
-use crate::course::exercise_revision::workspace_path;
 use crate::course::learner_progress::{ExerciseState, LearnerProgress};
 use crate::course::review::{self, Effect, ReviewText};
 use crate::texts::Key as _;
@@ -58,12 +57,13 @@ pub(crate) fn retry(
     let is_finished =
         matches!(progress.state(&exercise.id), ExerciseState::Done | ExerciseState::Skipped);
     let journal = exercise.learner_text(&InputSources::new(lang));
-    let (copy, shortened) = match review::retry(exercise, &journal, number, is_finished) {
+    let (copies, shortened) = match review::retry(exercise, &journal, number, is_finished) {
         Ok(files) => files,
         Err(error) => return Ok(report_failure(screen, &error, CliExit::Usage)),
     };
-    let copy = workspace_path(exercise, copy);
-    for (file, text) in [(&copy, &journal), (&exercise.desk_file(), &shortened)] {
+    let (copy, desk_file) = (copies.last().cloned().unwrap_or_default(), exercise.desk_file());
+    for (file, text) in copies.iter().map(|copy| (copy, &journal)).chain([(&desk_file, &shortened)])
+    {
         learner_workspace::write_file(file, text)
             .map_err(|error| write_error_mapper(file)(error).report(screen))?;
     }

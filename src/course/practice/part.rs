@@ -81,6 +81,8 @@ pub(super) struct Requirement<T> {
     pub(super) en: Option<String>,
     pub(super) that: Spanned<T>,
     #[serde(default)]
+    pub(super) otherwise: Option<BilingualText>,
+    #[serde(default)]
     pub(super) case: Option<String>,
     #[serde(default)]
     pub(super) meanwhile: bool,

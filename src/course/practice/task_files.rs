@@ -3,7 +3,7 @@
 use crate::exercise_schema::BilingualText;
 use crate::kernel::{OrderedMap, Span};
 use crate::scenario::syntax_tree::SyntaxNode;
-use crate::texts::{Key as _, Lang};
+use crate::texts::{Key as _, Lang, wrap_words};
 
 use super::Files;
 use super::manifests::qualify;
@@ -82,7 +82,18 @@ fn timing(parts: &Parts) -> Ron {
         ),
         ("settle", longest(40, |part| part.body.settle.0)),
         ("watch", longest(20, |part| part.body.watch.0)),
+        ("otherwise", Ron::Map(parts.iter().flat_map(consequences).collect())),
     ])
+}
+
+/// What the failure of each of a part's checks and rules means, where the part says so.
+fn consequences(part: &Part) -> impl Iterator<Item = (String, Ron)> {
+    let checks = part.body.checks.iter().map(|check| (&check.name, &check.otherwise));
+    let rules = part.body.rules.iter().map(|rule| (&rule.name, &rule.otherwise));
+    checks.chain(rules).filter_map(|(name, text)| {
+        let BilingualText { tr, en } = text.as_ref()?;
+        Some((part.unique_name(name), Ron::record([("tr", Ron::text(tr)), ("en", Ron::text(en))])))
+    })
 }
 
 /// One text of each cause, numbered if they differ.
@@ -101,22 +112,9 @@ fn task(parts: &Parts, lang: Lang) -> String {
     let Body { title, story, .. } = &parts.application.body;
     let demand = if parts.causes.len() > 1 { PracticeText::TaskOfTwo } else { PracticeText::Task };
     let symptoms = join(parts, lang, |body| Some(&body.symptom));
-    let paragraphs = [story.text(lang), &symptoms, demand.text(lang)].map(wrap);
+    let paragraphs = [story.text(lang), &symptoms, demand.text(lang)]
+        .map(|text| wrap_words(text, TASK_COLUMNS).join("\n"));
     format!("# {}\n\n{}\n", title.text(lang), paragraphs.join("\n\n"))
-}
-
-fn wrap(paragraph: &str) -> String {
-    let mut lines: Vec<String> = Vec::new();
-    for word in paragraph.split_whitespace() {
-        match lines
-            .last_mut()
-            .filter(|line| line.chars().count() + word.chars().count() < TASK_COLUMNS)
-        {
-            Some(line) => line.extend([" ", word]),
-            None => lines.push(word.to_owned()),
-        }
-    }
-    lines.join("\n")
 }
 
 /// Rejects a check that would never run, and a name that is ambiguous or refers to nothing.
@@ -143,7 +141,7 @@ fn validate_names(cause: &Part, parts: &Parts) -> Result<(), Problem> {
         if rule.case.is_some() || rule.meanwhile {
             find(
                 if rule.meanwhile { "meanwhile" } else { "case" },
-                &["name", "tr", "en", "that"],
+                &["name", "tr", "en", "that", "otherwise"],
                 rule.that.span.start,
             )?;
         }

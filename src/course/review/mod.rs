@@ -8,11 +8,13 @@ mod report;
 
 use crate::exercise_attempt::FIRST_SEED;
 use crate::exercise_files::load_graded_files;
+use crate::exercise_revision::workspace_path;
 use crate::exercise_schema::Exercise;
 use crate::grading::{Submission, start_run};
 use crate::grading_cases::GradingRun;
 use crate::grading_runs::{Detail, run_checks_and_rules};
 use crate::kernel::{SimTime, Span};
+use crate::learner_progress::fingerprint;
 use crate::practice::{self, Request};
 use crate::ron_loader::render_load_errors;
 use crate::scenario::plan::Plan;
@@ -22,10 +24,8 @@ use commands::Journal;
 use effects::{Replay, Replays, Selection};
 pub use report::{Effect, ReviewText};
 
-/// The file in which "try again" keeps the journal that solved the incident.
+/// The file in which "try again" keeps the last journal that solved the incident.
 pub const SOLVED_FILE: &str = "journal.solved.txt";
-/// The file in which it keeps any other journal.
-const ABANDONED_FILE: &str = "journal.abandoned.txt";
 /// A longer journal is reviewed in this many groups of consecutive commands.
 const MAX_PARTS: u64 = 16;
 /// The number of parts times the length of the run stays below this.
@@ -76,7 +76,7 @@ pub fn parse_retry(line: &str) -> Option<usize> {
     is_retry.then(|| words.next().and_then(|word| word.parse().ok()).unwrap_or(0))
 }
 
-/// Returns the file in which to keep a journal, and the journal as it was before the command with this number.
+/// Returns the files in which to keep a journal, and the journal as it was before the command with this number.
 ///
 /// Errors: there is no such command, or the incident is still open.
 pub fn retry(
@@ -84,7 +84,7 @@ pub fn retry(
     text: &str,
     number: usize,
     is_finished: bool,
-) -> Result<(&'static str, String), String> {
+) -> Result<(Vec<String>, String), String> {
     if exercise.incident.is_none() || !is_finished {
         return Err(ReviewText::NotFinished.text(exercise.lang).to_owned());
     }
@@ -95,7 +95,10 @@ pub fn retry(
             .fill(exercise.lang, &[("count", journal.commands.len().to_string())])
     })?;
     let is_solved = replay(exercise, text.to_owned())?.failed_checks.is_empty();
-    Ok((if is_solved { SOLVED_FILE } else { ABANDONED_FILE }, shortened))
+    // The name depends on the text, so that no attempt replaces another.
+    let name: String = fingerprint(text).chars().take(8).collect();
+    let names = [Some(format!("journal.{name}.txt")), is_solved.then(|| SOLVED_FILE.to_owned())];
+    Ok((names.iter().flatten().map(|name| workspace_path(exercise, name)).collect(), shortened))
 }
 
 fn load_plan(exercise: &Exercise, journal: String) -> Result<Plan, String> {

@@ -10,7 +10,7 @@ use crate::api::{Kind, base64};
 use crate::kernel::OrderedMap;
 use crate::texts::{Key as _, Lang};
 
-use super::equivalent_values::is_equivalent;
+use super::equivalent_values::{effective_value, is_equivalent};
 use super::grading_texts::GradingMessage;
 use super::object_fields::{ObjectFields, PathSegments, format_path};
 use super::object_rules::{RuleInputs, find_same_object};
@@ -128,7 +128,10 @@ impl Comparison<'_> {
             .is_some_and(|prefix| !old.values.keys().any(|other| other.starts_with(prefix)));
         let is_exempt = is_in_new_container && weakening != Weakening::Security
             || *path == ["spec", "replicas"] && self.is_autoscaled(new);
-        (!is_exempt && direction.is_violated(earlier, later)).then_some(weakening)
+        // An amount that is no longer written may still apply, as a default or from a LimitRange.
+        let amount = effective_value(new, path).filter(|_| direction.compares_amounts());
+        (!is_exempt && direction.is_violated(earlier, amount.as_ref().or(later)))
+            .then_some(weakening)
     }
 
     /// A deleted object may live on under another name; that one is then taken out of `added`.
@@ -214,7 +217,7 @@ fn secret_values(objects: &[ObjectFields]) -> impl Iterator<Item = &Value> {
 }
 
 /// Whether a Service would send requests to the pods of a workload.
-fn selects_pods_of(service: &ObjectFields, workload: &ObjectFields) -> bool {
+pub(super) fn selects_pods_of(service: &ObjectFields, workload: &ObjectFields) -> bool {
     if service.kind != Kind::Service {
         return false;
     }

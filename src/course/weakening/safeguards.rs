@@ -149,6 +149,10 @@ pub(super) fn kind_safeguard(kind: Kind) -> Option<Weakening> {
 }
 
 impl Direction {
+    pub(super) fn compares_amounts(self) -> bool {
+        matches!(self, AtLeast | AtMost)
+    }
+
     pub(super) fn is_violated(self, old: Option<&Value>, new: Option<&Value>) -> bool {
         // A percentage can be compared only with another one.
         let amount = |value: &Value| match value.as_str().and_then(|text| text.strip_suffix('%')) {

@@ -168,10 +168,14 @@ pub(super) fn lookup_by_image<'a, T>(
     image: &str,
 ) -> Option<&'a T> {
     let named = image.split('@').next().unwrap_or(image);
-    overrides.get(image).or_else(|| overrides.get(named)).or_else(|| {
+    let found = overrides.get(image).or_else(|| overrides.get(named)).or_else(|| {
         let (name, tag) = named.rsplit_once(':')?;
         // A colon before a slash belongs to a registry's port, not to a tag.
         if tag.contains('/') { None } else { overrides.get(name) }
+    });
+    found.or_else(|| {
+        let familiar = crate::programs::reference::familiar_name(image);
+        (familiar != image).then(|| lookup_by_image(overrides, familiar))?
     })
 }
 

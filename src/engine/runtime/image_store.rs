@@ -92,7 +92,9 @@ impl ImageStore {
     }
 
     fn should_fail_pull(&self, image: &str) -> bool {
-        self.all_failing || self.failing.iter().any(|pattern| matches_image(pattern, image))
+        let names = [image, crate::programs::reference::familiar_name(image)];
+        let matches = |pattern: &Str| names.iter().any(|name| matches_image(pattern, name));
+        self.all_failing || self.failing.iter().any(matches)
     }
 
     /// The start time and duration of this pod's current pull.

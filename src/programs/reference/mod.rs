@@ -118,6 +118,13 @@ fn split_reference(image: &str) -> (&str, &str, &str) {
     (host, repository.strip_prefix("library/").unwrap_or(repository), tag)
 }
 
+/// An image of Docker Hub without the parts that are implied: `nginx:1.27` for `docker.io/library/nginx:1.27`.
+pub fn familiar_name(image: &str) -> &str {
+    let name = ["docker.io/", "index.docker.io/"].iter().find_map(|host| image.strip_prefix(host));
+    let name = name.unwrap_or(image);
+    name.strip_prefix("library/").unwrap_or(name)
+}
+
 /// Returns the repository of an image, such as `prom/prometheus`, without the registry, tag or digest.
 pub fn repository(image: &str) -> &str {
     split_reference(image).1

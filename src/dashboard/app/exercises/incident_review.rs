@@ -1,6 +1,5 @@
 //! The review of a solved or skipped incident, and going back to one of its commands.
 
-use crate::course::exercise_revision::workspace_path;
 use crate::course::review::{self, Effect, Review, ReviewText};
 use crate::course::{Exercise, ExerciseState};
 use crate::dashboard::app::build_screen::PageCache;
@@ -110,14 +109,13 @@ impl Exercises {
         let is_finished = !is_exam && matches!(state, ExerciseState::Done | ExerciseState::Skipped);
         let journal = session.journal.text.clone();
         match review::retry(&session.exercise, &journal, number, is_finished) {
-            Ok((copy, text)) => {
-                let copy = workspace_path(&session.exercise, copy);
-                let notice = ReviewText::Retried.fill(
-                    ui.display.lang,
-                    &[("number", number.to_string()), ("file", copy.clone())],
-                );
+            Ok((copies, text)) => {
+                let copy = copies.last().cloned().unwrap_or_default();
+                let notice = ReviewText::Retried
+                    .fill(ui.display.lang, &[("number", number.to_string()), ("file", copy)]);
                 session.review.review = None;
-                ui.effects.push(HostEffect::Journal { file: copy, text: journal });
+                let keep = |file| HostEffect::Journal { file, text: journal.clone() };
+                ui.effects.extend(copies.into_iter().map(keep));
                 ui.effects.push(HostEffect::Write { file: session.exercise.desk_file(), text });
                 ui.notify(Role::Mark, notice);
             }

@@ -65,7 +65,9 @@ impl InitialSnapshot {
             let Some(index) = indexes.get(&node.metadata.name) else { continue };
             let runtime = &mut cluster.nodes[*index].runtime;
             let images = node.status.images.iter().flat_map(|image| &image.names);
-            images.for_each(|name| runtime.keep_image(short_image_name(name)));
+            images.for_each(|name| {
+                runtime.keep_image(crate::programs::reference::familiar_name(name).into())
+            });
         }
         let mut objects = Vec::with_capacity(self.objects.len() + indexes.len());
         for object in &self.objects {
@@ -124,13 +126,6 @@ impl InitialSnapshot {
         let image = MvccStore::beginning(objects.iter().flat_map(etcd_keys::etcd_entries));
         cluster.etcd = cluster.etcd.clone().restored(&image);
     }
-}
-
-/// Converts the full image name that a node reports to the short form used in manifests.
-fn short_image_name(name: &Str) -> Str {
-    let short =
-        ["docker.io/library/", "docker.io/"].iter().find_map(|prefix| name.strip_prefix(prefix));
-    short.map_or_else(|| name.clone(), Str::from)
 }
 
 /// Updates a pod's status with the container IDs and image names of this run.
