@@ -107,6 +107,16 @@ super::codes! {
         page: "RON'da tek tırnak tek bir karakter içindir ('x'); metinler çift tırnak ister (\"x\").",
               "In RON single quotes hold one character ('x'); strings need double quotes (\"x\").";
     }
+    RON_FOREIGN_COMMENT = "P0167" {
+        "senaryolarda `{found}` yorum başlatmaz", "`{found}` begins no comment in a scenario";
+        page: "Senaryo dosyalarında yorumlar `//` ile başlar ya da `/*` ile `*/` arasına yazılır. `#` yalnızca YAML'de geçerlidir.",
+              "In a scenario, a comment begins with `//` or stands between `/*` and `*/`. `#` is valid only in YAML.";
+    }
+    RON_DECIMAL_COMMA = "P0168" {
+        "ondalık sayılar virgülle değil, noktayla yazılır: `{found}`", "a decimal number needs a point, not a comma: `{found}`";
+        page: "Virgül değerleri birbirinden ayırır; bu yüzden `0,9` iki ayrı değer olarak okunur. `0.9` yazın.",
+              "A comma separates values, so `0,9` is read as two of them. Write `0.9`.";
+    }
     RON_UNIT = "P0165" {
         "birimli değerler tırnak içinde yazılır: `{found}`", "values with a unit need quotes: `{found}`";
         help: "\"{found}\" yazın", "write \"{found}\"";

@@ -3,6 +3,7 @@
 
 mod apply_entries;
 mod common_mistake_hints;
+mod follow_on_errors;
 mod fragments;
 mod from_dump;
 mod group_manifests_by_argument;
@@ -11,6 +12,7 @@ mod program_catalog_entries;
 mod read_source_files;
 mod redacted_diagnostics;
 mod rendered_charts;
+mod value_suggestions;
 
 use crate::kernel::OrderedMap;
 use crate::programs::Catalog;
@@ -55,7 +57,13 @@ impl<T> LoadOutcome<T> {
     /// Discards the value if there are errors.
     fn new(value: Option<T>, files: SourceFiles, diagnostics: Diagnostics) -> LoadOutcome<T> {
         let value = value.filter(|_| !diagnostics.has_errors());
-        LoadOutcome { value, files, diagnostics: diagnostics.into_sorted() }
+        let diagnostics =
+            follow_on_errors::remove_follow_on_errors(diagnostics.into_sorted(), &files);
+        let diagnostics = diagnostics
+            .into_iter()
+            .map(|error| value_suggestions::add_suggestion(error, &files))
+            .collect();
+        LoadOutcome { value, files, diagnostics }
     }
 
     /// Whether any diagnostic is an error.

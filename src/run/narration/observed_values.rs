@@ -40,7 +40,14 @@ pub fn describe_observed(observed: &str, lang: Lang) -> String {
 /// Describes the labeled parts of an `all` or `any`. The leading backtick is already stripped.
 fn describe_labeled_parts(parts: &str, lang: Lang) -> String {
     let part = |part: &str| match part.split_once("`: ") {
-        Some((label, observed)) => format!("{label}: {}", describe_observed(observed, lang)),
+        Some((label, observed)) => {
+            // The observed value tells what was asked of it, so `ready(deployment/web)` needs only its subject.
+            let subject =
+                label.rsplit_once('(').map_or(label, |(_, rest)| rest.trim_end_matches(')'));
+            let subject =
+                if subject.is_empty() || label.starts_with("answer(") { label } else { subject };
+            format!("{subject}: {}", describe_observed(observed, lang))
+        }
         None => part.to_owned(),
     };
     parts.split("; `").map(part).collect::<Vec<_>>().join("; ")

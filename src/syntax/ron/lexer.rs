@@ -150,6 +150,18 @@ impl<'t> Lexer<'t, '_> {
                 self.offset += rest.find('\n').unwrap_or(rest.len());
             } else if rest.starts_with("/*") {
                 self.skip_block_comment();
+            } else if let Some(sign) = ["#", "--"]
+                .into_iter()
+                .find(|sign| rest.starts_with(sign) && !rest.starts_with("#!"))
+            {
+                let location = SourceLocation {
+                    file: self.id,
+                    span: Span::new(self.offset, self.offset + sign.len()),
+                };
+                let error = Diagnostic::error(&ron_syntax::RON_FOREIGN_COMMENT, location)
+                    .arg("found", sign);
+                self.report_once(Some(error.suggest(["//".to_owned()])));
+                self.offset += rest.find('\n').unwrap_or(rest.len());
             } else if rest.starts_with("```") {
                 let location =
                     SourceLocation { file: self.id, span: Span::new(self.offset, self.offset + 3) };

@@ -106,7 +106,7 @@ pub(super) fn warn_dump_without_nodes(manifests: &[Manifest], diagnostics: &mut 
 }
 
 /// The value of the placeholder `name`.
-fn text_argument<'d>(diagnostic: &'d Diagnostic, name: &str) -> &'d str {
+pub(super) fn text_argument<'d>(diagnostic: &'d Diagnostic, name: &str) -> &'d str {
     match diagnostic.args.iter().find(|(key, _)| *key == name) {
         Some((_, PlaceholderValue::Text(text))) => text,
         Some((_, PlaceholderValue::Words(_))) | None => "",

@@ -1,0 +1,118 @@
+//! Removes the errors that only follow from another one.
+//!
+//! Loading goes on after a value that cannot be read, so that one run reports every mistake. The value is then
+//! missing, and later checks must not report that as a second mistake.
+
+use super::common_mistake_hints::text_argument;
+use crate::scenario::diagnostic::{Diagnostic, Severity};
+use crate::scenario::source::SourceFiles;
+use crate::texts::Lang;
+use crate::texts::diagnostics::{schema_mismatch, unknown_names};
+
+/// Only this many errors are compared with each other, because that takes quadratic time.
+const MAX_CAUSES: usize = 50;
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Stage {
+    File,
+    Syntax,
+    Schema,
+    Validation,
+    Meaning,
+}
+
+/// The stage that reports an error, which the number of its code tells.
+fn stage(error: &Diagnostic) -> Stage {
+    match error.code.code[1..].parse::<u32>().unwrap_or(u32::MAX) {
+        0..100 => Stage::File,
+        100..170 => Stage::Syntax,
+        170..300 => Stage::Schema,
+        300..400 => Stage::Validation,
+        _ => Stage::Meaning,
+    }
+}
+
+pub(super) fn remove_follow_on_errors(
+    all: Vec<Diagnostic>,
+    files: &SourceFiles,
+) -> Vec<Diagnostic> {
+    let errors = all
+        .iter()
+        .filter(|error| error.severity == Severity::Error && stage(error) < Stage::Meaning);
+    let causes: Vec<Diagnostic> = errors.take(MAX_CAUSES).cloned().collect();
+    let follows = |error: &Diagnostic| {
+        causes.iter().any(|cause| cause != error && follows_from(error, cause, files))
+    };
+    all.into_iter().filter(|error| error.severity != Severity::Error || !follows(error)).collect()
+}
+
+fn follows_from(error: &Diagnostic, cause: &Diagnostic, files: &SourceFiles) -> bool {
+    let (span, file) = (
+        error.place.span,
+        files.get(error.place.file).filter(|_| error.place.file == cause.place.file),
+    );
+    let encloses_cause =
+        file.is_some() && span.start <= cause.place.span.start && cause.place.span.end <= span.end;
+    let touches_cause = file.is_some() && span.end == cause.place.span.start;
+    let is_missing_field = error.code == &schema_mismatch::MISSING_FIELD;
+    match stage(error) {
+        Stage::File | Stage::Syntax => false,
+        Stage::Schema if stage(cause) == Stage::Syntax => touches_cause,
+        Stage::Schema | Stage::Validation => {
+            let is_about_absence = is_missing_field || stage(error) == Stage::Validation;
+            file.is_some() && is_about_absence && names_misspelled_field(error, cause)
+                // A Service's port is also the default of its `targetPort`.
+                || is_missing_field && encloses_cause && text_argument(error, "field") == "targetPort"
+        }
+        Stage::Meaning => {
+            encloses_cause && span.start < span.end || names_lost_definition(error, cause, files)
+        }
+    }
+}
+
+/// Whether `error` misses the field that `cause` has misspelled.
+fn names_misspelled_field(error: &Diagnostic, cause: &Diagnostic) -> bool {
+    let intended =
+        cause.suggestions.first().filter(|_| cause.code == &schema_mismatch::UNKNOWN_FIELD);
+    let message = error.message(Lang::En);
+    let is_absence = error.code == &schema_mismatch::MISSING_FIELD || message.contains(" no ");
+    intended.is_some_and(|field| {
+        is_absence && message.split(|ch: char| !ch.is_alphanumeric()).any(|word| word == field)
+    })
+}
+
+/// Whether `error` misses a name that the part with `cause` may have defined.
+fn names_lost_definition(error: &Diagnostic, cause: &Diagnostic, files: &SourceFiles) -> bool {
+    let section = match error.code {
+        code if code == &unknown_names::UNKNOWN_TRAFFIC => "traffic",
+        code if code == &unknown_names::UNKNOWN_NODE || code == &unknown_names::UNKNOWN_ZONE => {
+            "cluster"
+        }
+        code if code == &unknown_names::UNKNOWN_OBJECT
+            || code == &unknown_names::UNKNOWN_SERVICE =>
+        {
+            "apply"
+        }
+        _ => return false,
+    };
+    let path = [text_argument(cause, "path"), text_argument(cause, "owner")].concat();
+    let is_misspelled_section =
+        path == "scenario" && cause.suggestions.iter().any(|name| name == section);
+    if stage(cause) == Stage::File || is_misspelled_section || path.starts_with(section) {
+        return true;
+    }
+    // The name may be in an entry that was dropped, or in a manifest that was.
+    let name = text_argument(error, "name").rsplit('/').next().unwrap_or_default().to_lowercase();
+    let Some(file) = files.get(cause.place.file) else { return false };
+    let text = file.slice(file.whole()).to_lowercase();
+    let is_name_part = |ch: char| ch.is_alphanumeric() || "-._".contains(ch);
+    let is_defined = text.match_indices("name").any(|(at, key)| {
+        let value = text[at + key.len()..].trim_start_matches(['"', '\'', ':', '=', ' ']);
+        value.strip_prefix(&name).is_some_and(|rest| !rest.starts_with(is_name_part))
+    });
+    let is_in_scenario = ["traffic", "steps", "expect", "cluster", "bookmarks"]
+        .iter()
+        .any(|section| path.starts_with(section));
+    !is_in_scenario && is_defined
+        || stage(cause) == Stage::Syntax && cause.place.file == error.place.file
+}

@@ -1,0 +1,93 @@
+//! Suggests the form in which a mistyped value of a scenario was probably meant.
+
+use super::common_mistake_hints::text_argument;
+use crate::scenario::diagnostic::Diagnostic;
+use crate::scenario::source::{SourceFiles, SourceLocation, Span};
+use crate::texts::Key as _;
+use crate::texts::Lang;
+use crate::texts::diagnostics::ron_syntax;
+use crate::texts::diagnostics::schema_mismatch::{self, ValueTypeName};
+
+pub(super) fn add_suggestion(error: Diagnostic, files: &SourceFiles) -> Diagnostic {
+    let file = files
+        .get(error.place.file)
+        .filter(|file| super::classify_manifest_name(&file.name) == Some(false));
+    let Some(file) = file.filter(|_| error.suggestions.is_empty()) else { return error };
+    if let Some(span) = find_decimal_comma(&error, file.slice(file.whole())) {
+        let number = file.slice(span);
+        let error = Diagnostic::error(
+            &ron_syntax::RON_DECIMAL_COMMA,
+            SourceLocation { span, ..error.place },
+        );
+        return error.arg("found", number).suggest([number.replace(',', ".")]);
+    }
+    let suggestion = intended_value(&error, file.slice(error.place.span));
+    error.suggest(suggestion)
+}
+
+/// The span of a number such as `0,9`, which was read as one value too many.
+fn find_decimal_comma(error: &Diagnostic, text: &str) -> Option<Span> {
+    let Span { start, end } = error.place.span;
+    let comma = if error.code == &schema_mismatch::WRONG_COUNT {
+        start + text.get(start..end)?.find(',')?
+    } else {
+        start.checked_sub(1).filter(|_| error.code == &ron_syntax::RON_MIXED)?
+    };
+    let (before, after) = (text.get(..comma)?, text.get(comma..)?.strip_prefix(',')?);
+    let whole = before.bytes().rev().take_while(u8::is_ascii_digit).count();
+    let fraction = after.bytes().take_while(u8::is_ascii_digit).count();
+    (whole > 0 && fraction > 0).then(|| Span::new(comma - whole, comma + 1 + fraction))
+}
+
+fn intended_value(error: &Diagnostic, source: &str) -> Option<String> {
+    let value = source.trim_matches('"');
+    let is_number = value.parse::<f64>().is_ok_and(f64::is_finite);
+    let is_word =
+        !value.is_empty() && value.chars().all(|ch| ch.is_alphanumeric() || "-_.".contains(ch));
+    let expects = |name: ValueTypeName| {
+        error
+            .words(Lang::En)
+            .iter()
+            .any(|(key, text)| *key == "expected" && text == name.text(Lang::En))
+    };
+    let is_rate = text_argument(error, "path").ends_with(".rate");
+    match error.code {
+        code if code == &ron_syntax::RON_CHARACTER => [("=", ":"), (";", ",")]
+            .iter()
+            .find_map(|(sign, intended)| (*sign == source).then(|| (*intended).to_owned())),
+        code if code == &ron_syntax::BAD_DURATION && is_number => Some(format!("\"{value}s\"")),
+        code if code == &ron_syntax::BAD_RATIO => {
+            let percent = value
+                .trim_matches('%')
+                .parse::<f64>()
+                .ok()
+                .filter(|percent| (0.0..=100.0).contains(percent))?;
+            Some(
+                format!("{:.6}", percent / 100.0)
+                    .trim_end_matches('0')
+                    .trim_end_matches('.')
+                    .to_owned(),
+            )
+        }
+        code if code != &schema_mismatch::WRONG_TYPE
+            && code != &schema_mismatch::UNKNOWN_VARIANT =>
+        {
+            None
+        }
+        _ if is_rate && is_number => Some(format!("constant({value})")),
+        _ if is_word && !is_number && text_argument(error, "choices").contains("host_of") => {
+            Some(format!("node({value:?})"))
+        }
+        _ if is_word && expects(ValueTypeName::Text) => Some(format!("{value:?}")),
+        _ if is_number
+            && value != source
+            && (expects(ValueTypeName::Integer) || expects(ValueTypeName::Number)) =>
+        {
+            Some(value.to_owned())
+        }
+        _ if expects(ValueTypeName::List) && !is_number && !source.contains('\n') => {
+            Some(format!("[{source}]"))
+        }
+        _ => None,
+    }
+}
