@@ -85,6 +85,7 @@ pub(crate) const VERBS: &[Verb] = &[
     set::IMAGE,
     set::ENV,
     set::RESOURCES,
+    set::SELECTOR,
     set::SERVICE_ACCOUNT,
     explain::VERB,
     get::VERB,
@@ -156,7 +157,6 @@ pub(crate) const UNSUPPORTED: &[&str] = &[
     "kustomize",
     "options",
     "plugin",
-    "set selector",
     "set subject",
 ];
 

@@ -1,6 +1,9 @@
 //! Helpers shared by the verbs that modify objects.
 
 use prova_protocol::{merge_patch, strategic_merge};
+use prova_syntax::diagnostic::{Diagnostics, Severity};
+use prova_syntax::source::{FileId, SourceFile};
+use prova_syntax::yaml::parse_yaml_documents;
 use serde_json::Value;
 
 use crate::api_client::{MERGE_PATCH, STRATEGIC_PATCH};
@@ -106,14 +109,30 @@ pub(super) fn parse_int_or_string(text: &str) -> Value {
 }
 
 /// Parses a flag's value as JSON.
-pub(super) fn parse_json(flag: &str, text: &str) -> Result<Value> {
+fn parse_json(text: &str) -> Result<Value> {
     serde_json::from_str(text).or_else(|error| {
-        let yaml = crate::error::not_built_in_message(&format!("YAML in --{flag}"));
-        fail(format!(
-            "unable to parse {} as JSON: {error}\n{yaml}",
-            crate::go_formatting::quote(text)
-        ))
+        fail(format!("unable to parse {} as JSON: {error}", crate::go_formatting::quote(text)))
     })
+}
+
+/// Parses a patch as YAML, unless it begins with a brace.
+///
+/// Source: kubectl 1.34, which rejects `-p '{spec: {type: NodePort}}'` as invalid JSON.
+pub(super) fn parse_patch(text: &str) -> Result<Value> {
+    if text.trim_start().starts_with('{') || serde_json::from_str::<Value>(text).is_ok() {
+        return parse_json(text);
+    }
+    let (file, mut problems) = (SourceFile::new("patch", text), Diagnostics::new());
+    let documents = parse_yaml_documents(&file, (FileId::default(), file.whole()), &mut problems);
+    match problems.iter().find(|problem| problem.severity == Severity::Error) {
+        Some(error) => fail(format!(
+            "unable to parse {}: yaml: line {}: {}",
+            crate::go_formatting::quote(text),
+            file.line_of(error.place.span.start),
+            error.message(prova_i18n::Lang::En)
+        )),
+        None => Ok(documents.first().map_or(Value::Null, |document| document.root.json())),
+    }
 }
 
 /// Applies `--overrides` to a generated object.
@@ -121,7 +140,7 @@ pub(super) fn apply_overrides(args: &KubectlArgs, object: &mut Value) -> Result 
     if args.get_str("overrides").is_empty() {
         return Ok(());
     }
-    let patch = parse_json("overrides", args.get_str("overrides"))?;
+    let patch = parse_json(args.get_str("overrides"))?;
     let schema = prova_protocol::schema::Schema::built_in("v1", object.str_at("kind"));
     *object = super::patch::apply_locally(
         args.get("override-type").unwrap_or("merge"),

@@ -11,7 +11,7 @@ use crate::go_formatting::quote;
 use crate::invocation_state_machine::IoRequest;
 use crate::object_selection::SelectOptions;
 use crate::output_formats::{self, Printer};
-use crate::verbs::mutation_helpers::parse_json;
+use crate::verbs::mutation_helpers::parse_patch;
 use crate::verbs::{FILE_FLAGS, Verb, WRITE_FLAGS};
 
 pub(super) const VERB: Verb = Verb {
@@ -37,7 +37,7 @@ fn run(cx: &mut Context<'_>) -> Result {
                 "must specify --patch or --patch-file containing the contents of the patch",
             );
         }
-        (text, "") => parse_json("patch", text)?,
+        (text, "") => parse_patch(text)?,
         ("", file) => read_patch(cx, file)
             .map_err_message(|error| format!("unable to read patch file: {error}"))?,
         _ => return fail("cannot specify --patch and --patch-file together"),

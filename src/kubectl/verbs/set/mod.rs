@@ -1,6 +1,7 @@
-//! `kubectl set`: changes to the pod template of a workload.
+//! `kubectl set`: changes to the pod template of a workload, and to the selector of a Service.
 
 mod env;
+mod selector;
 
 use prova_protocol::kubectl_rules::pod_template::{set_image, update_matching_containers};
 use serde_json::Value;
@@ -14,6 +15,7 @@ use crate::verbs::mutation_helpers::{self, reject_all_with_selector, split_objec
 use crate::verbs::{FILE_FLAGS, Verb, WRITE_FLAGS, create, target_pod};
 
 pub(super) use env::ENV;
+pub(super) use selector::SELECTOR;
 
 const FLAGS: &str = "all l/selector= !local !record";
 
