@@ -47,3 +47,49 @@ pub(super) fn report_unknown_id(
     screen.error(&format!("{}: {text}", CliMessage::Error.text(screen.lang)));
     CliExit::Usage
 }
+
+/// The chapter that teaches the topic of a scenario that no chapter mentions, by the start of its name.
+const RELATED_CHAPTERS: [(&str, &[&str]); 16] = [
+    ("01", &["before-kubernetes", "with-kubernetes"]),
+    ("04", &["api-flood", "asked-again", "stolen-node", "who-deleted"]),
+    ("05", &["replication-controller"]),
+    ("06", &["device", "extended-resources", "preemption"]),
+    ("07", &["graceful-shutdown", "restart-rules"]),
+    ("09", &["proxy-modes"]),
+    ("11", &["etcd-"]),
+    ("12", &["raft/", "two-managers"]),
+    ("13", &["bugs/"]),
+    ("15", &["node-shutdown", "node-upgrade"]),
+    ("16", &["storage-capacity", "zonal-volume"]),
+    ("17", &["scale"]),
+    ("18", &["fault-tour", "own-cluster"]),
+    ("19", &["cron-job"]),
+    ("20", &["full-disk", "inodes-and-pids", "resize-pod"]),
+    ("21", &["gateway", "ingress", "network-policy"]),
+];
+
+/// The chapter with the most passages about a scenario, or else with the most mentions of it, and the number
+/// of those passages.
+pub(crate) fn chapter_of_scenario(scenario: &str) -> Option<(String, usize)> {
+    let passage = format!("{{{{#an {scenario} ");
+    let mentions = [
+        format!("\"{scenario}\""),
+        format!("`{scenario}`"),
+        format!("run {scenario}`"),
+        format!(" {scenario}: "),
+        format!(" {scenario} \""),
+    ];
+    let relevance = |id: String| {
+        let (_, text, _) = crate::course::chapter::chapter_source(&id, crate::texts::Lang::Tr)?;
+        let mentioned: usize = mentions.iter().map(|mention| text.matches(mention).count()).sum();
+        (mentioned > 0).then(|| ((text.matches(&passage).count(), mentioned), id))
+    };
+    let related = || {
+        let covers = |names: &[&str]| names.iter().any(|name| scenario.starts_with(name));
+        let (number, _) = RELATED_CHAPTERS.iter().find(|(_, names)| covers(names))?;
+        Some(((0, 0), chapter_ids().into_iter().find(|id| id.starts_with(number))?))
+    };
+    let mentioning = chapter_ids().into_iter().rev().filter_map(relevance);
+    let ((passages, _), id) = mentioning.max_by_key(|(score, _)| *score).or_else(related)?;
+    Some((id, passages))
+}

@@ -5,24 +5,60 @@ use clap::builder::{PossibleValue, PossibleValuesParser};
 use clap::{Arg, ArgAction, value_parser};
 
 use crate::texts::cli::HelpText;
-use crate::texts::{Key, Lang};
+use crate::texts::{Key, Lang, wrap_words};
 
-/// The top-level command, without subcommands.
-pub(super) fn root_command(lang: Lang) -> clap::Command {
+/// The options that few users need. `--help` lists them, and `-h` does not.
+const RARE_OPTIONS: &str = "ascii assume-crds bug catalog cause class classes color course create-namespace \
+    edition engine ignore-file junit kustomize limit merge mouse outputs plain record repair run-programs \
+    shard theme threads trace verify";
+/// The width of the column of command names in the help.
+const NAME_COLUMNS: usize = 11;
+
+/// The top-level command with its groups of subcommands.
+pub(super) fn root_command(
+    lang: Lang,
+    groups: impl IntoIterator<Item = (HelpText, Vec<clap::Command>)>,
+) -> clap::Command {
+    // Clap can list subcommands under one heading only.
+    let (mut listing, mut subcommands) = (String::new(), Vec::new());
+    let width = terminal_size::terminal_size()
+        .map_or(100, |(columns, _)| usize::from(columns.0).clamp(40, 100));
+    for (heading, commands) in groups {
+        listing += &format!("{}:\n", heading.text(lang));
+        for command in &commands {
+            let summary = command.get_about().map(ToString::to_string).unwrap_or_default();
+            let lines = wrap_words(&summary, width - NAME_COLUMNS - 4);
+            for (name, line) in
+                std::iter::once(command.get_name()).chain(std::iter::repeat("")).zip(lines)
+            {
+                listing += &format!("  {name:NAME_COLUMNS$}  {line}\n");
+            }
+        }
+        listing.push('\n');
+        subcommands.extend(commands);
+    }
+    let sections = format!("{listing}{}:\n{{options}}", HelpText::Options.text(lang));
     let parts = |name: &'static str, synopsis: &str| format_usage(lang, name, synopsis);
-    clap::Command::new("prova")
+    let root = clap::Command::new("prova")
         .version(env!("CARGO_PKG_VERSION"))
         .about(HelpText::About.text(lang))
         .after_help(HelpText::Examples.text(lang))
         .disable_help_subcommand(true)
         .disable_help_flag(true)
         .disable_version_flag(true)
-        .subcommand_help_heading(HelpText::Commands.text(lang))
-        .next_help_heading(HelpText::Options.text(lang))
-        .help_template(help_template(lang))
+        .help_template(help_template(lang).replace("{all-args}", &sections))
         .override_usage(parts("prova", &format!("[{}]", HelpText::Command.text(lang))))
         .args(global_args(lang))
-        .arg(version_flag(lang))
+        .arg(version_flag(lang));
+    hide_rare_options(root).subcommands(subcommands)
+}
+
+pub(super) fn hide_rare_options(command: clap::Command) -> clap::Command {
+    command.mut_args(|arg| {
+        let is_rare =
+            arg.get_long().is_some_and(|long| RARE_OPTIONS.split(' ').any(|name| name == long));
+        arg.hide_short_help(is_rare)
+    })
 }
 
 /// The value placeholders in the help, in Turkish and in English.

@@ -15,6 +15,7 @@ use crate::texts::{Key as _, Lang};
 
 use super::effective_keymap::MessageFormatter;
 use super::lesson_panel::prose_to_lines;
+use super::lesson_prose::highlight_inline_code;
 use super::page_model::{Block, Page, Role, Target, Text};
 
 #[doc(hidden)]
@@ -133,29 +134,25 @@ impl TaskPanel<'_> {
     pub fn page(&self) -> Page {
         let lang = self.words.lang;
         let exercise = self.exercise;
-        let args = [("id", short_id(&exercise.id)), ("title", exercise.title.clone())];
         let help = if cfg!(target_arch = "wasm32") {
             ExercisePanelText::FileInBrowser
         } else {
             ExercisePanelText::File
         };
-        let file = match exercise.incident {
-            Some(_) => IncidentText::InPanel.text(lang).to_owned(),
-            None => self.words.fill(help, &[("file", exercise.learner_paths().join(", "))]),
-        };
+        let file = || self.words.fill(help, &[("file", exercise.learner_paths().join(", "))]);
         let attempts = self.record.attempts.to_string();
         let (role, state) = state_label(self.record.state);
         let minutes = exercise.minutes.to_string();
         let state =
             [("state", state.text(lang).to_owned()), ("attempts", attempts), ("minutes", minutes)];
-        let skipped = self.skipped.join(", ");
-        let instructions = exercise.blocks();
+        let skipped: Vec<String> = self.skipped.iter().map(|id| exercise_title(id, lang)).collect();
+        let (skipped, instructions) = (skipped.join(", "), exercise.blocks_with_backticks());
         // The panel already shows the title.
         let mut text = prose_to_lines(&instructions, self.words);
-        if text.first().is_some_and(|first| first.letters() == exercise.title) {
+        if text.first().is_some_and(|first| first.letters().replace('`', "") == exercise.title) {
             text.remove(0);
         }
-        text.push(Text::new(Role::Faint, file));
+        text.extend(exercise.incident.is_none().then(|| Text::new(Role::Faint, file())));
         let handouts = exercise.starter_files().into_iter().skip(exercise.learner_paths().len());
         let handouts = handouts.map(|(name, _)| name).collect::<Vec<_>>().join(", ");
         if !handouts.is_empty() {
@@ -164,7 +161,9 @@ impl TaskPanel<'_> {
                 IncidentText::ToRead.fill(lang, &[("files", handouts)]),
             ));
         }
-        text.push(Text::state(role, ExercisePanelText::Progress.fill(lang, &state), self.ascii));
+        let progress =
+            Text::state(role, ExercisePanelText::Progress.fill(lang, &state), self.ascii);
+        text.push(progress.and(Role::Faint, format!(" · prova learn {}", short_id(&exercise.id))));
         if !skipped.is_empty() {
             let missing = ExercisePanelText::Missing.fill(lang, &[("ids", skipped)]);
             text.push(Text::state(Role::Unknown, missing, self.ascii));
@@ -183,15 +182,13 @@ impl TaskPanel<'_> {
                 blocks.push(self.status_block(Role::Bad, message.text(lang)));
                 blocks.push(Block::Prose(error_excerpt::error_lines(error)));
             }
-            GradingStatus::Judged(attempt) => {
-                self.push_verdict(attempt, &mut blocks);
-                if self.record.attempts == 0 {
-                    blocks.iter_mut().for_each(show_failures_as_pending);
-                }
-            }
+            GradingStatus::Judged(attempt) => self.push_verdict(attempt, &mut blocks),
         }
         blocks.extend(self.hint_blocks());
-        Page { title: Text::plain(ExercisePanelText::Head.fill(lang, &args)), blocks }
+        // The excerpt of an error quotes the learner's file, whose backticks are text.
+        let count = if matches!(self.standing, GradingStatus::Wrong(_)) { 1 } else { blocks.len() };
+        blocks[..count].iter_mut().for_each(set_code_apart);
+        Page { title: Text::plain(exercise.title.as_str()), blocks }
     }
 
     fn status_block(&self, role: Role, text: &str) -> Block {
@@ -268,17 +265,17 @@ pub fn next_unfinished_exercise(
     })
 }
 
-/// Before the first attempt, an unmet requirement is work to do, so it is not red.
-fn show_failures_as_pending(block: &mut Block) {
-    let recolor = |text: &mut Text| {
-        for segment in text.0.iter_mut().filter(|segment| segment.role == Role::Bad) {
-            segment.role = Role::Waiting;
-        }
-    };
+pub(crate) fn exercise_title(id: &str, lang: Lang) -> String {
+    let exercise = crate::course::exercise_schema::localized_exercise(id, lang)
+        .and_then(|loaded| loaded.value);
+    exercise.map_or_else(|| id.to_owned(), |exercise| exercise.title)
+}
+
+fn set_code_apart(block: &mut Block) {
     if let Block::Prose(texts) = block {
-        texts.iter_mut().for_each(recolor);
+        texts.iter_mut().for_each(|text| *text = highlight_inline_code(text));
     } else if let Block::Chain(links) = block {
-        links.iter_mut().map(|link| &mut link.text).for_each(recolor);
+        links.iter_mut().for_each(|link| link.text = highlight_inline_code(&link.text));
     }
 }
 

@@ -138,12 +138,15 @@ impl<'r> LessonPanel<'r> {
     /// The first sentences of the current passage, for narrow screens.
     pub fn in_short(&self) -> Option<String> {
         const SENTENCES: usize = 2;
-        let passage = self.lesson.passages.get(self.current_passage()?)?;
+        let passage = self.lesson.passages.get(self.current_passage().unwrap_or(0))?;
         let first = passage
             .blocks
             .iter()
             .find_map(|block| if let ProseBlock::Text(text) = block { Some(text) } else { None })?;
-        Some(split_sentences(first).take(SENTENCES).collect::<Vec<_>>().join(" "))
+        let mut text = ProseBlock::Text(first.clone());
+        self.question().iter().for_each(|question| question.redact_answer(&mut text));
+        let ProseBlock::Text(text) = text else { return None };
+        Some(split_sentences(&text).take(SENTENCES).collect::<Vec<_>>().join(" "))
     }
 
     /// Builds the panel's page.
@@ -174,10 +177,10 @@ impl<'r> LessonPanel<'r> {
                 lines: vec![Text::new(Role::Strong, question.text(lang)), help],
             });
         } else if open < self.lesson.passages.len() {
-            let message = match self.current_passage() {
-                _ if !self.covers_scenario() => DashboardText::LessonAfter,
-                Some(_) => DashboardText::LessonGoesOn,
-                None => DashboardText::LessonBegins,
+            let message = if self.covers_scenario() {
+                DashboardText::LessonGoesOn
+            } else {
+                DashboardText::LessonAfter
             };
             passages.push(plain(message));
         }
@@ -398,7 +401,10 @@ pub fn prose_to_lines(blocks: &[ProseBlock], words: MessageFormatter<'_>) -> Vec
             }
             ProseBlock::Quote(text) => lines.push(Text::new(Role::Accent, text.as_str())),
             ProseBlock::Code(code) => {
-                lines.extend(code.iter().map(|line| Text::new(Role::Faint, format!("  {line}"))));
+                lines.extend(
+                    code.iter()
+                        .map(|line| Text::new(Role::Faint, "│ ").and(Role::Key, line.as_str())),
+                );
             }
             ProseBlock::Row(cells) => lines.push(Text::plain(cells.join("  ·  "))),
             ProseBlock::Exercise(id) => {

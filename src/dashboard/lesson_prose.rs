@@ -65,6 +65,21 @@ pub(super) fn blocks_to_paragraphs(blocks: &[ProseBlock], columns: u16) -> Vec<P
     paragraphs
 }
 
+/// Highlights the text between backticks. A line of code, or a backtick without its pair, stays as it is.
+pub(super) fn highlight_inline_code(text: &Text) -> Text {
+    let mut styled = Text::default();
+    for span in &text.0 {
+        if span.role == Role::Key || span.text.matches('`').count() % 2 == 1 {
+            styled.0.push(span.clone());
+            continue;
+        }
+        for (index, part) in span.text.split('`').enumerate() {
+            styled = styled.and(if index % 2 == 1 { Role::Key } else { span.role }, part);
+        }
+    }
+    styled
+}
+
 /// Breaks a long command with backslashes, outside quotes and comments, so that it can be copied.
 fn continue_command(line: &str, width: usize) -> Vec<String> {
     let is_break = |at: &usize| {
@@ -80,17 +95,6 @@ fn continue_command(line: &str, width: usize) -> Vec<String> {
     };
     [vec![format!("{} \\", &line[..at])], continue_command(&format!(" {}", &line[at..]), width)]
         .concat()
-}
-
-fn wrap_cell(cell: &str, width: usize) -> Vec<String> {
-    let mut lines: Vec<String> = Vec::new();
-    for word in cell.split_whitespace() {
-        match lines.last_mut().filter(|line| line.width() + word.width() < width) {
-            Some(line) => line.extend([" ", word]),
-            None => lines.push(word.to_owned()),
-        }
-    }
-    lines
 }
 
 /// Narrows the widest columns until the table fits. Returns `None` if that would break a word.
@@ -114,8 +118,11 @@ fn column_paragraphs(rows: &[Vec<String>], widths: &[usize]) -> Vec<Paragraph> {
         .any(|(cell, width)| cell.width() > *width);
     let mut paragraphs = Vec::new();
     for (index, row) in rows.iter().enumerate() {
-        let cells: Vec<_> =
-            row.iter().zip(widths).map(|(cell, width)| wrap_cell(cell, *width)).collect();
+        let cells: Vec<_> = row
+            .iter()
+            .zip(widths)
+            .map(|(cell, width)| crate::texts::wrap_words(cell, *width))
+            .collect();
         for line in 0..cells.iter().map(Vec::len).max().unwrap_or(0) {
             let parts = cells.iter().map(|cell| cell.get(line).map_or("", String::as_str));
             let text: String =

@@ -10,6 +10,7 @@ use super::cells::draw;
 use super::plain_text_renderer;
 use super::screen_model::Screen;
 use super::theme::{Theme, palette_index_to_rgb};
+use crate::kernel::OrderedMap;
 use crate::texts::escaping::escape_xml;
 
 #[doc(hidden)]
@@ -90,6 +91,55 @@ pub fn export_svg(screen: &Screen, theme: &Theme) -> String {
     let opening =
         format!("xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}\" height=\"{height}\"");
     render_svg(&buffer, &opening, &head)
+}
+
+/// Exports screens as an SVG animation that repeats, each for its number of milliseconds. A reader who has
+/// turned animations off sees the last screen.
+#[doc(hidden)]
+pub fn export_animation(screens: &[(Screen, usize)], theme: &Theme) -> String {
+    let Some((last, _)) = screens.last() else { return String::new() };
+    let is_shape =
+        |line: &&str| ["<rect x=", "<path ", "<text "].iter().any(|tag| line.starts_with(tag));
+    // Most shapes are in several screens, so each is written once, with the screens that show it.
+    let mut screens_by_shape = OrderedMap::<String, Vec<usize>>::new();
+    for (index, (screen, _)) in screens.iter().enumerate() {
+        for shape in export_svg(screen, theme).lines().filter(is_shape) {
+            screens_by_shape.entry(shape.to_owned()).or_default().push(index);
+        }
+    }
+    let mut layers = OrderedMap::<(bool, &[usize]), String>::new();
+    for (shape, shown) in &screens_by_shape {
+        // Backgrounds come first.
+        layers.entry((!shape.starts_with("<rect"), shown)).or_default().extend([shape, "\n"]);
+    }
+    let start = |index: usize| screens[..index].iter().map(|(_, millis)| millis).sum::<usize>();
+    let total = start(screens.len()).max(1);
+    let (mut style, mut body) = (String::new(), String::new());
+    for (number, ((_, shown), shapes)) in layers.iter().enumerate() {
+        let opacity = |index: usize| u8::from(shown.contains(&index));
+        let _ = write!(
+            style,
+            "#k{number}{{animation:k{number} {total}ms step-end infinite}}@keyframes k{number}{{"
+        );
+        for index in
+            (0..screens.len()).filter(|index| *index == 0 || opacity(*index) != opacity(index - 1))
+        {
+            let _ = write!(style, "{}%{{opacity:{}}}", start(index) * 100 / total, opacity(index));
+        }
+        style.push_str("}\n");
+        let _ = write!(
+            body,
+            "<g id=\"k{number}\" opacity=\"{}\">\n{shapes}</g>\n",
+            opacity(screens.len() - 1)
+        );
+    }
+    let still = export_svg(last, theme);
+    let head: Vec<&str> =
+        still.lines().take_while(|line| !is_shape(line) && *line != "</svg>").collect();
+    format!(
+        "{}\n<style>@media (prefers-reduced-motion:no-preference){{\n{style}}}</style>\n{body}</svg>\n",
+        head.join("\n")
+    )
 }
 
 /// The legacy inline variant of [`export_svg`]. `id` is the ID of its title element.

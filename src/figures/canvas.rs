@@ -173,6 +173,12 @@ impl SvgCanvas {
         toggle.into_iter().for_each(|toggle| self.add_toggle(toggle));
     }
 
+    /// Opens a group that can be selected, but has no fault of its own.
+    pub(super) fn open_selectable_group(&mut self, tone: StatusColor, key: &str) {
+        // Writing to a String cannot fail.
+        let _ = write!(self.out, "<g class=\"{}\" data-b=\"{}\">", tone.css_class(), escape(key));
+    }
+
     /// Opens a group that moves from `from` to `to` when its key first appears.
     pub(super) fn open_animated_group(
         &mut self,

@@ -8,7 +8,7 @@ use crate::narration::fact_sentence;
 use crate::texts::Key as _;
 use crate::texts::figures::FigureControlLabel as W;
 
-use super::canvas::SvgCanvas;
+use super::canvas::{StatusColor, SvgCanvas};
 use super::spec::Switch;
 
 /// A button that injects or clears a fault.
@@ -114,7 +114,7 @@ pub(super) fn uplink_toggle(
 
 /// Returns a toggle that deletes a pod that still exists in the API server. The first such toggle is also
 /// registered under the key `pod`.
-pub(super) fn delete_pod_toggle(
+fn delete_pod_toggle(
     canvas: &mut SvgCanvas,
     cx: &ViewContext<'_>,
     target: &Target,
@@ -126,6 +126,24 @@ pub(super) fn delete_pod_toggle(
     canvas.add_toggle(FaultToggle::new("pod", any, step.clone(), false));
     let label = W::DeletePod.fill(canvas.lang, &[("name", key.name.as_str())]);
     Some(FaultToggle::new(&format!("pod:{}", key.name), label, step, false))
+}
+
+/// Opens the group of a pod. One that cannot be deleted, such as a terminating pod, can still be selected.
+pub(super) fn open_pod_group(
+    canvas: &mut SvgCanvas,
+    cx: &ViewContext<'_>,
+    target: Option<&Target>,
+    tone: StatusColor,
+) {
+    let toggle = target
+        .filter(|_| tone != StatusColor::Lost)
+        .and_then(|target| delete_pod_toggle(canvas, cx, target));
+    match (toggle, target) {
+        (None, Some(Target::Object(crate::api::Kind::Pod, key))) => {
+            canvas.open_selectable_group(tone, &format!("pod:{}", key.name));
+        }
+        (toggle, _) => canvas.open_group(tone, toggle),
+    }
 }
 
 /// An author-defined fault, or its repair if the fault is active.

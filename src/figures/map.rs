@@ -3,7 +3,7 @@
 
 use crate::cluster::ActorRole;
 use crate::dashboard::picture::{
-    AdministratorView, ClusterPicture, Layer, NodeView, Picture, PodStartup, ProcessView,
+    AdministratorView, ClusterPicture, Layer, LayerKind, NodeView, Picture, PodStartup, ProcessView,
 };
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::figure_models;
@@ -30,6 +30,9 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
     };
     let processes = figure_models::collect_processes(cx, spec.message_lifetime());
     let height = match &cluster.layer {
+        Layer::Chains(pods) if pods.subject == LayerKind::Containers => {
+            map_chains::draw_pods(canvas, cx, pods)
+        }
         Layer::Chains(chains) => map_chains::draw(canvas, cx, (&cluster, chains), &processes),
         Layer::Machines | Layer::Components(_) => draw_nodes(canvas, cx, &cluster, &processes),
     };
@@ -100,18 +103,27 @@ fn draw_control_plane(
         |role| matches!(role, ActorRole::Controllers(_)),
     ];
     let (lang, page) = (canvas.lang, canvas.page);
-    let status_y = page.y + 36;
-    let band = page.with_y_and_height(page.y, 52 + STATUS_HEIGHT);
+    // Several etcd members get a row of their own, since their majority decides whether anything can be written.
+    let members: Vec<&ProcessView> = all.iter().filter(|process| roles[0](process.role)).collect();
+    let members_height = if members.len() > 1 { parts::PROCESS_HEIGHT + 4 } else { 0 };
+    let status_y = page.y + 36 + members_height;
+    let band = page.with_y_and_height(page.y, 52 + STATUS_HEIGHT + members_height);
     canvas.draw_rect("band", band);
     let (mut x, widths) = if canvas.narrow { (6, [50, 90, 80, 86]) } else { (134, [132; 4]) };
     if !canvas.narrow {
         canvas.draw_text("q", (band.x + 8, band.y + 23), 120, W::ControlPlane.text(lang));
     }
-    for (role, w) in roles.into_iter().zip(widths) {
+    if members_height > 0 {
+        let row = Rect::new(x, band.y + 5, band.right() - x - 6, parts::PROCESS_HEIGHT);
+        for (member, rect) in members.iter().zip(row.columns(members.len(), 4)) {
+            parts::draw_process(canvas, rect, member, "");
+        }
+    }
+    for (role, w) in roles.into_iter().zip(widths).skip(usize::from(members_height > 0)) {
         if let Some(process) = parts::find_control_plane_process(all, role) {
             parts::draw_process(
                 canvas,
-                Rect::new(x, band.y + 5, w, parts::PROCESS_HEIGHT),
+                Rect::new(x, band.y + 5 + members_height, w, parts::PROCESS_HEIGHT),
                 process,
                 "",
             );

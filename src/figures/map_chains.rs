@@ -98,6 +98,53 @@ pub(super) fn draw(
     top + 92
 }
 
+/// Draws each pod as a box with its containers, and returns the y coordinate of the bottom edge.
+pub(super) fn draw_pods(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, pods: &LayerChains) -> i32 {
+    let (page, mut y) = (canvas.page, canvas.page.y);
+    let per_row = if canvas.narrow { 1 } else { 3 };
+    for pod in pods.all.iter().take(CHAINS_MAX) {
+        let (mut bottom, mut rects) = (y + 30, Vec::new());
+        for row in pod.containers.chunks(per_row) {
+            let area = Rect::new(page.x + 8, bottom, page.w - 16, 0);
+            let columns: Vec<Rect> = area.columns(per_row.min(pod.containers.len()), 8).collect();
+            let height = row
+                .iter()
+                .zip(&columns)
+                .map(|(card, rect)| ChainItem::Card(card).height(rect.w))
+                .max()
+                .unwrap_or(0);
+            rects.extend(
+                columns.iter().take(row.len()).map(|rect| rect.with_y_and_height(bottom, height)),
+            );
+            bottom += height + 8;
+        }
+        let tone = StatusColor::from_state(pod.card.state);
+        fault_controls::open_pod_group(canvas, cx, pod.card.target.as_ref(), tone);
+        canvas.draw_rect("box", page.with_y_and_height(y, bottom - y));
+        canvas.draw_text(
+            "s",
+            (page.x + 10, y + 20),
+            page.w / 2,
+            &format!("Pod {}", pod.card.lines.concat()),
+        );
+        canvas.draw_text("e q", (page.right() - 10, y + 20), page.w / 2, &pod.card.footer);
+        canvas.close_group();
+        pod.containers.iter().zip(rects).for_each(|(card, rect)| draw_card(canvas, card, rect));
+        y = bottom + 10;
+    }
+    let hidden = pods.all.len().saturating_sub(CHAINS_MAX) + pods.hidden;
+    if pods.all.is_empty() || hidden > 0 {
+        let text = if hidden > 0 {
+            format!("+{hidden} pod")
+        } else {
+            pods.empty_label().text(canvas.lang).to_owned()
+        };
+        canvas.draw_text("q", (page.x + 10, y + 14), page.w, &text);
+        y += 22;
+    }
+    canvas.reserve_height(y)
+}
+
 /// Draws an object with its sources and sinks, and returns the y coordinate of the bottom edge.
 fn draw_chain(
     canvas: &mut SvgCanvas,
@@ -146,11 +193,12 @@ fn draw_chain(
     for (item, rect) in sides.iter().flatten().zip(rects.iter().flatten()) {
         match item {
             ChainItem::Tile(tile) => {
-                let toggle = tile
-                    .target
-                    .as_ref()
-                    .and_then(|target| fault_controls::delete_pod_toggle(canvas, cx, target));
-                canvas.open_group(StatusColor::from_state(tile.state), toggle);
+                fault_controls::open_pod_group(
+                    canvas,
+                    cx,
+                    tile.target.as_ref(),
+                    StatusColor::from_state(tile.state),
+                );
                 draw_tile(canvas, tile, *rect);
                 canvas.close_group();
             }

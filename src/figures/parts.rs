@@ -177,10 +177,7 @@ pub(super) fn draw_pods(
     let (rects, end) = layout_pods(cluster, node, area, canvas.lang);
     for (pod, rect) in node.pods.iter().zip(rects) {
         let (tone, note) = pod_color_and_status(pod, cluster, canvas.lang);
-        // If the machine is down, clicking a pod activates the machine's toggle instead.
-        let toggle = (pod.look != PodDisplayState::Gone)
-            .then(|| fault_controls::delete_pod_toggle(canvas, cx, &pod.target));
-        canvas.open_group(tone, toggle.flatten());
+        fault_controls::open_pod_group(canvas, cx, Some(&pod.target), tone);
         let name = match &pod.version {
             Some(version) if cluster.person.is_none() => format!("{version} {}", pod.name),
             Some(_) | None => pod.name.clone(),

@@ -7,10 +7,16 @@ crate::texts! {
     /// Headings and one-line descriptions of the help pages.
     pub enum HelpText {
         About {
-            tr: "Prova: bir Kubernetes kümesinin provası, tek bir sanal saatte.\n\
-                 Arızaları oynatır, kayıpları sayar, nedenini söyler; aynı tohum her yerde aynı koşuyu verir.",
-            en: "Prova is a deterministic Kubernetes simulator.\nIt injects faults, measures their cost and explains why; the same seed gives the same run.",
+            tr: "Prova, belirlenimci bir küme benzeticisi üzerinde çalışan bir Kubernetes kursudur.\n\
+                 Arıza çıkarın, zamanı geri sarın, nedenini sorun, kümeyi kubectl ile onarın.\n\
+                 For English, add --lang en or set PROVA_LANG=en.",
+            en: "Prova is a Kubernetes course that runs on a deterministic cluster simulator.\nBreak a cluster, rewind it, ask why, and repair it with kubectl.",
         },
+        ForStudents { tr: "Öğrenciler için", en: "For students" },
+        ForScenarios { tr: "Senaryolar için", en: "For scenarios" },
+        ForOwnCluster { tr: "Kendi kümeniz için", en: "For your own cluster" },
+        ForTeachers { tr: "Öğretmenler için", en: "For teachers" },
+        OtherCommands { tr: "Öteki komutlar", en: "Other commands" },
         Usage { tr: "Kullanım:", en: "Usage:" },
         Commands { tr: "Komutlar", en: "Commands" },
         Options { tr: "Seçenekler", en: "Options" },
@@ -19,19 +25,19 @@ crate::texts! {
         OptionsWord { tr: "SEÇENEKLER", en: "OPTIONS" },
         Examples {
             tr: "Örnekler:\n  \
-                 prova                                gösterge panelini açar; boruda hazır senaryoyu anlatır\n  \
-                 prova list                           hazır senaryoları listeler\n  \
-                 prova run dukkan.yaml --nodes 4      bildirim dosyasını 4 düğümde dener\n  \
-                 prova run leader-election --seed 7   hazır bir senaryoyu başka bir tohumla oynatır\n\n\
-                 Çıkış kodları: 0 tamam · 1 beklenti tutmadı · 2 kullanım hatası · 3 geçersiz senaryo ·\n  \
-                 4 tekrar farklı çıktı · 5 Prova'nın kendi hatası · 6 dosya hatası · 7 belirsiz · 130 kesildi",
+                 prova                                kursu açar\n  \
+                 prova dashboard node-failure         düğüm arızasını ders notlarıyla oynatır\n  \
+                 prova run dukkan.yaml --nodes 4      bildirim dosyasını 4 düğümde dener\n\n\
+                 Çıkış kodları: 0 tamam · 1 beklenti tutmadı · 2 kullanım hatası ·\n  \
+                 3 geçersiz senaryo · 4 tekrar farklı çıktı · 5 Prova'nın kendi hatası ·\n  \
+                 6 dosya hatası · 7 belirsiz · 130 kesildi",
             en: "Examples:\n  \
-                 prova                                Open the dashboard; in a pipe, run node-failure\n  \
-                 prova list                           List the built-in scenarios\n  \
-                 prova run shop.yaml --nodes 4        Run a manifest on 4 nodes\n  \
-                 prova run leader-election --seed 7   Run a built-in scenario with another random seed\n\n\
-                 Exit codes: 0 passed · 1 failed · 2 usage error · 3 invalid input · 4 replay differs ·\n  \
-                 5 internal error · 6 file error · 7 inconclusive · 130 interrupted",
+                 prova                                Open the course\n  \
+                 prova dashboard node-failure         Replay a node failure beside its notes\n  \
+                 prova run shop.yaml --nodes 4        Run a manifest on 4 nodes\n\n\
+                 Exit codes: 0 passed · 1 failed · 2 usage error · 3 invalid input ·\n  \
+                 4 replay differs · 5 internal error · 6 file error · 7 inconclusive ·\n  \
+                 130 interrupted",
         },
         Run { tr: "Senaryoyu ya da bildirim dosyalarını oynatır", en: "Run a scenario or manifests" },
         Replay {
@@ -70,7 +76,7 @@ crate::texts! {
         FrameSize { tr: "boyut; öntanımlı 80x24", en: "Columns and rows; default: 80x24" },
         FrameView { tr: "görünüm: rakamı ya da adı (raft, messages)", en: "View, by number or name (raft, messages)" },
         FrameKeys { tr: "önce basılacak tuşlar: \"5 f\"", en: "Keys to press first: \"5 f\"" },
-        FrameForm { tr: "biçim: text, ansi, svg ya da plain", en: "Output format: text, ansi, svg or plain" },
+        FrameForm { tr: "biçim: text, ansi, svg, plain ya da animation (her tuştan sonra bir kare)", en: "Output format: text, ansi, svg, plain, or animation (an SVG with a screen after each key)" },
         New {
             tr: "Açıklamalı bir senaryo dosyası yazar; son oturumu ya da bir küme dökümünü de senaryo yapar",
             en: "Create a scenario from a template, the last session or a cluster dump",
@@ -171,7 +177,7 @@ crate::texts! {
         At { tr: "bakılacak an, sanal saatte: 2m30s; yoksa koşunun sonu", en: "Virtual time to inspect: 2m30s; default: the end of the run" },
         Lang { tr: "dil: tr ya da en; PROVA_LANG değişkeni de okunur", en: "Language: tr or en; also PROVA_LANG" },
         Color { tr: "renk: otomatik, her-zaman ya da asla", en: "When to use color: auto, always or never" },
-        ShowHelp { tr: "bu yardımı gösterir", en: "Print help" },
+        ShowHelp { tr: "kısa yardım (-h) ya da bütün seçenekler (--help)", en: "Print short help (-h), or all options (--help)" },
         ShowVersion { tr: "sürümü gösterir", en: "Print the version" },
     }
 }

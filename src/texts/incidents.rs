@@ -17,10 +17,6 @@ crate::texts! {
             tr: "Her komut kümenin saatini 2 saniye ilerletir. Bütün komutlar: ? · çıkış: q",
             en: "Each command moves the cluster's clock by 2 seconds. All commands: ? · quit: q",
         },
-        InPanel {
-            tr: "Enter kubectl satırını açar. Onarım bitince oraya denetle yazın.",
-            en: "Enter opens the kubectl prompt. Type check there when the cluster is repaired.",
-        },
         Headline { tr: "Kümede bir arıza var; nedenini kubectl ile bulun.", en: "The cluster has a fault; find its cause with kubectl." },
         Untried { tr: "Önce görevi okuyun; bu, henüz değiştirmediğiniz dosyanın koşusu.", en: "Read the task first; this is the run of your unchanged file." },
         Bar { tr: "kubectl", en: "kubectl" },

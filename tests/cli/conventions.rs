@@ -91,12 +91,38 @@ fn list_shows_titles_in_the_selected_language() {
     let translated = entries(run_in_english("list --json", &dir));
     assert!(turkish.contains(&serde_json::json!({"name": "node-failure", "title": "Düğüm ölümü"})));
     let text = stdout_text(&run_in_english("list", &dir));
-    assert_eq!(text.lines().count(), turkish.len());
+    let names: Vec<&str> =
+        text.lines().filter_map(|line| line.strip_prefix("  ")?.split(' ').next()).collect();
+    assert_eq!(names.len(), turkish.len());
+    assert_eq!(names[..3], ["node-failure", "leader-election", "scale-up"]);
+    let storage = text.split("\n\n").find(|group| group.starts_with("16. ")).unwrap();
+    assert_contains_all(storage, &["persistent-volume", "zonal-volume"]);
     assert_contains_all(&text, &["  A node dies\n"]);
     for entry in translated {
         let title = entry["title"].as_str().unwrap();
         assert!(!title.is_empty() && !title.contains(['ı', 'ş', 'ğ', 'ü']), "{entry}");
     }
+}
+
+#[test]
+fn help_groups_the_verbs_and_keeps_rare_options_for_the_long_form() {
+    let dir = folder("conventions");
+    let help = stdout_text(&run_in_english("--help", &dir));
+    let group = |heading: &str| help.split("\n\n").find(|text| text.starts_with(heading)).unwrap();
+    assert!(
+        group("For students").contains("\n  learn ")
+            && group("For teachers").contains("\n  grade ")
+    );
+    assert!(
+        group("For scenarios").contains("\n  run ") && group("For your own").contains("\n  ask ")
+    );
+    assert!(stdout_text(&prova(&["-h"], &dir)).contains("For English, add --lang en"));
+    let [short, long] =
+        ["run -h", "run --help"].map(|line| stdout_text(&run_in_english(line, &dir)));
+    assert!(
+        short.contains("--seed") && !short.contains("--bug") && long.contains("--bug"),
+        "{short}"
+    );
 }
 
 #[test]

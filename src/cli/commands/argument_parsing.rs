@@ -5,7 +5,7 @@ use clap::ArgMatches;
 use crate::texts::Lang;
 
 use crate::cli::commands::usage_errors::report_clap_error;
-use crate::cli::commands::{SUBCOMMANDS, SubcommandSpec, command_tree};
+use crate::cli::commands::{SubcommandSpec, command_tree, subcommands};
 use crate::cli::environment::env_var;
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::{ColourMode, OutputOptions};
@@ -39,7 +39,7 @@ pub(crate) fn parse_command_line(
         None if is_interactive(&matches) => ("dashboard", &matches),
         None => ("run", &matches),
     };
-    let command = SUBCOMMANDS.iter().find(|command| command.name == name).ok_or(CliExit::Usage)?;
+    let command = subcommands().find(|command| command.name == name).ok_or(CliExit::Usage)?;
     let course = string_value(sub_matches, "course").or_else(|| string_value(&matches, "course"));
     Ok(ParsedCommandLine {
         command,

@@ -6,7 +6,9 @@ use clap::ArgMatches;
 use crate::dashboard::app::App;
 use crate::dashboard::key_press::parse_key_sequence;
 use crate::dashboard::plain_text_renderer::numbered_sentences;
-use crate::dashboard::screen_export::{cells, export_ansi_text, export_svg, text};
+use crate::dashboard::screen_export::{
+    cells, export_animation, export_ansi_text, export_svg, text,
+};
 use crate::dashboard::views::{VIEWS, find_view};
 use crate::kernel::Span;
 use crate::scenario::limits::{FRAME_COLUMNS, FRAME_ROWS};
@@ -26,6 +28,10 @@ use crate::cli::tui::event_loop::{DashboardArgs, create_app};
 pub(super) const VERB: SubcommandSpec =
     SubcommandSpec { name: "frame", alias: "kare", define, run };
 
+/// How long an animation shows a screen with a dialog, and any other.
+const DIALOG_MILLIS: usize = 800;
+const SCREEN_MILLIS: usize = 3_000;
+
 struct FrameArgs {
     /// The scenario to open and the display options.
     dashboard: DashboardArgs,
@@ -40,14 +46,21 @@ enum FrameFormat {
     /// Text with colours.
     Ansi,
     Svg,
+    /// An SVG that shows the screen after each word of the keys.
+    Animation,
     /// Output as plain sentences that are suitable for a screen reader.
     Plain,
 }
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
-    let format = option(lang, ("form", "bicim"), "text|ansi|svg|plain", HelpText::FrameForm)
-        .value_parser(possible_values(lang, &["text", "ansi", "svg", "plain"], &["metin", "duz"]))
-        .hide_possible_values(true);
+    let format =
+        option(lang, ("form", "bicim"), "text|ansi|svg|animation|plain", HelpText::FrameForm)
+            .value_parser(possible_values(
+                lang,
+                &["text", "ansi", "svg", "animation", "plain"],
+                &["metin", "duz"],
+            ))
+            .hide_possible_values(true);
     subcommand(lang, names, HelpText::Frame, "[DOSYA…]")
         .arg(positional_arg(lang, "files", "DOSYA", HelpText::Files).num_args(1..))
         .arg(shared_options::kustomize_arg(lang))
@@ -77,6 +90,7 @@ fn parse(matches: &ArgMatches, lang: Lang) -> Result<FrameArgs, String> {
     let format = match shared_options::string_value(matches, "form").as_deref() {
         Some("ansi") => FrameFormat::Ansi,
         Some("svg") => FrameFormat::Svg,
+        Some("animation") => FrameFormat::Animation,
         Some("plain" | "duz") => FrameFormat::Plain,
         _ => FrameFormat::Text,
     };
@@ -113,7 +127,8 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
 
 fn print_frame(args: &FrameArgs, screen: &mut CliScreen) -> CliExit {
     // An SVG is always colored, whatever the terminal supports.
-    if args.format == FrameFormat::Svg && screen.options.colour == ColourMode::Auto {
+    let is_image = [FrameFormat::Svg, FrameFormat::Animation].contains(&args.format);
+    if is_image && screen.options.colour == ColourMode::Auto {
         screen.options.colour = ColourMode::Always;
     }
     let mut app = match create_app(&args.dashboard, screen) {
@@ -130,9 +145,17 @@ fn print_frame(args: &FrameArgs, screen: &mut CliScreen) -> CliExit {
     let progress = ProgressIndicator::start(CliMessage::Running, screen);
     settle(&mut app);
     app.hush();
-    for press in parse_key_sequence(&args.keys) {
-        app.press(press);
-        settle(&mut app);
+    let mut screens = Vec::new();
+    for word in std::iter::once("").chain(args.keys.split_whitespace()) {
+        for press in parse_key_sequence(word) {
+            app.press(press);
+            settle(&mut app);
+        }
+        if args.format == FrameFormat::Animation {
+            let content = app.screen();
+            let millis = if content.overlay.is_some() { DIALOG_MILLIS } else { SCREEN_MILLIS };
+            screens.push((content, millis));
+        }
     }
     drop(progress);
     let content = app.screen();
@@ -149,6 +172,7 @@ fn print_frame(args: &FrameArgs, screen: &mut CliScreen) -> CliExit {
             screen.write_raw(&export_ansi_text(&buffer));
         }
         FrameFormat::Svg => screen.write(&export_svg(&content, theme)),
+        FrameFormat::Animation => screen.write(&export_animation(&screens, theme)),
         FrameFormat::Plain => {
             numbered_sentences(&content).iter().for_each(|sentence| screen.write_line(sentence))
         }

@@ -1,22 +1,59 @@
-//! `prova list`: lists the built-in scenarios with their titles, without loading them.
+//! `prova list`: lists the built-in scenarios with their titles, grouped by chapter, without loading them.
 
 use clap::ArgMatches;
 use serde_json::{Value, json};
 
+use crate::course::chapter::localized_chapter;
 use crate::course::embedded_assets;
 use crate::course::scenario_translations::ScenarioTranslations;
-use crate::kernel::StableSort as _;
+use crate::kernel::{OrderedMap, StableSort as _};
 use crate::texts::cli::HelpText;
 use crate::texts::minor_commands::MinorCommandText;
 use crate::texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
+use crate::cli::chapter_argument::chapter_of_scenario;
 use crate::cli::clap_command_tree::{flag, subcommand};
 use crate::cli::exit_codes::CliExit;
-use crate::cli::output::console::CliScreen;
+use crate::cli::output::console::{CliScreen, CliTextStyle};
 
 pub(super) const VERB: SubcommandSpec =
     SubcommandSpec { name: "list", alias: "liste", define, run };
+
+/// The scenarios that the course notes are about.
+const MAIN_SCENARIOS: [&str; 3] = ["node-failure", "leader-election", "scale-up"];
+
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Group {
+    Main,
+    Chapter(String),
+    /// A scenario of a custom course that no chapter mentions.
+    Other,
+}
+
+impl Group {
+    fn of(scenario: &str) -> Group {
+        if MAIN_SCENARIOS.contains(&scenario) {
+            return Group::Main;
+        }
+        chapter_of_scenario(scenario).map_or(Group::Other, |(id, _)| Group::Chapter(id))
+    }
+
+    fn heading(&self, lang: Lang) -> String {
+        match self {
+            Group::Main => MinorCommandText::ListMain.text(lang).to_owned(),
+            Group::Other => MinorCommandText::ListOther.text(lang).to_owned(),
+            Group::Chapter(id) => {
+                let chapter = localized_chapter(id, lang).and_then(|loaded| loaded.value);
+                let number = id.split('-').next().unwrap_or_default().trim_start_matches('0');
+                format!(
+                    "{number}. {}",
+                    chapter.as_ref().map_or(id.as_str(), |chapter| chapter.head.name(lang))
+                )
+            }
+        }
+    }
+}
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
     subcommand(lang, names, MinorCommandText::List, "").arg(flag(
@@ -43,8 +80,18 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
         return CliExit::Success;
     }
     let width = scenarios.iter().map(|(name, _)| name.len()).max().unwrap_or(0);
-    for (name, title) in &scenarios {
-        screen.write_line(&format!("{name:width$}  {title}"));
+    let mut groups = OrderedMap::<Group, Vec<(String, String)>>::new();
+    for scenario in scenarios {
+        groups.entry(Group::of(&scenario.0)).or_default().push(scenario);
+    }
+    for (index, (group, scenarios)) in groups.iter_mut().enumerate() {
+        scenarios
+            .stable_sort_by_key(|(name, _)| MAIN_SCENARIOS.iter().position(|main| main == name));
+        let heading = screen.styled(&group.heading(screen.lang), CliTextStyle::Bold);
+        screen.write_line(&format!("{}{heading}", if index > 0 { "\n" } else { "" }));
+        for (name, title) in scenarios {
+            screen.write_line(&format!("  {name:width$}  {title}"));
+        }
     }
     screen.print_info(MinorCommandText::ListHint.text(screen.lang));
     CliExit::Success

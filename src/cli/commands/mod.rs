@@ -42,41 +42,41 @@ mod version;
 use clap::ArgMatches;
 
 use crate::texts::Lang;
+use crate::texts::cli::HelpText;
 
-use crate::cli::clap_command_tree::root_command;
+use crate::cli::clap_command_tree::{hide_rare_options, root_command};
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::CliScreen;
 
-/// All commands, in the order of the help.
-pub(super) const SUBCOMMANDS: &[SubcommandSpec] = &[
-    run::VERB,
-    replay::VERB,
-    sweep::VERB,
-    storm::VERB,
-    compare::VERB,
-    explain::VERB,
-    ask::VERB,
-    dashboard::VERB,
-    frame::VERB,
-    serve::VERB,
-    clock::VERB,
-    kubectl::VERB,
-    shell::VERB,
-    new::VERB,
-    learn::VERB,
-    practice::VERB,
-    quiz::VERB,
-    exam::VERB,
-    grade::VERB,
-    check::VERB,
-    settings::VERB,
-    book::VERB,
-    list::VERB,
-    completions::VERB,
-    man::VERB,
-    version::VERB,
-    help::VERB,
+/// All commands, under their headings in the help.
+const GROUPS: [(HelpText, &[SubcommandSpec]); 5] = [
+    (HelpText::ForStudents, &[learn::VERB, practice::VERB, quiz::VERB, book::VERB, shell::VERB]),
+    (
+        HelpText::ForScenarios,
+        &[
+            list::VERB,
+            dashboard::VERB,
+            run::VERB,
+            explain::VERB,
+            kubectl::VERB,
+            new::VERB,
+            check::VERB,
+            settings::VERB,
+            compare::VERB,
+            sweep::VERB,
+            storm::VERB,
+            replay::VERB,
+            frame::VERB,
+        ],
+    ),
+    (HelpText::ForOwnCluster, &[ask::VERB, serve::VERB, clock::VERB]),
+    (HelpText::ForTeachers, &[exam::VERB, grade::VERB]),
+    (HelpText::OtherCommands, &[completions::VERB, man::VERB, version::VERB, help::VERB]),
 ];
+
+fn subcommands() -> impl Iterator<Item = &'static SubcommandSpec> {
+    GROUPS.iter().flat_map(|(_, verbs)| *verbs)
+}
 
 /// The definition of a subcommand, which drives the parser, help, man page and completions.
 #[derive(Debug)]
@@ -94,10 +94,13 @@ pub(super) struct SubcommandSpec {
 impl SubcommandSpec {
     /// The clap definition, with help in this language.
     pub(super) fn definition(&self, lang: Lang) -> clap::Command {
-        (self.define)(lang, (self.name, self.alias))
+        hide_rare_options((self.define)(lang, (self.name, self.alias)))
     }
 }
 
 fn command_tree(lang: Lang) -> clap::Command {
-    root_command(lang).subcommands(SUBCOMMANDS.iter().map(|verb| verb.definition(lang)))
+    let groups = GROUPS.map(|(heading, verbs)| {
+        (heading, verbs.iter().map(|verb| verb.definition(lang)).collect())
+    });
+    root_command(lang, groups)
 }

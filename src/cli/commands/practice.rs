@@ -167,7 +167,12 @@ fn dispatch(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExit, Cli
     learner_workspace::create_files(&exercise).map_err(|error| error.report(screen))?;
     if is_set(matches, "serve") {
         // Standard output is for the line that sets `KUBECONFIG`.
-        screen.print_info(&format!("{}\n{}", exercise.id, exercise.text()));
+        screen.print_info(&format!(
+            "{} · {}\n\n{}",
+            exercise.id,
+            exercise.title,
+            exercise.plain_task(78)
+        ));
     }
     let has_action = matches.contains_id("action") || is_set(matches, "line");
     if has_action || !is_json && std::io::stdin().is_terminal() {
@@ -213,7 +218,7 @@ fn print_topics(
     if let [name, causes, solved, failed] =
         PracticeText::ListHead.text(lang).split('|').collect::<Vec<_>>()[..]
     {
-        screen.write_line(&format!("{name:<width$} {causes:>6} {solved:>7} {failed:>7}"));
+        screen.write_line(&format!("{name:<width$} {causes:>10} {solved:>8} {failed:>11}"));
     }
     for (
         practice::Topic { name, title, causes },
@@ -223,7 +228,7 @@ fn print_topics(
         let due =
             if is_due { format!(" ({})", PracticeText::Due.text(lang)) } else { String::new() };
         screen.write_line(&format!(
-            "{name:<width$} {causes:>6} {solved:>7} {failed:>7}  {title}{due}"
+            "{name:<width$} {causes:>10} {solved:>8} {failed:>11}  {title}{due}"
         ));
     }
 }

@@ -158,8 +158,9 @@ pub(crate) fn print_task(exercise: &Exercise, screen: &mut CliScreen) {
     ];
     let head = screen.styled(&CourseMessage::Head.fill(lang, &args), CliTextStyle::Bold);
     screen.write_line(&head);
-    for line in exercise.text().lines() {
-        screen.write_line(&format!("  {line}"));
+    for line in exercise.plain_task(screen.width().unwrap_or(80).min(100).saturating_sub(2)).lines()
+    {
+        screen.write_line(format!("  {line}").trim_end());
     }
     let program = exercise.program.is_some().then(|| learner_program_runner::source_path(exercise));
     let files = exercise.learner_paths();

@@ -2,7 +2,7 @@
 
 use unicode_width::UnicodeWidthStr as _;
 
-use crate::course::chapter::{chapter_source, localized_chapter};
+use crate::course::chapter::localized_chapter;
 use crate::lab::{RunReport, VerdictStatus};
 use crate::narration::fact_sentence::object_name;
 use crate::texts::escaping::shell_quote;
@@ -11,31 +11,11 @@ use crate::texts::verdict::VerdictText;
 use crate::texts::{Key as _, Lang};
 
 use crate::cli::catalog_option;
-use crate::cli::chapter_argument::chapter_ids;
+use crate::cli::chapter_argument::chapter_of_scenario;
 use crate::cli::input_sources::built_in_path;
 use crate::cli::output::console::{CliScreen, CliTextStyle};
 use crate::cli::prepared_run::{PreparedPlan, format_command_line};
 use crate::cli::reports::narrate::Highlight;
-
-/// The chapter that teaches the topic of a scenario that no chapter mentions, by the start of its name.
-const RELATED_CHAPTERS: [(&str, &[&str]); 16] = [
-    ("01", &["before-kubernetes", "with-kubernetes"]),
-    ("04", &["api-flood", "asked-again", "stolen-node", "who-deleted"]),
-    ("05", &["replication-controller"]),
-    ("06", &["device", "extended-resources", "preemption"]),
-    ("07", &["graceful-shutdown", "restart-rules"]),
-    ("09", &["proxy-modes"]),
-    ("11", &["etcd-"]),
-    ("12", &["raft/", "two-managers"]),
-    ("13", &["bugs/"]),
-    ("15", &["node-shutdown", "node-upgrade"]),
-    ("16", &["storage-capacity", "zonal-volume"]),
-    ("17", &["scale"]),
-    ("18", &["fault-tour", "own-cluster"]),
-    ("19", &["cron-job"]),
-    ("20", &["full-disk", "inodes-and-pids", "resize-pod"]),
-    ("21", &["gateway", "ingress", "network-policy"]),
-];
 
 pub(super) fn print_next_commands(
     prepared: &PreparedPlan,
@@ -109,29 +89,9 @@ fn built_in_name(prepared: &PreparedPlan) -> Option<&str> {
         .then_some(name)
 }
 
-/// The chapter with the most passages about a scenario, or else with the most mentions of it, and the
-/// option that makes the dashboard show it.
+/// The label of a scenario's chapter, and the option that makes the dashboard show it.
 fn find_chapter(scenario: &str, lang: Lang) -> Option<(String, String)> {
-    let passage = format!("{{{{#an {scenario} ");
-    let mentions = [
-        format!("\"{scenario}\""),
-        format!("`{scenario}`"),
-        format!("run {scenario}`"),
-        format!(" {scenario}: "),
-        format!(" {scenario} \""),
-    ];
-    let relevance = |id: String| {
-        let (_, text, _) = chapter_source(&id, Lang::Tr)?;
-        let mentioned: usize = mentions.iter().map(|mention| text.matches(mention).count()).sum();
-        (mentioned > 0).then(|| ((text.matches(&passage).count(), mentioned), id))
-    };
-    let related = || {
-        let covers = |names: &[&str]| names.iter().any(|name| scenario.starts_with(name));
-        let (number, _) = RELATED_CHAPTERS.iter().find(|(_, names)| covers(names))?;
-        Some(((0, 0), chapter_ids().into_iter().find(|id| id.starts_with(number))?))
-    };
-    let mentioning = chapter_ids().into_iter().rev().filter_map(relevance);
-    let ((passages, _), id) = mentioning.max_by_key(|(score, _)| *score).or_else(related)?;
+    let (id, passages) = chapter_of_scenario(scenario)?;
     let number = id.split('-').next()?.trim_start_matches('0');
     let chapter = localized_chapter(&id, lang)?.value?;
     let title = chapter.head.name(lang).split(':').next()?;

@@ -81,6 +81,8 @@ pub(crate) fn run_dashboard(args: &DashboardArgs, screen: &mut CliScreen) -> Cli
     };
     if args.files.is_empty() && args.lesson.is_none() {
         app.resume_course(None);
+    } else if args.at.is_none() {
+        app.go_to_start_of_notes();
     }
     run_app(app, args.mouse, screen)
 }

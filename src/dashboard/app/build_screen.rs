@@ -73,6 +73,7 @@ impl App {
         let mut panels = self.build_panels();
         self.hide_countdowns(&mut panels);
         self.ui.fill_spare_space(&mut panels);
+        self.ui.add_guiding_sentence(&mut panels);
         if let (Some(session), Some(panel)) =
             (&mut self.ui.session, panels.iter().find(|panel| panel.focus == Focus::Main))
         {
@@ -214,7 +215,8 @@ impl App {
         // On a large screen, the column next to a diagram shows the notes, or the known events if there are
         // none.
         let has_side_column = tier == SizeTier::Huge && picture.is_some() && !in_exercise;
-        let notes = has_side_column && session.has_notes();
+        let notes =
+            has_side_column && session.has_notes() || session.shows_notes && picture.is_some();
         let show_events = has_side_column && !notes && !show_lesson;
         let side =
             [(Focus::Lesson, show_lesson || notes), (Focus::Why, show_causes || show_events)];
@@ -254,6 +256,7 @@ impl App {
     pub(super) fn focus_panel(&mut self, panel: Focus) {
         if let Some(session) = &mut self.ui.session {
             session.focus = panel;
+            session.shows_notes |= panel == Focus::Lesson && !self.exercises.is_open();
         }
     }
 

@@ -142,9 +142,7 @@ impl OpenScenario {
             PendingSeek::Before(search) => self.advance_backward_search(search, steps),
             PendingSeek::Condition(search) => match self.timeline_mut().search_on(search, steps) {
                 SearchStatus::NotYet => SeekProgress::Pending,
-                SearchStatus::At(_) => {
-                    SeekProgress::done_with_message(Role::Mark, DashboardText::NowAt)
-                }
+                SearchStatus::At(_) => SeekProgress::done(None),
                 SearchStatus::Nothing => {
                     SeekProgress::done_with_message(Role::Bad, DashboardText::NeverHolds)
                 }
@@ -256,14 +254,10 @@ impl OpenScenario {
     }
 
     fn build_seek_for_target(&self, target: GotoTarget) -> PendingSeek {
-        let message = Some(SeekMessage::Key(Role::Mark, DashboardText::NowAt));
         let timeline = self.timeline();
         match target {
-            GotoTarget::Time(at) => PendingSeek::To(
-                SeekTarget::Time(at),
-                message.filter(|_| self.is_simulated_up_to(at)),
-            ),
-            GotoTarget::Step(step) => PendingSeek::To(SeekTarget::Step(step), message),
+            GotoTarget::Time(at) => PendingSeek::To(SeekTarget::Time(at), None),
+            GotoTarget::Step(step) => PendingSeek::To(SeekTarget::Step(step), None),
             GotoTarget::First(predicate) => {
                 PendingSeek::Condition(Box::new(timeline.begin_search(&predicate, true)))
             }

@@ -1,5 +1,6 @@
 //! Routes key presses and command lines to the lesson, the prompt, the exercise or the panels.
 
+use crate::dashboard::cells::paging::task_pane_rows;
 use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::key_press::{Key, KeyPress};
 use crate::dashboard::page_model::Role;
@@ -182,6 +183,12 @@ impl App {
     pub(super) fn output_row_count(&self) -> usize {
         // Reserve one row for the lesson's step indicator.
         let rows = self.ui.display.size.1.saturating_sub(u16::from(self.lessons.is_active()));
-        usize::from(console_height_and_panel_fit(rows).0.saturating_sub(2))
+        if !self.exercises.are_views_locked() {
+            return usize::from(console_height_and_panel_fit(rows).0.saturating_sub(2));
+        }
+        // Above the prompt is the task or else the top bar, and below it the key bar.
+        let above =
+            task_pane_rows(&self.exercises.task_page(&self.ui), (self.ui.display.size.0, rows));
+        usize::from(rows.saturating_sub(above.unwrap_or(1) + 3))
     }
 }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use crate::course::chapter::ScenarioBookmark;
 use crate::course::embedded_assets;
 use crate::dashboard::effective_keymap::MessageFormatter;
-use crate::dashboard::lesson_panel::{LessonPanel, notes_page};
+use crate::dashboard::lesson_panel::{LessonPanel, notes_page, split_sentences};
 use crate::dashboard::page_model::{Block, Page, Role, SizeTier, Text};
 use crate::dashboard::picture::{ClusterPicture, Headline, Picture};
 use crate::dashboard::screen_model::{Focus, Panel, tier_for_screen_size};
@@ -33,8 +33,6 @@ pub(super) enum PauseAction {
     #[default]
     Nothing,
     AskPrediction,
-    /// Ask for a pending prediction, or else show the lesson's passage.
-    ShowPassage,
 }
 
 impl OpenScenario {
@@ -172,19 +170,32 @@ impl UiState {
         }
     }
 
-    fn show_passage_notice(&mut self) -> bool {
-        let (words, narrow) = (self.words(), self.is_screen_narrow());
-        let session = self.session.as_ref().filter(|_| narrow);
-        let summary = session.and_then(|session| {
-            session.with_lesson_reader(words, |reading| {
-                let parts = [reading.came(), reading.in_short()].into_iter().flatten();
-                parts.collect::<Vec<_>>().join(" ")
-            })
+    /// Gives a picture that has no room for the notes the start of the current passage.
+    pub(super) fn add_guiding_sentence(&self, panels: &mut [Panel]) {
+        let Some(session) = self.session.as_deref().filter(|session| session.shows_notes) else {
+            return;
+        };
+        let [panel] = panels else { return };
+        if panel.page.picture().is_none()
+            || session.comparison.is_some()
+            || self.display.projector.is_some()
+        {
+            return;
+        }
+        let passage = session.with_lesson_reader(self.words(), |reading| {
+            let parts = [reading.came(), reading.in_short()].into_iter().flatten();
+            parts.collect::<Vec<_>>().join(" ")
         });
-        let Some(text) = summary.filter(|text| !text.is_empty()) else { return false };
-        let text = words.fill(DashboardText::LessonMore, &[("text", text)]);
-        self.notify(Role::Mark, text);
-        true
+        let notes = || {
+            session.timeline().run().plan().notes.split_whitespace().collect::<Vec<_>>().join(" ")
+        };
+        // Later sentences of a scenario's notes may tell its outcome.
+        let text = passage
+            .or_else(|| split_sentences(&notes()).next().map(str::to_owned))
+            .unwrap_or_default();
+        let sentences = split_sentences(&text).map(Text::plain).collect();
+        panel.spare =
+            vec![Arc::new(Page { title: Text::default(), blocks: vec![Block::Prose(sentences)] })];
     }
 
     pub(super) fn prompt_for_prediction(&mut self, name: &str) {
@@ -259,8 +270,17 @@ impl App {
         }
     }
 
-    /// Asks for a pending prediction or, on a narrow screen, shows the start of the current passage below the
-    /// diagram. Returns true if anything was shown.
+    /// Skips the start of the cluster, if the notes begin later.
+    #[doc(hidden)]
+    pub fn go_to_start_of_notes(&mut self) {
+        if let Some(session) = &mut self.ui.session
+            && let Some(at) = session.prologue_end()
+        {
+            session.go_to_time(at);
+        }
+    }
+
+    /// Asks for a pending prediction. Returns true if it did.
     pub(super) fn on_playback_paused(&mut self) -> bool {
         let in_exercise = self.exercises.is_open();
         let Some(session) = &mut self.ui.session else { return false };
@@ -268,7 +288,7 @@ impl App {
             return false;
         }
         session.mark_time_reached();
-        let on_pause = std::mem::take(&mut session.on_pause);
+        session.on_pause = PauseAction::Nothing;
         // The lesson panel already shows the question and the passage.
         let is_reading = session.focus == Focus::Lesson;
         if in_exercise
@@ -283,13 +303,7 @@ impl App {
             let session = self.ui.session.as_mut();
             session.is_some_and(|session| session.prompted.insert(name.clone()))
         });
-        match unasked {
-            Some(name) => {
-                self.ui.prompt_for_prediction(&name);
-                true
-            }
-            None => on_pause == PauseAction::ShowPassage && self.ui.show_passage_notice(),
-        }
+        unasked.inspect(|name| self.ui.prompt_for_prediction(name)).is_some()
     }
 
     /// The name of the unanswered prediction at the cursor.

@@ -187,6 +187,7 @@ impl App {
         if has_chapter {
             self.ui.begin_reading();
         }
+        self.ui.session.iter_mut().for_each(|session| session.shows_notes = session.has_notes());
         Ok(())
     }
 

@@ -108,6 +108,8 @@ pub(super) struct OpenScenario {
     pub(super) leaving: bool,
     /// Whether the scenario was opened from a chapter, to illustrate it.
     pub(super) is_reading: bool,
+    /// Whether the notes are shown with a picture: beside it, or as one sentence below it.
+    pub(super) shows_notes: bool,
     /// Whether future events are hidden so that the user can predict them.
     pub(super) hides_future: bool,
     /// The latest time that the user has seen.
@@ -226,6 +228,7 @@ impl OpenScenario {
             warned: false,
             leaving: false,
             is_reading: false,
+            shows_notes: false,
             hides_future: false,
             reached: SimTime::ZERO,
             predictions: OrderedMap::new(),

@@ -268,7 +268,7 @@ impl OpenScenario {
         if self.now() >= self.timeline().end() {
             self.timeline_mut().seek(SimTime::ZERO);
         }
-        (self.playing, self.on_pause) = (true, PauseAction::ShowPassage);
+        (self.playing, self.on_pause) = (true, PauseAction::AskPrediction);
         // Show the first fact immediately, as feedback that playback has started.
         self.pending_time =
             if self.pace == PlaybackSpeed::Facts { FACT_INTERVAL } else { Span::ZERO };
@@ -319,12 +319,6 @@ impl OpenScenario {
             from = to;
         }
         fact
-    }
-
-    /// Whether the run has been simulated up to `at`.
-    pub(super) fn is_simulated_up_to(&self, at: SimTime) -> bool {
-        at <= self.timeline().frontier().at
-            || !self.is_large_cluster() && self.timeline().is_explored()
     }
 
     pub(super) fn go_to_time(&mut self, at: SimTime) {

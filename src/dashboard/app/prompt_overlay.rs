@@ -249,6 +249,11 @@ impl UiState {
         self.open_prompt_with_title(kind, title, None, Vec::new());
         if let Some(overlay) = &mut self.overlay {
             overlay.text = text.lines().map(Text::plain).collect();
+            if overlay.kind == PromptKind::Hint {
+                overlay.text.iter_mut().for_each(|line| {
+                    *line = crate::dashboard::lesson_prose::highlight_inline_code(line)
+                });
+            }
         }
     }
 

@@ -1,11 +1,14 @@
 //! Navigation and selection within a page: up, down, in and out.
 
+use crate::api::Kind;
 use crate::dashboard::cells::paging;
 use crate::dashboard::page_model::{Page, Role, Target};
+use crate::dashboard::picture::{LayerKind, Picture};
 use crate::dashboard::screen_model::Focus;
 use crate::dashboard::selectable_lines::{LineSelection, default_selection, selectable_lines};
 use crate::dashboard::view_context::TextFilter;
 use crate::dashboard::views::VIEWS;
+use crate::dashboard::views::pod_interior;
 use crate::kernel::SimTime;
 use crate::texts::Key as _;
 use crate::texts::dashboard::general::DashboardText;
@@ -143,6 +146,7 @@ impl App {
             self.tell(Role::Unknown, DashboardText::NothingChosen.text(self.ui.display.lang));
             return;
         };
+        let target = self.pod_interior_in_picture(&target).unwrap_or(target);
         let Some(session) = &mut self.ui.session else {
             self.open_list_entry(&target);
             return;
@@ -173,6 +177,16 @@ impl App {
                 session.panes[session.view].open_detail_page(target);
             }
         }
+    }
+
+    /// A pod on the map opens in the picture. Opening it there shows its details.
+    fn pod_interior_in_picture(&mut self, target: &Target) -> Option<Target> {
+        let (page, Target::Object(Kind::Pod, key)) = (self.focused_page(), target) else {
+            return None;
+        };
+        let Picture::Cluster(cluster) = page.picture()? else { return None };
+        (cluster.layer.layer_kind() != LayerKind::Containers && cluster.person.is_none())
+            .then(|| pod_interior(key))
     }
 
     /// Leaves the exercise and goes back to the list. The user must press the key twice to confirm.
@@ -212,7 +226,8 @@ impl App {
                 session.explained = None;
                 session.focus = Focus::Main;
             }
-            Focus::Lesson | Focus::Task => session.focus = Focus::Main,
+            Focus::Lesson => (session.focus, session.shows_notes) = (Focus::Main, false),
+            Focus::Task => session.focus = Focus::Main,
             Focus::Main if session.comparison.take().is_some() => {}
             Focus::Main => {
                 let pane = session.focused_pane_mut();

@@ -9,7 +9,7 @@ use crate::dashboard::views::capitalize_sentence;
 use crate::kernel::{SimTime, Span};
 use crate::lab::{RunOptions, SeekTarget, Timeline, UserAction};
 use crate::scenario::insert_source_entry::with_field;
-use crate::scenario::{parse_action, parse_live_action};
+use crate::scenario::{Plan, parse_action, parse_live_action};
 
 use super::App;
 use super::action_menu::{action_command_line, menu_entries};
@@ -109,6 +109,25 @@ impl App {
         (branch.timeline, branch.origin, session.snapshot) = (timeline, None, None);
         self.kubectl.stop_command();
         Ok(())
+    }
+
+    /// Removes the scenario's own steps and what it expects of them, and starts the run again.
+    pub fn remove_scripted_steps(&mut self) {
+        let Some(session) = &mut self.ui.session else { return };
+        let mut plan = Plan::clone(session.timeline().run().plan());
+        (plan.steps, plan.expect, plan.bookmarks) = Default::default();
+        // Cannot fail: this cluster has been built before.
+        let Ok(timeline) = Timeline::new(Arc::new(plan), RunOptions::default()) else { return };
+        session.stop();
+        let branch = &mut session.branches[session.current];
+        let clear = |text: String, field: &&str| with_field(&text, &[field], "[]");
+        branch.text = branch
+            .text
+            .take()
+            .and_then(|text| ["steps", "expect", "bookmarks"].iter().try_fold(text, clear));
+        // No other scene may take over this run.
+        (branch.timeline, session.snapshot, session.is_scratch) = (timeline, None, false);
+        session.max_lookahead_step = Some(0);
     }
 
     /// Whether the cluster can be changed only through kubectl.

@@ -2,10 +2,11 @@
 
 use ratatui::layout::{Constraint, Layout, Rect};
 
-use crate::dashboard::page_model::{Role, Text};
-use crate::dashboard::screen_model::{Console, console_height_and_panel_fit};
+use crate::dashboard::page_model::{Page, Role, Text};
+use crate::dashboard::screen_model::{Console, Panel, console_height_and_panel_fit};
 
 use super::ScreenRenderer;
+use super::paging::task_pane_rows;
 use super::picture::FooterLayout;
 use super::screen_chrome::truncate_start;
 use super::styled_line::{StyledLine, display_width, wrap_styled_text};
@@ -13,15 +14,35 @@ use super::styled_line::{StyledLine, display_width, wrap_styled_text};
 impl ScreenRenderer<'_> {
     /// Draws everything above the key bar while the prompt is open.
     pub(super) fn draw_body_with_console(&mut self, console: &Console, area: Rect) {
+        if let ([panel], None) = (&self.screen.panels[..], &self.screen.strip)
+            && let Some(rows) = task_pane_rows(&panel.page, (area.width, area.height + 1))
+        {
+            let [above, prompt_area] =
+                Layout::vertical([Constraint::Length(rows), Constraint::Min(0)]).areas(area);
+            // The verdict is printed at the prompt, so the pane needs only the task.
+            let page = Page {
+                blocks: panel.page.blocks.iter().take(1).cloned().collect(),
+                ..Page::default()
+            };
+            self.draw_panel(
+                &Panel { page: page.into(), chosen: None, active: false, ..panel.clone() },
+                above,
+            );
+            return self.draw_console_with_overlay(console, prompt_area);
+        }
         let (rows, is_beside_panels) = console_height_and_panel_fit(area.height + 1);
         let height = Constraint::Length(rows);
-        if is_beside_panels {
+        if is_beside_panels && self.screen.strip.is_some() {
             let [above, prompt_area] = Layout::vertical([Constraint::Min(0), height]).areas(area);
             self.draw_body(above);
             self.draw_console(console, prompt_area);
             return;
         }
         let prompt_area = self.draw_frame(area, FooterLayout::Axis);
+        self.draw_console_with_overlay(console, prompt_area);
+    }
+
+    fn draw_console_with_overlay(&mut self, console: &Console, prompt_area: Rect) {
         let output = self.draw_console(console, prompt_area);
         if let Some(overlay) = &self.screen.overlay {
             self.draw_overlay(overlay, prompt_area);
@@ -33,7 +54,7 @@ impl ScreenRenderer<'_> {
     fn draw_console(&mut self, console: &Console, area: Rect) -> Rect {
         let one_row = Constraint::Length(1);
         // A suggested command is shown whole, since Enter runs it.
-        let suggestion = Text::new(Role::Act, console.label.as_str())
+        let suggestion = Text::new(Role::Key, console.label.as_str())
             .and(Role::Key, "▏")
             .and(Role::Faint, console.placeholder.as_str());
         let mut suggestion = wrap_styled_text(&suggestion, area.width.into());
@@ -60,7 +81,7 @@ impl ScreenRenderer<'_> {
         let line = match &console.status {
             Some(status) => Text::state(Role::Waiting, status, self.screen.ascii),
             None if !suggestion.is_empty() => return output,
-            None => Text::new(Role::Act, label)
+            None => Text::new(Role::Key, label)
                 .and(Role::Strong, truncate_start(before, available_width))
                 .and(Role::Key, "▏")
                 .and(Role::Strong, after.as_str()),

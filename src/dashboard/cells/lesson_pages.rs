@@ -6,6 +6,7 @@ use ratatui::widgets::{Clear, Widget as _};
 
 use crate::dashboard::lesson_card::{CardPlacement, LessonCard, LessonRow, Paragraph};
 use crate::dashboard::lesson_panel::split_sentences;
+use crate::dashboard::lesson_prose::highlight_inline_code;
 use crate::dashboard::page_model::{Role, Text};
 use crate::dashboard::picture::Picture;
 
@@ -120,17 +121,6 @@ fn paragraph_rows(paragraph: &Paragraph, available_width: usize) -> Vec<LessonRo
         }
     };
     parts.enumerate().map(row).collect()
-}
-
-/// Highlights the text between backticks.
-fn highlight_inline_code(text: &Text) -> Text {
-    let mut styled = Text::default();
-    for span in &text.0 {
-        for (index, part) in span.text.split('`').enumerate() {
-            styled = styled.and(if index % 2 == 1 { Role::Key } else { span.role }, part);
-        }
-    }
-    styled
 }
 
 /// The centred part of `area` used for text.

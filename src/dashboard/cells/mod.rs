@@ -8,6 +8,7 @@
 //! |---|---|
 //! | `styled_line` | lines of styled spans; wrapping and truncation |
 //! | `page_to_lines` `table_layout` `cluster_map` `space_time_diagram` `flow_diagram` | layout of each block type |
+//! | `page_drawing` | scrolling and the selection |
 //! | `picture` | cluster and election diagrams |
 //! | `timeline_strip` `screen_chrome` | the timeline, overlays and key bar |
 //! | `console` | the kubectl prompt |
@@ -21,6 +22,7 @@ mod cluster_map;
 mod console;
 mod flow_diagram;
 pub(super) mod lesson_pages;
+mod page_drawing;
 mod page_to_lines;
 pub(super) mod paging;
 mod picture;
@@ -35,7 +37,6 @@ use std::borrow::Cow;
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Layout, Position, Rect};
-use ratatui::style::Modifier;
 use ratatui::widgets::{Block as Frame, BorderType, Clear, Widget as _};
 
 use crate::texts::escaping::is_unprintable;
@@ -48,7 +49,7 @@ use super::theme::Theme;
 
 use page_to_lines::LayoutOptions;
 use picture::FooterLayout;
-use styled_line::{StyledLine, display_width, drop_clipped_spans, truncate_text, wrap_styled_text};
+use styled_line::{StyledLine, drop_clipped_spans, truncate_text, wrap_styled_text};
 
 #[doc(hidden)]
 pub use crate::aliases::cells::*;
@@ -103,6 +104,8 @@ pub fn draw(screen: &Screen, theme: &Theme, buffer: &mut Buffer) -> Vec<Clickabl
 
 /// The width of a text panel beside a diagram.
 const SIDE_PANEL_WIDTH: u16 = 40;
+/// What a task gets beyond that, for its padding and its longer lines.
+const TASK_EXTRA_WIDTH: u16 = 6;
 /// The minimum height at which the footer includes the row of successful requests.
 const TALL_SCREEN_ROWS: u16 = 29;
 
@@ -130,6 +133,7 @@ impl ScreenRenderer<'_> {
         let picture = screen.panels.iter().find_map(|panel| panel.page.picture());
         let footer = match picture {
             Some(Picture::Futures(_) | Picture::Chart(_)) => FooterLayout::Tabs,
+            Some(_) if picture::guiding_sentences(screen).is_some() => FooterLayout::Compact,
             None if area.height < TALL_SCREEN_ROWS => FooterLayout::Compact,
             Some(Picture::Cluster(_) | Picture::Ballot(_)) | None => FooterLayout::Full,
         };
@@ -141,7 +145,8 @@ impl ScreenRenderer<'_> {
         if let Some(overlay) = &screen.overlay {
             self.draw_overlay(overlay, middle);
         }
-        self.draw_notice(middle);
+        // Over the tabs and the timeline, a notice hides nothing of the picture.
+        self.draw_notice(area);
     }
 
     /// Draws the shared frame, or only the top bar if no run is open. Returns the remaining area.
@@ -206,6 +211,9 @@ impl ScreenRenderer<'_> {
                 && column[0].active =>
             {
                 Constraint::Length((middle.width / 2).clamp(side_width, 2 * SIDE_PANEL_WIDTH))
+            }
+            None if column[0].focus == Focus::Task => {
+                Constraint::Length(side_width + TASK_EXTRA_WIDTH)
             }
             None => Constraint::Length(side_width),
         });
@@ -313,7 +321,8 @@ impl ScreenRenderer<'_> {
 
     fn draw_panel(&mut self, panel: &Panel, area: Rect) {
         let tier = tier_for_screen_size(self.screen.size);
-        let inner = if self.screen.panels.len() > 1 {
+        let is_task = panel.focus == Focus::Task;
+        let inner = if self.screen.panels.len() > 1 || is_task && self.screen.strip.is_none() {
             let role = if panel.active { Role::Title } else { Role::Faint };
             let border = if panel.active { BorderType::Thick } else { BorderType::Plain };
             let frame = Frame::bordered().border_type(border).border_style(self.theme.style(role));
@@ -334,6 +343,9 @@ impl ScreenRenderer<'_> {
             }
             inner
         };
+        // The margin of a task shows which paragraph is selected.
+        let margin = u16::from(is_task).min(inner.width);
+        let inner = Rect { x: inner.x + margin, width: inner.width - margin, ..inner };
         let tier = if self.screen.panels.len() == 1 {
             tier
         } else {
@@ -390,104 +402,6 @@ impl ScreenRenderer<'_> {
 
     fn layout_options(&self, width: usize, tier: SizeTier) -> LayoutOptions {
         let boxed = self.screen.panels.len() > 1;
-        LayoutOptions { width, tier, boxed, ascii: self.screen.ascii }
-    }
-
-    /// Draws a page, scrolled so that the selected line is visible.
-    fn draw_page(
-        &mut self,
-        page: &Page,
-        selected: Option<&LineSelection>,
-        active: bool,
-        (area, tier, focus): (Rect, SizeTier, Focus),
-    ) {
-        // Reserve the last column for the scroll indicators.
-        let layout = self.layout_options(usize::from(area.width.saturating_sub(1)), tier);
-        let page_lines = page_to_lines::layout_page(page, layout);
-        let fixed = side_panel_layout::pinned_diagram_height(page, &page_lines, area);
-        let (top, lines) = page_lines.split_at(fixed);
-        let rows = Constraint::Length(u16::try_from(fixed).unwrap_or(0));
-        let [above, area] = Layout::vertical([rows, Constraint::Min(0)]).areas(area);
-        let marked = selected.filter(|_| active);
-        self.draw_rows(top, above, marked, focus);
-        let height = usize::from(area.height);
-        let selected_row =
-            selected.and_then(|stop| lines.iter().position(|line| line.has_selection_target(stop)));
-        let max = lines.len().saturating_sub(height);
-        // Scroll only when needed, keeping some lines visible below the selection. Prose keeps more, so that
-        // a paragraph is not cut off.
-        let is_prose = selected_row.is_some_and(|selected_row| {
-            lines[selected_row].is_prose
-                || lines.get(selected_row + 1).is_some_and(|next| next.is_prose)
-        });
-        let above = if is_prose { height / 3 } else { height * 2 / 3 };
-        let offset = selected_row.unwrap_or(0).saturating_sub(above).min(max);
-        self.draw_rows(&lines[offset..], area, marked, focus);
-        self.draw_sticky_headers(lines, offset, area);
-        self.draw_scroll_indicators(area, offset > 0, offset < max);
-    }
-
-    /// Draws lines from the top of `area`, with the marked one in reverse video.
-    fn draw_rows(
-        &mut self,
-        lines: &[StyledLine],
-        area: Rect,
-        marked: Option<&LineSelection>,
-        focus: Focus,
-    ) {
-        for (line, row) in lines.iter().zip(area.rows()) {
-            let row = Rect { width: row.width.saturating_sub(1), ..row };
-            self.draw_line(row, line, marked);
-            self.record_hit_areas(line, row, focus);
-            if line.selection.is_some() && line.selection.as_ref() == marked {
-                let edge = Rect { width: row.width.min(1), ..row };
-                self.buffer.set_style(if line.is_prose { edge } else { row }, Modifier::REVERSED);
-            }
-        }
-    }
-
-    /// Keeps table and lane headers visible while their rows scroll.
-    fn draw_sticky_headers(&mut self, lines: &[StyledLine], offset: usize, area: Rect) {
-        let Some(first) = lines.get(offset) else { return };
-        let is_head = |line: &&StyledLine| line.is_header && line.block == first.block;
-        if !lines[..offset].iter().any(|line| is_head(&line)) {
-            return;
-        }
-        for (head, row) in lines.iter().filter(is_head).zip(area.rows()) {
-            Clear.render(row, self.buffer);
-            self.buffer.set_style(row, self.theme.ground());
-            self.draw_line(row, head, None);
-        }
-    }
-
-    fn record_hit_areas(&mut self, line: &StyledLine, row: Rect, focus: Focus) {
-        if let Some(stop) = &line.selection {
-            self.hits
-                .push(ClickableRegion { area: row, what: HitTarget::Stop(focus, stop.clone()) });
-        }
-        let mut column = row.x;
-        for span in &line.spans {
-            let span_width = u16::try_from(display_width(&span.text)).unwrap_or(0);
-            if let Some(stop) = &span.selection {
-                let area = Rect { x: column, width: span_width, ..row };
-                self.hits
-                    .push(ClickableRegion { area, what: HitTarget::Stop(focus, stop.clone()) });
-            }
-            column = column.saturating_add(span_width);
-        }
-    }
-
-    fn draw_scroll_indicators(&mut self, area: Rect, above: bool, below: bool) {
-        if area.width == 0 || area.height == 0 {
-            return;
-        }
-        let style = self.theme.style(Role::Key);
-        let column = area.right() - 1;
-        if above {
-            self.buffer.set_string(column, area.y, "↑", style);
-        }
-        if below {
-            self.buffer.set_string(column, area.bottom() - 1, "↓", style);
-        }
+        LayoutOptions { width, tier, boxed, ascii: self.screen.ascii, is_spaced: false }
     }
 }

@@ -15,13 +15,18 @@ pub(super) struct LayoutOptions {
     /// Whether machines are drawn in boxes.
     pub(super) boxed: bool,
     pub(super) ascii: bool,
+    /// Whether paragraphs are set apart by blank lines.
+    pub(super) is_spaced: bool,
 }
 
 /// Lays out a page as styled lines. The title is excluded, because the panel draws it.
 pub(super) fn layout_page(page: &Page, layout: LayoutOptions) -> Vec<StyledLine> {
     let mut out: Vec<StyledLine> = Vec::new();
     for (number, block) in page.blocks.iter().enumerate() {
-        if number > 0 && layout.tier > SizeTier::Small && needs_blank_line_before(block) {
+        if number > 0
+            && (layout.tier > SizeTier::Small || layout.is_spaced)
+            && needs_blank_line_before(block)
+        {
             out.push(StyledLine::default());
         }
         let start = out.len();
@@ -32,18 +37,7 @@ pub(super) fn layout_page(page: &Page, layout: LayoutOptions) -> Vec<StyledLine>
                         .with_selection(Some(LineSelection::Line(number, 0))),
                 );
             }
-            Block::Prose(texts) => {
-                for (line, text) in texts.iter().enumerate() {
-                    let stop = LineSelection::Line(number, line);
-                    let parts = wrap_styled_text(text, layout.width);
-                    // A selected paragraph is marked only in the margin, because reversing all of it would
-                    // be distracting.
-                    let read = |part| StyledLine { is_prose: true, ..StyledLine::from_text(part) };
-                    out.extend(
-                        parts.iter().map(|part| read(part).with_selection(Some(stop.clone()))),
-                    );
-                }
-            }
+            Block::Prose(texts) => out.extend(prose_lines(number, texts, layout)),
             Block::Pairs(pairs) => out.extend(key_value_lines(number, pairs, layout)),
             Block::Table(table) => out.extend(table_layout::table_lines(number, table, layout)),
             Block::Map(map) => out.extend(cluster_map::render_machine_map(map, layout)),
@@ -73,6 +67,24 @@ pub(super) fn layout_page(page: &Page, layout: LayoutOptions) -> Vec<StyledLine>
             }
         }
         out[start..].iter_mut().for_each(|line| line.block = number);
+    }
+    out
+}
+
+fn prose_lines(number: usize, texts: &[Text], layout: LayoutOptions) -> Vec<StyledLine> {
+    // Items, code and remarks have a role of their own, and stay with others of that role.
+    let role = |text: &Text| text.0.first().map_or(Role::Plain, |span| span.role);
+    let mut out = Vec::new();
+    for (line, text) in texts.iter().enumerate() {
+        let follows = |before: &Text| role(text) == Role::Plain || role(before) == Role::Plain;
+        if layout.is_spaced && texts[..line].last().is_some_and(follows) {
+            out.push(StyledLine::default());
+        }
+        let stop = LineSelection::Line(number, line);
+        out.extend(wrap_styled_text(text, layout.width).iter().map(|part| {
+            StyledLine { is_prose: true, ..StyledLine::from_text(part) }
+                .with_selection(Some(stop.clone()))
+        }));
     }
     out
 }
@@ -205,14 +217,16 @@ fn chain_link_lines(
         None => String::new(),
     };
     let indent = display_width(&at) + display_width(&lead);
-    let parts = wrap_styled_text(&link.text, layout.width.saturating_sub(indent));
+    // In a verdict, the rows after the first begin under the text, not under its icon.
+    let hang = if layout.is_spaced && depth == 0 { 2 } else { 0 };
+    let parts = wrap_styled_text(&link.text, layout.width.saturating_sub(indent + hang));
     let rows = parts.iter().enumerate().map(|(index, part)| {
         let mut row = StyledLine::default();
         if index == 0 {
             row.push(Role::Faint, at.as_str());
             row.push(Role::Faint, lead.as_str());
         }
-        row.pad_to(indent);
+        row.pad_to(if index == 0 { indent } else { indent + hang });
         row.push_text(part);
         row.with_selection(stop.clone())
     });

@@ -19,8 +19,26 @@ fn estimate_layout(page: &Page, size: (u16, u16)) -> (Vec<StyledLine>, usize) {
         tier,
         boxed: false,
         ascii: false,
+        is_spaced: true,
     };
     (layout_page(page, layout), usize::from(size.1.saturating_sub(FRAME_ROWS)))
+}
+
+/// The height of an incident's task pane above its shell, or `None` if the shell needs the whole screen.
+pub(crate) fn task_pane_rows(page: &Page, (columns, rows): (u16, u16)) -> Option<u16> {
+    const MIN_SCREEN_ROWS: u16 = 29;
+    let width = usize::from(columns.saturating_sub(4));
+    let layout = LayoutOptions {
+        width,
+        tier: SizeTier::Normal,
+        boxed: false,
+        ascii: false,
+        is_spaced: true,
+    };
+    let height = layout_page(page, layout).iter().take_while(|line| line.block == 0).count();
+    // The last of them is the blank line before the verdict, and the border needs two.
+    let height = u16::try_from(height + 1).ok()?;
+    (rows >= MIN_SCREEN_ROWS && height <= rows * 2 / 5).then_some(height)
 }
 
 /// Whether the page may be taller than the screen.

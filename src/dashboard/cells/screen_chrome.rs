@@ -1,7 +1,6 @@
 //! Draws the elements around and over the panels: prompt, notice, timeline and key bar.
 
 use ratatui::layout::{Constraint, Layout, Rect};
-use ratatui::style::Modifier;
 use ratatui::widgets::{Block as Frame, BorderType, Clear, Widget as _};
 
 use crate::dashboard::page_model::{Role, Text};
@@ -58,17 +57,23 @@ impl ScreenRenderer<'_> {
         self.draw_page(&overlay.page, overlay.chosen.as_ref(), true, (list, tier, Focus::Main));
     }
 
-    /// Draws the notice over the last rows of the panels.
+    /// Draws the notice over the last rows of an area.
     pub(super) fn draw_notice(&mut self, area: Rect) {
         let Some(notice) = self.screen.notice.clone() else { return };
-        let lines = wrap_styled_text(&notice, usize::from(area.width));
+        // Only the icon has the notice's colour.
+        let (role, text) =
+            (notice.0.first().map_or(Role::Plain, |span| span.role), notice.letters());
+        let (icon, text) = text.split_once(' ').unwrap_or(("", &text));
+        let role =
+            if [Role::Mark, Role::Accent, Role::Act].contains(&role) { Role::Key } else { role };
+        let notice = Text::new(role, format!("{icon} ")).and(Role::Plain, text);
+        let lines = wrap_styled_text(&notice, usize::from(area.width.saturating_sub(2)));
         let count = u16::try_from(lines.len()).unwrap_or(1).min(area.height);
         for (index, line) in (0..count).zip(&lines) {
             let row = Rect { y: area.bottom() - count + index, height: 1, ..area };
             Clear.render(row, self.buffer);
-            self.buffer.set_style(row, self.theme.chosen(Role::Plain));
-            self.draw_text(row, line);
-            self.buffer.set_style(row, Modifier::REVERSED);
+            self.buffer.set_style(row, self.theme.ground());
+            self.draw_text(Rect { x: row.x + 2, width: row.width.saturating_sub(2), ..row }, line);
         }
     }
 

@@ -181,8 +181,13 @@ mod tests {
             lanes: names,
             arrows: vec![arrow(0, 2, false), arrow(2, 0, true), arrow(1, 1, false)],
         };
-        let layout =
-            LayoutOptions { width: 80, tier: SizeTier::Normal, boxed: false, ascii: false };
+        let layout = LayoutOptions {
+            width: 80,
+            tier: SizeTier::Normal,
+            boxed: false,
+            ascii: false,
+            is_spaced: false,
+        };
         let drawn: Vec<String> = diagram_lines(0, &lanes, layout)
             .iter()
             .map(|line| line.spans.iter().map(|span| span.text.as_str()).collect())

@@ -122,7 +122,12 @@ impl TaskPanel<'_> {
             }
             Some(_) | None => line.demand.clone(),
         };
-        let mut links = vec![link(0, Text::state(role, expectation, self.ascii))];
+        // Only failures should stand out.
+        let passed = Text::state(role, "", self.ascii).and(Role::Faint, expectation.as_str());
+        let mut links = vec![link(
+            0,
+            if line.held { passed } else { Text::state(role, expectation, self.ascii) },
+        )];
         let mut under = |text: String| links.push(link(1, Text::plain(text)));
         if let Some((submitted, _)) = &line.sides {
             under(line.seen.clone());
@@ -208,8 +213,7 @@ impl TaskPanel<'_> {
         let title =
             |id: &str| localized_exercise(id, self.words.lang)?.value.map(|next| next.title);
         if let Some((id, title)) = self.next.and_then(|id| Some((id, title(id)?))) {
-            let text = ExercisePanelText::Next
-                .fill(self.words.lang, &[("id", id), ("title", title.as_str())]);
+            let text = ExercisePanelText::Next.fill(self.words.lang, &[("title", title.as_str())]);
             blocks.push(Block::Chain(vec![ChainLink {
                 target: Some(TaskItem::Exercise(id.to_owned()).target()),
                 depth: 0,

@@ -61,6 +61,7 @@ impl LayerChains {
         match self.subject {
             LayerKind::Configuration => W::NoConfiguration,
             LayerKind::Volumes => W::NoVolumes,
+            LayerKind::Containers => W::NoPods,
             LayerKind::Services | LayerKind::Machines | LayerKind::Components => W::NoServices,
         }
     }

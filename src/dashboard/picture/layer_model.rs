@@ -1,4 +1,4 @@
-//! The model of the map's layers: components, Services, configuration and volumes.
+//! The model of the map's layers: components, Services, configuration, volumes and containers.
 
 use crate::api::Str;
 use crate::dashboard::page_model::Target;
@@ -17,16 +17,19 @@ pub enum LayerKind {
     Configuration,
     /// Claims, disks and their data.
     Volumes,
+    /// The init containers, sidecars and containers of each pod.
+    Containers,
 }
 
 impl LayerKind {
     /// All layers, in the order in which the user cycles through them.
-    pub const ALL: [LayerKind; 5] = [
+    pub const ALL: [LayerKind; 6] = [
         LayerKind::Machines,
         LayerKind::Components,
         LayerKind::Services,
         LayerKind::Configuration,
         LayerKind::Volumes,
+        LayerKind::Containers,
     ];
 
     #[must_use]
@@ -41,6 +44,7 @@ impl LayerKind {
             LayerKind::Services => LayerLabel::Services,
             LayerKind::Configuration => LayerLabel::Configuration,
             LayerKind::Volumes => LayerLabel::Volumes,
+            LayerKind::Containers => LayerLabel::Containers,
         }
     }
 
@@ -113,6 +117,8 @@ pub struct ConnectionChain {
     pub disk: Option<ObjectCard>,
     /// A placeholder for missing endpoints or data.
     pub absent: Option<ObjectCard>,
+    /// The containers of a pod, in the order in which they start.
+    pub containers: Vec<ObjectCard>,
 }
 
 impl ConnectionChain {
@@ -124,7 +130,7 @@ impl ConnectionChain {
 
     /// The chain's cards from left to right.
     pub fn cards(&self) -> impl Iterator<Item = &ObjectCard> {
-        std::iter::once(&self.card).chain(&self.disk).chain(&self.absent)
+        std::iter::once(&self.card).chain(&self.disk).chain(&self.absent).chain(&self.containers)
     }
 
     /// All selectable items in the chain.

@@ -389,7 +389,8 @@ impl ClusterPicture {
     pub fn targets(&self) -> Vec<&Target> {
         let mut targets: Vec<&Target> = Vec::new();
         if let Layer::Chains(chains) = &self.layer {
-            let nodes = self.nodes().filter(|_| !self.is_crowded()).map(|node| &node.target);
+            let has_nodes = !self.is_crowded() && chains.subject != LayerKind::Containers;
+            let nodes = self.nodes().filter(|_| has_nodes).map(|node| &node.target);
             let log = self.log.iter().map(|entry| &entry.target);
             let chained = chains.all.iter().flat_map(ConnectionChain::targets);
             for target in chained.chain(nodes).chain(log).chain(self.most_severe_problem()) {

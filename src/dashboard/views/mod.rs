@@ -77,6 +77,8 @@ mod zone_summary;
 pub use branch_outcomes::branch_comparison_page;
 pub use compare::build_comparison_page;
 pub(crate) use map::last_step_sentence::capitalize_sentence;
+#[doc(hidden)]
+pub use map::pod_interior;
 pub(crate) use metrics::is_autoscaling_scenario;
 pub use why::{
     causes_page, causes_page_with_fork, explain_target, explanation_blocks, latest_events_page,

@@ -23,6 +23,7 @@ mod minikube;
 mod network;
 mod programs;
 mod refusals;
+mod settings;
 
 use std::collections::BTreeMap;
 

@@ -84,7 +84,6 @@ crate::texts! {
         },
         NeverHolds { tr: "Bu koşul sona kadar hiç doğru olmuyor.", en: "This never holds before the end." },
         StoppedHere { tr: "Yarıda durduruldu; şimdi {at} anındasınız.", en: "Stopped half-way; you are at {at} now." },
-        NowAt { tr: "şimdi {at}", en: "now at {at}" },
         SaveTitle { tr: "Oturumu senaryo olarak yaz", en: "Write the session as a scenario" },
         SaveLabel { tr: "dosya", en: "file" },
         NothingToSave { tr: "Kaydedilecek bir şey yok: henüz kendiniz bir şey yapmadınız ({key_actions} tuşu).", en: "There is nothing to save: you have done nothing by hand yet (key {key_actions})." },
@@ -190,7 +189,6 @@ crate::texts! {
         Took { tr: "“{since}” ile “{name}” arasında {came} geçti.", en: "From “{since}” to “{name}” it took {came}." },
         BranchMoment { tr: "Bu dalda {at}; asıl koşuda {then}.", en: "On this branch {at}; in the original run {then}." },
         BranchTook { tr: "“{since}” anından bu yana {came} geçti; asıl koşuda {took}.", en: "Since “{since}” it took {came}; in the original run {took}." },
-        LessonMore { tr: "{text} · {key_why}: neden? · {key_next_panel}: dersin tamamı", en: "{text} · {key_why}: why? · {key_next_panel}: the whole lesson" },
         NoNotes { tr: "Bu senaryonun notu yok.", en: "This scenario has no notes." },
         WhyEmpty { tr: "Bir satır seçip {key_why} tuşuna basın: nedenleri burada görünür.", en: "Choose a line and press {key_why}: its causes are shown here." },
 

@@ -82,6 +82,7 @@ crate::texts! {
         ResultTitle { tr: "Sonuç", en: "The result" },
         CompareYourself { tr: "Tahmininizi gördüğünüzle karşılaştırın.", en: "Compare your guess with what you see." },
         Watching { tr: "İzleyin", en: "Watch" },
+        WatchTheRun { tr: "Yukarıdaki resimde nelerin değiştiğine bakın; açıklama, koşu durunca burada çıkacak.", en: "Watch what changes in the picture above. The explanation appears here when the run stops." },
         Watched { tr: "Koşu burada duruyor; {key_play} ile sürdürebilirsiniz.", en: "The run stops here; {key_play} resumes." },
 
         TryIt {

@@ -25,7 +25,7 @@ impl Workbench {
         let layer = parts.next().filter(|layer| has_layers && *layer != "machines");
         kind.unwrap_or("map").clone_into(&mut self.open.spec.kind);
         layer.unwrap_or_default().clone_into(&mut self.open.spec.layer);
-        self.open.reserved_height = 0;
+        (self.open.reserved_height, self.open.opened_pod) = (0, None);
     }
 
     /// The keys and labels of the figures that have something to show.
@@ -54,6 +54,7 @@ impl Workbench {
                     ("configuration", has(Kind::ConfigMap) || has(Kind::Secret))
                 }
                 LayerKind::Volumes => ("volumes", has(Kind::PersistentVolumeClaim)),
+                LayerKind::Containers => ("containers", plan.by_hand.is_none()),
             };
             offer("map", name, layer.label().text(cx.lang), is_useful);
         }
@@ -71,7 +72,7 @@ impl Workbench {
     pub(super) fn picture_view(&mut self) -> Option<Value> {
         self.open.toggles.clear();
         let (app, spec) = (&self.host.app, &self.open.spec);
-        let cx = app.visible_state()?;
+        let cx = ViewContext { inside: self.open.opened_pod.as_ref(), ..app.visible_state()? };
         let options = RenderOptions {
             lang: cx.lang,
             narrow: self.is_narrow,

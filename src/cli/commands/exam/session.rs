@@ -116,7 +116,12 @@ impl ExamSession {
     }
 
     pub(super) fn task(&self) -> String {
-        format!("{}\n\n{}\n", self.fill(ExamText::PartHeading), self.exercise.text().trim_end())
+        let Exercise { title, .. } = &self.exercise;
+        format!(
+            "{} · {title}\n\n{}\n",
+            self.fill(ExamText::PartHeading),
+            self.exercise.plain_task(78)
+        )
     }
 
     /// Whether the part is repaired, and the text that says so.

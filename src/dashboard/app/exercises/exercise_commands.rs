@@ -9,7 +9,7 @@ use crate::dashboard::app::prompt_actions::MenuAction;
 use crate::dashboard::app::prompt_overlay::{MenuItem, PromptKind};
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::exercise_panel::{
-    GradingStatus, format_revealed_hints, next_exercise, state_label,
+    GradingStatus, exercise_title, format_revealed_hints, next_exercise, state_label,
 };
 use crate::dashboard::page_model::{Role, Text};
 use crate::texts::Key as _;
@@ -157,7 +157,10 @@ impl Exercises {
         if let Some(next) = next_exercise(&id, &self.progress).filter(|_| !shows_review) {
             self.open_exercise_or_notify(ui, kubectl, &next);
         }
-        ui.notify(Role::Mark, ExercisePanelText::WasSkipped.fill(lang, &[("id", id)]));
+        ui.notify(
+            Role::Mark,
+            ExercisePanelText::WasSkipped.fill(lang, &[("title", exercise_title(&id, lang))]),
+        );
     }
 
     /// Handles `e`: asks the host to open an exercise file in an editor. In an incident, opens the kubectl

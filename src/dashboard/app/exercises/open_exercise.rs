@@ -81,6 +81,8 @@ pub(super) struct ExerciseSession {
     type_ahead: String,
     /// Whether the files of a repair exercise are still unmodified.
     pub(super) is_untried: bool,
+    /// Whether the learner has answered the questions, but not yet seen their run.
+    pub(super) has_unplayed_run: bool,
     /// The exercise revision detected from the learner's folder.
     folder: RevisionStatus,
     /// The revision detected from the folder and the last save.
@@ -119,6 +121,7 @@ impl Exercises {
             round: answer_round::AnswerRound::default(),
             type_ahead: String::new(),
             is_untried: false,
+            has_unplayed_run: false,
             folder: RevisionStatus::Current,
             revision: RevisionStatus::Current,
         }));
@@ -263,6 +266,9 @@ impl Exercises {
     /// Handles Enter in the task panel: prompts for an answer, opens the editor, or opens the next exercise
     /// if this one is solved.
     pub(crate) fn activate_task_item(&mut self, ui: &mut UiState, kubectl: &mut KubectlPrompt) {
+        if self.play_predicted_run(ui) {
+            return;
+        }
         let Some(exercise_session) = &self.exercise_session else { return };
         let pane = ui.session.as_ref().map_or(&exercise_session.pane, |session| &session.task_pane);
         let selected = pane.selected.as_ref().and_then(|stop| TaskItem::of(stop.target()?));

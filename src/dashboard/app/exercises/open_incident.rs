@@ -10,6 +10,7 @@ use crate::dashboard::app::HostEffect;
 use crate::dashboard::app::kubectl_prompt::KubectlPrompt;
 use crate::dashboard::app::open_scenario_state::{LoadedScenario, OpenScenario};
 use crate::dashboard::app::ui_state::UiState;
+use crate::dashboard::cells::paging::task_pane_rows;
 use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::exercise_panel::GradingStatus;
 use crate::dashboard::page_model::{Role, Text};
@@ -190,7 +191,12 @@ impl Exercises {
             ui.open_count += 1;
             kubectl.reset();
             kubectl.open_kubectl(ui, self.prompt_greeting());
-            self.print_task(ui, kubectl);
+            // One row may go to the steps of a lesson.
+            let size = (ui.display.size.0, ui.display.size.1.saturating_sub(1));
+            if task_pane_rows(&self.task_page(ui), size).is_none() {
+                self.print_task(ui, kubectl);
+            }
+            kubectl.print(Role::Faint, IncidentText::AtPrompt.text(ui.display.lang));
             self.resume_incident(ui);
         }
         if verdict.passed() {
@@ -199,19 +205,18 @@ impl Exercises {
         } else if is_requested && !self.is_in_exam() {
             for line in &verdict.lines {
                 let role = if line.held { Role::Good } else { Role::Bad };
-                let detail = if line.held || line.seen.is_empty() {
-                    String::new()
-                } else {
-                    format!(" ({})", line.seen)
-                };
-                let text = Text::state(role, format!("{}{detail}", line.demand), ui.display.ascii);
-                kubectl.print_course_text(role, &text.letters());
+                let text = Text::state(role, &line.demand, ui.display.ascii);
+                kubectl
+                    .print_course_text(if line.held { Role::Faint } else { role }, &text.letters());
+                if !line.held && !line.seen.is_empty() {
+                    kubectl.print_course_text(Role::Plain, &format!("  {}", line.seen));
+                }
             }
             verdict
                 .note
                 .iter()
                 .for_each(|(_, note)| kubectl.print_course_text(Role::Warning, note));
-            kubectl.print(Role::Bad, GuidedPathText::Stuck.text(ui.display.lang));
+            kubectl.print(Role::Warning, GuidedPathText::Stuck.text(ui.display.lang));
         }
         if let (Some(session), Some(exercise_session)) = (&mut ui.session, &self.exercise_session) {
             session.task_pane = exercise_session.pane.clone();
@@ -221,10 +226,11 @@ impl Exercises {
     /// Prints the task at the prompt, which covers the panel on a small screen.
     pub(super) fn print_task(&self, ui: &UiState, kubectl: &mut KubectlPrompt) {
         let Some(exercise_session) = &self.exercise_session else { return };
-        let text = exercise_session.exercise.text().trim_start_matches("# ").replace('`', "");
-        let (title, task) = text.split_once('\n').unwrap_or_default();
-        kubectl.print_section(title, task);
-        kubectl.print(Role::Faint, IncidentText::AtPrompt.text(ui.display.lang));
+        let (exercise, columns) = (&exercise_session.exercise, usize::from(ui.display.size.0));
+        kubectl.print_section(
+            &exercise.title,
+            &format!("\n{}\n\n", exercise.plain_task(columns.min(100))),
+        );
     }
 
     /// Runs `check`, `hint`, or `task`. Returns false for a line of the shell.

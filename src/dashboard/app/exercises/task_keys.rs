@@ -1,16 +1,22 @@
 //! The key bar of an exercise's task panel.
 
 use crate::dashboard::app::kubectl_prompt::KubectlPrompt;
+use crate::dashboard::app::playback_controls::PlaybackSpeed;
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::cells::paging;
 use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::key_press::KeyPress;
 use crate::dashboard::screen_model::KeyHint;
+use crate::kernel::SimTime;
 use crate::texts::dashboard::command_labels;
+use crate::texts::dashboard::exercise_panel::ExercisePanelText;
 use crate::texts::dashboard::general::DashboardText;
 use crate::texts::{Key as _, LocalizedText};
 
 use super::Exercises;
+
+/// The real time that a predicted run takes.
+const PLAYBACK_SECONDS: u64 = 12;
 
 impl Exercises {
     pub(crate) fn task_key_hints(
@@ -23,6 +29,7 @@ impl Exercises {
         // one.
         let enter = match (self.is_solved(), self.has_questions()) {
             _ if self.is_review_selected(ui) => crate::course::review::ReviewText::RetryKey.pair(),
+            (true, _) if self.has_unplayed_run() => ExercisePanelText::PlayRun.pair(),
             (true, _) => command_labels::NEXT_BAR,
             (false, true) => command_labels::ANSWER_BAR,
             (false, false) if self.is_in_incident() => {
@@ -33,10 +40,7 @@ impl Exercises {
         // Enter is disabled while the additional seeds run.
         let key = if self.seed_check_status(ui).is_some() { Command::Edit } else { Command::In };
         if self.are_letters_answers(ui) {
-            let keys = ui.fixed_key_hint(
-                "Esc",
-                crate::texts::dashboard::exercise_panel::ExercisePanelText::BarKeys,
-            );
+            let keys = ui.fixed_key_hint("Esc", ExercisePanelText::BarKeys);
             let read = ui.fixed_key_hint("↑↓", DashboardText::BarRead);
             let views = key_hint(Command::Panel, None).filter(|_| ui.session.is_some());
             let play = key_hint(Command::Play, None).filter(|_| ui.session.is_some());
@@ -85,7 +89,30 @@ impl Exercises {
     pub(crate) fn can_advance_from_exercise(&self, ui: &UiState, kubectl: &KubectlPrompt) -> bool {
         let is_typing = kubectl.has_keyboard_focus(ui)
             && (kubectl.is_reading() || !kubectl.input_line().is_empty());
-        self.is_solved() && ui.overlay.is_none() && !is_typing && !self.is_review_selected(ui)
+        let is_pending = self.is_review_selected(ui) || self.has_unplayed_run();
+        self.is_solved() && ui.overlay.is_none() && !is_typing && !is_pending
+    }
+
+    fn has_unplayed_run(&self) -> bool {
+        self.exercise_session.as_ref().is_some_and(|session| session.has_unplayed_run)
+    }
+
+    /// Plays the run of a prediction that has just been answered. Returns false if there is none.
+    pub(crate) fn play_predicted_run(&mut self, ui: &mut UiState) -> bool {
+        let (Some(exercise_session), Some(session)) = (&mut self.exercise_session, &mut ui.session)
+        else {
+            return false;
+        };
+        if !std::mem::take(&mut exercise_session.has_unplayed_run) {
+            return false;
+        }
+        session.timeline_mut().seek(SimTime::ZERO);
+        session.pace = PlaybackSpeed::Hundredths(
+            (session.timeline().end().as_secs() * 100 / PLAYBACK_SECONDS).max(100),
+        );
+        session.play();
+        ui.focus_run_if_narrow();
+        true
     }
 
     pub(crate) fn is_leave_task_key(&self, ui: &UiState, press: KeyPress) -> bool {

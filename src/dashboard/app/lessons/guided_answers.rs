@@ -272,6 +272,8 @@ impl LessonNavigator {
         form.is_working |= press.key != Key::Enter || is_stuck;
         if press.key == Key::Enter && can_advance {
             self.go_to_next_step(cx);
+        } else if press.key == Key::Enter && has_focus && cx.exercises.play_predicted_run(cx.ui) {
+            return KeyOutcome::Handled;
         } else if press.key == Key::Enter && is_stuck {
             offer_to_skip(cx.ui);
         } else if has_focus

@@ -173,7 +173,7 @@ impl LessonNavigator {
         let columns = ui.display.size.0;
         let Some(prediction) = watch.answers.as_ref().filter(|_| !guide.phase.is_watching()) else {
             return match (guide.phase.is_watching(), watch.passage.is_empty()) {
-                (true, _) => Vec::new(),
+                (true, _) => self.build_paragraphs_while_watching(ui, guide, index),
                 (false, true) => vec![message_paragraph(ui, Role::Faint, GuidedPathText::Watched)],
                 (false, false) => blocks_to_paragraphs(&watch.passage, columns),
             };
@@ -190,15 +190,54 @@ impl LessonNavigator {
             None => message_paragraph(ui, Role::Plain, GuidedPathText::CompareYourself)
                 .joined_to_previous(),
         });
-        let mut question = prediction.question.clone();
-        if let Some(ProseBlock::Text(text)) = question.first_mut()
-            && let Some(rest) =
-                text.strip_prefix(GuidedPathText::PredictLead.text(guide.lesson.lang))
-        {
-            *text = rest.trim_start().to_owned();
-        }
-        let combined = [blocks_to_paragraphs(&question, columns), paragraphs.clone()].concat();
+        let combined =
+            [question_paragraphs(guide, prediction, columns), paragraphs.clone()].concat();
         if paginate(&combined, index, ui.display.size).len() == 1 { combined } else { paragraphs }
+    }
+
+    /// Reminds the learner of an open prediction, or else of what they have just read.
+    fn build_paragraphs_while_watching(
+        &self,
+        ui: &UiState,
+        guide: &GuidedPath,
+        placement: CardPlacement,
+    ) -> Vec<Paragraph> {
+        let (lang, columns) = (ui.display.lang, ui.display.size.0);
+        let is_result = |step: &&LessonStep| {
+            matches!(step, LessonStep::Watch(WatchStep { answers: Some(_), .. }))
+        };
+        let mut earlier = guide.lesson.steps.iter().take(guide.step).rev();
+        let open = earlier.clone().take_while(|step| !is_result(step)).find_map(|step| {
+            if let LessonStep::Predict(prediction) = step { Some(prediction) } else { None }
+        });
+        let mut paragraphs = match (open, earlier.next()) {
+            (Some(prediction), _) => {
+                let guess = self
+                    .saved_prediction(guide, prediction)
+                    .and_then(|index| prediction.options.get(index));
+                let guess = guess.map_or(GuidedPathText::NoGuess.text(lang), String::as_str);
+                let guess =
+                    render_labeled_value(ui, GuidedPathText::YourGuess, Role::Strong, guess);
+                [question_paragraphs(guide, prediction, columns), vec![guess]].concat()
+            }
+            (
+                None,
+                Some(
+                    LessonStep::Read(blocks) | LessonStep::Watch(WatchStep { passage: blocks, .. }),
+                ),
+            ) => {
+                let last = blocks.iter().rfind(|block| matches!(block, ProseBlock::Text(_)));
+                blocks_to_paragraphs(last.cloned().as_slice(), columns)
+            }
+            (None, _) => Vec::new(),
+        };
+        paragraphs.push(message_paragraph(ui, Role::Faint, GuidedPathText::WatchTheRun));
+        // The text must fit one page. The hint goes first, and stays only if nothing else does.
+        let fits =
+            |paragraphs: &&[Paragraph]| paginate(paragraphs, placement, ui.display.size).len() == 1;
+        let (text, hint) = paragraphs.split_at(paragraphs.len() - 1);
+        let shorter = (0..text.len()).map(|first| &text[first..]);
+        std::iter::once(&paragraphs[..]).chain(shorter).find(fits).unwrap_or(hint).to_vec()
     }
 
     fn build_exercise_paragraphs(
@@ -285,6 +324,21 @@ impl LessonNavigator {
         }
         paragraphs
     }
+}
+
+/// A prediction's question, without the words that ask for a prediction.
+fn question_paragraphs(
+    guide: &GuidedPath,
+    prediction: &Prediction,
+    columns: u16,
+) -> Vec<Paragraph> {
+    let mut question = prediction.question.clone();
+    if let Some(ProseBlock::Text(text)) = question.first_mut()
+        && let Some(rest) = text.strip_prefix(GuidedPathText::PredictLead.text(guide.lesson.lang))
+    {
+        *text = rest.trim_start().to_owned();
+    }
+    blocks_to_paragraphs(&question, columns)
 }
 
 fn card_placement(ui: &UiState, kubectl: &KubectlPrompt, exercises: &Exercises) -> CardPlacement {

@@ -311,8 +311,10 @@ impl LessonNavigator {
                 LessonStep::Kubectl(commands) => {
                     commands.lines.first().cloned().unwrap_or_default()
                 }
-                LessonStep::Exercise(id)
-                | LessonStep::Question(crate::course::quiz::Quiz { id, .. }) => id.clone(),
+                LessonStep::Exercise(id) => {
+                    crate::dashboard::exercise_panel::exercise_title(id, lang)
+                }
+                LessonStep::Question(question) => question.ask.replace('`', ""),
                 LessonStep::Predict(_) | LessonStep::Watch(_) | LessonStep::Summary => {
                     String::new()
                 }

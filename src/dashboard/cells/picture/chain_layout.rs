@@ -107,7 +107,7 @@ fn draw_node_band(
     cluster: &ClusterPicture,
     chains: &LayerChains,
 ) -> usize {
-    let top = frame.top - 1;
+    let top = (frame.top - 1).max(2);
     let rows = frame.bottom.saturating_sub(top);
     if cluster.room() > MAX_DETAILED_MACHINES || rows < 9 {
         return top + usize::from(rows >= 9);

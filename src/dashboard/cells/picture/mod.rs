@@ -14,6 +14,7 @@
 //! | `chart` `chart_plot` | chart layout and individual plots |
 //! | `moving_requests` `request_routes` | request animation and client routes |
 //! | `component_layout` `chain_layout` `layer_shapes` | the component, Service, configuration and volume layers, and their shapes |
+//! | `container_layout` | the containers of a pod |
 //! | `raft_election` | Raft elections |
 //! | `branch_timelines` `branch_result_numbers` | branch comparison timelines and result table |
 
@@ -26,6 +27,7 @@ mod chain_layout;
 mod chart;
 mod chart_plot;
 mod component_layout;
+mod container_layout;
 mod large_cluster_layout;
 mod large_font;
 mod layer_shapes;
@@ -41,11 +43,11 @@ mod small_screen_fallback;
 mod time_axis;
 mod view_frame;
 
-use crate::dashboard::picture::{Layer, Picture};
+use crate::dashboard::picture::{Layer, LayerKind, Picture};
 use crate::dashboard::screen_model::Screen;
 
 pub(super) use canvas::PictureCanvas;
-pub(super) use view_frame::{FooterLayout, draw_frame};
+pub(super) use view_frame::{FooterLayout, draw_frame, guiding_sentences};
 
 /// Pod names are shown for up to this many machines.
 const MAX_DETAILED_MACHINES: usize = 6;
@@ -63,6 +65,9 @@ pub(super) fn draw_picture(canvas: &mut PictureCanvas<'_>, screen: &Screen, pict
             match &cluster.layer {
                 Layer::Components(components) if has_room && !canvas.large => {
                     return component_layout::draw_components(canvas, frame, cluster, components);
+                }
+                Layer::Chains(pods) if pods.subject == LayerKind::Containers => {
+                    return container_layout::draw_containers(canvas, frame, pods);
                 }
                 Layer::Chains(chains) if canvas.width() >= MIN_LAYER_WIDTH => {
                     return chain_layout::draw_chains(canvas, frame, cluster, chains);
@@ -95,7 +100,11 @@ pub(super) fn draw_picture(canvas: &mut PictureCanvas<'_>, screen: &Screen, pict
         Picture::Chart(chart) => {
             let bottom =
                 canvas.height().saturating_sub(usize::from(FooterLayout::Tabs.row_count()));
-            let frame = view_frame::PictureBounds { top: 2, bottom };
+            let frame = view_frame::draw_guiding_sentence(
+                canvas,
+                screen,
+                view_frame::PictureBounds { top: 2, bottom },
+            );
             chart::draw_chart(canvas, frame, chart, screen.strip.as_ref());
         }
         Picture::Futures(comparison) => {

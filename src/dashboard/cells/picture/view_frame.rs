@@ -4,11 +4,12 @@
 use crate::dashboard::cells::styled_line::{display_width, truncate};
 use crate::dashboard::cells::{ClickableRegion, HitTarget};
 use crate::dashboard::color_palette::Tint;
+use crate::dashboard::page_model::{Block, Text};
 use crate::dashboard::picture::{ClusterPicture, RecentEvent};
 use crate::dashboard::screen_model::{Screen, TimelineStrip};
 use crate::kernel::{SimTime, Span};
 use crate::texts::dashboard::views::cluster_picture::PictureLabel;
-use crate::texts::{Key as _, Lang};
+use crate::texts::{Key as _, Lang, wrap_words};
 
 use super::canvas::PictureCanvas;
 use super::time_axis::{self, draw_timeline};
@@ -45,6 +46,8 @@ pub(super) struct PictureBounds {
     pub(super) bottom: usize,
 }
 
+/// A shorter screen has no room for a sentence below the picture.
+const GUIDED_SCREEN_ROWS: u16 = 24;
 /// The column where the headline starts, after the clock.
 const INDENT: usize = 15;
 /// Below this width, as on a phone, a long summary takes the place of the detail.
@@ -173,6 +176,10 @@ pub(super) fn draw_log_and_get_bounds(
 ) -> PictureBounds {
     let height = canvas.height();
     let bottom = height.saturating_sub(usize::from(FooterLayout::Full.row_count()));
+    if guiding_sentences(screen).is_some() {
+        // The sentence takes the row of answered requests, and the blank row above the picture.
+        return draw_guiding_sentence(canvas, screen, PictureBounds { top: 2, bottom: bottom + 1 });
+    }
     if height < 33 || screen.projector {
         return PictureBounds { top: 3, bottom };
     }
@@ -183,6 +190,40 @@ pub(super) fn draw_log_and_get_bounds(
         canvas.add_selectable_region((2, row), (10, 1), &entry.target);
     }
     PictureBounds { top: 3, bottom: bottom - 5 }
+}
+
+/// The start of the notes, if the picture is the only panel.
+pub(in crate::dashboard::cells) fn guiding_sentences(screen: &Screen) -> Option<&[Text]> {
+    let [panel] = &screen.panels[..] else { return None };
+    let Block::Prose(sentences) = panel.spare.first()?.blocks.first()? else { return None };
+    (panel.page.picture().is_some() && screen.size.1 >= GUIDED_SCREEN_ROWS).then_some(sentences)
+}
+
+/// Draws as many whole sentences as fit the last two rows, and returns the rows above them.
+pub(super) fn draw_guiding_sentence(
+    canvas: &mut PictureCanvas<'_>,
+    screen: &Screen,
+    frame: PictureBounds,
+) -> PictureBounds {
+    let Some(sentences) = guiding_sentences(screen) else { return frame };
+    let (width, bottom) = (canvas.width().saturating_sub(5), frame.bottom.saturating_sub(2));
+    let wrap = |count: usize| {
+        wrap_words(
+            &sentences[..count].iter().map(Text::letters).collect::<Vec<_>>().join(" "),
+            width,
+        )
+    };
+    let lines = (1..=sentences.len()).rev().map(wrap).find(|lines| lines.len() <= 2);
+    let lines = lines.unwrap_or_else(|| wrap(sentences.len().min(1)));
+    let rest = lines.get(1..).unwrap_or_default().join(" ");
+    for (y, line) in (bottom..)
+        .zip(lines.first().into_iter().chain([&rest]))
+        .filter(|(_, line)| !line.is_empty())
+    {
+        canvas.draw_text(2, y, if screen.ascii { "#" } else { "▌" }, Tint::Live);
+        canvas.draw_text(4, y, &truncate_at_clause(line, width), Tint::Text);
+    }
+    PictureBounds { bottom, ..frame }
 }
 
 fn draw_tabs(canvas: &mut PictureCanvas<'_>, screen: &Screen, y: usize) {

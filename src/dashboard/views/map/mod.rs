@@ -38,6 +38,7 @@ mod tables_without_kubernetes;
 mod without_kubernetes;
 mod workload_state;
 
+use crate::api::{Kind, ObjectKey};
 use crate::dashboard::page_model::{Block, Page, Target, Text};
 use crate::dashboard::picture::{
     ClientSummary, ClusterPicture, LayerKind, MAX_NODE_CARDS, Picture, PodDisplayState,
@@ -65,8 +66,23 @@ fn detail_page(cx: &ViewContext<'_>, target: &Target) -> Option<Page> {
     {
         return Some(page_for_topic(cx, Some(subject)));
     }
+    if opened_pod(target).is_some() {
+        return Some(page_for_topic(cx, Some(LayerKind::Containers)));
+    }
     let Target::Named(name) = target else { return None };
     cluster_map_list::list_page_by_name(cx, name)
+}
+
+/// The page that shows the containers of a pod in the picture.
+pub fn pod_interior(key: &ObjectKey) -> Target {
+    Target::Named(format!("containers/{}/{}", key.namespace, key.name))
+}
+
+/// The pod of a page that `pod_interior` names.
+fn opened_pod(target: &Target) -> Option<Target> {
+    let Target::Named(name) = target else { return None };
+    let (namespace, name) = name.strip_prefix("containers/")?.split_once('/')?;
+    Some(Target::Object(Kind::Pod, ObjectKey::new(namespace, name)))
 }
 
 fn build_page(cx: &ViewContext<'_>) -> Page {

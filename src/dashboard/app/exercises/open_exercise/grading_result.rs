@@ -1,6 +1,7 @@
 //! Shows the result of grading an exercise.
 
 use crate::course::exercise_attempt::FIRST_SEED;
+use crate::course::exercise_schema::ExerciseKind;
 use crate::course::{ExerciseAttempt, GradedRun};
 use crate::dashboard::app::HostEffect;
 use crate::dashboard::app::kubectl_prompt::KubectlPrompt;
@@ -59,6 +60,8 @@ impl Exercises {
         let opened = scenario_for_attempt(&exercise_session.exercise, &text, &attempt);
         let (passed, toast) = (verdict.passed(), save_notice(&attempt, lang));
         let cases: Vec<_> = attempt.runs.iter().skip(1).cloned().collect();
+        let is_prediction = exercise_session.exercise.kind == ExerciseKind::T;
+        exercise_session.has_unplayed_run = saved && passed && is_prediction && opened.is_some();
         exercise_session.text = text;
         exercise_session.seeds = SeedResults::default();
         exercise_session.status = GradingStatus::Judged(attempt);

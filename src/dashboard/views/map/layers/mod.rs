@@ -6,10 +6,12 @@
 //! | `components` `pod_startup` | Kubernetes components and pod startup steps |
 //! | `services` | Services, their clients and their endpoints |
 //! | `configuration` | ConfigMaps and Secrets, and the pods that use them |
+//! | `containers` | the inside of a pod |
 //! | `volumes` | claims, disks and the files on them |
 
 mod components;
 mod configuration;
+mod containers;
 mod pod_startup;
 mod scenario_subject;
 mod services;
@@ -53,6 +55,7 @@ pub(super) fn build_layer(
             services::build_service_diagrams(cx, cluster)
         }
         LayerKind::Configuration => configuration::build_config_diagrams(cx, cluster),
+        LayerKind::Containers => containers::build_pod_diagrams(cx, cluster),
         LayerKind::Volumes => {
             volumes::build_storage_diagrams(cx, cluster, &written_files(cx.run, cx.seen))
         }
@@ -85,7 +88,8 @@ fn choose_layer_kind(
         | LayerKind::Components
         | LayerKind::Services
         | LayerKind::Configuration
-        | LayerKind::Volumes) => subject,
+        | LayerKind::Volumes
+        | LayerKind::Containers) => subject,
     };
     // Treat a node or control plane failure as the cause of any other problem.
     if cluster.shut.is_some()

@@ -177,6 +177,11 @@ fn predicate_topic<'p>(
         }
         Predicate::Event(filter) => return event_topic(filter),
         Predicate::Exists(check) => return lookup_topic(&TOPIC_KINDS, &check.of.value.kind),
+        Predicate::Field(check)
+            if check.path.value.to_string().contains("initContainerStatuses") =>
+        {
+            return Some(LayerKind::Containers);
+        }
         Predicate::Field(check) => return lookup_topic(&TOPIC_KINDS, &check.of.value.kind),
         Predicate::Tainted(_)
         | Predicate::Cordoned(_)

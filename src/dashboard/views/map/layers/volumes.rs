@@ -175,6 +175,7 @@ fn build_storage_diagram(
         }
     };
     ConnectionChain {
+        containers: Vec::new(),
         sources: usage.pods.iter().map(tile).collect(),
         card,
         sinks: Vec::new(),

@@ -1,0 +1,89 @@
+//! Lays out the containers layer: each pod as a box, with its containers in the order in which they start.
+
+use crate::dashboard::cells::styled_line::truncate;
+use crate::dashboard::color_palette::Tint;
+use crate::dashboard::picture::{ConnectionChain, LayerChains, ObjectCard};
+use crate::texts::Key as _;
+use crate::texts::dashboard::views::cluster_picture::PictureLabel;
+
+use super::canvas::PictureCanvas;
+use super::layer_shapes::{BorderChars, draw_card, state_tint, tile_style};
+use super::machine_with_pods::CellRect;
+use super::view_frame::PictureBounds;
+
+const MIN_CARD_WIDTH: usize = 22;
+const MAX_CARD_WIDTH: usize = 34;
+
+pub(super) fn draw_containers(
+    canvas: &mut PictureCanvas<'_>,
+    frame: PictureBounds,
+    pods: &LayerChains,
+) {
+    let (mut y, mut drawn) = (frame.top, 0);
+    for pod in &pods.all {
+        let Some(height) =
+            draw_pod(canvas, pod, (y, frame.bottom.saturating_sub(y + 1)), drawn == 0)
+        else {
+            break;
+        };
+        (y, drawn) = (y + height, drawn + 1);
+    }
+    let hidden = pods.all.len() - drawn + pods.hidden;
+    if pods.all.is_empty() {
+        canvas.draw_text(4, y + 1, pods.empty_label().text(canvas.lang), Tint::Quiet);
+    } else if hidden > 0 {
+        canvas.draw_text(
+            4,
+            y,
+            &PictureLabel::MorePods.fill(canvas.lang, &[("count", hidden.to_string())]),
+            Tint::Quiet,
+        );
+    }
+}
+
+/// Returns the height of the pod's box. Only the first pod is drawn even if its cards do not fit.
+fn draw_pod(
+    canvas: &mut PictureCanvas<'_>,
+    pod: &ConnectionChain,
+    (y, rows): (usize, usize),
+    is_first: bool,
+) -> Option<usize> {
+    let inner_width = canvas.width().saturating_sub(7);
+    let per_row = (inner_width / (MIN_CARD_WIDTH + 1)).clamp(1, pod.containers.len().max(1));
+    let card_height = pod.containers.iter().map(|card| card.lines.len()).max().unwrap_or(0) + 2;
+    let card_rows = pod.containers.len().div_ceil(per_row) * card_height;
+    let fits = card_rows + 2 <= rows;
+    if !fits && !is_first || rows < 3 {
+        return None;
+    }
+    let step = (inner_width / per_row).min(MAX_CARD_WIDTH);
+    let width =
+        if fits { (step * per_row).max(inner_width.min(2 * MAX_CARD_WIDTH)) } else { inner_width }
+            + 3;
+    let height = if fits { card_rows + 2 } else { (pod.containers.len() + 2).min(rows) };
+    let x = canvas.width().saturating_sub(width) / 2;
+    let kind = format!("{} {}", pod.card.kind, pod.card.lines.concat());
+    let outline = ObjectCard { kind, lines: Vec::new(), ..pod.card.clone() };
+    draw_card(canvas, CellRect { x, y, width, height }, &outline, BorderChars::HEAVY);
+    for (index, card) in pod.containers.iter().enumerate() {
+        let mut card = card.clone();
+        if let Some(name) = card.lines.first_mut() {
+            *name = format!("{} {name}", tile_style(card.state).0);
+        }
+        if fits {
+            let (x, y) = (x + 2 + index % per_row * step, y + 1 + index / per_row * card_height);
+            card.lines.resize(card_height - 2, String::new());
+            draw_card(
+                canvas,
+                CellRect { x, y, width: step.saturating_sub(1), height: card_height },
+                &card,
+                BorderChars::THIN,
+            );
+        } else if index + 2 < height {
+            let line =
+                truncate(&format!("{} · {}", card.lines.join(" · "), card.kind), inner_width);
+            canvas.draw_text(x + 2, y + 1 + index, &line, state_tint(card.state, Tint::Text));
+        }
+    }
+    Some(height)
+}

@@ -1,0 +1,121 @@
+//! Builds the containers layer: the inside of each pod, as its kubelet reports it.
+
+use crate::api::pod::{ContainerStatus, Probe, RestartPolicy};
+use crate::api::{Container, Pod};
+use crate::dashboard::picture::{ClusterPicture, ConnectionChain, ElementState, ObjectCard};
+use crate::dashboard::view_context::ViewContext;
+use crate::observe::{PodState, is_system_pod};
+use crate::texts::dashboard::views::map_layers::LayerLabel as W;
+use crate::texts::{Key as _, Lang};
+
+use super::super::opened_pod;
+use super::{OBJECTS_MAX, pod_tile, target_pod};
+
+/// The pod that the user has opened, or else the pods of all applications.
+pub(super) fn build_pod_diagrams(
+    cx: &ViewContext<'_>,
+    cluster: &ClusterPicture,
+) -> Vec<ConnectionChain> {
+    let pods: Vec<&Pod> = match cx.inside.and_then(opened_pod) {
+        Some(target) => target_pod(cx, &target).into_iter().collect(),
+        None => {
+            cx.seen.model.of::<Pod>().filter(|pod| !is_system_pod(pod)).take(OBJECTS_MAX).collect()
+        }
+    };
+    pods.into_iter().map(|pod| pod_diagram(cluster, pod, cx.lang)).collect()
+}
+
+fn pod_diagram(cluster: &ClusterPicture, pod: &Pod, lang: Lang) -> ConnectionChain {
+    let tile = pod_tile(cluster, pod);
+    let statuses =
+        || pod.status.init_container_statuses.iter().chain(pod.status.container_statuses.iter());
+    let init = pod.spec.init_containers.iter().map(|container| {
+        let is_sidecar = container.restart_policy == Some(RestartPolicy::Always);
+        (if is_sidecar { W::Sidecar } else { W::InitContainer }, container)
+    });
+    let all = init.chain(pod.spec.containers.iter().map(|container| (W::Container, container)));
+    let containers = all.map(|(role, container)| {
+        let status = statuses().find(|status| status.name == container.name);
+        let mut card = container_card((role, container), status, lang);
+        if tile.state == ElementState::Lost {
+            // The last report is out of date.
+            (card.state, card.lines[1]) =
+                (ElementState::Lost, W::ContainerLost.text(lang).to_owned());
+        }
+        card
+    });
+    let containers = containers.collect();
+    let footer = format!("{} · {}", PodState::of(pod).word, pod.spec.node_name);
+    let card = ObjectCard {
+        target: tile.target,
+        kind: "Pod".to_owned(),
+        lines: vec![tile.name],
+        footer: footer.trim_end_matches([' ', '·']).to_owned(),
+        state: tile.state,
+    };
+    ConnectionChain { card, containers, ..ConnectionChain::default() }
+}
+
+/// The lines are the name, the state, the restarts, the last exit and the probes.
+fn container_card(
+    (role, container): (W, &Container),
+    status: Option<&ContainerStatus>,
+    lang: Lang,
+) -> ObjectCard {
+    let waiting = (ElementState::Idle, W::ContainerWaits.text(lang).to_owned());
+    let (state, word) =
+        status.and_then(|status| describe_state(role, status, lang)).unwrap_or(waiting);
+    let restarts = status.map_or(0, |status| status.restart_count).to_string();
+    let mut lines =
+        vec![container.name.to_string(), word, W::Restarts.fill(lang, &[("count", restarts)])];
+    lines.extend(status.and_then(|status| status.last_state.terminated.as_ref()).map(|exit| {
+        W::LastExit.fill(
+            lang,
+            &[("reason", exit.reason.to_string()), ("code", exit.exit_code.to_string())],
+        )
+    }));
+    let running = status.filter(|status| status.state.running.is_some());
+    let has_started = running.map(|status| status.started == Some(true));
+    let is_ready = running.filter(|_| has_started == Some(true)).map(|status| status.ready);
+    // The status does not report liveness: a failure shows as a restart.
+    let probes = [
+        (W::StartupProbe, container.startup_probe.as_ref(), has_started),
+        (W::ReadinessProbe, container.readiness_probe.as_ref(), is_ready),
+        (W::LivenessProbe, container.liveness_probe.as_ref(), None),
+    ];
+    if role != W::InitContainer && probes.iter().all(|(_, probe, _)| probe.is_none()) {
+        lines.push(W::NoProbes.text(lang).to_owned());
+    }
+    lines.extend(probes.into_iter().filter_map(|(name, probe, has_passed)| {
+        let sign = has_passed.map_or("", |has_passed| if has_passed { " ✔" } else { " ✖" });
+        Some(format!("{}{sign} {}", name.text(lang), describe_probe(probe?)))
+    }));
+    ObjectCard { kind: role.text(lang).to_owned(), lines, state, ..ObjectCard::default() }
+}
+
+/// `None` while the container waits for those before it.
+fn describe_state(role: W, status: &ContainerStatus, lang: Lang) -> Option<(ElementState, String)> {
+    let text = |key: W| key.text(lang).to_owned();
+    if let Some(exit) = &status.state.terminated {
+        return Some(match exit.exit_code {
+            0 => (ElementState::Idle, text(W::ContainerDone)),
+            code => (ElementState::Broken, format!("{} ({code})", exit.reason)),
+        });
+    }
+    match status.state.waiting.as_ref().map(|waiting| waiting.reason.as_str()) {
+        Some("PodInitializing") => None,
+        Some(reason @ "ContainerCreating") => Some((ElementState::Starting, reason.to_owned())),
+        Some(reason) => Some((ElementState::Broken, reason.to_owned())),
+        None if status.ready || role == W::InitContainer => {
+            Some((ElementState::Well, text(W::ContainerRuns)))
+        }
+        None => Some((ElementState::Starting, text(W::ContainerNotReady))),
+    }
+}
+
+fn describe_probe(probe: &Probe) -> String {
+    let http = probe.http_get.as_ref().map(|get| format!(":{}{}", get.port, get.path));
+    let tcp = || probe.tcp_socket.as_ref().map(|socket| format!("TCP :{}", socket.port));
+    let exec = || probe.exec.as_ref().map(|exec| exec.command.join(" "));
+    http.or_else(tcp).or_else(exec).unwrap_or_else(|| "gRPC".to_owned())
+}

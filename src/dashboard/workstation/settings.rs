@@ -1,0 +1,25 @@
+//! Saves and restores what a user has set in the shell, for a host that closes and reopens it.
+
+use super::Workstation;
+use super::files::KUBECONFIG;
+
+impl Workstation {
+    /// The kubeconfig if kubectl has written one, and the commands that restore the shell. `None` while a
+    /// command runs.
+    pub fn settings(&self) -> Option<(Option<String>, Vec<String>)> {
+        let kubeconfig =
+            self.files.read(KUBECONFIG).ok().and_then(|bytes| String::from_utf8(bytes).ok());
+        (self.status == super::Status::Ready)
+            .then(|| (kubeconfig, self.table.settings_script(self.shell)))
+    }
+
+    pub fn restore_settings(&mut self, kubeconfig: Option<&str>, script: &[String]) {
+        if let Some(text) = kubeconfig {
+            // A text that is too large for the files was not written by `settings`.
+            let _ = self.files.write(KUBECONFIG, text.as_bytes(), crate::kernel::SimTime::ZERO);
+        }
+        self.table.write_stdin(self.shell, format!("{}\n", script.join("\n")).as_bytes());
+        self.run_processes();
+        self.output.clear();
+    }
+}
