@@ -96,7 +96,7 @@ async function checkOnScreen(page, selectors) {
 
 /** @param {Tab} page */
 async function breakFrontPage(page) {
-  await checkOnScreen(page, '.main .head, .main .picture, .breaks [data-b="node:n1"]');
+  await checkOnScreen(page, '.pitch p, .main .head, .main .picture, .breaks [data-b="node:n1"]');
   await checkSizes(page);
   // In Firefox, `page.click` scrolls even a visible button to the middle of the screen.
   const kill = await page.locator('.breaks [data-b="node:n1"]').boundingBox();
@@ -104,6 +104,10 @@ async function breakFrontPage(page) {
   await page.mouse.click(kill.x + kill.width / 2, kill.y + kill.height / 2);
   await page.locator('#picture .lo[data-b="node:n1"]').waitFor();
   await checkOnScreen(page, "#says, #picture, #breaks > :first-child");
+  if (isPhone(page)) assert.ok(Number((await page.locator("#time").boundingBox())?.width) > 200, "the slider has a row of its own");
+  await page.locator("#time").evaluate((slider) => Object.assign(slider, { value: "100000" }).dispatchEvent(new Event("input")));
+  await page.waitForFunction(() => /^100\b|^1:40/.test(document.querySelector("#clock")?.textContent ?? "") && document.querySelector("#scene[aria-busy=false]"));
+  assert.equal(await page.locator('#picture .lo[data-b^="node:"]').count(), 1, "the visitor's fault replaces the scripted one");
   await page.click("#undo");
   await page.locator("#scene[aria-busy=false] [data-b='node:n1']:not(.lo)").waitFor();
   await page.locator('#picture [data-b^="pod:"]').first().click();
@@ -136,7 +140,11 @@ async function runWhileLoading(page) {
 /** Presses only the primary button, until the first exercise. @param {Tab} page */
 async function readChapter(page) {
   await page.click(".tahmin label");
-  await page.click(".tahmin .due");
+  await page.locator(".tahmin input:checked").press("Enter");
+  assert.equal(await page.evaluate(() => document.activeElement?.id), "next", "a prediction leaves the focus on the primary button");
+  await page.keyboard.press("F2");
+  assert.equal(await page.evaluate(() => document.activeElement?.id), "tab-cluster", "one key reaches the workbench");
+  if (!isPhone(page)) await page.keyboard.press("F2");
   await page.locator("#picture > svg").waitFor();
   await checkSizes(page);
   let blocks = 0;
@@ -160,11 +168,11 @@ async function reloadAndShare(page) {
   await setSheet(page, true);
   await enter(page, "kubectl create cm mine --from-literal 'a=<img src=x>'");
   await prints(page, "configmap/mine created");
-  if (isPhone(page)) await page.locator("#shell.cut #keys button").first().click();
+  if (isPhone(page)) await page.locator("#terminal.wrapped + #keys button").first().click();
   const before = await page.locator(".shown").boundingBox();
   await page.reload();
   await prints(page, "configmap/mine created");
-  if (isPhone(page)) await page.locator("#terminal.wrapped + #keys button").first().click();
+  if (isPhone(page)) await page.locator("#shell.cut #keys button").first().click();
   assert.ok(Math.abs(Number((await page.locator(".shown").boundingBox())?.y) - Number(before?.y)) < 3, "the text is where it was");
   await enter(page, "kubectl get cm mine -o yaml");
   await prints(page, "a: <img src=x>");
@@ -252,8 +260,12 @@ async function repairIncident(page) {
   await setSheet(page, true);
   await paste(page, HERE_DOCUMENT);
   await prints(page, "pod/probe condition met");
+  await paste(page, "who=ada; alias ns='kubectl config view --minify -o jsonpath={..namespace}'\nkubectl config set-context --current --namespace=kube-system\n");
+  await prints(page, /Context .* modified/);
   await page.reload();
   await prints(page, "pod/probe condition met");
+  await enter(page, "echo $who-in-$(ns); kubectl config set-context --current --namespace=default");
+  await prints(page, "ada-in-kube-system");
   await enter(page, "kubectl exec -it probe -- sh");
   await shows(page, ".xterm-rows", "/ #");
   await enter(page, "echo in-$(hostname); exit");
@@ -269,6 +281,27 @@ async function repairIncident(page) {
   await next(page);
   await page.locator("#verdict .success").waitFor();
   await prints(page, "sleep 120 #");
+}
+
+/** In the playground nothing breaks by itself. @param {Tab} page */
+async function usePlayground(page) {
+  await setSheet(page, true);
+  await page.locator("#terminal .xterm").waitFor();
+  await paste(page, "sleep 120; echo ready-nodes-$(kubectl get nodes | grep -cw Ready)-not-$(kubectl get nodes | grep -c NotReady)\n");
+  await prints(page, /ready-nodes-[1-9]-not-0/);
+}
+
+/** In chapter 14: a pod on a dead machine has a card, without the faults that cannot happen to it. @param {Tab} page */
+async function inspectLostPod(page) {
+  assert.doesNotMatch(await page.innerText("#picture"), /358/, "the preview does not give away the prediction");
+  await page.locator("#sekil-iki-kusak .watch").click();
+  await page.locator("#play", { hasText: "❚❚" }).click();
+  await page.locator('#picture .lo[data-b="node:n2"]').waitFor();
+  await page.locator('#picture .lo[data-b^="pod:database"]').first().click();
+  await shows(page, "#selection code", "kubectl describe pod");
+  assert.equal(await page.locator("#selection .actions .danger").count(), 0);
+  await page.locator("#selection .bar button").first().click();
+  await shows(page, "#picture svg", /makinesi öldü|its machine is dead/);
 }
 
 /** @param {Tab} page @param {string} program */
@@ -288,7 +321,7 @@ async function sitExam(page, program) {
   };
   try {
     fs.writeFileSync(path.join(folder, "class.csv"), "Ada Lovelace\n");
-    const codes = prova("exam class.csv --secret plum-kettle-march --topics services --minutes 60");
+    const codes = prova("exam class.csv --secret plum-kettle-march --topics services --parts 2 --minutes 60");
     fs.writeFileSync(path.join(folder, "codes.csv"), codes);
     await checkSizes(page);
     await page.fill("[name=code]", codes.trim().split(",").at(-1) ?? "");
@@ -296,8 +329,16 @@ async function sitExam(page, program) {
     await page.locator("[role=timer]").waitFor();
     assert.equal(await page.locator("#task button").count(), 0, "an exam offers no hint or solution");
     await setSheet(page, true);
-    await enter(page, "kubectl create cm mine");
+    await enter(page, "name=mine; kubectl create cm $name");
     await prints(page, "configmap/mine created");
+    await setSheet(page, false);
+    for (const part of [1, 0]) {
+      await page.locator("#parts > button").nth(part).click();
+      await shows(page, "#parts [aria-pressed=true]", String(part + 1));
+    }
+    await setSheet(page, true);
+    await paste(page, "echo still-$name\n");
+    await prints(page, "still-mine");
     await setSheet(page, false);
     await checkSizes(page);
     assert.deepEqual(await handIn(), ["graded", "failed", 0], "a write that repairs nothing earns nothing");
@@ -307,7 +348,9 @@ async function sitExam(page, program) {
     await next(page);
     await page.locator("#verdict .success").waitFor();
     await setSheet(page, false);
-    assert.deepEqual(await handIn(), ["graded", "passed", 100]);
+    await shows(page, "#parts > button", "1 ✓");
+    await checkOnScreen(page, "[role=timer]");
+    assert.deepEqual(await handIn(), ["graded", "passed", 50]);
   } finally {
     fs.rmSync(folder, { recursive: true });
   }
@@ -330,6 +373,11 @@ module.exports = async (visitor, base, program) => {
   console.log("  solved 01-a and a question of the quiz, and saw the progress in the list of chapters");
   await runWhileLoading(page);
   console.log("  ran commands while another scene was loading");
+  await page.goto(`${base}14-ariza-gunu.html`);
+  await inspectLostPod(page);
+  await page.goto(`${base}workbench.html`);
+  await usePlayground(page);
+  console.log("  opened a pod on a dead machine, and found no hidden fault in the playground");
   await page.goto(`${base}practice.html`);
   await repairIncident(page);
   console.log("  repaired a generated incident, after a pasted here-document and exec -it");

@@ -97,6 +97,8 @@ declare namespace Workbench {
     switches?: unknown[];
     /** A figure's own steps. */
     actions?: [number, string][];
+    /** What becomes of the scenario's own steps. The user's first fault takes the place of replaceable ones. */
+    script?: "kept" | "removed" | "replaceable";
     /** The chapter's manifests, for the shell and the editor. The student's changes to them are kept. */
     files?: Record<string, string>;
   }
@@ -175,6 +177,8 @@ declare namespace Workbench {
   }
 
   interface Selection {
+    /** For a pod, the key of the action that shows its containers in the picture. */
+    opens: string | null;
     key: string;
     title: string;
     /** Null while the learner has to find the cause. The buttons fork the run, or return from a fork. */

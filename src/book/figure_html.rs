@@ -26,7 +26,8 @@ pub(super) fn render_body(
     figure: &LiveFigureSpec,
     stills: &StillsByLanguage,
 ) -> String {
-    let stills = &stills[usize::from(lang == Lang::En)];
+    let (previews, stills): (Vec<&FigureStill>, Vec<&FigureStill>) =
+        stills[usize::from(lang == Lang::En)].iter().partition(|still| still.is_preview);
     let at = figure.still.0.as_millis();
     let state = json!({ "spec": figure.spec(), "at": at, "actions": figure.actions() });
     let mut out = String::new();
@@ -40,6 +41,9 @@ pub(super) fn render_body(
     out.extend(stills.iter().map(|still| render_still(still, still.at == at)));
     out.push_str("</div>");
     out.extend(
+        previews.iter().map(|still| format!("<template>{}</template>", render_still(still, true))),
+    );
+    out.extend(
         stills
             .iter()
             .find(|still| still.at == at)
@@ -49,7 +53,7 @@ pub(super) fn render_body(
 }
 
 /// Renders a still image of a figure. Only the main image is printed and exposed to screen readers.
-fn render_still(FigureStill { at, wide, narrow }: &FigureStill, is_main: bool) -> String {
+fn render_still(FigureStill { at, wide, narrow, .. }: &FigureStill, is_main: bool) -> String {
     let class = if is_main { "still main\"" } else { "still\" aria-hidden=\"true\"" };
     let [headline, more, clock, text] =
         [&wide.headline, &wide.detail, &wide.clock, &wide.text].map(|text| escape(text));

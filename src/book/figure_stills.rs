@@ -21,7 +21,7 @@ pub struct LiveFigureSpec {
     pub id: String,
     /// `map`, `architecture`, `runtime`, `store`, `raft`, `chart` or `request`.
     pub kind: String,
-    /// The map's layer: `components`, `services`, `configuration` or `volumes`. Default: the machines.
+    /// The map's layer: `components`, `services`, `configuration`, `volumes` or `containers`. Default: the machines.
     #[serde(default)]
     pub layer: String,
     /// The scenario.
@@ -54,6 +54,8 @@ pub struct LiveFigureSpec {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct FigureStill {
     pub(super) at: u64,
+    /// Whether the workbench shows it beside the first prediction, until the engine runs.
+    pub(super) is_preview: bool,
     pub(super) wide: FigureFrame,
     pub(super) narrow: FigureFrame,
 }
@@ -82,7 +84,11 @@ impl LiveFigureSpec {
         self.given.iter().map(|step| (self.from.0.as_millis(), step.clone())).collect()
     }
 
-    fn render_stills(&self, disk: &ProjectDirectory<'_>) -> Result<StillsByLanguage, String> {
+    fn render_stills(
+        &self,
+        disk: &ProjectDirectory<'_>,
+        preview: Option<u64>,
+    ) -> Result<StillsByLanguage, String> {
         let (lang, spec) = (Lang::Tr, self.spec());
         if !disk.0.join(scenario_file(&self.run)).is_file() {
             return Err(FigureErrorText::NoScenario.fill(lang, &[("name", &self.run)]));
@@ -96,7 +102,8 @@ impl LiveFigureSpec {
             Player::new(load_plan(&scenario_file(&self.run), (None, &[]), disk)?, &spec, lang)?;
         self.actions().iter().try_for_each(|action| player.apply_step(action, lang))?;
         let mut stills = StillsByLanguage::default();
-        for at in moments.iter().map(|time| time.0.as_millis()) {
+        let moments = moments.iter().map(|time| (time.0.as_millis(), false));
+        for (at, is_preview) in preview.map(|at| (at, true)).into_iter().chain(moments) {
             for (lang, frames) in [Lang::Tr, Lang::En].into_iter().zip(&mut stills) {
                 let mut draw = |narrow, before: Option<&FigureFrame>| {
                     player.render_frame(
@@ -109,9 +116,10 @@ impl LiveFigureSpec {
                         },
                     )
                 };
-                let wide = draw(false, frames.last().map(|still| &still.wide))?;
-                let narrow = draw(true, frames.last().map(|still| &still.narrow))?;
-                frames.push(FigureStill { at, wide, narrow });
+                let previous = frames.last().filter(|still| !still.is_preview);
+                let wide = draw(false, previous.map(|still| &still.wide))?;
+                let narrow = draw(true, previous.map(|still| &still.narrow))?;
+                frames.push(FigureStill { at, is_preview, wide, narrow });
             }
         }
         self.check_buttons(&stills[0])?;
@@ -139,6 +147,15 @@ impl LiveFigureSpec {
     }
 }
 
+/// One figure of a chapter also draws the start of the first scene, since its own still may show the outcome.
+fn preview_time(chapter: &ChapterSpec, figure: &LiveFigureSpec) -> Option<u64> {
+    let stage = chapter.stages.first()?;
+    let chosen =
+        chapter.figures.iter().find(|other| other.run == stage.run).or(chapter.figures.first())?;
+    let from = if figure.run == stage.run { stage.from.0 } else { figure.from.0 };
+    (chosen.id == figure.id).then_some(from.as_millis())
+}
+
 impl BookSources {
     /// Renders the stills, and reports an error for each figure that cannot be drawn.
     pub(super) fn draw_figures(
@@ -148,13 +165,14 @@ impl BookSources {
         errors: &mut Vec<BookError>,
     ) {
         let disk = ProjectDirectory(&self.root);
-        let figures = chapters
-            .iter()
-            .flat_map(|(file, chapter)| chapter.figures.iter().map(move |figure| (file, figure)));
-        let figures: Vec<(&String, &LiveFigureSpec)> = figures.collect();
-        let drawn =
-            self.runs.parallel_map(figures.clone(), |(_, figure)| figure.render_stills(&disk));
-        for ((file, figure), stills) in figures.into_iter().zip(drawn) {
+        let figures = chapters.iter().flat_map(|(file, chapter)| {
+            chapter.figures.iter().map(move |figure| (file, figure, preview_time(chapter, figure)))
+        });
+        let figures: Vec<(&String, &LiveFigureSpec, Option<u64>)> = figures.collect();
+        let drawn = self.runs.parallel_map(figures.clone(), |(_, figure, preview)| {
+            figure.render_stills(&disk, preview)
+        });
+        for ((file, figure, _), stills) in figures.into_iter().zip(drawn) {
             let id = &figure.id;
             match stills {
                 Ok(_) if results.figures.contains_key(id) => {

@@ -12,6 +12,22 @@ import { isSheetOpen, isVisible, selectTab, setSheet } from "./panel.js";
 import { chapter, onProgress, progress } from "./progress.js";
 import { choose, currentScene, idOf, isBusy, openCurrent, scenes, watch } from "./scenes.js";
 
+/** A card shows only the first paragraph of its task, so a last sentence that leads into a list is left out. @param {HTMLElement} box */
+function endWithSentence(box) {
+  const paragraph = all("h3 + p", box).at(0);
+  if (!paragraph || /[.?!]\s*$/.test(paragraph.textContent)) return;
+  for (const part of [...paragraph.childNodes].reverse()) {
+    // In Turkish, a number with a full stop is an ordinal.
+    const end = part instanceof Text && [...part.data.matchAll(/(?<!\d)[.?!](?=\s)|\.(?=\s+\p{Lu})/gu)].at(-1);
+    if (!end) continue;
+    part.textContent = part.data.slice(0, end.index + 1);
+    while (part.nextSibling) part.nextSibling.remove();
+    return;
+  }
+  // Without a whole sentence, the list must stay.
+  paragraph.nextElementSibling?.classList.add("kept");
+}
+
 for (const box of all(".alistirma")) {
   const link = all("a.button", box)[0];
   const id = box.id.replace("alistirma-", "");
@@ -22,9 +38,7 @@ for (const box of all(".alistirma")) {
   const badge = find("h3", box).appendChild(make("span", "badge good"));
   fill(link.parentElement, link);
   box.classList.add("brief");
-  // The list that a colon announces is not shown here.
-  const ending = box.querySelector("h3 + p")?.lastChild;
-  if (ending instanceof Text) ending.data = ending.data.replace(/:\s*$/, "…");
+  endWithSentence(box);
   onProgress(({ exercises }) => {
     const isDone = exercises[id] === "done";
     say(badge, isDone ? "✓ {{çözüldü|solved}}" : "");

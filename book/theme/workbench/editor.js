@@ -3,6 +3,7 @@ import { button, debounced, fill, find, make, prose, redraw } from "./dom.js";
 import { draftKey, keepDraft, saveDrafts, textOf } from "./drafts.js";
 import { emit, on, send, state } from "./engine.js";
 import { bench, isVisible, present, selectTab } from "./panel.js";
+import { inlineManifests, settingValues, withPart } from "./scenario-parts.js";
 import { focusShell } from "./shell.js";
 
 /** @type {Page.EditorView | undefined} */
@@ -10,16 +11,22 @@ let view;
 /** The text for which a command waits. @type {Workbench.File | null} */
 let awaited = null;
 let shownKey = "";
+/** The manifest of a scenario that is shown in its place, with the text around it. @type {{ key: string, index: number, before: string, after: string } | null} */
+let inner = null;
 
 const files = () => (awaited ? [awaited] : state.files ?? []);
 const current = () => files().find((file) => file.name === state.file) ?? files().find((file) => !file.readonly) ?? files().at(0);
-const typed = () => view?.state.doc.toString() ?? "";
+const typed = () => (inner?.before ?? "") + (view?.state.doc.toString() ?? "") + (inner?.after ?? "");
+/** @param {Workbench.File | undefined} file */
+const scenarioText = (file) => (file?.name.endsWith(".ron") && !file.readonly ? textOf(file) : "");
 const isGraded = () => state.exercise?.form === "files";
 
 /** @param {Workbench.File} file @param {Page.Doc} doc */
 async function lint(file, doc) {
-  const response = file.readonly ? null : await send({ do: "lint", name: file.name, text: doc.toString() });
-  const found = response?.events.find((event) => event.do === "diagnostics")?.found ?? [];
+  const { before = "", after = "" } = inner ?? {};
+  const response = file.readonly ? null : await send({ do: "lint", name: file.name, text: before + doc.toString() + after });
+  const above = before.split("\n").length - 1;
+  const found = (response?.events.find((event) => event.do === "diagnostics")?.found ?? []).map((one) => ({ ...one, line: one.line - above, end_line: one.end_line - above }));
   /** Prova counts columns in characters, the editor in UTF-16 units. @param {number} number @param {number} column */
   const offset = (number, column) => {
     const line = doc.line(Math.min(Math.max(number, 1), doc.lines));
@@ -61,13 +68,43 @@ async function addFile() {
   emit("file", files().find((file) => file.label === name)?.name ?? name);
 }
 
+/** @param {Workbench.File} file @param {number} index The manifest to show, or -1 for the whole file. */
+function showPart(file, index) {
+  const [text, part] = [textOf(file), inlineManifests(scenarioText(file))[index]];
+  inner = part ? { key: draftKey(file), index, before: text.slice(0, part.from), after: text.slice(part.to) } : null;
+  shownKey = "";
+  emit("file", file.name);
+}
+
+/** @param {Workbench.File} file @param {string} label @param {number} index */
+function settingField(file, label, index) {
+  const { from, to } = settingValues(textOf(file))[index];
+  const field = make("input", { type: "text", value: textOf(file).slice(from, to), spellcheck: false, autocapitalize: "none" });
+  field.oninput = () => {
+    // Other characters could end the value, and with it this field.
+    keepDraft(file, withPart(textOf(file), settingValues(textOf(file))[index], field.value.replace(/[^\w.]/g, "")));
+    emit("draft", null);
+    showPart(file, inner?.index ?? -1);
+  };
+  return make("label", {}, make("code", {}, label), field);
+}
+
+/** @param {Workbench.File | undefined} file */
+function drawSettings(file) {
+  if (find("#settings").contains(document.activeElement)) return;
+  fill(find("#settings"), ...(file ? settingValues(scenarioText(file)).map(({ label }, index) => settingField(file, label, index)) : []));
+}
+
 /** @param {Workbench.File | undefined} file */
 function toolbar(file) {
   if (awaited) return [make("b", {}, awaited.label), button("{{Vazgeç|Cancel}}", () => release(awaited?.text ?? "")), button("{{Kaydet ve kapat|Save and close}}", () => release(typed()), "due")];
-  const names = files().map((own) => {
-    const name = button(own.readonly ? `${own.label} ({{salt okunur|read-only}})` : own.label, () => emit("file", own.name), "plain");
-    name.ariaPressed = String(own === file);
-    return name;
+  const names = files().flatMap((own) => {
+    const labels = [own.readonly ? `${own.label} ({{salt okunur|read-only}})` : own.label, ...inlineManifests(scenarioText(own)).map(({ label }) => label)];
+    return labels.map((label, index) => {
+      const name = button(label, () => (index > 0 || inner ? showPart(own, index - 1) : emit("file", own.name)), "plain");
+      name.ariaPressed = String(own === file && index - 1 === (inner?.index ?? -1));
+      return name;
+    });
   });
   return [make("span", "files", ...names, !isGraded() && button("+ {{Yeni dosya|New file}}", addFile, "plain")), !isGraded() && file && button("▶ {{Uygula|Apply}}", () => apply(file))];
 }
@@ -77,6 +114,7 @@ function onChange() {
   const file = files().find((own) => draftKey(own) === shownKey);
   if (!file || awaited) return;
   keepDraft(file, typed());
+  drawSettings(file);
   emit("draft", null);
 }
 
@@ -90,14 +128,18 @@ async function draw() {
   if (bench.dataset.tab !== "editor" || !isVisible()) return;
   await Prova.load("editor.js");
   const file = current();
-  redraw(find("#editor .bar"), [files().map((own) => own.name), file?.name, !awaited, isGraded()], () => toolbar(file));
+  // The whole file is shown again if the text around the manifest has changed in another way.
+  if (inner && !(file && inner.key === draftKey(file) && textOf(file).startsWith(inner.before) && textOf(file).endsWith(inner.after))) [inner, shownKey] = [null, ""];
+  redraw(find("#editor .bar"), [files().map((own) => own.name), file?.name, !awaited, isGraded(), inner?.index], () => toolbar(file));
+  drawSettings(file);
   find("#code").hidden = !file;
   if (!file) return;
   const key = awaited ? "awaited" : draftKey(file);
   if (key === shownKey && (awaited || typed() === textOf(file))) return;
   shownKey = key;
   view ??= Prova.editorTools.view(find("#code"));
-  view.setState(Prova.editorTools.state({ ...file, text: textOf(file), lint: (doc) => lint(file, doc), onSave, onChange }));
+  const text = textOf(file).slice(inner?.before.length, textOf(file).length - (inner?.after.length ?? 0));
+  view.setState(Prova.editorTools.state({ ...file, name: inner ? `${file.name}.yaml` : file.name, text, lint: (doc) => lint(file, doc), onSave, onChange }));
   fill(find("#problem"));
   view.scrollDOM.scrollTo(0, 0);
   if (!awaited) return;

@@ -40,15 +40,24 @@ function showTime() {
   timer = setTimeout(showTime, 1000);
 }
 
-on("exam", (exam) => {
+/** The handed-in file has no verdicts, so the page remembers the last one of each part. @param {number} part */
+const solvedKey = (part) => `solved:${state.exam?.code}:${part}`;
+
+function drawParts() {
+  const { exam, exercise } = state;
   if (!exam) return;
-  redraw(find("#parts"), exam, () => [...exam.parts.map(({ touched }, index) => {
-    const part = button(`{{Soru|Part}} ${index + 1}${touched ? " ✎" : ""}`, () => goToPart(index));
+  if (exercise && exercise.verdict?.status !== "grading") remember(solvedKey(exam.part), exercise.verdict?.status === "passed" || null);
+  const marks = exam.parts.map(({ touched }, index) => (!touched ? "" : recall(solvedKey(index)) ? " ✓" : " ✎"));
+  redraw(find("#parts"), [exam, marks], () => [...marks.map((mark, index) => {
+    const part = button(`{{Soru|Part}} ${index + 1}${mark}`, () => goToPart(index));
     part.ariaPressed = String(index === exam.part);
     return part;
   }), clock, button("{{Teslim dosyasını indir|Download my answers}}", handIn)]);
   showTime();
-});
+}
+
+// One response may change both, and they must be read together.
+for (const name of /** @type {const} */ (["exam", "exercise"])) on(name, () => queueMicrotask(drawParts));
 
 on("download", ({ name, text }) => {
   const link = make("a", { download: name, href: URL.createObjectURL(new Blob([text], { type: "application/octet-stream" })) }, name);

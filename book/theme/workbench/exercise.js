@@ -5,7 +5,7 @@ import { emit, load, on, send, state } from "./engine.js";
 import { choiceField, orderField, textField } from "./fields.js";
 import { recall, remember } from "./memory.js";
 import { dismiss, notify } from "./notices.js";
-import { present, setSheet } from "./panel.js";
+import { present, selectTab, setSheet } from "./panel.js";
 import { drawReview, drawVerdict } from "./verdict.js";
 
 const [text, form, verdict] = [make("div", {}), make("form", "questions"), make("div", { id: "verdict", role: "status" })];
@@ -81,7 +81,11 @@ function showOutcome(exercise) {
   const before = previous?.id === exercise.id ? previous : null;
   previous = exercise;
   if (exercise.verdict?.status !== "passed" || before?.verdict?.status === "passed" || !state.player || state.exam) return;
-  if (exercise.form === "files") send({ do: "seek", at: state.player.until });
+  if (exercise.form === "files") {
+    send({ do: "seek", at: state.player.until });
+    // Beside the editor, the picture is too small to read.
+    if (isSubmitting || awaitsVerdict) selectTab("cluster");
+  }
   // An incident's journal records the wait, so reopening a solved one must not add another.
   const isJustSolved = isSubmitting || awaitsVerdict || before && before.state !== exercise.state;
   if (exercise.form === "incident" && isJustSolved) send({ do: "run", text: "sleep 120 # {{onarım etkisini göstersin|let the repair take effect}}" });

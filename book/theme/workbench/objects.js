@@ -53,8 +53,12 @@ on("selection", (selection) => {
   if (!selection && card.contains(document.activeElement) && (opener instanceof SVGElement || opener instanceof HTMLElement)) opener.focus({ preventScroll: true });
   card.hidden = !selection;
   if (!selection) return;
-  const { title, explanation, facts, actions } = selection;
-  redraw(find(".bar", card), title, () => [make("b", {}, title), button("{{Kapat|Close}}", deselect)]);
+  const { title, explanation, facts, actions, opens: key } = selection;
+  const open = () => {
+    selectTab("cluster");
+    send({ do: "act", key: key ?? "" });
+  };
+  redraw(find(".bar", card), title, () => [make("b", {}, title), key && button("{{İçini aç|Look inside}}", open), button("{{Kapat|Close}}", deselect)]);
   // A button that is replaced under a pressed pointer would lose the click.
   const why = find(".explanation", card);
   if (!why.matches(":active")) redraw(why, explanation, () => (explanation ? drawExplanation(explanation) : []));
@@ -65,5 +69,10 @@ on("selection", (selection) => {
   card.focus({ preventScroll: true });
 });
 on("layout", () => card.hidden || isVisible() || deselect());
+// A wheel that has nothing to scroll in the card would scroll the lesson to another scene.
+card.addEventListener("wheel", (event) => {
+  const canScroll = (/** @type {EventTarget} */ node) => node instanceof HTMLElement && card.contains(node) && node.scrollHeight > node.clientHeight + 1;
+  if (!event.ctrlKey && !event.composedPath().some(canScroll)) event.preventDefault();
+}, { passive: false });
 card.addEventListener("keydown", ({ key }) => key === "Escape" && deselect());
 find("[role=tablist]").addEventListener("click", () => card.hidden || deselect());

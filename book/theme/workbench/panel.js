@@ -59,6 +59,14 @@ for (const tab of tabs) {
   };
 }
 find("#sheet").onclick = () => setSheet(!isSheetOpen());
+/** Moves the keyboard between the primary button of the text and the workbench. */
+function switchPane() {
+  const isInBench = bench.contains(document.activeElement);
+  setSheet(!isInBench);
+  (isInBench ? find("#next") : tabs.find((tab) => tab.tabIndex === 0))?.focus({ preventScroll: true });
+}
+find("#switch").onclick = switchPane;
+addEventListener("keydown", ({ key }) => key === "F2" && document.documentElement.matches(".bench") && switchPane());
 phone.addEventListener("change", () => setSheet(false));
 
 drawer?.addEventListener("toggle", () => drawer.matches("[open]") && find("ul", drawer).scrollTo(0, find("[aria-current]", drawer).offsetTop - innerHeight / 2));

@@ -54,7 +54,7 @@ function draw() {
   if (!picture) return;
   const [old, svg] = [frame.querySelector(":scope > svg"), parse(picture)];
   if (svg && (bench.dataset.tab !== "cluster" || state.selection && svg.matches(".narrow")) && svg.viewBox.baseVal.height > bench.clientHeight * STRIP_SHARE) {
-    crop(svg, !picture.views.some(({ key, current }) => current && /services|configuration|volumes/.test(key)));
+    crop(svg, !picture.views.some(({ key, current }) => current && /services|configuration|volumes|containers/.test(key)));
   }
   const height = svg?.viewBox.baseVal.height ?? 0;
   if (old && svg) morph(old, svg);

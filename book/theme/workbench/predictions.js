@@ -1,5 +1,5 @@
 // A chapter's predictions. The stage and the answer stay covered until the reader has chosen or skipped.
-import { all, button, fill, make, reveal, say } from "./dom.js";
+import { all, button, fill, find, make, reveal, say } from "./dom.js";
 import { deliver, on } from "./engine.js";
 import { recall, remember, stored } from "./memory.js";
 import { chapter, onProgress, progress } from "./progress.js";
@@ -37,6 +37,8 @@ function ask(form, watch) {
     remember(id, option);
     update();
     record();
+    // The form's controls are now disabled, and would drop the focus.
+    find("#next").focus({ preventScroll: true });
     if (!stage) return;
     reveal(stage, "start");
     watch(stage);

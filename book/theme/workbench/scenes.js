@@ -57,10 +57,12 @@ function describe(node) {
 
 /** Until the engine runs, the workbench shows a still of the chapter. @param {HTMLElement} node */
 function showStill(node) {
-  const figure = figures.find((own) => own === node) ?? figures.find((own) => figureOf(own).spec.scenario === node.dataset.run) ?? figures[0];
+  // A figure's own still may show the outcome that the reader is about to predict.
+  const preview = figures.includes(node) ? null : document.querySelector("main figure.sekil > template");
+  const figure = preview instanceof HTMLTemplateElement ? preview.content : figures.find((own) => own === node) ?? figures.at(0);
   if (!figure || state.player) return;
   const still = find(".main .picture", figure);
-  fill(find("#picture"), make("div", { className: "picture", role: "img", ariaLabel: still.ariaLabel }, ...still.cloneNode(true).childNodes));
+  fill(find("#picture"), make("div", { className: "picture", role: "img", ariaLabel: still.ariaLabel }, ...document.importNode(still, true).childNodes));
   say(find("#says"), find(".main .head b", figure).textContent);
   say(find("#more"), find(".main .more", figure).textContent);
 }

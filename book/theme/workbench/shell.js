@@ -47,7 +47,7 @@ on("player", (player) => {
   if (player?.running && !wasRunning && document.activeElement?.matches('.run[aria-label*=" -it "]')) focusShell();
   wasRunning = Boolean(player?.running);
 });
-// On a phone the terminal is wider than the screen, so that tables keep their rows. xterm.js keeps its field at the cursor.
+// Without wrapping, the terminal of a phone is wider than the screen. xterm.js keeps its field at the cursor.
 const followCursor = debounced(50, () => {
   pane.scrollLeft = (pane.querySelector("textarea")?.offsetLeft ?? 0) - pane.clientWidth * 0.85;
 });
@@ -69,9 +69,9 @@ const wrap = button("", () => {
   drawOverflow();
 });
 
-/** Wraps long lines if the reader chose that, and otherwise shows whether some go on beyond the screen. */
+/** Wraps long lines at the edge of the screen, unless the reader turned that off. It then shows whether some go on beyond the screen. */
 function drawOverflow() {
-  const isWrapped = pane.classList.toggle("wrapped", Boolean(recall("wrap")));
+  const isWrapped = pane.classList.toggle("wrapped", recall("wrap") ?? true);
   const hasMore = find("#shell").classList.toggle("cut", phone.matches && !isWrapped && isCut());
   say(wrap, isWrapped ? "{{Satırları bölmeden göster|Keep lines whole}}" : "{{Uzun satırları böl|Wrap long lines}}");
   say(swipe, hasMore ? "{{Satırların devamı|Swipe for the rest}} →" : "← {{Satır başı|Start of the lines}}");

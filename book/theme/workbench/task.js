@@ -14,7 +14,7 @@ const { page } = start.dataset;
 const title = find("h1").textContent;
 const form = start.querySelector("form");
 /** @type {Workbench.Request} */
-const PLAYGROUND = { do: "scene", id: "playground", scenario: "night-shift", from: "20s", until: "55s" };
+const PLAYGROUND = { do: "scene", id: "playground", scenario: "night-shift", from: "20s", until: "55s", script: "removed" };
 let isOpening = false;
 const playRun = button("▶ {{Koşuyu oynat|Play the run}}", () => {
   present("cluster");

@@ -147,6 +147,10 @@ impl Shell {
         self.scope.status
     }
 
+    pub(crate) fn aliases(&self) -> &BTreeMap<String, String> {
+        &self.scope.aliases
+    }
+
     pub(crate) fn is_between_commands(&self) -> bool {
         matches!(self.stack.last(), Some((Frame::Lines(reader), _)) if reader.text.is_empty())
     }

@@ -250,6 +250,30 @@ impl ProcessTable {
         self.shell(session).map(Shell::status)
     }
 
+    /// The commands that give a new shell the directory, variables and aliases of this one.
+    pub fn settings_script(&self, shell: Pid) -> Vec<String> {
+        let Some(process) = self.process(shell) else { return Vec::new() };
+        let quote = crate::grammar::quote;
+        let variables = process.env.variables.iter().filter_map(|(name, variable)| {
+            let prefix = if variable.is_exported { "export " } else { "" };
+            Some(format!(
+                "{prefix}{name}={}",
+                quote(variable.value.as_deref().filter(|_| !variable.is_read_only)?)
+            ))
+        });
+        let mut script: Vec<String> =
+            variables.chain([format!("cd {}", quote(&process.env.cwd))]).collect();
+        if let Body::Shell(shell) = &process.body {
+            script.extend(
+                shell
+                    .aliases()
+                    .iter()
+                    .map(|(name, text)| format!("alias {}", quote(&format!("{name}={text}")))),
+            );
+        }
+        script
+    }
+
     /// Whether any process of the session lives, in the background too.
     pub fn has_processes(&self, session: Pid) -> bool {
         self.live().any(|process| process.session == session)

@@ -1,7 +1,7 @@
 // What the pages need of CodeMirror and fflate. `.ci/web-engine` bundles it as `editor.js`.
 import { defaultKeymap, history, historyKeymap, indentLess, indentMore } from "@codemirror/commands";
 import { yaml } from "@codemirror/lang-yaml";
-import { HighlightStyle, bracketMatching, indentUnit, syntaxHighlighting } from "@codemirror/language";
+import { HighlightStyle, StreamLanguage, bracketMatching, indentUnit, syntaxHighlighting } from "@codemirror/language";
 import { lintGutter, lintKeymap, linter } from "@codemirror/lint";
 import { search, searchKeymap } from "@codemirror/search";
 import { EditorState } from "@codemirror/state";
@@ -18,8 +18,29 @@ const TURKISH = {
 const colours = HighlightStyle.define([
   { tag: [tags.propertyName, tags.definition(tags.propertyName)], color: "var(--link)" },
   { tag: [tags.string, tags.special(tags.string)], color: "var(--code)" },
+  { tag: tags.keyword, fontWeight: "600" },
   { tag: [tags.comment, tags.meta], color: "var(--quiet)", fontStyle: "italic" },
 ]);
+
+/** RON, whose raw strings hold YAML and may span lines. `closing` ends the string that is open. */
+const ron = StreamLanguage.define({
+  startState: () => ({ closing: "" }),
+  token(stream, open) {
+    if (open.closing) {
+      if (stream.match(open.closing)) open.closing = "";
+      else if (stream.match(/^[\w./-]+(?=:(\s|$))/)) return "propertyName";
+      else if (!stream.match(/^[\w./-]+/)) stream.next();
+      return "string";
+    }
+    if (stream.match(/^r#+"/)) open.closing = `"${stream.current().slice(1, -1)}`;
+    if (open.closing || stream.match(/^"(\\.|[^"\\])*"?/)) return "string";
+    if (stream.match(/^\/\/.*/)) return "comment";
+    if (stream.match(/^\w+(?=\s*:)/)) return "propertyName";
+    if (stream.match(/^[a-z_]\w*(?=\()/)) return "keyword";
+    if (!stream.match(/^\w+/)) stream.next();
+    return null;
+  },
+});
 
 const panel = { background: "var(--box)", color: "var(--text)", borderColor: "var(--line)" };
 const theme = EditorView.theme({
@@ -65,7 +86,7 @@ const state = ({ text, name, readonly, lint, onSave, onChange }) => EditorState.
   extensions: [
     lineNumbers(), highlightActiveLineGutter(), highlightSpecialChars(), history(), bracketMatching(), search({ top: true }),
     indentUnit.of("  "), theme, syntaxHighlighting(colours), lintGutter(),
-    /\.(ya?ml|json)(\.|$)/i.test(name) ? yaml() : [],
+    /\.(ya?ml|json)(\.|$)/i.test(name) ? yaml() : /\.ron$/.test(name) ? ron : [],
     linter(async (view) => (await lint(view.state.doc)).map(withCode), { delay: 350 }),
     EditorState.readOnly.of(Boolean(readonly)),
     EditorState.phrases.of(document.documentElement.lang === "tr" ? TURKISH : {}),

@@ -76,6 +76,10 @@ struct Activity {
     is_playing: bool,
     /// The scene's own steps.
     given_steps: Vec<Step>,
+    /// Whether the scenario's own steps were removed.
+    is_unscripted: bool,
+    /// The pod whose containers the picture shows.
+    opened_pod: Option<prova_dashboard::page_model::Target>,
     /// The newest step that the player has reacted to.
     last_step: Option<Step>,
     /// The number of steps before each of the student's changes.

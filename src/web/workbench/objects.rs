@@ -1,8 +1,9 @@
 //! The tables of objects, and the selected node, pod, process or object with its actions.
 
 use prova_dashboard::page_model::{Block, Page, PageRow, Role, Target, Text};
+use prova_dashboard::picture::{LayerKind, PodDisplayState};
 use prova_dashboard::view_context::ViewContext;
-use prova_dashboard::views::{VIEWS, find_view};
+use prova_dashboard::views::{VIEWS, figure_models, find_view, pod_interior};
 use prova_run::api::{Kind, ObjectKey, rbac};
 use prova_run::kernel::StableSort as _;
 use prova_texts::Key as _;
@@ -16,6 +17,8 @@ use crate::texts::WebMessage;
 const KINDS: &str = "Pod Deployment ReplicaSet StatefulSet DaemonSet Job CronJob HorizontalPodAutoscaler \
     Service EndpointSlice Ingress NetworkPolicy ConfigMap Secret PersistentVolumeClaim PersistentVolume \
     PodDisruptionBudget ResourceQuota LimitRange Role RoleBinding Node";
+/// The key of the action that opens a pod in the picture.
+const OPEN_POD: &str = "containers";
 const ROWS_MAX: usize = 100;
 
 /// Something that can be done to the selection: a command if there is one, or else the steps.
@@ -88,6 +91,15 @@ fn facts(cx: &ViewContext<'_>, target: &Target) -> Option<Vec<(String, String)>>
     Some(pairs.into_iter().map(|(name, text)| (name, text.letters())).collect())
 }
 
+fn is_on_dead_machine(cx: &ViewContext<'_>, target: &Target) -> bool {
+    figure_models::cluster_model(cx, LayerKind::Machines).is_some_and(|cluster| {
+        cluster
+            .nodes()
+            .flat_map(|node| &node.pods)
+            .any(|pod| pod.target == *target && pod.look == PodDisplayState::Gone)
+    })
+}
+
 impl Workbench {
     pub(super) fn objects_view(&self) -> Option<Vec<Value>> {
         let cx = self.host.app.visible_state()?;
@@ -142,6 +154,12 @@ impl Workbench {
             steps: vec![step],
             command,
         }));
+        // On a dead machine there is nothing left to break, and no log to read.
+        if target.is_some_and(|target| is_on_dead_machine(&cx, &target)) {
+            offers.retain(|offer| {
+                offer.command.as_ref().is_some_and(|line| !line.starts_with("kubectl logs"))
+            });
+        }
         offers.retain(|offer| offer.command.is_some() || !app.is_in_incident());
         offers
     }
@@ -156,11 +174,26 @@ impl Workbench {
             "explanation": self.explanation_view(),
             "title": page.as_ref().map_or_else(|| key.replace(':', "/"), |page| page.title.letters()),
             "facts": find_target(&cx, key).and_then(|target| facts(&cx, &target)).unwrap_or_default(),
+            "opens": matches!(find_target(&cx, key), Some(Target::Object(Kind::Pod, _))).then_some(OPEN_POD),
             "actions": offers.iter().map(action).collect::<Value>(),
         }))
     }
 
+    /// Shows the containers of the selected pod in the picture.
+    fn open_pod(&mut self) {
+        let selected = self.open.selected.take().zip(self.host.app.visible_state());
+        if let Some(Target::Object(_, key)) = selected.and_then(|(key, cx)| find_target(&cx, &key))
+        {
+            self.set_view("map:containers");
+            self.open.opened_pod = Some(pod_interior(&key));
+        }
+    }
+
     pub(super) fn act(&mut self, key: &str) -> Result<(), String> {
+        if key == OPEN_POD {
+            self.open_pod();
+            return Ok(());
+        }
         match self.offers().into_iter().find(|offer| offer.key() == key) {
             Some(Offer { command: Some(line), .. }) => self.run_lines(&line),
             Some(Offer { steps, .. }) => self.perform(&steps),

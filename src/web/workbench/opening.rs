@@ -8,7 +8,7 @@ use prova_texts::Key as _;
 use prova_texts::incidents::IncidentText;
 
 use super::player::{millis_of, time_of};
-use super::request::{Moment, Scene};
+use super::request::{Moment, Scene, Script};
 use super::{Activity, Source, Workbench};
 use crate::link::{self, LinkTarget};
 use crate::moments::unknown_name_message;
@@ -47,8 +47,9 @@ impl Workbench {
         let until = millis_of(until.unwrap_or(end));
         let from = self.resolve(requested.from.as_ref())?.map_or(lead_in, millis_of).min(until);
         self.open.source = Source::Scene(Box::new(requested.clone()));
-        let Scene { id, scenario, kind, layer, pace, keys, buttons, switches, actions, .. } =
-            requested;
+        let Scene {
+            id, scenario, kind, layer, pace, keys, buttons, switches, actions, script, ..
+        } = requested;
         let pace = pace.unwrap_or((until - from) / PLAYBACK_SECS).max(1);
         self.open.id = format!("{id}-{scenario}");
         self.open.spec =
@@ -61,6 +62,9 @@ impl Workbench {
         }
         self.load_files();
         if !self.restore_work() {
+            if script == Script::Removed {
+                self.remove_script();
+            }
             self.replace_steps(&self.open.given_steps.clone(), end)?;
             self.open.is_playing = at.is_none() && !self.host.app.look().still;
             self.host

@@ -9,6 +9,7 @@ use prova_run::kernel::{SimTime, Span};
 use prova_texts::Key as _;
 use serde_json::{Value, json};
 
+use super::request::Script;
 use super::{Source, Step, Workbench};
 use crate::texts::WebMessage;
 
@@ -170,10 +171,34 @@ impl Workbench {
         self.open.undo_counts.push(count);
     }
 
+    pub(super) fn remove_script(&mut self) {
+        self.host.app.remove_scripted_steps();
+        self.open.is_unscripted = true;
+    }
+
+    /// A repair, or a fault of a pod that the script has created, needs what the script has done so far.
+    fn replaces_script(&self, fault: &[String]) -> bool {
+        let (Source::Scene(shown), Some((_, timeline))) =
+            (&self.open.source, self.host.app.timeline())
+        else {
+            return false;
+        };
+        let has_begun = timeline.run().plan().steps.iter().any(|step| step.at <= self.now());
+        let breaks_node = |step: &String| step.contains("node(") && !step.starts_with("recover");
+        let is_first = !self.open.is_unscripted && !self.is_changed();
+        shown.script == Script::Replaceable
+            && is_first
+            && (!has_begun || fault.iter().all(breaks_node))
+    }
+
     /// Injects or clears a fault. As after a write in the past, later steps are dropped.
     pub(super) fn perform(&mut self, fault: &[String]) -> Result<(), String> {
         let (now, mut steps) = (self.now(), self.steps());
-        if steps.iter().any(|(at, _)| *at > now.as_nanos()) {
+        let replaces_script = self.replaces_script(fault);
+        if replaces_script {
+            self.remove_script();
+        }
+        if replaces_script || steps.iter().any(|(at, _)| *at > now.as_nanos()) {
             steps.retain(|(at, _)| *at <= now.as_nanos());
             self.replace_steps(&steps, self.end())?;
             self.host.app.seek(now, None);

@@ -79,4 +79,16 @@ pub(super) struct Scene {
     pub(super) switches: Vec<Switch>,
     pub(super) actions: Vec<TimedStep>,
     pub(super) files: Texts,
+    pub(super) script: Script,
+}
+
+/// What becomes of the scenario's own steps.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum Script {
+    #[default]
+    Kept,
+    Removed,
+    /// They are removed at the user's first fault.
+    Replaceable,
 }

@@ -1,6 +1,6 @@
-//! Stores the student's steps and transcript in each scene, so that it opens again as it was left.
+//! Stores the student's steps, transcript and shell settings in each scene, so that it opens again as it was left.
 //!
-//! An exercise stores only its transcript here: its cluster comes from its files or its journal.
+//! An exercise stores only its shell here: its cluster comes from its files or its journal.
 
 use prova_run::kernel::{SimTime, StableSort as _};
 use prova_texts::Key as _;
@@ -30,6 +30,11 @@ pub(super) struct SavedWork {
     until_millis: u64,
     pace: u64,
     is_playing: bool,
+    kubeconfig: Option<String>,
+    /// The commands that restore the shell's directory, variables and aliases.
+    shell_settings: Vec<String>,
+    /// Whether the scenario's own steps were removed.
+    is_unscripted: bool,
 }
 
 pub(super) fn storage_name(kind: &str, id: &str) -> String {
@@ -46,6 +51,9 @@ impl Workbench {
         let Some(work) = self.read_work(&storage_name("run", &self.open.id)) else { return false };
         if !matches!(self.open.source, Source::Exercise) {
             let end = SimTime::from_nanos(work.end_nanos).min(END_MAX);
+            if work.is_unscripted {
+                self.remove_script();
+            }
             if let Err(error) = self.replace_steps(&work.steps, end) {
                 self.host.warn(error);
                 return false;
@@ -54,6 +62,9 @@ impl Workbench {
             self.open.undo_counts.clone_from(&work.undo_counts);
             self.open.spec.until = work.until_millis.min(super::player::millis_of(self.end()));
             (self.open.spec.pace, self.open.is_playing) = (work.pace.max(1), work.is_playing);
+        }
+        if let Some(shell) = self.host.app.shell_mut() {
+            shell.restore_settings(work.kubeconfig.as_deref(), &work.shell_settings);
         }
         self.host.app.clear_prompt();
         for (style, line) in &work.transcript {
@@ -79,6 +90,10 @@ impl Workbench {
         let mut work = self.open.saved.clone().unwrap_or_default();
         work.transcript = recent.map(|(role, line)| (style_of(*role), line.clone())).collect();
         work.transcript.reverse();
+        work.is_unscripted = self.open.is_unscripted;
+        if let Some(settings) = self.host.app.shell_mut().and_then(|shell| shell.settings()) {
+            (work.kubeconfig, work.shell_settings) = settings;
+        }
         if !matches!(self.open.source, Source::Exercise) {
             (work.steps, work.undo_counts) = (self.steps(), self.open.undo_counts.clone());
             (work.pace, work.is_playing) = (self.open.spec.pace, self.open.is_playing);
