@@ -362,7 +362,7 @@ mod tests {
             assert!(text.contains(part), "{part} in {text}");
         }
         let text = render("\"oynat\": [\"p\"],\n\"neden\": [\"p\"]", Lang::Tr);
-        assert!(text.contains("tuslar.ron:2:11") && text.contains("ötekisi burada"), "{text}");
+        assert!(text.contains("tuslar.ron:2:11") && text.contains("öteki burada"), "{text}");
         assert!(render("\"oynat\": [\"Spcae\"]", Lang::Tr).contains("`Space`"));
     }
 }

@@ -38,7 +38,7 @@ crate::texts! {
             en: "etcd is as it was at {at}; no object had changed since",
         },
         Lacks {
-            tr: "etcd {at} anındaki hâline döndü, sonrasını bilmiyor: {parts}",
+            tr: "etcd {at} anındaki hâline döndü, sonrası kayboldu: {parts}",
             en: "etcd is as it was at {at} and knows nothing of what came after: {parts}",
         },
         Gone { tr: "o zamandan beri yaratılan {count} nesne yok{names}", en: "{count} object(s) made since (is|are) gone{names}" },
@@ -62,15 +62,15 @@ crate::texts! {
             en: "node {node} is not ready: Ready={status} ({reason})",
         },
         NodeShort {
-            tr: "{node} adlı düğümde kaynak daraldı: {condition}",
+            tr: "{node} adlı düğümde kaynak sıkıntısı: {condition}",
             en: "node {node} reports: {condition}",
         },
         NodeRelieved {
-            tr: "{node} adlı düğüm rahatladı: {condition} kalktı",
+            tr: "{node} adlı düğüm düzeldi: {condition} kalktı",
             en: "node {node} has recovered: {condition} is over",
         },
         NodeTainted { tr: "{node} adlı düğüme leke kondu: {taints}", en: "node {node} was tainted: {taints}" },
-        NodeUntainted { tr: "{node} adlı düğümden leke kalktı: {taints}", en: "node {node} lost the taint: {taints}" },
+        NodeUntainted { tr: "{node} adlı düğümün lekesi kalktı: {taints}", en: "node {node} lost the taint: {taints}" },
         NodeCordoned { tr: "{node} adlı düğüm yerleşime kapatıldı", en: "node {node} was cordoned" },
         NodeUncordoned { tr: "{node} adlı düğüm yerleşime açıldı", en: "node {node} was uncordoned" },
         SetUpByHand {
@@ -110,7 +110,7 @@ crate::texts! {
             en: "the script on {machine} started {container} again",
         },
         HandForgotten {
-            tr: "{container} durmuş, ama {machine} makinesindeki betikte adı yok",
+            tr: "{container} durmuş, ama {machine} makinesindeki betikte adı geçmiyor",
             en: "{container} is down, but the script on {machine} does not know it",
         },
         Command { tr: "{command}", en: "{command}" },
@@ -131,7 +131,7 @@ crate::texts! {
         Follower { tr: "takipçi", en: "follower" },
         PreCandidate { tr: "ön aday", en: "pre-candidate" },
         Leading { tr: "{lease}: {identity} lider oldu", en: "{lease}: {identity} leads" },
-        LeadingLost { tr: "{lease}: {identity} liderliği bıraktı", en: "{lease}: {identity} lost the lead" },
+        LeadingLost { tr: "{lease}: {identity} artık lider değil", en: "{lease}: {identity} lost the lead" },
         PodsCreated { tr: "{workload}: {count} pod yaratıldı", en: "{workload}: {count} pod(s) created" },
         PodsReady { tr: "{workload}: {count} pod hazır ({nodes})", en: "{workload}: {count} pod(s) ready ({nodes})" },
         LastAt { tr: "{text}; sonuncusu {at}", en: "{text}; the last one at {at}" },
@@ -149,7 +149,7 @@ crate::texts! {
             en: "{workload}: containers restarted in {count} pod(s) (last run: {why})",
         },
         PodsFiles {
-            tr: "{workload}: {count} podda dosyalar {why} nesnesinin yeni hâlini gösteriyor",
+            tr: "{workload}: {count} podda dosyalar {why} nesnesine göre güncellendi",
             en: "{workload}: files in {count} pod(s) follow the new {why}",
         },
         PodsWait {
@@ -167,7 +167,7 @@ crate::texts! {
         },
         NewTemplate { tr: "{object}: yeni pod şablonu ({images})", en: "{object}: new pod template ({images})" },
         Rollout {
-            tr: "{object}: {wanted} kopyadan {updated} yeni, {available} kullanılabilir",
+            tr: "{object}: {wanted} kopya isteniyor; {updated} yeni, {available} kullanılabilir",
             en: "{object}: of {wanted} replica(s) {updated} updated, {available} available",
         },
         EndpointsChanged {
@@ -184,11 +184,11 @@ crate::texts! {
             en: "requests to service {service} are being lost ({why})",
         },
         RequestsLostAgain {
-            tr: "{service} servisinde kayıplar yineleniyor: {times} kez, {count} istek ({from} ile {to} arası)",
+            tr: "{service} servisinde kayıplar yineleniyor: {times} kez, toplam {count} istek ({from} ile {to} arası)",
             en: "service {service} keeps losing requests: {times} time(s), {count} request(s) (between {from} and {to})",
         },
         RequestsStillLost {
-            tr: "{service} servisi koşunun sonunda hâlâ istek kaybediyor; {count} istek kayboldu ({from} anından beri)",
+            tr: "{service} servisi koşunun sonunda hâlâ istek kaybediyor; {from} anından beri {count} istek kayboldu",
             en: "service {service} still loses requests at the end of the run; {count} (was|were) lost (since {from})",
         },
         Evicted {
@@ -196,7 +196,7 @@ crate::texts! {
             en: "the toleration has run out, pods are evicted (TaintManagerEviction): {workloads}",
         },
         RequestsServed {
-            tr: "{service} servisi yine eksiksiz yanıt veriyor; {count} istek kayboldu ({from} ile {to} arası)",
+            tr: "{service} servisi yeniden her isteği yanıtlıyor; {from} ile {to} arasında {count} istek kayboldu",
             en: "service {service} answers every request again; {count} (was|were) lost (between {from} and {to})",
         },
         EventTold { tr: "{object}: {reason}: {message}", en: "{object}: {reason}: {message}" },
@@ -214,11 +214,11 @@ crate::texts! {
         PodUnready { tr: "{object}: artık hazır değil ({node})", en: "{object}: no longer ready ({node})" },
         PodUnschedulable { tr: "{object}: yerleştirilemiyor: {message}", en: "{object}: cannot be scheduled: {message}" },
         PodRestarted {
-            tr: "{object}: konteyner yeniden başladı (toplam {restarts}; önceki çalışma: {why})",
+            tr: "{object}: konteyner yeniden başladı ({restarts}. kez; önceki çalışma: {why})",
             en: "{object}: container restarted ({restarts} in all; last run: {why})",
         },
         PodFiles {
-            tr: "{object}: {volume} birimindeki dosyalar {source} nesnesinin yeni hâlini gösteriyor",
+            tr: "{object}: {volume} birimindeki dosyalar {source} nesnesine göre güncellendi",
             en: "{object}: the files of volume {volume} follow the new {source}",
         },
         PodWaits {
@@ -258,7 +258,7 @@ crate::texts! {
             en: "{object}: the eviction is refused, kubectl tries again every 5 seconds: {message}",
         },
         DeniedUnknown {
-            tr: "API sunucusunun kaydı, {user}: {message}",
+            tr: "API sunucusunun logu ({user}): {message}",
             en: "the API server's log, {user}: {message}",
         },
         Warned { tr: "API sunucusu uyardı: {message}", en: "the API server warns: {message}" },
@@ -318,7 +318,7 @@ crate::texts! {
         NoName { tr: "böyle bir ad yok (NXDOMAIN)", en: "no such name (NXDOMAIN)" },
         Leaves { tr: "ad kümenin dışını gösteriyor", en: "the name is outside the cluster" },
         NoRule { tr: "404, bu adres için bir kural yok", en: "404, no rule for this address" },
-        Unavailable { tr: "503, kuralın götürdüğü serviste hazır pod yok", en: "503, no ready pod behind the rule" },
+        Unavailable { tr: "503, kuralın gösterdiği serviste hazır pod yok", en: "503, no ready pod behind the rule" },
         BadBackend { tr: "500, kuralın gösterdiği yere istek gönderilemiyor", en: "500, the rule names an invalid backend" },
         NoDns { tr: "küme DNS'i yanıt vermiyor", en: "the cluster's DNS does not answer" },
         AllWorkloads { tr: "bütün iş yükleri", en: "all workloads" },
@@ -346,9 +346,9 @@ crate::texts! {
     #[doc(hidden)]
     #[non_exhaustive]
     pub enum NarrationSummary {
-        MoreSimilar { tr: "{text} (benzeri {count} tane daha var)", en: "{text} (and {count} more like it)" },
+        MoreSimilar { tr: "{text} ({count} benzeri daha var)", en: "{text} (and {count} more like it)" },
         MoreLines { tr: "… ve {count} satır daha", en: "… and {count} more line(s)" },
-        SameFor { tr: "{count} nesnede daha aynı durum ({what}): {names}", en: "the same for {count} more ({what}): {names}" },
+        SameFor { tr: "aynı durumda {count} nesne daha var ({what}): {names}", en: "the same for {count} more ({what}): {names}" },
         MoreOfCode {
             tr: "{code} kodlu {count} bulgu daha gösterilmedi; `--json` hepsini listeler",
             en: "{count} more diagnostic(s) with the code {code} (is|are) not shown; `--json` lists all",

@@ -5,15 +5,15 @@ crate::texts! {
     #[non_exhaustive]
     pub enum VersionCompatibilityMessage {
         LaterFormat {
-            tr: "biçim sürümü {found}, oysa bu Prova {known} sürümünü okur; dosyaya dokunulmadı. Prova'yı güncelleyin ya da başka bir klasörde çalışın",
+            tr: "biçim sürümü {found}, bu Prova'nın okuduğu sürüm ise {known}; dosyaya dokunulmadı. Prova'yı güncelleyin ya da başka bir klasörde çalışın",
             en: "it has format version {found}, and this Prova reads version {known}; the file is left as it is. Update Prova, or work in another folder",
         },
         SessionSavedElsewhere {
-            tr: "Yaptıklarınız bu yüzden {file} dosyasında duruyor; senaryo yapmak için: prova new --from {shell_file} benim.ron",
+            tr: "Yaptıklarınız bu yüzden {file} dosyasına kaydedildi; senaryoya çevirmek için: prova new --from {shell_file} benim.ron",
             en: "What you did is kept in {file} instead; to make it a scenario: prova new --from {shell_file} mine.ron",
         },
         LaterTraceLine {
-            tr: "olay satırlarının biçim sürümü {found}; bu Prova {known} sürümünü okur",
+            tr: "olay satırlarının biçim sürümü {found}; bu Prova'nın okuduğu sürüm {known}",
             en: "its events have format version {found}; this Prova reads version {known}",
         },
         WithEngine { tr: "{version} (motor {engine})", en: "{version} (engine {engine})" },
@@ -31,7 +31,7 @@ crate::texts! {
             en: "This exercise may have changed since you began: your file does not fit its current version, and the version that you began with was not recorded. Your file and your progress are kept.",
         },
         SolvedBefore {
-            tr: "Bu dosya alıştırmayı daha önce çözmüştü; o günden beri alıştırma ya da Prova'nın sürümü değişti. Alıştırma yine bitmiş sayılıyor.",
+            tr: "Alıştırmayı daha önce bu dosyayla çözmüştünüz; o zamandan beri alıştırma ya da Prova'nın sürümü değişti. Alıştırma yine de bitmiş sayılıyor.",
             en: "This file solved the exercise before; the exercise or the version of Prova has changed since. The exercise still counts as done.",
         },
         ResetCommand {
@@ -51,7 +51,7 @@ crate::texts! {
             en: "your file seems to be for another version of the exercise; {key_begin_again}: begin again",
         },
         PartOfCurrent {
-            tr: "`{part}` bölümü alıştırmanın şimdiki sürümündeki gibidir",
+            tr: "`{part}` bölümü alıştırmanın şimdiki sürümündekiyle aynı",
             en: "`{part}` is as in the current version of the exercise",
         },
         PartDiffers { tr: "şimdiki sürümde bu bölüm farklı", en: "the current version has a different one" },

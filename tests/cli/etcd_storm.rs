@@ -87,7 +87,7 @@ fn etcd_violation_is_reported_in_turkish() {
     let line = "storm etcd --runs 1 --time 1s --lang tr --bug ack-before-fsync";
     let (exit, text) =
         run_prova(&line.split(' ').collect::<Vec<_>>(), &folder("etcd-storm-turkish"));
-    assert!(exit == 1 && text.contains("çoğunluğun diskinde değilken"), "{text}");
+    assert!(exit == 1 && text.contains("çoğunluğun diskine yazılmadan"), "{text}");
 }
 
 #[test]

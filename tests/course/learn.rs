@@ -354,5 +354,5 @@ fn learner_program_is_compiled_recorded_and_graded() {
     }
     write_file(&dir, &workspace_path("06-e-kendi-puanin", "src/main.rs"), "fn main() { loop {");
     let (code, _, stderr) = run_learn(&["06-e"], &dir, "");
-    assert!(code == 3 && stderr.contains("derlenmedi"), "{code}: {stderr}");
+    assert!(code == 3 && stderr.contains("derlenemedi"), "{code}: {stderr}");
 }

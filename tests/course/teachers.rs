@@ -110,7 +110,7 @@ fn verify_reports_errors_in_a_custom_course() {
     );
     let (code, printed) = run_prova("learn --verify --seeds 1 --course .", &[], &dir);
     assert!(
-        code == 1 && printed.contains("21-x.md") && printed.contains("dokunulmadan"),
+        code == 1 && printed.contains("21-x.md") && printed.contains("değiştirilmeden"),
         "{printed}"
     );
 }

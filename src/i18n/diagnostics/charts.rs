@@ -58,7 +58,7 @@ crate::texts! {
     /// Messages about what a chart needs beyond plain Kubernetes.
     pub enum ChartText {
         ScalesPods {
-            tr: "{object}: bir iş yükünün kopya sayısını artırabilir; bunu yapacak denetleyici benzetilmiyor",
+            tr: "{object}: iş yükünün kopya sayısını artırabilecek denetleyici benzetilmiyor",
             en: "{object}: the controller that would scale the workload up is not simulated",
         },
         CreatesNodes {
@@ -66,11 +66,11 @@ crate::texts! {
             en: "{object}: the controller that could add nodes for the Pending pods is not simulated",
         },
         CreatesSecret {
-            tr: "{object}: podların beklediği Secret'ı oluşturacak denetleyici benzetilmiyor",
+            tr: "{object}: podların beklediği Secret'ı yaratacak denetleyici benzetilmiyor",
             en: "{object}: the controller that would create the Secret that pods wait for is not simulated",
         },
         CreatesDependency {
-            tr: "{object}: başka nesneler, bunun benzetilmeyen denetleyicisinin oluşturacaklarını bekliyor",
+            tr: "{object}: denetleyicisi benzetilmiyor; başka nesneler ise onun yaratacaklarını bekliyor",
             en: "{object}: other objects wait for what its controller would create, which is not simulated",
         },
         UnavailableImage {
@@ -86,11 +86,11 @@ crate::texts! {
             en: "Assume that the definitions (CRDs) of custom kinds are installed",
         },
         FoldersLeftOut {
-            tr: "`kubectl apply -f` gibi Prova da alt klasörleri okumaz; şuralardaki bildirimler denenmedi: {names}.",
+            tr: "`kubectl apply -f` gibi Prova da alt klasörleri okumaz; şunlardaki bildirim dosyaları denenmedi: {names}.",
             en: "As with `kubectl apply -f`, subfolders are not read; the manifests in {names} were not tested.",
         },
         NothingToApply {
-            tr: "{file} içinde uygulanacak nesne yok (`helm install` komutunun oluşturmadığı kancalar sayılmaz)",
+            tr: "{file} içinde uygulanacak nesne yok (`helm install` komutunun yaratmadığı kancalar sayılmaz)",
             en: "{file} has no object to apply (hooks that `helm install` does not create do not count)",
         },
         PodFails { tr: "yerleştiriliyor ama başarısız oluyor", en: "is scheduled, but fails" },

@@ -95,7 +95,7 @@ crate::texts! {
             en: "{object}: new pods wait for a controller that is not simulated (spec.readinessGates)",
         },
         SchedulingGates {
-            tr: "{object}: yeni podların zamanlanması, benzetilmeyen bir denetleyiciye bağlı (spec.schedulingGates)",
+            tr: "{object}: yeni podların yerleştirilmesi, benzetilmeyen bir denetleyiciye bağlı (spec.schedulingGates)",
             en: "{object}: new pods wait for a controller that is not simulated (spec.schedulingGates)",
         },
         PreStop {
@@ -103,11 +103,11 @@ crate::texts! {
             en: "{object}: the duration of the preStop hook is unknown, and the simulation ends it at once",
         },
         Autoscaler {
-            tr: "{object}: kümede, bekleyen podlar için düğüm ekleyebilecek bir ölçekleyici var; dökümde onun sınırları yazmıyor",
+            tr: "{object}: kümede, bekleyen podlar için düğüm ekleyebilecek bir ölçekleyici var; ama sınırları dökümde yazmıyor",
             en: "{object}: the cluster has a node autoscaler that could add nodes for Pending pods, and the dump does not show its limits",
         },
         CustomWorkload {
-            tr: "{object}: podlarını oluşturacak denetleyici benzetilmiyor",
+            tr: "{object}: podlarını yaratacak denetleyici benzetilmiyor",
             en: "{object}: the controller that would create its pods is not simulated",
         },
     }

@@ -146,7 +146,7 @@ crate::texts! {
     pub enum FlagFormat {
         Millis { tr: "milisaniye (1000) ya da süre (\"1s\")", en: "milliseconds (1000) or a duration (\"1s\")" },
         Seconds { tr: "saniye (40) ya da süre (\"40s\")", en: "seconds (40) or a duration (\"40s\")" },
-        Percent { tr: "10% gibi tam sayı bir yüzde", en: "a whole percentage such as 10%" },
+        Percent { tr: "tam sayılı bir yüzde (10%)", en: "a whole percentage such as 10%" },
         Quantity { tr: "250m ya da 512Mi gibi bir miktar", en: "a quantity such as 250m or 512Mi" },
         Cloud { tr: "`external` ya da boş bir değer", en: "`external` or an empty value" },
         AtMost { tr: "en çok {most}", en: "at most {most}" },
@@ -156,9 +156,9 @@ crate::texts! {
 crate::texts! {
     /// A rule that a real component checks at startup.
     pub enum StartupRule {
-        PluginsOverlap { tr: "bir eklenti hem açılıp hem kapatılamaz", en: "a plugin cannot be both enabled and disabled" },
+        PluginsOverlap { tr: "bir eklenti hem açık hem kapalı olamaz", en: "a plugin cannot be both enabled and disabled" },
         Seats {
-            tr: "öncelik ve adalet açıkken iki sınırın toplamı sıfırdan büyük olmalı",
+            tr: "API Priority and Fairness açıkken iki sınırın toplamı pozitif olmalı",
             en: "with priority and fairness, the sum of both limits must be positive",
         },
         DuplicateMode { tr: "her kip yalnızca bir kez yazılabilir", en: "each mode can be named only once" },
@@ -190,11 +190,11 @@ crate::texts! {
         },
         ZeroOrSecond { tr: "süre ya sıfır ya da en az 1s olmalı", en: "the period must be zero or at least 1s" },
         LeaseTicks {
-            tr: "okuma kirası etcd'nin tıklarını sayar; `raft.election_timeout` yerine `election-timeout` kullanın",
+            tr: "okuma kirası etcd'nin saat tıklarıyla ölçülür; `raft.election_timeout` yerine `election-timeout` kullanın",
             en: "a read lease counts etcd's ticks; use `election-timeout` in place of `raft.election_timeout`",
         },
         SoftGrace {
-            tr: "yumuşak eşiğe bir süre de verin: `eviction-soft-grace-period=memory.available=1m`",
+            tr: "yumuşak eşik için bir süre de verin: `eviction-soft-grace-period=memory.available=1m`",
             en: "a soft threshold needs a grace period: `eviction-soft-grace-period=memory.available=1m`",
         },
     }
@@ -212,7 +212,7 @@ crate::texts! {
         },
         Switch { tr: "`true` ya da `false`", en: "`true` or `false`" },
         Addresses { tr: "10.96.0.0/12 gibi bir adres aralığı", en: "a range such as 10.96.0.0/12" },
-        Ports { tr: "30000-32767 gibi bir kapı aralığı", en: "a range such as 30000-32767" },
+        Ports { tr: "30000-32767 gibi bir port aralığı", en: "a range such as 30000-32767" },
         ProxyMode { tr: "iptables, nftables ya da ipvs", en: "iptables, nftables or ipvs" },
         IpvsScheduler {
             tr: "rr (sırayla) ya da sh (istemcinin adresine göre)",
@@ -251,11 +251,11 @@ crate::texts! {
             en: "none, or a range such as 150ms..300ms, the shorter first, both from 2ms to 50s",
         },
         ElectionTimer {
-            tr: "`etcd` (her yeni dönem sayacı baştan başlatır) ya da `paper` (başlatmaz)",
+            tr: "`etcd` (sayaç her yeni dönemde sıfırlanır) ya da `paper` (sıfırlanmaz)",
             en: "etcd (every new term restarts the timer) or paper (it does not)",
         },
         Distribution {
-            tr: "en çok 1m olan bir süre (`3ms`), bir aralık (`1ms..6ms`) ya da bir ortanca ile %100 ile %1000 arasında bir yayılım (`3ms~150%`)",
+            tr: "en çok 1m olmak üzere bir süre (`3ms`), bir aralık (`1ms..6ms`) ya da ortanca ve %100–%1000 arası yayılım (`3ms~150%`)",
             en: "up to 1m: a duration (3ms), a range (1ms..6ms), or a median and a spread from 100% to 1000% (3ms~150%)",
         },
         ReadOnly {

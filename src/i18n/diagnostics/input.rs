@@ -185,9 +185,9 @@ crate::texts! {
     #[non_exhaustive]
     pub enum InputLimitMessage {
         NotShown { tr: "… ve gösterilmeyen {count} bulgu daha", en: "… and {count} more, not shown" },
-        FileTooLarge { tr: "dosya çok büyük; en çok {most} okunur", en: "the file is too large; at most {most} is read" },
+        FileTooLarge { tr: "dosya çok büyük; en çok {most} olabilir", en: "the file is too large; at most {most} is read" },
         ValueTooLong {
-            tr: "tek bir değer için çok büyük: boşluk ya da satır sonu olmadan en çok {most} okunur",
+            tr: "değer çok büyük: boşluk ya da satır sonu içermeyen bir değer en çok {most} olabilir",
             en: "it is too large for one value: at most {most} is read without a space or a line break"
         },
     }

@@ -130,9 +130,9 @@ crate::texts! {
         OpenedHere { tr: "burada açılmış", en: "opened here" },
         SelectorHere { tr: "seçici burada", en: "the selector is here" },
         LabelsHere { tr: "etiketler burada", en: "the labels are here" },
-        OtherHere { tr: "ötekisi burada", en: "the other one is here" },
+        OtherHere { tr: "öteki burada", en: "the other one is here" },
         LimitHere { tr: "sınır burada", en: "the limit is here" },
-        UntilHere { tr: "benzetimin sonu burada", en: "the end of the run is here" },
+        UntilHere { tr: "benzetim burada biter", en: "the end of the run is here" },
         DefinedHere { tr: "burada tanımlanmış", en: "defined here" },
         MeantHere { tr: "burada kullanılmış", en: "used here" },
     }

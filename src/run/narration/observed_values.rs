@@ -128,7 +128,7 @@ mod tests {
     #[test]
     fn translates_observed_values_and_keeps_unknown_text() {
         let rows = [
-            ("ready 2/3", "hazır olan 2, istenen 3"),
+            ("ready 2/3", "istenen 3, hazır 2"),
             ("0 ready endpoints", "0 hazır uç"),
             ("taints []", "leke yok"),
             ("first: 258.688s, then: -", "ilki 258,688 s, ikincisi hiç olmadı"),

@@ -55,7 +55,7 @@ macro_rules! properties {
 
 properties! {
     NodeNotOvercommitted "node-not-overcommitted" {
-        tr: "hiçbir düğümde çalışan pod'ların istekleri düğümün ayırabildiğini aşmaz",
+        tr: "bir düğümde çalışan podların talepleri, düğümün ayırabildiği kaynağı hiç aşmaz",
         en: "the pods that run on a node never request more than it can allocate"
     }
     OnePodPerOrdinal "one-pod-per-ordinal" {
@@ -67,7 +67,7 @@ properties! {
         en: "evictions stay within the disruption budget"
     }
     FinalizersHonored "finalizers-honored" {
-        tr: "sonlandırıcısı kaldırılmayan nesne silinmez",
+        tr: "finalizer'ı kaldırılmayan nesne silinmez",
         en: "an object stays until its finalizer is removed"
     }
     NoSurplusPods "no-surplus-pods" {
@@ -75,11 +75,11 @@ properties! {
         en: "no ReplicaSet creates more pods than it wants"
     }
     ReplicasConverged "replicas-converged" {
-        tr: "her iş yükünün tam istenen sayıda pod'u çalışır ve geride artık kalmaz",
+        tr: "her iş yükünde tam istenen sayıda pod çalışır ve geride kalıntı olmaz",
         en: "every workload runs exactly the pods that it wants, and nothing is left over"
     }
     EndpointsConverged "endpoints-converged" {
-        tr: "her Service'in uçları ve düğümlerdeki kuralları tam olarak hazır pod'larını gösterir",
+        tr: "her servisin uçları ve düğümlerdeki kuralları tam olarak hazır podlarını gösterir",
         en: "the endpoints of every Service, and its rules on every node, are exactly its ready pods"
     }
 }

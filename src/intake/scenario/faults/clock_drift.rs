@@ -55,7 +55,7 @@ impl StepAction for ClockDrift {
             name: "clock_warning",
             effect: FaultEffect::Changes,
             text: LocalizedText {
-                tr: "{target} saatinin öteki üyelerinkinden saptığı uyarısını verdi: prober found high clock drift",
+                tr: "{target}, saatinin öteki üyelerinkinden saptığını bildirdi: prober found high clock drift",
                 en: "{target} logs that its clock differs from those of its peers: prober found high clock drift",
             },
         },

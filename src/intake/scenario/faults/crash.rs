@@ -107,7 +107,7 @@ pub(in crate::scenario) const NO_TARGET: FaultDescription = FaultDescription {
     name: "no_target",
     effect: FaultEffect::Changes,
     text: LocalizedText {
-        tr: "adım hiçbir şey yapmadı: {target} şu anda yok",
+        tr: "adım etkisiz kaldı: {target} şu anda yok",
         en: "the step did nothing: {target} does not exist at the moment",
     },
 };

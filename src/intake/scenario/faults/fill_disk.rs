@@ -39,7 +39,7 @@ impl StepAction for FillDisk {
         name: "fill_disk",
         effect: FaultEffect::Harms,
         text: LocalizedText {
-            tr: "arıza: program düğümünün diskini dolduruyor: {target}",
+            tr: "arıza: program, düğümün diskini dolduruyor: {target}",
             en: "fault: a program fills the disk of its node: {target}",
         },
     }];

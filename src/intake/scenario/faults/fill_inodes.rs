@@ -35,7 +35,7 @@ impl StepAction for FillInodes {
         name: "fill_inodes",
         effect: FaultEffect::Harms,
         text: LocalizedText {
-            tr: "arıza: program sayısız küçük dosya bırakıyor: {target}",
+            tr: "arıza: program çok sayıda küçük dosya yaratıyor: {target}",
             en: "fault: a program creates many small files: {target}",
         },
     }];

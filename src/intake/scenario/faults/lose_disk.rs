@@ -94,7 +94,7 @@ pub(in crate::scenario) const NO_DATA: FaultDescription = FaultDescription {
     name: "no_data",
     effect: FaultEffect::Harms,
     text: LocalizedText {
-        tr: "{target} başlayamadı: kümesi, boş diskli bir üyeyi ancak `etcdctl member remove` ve `member add` ile geri alır",
+        tr: "{target} başlayamadı: diski boş bir üye, kümeye ancak `etcdctl member remove` ve `member add` ile geri dönebilir",
         en: "{target} cannot start: its cluster takes a member with an empty disk back only after `etcdctl member remove` and `member add`",
     },
 };

@@ -33,7 +33,7 @@ impl StepAction for NotReady {
         name: "not_ready",
         effect: FaultEffect::Silences,
         text: LocalizedText {
-            tr: "arıza: program hazır değilim diyor: {target}",
+            tr: "arıza: program “hazır değilim” diyor: {target}",
             en: "fault: the program says it is not ready: {target}",
         },
     }];

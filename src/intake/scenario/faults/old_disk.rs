@@ -45,7 +45,7 @@ impl StepAction for OldDisk {
             name: "old_disk_restored",
             effect: FaultEffect::Silences,
             text: LocalizedText {
-                tr: "arıza: {target} diskinin eski kopyasına döndürüldü; o zamandan beri verdiği oyları ve onayları unuttu",
+                tr: "arıza: {target}, diskinin eski kopyasına döndürüldü; o zamandan beri verdiği oyları ve onayları unuttu",
                 en: "fault: {target} is set back to the old copy of its disk; it forgets its votes and acknowledgements since then",
             },
         },

@@ -54,7 +54,7 @@ impl StepAction for StopMember {
             name: "member_panicked",
             effect: FaultEffect::Silences,
             text: LocalizedText {
-                tr: "etcd süreci Raft'ın kurallarının çiğnendiğini gördü ve sona erdi: {target}",
+                tr: "etcd süreci, bir Raft kuralının çiğnendiğini saptayıp durdu: {target}",
                 en: "an etcd process exited on a failed Raft assertion: {target}",
             },
         },

@@ -42,7 +42,7 @@ impl StepAction for ElectionTrial {
             name: "election_trial",
             effect: FaultEffect::Changes,
             text: LocalizedText {
-                tr: "seçim denemesi başladı: {target} son bir kalp atışı gönderip çökecek",
+                tr: "seçim denemesi başladı: {target} son bir yaşam sinyali gönderip çökecek",
                 en: "an election trial begins: {target} will send a last heartbeat and crash",
             },
         },

@@ -74,7 +74,7 @@ impl StepAction for EncryptionConfig {
             name: "encryption_refused",
             effect: FaultEffect::Fails,
             text: LocalizedText {
-                tr: "şifreleme ayarı uygulanmadı, saklanan veri bunlarla yazılmış ve okunamaz kalırdı: {target}",
+                tr: "şifreleme ayarı uygulanmadı; uygulansaydı şunlarla yazılmış veriler okunamazdı: {target}",
                 en: "the encryption was not changed: what is stored was written with these, and nobody could read it: {target}",
             },
         },

@@ -18,7 +18,7 @@ pub struct PauseRollout {
 }
 
 impl StepAction for PauseRollout {
-    const NAME: LocalizedText = LocalizedText { tr: "güncellemeyi durdurma", en: "rollout pause" };
+    const NAME: LocalizedText = LocalizedText { tr: "güncelleme duraklatma", en: "rollout pause" };
     const OF_OBJECTS: bool = true;
 
     fn whom(&self) -> String {

@@ -28,7 +28,7 @@ impl StepAction for PutManifest {
         name: "put_manifest",
         effect: FaultEffect::Changes,
         text: LocalizedText {
-            tr: "kubelet'in klasörüne manifesto konuyor: {target}",
+            tr: "kubelet'in klasörüne bildirim dosyası konuyor: {target}",
             en: "a manifest is put into the kubelet's folder: {target}",
         },
     }];

@@ -29,7 +29,7 @@ impl StepAction for RemoveManifest {
         name: "remove_manifest",
         effect: FaultEffect::Changes,
         text: LocalizedText {
-            tr: "kubelet'in klasöründen manifesto siliniyor: {target}",
+            tr: "kubelet'in klasöründen bildirim dosyası siliniyor: {target}",
             en: "a manifest is removed from the kubelet's folder: {target}",
         },
     }];

@@ -21,11 +21,11 @@ pub struct SetMetric {
 }
 
 impl StepAction for SetMetric {
-    const NAME: LocalizedText = LocalizedText { tr: "metrik değişimi", en: "metric change" };
+    const NAME: LocalizedText = LocalizedText { tr: "ölçüm değişimi", en: "metric change" };
     const TOLD: &'static [FaultDescription] = &[FaultDescription {
         name: "set_metric",
         effect: FaultEffect::Changes,
-        text: LocalizedText { tr: "metrik değişti: {target}", en: "a metric changed: {target}" },
+        text: LocalizedText { tr: "ölçüm değişti: {target}", en: "a metric changed: {target}" },
     }];
 
     fn whom(&self) -> String {

@@ -55,7 +55,7 @@ impl StepAction for SnapshotRestore {
             name: "snapshot_sealed",
             effect: FaultEffect::Fails,
             text: LocalizedText {
-                tr: "yedek geri yüklenmedi, API sunucularında artık olmayan anahtarlarla şifrelenmiş; kimse okuyamazdı: {target}",
+                tr: "yedek geri yüklenmedi; API sunucularında artık bulunmayan anahtarlarla şifrelendiği için okunamazdı: {target}",
                 en: "the snapshot was not restored: it is encrypted with keys that the API servers no longer have, and nobody could read it: {target}",
             },
         },
@@ -63,7 +63,7 @@ impl StepAction for SnapshotRestore {
             name: "snapshot_minority",
             effect: FaultEffect::Fails,
             text: LocalizedText {
-                tr: "yeni etcd kümesi lider seçemez: makinesi çalışan üyeler çoğunluk değil: {target}",
+                tr: "yeni etcd kümesi lider seçemez; makinesi çalışan üyeler çoğunluğu sağlamıyor: {target}",
                 en: "the new etcd cluster can elect no leader: the members whose machines are up are no majority: {target}",
             },
         },

@@ -13,12 +13,12 @@ crate::texts::texts! {
         NoTarget { tr: "o anda {name} ile eşleşen bir şey yoktu", en: "nothing matched {name} at that time" },
         NotRunning { tr: "{name} için çalışan konteyner bulunamadı", en: "found no running container of {name}" },
         StillWaiting {
-            tr: "{name} için seçilen konteynerlerin hepsi hiçbir zaman birlikte çalışmadı; adım koşunun sonuna kadar bekledi",
+            tr: "{name} için seçilen konteynerlerin hepsinin birden çalıştığı bir an olmadı; adım koşunun sonuna kadar bekledi",
             en: "the selected containers of {name} never all ran, so the step waited until the end",
         },
         NoContainer { tr: "podlarda `{name}` adlı konteyner yok", en: "the pods have no container `{name}`" },
         NoVolume { tr: "podlarda `{name}` adlı birim yok", en: "the pods have no volume `{name}`" },
-        NoTaint { tr: "düğümde `{name}` anahtarlı taint yoktu", en: "the node had no taint with the key `{name}`" },
+        NoTaint { tr: "düğümde `{name}` anahtarlı leke yoktu", en: "the node had no taint with the key `{name}`" },
         NoProbe {
             tr: "{name} için readinessProbe tanımlı değil; podlar hazır kalır",
             en: "{name} has no readinessProbe, so its pods stay ready",
@@ -43,7 +43,7 @@ crate::texts::texts! {
             en: "no pod was started with the image `{name}` while the fault lasted",
         },
         UnusedMetric {
-            tr: "`{name}` metriğini okuyan HorizontalPodAutoscaler yok",
+            tr: "`{name}` ölçümünü okuyan HorizontalPodAutoscaler yok",
             en: "no HorizontalPodAutoscaler reads the metric `{name}`",
         },
         UnusedImageModel {
@@ -69,7 +69,7 @@ crate::texts::texts! {
             tr: "komut hiçbir şeyi değiştirmedi: {name}; amaç buysa adımın `note` alanına `[may miss]` yazın",
             en: "the command changed nothing: {name}; if that is intended, write `[may miss]` in the step's `note`",
         },
-        NotSent { tr: "kubectl komutu kümeye göndermeden reddetti: {name}", en: "kubectl rejected the command without sending it: {name}" },
+        NotSent { tr: "kubectl, komutu kümeye göndermeden reddetti: {name}", en: "kubectl rejected the command without sending it: {name}" },
         WaitFailed { tr: "bekleme başarıyla bitmedi: {name}", en: "the wait did not succeed: {name}" },
         Unanswered { tr: "koşu bittiğinde komut hâlâ sürüyordu: {name}", en: "the command had not finished at the end: {name}" },
         Refused { tr: "komut başarısız oldu: {name}", en: "the command failed: {name}" },

@@ -39,15 +39,15 @@ macro_rules! messages {
 
 messages! {
     WINDOW_AFTER_END "window-cut" {
-        tr: "pencere {from} anında başlıyor, koşu ise {end} anında bitiyor; koşuyu uzatın",
+        tr: "zaman penceresi {from} anında başlıyor, koşu ise {end} anında bitiyor; koşuyu uzatın",
         en: "the window begins at {from}, but the run ends at {end}; run longer"
     }
     WINDOW_CUT "window-cut" {
-        tr: "pencere {until} anına dek sürüyor, koşu ise {end} anında bitiyor; koşuyu uzatın ya da pencereyi kısaltın",
+        tr: "zaman penceresi {until} anına dek sürüyor, koşu ise {end} anında bitiyor; koşuyu uzatın ya da pencereyi kısaltın",
         en: "the window lasts until {until}, but the run ends at {end}; run longer, or shorten the window"
     }
     NO_REQUEST "no-request" {
-        tr: "pencerede hiç istek gönderilmedi; `traffic` altındaki istemcileri, `start` ve `rate` değerlerini gözden geçirin",
+        tr: "zaman penceresinde hiç istek gönderilmedi; `traffic` altındaki istemcileri, `start` ve `rate` değerlerini gözden geçirin",
         en: "no request was sent in the window; check the clients in `traffic`, and their `start` and `rate`"
     }
     REQUESTS_WAITING "requests-waiting" {
@@ -55,8 +55,9 @@ messages! {
         en: "{count} request(s) (is|are) still waiting at the end; run longer, or shorten `timeout`"
     }
     REQUESTS_LOST "requests-lost" {
-        tr: "`{name}` istemcisinin {total} isteğinden {lost} tanesi gecikmesi ölçülemeden kayboldu ve `p99_at_most` bunları saymıyor; \
-             `lost_at_most` ya da `availability_at_least` ekleyin",
+        tr: "`{name}` istemcisinin {total} isteğinden {lost:possessive} gecikmesi ölçülemeden \
+             kayboldu; `p99_at_most` bunları saymaz. `lost_at_most` ya da \
+             `availability_at_least` ekleyin",
         en: "the client `{name}` lost {lost} of {total} requests without a latency, which `p99_at_most` does not count; \
              add `lost_at_most` or `availability_at_least`"
     }
@@ -67,8 +68,9 @@ messages! {
              about the old spec. If that is the point, use `always`"
     }
     PARTIAL_MATCH "partial-match" {
-        tr: "{name} {at} anında koşula uydu; beklenti, yalnızca eşleşen nesnelerin hepsi birden uymadığı için tutuyor. \
-             Hepsi için geçerli olması gerekeni `always` ile yazın ya da `pods(of: …, ready: false, at_least: 1)` gibi bir sayım kullanın",
+        tr: "{name}, {at} anında koşula uydu; beklentinin tutmasının tek nedeni, koşulun eşleşen \
+             bütün nesnelerde aranması. Hepsi için geçerli olması gerekeni `always` ile yazın ya \
+             da `pods(of: …, ready: false, at_least: 1)` gibi bir sayım kullanın",
         en: "{name} did fit at {at}, and the expectation holds only because every match must fit. \
              Write what must be true of all matches with `always`, or count them, as in `pods(of: …, ready: false, at_least: 1)`"
     }
@@ -77,7 +79,7 @@ messages! {
         en: "{name} never existed in this run"
     }
     NO_OBJECT_IN_WINDOW "no-object" {
-        tr: "{name} pencere boyunca yoktu; `from` ve `until` değerlerini gözden geçirin",
+        tr: "{name} zaman penceresi boyunca yoktu; `from` ve `until` değerlerini gözden geçirin",
         en: "{name} did not exist during the window; check `from` and `until`"
     }
     NO_OBJECT_YET "no-object" {
@@ -101,7 +103,7 @@ messages! {
         en: "no component writes an Event with the reason `{name}`"
     }
     POD_EVENT "unknown-reason" {
-        tr: "`{name}` olayları iş yükü için değil, pod'ları için yazılır",
+        tr: "`{name}` olayları iş yükü için değil, podları için yazılır",
         en: "`{name}` Events are about pods, not about their workload"
     }
     EVENT_OF_OTHER_KIND "unknown-reason" {
@@ -157,7 +159,7 @@ messages! {
         en: "`{name}` is checked on the requests of an `etcd_load`, and the run has none"
     }
     EMPTY_AUDIT_LOG "no-request" {
-        tr: "denetim günlüğü boş; `audit-policy-file` ayarındaki kuralları gözden geçirin",
+        tr: "denetim kaydı boş; `audit-policy-file` ayarındaki kuralları gözden geçirin",
         en: "the audit log is empty; check the rules in `audit-policy-file`"
     }
 }
