@@ -314,7 +314,7 @@ mod tests {
         for expected in [
             "60. saniyede n2",
             "2/3 tuttu",
-            "olan: 150 s anında",
+            "150 s anında görülen:",
             "nesne: deployment/web",
             "neden: 60 s anında",
             "yanılgı",
@@ -335,6 +335,7 @@ mod tests {
         assert!(right.contains("tahmin 48 s · olan 48,"), "{right}");
         let open = self::render_task("14-a-dugum-zaman-cizgisi", "start.ron");
         assert!(open.contains("Önce tahmin edin") && !open.contains("olan"), "{open}");
+        assert!(!open.contains("görülen"), "{open}");
     }
 
     #[test]

@@ -54,7 +54,7 @@ prova_texts::texts! {
             en: "A link may not use `many`. Such sessions are shared as files.",
         },
         Stopped {
-            tr: "Bağlantıdaki ana {most} benzetim adımında ulaşılamadı; koşu burada durduruldu. Oynat düğmesiyle sürdürebilirsiniz.",
+            tr: "Bağlantının gösterdiği ana {most} benzetim adımında ulaşılamadı; koşu burada durduruldu. Oynat düğmesiyle sürdürebilirsiniz.",
             en: "The moment of the link was not reached in {most} simulation steps, so the run was stopped here. Press Play to go on.",
         },
         NotStored {
@@ -92,7 +92,7 @@ prova_texts::texts! {
         Downloaded { tr: "{file} indirildi. Açmak için: prova dashboard {file}", en: "{file} was downloaded. To open it: prova dashboard {file}" },
         Unreadable { tr: "{file} okunamıyor.", en: "{file} cannot be read." },
         NewerVersion {
-            tr: "{file} daha yeni bir Prova sürümüyle yazılmış; okunmuyor ve değiştirilmiyor.",
+            tr: "{file} daha yeni bir Prova sürümüyle yazılmış; okunmadı ve değiştirilmedi.",
             en: "{file} was written by a later version of Prova; it is neither read nor changed.",
         },
         BackedUp {

@@ -88,7 +88,7 @@ fn plain_mode_shows_the_dashboard_as_text() {
     }
     // The fault is not revealed before playback reaches it.
     let first = text.split("110,000 s / 540 s").next().expect("a first screen");
-    assert!(first.contains("henüz olmamış bir adım") && !first.contains("elektriği"), "{first}");
+    assert!(first.contains("sırası gelmemiş bir adım") && !first.contains("elektriği"), "{first}");
 }
 
 #[test]
@@ -207,7 +207,7 @@ fn plain_mode_saves_exercise_answers_and_progress() {
     let text = stdout_text(&output);
     assert_eq!(output.status.code(), Some(0), "{}", stderr_text(&output));
     assert!(text.contains("Önce tahmin edin"), "{text}");
-    assert!(text.contains("bir sayı ya da süre ister"), "{text}");
+    assert!(text.contains("bir sayı ya da süre olmalı"), "{text}");
     // A wrong guess is reported as too high or too low, without the answer.
     assert!(text.contains("yanıtınız 62,5 s: doğrusu daha büyük"), "{text}");
     assert!(text.contains("tahmin 48,7 s · olan 48,67 s"), "{text}");

@@ -56,7 +56,7 @@ fn api_call_stops_at_the_stage_that_rejected_it() {
     assert_eq!(failed_stage(&mut app), "");
     keys(&mut app, "g 96s enter");
     assert_eq!(failed_stage(&mut app), "yetki: 403");
-    assert_explanation(&mut app, &["ikinci bekçiden", "yetecek en küçük rol"]);
+    assert_explanation(&mut app, &["ikinci bekçiden", "yeterli en dar rol"]);
     // The diagram follows the selection.
     keys(&mut app, "up");
     assert_eq!(failed_stage(&mut app), "");
@@ -101,7 +101,7 @@ fn controller_diagram_shows_its_queue_and_sync_cause() {
     keys(&mut app, "g 110s enter / deployment enter");
     let idle = diagram(&mut app);
     assert!(idle.stations.iter().all(|station| !station.word.contains('■')), "{idle:?}");
-    assert_explanation(&mut app, &["En son şuna baktı: frontend", "n2 adlı düğüm çöktü"]);
+    assert_explanation(&mut app, &["Son işlediği nesne: frontend", "n2 adlı düğüm çöktü"]);
 }
 
 #[test]
@@ -112,10 +112,10 @@ fn secret_stays_unencrypted_until_rewritten() {
     keys(&mut app, "/ secrets/default/kasa enter enter");
     let disk = |app: &mut App| diagram(app).stations.pop().expect("a disk").passing;
     assert_eq!(disk(&mut app), StageOutcome::Holds);
-    assert_explanation(&mut app, &["olduğu gibi yazıldı", "kubectl apply"]);
+    assert_explanation(&mut app, &["şifresiz yazıldı", "kubectl apply"]);
     keys(&mut app, "g 250s enter");
     assert_eq!(disk(&mut app), StageOutcome::Passes);
-    assert_explanation(&mut app, &["şifreleyip yazdı"]);
+    assert_explanation(&mut app, &["bu değeri şifreledi"]);
 }
 
 #[test]

@@ -321,7 +321,7 @@ fn solution_is_shown_after_all_seeds_pass() {
     save(&mut app, id, solution, 20);
     assert_eq!(app.progress().state(id), ExerciseState::Done);
     assert_eq!(app.progress().exercises[id].seeds, 20);
-    assert!(plain_text(&mut app).contains("geçti: 20/20 tohum"));
+    assert!(plain_text(&mut app).contains("20 denemenin hepsinde geçti (20/20)"));
     keys(&mut app, "s");
     assert!(plain_text(&mut app).contains("tolerationSeconds"));
     // With no failure, the keys have their normal functions.
@@ -367,7 +367,7 @@ fn submission_without_required_fault_step_is_rejected_before_extra_seeds_run() {
         open_exercise("14-b-alarmi-kisalt", "yanlis-adim-yok.ron", DisplayOptions::default());
     let text = plain_text(&mut app);
     assert!(text.contains("Arızayı silmek onu onarmak değildir"), "{text}");
-    assert!(!text.contains("rastlantılarla koşular:") && !text.contains("20 tohumun"), "{text}");
+    assert!(!text.contains("tohumlarla deneniyor:") && !text.contains("öteki 20 deneme"), "{text}");
 }
 
 #[test]
@@ -395,7 +395,7 @@ fn failing_seed_is_compared_with_a_passing_one() {
     }
     assert_eq!(app.progress().state(id), ExerciseState::Tried);
     let text = plain_text(&mut app);
-    assert!(text.contains("13 numaralı tohumda tutmadı") && !text.contains("n sonuç"), "{text}");
+    assert!(text.contains("13 numaralı tohumla geçmedi") && !text.contains("n sonuç"), "{text}");
     keys(&mut app, "f");
     wait_for_seek(&mut app);
     let text = plain_text(&mut app);

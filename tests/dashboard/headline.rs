@@ -94,7 +94,7 @@ fn scenario_without_kubernetes_shows_no_components() {
         DisplayOptions { size: (120, 36), ..DisplayOptions::default() },
     );
     keys(&mut app, "g 1h enter 6");
-    assert!(screen_text(&mut app).contains("Bu senaryoda Kubernetes yok"));
+    assert!(screen_text(&mut app).contains("Bu senaryoda Kubernetes olmadığı"));
     keys(&mut app, "3 / kube-proxy@ enter");
     assert!(!screen_text(&mut app).contains("kube-proxy@n1"));
 }

@@ -61,9 +61,9 @@ fn preview_follows_the_selected_row() {
     let mut app =
         open("node-failure", DisplayOptions { size: (120, 36), ..DisplayOptions::default() });
     keys(&mut app, "g 120s enter 2 down");
-    assert!(screen_text(&mut app).contains("Seçili satırın içi  Node (4)"));
+    assert!(screen_text(&mut app).contains("Seçili satır  Node (4)"));
     keys(&mut app, "down");
-    assert!(screen_text(&mut app).contains("Seçili satırın içi  Pod (21)"));
+    assert!(screen_text(&mut app).contains("Seçili satır  Pod (21)"));
 }
 
 #[test]

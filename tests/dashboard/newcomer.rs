@@ -41,7 +41,7 @@ fn exercise_panel_shows_zero_passed_seeds_when_all_tried_seeds_fail() {
     app.sit(id).expect("an exercise");
     save(&mut app, id, &exercise_start_text(id), 1);
     let text = sentences(&app.screen()).join("\n");
-    assert!(text.contains("1/20 denendi, 0 geçti"), "{text}");
+    assert!(text.contains("1/20 bitti, 0 geçti"), "{text}");
 }
 
 #[test]

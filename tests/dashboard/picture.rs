@@ -218,7 +218,7 @@ fn unhealthy_cluster_is_not_reported_as_healthy() {
         ("isolated-leader", "61s", "etcd-3, etcd'nin çoğunluğundan koptu."),
         ("fixed-address", "100s", "n1 düğümünde kube-proxy durdu."),
         ("etcd-full", "545s", "NOSPACE"),
-        ("expired-certificates", "630s", "sertifikalarını kabul etmiyor"),
+        ("expired-certificates", "630s", "sertifikalarını reddediyor"),
         ("leader-election", "62s", "1 üyesi çalışmıyor; çoğunluk ayakta."),
         ("rolling-update", "5m", "frontend v3 podu hazır değil: ImagePullBackOff."),
     ] {

@@ -56,7 +56,7 @@ fn digest_at(plan: &Arc<Plan>, step: u64) -> Digest {
 fn long_seek_is_cancelable_and_reaches_its_target() {
     let (plan, mut app) = large_cluster();
     app.press(KeyPress::of(Key::End));
-    assert!(app.is_chasing() && app.screen().top.letters().contains("gidiyor"));
+    assert!(app.is_chasing() && app.screen().top.letters().contains("sarıyor"));
     app.tick(Span::ZERO);
     // Views and help work during a seek.
     press_keys(&mut app, "2 ? esc");
@@ -102,7 +102,7 @@ fn search_in_a_large_cluster_runs_incrementally() {
     // A search without a match returns to its starting point.
     keys(&mut app, "g ilk space Nonsense enter");
     assert_eq!(displayed_step_count(&mut app), found.step);
-    assert!(notice(&mut app).contains("hiç doğru olmuyor"), "{}", notice(&mut app));
+    assert!(notice(&mut app).contains("hiç sağlanmıyor"), "{}", notice(&mut app));
 }
 
 #[test]
@@ -118,7 +118,7 @@ fn branch_of_a_large_cluster_catches_up_incrementally() {
     // Both branches seek to the middle; the first one does so incrementally.
     keys(&mut app, "g 20s enter");
     press_keys(&mut app, "f enter");
-    assert!(app.is_chasing() && screen_text(&mut app).contains("gidiyor"));
+    assert!(app.is_chasing() && screen_text(&mut app).contains("sarıyor"));
     app.press(KeyPress::of(Key::Esc));
     assert!(!app.is_chasing(), "the comparison is closed");
     keys(&mut app, "f enter");
@@ -186,5 +186,5 @@ fn large_cluster_counts_match_the_store() {
     assert_shows(": pods space takim-2/uygulama-9- enter", &["Pod (100+)", "takim-2/uygulama-9-"]);
     assert_shows(": pods space running enter", &["Pod (200+)"]);
     assert_shows(": pods space Pending enter", &["Pod (0+)"]);
-    assert_shows("1 down enter", &["501 düğümden 55 tanesi"]);
+    assert_shows("1 down enter", &["501 düğümün 55'i"]);
 }

@@ -34,7 +34,7 @@ crate::texts! {
         BarMap { tr: "harita", en: "map" },
         BarPrompt { tr: "kubectl'e dön", en: "back to kubectl" },
         BarStop { tr: "komutu kes", en: "stop the command" },
-        BarStuck { tr: "atla ya da sürdür", en: "skip or go on" },
+        BarStuck { tr: "seçenekler", en: "skip or go on" },
         OtherLanguage { tr: "English", en: "Türkçe" },
 
         Welcome {
@@ -60,7 +60,7 @@ crate::texts! {
 
         ChooseOne { tr: "↑ ↓ ya da rakamla seçin, Enter'a basın.", en: "Choose with ↑ ↓ or a digit, then press Enter." },
         ChooseSeveral {
-            tr: "Birden çok doğru var. Rakamla ya da Space ile işaretleyin, Enter'a basın.",
+            tr: "Birden çok doğru yanıt var. Rakamla ya da Space ile işaretleyip Enter'a basın.",
             en: "Several are right. Mark them with digits or Space, then press Enter.",
         },
         ChooseOrder {

@@ -31,7 +31,7 @@ crate::texts! {
             en: "The command was stopped, because time went back or the branch changed.",
         },
         Branched {
-            tr: "{number}. dal açıldı; önceki gelecek, dal listesinde duruyor.",
+            tr: "{number}. dal açıldı; önceki koşunun devamı dal listesinde duruyor.",
             en: "Branch {number} opened; the former future stays in the list of branches.",
         },
         MoreCandidates { tr: "… ve {count} seçenek daha", en: "… and {count} more" },
@@ -50,12 +50,12 @@ crate::texts! {
             en: "plain mode cannot open an editor; use patch or apply -f",
         },
         MenuLines {
-            tr: "Sağda aynı işi yapan kubectl komutu, yoksa senaryo adımı yazılıdır.",
+            tr: "Sağda aynı işi yapan kubectl komutu (yoksa senaryo adımı) yazar.",
             en: "On the right: the same in kubectl, or the scenario step if kubectl cannot.",
         },
         ServeTitle { tr: "Küme sunuluyor", en: "Serving the cluster" },
         ServeUsage {
-            tr: "Bu klasörde şu da yeterli:\nkubectl --kubeconfig {shell_file} get nodes\n\nİstemciler, bulunduğunuz anı ve dalı görür.\n{key_play} saati oynatır ya da durdurur; “{key_stop_serving}” sunucuyu kapatır.",
+            tr: "Bu klasördeyken şu komut da yeterli:\nkubectl --kubeconfig {shell_file} get nodes\n\nİstemciler, bulunduğunuz anı ve dalı görür.\n{key_play} saati başlatır ya da durdurur; “{key_stop_serving}” sunucuyu kapatır.",
             en: "In this folder, this is enough too:\nkubectl --kubeconfig {shell_file} get nodes\n\nClients see the current moment and branch.\n{key_play} plays or pauses the clock; “{key_stop_serving}” closes the server.",
         },
         Serving { tr: "sunuluyor {address}", en: "serving {address}" },

@@ -59,7 +59,7 @@ fn raft_view_shows_no_leader_after_a_crash_until_a_new_one_is_elected() {
     let crashed: Vec<_> =
         member_states(&after).into_iter().filter(|(_, entry)| entry == "✖ çöktü").collect();
     assert_eq!(crashed.len(), 1);
-    assert_contains(&after, &["geçmişte lidersiz kalınan süre", "1 kez", "✔ işlendi", "- yok"]);
+    assert_contains(&after, &["toplam lidersiz süre", "1 kez", "✔ işlendi", "- yok"]);
     let ascii = render_page(&run, "raft", &ViewSelection { ascii: true, ..default_selection() });
     assert!(page_text(&ascii, Lang::Tr).contains("L lider"), "{}", page_text(&ascii, Lang::Tr));
 }
@@ -74,12 +74,12 @@ fn raft_view_counts_votes_during_an_election() {
         assert!(leader_count(&raft) <= 1);
         let text = page_text(&raft, Lang::Tr);
         vote_lines
-            .extend(text.lines().filter(|line| line.contains("adayın oyu:")).map(str::to_owned));
-        if text.contains("adayın oyu:") {
+            .extend(text.lines().filter(|line| line.contains(" oy aldı; ")).map(str::to_owned));
+        if text.contains(" oy aldı; ") {
             assert!(text.contains("Durum: ◆ aday") && text.contains("Yanıt: "), "{text}");
         }
     }
-    assert!(vote_lines.iter().any(|line| line.contains(": 1, gereken: 2")), "{vote_lines:?}");
+    assert!(vote_lines.iter().any(|line| line.contains(" 1 oy aldı; 2 oy")), "{vote_lines:?}");
 }
 
 #[test]
@@ -254,7 +254,7 @@ fn scheduler_view_shows_the_chosen_node_and_filter_reasons() {
         assert_eq!(total, parts, "{winners:?}");
         assert_contains(
             &decision,
-            &["cp-1", "✖ elendi", "TaintToleration: ", "Zamanlayıcı önce eler"],
+            &["cp-1", "✖ elendi", "TaintToleration: ", "Zamanlayıcı önce podun"],
         );
     }
     assert_contains(
@@ -349,7 +349,7 @@ fn views_show_a_notice_when_details_were_not_recorded() {
     for (id, expected) in [
         ("messages", "yalnızca özet"),
         ("scheduler", "Henüz karar yok"),
-        ("request", "Saklanan istek yok"),
+        ("request", "Gösterilecek istek yok"),
     ] {
         let view = VIEWS.iter().find(|view| view.id == id).expect("a view");
         let page = view.page(&ViewContext {

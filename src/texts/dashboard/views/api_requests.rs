@@ -12,7 +12,7 @@ pub const NAME: LocalizedText = LocalizedText { tr: "İstek", en: "Request" };
 
 /// The help text of the view.
 pub const HINT: LocalizedText = LocalizedText {
-    tr: "Tek bir API isteğinin yolu: kimlik, yetki, giriş denetimi, doğrulama, etcd. Bir isteği Enter ile açın.",
+    tr: "Bir API isteğinin izlediği yol: kimlik, yetki, giriş denetimi, doğrulama, etcd. Bir isteği Enter ile açın.",
     en: "The path of one API request: authentication, authorization, admission, validation, etcd. Open one with Enter.",
 };
 
@@ -20,7 +20,7 @@ crate::texts! {
     /// Labels of the request list and detail page.
     pub enum RequestViewText {
         HowToRead {
-            tr: "API sunucusuna gelen her istek aynı yolu izler: kim? izinli mi? sırası geldi mi? kurallara uygun mu? nesne geçerli mi? Ancak sonra etcd'ye ulaşır. Enter bir isteğin aşamalarını açar.",
+            tr: "API sunucusuna gelen her istek aynı aşamalardan geçer: kimlik doğrulama, yetkilendirme, kuyruk, giriş denetimi, geçerlilik. etcd'ye ancak bunlardan sonra ulaşır. Enter bir isteğin aşamalarını açar.",
             en: "Every request to the API server passes the same stages: authentication, authorization, queueing, admission and validation. Only then does it reach etcd. Enter opens the stages of a request.",
         },
         Shown { tr: "{shown} istek gösteriliyor", en: "{shown} request(s) shown" },
@@ -36,7 +36,7 @@ crate::texts! {
         Fine { tr: "tamam", en: "done" },
         Refused { tr: "{code} {reason}", en: "{code} {reason}" },
         NoCalls {
-            tr: "Saklanan istek yok. (Büyük kümeler özet olarak gözlenir; istekler saklanmaz.)",
+            tr: "Gösterilecek istek yok. (Büyük kümelerde yalnızca özet tutulur; istekler saklanmaz.)",
             en: "No request is kept. (Large clusters are only summarized; requests are not kept.)",
         },
         NothingFits { tr: "Şu süzgece uyan istek yok: {filter}", en: "No request matches the filter: {filter}" },
@@ -46,11 +46,11 @@ crate::texts! {
         Answered { tr: "yanıtlandı", en: "answered" },
         Version { tr: "yeni resourceVersion", en: "new resourceVersion" },
         Said { tr: "sunucunun yanıtı", en: "server response" },
-        Log { tr: "sunucunun kaydı", en: "the server's log" },
+        Log { tr: "sunucunun logu", en: "the server's log" },
         Asked { tr: "sorulan yetkilendiriciler", en: "authorizers asked" },
         Searched { tr: "bakılan kurallar", en: "rules searched" },
         Rule { tr: "en yakın kural", en: "nearest rule" },
-        Enough { tr: "yetecek en küçük rol", en: "smallest role that would do" },
+        Enough { tr: "yeterli en dar rol", en: "smallest role that would do" },
         Stages { tr: "Aşamalar", en: "Stages" },
         Stage { tr: "Aşama", en: "Stage" },
         Does { tr: "Ne yapar?", en: "What it does" },
@@ -70,9 +70,9 @@ crate::texts! {
         Plugins { tr: "Giriş denetimi eklentileri", en: "Admission plugins" },
         Plugin { tr: "Eklenti", en: "Plugin" },
         Did { tr: "Ne yaptı?", en: "What it did" },
-        AdmissionDoes { tr: "Nesneyi tamamlar ya da geri çevirir; okumalar uğramaz.", en: "Mutates or rejects the object; reads skip this stage." },
+        AdmissionDoes { tr: "Nesneyi tamamlar ya da reddeder; okumalarda atlanır.", en: "Mutates or rejects the object; reads skip this stage." },
         Validation { tr: "geçerlilik", en: "validation" },
-        ValidationDoes { tr: "Nesnenin alanlarını denetler; okumalar uğramaz.", en: "Checks the object's fields; reads skip this stage." },
+        ValidationDoes { tr: "Nesnenin alanlarını denetler; okumalarda atlanır.", en: "Checks the object's fields; reads skip this stage." },
         Storage { tr: "depo (etcd)", en: "storage (etcd)" },
         StorageDoes { tr: "etcd'den okur ya da oraya yazar, sürümü karşılaştırır.", en: "Reads from etcd or writes to it, and compares the version." },
         Change { tr: "Nesnenin öncesi ve sonrası", en: "The object before and after" },

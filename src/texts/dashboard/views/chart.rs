@@ -18,14 +18,14 @@ crate::texts! {
         Calculation { tr: "Ölçekleyicinin (HPA) son hesabı", en: "The autoscaler's (HPA) latest calculation" },
         Nothing { tr: "Henüz çizilecek bir şey yok.", en: "There is nothing to plot yet." },
         Receives { tr: "saniyede {rate} istek geliyor", en: "{rate} requests arrive per second" },
-        ReadyOf { tr: "{wanted} podun {ready} tanesi hazır", en: "{ready} of {wanted} pod(s) ready" },
+        ReadyOf { tr: "{wanted} podun {ready:possessive} hazır", en: "{ready} of {wanted} pod(s) ready" },
         Totals {
             tr: "Şimdiye kadar {served} istek yanıtlandı, {lost} istek kayboldu.",
             en: "So far {served} request(s) (was|were) answered and {lost} lost.",
         },
-        AltPlot { tr: "{title}: {now}; en yüksek değer {peak}, {at} anında.", en: "{title}: {now}; the peak was {peak}, at {at}." },
+        AltPlot { tr: "{title}: {now}; en yüksek değer {at} anında {peak}.", en: "{title}: {now}; the peak was {peak}, at {at}." },
         AltFlat { tr: "{title}: {now}.", en: "{title}: {now}." },
-        AltScalings { tr: "Son ölçeklemeler, pod olarak: {list}.", en: "The latest scalings, in pods: {list}." },
+        AltScalings { tr: "Son ölçeklemeler (pod sayısı): {list}.", en: "The latest scalings, in pods: {list}." },
         AltSelected { tr: "Gösterilen ölçekleyici: {name}", en: "The autoscaler that is shown: {name}" },
         AltOther { tr: "Başka bir ölçekleyici: {name}", en: "Another autoscaler: {name}" },
     }
@@ -35,6 +35,6 @@ crate::texts! {
     pub enum ChartHeadline {
         NoWorkloads { tr: "Kümede Deployment, StatefulSet ya da DaemonSet yok.", en: "The cluster has no Deployment, StatefulSet or DaemonSet." },
         AllReady { tr: "Kubernetes'e göre istenen podların hepsi hazır.", en: "Kubernetes reports every wanted pod as ready." },
-        Missing { tr: "İstenen podlardan {count} tanesi hazır değil.", en: "{count} wanted pod(s) (is|are) not ready." },
+        Missing { tr: "İstenen podların {count:possessive} hazır değil.", en: "{count} wanted pod(s) (is|are) not ready." },
     }
 }

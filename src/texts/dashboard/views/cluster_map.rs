@@ -12,7 +12,7 @@ pub const NAME: LocalizedText = LocalizedText { tr: "Harita", en: "Map" };
 
 /// The help text of the view.
 pub const HINT: LocalizedText = LocalizedText {
-    tr: "Her kutu bir makine; içinde podları ve süreçleri var. ↑ ↓ ile birini seçin; Enter içini açar, {key_actions} ne yapılabileceğini listeler (çökert, dondur, boşalt), {key_why} nedenini söyler.",
+    tr: "Her kutu bir makinedir; içinde podları ve süreçleri görünür. ↑ ↓ ile birini seçin; Enter ayrıntılarını açar, {key_actions} eylemleri listeler (çökert, dondur, boşalt), {key_why} nedenini söyler.",
     en: "Each box is a machine with its pods and processes. Choose one with ↑ ↓; Enter opens it, {key_actions} lists what can be done (crash, freeze, drain), {key_why} says why.",
 };
 
@@ -20,7 +20,7 @@ crate::texts! {
     /// Map labels for machines without Kubernetes.
     pub enum ManualHostsText {
         Summary {
-            tr: "Kubernetes yok · insan eliyle {actions} işlem · {minutes} dk kesinti · sipariş alan veritabanı: {databases}",
+            tr: "Kubernetes yok · elle {actions} işlem · {minutes} dk kesinti · sipariş alan veritabanı: {databases}",
             en: "no Kubernetes · {actions} human action(s) · down for {minutes} min · databases with orders: {databases}",
         },
         Machine { tr: "makine", en: "machine" },
@@ -32,7 +32,7 @@ crate::texts! {
         Image { tr: "imaj", en: "image" },
         IsUp { tr: "çalışıyor", en: "runs" },
         IsDown { tr: "durmuş", en: "down" },
-        Sheet { tr: "Adres tablosu: nöbetçinin elle yazdığı", en: "The table of addresses, as somebody typed it" },
+        Sheet { tr: "Nöbetçinin elle yazdığı adres tablosu", en: "The table of addresses, as somebody typed it" },
         Service { tr: "aranan ad", en: "name" },
         Address { tr: "yazılı adres", en: "address in the table" },
         Leads { tr: "o adreste", en: "who is there" },
@@ -53,8 +53,8 @@ crate::texts! {
         Waiting { tr: "Bekleyenler", en: "Waiting" },
         WithoutNode { tr: "düğümü olmayan {count} pod", en: "{count} pod(s) without a node" },
         Cordoned { tr: "yerleşime kapalı (cordon)", en: "closed for new pods (cordon)" },
-        Off { tr: "makine kapalı; küme bunu yalnızca sessizlikten anlar", en: "the machine is off; the cluster learns so from its silence only" },
-        Frozen { tr: "makine dondu; küme bunu yalnızca sessizlikten anlar", en: "the machine is frozen; the cluster learns so from its silence only" },
+        Off { tr: "makine kapalı; küme bunu ancak ses gelmeyince anlar", en: "the machine is off; the cluster learns so from its silence only" },
+        Frozen { tr: "makine dondu; küme bunu ancak ses gelmeyince anlar", en: "the machine is frozen; the cluster learns so from its silence only" },
         ProcessDown { tr: "{process} çöktü", en: "{process} has crashed" },
         ProcessPaused { tr: "{process} donduruldu", en: "{process} is frozen" },
         NotRegistered { tr: "henüz kaydolmadı", en: "not registered yet" },
@@ -66,7 +66,7 @@ crate::texts! {
         Candidate { tr: "aday", en: "candidate" },
         Standby { tr: "yedekte", en: "stands by" },
         Term { tr: "{role}, dönem {term}", en: "{role}, term {term}" },
-        FirstOf { tr: "{count} düğümden {shown} tanesi, hazır olmayanlar başta; hepsi için :nodes", en: "{shown} of {count} nodes, those that are not ready first; :nodes has all" },
+        FirstOf { tr: "{count} düğümün {shown:possessive} (önce hazır olmayanlar); hepsi için :nodes", en: "{shown} of {count} nodes, those that are not ready first; :nodes has all" },
         NodeCount { tr: "{zone}: {count} düğüm", en: "{zone}: {count} node(s)" },
         NodesIn { tr: "{count} düğüm {state}", en: "{count} node(s) {state}" },
         Process { tr: "süreç", en: "process" },

@@ -71,7 +71,7 @@ crate::texts! {
         Log { tr: "günlük", en: "log" },
         Term { tr: "dönem {term}", en: "term {term}" },
         VotedFor { tr: "oyu: {name}", en: "voted: {name}" },
-        AskVote { tr: "oy ver?", en: "vote?" },
+        AskVote { tr: "oy ver", en: "vote?" },
         AskWould { tr: "verir misin?", en: "would you?" },
         SayYes { tr: "evet", en: "yes" },
         SayNo { tr: "hayır", en: "no" },
@@ -80,11 +80,11 @@ crate::texts! {
         SayHave { tr: "yazdım", en: "written" },
         Paused { tr: "durdu", en: "paused" },
         Rule1 {
-            tr: "Bir dönemde herkes bir kez oy verir; bu yüzden bir dönemde en çok bir lider olur.",
+            tr: "Her üye bir dönemde tek oy verir; bu yüzden bir dönemde en çok bir lider olur.",
             en: "In a term everyone votes once; so a term has one leader at most.",
         },
         Rule2 {
-            tr: "Liderden ses gelmedikçe seçim sayacı işler; süresi ilk dolan aday olur.",
+            tr: "Liderden ses gelmezse seçim sayacı işler; süresi ilk dolan üye aday olur.",
             en: "While the leader is silent, election timers run; the first to time out becomes a candidate.",
         },
     }
@@ -112,9 +112,9 @@ crate::texts! {
         MachinesOff { tr: "{count} makine kapalı: {names}.", en: "{count} machines are off: {names}." },
         ContainersDown { tr: "{node} açık, ama {count} konteyneri durmuş.", en: "{node} is up, but {count} of its containers are down." },
         ManyDown { tr: "Makineler açık, ama {count} konteyner durmuş.", en: "The machines are up, but {count} containers are down." },
-        NobodyLooks { tr: "Nöbetçi uyuyor: {span} boyunca kimse görmeyecek.", en: "The person on duty sleeps: for {span} nobody will see it." },
+        NobodyLooks { tr: "Nöbetçi uyuyor; {span} boyunca kimse fark etmeyecek.", en: "The person on duty sleeps: for {span} nobody will see it." },
         NotSeen { tr: "Nöbetçi bunu henüz görmedi.", en: "The person on duty has not seen it yet." },
-        OneByOne { tr: "Onları yalnızca bir insan başlatır, birer birer.", en: "Only a person starts them, one by one." },
+        OneByOne { tr: "Bunları birinin tek tek, elle başlatması gerekir.", en: "Only a person starts them, one by one." },
         StaleMore { tr: "Konteynerler çalışıyor; ama {count} adreste artık kimse yok.", en: "The containers run, but {count} (address|addresses) (leads|lead) to nobody any more." },
         Drifts {
             tr: "Siparişler {count} veritabanına dağılıyor ({orders}); hiçbirinde tamamı yok.",
@@ -154,11 +154,11 @@ crate::texts! {
         Starting { tr: "Podlar başlıyor.", en: "Pods are starting." },
         Ending { tr: "{count} pod kapanıyor.", en: "{count} pod(s) (is|are) terminating." },
         Slowed { tr: "{name} podları geç yanıt veriyor.", en: "The {name} pods answer late." },
-        SlowedMore { tr: "Yanıtı beklemekten vazgeçen müşterinin isteği kaybolur.", en: "A customer who gives up waiting loses the request." },
+        SlowedMore { tr: "Müşteri beklemekten vazgeçerse isteği kaybolur.", en: "A customer who gives up waiting loses the request." },
         ServersDown { tr: "{count} API sunucusu çalışmıyor.", en: "API servers are down ({count})." },
         ServersDownMore { tr: "İstekleri ötekiler yanıtlıyor.", en: "The others answer." },
         SlowDisks { tr: "etcd'nin {count} üyesinin diski yavaş.", en: "Members of etcd have a slow disk ({count})." },
-        SlowDisksMore { tr: "Her yazma, çoğunluk onu diske geçirene dek bekler.", en: "Every write waits until a majority has it on disk." },
+        SlowDisksMore { tr: "Her yazma, çoğunluğun diskine ulaşana dek bekler.", en: "Every write waits until a majority has it on disk." },
         Throttled { tr: "API sunucusu isteklere yetişemiyor.", en: "The API server cannot keep up." },
         ThrottledMore { tr: "Kuyruğa sığmayan istekler 429 ile geri çevriliyor.", en: "Whoever finds the queue full is turned away with 429." },
         Missing { tr: "{count} pod eksik.", en: "{count} pod(s) (is|are) missing." },
@@ -167,7 +167,7 @@ crate::texts! {
             tr: "İsteklerine 403 yanıtı geliyor; rolü ya da rol bağı değişmiş.",
             en: "The API server answers it with 403; its role or its binding has changed.",
         },
-        WarmingUp { tr: "Running: {running}/{pods}; içindeki programı açılmış olan: {ready}.", en: "Running: {running} of {pods}; with its program started up: {ready}." },
+        WarmingUp { tr: "{pods} podun {running:possessive} çalışıyor, {ready:possessive} hazır.", en: "Running: {running} of {pods}; with its program started up: {ready}." },
         StartingMore { tr: "Çalışan pod: {ready}/{pods}.", en: "Running pods: {ready} of {pods}." },
         Unheard { tr: "{node} öldü. Kubernetes bunu henüz bilmiyor.", en: "{node} is dead. Kubernetes does not know yet." },
         UnheardMore {
@@ -175,7 +175,7 @@ crate::texts! {
             en: "Its last heartbeat came {secs} second(s) ago; Kubernetes waits for at least {grace}.",
         },
         UnheardLost {
-            tr: "Müşteriler biliyor: {node} makinesine giden istekler yanıtsız kalıyor.",
+            tr: "Müşteriler farkında: {node} makinesine giden istekler yanıtsız kalıyor.",
             en: "The customers know: requests to {node} get no answer.",
         },
         Heard { tr: "{node} öldü; Kubernetes artık biliyor.", en: "{node} is dead, and Kubernetes knows." },
@@ -198,20 +198,20 @@ crate::texts! {
         },
         ManyDead { tr: "{count} makine öldü: {names}.", en: "{count} machines are dead: {names}." },
         ManyDeadMore {
-            tr: "Kubernetes şimdiye dek bunlardan {known} tanesini fark etti.",
+            tr: "Kubernetes şimdiye dek {known} makinenin öldüğünü fark etti.",
             en: "Kubernetes knows of {known} of them.",
         },
-        ManyUnheard { tr: "Kubernetes henüz hiçbirini bilmiyor.", en: "Kubernetes knows of none of them yet." },
+        ManyUnheard { tr: "Kubernetes henüz hiçbirini fark etmedi.", en: "Kubernetes knows of none of them yet." },
         MachineFrozen { tr: "{node} dondu: yaşam sinyali de yanıt da gelmiyor.", en: "{node} is frozen: no heartbeats, no answers." },
         ZoneCut { tr: "{zone} bölgesi {secs} saniyedir sessiz.", en: "Zone {zone} has been silent for {secs} second(s)." },
         NodeCut { tr: "{node} düğümü {secs} saniyedir sessiz.", en: "{node} has been silent for {secs} second(s)." },
         ManyCut { tr: "{count} düğüm sessiz: {names}.", en: "{count} nodes are silent: {names}." },
         CutMore {
-            tr: "Makineler çalışıyor; kopan yalnızca Kubernetes'e giden yol.",
+            tr: "Makineler çalışıyor, ama Kubernetes'e ulaşamıyor.",
             en: "The machines are running; they cannot reach Kubernetes.",
         },
         CutKnown {
-            tr: "Kubernetes {count} düğümden haber alamıyor; podlar orada çalışmayı sürdürüyor.",
+            tr: "Kubernetes {count} düğümden haber alamıyor; oradaki podlar hâlâ çalışıyor.",
             en: "Nodes that Kubernetes does not hear from: {count}; their pods keep running.",
         },
         KubeletFrozen { tr: "{node} düğümünün kubelet'i dondu.", en: "The kubelet of {node} is frozen." },
@@ -226,7 +226,7 @@ crate::texts! {
             en: "Kubernetes sends no pod there; the kubelet registers it anew when it restarts.",
         },
         NoKubernetes {
-            tr: "Bu senaryoda Kubernetes yok; {view} görünümünün göstereceği bir şey de yok. Her işi bir insan yapıyor: haritaya bakın.",
+            tr: "Bu senaryoda Kubernetes olmadığı için {view} görünümü boş. Her işi bir insan yapıyor; haritaya bakın.",
             en: "There is no Kubernetes in this scenario, and so nothing for the view {view}. A person does all the work: see the map.",
         },
         KubeletLacks {
@@ -234,12 +234,12 @@ crate::texts! {
             en: "A pod there is not running: the kubelet cannot fix it, and Kubernetes does not see it.",
         },
         KubeletKnown {
-            tr: "Kubernetes düğümden haber alamıyor; podlar orada çalışmayı sürdürüyor.",
+            tr: "Kubernetes düğümden haber alamıyor; oradaki podlar hâlâ çalışıyor.",
             en: "Kubernetes does not hear from the node; its pods keep running.",
         },
         RuntimeDead { tr: "{node} düğümünde çalışma zamanı çöktü.", en: "The container runtime of {node} has crashed." },
         RuntimeMore {
-            tr: "Podları çalışıyor; ama yenisi başlatılamaz, eskisi durdurulamaz.",
+            tr: "Podlar çalışıyor, ama yenisi başlatılamaz, eskisi durdurulamaz.",
             en: "Its pods are running, but none can be started or stopped.",
         },
         ProxyDead { tr: "{node} düğümünde kube-proxy durdu.", en: "The kube-proxy of {node} has stopped." },
@@ -247,13 +247,13 @@ crate::texts! {
             tr: "Yazdığı kurallar yerinde duruyor, ama podlar değişince güncellenmeyecek.",
             en: "The rules that it wrote stay; they go stale when pods change.",
         },
-        NoSpace { tr: "etcd kotasını doldurdu (NOSPACE).", en: "etcd has reached its quota (NOSPACE)." },
+        NoSpace { tr: "etcd'nin kotası doldu (NOSPACE).", en: "etcd has reached its quota (NOSPACE)." },
         MemberCut { tr: "{names}, etcd'nin çoğunluğundan koptu.", en: "Cut off from etcd's majority: {names}." },
         MemberCutMore {
             tr: "Kopan taraf hiçbir şey yazamaz; bildikleri eskiyebilir.",
             en: "That side can write nothing, and what it knows may go stale.",
         },
-        Expired { tr: "API sunucusu bileşenlerin sertifikalarını kabul etmiyor (401).", en: "The API server refuses the components' certificates (401)." },
+        Expired { tr: "API sunucusu, bileşenlerin sertifikalarını reddediyor (401).", en: "The API server refuses the components' certificates (401)." },
         Unready { tr: "{name} podu çalışıyor, ama hazır değil.", en: "A pod of {name} runs, and is not ready." },
         Pressed { tr: "{names} düğümü darda: {word}.", en: "{names} runs short: {word}." },
         ManyPressed { tr: "{count} düğüm darda: {names}.", en: "{count} nodes run short: {names}." },
@@ -267,7 +267,7 @@ crate::texts! {
             en: "Nodes are back ({count}), and Kubernetes does not know yet.",
         },
         ReturnedMore {
-            tr: "Makineler çalışıyor; yaşam sinyalleri varınca yeniden Ready olurlar.",
+            tr: "Makineler çalışıyor; yaşam sinyalleri ulaşınca yeniden Ready olacaklar.",
             en: "The machines are running; they are Ready again once their heartbeats arrive.",
         },
         MembersDown {
@@ -280,7 +280,7 @@ crate::texts! {
         },
         NoLeader { tr: "etcd'nin lideri yok; yeni lider seçiliyor.", en: "etcd has no leader; a new one is being elected." },
         NoLeaderMore {
-            tr: "Seçim bitene dek hiçbir şey yazılamaz. Çalışan podlar çalışmayı sürdürür.",
+            tr: "Seçim bitene dek hiçbir şey yazılamaz. Çalışan podlar etkilenmez.",
             en: "Until then nothing can be written. Running pods run on.",
         },
         NoMajority {
@@ -288,16 +288,16 @@ crate::texts! {
             en: "etcd has lost its majority: {alive} of {all} member(s) (is|are) up.",
         },
         NoMember { tr: "etcd'nin hiçbir üyesi çalışmıyor.", en: "No member of etcd is running." },
-        NoMajorityMore { tr: "Hiçbir şey yazılamaz. Çalışan podlar çalışmayı sürdürür.", en: "Nothing can be written. Running pods run on." },
+        NoMajorityMore { tr: "Hiçbir şey yazılamaz. Çalışan podlar etkilenmez.", en: "Nothing can be written. Running pods run on." },
         NoApi { tr: "API sunucusu yanıt vermiyor.", en: "No API server answers." },
-        NoApiMore { tr: "Kimse durumu öğrenemez ya da değiştiremez. Çalışan podlar çalışmayı sürdürür.", en: "Nobody can learn or change the state. Running pods run on." },
+        NoApiMore { tr: "Kümenin durumu okunamaz ve değiştirilemez. Çalışan podlar etkilenmez.", en: "Nobody can learn or change the state. Running pods run on." },
         NoScheduler {
             tr: "Zamanlayıcı yok: {count} pod düğüm bekliyor.",
             en: "There is no scheduler; pods without a node: {count}.",
         },
         IdleScheduler { tr: "Zamanlayıcı yok: yeni podlar yerleşemez.", en: "There is no scheduler: new pods find no node." },
         IdleControllers { tr: "Denetleyici yok: eksilen podların yerine yenisi gelmez.", en: "There are no controllers: the cluster cannot make up for what is missing." },
-        IdleMore { tr: "Çalışan podlar çalışmayı sürdürür.", en: "Running pods run on." },
+        IdleMore { tr: "Çalışan podlar bundan etkilenmez.", en: "Running pods run on." },
         NoRoom {
             tr: "{count} pod bekliyor: hiçbir düğümde yer yok.",
             en: "No node has room; pods waiting: {count}.",
@@ -313,15 +313,15 @@ crate::texts! {
         },
         Placing { tr: "{count} pod düğüm bekliyor.", en: "Pods waiting for a node: {count}." },
         Overload { tr: "{name} podları yüke yetişemiyor.", en: "The {name} pods cannot keep up." },
-        OverloadMore { tr: "İstekler sırada bekliyor; uzun bekleyen kayboluyor.", en: "Requests queue up; those that wait too long are lost." },
+        OverloadMore { tr: "İstekler sırada bekliyor; çok bekleyenler kayboluyor.", en: "Requests queue up; those that wait too long are lost." },
         OverloadScaler { tr: "Ölçekleyici {secs} saniye sonra yeniden bakacak.", en: "The autoscaler syncs again in {secs} second(s)." },
         Losing { tr: "İstekler kayboluyor: son üç saniyede {lost} kayıp.", en: "Requests are being lost: {lost} in the last three seconds." },
         LosingMore {
-            tr: "Aynı sürede yanıtlanan: {served}.",
+            tr: "Aynı sürede {served} istek yanıtlandı.",
             en: "Answered in the same time: {served}.",
         },
         Broken { tr: "{name} podu hazır değil: {word}.", en: "A pod of {name} is not ready: {word}." },
-        AilingAmong { tr: "Bütün kümede {count} pod çalışamıyor.", en: "Pods that fail in the whole cluster: {count}." },
+        AilingAmong { tr: "Küme genelinde {count} pod çalışamıyor.", en: "Pods that fail in the whole cluster: {count}." },
         AilingMore {
             tr: "Bu bir sistem podu; haritada yalnızca uygulamalar görünür.",
             en: "It belongs to the system; the map shows applications only.",
@@ -331,11 +331,11 @@ crate::texts! {
             en: "The update does not go on; running pods of {old}: {ready}.",
         },
         Asks { tr: "{name} oy istiyor.", en: "{name} asks for votes." },
-        Probes { tr: "{name} yokluyor: aday olsa oy alır mı?", en: "{name} asks first: would it get votes?" },
+        Probes { tr: "{name} soruyor: aday olsa oy alır mı?", en: "{name} asks first: would it get votes?" },
         AsksMore { tr: "{all} üyeli kümede lider olmak için {majority} oy gerekir.", en: "Whoever gets the votes of {majority} of {all} member(s) leads." },
         Leads { tr: "{name} lider; dönem {term}.", en: "{name} leads in term {term}." },
         LeadsMore { tr: "Yaşam sinyalleri seçim sayaçlarını sıfırlar.", en: "Its heartbeats reset the election timers." },
-        Leaderless { tr: "Lider yok: süresi ilk dolan aday olacak.", en: "No leader: the first to time out becomes a candidate." },
+        Leaderless { tr: "Lider yok: süresi ilk dolan, aday olur.", en: "No leader: the first to time out becomes a candidate." },
         ShortQuota { tr: "{quota} kotası yeni {name} podlarına izin vermiyor.", en: "The quota {quota} allows no new {name} pods." },
         Short { tr: "Yeni {name} podları yaratılamıyor.", en: "No new {name} pods can be created." },
         ShortMore {
@@ -360,11 +360,11 @@ crate::texts! {
     pub enum PictureAltText {
         Beat { tr: "son yaşam sinyali {secs} s önce", en: "last heartbeat {secs} s ago" },
         GivesUp { tr: "{secs} s daha ses gelmezse Unknown sayılacak", en: "after {secs} s more of silence it will be Unknown" },
-        LostHere { tr: "buraya gelen {all} istekte {lost} kayıp", en: "{lost} of {all} request(s) lost here" },
+        LostHere { tr: "buraya gelen {all} isteğin {lost:possessive} kayboldu", en: "{lost} of {all} request(s) lost here" },
         Works { tr: "çalışıyor", en: "running" },
         Starts { tr: "başlıyor, %{percent}", en: "starts, {percent}%" },
         Ends { tr: "sonlanıyor", en: "ends" },
-        Gone { tr: "makinesiyle birlikte sustu", en: "went down with its machine" },
+        Gone { tr: "makinesiyle birlikte durdu", en: "went down with its machine" },
     }
 }
 
@@ -382,6 +382,6 @@ crate::texts! {
         GivenUp { tr: "Kubernetes, {name} düğümünü Unknown saydı", en: "Kubernetes marked {name} Unknown" },
         AllReady { tr: "{name} hazır: {count} / {count}", en: "{name} ready: {count} / {count}" },
         NoPlace { tr: "{name} podu için yer bulunamadı", en: "no node was found for a {name} pod" },
-        Evicted { tr: "{name} podu, sesi gelmeyen düğümünden tahliye ediliyor", en: "the {name} pod is evicted from its silent node" },
+        Evicted { tr: "{name} podu, susan düğümünden tahliye ediliyor", en: "the {name} pod is evicted from its silent node" },
     }
 }

@@ -10,7 +10,7 @@ pub const NAME: LocalizedText = LocalizedText { tr: "etcd", en: "etcd" };
 
 /// The help text of the view.
 pub const HINT: LocalizedText = LocalizedText {
-    tr: "Kümenin bütün hafızası: her nesne, /registry altında bir anahtar. Enter bir klasörü ya da anahtarı açar; {key_filter} ad arar. Şifreleme kapalıysa diski okuyan Secret'ları da okur.",
+    tr: "Kümenin bütün durumu buradadır: her nesne /registry altında bir anahtardır. Enter bir klasörü ya da anahtarı açar; {key_filter} ad arar. Şifreleme kapalıysa diski okuyabilen, Secret'ları da okur.",
     en: "The whole state of the cluster: every object is a key below /registry. Enter opens a folder or a key; {key_filter} looks for a name. Without encryption anyone who can read the disk can read Secrets.",
 };
 
@@ -23,7 +23,7 @@ crate::texts! {
         Version { tr: "sürüm", en: "version" },
         Disk { tr: "diskte", en: "on the disk" },
         Count { tr: "{count} anahtar", en: "{count} key(s)" },
-        SealedSome { tr: "{count} tanesi şifreli", en: "{count} encrypted" },
+        SealedSome { tr: "{count:possessive} şifreli", en: "{count} encrypted" },
         Sealed { tr: "şifreli", en: "encrypted" },
         Nothing { tr: "Burada anahtar yok.", en: "There are no keys here." },
         Many {
@@ -32,7 +32,7 @@ crate::texts! {
         },
         Created { tr: "oluşturulduğu revizyon", en: "created at revision" },
         Changed { tr: "son değiştiği revizyon", en: "last changed at revision" },
-        Lease { tr: "kira; bitince anahtar silinir", en: "lease; the key expires with it" },
+        Lease { tr: "kira; dolunca anahtar silinir", en: "lease; the key expires with it" },
         OnDisk { tr: "Diskteki değer (okunabilen parçaları)", en: "The value on the disk (what can be read of it)" },
     }
 }

@@ -12,7 +12,7 @@ pub const NAME: LocalizedText = LocalizedText { tr: "Olay", en: "Log" };
 
 /// The help text of the view.
 pub const HINT: LocalizedText = LocalizedText {
-    tr: "Ne olduysa sırayla, en yenisi en altta. {key_next_event} sonraki ilginç olaya gider. Bir satırda {key_why} nedenini, Enter neye yol açtığını gösterir.",
+    tr: "Olaylar sırayla listelenir; en yenisi en alttadır. {key_next_event} sonraki önemli olaya gider. Bir satırda {key_why} nedenini, Enter neye yol açtığını gösterir.",
     en: "What happened, the newest last. {key_next_event} goes to the next notable event. On a line, {key_why} shows its cause and Enter its effects.",
 };
 
@@ -33,6 +33,6 @@ crate::texts! {
         Causes { tr: "Neden oldu?", en: "Why did it happen?" },
         Consequences { tr: "Neye yol açtı?", en: "What did it lead to?" },
         NoConsequences { tr: "Henüz başka bir olaya yol açmadı.", en: "It has had no effect yet." },
-        Unknown { tr: "Böyle bir olay bu ana kadar görülmedi.", en: "This event has not happened yet." },
+        Unknown { tr: "Bu olay henüz gerçekleşmedi.", en: "This event has not happened yet." },
     }
 }

@@ -42,7 +42,7 @@ crate::texts! {
         Target { tr: "hedef", en: "target" },
         Term { tr: "dönem", en: "term" },
         To { tr: "sonra", en: "to" },
-        Type { tr: "çeşit", en: "type" },
+        Type { tr: "tür", en: "type" },
         Updated { tr: "yenilenen", en: "updated" },
         Wanted { tr: "istenen", en: "wanted" },
         Yes { tr: "evet", en: "yes" },

@@ -8,7 +8,7 @@ pub use crate::aliases::dashboard_views_flow_diagrams::*;
 crate::texts! {
     /// The diagram of authentication, authorization and admission.
     pub enum AccessControlFlowText {
-        Caller { tr: "isteyen", en: "caller" },
+        Caller { tr: "istemci", en: "caller" },
         Nobody { tr: "bilinmiyor", en: "unknown" },
         Who { tr: "kimlik", en: "identity" },
         May { tr: "yetki", en: "rights" },
@@ -23,7 +23,7 @@ crate::texts! {
         Read { tr: "okundu", en: "read" },
         Revision { tr: "revizyon {revision}", en: "revision {revision}" },
         SaysWho {
-            tr: "Sunucu isteyenin kim olduğunu doğrulayamadı: istek ilk bekçiden döndü.",
+            tr: "Sunucu, istemcinin kimliğini doğrulayamadı: istek ilk bekçiden döndü.",
             en: "The server could not identify the caller: authentication rejected the request.",
         },
         SaysMay {
@@ -35,7 +35,7 @@ crate::texts! {
             en: "The caller is authorized, but admission rejected the request.",
         },
         SaysQueue {
-            tr: "Sunucu dolu: istek kuyruktan geri döndü.",
+            tr: "Sunucu dolu: istek kuyrukta reddedildi.",
             en: "The server is busy: the request was rejected at its queue.",
         },
         SaysInvalid {
@@ -43,7 +43,7 @@ crate::texts! {
             en: "The request is not valid: nothing was written to etcd.",
         },
         SaysFailed {
-            tr: "Bekçiler geri çevirmedi, ama istek bir hatayla bitti: {reason}.",
+            tr: "İstek bekçilerden geçti, ama hatayla sonuçlandı: {reason}.",
             en: "The request passed every check, but it failed: {reason}.",
         },
         SaysRead {
@@ -56,7 +56,7 @@ crate::texts! {
             en: "The request passed every check and was written to etcd.",
         },
         SaysChanged {
-            tr: "İstek üç bekçiden de geçti; üçüncüsü yazılmadan önce nesneyi değiştirdi.",
+            tr: "İstek üç bekçiden de geçti; giriş denetimi nesneyi değiştirdi.",
             en: "The request passed every check; admission mutated the object.",
         },
         SentFor { tr: "Bu istek neden gönderildi?", en: "Why was this request sent?" },
@@ -89,11 +89,11 @@ crate::texts! {
             en: "The name in the last lost request did not resolve: {why}.",
         },
         SaysDoor {
-            tr: "Son kaybolan istek kapıdan giremedi: {why}.",
+            tr: "Son kaybolan istek içeri alınmadı: {why}.",
             en: "The last lost request did not get in: {why}.",
         },
         SaysRule {
-            tr: "Son kaybolan isteği hiçbir kural bir poda götürmedi: {why}.",
+            tr: "Son kaybolan isteği poda yönlendirecek kural yoktu: {why}.",
             en: "No rule led the last lost request to a pod: {why}.",
         },
         SaysPolicy {
@@ -119,9 +119,9 @@ crate::texts! {
 crate::texts! {
     /// The diagram of a controller's watch, work queue and workers.
     pub enum ControllerFlowText {
-        Watch { tr: "değişeni", en: "tells what" },
+        Watch { tr: "değişimi", en: "tells what" },
         Watches { tr: "API sunucusu", en: "API server" },
-        Tells { tr: "haber verir", en: "has changed" },
+        Tells { tr: "bildirir", en: "has changed" },
         Queue { tr: "kuyruk", en: "queue" },
         Empty { tr: "boş", en: "empty" },
         Later { tr: "yine: {at}", en: "again: {at}" },
@@ -135,7 +135,7 @@ crate::texts! {
         Zone { tr: "bölge {zone}", en: "zone {zone}" },
         Nodes { tr: "(bütün düğümler)", en: "(all nodes)" },
         SaysBusy {
-            tr: "{name} denetleyicisi çalışıyor: kuyrukta {waiting}, işçilerin elinde {working} ad var.",
+            tr: "{name} denetleyicisi çalışıyor: {waiting} nesne kuyrukta, {working} nesne işleniyor.",
             en: "The {name} controller is busy: {waiting} queued, {working} in progress.",
         },
         SaysFailed {
@@ -147,12 +147,12 @@ crate::texts! {
             en: "The queue of the {name} controller is empty; it waits for a change.",
         },
         WhyLast {
-            tr: "En son şuna baktı: {key} ({span} önce).",
+            tr: "Son işlediği nesne: {key} ({span} önce).",
             en: "It last synced {key} ({span} ago).",
         },
         WhyStory { tr: "O nesnenin son değişimi ve nedenleri:", en: "The last change of that object, and its causes:" },
         WhyNever {
-            tr: "Henüz bitirdiği bir iş yok: denetleyici yalnızca kuyruğuna giren adlara bakar.",
+            tr: "Henüz bitirdiği bir iş yok: denetleyici yalnızca kuyruğuna giren nesneleri işler.",
             en: "It has finished no work yet: a controller syncs only the keys that enter its queue.",
         },
     }
@@ -166,22 +166,22 @@ crate::texts! {
         Without { tr: "yok", en: "none" },
         Encrypts { tr: "şifreledi", en: "encrypted" },
         Disk { tr: "disk", en: "disk" },
-        Readable { tr: "okunuyor", en: "readable" },
-        Unreadable { tr: "okunamıyor", en: "unreadable" },
+        Readable { tr: "okunur", en: "readable" },
+        Unreadable { tr: "okunamaz", en: "unreadable" },
         SaysTree {
-            tr: "Kümenin bütün hafızası bu ağaçtır: her nesne bir anahtar.",
+            tr: "Kümenin bütün durumu bu ağaçta: her nesne bir anahtar.",
             en: "This tree is the whole state of the cluster: every object is a key.",
         },
         SaysSecrets {
-            tr: "{count} Secret diskte şifresiz duruyor: diski okuyan onları da okur.",
+            tr: "{count} Secret diskte şifresiz: diske erişen herkes okuyabilir.",
             en: "Unencrypted Secrets on the disk: {count}. Anyone who can read the disk can read them.",
         },
         SaysPlain {
-            tr: "Bu değer diske olduğu gibi yazıldı: diski okuyan onu da okur.",
+            tr: "Bu değer diske şifresiz yazıldı: diske erişen okuyabilir.",
             en: "This value was written to the disk unencrypted: anyone who can read the disk can read it.",
         },
         SaysSealed {
-            tr: "API sunucusu bu değeri şifreleyip yazdı: diski okuyan onu okuyamaz.",
+            tr: "API sunucusu bu değeri şifreledi: diske erişen okuyamaz.",
             en: "The API server encrypted this value: it cannot be read from the disk.",
         },
         WhyNewest {
@@ -197,7 +197,7 @@ crate::texts! {
             en: "It was last written at revision {revision}. No notable change of this key was seen.",
         },
         WhyMany {
-            tr: "Bu klasörde çok fazla anahtar var; onu açıp bir anahtar seçin.",
+            tr: "Bu klasörde çok fazla anahtar var; klasörü açıp birini seçin.",
             en: "This folder has too many keys; open it and choose one.",
         },
     }
@@ -207,7 +207,7 @@ crate::texts! {
     /// The diagram of manual service discovery on a machine without Kubernetes.
     pub enum AddressTableText {
         Machine { tr: "makine", en: "machine" },
-        Seeks { tr: "arıyor: {service}", en: "seeks {service}" },
+        Seeks { tr: "aranan: {service}", en: "seeks {service}" },
         Table { tr: "adres tablosu", en: "table of addresses" },
         Typed { tr: "elle yazılmış", en: "typed by hand" },
         There { tr: "o adreste", en: "who is there" },
@@ -221,7 +221,7 @@ crate::texts! {
             en: "This machine finds others by a table that somebody typed; so far every address is right.",
         },
         WhyOff {
-            tr: "{machine} çalışmıyor. Kubernetes yok: konteynerlerini başka makineye taşıyan olmaz.",
+            tr: "{machine} çalışmıyor. Kubernetes olmadığı için konteynerleri başka makineye taşınmaz.",
             en: "{machine} is down. There is no Kubernetes: nothing moves its containers elsewhere.",
         },
         WhyDown {

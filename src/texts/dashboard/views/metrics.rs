@@ -12,7 +12,7 @@ pub const NAME: LocalizedText = LocalizedText { tr: "Metrik", en: "Metrics" };
 
 /// The help text of the view.
 pub const HINT: LocalizedText = LocalizedText {
-    tr: "Yük, podlar ve ölçekleyicinin hesabı, zaman içinde. Listesinde gecikmeler ve kuyruklar vardır.",
+    tr: "Yükün, podların ve ölçekleyici hesabının zamanla değişimi. Gecikmeler ve kuyruklar listededir.",
     en: "Load, pods and the autoscaler's calculation over time. Its list has latencies and queues.",
 };
 
@@ -41,7 +41,7 @@ crate::texts! {
         Elections { tr: "kazanılan seçim", en: "elections won" },
         Pending { tr: "düğüm bekleyen pod", en: "pods waiting for a node" },
         Unready { tr: "hazır olmayan pod", en: "pods not ready" },
-        Refused { tr: "reddedilen çağrı", en: "refused calls" },
+        Refused { tr: "reddedilen istek", en: "refused calls" },
         RefusedTimes { tr: "{count} kez {code}", en: "{count} × {code}" },
         Writes { tr: "yazma süresi", en: "time of writes" },
         WriteGap { tr: "iki yazma arasındaki en uzun süre", en: "longest time between two writes" },

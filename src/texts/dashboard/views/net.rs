@@ -12,7 +12,7 @@ pub const NAME: LocalizedText = LocalizedText { tr: "Ağ", en: "Net" };
 
 /// The help text of the view.
 pub const HINT: LocalizedText = LocalizedText {
-    tr: "Üstte bir isteğin yolu: ad, kural, pod, yanıt. Altında servisler, uçları ve düğümlerdeki kuralları. Bir servisi Enter ile açın: bayat kural nerede, istekler neden kayboluyor?",
+    tr: "Üstte bir isteğin yolu görünür: ad, kural, pod, yanıt. Altta servisler, uçları ve düğümlerdeki kuralları yer alır. Bayat kuralları ve kayıp nedenlerini görmek için bir servisi Enter ile açın.",
     en: "At the top is the path of a request: DNS name, rule, pod, response. Below it are the Services, their endpoints and their rules on the nodes. Open a Service with Enter: where are rules stale, why are requests lost?",
 };
 
@@ -29,7 +29,7 @@ crate::texts! {
         NoEndpoints { tr: "Bu servisin hiç ucu yok.", en: "This Service has no endpoints." },
         Pod { tr: "Pod", en: "Pod" },
         Address { tr: "Adres", en: "Address" },
-        EveryOther { tr: "(başka her adres)", en: "(any other)" },
+        EveryOther { tr: "(öteki adresler)", en: "(any other)" },
         Node { tr: "Düğüm", en: "Node" },
         State { tr: "Durum", en: "State" },
         RulesOf { tr: "{service} servisinin düğümlerdeki kuralları", en: "Rules of {service} on the nodes" },
@@ -42,13 +42,13 @@ crate::texts! {
         AllFresh { tr: "{fresh} güncel", en: "{fresh} up to date" },
         Cells { tr: "{fresh} güncel, {stale} bayat", en: "{fresh} up to date, {stale} stale" },
         StaleEnd { tr: "{pod} (hazır değil)", en: "{pod} (not ready)" },
-        More { tr: "ve {count} düğüm daha: güncel", en: "and {count} more node(s): up to date" },
+        More { tr: "{count} düğüm daha (güncel)", en: "and {count} more node(s): up to date" },
         WhenOpened { tr: "açınca görünür", en: "shown when opened" },
         Requests { tr: "İstekler", en: "Requests" },
         Client { tr: "İstemci", en: "Client" },
         Share { tr: "Yanıt oranı", en: "Success rate" },
         Why { tr: "Neden kayboldu", en: "Reason" },
         NoRequests { tr: "Henüz istek yok.", en: "There have been no requests yet." },
-        OpenOne { tr: "Bir servisin uçlarını ve kurallarını görmek için Enter ile açın.", en: "Open a Service for its endpoints and rules." },
+        OpenOne { tr: "Uçlarını ve kurallarını görmek için bir servisi Enter ile açın.", en: "Open a Service for its endpoints and rules." },
     }
 }

@@ -24,7 +24,7 @@ crate::texts! {
         SeesBound { tr: "bu pod senin düğümünde çalışacak", en: "this pod is assigned to your node" },
         SeesChange { tr: "izlediğin nesne değişti", en: "an object that you watch has changed" },
         Register { tr: "bu düğümü kaydet", en: "register this node" },
-        Create { tr: "oluştur: {object}", en: "create {object}" },
+        Create { tr: "yarat: {object}", en: "create {object}" },
         Scale { tr: "{object}: kopya sayısı {to} olsun", en: "scale {object} to {to}" },
         Delete { tr: "sil: {object}", en: "delete {object}" },
         Deleted { tr: "nesne silindi", en: "the object is removed" },

@@ -34,7 +34,7 @@ crate::texts! {
         Available { tr: "Kullanılabilir", en: "Available" },
         Desired { tr: "İstenen", en: "Desired" },
         Current { tr: "Var olan", en: "Current" },
-        Type { tr: "Tip", en: "Type" },
+        Type { tr: "Tür", en: "Type" },
         ClusterIp { tr: "ClusterIP", en: "ClusterIP" },
         Ports { tr: "Portlar", en: "Ports" },
         Endpoints { tr: "Uçlar", en: "Endpoints" },
@@ -54,7 +54,7 @@ crate::texts! {
         Message { tr: "İleti", en: "Message" },
         More { tr: "ve {count} tane daha; / ile süzün", en: "and {count} more; filter with /" },
         Sifted {
-            tr: "Nesne çok: süzgeç, ilk sözcüğü adında, düğümünde ya da durumunda taşıyan ilk {count} tanesine bakar.",
+            tr: "Nesne sayısı yüksek: süzgeç, adında, düğümünde ya da durumunda ilk sözcük geçen ilk {count} nesneyi tarar.",
             en: "There are many: the filter reads the first {count} with its first word in their name, node or state.",
         },
         Empty { tr: "Bu türden nesne yok.", en: "There is no object of this kind." },

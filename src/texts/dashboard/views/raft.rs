@@ -12,7 +12,7 @@ pub const NAME: LocalizedText = LocalizedText { tr: "Raft", en: "Raft" };
 
 /// The help text of the view.
 pub const HINT: LocalizedText = LocalizedText {
-    tr: "etcd üyeleri: kim lider, hangi dönemde, kimin seçim süresi ne zaman dolacak, günlükte neler kesinleşti. {key_next_event} ile bir seçimi olay olay izleyin.",
+    tr: "etcd üyeleri: lider kim, kaçıncı dönemde, kimin seçim sayacı ne zaman dolacak, hangi girdiler kesinleşti. {key_next_event} ile bir seçimi olay olay izleyin.",
     en: "The members of etcd: who leads, in which term, whose election timeout expires when, what is committed. Follow an election with {key_next_event}.",
 };
 
@@ -20,7 +20,7 @@ crate::texts! {
     /// Labels of the Raft view.
     pub enum RaftViewText {
         HowToRead {
-            tr: "Lider girdiyi günlüğüne yazar ve kopyalar; üyelerin çoğunluğunun diskindeki girdi kesinleşir, sonra işlenir. Seçim sayacı dolan takipçi aday olur; liderden gelen her yaşam sinyali sayacı sıfırlar.",
+            tr: "Lider, girdiyi günlüğüne yazar ve üyelere gönderir; çoğunluğun diske yazdığı girdi kesinleşir, sonra işlenir. Seçim sayacı dolan takipçi aday olur; liderden gelen her yaşam sinyali sayacı sıfırlar.",
             en: "The leader writes an entry into its log and replicates it; an entry on the disks of a majority is committed, then applied. A follower whose election timer expires becomes a candidate; every heartbeat of the leader resets the timer.",
         },
         Title { tr: "{leader} lider, dönem {term}", en: "{leader} leads, term {term}" },
@@ -52,7 +52,7 @@ crate::texts! {
         Ticks { tr: "{elapsed}/{timeout} tik", en: "{elapsed}/{timeout} ticks" },
         LastText { tr: "{index} (d{term})", en: "{index} (t{term})" },
         NoMembers { tr: "Bu kümede etcd yok.", en: "This cluster has no etcd." },
-        Progress { tr: "{leader} adlı lidere göre üyeler", en: "The members as {leader}, the leader, knows them" },
+        Progress { tr: "Lidere ({leader}) göre üyeler", en: "The members as {leader}, the leader, knows them" },
         Mode { tr: "Kip", en: "Mode" },
         Match { tr: "match", en: "match" },
         Next { tr: "next", en: "next" },
@@ -73,11 +73,11 @@ crate::texts! {
         EntryCompacted { tr: "özette", en: "in snapshot" },
         NoEntries { tr: "Günlük boş.", en: "The log is empty." },
         Votes {
-            tr: "{member} adlı adayın oyu: {count}, gereken: {majority} (dönem {term})",
+            tr: "{member} {count} oy aldı; {majority} oy gerekiyor (dönem {term})",
             en: "Votes for {member}: {count} of {majority} needed (term {term})",
         },
         PreVotes {
-            tr: "{member} adlı ön adaya evet diyen: {count}, gereken: {majority} (dönem {term} sürüyor)",
+            tr: "{member} ön oylamada {count} evet aldı; {majority} evet gerekiyor (dönem hâlâ {term})",
             en: "Pre-votes for {member}: {count} of {majority} needed (still term {term})",
         },
         Answer { tr: "Yanıt", en: "Answer" },
@@ -85,13 +85,13 @@ crate::texts! {
         Refused { tr: "vermedi", en: "refused" },
         Awaited { tr: "bekleniyor", en: "awaited" },
         Elections { tr: "kazanılan seçim", en: "elections won" },
-        LeaderlessTotal { tr: "geçmişte lidersiz kalınan süre", en: "time without a leader so far" },
+        LeaderlessTotal { tr: "toplam lidersiz süre", en: "time without a leader so far" },
         LeaderlessText { tr: "{total}, {count} kez", en: "{total}, {count} time(s)" },
         Majority { tr: "çoğunluk (quorum)", en: "quorum" },
         MajorityText {
             tr: "gereken: {majority} / {voters} üye; çalışan: {alive}",
             en: "needed: {majority} of {voters} member(s); up: {alive}",
         },
-        MajorityLost { tr: "{text}: çoğunluk yok, yazma olmaz", en: "{text}: no quorum, no writes" },
+        MajorityLost { tr: "{text}: çoğunluk yok, yazılamıyor", en: "{text}: no quorum, no writes" },
     }
 }

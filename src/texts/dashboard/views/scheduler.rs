@@ -12,7 +12,7 @@ pub const NAME: LocalizedText = LocalizedText { tr: "Zamanlayıcı", en: "Schedu
 
 /// The help text of the view.
 pub const HINT: LocalizedText = LocalizedText {
-    tr: "Bir pod neden o düğüme gitti: önce süzgeçler düğümleri eler, sonra kalanlar puanlanır. Bir kararı Enter ile açın.",
+    tr: "Podun neden o düğüme yerleştiğini gösterir: düğümler önce elenir, kalanlar puanlanır. Bir kararı Enter ile açın.",
     en: "Why a pod went to its node: filters rule nodes out, then the rest is scored. Open a decision with Enter.",
 };
 
@@ -20,7 +20,7 @@ crate::texts! {
     /// Labels of the scheduler view.
     pub enum SchedulerViewText {
         HowToRead {
-            tr: "Zamanlayıcı önce eler (Filter): podun sığmadığı ya da giremediği düğümler düşer. Sonra kalanları puanlar (Score); puanlar ağırlıklarıyla çarpılmıştır. En yüksek toplam kazanır, eşitlikte kura çekilir.",
+            tr: "Zamanlayıcı önce podun sığmadığı ya da yerleşemeyeceği düğümleri eler (Filter). Sonra kalanları puanlar (Score); gösterilen puanlar ağırlıklıdır. Toplamı en yüksek olan kazanır; eşitlikte kura çekilir.",
             en: "The scheduler filters first: it removes the nodes where the pod does not fit or may not run. Then it scores the rest; the scores include the weights. The highest total wins, and a tie is broken at random.",
         },
         Queue { tr: "kuyruk", en: "queue" },
@@ -38,7 +38,7 @@ crate::texts! {
         Scored { tr: "Puanlanan", en: "Scored" },
         NoPlace { tr: "yer yok", en: "unschedulable" },
         NoDecisions {
-            tr: "Henüz karar yok. (Büyük kümeler özet olarak gözlenir; kararlar saklanmaz.)",
+            tr: "Henüz karar yok. (Büyük kümelerde yalnızca özet tutulur; kararlar saklanmaz.)",
             en: "No decision yet. (Large clusters are only summarized; decisions are not kept.)",
         },
         NothingFits { tr: "Şu süzgece uyan karar yok: {filter}", en: "No decision matches the filter: {filter}" },
@@ -49,7 +49,7 @@ crate::texts! {
         Suitable { tr: "uygun", en: "feasible" },
         Out { tr: "elendi", en: "filtered" },
         Total { tr: "Toplam", en: "Total" },
-        Why { tr: "Eleyen ve nedeni", en: "Filtered by, and why" },
+        Why { tr: "Eleme nedeni", en: "Filtered by, and why" },
         Scores { tr: "Puanlar ya da eleme nedeni", en: "Scores, or why it was filtered" },
         OnlyOne {
             tr: "kalan tek düğüm; puanlamaya gerek kalmadı",
