@@ -120,7 +120,7 @@ mod tests {
         assert_eq!(html.matches("type=\"radio\"").count(), 2, "{html}");
         assert!(html.contains("<code>evet</code>"), "{html}");
         assert!(
-            html.contains("✔ Doğru. Üç büyüktür.") && html.contains("✖ Hayır. Bakın."),
+            html.contains("✔ Doğru. Üç büyüktür.") && html.contains("✖ Yanlış. Bakın."),
             "{html}"
         );
         assert_eq!([format_turkish_number("4480"), format_turkish_number("0.5")], ["4.480", "0,5"]);

@@ -12,7 +12,7 @@ crate::texts! {
             en: "“{answer}” is not one of the choices: {choices}",
         },
         MeantMinutes {
-            tr: "{number} saniye diye okundu; dakika demek istediyseniz “{number} dk” yazın",
+            tr: "{number} saniye olarak anlaşıldı; dakika demek istediyseniz “{number} dk” yazın",
             en: "read as {number} seconds; if you meant minutes, write “{number} min”",
         },
         TwoWay { tr: "İki seçenekli {count} soru", en: "The {count} questions with two choices" },

@@ -15,11 +15,11 @@ crate::texts! {
             en: "{chapters} chapter(s) read, {claims} claim(s) proven, {faults} fault(s) found",
         },
         Taught {
-            tr: "bitmiş bölüm {finished} · notlarda geçip anlatılan {named} · düzeltilen {wrong}",
+            tr: "biten bölüm: {finished} · notlardan anlatılan konu: {named} · düzeltilen: {wrong}",
             en: "chapters finished {finished} · topics of the notes taught {named} · corrected {wrong}",
         },
         Shown {
-            tr: "notlardaki {shown} ad bir koşuda görülür; yalnızca anlatılanlar: {told}",
+            tr: "notlardaki {shown} konu bir koşuyla gösteriliyor; yalnızca anlatılanlar: {told}",
             en: "{shown} topic(s) of the notes (is|are) shown by a run; covered in prose only: {told}",
         },
         Uncovered {
@@ -28,15 +28,15 @@ crate::texts! {
         },
         Built { tr: "kitap hazır: {folder}/index.html", en: "the book is ready: {folder}/index.html" },
         Serving {
-            tr: "kitap http://127.0.0.1:{port}{path} adresinde; bitirmek için Ctrl-C",
+            tr: "kitap http://127.0.0.1:{port}{path} adresinde; durdurmak için Ctrl-C",
             en: "the book is at http://127.0.0.1:{port}{path}; Ctrl-C ends",
         },
         NeedsFeature {
-            tr: "sayfaları kurmak için: cargo run --release --features book -- book build",
+            tr: "sayfaları üretmek için: cargo run --release --features book -- book build",
             en: "to build the pages: cargo run --release --features book -- book build",
         },
         Help {
-            tr: "Kitabın iddialarını kanıtlar, sayfalarını kurar ve bu makinede sunar",
+            tr: "Kitabın iddialarını kanıtlar, sayfalarını üretir ya da bu makinede sunar",
             en: "Verify the claims of the book, build its pages or serve them locally",
         },
         Task { tr: "check (denetle), build (kur) ya da serve (sun)", en: "check, build or serve" },
@@ -62,14 +62,14 @@ crate::texts! {
             en: "Check only this edition; default: both",
         },
         EditionNeedsCheck {
-            tr: "--edition yalnızca `book check` ile kullanılır; kitap her zaman iki baskısıyla kurulur",
+            tr: "--edition yalnızca `book check` ile kullanılır; kitap her zaman iki baskısıyla üretilir",
             en: "--edition goes with `book check` only; a build always has both editions",
         },
         English {
             tr: "İngilizce baskı: {pages} sayfa okundu, {faults} hata bulundu",
             en: "English edition: {pages} page(s) read, {faults} fault(s) found",
         },
-        Port { tr: "Sunucunun bağlantı noktası (öntanımlı 3000)", en: "Port of the server; default: 3000" },
+        Port { tr: "Sunucunun portu (öntanımlı: 3000)", en: "Port of the server; default: 3000" },
     }
 }
 
@@ -93,7 +93,7 @@ crate::texts! {
             en: "`{folder}` holds something other than a built book (`{file}`) and is not overwritten; name a new folder with --out",
         },
         CurrentFolder {
-            tr: "şu an `{folder}` klasörünün içindesiniz, yerine yenisi konamaz; yeni bir klasör seçin: --out site",
+            tr: "şu an içinde bulunduğunuz `{folder}` klasörünün üstüne yazılamaz; yeni bir klasör seçin: --out site",
             en: "you are inside `{folder}`, so it cannot be replaced; name a new folder: --out site",
         },
         NotAnEngine {
@@ -101,11 +101,11 @@ crate::texts! {
             en: "`{folder}` is not an engine folder: cannot read {file} ({why}); make one with .ci/web-engine in Prova's sources",
         },
         OtherEngine {
-            tr: "`{folder}` içindeki motor başka bir Prova sürümüne ait (motor: {found}, bu program: {wanted}); onu bu sürümün kaynak kodunda .ci/web-engine ile yeniden derleyin ya da kitabı bu klasör olmadan kurun",
+            tr: "`{folder}` içindeki motor başka bir Prova sürümüne ait (motor: {found}, bu program: {wanted}); onu bu sürümün kaynak kodunda .ci/web-engine ile yeniden derleyin ya da kitabı bu klasör olmadan üretin",
             en: "the engine in `{folder}` belongs to another Prova (engine: {found}, this program: {wanted}); build it again with .ci/web-engine in this version's sources, or build the book without that folder",
         },
         NoEngine {
-            tr: "bu sitede motor yok: şekiller durağan, panel tarayıcıda açılmaz. Motor, sürüm arşivindeki programla birlikte gelir; kaynak koddan derlemek için .ci/web-engine betiğini çalıştırıp yazdığı klasörü --engine ile verin",
+            tr: "bu sitede motor yok: şekiller hareketsiz, panel tarayıcıda açılmaz. Motor, sürüm arşivindeki programla birlikte gelir; kaynak koddan derlemek için .ci/web-engine betiğini çalıştırıp yazdığı klasörü --engine ile verin",
             en: "this site has no engine: its figures are stills, and the dashboard does not open in the browser. The program of a release archive carries the engine; to build it from the sources, run .ci/web-engine and pass its folder with --engine",
         },
     }

@@ -11,20 +11,20 @@ crate::texts! {
         },
         Answer { tr: "Yanıt ve açıklaması (önce tahmin edin)", en: "The answer and why (predict first)" },
         ForReadersOfNotes {
-            tr: "Ders notlarını okumuş olanlar için: notlardaki düzeltmeler",
+            tr: "Ders notlarını okumuş olanlar için düzeltmeler",
             en: "For those who have read the course notes: corrections to the notes",
         },
         NeedsInstalled {
             tr: "İsteğe bağlı: <a href=\"{link}\">bilgisayarınızda Prova kuruluysa</a>",
             en: "Optional: <a href=\"{link}\">if Prova is installed on your computer</a>",
         },
-        NoView { tr: "`{view}` diye bir görünüm yok; olanlar: {all}", en: "there is no view `{view}`; the views: {all}" },
+        NoView { tr: "`{view}` diye bir görünüm yok; görünümler: {all}", en: "there is no view `{view}`; the views: {all}" },
         Shown {
             tr: "`{command}` çıktısında “{text}” olmamalıydı:\n{output}",
             en: "the output of `{command}` should not have “{text}”:\n{output}",
         },
         Unclosed {
-            tr: "kapanmamış ya da karşılığı olmayan yönerge: {found}",
+            tr: "kapatılmamış ya da hiç açılmamış yönerge: {found}",
             en: "a directive that is never closed or never opened: {found}",
         },
         NoPrediction {
@@ -32,13 +32,13 @@ crate::texts! {
             en: "no prediction `{id}` stands before this answer",
         },
         OneMark {
-            tr: "tahminin tam bir seçeneği `* [x] …` diye işaretlenmeli; işaretli olan: {count}",
+            tr: "tahminde tek bir seçenek `* [x] …` ile işaretlenmeli; işaretli seçenek: {count}",
             en: "exactly one option of a prediction must be marked `* [x] …`; marked: {count}",
         },
         NoTerm { tr: "“{word}” sözlükte (sozluk.md) yok", en: "“{word}” is not in the glossary (sozluk.md)" },
         BlockMissing { tr: "bölümde hiç `{word}` bloğu yok", en: "the chapter has no `{word}` block" },
         ManifestUsage {
-            tr: "manifest şöyle başlamalı: manifest AD.yaml [SENARYO]",
+            tr: "blok şöyle başlamalı: manifest AD.yaml [SENARYO]",
             en: "a manifest must begin like this: manifest NAME.yaml [SCENARIO]",
         },
         KubectlUsage {
@@ -46,11 +46,11 @@ crate::texts! {
             en: "a block must begin like this: kubectl SCENARIO \"bookmark or time\"",
         },
         DuplicateName {
-            tr: "bu sayfada {name} adlı bir manifest zaten var; başka bir ad verin",
+            tr: "bu sayfada {name} adlı bir bildirim dosyası zaten var; başka bir ad verin",
             en: "this page has a manifest {name} already; choose another name",
         },
         TooWide {
-            tr: "satır {width} sütun; en çok {most} olmalı",
+            tr: "satır {width} sütun; sınır {most} sütun",
             en: "the line has {width} columns; at most {most} fit",
         },
         Refused {
@@ -67,7 +67,7 @@ crate::texts! {
         },
         NoCommand { tr: "blokta hiç komut yok", en: "the block has no command" },
         BadLine {
-            tr: "`{line}`: satır tek bir komut satırı ya da bir komutun ardından `# shows: …`, `# lacks: …`, `# fails: …` olmalı",
+            tr: "`{line}`: her satır ya tek bir komut ya da komutu izleyen bir `# shows: …`, `# lacks: …` veya `# fails: …` olmalı",
             en: "`{line}`: a line must be one command line, or `# shows: …`, `# lacks: …` or `# fails: …` after a command",
         },
         NoMoment {

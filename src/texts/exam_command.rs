@@ -15,12 +15,12 @@ crate::texts! {
             en: "The student's code; with --secret, the class list (CSV, or one name on each line)",
         },
         PartHelp {
-            tr: "açılacak soru; verilmezse henüz dokunulmamış ilk soru",
+            tr: "açılacak soru; verilmezse değişiklik yapılmamış ilk soru",
             en: "The part to open; default: the first without changes",
         },
         CheckHelp { tr: "sorudaki arızanın giderilip giderilmediğini söyler", en: "Say whether the part is repaired" },
         ResetHelp {
-            tr: "sorudaki değişikliklerinizi siler; süre işlemeyi sürdürür",
+            tr: "sorudaki değişikliklerinizi siler; süre işlemeye devam eder",
             en: "Discard your changes to the part; the time runs on",
         },
         SecretHelp {
@@ -34,7 +34,7 @@ crate::texts! {
             en: "Incidents for each student; default: one for each topic, or 3 without topics",
         },
         MinutesHelp {
-            tr: "kodun ilk açılışından başlayan süre; verilmezse sınırsız",
+            tr: "süre sınırı; kod ilk açıldığında başlar; verilmezse sınırsız",
             en: "The time limit, from when the code is first opened; default: none",
         },
         ExamHelp {
@@ -54,15 +54,15 @@ crate::texts! {
             en: "Issued {count} code(s) of {parts} part(s). Give each student only their own.\nKeep the list: `prova grade FOLDER --exam LIST` needs it.",
         },
         NotText {
-            tr: "bu, düz metin bir tablo değil; hesap tablosunu CSV olarak kaydedin",
+            tr: "bu dosya düz metin tablosu değil; hesap tablosunu CSV olarak kaydedin",
             en: "this is not a text file with a plain table; save the spreadsheet as CSV",
         },
         Garbled {
-            tr: "bu satırdaki harfler bozulmuş; listeyi “CSV UTF-8” olarak kaydedin, Prova'nın çıktısı içinse > yerine --out kullanın",
+            tr: "bu satırdaki harfler bozulmuş; listeyi “CSV UTF-8” olarak kaydedin; Prova'nın çıktısını kaydederken > yerine --out kullanın",
             en: "the letters in this row are garbled; save the list as “CSV UTF-8”, and for Prova's own output use --out in place of >",
         },
         RecipientLine {
-            tr: "bu satırda birkaç adres ya da adla birleşik bir adres var; her satıra bir öğrenciyi ad,adres biçiminde yazın",
+            tr: "bu satırda birden çok adres ya da ada bitişik bir adres var; her satıra bir öğrenciyi ad,adres biçiminde yazın",
             en: "this row has several addresses, or one that is joined with a name; write one student on each line, as name,address",
         },
         RepeatedHeading {
@@ -74,18 +74,18 @@ crate::texts! {
             en: "the column “{column}” seems to hold names or IDs, but its heading is not known; call it “Full name” or “ID number”",
         },
         OutHelp { tr: "çıktıyı bu dosyaya yazar; tablolar Türkçe Excel'de sütunlara ayrılmış açılır", en: "Write to this file; a table opens in columns in Turkish Excel" },
-        MoodleHelp { tr: "--out dosyasını Moodle'ın okuduğu biçimde, virgüllerle yazar", en: "Write the file of --out as Moodle imports it, with commas" },
+        MoodleHelp { tr: "--out dosyasını Moodle'ın okuduğu biçimde, virgülle ayırarak yazar", en: "Write the file of --out as Moodle imports it, with commas" },
         OutIsInput { tr: "{file} bu komutta zaten kullanılıyor; üzerine yazılmaması için başka bir ad verin", en: "this command already uses {file}; give another name, so that it is not overwritten" },
         Written { tr: "{file} yazıldı.", en: "Wrote {file}." },
         BlankIdentifier {
-            tr: "uyarı: şu sütunlarda boş hücre var ve Moodle bu yüzden aktarımın tamamını iptal eder: {gaps}. Kullanıcıları şununla eşleyin: {complete}",
+            tr: "uyarı: şu sütunlarda boş hücre var ve Moodle bu yüzden aktarımın tamamını iptal eder: {gaps}. Kullanıcıları şu sütunla eşleştirin: {complete}",
             en: "warning: these columns have blank cells, for which Moodle cancels the whole import: {gaps}. Identify users by: {complete}",
         },
         NoCompleteColumn {
             tr: "uyarı: şu sütunlarda boş hücre var ve Moodle bu yüzden aktarımın tamamını iptal eder: {gaps}. Aktarmadan önce birini tamamlayın",
             en: "warning: these columns have blank cells, for which Moodle cancels the whole import: {gaps}. Complete one before you import",
         },
-        AmbiguousName { tr: "bu ad birden çok öğrenciye uyuyor ({students}); dosyayı kimin teslim ettiğini denetleyin", en: "this name fits several students ({students}); check who handed in the file" },
+        AmbiguousName { tr: "bu ad birden çok öğrenciye uyuyor ({students}); dosyayı kimin teslim ettiğini kontrol edin", en: "this name fits several students ({students}); check who handed in the file" },
         TooLarge { tr: "dosya 8 MiB'den büyük olduğu için okunmadı", en: "the file was not read, because it is larger than 8 MiB" },
         NotUnpacked {
             tr: "arşivden çıkarılamadı: bozuk, şifreli, çok büyük ya da bir bağlantı",
@@ -96,7 +96,7 @@ crate::texts! {
             en: "the list has no student; write one on each line",
         },
         TooManyCells {
-            tr: "bu satırda başlık satırındakinden çok hücre var; ayırıcı içeren adları tırnak içine alın",
+            tr: "bu satırda başlık satırındakinden fazla hücre var; ayırıcı içeren adları tırnak içine alın",
             en: "this row has more cells than there are headings; put quotes around a name that holds the separator",
         },
         OpenQuote {
@@ -108,11 +108,11 @@ crate::texts! {
             en: "the spreadsheet wrote this ID with an exponent; format the column as text and save again",
         },
         Duplicate {
-            tr: "{student}, {line}. satırdaki öğrenciden ayırt edilemiyor; satırlardan birini silin ya da her birine ayrı bir numara veya e-posta adresi yazın",
+            tr: "{student}, {line}. satırdaki öğrenciden ayırt edilemiyor; satırlardan birini silin ya da her birine ayrı bir numara ya da e-posta adresi yazın",
             en: "{student} cannot be told apart from the student on line {line}; remove one row, or give each an ID number or email address of their own",
         },
         ConfirmStart {
-            tr: "Süreniz {minutes} dakika; Prova'yı kapatsanız da işler.\nBaşlamak için Enter'a, vazgeçmek için Ctrl-C'ye basın.",
+            tr: "Süreniz {minutes} dakika; Prova'yı kapatsanız da süre işler.\nBaşlamak için Enter'a, vazgeçmek için Ctrl-C'ye basın.",
             en: "You have {minutes} minute(s), which run on even if you close Prova.\nPress Enter to begin, or Ctrl-C to leave.",
         },
         PartHeading { tr: "Soru {part}/{count}", en: "Part {part} of {count}" },
@@ -123,13 +123,13 @@ crate::texts! {
         NoHints { tr: "Sınavda ipucu ve çözüm yoktur.", en: "An exam has no hints or solutions." },
         Repaired { tr: "Soru {part}: arıza giderildi.", en: "Part {part}: repaired." },
         NotRepaired {
-            tr: "Soru {part}: geçmedi. Arıza sürüyor ya da onarım başka bir şeyi değiştirdi\nveya kesintiye uğrattı.",
+            tr: "Soru {part}: geçmedi. Arıza sürüyor ya da onarımınız başka bir şeyi\ndeğiştirmiş veya kesintiye uğratmış.",
             en: "Part {part}: not passed. The fault remains, or the repair changed or\ninterrupted something else.",
         },
         Unmet { tr: "Sağlanmayan koşul: {requirement}", en: "Not met: {requirement}" },
-        WasReset { tr: "Soru {part} baştan başladı.", en: "Part {part} has started over." },
+        WasReset { tr: "Soru {part} sıfırlandı.", en: "Part {part} has started over." },
         ClusterTimeUsed {
-            tr: "Bu kümenin dört saatlik sanal süresi bitti. Yaptıklarınız sayılır; yeniden denemek için: baştan {part}",
+            tr: "Bu kümenin dört saatlik sanal süresi bitti. Yaptıklarınız geçerli; yeniden denemek için: baştan {part}",
             en: "This cluster's four virtual hours are over. Your work counts; to try again: reset {part}",
         },
         TimeLeft { tr: "{minutes} dakikanız kaldı.", en: "{minutes} minute(s) left." },
@@ -144,7 +144,7 @@ crate::texts! {
             en: "another window has changed this part, so your last command was not saved; open the exam again and repeat it",
         },
         UnusableFile {
-            tr: "{file}: {why}\n  dosyayı başka bir yere taşıyın; bu bilgisayarda yedeği varsa Prova oradan sürdürür",
+            tr: "{file}: {why}\n  dosyayı başka bir yere taşıyın; bu bilgisayarda yedeği varsa Prova oradan devam eder",
             en: "{file}: {why}\n  move it elsewhere; Prova then continues from its own copy, if this computer has one",
         },
         NoCode {
@@ -188,7 +188,7 @@ crate::texts! {
         Total { tr: "TOPLAM", en: "TOTAL" },
         Maximum { tr: "(tam puan)", en: "(maximum)" },
         GiftHelp {
-            tr: "soruları sormak yerine Moodle'ın GIFT biçiminde yazar; bölüm verilmezse hepsini",
+            tr: "soruları sormak yerine Moodle'ın GIFT biçiminde yazar; bölüm verilmezse hepsini yazar",
             en: "Write the questions in Moodle's GIFT format instead of asking; all of them if no chapter is given",
         },
         StudentsHelp {

@@ -8,7 +8,7 @@ crate::texts! {
             en: "Grade every student in a folder into one table",
         },
         Folder {
-            tr: "her öğrenci için, içinde `alistirmalar` bulunan bir alt klasörü olan klasör",
+            tr: "öğrenci klasörlerini içeren klasör; her birinde `alistirmalar` bulunmalı",
             en: "A folder with one subfolder for each student, which holds `alistirmalar`",
         },
         Exercises {
@@ -35,14 +35,14 @@ crate::texts! {
             tr: "öğrencinin programını çalıştırmak için --run-programs ekleyin",
             en: "add --run-programs to run the student's program",
         },
-        OutsideLink { tr: "öğrencinin klasöründen dışarı çıkabilen bir bağlantı var; izlenmedi", en: "a link may lead out of the student's folder, and was not followed" },
+        OutsideLink { tr: "öğrencinin klasörünün dışını gösterebilecek bir bağlantı var; izlenmedi", en: "a link may lead out of the student's folder, and was not followed" },
         HtmlHelp { tr: "notları ve her onarımın değerlendirmesini tek bir HTML dosyasına da yazar", en: "Also write the marks and a review of each repair to one HTML file" },
         ReportTitle { tr: "Sınıf raporu", en: "Class report" },
-        FailedCauses { tr: "En çok takılınan nedenler", en: "The causes that the class failed most" },
+        FailedCauses { tr: "En çok zorlanılan arızalar", en: "The causes that the class failed most" },
         HarmfulCommands { tr: "En sık görülen zararlı komutlar", en: "The commonest harmful commands" },
-        Cause { tr: "Neden ya da alıştırma", en: "Cause or exercise" },
+        Cause { tr: "Arıza ya da alıştırma", en: "Cause or exercise" },
         Command { tr: "Komut", en: "Command" },
-        StudentCount { tr: "Öğrenci sayısı / deneyenlerin sayısı", en: "Students / of those who tried" },
+        StudentCount { tr: "Öğrenci sayısı / deneyen sayısı", en: "Students / of those who tried" },
         Nobody { tr: "Yok.", en: "None." },
         TooSlow { tr: "notlandırma {seconds} saniyede bitmedi", en: "grading did not end within {seconds} seconds" },
         NoStudents {
@@ -59,7 +59,7 @@ crate::texts! {
         },
         SolutionPasted { tr: "yanıt, örnek çözümün birebir kopyası", en: "the answer is a verbatim copy of the reference solution" },
         SameJournal {
-            tr: "journal.txt, şu öğrencilerinkiyle aynı anlarda aynı değişiklikleri içeriyor: {names}",
+            tr: "journal.txt içindeki değişiklikler ve zamanları şu öğrencilerinkiyle aynı: {names}",
             en: "journal.txt has the same writes at the same times as that of: {names}",
         },
     }

@@ -3,7 +3,7 @@
 crate::texts! {
     /// Messages shown while the learner repairs a cluster with kubectl.
     pub enum IncidentText {
-        CommandHelp { tr: "alıştırmanın kümesinde çalışacak kubectl komutu; bir vakada `sleep 30` da olur", en: "A kubectl command for the exercise's cluster; in an incident also `sleep 30`" },
+        CommandHelp { tr: "alıştırmanın kümesinde çalışacak kubectl komutu; vakalarda `sleep 30` da yazılabilir", en: "A kubectl command for the exercise's cluster; in an incident also `sleep 30`" },
         ServeHelp { tr: "vakanın kümesini gerçek kubectl'e açar", en: "Serve the incident's cluster to a real kubectl" },
         FromShell {
             tr: "Kümeye bakın ve onarın: prova learn {shell_id} -- get pods\nBitince denetleyin: prova learn {shell_id} --once",
@@ -18,7 +18,7 @@ crate::texts! {
             en: "Each command moves the cluster's clock by 2 seconds. All commands: ? · quit: q",
         },
         Headline { tr: "Kümede bir arıza var; nedenini kubectl ile bulun.", en: "The cluster has a fault; find its cause with kubectl." },
-        Untried { tr: "Önce görevi okuyun; bu, henüz değiştirmediğiniz dosyanın koşusu.", en: "Read the task first; this is the run of your unchanged file." },
+        Untried { tr: "Önce görevi okuyun; bu koşu, dosyanın ilk hâline ait.", en: "Read the task first; this is the run of your unchanged file." },
         Bar { tr: "kubectl", en: "kubectl" },
         Checking { tr: "Küme bir süre kendi hâline bırakılıp sınanıyor…", en: "The cluster is left alone for a while, then tested…" },
         ViewsLocked {
@@ -27,16 +27,16 @@ crate::texts! {
         },
         OnlyKubectl { tr: "Bir vakada küme yalnızca kubectl ile değiştirilir.", en: "In an incident, only kubectl changes the cluster." },
         NoIncident { tr: "{id} bir vaka değil; --serve yalnızca vakalarda kullanılır", en: "{id} is not an incident; --serve is for incidents only" },
-        NoCluster { tr: "{id} bir soru alıştırması; kümesine panodan bakın", en: "{id} consists of questions; look at its cluster in the dashboard" },
+        NoCluster { tr: "{id} yalnızca sorulardan oluşur; kümesine panelden bakın", en: "{id} consists of questions; look at its cluster in the dashboard" },
         InspectHint { tr: "koşunun sonuna bakmak için: prova learn {shell_id} -- get pods", en: "to inspect the end of the run: prova learn {shell_id} -- get pods" },
-        ToRead { tr: "okumanız için: {files}", en: "for you to read: {files}" },
+        ToRead { tr: "okunacak dosyalar: {files}", en: "for you to read: {files}" },
         WhichFile { tr: "Hangi dosya?", en: "Which file?" },
         OtherWindow {
             tr: "{file} bu sırada başka bir pencerede değişti; o hâliyle bırakıldı. Buradaki son değişikliğiniz geçerli olmadı: komutu yeniden çalıştırın. Bu pencerenin kaydı: {own}",
             en: "another window has changed {file} meanwhile, and that version stays. Your last change here does not count: run the command again. This window's journal is kept in {own}",
         },
         Served {
-            tr: "Yazdıklarınız {file} dosyasına kaydediliyor. Bitirmek için Ctrl-C; ardından küme denetlenir.",
+            tr: "Değişiklikleriniz {file} dosyasına kaydediliyor. Bitirmek için Ctrl-C; ardından küme denetlenir.",
             en: "Your writes are recorded in {file}. Ctrl-C ends the server, and the cluster is then checked.",
         },
     }

@@ -26,7 +26,7 @@ crate::texts! {
             en: "--junit and {option} cannot write to the same place (`{file}`)",
         },
         ApplyHint {
-            tr: "bildirimleri benzetilen bir kümeye uygulamak için: prova run {files}",
+            tr: "bildirim dosyalarını benzetilen bir kümeye uygulamak için: prova run {files}",
             en: "to apply manifests to a simulated cluster: prova run {files}",
         },
         OutputHint {
@@ -34,11 +34,11 @@ crate::texts! {
             en: "for the result as JSON: --json; for objects: prova kubectl FILE -- get pods -o yaml",
         },
         ExplainHint {
-            tr: "Bu komut, kubectl explain gibi alanları değil, bir koşudaki nesneyi açıklar: prova explain node-failure --at 2m node/n2",
+            tr: "kubectl explain alanları açıklar; bu komut ise bir koşudaki nesneyi açıklar: prova explain node-failure --at 2m node/n2",
             en: "Unlike kubectl explain, this explains an object of a run, not a field: prova explain node-failure --at 2m node/n2",
         },
         CompareNeedsTwo {
-            tr: "compare tam iki senaryo ister: prova compare once.yaml sonra.yaml",
+            tr: "compare için iki senaryo gerekir: prova compare once.yaml sonra.yaml",
             en: "compare needs exactly two scenarios: prova compare before.yaml after.yaml",
         },
         ReplayHint {

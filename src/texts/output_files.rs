@@ -13,7 +13,7 @@ crate::texts! {
             en: "`{file}` is not a Prova recording and is not overwritten; give {option} another name",
         },
         LaterRecording {
-            tr: "`{file}` daha yeni bir Prova'nın kaydı (biçim sürümü {found}) olduğu için üstüne yazılmaz; {option} için başka bir ad verin",
+            tr: "`{file}` daha yeni bir Prova sürümünün kaydı (biçim sürümü {found}) olduğu için üstüne yazılmaz; {option} için başka bir ad verin",
             en: "`{file}` is a recording of a later Prova (format version {found}) and is not overwritten; give {option} another name",
         },
         IsInput {
@@ -21,7 +21,7 @@ crate::texts! {
             en: "`{file}` is an input of this run and is not overwritten; give {option} another name",
         },
         SameFile {
-            tr: "--trace ile --record aynı yere yazamaz (`{file}`); --trace tek başına da yeniden oynatılabilir",
+            tr: "--trace ile --record aynı yere yazamaz (`{file}`); --trace çıktısı tek başına da yeniden oynatılabilir",
             en: "--trace and --record cannot write to the same place (`{file}`); a trace alone can be replayed too",
         },
         NotRon {
@@ -29,11 +29,11 @@ crate::texts! {
             en: "a scenario is written in RON and its name ends in .ron; use `{better}` instead of `{file}`",
         },
         FormerSession {
-            tr: "Daha önceki bir oturum {file} dosyasında duruyor; senaryo yapmak için: prova new --from {shell_file} onceki.ron",
+            tr: "Önceki bir oturum {file} dosyasında saklı; senaryoya dönüştürmek için: prova new --from {shell_file} onceki.ron",
             en: "An earlier session is kept in {file}; to make it a scenario: prova new --from {shell_file} earlier.ron",
         },
         SessionNotSaved {
-            tr: "oturum saklanamadı: {why}",
+            tr: "oturum kaydedilemedi: {why}",
             en: "the session is not kept: {why}",
         },
         NoBook {

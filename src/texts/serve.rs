@@ -7,12 +7,12 @@ crate::texts! {
             tr: "Benzetilen kümeyi kubectl, Helm ve diğer istemcilere sunar",
             en: "Serve a simulated cluster to kubectl, Helm and other clients",
         },
-        Files { tr: "senaryo ya da bildirimler; verilmezse boş bir küme", en: "Scenario or manifests; default: an empty cluster" },
-        Speed { tr: "sanal saat gerçek zamanın kaç katı hızla aksın", en: "Speed of the virtual clock, as a multiple of real time" },
+        Files { tr: "senaryo ya da bildirim dosyaları; verilmezse boş bir küme", en: "Scenario or manifests; default: an empty cluster" },
+        Speed { tr: "sanal saatin hızı (gerçek zamanın katı olarak)", en: "Speed of the virtual clock, as a multiple of real time" },
         Paused { tr: "saati duraklatılmış olarak başlatır", en: "Start with the clock paused" },
-        Port { tr: "127.0.0.1 üzerindeki port; 0 (varsayılan) boş bir port seçer", en: "Port on 127.0.0.1; 0, the default, picks a free one" },
-        KubeconfigToWrite { tr: "yazılacak kubeconfig; varsayılan: .prova/kubeconfig", en: "Kubeconfig to write; default: .prova/kubeconfig" },
-        Save { tr: "oturumu bu adla senaryo olarak kaydeder; varsayılan: .prova/serve-N.ron", en: "Save the session as this scenario; default: .prova/serve-N.ron" },
+        Port { tr: "127.0.0.1 üzerindeki port; 0 (öntanımlı) boş bir port seçer", en: "Port on 127.0.0.1; 0, the default, picks a free one" },
+        KubeconfigToWrite { tr: "yazılacak kubeconfig; öntanımlı: .prova/kubeconfig", en: "Kubeconfig to write; default: .prova/kubeconfig" },
+        Save { tr: "oturumu bu adla senaryo olarak kaydeder; öntanımlı: .prova/serve-N.ron", en: "Save the session as this scenario; default: .prova/serve-N.ron" },
         Json { tr: "hazır olunca adresi ve kubeconfig yolunu tek satır JSON olarak yazar", en: "When ready, print the address and the kubeconfig as one line of JSON" },
         Ready {
             tr: "Küme {server} adresinde hazır. Başka bir pencereye şunu yapıştırın:",
@@ -58,7 +58,7 @@ crate::texts! {
         ClockValue { tr: "süre, an, senaryo adımı ya da dosya", en: "Duration, point in time, scenario step or file" },
         ClockUsage { tr: "bu komut şöyle yazılır: prova clock {example}", en: "this command is written like this: prova clock {example}" },
         KubeconfigToRead {
-            tr: "sunucunun kubeconfig dosyası; varsayılan: $KUBECONFIG, sonra .prova/kubeconfig",
+            tr: "sunucunun kubeconfig dosyası; öntanımlı: $KUBECONFIG, yoksa .prova/kubeconfig",
             en: "The server's kubeconfig; default: $KUBECONFIG, then .prova/kubeconfig",
         },
         NoKubeconfig {
@@ -76,29 +76,29 @@ crate::texts! {
         BadDuration { tr: "`{word}` bir süre değil; örnek: 30s, 2m30s", en: "`{word}` is not a duration; example: 30s, 2m30s" },
         NoComment { tr: "adımda yorum bulunamaz", en: "a step cannot contain a comment" },
         IsPaused { tr: "{now} · duraklatıldı", en: "{now} · paused" },
-        Plays { tr: "{now} · akıyor, hız: {speed}", en: "{now} · playing at speed {speed}" },
-        InThePast { tr: "geçmişte; oynatılan en ileri an: {furthest}", en: "in the past; simulated up to {furthest}" },
+        Plays { tr: "{now} · oynatılıyor, hız: {speed}", en: "{now} · playing at speed {speed}" },
+        InThePast { tr: "geçmiş bir anda; ulaşılan en ileri an: {furthest}", en: "in the past; simulated up to {furthest}" },
         KubectlAbout {
             tr: "Yerleşik kubectl'i bir koşunun istenen anında çalıştırır",
             en: "Run the built-in kubectl at any moment of a run",
         },
         KubectlArgs { tr: "kubectl'in argümanları; -- işaretinden sonra yazılır", en: "Arguments of kubectl, after --" },
-        KubectlLimit { tr: "komutun bekleyebileceği en uzun sanal süre; varsayılan: 15m", en: "Longest virtual time that the command may wait; default: 15m" },
+        KubectlLimit { tr: "komutun bekleyebileceği en uzun sanal süre; öntanımlı: 15m", en: "Longest virtual time that the command may wait; default: 15m" },
         KubectlUsage {
             tr: "kubectl'in argümanları -- işaretinden sonra yazılır: prova kubectl first-pod -- get pods",
             en: "the arguments of kubectl come after --: prova kubectl first-pod -- get pods",
         },
         Resume {
-            tr: "kaydedilmiş bir oturumu sonundan sürdürür; dosya verilmezse .prova içindeki en yenisini",
+            tr: "kaydedilmiş oturumu kaldığı yerden sürdürür; dosya verilmezse .prova içindeki en yenisini açar",
             en: "Continue a saved session at its end; without a file, the newest in .prova",
         },
-        Resumed { tr: "{file} oturumu {now} anından sürüyor", en: "continuing {file} at {now}" },
+        Resumed { tr: "{file} oturumu {now} anından devam ediyor", en: "continuing {file} at {now}" },
         NoSession {
             tr: ".prova içinde kaydedilmiş oturum yok; dosyayı belirtin: prova serve --resume oturum.ron",
             en: "there is no saved session in .prova; name its file: prova serve --resume session.ron",
         },
         ResumeUsage {
-            tr: "--resume tek bir oturum dosyası (.ron) alır; bildirimleri sunucu başladıktan sonra kubectl ile uygulayın",
+            tr: "--resume tek bir oturum dosyası (.ron) alır; bildirim dosyalarını sunucu başladıktan sonra kubectl ile uygulayın",
             en: "--resume takes one session file (.ron); apply manifests with kubectl once the server runs",
         },
         NotWritten {
@@ -109,9 +109,9 @@ crate::texts! {
             tr: "bir vakada küme yalnızca kubectl ile değiştirilebilir; örnek: prova clock do 'kubectl(\"get pods\")'",
             en: "in an incident only kubectl may change the cluster; example: prova clock do 'kubectl(\"get pods\")'",
         },
-        CommandTimedOut { tr: "kubectl {limit} sanal süre sonunda hâlâ bekliyordu", en: "kubectl was still waiting after {limit} of virtual time" },
+        CommandTimedOut { tr: "{limit} sanal süre geçti, kubectl hâlâ bekliyordu", en: "kubectl was still waiting after {limit} of virtual time" },
         StillWaits {
-            tr: "kubectl {limit} sanal süre sonunda hâlâ bekliyordu; süreyi --limit ile değiştirebilirsiniz",
+            tr: "{limit} sanal süre geçti, kubectl hâlâ bekliyordu; süreyi --limit ile değiştirebilirsiniz",
             en: "kubectl was still waiting after {limit} of virtual time; --limit changes that",
         },
     }

@@ -16,7 +16,7 @@ crate::texts! {
         Kind { tr: "TÜR", en: "KIND" },
         Source { tr: "KAYNAK", en: "SOURCE" },
         Also { tr: "öteki adı: {names}", en: "also: {names}" },
-        NotSimulated { tr: "Gerçekte olan, ama benzetilmeyenler:", en: "Real, but not simulated:" },
+        NotSimulated { tr: "Gerçekte olup benzetilmeyenler:", en: "Real, but not simulated:" },
         Summary {
             tr: "Benzetilen ayar: {count} (Prova'ya özgü: {own}). Öntanımlı değerler Kubernetes {version} içindir.",
             en: "Simulated settings: {count} (Prova's own: {own}). Defaults are those of Kubernetes {version}.",

@@ -21,12 +21,12 @@ crate::texts! {
             en: "shard {shard} is already finished, skipped: {file}",
         },
         ShownByMerge {
-            tr: "sonucu görmek için bütün parçalar bitince: prova {verb} --merge {shell_folder}{options}",
+            tr: "bütün parçalar bitince sonucu görmek için: prova {verb} --merge {shell_folder}{options}",
             en: "for the result, when all shards are finished: prova {verb} --merge {shell_folder}{options}",
         },
         Unwritable { tr: "{file} yazılamadı: {why}", en: "cannot write {file}: {why}" },
         NoJob {
-            tr: "{file} kullanılamıyor: {why}\n  --out ile verdiğiniz klasörü belirtin; parçalardan herhangi birini yeniden çalıştırmak bu dosyayı yeniden yazar",
+            tr: "{file} kullanılamıyor: {why}\n  --out ile verdiğiniz klasörü belirtin; herhangi bir parçayı yeniden çalıştırırsanız bu dosya yeniden yazılır",
             en: "cannot use {file}: {why}\n  name the folder that you gave to --out; running any shard again writes this file",
         },
         OtherJob {
@@ -42,11 +42,11 @@ crate::texts! {
             en: "the results in {folder} are from Prova {found}; the same seed may give another result in this version\n  run any missing shards with that version",
         },
         MergeWithOtherBuild {
-            tr: "{folder} klasörünü Prova {found} yazmış, bu ise {wanted}\n  o sürümle birleştirin ya da parçaları yeni bir klasöre yeniden oynatın",
+            tr: "{folder} klasörünü Prova {found} yazmış; sizdeki sürüm {wanted}\n  o sürümle birleştirin ya da parçaları yeni bir klasörde yeniden üretin",
             en: "{folder} was written by Prova {found}, and this is {wanted}\n  merge with that version, or run the shards again into a new folder",
         },
         OtherBuild {
-            tr: "Prova {wanted} değil, {found} yazmış",
+            tr: "Prova {wanted} ile değil, {found} ile yazılmış",
             en: "it was written by Prova {found}, not {wanted}",
         },
         OtherOptions {
@@ -67,7 +67,7 @@ crate::texts! {
             en: "shard {shard}: {why}\n    {command} --shard {shard} --out {shell_folder}",
         },
         More {
-            tr: "{count} parça daha var; aynı komutu onların sırasıyla çalıştırın",
+            tr: "{count} parça daha var; aynı komutu her birinin numarasıyla çalıştırın",
             en: "and {count} more; run the same command with each index",
         },
         Missing { tr: "dosyası yok", en: "the file is missing" },

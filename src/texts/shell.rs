@@ -4,10 +4,10 @@ crate::texts! {
     /// Help, refusals and notes of the workstation.
     #[non_exhaustive]
     pub enum ShellText {
-        About { tr: "Benzetilen bir kümenin yanında kabuk açar", en: "Open a shell beside a simulated cluster" },
-        LimitHelp { tr: "betikteki bir satırın en çok bekleyeceği sanal süre", en: "How long one line of a script may wait, in virtual time" },
+        About { tr: "Benzetilen bir kümeye bağlı bir kabuk açar", en: "Open a shell beside a simulated cluster" },
+        LimitHelp { tr: "betikteki bir satırın bekleyebileceği en uzun sanal süre", en: "How long one line of a script may wait, in virtual time" },
         SaveHelp { tr: "oturumu bu senaryo dosyasına kaydeder", en: "Save the session as this scenario file" },
-        AtHelp { tr: "başlanacak an, sanal saatte; yoksa kümenin hazır olduğu an", en: "Virtual time to start at; default: when the cluster is ready" },
+        AtHelp { tr: "başlanacak sanal an; verilmezse kümenin hazır olduğu an", en: "Virtual time to start at; default: when the cluster is ready" },
         ResumeHelp { tr: "kaydedilmiş oturumu kaldığı yerden sürdürür", en: "Continue a saved session where it ended" },
         Welcome {
             tr: "Küme hazır. Deneyin: kubectl get nodes · komutlar: help · çıkış: exit",
@@ -20,7 +20,7 @@ crate::texts! {
         Usage { tr: "kullanım: {example}", en: "usage: {example}" },
         NotSimulated { tr: "`{what}` benzetilmiyor. {advice}", en: "`{what}` is not simulated. {advice}" },
         UseHelp { tr: "Buradaki komutlar için: help", en: "For the commands here, type: help" },
-        UseCommonOptions { tr: "Yalnızca yaygın seçenekler var; onsuz deneyin.", en: "Only the common options are; try without it." },
+        UseCommonOptions { tr: "Yalnızca yaygın seçenekler var; bunu çıkarıp deneyin.", en: "Only the common options are; try without it." },
         UseWorkingFolder { tr: "Dosyalarınız ~ ve /tmp altındadır.", en: "Your files are in ~ and /tmp." },
         UseClusterAddress {
             tr: "Yalnızca kümedeki bilinen sunucular yanıt verir; adresler için: kubectl get nodes,svc,ing -o wide",
@@ -42,37 +42,37 @@ crate::texts! {
         },
         UseKubectl { tr: "Başına kubectl yazın.", en: "Write kubectl before it." },
         NoUrl {
-            tr: "Buradan internete çıkılmaz; dosyayı indirip -f ile adını verin.",
+            tr: "İnternet erişimi yok; dosyayı indirip adını -f ile verin.",
             en: "There is no internet here; download the file and give -f its name.",
         },
         UseHead { tr: "cat, head, tail ya da grep kullanın.", en: "Use cat, head, tail or grep." },
         NotBuiltIn {
-            tr: "{what} yerleşik kubectl'de yok.\nGerçek kubectl'i bağlamak için: prova serve (panoda :serve)",
+            tr: "{what} yerleşik kubectl'de yok.\nGerçek kubectl'i bağlamak için: prova serve (panelde :serve)",
             en: "{what} is not built in.\nTo connect a real kubectl: prova serve (in the dashboard, :serve)",
         },
         NotBuiltInIncident {
-            tr: "{what} yerleşik kubectl'de yok.\nGerçek kubectl için prova learn komutuna --serve ekleyin (panoda :serve)",
+            tr: "{what} yerleşik kubectl'de yok.\nGerçek kubectl için prova learn komutuna --serve ekleyin (panelde :serve)",
             en: "{what} is not built in.\nFor a real kubectl, add --serve to prova learn (in the dashboard, :serve)",
         },
         NoEditor { tr: "burada düzenleyici açılamaz; şöyle yazın: cat > DOSYA <<EOF", en: "no editor can open here; write it with: cat > FILE <<EOF" },
         NotText { tr: "UTF-8 metin dosyası değil", en: "not a UTF-8 text file" },
-        NoRewind { tr: "Panoda zaman şöyle geri alınır: :goto 30s", en: "In the dashboard, go back in time with :goto 30s" },
+        NoRewind { tr: "Panelde zaman şöyle geri alınır: :goto 30s", en: "In the dashboard, go back in time with :goto 30s" },
         NoRewindInIncident {
             tr: "Vakada zaman geri alınamaz.\nBaştan başlamak için prova learn komutuna --reset ekleyin.",
             en: "An incident cannot be rewound; to start again, add --reset to prova learn.",
         },
         NoSession {
-            tr: "Panoda oturum :save ile kaydedilir; vakalar kendiliğinden kaydedilir.",
+            tr: "Panelde oturum :save ile kaydedilir; vakalar kendiliğinden kaydedilir.",
             en: "In the dashboard, :save saves the session; an incident saves itself.",
         },
         StillWaits {
-            tr: "komut {limit} sanal süre sonunda hâlâ bekliyordu; süresini şöyle sınırlayın: timeout 30 KOMUT (prova shell'de --limit daha uzun bekletir)",
+            tr: "{limit} sanal süre geçti, komut hâlâ bekliyordu; süresini şöyle sınırlayın: timeout 30 KOMUT (prova shell'de --limit ile daha uzun beklenebilir)",
             en: "the command was still waiting after {limit} of virtual time; bound it with: timeout 30 COMMAND (in prova shell, --limit allows longer)",
         },
         Rewound { tr: "Saat geri alındı: {at}", en: "The clock is back at {at}" },
         Saved { tr: "{file} kaydedildi.", en: "{file} is saved." },
         Exists { tr: "diskte bu adla bir dosya var; üzerine yazmak için: save -f", en: "the file exists on the disk; to replace it: save -f" },
-        LeavesFolder { tr: "yol klasörün dışına çıkıyor ya da sembolik bağ içeriyor", en: "the path leaves the folder or contains a symbolic link" },
+        LeavesFolder { tr: "yol klasörün dışına çıkıyor ya da sembolik bağlantı içeriyor", en: "the path leaves the folder or contains a symbolic link" },
         Unreadable { tr: "{file} okunamıyor: {why}", en: "{file} cannot be read: {why}" },
         NotWritten { tr: "{file} yalnızca bu oturumda kalıyor: {why}", en: "{file} stays in this session only: {why}" },
         Unsaved {

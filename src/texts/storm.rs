@@ -8,14 +8,14 @@ crate::texts! {
             en: "Inject random faults into random clusters; shrink a violation and write it as a scenario",
         },
         KindHelp { tr: "fırtınanın türü", en: "The kind of storm" },
-        RunsHelp { tr: "koşu sayısı; yoksa 100", en: "Number of runs; default: 100" },
-        SeedHelp { tr: "ilk koşunun tohumu; yoksa 1", en: "The seed of the first run; default: 1" },
+        RunsHelp { tr: "koşu sayısı; öntanımlı: 100", en: "Number of runs; default: 100" },
+        SeedHelp { tr: "ilk koşunun tohumu; öntanımlı: 1", en: "The seed of the first run; default: 1" },
         TimeHelp {
             tr: "her koşudaki arıza evresinin süresi (sanal zaman)",
             en: "Length of the fault phase of each run, in virtual time",
         },
         OutHelp {
-            tr: "senaryonun ya da parçanın yazılacağı klasör; --shard ile zorunlu, yoksa bulunduğunuz klasör",
+            tr: "senaryonun ya da parçanın yazılacağı klasör; --shard ile zorunlu; öntanımlı: bulunduğunuz klasör",
             en: "The folder for the scenario or the shard; required with --shard, else the current one by default",
         },
         NoKind {
@@ -23,7 +23,7 @@ crate::texts! {
             en: "name the kind of storm: {names}; for example `prova storm etcd`",
         },
         BadKind {
-            tr: "`{word}` diye bir fırtına türü yok; olanlar: {names}",
+            tr: "`{word}` diye bir fırtına türü yok; türler: {names}",
             en: "there is no storm called `{word}`; the kinds are: {names}",
         },
         BadRuns {
@@ -35,7 +35,7 @@ crate::texts! {
             en: "a storm cannot last `{word}`; give a duration from 1s to {most}: `--time 60s`",
         },
         TwoBugs {
-            tr: "etcd'nin kusurları birer birer açılır; `{first}` ve `{second}` için ayrı fırtınalar çalıştırın",
+            tr: "aynı anda tek bir etcd kusuru açılabilir; `{first}` ve `{second}` için ayrı fırtınalar çalıştırın",
             en: "only one bug of etcd can be on; run one storm for `{first}` and one for `{second}`",
         },
         BugOfKubernetes {
@@ -63,13 +63,13 @@ crate::texts! {
             tr: "fırtına: {kind} · tohum {first}..{last} · koşu başına {time}",
             en: "storm: {kind} · seeds {first}..{last} · {time} each",
         },
-        Bugs { tr: "açık kusur: {names}", en: "injected bugs: {names}" },
+        Bugs { tr: "etkin kusur: {names}", en: "injected bugs: {names}" },
         Totals {
             tr: "koşu: {runs} · arıza: {faults} · sanal süre: {seconds} s",
             en: "runs: {runs} · faults: {faults} · virtual time: {seconds} s",
         },
         Excused {
-            tr: "eski bir diskin ya da yanlış bir saatin özellik bozduğu koşular (ihlal sayılmaz): {runs}",
+            tr: "eski disk ya da yanlış saat yüzünden bir özelliğin bozulduğu koşular (ihlal sayılmaz): {runs}",
             en: "runs in which an old disk or a wrong clock broke a property (no violation): {runs}",
         },
         Reached {
@@ -96,12 +96,12 @@ crate::texts! {
     /// Titles and comments of a generated scenario file.
     pub enum StormScenarioText {
         Header {
-            tr: "`{command}` buldu ve küçülttü (adım: {before} → {after}).",
+            tr: "`{command}` ile bulundu ve küçültüldü (adım: {before} → {after}).",
             en: "Found and shrunk by `{command}` (steps: {before} → {after}).",
         },
         Title { tr: "Fırtınanın bulduğu ihlal: {property}", en: "A storm's violation of {property}" },
         Notes {
-            tr: "{property} özelliği {at} anında ihlal edilir. Görülen: {seen}",
+            tr: "{property} özelliği {at} anında ihlal edilir. Gözlenen: {seen}",
             en: "The property {property} is violated at {at}. Seen: {seen}",
         },
         Bug { tr: "bilerek açılan kusur", en: "the injected bug" },

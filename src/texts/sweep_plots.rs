@@ -3,7 +3,7 @@
 crate::texts! {
     pub enum SweepPlotText {
         VaryHelp {
-            tr: "Bütün tohumları bu ayarla ayrı bir seri olarak oynatır; karşılaştırmak için yineleyin",
+            tr: "Bütün tohumları bu ayarla ayrı bir seri olarak oynatır; karşılaştırmak için birden çok kez verin",
             en: "Run all seeds with this setting, as a series of its own; repeat it to compare",
         },
         PlotHelp {

@@ -88,7 +88,7 @@ fn repair_recovers_records_around_a_corrupt_one() {
         format!("{FIRST}: bitti · kenara konan dosyadan: {PROGRESS}.bozuk"),
         format!("{SECOND}: denendi"),
         format!("{THIRD}: atlandı"),
-        "geri yüklenen kayıt: 3, zaten yerinde olan: 0".to_owned(),
+        "geri yüklenen kayıt: 3, zaten var olan: 0".to_owned(),
     ] {
         assert!(stdout.contains(&expected), "{expected} in {stdout}");
     }
@@ -163,7 +163,7 @@ fn repair_restores_the_furthest_progress_per_exercise_from_backups() {
         format!("{FIRST}: bitti · kenara konan dosyadan: {aside_two}\n"),
         format!("{SECOND}: bitti · kenara konan dosyadan: {aside}\n"),
         format!("{THIRD}: denendi · kenara konan dosyadan: {aside}\n"),
-        "geri yüklenen kayıt: 3, zaten yerinde olan: 0".to_owned(),
+        "geri yüklenen kayıt: 3, zaten var olan: 0".to_owned(),
     ] {
         assert!(stdout.contains(&expected), "{expected} in {stdout}");
     }
@@ -217,7 +217,7 @@ fn repair_rebuilds_progress_from_workspace_files() {
         &progress_text(&[(incorrect, ExerciseState::Done, 4), (torn, ExerciseState::Skipped, 0)]),
     );
     let (_, stdout, _) = run_learn(&["--repair"], &dir, "");
-    assert!(stdout.contains("geri yüklenen kayıt: 1, zaten yerinde olan: 2"), "{stdout}");
+    assert!(stdout.contains("geri yüklenen kayıt: 1, zaten var olan: 2"), "{stdout}");
     assert_eq!(read_progress(&dir).state(incorrect), ExerciseState::Done);
     assert_eq!(read_progress(&dir).state(torn), ExerciseState::Skipped);
 }
@@ -296,7 +296,7 @@ fn reset_requires_confirmation_and_keeps_a_backup() {
     let answer = "(fark_edilme: 1)";
     write_file(&dir, &file, answer);
     let (_, stdout, _) = run_learn(&["14-a", "--line"], &dir, "r\nt\nr\nx\nr\n\n");
-    assert_eq!(stdout.matches("başlangıca dönsün mü?").count(), 3, "{stdout}");
+    assert_eq!(stdout.matches("ilk hâline dönsün mü?").count(), 3, "{stdout}");
     assert_eq!(read(&dir, &file), answer, "another line in between leaves it");
     let (_, stdout, _) = run_learn(&["14-a", "--line", "--lang", "en"], &dir, "reset\nBAŞTAN\nr\n");
     assert_eq!(stdout.matches("r again to confirm").count(), 2, "{stdout}");

@@ -30,7 +30,7 @@ pub enum ExamError {
 crate::texts! {
     pub enum ExamErrorText {
         MistypedCode {
-            tr: "kod yanlış yazılmış; dörder karakterlik altı grubun hepsini denetleyin",
+            tr: "kod yanlış yazılmış; dörder karakterlik altı grubun hepsini kontrol edin",
             en: "the code is mistyped; check all six groups of four characters",
         },
         NewerRelease {
@@ -41,7 +41,7 @@ crate::texts! {
             tr: "bu sınav başka arıza nedenleriyle hazırlanmış; Prova'yı güncelleyin ya da öğretmenin klasörünü --course ile verin",
             en: "this exam was made with other causes; update Prova, or give the teacher's folder with --course",
         },
-        NotAnExamFile { tr: "sınav dosyası değil ya da eksik kopyalanmış", en: "not an exam file, or an incomplete copy of one" },
+        NotAnExamFile { tr: "bu bir sınav dosyası değil ya da eksik kopyalanmış", en: "not an exam file, or an incomplete copy of one" },
         Edited { tr: "dosya Prova dışında değiştirilmiş", en: "the file was changed outside Prova" },
         TimeIsUp {
             tr: "Süre doldu. O ana dek yaptıklarınız kaydedildi; yeni değişiklikler sayılmaz.",
@@ -50,7 +50,7 @@ crate::texts! {
         NoSuchPart { tr: "1 ile {count} arasında bir soru numarası verin", en: "give a part number from 1 to {count}" },
         UnknownTopic { tr: "`{topic}` diye bir konu yok; konular: {known}", en: "there is no topic `{topic}`; the topics are: {known}" },
         OutOfRange {
-            tr: "bir sınavda düzey 1-3, soru sayısı 1-15, süre 1-1000 dakika olabilir; konular ilk 32 konudan seçilir",
+            tr: "sınavın düzeyi 1-3, soru sayısı 1-15, süresi 1-1000 dakika olmalı; yalnızca ilk 32 konu seçilebilir",
             en: "an exam has a level of 1-3, 1-15 parts and 1-1000 minutes, and its topics are among the first 32",
         },
     }

@@ -15,27 +15,27 @@ crate::texts! {
         Interchangeable { tr: "{other}. komutla aynı işi görüyor; biri yeterdi", en: "does the same as command {other}; either would do" },
         Harmless { tr: "zararsız; sonucu değiştirmedi", en: "harmless; it did not change the result" },
         Harmful { tr: "zararlı", en: "harmful" },
-        Unknown { tr: "belirlenemiyor; o olmayınca sonraki komutlar başka podlara denk geliyor", en: "cannot tell; without it, later commands mean other pods" },
+        Unknown { tr: "belirsiz; bu komut çıkarılınca sonrakiler başka podları etkiliyor", en: "cannot tell; without it, later commands mean other pods" },
     }
 }
 
 crate::texts! {
     pub enum ReviewText {
         Title { tr: "Komutlarınızın değerlendirmesi", en: "Review of your commands" },
-        Method { tr: "Vaka, her komut sırayla çıkarılarak yeniden oynatıldı.", en: "The incident was replayed without each command in turn." },
+        Method { tr: "Vaka, her seferinde bir komut çıkarılarak yeniden oynatıldı.", en: "The incident was replayed without each command in turn." },
         Coarse { tr: "Kayıt uzun olduğu için komutlar gruplar hâlinde değerlendirildi.", en: "The journal is long, so its commands were reviewed in groups." },
         Unsolved { tr: "Vaka çözülmediği için zararsız görünen bir komut da onarımın bir adımı olabilir.", en: "The incident is not solved, so a harmless command may still be a step towards the repair." },
         Cost { tr: "{count} isteğin kaybına yol açtı", en: "lost requests: {count}" },
         FailsCheck { tr: "bir koşulu bozuyor", en: "it breaks a requirement" },
         More { tr: "ve {count} komut daha", en: "and {count} more" },
-        Chart { tr: "Kaybolan istekler, {from} ile {until} arasında", en: "Lost requests from {from} to {until}" },
+        Chart { tr: "{from} ile {until} arasında kaybolan istekler", en: "Lost requests from {from} to {until}" },
         Nothing { tr: "onarımsız", en: "no repair" },
         Repair { tr: "bu onarım", en: "this repair" },
         Reference { tr: "örnek çözüm", en: "reference" },
-        RetryAtPrompt { tr: "Bir komuttan öncesine dönüp yeniden denemek için: yeniden N", en: "To try again from just before a command: retry N" },
-        RetryInPanel { tr: "Bir komuttan öncesine dönüp yeniden denemek için onu ok tuşlarıyla seçip Enter'a basın.", en: "To try again from just before a command, select it with the arrow keys and press Enter." },
+        RetryAtPrompt { tr: "Bir komutun öncesine dönüp yeniden denemek için: yeniden N", en: "To try again from just before a command: retry N" },
+        RetryInPanel { tr: "Bir komutun öncesine dönüp yeniden denemek için onu ok tuşlarıyla seçip Enter'a basın.", en: "To try again from just before a command, select it with the arrow keys and press Enter." },
         RetryKey { tr: "yeniden dene", en: "try again" },
-        RetryInShell { tr: "Bir komuttan öncesine dönüp yeniden denemek için: prova learn {id} --retry N", en: "To try again from just before a command: prova learn {id} --retry N" },
+        RetryInShell { tr: "Bir komutun öncesine dönüp yeniden denemek için: prova learn {id} --retry N", en: "To try again from just before a command: prova learn {id} --retry N" },
         RetryHelp { tr: "vakayı, değerlendirmedeki bu komuttan hemen önceki hâline döndürür", en: "Take an incident back to just before this command of its review" },
         Retried { tr: "Küme {number}. komuttan önceki hâline döndü. Önceki kaydınız: {file}", en: "The cluster is as it was before command {number}. Your earlier journal is kept in {file}" },
         NoSuchCommand { tr: "bu numarada bir komut yok; kümeyi değiştiren {count} komutunuz var", en: "there is no such command; {count} of yours changed the cluster" },

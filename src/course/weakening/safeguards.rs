@@ -13,14 +13,14 @@ crate::texts! {
     /// What was weakened, worded as its consequence.
     pub enum Weakening {
         Probe { tr: "bir yoklama kaldırılmış ya da gevşetilmiş; bozulan bir pod fark edilmeyebilir", en: "a probe is gone or looser, so a broken pod may go unnoticed" },
-        Limit { tr: "bir kaynak sınırı ya da isteği gevşetilmiş; podlar birbirinin payını tüketebilir", en: "a limit or a request is looser, so pods may take each other's resources" },
-        Policy { tr: "bir kural kaldırılmış ya da gevşetilmiş; önlediği şey artık olabilir", en: "a policy is gone or looser, so what it prevented can now happen" },
+        Limit { tr: "bir kaynak sınırı ya da talebi gevşetilmiş; podlar birbirinin payını tüketebilir", en: "a limit or a request is looser, so pods may take each other's resources" },
+        Policy { tr: "bir politika kaldırılmış ya da gevşetilmiş; önlediği durum artık yaşanabilir", en: "a policy is gone or looser, so what it prevented can now happen" },
         Right { tr: "bir kimlik ya da yetki değişmiş; programların yapabildikleri artık aynı değil", en: "an identity or a permission has changed, and with it what programs may do" },
         Budget { tr: "bir kesinti sınırı gevşetilmiş; aynı anda daha çok pod hizmet dışı kalabilir", en: "a disruption limit is looser, so more pods may be down at once" },
         Security { tr: "bir güvenlik ayarı gevşetilmiş; bir saldırgan daha fazlasına erişebilir", en: "a security setting is looser, so an attacker could reach more" },
         Secret { tr: "gizli bir değer Secret dışında, açık metin olarak duruyor", en: "a secret value stands outside a Secret, as plain text" },
         Program { tr: "uygulamanın bir parçası kaldırılmış ya da yerine başka bir program konmuş", en: "a part of the application is gone, or another program stands in for it" },
-        Replicas { tr: "daha az kopya çalışıyor; bir arızada geriye daha az yedek kalır", en: "fewer replicas run, so less is left when one fails" },
+        Replicas { tr: "daha az kopya çalışıyor; biri bozulursa yükü taşıyacak daha az pod kalır", en: "fewer replicas run, so less is left when one fails" },
         Data { tr: "program, verisine artık eskisi gibi erişemiyor", en: "a program can no longer use its data as before" },
     }
 }

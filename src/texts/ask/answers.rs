@@ -3,18 +3,18 @@
 crate::texts! {
     /// The summary that follows "Yes" or "No".
     pub enum AnswerSummaryText {
-        AllServe { tr: "Her iş yükünün hep hazır bir podu kalıyor.", en: "Every workload keeps a ready pod." },
+        AllServe { tr: "Her iş yükünün en az bir podu hep hazır kalıyor.", en: "Every workload keeps a ready pod." },
         StayUnderReplicated {
             tr: "{count} iş yükü eksik kopyayla çalışıyor: {names}.",
             en: "{count} workload(s) (stays|stay) short of replicas: {names}.",
         },
         GoDown { tr: "{count} iş yükü duruyor: {names}.", en: "{count} workload(s) (goes|go) down: {names}." },
         LoseEndpoints {
-            tr: "{count} Service bütün uç noktalarını kaybediyor: {names}.",
+            tr: "{count} servisin hiç ucu kalmıyor: {names}.",
             en: "{count} Service(s) (loses|lose) all endpoints: {names}.",
         },
         BelowBudgets {
-            tr: "{count} bütçenin alt sınırı karşılanmıyor: {names}.",
+            tr: "{count} kesinti bütçesinin altına iniliyor: {names}.",
             en: "The minimum of {count} budget(s) is not met: {names}.",
         },
         ComeBack {
@@ -46,7 +46,7 @@ crate::texts! {
             en: "It takes {time}, and no budget blocks it.",
         },
         ReplicasMissing {
-            tr: "Ancak sonunda kopyalar eksik kalıyor: {names}.",
+            tr: "Ancak sonunda şunların kopyaları eksik: {names}.",
             en: "But replicas are missing at the end: {names}.",
         },
         TemporarilyDown {
@@ -54,23 +54,23 @@ crate::texts! {
             en: "Meanwhile, {count} workload(s) (is|are) down for a while: {names}.",
         },
         Removable {
-            tr: "{all} düğümden {count} tanesi birlikte çıkarılabilir: {names}.",
+            tr: "{all} düğümden {count:possessive} aynı anda çıkarılabilir: {names}.",
             en: "{count} of {all} nodes can be removed: {names}.",
         },
         NoneRemovable {
-            tr: "Bütün düğümler gerekli; en uygun aday {node}.",
+            tr: "Bütün düğümler gerekli; çıkarmaya en uygunu {node}.",
             en: "Every node is needed; the best candidate is {node}.",
         },
         RolledOut { tr: "Güncelleme {time} içinde bitiyor.", en: "It finishes in {time}." },
         NotRolledOut { tr: "Güncelleme bitmiyor.", en: "It does not finish." },
         NoneLost { tr: "{all} isteğin hiçbiri kaybolmuyor.", en: "None of {all} requests is lost." },
-        Lost { tr: "{all} istekten {count} tanesi kayboluyor.", en: "Of {all} requests, {count} (is|are) lost." },
+        Lost { tr: "{all} istekten {count:possessive} kayboluyor.", en: "Of {all} requests, {count} (is|are) lost." },
         FailAnyway {
             tr: "İstekler güncelleme olmadan da başarısız oluyor.",
             en: "Requests fail even without it.",
         },
         NoService {
-            tr: "Podlarına götüren bir Service portu olmadığı için istek gönderilmedi.",
+            tr: "Podlarına yönlenen bir servis portu olmadığı için istek gönderilmedi.",
             en: "No Service port leads to its pods, so no requests were sent.",
         },
         Overloaded {
@@ -82,29 +82,29 @@ crate::texts! {
             en: "Its {ready} pod(s) (is|are) enough, each at {load}% of its target.",
         },
         Scaled {
-            tr: "Pod sayısı artıyor ({before} → {ready}) ve {time} sonra yetiyor. O zamana kadar pod başına yük en çok %{load} (hedef: %100).",
+            tr: "Pod sayısı artıyor ({before} → {ready}) ve {time} sonra yeterli oluyor. O zamana kadar pod başına yük en çok %{load} (hedef: %100).",
             en: "It grows from {before} to {ready} pods, and has enough after {time}. Until then the pods are at up to {load}% of their target.",
         },
         OthersDisplaced { tr: "Ancak başka iş yükleri yerinden oluyor.", en: "But other workloads are displaced." },
         Placed { tr: "Bütün podlar yerleşiyor ve hazır oluyor.", en: "All pods are scheduled and start." },
         NoWorkloads {
-            tr: "Nesneler kabul ediliyor; benzetilen hiçbir pod oluşturmuyorlar.",
+            tr: "Nesneler kabul ediliyor, ama benzetimde hiç pod oluşmuyor.",
             en: "The objects are accepted, and create no simulated pod.",
         },
-        Refused { tr: "API sunucusu manifestleri reddediyor.", en: "The API server refuses it." },
-        NotPlaced { tr: "Bazı podları başlayamayanlar: {names}.", en: "Not all pods of {names} come up." },
+        Refused { tr: "API sunucusu bildirim dosyalarını reddediyor.", en: "The API server refuses it." },
+        NotPlaced { tr: "Şunların bazı podları başlamıyor: {names}.", en: "Not all pods of {names} come up." },
         Displaces {
-            tr: "Kendi podları yerleşiyor, ama şunlar eksik kalıyor: {names}.",
+            tr: "Kendi podları yerleşiyor, ama şunlara yer kalmıyor: {names}.",
             en: "Its pods are scheduled, but leave too little room for {names}.",
         },
-        Preempts { tr: "Yer açmak için podları çıkarılanlar: {names}.", en: "It preempts pods of {names}." },
+        Preempts { tr: "Şunların podları yerinden ediliyor: {names}.", en: "It preempts pods of {names}." },
     }
 }
 
 crate::texts! {
     /// Descriptions of failures and their causes.
     pub enum ProblemText {
-        NoReadyPod { tr: "hazır podsuz kalıyor", en: "has no ready pod" },
+        NoReadyPod { tr: "hazır podu kalmıyor", en: "has no ready pod" },
         OnlyPod {
             tr: "hazır olan tek podu {nodes} üzerinde",
             en: "its only ready pod runs on {nodes}",
@@ -114,17 +114,17 @@ crate::texts! {
             en: "all its {count} ready pods run on {nodes}",
         },
         PreemptedByLost {
-            tr: "zamanlayıcı, kaybedilen daha öncelikli podlara yer açmak için şunları çıkarıyor: {pods}",
+            tr: "zamanlayıcı, kaybedilen daha öncelikli podların yerine yenilerini koymak için şunları çıkarıyor: {pods}",
             en: "the scheduler preempts {pods} to replace lost pods of a higher priority",
         },
         PreemptedByNew {
-            tr: "{strategy} güncellemesinin daha öncelikli podları, {count} podunu yerinden ediyor",
+            tr: "{count} podu, yerini {strategy} güncellemesinin daha öncelikli podlarına bırakıyor",
             en: "its {count} pod(s) (is|are) preempted by the new pods of the {strategy}",
         },
         ControlPlane { tr: "kontrol düzlemi", en: "the control plane" },
         Stops { tr: "duruyor", en: "stops" },
         ControlPlaneLost {
-            tr: "{all} kontrol düzlemi düğümünden {count} tanesi gidiyor; etcd çoğunluğu kalmıyor",
+            tr: "{all} kontrol düzlemi düğümünden {count:possessive} kaybediliyor; etcd çoğunluğu yitiriyor",
             en: "{count} of {all} control plane node(s) (is|are) lost, which leaves etcd without a quorum",
         },
         UntilNodeIsBack { tr: "düğüm geri gelene kadar hizmet dışı", en: "down until the node is back" },
@@ -140,14 +140,14 @@ crate::texts! {
             en: "{count} pod(s) (stays|stay) Pending ({why})",
         },
         NeedsLabels { tr: "podun istediği etiket: {labels}", en: "the pod needs {labels}" },
-        Spread { tr: "{key} üzerindeki yayılma kuralı DoNotSchedule", en: "its spread rule on {key} is DoNotSchedule" },
+        Spread { tr: "{key} için dağılım kuralı DoNotSchedule", en: "its spread rule on {key} is DoNotSchedule" },
         SpreadCountsLost {
-            tr: "{key} üzerindeki yayılma kuralı DoNotSchedule ve kaybedilen düğümler de hesaba katılıyor",
+            tr: "{key} için dağılım kuralı DoNotSchedule; kaybedilen düğümler de hesaba katılıyor",
             en: "its spread rule on {key} is DoNotSchedule, and the lost nodes still count",
         },
         Refused { tr: "yeni podları reddediliyor ({why})", en: "its new pods are refused ({why})" },
         NoController {
-            tr: "denetleyicisi olmayan bir podu kimse yeniden oluşturmaz",
+            tr: "denetleyicisi olmayan bir pod yeniden oluşturulmaz",
             en: "nothing recreates a pod that has no controller",
         },
         UnsimulatedController {
@@ -157,7 +157,7 @@ crate::texts! {
         Bound { tr: "podları kendi düğümlerine bağlı", en: "its pods are bound to their nodes" },
         NotReady { tr: "{pod} hazır değil ({why})", en: "{pod} is not ready ({why})" },
         StatefulSetWaits {
-            tr: "{pod}, {node} üzerinde Terminating durumunda kalıyor; StatefulSet böyle bir podun yerine yenisini açmaz",
+            tr: "{pod}, {node} üzerinde Terminating durumunda kalıyor; StatefulSet böyle bir podun yerine yenisini koymaz",
             en: "{pod} stays Terminating on {node}, and a StatefulSet does not replace such a pod",
         },
         NotEvicted {
@@ -170,7 +170,7 @@ crate::texts! {
             en: "has pods, but is not in the dump; taken to be off",
         },
         NodeUnschedulable {
-            tr: "yeni pod almıyor (cordon ya da kaynak baskısı)",
+            tr: "yeni pod almıyor (yerleşime kapalı ya da kaynağı az)",
             en: "takes no new pods (cordoned, or under pressure)",
         },
         UnhealthyInDump { tr: "Bu düğüm dökümde sağlıklı değildi", en: "This node was not healthy in the dump" },
@@ -180,24 +180,24 @@ crate::texts! {
             en: "cannot be drained: budget {budget} refuses the eviction for ever",
         },
         BudgetNumbers {
-            tr: "{all} poddan {healthy} tanesi sağlıklı, bütçe en az {needed} istiyor",
+            tr: "{all} poddan {healthy:possessive} sağlıklı; bütçe en az {needed} pod istiyor",
             en: "{healthy} of {all} pod(s) (is|are) healthy, and the budget needs {needed}",
         },
         BudgetNeverAllows {
-            tr: "bütün podlar sağlıklıyken bile hiçbirinin gitmesine izin vermiyor",
+            tr: "bütün podlar sağlıklıyken bile hiçbirinin tahliyesine izin vermiyor",
             en: "it lets no pod go even when all are healthy",
         },
         DrainFails { tr: "boşaltılamıyor: kubectl hata veriyor", en: "cannot be drained: kubectl gives up" },
         DrainHangs { tr: "boşaltılamıyor: komut bitmiyor", en: "cannot be drained: the command does not end" },
-        PodsStay { tr: "şu podlar düğümden gitmiyor: {pods}", en: "these pods do not go away: {pods}" },
+        PodsStay { tr: "şu podlar düğümde kalıyor: {pods}", en: "these pods do not go away: {pods}" },
         Moves { tr: "{count} pod: {from} → {to}", en: "{count} pod(s): {from} → {to}" },
-        RolloutStops { tr: "güncellemesini bitiremiyor", en: "does not finish its rollout" },
+        RolloutStops { tr: "güncellemesi tamamlanmıyor", en: "does not finish its rollout" },
         StrategyWaits {
             tr: "güncelleme stratejisi ({strategy}) bütün podları kendiliğinden yenilemiyor",
             en: "its update strategy ({strategy}) does not replace all pods by itself",
         },
         StrategyStopsAll {
-            tr: "{count} kopyayla {strategy} stratejisi, yeni bir pod hazır olmadan son eski podu durduruyor",
+            tr: "{count} kopya varken {strategy} stratejisi, yeni bir pod hazır olmadan son eski podu durduruyor",
             en: "with {count} replica(s), the strategy {strategy} stops the last old pod before a new one is ready",
         },
         LosesRequests { tr: "istek kaybediyor", en: "loses requests" },
@@ -210,7 +210,7 @@ crate::texts! {
             en: "without a readiness probe a new pod gets requests before it listens",
         },
         HookTooShort {
-            tr: "preStop kancası, kube-proxy podu kurallarından çıkarmadan bitiyor",
+            tr: "preStop kancası, kube-proxy podu kurallarından çıkarmadan önce bitiyor",
             en: "the preStop hook ends before kube-proxy has removed the pod from its rules",
         },
         LostBefore {
@@ -223,7 +223,7 @@ crate::texts! {
             en: "autoscaler {scaler} cannot see the load ({why})",
         },
         NoRequests {
-            tr: "bir konteynerin, ölçülen kaynak için isteği yok",
+            tr: "konteynerlerden birinde ölçülen kaynak için talep yok",
             en: "a container has no request for the measured resource",
         },
         AtMaximum {
@@ -235,18 +235,18 @@ crate::texts! {
             en: "autoscaler {scaler} asks for no more pods; see the CPU limit and `behavior.scaleUp`",
         },
         StopsAt {
-            tr: "{ready} podda kalıyor; gereken {needed}",
+            tr: "{needed} pod gerekirken {ready} podda kalıyor",
             en: "stops at {ready} of the {needed} pods that it needs",
         },
         ApplyRefused { tr: "uygulanamıyor", en: "is refused" },
         PlacedOf {
-            tr: "{wanted} podundan {placed} tanesini yerleştirebiliyor",
+            tr: "{wanted} podundan {placed:possessive} yerleşiyor",
             en: "gets {placed} of {wanted} pod(s) scheduled",
         },
         RunsOn { tr: "{count} pod: {nodes}", en: "{count} pod(s) on {nodes}" },
         HasRun { tr: "podları yerleşiyor, çalışıyor ve bitiyor", en: "its pods are scheduled, run and end" },
         NoVolume {
-            tr: "dökümdeki hiçbir StorageClass bu birimi sağlamıyor; döküm --how komutuyla alınmadıysa sınıflar eksik olabilir",
+            tr: "dökümdeki hiçbir StorageClass bu birimi sağlamıyor; döküm, --how ile gösterilen komutla alınmadıysa sınıflar eksik olabilir",
             en: "no StorageClass of the dump provides its volume; a dump that was not taken as --how shows may lack them",
         },
         NoPods { tr: "şu anda çalışan podu yok", en: "has no running pod now" },
@@ -260,17 +260,17 @@ crate::texts! {
 crate::texts! {
     /// Notes for an answer and for its scenario's expectations.
     pub enum AnswerNoteText {
-        KeepsServing { tr: "{object} hep hazır bir poda sahip", en: "{object} keeps a ready pod" },
+        KeepsServing { tr: "{object} için hep hazır bir pod var", en: "{object} keeps a ready pod" },
         ServesElsewhere {
             tr: "{object} için {place} dışında da hazır bir pod var",
             en: "{object} has a ready pod outside {place}",
         },
-        Recovers { tr: "{object} sonunda baştaki kadar sağlıklı", en: "{object} ends as healthy as it began" },
+        Recovers { tr: "{object} sonunda eski sağlığına kavuşuyor", en: "{object} ends as healthy as it began" },
         Noticed { tr: "Kontrol düzlemi kaybı fark ediyor", en: "The control plane notices the loss" },
         ControlPlaneWorks { tr: "Kontrol düzlemi çalışmayı sürdürüyor", en: "The control plane goes on working" },
         Drained { tr: "{node} boşaltılıyor", en: "{node} is drained" },
         Accepted { tr: "{object}: komut kabul ediliyor", en: "{object}: the command is accepted" },
-        RollsOut { tr: "{object} güncellemesini bitiriyor", en: "{object} finishes its rollout" },
+        RollsOut { tr: "{object} güncellemesi tamamlanıyor", en: "{object} finishes its rollout" },
         NoneLost { tr: "Hiçbir istek kaybolmuyor", en: "No request is lost" },
         IsPlaced { tr: "{object}: bütün podlar başlıyor", en: "{object} gets all its pods" },
         CarriesLoad {
@@ -278,7 +278,7 @@ crate::texts! {
             en: "{object} gets the {count} pod(s) that the load needs",
         },
         LoadMetric {
-            tr: "{metric} metriğinin yerini `load` alır: toplam yük, tek bir podun hedefinin yüzdesi olarak",
+            tr: "{metric} ölçümü yerine `load` kullanılır: toplam yükün tek bir podun hedefine oranı (yüzde)",
             en: "`load` stands for the metric {metric}: the whole load, in percent of one pod's target",
         },
         UntilNoticed {
@@ -291,23 +291,23 @@ crate::texts! {
         },
         JobsHit { tr: "Yarıda kalan işler: {names}.", en: "Jobs that are interrupted: {names}." },
         OperatedPodsHit {
-            tr: "Operatörlerine bırakılan, değerlendirilmeyen podlar: {names}.",
+            tr: "Operatörlerine bırakıldığı için değerlendirilmeyenler: {names}.",
             en: "Left to their operators, and not judged: {names}.",
         },
         MoreCriticalNodes {
-            tr: "Oynanmayan şu düğümler de bir iş yükünün bütün hazır podlarını taşıyor: {names}.",
+            tr: "Şu düğümler denenmedi, ama onlar da bir iş yükünün bütün hazır podlarını taşıyor: {names}.",
             en: "These nodes were not simulated, but also hold all ready pods of a workload: {names}.",
         },
         NoNodeLeft {
-            tr: "Böyle bütün işçi düğümler kapanır. Yalnızca eski havuz için --selector, geri gelen düğümler için --in-place ekleyin.",
+            tr: "Bu, bütün işçi düğümleri yerleşime kapatır. Yalnızca eski havuz için --selector, düğümler geri gelecekse --in-place ekleyin.",
             en: "This cordons every worker. Add --selector for the old pool only, or --in-place for nodes that come back.",
         },
         NoReserve {
-            tr: "Kalan düğümlerde bir düğüm kaybına ya da yük artışına yetecek yer kalmayabilir.",
+            tr: "Kalan düğümlerde, düğüm kaybını ya da yük artışını karşılayacak yer olmayabilir.",
             en: "The remaining nodes may have no reserve for a lost node or a spike.",
         },
         More {
-            tr: "{object} için {count} kopyalık daha yer var; sonra düğümler doluyor.",
+            tr: "{object} için {count} kopyalık daha yer var; fazlası düğümlere sığmıyor.",
             en: "{object}: {count} more replica(s) would fit; then the nodes are full.",
         },
         MoreUntil {
@@ -319,23 +319,23 @@ crate::texts! {
             en: "{object}: at least {count} more replicas would fit.",
         },
         SomeSeeds {
-            tr: "{seeds} tohumdan {count} tanesinde böyle oluyor.",
+            tr: "{seeds} denemeden {count:possessive} böyle sonuçlanıyor.",
             en: "This happens with {count} of {seeds} seeds.",
         },
         OutageRange {
-            tr: "{seeds} tohumda, sona eren en uzun kesinti {least} ile {most} arasında.",
+            tr: "{seeds} denemede, düzelen en uzun kesinti {least} ile {most} arasında sürüyor.",
             en: "Over {seeds} seeds, the longest outage that ends takes {least} to {most}.",
         },
         DurationRange {
-            tr: "{seeds} tohumda süre {least} ile {most} arasında.",
+            tr: "{seeds} denemede süre {least} ile {most} arasında.",
             en: "Over {seeds} seeds, it takes {least} to {most}.",
         },
         LostRange {
-            tr: "{seeds} tohumda {least} ile {most} arasında istek kayboluyor.",
+            tr: "{seeds} denemede {least} ile {most} arasında istek kayboluyor.",
             en: "Over {seeds} seeds, {least} to {most} requests are lost.",
         },
         NodesRange {
-            tr: "{seeds} tohumda {least} ile {most} arasında düğüm çıkarılabiliyor.",
+            tr: "{seeds} denemede {least} ile {most} arasında düğüm çıkarılabiliyor.",
             en: "Over {seeds} seeds, {least} to {most} nodes can go.",
         },
     }
@@ -344,7 +344,7 @@ crate::texts! {
 crate::texts! {
     /// Suggested fixes.
     pub enum RemedyText {
-        Nodes { tr: "{count} düğüm ekleyin (örnek: {likes})", en: "add {count} node(s) like {likes}" },
+        Nodes { tr: "şuna benzer {count} düğüm ekleyin: {likes}", en: "add {count} node(s) like {likes}" },
         LikeInZone { tr: "{node}, ama {zone} bölgesinde", en: "{node}, but in zone {zone}" },
         Replicas { tr: "{object} için kopya sayısını {count} yapın", en: "scale {object} to {count} replicas" },
         MinReplicas {
@@ -356,7 +356,7 @@ crate::texts! {
             en: "raise maxReplicas of autoscaler {scaler} to {count}",
         },
         Budget {
-            tr: "{budget} bütçesini maxUnavailable: {count} yapın",
+            tr: "{budget} bütçesinde maxUnavailable: {count} kullanın",
             en: "set budget {budget} to maxUnavailable: {count}",
         },
         Unhealthy {
@@ -368,7 +368,7 @@ crate::texts! {
             en: "raise {resource} of quota {quota} to {amount}",
         },
         Spread {
-            tr: "{object} için yayılma kuralını ScheduleAnyway yapın",
+            tr: "{object} için dağılım kuralını ScheduleAnyway yapın",
             en: "set the spread rule of {object} to ScheduleAnyway",
         },
         PreStop {
@@ -376,11 +376,11 @@ crate::texts! {
             en: "give {object} a preStop hook that sleeps for {seconds} s",
         },
         AddSpread {
-            tr: "{object} podlarını {key} etiketine göre yayın",
+            tr: "{object} podlarını {key} etiketine göre dağıtın",
             en: "spread the pods of {object} over {key}",
         },
         MaxUnavailable {
-            tr: "{object} için kayan güncellemede maxUnavailable: 1 kullanın",
+            tr: "{object} için kademeli güncellemede maxUnavailable: 1 kullanın",
             en: "set the rolling update of {object} to maxUnavailable: 1",
         },
         AddBudget {
@@ -396,7 +396,7 @@ crate::texts! {
             en: "{change}, but through {controller}, which would revert a direct change",
         },
         Partial {
-            tr: "İkinci bir koşuda bu yalnızca şunların sorununu giderdi: {names}.",
+            tr: "Bu değişiklik ikinci koşuda yalnızca şunları düzeltti: {names}.",
             en: "In a second run, this solved the problem only for {names}.",
         },
         Untested { tr: "Denenmedi: {advice}.", en: "Untested: {advice}." },

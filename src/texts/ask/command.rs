@@ -4,7 +4,7 @@ crate::texts! {
     /// Help and error messages.
     pub enum AskCommandText {
         About {
-            tr: "Kümenizin dökümüne hazır sorular sorar; yanıtı, nedenini ve çaresini söyler",
+            tr: "Kümenizin dökümü üzerinde hazır soruları yanıtlar; nedeni ve çözümü gösterir",
             en: "Ask predefined questions about a dump of your cluster: the answer, its cause and a fix",
         },
         Dump {
@@ -12,16 +12,16 @@ crate::texts! {
             en: "A dump of the cluster: files, folders or `-`; --how shows how to make one",
         },
         Question {
-            tr: "soru; verilmezse argüman istemeyen bütün sorular sorulur",
+            tr: "soru; verilmezse argüman gerektirmeyen bütün sorular sorulur",
             en: "The question; default: all that need no argument",
         },
         Arguments {
-            tr: "sorunun argümanları; iş yükleri namespace/ad biçiminde yazılır",
+            tr: "sorunun argümanları; iş yükleri ad-alanı/ad biçiminde yazılır",
             en: "The question's arguments; a workload is namespace/name",
         },
         Questions { tr: "Sorular:", en: "Questions:" },
         How {
-            tr: "dökümü alan, yalnızca okuyan kubectl komutunu yazar",
+            tr: "dökümü alan salt okunur kubectl komutunu yazar",
             en: "Print the read-only kubectl command that makes the dump",
         },
         Selector {
@@ -29,7 +29,7 @@ crate::texts! {
             en: "Only the nodes with these labels: pool=old",
         },
         InPlace {
-            tr: "sıradaki düğüm boşaltılmadan önce her düğüm geri gelir",
+            tr: "her düğüm, sıradaki boşaltılmadan önce geri gelir",
             en: "Each node comes back before the next is drained",
         },
         Force {
@@ -41,28 +41,28 @@ crate::texts! {
             en: "How long a node takes to come back (30s) or to boot (90s)",
         },
         StartTime {
-            tr: "yeni bir konteynerin hazır olma süresi; varsayılan: 1s",
+            tr: "yeni bir konteynerin hazır olma süresi; öntanımlı: 1s",
             en: "How long a new container takes to get ready; default: 1s",
         },
         Autoscale {
-            tr: "bir küme ölçekleyicisi her bölgedeki her düğüm havuzuna en çok bu kadar düğüm ekleyebilir",
+            tr: "düğüm ölçekleyicinin her bölgedeki her düğüm havuzuna ekleyebileceği en fazla düğüm sayısı",
             en: "Let a cluster autoscaler add up to this many nodes to each node pool in each zone",
         },
         Rate {
-            tr: "güncelleme sırasında saniyedeki istek sayısı; varsayılan: 20",
+            tr: "güncelleme sırasında saniyedeki istek sayısı; öntanımlı: 20",
             en: "Requests per second during a rollout; default: 20",
         },
         Load {
-            tr: "her podun şimdiki yükü, hedefinin yüzdesi olarak; varsayılan: dökümdeki ölçüm",
+            tr: "pod başına şimdiki yük (hedefin yüzdesi olarak); öntanımlı: dökümdeki ölçüm",
             en: "The present load of each pod, in percent of its target; default: as in the dump",
         },
-        Seeds { tr: "her sorunun kaç tohumla oynanacağı", en: "Number of random seeds for each question" },
+        Seeds { tr: "her soru için denenecek tohum sayısı", en: "Number of random seeds for each question" },
         Classes {
-            tr: "kaç düğüm sınıfının oynanacağı; varsayılan: 20",
+            tr: "denenecek düğüm sınıfı sayısı; öntanımlı: 20",
             en: "Number of node classes to simulate; default: 20",
         },
         Ignore {
-            tr: "bu iş yükünü değerlendirmez: namespace/ad ya da namespace/*",
+            tr: "bu iş yükünü değerlendirmez: ad-alanı/ad ya da ad-alanı/*",
             en: "Do not judge this workload: namespace/name or namespace/*",
         },
         IgnoreFile {
@@ -70,7 +70,7 @@ crate::texts! {
             en: "Read names for --ignore from this file, one on each line",
         },
         FailOn {
-            tr: "outage: kısa bir kesinti de başarısızlıktır; lasting: yalnızca kalıcı hasar",
+            tr: "outage: kısa kesinti de başarısızlık sayılır; lasting: yalnızca kalıcı hasar sayılır",
             en: "outage: even a short outage fails; lasting: only lasting damage does",
         },
         Keep { tr: "her yanıtı bu klasöre senaryo olarak yazar", en: "Write each answer to this folder as a scenario" },
@@ -89,11 +89,11 @@ crate::texts! {
             en: "`--{option}` has no effect on `{question}`; it belongs to {names}",
         },
         BadValue {
-            tr: "`--{option}` için geçersiz değer `{word}`; beklenen: {expected}",
+            tr: "`{word}`, `--{option}` için geçerli bir değer değil; beklenen: {expected}",
             en: "invalid value `{word}` for `--{option}`; expected: {expected}",
         },
         BadFactor {
-            tr: "geçersiz kat `{word}`; 1'den büyük, en çok 100 olan bir sayı yazın: 3 ya da 2.5",
+            tr: "`{word}` geçerli bir çarpan değil; 1'den büyük, en çok 100 olan bir sayı yazın: 3 ya da 2.5",
             en: "invalid factor `{word}`; write a number above 1 and up to 100, such as 3 or 2.5",
         },
         Truncated {
@@ -101,19 +101,19 @@ crate::texts! {
             en: "{file}:{line}: the dump is cut off here; its closing line `kind: List` is missing. Take it again: prova ask --how",
         },
         NoPods {
-            tr: "{file}:1: dökümde okunabilen hiç pod yok; neyin nerede çalıştığı bilinemez. Dökümü yeniden alın: prova ask --how",
+            tr: "{file}:1: dökümde okunabilen pod yok; neyin nerede çalıştığı bilinemez. Dökümü yeniden alın: prova ask --how",
             en: "{file}:1: the dump has no readable pod, so nothing shows what runs where. Take it again: prova ask --how",
         },
         BothPiped {
-            tr: "standart girdiden ya döküm ya da manifestler okunabilir; birini dosyaya kaydedin",
+            tr: "standart girdiden ya döküm ya da bildirim dosyaları okunabilir; birini dosyaya kaydedin",
             en: "either the dump or the manifests can come from standard input; save one of them to a file",
         },
         KeepPiped {
-            tr: "--keep girdileri kopyalamaz, çünkü içlerinde parola olabilir; dökümü ve manifestleri önce dosyaya kaydedin",
+            tr: "girdilerde parola olabileceği için --keep onları kopyalamaz; dökümü ve bildirim dosyalarını önce diske kaydedin",
             en: "--keep copies no input, since it may hold passwords; save the dump and the manifests to files first",
         },
         ForeignFile {
-            tr: "`{file}` dosyasını `prova ask` yazmadığı için üstüne yazılmaz; --keep için başka bir klasör verin",
+            tr: "`{file}`, `prova ask` çıktısı olmadığı için üstüne yazılmaz; --keep için başka bir klasör verin",
             en: "`{file}` was not written by `prova ask` and is not overwritten; give --keep another folder",
         },
         NoNode { tr: "dökümde `{name}` adlı bir düğüm yok", en: "the dump has no node `{name}`" },
@@ -123,7 +123,7 @@ crate::texts! {
             en: "the dump has no workload `{name}` of the kinds {kinds}",
         },
         Ambiguous {
-            tr: "`{name}` adını birkaç iş yükü taşıyor; birini seçin: {names}",
+            tr: "`{name}` adında birden çok iş yükü var; birini seçin: {names}",
             en: "several workloads are called `{name}`; choose one of {names}",
         },
         NoneSelected {
@@ -135,7 +135,7 @@ crate::texts! {
             en: "no node has the label topology.kubernetes.io/zone",
         },
         NoReadyNodes { tr: "dökümde hazır düğüm yok", en: "the dump has no ready node" },
-        NoCandidates { tr: "çıkarılmaya aday bir işçi düğüm yok", en: "no worker node is a candidate for removal" },
+        NoCandidates { tr: "çıkarılmaya aday işçi düğüm yok", en: "no worker node is a candidate for removal" },
         NothingRemovable {
             tr: "hiçbir düğüm çıkarılamıyor: {node} boşaltılabiliyor, ama podlarından biri başka bir düğümde yer bulamıyor",
             en: "no node can go: {node} can be drained, but one of its pods cannot be scheduled on another node",
@@ -154,23 +154,23 @@ crate::texts! {
 crate::texts! {
     pub enum AskQuestionText {
         LoseNode {
-            tr: "bir düğüm giderse hangi iş yükleri ne kadar süre durur?",
+            tr: "bir düğüm kaybedilirse hangi iş yükleri ne kadar süre durur?",
             en: "Which workloads go down when a node is lost, and for how long?",
         },
         LoseZone {
-            tr: "bir bölge giderse hangi iş yükleri ne kadar süre durur?",
+            tr: "bir bölge kaybedilirse hangi iş yükleri ne kadar süre durur?",
             en: "Which workloads go down when a zone is lost, and for how long?",
         },
         DrainAll {
-            tr: "düğüm düğüm yükseltme nerede takılır, ne kadar sürer?",
+            tr: "düğümleri sırayla yükseltmek ne kadar sürer, nerede takılır?",
             en: "Where does a node-by-node upgrade get stuck, and how long does it take?",
         },
         Fits {
-            tr: "bu manifestler kümeye sığar mı, kaç kopyalık yer kalır?",
+            tr: "bu bildirim dosyaları kümeye sığar mı, kaç kopyalık yer kalır?",
             en: "Do these manifests fit, and how many more replicas would?",
         },
         Rollout {
-            tr: "kayan güncelleme biter mi, bu sırada istek kaybolur mu?",
+            tr: "kademeli güncelleme biter mi, bu sırada istek kaybolur mu?",
             en: "Does a rolling update finish, and are requests lost during it?",
         },
         Spike {
@@ -219,18 +219,18 @@ crate::texts! {
         Yes { tr: "Evet.", en: "Yes." },
         No { tr: "Hayır.", en: "No." },
         Inconclusive { tr: "Belirsiz. Benzetimde:", en: "Inconclusive. As simulated:" },
-        FirstBreak { tr: "ilk bozulan", en: "first break" },
+        FirstBreak { tr: "ilk aksama", en: "first break" },
         AtOnce { tr: "hemen", en: "at once" },
         After { tr: "{time} sonra", en: "after {time}" },
         Cause { tr: "nedeni", en: "cause" },
-        Change { tr: "çare", en: "what helps" },
+        Change { tr: "çözüm", en: "what helps" },
         NotSimulated { tr: "benzetilmeyen", en: "not simulated" },
-        Randomness { tr: "şans payı", en: "seeds" },
+        Randomness { tr: "denemeler", en: "seeds" },
         Note { tr: "not", en: "note" },
         Workload { tr: "iş yükü", en: "workload" },
         WhatHappens { tr: "ne olur", en: "what happens" },
         Scenario { tr: "senaryo", en: "scenario" },
-        WithChange { tr: "çareyle", en: "with change" },
+        WithChange { tr: "çözümle", en: "with change" },
         MoreRows { tr: "… ve {count} tane daha (-v hepsini gösterir)", en: "… and {count} more (-v shows all)" },
         AlreadyBroken { tr: "Dökümde zaten sorunlu olanlar", en: "Already wrong in the dump" },
         Assumptions { tr: "Varsayımlar", en: "Assumptions" },
@@ -240,7 +240,7 @@ crate::texts! {
             en: "{all} answer(s): {yes} yes, {no} no, {open} inconclusive",
         },
         KeepHint {
-            tr: "Bir yanıtı panoda izlemek için --keep KLASÖR ekleyin.",
+            tr: "Bir yanıtı panelde izlemek için --keep KLASÖR ekleyin.",
             en: "Add --keep FOLDER to watch an answer in the dashboard.",
         },
     }
@@ -250,7 +250,7 @@ crate::texts! {
     /// The assumptions listed with an answer.
     pub enum AssumptionText {
         Judged {
-            tr: "Bir iş yükü, bütçesi daha fazlasını istemedikçe tek bir hazır podla hizmet veriyor sayılır; iş yükleri arasındaki çağrılar bilinmez. Service'i olmayan düğüm ajanları değerlendirilmez.",
+            tr: "Bütçesi daha fazlasını istemiyorsa bir iş yükü için tek hazır pod yeterli sayılır; iş yükleri arasındaki çağrılar bilinmez. Servisi olmayan düğüm ajanları değerlendirilmez.",
             en: "One ready pod is enough for a workload, unless its budget asks for more; calls between workloads are unknown. Node agents without a Service are not judged.",
         },
         Ignored { tr: "Şunlar da değerlendirilmez: {names}.", en: "Nor are {names}." },
@@ -268,17 +268,17 @@ crate::texts! {
             en: "An autoscaler adds up to {count} node(s) to each node pool in each zone; each boots in {time}.",
         },
         Defaults {
-            tr: "Bileşenler Kubernetes {version} sürümünün varsayılan ayarlarıyla çalışır.",
+            tr: "Bileşenler Kubernetes {version} sürümünün öntanımlı ayarlarıyla çalışır.",
             en: "The components have the default settings of Kubernetes {version}.",
         },
         Changed { tr: "Değiştirilenler: {names}.", en: "Changed: {names}." },
-        OneSeed { tr: "Tek bir tohum oynandı.", en: "One seed was run." },
+        OneSeed { tr: "Tek bir deneme yapıldı.", en: "One seed was run." },
         Seeds {
-            tr: "{count} tohum oynandı; en kötü sonuç gösteriliyor.",
+            tr: "{count} deneme yapıldı; en kötü sonuç gösteriliyor.",
             en: "{count} seeds were run; the worst result is shown.",
         },
         SeedsUpTo {
-            tr: "Her soru {least} ile {most} arasında tohumla oynandı; en kötü sonuç gösteriliyor.",
+            tr: "Her soru için {least} ile {most} arasında deneme yapıldı; en kötü sonuç gösteriliyor.",
             en: "Each question was run with {least} to {most} seeds; the worst result is shown.",
         },
         NodesStayAway {
@@ -290,7 +290,7 @@ crate::texts! {
             en: "The control plane is not in the dump, and outlives the loss.",
         },
         Classes {
-            tr: "Bölgesi, boyutu ve podları benzeyen düğümler bir sınıftır. {all} sınıftan {played} tanesi, en risklisinden başlanarak oynandı.",
+            tr: "Bölgesi ve boyutu aynı, podları benzer düğümler bir sınıf sayılır. En risklisinden başlanarak {all} sınıftan {played:possessive} denendi.",
             en: "Nodes of the same zone and size with similar pods are one class. Of {all} class(|es), {played} (was|were) simulated, the riskiest first.",
         },
         OtherClasses {
@@ -302,7 +302,7 @@ crate::texts! {
             en: "The ready nodes are drained by name, the oldest pool first, beginning with {name}.",
         },
         StaysCordoned {
-            tr: "Yerinde yükseltme dışında, boşaltılan düğüm kapalı (cordon) kalır; hemen sıradakine geçilir.",
+            tr: "Yükseltme yerinde yapılmıyorsa boşaltılan düğüm yerleşime kapalı kalır; hemen sıradakine geçilir.",
             en: "Unless the upgrade is in place, a drained node stays cordoned, and the next drain begins at once.",
         },
         ComesBack {
@@ -322,28 +322,28 @@ crate::texts! {
             en: "The dump has no PodDisruptionBudget, so the cluster is taken to have none.",
         },
         Candidates {
-            tr: "{count} işçi düğüm en boşundan başlanarak denendi; podların gerçek kullanımı değil, kaynak istekleri sayılır.",
+            tr: "{count} işçi düğüm en boşundan başlanarak denendi; podların gerçek kullanımı değil, kaynak talepleri sayılır.",
             en: "{count} worker node(s) (was|were) tried, the emptiest first; what counts is the requests of pods, not their usage.",
         },
         Clients {
-            tr: "İstemciler {service} adlı Service'e saniyede {rate} istek gönderir, başarısız isteği yinelemez.",
+            tr: "İstemciler {service} servisine saniyede {rate} istek gönderir, başarısız isteği yinelemez.",
             en: "Clients send {rate} request(s) per second to Service {service}, and do not retry.",
         },
         BusyProxy {
-            tr: "kube-proxy meşguldür: kurallarını art arda iki kez yazamaz. Pod adreslerini kendi tutan yük dengeleyiciler daha da gecikebilir.",
+            tr: "kube-proxy meşguldür: kurallarını art arda iki kez yazamaz. Podlara doğrudan bağlanan yük dengeleyiciler daha da gecikebilir.",
             en: "kube-proxy is busy, and cannot write its rules twice in a row. Load balancers that address pods directly may lag more.",
         },
-        Images { tr: "Bütün imajlar vardır ve çekilebilir.", en: "All images exist and can be pulled." },
+        Images { tr: "Bütün imajlar var ve çekilebilir sayılır.", en: "All images exist and can be pulled." },
         SameVersion {
             tr: "Yeni podlar eskileri gibi davranır; program SIGTERM gelince yeni bağlantı kabul etmez.",
             en: "The new pods behave like the old ones, and a program stops accepting connections at SIGTERM.",
         },
         Load {
-            tr: "{metric} metriği şimdi %{load} düzeyinde (hedef: %100); yükle birlikte büyür ve hazır podlara eşit dağılır.",
+            tr: "{metric} ölçümü şimdi %{load} düzeyinde (hedef: %100); yükle birlikte büyür ve hazır podlara eşit dağılır.",
             en: "The metric {metric} is at {load}% of its target now; it grows with the load, which the ready pods share equally.",
         },
         LoadUnknown {
-            tr: "Dökümde ölçüm yok; her podun, taşıyabileceğinin yüzde {load} kadarını taşıdığı varsayılır.",
+            tr: "Dökümde ölçüm yok; her podun yüzde {load} yükle çalıştığı varsayılır.",
             en: "The dump has no measurement; each pod is taken to carry {load}% of what it should.",
         },
         SurvivesOverload {
@@ -351,11 +351,11 @@ crate::texts! {
             en: "Overloaded pods stay ready and do not crash.",
         },
         Placeholders {
-            tr: "Manifestlerin gerek duyduğu, dökümde olmayan şu nesneler var sayılır: {names}.",
+            tr: "Bildirim dosyalarının gerektirdiği, ama dökümde olmayan şu nesneler var sayılır: {names}.",
             en: "What the manifests need and the dump leaves out exists: {names}.",
         },
         NoWebhooks {
-            tr: "Kabul denetimi yeni podları yalnızca dökümde görüldüğü biçimde reddeder ya da değiştirir.",
+            tr: "Giriş denetimi yeni podları yalnızca dökümde görüldüğü biçimde reddeder ya da değiştirir.",
             en: "Admission refuses or changes the new pods only in the ways that the dump shows.",
         },
     }

@@ -8,7 +8,7 @@ crate::texts! {
             en: "The dump has no {names}. If the cluster has any, they can change the answer (prova ask --how).",
         },
         Mutated {
-            tr: "Kabul denetiminin şu iş yüklerinin podlarına eklediği ({changes}) yeni podlara da eklenir: {names}.",
+            tr: "Giriş denetiminin yaptığı eklemeler ({changes}) şu iş yüklerinin yeni podlarına da uygulanır: {names}.",
             en: "New pods get what admission added ({changes}) to the pods of {names}.",
         },
         UnobservedInjection {
@@ -16,7 +16,7 @@ crate::texts! {
             en: "New pods get no sidecar in these namespaces, which request injection, because no pod of the dump shows one: {names}.",
         },
         ExternalChecks {
-            tr: "Sunucusu ya da parametreleri dökümde olmayan şu webhook ve ilkeler her isteği kabul eder: {names}.",
+            tr: "Sunucusu ya da parametreleri dökümde olmayan şu webhook ve politikalar her isteği kabul eder: {names}.",
             en: "These webhooks and policies admit everything, because their servers or parameters are not in the dump: {names}.",
         },
         HookUnknown {

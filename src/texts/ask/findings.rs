@@ -4,20 +4,20 @@ crate::texts! {
     /// Findings, their causes, and the notes of their expectations.
     pub enum FindingText {
         NothingToIgnore {
-            tr: "`--ignore {name}` dökümdeki hiçbir iş yüküne, Service'e ya da bütçeye uymuyor",
+            tr: "`--ignore {name}` dökümdeki hiçbir iş yüküne, servise ya da bütçeye uymuyor",
             en: "`--ignore {name}` matches no workload, Service or budget of the dump",
         },
         KeepsMinimum {
-            tr: "{object} en az {count} hazır poda sahip",
+            tr: "{object} için en az {count} hazır pod var",
             en: "{object} has at least {count} ready pod(s)",
         },
-        ServesAgain { tr: "{object} sonunda hazır bir poda sahip", en: "{object} has a ready pod in the end" },
+        ServesAgain { tr: "{object} için sonunda hazır bir pod var", en: "{object} has a ready pod in the end" },
         NoEndpoint {
-            tr: "başka bir pod onun etiketlerini almadıkça uç noktasız kalıyor",
+            tr: "etiketleri başka bir poda verilmedikçe hiç ucu kalmıyor",
             en: "is left without an endpoint, unless another pod is given its labels",
         },
         NoEndpointMeanwhile {
-            tr: "podları yenilenene kadar uç noktasız kalıyor",
+            tr: "podları yenilenene kadar hiç ucu kalmıyor",
             en: "has no endpoint until its pods are replaced",
         },
         BelowMinimum {
@@ -25,7 +25,7 @@ crate::texts! {
             en: "is left with {ready} of the {needed} healthy pod(s) that it requires",
         },
         BelowMinimumMeanwhile {
-            tr: "kaybedilenler yenilenene kadar istediği {needed} sağlıklı poda ulaşamıyor",
+            tr: "kaybedilen podlar yenilenene kadar, gereken {needed} sağlıklı poda ulaşamıyor",
             en: "lacks the {needed} healthy pod(s) that it requires until the lost ones are replaced",
         },
         DependsOn { tr: "şu podlara bağımlı: {pods}", en: "it depends on {pods}" },
@@ -67,7 +67,7 @@ crate::texts! {
         },
         Blocks { tr: "şu düğümlerin boşaltılmasını engelliyor: {nodes}", en: "blocks the drain of {nodes}" },
         OutageFails {
-            tr: "Bir kesinti, kendiliğinden bitse de yanıtı “hayır” yapabilir.",
+            tr: "Kendiliğinden sona eren bir kesinti de yanıtı “hayır” yapabilir.",
             en: "An outage can make the answer “no” even though it ends by itself.",
         },
         OutagePasses {
@@ -81,11 +81,11 @@ crate::texts! {
     /// What to do where no command is safe.
     pub enum AdviceText {
         ControlPlane {
-            tr: "en az üç kontrol düzlemi düğümü çalıştırın; çoğunluğu {names} dışında olsun",
+            tr: "en az üç kontrol düzlemi düğümü çalıştırın; çoğu {names} dışında olsun",
             en: "run at least three control plane nodes, most of them outside {names}",
         },
         NodesElsewhere {
-            tr: "{names} dışında düğümler ekleyin ve podları onlara yayın",
+            tr: "{names} dışında düğümler ekleyin ve podları onlara dağıtın",
             en: "add nodes outside {names}, and spread the pods over them",
         },
         Database {
@@ -93,15 +93,15 @@ crate::texts! {
             en: "set up replication, or plan for the downtime, of what seems to hold data and cannot just be scaled: {names}",
         },
         MoveData {
-            tr: "{names} podlarını birimleriyle birlikte, birer birer başka yerlere taşıyın",
+            tr: "{names} podlarını birimleriyle birlikte, birer birer ayrı yerlere taşıyın",
             en: "move the pods of {names} apart, one at a time and with their volumes",
         },
         FailOver {
-            tr: "{names} için yük devri kurun ya da seçicisini genişletin",
+            tr: "{names} için yük devretme kurun ya da seçiciyi genişletin",
             en: "give {names} a failover or a wider selector",
         },
         SpreadMembers {
-            tr: "{names} için yeterince üyeyi başka yerlerde çalıştırın",
+            tr: "{names} için başka yerlerde yeterli sayıda üye çalıştırın",
             en: "run enough members elsewhere to satisfy {names}",
         },
         RepairFirst {
@@ -109,11 +109,11 @@ crate::texts! {
             en: "first repair the pods of {names} that are not ready",
         },
         RestartsAll {
-            tr: "{names} için kesinti planlayın ya da birkaç kopyayla kayan güncelleme kullanın; şablondaki her değişiklik bütün podları durduruyor",
+            tr: "{names} için kesinti planlayın ya da birkaç kopyayla kademeli güncelleme kullanın; şablondaki her değişiklik bütün podları durduruyor",
             en: "plan for downtime, or use rolling updates with several replicas: any change to the template stops all pods of {names}",
         },
         AntiAffinity {
-            tr: "{names} podlarını tercihli bir podAntiAffinity kuralıyla dağıtın",
+            tr: "{names} podlarını esnek (preferred) bir podAntiAffinity ile dağıtın",
             en: "spread the pods of {names} with a preferred podAntiAffinity rule",
         },
         PreStopCommand {
@@ -126,7 +126,7 @@ crate::texts! {
             en: "replace {names} with a Deployment or a StatefulSet",
         },
         Force {
-            tr: "{names} yerine bir Deployment kullanın; kalıcı olarak silinebilirse `kubectl drain --force` kullanın ve --force ile yeniden sorun",
+            tr: "{names} yerine bir Deployment kullanın; kalıcı olarak silmek içinse `kubectl drain --force` kullanın ve --force ile yeniden sorun",
             en: "replace {names} with a Deployment; or, to delete for good, use `kubectl drain --force` and ask again with --force",
         },
         Finalizer {
@@ -138,7 +138,7 @@ crate::texts! {
             en: "narrow the selectors of the budgets {names} until they share no pod",
         },
         AddOn {
-            tr: "tek kopya çalışan operatör ve eklentilerin duraklamasını kabul edin (--ignore) ya da belgelerine bakın: {names}",
+            tr: "şunlar tek kopyalı operatör ya da eklenti olabilir; kesintiyi kabul edin (--ignore) ya da belgelerine bakın: {names}",
             en: "accept the pause (--ignore) or check the documentation before scaling; probably an operator or add-on that runs once: {names}",
         },
     }
@@ -159,7 +159,7 @@ crate::texts! {
         Blocks { tr: "engeller", en: "blocks" },
         Unknown { tr: "belirsiz", en: "inconclusive" },
         MoreAssumptions {
-            tr: "-v öteki {count} varsayımı da gösterir.",
+            tr: "Öteki {count} varsayım için -v ekleyin.",
             en: "-v shows {count} more assumption(s).",
         },
     }

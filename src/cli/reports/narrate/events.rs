@@ -221,7 +221,7 @@ mod tests {
         for (message, turkish) in [
             (
                 "0/3 nodes are available: 1 node(s) had untolerated taint {a: b}, 2 Insufficient cpu. preemption: 0/3 nodes are available: 3 No victims.",
-                "3 düğümün hiçbiri uygun değil: 1 düğümde tolere edilmeyen {a: b} lekesi var, 2 düğümde cpu yetmiyor",
+                "3 düğümün hiçbiri uygun değil: 1 düğümdeki {a: b} lekesine podun toleransı yok, 2 düğümde cpu yetmiyor",
             ),
             ("Error: configmap \"tarif\" not found", "tarif adlı configmap yok"),
             (
