@@ -56,7 +56,7 @@ async function start() {
   storage = Prova.Storage({
     onChange: (change) => send({ do: "stored", ...change }),
     onAside: (name) => warn(`{{Bu dosyayı başka bir sekme de değiştirdi. Önceki metin:|Another tab changed this file too. The earlier text is in}} ${name}`),
-    onFailure: (failed) => failed && warn("{{Tarayıcının deposu dolu ya da kapalı. Sayfayı kapatırsanız çalışmanız kaybolur.|The browser's storage is full or off. Your work is lost when you close this page.}}"),
+    onFailure: (failed) => failed && warn("{{Tarayıcının depolama alanı dolu ya da kapalı. Sayfayı kapatırsanız çalışmanız kaybolur.|The browser's storage is full or off. Your work is lost when you close this page.}}"),
   });
   const files = Object.fromEntries(storage.files);
   await call({ do: "start", lang: document.documentElement.lang, files, still: reducedMotion.matches });

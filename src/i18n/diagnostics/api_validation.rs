@@ -5,11 +5,11 @@ pub use crate::aliases::diagnostics_api_validation::*;
 
 super::codes! {
     BAD_QUANTITY = "P0301" {
-        "`{path}` bir miktar değil: `{found}`", "`{path}` is not a quantity: `{found}`";
+        "`{path}` geçerli bir miktar değil: `{found}`", "`{path}` is not a quantity: `{found}`";
         help: "örnekler: işlemci \"250m\" ya da \"2\", bellek \"128Mi\" ya da \"1Gi\"",
               "examples: CPU \"250m\" or \"2\", memory \"128Mi\" or \"1Gi\"";
-        page: "Kubernetes miktarları bir sayı ve isteğe bağlı bir sonektir: `m` binde bir; `k`, `M`, \
-               `G`, `T`, `P`, `E` binin katları; `Ki`, `Mi`, `Gi`, `Ti`, `Pi`, `Ei` 1024'ün katları. \
+        page: "Kubernetes miktarları bir sayıdan ve isteğe bağlı bir son ekten oluşur: `m` binde bir; `k`, `M`, \
+               `G`, `T`, `P`, `E` 1000'in kuvvetleri; `Ki`, `Mi`, `Gi`, `Ti`, `Pi`, `Ei` 1024'ün kuvvetleridir. \
                `MB`, `GB`, `mb` ya da boşlukla ayrılmış birimler geçersizdir.",
               "A Kubernetes quantity is a number and an optional suffix: `m` is a thousandth; `k`, \
                `M`, `G`, `T`, `P`, `E` are powers of 1000; `Ki`, `Mi`, `Gi`, `Ti`, `Pi`, `Ei` powers \
@@ -18,7 +18,7 @@ super::codes! {
 
     BAD_NAME = "P0302" {
         "`{path}` geçerli bir ad değil: `{found}`", "`{path}` is not a valid name: `{found}`";
-        help: "küçük harf (a–z), rakam ve `-`; harf ya da rakamla başlar ve biter, en çok 63 karakter",
+        help: "en çok 63 küçük harf (a–z), rakam ya da `-` kullanın; ad harf ya da rakamla başlayıp bitmeli",
               "lower-case letters (a–z), digits and `-`; begins and ends with a letter or digit, at most 63";
         page: "Kubernetes adları DNS adlarında geçer, bu yüzden DNS'in kurallarına uyar (RFC 1123): \
                yalnızca küçük harf, rakam ve tire. Türkçe harfler, büyük harfler, alt çizgi ve boşluk \
@@ -28,10 +28,10 @@ super::codes! {
                do not.";
     }
     BAD_LABEL_KEY = "P0303" {
-        "`{path}` içinde geçersiz bir anahtar: `{found}`", "`{path}` has an invalid key: `{found}`";
+        "`{path}` içinde geçersiz bir anahtar var: `{found}`", "`{path}` has an invalid key: `{found}`";
         help: "biçim: `ad` ya da `önek/ad`; ad en çok 63 karakter: harf, rakam, `-`, `_`, `.`",
               "form: `name` or `prefix/name`; a name has at most 63 letters, digits, `-`, `_`, `.`";
-        page: "Etiket ve açıklama notu anahtarları isteğe bağlı bir DNS öneki ile bir addan oluşur: \
+        page: "Etiket ve not (annotation) anahtarları isteğe bağlı bir DNS öneki ile bir addan oluşur: \
                `app.kubernetes.io/name`. Ad harf ya da rakamla başlar ve biter.",
               "Keys of labels and annotations are a name with an optional DNS prefix: \
                `app.kubernetes.io/name`. The name begins and ends with a letter or digit.";
@@ -39,26 +39,26 @@ super::codes! {
     BAD_LABEL_VALUE = "P0304" {
         "`{path}` geçerli bir etiket değeri değil: `{found}`",
         "`{path}` is not a valid label value: `{found}`";
-        help: "en çok 63 karakter: harf, rakam, `-`, `_`, `.`; uzun metinler için açıklama notu kullanın",
+        help: "en çok 63 karakter: harf, rakam, `-`, `_`, `.`; uzun metinler için not (annotation) kullanın",
               "at most 63 letters, digits, `-`, `_`, `.`; use an annotation for longer text";
-        page: "Etiketler seçmek içindir, bu yüzden kısa ve yalındır. Boşluk, eğik çizgi ve Türkçe harf \
-               taşıyamazlar. Serbest metin `annotations` altına yazılır.",
+        page: "Etiketler nesne seçmeye yarar, bu yüzden kısa ve yalındır. Boşluk, eğik çizgi ve Türkçe harf \
+               içeremezler. Serbest metin `annotations` altına yazılır.",
               "Labels are for selecting, so they are short and plain: no spaces, no slashes. Free text \
                belongs under `annotations`.";
     }
     BAD_PORT_NAME = "P0305" {
         "`{path}` geçerli bir port adı değil: `{found}`", "`{path}` is not a valid port name: `{found}`";
-        help: "en çok 15 karakter: küçük harf, rakam, `-`; en az bir harf",
+        help: "en çok 15 küçük harf, rakam ya da `-` kullanın; en az biri harf olmalı",
               "at most 15 lower-case letters, digits and `-`, at least one letter";
-        page: "Konteyner portlarının adları IANA servis adı kurallarına uyar (RFC 6335): en çok 15 \
-               karakter, en az bir harf, art arda iki tire olmadan.",
+        page: "Konteyner portlarının adları IANA servis adı kurallarına uyar (RFC 6335): ad en çok 15 karakter \
+               olabilir, en az bir harf içermelidir ve art arda iki tire içeremez.",
               "Names of container ports follow IANA's rules for service names (RFC 6335): at most 15 \
                characters, at least one letter, no two hyphens in a row.";
     }
     SELECTOR_MISMATCH = "P0306" {
-        "seçici `{label}` istiyor, şablonun etiketlerinde bu yok",
+        "seçicinin aradığı `{label}` etiketi şablonda yok",
         "the selector wants `{label}`, the template's labels do not have it";
-        help: "`spec.selector.matchLabels` ile `spec.template.metadata.labels` aynı olmalı",
+        help: "`spec.selector.matchLabels` ile `spec.template.metadata.labels` uyuşmalı",
               "`spec.selector.matchLabels` and `spec.template.metadata.labels` must agree";
         page: "Bir denetleyici kendi podlarını seçicisiyle tanır. Şablondan yarattığı podlar seçiciye \
                uymasaydı onları hiç görmez, durmadan yenilerini yaratırdı; API sunucusu buna izin vermez.",
@@ -74,24 +74,24 @@ super::codes! {
                `matchLabels` or `matchExpressions`.";
     }
     REQUEST_OVER_LIMIT = "P0308" {
-        "`{path}` ({request}) sınırından büyük ({limit})", "`{path}` ({request}) exceeds its limit ({limit})";
+        "`{path}` ({request}), kaynak sınırını ({limit}) aşıyor", "`{path}` ({request}) exceeds its limit ({limit})";
         page: "Kaynak talebi (`requests`), zamanlayıcının konteyner için ayırdığı paydır; kaynak sınırı \
-               (`limits`) kullanabileceği en çok miktardır. Pay, en çoktan büyük olamaz.",
+               (`limits`) ise konteynerin kullanabileceği en yüksek miktardır. Talep, sınırı aşamaz.",
               "A request is what the scheduler sets aside for a container; a limit is the most it may use. The \
                request cannot exceed the limit.";
     }
     DUPLICATE_OBJECT = "P0309" {
-        "`{kind}` türünden {name} adlı nesne ikinci kez yazılmış", "`{kind}` {name} is written twice";
+        "{name} adlı `{kind}` iki kez tanımlanmış", "`{kind}` {name} is written twice";
         help: "sonuncusu geçerli; ötekini silin", "the last one counts; remove the other";
-        page: "Aynı tür, ad alanı ve adla iki nesne olamaz: `kubectl apply` ikinciyi birincinin üstüne yazar, \
-               Prova da öyle yapar. Bu çoğunlukla bir kopyala-yapıştır kalıntısıdır.",
+        page: "Türü, ad alanı ve adı aynı olan iki nesne olamaz: `kubectl apply` ikinciyi birincinin üstüne \
+               yazar, Prova da öyle yapar. Bu durum çoğunlukla kopyalayıp yapıştırırken ortaya çıkar.",
               "There cannot be two objects of one kind, namespace and name: `kubectl apply` writes the second \
                over the first, and so does Prova. Mostly this is a leftover of copy and paste.";
     }
     DUPLICATE_CONTAINER = "P0310" {
         "pod içinde {name} adlı ikinci bir konteyner var", "the pod has a second container called {name}";
-        page: "Bir pod içindeki konteynerlerin adları (başlangıç konteynerleri dahil) birbirinden farklı \
-               olmalıdır; kayıtlar, yoklamalar ve durum bu adla bulunur.",
+        page: "Bir pod içindeki konteynerlerin adları (init konteynerleri dahil) birbirinden farklı olmalıdır; \
+               loglar, yoklamalar ve durum bu adla bulunur.",
               "Containers of one pod, init containers included, must have different names; logs, probes \
                and status are found by that name.";
     }
@@ -110,21 +110,22 @@ super::codes! {
     }
     DUPLICATE_PORT_NAME = "P0313" {
         "{name} adlı ikinci bir port var", "there is a second port called {name}";
-        page: "Servisler portları adlarıyla gösterebilir (`targetPort: http`); bu yüzden adlar tektir.",
+        page: "Servisler portları adlarıyla gösterebilir (`targetPort: http`); bu yüzden iki port aynı adı \
+               taşıyamaz.",
               "Services may point at ports by name (`targetPort: http`), so the names are unique.";
     }
     PROBE_WITHOUT_HANDLER = "P0314" {
-        "`{path}` neyi yoklayacağını söylemiyor", "`{path}` does not say what to probe";
+        "`{path}` içinde neyin yoklanacağı belirtilmemiş", "`{path}` does not say what to probe";
         help: "`httpGet`, `tcpSocket`, `exec` ve `grpc` alanlarından birini yazın",
               "write one of `httpGet`, `tcpSocket`, `exec` and `grpc`";
-        page: "Bir yoklama dört yoldan biriyle sorar: HTTP isteği, TCP bağlantısı, konteyner içinde bir \
-               komut ya da gRPC sağlık denetimi. Süreler tek başına bir yoklama değildir.",
+        page: "Yoklama dört yöntemden biriyle yapılır: HTTP isteği, TCP bağlantısı, konteyner içinde bir komut ya \
+               da gRPC sağlık denetimi. Yalnızca süreleri yazmak yoklama tanımlamaya yetmez.",
               "A probe has one of four handlers: an HTTP request, a TCP connection, a command in the \
                container, or a gRPC health check. Timing fields alone do not define a probe.";
     }
     PROBE_WITH_TWO_HANDLERS = "P0315" {
-        "`{path}` birden çok yoklama yolu içeriyor", "`{path}` has more than one probe handler";
-        page: "Bir yoklama yalnızca bir yolla sorar. İki şeyi denetlemek için ikisini de sınayan bir \
+        "`{path}` birden çok yoklama yöntemi içeriyor", "`{path}` has more than one probe handler";
+        page: "Bir yoklamada yalnızca bir yöntem kullanılabilir. İki şeyi denetlemek için ikisini de sınayan bir \
                komut (`exec`) ya da bir sağlık adresi (`httpGet`) yazın.",
               "A probe has exactly one handler. To check two things write a command (`exec`) or a health \
                endpoint (`httpGet`) that tests both.";
@@ -132,7 +133,7 @@ super::codes! {
     RESTART_POLICY = "P0316" {
         "`{kind}` podları `restartPolicy: {found}` ile çalışamaz",
         "pods of a `{kind}` cannot have `restartPolicy: {found}`";
-        help: "`Always` yazın ya da satırı silin; bitip gidecek işler için Job kullanın",
+        help: "`Always` yazın ya da satırı silin; bir kez çalışıp bitecek işler için Job kullanın",
               "write `Always` or drop the line; use a Job for work that ends";
         page: "Deployment, ReplicaSet, StatefulSet ve DaemonSet sürekli çalışan podlar içindir; bu \
                yüzden yalnızca `Always` kabul ederler.",
@@ -140,20 +141,20 @@ super::codes! {
                `Always`.";
     }
     JOB_RESTART_POLICY = "P0328" {
-        "bir Job'un podları `restartPolicy: OnFailure` ya da `Never` ister",
+        "Job podlarında `restartPolicy: OnFailure` ya da `Never` yazılmalı",
         "the pods of a Job need `restartPolicy: OnFailure` or `Never`";
-        help: "kapsayıcı aynı podda yeniden başlasın diye `OnFailure`, her deneme yeni bir pod olsun diye \
+        help: "konteynerin aynı podda yeniden başlaması için `OnFailure`, her denemede yeni pod yaratılması için \
                `Never` yazın",
               "write `OnFailure` to restart the container in the same pod, `Never` for a new pod each time";
-        page: "Bir Job biten işler içindir. Alan yazılmazsa öntanımlı değeri `Always` olur; o zaman pod hiç \
+        page: "Job, çalışıp biten işler içindir. Alan yazılmazsa öntanımlı değeri `Always` olur; o zaman pod hiç \
                bitmez ve API sunucusu Job'u geri çevirir.",
               "A Job is for work that ends. Without the field its default is `Always`; such a pod never ends, \
                and the API server refuses the Job.";
     }
     ROLLING_UPDATE_STUCK = "P0317" {
-        "`maxSurge` ve `maxUnavailable` birlikte 0 olamaz",
+        "`maxSurge` ve `maxUnavailable` aynı anda 0 olamaz",
         "`maxSurge` and `maxUnavailable` cannot both be 0";
-        page: "Kademeli güncelleme ya fazladan pod açarak ya da eskilerden kapatarak ilerler. İkisi de \
+        page: "Kademeli güncelleme ya fazladan pod yaratarak ya da eski podları silerek ilerler. İkisi de \
                yasaklanırsa ilk adımı bile atamaz.",
               "A rolling update proceeds by creating extra pods or by deleting old ones. With both forbidden \
                it cannot take its first step.";
@@ -168,8 +169,8 @@ super::codes! {
     }
     SERVICE_WITHOUT_PORTS = "P0319" {
         "servisin hiç portu yok", "the Service has no ports";
-        page: "Bir servis en az bir port açar; yalnızca başsız (`clusterIP: None`) ve `ExternalName` \
-               servisleri portsuz olabilir.",
+        page: "Bir servis en az bir port açar; yalnızca headless (`clusterIP: None`) ve `ExternalName` servisleri \
+               portsuz olabilir.",
               "A Service opens at least one port; only headless (`clusterIP: None`) and `ExternalName` \
                Services may have none.";
     }
@@ -177,7 +178,7 @@ super::codes! {
         "birden çok portu olan serviste her portun bir adı olmalı",
         "in a Service with several ports every port needs a name";
         help: "örneğin `name: http` ekleyin", "add `name: http`, for example";
-        page: "Tek port adsız olabilir. Birden çok olunca uçlar portlarla adları üzerinden eşleştirilir.",
+        page: "Tek port adsız olabilir. Birden çok port varsa uçlar portlarla adları üzerinden eşleştirilir.",
               "A single port may go without a name. With several, endpoints are matched to ports by name.";
     }
     NODE_PORT_RANGE = "P0321" {
@@ -191,7 +192,8 @@ super::codes! {
                not clash with other programs (`--service-node-port-range`).";
     }
     EXTERNAL_NAME_MISSING = "P0322" {
-        "`ExternalName` servisi `externalName` alanını ister", "an `ExternalName` Service needs `externalName`";
+        "`ExternalName` türündeki serviste `externalName` alanı zorunludur",
+        "an `ExternalName` Service needs `externalName`";
         page: "ExternalName servisi bir DNS takma adıdır; neyin takma adı olduğu `externalName` alanında \
                yazar.",
               "An ExternalName Service is an alias in DNS; `externalName` says for what.";
@@ -199,7 +201,7 @@ super::codes! {
     BAD_PERCENT = "P0323" {
         "`{path}` bir sayı ya da yüzde değil: `{found}`", "`{path}` is neither a number nor a percentage: `{found}`";
         help: "örneğin `1` ya da \"25%\"", "for example `1` or \"25%\"";
-        page: "Bu alan ya sıfırdan küçük olmayan bir tam sayı ya da `25%` gibi, `%` ile biten bir metin alır.",
+        page: "Bu alan ya negatif olmayan bir tam sayı ya da `25%` gibi, `%` ile biten bir metin alır.",
               "This field takes a whole number from zero up, or a text that ends with `%`, such as `25%`.";
     }
     SERVICE_SELECTS_NOTHING = "P0324" {
@@ -207,13 +209,14 @@ super::codes! {
         "the selector of Service {name} matches no pod template";
         help: "seçiciyi, Deployment şablonundaki etiketlerle karşılaştırın",
               "compare it with the labels in the Deployment's template";
-        page: "Servis, seçicisindeki bütün etiketleri taşıyan podlara yönlendirir. Hiçbir pod uymazsa \
+        page: "Servis, istekleri seçicisindeki bütün etiketleri taşıyan podlara yönlendirir. Hiçbir pod uymazsa \
                servisin ucu olmaz ve ona gelen her istek başarısız olur.",
               "A Service forwards to pods that carry every label of its selector. If none does, it has no \
                endpoints and every request to it fails.";
     }
     SCALE_TARGET_MISSING = "P0325" {
-        "ölçeklenecek nesne bildirimlerde yok: {target}", "the object to scale is not in the manifests: {target}";
+        "ölçeklenecek nesne bildirim dosyalarında yok: {target}",
+        "the object to scale is not in the manifests: {target}";
         page: "HorizontalPodAutoscaler bir Deployment ya da ReplicaSet'in kopya sayısını değiştirir; o \
                nesne aynı ad alanında bulunmalıdır.",
               "The HorizontalPodAutoscaler changes the replica count of a Deployment or ReplicaSet, which \
@@ -221,7 +224,7 @@ super::codes! {
     }
     BAD_BASE64 = "P0326" {
         "`{path}` base64 değil: `{found}`", "`{path}` is not base64: `{found}`";
-        help: "düz metni `stringData` altına yazın; API sunucusu onu kendisi çevirir",
+        help: "düz metni `stringData` altına yazın; API sunucusu onu kendisi base64'e çevirir",
               "write plain text under `stringData`; the API server converts it";
         page: "Secret içindeki `data` değerleri base64 ile yazılır; bu bir şifreleme değil, ikili \
                verileri metin olarak taşıma yoludur. `stringData` düz metin alır.",
@@ -229,9 +232,9 @@ super::codes! {
                carry binary data as text. `stringData` takes plain text.";
     }
     NAMESPACE_MISSING = "P0327" {
-        "{name} adlı ad alanı bildirimlerde yok; API sunucusu içindeki nesneleri geri çevirir",
+        "{name} adlı ad alanı bildirim dosyalarında yok; içindeki nesneleri API sunucusu reddeder",
         "namespace {name} is not in the manifests; the API server will refuse the objects in it";
-        help: "bildirimlere bir `kind: Namespace` nesnesi ekleyin ya da `--create-namespace` yazın",
+        help: "bildirim dosyalarına bir `kind: Namespace` nesnesi ekleyin ya da `--create-namespace` yazın",
               "add an object of `kind: Namespace`, or give `--create-namespace`";
         page: "Bir nesne ancak var olan bir ad alanında yaratılabilir. Yeni kümede `default`, `kube-system`, \
                `kube-public` ve `kube-node-lease` vardır; ötekiler bir Namespace nesnesiyle yaratılır.",
@@ -239,23 +242,23 @@ super::codes! {
                `kube-system`, `kube-public` and `kube-node-lease`; others need a Namespace object.";
     }
     BAD_SCHEDULE = "P0329" {
-        "`{path}` bir cron zamanlaması değil: `{found}`", "`{path}` is not a cron schedule: `{found}`";
-        help: "beş alan: dakika saat gün ay haftanın günü; örneğin `0 3 * * *`",
+        "`{path}` geçerli bir cron ifadesi değil: `{found}`", "`{path}` is not a cron schedule: `{found}`";
+        help: "beş alan: dakika, saat, gün, ay, haftanın günü; örneğin `0 3 * * *`",
               "five fields: minute, hour, day, month, weekday; for example `0 3 * * *`";
-        page: "CronJob, işi ne zaman başlatacağını cron biçiminde okur. `*` her değeri, `*/5` her beşinciyi, \
-               `1-5` bir aralığı seçer; `@daily` gibi sözcükler de geçerlidir.",
+        page: "CronJob, işi ne zaman başlatacağını cron biçiminde okur. `*` her değeri, `*/5` her beş değerden \
+               birini, `1-5` bir aralığı seçer; `@daily` gibi sözcükler de geçerlidir.",
               "A CronJob reads in cron's form when to begin. `*` is every value, `*/5` every fifth, `1-5` a \
                range; words such as `@daily` are valid, too.";
     }
     BUDGET_WITH_BOTH = "P0330" {
         "`minAvailable` ile `maxUnavailable` birlikte yazılamaz", "`minAvailable` and `maxUnavailable` exclude each other";
         page: "Kesinti bütçesi ya kaç podun kalması gerektiğini ya da kaçının gidebileceğini söyler; ikisi \
-               birden çelişebilir.",
+               birlikte yazılsaydı çelişebilirdi.",
               "A disruption budget says either how many pods must stay or how many may go; both together could \
                contradict each other.";
     }
     BAD_DATA_KEY = "P0331" {
-        "`{path}` içinde geçersiz bir anahtar: `{found}`", "`{path}` has an invalid key: `{found}`";
+        "`{path}` içinde geçersiz bir anahtar var: `{found}`", "`{path}` has an invalid key: `{found}`";
         help: "harf, rakam, `-`, `_` ve `.` kullanın", "use letters, digits, `-`, `_` and `.`";
         page: "Birim olarak bağlanan bir ConfigMap'in ya da Secret'ın her anahtarı bir dosya adı olur; bu yüzden \
                boşluk ve `/` içeremez.",
@@ -263,9 +266,9 @@ super::codes! {
                hold blanks or `/`.";
     }
     SECRET_KEY_MISSING = "P0332" {
-        "`{kind}` türünden bir Secret `{key}` anahtarını ister", "a Secret of type `{kind}` needs the key `{key}`";
+        "`{kind}` türündeki Secret'ta `{key}` anahtarı bulunmalı", "a Secret of type `{kind}` needs the key `{key}`";
         page: "Kubernetes'in kendi Secret türleri, onları kullananların aradığı anahtarları içermelidir: örneğin \
-               `kubernetes.io/tls` türü `tls.crt` ile `tls.key` ister.",
+               `kubernetes.io/tls` türünde `tls.crt` ile `tls.key` zorunludur.",
               "Kubernetes' own types of Secrets must hold the keys that their users look for: \
                `kubernetes.io/tls`, for example, needs `tls.crt` and `tls.key`.";
     }
@@ -274,16 +277,16 @@ super::codes! {
         "with `hostNetwork` `hostPort` and `containerPort` must be the same";
         help: "`hostPort` satırını silin", "remove `hostPort`";
         page: "`hostNetwork: true` olan bir pod, makinenin ağını kullanır: konteynerin dinlediği port makinenin \
-               portudur, başka bir porta yönlendirilmez.",
+               portudur, başka bir porttan yönlendirme yapılmaz.",
               "A pod with `hostNetwork: true` uses the network of its machine: the port on which the container \
                listens is a port of the machine and is not forwarded from another.";
     }
     INIT_CONTAINER_FIELD_FORBIDDEN = "P0334" {
-        "biten bir başlangıç konteyneri `{field}` içeremez", "an init container that ends cannot have `{field}`";
-        help: "yan konteyner olacaksa `restartPolicy: Always` ekleyin",
+        "çalışıp biten bir init konteyneri `{field}` içeremez", "an init container that ends cannot have `{field}`";
+        help: "sidecar olacaksa `restartPolicy: Always` ekleyin",
               "if it is meant as a sidecar, add `restartPolicy: Always`";
-        page: "`initContainers` sırayla çalışıp biter, sonra asıl konteynerler başlar; yoklamaların ve yaşam \
-               döngüsü kancalarının anlamı yalnızca sürüp giden konteynerlerde vardır.",
+        page: "`initContainers` sırayla çalışıp biter, sonra asıl konteynerler başlar; yoklamalar ve yaşam \
+               döngüsü kancaları yalnızca sürekli çalışan konteynerlerde anlamlıdır.",
               "`initContainers` run one after the other and end before the main containers start; probes and \
                lifecycle hooks mean something only for containers that go on running.";
     }
@@ -297,27 +300,29 @@ super::codes! {
         "`{kind}` {name}, düz `kubectl apply` için çok büyük; `--server-side` ile uygulanmış sayılıyor",
         "`{kind}` {name} is too large for plain `kubectl apply`; taken as applied with `--server-side`";
         help: "gerçek kümede: kubectl apply --server-side -f …", "on a real cluster: kubectl apply --server-side -f …";
-        page: "`kubectl apply`, uyguladığı metni bir açıklamaya (annotation) yazar; bir nesnenin bütün açıklamaları \
-               birlikte 256 KiB'yi aşamaz. Büyük CustomResourceDefinition nesneleri bu yüzden geri çevrilir. \
-               `--server-side` bu açıklamayı yazmaz.",
+        page: "`kubectl apply`, uyguladığı metni bir nota (annotation) yazar; bir nesnenin notlarının toplamı 256 \
+               KiB'yi aşamaz. Büyük CustomResourceDefinition nesneleri bu yüzden geri çevrilir. `--server-side` \
+               bu notu yazmaz.",
               "`kubectl apply` writes the text that it applies into an annotation, and all annotations of an object \
                together cannot exceed 256 KiB. Large CustomResourceDefinitions are refused for that reason. \
                `--server-side` writes no such annotation.";
     }
     REFUSED = "P0337" {
-        "API sunucusu `{path}` alanını böyle kabul etmez", "the API server rejects `{path}`";
-        help: "API sunucusunun sözleriyle: {reason}", "its message: {reason}";
-        page: "Yazılanın biçimi doğru, ama API sunucusunun kurallarından birine uymuyor. Prova'nın denetimi ile \
-               benzetimdeki API sunucusu aynı kuralları kullanır; gerçek küme de nesneyi bu sözlerle geri çevirir.",
+        "API sunucusu `{path}` alanını bu hâliyle kabul etmez", "the API server rejects `{path}`";
+        help: "sunucunun iletisi: {reason}", "its message: {reason}";
+        page: "Yazılanın biçimi doğru, ama API sunucusunun kurallarından birine uymuyor. Prova, dosyaları \
+               benzetimdeki API sunucusunun kurallarıyla denetler; gerçek küme de nesneyi aynı iletiyle geri \
+               çevirir.",
               "What is written has the right shape but breaks a rule of the API server. Prova checks manifests by the \
                very rules of the simulated API server; a real cluster refuses the object in the same words.";
     }
     STATIC_MANIFEST_IGNORED = "P0338" {
         "kubelet bu dosyayı çalıştırmaz: {object}", "the kubelet does not run this file: {object}";
-        help: "kubelet'in günlüğünde yazan: {reason}", "what its log says: {reason}";
-        page: "Statik pod, API sunucusu olmadan da başlayabilmelidir. Bu yüzden Secret, ConfigMap, servis hesabı ya da \
-               birim talebi kullanamaz; bunları yalnızca API sunucusu bilir. Klasörde pod dışında bir nesne de işe \
-               yaramaz. Kubelet böyle bir dosyayı atlar; neden atladığını yalnızca makinedeki günlüğüne yazar.",
+        help: "kubelet'in logunda yazan: {reason}", "what its log says: {reason}";
+        page: "Statik pod, API sunucusu olmadan da başlayabilmelidir. Bu yüzden Secret, ConfigMap, servis hesabı \
+               ya da birim talebi kullanamaz; bunları yalnızca API sunucusu bilir. Klasörde pod dışında bir nesne \
+               de işe yaramaz. Kubelet böyle bir dosyayı atlar; neden atladığını yalnızca makinedeki loguna \
+               yazar.",
               "A static pod must be able to start without the API server. So it cannot ask for Secrets, ConfigMaps, \
                service accounts or persistent volumes, which only the API server knows. Objects other than pods do \
                nothing in the folder either. The kubelet skips such a file and logs the reason only on the machine.";
@@ -327,8 +332,8 @@ super::codes! {
         "the annotation {name} changes the routing, but is not simulated";
         help: "bu Ingress'ten geçen trafikle ilgili sonuçlar belirsiz sayılır",
               "a verdict on the traffic through this Ingress is inconclusive";
-        page: "Prova, ingress-nginx notlarından yalnızca `rewrite-target` ile `use-regex` notlarını uygular. Kimlik \
-               doğrulama, canary ve yeniden yönlendirme gibi notlar yokmuş gibi davranır.",
+        page: "Prova, ingress-nginx notlarından yalnızca `rewrite-target` ile `use-regex` notlarını uygular. \
+               Kimlik doğrulama, kanarya yayını ve yeniden yönlendirme gibi işlere yarayan notları yok sayar.",
               "Of the annotations of ingress-nginx, Prova applies only `rewrite-target` and `use-regex`. It routes \
                requests as if those for authentication, canaries, redirects and the like were absent.";
     }

@@ -4,9 +4,9 @@ use super::codes;
 
 codes! {
     HOOKS_LEFT_OUT = "P0220" {
-        "`helm install` komutunun oluşturmadığı Helm kancaları (hook) dışarıda bırakıldı: {names}",
+        "`helm install` komutunun yaratmadığı Helm kancaları (hook) dışarıda bırakıldı: {names}",
         "Helm hooks that `helm install` does not create are left out: {names}";
-        page: "`helm template`, yalnızca `helm test`, `helm rollback` ya da `helm uninstall` sırasında oluşturulan \
+        page: "`helm template`, yalnızca `helm test`, `helm rollback` ya da `helm uninstall` sırasında yaratılan \
                nesneleri de yazar. Prova bunları denetler ama uygulamaz. Senaryo bunlardan birini adıyla anıyorsa \
                (`\"pod/web-test\"`) hepsi uygulanır.",
               "`helm template` also prints the objects that only `helm test`, `helm rollback` or `helm uninstall` \
@@ -22,7 +22,7 @@ codes! {
                every field. So the fields of those objects are not checked. Their controllers are not simulated.";
     }
     GENERATED_NAME = "P0222" {
-        "`kubectl apply`, `generateName` kullanan nesneyi reddeder; {kind} burada `kubectl create` ile olduğu gibi oluşturuluyor: {name}",
+        "`kubectl apply`, `generateName` kabul etmez; {kind} burada `kubectl create` kullanılmış gibi, {name} adıyla yaratılıyor",
         "`kubectl apply` refuses `generateName`; the {kind} is created here as by `kubectl create`, with the name {name}";
         help: "`kubectl apply` kullanacaksanız `metadata.name` yazın", "to use `kubectl apply`, set `metadata.name`";
         page: "`kubectl apply` nesneyi adıyla arar; bu yüzden adı olmayan nesneyi uygulayamaz. `kubectl create` \
@@ -35,8 +35,8 @@ codes! {
         "the scenario uses a generated name ({name}), so Helm hooks and `generateName` are applied as written";
         help: "test kancalarını dışarıda bırakıp adları numaralandırmak için `adapt-charts` ayarını `true` yapın",
               "to leave out test hooks and number the names, set `adapt-charts` to `true`";
-        page: "Bir podun adındaki son beş karakter, ondan önce oluşturulan nesnelere bağlıdır. Bir nesne dışarıda \
-               bırakılırsa ya da başka bir ad alırsa, senaryonun andığı podun adı da değişir.",
+        page: "Bir podun adındaki son beş karakter, ondan önce yaratılan nesnelere bağlıdır. Bir nesne dışarıda \
+               bırakılırsa ya da başka bir ad alırsa, senaryoda geçen podun adı da değişir.",
               "The last five characters of a pod's name depend on the objects that were created before it. Leaving \
                out or renaming an object would rename the pod that the scenario refers to.";
     }
@@ -45,9 +45,9 @@ codes! {
         "by Prova's built-in knowledge these images cannot be pulled (no registry was contacted): {names}";
         help: "düğümleriniz çekebiliyorsa: --set image-registry-public=false",
               "if your nodes can pull them: --set image-registry-public=false";
-        page: "Prova imajların çekilebildiğini varsayar. Yalnızca adından anlaşılanlar bunun dışındadır: Docker \
-               Hub'dan kaldırılan sürümlü Bitnami etiketleri, eski biçimdeki imajlar, resmî imajların yanlış \
-               yazılmış adları ve `localhost` üzerindeki depolar.",
+        page: "Prova imajların çekilebildiğini varsayar. Yalnızca çekilemeyeceği adından anlaşılanlar bunun \
+               dışındadır: Docker Hub'dan kaldırılan sürümlü Bitnami etiketleri, eski biçimdeki imajlar, resmî \
+               imajların yanlış yazılmış adları ve `localhost` üzerindeki depolar.",
               "Prova assumes that images can be pulled, except where the name shows otherwise: versioned Bitnami \
                tags, which were withdrawn from Docker Hub, images in an obsolete format, misspelled official \
                images, and registries on `localhost`.";

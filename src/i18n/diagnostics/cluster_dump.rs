@@ -5,12 +5,13 @@ pub use crate::aliases::diagnostics_cluster_dump::*;
 
 super::codes! {
     VALUES_DROPPED = "P0601" {
-        "ortam değişkenlerinin değerleri okunmadı ({count}): aralarında parola olabilir; `args` ve ConfigMap içerikleri durur",
+        "ortam değişkenlerinin değerleri okunmadı ({count}): aralarında parola olabilir; `args` ve ConfigMap içerikleri korunur",
         "the values of environment variables were not read ({count}): passwords may be among them; `args` and the data of ConfigMaps are kept";
-        page: "Bir küme dökümü her konteynerin `env` listesini de taşır; parolalar çoğu zaman orada durur. Prova bu \
-               değerleri, Secret'ların içeriğini ve `kubectl apply` komutunun nesnelere iliştirdiği kopyaları \
-               daha okurken atar. Hiçbir çıktıda, kayıtta ya da ekranda görünmezler. Değişkenlerin adları kalır. Konteynerlerin \
-               `command` ve `args` alanları ile ConfigMap içerikleri de kalır: orada parola varsa kaydı paylaşmayın.",
+        page: "Bir küme dökümü her konteynerin `env` listesini de içerir; bu listelerde çoğu zaman parola \
+               bulunur. Prova bu değerleri, Secret'ların içeriğini ve `kubectl apply` komutunun nesnelere \
+               iliştirdiği kopyaları daha okurken atar. Hiçbir çıktıda, kayıtta ya da ekranda görünmezler. \
+               Değişkenlerin adları kalır. Konteynerlerin `command` ve `args` alanları ile ConfigMap içerikleri \
+               de kalır: orada parola varsa kaydı paylaşmayın.",
               "A dump of a cluster carries the `env` list of each container, and these often contain passwords. \
                Prova drops these values while reading, and with them the contents of Secrets and the copies \
                that `kubectl apply` attaches to objects. No output, recording or screen shows them. The names \
@@ -18,12 +19,12 @@ super::codes! {
                they contain a password, do not share the recording.";
     }
     ASSUMED_TO_EXIST = "P0602" {
-        "dökümde olmayan {count} nesne kümede var sayıldı: {names}",
+        "dökümde olmayan {count} nesnenin kümede bulunduğu varsayıldı: {names}",
         "{count} object(s) that the dump leaves out (is|are) assumed to exist: {names}";
         page: "Dökümdeki nesneler, dökümde yer almayan başka nesnelere başvurabilir: Secret, ConfigMap, \
                ServiceAccount. Gerçek kümede bunlar vardır, yoksa podlar çalışmazdı. Prova onları istenen \
-               anahtarlarla, ama boş değerlerle var sayar. Dökümdeki bir pod bir nesneyi boş yere \
-               bekliyorsa Prova o nesneyi eksik sayar.",
+               anahtarlarla, ama boş değerlerle var sayar. Dökümdeki bir pod bir nesneyi hâlâ bekliyorsa Prova o \
+               nesneyi eksik sayar.",
               "Objects of a dump may refer to others that it leaves out: Secrets, ConfigMaps, ServiceAccounts. \
                In the real cluster they are there, or the pods would not run. Prova assumes that they exist, \
                with the keys that are asked for and empty values. An object that a pod is still waiting for \
@@ -42,18 +43,19 @@ super::codes! {
         "`{file}` is not a cluster dump: it holds no registered node";
         help: "`kubectl get ns,nodes,deploy,rs,sts,ds,job,cronjob,po,svc,pdb,hpa,pc,sc,pvc,pv,quota,limits,rc,sa,csinodes,csidrivers,csistoragecapacities,runtimeclasses,mutatingwebhookconfigurations,validatingwebhookconfigurations,validatingadmissionpolicies,validatingadmissionpolicybindings -A -o yaml > kume.yaml`",
               "`kubectl get ns,nodes,deploy,rs,sts,ds,job,cronjob,po,svc,pdb,hpa,pc,sc,pvc,pv,quota,limits,rc,sa,csinodes,csidrivers,csistoragecapacities,runtimeclasses,mutatingwebhookconfigurations,validatingwebhookconfigurations,validatingadmissionpolicies,validatingadmissionpolicybindings -A -o yaml > cluster.yaml`";
-        page: "`cluster: (from: …)` bir kümenin `kubectl get … -o yaml` ile alınmış dökümünü ister. Makineler \
-               dökümdeki düğümlerden kurulur; düğümü olmayan bir dosya bildirim dosyasıdır ve `apply` listesine yazılır.",
+        page: "`cluster: (from: …)` alanına, bir kümenin `kubectl get … -o yaml` ile alınmış dökümü verilir. \
+               Makineler dökümdeki düğümlerden kurulur; düğümü olmayan bir dosya bildirim dosyasıdır ve `apply` \
+               listesine yazılır.",
               "`cluster: (from: …)` wants a dump of a cluster, taken with `kubectl get … -o yaml`. The machines are \
                made from its nodes; a file without nodes is a manifest and belongs into the `apply` list.";
     }
     NO_NODES = "P0606" {
-        "bu dosya bir küme dökümüne benziyor, ama içinde düğüm yok; nesneleri yeni bir kümeye bildirim olarak uygulanacak",
+        "bu dosya bir küme dökümüne benziyor, ama içinde düğüm yok; nesneleri yeni bir kümeye sıfırdan uygulanacak",
         "this looks like a cluster dump, but it has no Nodes; its objects are applied to a new cluster as manifests";
         help: "döküme düğümleri de ekleyin: `kubectl get nodes -o yaml`",
               "add the nodes to the dump: `kubectl get nodes -o yaml`";
-        page: "Prova bir dökümü düğümlerinden tanır ve makineleri onlardan kurar. Düğümler yoksa podlar, bulunmayan \
-               düğümlere bağlı kalır; denetleyicileri de yanlarına yeni podlar açar.",
+        page: "Prova bir dökümü düğümlerinden tanır ve makineleri onlardan kurar. Düğümler yoksa podlar, \
+               bulunmayan düğümlere bağlı kalır; denetleyicileri de yanlarına yeni podlar yaratır.",
               "Prova recognizes a dump by its Nodes and builds the machines from them. Without them the pods stay \
                bound to nodes that do not exist, and their controllers create further pods.";
     }
@@ -63,8 +65,8 @@ super::codes! {
         help: "düğümleri `--nodes` ya da `cluster.nodes` ile tanımlayın veya `kubectl get nodes -o yaml` çıktısını kısaltmadan verin",
               "define nodes with `--nodes` or `cluster.nodes`, or pass the unabridged output of `kubectl get nodes -o yaml`";
         page: "Node nesnesi yalnızca bir kayıttır; podları çalıştıran ve Ready koşulunu yazan kubelet'tir. Elle \
-               yazılan bir Node için makine kurulmaz. Dökümdeki bir Node, Ready koşulu, kubelet sürümü ya da \
-               çalışan bir podu varsa kubelet'li sayılır. Ötekileri düğüm denetleyicisi bir süre sonra \
+               yazılan bir Node için makine kurulmaz. Dökümdeki bir Node'un Ready koşulu, kubelet sürümü ya da \
+               çalışan bir podu varsa kubelet'i de var sayılır. Ötekileri düğüm denetleyicisi bir süre sonra \
                Ready=Unknown olarak işaretler.",
               "A Node object is only a record; the kubelet runs the pods and writes the Ready condition. A \
                hand-written Node gets no machine. A Node of a dump has a kubelet if it has a Ready condition, \

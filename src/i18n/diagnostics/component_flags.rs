@@ -17,18 +17,18 @@ super::codes! {
     BAD_SETTING = "P0452" {
         "`{name}` için {kind} bekleniyor, `{found}` yazılmış", "`{name}` expects {kind}, found `{found}`";
         help: "öntanımlı değeri {default}", "its default is {default}";
-        page: "Her ayarın bir türü vardır: süreler birimiyle (\"50s\"), sayılar birimsiz, anahtarlar `true` \
-               ya da `false` olarak yazılır. Gerçek bileşenin kabul ettiği yazım da geçerlidir: \
+        page: "Her ayarın bir türü vardır: süreler birimiyle (\"50s\"), sayılar birimsiz, açılıp kapanan ayarlar \
+               `true` ya da `false` olarak yazılır. Gerçek bileşenin kabul ettiği yazım da geçerlidir: \
                `election-timeout=1000`, `evictionHard.nodefs.available=10%`.",
               "Every setting has a type: durations with a unit (\"50s\"), numbers without one, switches as \
                `true` or `false`. The spelling of the real component works, too: `election-timeout=1000`, \
                `evictionHard.nodefs.available=10%`.";
     }
     SMALL_SETTING = "P0455" {
-        "`{name}` en az {least} olabilir, `{found}` yazılmış", "`{name}` can be no less than {least}, found `{found}`";
+        "`{name}` en az {least} olmalı; `{found}` yazılmış", "`{name}` can be no less than {least}, found `{found}`";
         help: "öntanımlı değeri {default}", "its default is {default}";
-        page: "Her büyüklüğün anlamlı bir en küçük değeri vardır. Nanosaniyede bir yapılan bir iş, kümeye başka iş \
-               yapacak zaman bırakmaz ve belleği doldurur. Kapatılabilen bir iş `0s` ile kapanır: \
+        page: "Her sayısal ayarın bir alt sınırı vardır. Nanosaniyede bir yapılan bir iş, kümeye başka iş yapacak \
+               zaman bırakmaz ve belleği doldurur. Kapatılabilen bir iş `0s` ile kapanır: \
                `etcd-compaction-interval` gibi.",
               "Every numeric setting has a minimum. Work that is done every nanosecond leaves a cluster no time \
                for anything else, and fills the memory. What can be switched off is off at `0s`, such as \
@@ -36,15 +36,16 @@ super::codes! {
     }
     AMBIGUOUS_SETTING = "P0453" {
         "`{name}` birden çok bileşende var; bileşeni de yazın", "several components have `{name}`; write the component too";
-        page: "Aynı adlı bayrak birden çok bileşende bulunabilir (`kube-api-qps` gibi). Böyle durumda \
-               bileşenin adı başa yazılır: `kube-scheduler.kube-api-qps`.",
+        page: "Aynı adlı bayrak birden çok bileşende bulunabilir (`kube-api-qps` gibi). Bu durumda bileşenin adı \
+               başa yazılır: `kube-scheduler.kube-api-qps`.",
               "Several components may have a flag of the same name (such as `kube-api-qps`). Then the \
                component comes first: `kube-scheduler.kube-api-qps`.";
     }
     ONLY_RBAC_CHECKED = "P0454" {
-        "`can` ve `who_can` yalnızca rollere bakar; bu kümede başkaları da karar veriyor: {mode}",
+        "`can` ve `who_can` yalnızca rollere bakar; bu kümede başka yetkilendirme kipleri de var: {mode}",
         "`can` and `who_can` look at roles alone; in this cluster others decide, too: {mode}";
-        help: "izni bir komutla deneyin ve sonucunu bekleyin", "try it with a command, and write an expectation about its result";
+        help: "izni bir komutla deneyin ve sonucu için bir beklenti yazın",
+              "try it with a command, and write an expectation about its result";
         page: "`authorization-mode` içinde Node ve RBAC dışında bir ad varsa (ABAC, Webhook, AlwaysAllow, \
                AlwaysDeny), bir iznin olup olmadığını yalnızca API sunucusu bilir.",
               "If `authorization-mode` names others than Node and RBAC (ABAC, Webhook, AlwaysAllow, \
@@ -60,12 +61,12 @@ super::codes! {
                `Policy`). The setting `audit-policy-file` takes it as YAML.";
     }
     NOT_SIMULATED = "P0457" {
-        "`{name}`, {component} için gerçek bir {what}; ancak Prova bunu benzetmiyor",
+        "`{name}`, {component} bileşeninde gerçekten bulunan bir {what}; ancak Prova bunu benzetmiyor",
         "`{name}` is a real {what} of {component}, but Prova does not simulate it";
         help: "bunu kaldırın; benzetilen ayarları `prova settings` listeler",
               "remove it; `prova settings` lists the settings that are simulated";
-        page: "Ad doğru yazılmış, ancak Prova'da onu değiştirmenin bir karşılığı yok. Prova böyle bir ayarı \
-               sessizce yok saymaz; yoksa koşu, hiç denenmemiş bir ayarı denemiş gibi görünürdü.",
+        page: "Ad doğru yazılmış, ancak bu ayarın Prova'da bir karşılığı yok. Prova böyle bir ayarı sessizce yok \
+               saymaz; yoksa koşu, hiç denenmemiş bir ayarı denemiş gibi görünürdü.",
               "The name is spelled correctly, but Prova has nothing that it could change. Prova does not \
                ignore such a setting, because the run would then seem to have tested it.";
     }
@@ -87,7 +88,7 @@ super::codes! {
                count with their defaults, which `prova settings` shows.";
     }
     LARGE_SETTING = "P0460" {
-        "`{name}` en çok {most} olabilir, `{found}` yazılmış", "`{name}` can be no more than {most}, found `{found}`";
+        "`{name}` en çok {most} olabilir; `{found}` yazılmış", "`{name}` can be no more than {most}, found `{found}`";
         help: "gerçek {component} daha büyük bir değerle açılmaz; öntanımlı değeri {default}",
               "a real {component} does not start with more; the default is {default}";
         page: "Gerçek bileşen bu ayarın üst sınırını açılırken denetler ve sınır aşılmışsa durur. Örneğin etcd, \
@@ -106,7 +107,7 @@ super::codes! {
     UNKNOWN_ITEM = "P0462" {
         "Prova `{name}` adlı bir {what} tanımıyor", "Prova knows no {what} called `{name}`";
         help: "benzetilenleri `prova settings` listeler", "`prova settings` lists what is simulated";
-        page: "Prova, Kubernetes 1.31 ile 1.34'ün adlarını ve sonraki sürümlerin adlarından bir bölümünü tanır. \
+        page: "Prova, Kubernetes 1.31 ile 1.34'teki adları ve sonraki sürümlerde eklenenlerin bir bölümünü tanır. \
                Bu ad ya yanlış yazılmış ya da başka bir sürüme ait; her iki durumda da benzetilmez.",
               "Prova knows the names of Kubernetes 1.31 and 1.34, and some of later versions. This name is \
                misspelled or belongs to another version; either way it is not simulated.";
@@ -121,7 +122,7 @@ super::codes! {
     MILLI_CPU = "P0464" {
         "`{name}` için yazılan `{found}`, {found} çekirdek değil {found}m olarak okunuyor",
         "`{found}` for `{name}` is read as {found}m, not as whole cores";
-        help: "çekirdek demek istiyorsanız `{found}000m` yazın", "for cores, write `{found}000m`";
+        help: "çekirdeği kastediyorsanız `{found}000m` yazın", "for cores, write `{found}000m`";
         page: "Bu ayarda birimsiz bir tam sayı, çekirdeğin binde biri demektir; gerçek kubelet ise onu çekirdek \
                olarak okur. `500m` ve `0.5` ikisinde de aynı anlama gelir.",
               "In this setting a bare integer means thousandths of a core, whereas a real kubelet reads it \

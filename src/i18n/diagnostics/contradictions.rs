@@ -5,7 +5,7 @@ pub use crate::aliases::diagnostics_contradictions::*;
 
 super::codes! {
     STEP_AFTER_END = "P0501" {
-        "{at} anı benzetimin sonundan ({until}) sonra; hiç gelmeyecek",
+        "benzetim {until} anında bitiyor; {at} anına hiç ulaşılmayacak",
         "the moment {at} lies after the end of the run ({until}) and will never come";
         help: "`until` değerini büyütün ya da anı öne alın", "make `until` longer or the moment earlier";
         page: "Benzetim `until` süresince çalışır (yazılmazsa 10 dakika). Daha sonraki anlara konan adımlar \
@@ -22,14 +22,16 @@ super::codes! {
                run, no moment is left to check.";
     }
     WINDOW_EMPTY = "P0503" {
-        "pencere boş: {from} anında başlıyor, {end} ile bitiyor", "the window is empty: it begins at {from} and ends with {end}";
+        "pencere boş: {from} anında başlıyor, bitişi {end}",
+        "the window is empty: it begins at {from} and ends with {end}";
         page: "`within`, pencerenin uzunluğudur ve sıfırdan büyük olmalıdır; `until`, pencerenin bittiği andır \
                ve `from` anından sonra gelmelidir.",
               "`within` is the length of the window and must be more than zero; `until` is the moment it \
                ends and must come after `from`.";
     }
     WINDOW_PAST_END = "P0504" {
-        "pencere benzetimin sonunu ({until}) aşıyor; sonda kesilecek", "the window reaches past the end of the run ({until}) and will be cut";
+        "pencere benzetimin sonunu ({until}) aşıyor; aşan bölümü kesilecek",
+        "the window reaches past the end of the run ({until}) and will be cut";
         page: "Benzetim bittiğinde beklentiler değerlendirilir. Pencerenin sonunu görmek istiyorsanız `until` \
                değerini büyütün.",
               "Expectations are judged when the run ends. Make `until` longer to see the whole window.";
@@ -37,8 +39,8 @@ super::codes! {
     NO_BOUND = "P0505" {
         "hiçbir sınır yazılmamış; bu beklenti her zaman tutar", "no bound is written; this would always hold";
         help: "`at_least`, `at_most`, `exactly` gibi bir sınır ekleyin", "add a bound such as `at_least`, `at_most` or `exactly`";
-        page: "Sayan beklentiler en az bir sınır ister: `at_least` (en az), `at_most` (en çok), `exactly` (tam \
-               olarak); isteklerde `lost_at_most`, `availability_at_least` ve `p99_at_most`.",
+        page: "Sayıya dayanan beklentilerde en az bir sınır bulunmalıdır: `at_least` (en az), `at_most` (en çok), \
+               `exactly` (tam olarak); isteklerde `lost_at_most`, `availability_at_least` ve `p99_at_most`.",
               "Expectations that count need a bound: `at_least`, `at_most`, `exactly`; for requests \
                `lost_at_most`, `availability_at_least` and `p99_at_most`.";
     }
@@ -57,9 +59,9 @@ super::codes! {
     }
     BOTH_SIDES = "P0508" {
         "{target} bölünmenin iki tarafında da var", "{target} is on both sides of the partition";
-        page: "Bir makine kendisinden ayrılamaz. Her hedef yalnızca bir tarafta bulunmalıdır. Bir programı yazmak, \
-               çalıştığı makineyi yazmak demektir: `etcd(1)` ile `apiserver(1)` aynı makinededir. Onları ayırmak için \
-               kümeye `external_etcd: true` yazın.",
+        page: "Bir makine kendisinden ayrılamaz. Her hedef yalnızca bir tarafta bulunmalıdır. Hedef olarak \
+               yazılan program, çalıştığı makineyi temsil eder: `etcd(1)` ile `apiserver(1)` aynı makinededir. \
+               Onları ayırmak için kümeye `external_etcd: true` yazın.",
               "A machine cannot be cut from itself. Every target belongs to one side only. A program stands for \
                its machine, and `etcd(1)` shares one with `apiserver(1)`. To part them, give the cluster \
                `external_etcd: true`.";
@@ -67,39 +69,40 @@ super::codes! {
     DOES_NOTHING = "P0509" {
         "bu arıza hiçbir şeyi değiştirmiyor; şunlardan en az biri yazılmalı: {fields}",
         "this fault changes nothing; write at least one of: {fields}";
-        page: "Yazılmayan her büyüklük sıfırdır; hepsi sıfırsa bağlantı olduğu gibi kalır.",
+        page: "Yazılmayan her değer sıfır sayılır; hepsi sıfırsa bağlantı olduğu gibi kalır.",
               "Whatever is not written is zero; if all are zero the link stays as it is.";
     }
     NOT_A_PROGRAM = "P0510" {
         "{target} çökemez ve duraklatılamaz", "{target} can neither crash nor be paused";
-        page: "Yalnızca makineler ve programlar çöker ya da duraklar. Dış dünyayla bağlantıyı kesmek için \
-               `partition` kullanın.",
+        page: "Yalnızca makineler ve programlar çökebilir ya da duraklatılabilir. Dış dünyayla bağlantıyı kesmek \
+               için `partition` kullanın.",
               "Only machines and programs crash or pause. To cut external connectivity, use `partition`.";
     }
     NO_DISK = "P0511" {
         "{target} için yavaşlatılacak bir disk yok", "{target} has no disk to slow down";
         help: "`etcd(1)`, `control_plane(1)` ya da `node(\"n1\")` yazın", "write `etcd(1)`, `control_plane(1)` or `node(\"n1\")`";
-        page: "Prova'da diski olanlar etcd üyeleri ve makinelerdir. Yavaş bir disk önce etcd'yi etkiler: her \
-               kesinleştirme, çoğunluğun diske yazmasını bekler.",
+        page: "Prova'da yalnızca etcd üyelerinin ve makinelerin diski vardır. Yavaş bir disk önce etcd'yi \
+               etkiler: her kesinleştirme, çoğunluğun diske yazmasını bekler.",
               "In Prova etcd members and machines have disks. A slow disk hurts etcd first: every commit \
                waits until a majority has written to disk.";
     }
     NOT_A_MEMBER = "P0530" {
         "{target} bir etcd üyesi değil", "{target} is not a member of etcd";
         help: "`etcd(1)` ya da `leader(etcd)` yazın", "write `etcd(1)` or `leader(etcd)`";
-        page: "`lose_disk` bir etcd üyesinin veri dizinini yok eder: bellekteki ve diskteki kopyası gider. Hedef \
+        page: "`lose_disk` bir etcd üyesinin veri dizinini yok eder: üyenin tuttuğu bütün veri kaybolur. Hedef \
                yazılmazsa bütün üyeler dizinlerini kaybeder.",
               "`lose_disk` destroys the data directory of an etcd member, and with it the member's copy of \
                everything. Without a target all members lose theirs.";
     }
     BAD_ETCDCTL = "P0531" {
-        "etcdctl bunu anlamaz: {command} ({why})", "etcdctl does not understand this: {command} ({why})";
+        "etcdctl bu komutu kabul etmiyor: {command} ({why})", "etcdctl does not understand this: {command} ({why})";
         help: "örnekler: `get /registry/pods --prefix --keys-only`, `alarm list`, `defrag --cluster`, `compact $rev`",
               "examples: `get /registry/pods --prefix --keys-only`, `alarm list`, `defrag --cluster`, `compact $rev`";
-        page: "`etcdctl(\"…\")` adımı, etcd'ye API sunucusundan geçmeden sorar. Sözcükler etcdctl'in \
-               kendisindeki gibidir: get, put, del, txn, watch, lease, compact, defrag, alarm list, alarm disarm, endpoint status, \
-               member list, add, promote, remove, move-leader. Üyelerin adı etcd-1, etcd-2, … olur; `--endpoints` onları seçer, `--cluster` hepsini seçer. \
-               Yedek için `snapshot_save` ve `snapshot_restore` adımları vardır.",
+        page: "`etcdctl(\"…\")` adımı, API sunucusundan geçmeden doğrudan etcd'ye başvurur. Komutlar gerçek \
+               etcdctl'dekilerle aynıdır: get, put, del, txn, watch, lease, compact, defrag, alarm list, alarm \
+               disarm, endpoint status, member list, add, promote, remove, move-leader. Üyelerin adı etcd-1, \
+               etcd-2, … olur; `--endpoints` belirli üyeleri, `--cluster` hepsini seçer. Yedek için \
+               `snapshot_save` ve `snapshot_restore` adımları vardır.",
               "The step `etcdctl(\"…\")` calls etcd directly, bypassing the API server. The commands are etcdctl's own: get, put, del, txn, watch, lease, compact, \
                defrag, alarm list, alarm disarm, endpoint status, member list, add, promote, remove, move-leader. Members are called etcd-1, etcd-2, …; `--endpoints` \
                chooses them, `--cluster` chooses all. For backups there are the steps `snapshot_save` and `snapshot_restore`.";
@@ -114,11 +117,12 @@ super::codes! {
                before the run; the error message is kubectl's own.";
     }
     KUBECTL_INPUT = "P0561" {
-        "bir `kubectl` adımının tek girdisi bir manifest olabilir", "the only input of a `kubectl` step is one manifest";
+        "`kubectl` adımı girdi olarak yalnızca bir bildirim dosyası alabilir",
+        "the only input of a `kubectl` step is one manifest";
         help: "`-f DOSYA` ya da `-f -` ile `stdin: inline(…)` yazın; `--from-file` yerine `--from-literal`, `edit` yerine `patch` kullanın",
               "write `-f FILE`, or `-f -` with `stdin: inline(…)`; use `--from-literal` for `--from-file`, and `patch` for `edit`";
-        page: "Senaryo, çalıştırılmadan önce bütün dosyalarıyla okunur. Bu yüzden bir `kubectl` adımı en çok bir manifest \
-               okur ve düzenleyici açamaz. Birden çok dosya için birden çok adım yazın.",
+        page: "Senaryo, çalıştırılmadan önce bütün dosyalarıyla okunur. Bu yüzden bir `kubectl` adımı en çok bir \
+               bildirim dosyası okur ve düzenleyici açamaz. Birden çok dosya için birden çok adım yazın.",
               "A scenario is read with all its files before it runs. So a `kubectl` step reads at most one \
                manifest and cannot open an editor. For several files, write several steps.";
     }
@@ -140,7 +144,7 @@ super::codes! {
     }
     NEVER_BEGUN = "P0513" {
         "`{what}` adımının bitireceği bir şey yok: {whom}", "`{what}` will find nothing to end: {whom}";
-        help: "bu andan önce sürmekte olan uygun bir adım yok", "no matching step is in effect at this moment";
+        help: "bu anda süren, eşleşen bir adım yok", "no matching step is in effect at this moment";
         page: "`recover` bir `crash` adımını, `resume` bir `pause` adımını, `heal` bir ağ arızasını, `uncordon` \
                bir `cordon` ya da `drain` adımını bitirir. Öncesinde böyle bir adım yoksa hiçbir şey olmaz.",
               "`recover` ends a `crash`, `resume` a `pause`, `heal` a network fault, `uncordon` a `cordon` or \
@@ -148,19 +152,19 @@ super::codes! {
     }
     CURVE_EMPTY = "P0514" {
         "eğride hiç nokta yok", "the curve has no points";
-        page: "Bir eğri en az bir nokta ister: `curve([(at: \"0s\", rps: 5), (at: \"5m\", rps: 50)])`. \
+        page: "Eğride en az bir nokta bulunmalıdır: `curve([(at: \"0s\", rps: 5), (at: \"5m\", rps: 50)])`. \
                Noktaların arası doğru parçalarıyla birleştirilir.",
               "A curve needs at least one point: `curve([(at: \"0s\", rps: 5), (at: \"5m\", rps: 50)])`. Points \
                are joined by straight lines.";
     }
     CURVE_ORDER = "P0515" {
-        "eğrinin noktaları zamanda ileri gitmeli: {at}, {before} anından sonra gelmiyor",
+        "eğrinin noktaları zaman sırasıyla yazılmalı: {at}, {before} anından sonra gelmiyor",
         "the points of a curve must go forward in time: {at} does not come after {before}";
-        page: "Her noktanın anı bir öncekinden büyük olmalıdır; iki hız aynı anda geçerli olamaz.",
+        page: "Her noktanın anı bir öncekinden sonra gelmelidir; iki hız aynı anda geçerli olamaz.",
               "Every point must come after the one before; two rates cannot hold at one moment.";
     }
     OVER_CAPACITY = "P0516" {
-        "bildirimler düğümlerdekinden çok {what} istiyor: istenen {asked}, olan {there}",
+        "toplam {what} talebi düğümlerin kapasitesini aşıyor: istenen {asked}, kapasite {there}",
         "the manifests ask for more {what} than the nodes have: {asked} of {there}";
         help: "bazı podlar Pending kalacak; düğüm ekleyin ya da talepleri küçültün",
               "some pods will stay Pending; add nodes or ask for less";
@@ -179,26 +183,27 @@ super::codes! {
     MANY_NODES = "P0518" {
         "{count} düğüm Kubernetes'in yayımlanmış sınırını (5000) aşıyor", "{count} nodes exceed Kubernetes' published limit (5000)";
         page: "Kubernetes 5.000 düğüm, 150.000 pod ve 300.000 konteynere kadar sınanır. Daha büyük kümeler \
-               çalışabilir, ama hizmet düzeyi sözü verilmez.",
+               çalışabilir, ama bunun güvencesi yoktur.",
               "Kubernetes is tested up to 5,000 nodes, 150,000 pods and 300,000 containers. Larger clusters \
                may work, but nothing is promised.";
     }
     BOOKMARK_MOMENT = "P0519" {
-        "{name} adlı yer imi ya `at` ya da `first` istiyor (yalnızca birini)", "bookmark {name} needs either `at` or `first`, and only one";
-        page: "Yer imi ya belli bir ana konur (`at: \"60s\"`) ya da bir yüklemin ilk doğru olduğu ana \
-               (`first: event(reason: \"NodeNotReady\")`).",
+        "{name} adlı yer iminde ya `at` ya da `first` bulunmalı (yalnızca biri)",
+        "bookmark {name} needs either `at` or `first`, and only one";
+        page: "Yer imi ya belli bir ana konur (`at: \"60s\"`) ya da bir koşulun ilk doğru olduğu ana (`first: \
+               event(reason: \"NodeNotReady\")`).",
               "A bookmark marks a moment (`at: \"60s\"`) or the first moment at which something holds \
                (`first: event(reason: \"NodeNotReady\")`).";
     }
     ZERO_DURATION = "P0520" {
-        "benzetim hiç sürmüyor: `until` sıfır", "the run lasts no time: `until` is zero";
+        "benzetimin süresi (`until`) sıfır", "the run lasts no time: `until` is zero";
         page: "`until`, benzetimin sanal süresidir ve sıfırdan büyük olmalıdır.",
               "`until` is the virtual length of the run and must be more than zero.";
     }
     TOO_MANY_COPIES = "P0521" {
         "`many` en çok {most} kopya yapabilir", "`many` makes at most {most} copies";
         page: "`many`, sayıların her birleşimi için bir kopya yapar: `{\"ns\": 50, \"app\": 30}` 1500 kopya \
-               demektir. Sınır, yazım hatalarının belleği doldurmasını önler.",
+               demektir. Sınır, bir yazım hatası yüzünden belleğin dolmasını önler.",
               "`many` makes a copy for every combination of its numbers: `{\"ns\": 50, \"app\": 30}` means \
                1500. The limit keeps a typo from filling the memory.";
     }
@@ -210,23 +215,23 @@ super::codes! {
               "One `many` takes several numbers and makes all their combinations; there is no need to nest.";
     }
     STEP_TOO_EARLY = "P0523" {
-        "{at} anında küme henüz kuruluyor: düğümler kayıtlı, nesneler yaratılmış olmayabilir",
+        "{at} anında küme henüz kuruluyor: düğümler kaydolmamış, nesneler yaratılmamış olabilir",
         "at {at} the cluster is still coming up: nodes may not have registered, objects may not exist";
         help: "adımı {begun} anına ya da sonrasına koyun", "put the step at {begun} or later";
-        page: "Düğümler API sunucusuna ilk saniyelerde kaydolur, senaryonun bildirimleri 5. saniyede uygulanır. \
-               Daha erken yazılan bir `kubectl` komutu gerçek kümede de \"not found\" yanıtını alır; hangi \
-               tohumda alacağı rastlantıdır.",
+        page: "Düğümler API sunucusuna ilk saniyelerde kaydolur, senaryonun bildirim dosyaları 5. saniyede \
+               uygulanır. Bundan önce çalışan bir `kubectl` komutu gerçek kümede de \"not found\" yanıtını alır; \
+               benzetimde bunun olup olmayacağı tohuma bağlıdır.",
               "Nodes register with the API server in the first seconds, and the scenario's manifests are applied \
                at 5 s. A `kubectl` command before that is answered \"not found\", as in a real cluster; whether \
                that happens depends on the random seed.";
     }
     NO_KUBERNETES = "P0524" {
-        "bu makinelerde Kubernetes yok; bunu isteyecek kimse de yok", "there is no Kubernetes on these machines to handle this";
+        "bu makinelerde bunu işleyecek bir Kubernetes yok", "there is no Kubernetes on these machines to handle this";
         help: "bu satırı silin ya da `before_kubernetes` bölümünü kaldırın", "remove this, or take `before_kubernetes` away";
-        page: "`before_kubernetes` yazan bir senaryoda konteynerleri bir insan elle başlatır. Bildirim \
-               uygulanamaz, `kubectl` komutu verilemez. Makinelere ve ağa çarpan arızalar kullanılabilir. Aynı \
-               mağazanın Kubernetes'te nasıl işlediğini ayrı bir senaryoya yazıp ikisini `prova compare` ile \
-               yan yana koyabilirsiniz.",
+        page: "`before_kubernetes` yazan bir senaryoda konteynerleri bir insan elle başlatır. Bildirim dosyası \
+               uygulanamaz, `kubectl` komutu verilemez. Makine ve ağ arızaları ise kullanılabilir. Aynı mağazanın \
+               Kubernetes'te nasıl işlediğini ayrı bir senaryoya yazıp ikisini `prova compare` ile yan yana \
+               koyabilirsiniz.",
               "In a scenario with `before_kubernetes` a person starts the containers by hand. No manifest can be \
                applied and no `kubectl` command given; faults of machines and of the network can. Write the same \
                shop on Kubernetes as another scenario and put the two side by side with `prova compare`.";
@@ -234,16 +239,18 @@ super::codes! {
     NO_SUCH_COMPONENT = "P0526" {
         "{target} yok: bu makinelerde Kubernetes çalışmıyor", "there is no {target}: these machines run no Kubernetes";
         help: "makinenin kendisini yazın: `node(\"n1\")`", "name the machine itself: `node(\"n1\")`";
-        page: "`before_kubernetes` yazan bir senaryoda kubelet, etcd, API sunucusu gibi parçalar yoktur; bir insan \
-               ve Docker vardır. Arızalar yalnızca makinelere (`node`), bölgelere (`zone`) ve dış dünyaya giden \
-               yola (`outside`) çarpabilir.",
+        page: "`before_kubernetes` yazan bir senaryoda kubelet, etcd, API sunucusu gibi bileşenler yoktur; \
+               yalnızca bir insan ve Docker vardır. Arızalar yalnızca makineleri (`node`), bölgeleri (`zone`) ve \
+               dış dünyayla bağlantıyı (`outside`) hedef alabilir.",
               "In a scenario with `before_kubernetes` there is no kubelet, no etcd and no API server, only a \
                person and Docker. Faults can target machines (`node`), zones (`zone`) and external connectivity \
                (`outside`).";
     }
     MANUAL_CONTAINER_COUNT = "P0525" {
-        "elle başlatılacak {count} konteyner yazılmış; 1 ile {most} arasında olmalı", "{count} containers are to be started by hand; it must be 1 to {most}";
-        page: "`before_kubernetes` en az bir konteyner ister. `on` yazılmazsa her makinede bir kopya başlatılır.",
+        "elle başlatılacak {count} konteyner yazılmış; sayı 1 ile {most} arasında olmalı",
+        "{count} containers are to be started by hand; it must be 1 to {most}";
+        page: "`before_kubernetes` içinde en az bir konteyner bulunmalıdır. `on` yazılmazsa her makinede bir \
+               kopya başlatılır.",
               "`before_kubernetes` needs at least one container. Without `on`, one copy is started on every machine.";
     }
 }

@@ -5,16 +5,16 @@ pub use crate::aliases::diagnostics_course::*;
 
 super::codes! {
     MISSING_CHAPTER_HEADER = "P0801" {
-        "`{file}` bir ders başlığıyla açılmıyor", "`{file}` does not begin with a chapter header";
+        "`{file}` bir ders başlığıyla başlamıyor", "`{file}` does not begin with a chapter header";
         help: "ilk satıra `<!-- ders` yazın, ardından ( id: …, title: …, minutes: … ) ve `-->`",
               "begin with `<!-- ders`, then ( id: …, title: …, minutes: … ) and `-->`";
-        page: "Her bölüm, kimliğini, adını ve süresini söyleyen bir HTML yorumuyla açılır. Ders paneli \
-               ve kitap bölümü bu başlıktan tanır.",
+        page: "Her bölüm, kimliğini, adını ve süresini belirten bir HTML yorumuyla başlar. Ders paneli de kitap \
+               da bölümü bu başlıktan tanır.",
               "Every chapter opens with an HTML comment that says its id, title and length. The lesson panel \
                and the book identify the chapter by this header.";
     }
     BAD_MOMENT = "P0802" {
-        "`{found}` bir an göstermiyor", "`{found}` points to no moment";
+        "`{found}` hiçbir ana karşılık gelmiyor", "`{found}` points to no moment";
         help: "`{{#an senaryo \"yer imi\"}}` biçiminde yazın", "write it as `{{#an scenario \"bookmark\"}}`";
         page: "Bir metin parçası, senaryonun adı ve o senaryodaki bir yer imiyle bir ana bağlanır. Yer imi \
                tırnak içinde yazılır.",
@@ -24,7 +24,7 @@ super::codes! {
     BAD_PROGRESS = "P0803" {
         "`{file}` bir ilerleme dosyası değil", "`{file}` is not a progress file";
         page: "İlerleme dosyası `.prova/ilerleme.ron`, Prova'nın yazdığı bir nesnedir; alanları elle de \
-               değiştirilebilir. Okunamayan dosya silinmez, `.bozuk` adıyla kenara konur; `prova learn --onar` \
+               değiştirilebilir. Okunamayan dosya silinmez, `.bozuk` uzantısıyla saklanır; `prova learn --onar` \
                okunabilen kayıtları geri yükler.",
               "The progress file `.prova/ilerleme.ron` is an object that Prova writes; its fields may be \
                edited by hand. A file that cannot be read is not deleted but set aside as `.bozuk`; \

@@ -13,8 +13,8 @@ super::codes! {
     PREDICATE_NEEDS_KUBERNETES = "P0581" {
         "bu koşul Kubernetes gerektirir; bu kümede yalnızca etcd var", "this predicate needs Kubernetes, and this cluster is etcd alone";
         help: "`holds`, `etcd`, `leader(etcd)`, `answer` ya da `linearizable` kullanın", "use `holds`, `etcd`, `leader(etcd)`, `answer` or `linearizable`";
-        page: "Yalnızca etcd'den oluşan bir kümede Kubernetes nesnesi yoktur. Nesneleri soran bir koşul hiçbir zaman \
-               değişmeyeceği için kabul edilmez.",
+        page: "Yalnızca etcd'den oluşan bir kümede Kubernetes nesnesi yoktur. Bu nesnelerle ilgili bir koşulun \
+               sonucu hiçbir zaman değişmeyeceği için kabul edilmez.",
               "A cluster of etcd alone has no Kubernetes objects. A predicate about them could never change, so it is refused.";
     }
     UNKNOWN_PROPERTY = "P0582" {

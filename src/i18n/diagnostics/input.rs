@@ -2,11 +2,12 @@
 
 super::codes! {
     NOT_A_MANIFEST = "P0007" {
-        "`{file}` adlı dosya bir Kubernetes bildirimi değil", "file `{file}` is not a Kubernetes manifest";
-        help: "bir bildirimde `apiVersion`, `kind` ve `metadata` anahtarları bulunur; dosya adını denetleyin",
+        "`{file}` bir Kubernetes bildirim dosyası değil", "file `{file}` is not a Kubernetes manifest";
+        help: "bir bildirim dosyasında `apiVersion`, `kind` ve `metadata` anahtarları bulunur; dosya adını denetleyin",
               "a manifest has the keys `apiVersion`, `kind` and `metadata`; check the file name";
-        page: "Bir senaryo, okuma izniniz olan her dosyayı anabilir. Dosya bir bildirime benzemiyorsa Prova onu \
-               ayrıştırmaz ve satırlarını göstermez; böylece başkasının senaryosu notlarınızı ekrana dökemez.",
+        page: "Bir senaryo, okuma izniniz olan her dosyaya başvurabilir. Dosya bir bildirim dosyasına \
+               benzemiyorsa Prova onu ayrıştırmaz ve satırlarını göstermez; böylece başkasının senaryosu \
+               notlarınızı ekrana dökemez.",
               "A scenario can name any file that you may read. If the file does not look like a manifest, Prova \
                does not parse it and shows none of its lines, so somebody else's scenario cannot print your notes.";
     }
@@ -38,15 +39,16 @@ super::codes! {
     }
     VALUE_TOO_LONG = "P0118" {
         "değer çok uzun; en çok {most} olabilir", "the value is too large; at most {most} is read";
-        help: "büyük verileri bildirime değil, bir birime ya da imaja koyun", "keep large data in a volume or an image, not in a manifest";
+        help: "büyük verileri bildirim dosyasına değil, bir birime ya da imaja koyun",
+              "keep large data in a volume or an image, not in a manifest";
         page: "API sunucusu 3 MiB'tan büyük istekleri kabul etmez; bir ConfigMap ya da Secret en çok 1 MiB veri \
-               tutar. Bundan uzun bir değer hiçbir kümeye uygulanamaz.",
+               tutar. Daha uzun bir değer hiçbir kümeye uygulanamaz.",
               "The API server takes no request over 3 MiB, and a ConfigMap or Secret holds at most 1 MiB. A longer \
                value cannot be applied to any cluster.";
     }
     INVISIBLE = "P0119" {
         "burada görünmeyen bir karakter var: {name} ({code})", "there is an invisible character here: {name} ({code})";
-        help: "dosyanın her yerinde silin ya da yerine sıradan bir boşluk yazın",
+        help: "bu karakteri dosyanın her yerinden silin ya da sıradan bir boşlukla değiştirin",
               "delete it, or write an ordinary space in its place, throughout the file";
         page: "Web sayfalarından, sohbetlerden ve PDF'lerden kopyalanan metinlerde ekranda görünmeyen karakterler \
                bulunabilir. Bunlar yanlarındaki sözcüğün parçası sayılır; doğru görünen bir alan adı bu yüzden \
@@ -57,7 +59,7 @@ super::codes! {
     CURLY_QUOTES = "P0120" {
         "burada kıvrık tırnak var", "there is a curly quote here";
         help: "dosyanın her yerinde düz tırnak (\" ya da ') kullanın", "write straight quotes (\" or ') throughout the file";
-        page: "Yazı işlemciler ve sohbet programları düz tırnakları kıvrık tırnaklara (“ ” ‘ ’) çevirir. YAML, \
+        page: "Kelime işlemciler ve sohbet programları düz tırnakları kıvrık tırnaklara (“ ” ‘ ’) çevirir. YAML, \
                JSON ve RON yalnızca düz tırnakları tanır.",
               "Word processors and chat programs turn straight quotes into curly ones (“ ” ‘ ’). YAML, JSON and \
                RON know only straight quotes.";
@@ -65,7 +67,7 @@ super::codes! {
     DASH = "P0121" {
         "burada kısa çizgi yerine uzun çizgi var", "there is a typographic dash here in place of a hyphen";
         help: "`-` yazın; belgelerin arasına `---` gelir", "write `-`, or `---` between documents";
-        page: "Yazı işlemciler `-` ve `---` işaretlerini uzun çizgilere (– —) çevirir. YAML'de liste öğeleri ve \
+        page: "Kelime işlemciler `-` ve `---` işaretlerini uzun çizgilere (– —) çevirir. YAML'de liste öğeleri ve \
                belgeler yalnızca kısa çizgiyle başlar.",
               "Word processors turn `-` and `---` into en and em dashes (– —). In YAML only hyphens begin list \
                items and documents.";
@@ -79,12 +81,13 @@ super::codes! {
                invisible characters. `kubectl` sends them silently; Prova reads them the same way and warns.";
     }
     HELM_OUTPUT = "P0123" {
-        "bu satır Helm'in kendi iletisi; bildirimin parçası değil", "this line is a message of Helm, not part of a manifest";
+        "bu satır Helm'in kendi iletisi; bildirim dosyasının parçası değil",
+        "this line is a message of Helm, not part of a manifest";
         help: "ilk `---` satırından öncesini silin: `helm template … | sed -n '/^---/,$p'`",
               "remove what stands before the first `---`: `helm template … | sed -n '/^---/,$p'`";
-        page: "Helm, bir OCI deposundan paket çekerken `Pulled:` ve `Digest:` satırlarını bildirimlerin önüne \
-               yazar. `helm install --dry-run` ise sürüm bilgilerini ve notları ekler; onun yerine `helm template` \
-               kullanın. `kubectl` de bu satırlarda hata verir.",
+        page: "Helm, bir OCI deposundan chart çekerken `Pulled:` ve `Digest:` satırlarını bildirim dosyalarının \
+               önüne yazar. `helm install --dry-run` ise sürüm bilgilerini ve notları ekler; onun yerine `helm \
+               template` kullanın. `kubectl` de bu satırlarda hata verir.",
               "When Helm pulls a chart from an OCI registry, it prints `Pulled:` and `Digest:` before the \
                manifests. `helm install --dry-run` adds the release and its notes; use `helm template` instead. \
                `kubectl` reports an error for these lines too.";
@@ -113,7 +116,7 @@ super::codes! {
                them. JSON has no comments, and no comma after the last item.";
     }
     C_STYLE_COMMENT = "P0127" {
-        "bildirimlerde `//` ve `/*` yorum başlatmaz", "`//` and `/*` begin no comment in a manifest";
+        "bildirim dosyalarında `//` ve `/*` yorum başlatmaz", "`//` and `/*` begin no comment in a manifest";
         help: "YAML'de `#` yazın; JSON'da yorumu silin", "write `#` in YAML; remove the comment in JSON";
         page: "YAML'de yorumlar `#` ile başlar. JSON'da yorum yoktur; bazı düzenleyiciler kendi ayar dosyalarında \
                izin verse de `kubectl` kabul etmez.",
@@ -124,7 +127,7 @@ super::codes! {
         "dosya çok uzun; en çok {most} sözcük ve işaret okunur", "the file is too large; at most {most} tokens are read";
         help: "benzer nesneler için `many` kullanın", "use `many` for similar objects";
         page: "Sınır, yanlışlıkla verilen büyük bir dosyanın belleği doldurmasını önler. `inline` içindeki bir \
-               bildirim, ne kadar uzun olursa olsun tek sözcük sayılır.",
+               metin, ne kadar uzun olursa olsun tek sözcük sayılır.",
               "The limit keeps a large file that was named by mistake from filling the memory. A manifest in \
                `inline` counts as one token, however long it is.";
     }
@@ -140,16 +143,16 @@ super::codes! {
         "benzetim {until} sürüyor; {hours} saatten uzun bir benzetimin hesaplanması dakikalar, hatta saatler alır",
         "the run lasts {until}; beyond {hours} hours it takes minutes or hours to compute";
         help: "`until` değerini küçültün", "make `until` shorter";
-        page: "Boş duran bir kümede de kalp atışları ve kiralar sürer; hesaplama süresi sanal süreyle birlikte \
-               artar. Seyrek çalışan bir CronJob'u denemek için `create_job` adımını kullanın.",
+        page: "Boş duran bir kümede de yaşam sinyalleri gönderilir, kiralar yenilenir; hesaplama süresi sanal \
+               süreyle birlikte artar. Seyrek çalışan bir CronJob'u denemek için `create_job` adımını kullanın.",
               "Heartbeats and leases go on in an idle cluster too, so the time to compute grows with virtual time. \
                To try a CronJob that seldom runs, use the step `create_job`.";
     }
     COPIES_TOO_LARGE = "P0542" {
         "`many` kopyaları çok büyük; toplamı en çok {most} olabilir", "the copies of `many` are too large; at most {most} in all";
-        help: "sayıları küçültün ya da bildirimi kısaltın", "lower the numbers or shorten the manifest";
-        page: "`many`, sayıların her birleşimi için bildirimin tamamını kopyalar. Sınır, yazım hatalarının belleği \
-               doldurmasını önler.",
+        help: "sayıları küçültün ya da bildirim dosyasını kısaltın", "lower the numbers or shorten the manifest";
+        page: "`many`, sayıların her birleşimi için bildirim dosyasının tamamını kopyalar. Sınır, bir yazım \
+               hatası yüzünden belleğin dolmasını önler.",
               "`many` copies the whole manifest for every combination of its numbers. The limit keeps a typing \
                error from filling the memory.";
     }

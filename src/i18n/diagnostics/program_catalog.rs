@@ -35,7 +35,7 @@ super::codes! {
     }
     BAD_REPOSITORY = "P0705" {
         "`{name}` hiçbir imaj deposuyla eşleşmez", "`{name}` cannot match any repository";
-        help: "kayıt sunucusunu, `library/` önekini ve etiketi çıkarın: `quay.io/shop/web:1` yerine `shop/web`",
+        help: "sunucu adını, `library/` önekini ve etiketi çıkarın: `quay.io/shop/web:1` yerine `shop/web`",
               "leave out the registry, `library/` and the tag: `shop/web` for `quay.io/shop/web:1`";
         page: "Depo adı küçük harflerden, rakamlardan ve `._-/` işaretlerinden oluşur. `*` yalnızca başta ya da \
                sonda kullanılabilir.",

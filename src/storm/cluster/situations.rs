@@ -24,9 +24,9 @@ situations! {
         |run| changes(run).any(is_unreachable);
     "taint-eviction" "bir pod leke yüzünden tahliye edildi" "a pod was evicted by a taint"
         |run| has_disruption(run, "DeletionByTaintManager");
-    "pressure-eviction" "kubelet, kaynak sıkışınca bir podu tahliye etti" "a kubelet evicted a pod under pressure"
+    "pressure-eviction" "kubelet, kaynak azalınca bir podu tahliye etti" "a kubelet evicted a pod under pressure"
         |run| recorded_pod_versions(run).any(|pod| pod.status.reason == "Evicted");
-    "preemption" "bir pod, öncelikli bir poda yer açtı" "a pod was preempted"
+    "preemption" "öncelikli bir pod başka bir podu yerinden etti" "a pod was preempted"
         |run| has_disruption(run, "PreemptionByScheduler");
     "no-room" "bir pod hiçbir düğüme sığmadı" "a pod fitted on no node"
         |run| notes(run).any(|note| matches!(note, Note::Decision(decision) if decision.message.contains("Insufficient")));
@@ -34,7 +34,7 @@ situations! {
         |run| notes(run).any(|note| matches!(note, Note::EvictionRefused { .. }));
     "forced-ordinal" "çalışan bir StatefulSet podu zorla silindi" "a running pod of a StatefulSet was deleted by force"
         |run| changes(run).any(is_forced_ordinal);
-    "finalizer-wait" "silinen bir nesne sonlandırıcısını bekledi" "a deleted object waited for its finalizer"
+    "finalizer-wait" "silinen bir nesne finalizer'ını bekledi" "a deleted object waited for its finalizer"
         |run| changes(run).any(is_waiting_for_finalizer);
     "oom-kill" "bir konteyner, bellek yetmediği için öldürüldü" "a container was killed for lack of memory"
         |run| recorded_pod_versions(run).any(was_oom_killed);

@@ -26,13 +26,13 @@ situations! {
     LeaderTransfer "liderlik devredildi" "leadership was transferred";
     SnapshotInstalled "bir üye liderin anlık görüntüsünü yükledi" "a member installed a snapshot";
     LogTruncated "çakışan girdiler silindi" "conflicting entries were removed";
-    UnsyncedEntriesLost "diske yazılmamış girdiler çöküşte kayboldu" "a crash lost unsynced entries";
+    UnsyncedEntriesLost "diske yazılmamış girdiler çökmede kayboldu" "a crash lost unsynced entries";
     OldTermCommitted "önceki dönemin bir girdisi kesinleşti" "an entry of an earlier term was committed";
     MembershipChange "üyeler değişti" "the members changed";
     MembershipChangeUnderPartition "üyeler ağ bölünmüşken değişti" "they changed during a partition";
     LeaseExpired "bir kiranın süresi doldu" "a lease expired";
-    WatchResumed "bir izleme kaldığı yerden sürdü" "a watch resumed in the past";
-    WatchCompacted "bir izlemenin revizyonu sıkıştırılmıştı" "a watch met a compacted revision";
+    WatchResumed "bir izleme akışı kaldığı yerden sürdü" "a watch resumed in the past";
+    WatchCompacted "izlenmek istenen revizyon sıkıştırılmıştı" "a watch met a compacted revision";
     TimedOutWriteApplied "başarısız görünen bir yazma uygulandı" "a write that had failed took effect";
     StaleSerializableRead "yerel bir okuma bayat çıktı" "a serializable read was stale";
     TxnConflict "bir işlemin karşılaştırması tutmadı" "a transaction's comparison failed";

@@ -86,7 +86,7 @@ impl StepAction for ContainerCrash {
         vec![
             OfferedAction::new("konteyneri çökert", "crash its container", crash),
             OfferedAction::new(
-                "belleği tükensin (OOMKilled)",
+                "belleğini tüket (OOMKilled)",
                 "run it out of memory (OOMKilled)",
                 oom,
             ),

@@ -62,6 +62,6 @@ impl StepAction for MemoryLeak {
             return Vec::new();
         };
         let step = format!("memory_leak(of: \"{object}\", by: \"2Gi\", over: \"2m\")");
-        vec![OfferedAction::open("belleği sızdır …", "leak memory …", step)]
+        vec![OfferedAction::open("bellek sızdır …", "leak memory …", step)]
     }
 }
