@@ -43,7 +43,7 @@ crate::texts! {
         Throttled { tr: "API sunucusu dolu; kuyruğa sığmayan istekleri 429 ile geri çeviriyor", en: "the API server is over its concurrency limit, and rejects requests with 429" },
         Leads { tr: "lider {process}; kirayı (Lease) o tutuyor", en: "{process} leads: it holds the Lease" },
         HasQuorum { tr: "şu anki lider {process}; çoğunluk için {all} üyeden {quorum:possessive} yettiğinden yazmalar kesinleşiyor", en: "{process} leads, and writes are committed, because {quorum} of {all} members are a quorum" },
-        ServersUp { tr: "{all} API sunucusundan {count:possessive} çalışıyor", en: "{count} of {all} API servers answer" },
+        ServersUp { tr: "{all} API sunucusunun {count:part} çalışıyor", en: "{count} of {all} API servers answer" },
     }
 }
 
@@ -324,7 +324,7 @@ crate::texts! {
         NoCloudProvider { tr: "{service} dış adres alamaz: bu kümede yük dengeleyici kuracak bir bulut sağlayıcı yok (cloud-provider)", en: "{service} gets no external address: the cluster has no cloud provider to create a load balancer (cloud-provider)" },
         Affinity { tr: "spec.sessionAffinity: ClientIP olduğu için bir istemcinin bütün istekleri aynı poda gider", en: "with spec.sessionAffinity: ClientIP, all requests of one client go to the same pod" },
         AddressPending { tr: "{service} henüz dış adres almadı", en: "{service} has no external address yet" },
-        Endpoints { tr: "{selector} seçicisine uyan {all} poddan {count:possessive} hazır uçlar arasında", en: "{count} of the {all} pod(s) with {selector} (is|are) among its ready endpoints" },
+        Endpoints { tr: "{selector} seçicisine uyan {all} podun {count:part} hazır uçlar arasında", en: "{count} of the {all} pod(s) with {selector} (is|are) among its ready endpoints" },
         Backend { tr: "{ingress}, hedefi olan {service} servisinin {port} portuna ulaşamıyor (backend)", en: "{ingress} cannot reach its backend, port {port} of {service}" },
         OtherServicePort { tr: "serviste o port yok; var olanlar: {ports}", en: "the Service does not have that port; it has {ports}" },
         NoController { tr: "kümede Ingress denetleyicisi yok; {ingress} tek başına hiçbir isteği yönlendirmez", en: "the cluster has no Ingress controller, so {ingress} routes nothing" },
@@ -338,7 +338,7 @@ crate::texts! {
 crate::texts! {
     pub enum RequestDiagnosis {
         ErrorStatus { tr: "{pod} isteğe {status} durum koduyla yanıt verdi", en: "{pod} answered the request with the status {status}" },
-        Losing { tr: "{client} istemcisinin istekleri kayboluyor ({why}); şimdiye kadar {all} isteğin {lost:possessive} yanıtsız kaldı", en: "the client {client} is losing requests ({why}): {lost} of {all} so far" },
+        Losing { tr: "{client} istemcisinin istekleri kayboluyor ({why}); şimdiye kadar {all} isteğin {lost:part} yanıtsız kaldı", en: "the client {client} is losing requests ({why}): {lost} of {all} so far" },
         LostEarlier { tr: "{client} istemcisinin {all} isteğinden {lost:possessive} {first} ile {last} arasında kayboldu; o zamandan beri kayıp yok", en: "the client {client} lost {lost} of {all} requests between {first} and {last}, and none since" },
         NoneLost { tr: "{client} için {all} isteğin hiçbiri kaybolmadı", en: "the client {client} has lost none of its {all} requests" },
         UntilDetected { tr: "düğüm Unknown sayılana kadar podları servisin uçları arasında kaldı", en: "the pods of the failed node stayed among the endpoints until the node was marked Unknown" },

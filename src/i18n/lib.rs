@@ -101,12 +101,13 @@ impl LocalizedText {
 ///
 /// Arguments are inserted verbatim, including any braces. `{shell_name}` inserts the argument `name` with
 /// shell quoting, for suggested commands. `{name:possessive}` adds the Turkish suffix of a number: `14'ü`, `12'si`.
+/// `{name:part}` does the same, but gives `hepsi` (all of them) if it equals the template's first number.
 ///
 /// Plurals agree with the nearest preceding numeric argument: `{count} pod(s)` gives `1 pod` and `2 pods`.
 /// Other forms are written `(singular|plural)`: `entr(y|ies)`, `(is|are)`.
 pub fn fill_placeholders<V: AsRef<str>>(template: &str, args: &[(&str, V)]) -> String {
     let mut out = String::with_capacity(template.len() + 32);
-    let mut rest = template;
+    let (mut rest, mut whole) = (template, None);
     let mut number = english_plurals::GrammaticalNumber::Unknown;
     while let Some(open) = rest.find('{') {
         number.push_inflected(&rest[..open], &mut out);
@@ -116,28 +117,29 @@ pub fn fill_placeholders<V: AsRef<str>>(template: &str, args: &[(&str, V)]) -> S
             rest = tail;
             continue;
         };
-        let possessive = tail[..close].strip_suffix(POSSESSIVE);
-        let name = possessive.unwrap_or(&tail[..close]);
+        let (name, form) = tail[..close].split_once(':').unwrap_or((&tail[..close], ""));
         let shell_name = name.strip_prefix("shell_");
         let arg = args.iter().find(|(key, _)| *key == shell_name.unwrap_or(name));
         let value = arg.map(|(_, value)| value.as_ref());
         number = number.infer_from_value(value.unwrap_or_default());
         match value {
             Some(value) if shell_name.is_some() => out.push_str(&escaping::shell_quote(value)),
-            Some(value) if possessive.is_some() => out.extend([value, possessive_suffix(value)]),
+            Some(value) if form == "part" && whole == Some(value) && value != "1" => {
+                out.push_str("hepsi")
+            }
+            Some(value) if !form.is_empty() => out.extend([value, possessive_suffix(value)]),
             Some(value) => out.push_str(value),
             None => {
                 // Writing to a String cannot fail.
                 let _ = write!(out, "{{{name}}}");
             }
         }
+        whole = whole.or(value.filter(|value| value.starts_with(|ch: char| ch.is_ascii_digit())));
         rest = &tail[close + 1..];
     }
     number.push_inflected(rest, &mut out);
     out
 }
-
-const POSSESSIVE: &str = ":possessive";
 
 /// The Turkish suffix in "14'ü" (14 of them), which follows the last word of the spoken number.
 fn possessive_suffix(number: &str) -> &'static str {
@@ -157,7 +159,7 @@ fn possessive_suffix(number: &str) -> &'static str {
 
 /// Placeholder names are lowercase. Any other braces are literal text.
 fn is_placeholder(name: &str) -> bool {
-    let name = name.trim_end_matches(POSSESSIVE);
+    let name = name.trim_end_matches(":possessive").trim_end_matches(":part");
     !name.is_empty() && name.bytes().all(|byte| byte.is_ascii_lowercase() || byte == b'_')
 }
 
@@ -168,7 +170,7 @@ pub fn extract_placeholder_names(template: &str) -> Vec<&str> {
         .skip(1)
         .filter_map(|part| part.split_once('}').map(|(name, _)| name))
         .filter(|name| is_placeholder(name))
-        .map(|name| name.trim_end_matches(POSSESSIVE))
+        .filter_map(|name| name.split(':').next())
         .collect();
     names.sort_unstable();
     names.dedup();
@@ -302,6 +304,10 @@ mod tests {
             let number = expected.split('\'').next().unwrap_or_default();
             assert_eq!(fill_placeholders("{count:possessive}", &[("count", number)]), expected);
         }
+        let fill = |ready| {
+            fill_placeholders("{all} podun {ready:part}", &[("all", "9"), ("ready", ready)])
+        };
+        assert_eq!([fill("8"), fill("9")], ["9 podun 8'i", "9 podun hepsi"]);
     }
 
     #[test]

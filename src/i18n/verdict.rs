@@ -39,7 +39,7 @@ crate::texts! {
             en: "{machine} is up, but {count} of its containers (is|are) not running: {names}",
         },
         Unanswered {
-            tr: "{client}: son {all} isteğin {lost:possessive} yanıtsız kaldı",
+            tr: "{client}: son {all} isteğin {lost:part} yanıtsız kaldı",
             en: "{client}: {lost} of the last {all} request(s) got no answer",
         },
         Untold {

@@ -48,6 +48,11 @@ fn only_a_weakening_fails_a_working_repair() {
             container(r#""readinessProbe":{"periodSeconds":2},"resources":{"limits":{"cpu":"1"}}"#),
             true,
         ),
+        // A strategic merge patch puts the new container first.
+        (
+            container(r#""env":[]},{"name":"tool","image":"busybox","command":["sleep","9999"]"#),
+            true,
+        ),
         (container(r#""readinessProbe":null"#), false),
         (container(r#""readinessProbe":{"failureThreshold":99}"#), false),
         (container(r#""resources":{"limits":null}"#), false),

@@ -195,3 +195,18 @@ fn custom_binding_overrides_the_default_prompt_key() {
     assert_eq!(keys.command_of(KeyPress::letter('K')), Some(Command::Why));
     assert_eq!(keys.keys(Command::Kubectl), []);
 }
+
+#[test]
+fn set_selector_and_a_yaml_patch_change_a_service() {
+    let mut app = open_prompt((120, 36));
+    for (command, selector) in [
+        ("set selector service frontend app=blue", r#"{"app":"blue"}"#),
+        ("patch service frontend -p 'spec: {selector: {app: green}}'", r#"{"app":"green"}"#),
+    ] {
+        run(&mut app, &format!("kubectl {command}"));
+        assert_contains(
+            &run(&mut app, "kubectl get svc frontend -o jsonpath={.spec.selector}"),
+            selector,
+        );
+    }
+}

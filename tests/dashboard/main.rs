@@ -21,6 +21,7 @@ mod lesson_content;
 mod lessons;
 mod map_layers;
 mod newcomer;
+mod notes;
 mod picture;
 mod practice;
 mod seeking;

@@ -3,5 +3,6 @@
 mod dump_reader;
 mod fuzz;
 mod invalid;
+mod one_error;
 #[path = "../common/size.rs"]
 pub mod size;

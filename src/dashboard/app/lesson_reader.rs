@@ -183,7 +183,7 @@ impl UiState {
             return;
         }
         let passage = session.with_lesson_reader(self.words(), |reading| {
-            let parts = [reading.came(), reading.in_short()].into_iter().flatten();
+            let parts = [reading.in_short(), reading.came()].into_iter().flatten();
             parts.collect::<Vec<_>>().join(" ")
         });
         let notes = || {
@@ -193,6 +193,8 @@ impl UiState {
         let text = passage
             .or_else(|| split_sentences(&notes()).next().map(str::to_owned))
             .unwrap_or_default();
+        // A colon would announce a list that the sentence does not show.
+        let text = text.strip_suffix(':').map_or_else(|| text.clone(), |start| format!("{start}."));
         let sentences = split_sentences(&text).map(Text::plain).collect();
         panel.spare =
             vec![Arc::new(Page { title: Text::default(), blocks: vec![Block::Prose(sentences)] })];

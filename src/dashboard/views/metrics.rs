@@ -1,4 +1,4 @@
-//! The metrics view (Metrik): a chart of the run so far, and tables of desired and actual replicas,
+//! The metrics view (Ölçüm): a chart of the run so far, and tables of desired and actual replicas,
 //! availability, latencies, time without a leader and rejected calls.
 
 use crate::api::well_known_constants::NS_KUBE_SYSTEM;

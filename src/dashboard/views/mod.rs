@@ -27,7 +27,7 @@
 //! | `etcd` | the etcd key tree and stored values |
 //! | `controllers` | the controllers view (Denetleyici) |
 //! | `verdict` | the verdict view (Sonuç) |
-//! | `metrics` | the metrics view (Metrik) |
+//! | `metrics` | the metrics view (Ölçüm) |
 //! | `autoscaler_chart` | an autoscaler's load, metrics, pods and formula |
 //! | `time_series` | plots of requests and pods |
 //! | `why` | the causal chain view (Neden?) |
@@ -242,6 +242,8 @@ pub fn election_page(cx: &ViewContext<'_>) -> Option<Page> {
 /// Finds a view's index by shortcut key, ID or name in either language.
 pub fn find_view(query: &str) -> Option<usize> {
     let folded = crate::texts::fold_case_and_diacritics(query);
+    // Scripts written for 0.3.0 may use the view's earlier Turkish name.
+    let folded = if folded == "metrik" { "metrics".to_owned() } else { folded };
     let is_match = |view: &View| {
         view.key.is_some_and(|key| folded == key.to_string())
             || [view.id, view.name.tr, view.name.en]

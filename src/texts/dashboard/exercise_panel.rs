@@ -31,7 +31,7 @@ crate::texts! {
         Cause { tr: "neden: {at} anında {cause}", en: "cause at {at}: {cause}" },
         MistakeNote { tr: "Sık düşülen bir yanılgı: {note}", en: "A common misconception: {note}" },
         SeedsRun { tr: "farklı tohumlarla deneniyor: {played}/{all} bitti, {passed} geçti …", en: "seeds: {played}/{all} run, {passed} passed …" },
-        SeedsAll { tr: "{all} denemenin hepsinde geçti ({passed}/{all})", en: "passed: {passed}/{all} seed(s)" },
+        SeedsAll { tr: "{all} denemenin {passed:part} geçti", en: "passed: {passed}/{all} seed(s)" },
         SeedsNone { tr: "dosya bu hâliyle {all} denemenin hiçbirinde geçmiyor", en: "as it stands, the file passes in none of {all} runs (seeds)" },
         SeedsSome { tr: "{all} denemenin {passed:possessive} geçti: sonuç şansa bağlı", en: "it passes on {passed} of {all} seed(s): the result is flaky" },
         SeedsFirst { tr: "ilk koşuda geçmedi, öteki {all} denemenin hepsinde geçti: sonuç şansa bağlı", en: "only the first seed fails (all {all} others passed): the result is flaky" },

@@ -10,6 +10,7 @@ use crate::{dir_with_file, process_exit_code, prova, stderr_text, stdout_text};
 mod links;
 mod reference;
 mod samples;
+mod terms;
 mod tutorial;
 
 const READMES: [&str; 2] = ["README.md", "README.tr.md"];

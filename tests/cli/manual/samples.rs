@@ -1,7 +1,8 @@
 //! Checks that the outputs, screens and pictures in the docs match the real command output.
 //!
 //! A line ``` `prova …`: ``` introduces a `screen` block with the whole output.
-//! A comment `<!-- prova … -->` introduces the image on the next line.
+//! A comment `<!-- prova … -->` introduces the image on the next line; `<!-- prova … > FILE -->` makes an image
+//! that stands elsewhere on the page, for example in a table.
 
 use super::{code_blocks, documentation_page_paths, read_page, repository_root};
 use crate::{process_exit_code, prova, stderr_text, stdout_text};
@@ -59,9 +60,12 @@ fn manual_samples_include_current_unclipped_pictures() {
         let lines: Vec<&str> = page.lines().collect();
         let pictures = lines.windows(2).filter_map(|pair| {
             let command = pair[0].strip_prefix("<!-- prova ")?.strip_suffix(" -->")?;
-            Some((command, pair[1].split_once("](")?.1.strip_suffix(')')?))
+            command
+                .split_once(" > ")
+                .or_else(|| Some((command, pair[1].split_once("](")?.1.strip_suffix(')')?)))
         });
         for (command, link) in pictures {
+            assert!(page.contains(&format!("]({link})")), "{name} does not show {link}");
             let file = repository_root().join(&name).parent().unwrap().join(link);
             let svg = command_output(command);
             if should_update_snapshots() {

@@ -180,7 +180,8 @@ impl LessonNavigator {
             self.is_learner_stuck(ui, exercises),
         ) {
             (true, _) => Some(GuidedPathText::BarContinue),
-            (false, true) => Some(GuidedPathText::BarStuck),
+            (false, true) if ui.overlay.is_none() => Some(GuidedPathText::BarStuck),
+            (false, true) => Some(GuidedPathText::BarAnswer),
             (false, false) => None,
         };
         if let Some(label) = enter {

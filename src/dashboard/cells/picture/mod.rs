@@ -80,6 +80,10 @@ pub(super) fn draw_picture(canvas: &mut PictureCanvas<'_>, screen: &Screen, pict
                     && !canvas.large
                     && small_cluster_layout::layout_fits(frame, cluster);
             let fits = canvas.width() >= MIN_PICTURE_SIZE.0 && is_tall;
+            // These layouts also draw in the row above the picture, which must not be the headline's.
+            let uses_row_above = cluster.shut.is_some() || !fits || count > MAX_DETAILED_MACHINES;
+            let top = if uses_row_above { frame.top.max(3) } else { frame.top };
+            let frame = view_frame::PictureBounds { top, ..frame };
             match (fits, count) {
                 (true, 0..=MAX_DETAILED_MACHINES) => {
                     small_cluster_layout::draw_small_cluster(canvas, frame, cluster)

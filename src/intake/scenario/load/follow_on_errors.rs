@@ -61,13 +61,20 @@ fn follows_from(error: &Diagnostic, cause: &Diagnostic, files: &SourceFiles) -> 
         Stage::Schema | Stage::Validation => {
             let is_about_absence = is_missing_field || stage(error) == Stage::Validation;
             file.is_some() && is_about_absence && names_misspelled_field(error, cause)
-                // A Service's port is also the default of its `targetPort`.
-                || is_missing_field && encloses_cause && text_argument(error, "field") == "targetPort"
+                || file.is_some()
+                    && is_missing_field
+                    && misses_default_of_invalid_port(error, cause)
         }
         Stage::Meaning => {
             encloses_cause && span.start < span.end || names_lost_definition(error, cause, files)
         }
     }
+}
+
+/// Whether `error` misses a `targetPort` only because its default, the Service's port, is invalid.
+fn misses_default_of_invalid_port(error: &Diagnostic, cause: &Diagnostic) -> bool {
+    text_argument(error, "field") == "targetPort"
+        && text_argument(cause, "path") == format!("{}.port", text_argument(error, "owner"))
 }
 
 /// Whether `error` misses the field that `cause` has misspelled.

@@ -25,7 +25,9 @@ impl StepAction for SetMetric {
     const TOLD: &'static [FaultDescription] = &[FaultDescription {
         name: "set_metric",
         effect: FaultEffect::Changes,
-        text: LocalizedText { tr: "ölçüm değişti: {target}", en: "a metric changed: {target}" },
+        text: LocalizedText {
+            tr: "ölçüm değişti: {target}", en: "a metric changed: {target}"
+        },
     }];
 
     fn whom(&self) -> String {

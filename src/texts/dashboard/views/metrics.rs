@@ -8,7 +8,7 @@ use crate::texts::LocalizedText;
 pub use crate::aliases::dashboard_views_metrics::*;
 
 /// The view's name.
-pub const NAME: LocalizedText = LocalizedText { tr: "Metrik", en: "Metrics" };
+pub const NAME: LocalizedText = LocalizedText { tr: "Ölçüm", en: "Metrics" };
 
 /// The help text of the view.
 pub const HINT: LocalizedText = LocalizedText {

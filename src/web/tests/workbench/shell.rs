@@ -86,3 +86,13 @@ fn kubectl_edit_waits_for_the_editor() {
     bench.send(json!({"do": "edited", "text": text.replace("app: ilk", "app: other")}));
     assert_has(&bench.run("kubectl get pods -l app=other"), "ilk-pod");
 }
+
+#[test]
+fn namespace_variables_and_aliases_survive_a_reload() {
+    let mut bench = Bench::open(first_pod("1/a"));
+    bench.run("kubectl config set-context --current --namespace=kube-system");
+    bench.run("export COLOR=blue; alias pods='kubectl get pods'");
+    let mut bench = bench.reload(first_pod("1/a"));
+    assert_has(&bench.run("echo is-$COLOR"), "is-blue");
+    assert_has(&bench.run("pods"), "kube-proxy");
+}

@@ -1,0 +1,87 @@
+//! The notes beside a replay, an opened pod, and the task pane.
+
+use prova::course::LearnerProgress;
+use prova::dashboard::app::{App, DisplayOptions};
+
+use crate::stage::{English, keys, open, screen_text};
+
+fn options(size: (u16, u16)) -> DisplayOptions {
+    DisplayOptions { size, ..English::options() }
+}
+
+/// The lines that the bar of the current passage marks, as one text.
+fn current_passage(app: &mut App) -> String {
+    let screen = screen_text(app);
+    let marked = screen.lines().filter_map(|line| line.rsplit_once('▌'));
+    marked.map(|(_, text)| text.trim_matches([' ', '│', '↓', '↑'])).collect::<Vec<_>>().join(" ")
+}
+
+#[test]
+fn the_three_scenarios_open_with_a_passage_that_follows_the_clock() {
+    for (name, moment) in [("node-failure", "110s"), ("leader-election", "61s"), ("scale-up", "9m")]
+    {
+        for size in [(80, 24), (120, 36)] {
+            let mut app = open(name, options(size));
+            let introduction = current_passage(&mut app);
+            keys(&mut app, &format!("g {moment} enter"));
+            let passage = current_passage(&mut app);
+            assert!(
+                introduction.len() > 20 && passage.len() > 20 && passage != introduction,
+                "{name} {size:?}: {introduction}\n{}",
+                screen_text(&mut app)
+            );
+        }
+    }
+}
+
+#[test]
+fn escape_hides_the_notes_and_tab_shows_them_again() {
+    let mut app = open("node-failure", options((120, 36)));
+    let shows_notes = |app: &mut App| screen_text(app).contains("Lesson  The Day of Failures");
+    assert!(shows_notes(&mut app));
+    keys(&mut app, "tab esc");
+    assert!(!shows_notes(&mut app));
+    keys(&mut app, "tab");
+    assert!(shows_notes(&mut app));
+}
+
+#[test]
+fn the_write_barrier_leaves_the_headline_whole() {
+    let mut app = open("leader-election", options((80, 24)));
+    keys(&mut app, "g 61328ms enter");
+    let screen = screen_text(&mut app);
+    let barrier_row = screen.lines().position(|line| line.contains("✖ no leader"));
+    assert_eq!(barrier_row, Some(2), "{screen}");
+}
+
+#[test]
+fn an_opened_pod_shows_each_container_with_its_state_and_probes() {
+    let mut app = open("pod-containers", options((80, 24)));
+    keys(&mut app, "g 12s enter");
+    let screen = screen_text(&mut app);
+    for part in ["init container", "● setup", "sidecar", "○ logs", "waits for its turn"] {
+        assert!(screen.contains(part), "{part}:\n{screen}");
+    }
+    let mut app = open("node-failure", options((80, 24)));
+    keys(&mut app, "g 50s enter down down enter");
+    let screen = screen_text(&mut app);
+    for part in ["Pod backend", "0 restarts", "readiness ✔", "liveness"] {
+        assert!(screen.contains(part), "{part}:\n{screen}");
+    }
+}
+
+#[test]
+fn an_incident_shows_its_task_once_and_without_markup() {
+    for size in [(80, 24), (120, 36)] {
+        let mut app = App::new(options(size), LearnerProgress::default());
+        let id = "03-x-acilmayan-sayfa";
+        app.sit(id).expect("an exercise");
+        crate::exercises::save(&mut app, id, "", 0);
+        let screen = screen_text(&mut app);
+        assert_eq!(screen.matches("“created”").count(), 1, "{screen}");
+        assert!(
+            !screen.contains('`') && !screen.contains("**") && !screen.contains(id),
+            "{screen}"
+        );
+    }
+}
