@@ -311,7 +311,8 @@ fn i18n_crate_contains_no_frontend_only_messages() {
     for file in sources.iter().filter_map(|source| source.path.strip_prefix("i18n/")) {
         let name = file.split(['/', '.']).next().unwrap();
         let is_mechanism =
-            ["lib", "aliases", "argument", "escaping", "english_plurals"].contains(&name);
+            ["lib", "aliases", "argument", "escaping", "english_plurals", "word_wrap"]
+                .contains(&name);
         let path = format!("texts::{name}");
         let is_used = sources.iter().filter(is_below).any(|source| source.text.contains(&path));
         assert!(is_mechanism || is_used, "src/i18n/{name} belongs in src/texts");

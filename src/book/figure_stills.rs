@@ -98,31 +98,19 @@ impl LiveFigureSpec {
             frames @ [_, _, _, _] if frames.contains(&self.still) => frames,
             _ => return Err(FigureErrorText::Frames.text(lang).to_owned()),
         };
-        let mut player =
-            Player::new(load_plan(&scenario_file(&self.run), (None, &[]), disk)?, &spec, lang)?;
+        let plan = load_plan(&scenario_file(&self.run), (None, &[]), disk)?;
+        let mut player = Player::new(plan.clone(), &spec, lang)?;
         self.actions().iter().try_for_each(|action| player.apply_step(action, lang))?;
         let mut stills = StillsByLanguage::default();
-        let moments = moments.iter().map(|time| (time.0.as_millis(), false));
-        for (at, is_preview) in preview.map(|at| (at, true)).into_iter().chain(moments) {
-            for (lang, frames) in [Lang::Tr, Lang::En].into_iter().zip(&mut stills) {
-                let mut draw = |narrow, before: Option<&FigureFrame>| {
-                    player.render_frame(
-                        &spec,
-                        at,
-                        RenderOptions {
-                            lang,
-                            narrow,
-                            reserved_height: before.map_or(0, |frame| frame.reserved_height),
-                        },
-                    )
-                };
-                let previous = frames.last().filter(|still| !still.is_preview);
-                let wide = draw(false, previous.map(|still| &still.wide))?;
-                let narrow = draw(true, previous.map(|still| &still.narrow))?;
-                frames.push(FigureStill { at, is_preview, wide, narrow });
-            }
+        for time in moments {
+            push_still(&mut stills, &mut player, &spec, (time.0.as_millis(), false))?;
         }
         self.check_buttons(&stills[0])?;
+        if let Some(at) = preview {
+            // The scene may begin outside the figure's own time range.
+            let spec = FigureSpec { from: at, until: spec.until.max(at + 1), ..spec };
+            push_still(&mut stills, &mut Player::new(plan, &spec, lang)?, &spec, (at, true))?;
+        }
         Ok(stills)
     }
 
@@ -145,6 +133,25 @@ impl LiveFigureSpec {
             self.switches.iter().flat_map(|switch| switch.steps.iter().chain(&switch.undo_steps));
         steps.try_for_each(|step| crate::scenario::parse_action(step, lang).map(drop))
     }
+}
+
+fn push_still(
+    stills: &mut StillsByLanguage,
+    player: &mut Player,
+    spec: &FigureSpec,
+    (at, is_preview): (u64, bool),
+) -> Result<(), String> {
+    for (lang, frames) in [Lang::Tr, Lang::En].into_iter().zip(stills) {
+        let mut draw = |narrow, before: Option<&FigureFrame>| {
+            let reserved_height = before.map_or(0, |frame| frame.reserved_height);
+            player.render_frame(spec, at, RenderOptions { lang, narrow, reserved_height })
+        };
+        let previous = frames.last().filter(|_| !is_preview);
+        let wide = draw(false, previous.map(|still| &still.wide))?;
+        let narrow = draw(true, previous.map(|still| &still.narrow))?;
+        frames.push(FigureStill { at, is_preview, wide, narrow });
+    }
+    Ok(())
 }
 
 /// One figure of a chapter also draws the start of the first scene, since its own still may show the outcome.

@@ -453,7 +453,8 @@ pub fn notes_page(title: &str, notes: &str, show_all: bool, words: MessageFormat
     let mut paragraph = String::new();
     for line in notes.lines().map(str::trim).chain([""]) {
         if (line.is_empty() || line.starts_with("* ")) && !paragraph.is_empty() {
-            lines.push(Text::plain(std::mem::take(&mut paragraph)));
+            let text = Text::plain(std::mem::take(&mut paragraph));
+            lines.push(super::lesson_prose::highlight_inline_code(&text));
         }
         if !paragraph.is_empty() {
             paragraph.push(' ');

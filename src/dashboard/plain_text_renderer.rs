@@ -138,6 +138,8 @@ fn collect_sentences(screen: &Screen) -> Vec<ScreenSentence> {
             .filter(|line| line.text != title);
         lines.extend(page_lines.map(in_panel(panel.focus)));
     }
+    let notes = crate::dashboard::cells::guiding_sentences(screen).unwrap_or_default();
+    lines.extend(notes.iter().map(|sentence| plain(sentence.letters())));
     lines.extend(timeline_sentences(screen).into_iter().map(plain));
     lines
 }

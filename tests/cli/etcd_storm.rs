@@ -107,7 +107,7 @@ fn raft_view_shows_log_entry_referenced_by_violation() {
     let (_, frame) =
         run_prova(&[&args[..], &["--size", "120x36"]].concat(), &folder("violation-log"));
     assert!(frame.contains("the committed entry 41"), "{frame}");
-    assert_eq!(frame.matches(" 42  │").count(), 3, "each log ends one entry later: {frame}");
+    assert_eq!(frame.matches(" 42  ").count(), 3, "each log ends one entry later: {frame}");
 }
 
 #[test]

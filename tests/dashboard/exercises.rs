@@ -196,8 +196,11 @@ fn entering_a_prediction_saves_it_and_enables_playback() {
     save(&mut app, id, &content.replace("hazir: 12", "hazir: 352"), 0);
     let text = plain_text(&mut app);
     assert!(text.contains("ilk tahmininiz: 12") && text.contains("Gerçek kümelerde"), "{text}");
-    // After a solved exercise, Enter opens the next one.
+    // Enter plays the predicted run, and then opens the next exercise.
+    app.effects();
     keys(&mut app, "enter");
+    assert!(app.effects().is_empty() && screen_text(&mut app).contains('▶'));
+    keys(&mut app, "end tab tab enter");
     assert!(
         app.effects().iter().any(|effect| matches!(effect, HostEffect::Sit(next) if next != id))
     );
@@ -321,7 +324,7 @@ fn solution_is_shown_after_all_seeds_pass() {
     save(&mut app, id, solution, 20);
     assert_eq!(app.progress().state(id), ExerciseState::Done);
     assert_eq!(app.progress().exercises[id].seeds, 20);
-    assert!(plain_text(&mut app).contains("20 denemenin hepsinde geçti (20/20)"));
+    assert!(plain_text(&mut app).contains("20 denemenin hepsi geçti"));
     keys(&mut app, "s");
     assert!(plain_text(&mut app).contains("tolerationSeconds"));
     // With no failure, the keys have their normal functions.
@@ -470,6 +473,6 @@ fn compound_check_reports_the_failing_object() {
         .expect("judged")
         .lines;
     let line = lines.iter().find(|line| line.name == "yenilenir").expect("the check");
-    assert!(line.seen.starts_with("rolled_out(deployment/fatura)"), "{line:?}");
+    assert!(line.seen.starts_with("deployment/fatura: updated 1/2"), "{line:?}");
     assert_eq!(line.object.as_deref(), Some("deployment/fatura"));
 }

@@ -33,6 +33,7 @@ fn all_views_share_the_same_header_and_footer_layout() {
         let others = ["1 tab", "2 enter enter", "w"].map(str::to_owned);
         for line in VIEWS.iter().map(|view| view.keys()).chain(others) {
             keys(&mut app, &line);
+            app.hush();
             assert!(!app.screen().headline.says.is_empty(), "{line}");
             let text = screen_text(&mut app);
             let all: Vec<&str> = text.lines().collect();

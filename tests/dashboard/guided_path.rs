@@ -130,10 +130,9 @@ fn lesson_shows_prediction_and_actual_result_after_playback() {
         assert!(stored.guesses.values().eq([&2]), "the number in the source is stored");
         let mut ticks = 0;
         while current_section(&current_lesson_card(&mut app)) == "izle" {
-            assert!(
-                current_lesson_card(&mut app).paragraphs().is_empty() && ticks < 150,
-                "{ticks}"
-            );
+            let pane = current_lesson_card(&mut app).paragraphs().join(" ");
+            assert!(pane.contains("Tahmininiz") && !pane.contains("Olan"), "{pane}");
+            assert!(ticks < 150, "{ticks}");
             app.tick(Span::millis(100));
             wait_for_seek(&mut app);
             ticks += 1;

@@ -126,7 +126,14 @@ fn map_groups_similar_pods_to_fit_small_screen() {
 
 #[test]
 fn layer_key_cycles_through_map_layers_and_escape_exits() {
-    let parts = ["API server", "Service", "No application has a ConfigMap", "No pod uses", "n1"];
+    let parts = [
+        "API server",
+        "Service",
+        "No application has a ConfigMap",
+        "No pod uses",
+        "0 restarts",
+        "n1",
+    ];
     for size in [(60, 17), (80, 17), (80, 24), (120, 36)] {
         let options =
             DisplayOptions { size, lang: Lang::En, ascii: true, ..DisplayOptions::default() };

@@ -373,7 +373,7 @@ fn etcd_member_boxes_do_not_overflow_with_five_or_seven_members() {
 #[test]
 fn view_names_are_shown_if_they_fit() {
     let text = screen_text(&mut open_at("node-failure", "52s", (80, 24)));
-    assert!(text.contains("1 Harita 2 Nesne") && text.contains("9 Metrik"), "{text}");
+    assert!(text.contains("1 Harita 2 Nesne") && text.contains("9 Ölçüm"), "{text}");
 }
 
 #[test]
@@ -453,8 +453,9 @@ fn branch_comparison_shows_recovery_time_of_both_branches() {
         let mut app = open_at("node-failure", "50s", size);
         keys(&mut app, ": ayar space default-unreachable-toleration-seconds=30 enter end f enter");
         let text = screen_text(&mut app);
-        let row = text.lines().find(|line| line.contains("database yeniden")).unwrap_or_default();
-        assert!(row.split_whitespace().skip(3).eq(["424", "s", "154", "s"]), "{text}");
+        let row =
+            text.lines().find(|line| line.contains("database toparlandı")).unwrap_or_default();
+        assert!(row.split_whitespace().skip(2).eq(["424", "s", "154", "s"]), "{text}");
         let empty = text.lines().rev().skip(2).take_while(|line| line.is_empty()).count();
         assert!(empty * 4 < usize::from(size.1), "{text}");
     }

@@ -98,7 +98,7 @@ fn search_in_a_large_cluster_runs_incrementally() {
     wait_for_seek(&mut app);
     let found = timeline.first(&ready).expect("it becomes ready");
     assert_eq!(displayed_step_count(&mut app), found.step);
-    assert!(notice(&mut app).contains("şimdi"), "{}", notice(&mut app));
+    assert_eq!(notice(&mut app), "", "the clock shows where the search has stopped");
     // A search without a match returns to its starting point.
     keys(&mut app, "g ilk space Nonsense enter");
     assert_eq!(displayed_step_count(&mut app), found.step);

@@ -9,7 +9,7 @@ const SCENARIO: &str = r#"(
     cluster: (nodes: [(name: "n", count: 3)]),
     apply: ["web.yaml"],
     traffic: [(name: "users", service: "web", rate: constant(10), start: "45s")],
-    steps: [(at: "1m", do: crash(host_of("deployment/web")))],
+    steps: [(at: "1m", do: crash(host_of("deployment/web"))), (at: "2m", do: cordon("n3"))],
     expect: [requests(traffic: "users", availability_at_least: 0.9)],
 )"#;
 
@@ -31,7 +31,8 @@ spec: {type: LoadBalancer, selector: {app: web}, ports: [{port: 80}]}
 ";
 
 /// The correct text, the mistake, and what the error must contain.
-const MISTAKES: [(&str, &str, &str); 19] = [
+const MISTAKES: [(&str, &str, &str); 20] = [
+    ("count: 3", "cont: 3", "did you mean: `count`"),
     ("0.9", "90", "did you mean: `0.9`"),
     ("0.9", "\"90%\"", "did you mean: `0.9`"),
     ("0.9", "0,9", "did you mean: `0.9`"),

@@ -195,6 +195,7 @@ impl UiState {
             .unwrap_or_default();
         // A colon would announce a list that the sentence does not show.
         let text = text.strip_suffix(':').map_or_else(|| text.clone(), |start| format!("{start}."));
+        let text = text.replace('`', "");
         let sentences = split_sentences(&text).map(Text::plain).collect();
         panel.spare =
             vec![Arc::new(Page { title: Text::default(), blocks: vec![Block::Prose(sentences)] })];

@@ -33,6 +33,8 @@ mod styled_line;
 mod table_layout;
 mod timeline_strip;
 
+pub(super) use picture::guiding_sentences;
+
 use std::borrow::Cow;
 
 use ratatui::buffer::Buffer;
@@ -133,7 +135,7 @@ impl ScreenRenderer<'_> {
         let picture = screen.panels.iter().find_map(|panel| panel.page.picture());
         let footer = match picture {
             Some(Picture::Futures(_) | Picture::Chart(_)) => FooterLayout::Tabs,
-            Some(_) if picture::guiding_sentences(screen).is_some() => FooterLayout::Compact,
+            Some(_) if guiding_sentences(screen).is_some() => FooterLayout::Compact,
             None if area.height < TALL_SCREEN_ROWS => FooterLayout::Compact,
             Some(Picture::Cluster(_) | Picture::Ballot(_)) | None => FooterLayout::Full,
         };

@@ -145,11 +145,8 @@ mod tests {
                 "2 istek yanıtlandı, 0 istek kayboldu; p99 gecikme -; aynı düğümden gelen yanıt: 1",
             ),
             ("12", "12 olay"),
-            ("`event(Killing)`: not seen", "event(Killing): görülmedi"),
-            (
-                "`pods()`: 2 pods; `leader(etcd)`: no leader",
-                "pods(): 2 pod; leader(etcd): lider yok",
-            ),
+            ("`event(Killing)`: not seen", "Killing: görülmedi"),
+            ("`pods()`: 2 pods; `leader(etcd)`: no leader", "pods(): 2 pod; etcd: lider yok"),
             ("Ready=True (KubeletReady)", "Ready=True (KubeletReady)"),
         ];
         for (observed, expected) in rows {

@@ -132,7 +132,7 @@ fn failed_all_predicate_reports_the_failing_part() {
     let both = r#"eventually(that: all([event(reason: "Scheduled"), event(reason: "Killing")]))"#;
     let (exit, text) = run("verdict-all", "s.ron", &scenario("", both), &[]);
     assert_eq!(exit, FAILED);
-    assert!(text.contains("event(Killing): not seen"), "{text}");
+    assert!(text.contains("seen: Killing: not seen"), "{text}");
 }
 
 #[test]

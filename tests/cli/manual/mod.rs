@@ -97,9 +97,9 @@ fn cli_manual_documents_every_command_and_option() {
         stdout_text(&prova(&[args, &["--lang", "en", "--help"]].concat(), &repository_root()))
     };
     let overview = help(&[]);
-    let listed = overview.lines().skip_while(|line| *line != "Commands:").skip(1);
+    let listed = overview.lines().skip_while(|line| *line != "For students:").skip(1);
     let verbs: Vec<&str> = listed
-        .take_while(|line| !line.is_empty())
+        .take_while(|line| *line != "Options:")
         .filter_map(|line| line.strip_prefix("  ").filter(|rest| !rest.starts_with(' ')))
         .filter_map(|line| line.split(' ').next())
         .collect();

@@ -47,7 +47,8 @@ use crate::dashboard::picture::{Layer, LayerKind, Picture};
 use crate::dashboard::screen_model::Screen;
 
 pub(super) use canvas::PictureCanvas;
-pub(super) use view_frame::{FooterLayout, draw_frame, guiding_sentences};
+pub(crate) use view_frame::guiding_sentences;
+pub(super) use view_frame::{FooterLayout, draw_frame};
 
 /// Pod names are shown for up to this many machines.
 const MAX_DETAILED_MACHINES: usize = 6;

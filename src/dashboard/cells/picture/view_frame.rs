@@ -185,7 +185,10 @@ pub(super) fn draw_log_and_get_bounds(
     }
     for (row, entry) in (bottom - 4..bottom - 1).zip(log) {
         canvas.draw_right_aligned(12, row, &entry.at, Tint::Quiet);
-        let text = truncate(&entry.text, canvas.width().saturating_sub(17));
+        let width = canvas.width().saturating_sub(17);
+        // Beside the notes there may be no room for the wait and its setting in parentheses.
+        let short = entry.text.rsplit_once(" (").filter(|_| display_width(&entry.text) > width);
+        let text = truncate(short.map_or(&entry.text, |(short, _)| short), width);
         canvas.draw_text(15, row, &text, Tint::Quiet);
         canvas.add_selectable_region((2, row), (10, 1), &entry.target);
     }
@@ -193,7 +196,7 @@ pub(super) fn draw_log_and_get_bounds(
 }
 
 /// The start of the notes, if the picture is the only panel.
-pub(in crate::dashboard::cells) fn guiding_sentences(screen: &Screen) -> Option<&[Text]> {
+pub(crate) fn guiding_sentences(screen: &Screen) -> Option<&[Text]> {
     let [panel] = &screen.panels[..] else { return None };
     let Block::Prose(sentences) = panel.spare.first()?.blocks.first()? else { return None };
     (panel.page.picture().is_some() && screen.size.1 >= GUIDED_SCREEN_ROWS).then_some(sentences)

@@ -105,14 +105,24 @@ fn names_lost_definition(error: &Diagnostic, cause: &Diagnostic, files: &SourceF
     let path = [text_argument(cause, "path"), text_argument(cause, "owner")].concat();
     let is_misspelled_section =
         path == "scenario" && cause.suggestions.iter().any(|name| name == section);
-    if stage(cause) == Stage::File || is_misspelled_section || path.starts_with(section) {
+    if stage(cause) == Stage::File || is_misspelled_section {
         return true;
     }
     // The name may be in an entry that was dropped, or in a manifest that was.
     let name = text_argument(error, "name").rsplit('/').next().unwrap_or_default().to_lowercase();
     let Some(file) = files.get(cause.place.file) else { return false };
+    if path.starts_with(section) {
+        // A mistake in one entry of a list affects only the names of that entry; `n2` belongs to `"n"`.
+        let entry = enclosing_entry(file.slice(file.whole()), cause.place.span.start);
+        let stem = name.trim_end_matches(|ch: char| ch.is_ascii_digit());
+        return entry.filter(|_| section != "apply").is_none_or(|entry| {
+            entry
+                .to_lowercase()
+                .split(|ch: char| !is_name_part(ch))
+                .any(|word| word == name || word == stem)
+        });
+    }
     let text = file.slice(file.whole()).to_lowercase();
-    let is_name_part = |ch: char| ch.is_alphanumeric() || "-._".contains(ch);
     let is_defined = text.match_indices("name").any(|(at, key)| {
         let value = text[at + key.len()..].trim_start_matches(['"', '\'', ':', '=', ' ']);
         value.strip_prefix(&name).is_some_and(|rest| !rest.starts_with(is_name_part))
@@ -122,4 +132,28 @@ fn names_lost_definition(error: &Diagnostic, cause: &Diagnostic, files: &SourceF
         .any(|section| path.starts_with(section));
     !is_in_scenario && is_defined
         || stage(cause) == Stage::Syntax && cause.place.file == error.place.file
+}
+
+fn is_name_part(ch: char) -> bool {
+    ch.is_alphanumeric() || "-._".contains(ch)
+}
+
+/// The outermost `(…)` around `offset` that is an item of a list.
+fn enclosing_entry(text: &str, offset: usize) -> Option<&str> {
+    let mut open: Vec<(usize, char)> = Vec::new();
+    for (index, ch) in text.char_indices() {
+        match ch {
+            '(' | '[' => open.push((index, ch)),
+            ')' | ']' => {
+                let (start, _) = open.pop()?;
+                let is_item =
+                    open.iter().position(|(_, ch)| *ch == '[') == open.len().checked_sub(1);
+                if is_item && ch == ')' && !open.is_empty() && (start..=index).contains(&offset) {
+                    return text.get(start..index);
+                }
+            }
+            _ => {}
+        }
+    }
+    None
 }

@@ -21,7 +21,11 @@ pub(super) fn add_suggestion(error: Diagnostic, files: &SourceFiles) -> Diagnost
         );
         return error.arg("found", number).suggest([number.replace(',', ".")]);
     }
-    let suggestion = intended_value(&error, file.slice(error.place.span));
+    // The span of a value with fields or arguments covers only its beginning.
+    let rest = file.slice(file.whole()).get(error.place.span.end..).unwrap_or_default();
+    let source = file.slice(error.place.span);
+    let is_whole = !rest.starts_with('(') && !source.ends_with(['(', '[', '{']);
+    let suggestion = intended_value(&error, source).filter(|_| is_whole);
     error.suggest(suggestion)
 }
 
