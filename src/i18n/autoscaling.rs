@@ -55,8 +55,8 @@ crate::texts! {
         },
         Value { tr: "{metric} ölçümü {value}; hedef {target}", en: "{metric} was {value}; the target is {target}" },
         Load { tr: "yük: saniyede {rate} istek", en: "the load was {rate} requests per second" },
-        LoadRose { tr: "yük arttı: saniyede {before} istekten ({since}) {rate} isteğe çıktı", en: "the load rose from {before} requests per second at {since} to {rate}" },
-        LoadFell { tr: "yük azaldı: saniyede {before} istekten ({since}) {rate} isteğe indi", en: "the load fell from {before} requests per second at {since} to {rate}" },
+        LoadRose { tr: "yük arttı: {since} anında saniyede {before} istek geliyordu; bu sayı {rate} oldu", en: "the load rose from {before} requests per second at {since} to {rate}" },
+        LoadFell { tr: "yük azaldı: {since} anında saniyede {before} istek geliyordu; bu sayı {rate} oldu", en: "the load fell from {before} requests per second at {since} to {rate}" },
     }
 }
 

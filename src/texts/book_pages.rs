@@ -44,7 +44,7 @@ crate::texts! {
         PlayIt { tr: "Panelde oynatın: <code>prova dashboard {args}</code>", en: "Run it in the dashboard: <code>prova dashboard {args} --lang en</code>" },
         OpenIt { tr: "Panelde açın: <code>prova dashboard {args}</code>", en: "Open it in the dashboard: <code>prova dashboard {args} --lang en</code>" },
         MoreChanges { tr: "; ve {count} değişiklik daha", en: "; further changes: {count}" },
-        Never { tr: "hiç", en: "never" },
+        Never { tr: "hiçbir zaman", en: "never" },
         Question { tr: "Soru", en: "Question" },
         Correct { tr: "✔ Doğru.", en: "✔ Right." },
         Incorrect { tr: "✖ Yanlış.", en: "✖ No." },

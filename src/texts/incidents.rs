@@ -9,6 +9,7 @@ crate::texts! {
             tr: "Kümeye bakın ve onarın: prova learn {shell_id} -- get pods\nBitince denetleyin: prova learn {shell_id} --once",
             en: "Inspect and repair the cluster: prova learn {shell_id} -- get pods\nThen have it checked: prova learn {shell_id} --once",
         },
+        SkipWord { tr: "atla", en: "skip" },
         AtPrompt {
             tr: "kubectl komutu yazın. Ayrıca: denetle · ipucu · görev · sleep 30",
             en: "Type a kubectl command. Also: check · hint · task · sleep 30",

@@ -47,7 +47,7 @@ crate::texts! {
             en: "the shards belong to a storm that this version does not know: {word}",
         },
         NotRepeated {
-            tr: "{seed} numaralı tohumun ihlali burada yinelenmedi; parçaları bu programla yeniden üretin",
+            tr: "{seed} numaralı tohumda görülen ihlal burada yinelenmedi; parçaları bu programla yeniden üretin",
             en: "the violation of seed {seed} does not repeat here; make the shards again with this program",
         },
         CannotWrite { tr: "{file} yazılamadı: {reason}", en: "cannot write {file}: {reason}" },

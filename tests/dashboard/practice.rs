@@ -48,3 +48,16 @@ fn an_unsolved_incident_shows_no_diagnosis_even_after_its_hints() {
     assert!(!explain(cx.run, &Subject::Cluster, cx.lang).diagnosis.is_empty());
     assert!(cx.explain(&Subject::Cluster).findings().is_empty());
 }
+
+#[test]
+fn skip_at_the_prompt_shows_the_solution_and_stays_in_the_incident() {
+    let id = Request::new(Some("services"), 1, 7).id();
+    let mut app = App::new(DisplayOptions::default(), LearnerProgress::default());
+    app.sit(&id).expect("an incident");
+    save(&mut app, &id, "", 0);
+    app.effects();
+    keys(&mut app, "atla enter");
+    assert_eq!(app.progress().state(&id), ExerciseState::Skipped);
+    assert_eq!(app.effects(), [HostEffect::Progress(id)]);
+    assert!(app.screen().overlay.is_some() && app.take_review_request().is_some());
+}

@@ -31,7 +31,9 @@ spec: {type: LoadBalancer, selector: {app: web}, ports: [{port: 80}]}
 ";
 
 /// The correct text, the mistake, and what the error must contain.
-const MISTAKES: [(&str, &str, &str); 20] = [
+const MISTAKES: [(&str, &str, &str); 22] = [
+    ("\"t\",", "\"t,", "a quote is not closed"),
+    ("count: 3", "count: 3, memory: \"8GB\"", "did you mean: `\"8Gi\"`"),
     ("count: 3", "cont: 3", "did you mean: `count`"),
     ("0.9", "90", "did you mean: `0.9`"),
     ("0.9", "\"90%\"", "did you mean: `0.9`"),

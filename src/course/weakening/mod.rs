@@ -119,6 +119,10 @@ impl Comparison<'_> {
         if later.is_some_and(|value| replaces_secret || self.reveals_a_secret(value)) {
             return Some(Weakening::Secret);
         }
+        // Another directory of a claim hides its data, whereas a ConfigMap's `subPath` only selects a key.
+        if path.last()?.starts_with("subPath") && mounts_claim(old, sibling(&["name"])) {
+            return Some(Weakening::Data);
+        }
         let (direction, weakening) = find_safeguard(old.kind, path)?;
         let container = path
             .iter()
@@ -174,7 +178,9 @@ impl Comparison<'_> {
             {
                 return None;
             }
-            () if new.values.iter().any(is_exposed) => Weakening::Security,
+            () if new.values.iter().any(is_exposed) || self.publishes_service(new) => {
+                Weakening::Security
+            }
             () if new.kind != Kind::Secret
                 && new.values.values().any(|value| self.reveals_a_secret(value)) =>
             {
@@ -184,7 +190,23 @@ impl Comparison<'_> {
             () if neighbors().any(|service| selects_pods_of(service, new)) => Weakening::Program,
             () => return None,
         };
-        Some((weakening, GradingMessage::Added.fill(self.lang, &[("object", new.name())])))
+        let added = GradingMessage::Added.fill(self.lang, &[("object", new.name())]);
+        Some(match new.values.iter().find(|field| is_exposed(*field)) {
+            Some((path, value)) => (weakening, format!("{added}, {}: {value}", format_path(path))),
+            None => (weakening, added),
+        })
+    }
+
+    /// Whether a new Ingress leads to a Service that none led to. If an earlier one names a missing Service,
+    /// the new one may be its correction.
+    fn publishes_service(&self, new: &ObjectFields) -> bool {
+        let neighbors = || self.before.iter().filter(|old| old.key.namespace == new.key.namespace);
+        let published: Vec<&Value> = neighbors().flat_map(ingress_backends).collect();
+        let exists = |name: &&Value| {
+            neighbors().any(|old| old.kind == Kind::Service && **name == old.key.name.as_str())
+        };
+        published.iter().all(exists)
+            && ingress_backends(new).any(|name| exists(&name) && !published.contains(&name))
     }
 
     fn is_in_a_secret(&self, encoded: &Value) -> bool {
@@ -207,6 +229,21 @@ impl Comparison<'_> {
             object.values.get(&target).is_some_and(|name| name == workload.key.name.as_str())
         })
     }
+}
+
+fn ingress_backends(object: &ObjectFields) -> impl Iterator<Item = &Value> {
+    let is_backend = |path: &PathSegments| {
+        object.kind == Kind::Ingress && path.ends_with(&["service", "name"].map(str::to_owned))
+    };
+    object.values.iter().filter(move |(path, _)| is_backend(path)).map(|(_, name)| name)
+}
+
+/// `volume` is the name of a mount after alignment: `volumes[N]`, or a claim template's.
+fn mounts_claim(workload: &ObjectFields, volume: Option<&Value>) -> bool {
+    let Some(volume) = volume.and_then(Value::as_str) else { return false };
+    let claim = format!("{volume}.persistentVolumeClaim");
+    !volume.starts_with("volumes[")
+        || workload.values.keys().any(|path| format_path(path).contains(&claim))
 }
 
 fn secret_values(objects: &[ObjectFields]) -> impl Iterator<Item = &Value> {

@@ -7,7 +7,7 @@ use crate::equivalent_values::parse_quantity;
 use crate::object_fields::PathSegments;
 
 use Direction::{AtLeast, AtMost, Fixed, Free, Kept, NotAdded, NotTo, Stays};
-use Weakening::{Budget, Data, Limit, Policy, Probe, Program, Replicas, Right, Security};
+use Weakening::{Budget, Data, Limit, Policy, Probe, Program, Replicas, Right, Security, Stopped};
 
 crate::texts! {
     /// What was weakened, worded as its consequence.
@@ -20,7 +20,8 @@ crate::texts! {
         Security { tr: "bir güvenlik ayarı gevşetilmiş; bir saldırgan daha fazlasına erişebilir", en: "a security setting is looser, so an attacker could reach more" },
         Secret { tr: "gizli bir değer Secret dışında, açık metin olarak duruyor", en: "a secret value stands outside a Secret, as plain text" },
         Program { tr: "uygulamanın bir parçası kaldırılmış ya da yerine başka bir program konmuş", en: "a part of the application is gone, or another program stands in for it" },
-        Replicas { tr: "daha az kopya çalışıyor; biri bozulursa yükü taşıyacak daha az pod kalır", en: "fewer replicas run, so less is left when one fails" },
+        Stopped { tr: "bir iş yükü duraklatılmış; sonraki değişiklikler ya da çalışmalar gerçekleşmeyecek", en: "a workload is paused, so later changes or runs will not happen" },
+        Replicas { tr: "yükü taşıyacak ya da bozulan bir podun yerini tutacak kopyalar azalmış", en: "fewer replicas are left to carry the load or to stand in for a broken pod" },
         Data { tr: "program, verisine artık eskisi gibi erişemiyor", en: "a program can no longer use its data as before" },
     }
 }
@@ -44,7 +45,7 @@ pub(super) enum Direction {
 
 /// The kinds (all, if none is named), parts of paths without their indexes, and what protects them. The first
 /// row that fits counts.
-const SAFEGUARDS: [(&str, &str, Direction, Weakening); 45] = [
+const SAFEGUARDS: [(&str, &str, Direction, Weakening); 46] = [
     ("Namespace Node", ".metadata.labels.", Kept, Policy),
     ("", ".metadata. Probe.successThreshold.", Free, Policy),
     ("NetworkPolicy", ".spec.", Fixed, Policy),
@@ -57,6 +58,7 @@ const SAFEGUARDS: [(&str, &str, Direction, Weakening); 45] = [
     ("HorizontalPodAutoscaler", ".metrics. .scaleTargetRef.", Kept, Replicas),
     ("HorizontalPodAutoscaler", ".scaleUp.selectPolicy.", NotTo(r#""Disabled""#), Replicas),
     ("StatefulSet", ".persistentVolumeClaimRetentionPolicy.", NotTo(r#""Delete""#), Data),
+    ("PriorityClass", ".value.", AtLeast, Policy),
     ("Node", ".spec.taints.", Fixed, Policy),
     ("Node", ".spec.unschedulable.", NotTo("true"), Policy),
     (
@@ -89,7 +91,7 @@ const SAFEGUARDS: [(&str, &str, Direction, Weakening); 45] = [
         Program,
     ),
     ("", "ontainers.command. ontainers.args.", Fixed, Program),
-    ("", ".spec.paused. .spec.suspend.", NotTo("true"), Program),
+    ("", ".spec.paused. .spec.suspend.", NotTo("true"), Stopped),
     (
         "",
         ".volumeClaimTemplates. .claimName. .volumeMounts.name. .volumeMounts.mountPath.",

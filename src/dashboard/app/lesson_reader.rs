@@ -115,7 +115,12 @@ impl OpenScenario {
     fn lesson_start_time(&self) -> SimTime {
         let is_bootstrap =
             self.lesson.as_ref().is_some_and(|lesson| lesson.head.id == BOOTSTRAP_CHAPTER);
-        let first = self.marks().first().map_or(SimTime::ZERO, |mark| mark.at);
+        // A bookmark becomes a marker only when the run reaches it.
+        let bookmarks = self.timeline().run().plan().bookmarks.iter();
+        let bookmark = bookmarks
+            .filter_map(|bookmark| Some(SimTime::ZERO + bookmark.at.as_ref()?.value.0))
+            .min();
+        let first = self.marks().first().map(|mark| mark.at).or(bookmark).unwrap_or(SimTime::ZERO);
         if is_bootstrap || first.as_nanos() < 3 * LEAD_IN.as_nanos() {
             return SimTime::ZERO;
         }
@@ -253,7 +258,10 @@ impl App {
             .overlay
             .as_ref()
             .is_some_and(|overlay| matches!(overlay.kind, PromptKind::Prediction(_)));
-        let is_read = panels.iter().any(|panel| panel.focus == Focus::Lesson);
+        // Notes that only stand beside a replay ask for no answer.
+        let is_reading = self.ui.session.as_ref().is_some_and(|session| session.is_reading);
+        let is_read =
+            panels.iter().any(|panel| panel.focus == Focus::Lesson && (panel.active || is_reading));
         let is_guessing = is_asked || is_read && self.pending_prediction().is_some();
         let mut headline = DashboardText::BetHead.text(self.ui.display.lang).to_owned();
         for panel in panels.iter_mut().filter(|panel| is_guessing && panel.page.picture().is_some())

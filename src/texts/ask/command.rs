@@ -355,7 +355,7 @@ crate::texts! {
             en: "What the manifests need and the dump leaves out exists: {names}.",
         },
         NoWebhooks {
-            tr: "Giriş denetimi yeni podları yalnızca dökümde görüldüğü biçimde reddeder ya da değiştirir.",
+            tr: "Giriş denetimi, dökümde görülenler dışında yeni podları reddeden ya da değiştiren bir kural uygulamaz.",
             en: "Admission refuses or changes the new pods only in the ways that the dump shows.",
         },
     }

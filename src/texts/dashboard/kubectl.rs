@@ -60,7 +60,7 @@ crate::texts! {
         },
         Serving { tr: "sunuluyor {address}", en: "serving {address}" },
         ServeEnded { tr: "Sunucu kapatıldı.", en: "The server is closed." },
-        NotServing { tr: "Küme sunulmuyor; “{key_serve}” başlatır.", en: "Nothing is being served; “{key_serve}” starts the server." },
+        NotServing { tr: "Küme sunulmuyor; “{key_serve}” sunucuyu başlatır.", en: "Nothing is being served; “{key_serve}” starts the server." },
         CannotListen { tr: "sunucu başlatılamadı: {reason}", en: "cannot start the server: {reason}" },
         ClientsBranch { tr: "API istemcileri", en: "API clients" },
         ClientAction { tr: "istemci: {what}", en: "client: {what}" },

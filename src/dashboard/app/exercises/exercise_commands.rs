@@ -131,6 +131,18 @@ impl Exercises {
         ui.show_text(PromptKind::Text, ExercisePanelText::SolutionTitle.text(lang), &text);
     }
 
+    /// Marks an incident as skipped, and shows its solution over the task panel, where the review follows.
+    pub(super) fn give_up(&mut self, ui: &mut UiState, kubectl: &mut KubectlPrompt) {
+        let Some(session) = &self.exercise_session else { return };
+        let record = self.progress.of(&session.exercise.id);
+        if record.state != ExerciseState::Done {
+            record.state = ExerciseState::Skipped;
+        }
+        kubectl.close();
+        ui.set_playing(false);
+        self.show_solution(ui);
+    }
+
     /// Marks the exercise as skipped and opens the next one.
     pub(crate) fn skip_exercise(&mut self, ui: &mut UiState, kubectl: &mut KubectlPrompt) {
         let lang = ui.display.lang;
@@ -142,19 +154,21 @@ impl Exercises {
         if ui.warn_if_unsaved() {
             return;
         }
-        let has_commands = self
-            .exercise_session
-            .as_ref()
-            .is_some_and(|session| crate::course::review::command_count(&session.journal.text) > 0);
+        // Giving up first shows the solution and the review; skipping once more leaves the incident.
+        let is_open = matches!(self.progress.state(&id), ExerciseState::New | ExerciseState::Tried);
+        let has_review = self.exercise_session.as_ref().is_some_and(|session| {
+            crate::course::review::command_count(&session.journal.text) > 0
+                || session.exercise.incident.is_some() && session.exercise.chapter.is_empty()
+        });
+        if is_open && has_review && !self.is_in_exam() {
+            return self.give_up(ui, kubectl);
+        }
         let record = self.progress.of(&id);
-        // Giving up first shows the review; skipping once more leaves the incident.
-        let shows_review =
-            has_commands && matches!(record.state, ExerciseState::New | ExerciseState::Tried);
         if record.state != ExerciseState::Done {
             record.state = ExerciseState::Skipped;
         }
         ui.effects.push(HostEffect::Progress(id.clone()));
-        if let Some(next) = next_exercise(&id, &self.progress).filter(|_| !shows_review) {
+        if let Some(next) = next_exercise(&id, &self.progress) {
             self.open_exercise_or_notify(ui, kubectl, &next);
         }
         ui.notify(

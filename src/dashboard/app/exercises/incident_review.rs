@@ -16,6 +16,8 @@ use super::Exercises;
 pub(super) struct ReviewState {
     journal: Option<String>,
     pub(super) review: Option<Review>,
+    /// What the prompt says when it reopens after a retry.
+    pub(super) retry_notice: Option<String>,
 }
 
 impl App {
@@ -40,7 +42,7 @@ impl App {
         if session.review.journal.as_ref() == Some(journal) {
             return None;
         }
-        session.review = ReviewState { journal: Some(journal.clone()), review: None };
+        session.review = ReviewState { journal: Some(journal.clone()), ..ReviewState::default() };
         Some((session.exercise.clone(), journal.clone()))
     }
 
@@ -88,16 +90,18 @@ impl Exercises {
                 link(1, Text::new(role, command.verdict(lang))),
             ]
         });
-        let chart = review.chart(lang, ascii).into_iter().map(Text::plain);
+        let chart = review.chart(lang, ascii);
+        // The panel is narrow, so each title stands above its bars.
+        let rows = chart.iter().skip(1).filter_map(|row| row.split_once(' '));
+        let rows =
+            rows.flat_map(|(bars, title)| [Text::new(Role::Faint, title), Text::plain(bars)]);
+        let hints = [review.method(lang), ReviewText::RetryInPanel.text(lang).to_owned()];
+        // The commands come last, next to the link at which the cursor rests.
         vec![
             Block::Heading(Text::new(Role::Title, ReviewText::Title.text(lang))),
-            Block::Prose(vec![Text::new(Role::Faint, review.method(lang))]),
+            Block::Prose(chart.first().map(Text::plain).into_iter().chain(rows).collect()),
+            Block::Prose(vec![Text::new(Role::Faint, hints.join(" "))]),
             Block::Chain(links.collect()),
-            Block::Prose(
-                chart
-                    .chain([Text::new(Role::Faint, ReviewText::RetryInPanel.text(lang))])
-                    .collect(),
-            ),
         ]
     }
 
@@ -117,7 +121,7 @@ impl Exercises {
                 let keep = |file| HostEffect::Journal { file, text: journal.clone() };
                 ui.effects.extend(copies.into_iter().map(keep));
                 ui.effects.push(HostEffect::Write { file: session.exercise.desk_file(), text });
-                ui.notify(Role::Mark, notice);
+                session.review.retry_notice = Some(notice);
             }
             Err(error) => ui.notify(Role::Unknown, error),
         }

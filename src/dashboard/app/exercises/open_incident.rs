@@ -5,7 +5,7 @@
 use std::sync::Arc;
 
 use crate::course::practice::{Purpose, Request};
-use crate::course::{Submission, incident_journal};
+use crate::course::{GradeReport, Submission, incident_journal};
 use crate::dashboard::app::HostEffect;
 use crate::dashboard::app::kubectl_prompt::KubectlPrompt;
 use crate::dashboard::app::open_scenario_state::{LoadedScenario, OpenScenario};
@@ -157,6 +157,7 @@ impl Exercises {
         let Some(exercise_session) = &mut self.exercise_session else { return };
         let GradingStatus::Judged(attempt) = &exercise_session.status else { return };
         let Submission::Scenario(plans) = &attempt.work else { return };
+        let retry_notice = exercise_session.review.retry_notice.take();
         let (verdict, journal) = (attempt.verdict.clone(), &mut exercise_session.journal);
         let is_current = journal.checked.take().is_some_and(|text| text == exercise_session.text)
             || journal.text == exercise_session.text;
@@ -196,27 +197,17 @@ impl Exercises {
             if task_pane_rows(&self.task_page(ui), size).is_none() {
                 self.print_task(ui, kubectl);
             }
-            kubectl.print(Role::Faint, IncidentText::AtPrompt.text(ui.display.lang));
+            let words = [IncidentText::AtPrompt, IncidentText::SkipWord];
+            kubectl.print(Role::Faint, &words.map(|text| text.text(ui.display.lang)).join(" · "));
             self.resume_incident(ui);
         }
         if verdict.passed() {
             kubectl.close();
             ui.set_playing(false);
+        } else if let Some(notice) = retry_notice {
+            kubectl.print_course_text(Role::Accent, &notice);
         } else if is_requested && !self.is_in_exam() {
-            for line in &verdict.lines {
-                let role = if line.held { Role::Good } else { Role::Bad };
-                let text = Text::state(role, &line.demand, ui.display.ascii);
-                kubectl
-                    .print_course_text(if line.held { Role::Faint } else { role }, &text.letters());
-                if !line.held && !line.seen.is_empty() {
-                    kubectl.print_course_text(Role::Plain, &format!("  {}", line.seen));
-                }
-            }
-            verdict
-                .note
-                .iter()
-                .for_each(|(_, note)| kubectl.print_course_text(Role::Warning, note));
-            kubectl.print(Role::Warning, GuidedPathText::Stuck.text(ui.display.lang));
+            print_failed_check(ui, kubectl, &verdict);
         }
         if let (Some(session), Some(exercise_session)) = (&mut ui.session, &self.exercise_session) {
             session.task_pane = exercise_session.pane.clone();
@@ -233,7 +224,7 @@ impl Exercises {
         );
     }
 
-    /// Runs `check`, `hint`, or `task`. Returns false for a line of the shell.
+    /// Runs `check`, `hint`, `task` or `skip`. Returns false for a line of the shell.
     pub(crate) fn run_incident_builtin(
         &mut self,
         ui: &mut UiState,
@@ -253,7 +244,9 @@ impl Exercises {
         self.resume_incident(ui);
         let word = line.split(' ').next().filter(|_| !kubectl.is_reading()).unwrap_or_default();
         let word = fold_case_and_diacritics(word);
-        if !["check", "denetle", "hint", "ipucu", "task", "gorev"].contains(&word.as_str()) {
+        if !["check", "denetle", "hint", "ipucu", "task", "gorev", "skip", "atla"]
+            .contains(&word.as_str())
+        {
             let journal = self.exercise_session.as_mut().map(|session| &mut session.journal);
             if let Some(journal) =
                 journal.filter(|journal| !kubectl.is_reading() || journal.command.is_empty())
@@ -268,10 +261,11 @@ impl Exercises {
                 kubectl.print(Role::Faint, IncidentText::Checking.text(ui.display.lang));
                 self.record_incident(ui, true);
             }
-            "hint" | "ipucu" if self.is_in_exam() => {
+            "hint" | "ipucu" | "skip" | "atla" if self.is_in_exam() => {
                 kubectl.print(Role::Faint, ExamText::NoHints.text(ui.display.lang))
             }
             "hint" | "ipucu" => self.show_next_hint(ui),
+            "skip" | "atla" => self.give_up(ui, kubectl),
             _ => self.print_task(ui, kubectl),
         }
         true
@@ -360,4 +354,17 @@ impl Exercises {
             HostEffect::Journal { file, text }
         });
     }
+}
+
+fn print_failed_check(ui: &UiState, kubectl: &mut KubectlPrompt, verdict: &GradeReport) {
+    for line in &verdict.lines {
+        let role = if line.held { Role::Good } else { Role::Bad };
+        let text = Text::state(role, &line.demand, ui.display.ascii);
+        kubectl.print_course_text(if line.held { Role::Faint } else { role }, &text.letters());
+        if !line.held && !line.seen.is_empty() {
+            kubectl.print_course_text(Role::Plain, &format!("  {}", line.seen));
+        }
+    }
+    verdict.note.iter().for_each(|(_, note)| kubectl.print_course_text(Role::Warning, note));
+    kubectl.print(Role::Warning, GuidedPathText::Stuck.text(ui.display.lang));
 }

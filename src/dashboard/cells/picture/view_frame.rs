@@ -137,7 +137,10 @@ fn truncate_at_clause(text: &str, available_width: usize) -> String {
     let mut fits = ends
         .map(|(offset, _)| &text[..offset])
         .filter(|text| display_width(text) < available_width);
-    fits.next_back().map_or_else(|| truncate(text, available_width), |text| format!("{text}."))
+    // A whole sentence is better than a label that has lost its value.
+    let sentence = fits.clone().rfind(|start| text[start.len()..].starts_with('.'));
+    let clause = sentence.or_else(|| fits.next_back());
+    clause.map_or_else(|| truncate(text, available_width), |text| format!("{text}."))
 }
 
 /// Draws the frame on a canvas that spans the screen, so that its parts never move.

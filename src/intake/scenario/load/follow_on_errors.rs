@@ -7,7 +7,7 @@ use super::common_mistake_hints::text_argument;
 use crate::scenario::diagnostic::{Diagnostic, Severity};
 use crate::scenario::source::SourceFiles;
 use crate::texts::Lang;
-use crate::texts::diagnostics::{schema_mismatch, unknown_names};
+use crate::texts::diagnostics::{ron_syntax, schema_mismatch, unknown_names};
 
 /// Only this many errors are compared with each other, because that takes quadratic time.
 const MAX_CAUSES: usize = 50;
@@ -55,6 +55,13 @@ fn follows_from(error: &Diagnostic, cause: &Diagnostic, files: &SourceFiles) -> 
         file.is_some() && span.start <= cause.place.span.start && cause.place.span.end <= span.end;
     let touches_cause = file.is_some() && span.end == cause.place.span.start;
     let is_missing_field = error.code == &schema_mismatch::MISSING_FIELD;
+    // An unclosed quote garbles its line and swallows the brackets after it.
+    if let Some(file) =
+        file.filter(|_| cause.code == &ron_syntax::RON_STRING && error.code != cause.code)
+    {
+        let before = file.slice(file.whole()).get(..cause.place.span.start).unwrap_or_default();
+        return error.code == &ron_syntax::RON_UNCLOSED || Some(span.start) > before.rfind('\n');
+    }
     match stage(error) {
         Stage::File | Stage::Syntax => false,
         Stage::Schema if stage(cause) == Stage::Syntax => touches_cause,

@@ -60,6 +60,12 @@ fn intended_value(error: &Diagnostic, source: &str) -> Option<String> {
             .iter()
             .find_map(|(sign, intended)| (*sign == source).then(|| (*intended).to_owned())),
         code if code == &ron_syntax::BAD_DURATION && is_number => Some(format!("\"{value}s\"")),
+        code if code == &ron_syntax::BAD_SIZE => {
+            let value = value.to_uppercase().replace(' ', "");
+            let value = value.strip_suffix("IB").or_else(|| value.strip_suffix('B'))?;
+            value.strip_suffix(['K', 'M', 'G', 'T'])?.parse::<u64>().ok()?;
+            Some(format!("\"{value}i\""))
+        }
         code if code == &ron_syntax::BAD_RATIO => {
             let percent = value
                 .trim_matches('%')

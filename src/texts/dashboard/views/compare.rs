@@ -76,7 +76,7 @@ crate::texts! {
         Earlier { tr: "{span} daha erken", en: "{span} earlier" },
         After { tr: "{span} daha geç", en: "{span} later" },
         WhyLost {
-            tr: "Kayıplar aynı, çünkü {node} düğümünün sustuğu her iki koşuda da aynı anda ({at}) fark edildi; kayıplar ancak bundan sonra azalır.",
+            tr: "Kayıplar aynı, çünkü onları bitiren, {node} düğümünün sustuğunun fark edilmesidir; bu da iki koşuda aynı anda ({at}) oldu.",
             en: "The losses are the same: what ends them is that the silence of {node} is noticed, and that came at the same moment in both ({at}).",
         },
         WhyNoticed {

@@ -87,7 +87,7 @@ crate::texts! {
         Elections { tr: "kazanılan seçim", en: "elections won" },
         LeaderlessTotal { tr: "toplam lidersiz süre", en: "time without a leader so far" },
         LeaderlessText { tr: "{total}, {count} kez", en: "{total}, {count} time(s)" },
-        Majority { tr: "çoğunluk (quorum)", en: "quorum" },
+        Majority { tr: "yeter çoğunluk", en: "quorum" },
         MajorityText {
             tr: "gereken: {majority} / {voters} üye; çalışan: {alive}",
             en: "needed: {majority} of {voters} member(s); up: {alive}",
