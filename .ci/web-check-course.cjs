@@ -19,7 +19,7 @@ EOF
 kubectl wait --for=condition=Ready pod/probe
 `;
 // For the incident that sitExam's student draws. A new edition of the causes draws another one.
-const EXAM_REPAIR = `kubectl -n metrics-dnhh patch service aggregator -p '{"spec":{"ports":[{"port":80,"targetPort":9000}]}}'\n`;
+const EXAM_REPAIR = `kubectl -n outlet-kcjb patch service frontend -p '{"spec":{"ports":[{"port":80,"targetPort":"http"}]}}'\n`;
 
 /** @param {Tab} page */
 const isPhone = (page) => (page.viewportSize()?.width ?? 0) < 500;
@@ -293,11 +293,12 @@ async function usePlayground(page) {
 
 /** In chapter 14: a pod on a dead machine has a card, without the faults that cannot happen to it. @param {Tab} page */
 async function inspectLostPod(page) {
-  assert.doesNotMatch(await page.innerText("#picture"), /358/, "the preview does not give away the prediction");
+  assert.doesNotMatch(await page.innerText("#picture"), /Unknown|Terminating/, "the preview does not give away the prediction");
+  await page.locator(".tahmin .plain").first().click();
   await page.locator("#sekil-iki-kusak .watch").click();
   await page.locator("#play", { hasText: "❚❚" }).click();
   await page.locator('#picture .lo[data-b="node:n2"]').waitFor();
-  await page.locator('#picture .lo[data-b^="pod:database"]').first().click();
+  await page.locator('#picture .of[data-b^="pod:database"]').first().click();
   await shows(page, "#selection code", "kubectl describe pod");
   assert.equal(await page.locator("#selection .actions .danger").count(), 0);
   await page.locator("#selection .bar button").first().click();
@@ -344,7 +345,7 @@ async function sitExam(page, program) {
     assert.deepEqual(await handIn(), ["graded", "failed", 0], "a write that repairs nothing earns nothing");
     await setSheet(page, true);
     await paste(page, `kubectl delete cm mine\n${EXAM_REPAIR}`);
-    await prints(page, "service/aggregator patched");
+    await prints(page, "service/frontend patched");
     await next(page);
     await page.locator("#verdict .success").waitFor();
     await setSheet(page, false);

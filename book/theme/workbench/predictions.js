@@ -54,6 +54,8 @@ function ask(form, watch) {
     event.preventDefault();
     submit();
   };
+  // A form of radio buttons is not submitted by Enter.
+  form.onkeydown = ({ key, target }) => void (key === "Enter" && target instanceof HTMLInputElement && submit());
   form.onchange = () => say(nudge, "");
   fill(actions, button("{{Tahminimi sına|Test my prediction}}", submit, "due"), button("{{Atla|Skip}}", () => commit(SKIPPED), "plain"), nudge);
   form.append(actions);

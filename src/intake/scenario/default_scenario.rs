@@ -215,8 +215,8 @@ fn default_expectation(
     let (namespace, name) = (meta.namespace.to_string(), meta.name.to_string());
     let predicate = if let Object::Service(service) = object {
         // `kubectl create service externalname` writes a selector, which such a Service ignores.
-        let selects =
-            !service.spec.selector.is_empty() && object.to_json()["spec"]["type"] != "ExternalName";
+        let selects = !service.spec.selector.is_empty()
+            && service.spec.kind != crate::api::ServiceType::ExternalName;
         let service = Spanned::bare(format!("{namespace}/{name}"));
         let bounds = (Some(1), None, None);
         let (at_least, at_most, exactly) = bounds;

@@ -414,7 +414,9 @@ fn check_autoscaler(
 /// Whether a Service that should have pods has no ready endpoints. Scaling to zero is not a failure.
 fn has_no_endpoints<'m>(service: &'m Service, index: &FinalStateIndex<'m>) -> bool {
     let model = index.model;
-    if service.spec.selector.is_empty() || model.ready_endpoints(&service.metadata.key()) > 0 {
+    let selects = !service.spec.selector.is_empty()
+        && service.spec.kind != crate::api::ServiceType::ExternalName;
+    if !selects || model.ready_endpoints(&service.metadata.key()) > 0 {
         return false;
     }
     let mut backends = index.objects_selected_by(service).peekable();
