@@ -95,6 +95,8 @@ declare namespace Workbench {
     keys?: string[];
     buttons?: string[];
     switches?: unknown[];
+    /** How many milliseconds the scene plays on after `until`. */
+    after?: number;
     /** A figure's own steps. */
     actions?: [number, string][];
     /** What becomes of the scenario's own steps. The user's first fault takes the place of replaceable ones. */

@@ -87,7 +87,7 @@ impl LiveFigureSpec {
     fn render_stills(
         &self,
         disk: &ProjectDirectory<'_>,
-        preview: Option<u64>,
+        preview: Option<&FigureSpec>,
     ) -> Result<StillsByLanguage, String> {
         let (lang, spec) = (Lang::Tr, self.spec());
         if !disk.0.join(scenario_file(&self.run)).is_file() {
@@ -98,18 +98,18 @@ impl LiveFigureSpec {
             frames @ [_, _, _, _] if frames.contains(&self.still) => frames,
             _ => return Err(FigureErrorText::Frames.text(lang).to_owned()),
         };
-        let plan = load_plan(&scenario_file(&self.run), (None, &[]), disk)?;
-        let mut player = Player::new(plan.clone(), &spec, lang)?;
+        let player_of = |spec: &FigureSpec| {
+            Player::new(load_plan(&scenario_file(&spec.scenario), (None, &[]), disk)?, spec, lang)
+        };
+        let mut player = player_of(&spec)?;
         self.actions().iter().try_for_each(|action| player.apply_step(action, lang))?;
         let mut stills = StillsByLanguage::default();
         for time in moments {
             push_still(&mut stills, &mut player, &spec, (time.0.as_millis(), false))?;
         }
         self.check_buttons(&stills[0])?;
-        if let Some(at) = preview {
-            // The scene may begin outside the figure's own time range.
-            let spec = FigureSpec { from: at, until: spec.until.max(at + 1), ..spec };
-            push_still(&mut stills, &mut Player::new(plan, &spec, lang)?, &spec, (at, true))?;
+        if let Some(preview) = preview {
+            push_still(&mut stills, &mut player_of(preview)?, preview, (preview.from, true))?;
         }
         Ok(stills)
     }
@@ -155,12 +155,15 @@ fn push_still(
 }
 
 /// One figure of a chapter also draws the start of the first scene, since its own still may show the outcome.
-fn preview_time(chapter: &ChapterSpec, figure: &LiveFigureSpec) -> Option<u64> {
+fn preview_spec(chapter: &ChapterSpec, figure: &LiveFigureSpec) -> Option<FigureSpec> {
     let stage = chapter.stages.first()?;
     let chosen =
         chapter.figures.iter().find(|other| other.run == stage.run).or(chapter.figures.first())?;
-    let from = if figure.run == stage.run { stage.from.0 } else { figure.from.0 };
-    (chosen.id == figure.id).then_some(from.as_millis())
+    // The labels of the other pictures state what the chapter is about to teach.
+    let is_neutral = figure.run == stage.run && ["map", "raft", "chart"].contains(&figure.kind.as_str());
+    let map = FigureSpec { scenario: stage.run.clone(), kind: "map".to_owned(), pace: 1, ..FigureSpec::default() };
+    let (from, until) = (stage.from.0.as_millis(), stage.until.0.as_millis());
+    (chosen.id == figure.id).then(|| FigureSpec { from, until, ..if is_neutral { figure.spec() } else { map } })
 }
 
 impl BookSources {
@@ -173,11 +176,11 @@ impl BookSources {
     ) {
         let disk = ProjectDirectory(&self.root);
         let figures = chapters.iter().flat_map(|(file, chapter)| {
-            chapter.figures.iter().map(move |figure| (file, figure, preview_time(chapter, figure)))
+            chapter.figures.iter().map(move |figure| (file, figure, preview_spec(chapter, figure)))
         });
-        let figures: Vec<(&String, &LiveFigureSpec, Option<u64>)> = figures.collect();
+        let figures: Vec<(&String, &LiveFigureSpec, Option<FigureSpec>)> = figures.collect();
         let drawn = self.runs.parallel_map(figures.clone(), |(_, figure, preview)| {
-            figure.render_stills(&disk, preview)
+            figure.render_stills(&disk, preview.as_ref())
         });
         for ((file, figure, _), stills) in figures.into_iter().zip(drawn) {
             let id = &figure.id;

@@ -12,6 +12,10 @@ const files = Object.fromEntries(all(".dosya").map((box) => [find("code", box).t
 const STAGE_SECONDS = 14;
 /** Virtual milliseconds per second. The run-up to a moment must end while its sentence is being read. */
 const MOMENT_PACE = 4000;
+/** The pictures that stand in for views which only the terminal has. */
+const BROWSER_VIEWS = new Map([["net", "map:services"], ["scheduler", "map:components"]]);
+/** How long a moment outside any stage plays on, so that its effect shows. An election is over within milliseconds. */
+const EFFECT_MILLIS = new Map([["raft", 0], ["request", 1000]]);
 let current = scenes[0];
 /** How many scenes and commands the engine has not answered yet. */
 const pending = { scenes: 0, commands: 0 };
@@ -49,8 +53,9 @@ function describe(node) {
   }
   const { run: scenario = "", at, view, a, adim, son } = node.dataset;
   const { kind, layer, keys } = figures.map((own) => figureOf(own).spec).find((spec) => spec.scenario === scenario) ?? {};
-  const scene = view ? { scenario, kind: view } : { scenario, kind, layer, keys };
-  if (!a) return node.matches(".an") ? { ...scene, until: momentEnds.get(node) || at, pace: MOMENT_PACE } : { ...scene, at };
+  const scene = view ? { scenario, kind: BROWSER_VIEWS.get(view) ?? view } : { scenario, kind, layer, keys };
+  const after = momentEnds.has(node) ? 0 : (EFFECT_MILLIS.get(scene.kind) ?? 6000);
+  if (!a) return node.matches(".an") ? { ...scene, until: momentEnds.get(node) || at, after, pace: MOMENT_PACE } : { ...scene, at };
   const length = Number(adim) * Number(son);
   return { ...scene, at: +a, from: +a, until: +a + length, pace: Math.ceil(length / STAGE_SECONDS) };
 }

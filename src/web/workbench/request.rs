@@ -72,6 +72,8 @@ pub(super) struct Scene {
     pub(super) layer: Option<String>,
     pub(super) from: Option<Moment>,
     pub(super) until: Option<Moment>,
+    /// How many milliseconds the scene plays on after `until`.
+    pub(super) after: u64,
     pub(super) at: Option<Moment>,
     pub(super) pace: Option<u64>,
     pub(super) keys: Vec<String>,
