@@ -35,8 +35,6 @@ use super::write_txn::read_request;
 pub(super) const UID: Purpose = Purpose::named("uid");
 /// The random stream for the UIDs and name suffixes of [additions](crate::wire::additions).
 pub(super) const ADDITION_UID: Purpose = Purpose::named("addition-uid");
-/// The random stream for Service IPs and ports.
-pub(super) const CLUSTER_IP: Purpose = Purpose::named("cluster-ip");
 /// The random stream for watch timeouts.
 pub(super) const WATCH_TIMEOUT: Purpose = Purpose::named("watch-life");
 

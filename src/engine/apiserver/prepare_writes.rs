@@ -7,7 +7,7 @@ use crate::wire::api::{ApiCall, ApiOk, Status};
 use crate::wire::etcd::{Key, KeyValue, TxnResponse};
 use crate::wire::{Cx, additions};
 
-use super::actor::{ADDITION_UID, ApiServer, CLUSTER_IP, UID};
+use super::actor::{ADDITION_UID, ApiServer, UID};
 use super::admission::{AdmissionStop, Attributes, Operation, PluginTrace};
 use super::authorize::AuthzContext;
 use super::etcd_client::EtcdRequester;
@@ -165,6 +165,7 @@ impl ApiServer {
         object.complete();
         self.check_escalation(call, (&object, None))?;
         call.stage = RequestStage::Validation;
+        service_allocator::check_node_port_range(&object, None, &self.config)?;
         let mut errors = validation::validate_create(&object);
         errors.extend(validation::validate_for_older_version(&object, self.config.gates));
         errors.extend(service_allocator::check_cluster_ip_range(&object, &self.config));
@@ -175,11 +176,7 @@ impl ApiServer {
         if !errors.is_empty() {
             return Err(status_errors::invalid(object.kind(), &object.meta().name, &errors).into());
         }
-        service_allocator::allocate_ip_and_node_ports(
-            &mut object,
-            &self.config,
-            cx.chance(CLUSTER_IP),
-        );
+        service_allocator::allocate(&mut object, &self.config, cx);
         let attributes = Attributes { key: &key, ..self.admission_attributes(cx, call, None) };
         let mut notes = call.plugin_notes.clone();
         let admitted = admission::validate(&attributes, Some(&object), &mut notes);
@@ -367,11 +364,8 @@ impl ApiServer {
             WriteOutcome::Unchanged => return Ok(None),
             WriteOutcome::Delete(response) => (None, response),
             WriteOutcome::Put(mut object) => {
-                service_allocator::allocate_ip_and_node_ports(
-                    &mut object,
-                    &self.config,
-                    cx.chance(CLUSTER_IP),
-                );
+                service_allocator::check_node_port_range(&object, current, &self.config)?;
+                service_allocator::allocate(&mut object, &self.config, cx);
                 object.meta_mut().resource_version = 0;
                 if matches!(call.request.call, ApiCall::Bind { .. }) {
                     self.specs.intern(&mut object);

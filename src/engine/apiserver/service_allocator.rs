@@ -1,21 +1,30 @@
-//! Allocates the cluster IP and node ports of a Service.
+//! Allocates the cluster IP, the node ports and the health check port of a Service.
 //!
-//! Both are chosen at random, as upstream does. Each allocation is a separate etcd key, written in the
+//! All are chosen at random, as upstream does. Each allocation is a separate etcd key, written in the
 //! Service's transaction, so two API servers cannot assign the same address.
 //!
 //! Source: kubernetes/kubernetes:pkg/registry/core/service/{ipallocator,portallocator}.
 
 use std::sync::Arc;
 
+use serde_json::Value;
+
 use crate::api::service::ServiceType;
 use crate::api::validation::FieldError;
-use crate::api::{Describe, Object, Service};
-use crate::kernel::Stream;
+use crate::api::{Describe, Kind, Object, Service};
+use crate::kernel::{Purpose, Stream};
+use crate::wire::Cx;
+use crate::wire::api::{Status, StatusReason};
 use crate::wire::etcd::Key;
 
 use super::config::Config;
-use super::etcd_keys;
-use super::flag_types::Cidr;
+use super::flag_types::{Cidr, NodePortRange};
+use super::{etcd_keys, status_errors};
+
+/// The random stream for Service IPs and node ports.
+const CLUSTER_IP: Purpose = Purpose::named("cluster-ip");
+/// Health check ports have their own stream, so that they do not shift the IPs and ports of later Services.
+const HEALTH_CHECK_PORT: Purpose = Purpose::named("health-check-port");
 
 /// The etcd keys that reserve a Service's cluster IP and node ports.
 pub(super) fn allocation_keys(object: &Object) -> Vec<Key> {
@@ -25,16 +34,63 @@ pub(super) fn allocation_keys(object: &Object) -> Vec<Key> {
     if needs_cluster_ip(service) && !spec.cluster_ip.is_empty() {
         claims.push(etcd_keys::ip_address_key(&spec.cluster_ip));
     }
-    if has_node_ports(service) {
-        // Two protocols may share a port number.
-        for port in spec.ports.iter().filter(|port| port.node_port != 0) {
-            let claim = etcd_keys::node_port_key(port.node_port);
-            if !claims.contains(&claim) {
-                claims.push(claim);
-            }
+    // Two protocols may share a port number.
+    for claim in node_ports(service).into_iter().map(etcd_keys::node_port_key) {
+        if !claims.contains(&claim) {
+            claims.push(claim);
         }
     }
     claims
+}
+
+/// The node ports that a Service has, followed by its health check port.
+fn node_ports(service: &Service) -> Vec<i32> {
+    let ports = service.spec.ports.iter().filter(|_| has_node_ports(service));
+    let ports = ports.map(|port| port.node_port).chain(health_check_port(service));
+    ports.filter(|port| *port != 0).collect()
+}
+
+/// The health check port, which is 0 until it is allocated, or `None` if the Service needs none.
+fn health_check_port(service: &Service) -> Option<i32> {
+    let port = service.metadata.rest.at("/spec/healthCheckNodePort").and_then(Value::as_i64);
+    (service.spec.kind == ServiceType::LoadBalancer && service.keeps_outside_local())
+        .then(|| port.and_then(|port| i32::try_from(port).ok()).unwrap_or(0))
+}
+
+/// Errors: a port that the Service does not have yet is outside the range of node ports.
+pub(super) fn check_node_port_range(
+    object: &Object,
+    stored: Option<&Object>,
+    config: &Config,
+) -> Result<(), Status> {
+    let Object::Service(service) = object else { return Ok(()) };
+    let NodePortRange { first, last } = config.service_node_port_range;
+    let held = stored.map_or_else(Vec::new, allocation_keys);
+    let is_refused = |port: &i32| {
+        !(i32::from(first)..=i32::from(last)).contains(port)
+            && !held.contains(&etcd_keys::node_port_key(*port))
+    };
+    let Some(port) = node_ports(service).into_iter().find(is_refused) else { return Ok(()) };
+    let reason = format!(
+        "provided port is not in the valid range. The range of valid ports is {first}-{last}"
+    );
+    Err(port_error(service, port, &reason))
+}
+
+/// The error for a requested port that cannot be allocated. For a health check port, it is an internal error.
+///
+/// Source: kubernetes/kubernetes:pkg/registry/core/service/storage/alloc.go `initNodePorts`
+/// `allocHealthCheckNodePort`.
+pub(super) fn port_error(service: &Service, number: i32, reason: &str) -> Status {
+    let Some(index) = service.spec.ports.iter().position(|port| port.node_port == number) else {
+        let message = format!(
+            "Internal error occurred: failed to allocate requested HealthCheck NodePort {number}: {reason}"
+        );
+        return status_errors::error_status(StatusReason::InternalError, message);
+    };
+    let path = format!("spec.ports[{index}].nodePort");
+    let error = FieldError::invalid(path, number.to_string(), reason);
+    status_errors::invalid(Kind::Service, &service.metadata.name, &[error])
 }
 
 /// Returns an error if the requested cluster IP is outside the Service range.
@@ -53,8 +109,32 @@ pub(super) fn check_cluster_ip_range(object: &Object, config: &Config) -> Option
     Some(FieldError::invalid_json("spec.clusterIPs", &[address], &message))
 }
 
-/// Assigns a Service's missing cluster IP and node ports.
-pub(super) fn allocate_ip_and_node_ports(object: &mut Object, config: &Config, rng: &mut Stream) {
+/// Assigns a Service's missing cluster IP, node ports and health check port.
+pub(super) fn allocate(object: &mut Object, config: &Config, cx: &mut Cx<'_>) {
+    allocate_ip_and_node_ports(object, config, cx.chance(CLUSTER_IP));
+    if let Object::Service(service) = object
+        && health_check_port(service) == Some(0)
+    {
+        let range = config.service_node_port_range;
+        allocate_health_check_port(Arc::make_mut(service), range, cx.chance(HEALTH_CHECK_PORT));
+    }
+}
+
+fn allocate_health_check_port(service: &mut Service, range: NodePortRange, rng: &mut Stream) {
+    let start = rng.between(u64::from(range.first), u64::from(range.last));
+    let start = u16::try_from(start).unwrap_or(range.first);
+    // The transaction detects only a clash with another Service.
+    let taken = node_ports(service);
+    let mut candidates = (start..=range.last).chain(range.first..start).map(i32::from);
+    if let Some(port) = candidates.find(|port| !taken.contains(port))
+        && let Some(Value::Object(mut spec)) = service.metadata.rest.get("spec").cloned()
+    {
+        spec.insert("healthCheckNodePort".to_owned(), port.into());
+        service.metadata.rest.set("spec", Some(Value::Object(spec)));
+    }
+}
+
+fn allocate_ip_and_node_ports(object: &mut Object, config: &Config, rng: &mut Stream) {
     let Object::Service(service) = object else { return };
     if needs_cluster_ip(service) && service.spec.cluster_ip.is_empty() {
         let address = random_address(config.service_cluster_ip_range, rng);
@@ -100,14 +180,14 @@ fn random_address(range: Cidr, rng: &mut Stream) -> crate::api::Str {
 mod tests {
     use super::*;
     use crate::api::service::ServicePort;
-    use crate::kernel::{Purpose, Slot};
+    use crate::kernel::Slot;
 
     fn allocated_service(kind: ServiceType) -> Object {
         let mut service = Service::default();
         service.spec.kind = kind;
         service.spec.ports.push(ServicePort { port: 80, ..ServicePort::default() });
         let mut object = service.into();
-        let mut rng = Stream::new(1, Slot(1), Purpose::named("cluster-ip"));
+        let mut rng = Stream::new(1, Slot(1), CLUSTER_IP);
         allocate_ip_and_node_ports(&mut object, &Config::default(), &mut rng);
         object
     }
@@ -135,7 +215,7 @@ mod tests {
 
     #[test]
     fn random_addresses_are_above_the_static_band() {
-        let mut rng = Stream::new(1, Slot(1), Purpose::named("cluster-ip"));
+        let mut rng = Stream::new(1, Slot(1), CLUSTER_IP);
         let range = Config::default().service_cluster_ip_range;
         for _ in 0..1_000 {
             let address = random_address(range, &mut rng);

@@ -1,6 +1,6 @@
 //! Handles the result of a write transaction by responding, retrying or failing.
 
-use crate::api::validation;
+use crate::api::{Object, validation};
 use crate::wire::Cx;
 use crate::wire::api::{ApiCall, ApiOk, Status};
 use crate::wire::etcd::{EtcdResponse, EtcdResult, Key, TxnResponse};
@@ -81,7 +81,7 @@ impl ApiServer {
         if let Some(index) = first_conflicting_claim(&write, txn)
             && is_user_specified(&call.request.call, &write.claims[index])
         {
-            return Some(Err(already_allocated_error(call, &write.claims[index])));
+            return Some(Err(already_allocated_error(call, &write, &write.claims[index])));
         }
         match &call.request.call {
             ApiCall::Create { object } if current.is_some() => {
@@ -143,17 +143,15 @@ fn is_user_specified(call: &ApiCall, claim: &Key) -> bool {
     }
 }
 
-/// 422: the requested IP or port is allocated to another Service.
+/// The error for a requested IP or port that is allocated to another Service.
 ///
 /// Source: kubernetes/kubernetes:pkg/registry/core/service/storage/alloc.go.
-fn already_allocated_error(call: &InFlightRequest, claim: &Key) -> Status {
+fn already_allocated_error(call: &InFlightRequest, write: &GuardedWrite, claim: &Key) -> Status {
     let taken = claim.rsplit('/').next().unwrap_or_default();
-    let error = if claim.starts_with("/registry/ipaddresses/") {
-        let message = format!("failed to allocate IP {taken}: provided IP is already allocated");
-        validation::FieldError::invalid_json("spec.clusterIPs", &[taken], &message)
-    } else {
-        let message = "provided port is already allocated";
-        validation::FieldError::invalid("spec.ports[0].nodePort", taken, message)
-    };
+    if let (Some(Object::Service(service)), Ok(port)) = (&write.object, taken.parse::<i32>()) {
+        return service_allocator::port_error(service, port, "provided port is already allocated");
+    }
+    let message = format!("failed to allocate IP {taken}: provided IP is already allocated");
+    let error = validation::FieldError::invalid_json("spec.clusterIPs", &[taken], &message);
     status_errors::invalid(call.request.call.kind(), &call.key.name, &[error])
 }

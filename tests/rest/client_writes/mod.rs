@@ -12,6 +12,7 @@ use serde_json::{Value, json};
 use crate::session::{MERGE, RestSession};
 
 const PODS: &str = "/api/v1/namespaces/default/pods";
+const SERVICES: &str = "/api/v1/namespaces/default/services";
 const DEFINITIONS: &str = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
 const KILNS: &str = "/apis/example.com/v1/namespaces/default/kilns";
 const JSON_PATCH: &str = "application/json-patch+json";

@@ -87,3 +87,42 @@ fn size_limits_count_stored_bytes() {
     large["spec"]["containers"][0]["args"] = json!(["x".repeat(1_600_000)]);
     assert_refused(session.send("POST", PODS, &large), 500, "request is too large");
 }
+
+#[test]
+fn a_node_port_must_be_in_the_range_and_free() {
+    let mut session = RestSession::new(EMPTY);
+    let ports =
+        |port: u16| json!([{"name": "a", "port": 80}, {"name": "b", "port": 81, "nodePort": port}]);
+    let service = |name: &str, port: u16| json!({"metadata": {"name": name}, "spec": {"type": "NodePort", "ports": ports(port)}});
+    let outside =
+        "spec.ports[1].nodePort: Invalid value: 8080: provided port is not in the valid range";
+    assert_refused(session.send("POST", SERVICES, &service("a", 8080)), 422, outside);
+    create(&mut session, SERVICES, &service("a", 30_080));
+    let (target, change) = (format!("{SERVICES}/a"), json!({"spec": {"ports": ports(8080)}}));
+    assert_refused(session.send_as("PATCH", &target, (MERGE, &change)), 422, outside);
+    let taken = "spec.ports[1].nodePort: Invalid value: 30080: provided port is already allocated";
+    assert_refused(session.send("POST", SERVICES, &service("b", 30_080)), 422, taken);
+}
+
+#[test]
+fn a_health_check_port_is_held_while_needed_and_shifts_no_later_service() {
+    let balancer = |name: &str, policy: &str| {
+        json!({"metadata": {"name": name},
+            "spec": {"type": "LoadBalancer", "externalTrafficPolicy": policy, "ports": [{"port": 80}]}})
+    };
+    let (mut session, mut other) = (RestSession::new(EMPTY), RestSession::new(EMPTY));
+    let local = create(&mut session, SERVICES, &balancer("a", "Local"));
+    let port = local["spec"]["healthCheckNodePort"].as_u64().expect("a port");
+    assert!((30_000..=32_767).contains(&port));
+    create(&mut other, SERVICES, &balancer("a", "Cluster"));
+    assert_eq!(
+        create(&mut session, SERVICES, &balancer("b", "Cluster"))["spec"],
+        create(&mut other, SERVICES, &balancer("b", "Cluster"))["spec"]
+    );
+    let mut rival = balancer("c", "Local");
+    rival["spec"]["healthCheckNodePort"] = port.into();
+    assert_refused(session.send("POST", SERVICES, &rival), 500, "already allocated");
+    let change = json!({"spec": {"externalTrafficPolicy": "Cluster"}});
+    patch(&mut session, &format!("{SERVICES}/a"), &change);
+    create(&mut session, SERVICES, &rival);
+}
