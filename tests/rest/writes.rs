@@ -243,3 +243,26 @@ fn an_unsupported_enum_value_is_invalid_and_names_its_field() {
     assert_eq!((code, &status["message"]), (422, &json!(message)));
     assert_eq!(status["details"]["causes"][0]["reason"], "FieldValueNotSupported");
 }
+
+#[test]
+fn a_pod_without_pull_secrets_gets_those_of_its_service_account() {
+    let mut session = RestSession::new(EMPTY);
+    for line in [
+        "create serviceaccount builder",
+        r#"patch serviceaccount default -p '{"imagePullSecrets":[{"name":"shared"}]}'"#,
+        r#"patch serviceaccount builder -p '{"imagePullSecrets":[{"name":"build"}]}'"#,
+    ] {
+        assert_eq!(session.run_kubectl(line).0, 0, "{line}");
+    }
+    session.advance(1);
+    for (mut spec, expected) in [
+        (json!({}), "shared"),
+        (json!({"serviceAccountName": "builder"}), "build"),
+        (json!({"imagePullSecrets": [{"name": "mine"}]}), "mine"),
+    ] {
+        spec["containers"] = json!([{"name": "main", "image": "nginx:1.27"}]);
+        let pod = json!({"metadata": {"name": expected}, "spec": spec});
+        let (_, created) = session.send("POST", "/api/v1/namespaces/default/pods", &pod);
+        assert_eq!(created["spec"]["imagePullSecrets"], json!([{"name": expected}]));
+    }
+}

@@ -1,10 +1,12 @@
-//! `ServiceAccount`: gives every pod a ServiceAccount and requires it to exist.
+//! `ServiceAccount`: gives every pod a ServiceAccount, requires it to exist, and copies its pull secrets.
 //!
 //! Simplified: no token is mounted. A pod created before a new namespace's `default` account is admitted,
 //! whereas upstream waits up to a second or two for the account.
 //! Source: kubernetes/kubernetes:plugin/pkg/admission/serviceaccount/admission.go.
 
 use std::sync::Arc;
+
+use serde_json::Value;
 
 use crate::api::service_account::DEFAULT_SERVICE_ACCOUNT;
 use crate::api::{Kind, Object, ObjectKey, Pod, ServiceAccount, Str};
@@ -48,21 +50,35 @@ fn resolve_service_account(call: &Attributes<'_>, pod: &mut Arc<Pod>) -> Result<
     if let Some(deprecated) = deprecated.filter(|_| pod.spec.service_account_name.is_empty()) {
         Arc::make_mut(pod).spec.service_account_name = deprecated;
     }
-    let account = pod.spec.service_account_name.clone();
-    if account.is_empty() {
+    if pod.spec.service_account_name.is_empty() {
         Arc::make_mut(pod).spec.service_account_name = DEFAULT_SERVICE_ACCOUNT;
+    }
+    let (meta, name) = (&pod.metadata, &pod.spec.service_account_name);
+    let key = ObjectKey { namespace: meta.namespace.clone(), name: name.clone() };
+    if *name == DEFAULT_SERVICE_ACCOUNT {
+        if let Some(account) = call.get_cached::<ServiceAccount>(&key) {
+            copy_pull_secrets(account, pod);
+        }
         return Ok(());
     }
-    let meta = &pod.metadata;
-    let key = ObjectKey { namespace: meta.namespace.clone(), name: account.clone() };
-    if account == DEFAULT_SERVICE_ACCOUNT
-        || call.get_from_cache_or_etcd::<ServiceAccount>(key)?.is_some()
+    let Some(account) = call.get_from_cache_or_etcd::<ServiceAccount>(key)? else {
+        let reason = format!(
+            "error looking up service account {}/{name}: serviceaccount \"{name}\" not found",
+            meta.namespace
+        );
+        return Err(forbidden(Kind::Pod, &meta.name, &reason).into());
+    };
+    copy_pull_secrets(&account, pod);
+    Ok(())
+}
+
+/// A pod that names pull secrets keeps only its own.
+fn copy_pull_secrets(account: &ServiceAccount, pod: &mut Arc<Pod>) {
+    const FIELD: &str = "imagePullSecrets";
+    let has_items = |list: &&Value| list.get(0).is_some();
+    if let Some(secrets) = account.metadata.rest.get(FIELD).filter(has_items)
+        && pod.spec.rest.get(FIELD).filter(has_items).is_none()
     {
-        return Ok(());
+        Arc::make_mut(pod).spec.rest.set(FIELD, Some(secrets.clone()));
     }
-    let reason = format!(
-        "error looking up service account {}/{account}: serviceaccount \"{account}\" not found",
-        meta.namespace
-    );
-    Err(forbidden(Kind::Pod, &meta.name, &reason).into())
 }
