@@ -214,7 +214,13 @@ impl Describe for DaemonSet {
     /// `ValidateDaemonSetSpec`.
     fn check(&self, errors: &mut Vec<FieldError>) {
         let spec = &self.spec;
-        workloads::check_selector(&spec.selector, "daemonset", errors);
+        workloads::check_selector(
+            &self.metadata,
+            &spec.selector,
+            &spec.template,
+            "daemonset",
+            errors,
+        );
         workloads::check_template_meta(&spec.selector, &spec.template, errors);
         workloads::check_spec(&spec.template.spec, "spec.template.spec", errors);
         workloads::check_long_running_template(&spec.template, "DaemonSet", errors);

@@ -322,7 +322,13 @@ impl StatefulSet {
         check_non_negative(spec.replicas, "spec.replicas", errors);
         check_non_negative(spec.min_ready_seconds, "spec.minReadySeconds", errors);
         check_non_negative(spec.start(), "spec.ordinals.start", errors);
-        workloads::check_selector(&spec.selector, "statefulset", errors);
+        workloads::check_selector(
+            &self.metadata,
+            &spec.selector,
+            &spec.template,
+            "statefulset",
+            errors,
+        );
         workloads::check_template_meta(&spec.selector, &spec.template, errors);
         workloads::check_long_running_template(&spec.template, "StatefulSet", errors);
     }

@@ -8,7 +8,7 @@ use serde_json::Value;
 use crate::api::deployment::{DeploymentStrategy, StrategyType};
 use crate::api::name_syntax::is_percent;
 use crate::api::pod::RestartPolicy;
-use crate::api::{Deployment, IntOrString, LabelSelector, PodTemplateSpec, ReplicaSet};
+use crate::api::{Deployment, IntOrString, LabelSelector, ObjectMeta, PodTemplateSpec, ReplicaSet};
 
 use super::object_meta::{check_annotations, check_labels};
 pub(crate) use super::pod::check_spec;
@@ -17,7 +17,7 @@ use super::{FieldError, check_non_negative, selector};
 pub(crate) fn check_deployment(deployment: &Deployment, errors: &mut Vec<FieldError>) {
     let spec = &deployment.spec;
     check_non_negative(spec.replicas, "spec.replicas", errors);
-    check_selector(&spec.selector, "deployment", errors);
+    check_selector(&deployment.metadata, &spec.selector, &spec.template, "deployment", errors);
     check_template(&spec.selector, &spec.template, errors);
     check_strategy(&spec.strategy, errors);
     check_non_negative(spec.min_ready_seconds, "spec.minReadySeconds", errors);
@@ -33,16 +33,35 @@ pub(crate) fn check_replica_set(set: &ReplicaSet, errors: &mut Vec<FieldError>) 
     let spec = &set.spec;
     check_non_negative(spec.replicas, "spec.replicas", errors);
     check_non_negative(spec.min_ready_seconds, "spec.minReadySeconds", errors);
-    check_selector(&spec.selector, "deployment", errors);
+    check_selector(&set.metadata, &spec.selector, &spec.template, "deployment", errors);
     check_template(&spec.selector, &spec.template, errors);
 }
 
-pub(crate) fn check_selector(selector: &LabelSelector, owner: &str, errors: &mut Vec<FieldError>) {
-    if selector.is_empty() {
+/// A missing selector matches nothing, unlike an empty one. The type has no value for it, so the REST layer
+/// marks it with a null among the unmodeled fields.
+pub(crate) fn check_selector(
+    meta: &ObjectMeta,
+    selector: &LabelSelector,
+    template: &PodTemplateSpec,
+    owner: &str,
+    errors: &mut Vec<FieldError>,
+) {
+    if selector.is_empty() && meta.rest.at("/spec/selector").is_some_and(Value::is_null) {
+        // `ValidateDaemonSetSpec` reports only the mismatch.
+        if owner != "daemonset" {
+            errors.push(FieldError::required("spec.selector", ""));
+        }
+        errors.push(selector_mismatch(template));
+    } else if selector.is_empty() {
         let detail = format!("empty selector is invalid for {owner}");
         errors.push(FieldError::invalid_json("spec.selector", selector, &detail));
     }
     selector::check_selector(selector, "spec.selector", errors);
+}
+
+fn selector_mismatch(template: &PodTemplateSpec) -> FieldError {
+    let detail = "`selector` does not match template `labels`";
+    FieldError::invalid_json("spec.template.metadata.labels", &template.metadata.labels, detail)
 }
 
 fn check_template(
@@ -63,9 +82,7 @@ pub(crate) fn check_template_meta(
 ) {
     let labels = &template.metadata.labels;
     if !selector.is_empty() && !selector.matches(labels) {
-        let path = "spec.template.metadata.labels";
-        let detail = "`selector` does not match template `labels`";
-        errors.push(FieldError::invalid_json(path, labels, detail));
+        errors.push(selector_mismatch(template));
     }
     let ephemeral = template.spec.rest.get("ephemeralContainers").and_then(Value::as_array);
     if ephemeral.is_some_and(|list| !list.is_empty()) {

@@ -196,10 +196,22 @@ pub(super) fn to_object(route: &ResourceRoute, mut json: Value) -> Result<Object
     }
     let name = json["metadata"]["name"].as_str().unwrap_or_default().to_owned();
     let spec = json["spec"].clone();
-    convert::from_served(&route.resource, json).map_err(|reason| {
+    let mut object = convert::from_served(&route.resource, json).map_err(|reason| {
         enum_errors::unsupported_value_status(&route.resource, &name, &spec, &reason)
             .unwrap_or_else(|| {
                 Status::new(StatusReason::BadRequest, decode_error_message(route, &reason))
             })
-    })
+    })?;
+    let needs_selector = matches!(
+        object.kind(),
+        Kind::Deployment | Kind::ReplicaSet | Kind::StatefulSet | Kind::DaemonSet
+    );
+    if needs_selector && route.subresource.is_empty() && spec["selector"].is_null() {
+        // Validation tells a missing selector from an empty one by this null, and refuses both.
+        let rest = &mut object.meta_mut().rest;
+        let mut fields = rest.get("spec").and_then(Value::as_object).cloned().unwrap_or_default();
+        fields.insert("selector".to_owned(), Value::Null);
+        rest.set("spec", Some(Value::Object(fields)));
+    }
+    Ok(object)
 }

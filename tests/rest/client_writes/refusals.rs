@@ -126,3 +126,19 @@ fn a_health_check_port_is_held_while_needed_and_shifts_no_later_service() {
     patch(&mut session, &format!("{SERVICES}/a"), &change);
     create(&mut session, SERVICES, &rival);
 }
+
+#[test]
+fn a_missing_selector_and_an_empty_one_have_different_errors() {
+    let mut session = RestSession::new(EMPTY);
+    let daemon_sets = "/apis/apps/v1/namespaces/default/daemonsets";
+    for (target, selector, cause) in [
+        (DEPLOYMENTS, Value::Null, "[spec.selector: Required value, spec.template.metadata.labels"),
+        (DEPLOYMENTS, json!({}), "empty selector is invalid for deployment"),
+        (daemon_sets, Value::Null, "is invalid: spec.template.metadata.labels"),
+    ] {
+        let template = &make_deployment("web", 1)["spec"]["template"];
+        let spec = json!({"selector": selector, "template": template});
+        let workload = json!({"metadata": {"name": "web"}, "spec": spec});
+        assert_refused(session.send("POST", target, &workload), 422, cause);
+    }
+}
