@@ -168,6 +168,9 @@ impl CompletedWrite {
                     outcome
                     && route.subresource.is_empty()
                 {
+                    if matches!(outcome, RestWriteOutcome::Created(_)) {
+                        warnings.extend(ingress_class_warning(object).map(str::to_owned));
+                    }
                     warnings.extend(ignored_field_warnings(object));
                     warnings.extend(webhook_warning(object).map(str::to_owned));
                 }
@@ -191,23 +194,40 @@ fn webhook_warning(object: &Object) -> Option<&'static str> {
     webhooks.iter().any(|webhook| webhook["clientConfig"]["url"].is_string()).then_some(warning)
 }
 
-/// The warnings about fields that have no effect in a headless Service.
+/// Source: kubernetes/kubernetes:pkg/registry/networking/ingress/strategy.go `WarningsOnCreate`.
+fn ingress_class_warning(object: &Object) -> Option<&'static str> {
+    let warning = "annotation \"kubernetes.io/ingress.class\" is deprecated, \
+                   please use 'spec.ingressClassName' instead";
+    object.meta().annotations.get("kubernetes.io/ingress.class")?;
+    (object.kind() == Kind::Ingress && object.to_json()["spec"]["ingressClassName"].is_null())
+        .then_some(warning)
+}
+
+/// The warnings about fields that have no effect in this type of Service.
 ///
 /// Simplified: these warnings are returned regardless of the Kubernetes version.
 /// Source: kubernetes/kubernetes:pkg/api/service/warnings.go `GetWarningsForService`.
 fn ignored_field_warnings(object: &Object) -> Vec<String> {
-    if !matches!(object, Object::Service(service) if service.spec.is_headless()) {
-        return Vec::new();
-    }
+    let Object::Service(service) = object else { return Vec::new() };
     let json = object.to_json();
     let spec = &json["spec"];
+    let has_text = |field: &str| spec[field].as_str().is_some_and(|text| !text.is_empty());
+    let has_external_ips = !spec["externalIPs"][0].is_null();
+    let (is_headless, is_alias) = (service.spec.is_headless(), spec["type"] == "ExternalName");
+    let headless = "for headless services";
     let fields = [
-        ("loadBalancerIP", spec["loadBalancerIP"].as_str().is_some_and(|ip| !ip.is_empty())),
-        ("externalIPs", !spec["externalIPs"][0].is_null()),
-        ("SessionAffinity", spec["sessionAffinity"] == "ClientIP"),
+        ("loadBalancerIP", headless, is_headless && has_text("loadBalancerIP")),
+        ("externalIPs", headless, is_headless && has_external_ips),
+        ("SessionAffinity", headless, is_headless && spec["sessionAffinity"] == "ClientIP"),
+        ("externalIPs", "when spec.type is \"ExternalName\"", is_alias && has_external_ips),
+        (
+            "externalName",
+            "when spec.type is not \"ExternalName\"",
+            !is_alias && has_text("externalName"),
+        ),
     ];
-    let present = fields.into_iter().filter(|(_, is_set)| *is_set);
-    present.map(|(field, _)| format!("spec.{field} is ignored for headless services")).collect()
+    let ignored = fields.into_iter().filter(|(_, _, is_ignored)| *is_ignored);
+    ignored.map(|(field, condition, _)| format!("spec.{field} is ignored {condition}")).collect()
 }
 
 fn render(

@@ -48,3 +48,22 @@ fn a_claim_in_millibytes_gets_a_warning() {
     let warnings = create_warnings(&mut RestSession::new(EMPTY), claims, &claim);
     assert!(warnings.contains(r#"requests[storage]: fractional byte value "500m""#), "{warnings}");
 }
+
+#[test]
+fn the_ingress_class_annotation_and_an_ignored_external_name_get_warnings() {
+    let mut session = RestSession::new(EMPTY);
+    let create = "create ingress --rule=/x=api:80 --annotation=kubernetes.io/ingress.class=nginx";
+    for (line, warns) in [
+        (format!("{create} old"), true),
+        (format!("{create} both --class=nginx"), false),
+        ("label ingress old tier=front".to_owned(), false),
+    ] {
+        let (code, output) = session.run_kubectl(&line);
+        assert_eq!((code, output.contains("ingressClassName")), (0, warns), "{line}: {output}");
+    }
+    let service = json!({"metadata": {"name": "a"}, "spec": {"externalName": "a.example", "ports": [{"port": 80}]}});
+    assert_eq!(
+        create_warnings(&mut session, SERVICES, &service),
+        r#"spec.externalName is ignored when spec.type is not "ExternalName""#
+    );
+}
