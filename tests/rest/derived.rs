@@ -92,6 +92,21 @@ fn service_without_selector_has_only_written_endpoints() {
 }
 
 #[test]
+fn written_endpoints_go_with_their_service() {
+    let mut session = RestSession::new(EMPTY);
+    create_service(&mut session, "db", &json!({}));
+    let subsets = json!([{"addresses": [{"ip": "192.0.2.1"}], "ports": [{"port": 5432}]}]);
+    create(&mut session, "endpoints", "db", json!({"subsets": subsets}));
+    session.advance(5);
+    kubectl(&mut session, "delete svc db --dry-run=server");
+    assert_prints(&mut session, "get ep", "db 192.0.2.1:5432");
+    kubectl(&mut session, "delete svc db");
+    assert_prints(&mut session, "get ep db", "NotFound");
+    session.advance(10);
+    assert!(!kubectl(&mut session, "get endpointslices").contains("192.0.2.1"));
+}
+
+#[test]
 fn watch_reports_each_change_of_endpoints_once() {
     let mut session = RestSession::new(EMPTY);
     create_pod(&mut session, "ready", ("http", 80), &json!([]));

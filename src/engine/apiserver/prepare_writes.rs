@@ -380,7 +380,19 @@ impl ApiServer {
         let mut write = GuardedWrite::new(key, expected, object);
         write.releases = before.iter().filter(|claim| !after.contains(claim)).cloned().collect();
         write.claims = after.into_iter().filter(|claim| !before.contains(claim)).collect();
+        if write.object.is_none() && response.kind() == Kind::Service {
+            write.releases.extend(self.key_of_endpoints_to_delete(&response));
+        }
         Ok(Some(PendingTxn { write, response }))
+    }
+
+    /// The Endpoints of a Service's name are deleted with it, whoever wrote them.
+    ///
+    /// Simplified: both go in one transaction. Endpoints that have a finalizer or are not yet cached stay.
+    /// Source: kubernetes/kubernetes:pkg/registry/core/service/storage/storage.go `afterDelete`.
+    fn key_of_endpoints_to_delete(&self, service: &Object) -> Option<Key> {
+        let entry = self.caches[Kind::Endpoints.index()].get(&service.key())?;
+        entry.object.meta().finalizers.is_empty().then(|| entry.key.clone())
     }
 
     /// Runs admission on a change, and revalidates the object if a plugin mutated it.

@@ -30,7 +30,7 @@ pub(super) struct GuardedWrite {
     pub(super) lease: LeaseId,
     /// The allocation keys (IPs, ports) to create. They must not exist yet.
     pub(super) claims: Vec<Key>,
-    /// The allocation keys to delete.
+    /// The other keys to delete: allocations, and the Endpoints of a deleted Service.
     pub(super) releases: Vec<Key>,
 }
 

@@ -77,7 +77,12 @@ impl<'a> Collection<'a> {
             .then(|| endpoints::affected_key(self.storage, change))
             .flatten();
         let key = derived.as_ref().unwrap_or(&change.key);
-        if !key.starts_with(prefix) {
+        // Stored Endpoints are deleted in their Service's revision, and that change reports them.
+        let is_stored_at = |revision: Revision| self.storage.pair_at(key, revision).is_some();
+        let is_reported = derived.is_some()
+            && is_stored_at(change.mod_revision - 1)
+            && !is_stored_at(change.mod_revision);
+        if is_reported || !key.starts_with(prefix) {
             return [None, None];
         }
         let (before, after) =

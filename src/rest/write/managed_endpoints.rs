@@ -1,12 +1,12 @@
 //! Writes to the Endpoints of a Service with a selector, which are derived on read until a client changes them.
 //!
-//! Simplified: the first change stores the object, with a new UID and its Service as the owner. A real
-//! controller restores deleted Endpoints at once; here they never go.
+//! Simplified: the first change stores the object, with a new UID. A real controller restores deleted
+//! Endpoints at once; here they never go.
 //! Source: kubernetes/kubernetes:pkg/controller/endpoint/endpoints_controller.go `onEndpointsDelete`.
 
 use std::sync::Arc;
 
-use prova_engine::api::{Kind, Object, OwnerReference};
+use prova_engine::api::{Kind, Object};
 use prova_engine::kernel::SimTime;
 use prova_engine::wire::api::{ApiCall, Status, StatusReason};
 use prova_engine::wire::external_writes::UpdatedObject;
@@ -74,7 +74,7 @@ pub(super) fn adapt(
     }
     let desired = desired?;
     if verb != "delete" {
-        let object = to_new_object(env, desired, &served)?;
+        let object = to_new_object(desired, &served)?;
         *call = WriteCall {
             verb_override: Some((verb, "")),
             ..WriteCall::new(ApiCall::Create { object })
@@ -83,11 +83,7 @@ pub(super) fn adapt(
     Ok(Some(served))
 }
 
-fn to_new_object(
-    env: RestContext<'_>,
-    mut object: Object,
-    served: &Object,
-) -> Result<Object, Status> {
+fn to_new_object(mut object: Object, served: &Object) -> Result<Object, Status> {
     let meta = object.meta_mut();
     if ![0, served.meta().resource_version].contains(&std::mem::take(&mut meta.resource_version)) {
         let message = format!(
@@ -97,16 +93,6 @@ fn to_new_object(
         );
         return Err(Status::new(StatusReason::Conflict, message));
     }
-    // The garbage collector stands in for the controller, which deletes the Endpoints with their Service.
-    let owner = env.sim.world().find(Kind::Service, &served.key()).map(|service| OwnerReference {
-        kind: Kind::Service,
-        name: service.meta().name.clone(),
-        uid: service.meta().uid,
-        controller: false,
-        block_owner_deletion: false,
-    });
-    let owners: Vec<_> = meta.owner_references.iter().cloned().chain(owner).collect();
-    meta.owner_references = owners.into();
     Ok(object)
 }
 
