@@ -295,6 +295,7 @@ async function usePlayground(page) {
 async function inspectLostPod(page) {
   assert.doesNotMatch(await page.innerText("#picture"), /Unknown|Terminating/, "the preview does not give away the prediction");
   await page.locator(".tahmin .plain").first().click();
+  await setSheet(page, false);
   await page.locator("#sekil-iki-kusak .watch").click();
   await page.locator("#play", { hasText: "❚❚" }).click();
   await page.locator('#picture .lo[data-b="node:n2"]').waitFor();

@@ -20,9 +20,11 @@ pub(super) fn draw_containers(
     pods: &LayerChains,
 ) {
     let (mut y, mut drawn) = (frame.top, 0);
+    let height = |pod| card_grid(canvas.width(), pod).2 + 2;
+    let has_cards = frame.top + pods.all.iter().map(height).sum::<usize>() < frame.bottom;
     for pod in &pods.all {
         let Some(height) =
-            draw_pod(canvas, pod, (y, frame.bottom.saturating_sub(y + 1)), drawn == 0)
+            draw_pod(canvas, pod, (y, frame.bottom.saturating_sub(y + 1)), has_cards)
         else {
             break;
         };
@@ -41,19 +43,24 @@ pub(super) fn draw_containers(
     }
 }
 
-/// Returns the height of the pod's box. Only the first pod is drawn even if its cards do not fit.
+/// The cards in one row, the height of a card, and the height of all rows.
+fn card_grid(width: usize, pod: &ConnectionChain) -> (usize, usize, usize) {
+    let count = pod.containers.len();
+    let per_row = (width.saturating_sub(7) / (MIN_CARD_WIDTH + 1)).clamp(1, count.max(1));
+    let card_height = pod.containers.iter().map(|card| card.lines.len()).max().unwrap_or(0) + 2;
+    (per_row, card_height, count.div_ceil(per_row) * card_height)
+}
+
+/// Returns the height of the pod's box. Unless the cards of all pods fit, each container gets one line.
 fn draw_pod(
     canvas: &mut PictureCanvas<'_>,
     pod: &ConnectionChain,
     (y, rows): (usize, usize),
-    is_first: bool,
+    fits: bool,
 ) -> Option<usize> {
     let inner_width = canvas.width().saturating_sub(7);
-    let per_row = (inner_width / (MIN_CARD_WIDTH + 1)).clamp(1, pod.containers.len().max(1));
-    let card_height = pod.containers.iter().map(|card| card.lines.len()).max().unwrap_or(0) + 2;
-    let card_rows = pod.containers.len().div_ceil(per_row) * card_height;
-    let fits = card_rows + 2 <= rows;
-    if !fits && !is_first || rows < 3 {
+    let (per_row, card_height, card_rows) = card_grid(canvas.width(), pod);
+    if rows < 3 {
         return None;
     }
     let step = (inner_width / per_row).min(MAX_CARD_WIDTH);
