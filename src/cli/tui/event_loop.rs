@@ -10,7 +10,7 @@ use std::io::{IsTerminal as _, stdout};
 use std::mem::ManuallyDrop;
 use std::time::{Duration, Instant};
 
-use crossterm::event::{Event, KeyEventKind, MouseButton, MouseEvent, MouseEventKind, poll, read};
+use crossterm::event::{Event, KeyEventKind, MouseButton, MouseEvent, MouseEventKind};
 use ratatui::Terminal;
 use ratatui_crossterm::CrosstermBackend;
 
@@ -43,6 +43,7 @@ use crate::cli::tui::exit_signals::ExitSignal;
 use crate::cli::tui::file_effects::{HostAction, TerminalHost};
 use crate::cli::tui::open_in_editor::open_file_in_editor;
 use crate::cli::tui::plain_text_mode;
+use crate::cli::tui::terminal_events::EventReader;
 use crate::cli::tui::terminal_setup::{TerminalGuard, convert_key};
 
 /// The arguments of `dashboard`, which `frame` and `learn` share.
@@ -248,7 +249,7 @@ fn run_event_loop(
         last_draw: None,
         last_tick: Instant::now(),
     };
-    let size = terminal.size()?;
+    let (size, mut reader) = (terminal.size()?, EventReader::default());
     app.resize(size.width, size.height);
     while !signal.is_received() {
         if state.dirty && state.is_frame_due() {
@@ -263,14 +264,13 @@ fn run_event_loop(
             state.dirty = false;
             state.last_draw = Some(Instant::now());
         }
-        let wait = state.poll_timeout(app, host);
-        let has_event = poll(wait)?;
-        if has_event {
+        let event = reader.next_event(state.poll_timeout(app, host))?;
+        let has_event = event.is_some();
+        if let Some(event) = event {
             if !app.is_busy() {
                 // Do not catch up on idle time.
                 state.last_tick = Instant::now();
             }
-            let event = read()?;
             if is_suspend_key(&event) {
                 guard.suspend()?;
                 terminal.clear()?;

@@ -9,4 +9,5 @@ pub(super) mod plain_text_mode;
 pub(super) mod server;
 pub(super) mod session_files;
 pub(super) mod shell_terminal;
+pub(super) mod terminal_events;
 pub(super) mod terminal_setup;

@@ -7,7 +7,7 @@ use std::sync::mpsc::{self, RecvTimeoutError};
 use std::time::Duration;
 
 use crossterm::cursor::{MoveTo, MoveToColumn, MoveUp};
-use crossterm::event::{self, DisableBracketedPaste, EnableBracketedPaste, Event, KeyEventKind};
+use crossterm::event::{DisableBracketedPaste, EnableBracketedPaste, Event, KeyEventKind};
 use crossterm::terminal::{self, Clear, ClearType};
 use crossterm::{execute, queue};
 use unicode_width::UnicodeWidthChar as _;
@@ -19,6 +19,7 @@ use crate::texts::Key as _;
 use crate::texts::escaping::escape_unprintable;
 use crate::texts::shell::ShellText;
 
+use super::terminal_events::EventReader;
 use super::terminal_setup::convert_key;
 use crate::cli::output::console::CliScreen;
 use crate::cli::serving::real_time_pacing::{PacingClock, advance_one_slice};
@@ -86,9 +87,9 @@ impl Drop for LineTerminal {
 fn event_reader() -> io::Result<impl Fn(Duration) -> io::Result<Option<Event>>> {
     let ((request, timeouts), (reply, events)) = (mpsc::channel::<Duration>(), mpsc::channel());
     std::thread::Builder::new().spawn(move || {
+        let mut reader = EventReader::default();
         for timeout in timeouts {
-            let event = event::poll(timeout).and_then(|ready| ready.then(event::read).transpose());
-            let _ = reply.send(event);
+            let _ = reply.send(reader.next_event(timeout));
         }
     })?;
     Ok(move |timeout| {

@@ -41,8 +41,7 @@ impl TerminalGuard {
         IS_ACTIVE.store(true, Ordering::SeqCst);
         let mut out: Stdout = stdout();
         execute!(out, EnterAlternateScreen, cursor::Hide)?;
-        // The legacy Windows console does not support bracketed paste, so pasted text arrives as individual
-        // key presses.
+        // This fails in the legacy Windows console. `terminal_events` recognizes a paste there.
         let _ = execute!(out, EnableBracketedPaste);
         if self.mouse {
             execute!(out, EnableMouseCapture)?;
