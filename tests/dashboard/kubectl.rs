@@ -101,6 +101,20 @@ fn watch_streams_until_stopped_or_rewound() {
 }
 
 #[test]
+fn a_line_typed_while_a_command_waits_runs_after_it() {
+    let mut app = open_prompt((80, 24));
+    run(&mut app, "create configmap note --from-file=text=note.txt");
+    assert_eq!(app.effects(), [HostEffect::ReadFile("note.txt".to_owned())]);
+    let line = "echo a-b.c,d:$((40+2))";
+    line.chars().for_each(|ch| app.press(KeyPress::letter(ch)));
+    assert_contains(&screen_text(&mut app), line);
+    assert!(!app.is_playing());
+    keys(&mut app, "enter");
+    app.provide(Ok(vec![("note.txt".to_owned(), b"a".to_vec())]));
+    assert_contains(&plain_text(&mut app), "a-b.c,d:42");
+}
+
+#[test]
 fn kubectl_writes_create_timeline_branches_that_are_saved_in_the_session() {
     let mut app = open_prompt((80, 24));
     let original = app.digest();

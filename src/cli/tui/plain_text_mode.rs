@@ -163,8 +163,9 @@ fn handle_line(app: &mut App, line: &str, screen: &mut CliScreen) {
         } else if line.is_empty() || fold_case_and_diacritics(line) == "esc" {
             return app.press(KeyPress::of(Key::Esc));
         }
-        // While a kubectl command is running, interpret the input line as key presses.
-        if console.status.is_none() {
+        // While a kubectl command is running, a line that types no word is a sequence of shortcuts.
+        let types_word = |press: &KeyPress| press.typed().is_some_and(char::is_alphanumeric);
+        if console.status.is_none() || parse_key_sequence(line).iter().any(types_word) {
             app.paste(line);
             return app.press(KeyPress::of(Key::Enter));
         }

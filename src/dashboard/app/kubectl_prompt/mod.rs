@@ -27,8 +27,8 @@ mod terminal_access;
 
 /// The length of the command prefix used as a branch name.
 const BRANCH_NAME_CHARS: usize = 40;
-/// The dashboard commands that stay available while a kubectl command is waiting. Other key presses are
-/// probably the user typing the next command.
+/// The dashboard commands that stay available on an empty line while a kubectl command is waiting. Other key
+/// presses type the next command.
 const COMMANDS_WHILE_WAITING: [Command; 8] = [
     Command::Play,
     Command::Faster,
@@ -320,10 +320,11 @@ impl KubectlPrompt {
             self.editor.take_line();
         } else if matches!(press.key, Key::PageUp | Key::PageDown) {
             self.scroll_output(if press.key == Key::PageUp { page } else { -page });
-        } else if let Some(command) = command.filter(|_| is_waiting || is_shortcut) {
+        } else if let Some(command) = command.filter(|_| is_waiting && is_empty || is_shortcut) {
             return Some(command);
         } else if is_waiting {
             ui.notify(Role::Unknown, KubectlPromptText::StillRuns.text(ui.display.lang));
+            self.editor.handle_key(press);
         } else if press.key == Key::Tab {
             self.complete_word(ui);
         } else {
@@ -390,7 +391,9 @@ impl KubectlPrompt {
             placeholder: placeholder
                 .filter(|_| editor.is_empty() && !self.is_reading())
                 .unwrap_or_default(),
-            status: self.has_running_command().then(|| ui.words().text(status)),
+            // The status takes the row of the input line, so it gives way to typed text.
+            status: (self.has_running_command() && editor.is_empty())
+                .then(|| ui.words().text(status)),
         })
     }
 
@@ -399,7 +402,7 @@ impl KubectlPrompt {
             ui.key_hint(Command::Play, None),
             ui.fixed_key_hint("PgUp", KubectlPromptText::BarScroll),
         );
-        let keys = if self.has_running_command() {
+        let keys = if self.has_running_command() && self.editor.is_empty() {
             let [step, fact] =
                 [Command::Forward, Command::NextFact].map(|command| ui.key_hint(command, None));
             vec![
@@ -409,7 +412,7 @@ impl KubectlPrompt {
                 fact,
                 Some(scroll),
             ]
-        } else if self.is_reading() {
+        } else if self.status() != Status::Ready {
             let keys = [
                 ("Enter", KubectlPromptText::BarRun),
                 ("↑↓", KubectlPromptText::BarHistory),
