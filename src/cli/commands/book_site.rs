@@ -188,9 +188,9 @@ fn find_engine(explicit: Option<&str>, lang: Lang) -> Result<Option<WebEngine>, 
 /// Replaces `out` with `new`. The previous directory is renamed to `old` and then removed.
 fn replace_dir(new: &Path, out: &Path, old: &Path) -> io::Result<()> {
     if out.exists() {
-        std::fs::rename(out, old)?;
+        atomic_write::rename(out, old)?;
     }
-    std::fs::rename(new, out).inspect_err(|_| drop(std::fs::rename(old, out)))?;
+    atomic_write::rename(new, out).inspect_err(|_| drop(atomic_write::rename(old, out)))?;
     let _ = std::fs::remove_dir_all(old);
     Ok(())
 }

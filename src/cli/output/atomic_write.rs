@@ -3,16 +3,23 @@
 //! Invariant: a file has its old content or all of its new content, and a failed write leaves
 //! neither a temporary file nor a new folder behind.
 
+#![expect(clippy::disallowed_methods, reason = "a refused rename is retried in real time")]
+
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, ErrorKind, Write as _};
 use std::path::{Component, Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::Duration;
 
 /// The lock file that guards the progress and the sessions. It is never removed, because two processes could
 /// then lock different files.
 const LOCK_FILE: &str = ".prova/lock";
 /// The maximum number of symbolic links to follow, which is the same limit as on Linux.
 const MAX_SYMLINKS: usize = 40;
+/// The pauses before the further attempts at a refused rename.
+const RETRY_DELAYS_MS: [u64; 6] = [10, 20, 40, 80, 160, 320];
+/// Windows' `ERROR_SHARING_VIOLATION` and `ERROR_LOCK_VIOLATION`, which have no `ErrorKind`.
+const WINDOWS_FILE_IN_USE: [i32; 2] = [32, 33];
 
 /// A temporary file that is deleted on drop unless it has been renamed.
 struct TempFile {
@@ -70,7 +77,30 @@ pub(crate) fn replace_with(
     }
     fill(&mut temporary.file)?;
     temporary.file.sync_all()?;
-    fs::rename(&temporary.path, path)
+    rename(&temporary.path, path)
+}
+
+/// Like `fs::rename`, but tries again briefly. Windows refuses a rename while a virus scanner or a
+/// synchroniser has either file open.
+///
+/// Errors: any I/O error.
+pub(crate) fn rename(from: &Path, to: &Path) -> io::Result<()> {
+    retry_while_refused(|| fs::rename(from, to))
+}
+
+fn retry_while_refused(mut attempt: impl FnMut() -> io::Result<()>) -> io::Result<()> {
+    let is_refusal = |error: &io::Error| {
+        let is_in_use =
+            error.raw_os_error().is_some_and(|code| WINDOWS_FILE_IN_USE.contains(&code));
+        error.kind() == ErrorKind::PermissionDenied || cfg!(windows) && is_in_use
+    };
+    for delay_ms in RETRY_DELAYS_MS {
+        match attempt() {
+            Err(error) if is_refusal(&error) => std::thread::sleep(Duration::from_millis(delay_ms)),
+            result => return result,
+        }
+    }
+    attempt()
 }
 
 /// Replaces or creates a file, creating its parent directories.
@@ -107,7 +137,7 @@ pub(crate) fn create_new_file(path: &Path, bytes: &[u8]) -> io::Result<()> {
 pub(crate) fn rename_without_overwrite(from: &Path, to: &Path) -> io::Result<()> {
     // Reserve the name with an empty file, so that no other process takes it.
     File::create_new(to)?;
-    fs::rename(from, to).inspect_err(|_| drop(fs::remove_file(to)))
+    rename(from, to).inspect_err(|_| drop(fs::remove_file(to)))
 }
 
 /// Whether the path exists, even as a dangling symbolic link.
@@ -184,4 +214,25 @@ pub(crate) fn acquire_lock_file(path: &Path) -> io::Result<StateDirLock> {
     // If the file system has no locks, continue: each write is still atomic.
     let _ = file.lock();
     Ok(StateDirLock { _file: file })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_refusal_is_retried_and_not_forever() {
+        for (kind, failures, expected) in [
+            (ErrorKind::PermissionDenied, 2, (true, 3)),
+            (ErrorKind::PermissionDenied, 99, (false, 7)),
+            (ErrorKind::NotFound, 2, (false, 1)),
+        ] {
+            let mut attempts = 0;
+            let result = retry_while_refused(|| {
+                attempts += 1;
+                if attempts > failures { Ok(()) } else { Err(kind.into()) }
+            });
+            assert_eq!((result.is_ok(), attempts), expected);
+        }
+    }
 }

@@ -32,7 +32,7 @@ pub(crate) fn create(path: &Path, bytes: &[u8]) -> io::Result<()> {
 ///
 /// Errors: any I/O error.
 pub(crate) fn replace(path: &Path, bytes: &[u8]) -> io::Result<()> {
-    write(path, bytes, |from, to| fs::rename(from, to))
+    write(path, bytes, atomic_write::rename)
 }
 
 fn write(path: &Path, bytes: &[u8], rename: fn(&Path, &Path) -> io::Result<()>) -> io::Result<()> {
