@@ -143,6 +143,11 @@ crate::texts! {
             tr: "bu soru başka bir pencerede değişti, bu yüzden son komutunuz kaydedilmedi; sınavı yeniden açıp komutu yineleyin",
             en: "another window has changed this part, so your last command was not saved; open the exam again and repeat it",
         },
+        NotSaved {
+            tr: "Çalışmanız henüz kaydedilemedi: {error}\nDosyayı açık tutan bir program varsa kapatın. Prova yeniden deneyecek; bu soruda çalışmayı sürdürebilirsiniz, ama kaydedilene kadar sınavdan çıkmayın.",
+            en: "Your work is not saved yet: {error}\nClose any program that has the file open. Prova will try again; you can go on with this part, but do not exit until it is saved.",
+        },
+        SavedAgain { tr: "Çalışmanız kaydedildi.", en: "Your work is saved now." },
         UnusableFile {
             tr: "{file}: {why}\n  dosyayı başka bir yere taşıyın; bu bilgisayarda yedeği varsa Prova oradan devam eder",
             en: "{file}: {why}\n  move it elsewhere; Prova then continues from its own copy, if this computer has one",

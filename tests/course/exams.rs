@@ -3,7 +3,9 @@
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
 use std::collections::BTreeSet;
+use std::io::{BufRead as _, BufReader, Write as _};
 use std::path::Path;
+use std::process::Stdio;
 
 use prova::course::exam::{ExamCode, ExamError, ExamFile, ExamSettings};
 use prova::course::practice;
@@ -166,6 +168,33 @@ fn a_student_repairs_a_part_at_the_prompt_and_gets_a_deleted_file_back() {
     ] {
         assert_eq!(run_prova(&line, &[], &dir).0, 2, "{line}");
     }
+}
+
+#[test]
+fn a_failed_save_keeps_the_prompt_open_and_loses_no_work() {
+    let (dir, code) = (test_dir("exam-failed-save"), code_of("can", 2));
+    let path = dir.join(code.file_name());
+    let mut command = crate::program::command();
+    command.args(["exam", &code.to_string(), "--lang", "en"]).current_dir(&dir);
+    command.env("XDG_DATA_HOME", dir.join("data")).env_remove("PROVA_CLASS");
+    command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
+    let mut child = command.spawn().unwrap();
+    let mut stdin = child.stdin.take().unwrap();
+    let mut stdout = BufReader::new(child.stdout.take().unwrap()).lines();
+    let mut stderr = BufReader::new(child.stderr.take().unwrap()).lines();
+    // The task is printed after the first save.
+    assert!(stdout.any(|line| line.unwrap().contains("Part 1 of 2")));
+    std::fs::remove_file(&path).unwrap();
+    std::fs::create_dir(&path).unwrap();
+    stdin.write_all(b"create namespace earlier\n").unwrap();
+    assert!(stderr.any(|line| line.unwrap().contains("not saved yet")));
+    std::fs::remove_dir(&path).unwrap();
+    stdin.write_all(b"create namespace later\n").unwrap();
+    drop(stdin);
+    assert!(child.wait().unwrap().success());
+    let file = stored_file(&dir, code);
+    let journal = file.journal(0);
+    assert!(journal.contains("earlier") && journal.contains("later"), "{journal}");
 }
 
 #[test]

@@ -24,6 +24,15 @@ const IDLE_SECS: u64 = 60;
 const WAITING_SECS: u64 = 900;
 /// The remaining times at which the student is reminded.
 const REMINDER_SECS: [u64; 2] = [300, 60];
+/// The time between two attempts at a failed save, if no line is entered.
+const RETRY_SECS: u64 = 10;
+
+/// A journal that could not be stored.
+struct FailedSave {
+    journal: String,
+    warning: String,
+    retry_at: u64,
+}
 
 pub(super) struct ExamSession {
     pub(super) file: ExamFile,
@@ -35,8 +44,11 @@ pub(super) struct ExamSession {
     pub(super) command: String,
     lang: Lang,
     part: usize,
-    /// How many of the timeline's actions are in the journal.
+    /// How many of the timeline's actions are in the journal, be it stored or not.
     recorded: usize,
+    failed_save: Option<FailedSave>,
+    /// Whether the student was last told that saving fails.
+    is_warned: bool,
     last_line_at: u64,
     last_seconds_left: u64,
 }
@@ -68,36 +80,62 @@ impl ExamSession {
             lang,
             part,
             recorded: 0,
+            failed_save: None,
+            is_warned: false,
             last_line_at: unix_now(),
             last_seconds_left: 0,
         })
     }
 
-    /// Stores the new writes and the simulated time.
+    /// Stores the new writes and the simulated time. If the file cannot be written, the next call stores them.
     ///
     /// Errors: the time is up, another window has changed this part, or the file cannot be written.
     pub(super) fn save(&mut self) -> Result<(), String> {
         let (lang, part, timeline) = (self.lang, self.part, &self.shell.timeline);
         let (expected, now) = (self.file.journal(part).to_owned(), timeline.run().now());
         let new = timeline.actions().iter().skip(self.recorded);
+        let journal = self.failed_save.take().map_or_else(|| expected.clone(), |save| save.journal);
         let text =
-            incident_journal::append_requests(&expected, &self.command, new, (self.clock, now));
+            incident_journal::append_requests(&journal, &self.command, new, (self.clock, now));
         (self.clock, self.recorded) = (self.clock.max(now), timeline.actions().len());
-        let is_unchanged =
-            |text: &str| strip_trailing_clock_line(text) == strip_trailing_clock_line(&expected);
-        let is_saved = storage::update(&mut self.file, lang, |file| {
-            is_unchanged(file.journal(part)).then(|| file.record(part, &text, unix_now()))
-        })?;
-        match is_saved {
-            Some(result) => result.map_err(|error| error.text(lang)),
-            None if is_unchanged(&text) => self.switch_to(part),
-            None => Err(ExamText::OtherWindow.text(lang).to_owned()),
+        let expected = strip_trailing_clock_line(&expected);
+        let outcome = storage::update(&mut self.file, lang, |file| {
+            // A failed save may have reached the copy, which then has some of this window's new writes.
+            let stored = strip_trailing_clock_line(file.journal(part));
+            let is_from_this_window = stored.starts_with(expected) && text.starts_with(stored);
+            is_from_this_window.then(|| file.record(part, &text, unix_now()))
+        });
+        match outcome {
+            Ok(Some(result)) => result.map_err(|error| error.text(lang)),
+            Ok(None) if strip_trailing_clock_line(&text) == expected => self.switch_to(part),
+            Ok(None) => self.switch_to(part).and(Err(ExamText::OtherWindow.text(lang).to_owned())),
+            Err(error) => {
+                let warning = ExamText::NotSaved.fill(lang, &[("error", &error)]);
+                let retry_at = unix_now() + RETRY_SECS;
+                self.failed_save = Some(FailedSave { journal: text, warning, retry_at });
+                Err(error)
+            }
         }
+    }
+
+    /// Like `save`, but while there is time left, a file that cannot be written is no error.
+    pub(super) fn save_or_defer(&mut self) -> Result<(), String> {
+        let result = self.save();
+        let has_time = self.file.seconds_left(unix_now()) != Some(0);
+        if self.failed_save.is_some() && has_time { Ok(()) } else { result }
+    }
+
+    fn save_warning(&self) -> Option<String> {
+        self.failed_save.as_ref().map(|save| save.warning.clone())
     }
 
     fn switch_to(&mut self, part: usize) -> Result<(), String> {
         let opened = ExamSession::open(self.file.clone(), part, self.lang)?;
-        *self = ExamSession { last_seconds_left: self.last_seconds_left, ..opened };
+        *self = ExamSession {
+            last_seconds_left: self.last_seconds_left,
+            is_warned: self.is_warned,
+            ..opened
+        };
         Ok(())
     }
 
@@ -142,6 +180,12 @@ impl ExamSession {
             |word: &str| word.parse::<usize>().ok().and_then(|number| number.checked_sub(1));
         Ok(Some(match line.split_whitespace().collect::<Vec<_>>()[..] {
             ["task" | "gorev"] => self.task(),
+            // These read the stored journals, which lack the unsaved work.
+            ["check" | "denetle" | "next" | "sonraki"] | ["part" | "soru", _]
+                if self.failed_save.is_some() =>
+            {
+                self.save_warning().unwrap_or_default()
+            }
             ["check" | "denetle"] => self.check()?.1,
             ["status" | "durum" | "time" | "sure"] => describe_status(&self.file, self.lang),
             ["next" | "sonraki"] => {
@@ -188,8 +232,14 @@ impl ShellHost for ExamSession {
 
     fn after_poll(&mut self) -> Result<Option<String>, String> {
         let seconds = self.file.seconds_left(unix_now()).unwrap_or(u64::MAX);
-        if seconds == 0 || self.shell.timeline.actions().len() > self.recorded {
-            self.save()?;
+        let is_retry_due =
+            self.failed_save.as_ref().is_some_and(|save| save.retry_at <= unix_now());
+        if seconds == 0 || is_retry_due || self.shell.timeline.actions().len() > self.recorded {
+            self.save_or_defer()?;
+        }
+        if self.is_warned != self.failed_save.is_some() {
+            self.is_warned = !self.is_warned;
+            return Ok(self.save_warning().or_else(|| Some(self.fill(ExamText::SavedAgain))));
         }
         let passed = seconds..std::mem::replace(&mut self.last_seconds_left, seconds);
         let is_due = REMINDER_SECS.iter().any(|reminder| passed.contains(reminder));
@@ -201,7 +251,7 @@ impl ShellHost for ExamSession {
         if self.shell.workstation.status() != Status::Ready {
             return None;
         }
-        let answer = self.save().and_then(|()| self.run_exam_command(line));
+        let answer = self.save_or_defer().and_then(|()| self.run_exam_command(line));
         line.clone_into(&mut self.command);
         answer.unwrap_or_else(Some)
     }

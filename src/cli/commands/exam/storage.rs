@@ -60,7 +60,7 @@ fn keep_diverged(path: &Path, newest: &ExamFile) -> std::io::Result<()> {
 }
 
 /// Applies `change` to the stored file under a lock, so that other windows keep their work. `file` stands in
-/// if nothing is stored, and receives the result.
+/// if nothing is stored, and receives the result unless there is an error.
 pub(super) fn update<T>(
     file: &mut ExamFile,
     lang: Lang,
@@ -69,16 +69,15 @@ pub(super) fn update<T>(
     let name = file.code().file_name();
     let describe = |error| write_error_mapper(&name)(error).text(lang);
     let _lock = atomic_write::acquire_state_dir_lock().map_err(describe)?;
-    if let Some(stored) = load(file.code(), lang)? {
-        *file = stored;
-    }
-    keep_diverged(Path::new(&name), file).map_err(describe)?;
-    let _ = copy_path(file.code()).map(|path| keep_diverged(&path, file));
-    let (result, text) = (change(file), file.to_text());
+    let mut newest = load(file.code(), lang)?.unwrap_or_else(|| file.clone());
+    keep_diverged(Path::new(&name), &newest).map_err(describe)?;
+    let _ = copy_path(file.code()).map(|path| keep_diverged(&path, &newest));
+    let (result, text) = (change(&mut newest), newest.to_text());
     if let Some(path) = copy_path(file.code()) {
         // The exam must also work without a writable home directory.
         let _ = atomic_write::replace_file(&path, text.as_bytes());
     }
     atomic_write::replace_file(Path::new(&name), text.as_bytes()).map_err(describe)?;
+    *file = newest;
     Ok(result)
 }

@@ -117,13 +117,13 @@ fn run_lines(session: &mut ExamSession, screen: &mut CliScreen) -> Result<CliExi
         if status != Some(Status::Reading) && !session.command.is_empty() {
             let timeline = &mut session.shell.timeline;
             timeline.seek(time_after(timeline, COMMAND_DURATION));
-            session.save()?;
+            session.save_or_defer()?;
             session.command.clear();
         }
         session.after_poll()?.iter().for_each(|reminder| screen.error(reminder));
         match status {
-            Some(Status::Exited(code)) => return Ok(exit_with(code)),
-            None => return Ok(CliExit::Failed),
+            Some(Status::Exited(code)) => return session.save().map(|()| exit_with(code)),
+            None => return session.save().map(|()| CliExit::Failed),
             Some(_) if stdin().is_terminal() => {
                 screen.write(session.shell.workstation.prompt().unwrap_or_default())
             }
