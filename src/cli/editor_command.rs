@@ -24,7 +24,8 @@ pub(crate) fn configured_editor() -> Option<String> {
     ["VISUAL", "EDITOR"].into_iter().filter_map(env_var).find(|editor| !editor.trim().is_empty())
 }
 
-/// Says how to type, save and quit before vi opens for someone who has not chosen it.
+/// Says how to type, save and quit before vi opens for someone who has not chosen it. On Windows the
+/// editor has its own window, so this says what the terminal waits for.
 pub(crate) fn introduce_fallback(editor: &str, lang: Lang) {
     let (stdin, mut stderr) = (std::io::stdin(), std::io::stderr());
     if editor == "vi"
@@ -35,6 +36,8 @@ pub(crate) fn introduce_fallback(editor: &str, lang: Lang) {
         // The editor opens even if the note cannot be shown.
         let _ = writeln!(stderr, "\n{}", ExercisePanelText::ViHelp.text(lang));
         let _ = stdin.read_line(&mut String::new());
+    } else if cfg!(windows) && stderr.is_terminal() {
+        let _ = writeln!(stderr, "{}", ExercisePanelText::WaitsForEditor.text(lang));
     }
 }
 

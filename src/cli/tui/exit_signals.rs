@@ -82,8 +82,9 @@ impl ExitSignal {
 
 #[cfg(not(unix))]
 impl ExitSignal {
-    /// There are no signals to catch.
+    /// Ignores Ctrl-C. The dashboard reads it as a key, so as a signal it was meant for the editor.
     pub(crate) fn catch() -> ExitSignal {
+        let _ = signal_hook::flag::register(signal_hook::consts::SIGINT, Arc::default());
         ExitSignal::default()
     }
 

@@ -100,6 +100,10 @@ crate::texts! {
             tr: "Dosya vi düzenleyicisinde açılacak. İmleci ok tuşlarıyla gezdirin.\n\n  i                yazmaya başlar\n  Esc :wq Enter    kaydeder ve çıkar\n  Esc :q! Enter    kaydetmeden çıkar\n\nEDITOR ortam değişkeniyle bir düzenleyici seçerseniz bu not çıkmaz.\nAçmak için Enter'a basın.",
             en: "The file will open in the editor vi. Move with the arrow keys.\n\n  i                start typing\n  Esc :wq Enter    save and quit\n  Esc :q! Enter    quit without saving\n\nChoose an editor in the environment variable EDITOR to skip this note.\nPress Enter to open the file.",
         },
+        WaitsForEditor {
+            tr: "Devam etmek için dosyayı kaydedip düzenleyiciyi kapatın.",
+            en: "Save the file and close the editor to continue.",
+        },
         Incident { tr: "vaka", en: "incident" },
         NeedsInstalled {
             tr: "Bu alıştırmada Rust programı yazarsınız; bunun için Prova'nın kurulu olması gerekir: `prova learn {shell_id}`",
