@@ -107,7 +107,8 @@ mod tests {
         let stderr = capture_child_stderr("a_panic_in_a_sweep_names_its_seed_and_command", || {
             sweep_with_a_panic();
         });
-        let command = "prova run 'my test.ron' --seed 7 --set pre-vote=false";
+        let command = "prova run 'my test.ron' --seed 7 --set pre-vote=false"
+            .replace('\'', if cfg!(windows) { "\"" } else { "'" });
         assert!(stderr.contains(&format!("with seed 7; to repeat it:\n  {command}\n")), "{stderr}");
     }
 
@@ -118,7 +119,8 @@ mod tests {
                 set_shrinking();
                 sweep_with_a_panic();
             });
-        let command = "prova sweep 'my test.ron' --seeds 7 --shrink --set pre-vote=false";
+        let command = "prova sweep 'my test.ron' --seeds 7 --shrink --set pre-vote=false"
+            .replace('\'', if cfg!(windows) { "\"" } else { "'" });
         assert!(stderr.contains(&format!("seed 7; to repeat it:\n  {command}\n")), "{stderr}");
     }
 }

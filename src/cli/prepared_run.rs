@@ -76,6 +76,7 @@ mod tests {
         let overrides = Overrides { nodes: Some(4), namespaces: true, ..Overrides::default() };
         let files = ["my shop.yaml".to_owned(), "kustomize://shop/prod".to_owned()];
         let command = "prova run 'my shop.yaml' -k shop/prod --seed 7 --nodes 4 --create-namespace";
+        let command = command.replace('\'', if cfg!(windows) { "\"" } else { "'" });
         assert_eq!(rerun_command(&files, &overrides, 7), command);
         let folders = vec!["setup/".to_owned(), ".".to_owned(), String::new()];
         let files = ["setup/a.yaml", "setup/b.yaml", "./c.yaml", "./d.yaml", "e.yaml", "f.yaml"];
