@@ -20,7 +20,7 @@ jobs:
           package-manager-cache: false
       - run: rustup update --no-self-update stable && rustup default stable && rustup target add wasm32-unknown-unknown
       - run: .ci/web-engine --out target/web-engine
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: web-engine
           path: target/web-engine

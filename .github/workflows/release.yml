@@ -23,7 +23,8 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        os: [ubuntu-latest, macos-latest, windows-latest]
+        # macos-latest is arm64.
+        os: [ubuntu-latest, macos-latest, macos-26-intel, windows-latest]
     runs-on: ${{ matrix.os }}
     steps:
       - uses: actions/checkout@v5
@@ -33,13 +34,13 @@ jobs:
         with:
           python-version: "3.12"
       - run: rustup update --no-self-update stable && rustup default stable
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v8
         with:
           name: web-engine
           path: target/web-engine
       - run: python .ci/dist --engine target/web-engine
       - run: python .ci/install-check archive wheel
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: prova-${{ runner.os }}-${{ runner.arch }}
           path: target/distribution
@@ -61,7 +62,7 @@ jobs:
     needs: dist
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v8
         with:
           name: prova-${{ runner.os }}-${{ runner.arch }}
       - name: Build the site
@@ -74,7 +75,7 @@ jobs:
           fi
           ./prova book build --out "prova-$version-site" --lang en
           zip -qr "prova-$version-site.zip" "prova-$version-site"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: prova-site
           path: prova-*-site.zip
@@ -88,7 +89,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v8
         with:
           pattern: prova-*
           merge-multiple: true
