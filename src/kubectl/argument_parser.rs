@@ -207,6 +207,16 @@ impl KubectlArgs {
         format!("kubectl {}", self.path).trim_end().to_owned()
     }
 
+    /// The command as `--record` stores it: the operands, then each flag with its long name and its value.
+    ///
+    /// Source: kubernetes/cli-runtime:pkg/genericclioptions/record_flags.go `parseCommandArguments`.
+    pub(crate) fn change_cause(&self) -> String {
+        let mut words = vec![self.command_name()];
+        words.extend(self.operands.iter().cloned());
+        words.extend(self.flags.iter().map(|(flag, value)| format!("--{}={value}", flag.name)));
+        words.join(" ")
+    }
+
     /// Every value of a flag that may be repeated.
     pub(crate) fn get_all(&self, name: &str) -> Vec<&str> {
         let matching = self.flags.iter().filter(|(flag, _)| flag.name == name);

@@ -156,6 +156,11 @@ impl Invocation {
         }
         self.replay.record_reply(now_unix_nanos, answer);
         let mut cx = Context::new(&self.arguments, &mut self.replay);
+        if self.arguments.get("record").is_some() {
+            cx.eprintln(
+                "Flag --record has been deprecated, --record will be removed in the future",
+            );
+        }
         let result = match self.arguments.verb {
             Some(verb) if !self.arguments.is_flag_enabled("help") => (verb.run)(&mut cx),
             _ => cx.print(help::help_text(&self.arguments)),

@@ -177,3 +177,31 @@ fn debug_adds_a_container_or_copies_the_pod() {
         r#"redis:7["sleep","9"]"#
     );
 }
+
+#[test]
+fn record_stores_the_command_as_the_change_cause() {
+    let mut client = Client::new();
+    client.files.insert("web.json".to_owned(), make_deployment("web", 1).to_string().into_bytes());
+    client.expect("apply -f web.json --record", 0, "Flag --record has been deprecated");
+    client.session.advance(5);
+    client.expect(
+        "rollout history deploy/web",
+        0,
+        "kubectl apply --filename=web.json --record=true",
+    );
+    for (line, object, output) in [
+        ("set image deploy/web main=nginx:1.27", "deploy/web", "image updated"),
+        ("scale deploy/web --replicas=2", "deploy/web", "scaled"),
+        ("patch deploy/web --patch={}", "deploy/web", "patched"),
+        ("label deploy/web absent-", "deploy/web", "not labeled"),
+        ("expose deploy/web --port=80", "service/web", "exposed"),
+        ("autoscale deploy/web --max=3", "hpa/web", "autoscaled"),
+    ] {
+        let text = client.expect(&format!("{line} --record"), 0, output);
+        assert_eq!(text.matches("deprecated").count(), 1, "{text}");
+        let get = format!("get {object} -o jsonpath={{.metadata.annotations}}");
+        client.expect(&get, 0, &format!("kubectl {line} --record=true"));
+    }
+    let text = client.expect("annotate service/web a=b --record=false -o yaml", 0, "deprecated");
+    assert!(text.contains("kubectl expose") && !text.contains("kubectl annotate"), "{text}");
+}

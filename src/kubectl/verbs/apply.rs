@@ -11,7 +11,9 @@ use crate::go_formatting::quote;
 use crate::json_field_access::{JsonFieldAccess, go_json, is_empty};
 use crate::object_selection::{ResourceInfo, SelectOptions};
 use crate::output_formats::{self, PrintFormat, Printer};
-use crate::verbs::mutation_helpers::{LAST_APPLIED, require_files, with_last_applied};
+use crate::verbs::mutation_helpers::{
+    LAST_APPLIED, record_change_cause, require_files, with_last_applied,
+};
 use crate::verbs::{FILE_FLAGS, VALIDATE_FLAG, Verb, WRITE_FLAGS};
 
 pub(super) const VERB: Verb = Verb {
@@ -25,7 +27,7 @@ pub(super) const VERB: Verb = Verb {
         VALIDATE_FLAG,
         output_formats::FLAGS,
         "l/selector= server-side force-conflicts !subresource= !all !cascade=?background !force \
-         !grace-period= !openapi-patch !overwrite !prune !prune-allowlist= !timeout= !wait !record",
+         !grace-period= !openapi-patch !overwrite !prune !prune-allowlist= !timeout= !wait record",
     ],
     run,
 };
@@ -80,7 +82,9 @@ fn run(cx: &mut Context<'_>) -> Result {
             }
             return Ok(Some(()));
         };
-        match apply_object(cx, &printer, item).catch_failure()? {
+        let mut item = item.clone();
+        record_change_cause(args, &mut item.object);
+        match apply_object(cx, &printer, &item).catch_failure()? {
             Ok((object, _)) if prints_objects => objects.push(object),
             Ok((object, operation)) => printer.print(cx, &object, operation)?,
             Err(error) => errors.push(error),

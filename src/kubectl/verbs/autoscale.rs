@@ -9,7 +9,7 @@ use crate::object_selection::SelectOptions;
 use crate::output_formats::{self, Printer};
 use crate::quantity::{Quantity, QuantityExt};
 use crate::resource_discovery;
-use crate::verbs::mutation_helpers::with_saved_config;
+use crate::verbs::mutation_helpers::{record_change_cause, with_saved_config};
 use crate::verbs::{FILE_FLAGS, Verb, WRITE_FLAGS};
 
 pub(super) const VERB: Verb = Verb {
@@ -21,7 +21,7 @@ pub(super) const VERB: Verb = Verb {
         FILE_FLAGS,
         WRITE_FLAGS,
         output_formats::FLAGS,
-        "min=int max=int cpu= memory= cpu-percent=int name= save-config !record",
+        "min=int max=int cpu= memory= cpu-percent=int name= save-config record",
     ],
     run,
 };
@@ -76,6 +76,7 @@ fn run(cx: &mut Context<'_>) -> Result {
         });
         autoscaler.set_unless_empty("spec.minReplicas", min.max(0));
         autoscaler.set_unless_empty("spec.metrics", metrics.clone());
+        record_change_cause(args, &mut autoscaler);
         if printer.is_client_dry_run() {
             return printer.print(cx, &autoscaler, "created");
         }

@@ -12,7 +12,9 @@ use crate::invocation_state_machine::IoRequest;
 use crate::json_field_access::{JsonFieldAccess, go_json};
 use crate::object_selection::{ResourceInfo, SelectOptions};
 use crate::output_formats::{self, PrintFormat, Printer};
-use crate::verbs::mutation_helpers::{LAST_APPLIED, two_way_patch, with_last_applied};
+use crate::verbs::mutation_helpers::{
+    LAST_APPLIED, record_change_cause, two_way_patch, with_last_applied,
+};
 use crate::verbs::{FILE_FLAGS, VALIDATE_FLAG, Verb};
 
 pub(super) const VERB: Verb = Verb {
@@ -24,7 +26,7 @@ pub(super) const VERB: Verb = Verb {
         FILE_FLAGS,
         VALIDATE_FLAG,
         "o/output= field-manager= output-patch save-config subresource= !show-managed-fields \
-         !windows-line-endings !template= !allow-missing-template-keys !record",
+         !windows-line-endings !template= !allow-missing-template-keys record",
     ],
     run,
 };
@@ -90,7 +92,8 @@ fn save_edit(
     let args = cx.args;
     let saves_config =
         args.is_flag_enabled("save-config") && edited.annotation(LAST_APPLIED).is_some();
-    let edited = if saves_config { with_last_applied(edited) } else { edited.clone() };
+    let mut edited = if saves_config { with_last_applied(edited) } else { edited.clone() };
+    record_change_cause(args, &mut edited);
     let Some((patch_type, patch)) = two_way_patch(item, &edited)? else {
         return printer.print(cx, &edited, "skipped");
     };

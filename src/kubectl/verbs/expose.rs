@@ -23,7 +23,7 @@ pub(super) const VERB: Verb = Verb {
         WRITE_FLAGS,
         output_formats::FLAGS,
         "port= target-port= protocol= name= type= l/labels= selector= cluster-ip= external-ip= \
-         load-balancer-ip= session-affinity= overrides= override-type= save-config !record",
+         load-balancer-ip= session-affinity= overrides= override-type= save-config record",
     ],
     run,
 };

@@ -12,7 +12,7 @@ use crate::go_formatting::quote;
 use crate::json_field_access::JsonFieldAccess;
 use crate::object_selection::{ResourceInfo, SelectOptions};
 use crate::output_formats::{self, Printer};
-use crate::verbs::mutation_helpers::split_objects_and_changes;
+use crate::verbs::mutation_helpers::{record_change_cause, split_objects_and_changes};
 use crate::verbs::{FILE_FLAGS, Verb, WRITE_FLAGS};
 
 pub(super) const VERB: Verb = Verb {
@@ -29,7 +29,7 @@ pub(super) const FLAGS: &[&str] = &[
     WRITE_FLAGS,
     output_formats::FLAGS,
     "all A/all-namespaces l/selector= field-selector= list overwrite resource-version= !local \
-     !record",
+     record",
 ];
 
 /// A key with its new value; `None` removes the key.
@@ -100,6 +100,7 @@ pub(super) fn update_metadata(
 ) -> Result<(Value, Value)> {
     let (args, path) = (cx.args, format!("metadata.{field}"));
     let mut changed = item.object.clone();
+    record_change_cause(args, &mut changed);
     for (key, value) in changes {
         match value {
             Some(value) => changed.insert(&path, key, *value),
@@ -172,8 +173,9 @@ fn run(cx: &mut Context<'_>) -> Result {
         if args.is_flag_enabled("list") {
             return print_entries(cx, item, selection.is_single, "labels", &changed);
         }
-        let is_shorter = changed.to_string().len() < item.object.to_string().len();
-        let operation = match changed == item.object {
+        let new_labels = changed.value_at("metadata.labels");
+        let is_shorter = new_labels.to_string().len() < labels.to_string().len();
+        let operation = match new_labels == labels {
             true => "not labeled",
             false if is_shorter && !args.is_flag_enabled("overwrite") => "unlabeled",
             false => "labeled",

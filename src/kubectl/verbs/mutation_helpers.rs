@@ -9,10 +9,11 @@ use serde_json::Value;
 use crate::api_client::{MERGE_PATCH, STRATEGIC_PATCH};
 use crate::argument_parser::KubectlArgs;
 use crate::context::Context;
-use crate::error::{Result, fail};
+use crate::error::{Result, VerbResultExt, fail};
 use crate::json_field_access::{JsonFieldAccess, go_json, is_empty};
 use crate::object_selection::ResourceInfo;
 use crate::output_formats::Printer;
+use crate::verbs::rollout::CHANGE_CAUSE;
 
 pub(super) use prova_protocol::kubectl_rules::LAST_APPLIED;
 
@@ -30,6 +31,29 @@ pub(super) fn with_last_applied(manifest: &Value) -> Value {
 /// Implements `--save-config`.
 pub(super) fn with_saved_config(args: &KubectlArgs, object: &Value) -> Value {
     if args.is_flag_enabled("save-config") { with_last_applied(object) } else { object.clone() }
+}
+
+/// Implements `--record`.
+pub(super) fn record_change_cause(args: &KubectlArgs, object: &mut Value) {
+    if args.is_flag_enabled("record") {
+        object.insert("metadata.annotations", CHANGE_CAUSE, args.change_cause());
+    }
+}
+
+/// Implements `--record` with a second request, and returns the object if that succeeds.
+///
+/// Source: kubernetes/kubectl:pkg/cmd/{patch/patch.go,scale/scale.go}, which ignore its failure.
+pub(super) fn patch_change_cause(
+    cx: &mut Context<'_>,
+    item: &ResourceInfo,
+    manager: &str,
+) -> Result<Option<Value>> {
+    let mut patch = Value::Null;
+    record_change_cause(cx.args, &mut patch);
+    if patch.is_null() {
+        return Ok(None);
+    }
+    Ok(cx.patch(&item.path(), manager, MERGE_PATCH, &patch).catch_failure()?.ok())
 }
 
 /// Computes the patch that turns the object into `changed`, along with the patch's media type. Returns `None`

@@ -11,7 +11,7 @@ use crate::go_formatting::quote;
 use crate::invocation_state_machine::IoRequest;
 use crate::object_selection::SelectOptions;
 use crate::output_formats::{self, Printer};
-use crate::verbs::mutation_helpers::parse_patch;
+use crate::verbs::mutation_helpers::{parse_patch, patch_change_cause};
 use crate::verbs::{FILE_FLAGS, Verb, WRITE_FLAGS};
 
 pub(super) const VERB: Verb = Verb {
@@ -23,7 +23,7 @@ pub(super) const VERB: Verb = Verb {
         FILE_FLAGS,
         WRITE_FLAGS,
         output_formats::FLAGS,
-        "p/patch= patch-file= type= subresource= !local !record",
+        "p/patch= patch-file= type= subresource= !local record",
     ],
     run,
 };
@@ -56,7 +56,7 @@ fn run(cx: &mut Context<'_>) -> Result {
     };
     let selection = cx.select_objects(SelectOptions::by_name(&args.operands))?;
     cx.for_each_selected_object(&selection, |cx, item| {
-        let patched = if printer.is_client_dry_run() {
+        let mut patched = if printer.is_client_dry_run() {
             apply_locally(&name.to_lowercase(), item.schema().as_ref(), &item.object, &patch)?
         } else {
             let target = format!("{}/{}", item.path(), args.get_str("subresource"));
@@ -71,11 +71,11 @@ fn run(cx: &mut Context<'_>) -> Result {
                 _ => error,
             })?
         };
-        printer.without_dry_run_note().print(
-            cx,
-            &patched,
-            if patched == item.object { "patched (no change)" } else { "patched" },
-        )
+        let operation = if patched == item.object { "patched (no change)" } else { "patched" };
+        if !printer.is_client_dry_run() {
+            patched = patch_change_cause(cx, item, "kubectl-patch")?.unwrap_or(patched);
+        }
+        printer.without_dry_run_note().print(cx, &patched, operation)
     })
 }
 

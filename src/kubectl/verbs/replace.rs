@@ -22,7 +22,7 @@ pub(super) const VERB: Verb = Verb {
         VALIDATE_FLAG,
         output_formats::FLAGS,
         delete::FLAGS,
-        "save-config !raw= !subresource= !record",
+        "save-config !raw= !subresource=",
     ],
     run,
 };

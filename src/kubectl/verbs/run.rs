@@ -25,7 +25,7 @@ pub(super) const VERB: Verb = Verb {
         "image= image-pull-policy= env= port= l/labels= annotations= restart= command expose \
          privileged overrides= override-type= save-config attach i/stdin t/tty rm q/quiet \
          leave-stdin-open pod-running-timeout=duration !cascade=?background !f/filename= \
-         !k/kustomize= !R/recursive !force !grace-period= !timeout= !wait !record",
+         !k/kustomize= !R/recursive !force !grace-period= !timeout= !wait record",
     ],
     run,
 };

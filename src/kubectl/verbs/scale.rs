@@ -10,6 +10,7 @@ use crate::go_formatting::quote;
 use crate::json_field_access::JsonFieldAccess;
 use crate::object_selection::{ResourceInfo, SelectOptions};
 use crate::output_formats::{self, Printer};
+use crate::verbs::mutation_helpers::patch_change_cause;
 use crate::verbs::{FILE_FLAGS, Verb};
 
 pub(super) const VERB: Verb = Verb {
@@ -21,7 +22,7 @@ pub(super) const VERB: Verb = Verb {
         FILE_FLAGS,
         output_formats::FLAGS,
         "all l/selector= dry-run=?unchanged replicas=int current-replicas=int resource-version= \
-         timeout=duration !record",
+         timeout=duration record",
     ],
     run,
 };
@@ -50,6 +51,7 @@ fn run(cx: &mut Context<'_>) -> Result {
         let Some(item) = selection.items.get(*index) else { return Ok(Some(())) };
         if !printer.is_client_dry_run() {
             scale(cx, item, replicas)?;
+            patch_change_cause(cx, item, "")?;
         }
         *index += 1;
         printer.print(cx, &item.object, "scaled").map(|()| None)

@@ -20,7 +20,7 @@ use crate::json_field_access::JsonFieldAccess;
 use crate::object_selection::SelectOptions;
 use crate::output_formats::{self, Printer};
 use crate::resource_discovery;
-use crate::verbs::mutation_helpers::{require_files, with_saved_config};
+use crate::verbs::mutation_helpers::{record_change_cause, require_files, with_saved_config};
 use crate::verbs::{FILE_FLAGS, VALIDATE_FLAG, Verb, WRITE_FLAGS};
 
 pub(super) use config_map::CONFIG_MAP;
@@ -46,7 +46,7 @@ pub(super) const VERB: Verb = Verb {
         WRITE_FLAGS,
         VALIDATE_FLAG,
         output_formats::FLAGS,
-        "l/selector= save-config !edit !raw= !windows-line-endings !record",
+        "l/selector= save-config !edit !raw= !windows-line-endings record",
     ],
     run,
 };
@@ -70,6 +70,7 @@ fn run(cx: &mut Context<'_>) -> Result {
     }
     cx.for_each_selected_object(&selection, |cx, item| {
         let mut object = with_saved_config(args, &item.object);
+        record_change_cause(args, &mut object);
         if !printer.is_client_dry_run() {
             object.remove("metadata", "resourceVersion");
             let created = cx.send_write_request("POST", &item.collection_path(), MANAGER, &object);
@@ -105,6 +106,7 @@ pub(super) fn create_object(
         namespace = args.namespace();
         object.set_unless_empty("metadata.namespace", args.get_str("namespace"));
     }
+    record_change_cause(args, &mut object);
     let object = with_saved_config(args, &object);
     if printer.is_client_dry_run() {
         return Ok(object);

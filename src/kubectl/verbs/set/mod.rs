@@ -17,14 +17,14 @@ use crate::verbs::{FILE_FLAGS, Verb, WRITE_FLAGS, create, target_pod};
 pub(super) use env::ENV;
 pub(super) use selector::SELECTOR;
 
-const FLAGS: &str = "all l/selector= !local !record";
+const FLAGS: &str = "all l/selector= !local";
 
 pub(super) const IMAGE: Verb = Verb {
     name: "set image",
     aliases: &[],
     usage: "(TYPE NAME | TYPE/NAME | -f FILE) CONTAINER=IMAGE...",
     summary: "Update the image of a pod template",
-    flags: &[FILE_FLAGS, WRITE_FLAGS, output_formats::FLAGS, FLAGS],
+    flags: &[FILE_FLAGS, WRITE_FLAGS, output_formats::FLAGS, FLAGS, "record"],
     run: run_set_image,
 };
 
@@ -38,7 +38,7 @@ pub(super) const RESOURCES: Verb = Verb {
         WRITE_FLAGS,
         output_formats::FLAGS,
         FLAGS,
-        "c/containers= requests= limits=",
+        "c/containers= requests= limits= record",
     ],
     run: run_set_resources,
 };
@@ -48,7 +48,7 @@ pub(super) const SERVICE_ACCOUNT: Verb = Verb {
     aliases: &["sa"],
     usage: "(TYPE NAME | TYPE/NAME | -f FILE) SERVICE_ACCOUNT",
     summary: "Update the service account of a pod template",
-    flags: &[FILE_FLAGS, WRITE_FLAGS, output_formats::FLAGS, "all !local !record"],
+    flags: &[FILE_FLAGS, WRITE_FLAGS, output_formats::FLAGS, "all !local record"],
     run: run_set_service_account,
 };
 
@@ -75,6 +75,7 @@ fn update_pod_specs(
         };
         let mut changed = item.object.clone();
         let errors = change(cx, item, changed.value_at_mut(path))?;
+        mutation_helpers::record_change_cause(cx.args, &mut changed);
         if changed != item.object && !cx.args.is_flag_enabled("list") {
             let result = mutation_helpers::send_patch(cx, &printer, item, "kubectl-set", changed);
             let result = result

@@ -19,7 +19,7 @@ pub(in crate::verbs) const SELECTOR: Verb = Verb {
         FILE_FLAGS,
         WRITE_FLAGS,
         output_formats::FLAGS,
-        "all !resource-version= !local !record",
+        "all !resource-version= !local record",
     ],
     run,
 };
@@ -58,6 +58,7 @@ fn run(cx: &mut Context<'_>) -> Result {
         }
         let mut changed = item.object.clone();
         changed.set_value_at("spec.selector", selector["matchLabels"].clone());
+        mutation_helpers::record_change_cause(cx.args, &mut changed);
         let result = mutation_helpers::send_patch(cx, &printer, item, "kubectl-set", changed)?;
         printer.print(cx, &result, "selector updated")
     })
