@@ -63,6 +63,8 @@ use prova_protocol::message::{Request, Response};
 
 pub use api_server_reachability::is_listening;
 pub use auth::kubeconfig_users;
+#[doc(hidden)]
+pub use derived::derive_endpoints;
 pub use journaled_requests::{InFlight, PreparedWrite, prepare};
 pub use request_pipeline::handle;
 pub use write::{CompletedWrite, parse_documents};

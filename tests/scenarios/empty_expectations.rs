@@ -106,6 +106,20 @@ fn missing_object_is_inconclusive_unless_its_absence_is_the_point() {
 }
 
 #[test]
+fn expectations_see_derived_endpoints() {
+    assert_results(
+        r#"steps: [(at: "25s", do: delete("service/shop"))]"#,
+        r#"
+        always(that: exists("endpoints/shop"), from: "10s", until: "24s") => passed
+        never(that: exists("endpoints/sh*")) => failed
+        settles(that: not(exists("endpoints/shop"))) => passed
+        eventually(that: field("endpoints/shop", "subsets[0].ports[0].port", "80")) => passed
+        never(that: field("endpoints/shop", "subsets[0].ports[0].port", "80")) => failed
+        never(that: field("endpoints/shop", "subsets[0].ports[0].port", "81")) => passed"#,
+    );
+}
+
+#[test]
 fn unknown_name_is_inconclusive() {
     assert_results(
         r#"steps: [(at: "20s", do: write("pod/single", "/tmp/note", "x")), (at: "20s", do: etcdctl("get color"))]"#,

@@ -42,17 +42,45 @@ pub(super) fn affected_key(storage: EtcdReader<'_>, change: &KeyValue) -> Option
     Some(etcd_keys::key(Kind::Endpoints, &ObjectKey { namespace: meta.namespace.clone(), name }))
 }
 
-/// Returns `None` unless the control plane manages the Endpoints. Of a stored object, only the identity and
-/// the annotations are kept, and its labels until the Service or a slice changes.
-pub(super) fn derive(storage: EtcdReader<'_>, key: &Key, revision: Revision) -> Option<KeyValue> {
-    let pair = storage.pair_at(&convert_key(key, Kind::Endpoints, Kind::Service)?, revision)?;
-    let service = pair.value.as_object()?.as_kind::<Service>()?;
+/// The Endpoints of a Service with these slices, or `None` unless the control plane manages them. A stored
+/// object keeps its metadata.
+pub fn derive_endpoints(
+    service: &Service,
+    slices: &[&EndpointSlice],
+    stored: Option<&Object>,
+) -> Option<Object> {
     let (meta, spec) = (&service.metadata, &service.spec);
     if !is_api_service(service)
         && (spec.selector.is_empty() || spec.kind == ServiceType::ExternalName)
     {
         return None;
     }
+    let mut object = match stored {
+        Some(stored) => stored.clone(),
+        None => {
+            let key = etcd_keys::key(Kind::Endpoints, &meta.key());
+            let metadata = json!({
+                "namespace": meta.namespace, "name": meta.name, "creationTimestamp": meta.creation_timestamp,
+                "uid": super::stable_uid(&format!("{key}/{}", meta.uid)),
+            });
+            let mut object =
+                Object::from_json(Kind::Endpoints, json!({"metadata": metadata})).ok()?;
+            object.meta_mut().labels = labels(service);
+            object
+        }
+    };
+    let managed: Vec<&EndpointSlice> =
+        slices.iter().copied().filter(|slice| is_managed_slice(service, slice)).collect();
+    let subsets = subsets(&managed, !spec.ports.is_empty());
+    object.meta_mut().rest.set("subsets", (!subsets.is_empty()).then(|| subsets.into()));
+    Some(object)
+}
+
+/// Derives Endpoints from etcd. A stored object keeps its labels until the Service or a slice changes.
+pub(super) fn derive(storage: EtcdReader<'_>, key: &Key, revision: Revision) -> Option<KeyValue> {
+    let pair = storage.pair_at(&convert_key(key, Kind::Endpoints, Kind::Service)?, revision)?;
+    let service = pair.value.as_object()?.as_kind::<Service>()?;
+    let meta = &service.metadata;
     let name = meta.name.get(..MAX_NAME_PREFIX).unwrap_or(&meta.name);
     let range = KeyRange::prefix(etcd_keys::key(
         Kind::EndpointSlice,
@@ -67,27 +95,13 @@ pub(super) fn derive(storage: EtcdReader<'_>, key: &Key, revision: Revision) -> 
         }
     }
     let stored = storage.pair_at(key, revision);
-    let is_synced = stored.is_none_or(|stored| stored.mod_revision < newest);
-    let mut object = match stored {
-        Some(stored) => {
-            // An update of a stored object is compared with its stored version.
-            newest = stored.mod_revision;
-            stored.value.as_object()?.clone()
-        }
-        None => {
-            let metadata = json!({
-                "namespace": meta.namespace, "name": meta.name, "creationTimestamp": meta.creation_timestamp,
-                "uid": super::stable_uid(&format!("{key}/{}", meta.uid)),
-            });
-            Object::from_json(Kind::Endpoints, json!({"metadata": metadata})).ok()?
-        }
-    };
-    let subsets = subsets(&slices, !spec.ports.is_empty());
-    if is_synced {
+    let mut object =
+        derive_endpoints(service, &slices, stored.and_then(|stored| stored.value.as_object()))?;
+    if stored.is_some_and(|stored| stored.mod_revision < newest) {
         object.meta_mut().labels = labels(service);
     }
-    object.meta_mut().rest.set("subsets", (!subsets.is_empty()).then(|| subsets.into()));
-    Some(super::key_value(key, object, newest))
+    // An update of a stored object is compared with its stored version.
+    Some(super::key_value(key, object, stored.map_or(newest, |stored| stored.mod_revision)))
 }
 
 fn is_api_service(service: &Service) -> bool {

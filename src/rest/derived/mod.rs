@@ -25,6 +25,7 @@ use serde_json::Value;
 use crate::etcd_reads::{EtcdReader, decode_object};
 use crate::resource_routing::ResourceRoute;
 use crate::{RestContext, status_responses};
+pub use endpoints::derive_endpoints;
 
 /// The stored and the derived objects of one kind, as etcd would hold them.
 #[derive(Clone, Copy)]

@@ -8,7 +8,10 @@ pub(super) mod incremental_counts;
 pub(super) mod resource_names;
 pub(super) mod short_labels;
 
-use crate::api::{Deployment, Kind, Node, Object, ObjectKey, Pod, PodPhase, WorkloadProgress};
+use crate::api::{
+    Deployment, EndpointSlice, Kind, Node, Object, ObjectKey, Pod, PodPhase, Service,
+    WorkloadProgress,
+};
 use crate::kernel::{OrderedSet, SimTime};
 use crate::observe::{CommittedState, Observation, is_system_pod};
 use crate::scenario::expect::event_filter::EventFilter;
@@ -41,7 +44,8 @@ pub fn holds(predicate: &Predicate, observation: &Observation) -> (bool, String)
             check_all_matches(&spec.of.value, model, |object| check_condition(spec, object))
         }
         Predicate::Exists(spec) => {
-            let found = matching_objects(&spec.of.value, model).next().is_some();
+            let found = matching_objects(&spec.of.value, model).next().is_some()
+                || !derived_endpoints(&spec.of.value, model).is_empty();
             (found, if found { "exists".into() } else { "missing".into() })
         }
         Predicate::Encrypted(spec) => check_encrypted(&spec.of.value, model),
@@ -137,7 +141,11 @@ fn check_all_matches(
     model: &CommittedState,
     check: impl Fn(&Object) -> Evaluation,
 ) -> Evaluation {
-    let mut results = matching_objects(target, model).map(|object| (object, check(object)));
+    let derived = derived_endpoints(target, model);
+    // The addresses in the stored version of derived Endpoints are outdated.
+    let stored = matching_objects(target, model)
+        .filter(|object| derived.iter().all(|other| other.meta().name != object.meta().name));
+    let mut results = stored.chain(&derived).map(|object| (object, check(object)));
     let Some(first) = results.next() else { return (false, "missing".into()) };
     let (object, (is_met, text)) =
         if first.1.0 { results.find(|(_, (is_met, _))| !is_met).unwrap_or(first) } else { first };
@@ -175,6 +183,21 @@ pub(super) fn matching_objects<'a>(
         .strip_suffix('*')
         .map(|start| model.objects_with_name_prefix(target.kind, (namespace, start)));
     named.into_iter().chain(all.into_iter().flatten())
+}
+
+/// The matching Endpoints that the control plane manages, as API clients see them.
+pub(super) fn derived_endpoints(target: &ObjectRef, model: &CommittedState) -> Vec<Object> {
+    if target.kind != Kind::Endpoints {
+        return Vec::new();
+    }
+    let services = ObjectRef { kind: Kind::Service, ..target.clone() };
+    let derive = |object: &Object| {
+        let (service, key) = (object.as_kind::<Service>()?, object.key());
+        let slices: Vec<&EndpointSlice> =
+            model.slices_of(&key).into_iter().map(|slice| &**slice).collect();
+        prova_rest::derive_endpoints(service, &slices, model.get(Kind::Endpoints, &key))
+    };
+    matching_objects(&services, model).filter_map(derive).collect()
 }
 
 fn get_object<'a>(target: &ObjectRef, model: &'a CommittedState) -> Option<&'a Object> {

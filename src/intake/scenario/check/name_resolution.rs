@@ -161,7 +161,10 @@ impl ScenarioChecker<'_> {
             return self.node(&Spanned { value: name.clone(), span: reference.span });
         }
         let key = (namespace.clone(), name.clone());
-        if self.inventory.objects.get(kind).is_some_and(|keys| keys.contains(&key))
+        let has =
+            |kind: Kind| self.inventory.objects.get(&kind).is_some_and(|keys| keys.contains(&key));
+        if has(*kind)
+            || *kind == Kind::Endpoints && has(Kind::Service)
             || self.inventory.mentioned.contains(name)
         {
             return;

@@ -5,7 +5,7 @@
 
 use crate::api::{Kind, Str};
 use crate::kernel::OrderedSet;
-use crate::lab::predicate_evaluation::{holds, matching_objects, pods_of};
+use crate::lab::predicate_evaluation::{derived_endpoints, holds, matching_objects, pods_of};
 use crate::observe::Observation;
 use crate::observe::invalidation_journal::JournalEntry;
 use crate::scenario::expect::predicate::Predicate;
@@ -77,7 +77,8 @@ impl FittingMatches {
     pub(super) fn first(&mut self, observation: &Observation) -> Option<Str> {
         // `data` is about the pods of its target, and also depends on their volumes.
         let reads_pods = matches!(self.single, Predicate::Data(_));
-        let changed = self.changed.replace(OrderedSet::new()).filter(|_| !reads_pods);
+        let is_tracked = !reads_pods && self.pattern.kind != Kind::Endpoints;
+        let changed = self.changed.replace(OrderedSet::new()).filter(|_| is_tracked);
         let names = changed.unwrap_or_else(|| {
             self.fitting.clear();
             let (pattern, model) = (&self.pattern, &observation.model);
@@ -87,7 +88,9 @@ impl FittingMatches {
                     .map(|pod| pod.metadata.name.clone())
                     .collect();
             }
-            matching_objects(pattern, model).map(|object| object.meta().name.clone()).collect()
+            let derived = derived_endpoints(pattern, model);
+            let objects = matching_objects(pattern, model).chain(&derived);
+            objects.map(|object| object.meta().name.clone()).collect()
         });
         for name in names {
             let target = universal_target(&mut self.single)?;

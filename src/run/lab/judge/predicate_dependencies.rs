@@ -34,10 +34,10 @@ pub(in crate::lab) fn topics_read_by(predicate: &Predicate) -> Vec<StateTopic> {
     match predicate {
         Predicate::Ready(spec) | Predicate::Available(spec) => vec![object_topic(&spec.of.value)],
         Predicate::RolledOut(spec) | Predicate::Exists(spec) | Predicate::Encrypted(spec) => {
-            vec![object_topic(&spec.of.value)]
+            content_topics(&spec.of.value)
         }
-        Predicate::Condition(spec) => vec![object_topic(&spec.of.value)],
-        Predicate::Field(spec) => vec![object_topic(&spec.of.value)],
+        Predicate::Condition(spec) => content_topics(&spec.of.value),
+        Predicate::Field(spec) => content_topics(&spec.of.value),
         Predicate::Pods(spec) => match &spec.of {
             Some(reference) => pod_topics(&reference.value),
             None => vec![StateTopic::Kind(Kind::Pod)],
@@ -97,7 +97,8 @@ pub(super) fn pattern_of(predicate: &Predicate) -> Option<&ObjectRef> {
     } else {
         return None;
     };
-    (reference.value.is_pattern() && MatchCount::counted_kind(predicate).is_none())
+    let is_derived = reference.value.kind == Kind::Endpoints;
+    (reference.value.is_pattern() && !is_derived && MatchCount::counted_kind(predicate).is_none())
         .then_some(&reference.value)
 }
 
@@ -186,6 +187,15 @@ fn object_topic(reference: &ObjectRef) -> StateTopic {
     } else {
         StateTopic::Object(reference.kind, key_of(reference))
     }
+}
+
+/// The topics of an object and of what it is derived from.
+fn content_topics(reference: &ObjectRef) -> Vec<StateTopic> {
+    let mut topics = vec![object_topic(reference)];
+    if reference.kind == Kind::Endpoints {
+        topics.extend([Kind::Service, Kind::EndpointSlice].map(StateTopic::Kind));
+    }
+    topics
 }
 
 fn pod_topics(reference: &ObjectRef) -> Vec<StateTopic> {

@@ -77,6 +77,7 @@ fn is_known(kind: Kind, key: &ObjectKey, run: &Run) -> bool {
     run.seen().is_none_or(|observation| {
         observation.model.get(kind, key).is_some() || observation.facts.newest(kind, key).is_some()
     }) || plan.objects.iter().chain(plan.steps.iter().flat_map(|step| &step.objects)).any(is_match)
+        || kind == Kind::Endpoints && is_known(Kind::Service, key, run)
 }
 
 /// Returns whether a command failed for an object with this name. If so, the object is missing because of

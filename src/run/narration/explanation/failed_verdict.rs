@@ -49,7 +49,11 @@ fn failed_subject(
             let expectation = &run.plan().expect.get(*number)?.value;
             let expectation = crate::lab::narrow_to_deciding_part(expectation, &failure.seen);
             let named = expectations::object_of(&expectation).map(|target| {
-                (target.kind, ObjectKey::new(target.namespace.as_str(), target.name.as_str()))
+                let key = ObjectKey::new(target.namespace.as_str(), target.name.as_str());
+                // The state of Endpoints is explained by their Service.
+                let is_of_service = target.kind == Kind::Endpoints
+                    && run.seen().is_some_and(|seen| seen.model.get(Kind::Service, &key).is_some());
+                (if is_of_service { Kind::Service } else { target.kind }, key)
             });
             let object = failure.about.clone().or(named).filter(|(_, key)| !key.name.contains('*'));
             let subject = object.map_or(Subject::Cluster, |(kind, key)| Subject::Object(kind, key));

@@ -2,9 +2,10 @@
 //!
 //! The current state answers most queries, so the facts are rarely scanned.
 
-use crate::api::{Kind, Object};
+use crate::api::service::SERVICE_NAME_LABEL;
+use crate::api::{EndpointSlice, Kind, Object, Service};
 use crate::kernel::{OrderedSet, SimTime};
-use crate::lab::predicate_evaluation::matching_objects;
+use crate::lab::predicate_evaluation::{derived_endpoints, matching_objects};
 use crate::lab::run::Run;
 use crate::observe::{FactKind, Observation};
 use crate::scenario::did_you_mean::find_similar_words;
@@ -53,6 +54,38 @@ impl<'r> ObjectHistory<'r> {
 
     /// Every known version of the matching objects, each with a time at which the object still existed.
     pub(super) fn versions<'a>(
+        &'a self,
+        target: &'a ObjectRef,
+    ) -> impl Iterator<Item = (Object, SimTime)> {
+        let stored = self.stored_versions(target).map(|(object, at)| (object.clone(), at));
+        self.derived_versions(target).into_iter().chain(stored)
+    }
+
+    /// Derived Endpoints have no recorded versions, so each version of a slice stands for one.
+    fn derived_versions(&self, target: &ObjectRef) -> Vec<(Object, SimTime)> {
+        if target.kind != Kind::Endpoints {
+            return Vec::new();
+        }
+        let current = derived_endpoints(target, &self.observation.model);
+        let mut versions: Vec<_> =
+            current.into_iter().map(|object| (object, SimTime::MAX)).collect();
+        let services = ObjectRef { kind: Kind::Service, ..target.clone() };
+        for (object, at) in self.stored_versions(&services) {
+            let Some(service) = object.as_kind::<Service>() else { continue };
+            let slices = self.of_kind(Kind::EndpointSlice).filter(|slice| {
+                slice.meta().namespace == service.metadata.namespace
+                    && slice.meta().labels.get(&SERVICE_NAME_LABEL) == Some(&service.metadata.name)
+            });
+            for slice in slices.map(Object::as_kind::<EndpointSlice>).chain([None]) {
+                let slice: Option<&EndpointSlice> = slice.map(|slice| &**slice);
+                let derived = prova_rest::derive_endpoints(service, slice.as_slice(), None);
+                versions.extend(derived.map(|object| (object, at)));
+            }
+        }
+        versions
+    }
+
+    fn stored_versions<'a>(
         &'a self,
         target: &'a ObjectRef,
     ) -> impl Iterator<Item = (&'a Object, SimTime)> {
