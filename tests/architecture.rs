@@ -454,3 +454,24 @@ fn tests_spawn_the_binary_only_through_the_shared_command_helper() {
     files.retain(|file| std::fs::read_to_string(file).unwrap().contains(direct));
     assert!(files.is_empty(), "use `program::command()` of tests/common in {files:?}");
 }
+
+#[test]
+fn engine_writes_every_event_reason_that_expectations_accept() {
+    let mut code = String::new();
+    for SourceFile { module, path, text } in read_source_files() {
+        let is_engine = layer_of(&module).is_some_and(|layer| layer < 5)
+            && !["api", "programs", "texts", "wire"].contains(&module.as_str());
+        if is_engine && !path.contains("tests") {
+            code.extend(code_lines(&text).map(|(_, line)| line));
+        }
+    }
+    let is_written = |reason: &str| {
+        let is_built =
+            |prefix: &str| reason.starts_with(prefix) && code.contains(&format!("\"{prefix}{{"));
+        code.contains(&format!("\"{reason}\"")) || is_built("OutOf") || is_built("FailedGet")
+    };
+    let list = include_str!("../src/intake/scenario/check/known_event_reasons.rs");
+    let reasons: Vec<&str> = list.split('"').skip(1).step_by(2).collect();
+    let missing: Vec<_> = reasons.iter().filter(|reason| !is_written(reason)).collect();
+    assert!(reasons.len() > 100 && missing.is_empty(), "no component writes {missing:?}");
+}

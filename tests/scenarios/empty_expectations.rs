@@ -128,7 +128,12 @@ fn unknown_name_is_inconclusive() {
         never(that: condition("deployment/shop", "Ready", False)) => unknown-condition
         never(that: condition("pod/single", "PodScheduled", False, "Unscheduable")) => unknown-reason Unschedulable
         never(that: condition("deployment/shop", "ReplicaFailure", True, "FailedCreate")) => passed
-        never(that: event(reason: "OOMKilled")) => unknown-reason OOMKilling
+        never(that: event(reason: "OOMKilled")) => unknown-reason
+        never(that: event(reason: "OOMKilling")) => unknown-reason
+        never(that: event(reason: "NodeNotSchedulable")) => unknown-reason
+        eventually(that: event(reason: "NodeNotSchedulable")) => unknown-reason
+        count(of: event(reason: "LeaderElection"), at_least: 1) => unknown-reason
+        eventually(that: event(reason: "Evicted")) => failed
         never(that: event(reason: "BackOff", about: "deployment/shop")) => unknown-reason pod/shop-*
         never(that: event(reason: "BackOff", about: "pod/shop-*")) => passed
         never(that: event(reason: "ScalingReplicaSet", about: "pod/shop-*")) => unknown-reason

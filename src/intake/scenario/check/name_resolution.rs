@@ -366,7 +366,9 @@ impl ScenarioChecker<'_> {
     /// Warns about an unknown Event reason.
     pub fn reason(&mut self, reason: &Spanned<String>) {
         if !REASONS.contains(&reason.value.as_str()) {
-            let suggestions = find_similar_words(&reason.value, REASONS.iter().copied());
+            // `Killing` resembles `OOMKilling`, but no Event shows an OOM kill.
+            let candidates = REASONS.iter().copied().filter(|_| !reason.value.contains("OOM"));
+            let suggestions = find_similar_words(&reason.value, candidates);
             let diagnostic =
                 Diagnostic::warning(&unknown_names::UNKNOWN_REASON, self.location(reason.span));
             self.push_diagnostic(

@@ -9,7 +9,7 @@ use crate::scenario::scalar_types::Duration;
 use crate::scenario::syntax_tree::spanned::Spanned;
 
 /// Expects a predicate to remain true, or remain false, throughout a time window, for example `always(that:
-/// leader(etcd), from: "5s")` or `never(that: event(reason: "OOMKilling"))`.
+/// leader(etcd), from: "5s")` or `never(that: event(reason: "Evicted"))`.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct Throughout {
     /// The predicate that must always, or never, hold.

@@ -1,4 +1,5 @@
-//! Finds the expectations that held only because they had nothing to look at.
+//! Finds the expectations that held only because they had nothing to look at, and those that waited for an
+//! Event that is not simulated.
 //!
 //! Invariant: expectations and predicates are matched exhaustively here and in `predicates`, so a new one
 //! does not compile until it states what it needs to see.
@@ -25,9 +26,9 @@ use crate::scenario::syntax_tree::spanned::Spanned;
 use super::{Untested, pending_requests, unknown_objects};
 use object_history::ObjectHistory;
 pub use permissions::find_unknown_permission;
-use predicates::{Period, PredicateInputs};
+use predicates::{Period, PredicateInputs, check_reason};
 
-/// Returns the first finding for each expectation that held.
+/// Returns the first finding for each expectation.
 pub(super) fn find(run: &Run, outcomes: &[ExpectationOutcome]) -> Vec<Untested> {
     // The implicit expectations of plain manifests are derived from their objects.
     let Some(history) = ObjectHistory::new(run).filter(|_| !run.plan().is_bare) else {
@@ -35,7 +36,9 @@ pub(super) fn find(run: &Run, outcomes: &[ExpectationOutcome]) -> Vec<Untested> 
     };
     let all = run.plan().expect.iter().zip(outcomes).enumerate();
     all.filter_map(|(number, (Spanned { value: expectation, .. }, outcome))| {
-        let ExpectationOutcome::Held(met_at) = outcome else { return None };
+        let ExpectationOutcome::Held(met_at) = outcome else {
+            return Some(check_awaited_events(expectation, &history)?.of_expectation(number));
+        };
         let found = check_window(expectation, run)
             .or_else(|| check_inputs((number, expectation), *met_at, &history))?;
         // These two have released causes of their own.
@@ -44,6 +47,27 @@ pub(super) fn find(run: &Run, outcomes: &[ExpectationOutcome]) -> Vec<Untested> 
         (!is_reported).then(|| found.of_expectation(number))
     })
     .collect()
+}
+
+/// An expectation that needs an Event which no component writes could not have held.
+fn check_awaited_events(expectation: &Expectation, history: &ObjectHistory<'_>) -> Option<Untested> {
+    let leaves = match expectation {
+        Expectation::Always(spec) => signed_leaves(&spec.that, true),
+        Expectation::Never(spec) => signed_leaves(&spec.that, false),
+        Expectation::Eventually(spec) | Expectation::Settles(spec) => signed_leaves(&spec.that, true),
+        Expectation::Before(spec) => {
+            [signed_leaves(&spec.first, true), signed_leaves(&spec.then, true)].concat()
+        }
+        Expectation::Count(spec) => {
+            let Events::Event(filter) = &spec.of;
+            return check_reason(filter, history);
+        }
+        Expectation::Guarantee(_) | Expectation::Requests(_) | Expectation::Upkeep(_) => return None,
+    };
+    leaves.into_iter().find_map(|leaf| {
+        let (Predicate::Event(filter), true) = leaf else { return None };
+        check_reason(filter, history)
+    })
 }
 
 /// The written end of a window that must be watched to its end.

@@ -90,14 +90,13 @@ impl Untested {
     }
 }
 
-/// Collects all findings, except those about a violated expectation, which has tested something.
+/// Collects all findings, and gives those without a place that of their expectation.
 pub(super) fn find_all(run: &Run, outcomes: &[ExpectationOutcome]) -> Vec<Untested> {
     let all = FINDERS.iter().flat_map(|find| find(run, outcomes));
-    all.filter_map(|found| {
-        let Some(number) = found.expectation else { return Some(found) };
+    all.map(|found| {
+        let Some(number) = found.expectation else { return found };
         let span = found.span.or(run.plan().expect.get(number).map(|expected| expected.span));
-        let is_broken = outcomes.get(number).is_some_and(ExpectationOutcome::is_broken);
-        (!is_broken).then(|| found.at(span.unwrap_or_default()))
+        found.at(span.unwrap_or_default())
     })
     .collect()
 }

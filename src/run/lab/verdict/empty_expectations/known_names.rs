@@ -22,14 +22,14 @@ pub(super) const PHASES: [(Kind, &str); 4] = [
 
 /// The Event reasons that are never about a workload.
 pub(super) const POD_EVENT_REASONS: &str = "BackOff Created Evicted Failed FailedAttachVolume FailedMount \
-    FailedScheduling Killing OOMKilling Preempted Pulled Pulling Scheduled Started TaintManagerEviction Unhealthy";
+    FailedScheduling Killing Preempted Pulled Pulling Scheduled Started TaintManagerEviction Unhealthy";
 
 /// Kinds, and the Event reasons that are about them. A reason that is listed at all has all its kinds listed.
-const EVENT_SUBJECTS: [(&str, &str); 16] = [
+const EVENT_SUBJECTS: [(&str, &str); 15] = [
     ("Pod", POD_EVENT_REASONS),
     (
         "Pod",
-        "DeadlineExceeded DeviceTaintManagerEviction ErrImageNeverPull FailedBinding FailedKillPod \
+        "DeadlineExceeded DeviceTaintManagerEviction ErrImageNeverPull FailedBinding \
          FailedPostStartHook FailedPreStopHook FailedResourceClaimCreation InspectFailed \
          MultiplePodDisruptionBudgets NetworkNotReady NodeAffinity NodeNotReady NodePorts NotTriggerScaleUp \
          OutOfcpu OutOfmemory OutOfpods PodOSNotSupported ResizeCompleted ResizeDeferred ResizeError \
@@ -38,13 +38,12 @@ const EVENT_SUBJECTS: [(&str, &str); 16] = [
     ),
     (
         "Node",
-        "DeletingNode EvictionThresholdMet NodeAllocatableEnforced NodeHasDiskPressure \
+        "DeletingNode EvictionThresholdMet NodeHasDiskPressure \
          NodeHasInsufficientMemory NodeHasInsufficientPID NodeHasNoDiskPressure NodeHasSufficientMemory \
-         NodeHasSufficientPID NodeNotReady NodeNotSchedulable NodeReady NodeSchedulable OOMKilling Rebooted \
-         RegisteredNode RemovingNode Starting",
+         NodeHasSufficientPID NodeNotReady NodeReady RegisteredNode RemovingNode Starting",
     ),
     ("Node Pod ConfigMap", "ScaleDown ScaleDownEmpty ScaleDownFailed"),
-    ("Deployment", "DeploymentRollback ReplicaSetCreateError ScalingReplicaSet SelectingAll"),
+    ("Deployment", "ReplicaSetCreateError ScalingReplicaSet SelectingAll"),
     (
         "ReplicaSet ReplicationController StatefulSet DaemonSet Job CronJob",
         "FailedCreate FailedDelete SuccessfulCreate SuccessfulDelete",
@@ -80,7 +79,6 @@ const EVENT_SUBJECTS: [(&str, &str); 16] = [
          WaitForPodScheduled",
     ),
     ("PersistentVolume", "VolumeFailedDelete VolumeMismatch"),
-    ("Lease", "LeaderElection"),
 ];
 
 /// The kinds that get Events with this reason. Empty if they are not known.
@@ -92,12 +90,11 @@ pub(super) fn event_subjects(reason: &str) -> Vec<&'static str> {
 }
 
 /// Statuses that `kubectl get pods` prints, and the reason of the Event that comes with each.
-pub(super) const EVENTS_OF_STATUSES: [(&str, &str); 7] = [
+pub(super) const EVENTS_OF_STATUSES: [(&str, &str); 6] = [
     ("CrashLoopBackOff", "BackOff"),
     ("CreateContainerConfigError", "Failed"),
     ("ErrImagePull", "Failed"),
     ("ImagePullBackOff", "BackOff"),
-    ("OOMKilled", "OOMKilling"),
     ("Pending", "FailedScheduling"),
     ("Terminating", "Killing"),
 ];

@@ -99,8 +99,12 @@ messages! {
         en: "`{name}` is not a reason of this object's conditions"
     }
     UNKNOWN_EVENT_REASON "unknown-reason" {
-        tr: "hiçbir bileşen `{name}` nedeniyle olay yazmaz",
-        en: "no component writes an Event with the reason `{name}`"
+        tr: "Prova'nın hiçbir bileşeni `{name}` nedeniyle olay yazmaz",
+        en: "no component of Prova writes an Event with the reason `{name}`"
+    }
+    OOM_EVENT "unknown-reason" {
+        tr: "bellek yetmediği için öldürülen konteyner için olay yazılmaz; podun durumuna bakın: `{predicate}`",
+        en: "no Event shows an OOM kill; check the pod's status with `{predicate}`"
     }
     POD_EVENT "unknown-reason" {
         tr: "`{name}` olayları iş yükü için değil, podları için yazılır",

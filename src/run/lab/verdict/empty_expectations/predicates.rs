@@ -26,6 +26,8 @@ use super::object_history::{ObjectHistory, is_typo};
 use super::{find_unknown_permission, known_names, messages};
 
 const WHOLE_RUN: (SimTime, SimTime) = (SimTime::ZERO, SimTime::MAX);
+const OOM_PREDICATE: &str =
+    r#"field("pod/NAME", "status.containerStatuses[0].state.terminated.reason", "OOMKilled")"#;
 
 /// When a predicate had the value that its expectation needs.
 #[derive(Clone, Copy)]
@@ -58,6 +60,20 @@ fn reference(kind: Kind, namespace: &str, name: &str) -> Spanned<ObjectRef> {
 
 pub(super) fn suggests_typo(name: &str, found: &Untested) -> bool {
     found.suggestion.as_ref().is_some_and(|similar| is_typo(name, similar))
+}
+
+/// Reports a reason that no component writes, and that the scenario did not write either.
+pub(super) fn check_reason(filter: &EventFilter, history: &ObjectHistory<'_>) -> Option<Untested> {
+    let Spanned { value: reason, span } = filter.reason.as_ref()?;
+    let written = history.observation.metrics.events.keys().map(|reason| reason.as_str());
+    let known = EVENT_REASONS.iter().copied().chain(written);
+    let found = messages::UNKNOWN_EVENT_REASON.unless_known(reason, known)?;
+    if reason.contains("OOM") {
+        return Some(messages::OOM_EVENT.with(&[("predicate", &OOM_PREDICATE)]).at(*span));
+    }
+    let event = known_names::EVENTS_OF_STATUSES.iter().find(|(status, _)| status == reason);
+    let suggestion = event.map(|(_, event)| (*event).to_owned()).or(found.suggestion.clone());
+    Some(found.suggest(suggestion).at(*span))
 }
 
 impl PredicateInputs<'_> {
@@ -107,8 +123,8 @@ impl PredicateInputs<'_> {
                 self.check_object(&spec.of, Need::Content).or_else(|| self.check_file(spec))
             }
             (Predicate::Tainted(spec), false) => self.check_taint(&spec.key),
-            (Predicate::Event(filter), false) => self
-                .check_reason(filter)
+            (Predicate::Event(filter), false) => check_reason(filter, self.history)
+                .or_else(|| self.check_pod_event(filter))
                 .or_else(|| self.check_event_subject(filter))
                 .or_else(|| self.check_object(filter.about.as_ref()?, Need::Name)),
             (Predicate::Audited(spec), false) => self.check_audit_filter(spec),
@@ -304,16 +320,8 @@ impl PredicateInputs<'_> {
             .unless_known(key, known_names::TAINTS.split(' ').chain(set).chain(attempted))
     }
 
-    fn check_reason(&self, filter: &EventFilter) -> Option<Untested> {
-        let Spanned { value: reason, span } = filter.reason.as_ref()?;
-        let written = self.history.observation.metrics.events.keys().map(|reason| reason.as_str());
-        let known = EVENT_REASONS.iter().copied().chain(written);
-        if let Some(found) = messages::UNKNOWN_EVENT_REASON.unless_known(reason, known) {
-            let event = known_names::EVENTS_OF_STATUSES.iter().find(|(status, _)| status == reason);
-            let suggestion =
-                event.map(|(_, event)| (*event).to_owned()).or(found.suggestion.clone());
-            return Some(found.suggest(suggestion).at(*span));
-        }
+    fn check_pod_event(&self, filter: &EventFilter) -> Option<Untested> {
+        let reason = &filter.reason.as_ref()?.value;
         let is_about_pods = known_names::POD_EVENT_REASONS.split(' ').any(|other| other == reason);
         let about = filter.about.as_ref().filter(|_| is_about_pods)?;
         let (owner, _) = self
