@@ -8,8 +8,9 @@ use prova::scenario::source::InMemorySources;
 use prova::scenario::{Overrides, load};
 
 const MISSING: &str = "ngnix ngix:1.27 docker.io/library/bussybox nginx:broken nginx:1.27-alpin \
-    nginx:12 nginx:management postgres:99999999999 redis:19.0";
+    nginx:12 nginx:management postgres:99999999999 redis:19.0 nginx:99 nginx:999 mysql:9999";
 const EXISTING: &str = "nginx nginx:11.2 nginx:1.27-alpine3.20-slim redis:8.0-M02 python:3.14.0rc1 \
+    mysql:26 mysql:26.7 mysql:26.7.0-oraclelinux9 mysql:26-oracle redis:2027.1 \
     alpine:20250108 ubuntu:noble-20250101 node:jod mono code shop/ngnix quay.io/nginx:broken web:broken";
 
 /// Starts a pod for each image. Returns the images that failed to pull, and the Events.

@@ -52,6 +52,9 @@ const MISSING_TUTORIAL_IMAGE: &str = "gcr.io/google-samples/kubernetes-bootcamp:
 
 /// How many major versions may have been released after the newest known one.
 const FUTURE_MAJOR_VERSIONS: u32 = 10;
+/// A project may switch to calendar versions, with two digits of the year or four: `mysql:26.7` followed 9.7.
+/// Source: github.com/docker-library/official-images:library/mysql.
+const CALENDAR_YEARS: std::ops::RangeInclusive<u32> = 2025..=2036;
 /// Snapshots are tagged with their date, such as `alpine:20250108`.
 const SNAPSHOT_DATES: std::ops::Range<u32> = 20_130_101..20_500_101;
 
@@ -89,7 +92,9 @@ fn is_plausible_tag(tag: &str, newest_major: u32, variants: &str) -> bool {
     let tag = tag.strip_prefix('v').filter(|rest| rest.starts_with(is_digit)).unwrap_or(tag);
     let major = tag.split(|character| !is_digit(character)).next().unwrap_or_default();
     let is_released = major.parse::<u32>().is_ok_and(|major| {
-        major <= newest_major + FUTURE_MAJOR_VERSIONS || SNAPSHOT_DATES.contains(&major)
+        major <= newest_major + FUTURE_MAJOR_VERSIONS
+            || CALENDAR_YEARS.contains(&if major < 100 { major + 2000 } else { major })
+            || SNAPSHOT_DATES.contains(&major)
     });
     let lowercase = tag.replace("RC", "rc").replace("-M", "-m");
     let mut words = lowercase.split(|character| is_digit(character) || ".-".contains(character));
