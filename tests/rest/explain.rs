@@ -120,6 +120,8 @@ fn explain_finds_fields_and_reports_errors_like_kubectl() {
             "<string>\nENUM:\n    Always\n    Never\n    OnFailure\n\nDESCRIPTION:\n    When",
         ),
         ("pvc.spec.accessModes", 0, "Possible values: ReadOnlyMany, ReadWriteMany,"),
+        ("sts.spec.updateStrategy.type", 0, "ENUM:\n    OnDelete\n    Recreate\n"),
+        ("pod.spec.containers.livenessProbe.httpGet.protocol", 0, "ENUM:\n    HTTP1\n"),
         ("deployments.apps.spec.", 0, "\n  selector\t<LabelSelector> -required-\n"),
         ("pod.spec.volumes.hostPath", 0, "enum: \"\", BlockDevice, CharDevice, Directory, ....\n"),
         ("hpa.spec --api-version=autoscaling/v1", 0, "targetCPUUtilizationPercentage"),
