@@ -183,6 +183,10 @@ crate::texts! {
             tr: "Şunların istediği sidecar konteynerleri eklenmedi; gerçek podlar daha çok kaynak isteyebilir ya da reddedilebilir: {requests}",
             en: "The sidecars that these ask for were not injected; real pods may need more resources or be rejected: {requests}",
         },
+        CustomKindsAssumed {
+            tr: "Şu özel kaynak türlerinin etkisi bilinmiyor; hiçbir şey oluşturmadıkları varsayıldı: {kinds}",
+            en: "Custom kinds of unknown effect are assumed to create nothing: {kinds}",
+        },
         StorageAssumed {
             tr: "Kümenin dışındaki depolamanın (NFS, iSCSI, Fibre Channel) var olduğu ve bağlanabildiği varsayıldı.",
             en: "It is assumed that storage outside the cluster (NFS, iSCSI, Fibre Channel) exists and can be mounted.",

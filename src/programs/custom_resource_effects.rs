@@ -4,7 +4,7 @@
 use serde::Deserialize;
 use serde_json::Value;
 
-use crate::api::{Kind, Object};
+use crate::api::{Kind, Object, gateway};
 use crate::catalog_lookup::Catalog;
 
 /// The endings of kinds that describe machines.
@@ -83,6 +83,16 @@ pub struct ActiveCustomResource<'o> {
 }
 
 impl Catalog {
+    /// Whether `object` is a custom resource that is not simulated, has no row, and suggests no effect.
+    #[doc(hidden)]
+    pub fn has_unknown_effect(&self, object: &Object) -> bool {
+        let kind = object.kind();
+        matches!(kind, Kind::Custom(_))
+            && !gateway::KINDS.contains(&kind)
+            && self.custom_resource_rule(kind).is_none()
+            && self.active_custom_resource(object).is_none()
+    }
+
     /// Describes `object`, if it is a custom resource that probably creates or scales something.
     pub fn active_custom_resource<'o>(
         &self,

@@ -255,6 +255,9 @@ pub fn describe_assumption(assumption: &Assumption, lang: Lang) -> String {
         Assumption::NoSidecarIsInjected { requests } => {
             VerdictStatusText::NoSidecarAssumed.fill(lang, &[("requests", requests.join(", "))])
         }
+        Assumption::CustomKindsHaveNoEffect { kinds } => {
+            VerdictStatusText::CustomKindsAssumed.fill(lang, &[("kinds", kinds.join(", "))])
+        }
         Assumption::LegacyTemplates => {
             VerdictStatusText::LegacyTemplatesAssumed.text(lang).to_owned()
         }

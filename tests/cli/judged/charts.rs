@@ -105,6 +105,15 @@ fn custom_resource_is_inconclusive_only_where_its_controller_matters() {
 }
 
 #[test]
+fn custom_kind_of_unknown_effect_is_named_as_an_assumption() {
+    let (test, args) = ("charts-unknown", "a.yaml --assume-crds");
+    let (unknown, passive) = (custom("example.com", "Cup", ""), custom("kyverno.io", "Policy", ""));
+    assert_run(test, &[MANIFEST, &unknown, &passive], args, (0, "create nothing: Cup\n"));
+    let kibana = custom("kibana.k8s.elastic.co", "Kibana", "count: 1");
+    assert_run(test, &[&kibana], args, (7, "Kibana/default/db"));
+}
+
+#[test]
 fn catalog_entry_overrides_the_rule_for_custom_resources() {
     let entry = r#"(custom_resources: [(group: "example.com", effect: nothing),
         (group: "example.com", kinds: ["Queue"], effect: creates_pods)])"#;

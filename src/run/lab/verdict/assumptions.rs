@@ -45,6 +45,9 @@ pub enum Assumption {
         key: crate::api::ObjectKey,
         guesses: Vec<prova_engine::shell::Guess>,
     },
+    /// The controllers of these custom kinds, of which nothing is known, create and change nothing.
+    #[doc(hidden)]
+    CustomKindsHaveNoEffect { kinds: Vec<&'static str> },
 }
 
 pub(super) fn collect_assumptions(run: &Run) -> Vec<Assumption> {
@@ -54,6 +57,7 @@ pub(super) fn collect_assumptions(run: &Run) -> Vec<Assumption> {
         .chain(run.plan().has_legacy_templates().then_some(Assumption::LegacyTemplates))
         .chain(storage)
         .chain(sidecar_assumption(run))
+        .chain(custom_kind_assumption(run))
         .chain(super::program_findings::assumptions(run))
         .chain(image_assumption(run))
         .collect()
@@ -74,6 +78,16 @@ fn sidecar_assumption(run: &Run) -> Option<Assumption> {
     requests.retain(|request| observed.is_none_or(|all| !all.by_request.contains_key(request)));
     let requests: Vec<String> = requests.into_iter().collect();
     (!requests.is_empty()).then_some(Assumption::NoSidecarIsInjected { requests })
+}
+
+/// Names the applied custom kinds of unknown effect. What those of a dump have created is in the dump.
+fn custom_kind_assumption(run: &Run) -> Option<Assumption> {
+    let plan = run.plan();
+    let applied = plan.objects.iter().chain(plan.steps.iter().flat_map(|step| &step.objects));
+    let unknown = applied.filter(|object| plan.cluster.catalog.has_unknown_effect(object));
+    let kinds: OrderedSet<&'static str> = unknown.map(|object| object.kind().name()).collect();
+    let kinds: Vec<&'static str> = kinds.into_iter().collect();
+    (!kinds.is_empty()).then_some(Assumption::CustomKindsHaveNoEffect { kinds })
 }
 
 /// Returns whether the run has a volume that uses external storage and is not already reported by a caveat.
