@@ -61,6 +61,10 @@ crate::texts! {
             tr: "{object}: iş yükünün kopya sayısını artırabilecek denetleyici benzetilmiyor",
             en: "{object}: the controller that would scale the workload up is not simulated",
         },
+        AutoscaledDevices {
+            tr: "{object}: aygıt (DRA) bekleyen podlar için düğüm eklenmesi benzetilmiyor",
+            en: "{object}: adding nodes for pods that wait for devices (DRA) is not simulated",
+        },
         CreatesNodes {
             tr: "{object}: bekleyen podlar için düğüm ekleyebilecek denetleyici benzetilmiyor",
             en: "{object}: the controller that could add nodes for the Pending pods is not simulated",

@@ -114,6 +114,21 @@ fn custom_kind_of_unknown_effect_is_named_as_an_assumption() {
 }
 
 #[test]
+fn pod_that_waits_for_the_device_of_an_autoscaled_group_is_inconclusive() {
+    let test = "charts-devices";
+    let scenario = r#"(title: "a", apply: ["a.yaml"], cluster: (addons: [cluster_autoscaler], nodes: [(name: "n"),
+        (name: "g", count: 0, devices: [(driver: "gpu.example.com")], autoscale: (min: 0, max: 3))]))"#;
+    let dir = dir_with_file(test, "a.ron", scenario);
+    let class = "{apiVersion: resource.k8s.io/v1, kind: DeviceClass, metadata: {name: gpu}, spec: {extendedResourceName: example.com/gpu}}";
+    for (resource, exit) in [("example.com/gpu", 7), ("example.com/other", 1)] {
+        let web = web_with(&format!("resources: {{limits: {{{resource}: 1}}}}"));
+        dir_with_file(test, "a.yaml", &format!("---\n{class}\n---\n{web}\n"));
+        let output = prova(&["run", "a.ron", "--until", "2m"], &dir);
+        assert_eq!(process_exit_code(&output), exit, "{}", stdout_text(&output));
+    }
+}
+
+#[test]
 fn catalog_entry_overrides_the_rule_for_custom_resources() {
     let entry = r#"(custom_resources: [(group: "example.com", effect: nothing),
         (group: "example.com", kinds: ["Queue"], effect: creates_pods)])"#;

@@ -1,4 +1,5 @@
-//! Caveats for custom resources whose controllers would create or scale pods, nodes or Secrets.
+//! Caveats for custom resources whose controllers would create or scale pods, nodes or Secrets, and for
+//! the nodes with devices that a real cluster autoscaler would add.
 //!
 //! The catalogue says what a resource probably does. This module finds the objects to which that matters.
 
@@ -24,6 +25,7 @@ const WORKLOAD: &str = "custom workload";
 const DEPENDENCY: &str = "custom workload dependency";
 const SCALER: &str = "custom scaler";
 const NODES: &str = "custom node pool";
+const DEVICES: &str = "autoscaled devices";
 const SECRET: &str = "custom Secret source";
 
 /// The objects of a plan. In `all`, an applied object hides a dumped one of the same name.
@@ -36,7 +38,9 @@ pub(in crate::scenario) fn custom_resource_caveats(plan: &Plan) -> Vec<Caveat> {
     let dumped = || plan.cluster.snapshot.iter().flat_map(|dump| &dump.objects);
     let applied = || plan.objects.iter().chain(plan.steps.iter().flat_map(|step| &step.objects));
     let catalog = &plan.cluster.catalog;
-    let mut caveats = scale_up_caveats(plan, &applied().chain(dumped()).collect::<Vec<_>>());
+    let all: Vec<&Object> = applied().chain(dumped()).collect();
+    let mut caveats = scale_up_caveats(plan, &all);
+    caveats.extend(device_caveats(plan, &all));
     // What the resources of a dump have created is in the dump.
     if applied().next().is_none() {
         return caveats;
@@ -282,6 +286,36 @@ fn scale_up_caveats(plan: &Plan, objects: &[&Object]) -> Vec<Caveat> {
     predicates.filter_map(required_replicas).filter_map(caveat).collect()
 }
 
+/// Caveats for the workloads that claim devices, if the cluster autoscaler could add a node that has some.
+fn device_caveats(plan: &Plan, objects: &[&Object]) -> Vec<Caveat> {
+    let mut spares = plan.cluster.groups.iter().flat_map(|group| &group.spares);
+    if spares.all(|node| node.devices.is_empty()) {
+        return Vec::new();
+    }
+    let classes = objects.iter().filter(|object| object.kind() == Kind::DeviceClass);
+    let served: Vec<&str> = classes
+        .filter_map(|class| class.meta().rest.at("/spec/extendedResourceName")?.as_str())
+        .collect();
+    let is_device = |name: &str| {
+        served.contains(&name) || name.starts_with("deviceclass.resource.kubernetes.io/")
+    };
+    let (index, mut caveats) = (ObjectIndex::new(objects.to_vec()), Vec::new());
+    for workload in objects.iter().copied() {
+        let Some(spec) = workload.pod_spec() else { continue };
+        let containers = spec.init_containers.iter().chain(spec.containers.iter());
+        // An extended resource always has a limit.
+        let mut limits = containers.flat_map(|container| container.resources.limits.iter());
+        if spec.rest.at("/resourceClaims/0").is_some()
+            || limits.any(|(name, _)| is_device(name.as_str()))
+        {
+            for subject in index.services_selecting(workload).into_iter().chain([workload]) {
+                caveats.push(Caveat::with_source(subject, workload, DEVICES, CaveatKind::Brings));
+            }
+        }
+    }
+    caveats
+}
+
 fn required_replicas(predicate: &Predicate) -> Option<(&ObjectRef, u64)> {
     if let Predicate::Ready(args) | Predicate::Available(args) = predicate {
         return Some((&args.of.value, u64::from(args.replicas?)));
@@ -322,7 +356,7 @@ impl Caveat {
         failed: bool,
     ) -> Option<bool> {
         let can_turn = match self.field.as_str() {
-            WORKLOAD | DEPENDENCY | SECRET => true,
+            WORKLOAD | DEPENDENCY | SECRET | DEVICES => true,
             SCALER | NODES => failed == (self.turn == CaveatKind::Brings),
             _ => return None,
         };
@@ -342,7 +376,11 @@ impl Caveat {
             // The pods of a cluster-scoped resource may be in any namespace.
             let names_its_pods = subject.namespace.is_empty()
                 && matches!(predicate, Predicate::Pods(pods) if pods.of.as_ref().is_some_and(|of| of.value.name.starts_with(&subject.name)));
+            let awaits_node = self.field == DEVICES
+                && (matches!(predicate, Predicate::Ready(args) if args.of.value.kind == Kind::Node)
+                    || matches!(predicate, Predicate::Exists(args) if args.of.value.kind == Kind::Node));
             counts_all_pods
+                || awaits_node
                 || names_its_pods
                 || !is_about_storage && self.affects_predicate(predicate, false)
         };
@@ -352,7 +390,7 @@ impl Caveat {
     /// Whether this caveat matters only if pods of its subject are unschedulable.
     #[doc(hidden)]
     pub fn is_about_new_nodes(&self) -> bool {
-        self.field == NODES
+        self.field == NODES || self.field == DEVICES
     }
 
     pub(super) fn custom_resource_text(&self, objects: &str, lang: Lang) -> Option<String> {
@@ -361,6 +399,7 @@ impl Caveat {
             DEPENDENCY => ChartText::CreatesDependency.pair(),
             SCALER => ChartText::ScalesPods.pair(),
             NODES => ChartText::CreatesNodes.pair(),
+            DEVICES => ChartText::AutoscaledDevices.pair(),
             SECRET => ChartText::CreatesSecret.pair(),
             _ => return None,
         };
