@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::{Frame, Scope, Shell, error};
 use crate::command::{Context, Input, Outcome, Step, Stop};
-use crate::grammar::{Node, SyntaxError, is_posix_line, parse_line};
+use crate::grammar::{Node, Repetition, SyntaxError, check_line, is_posix_line, parse_line};
 use crate::host::Dialect;
 use crate::limits::MAX_VARIABLE_BYTES;
 use crate::process_table::Body;
@@ -23,13 +23,60 @@ const LONG_OPTIONS: [(&str, char); 9] = [
     ("xtrace", 'x'),
 ];
 
+/// The process table is cloned for every line, which should not copy all the lines before it.
+const CHUNK_BYTES: usize = 4096;
+
 #[derive(Clone, Debug, Default)]
 pub(super) struct LineReader {
     /// The lines of an incomplete command.
-    pub(super) text: String,
+    chunks: Vec<Arc<String>>,
+    pub(super) size_bytes: usize,
+    /// The same without the lines that leave the parser's state as it was. Only this is parsed after each line,
+    /// so that a long command costs linear time.
+    outline: String,
+    /// The repetitions in which a line of the outline ends, each with the offset of that end.
+    repetitions: Vec<(Repetition, usize)>,
     /// The end of an open here-document, before which parsing again is pointless.
     delimiter: Option<String>,
     has_prompted: bool,
+}
+
+impl LineReader {
+    /// Returns the text of the command once it needs no more lines.
+    fn add_line(&mut self, cx: &mut Context, line: &str) -> Option<String> {
+        match self.chunks.last_mut() {
+            Some(chunk) if chunk.len() < CHUNK_BYTES => Arc::make_mut(chunk).push_str(line),
+            Some(_) | None => self.chunks.push(Arc::new(line.to_owned())),
+        }
+        self.size_bytes += line.len();
+        self.has_prompted = false;
+        let may_continue = line.ends_with('\n') && self.size_bytes <= MAX_VARIABLE_BYTES;
+        if may_continue && self.is_incomplete_after(cx, line) {
+            return None;
+        }
+        Some(self.chunks.iter().map(|chunk| chunk.as_str()).collect())
+    }
+
+    fn is_incomplete_after(&mut self, cx: &mut Context, line: &str) -> bool {
+        if self.delimiter.as_ref().is_some_and(|end| end.trim() != line.trim()) {
+            return true;
+        }
+        self.outline.push_str(line);
+        cx.charge(self.outline.len());
+        let (reason, repetition) = check_line(&self.outline);
+        self.delimiter = match reason {
+            Some(SyntaxError::OpenHereDocument(end)) => Some(end),
+            Some(SyntaxError::Incomplete(_)) => None,
+            Some(SyntaxError::Unexpected(_) | SyntaxError::TooDeep) | None => return false,
+        };
+        let Some(repetition) = repetition else { return true };
+        if let Some(index) = self.repetitions.iter().position(|(known, _)| *known == repetition) {
+            self.outline.truncate(self.repetitions[index].1);
+            self.repetitions.truncate(index);
+        }
+        self.repetitions.push((repetition, self.outline.len()));
+        true
+    }
 }
 
 /// Starts `sh` or `bash`.
@@ -159,39 +206,25 @@ impl Shell {
 
     pub(super) fn read_commands(&mut self, cx: &mut Context, mut reader: LineReader) -> Outcome {
         if cx.current().is_interactive && !std::mem::replace(&mut reader.has_prompted, true) {
-            cx.prompt(!reader.text.is_empty());
+            cx.prompt(reader.size_bytes > 0);
         }
         let line = match cx.read_line() {
             Input::Data(line) => String::from_utf8_lossy(&line).into_owned(),
-            Input::End if reader.text.is_empty() => return Ok(Step::Continue),
+            Input::End if reader.size_bytes == 0 => return Ok(Step::Continue),
             Input::End => String::new(),
             Input::Pending => {
                 self.push(Frame::Lines(reader));
                 return Ok(Step::Wait(None));
             }
         };
-        let (mut text, may_continue) = (reader.text, line.ends_with('\n'));
-        text.push_str(&line);
-        let parsed = match reader.delimiter {
-            Some(end) if may_continue && !line.contains(&end) => {
-                Err(SyntaxError::OpenHereDocument(end))
-            }
-            Some(_) | None => {
-                cx.charge(text.len());
-                parse_line(&text, may_continue).map(|(node, _)| node)
-            }
+        let Some(text) = reader.add_line(cx, &line) else {
+            self.push(Frame::Lines(reader));
+            return Ok(Step::Continue);
         };
-        let may_continue = may_continue && text.len() <= MAX_VARIABLE_BYTES;
-        let delimiter = match parsed {
-            Err(SyntaxError::OpenHereDocument(end)) if may_continue => Some(end),
-            Err(SyntaxError::Incomplete(_)) if may_continue => None,
-            parsed => {
-                self.push(Frame::Lines(LineReader::default()));
-                self.run_line(cx, parsed.map_err(|reason| self.syntax_error(cx, &reason))?);
-                return Ok(Step::Continue);
-            }
-        };
-        self.push(Frame::Lines(LineReader { text, delimiter, has_prompted: false }));
+        self.push(Frame::Lines(LineReader::default()));
+        let (node, _) = parse_line(&text, line.ends_with('\n'))
+            .map_err(|reason| self.syntax_error(cx, &reason))?;
+        self.run_line(cx, node);
         Ok(Step::Continue)
     }
 }

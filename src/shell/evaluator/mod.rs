@@ -152,7 +152,7 @@ impl Shell {
     }
 
     pub(crate) fn is_between_commands(&self) -> bool {
-        matches!(self.stack.last(), Some((Frame::Lines(reader), _)) if reader.text.is_empty())
+        matches!(self.stack.last(), Some((Frame::Lines(reader), _)) if reader.size_bytes == 0)
     }
 
     pub(crate) fn step(&mut self, cx: &mut Context) -> Outcome {

@@ -14,7 +14,7 @@ use std::fmt;
 use std::sync::{Arc, OnceLock};
 
 pub use parser::parse_script;
-pub(crate) use parser::{is_posix_line, parse_line};
+pub(crate) use parser::{Repetition, check_line, is_posix_line, parse_line};
 
 /// A command. Cloning it is cheap.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -22,13 +22,20 @@ pub fn parse_script(script: &str) -> Result<Node, SyntaxError> {
 /// Parses the commands of the first line, with its continuation lines. Returns the rest of the text too.
 pub(crate) fn parse_line(text: &str, may_continue: bool) -> Parsed<(Node, &str)> {
     let mut parser = Parser { may_continue, ..Parser::new(text, 0) };
-    let node = parser.list(true)?;
-    if parser.eat("\n") {
-        parser.here_documents()?;
-    } else if may_continue || !parser.rest.is_empty() {
-        return Err(parser.unexpected());
-    }
-    Ok((node, parser.rest))
+    parser.line().map(|node| (node, parser.rest))
+}
+
+/// A repetition in the grammar, such as a list or a quoted text: its offset in the script, and its kind.
+///
+/// Invariant: if a text and a longer one both end between two items of the same repetition, the same lines
+/// complete them.
+pub(crate) type Repetition = (usize, &'static str);
+
+/// Returns why more lines may be needed, and the repetition between whose items the text ends.
+pub(crate) fn check_line(text: &str) -> (Option<SyntaxError>, Option<Repetition>) {
+    let mut parser = Parser { may_continue: true, ..Parser::new(text, 0) };
+    let error = parser.line().err();
+    (error, parser.repetition.map(|(length, kind)| (text.len() - length, kind)))
 }
 
 /// Whether the first command line of the text has neither `function` nor a here-string.
@@ -47,11 +54,37 @@ pub(super) struct Parser<'a> {
     pub(super) pending: Vec<HereDocument>,
     /// Whether it has read syntax that dash lacks.
     has_extension: bool,
+    /// As a [`Repetition`], but counted from the end of the text.
+    repetition: Option<(usize, &'static str)>,
 }
 
 impl<'a> Parser<'a> {
     pub(super) fn new(rest: &'a str, depth: u32) -> Self {
-        Self { rest, depth, may_continue: false, pending: Vec::new(), has_extension: false }
+        Self {
+            rest,
+            depth,
+            may_continue: false,
+            pending: Vec::new(),
+            has_extension: false,
+            repetition: None,
+        }
+    }
+
+    /// Call this between two items of the repetition that began when `rest` was `start`.
+    pub(super) fn mark_repetition(&mut self, start: &str, kind: &'static str) {
+        if self.rest.is_empty() && !start.is_empty() && self.pending.is_empty() {
+            self.repetition = Some((start.len(), kind));
+        }
+    }
+
+    fn line(&mut self) -> Parsed<Node> {
+        let node = self.list(true)?;
+        if self.eat("\n") {
+            self.here_documents()?;
+        } else if self.may_continue || !self.rest.is_empty() {
+            return Err(self.unexpected());
+        }
+        Ok(node)
     }
 
     pub(super) fn nested<T>(&mut self, parse: impl FnOnce(&mut Self) -> Parsed<T>) -> Parsed<T> {
@@ -104,9 +137,11 @@ impl<'a> Parser<'a> {
     }
 
     fn newlines(&mut self) -> Parsed<()> {
+        let start = self.rest;
         while self.eat("\n") {
             self.here_documents()?;
         }
+        self.mark_repetition(start, "newlines");
         Ok(())
     }
 
@@ -128,10 +163,11 @@ impl<'a> Parser<'a> {
     }
 
     fn list(&mut self, is_one_line: bool) -> Parsed<Node> {
-        let mut nodes = Vec::new();
+        let (list_start, mut nodes) = (self.rest, Vec::new());
         loop {
             if !is_one_line {
                 self.newlines()?;
+                self.mark_repetition(list_start, "list");
             }
             if CLOSERS.contains(&self.peek()) || self.peek() == "\n" {
                 break;
@@ -168,11 +204,13 @@ impl<'a> Parser<'a> {
     }
 
     fn chain(&mut self) -> Parsed<Node> {
+        let start = self.rest;
         let first = self.pipeline()?;
         let mut rest = Vec::new();
         while let operator @ ("&&" | "||") = self.peek() {
             self.strip(operator);
             self.newlines()?;
+            self.mark_repetition(start, "chain");
             rest.push((operator == "&&", self.pipeline()?));
         }
         Ok(if rest.is_empty() { first } else { Node::Chain(first.into(), rest.into()) })
@@ -180,10 +218,12 @@ impl<'a> Parser<'a> {
 
     fn pipeline(&mut self) -> Parsed<Node> {
         let is_negated = self.eat("!");
-        let mut nodes = Vec::new();
+        let (start, mut nodes) = (self.rest, Vec::new());
         let mut node = self.nested(Self::command)?;
         while let operator @ ("|" | "|&") = self.peek() {
             self.strip(operator);
+            self.newlines()?;
+            self.mark_repetition(start, "pipeline");
             if operator == "|&" {
                 node = Node::Redirected(node.into(), [stderr_to_stdout()].into());
             }
@@ -289,9 +329,10 @@ impl<'a> Parser<'a> {
         let word = self.required_word()?.into();
         self.newlines()?;
         self.expect("in")?;
-        let mut arms = Vec::new();
+        let (start, mut arms) = (self.rest, Vec::new());
         loop {
             self.newlines()?;
+            self.mark_repetition(start, "case");
             if self.eat("esac") {
                 return Ok(Node::Case { word, arms: arms.into() });
             }
@@ -336,8 +377,12 @@ impl<'a> Parser<'a> {
     }
 
     fn simple_command(&mut self) -> Parsed<Node> {
-        let mut command = SimpleCommand::default();
+        let (start, mut command) = (self.rest, SimpleCommand::default());
         loop {
+            // Without a space before the backslash, the next line would continue the last word.
+            if !command.words.is_empty() && !self.rest.is_empty() && self.peek().is_empty() {
+                self.mark_repetition(start, "arguments");
+            }
             while self.redirect(&mut command.redirects)? {}
             let Some(mut word) = self.next_word()? else { break };
             if word.as_literal().is_some_and(|text| text.ends_with('=')) && self.strip("(") {

@@ -66,6 +66,7 @@ impl<'a> Parser<'a> {
         let mut word = Word::default();
         let is_bare = quoting == Quoting::None;
         while let Some(ch) = self.next_if(|ch| !ends.contains(ch)) {
+            let start = self.rest;
             let part = match ch {
                 '\\' if self.strip("\n") => continue,
                 '\\' => {
@@ -76,11 +77,13 @@ impl<'a> Parser<'a> {
                 }
                 '\'' if is_bare => {
                     let text = self.take_while(|ch| ch != '\'');
+                    self.mark_repetition(start, "quoted");
                     self.close("'")?;
                     Some(Part::Quoted(Word::literal(text)))
                 }
                 '"' if quoting != Quoting::HereDocument => {
                     let inner = self.word("\"", Quoting::Double)?;
+                    self.mark_repetition(start, "quoted");
                     self.close("\"")?;
                     Some(Part::Quoted(inner))
                 }

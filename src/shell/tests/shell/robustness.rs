@@ -50,6 +50,30 @@ fn a_long_computation_takes_virtual_time_and_spares_other_sessions() {
     assert_eq!(container.ran(1).stdout, "30000\n");
 }
 
+/// The budget of steps counts the parsed bytes, so a quadratic cost would take virtual time.
+#[test]
+fn a_long_command_on_standard_input_is_read_at_a_linear_cost() {
+    for (start, item, end) in [
+        ("if true; then\n", "x=1\n", "fi"),
+        ("f() {\n", "  if true; then\n    x=1\n  fi\n", "}"),
+        ("f() {\n", "cat <<E\n}\nE\n", "}"),
+        ("{\n", "# comment\n", ":; }"),
+        ("case a in\n", "b) x=1 ;;\n", "esac"),
+        (": &&\n", ": &&\n", ":"),
+        (": \\\n", "  word \\\n", ""),
+        (": '\n", "\"text\n", "'"),
+        (": \"\n", "'text\n", "\""),
+    ] {
+        let mut container = Container::serving();
+        let session = container.spawn(&["sh"], Stdin::Open);
+        let script = format!("{start}{}{end}\necho end\n", item.repeat(5000));
+        container.table.write_stdin(session, script.as_bytes());
+        container.settle();
+        let ran = container.ran(session);
+        assert_eq!((ran.stdout.as_str(), ran.stderr.as_str()), ("end\n", ""), "{item}");
+    }
+}
+
 #[test]
 fn deep_nesting_is_refused() {
     for opening in ["( ", "{ ", "$(", "\"${x:-", "if ", "f() ", "cat <(", "x=($(", "cat <<E\n$("] {
