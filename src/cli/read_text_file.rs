@@ -1,10 +1,15 @@
 //! Reads a user's file or pipe as text, in any supported encoding and up to a size limit.
 
+#![expect(clippy::disallowed_types, reason = "standard input is one stream for all threads")]
+
+use std::collections::VecDeque;
 use std::fmt;
 use std::fs::File;
-use std::io::{Error, ErrorKind, Read, Result};
+use std::io::{BufRead as _, Error, ErrorKind, Read, Result};
 use std::path::Path;
+use std::sync::Mutex;
 
+use crate::dashboard::workstation::MAX_LINE_BYTES;
 use crate::scenario::limits::{FILE_BYTES, OBJECT_BYTES, format_mebibytes};
 use crate::scenario::text_encoding::{DecodedFile, decode};
 use crate::texts::diagnostics::input::InputLimitMessage;
@@ -66,6 +71,26 @@ pub(super) fn read_decoded(path: impl AsRef<Path>) -> Result<DecodedFile> {
 /// Errors: any I/O error, or an exceeded size limit.
 pub(super) fn read_stdin() -> Result<DecodedFile> {
     read_stream(std::io::stdin().lock())
+}
+
+/// The next line of the standard input with its line end, in any supported encoding. A line is cut at a length
+/// that the shell refuses.
+pub(crate) fn read_line() -> Option<String> {
+    static DECODED_LINES: Mutex<VecDeque<String>> = Mutex::new(VecDeque::new());
+    let mut lines = DECODED_LINES.lock().ok()?;
+    if lines.is_empty() {
+        let (mut input, mut bytes) = (std::io::stdin().lock(), Vec::new());
+        (&mut input).take(MAX_LINE_BYTES as u64).read_until(b'\n', &mut bytes).ok()?;
+        // In UTF-16 that byte need not end a line, so the rest of the input is decoded at once.
+        let is_utf16 = matches!(
+            bytes.as_slice(),
+            [0xff, 0xfe, ..] | [0xfe, 0xff, ..] | [1..=0x7f, 0, ..] | [0, 1..=0x7f, ..]
+        );
+        let decoded =
+            if is_utf16 { read_stream(bytes.as_slice().chain(input)).ok()? } else { decode(bytes) };
+        lines.extend(decoded.text.split_inclusive('\n').map(str::to_owned));
+    }
+    lines.pop_front()
 }
 
 /// Reads in chunks, because a pipe or device has no size and may never end.

@@ -76,6 +76,30 @@ echo new > sub/new.txt; save sub/new.txt\nsave a.txt || echo kept";
 }
 
 #[test]
+fn scripts_from_windows_run_at_the_prompt_but_not_in_a_pod() {
+    let dir = empty_folder("encodings");
+    let text = "\u{feff}#!/bin/sh\r\nif true; then\r\necho Ayşe\r\nfi\r\n";
+    let encodings: [Vec<u8>; 4] = [
+        text.encode_utf16().flat_map(u16::to_le_bytes).collect(),
+        text.encode_utf16().flat_map(u16::to_be_bytes).collect(),
+        text.as_bytes().to_vec(),
+        b"#!/bin/sh\r\nif true; then\r\necho Ay\xfee\r\nfi\r\n".to_vec(),
+    ];
+    for bytes in encodings {
+        fs::write(dir.join("a.sh"), bytes).unwrap();
+        let script = "sh a.sh; ./a.sh; . ./a.sh; cat a.sh | sh";
+        assert_prints("shell", script, &dir, &"Ayşe\n".repeat(4));
+        let mut command = crate::program::command();
+        command.arg("shell").current_dir(&dir).stdin(fs::File::open(dir.join("a.sh")).unwrap());
+        assert_eq!(stdout_text(&command.output().unwrap()), "Ayşe\n");
+    }
+    let script = "k run p --image=busybox -- sleep 999 > /dev/null; sleep 30
+k cp a.sh p:/tmp/a.sh; k exec p -- sh /tmp/a.sh || echo failed";
+    let stderr = assert_prints("shell", script, &dir, "failed\n");
+    assert!(stderr.contains("syntax error"), "{stderr}");
+}
+
+#[test]
 fn sleep_and_watch_take_virtual_time_up_to_the_limit() {
     let script = "start=$(date +%s); sleep 1m30s; echo $(($(date +%s) - start))
 timeout 5 watch -t echo tick\nkubectl get pods -w\necho unreachable";

@@ -1,10 +1,10 @@
 //! `prova shell`: the student's shell beside a cluster, in a terminal or for a script.
 
-use std::io::{BufRead as _, IsTerminal as _, Read as _, stdin, stdout};
+use std::io::{IsTerminal as _, stdin, stdout};
 
 use clap::ArgMatches;
 
-use crate::dashboard::workstation::{MAX_LINE_BYTES, Workstation};
+use crate::dashboard::workstation::Workstation;
 use crate::kernel::Span;
 use crate::texts::serve::ServeCommandText;
 use crate::texts::shell::ShellText;
@@ -17,6 +17,7 @@ use crate::cli::clap_command_tree::{flag, option, positional_arg, subcommand};
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::CliScreen;
 use crate::cli::output::io_error_messages::describe_io_error;
+pub(super) use crate::cli::read_text_file::read_line;
 use crate::cli::serving::boot_served_cluster::{
     boot_cluster, load_timeline, report_failure, scenario_args,
 };
@@ -91,16 +92,4 @@ fn run_shell(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExit, Cl
     // The process is about to exit, and dropping a large cluster would take seconds.
     std::mem::forget(shell);
     Ok(exit)
-}
-
-/// Stops reading at a length that the shell refuses.
-pub(super) fn read_line() -> Option<String> {
-    let mut line = Vec::new();
-    stdin()
-        .lock()
-        .take(MAX_LINE_BYTES as u64)
-        .read_until(b'\n', &mut line)
-        .ok()
-        .filter(|count| *count > 0)?;
-    Some(String::from_utf8_lossy(&line).trim_start_matches('\u{feff}').to_owned())
 }

@@ -3,7 +3,6 @@
 //!
 //! One table defines all commands. The help and the message for unknown input are generated from it.
 
-use std::io::BufRead as _;
 use std::sync::mpsc::{Receiver, RecvTimeoutError, channel};
 use std::time::Duration;
 
@@ -22,6 +21,7 @@ use crate::cli::exercises::learn_subcommands::{self, GradingOptions};
 use crate::cli::exercises::{learner_workspace, watcher};
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::{CliScreen, CliTextStyle};
+use crate::cli::read_text_file::read_line;
 
 /// How often the learner's file is checked for changes.
 const POLL_INTERVAL: Duration = Duration::from_millis(300);
@@ -345,9 +345,8 @@ fn print_help(screen: &mut CliScreen) {
 pub(crate) fn spawn_stdin_reader() -> Receiver<String> {
     let (sender, receiver) = channel();
     std::thread::spawn(move || {
-        // Invalid UTF-8 becomes an unknown command instead of ending the input.
-        for line in std::io::stdin().lock().split(b'\n').map_while(Result::ok) {
-            if sender.send(String::from_utf8_lossy(&line).into_owned()).is_err() {
+        while let Some(line) = read_line() {
+            if sender.send(line.trim_end_matches('\n').to_owned()).is_err() {
                 return;
             }
         }

@@ -14,6 +14,7 @@ use crate::course::exercise_revision::FINGERPRINT_FILE;
 use crate::course::incident_journal;
 use crate::dashboard::app::HostEffect;
 use crate::kernel::SimTime;
+use crate::scenario::text_encoding::decode;
 
 use super::{HostFiles, Workstation};
 
@@ -46,6 +47,11 @@ pub(super) struct SessionFiles {
 /// The name of a path relative to the working folder, if it is inside.
 pub(super) fn host_name(path: &str) -> Option<&str> {
     if path == HOME { Some(".") } else { path.strip_prefix(HOME)?.strip_prefix('/') }
+}
+
+/// Decodes a script as a manifest is decoded, because the same editor wrote both.
+pub(super) fn script_text(bytes: &[u8]) -> String {
+    decode(bytes.to_vec()).text.replace("\r\n", "\n")
 }
 
 fn is_within(path: &str, directory: &str) -> bool {
@@ -288,7 +294,9 @@ impl SessionFiles {
             (Content::Directory, 0o755)
         } else {
             let bytes = entries.pop().unwrap_or_default().1;
-            let mode = if bytes.starts_with(b"#!") { 0o755 } else { 0o644 };
+            // Six bytes hold a byte order mark and two characters.
+            let is_script = script_text(&bytes[..bytes.len().min(6)]).starts_with("#!");
+            let mode = if is_script { 0o755 } else { 0o644 };
             (Content::File(bytes.into()), mode)
         };
         self.base.insert(path, user_inode(content, if error.is_some() { 0 } else { mode }));

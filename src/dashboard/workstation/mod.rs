@@ -140,7 +140,7 @@ impl Workstation {
             earliest_time: None,
             is_interactive,
             is_incident: exercise.is_some_and(|exercise| exercise.incident.is_some()),
-            table: ProcessTable::without_init(),
+            table: ProcessTable::default(),
             shell: 0,
             files: SessionFiles::new(folder),
             jobs: BTreeMap::new(),
@@ -165,7 +165,7 @@ impl Workstation {
     /// Ends all processes and starts a new shell. The files stay.
     pub fn restart_shell(&mut self) {
         let env = [("HOME", HOME), ("PATH", "/usr/local/bin:/usr/bin:/bin"), ("USER", "student")];
-        self.table = ProcessTable::without_init();
+        self.table = ProcessTable::for_workstation(files::script_text);
         self.shell = self.table.spawn(Spawn {
             argv: vec!["bash".to_owned()],
             env: env.map(|(name, value)| (name.to_owned(), value.to_owned())).into(),

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use super::variables::check_size;
 use super::{Frame, Scope, Shell, error};
 use crate::command::{Context, Input, Outcome, Step, Stop};
 use crate::grammar::{Node, Repetition, SyntaxError, check_line, is_posix_line, parse_line};
@@ -39,6 +40,8 @@ pub(super) struct LineReader {
     /// The end of an open here-document, before which parsing again is pointless.
     delimiter: Option<String>,
     has_prompted: bool,
+    /// A script in UTF-16 so far. It can only be decoded as a whole.
+    undecoded: Vec<u8>,
 }
 
 impl LineReader {
@@ -116,7 +119,7 @@ pub(super) fn read_script(cx: &mut Context, path: &str) -> Result<Arc<str>, Stop
     let bytes = cx.known(path, cx.files.read(&cx.absolute(path)))?;
     let bytes = bytes.map_err(|reason| error(format!("can't open '{path}': {reason}")))?;
     cx.charge(bytes.len());
-    Ok(String::from_utf8_lossy(&bytes).into())
+    Ok(cx.script_text(&bytes).into())
 }
 
 impl Shell {
@@ -208,7 +211,22 @@ impl Shell {
         if cx.current().is_interactive && !std::mem::replace(&mut reader.has_prompted, true) {
             cx.prompt(reader.size_bytes > 0);
         }
+        // The lines of a workstation's first shell come from its front end, which has decoded them.
+        let is_encoded = cx.is_workstation() && cx.current().pid != cx.current().session;
         let line = match cx.read_line() {
+            Input::Data(line)
+                if is_encoded && (line.contains(&0) || !reader.undecoded.is_empty()) =>
+            {
+                reader.undecoded.extend(line);
+                let size_bytes = reader.undecoded.len();
+                self.push(Frame::Lines(reader));
+                return check_size(size_bytes).map(|()| Step::Continue);
+            }
+            Input::End if !reader.undecoded.is_empty() => {
+                self.push(Frame::Script(cx.script_text(&reader.undecoded).into(), 0));
+                return Ok(Step::Continue);
+            }
+            Input::Data(line) if is_encoded => cx.script_text(&line),
             Input::Data(line) => String::from_utf8_lossy(&line).into_owned(),
             Input::End if reader.size_bytes == 0 => return Ok(Step::Continue),
             Input::End => String::new(),

@@ -240,6 +240,18 @@ impl<'a> Context<'a> {
         Ok(result)
     }
 
+    pub(crate) fn is_workstation(&self) -> bool {
+        self.table.script_decoder.is_some()
+    }
+
+    /// In a container, a script keeps its carriage returns and its byte order mark, and fails on them.
+    pub(crate) fn script_text(&self, bytes: &[u8]) -> String {
+        match self.table.script_decoder {
+            Some(decode) => decode(bytes),
+            None => String::from_utf8_lossy(bytes).into_owned(),
+        }
+    }
+
     pub(crate) fn is_terminal(&self, fd: u8) -> bool {
         self.table.is_terminal(self.current().pid, fd)
     }

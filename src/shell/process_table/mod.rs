@@ -50,7 +50,11 @@ pub struct ProcessTable {
     last_id: u64,
     signal_count: u64,
     random_count: u64,
+    /// Set on a workstation only.
+    pub(crate) script_decoder: Option<ScriptDecoder>,
 }
+
+type ScriptDecoder = fn(&[u8]) -> String;
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Session {
@@ -77,9 +81,9 @@ impl ProcessTable {
         Self::default()
     }
 
-    /// A table in which no process is PID 1.
-    pub fn without_init() -> Self {
-        Self { last_pid: 1, ..Self::default() }
+    /// A workstation's table. No process is PID 1, and `decode` turns the bytes of a script into text.
+    pub fn for_workstation(decode: fn(&[u8]) -> String) -> Self {
+        Self { last_pid: 1, script_decoder: Some(decode), ..Self::default() }
     }
 
     /// Starts a session.

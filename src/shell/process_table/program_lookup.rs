@@ -117,7 +117,7 @@ impl Context<'_> {
                 }
                 Err(error) => return self.fail_to_start(name, error),
             };
-        let head = String::from_utf8_lossy(&bytes[..bytes.len().min(256)]);
+        let head = self.script_text(&bytes[..bytes.len().min(256)]);
         let interpreter = head.split('\n').next().and_then(|line| line.strip_prefix("#!"));
         // Source: execve(2). A shell runs such a file itself, but the container runtime does not.
         if interpreter.is_none() && self.is_started_by_runtime() {
