@@ -100,6 +100,16 @@ k cp a.sh p:/tmp/a.sh; k exec p -- sh /tmp/a.sh || echo failed";
 }
 
 #[test]
+fn every_pattern_sees_the_working_folder_before_it_is_listed() {
+    let dir = empty_folder("patterns");
+    for name in ["a1", "a2", "b=1"] {
+        fs::write(dir.join(name), "").unwrap();
+    }
+    let script = "echo a?\necho a[2-3]\necho b=*\necho http://web/?x ready?\ncd /etc; echo ready?";
+    assert_prints("shell", script, &dir, "a1 a2\na2\nb=1\nhttp://web/?x ready?\nready?\n");
+}
+
+#[test]
 fn sleep_and_watch_take_virtual_time_up_to_the_limit() {
     let script = "start=$(date +%s); sleep 1m30s; echo $(($(date +%s) - start))
 timeout 5 watch -t echo tick\nkubectl get pods -w\necho unreachable";

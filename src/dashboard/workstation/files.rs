@@ -196,7 +196,9 @@ impl SessionFiles {
     pub(super) fn needed_paths(&self, copy: &Volume, events: &[Event]) -> Vec<String> {
         let mut paths = Vec::new();
         for event in events {
-            if let Event::NotSimulated { what: NotSimulated::File(path), .. } = event {
+            if let Event::NotSimulated { what: NotSimulated::File(path), .. }
+            | Event::Skipped { what: NotSimulated::File(path), .. } = event
+            {
                 paths.push(path.clone());
             } else if let Event::NotSimulated { what: NotSimulated::Program(argv), .. } = event {
                 paths.extend(argv.first().cloned());

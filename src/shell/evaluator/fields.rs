@@ -2,7 +2,9 @@
 
 use super::variables::check_size;
 use crate::command::{Context, Stop};
+use crate::files::FileError;
 use crate::grammar::{Part, Word};
+use crate::host::{Event, NotSimulated};
 use crate::limits::BYTES_PER_STEP;
 use crate::pattern::Pattern;
 
@@ -146,6 +148,12 @@ fn matching_paths(cx: &mut Context, pattern: &str) -> Result<Vec<String>, Stop> 
         for prefix in std::mem::take(&mut paths) {
             let directory = cx.absolute(&format!("{prefix}."));
             let entries = if is_prose {
+                // A workstation can load the directory and run the command again.
+                if cx.is_workstation() && cx.files.list(&directory) == Err(FileError::Unknown) {
+                    let (session, what) =
+                        (cx.current().session, NotSimulated::File(directory.clone()));
+                    cx.table.events.push(Event::Skipped { session, what });
+                }
                 cx.files.known_names(&directory)
             } else {
                 cx.known(&directory, cx.files.list(&directory))?.unwrap_or_default()
