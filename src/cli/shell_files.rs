@@ -24,14 +24,19 @@ pub(crate) fn list_folder(name: &str, lang: Lang) -> HostFiles {
     Ok(names.map(|name| (name, Vec::new())).collect())
 }
 
-/// Writes inside the working folder. No symbolic link is followed, because it may lead out.
-pub(crate) fn write_file(name: &str, bytes: &[u8], replace: bool, lang: Lang) -> HostFiles {
-    let path = Path::new(name);
-    if !atomic_write::is_contained_path(name) || path.ancestors().any(Path::is_symlink) {
+/// Refuses a name outside the working folder. No symbolic link is followed, because it may lead out.
+pub(crate) fn check_writable(name: &str, lang: Lang) -> Result<(), String> {
+    if !atomic_write::is_contained_path(name) || Path::new(name).ancestors().any(Path::is_symlink) {
         return Err(ShellText::LeavesFolder.text(lang).to_owned());
     }
+    Ok(())
+}
+
+/// Writes inside the working folder.
+pub(crate) fn write_file(name: &str, bytes: &[u8], replace: bool, lang: Lang) -> HostFiles {
+    check_writable(name, lang)?;
     let write = if replace { atomic_write::replace_file } else { atomic_write::create_new_file };
-    match write(path, bytes) {
+    match write(Path::new(name), bytes) {
         Ok(()) => Ok(Vec::new()),
         Err(error) if error.kind() == ErrorKind::AlreadyExists => {
             Err(ShellText::Exists.text(lang).to_owned())

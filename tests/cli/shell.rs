@@ -171,6 +171,16 @@ fn saved_session_replays_and_resumes_without_what_was_rewound() {
     );
 }
 
+#[cfg(unix)]
+#[test]
+fn session_is_not_saved_through_a_symbolic_link() {
+    let (dir, outside) = (empty_folder("link"), empty_folder("link-target"));
+    std::os::unix::fs::symlink(&outside, dir.join("link")).unwrap();
+    let (code, _, stderr) = run("shell", "save --session link/s.ron", &dir);
+    assert!(code == 1 && stderr.contains("symbolic link"), "{stderr}");
+    assert!(!outside.join("s.ron").exists());
+}
+
 /// `scenarios/sessions/shell.ron` is this session up to `rewind`, and `.ci/web-digests` plays it in WebAssembly.
 #[test]
 fn volume_file_survives_a_killed_container_but_not_a_rewind() {

@@ -55,7 +55,9 @@ impl ShellDriver {
             (HostEffect::WriteFile { name, bytes, replace }, _) => {
                 shell_files::write_file(&name, &bytes, replace, lang)
             }
-            (HostEffect::Save { name, .. }, _) => self.save(&name, screen),
+            (HostEffect::Save { name, .. }, _) => shell_files::check_writable(&name, lang)
+                .map_err(|error| format!("save: {name}: {error}"))
+                .and_then(|()| self.save(&name, screen)),
             (HostEffect::EditText(text), _) => kubectl_files::edit_text(&text, lang),
             (HostEffect::EditFile { program, name, text }, true) => {
                 shell_files::edit_file(&program, &name, &text, lang)
