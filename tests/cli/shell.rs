@@ -181,6 +181,26 @@ fn session_is_not_saved_through_a_symbolic_link() {
     assert!(!outside.join("s.ron").exists());
 }
 
+#[cfg(unix)]
+#[test]
+fn signal_saves_a_script_that_waits_for_input_or_runs() {
+    use std::io::BufRead as _;
+    for (signal, rest) in [("TERM", ""), ("INT", "; while :; do sleep 1; date > /dev/null; done")] {
+        let dir = empty_folder("signal");
+        let mut command = crate::program::command();
+        command.args(["shell", "--save", "s.ron", "--limit", "24h"]).current_dir(&dir);
+        let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
+        let mut input = child.stdin.take().unwrap();
+        writeln!(input, "kubectl create configmap kept{rest}").unwrap();
+        let mut output = std::io::BufReader::new(child.stdout.take().unwrap());
+        output.read_line(&mut String::new()).unwrap();
+        let kill = format!("kill -{signal} {}", child.id());
+        assert!(std::process::Command::new("sh").args(["-c", &kill]).status().unwrap().success());
+        assert_eq!(child.wait().unwrap().code(), Some(130), "{signal}");
+        assert!(fs::read_to_string(dir.join("s.ron")).unwrap().contains("kept"), "{signal}");
+    }
+}
+
 /// `scenarios/sessions/shell.ron` is this session up to `rewind`, and `.ci/web-digests` plays it in WebAssembly.
 #[test]
 fn volume_file_survives_a_killed_container_but_not_a_rewind() {

@@ -1,6 +1,9 @@
 //! `prova shell`: the student's shell beside a cluster, in a terminal or for a script.
 
 use std::io::{IsTerminal as _, stdin, stdout};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::mpsc::{RecvTimeoutError, channel};
+use std::time::Duration;
 
 use clap::ArgMatches;
 
@@ -24,6 +27,7 @@ use crate::cli::serving::boot_served_cluster::{
 use crate::cli::serving::real_time_pacing::{PacingClock, Speed, time_after};
 use crate::cli::serving::save_as_scenario::ServedSession;
 use crate::cli::serving::shell_driver::{ShellDriver, exit_with};
+use crate::cli::serving::shutdown_signals::catch_signals;
 use crate::cli::shared_options;
 use crate::cli::tui::shell_terminal::run_in_terminal;
 
@@ -75,6 +79,7 @@ fn run_shell(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExit, Cl
     workstation.earliest_time = Some(booted.min(timeline.run().now()));
     let mut shell =
         ShellDriver { workstation, timeline, session: Some(session), is_input_shared: false };
+    let limit = span("limit").unwrap_or(DEFAULT_TIMEOUT);
     let mut exit = if is_interactive {
         screen.print_info(ShellText::Welcome.text(lang));
         let speed = matches.get_one::<Speed>("speed").copied().unwrap_or(Speed::Times(1));
@@ -83,8 +88,12 @@ fn run_shell(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExit, Cl
             |error| report_failure(screen, &describe_io_error(&error, lang), CliExit::Io),
             exit_with,
         )
+    } else if save.is_some() {
+        let shutdown = catch_signals();
+        shell.run_script(&mut interruptible_reader(&shutdown), limit, &shutdown, screen)
     } else {
-        shell.run_script(&mut read_line, span("limit").unwrap_or(DEFAULT_TIMEOUT), screen)
+        // With nothing to save, a signal may end the process at once.
+        shell.run_script(&mut read_line, limit, &AtomicBool::new(false), screen)
     };
     if let Some(Err(error)) = save.map(|file| shell.save(&file, screen)) {
         exit = report_failure(screen, &error, CliExit::Io);
@@ -92,4 +101,29 @@ fn run_shell(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExit, Cl
     // The process is about to exit, and dropping a large cluster would take seconds.
     std::mem::forget(shell);
     Ok(exit)
+}
+
+/// Returns a function that reads a line, and gives up once `shutdown` is set. It needs a thread, because a
+/// caught signal does not end a read. Nothing is read between its calls, so an editor gets all of its keys.
+fn interruptible_reader(shutdown: &AtomicBool) -> impl FnMut() -> Option<String> {
+    let ((request, requests), (reply, lines)) = (channel::<()>(), channel::<Option<String>>());
+    let reader = std::thread::Builder::new().spawn(move || {
+        for () in requests {
+            let _ = reply.send(read_line());
+        }
+    });
+    let has_thread = reader.is_ok();
+    move || {
+        if !has_thread {
+            return read_line();
+        }
+        request.send(()).ok()?;
+        loop {
+            match lines.recv_timeout(Duration::from_millis(100)) {
+                Ok(line) => return line,
+                Err(RecvTimeoutError::Timeout) if !shutdown.load(Ordering::SeqCst) => {}
+                Err(_) => return None,
+            }
+        }
+    }
 }

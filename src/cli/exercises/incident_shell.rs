@@ -5,7 +5,7 @@
 use std::io::{ErrorKind, IsTerminal as _, stdin};
 use std::path::Path;
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use crate::course::embedded_assets::WorkspaceSources;
 use crate::course::incident_journal::{
@@ -236,7 +236,8 @@ pub(crate) fn run_command(
         }
         read_text_file::read_stdin().ok().map(|input| input.text).filter(|text| !text.is_empty())
     };
-    let exit = cluster.shell.run_script(&mut read_input, COMMAND_TIMEOUT, screen);
+    let exit =
+        cluster.shell.run_script(&mut read_input, COMMAND_TIMEOUT, &AtomicBool::new(false), screen);
     Ok(if cluster.finish_command(screen)? { exit } else { CliExit::Io })
 }
 

@@ -1,6 +1,7 @@
 //! Runs the student's shell against a timeline, outside the dashboard.
 
 use std::io::{IsTerminal as _, Write as _};
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use crate::dashboard::app::HostEffect;
 use crate::dashboard::workstation::{HostFiles, Output, Status, Workstation, screen_text};
@@ -27,6 +28,9 @@ pub(crate) struct ShellDriver {
     /// Whether another thread reads standard input, and would take an editor's keys.
     pub(crate) is_input_shared: bool,
 }
+
+/// The exit code of a shell that a signal has ended.
+const INTERRUPTED: i32 = 130;
 
 pub(crate) fn exit_with(code: i32) -> CliExit {
     if code == 0 { CliExit::Success } else { CliExit::Kubectl(u8::try_from(code).unwrap_or(1)) }
@@ -85,8 +89,17 @@ impl ShellDriver {
         limit: Span,
         screen: &mut CliScreen,
     ) -> Option<Status> {
+        self.run_until_input_or_shutdown(limit, &AtomicBool::new(false), screen)
+    }
+
+    fn run_until_input_or_shutdown(
+        &mut self,
+        limit: Span,
+        shutdown: &AtomicBool,
+        screen: &mut CliScreen,
+    ) -> Option<Status> {
         let mut deadline = time_after(&self.timeline, limit);
-        loop {
+        while !shutdown.load(Ordering::SeqCst) {
             let status = self.poll();
             self.print_output(screen);
             let now = self.timeline.run().now();
@@ -111,17 +124,20 @@ impl ShellDriver {
                 Status::Waiting(until) => self.timeline.seek(until.min(deadline)),
             }
         }
+        Some(Status::Exited(INTERRUPTED))
     }
 
-    /// Feeds lines to the shell, each when it is wanted, and returns the exit code.
+    /// Feeds lines to the shell, each when it is wanted, and returns the exit code. Nothing more runs once
+    /// `shutdown` is set.
     pub(crate) fn run_script(
         &mut self,
         next_line: &mut dyn FnMut() -> Option<String>,
         limit: Span,
+        shutdown: &AtomicBool,
         screen: &mut CliScreen,
     ) -> CliExit {
         loop {
-            match self.run_until_input(limit, screen) {
+            match self.run_until_input_or_shutdown(limit, shutdown, screen) {
                 None => return CliExit::Failed,
                 Some(Status::Exited(code)) => return exit_with(code),
                 Some(_) => match next_line() {
