@@ -40,6 +40,10 @@ crate::texts! {
             tr: "Burada minikube ip ve minikube service AD --url çalışır. Ingress için: prova shell ingress --at 2m; tunnel yerine: --set cloud-provider=true. Küme ve kubectl top zaten hazır.",
             en: "Only minikube ip and minikube service NAME --url work. For an Ingress: prova shell ingress --at 2m; for tunnel: --set cloud-provider=true. The cluster and kubectl top already work.",
         },
+        UseSlashes {
+            tr: "Bu bir Linux kabuğu; yollar / ile yazılır. {path} yerine şunu yazın: {fixed}",
+            en: "This is a Linux shell, where paths use /. Instead of {path}, write: {fixed}",
+        },
         UseKubectl { tr: "Başına kubectl yazın.", en: "Write kubectl before it." },
         NoUrl {
             tr: "İnternet erişimi yok; dosyayı indirip adını -f ile verin.",

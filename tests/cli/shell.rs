@@ -110,6 +110,19 @@ fn every_pattern_sees_the_working_folder_before_it_is_listed() {
 }
 
 #[test]
+fn path_with_backslashes_gets_a_hint_and_an_escape_does_not() {
+    let script = r"kubectl apply -f .\web.yaml
+cat sub\a.txt
+echo a > .\out.txt
+printf 'one\ntwo\n' >&2; echo tls\.crt >&2
+.\steps.sh";
+    let (_, _, stderr) = run("shell", script, &empty_folder("backslashes"));
+    let hints: Vec<&str> =
+        stderr.lines().filter_map(|line| Some(line.split_once("write: ")?.1)).collect();
+    assert_eq!(hints, ["./web.yaml", "sub/a.txt", "./out.txt", "./steps.sh"], "{stderr}");
+}
+
+#[test]
 fn sleep_and_watch_take_virtual_time_up_to_the_limit() {
     let script = "start=$(date +%s); sleep 1m30s; echo $(($(date +%s) - start))
 timeout 5 watch -t echo tick\nkubectl get pods -w\necho unreachable";

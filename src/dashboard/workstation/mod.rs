@@ -13,6 +13,7 @@
 //! | `kubectl` | the built-in kubectl as a process |
 //! | `network` | requests to the cluster and to forwarded ports |
 //! | `refusals` | messages about what is not simulated |
+//! | `windows_paths` | the hint for a path with backslashes |
 //! | `command_line` `line_editor` | the optional `kubectl`, and completion; editing and history |
 
 mod command_line;
@@ -24,6 +25,7 @@ mod network;
 mod programs;
 mod refusals;
 mod settings;
+mod windows_paths;
 
 use std::collections::BTreeMap;
 
@@ -128,6 +130,8 @@ pub struct Workstation {
     sleep_count: u32,
     /// The same for kubectl, and when it last started.
     kubectl_starts: (u32, SimTime),
+    /// The words of the current command that look like paths with backslashes.
+    windows_paths: Vec<String>,
 }
 
 impl Workstation {
@@ -157,6 +161,7 @@ impl Workstation {
             exit_code: None,
             sleep_count: 0,
             kubectl_starts: (0, SimTime::ZERO),
+            windows_paths: Vec::new(),
         };
         workstation.restart_shell();
         workstation
@@ -197,7 +202,9 @@ impl Workstation {
         let is_command = self.status == Status::Ready;
         if is_command {
             self.files.forget_working_folder();
+            self.windows_paths.clear();
         }
+        self.remember_windows_paths(line);
         let line =
             if is_command && self.is_interactive { with_kubectl(line) } else { line.to_owned() };
         self.table.write_stdin(self.shell, format!("{line}\n").as_bytes());
@@ -392,6 +399,10 @@ impl Workstation {
         }
         self.table = table;
         self.files.commit(volume, self.now);
+        if !self.windows_paths.is_empty() {
+            let names = self.unsaved_files().join(" ");
+            self.hint_at_windows_path(&names);
+        }
         self.wake_at = progress.wake_at.map(|at| SimTime::from_nanos(at.saturating_sub(offset)));
         let is_active = !progress.events.is_empty();
         progress.events.into_iter().for_each(|event| self.handle_event(event));
@@ -403,7 +414,11 @@ impl Workstation {
             Event::Output { session, stream, bytes } => match (self.watch_of(session), stream) {
                 (Some(watch), _) => watch.append(&bytes),
                 (None, Stream::Stdout) => self.output.push(Output::Stdout(bytes)),
-                (None, Stream::Stderr) => self.output.push(Output::Stderr(bytes)),
+                (None, Stream::Stderr) => {
+                    let text = screen_text(&bytes);
+                    self.output.push(Output::Stderr(bytes));
+                    self.hint_at_windows_path(&text);
+                }
             },
             Event::Prompt { continuation: true, .. } => "> ".clone_into(&mut self.label),
             Event::Exited { session, code } if session == self.shell => self.exit_code = Some(code),
@@ -420,6 +435,7 @@ impl Workstation {
             }
             Event::NotSimulated { session, what } => {
                 self.note(&refusals::describe(&what, self.lang));
+                self.hint_at_windows_path(&what.to_string());
                 self.watch_of(session).into_iter().for_each(|watch| watch.is_refused = true);
             }
             Event::Prompt { .. }
