@@ -78,6 +78,11 @@ crate::texts! {
         Exists { tr: "diskte bu adla bir dosya var; üzerine yazmak için: save -f", en: "the file exists on the disk; to replace it: save -f" },
         LeavesFolder { tr: "yol klasörün dışına çıkıyor ya da sembolik bağlantı içeriyor", en: "the path leaves the folder or contains a symbolic link" },
         Unreadable { tr: "{file} okunamıyor: {why}", en: "{file} cannot be read: {why}" },
+        FileLimit { tr: "burada bir dosya en çok {size} MiB olabilir", en: "a file here may have at most {size} MiB" },
+        LoadLimit {
+            tr: "bir satır diskten en çok {size} MiB ve {count} dosya adı okuyabilir",
+            en: "one line may read at most {size} MiB and {count} names from the disk",
+        },
         NotWritten { tr: "{file} yalnızca bu oturumda kalıyor: {why}", en: "{file} stays in this session only: {why}" },
         Unsaved {
             tr: "Kaydedilmemiş dosyalar: {files}\nSaklamak için: save DOSYA · yine de çıkmak için: exit",

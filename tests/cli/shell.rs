@@ -123,6 +123,19 @@ printf 'one\ntwo\n' >&2; echo tls\.crt >&2
 }
 
 #[test]
+fn copy_over_a_limit_names_the_limit() {
+    let dir = empty_folder("large");
+    fs::create_dir(dir.join("all")).unwrap();
+    for (name, mebibytes) in [("big", 17), ("all/a", 3), ("all/b", 3), ("all/c", 3)] {
+        fs::File::create(dir.join(name)).unwrap().set_len(mebibytes << 20).unwrap();
+    }
+    let script = "k run p --image=busybox -- sleep 999 > /dev/null; sleep 30
+k cp big p:/tmp || echo file\nk cp all p:/tmp || echo folder";
+    let stderr = assert_prints("shell", script, &dir, "file\nfolder\n");
+    assert!(stderr.contains("at most 4 MiB") && stderr.contains("at most 8 MiB"), "{stderr}");
+}
+
+#[test]
 fn sleep_and_watch_take_virtual_time_up_to_the_limit() {
     let script = "start=$(date +%s); sleep 1m30s; echo $(($(date +%s) - start))
 timeout 5 watch -t echo tick\nkubectl get pods -w\necho unreachable";

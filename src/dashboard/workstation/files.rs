@@ -15,6 +15,8 @@ use crate::course::incident_journal;
 use crate::dashboard::app::HostEffect;
 use crate::kernel::SimTime;
 use crate::scenario::text_encoding::decode;
+use crate::texts::shell::ShellText;
+use crate::texts::{Key as _, Lang};
 
 use super::{HostFiles, Workstation};
 
@@ -276,14 +278,22 @@ impl SessionFiles {
 
     /// Stores the answer to [`Self::next_load`]. What cannot be loaded loses its permission to read. Returns
     /// the first error of a command line.
-    pub(super) fn load(&mut self, path: &str, mut answer: HostFiles) -> Option<String> {
+    pub(super) fn load(&mut self, path: &str, mut answer: HostFiles, lang: Lang) -> Option<String> {
         if self.base.size_bytes() > MAX_VOLUME_BYTES / 2
             || self.base.descendants("").len() > MAX_VOLUME_FILES
         {
-            answer = Err(format!("> {} MiB / {MAX_VOLUME_FILES} files", MAX_VOLUME_BYTES >> 21));
+            let limits = [("size", MAX_VOLUME_BYTES >> 21), ("count", MAX_VOLUME_FILES)];
+            let limits = limits.map(|(name, value)| (name, value.to_string()));
+            answer = Err(ShellText::LoadLimit.fill(lang, &limits));
         }
-        if answer.iter().flatten().any(|(_, bytes)| bytes.len() > MAX_FILE_BYTES) {
-            answer = Err(format!("> {} MiB", MAX_FILE_BYTES >> 20));
+        let is_too_large = match &answer {
+            Ok(files) => files.iter().any(|(_, bytes)| bytes.len() > MAX_FILE_BYTES),
+            // The host does not read a file beyond its own, higher limit.
+            Err(error) => error.ends_with("file too large"),
+        };
+        if is_too_large {
+            let size = (MAX_FILE_BYTES >> 20).to_string();
+            answer = Err(ShellText::FileLimit.fill(lang, &[("size", size)]));
         }
         let error = answer.as_ref().err().cloned();
         let mut entries = answer.unwrap_or_default();

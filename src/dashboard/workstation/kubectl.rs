@@ -42,7 +42,7 @@ fn path_error(name: &str, error: FileError) -> String {
     if error == FileError::NotFound {
         format!("the path {name:?} does not exist")
     } else {
-        format!("the path {name:?} cannot be accessed: {error}")
+        format!("the path {name:?} cannot be accessed: {error}{}", error.limit_note())
     }
 }
 

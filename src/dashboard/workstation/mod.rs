@@ -289,7 +289,7 @@ impl Workstation {
                 return;
             }
             Some(Recipient::Load(path)) => {
-                let error = self.files.load(&path, answer);
+                let error = self.files.load(&path, answer, self.lang);
                 (ShellText::Unreadable, path, error)
             }
             Some(Recipient::WriteBack(path)) => {

@@ -4,6 +4,7 @@
 
 use prova_shell::commands::{pack_archive, unpack_archive};
 use prova_shell::files::Inode;
+use prova_shell::limits::MAX_BUFFER_BYTES;
 use serde_json::Value;
 
 use crate::context::{Context, unexpected_reply_error};
@@ -76,8 +77,16 @@ impl RemotePath<'_> {
         let member = |path: &str| components(&format!("{name}/{path}")).join("/");
         let members: Vec<_> =
             files.iter().map(|(path, bytes)| (member(path), Inode::file(bytes))).collect();
+        let archive = pack_archive(&members);
+        // The pod would refuse it too, but the request would stay in the session.
+        if archive.len() > MAX_BUFFER_BYTES {
+            let limit = MAX_BUFFER_BYTES >> 20;
+            return fail(format!(
+                "{source} is too large: Prova copies at most {limit} MiB at once"
+            ));
+        }
         let command = ["tar", "-xmf", "-", "-C", non_empty_or(directory, "/")];
-        check_exit_code(self.exec(cx, &command, &pack_archive(&members))?.0)
+        check_exit_code(self.exec(cx, &command, &archive)?.0)
     }
 
     fn download(&self, cx: &mut Context<'_>, destination: &str) -> Result {

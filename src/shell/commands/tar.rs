@@ -109,8 +109,13 @@ fn read_member(cx: &mut Context, options: &Options, name: &str, inode: &Inode) -
     if options.has("x") && options.has("O") {
         cx.print(inode.bytes());
     } else if options.has("x") {
-        extract(cx, options, name, inode)
-            .map_err(|error| open_error(cx, &locate(options, name), error))?;
+        extract(cx, options, name, inode).map_err(|error| {
+            let mut stop = open_error(cx, &locate(options, name), error);
+            if let Stop::Failed(_, message) = &mut stop {
+                message.push_str(&error.limit_note());
+            }
+            stop
+        })?;
     }
     Ok(())
 }

@@ -9,6 +9,7 @@ use std::collections::BTreeSet;
 use std::fmt;
 use std::sync::Arc;
 
+use crate::limits::{MAX_FILE_BYTES, MAX_VOLUME_BYTES, MAX_VOLUME_FILES};
 use crate::unknown::{OUTPUT, has_marker};
 
 pub use permissions::{Access, User};
@@ -43,6 +44,20 @@ pub enum FileError {
     NoSpace,
     /// The result depends on the image's files. Callers report it as not simulated.
     Unknown,
+}
+
+impl FileError {
+    /// The text to append to the error's message: the simulator's limit, if that is the cause.
+    pub fn limit_note(self) -> String {
+        if self == Self::TooLarge {
+            format!(" (at most {} MiB in a file)", MAX_FILE_BYTES >> 20)
+        } else if self == Self::NoSpace {
+            let mebibytes = MAX_VOLUME_BYTES >> 20;
+            format!(" (at most {mebibytes} MiB and {MAX_VOLUME_FILES} files in a volume)")
+        } else {
+            String::new()
+        }
+    }
 }
 
 impl fmt::Display for FileError {

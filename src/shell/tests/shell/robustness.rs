@@ -14,6 +14,7 @@ fn runaway_scripts_end_with_a_message() {
         ("f() { echo $(f); }; f", "at most 128 processes"),
         ("cat /dev/zero", "more than 8 MiB of output"),
         ("cat /dev/zero >f", "File too large"),
+        ("cat /dev/zero | tar xf -", "at most 8 MiB"),
         ("x=$(cat /dev/zero)", "at most 1 MiB"),
         ("read x </dev/zero", "at most 1 MiB"),
         ("sh </dev/zero", "at most 1 MiB"),
