@@ -48,6 +48,7 @@ const LAYERS: &[(&str, u32)] = &[
 
 /// Allowed imports within one layer: (importer, imported module).
 const SAME_LAYER_IMPORTS: &[(&str, &str)] = &[
+    ("shell", "kernel"),
     ("programs", "api"),
     ("wire", "api"),
     ("wire", "programs"),

@@ -21,7 +21,10 @@
 //! | `network` | requests and replies |
 //!
 //! Layer: 0
-//! Imports: nothing
+//! Imports: kernel
+
+// Modules have the same `crate::` path in every package.
+use prova_kernel as kernel;
 
 pub mod arithmetic;
 mod command;

@@ -1,6 +1,7 @@
 //! `date`: prints the virtual time in UTC.
 
 use super::support::*;
+use crate::kernel::calendar::{date_from_days, days_since_epoch};
 
 const DAY_SECONDS: i64 = 86_400;
 /// The end of the year 9999.
@@ -57,23 +58,15 @@ fn parse_time(text: &str) -> Option<i64> {
         text.split(['-', ' ', ':']).map(|field| field.parse::<u16>().map_or(0, i64::from));
     let [year, month, day, hour, minute, second] = [(); 6].map(|()| fields.next().unwrap_or(0));
     let seconds =
-        (days_before(year, month) + day - 1) * DAY_SECONDS + hour * 3600 + minute * 60 + second;
+        days_since_epoch(year, month, day) * DAY_SECONDS + hour * 3600 + minute * 60 + second;
     format_time("%F %T", seconds, 0)?.starts_with(&text).then_some(seconds)
-}
-
-/// The days from 1970 to the start of a month. Years count from March, so that a leap day comes last.
-fn days_before(year: i64, month: i64) -> i64 {
-    let year = year - i64::from(month <= 2);
-    year * 365 + year / 4 - year / 100 + year / 400 + (153 * ((month + 9) % 12) + 2) / 5 - 719_468
 }
 
 /// `strftime` in the C locale, or `None` for an unknown conversion.
 pub(super) fn format_time(format: &str, seconds: i64, nanos: u32) -> Option<String> {
     let seconds = seconds.clamp(0, MAX_SECONDS);
     let (days, hour) = (seconds / DAY_SECONDS, seconds / 3600 % 24);
-    let year = (1970..=1970 + days / 365).rfind(|year| days_before(*year, 1) <= days)?;
-    let month = (1..=12).rfind(|month| days_before(year, *month) <= days)?;
-    let (day, weekday) = (days - days_before(year, month) + 1, (days + 4) % 7);
+    let ((year, month, day), weekday) = (date_from_days(days), (days + 4) % 7);
     let name = |names: &'static str, index: i64| names.split(' ').nth(index.try_into().ok()?);
     let (mut result, mut rest) = (String::new(), format);
     while let Some((literal, after)) = rest.split_once('%') {
@@ -93,7 +86,7 @@ pub(super) fn format_time(format: &str, seconds: i64, nanos: u32) -> Option<Stri
             "m" => number(month, 2),
             "e" if flag.is_empty() => format!("{day:2}"),
             "d" | "e" => number(day, 2),
-            "j" => number(days - days_before(year, 1) + 1, 3),
+            "j" => number(days - days_since_epoch(year, 1, 1) + 1, 3),
             "H" => number(hour, 2),
             "I" => number((hour + 11) % 12 + 1, 2),
             "M" => number(seconds / 60 % 60, 2),
