@@ -160,10 +160,20 @@ fn preview_spec(chapter: &ChapterSpec, figure: &LiveFigureSpec) -> Option<Figure
     let chosen =
         chapter.figures.iter().find(|other| other.run == stage.run).or(chapter.figures.first())?;
     // The labels of the other pictures state what the chapter is about to teach.
-    let is_neutral = figure.run == stage.run && ["map", "raft", "chart"].contains(&figure.kind.as_str());
-    let map = FigureSpec { scenario: stage.run.clone(), kind: "map".to_owned(), pace: 1, ..FigureSpec::default() };
+    let is_neutral =
+        figure.run == stage.run && ["map", "raft", "chart"].contains(&figure.kind.as_str());
+    let map = FigureSpec {
+        scenario: stage.run.clone(),
+        kind: "map".to_owned(),
+        pace: 1,
+        ..FigureSpec::default()
+    };
     let (from, until) = (stage.from.0.as_millis(), stage.until.0.as_millis());
-    (chosen.id == figure.id).then(|| FigureSpec { from, until, ..if is_neutral { figure.spec() } else { map } })
+    (chosen.id == figure.id).then(|| FigureSpec {
+        from,
+        until,
+        ..if is_neutral { figure.spec() } else { map }
+    })
 }
 
 impl BookSources {

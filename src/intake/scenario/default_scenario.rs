@@ -216,7 +216,7 @@ fn default_expectation(
     let predicate = if let Object::Service(service) = object {
         // `kubectl create service externalname` writes a selector, which such a Service ignores.
         let selects = !service.spec.selector.is_empty()
-            && service.spec.kind != crate::api::ServiceType::ExternalName;
+            && service.spec.kind != crate::api::service::ServiceType::ExternalName;
         let service = Spanned::bare(format!("{namespace}/{name}"));
         let bounds = (Some(1), None, None);
         let (at_least, at_most, exactly) = bounds;

@@ -415,7 +415,7 @@ fn check_autoscaler(
 fn has_no_endpoints<'m>(service: &'m Service, index: &FinalStateIndex<'m>) -> bool {
     let model = index.model;
     let selects = !service.spec.selector.is_empty()
-        && service.spec.kind != crate::api::ServiceType::ExternalName;
+        && service.spec.kind != crate::api::service::ServiceType::ExternalName;
     if !selects || model.ready_endpoints(&service.metadata.key()) > 0 {
         return false;
     }

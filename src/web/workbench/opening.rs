@@ -44,7 +44,8 @@ impl Workbench {
         let at = self.resolve(requested.at.as_ref())?;
         let until = self.resolve(requested.until.as_ref())?.or(at);
         let lead_in = until.map_or(0, |until| millis_of(until).saturating_sub(LEAD_IN_MILLIS));
-        let until = millis_of(until.unwrap_or(end)).saturating_add(requested.after).min(millis_of(end));
+        let until =
+            millis_of(until.unwrap_or(end)).saturating_add(requested.after).min(millis_of(end));
         let from = self.resolve(requested.from.as_ref())?.map_or(lead_in, millis_of).min(until);
         self.open.source = Source::Scene(Box::new(requested.clone()));
         let Scene {

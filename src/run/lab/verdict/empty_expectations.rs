@@ -50,11 +50,16 @@ pub(super) fn find(run: &Run, outcomes: &[ExpectationOutcome]) -> Vec<Untested> 
 }
 
 /// An expectation that needs an Event which no component writes could not have held.
-fn check_awaited_events(expectation: &Expectation, history: &ObjectHistory<'_>) -> Option<Untested> {
+fn check_awaited_events(
+    expectation: &Expectation,
+    history: &ObjectHistory<'_>,
+) -> Option<Untested> {
     let leaves = match expectation {
         Expectation::Always(spec) => signed_leaves(&spec.that, true),
         Expectation::Never(spec) => signed_leaves(&spec.that, false),
-        Expectation::Eventually(spec) | Expectation::Settles(spec) => signed_leaves(&spec.that, true),
+        Expectation::Eventually(spec) | Expectation::Settles(spec) => {
+            signed_leaves(&spec.that, true)
+        }
         Expectation::Before(spec) => {
             [signed_leaves(&spec.first, true), signed_leaves(&spec.then, true)].concat()
         }
@@ -62,7 +67,9 @@ fn check_awaited_events(expectation: &Expectation, history: &ObjectHistory<'_>) 
             let Events::Event(filter) = &spec.of;
             return check_reason(filter, history);
         }
-        Expectation::Guarantee(_) | Expectation::Requests(_) | Expectation::Upkeep(_) => return None,
+        Expectation::Guarantee(_) | Expectation::Requests(_) | Expectation::Upkeep(_) => {
+            return None;
+        }
     };
     leaves.into_iter().find_map(|leaf| {
         let (Predicate::Event(filter), true) = leaf else { return None };

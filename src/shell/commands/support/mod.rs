@@ -39,7 +39,10 @@ pub(super) fn print_line(cx: &mut Context, line: impl AsRef<[u8]>) {
 /// Fails if a command may not hold this much in memory.
 pub(super) fn check_memory(size_bytes: usize) -> Result<(), Stop> {
     if size_bytes > MAX_BUFFER_BYTES {
-        return Err(failure(format!("out of memory (at most {} MiB at once)", MAX_BUFFER_BYTES >> 20)));
+        return Err(failure(format!(
+            "out of memory (at most {} MiB at once)",
+            MAX_BUFFER_BYTES >> 20
+        )));
     }
     Ok(())
 }
