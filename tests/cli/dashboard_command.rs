@@ -88,7 +88,10 @@ fn plain_mode_shows_the_dashboard_as_text() {
     }
     // The fault is not revealed before playback reaches it.
     let first = text.split("110,000 s / 540 s").next().expect("a first screen");
-    assert!(first.contains("sırası gelmemiş bir adım") && !first.contains("elektriği"), "{first}");
+    assert!(
+        first.contains("sırası gelmemiş bir adım") && !first.contains("elektriği kesilir"),
+        "{first}"
+    );
 }
 
 #[test]

@@ -31,7 +31,12 @@ spec: {type: LoadBalancer, selector: {app: web}, ports: [{port: 80}]}
 ";
 
 /// The correct text, the mistake, and what the error must contain.
-const MISTAKES: [(&str, &str, &str); 22] = [
+const MISTAKES: [(&str, &str, &str); 27] = [
+    ("matchLabels", "matchlabels", "did you mean: `matchLabels`"),
+    ("{labels:", "{label:", "did you mean: `labels`"),
+    ("template:", "templte:", "did you mean: `template`"),
+    ("{port: 80}", "{prt: 80}", "did you mean: `port`"),
+    ("0.9", "99,9", "needs a point"),
     ("\"t\",", "\"t,", "a quote is not closed"),
     ("count: 3", "count: 3, memory: \"8GB\"", "did you mean: `\"8Gi\"`"),
     ("count: 3", "cont: 3", "did you mean: `count`"),

@@ -138,6 +138,9 @@ impl Exercises {
         if record.state != ExerciseState::Done {
             record.state = ExerciseState::Skipped;
         }
+        // The browser's workbench shows only the prompt.
+        let title = ExercisePanelText::SolutionTitle.text(ui.display.lang);
+        kubectl.print_section(title, &session.exercise.solution_text());
         kubectl.close();
         ui.set_playing(false);
         self.show_solution(ui);

@@ -198,7 +198,8 @@ impl Exercises {
                 self.print_task(ui, kubectl);
             }
             let words = [IncidentText::AtPrompt, IncidentText::SkipWord];
-            kubectl.print(Role::Faint, &words.map(|text| text.text(ui.display.lang)).join(" · "));
+            let words = words.map(|text| text.text(ui.display.lang));
+            kubectl.print(Role::Faint, &words[..if self.is_in_exam() { 1 } else { 2 }].join(" · "));
             self.resume_incident(ui);
         }
         if verdict.passed() {

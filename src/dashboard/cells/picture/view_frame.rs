@@ -137,9 +137,13 @@ fn truncate_at_clause(text: &str, available_width: usize) -> String {
     let mut fits = ends
         .map(|(offset, _)| &text[..offset])
         .filter(|text| display_width(text) < available_width);
-    // A whole sentence is better than a label that has lost its value.
-    let sentence = fits.clone().rfind(|start| text[start.len()..].starts_with('.'));
-    let clause = sentence.or_else(|| fits.next_back());
+    // A label such as "Lost requests" says nothing without its value.
+    let is_label = |start: &&str| {
+        let last_sentence = start.rsplit_once(". ").map(|(_, sentence)| sentence);
+        text[start.len()..].starts_with(':')
+            && last_sentence.is_some_and(|words| words.split(' ').count() < 3)
+    };
+    let clause = fits.rfind(|start| !is_label(start));
     clause.map_or_else(|| truncate(text, available_width), |text| format!("{text}."))
 }
 

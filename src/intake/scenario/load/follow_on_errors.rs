@@ -7,7 +7,7 @@ use super::common_mistake_hints::text_argument;
 use crate::scenario::diagnostic::{Diagnostic, Severity};
 use crate::scenario::source::SourceFiles;
 use crate::texts::Lang;
-use crate::texts::diagnostics::{ron_syntax, schema_mismatch, unknown_names};
+use crate::texts::diagnostics::{api_validation, ron_syntax, schema_mismatch, unknown_names};
 
 /// Only this many errors are compared with each other, because that takes quadratic time.
 const MAX_CAUSES: usize = 50;
@@ -54,23 +54,23 @@ fn follows_from(error: &Diagnostic, cause: &Diagnostic, files: &SourceFiles) -> 
     let encloses_cause =
         file.is_some() && span.start <= cause.place.span.start && cause.place.span.end <= span.end;
     let touches_cause = file.is_some() && span.end == cause.place.span.start;
-    let is_missing_field = error.code == &schema_mismatch::MISSING_FIELD;
-    // An unclosed quote garbles its line and swallows the brackets after it.
     if let Some(file) =
         file.filter(|_| cause.code == &ron_syntax::RON_STRING && error.code != cause.code)
     {
-        let before = file.slice(file.whole()).get(..cause.place.span.start).unwrap_or_default();
-        return error.code == &ron_syntax::RON_UNCLOSED || Some(span.start) > before.rfind('\n');
+        return is_garbled_by_quote(error, file.slice(file.whole()), cause.place.span.start);
     }
     match stage(error) {
         Stage::File | Stage::Syntax => false,
-        Stage::Schema if stage(cause) == Stage::Syntax => touches_cause,
+        Stage::Schema if stage(cause) == Stage::Syntax => {
+            touches_cause
+                || file.is_some_and(|file| {
+                    is_part_of_decimal_comma(error, cause, file.slice(file.whole()))
+                })
+        }
         Stage::Schema | Stage::Validation => {
-            let is_about_absence = is_missing_field || stage(error) == Stage::Validation;
-            file.is_some() && is_about_absence && names_misspelled_field(error, cause)
-                || file.is_some()
-                    && is_missing_field
-                    && misses_default_of_invalid_port(error, cause)
+            file.is_some()
+                && (misses_misspelled_field(error, cause)
+                    || misses_default_of_invalid_port(error, cause))
         }
         Stage::Meaning => {
             encloses_cause && span.start < span.end || names_lost_definition(error, cause, files)
@@ -78,21 +78,51 @@ fn follows_from(error: &Diagnostic, cause: &Diagnostic, files: &SourceFiles) -> 
     }
 }
 
+/// An unclosed quote garbles its line. If it swallows a bracket there, it garbles the rest of the file.
+fn is_garbled_by_quote(error: &Diagnostic, text: &str, quote: usize) -> bool {
+    let Some((before, after)) = text.split_at_checked(quote) else { return false };
+    let rest_of_line = after.lines().next().unwrap_or_default();
+    let end = if rest_of_line.contains([')', ']', '}']) {
+        text.len()
+    } else {
+        quote + rest_of_line.len()
+    };
+    let start = before.rfind('\n').map_or(0, |index| index + 1);
+    error.code == &ron_syntax::RON_UNCLOSED || (start..=end).contains(&error.place.span.start)
+}
+
+/// Whether `error` is about the `99` of `99,9`.
+fn is_part_of_decimal_comma(error: &Diagnostic, cause: &Diagnostic, text: &str) -> bool {
+    let between = text.get(error.place.span.end..cause.place.span.start);
+    cause.code == &ron_syntax::RON_MIXED && between == Some(",")
+}
+
+/// The field that `cause` has misspelled.
+fn misspelled_field(cause: &Diagnostic) -> Option<&str> {
+    let intended =
+        cause.suggestions.first().filter(|_| cause.code == &schema_mismatch::UNKNOWN_FIELD);
+    intended.map(String::as_str)
+}
+
 /// Whether `error` misses a `targetPort` only because its default, the Service's port, is invalid.
 fn misses_default_of_invalid_port(error: &Diagnostic, cause: &Diagnostic) -> bool {
-    text_argument(error, "field") == "targetPort"
-        && text_argument(cause, "path") == format!("{}.port", text_argument(error, "owner"))
+    let port = format!("{}.port", text_argument(error, "owner"));
+    error.code == &schema_mismatch::MISSING_FIELD
+        && text_argument(error, "field") == "targetPort"
+        && (text_argument(cause, "path") == port || misspelled_field(cause) == Some("port"))
 }
 
 /// Whether `error` misses the field that `cause` has misspelled.
-fn names_misspelled_field(error: &Diagnostic, cause: &Diagnostic) -> bool {
-    let intended =
-        cause.suggestions.first().filter(|_| cause.code == &schema_mismatch::UNKNOWN_FIELD);
+fn misses_misspelled_field(error: &Diagnostic, cause: &Diagnostic) -> bool {
+    let Some(field) = misspelled_field(cause) else { return false };
+    if [&api_validation::SELECTOR_MISMATCH, &api_validation::EMPTY_SELECTOR].contains(&error.code) {
+        return ["selector", "matchLabels", "template", "metadata", "labels"].contains(&field);
+    }
+    // Many rules have no argument for the field that they miss, so their English text is searched.
     let message = error.message(Lang::En);
-    let is_absence = error.code == &schema_mismatch::MISSING_FIELD || message.contains(" no ");
-    intended.is_some_and(|field| {
-        is_absence && message.split(|ch: char| !ch.is_alphanumeric()).any(|word| word == field)
-    })
+    let is_absence = error.code == &schema_mismatch::MISSING_FIELD
+        || stage(error) == Stage::Validation && message.contains(" no ");
+    is_absence && message.split(|ch: char| !ch.is_alphanumeric()).any(|word| word == field)
 }
 
 /// Whether `error` misses a name that the part with `cause` may have defined.

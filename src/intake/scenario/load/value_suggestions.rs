@@ -19,7 +19,13 @@ pub(super) fn add_suggestion(error: Diagnostic, files: &SourceFiles) -> Diagnost
             &ron_syntax::RON_DECIMAL_COMMA,
             SourceLocation { span, ..error.place },
         );
-        return error.arg("found", number).suggest([number.replace(',', ".")]);
+        // Before three digits, the comma may separate thousands.
+        let whole =
+            number.split_once(',').filter(|(whole, digits)| digits.len() == 3 && *whole != "0");
+        let whole = whole.map(|(whole, digits)| format!("{whole}{digits}"));
+        return error
+            .arg("found", number)
+            .suggest(whole.into_iter().chain([number.replace(',', ".")]));
     }
     // The span of a value with fields or arguments covers only its beginning.
     let rest = file.slice(file.whole()).get(error.place.span.end..).unwrap_or_default();
@@ -45,7 +51,7 @@ fn find_decimal_comma(error: &Diagnostic, text: &str) -> Option<Span> {
 
 fn intended_value(error: &Diagnostic, source: &str) -> Option<String> {
     let value = source.trim_matches('"');
-    let is_number = value.parse::<f64>().is_ok_and(f64::is_finite);
+    let is_number = value.parse::<f64>().is_ok_and(|number| number.is_finite() && number >= 0.0);
     let is_word =
         !value.is_empty() && value.chars().all(|ch| ch.is_alphanumeric() || "-_.".contains(ch));
     let expects = |name: ValueTypeName| {
@@ -67,11 +73,9 @@ fn intended_value(error: &Diagnostic, source: &str) -> Option<String> {
             Some(format!("\"{value}i\""))
         }
         code if code == &ron_syntax::BAD_RATIO => {
-            let percent = value
-                .trim_matches('%')
-                .parse::<f64>()
-                .ok()
-                .filter(|percent| (0.0..=100.0).contains(percent))?;
+            let percent = value.trim_matches('%').parse::<f64>().ok().filter(|percent| {
+                *percent <= 100.0 && *percent >= if value.contains('%') { 0.0 } else { 2.0 }
+            })?;
             Some(
                 format!("{:.6}", percent / 100.0)
                     .trim_end_matches('0')

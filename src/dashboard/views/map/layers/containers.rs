@@ -41,6 +41,7 @@ fn pod_diagram(cluster: &ClusterPicture, pod: &Pod, lang: Lang) -> ConnectionCha
             // The last report is out of date.
             (card.state, card.lines[1]) =
                 (ElementState::Lost, W::ContainerLost.text(lang).to_owned());
+            card.lines.iter_mut().for_each(|line| *line = line.replace(" ✔", "").replace(" ✖", ""));
         }
         card
     });
