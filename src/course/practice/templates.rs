@@ -260,7 +260,9 @@ impl Templates {
 
 /// The edition that has all templates, including those of the custom course.
 pub fn current_edition() -> u16 {
-    edition_of_level(*super::LEVELS.end())
+    // Every selection of an incident asks for it.
+    static EDITION: OnceLock<u16> = OnceLock::new();
+    *EDITION.get_or_init(|| edition_of_level(*super::LEVELS.end()))
 }
 
 /// The earliest edition that has all templates which a level can draw, so that its codes change only if they must.

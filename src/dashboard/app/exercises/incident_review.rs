@@ -93,13 +93,16 @@ impl Exercises {
         let chart = review.chart(lang, ascii);
         // The panel is narrow, so each title stands above its bars.
         let rows = chart.iter().skip(1).filter_map(|row| row.split_once(' '));
-        let rows =
-            rows.flat_map(|(bars, title)| [Text::new(Role::Faint, title), Text::plain(bars)]);
+        let rows = rows.flat_map(|(bars, title)| {
+            [Text::new(Role::Faint, title), Text::new(Role::Warning, bars)]
+        });
+        let rows = chart.first().map(Text::plain).into_iter().chain(rows);
+        let rows = rows.map(|text| ChainLink { target: None, depth: 0, at: String::new(), text });
         let hints = [review.method(lang), ReviewText::RetryInPanel.text(lang).to_owned()];
         // The commands come last, next to the link at which the cursor rests.
         vec![
             Block::Heading(Text::new(Role::Title, ReviewText::Title.text(lang))),
-            Block::Prose(chart.first().map(Text::plain).into_iter().chain(rows).collect()),
+            Block::Chain(rows.collect()),
             Block::Prose(vec![Text::new(Role::Faint, hints.join(" "))]),
             Block::Chain(links.collect()),
         ]

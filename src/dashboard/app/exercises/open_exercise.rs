@@ -229,7 +229,9 @@ impl Exercises {
         };
         let skipped: Vec<&str> =
             embedded_assets::exercise_ids().into_iter().filter(before).collect();
-        let next = next_exercise(id, &self.progress);
+        // Drawing the next incident is too slow for every key, and only a passed exercise links to it.
+        let has_passed = matches!(&exercise_session.status, GradingStatus::Judged(attempt) if attempt.verdict.passed());
+        let next = has_passed.then(|| next_exercise(id, &self.progress)).flatten();
         let task = TaskPanel {
             skipped: &skipped,
             exercise: &exercise_session.exercise,

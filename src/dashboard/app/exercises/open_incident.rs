@@ -206,7 +206,7 @@ impl Exercises {
             kubectl.close();
             ui.set_playing(false);
         } else if let Some(notice) = retry_notice {
-            kubectl.print_course_text(Role::Accent, &notice);
+            kubectl.print_course_text(Role::Plain, &notice);
         } else if is_requested && !self.is_in_exam() {
             print_failed_check(ui, kubectl, &verdict);
         }
