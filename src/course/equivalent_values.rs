@@ -59,6 +59,18 @@ pub(super) fn is_same_value(path: &PathSegments, left: &Value, right: &Value) ->
             let names = left.as_str().zip(right.as_str());
             names.is_some_and(|(left, right)| familiar_name(left) == familiar_name(right))
         }
+        [.., last] if last == "schedule" => {
+            let fields = |value: &Value| {
+                let fields = value.as_str()?.split_whitespace();
+                Some(
+                    fields
+                        .map(|field| if field == "*/1" { "*" } else { field })
+                        .collect::<Vec<_>>()
+                        .join(" "),
+                )
+            };
+            fields(left).is_some_and(|left| Some(left) == fields(right))
+        }
         [.., list, _] if ["requests", "limits", "hard", "capacity"].contains(&list.as_str()) => {
             let amounts = parse_quantity(left).zip(parse_quantity(right));
             amounts.is_some_and(|(left, right)| {

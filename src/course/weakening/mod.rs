@@ -173,6 +173,7 @@ impl Comparison<'_> {
             && neighbors().any(|old| old.kind == Kind::NetworkPolicy);
         let weakening = match () {
             () if is_allowed
+                || is_provisioned(new)
                 || new.kind == Kind::Pod
                     && new.source.to_json()["status"]["phase"] != "Running" =>
             {
@@ -187,6 +188,7 @@ impl Comparison<'_> {
                 Weakening::Secret
             }
             () if opens_traffic => Weakening::Policy,
+            () if self.repeats_budget(new) => Weakening::SecondBudget,
             () if neighbors().any(|service| selects_pods_of(service, new)) => Weakening::Program,
             () => return None,
         };
@@ -195,6 +197,18 @@ impl Comparison<'_> {
             Some((path, value)) => (weakening, format!("{added}, {}: {value}", format_path(path))),
             None => (weakening, added),
         })
+    }
+
+    /// The eviction API refuses a pod that two PodDisruptionBudgets select.
+    fn repeats_budget(&self, new: &ObjectFields) -> bool {
+        let selector = |budget: &ObjectFields| budget.source.to_json()["spec"]["selector"].take();
+        let is_rival = |other: &&ObjectFields| {
+            other.kind == new.kind
+                && other.key.namespace == new.key.namespace
+                && other.key != new.key
+        };
+        new.kind == Kind::PodDisruptionBudget
+            && self.after.iter().filter(is_rival).any(|other| selector(other) == selector(new))
     }
 
     /// Whether a new Ingress leads to a Service that none led to. If an earlier one names a missing Service,
@@ -229,6 +243,13 @@ impl Comparison<'_> {
             object.values.get(&target).is_some_and(|name| name == workload.key.name.as_str())
         })
     }
+}
+
+/// A volume that a StorageClass made for a claim is not the learner's, even if it is a `hostPath`.
+fn is_provisioned(object: &ObjectFields) -> bool {
+    object.kind == Kind::PersistentVolume
+        && object.source.to_json()["metadata"]["annotations"]["pv.kubernetes.io/provisioned-by"]
+            .is_string()
 }
 
 fn ingress_backends(object: &ObjectFields) -> impl Iterator<Item = &Value> {

@@ -17,6 +17,7 @@ crate::texts! {
         Policy { tr: "bir politika kaldırılmış ya da gevşetilmiş; önlediği durum artık yaşanabilir", en: "a policy is gone or looser, so what it prevented can now happen" },
         Right { tr: "bir kimlik ya da yetki değişmiş; programların yapabildikleri artık aynı değil", en: "an identity or a permission has changed, and with it what programs may do" },
         Budget { tr: "bir kesinti sınırı gevşetilmiş; aynı anda daha çok pod hizmet dışı kalabilir", en: "a disruption limit is looser, so more pods may be down at once" },
+        SecondBudget { tr: "aynı podları iki kesinti bütçesi seçiyor; bu podlar tahliye edilemez", en: "two disruption budgets select the same pods, so these cannot be evicted" },
         Security { tr: "bir güvenlik ayarı gevşetilmiş; bir saldırgan daha fazlasına erişebilir", en: "a security setting is looser, so an attacker could reach more" },
         Secret { tr: "gizli bir değer Secret dışında, açık metin olarak duruyor", en: "a secret value stands outside a Secret, as plain text" },
         Program { tr: "uygulamanın bir parçası kaldırılmış ya da yerine başka bir program konmuş", en: "a part of the application is gone, or another program stands in for it" },
@@ -45,7 +46,7 @@ pub(super) enum Direction {
 
 /// The kinds (all, if none is named), parts of paths without their indexes, and what protects them. The first
 /// row that fits counts.
-const SAFEGUARDS: [(&str, &str, Direction, Weakening); 46] = [
+const SAFEGUARDS: [(&str, &str, Direction, Weakening); 47] = [
     ("Namespace Node", ".metadata.labels.", Kept, Policy),
     ("", ".metadata. Probe.successThreshold.", Free, Policy),
     ("NetworkPolicy", ".spec.", Fixed, Policy),
@@ -121,6 +122,7 @@ const SAFEGUARDS: [(&str, &str, Direction, Weakening); 46] = [
     ("", ".nodeSelector. .affinity. .topologySpreadConstraints. .priorityClassName.", Kept, Policy),
     ("", ".spec.replicas. .spec.parallelism.", AtLeast, Replicas),
     ("", ".maxUnavailable. .rollingUpdate.partition.", AtMost, Budget),
+    ("", ".terminationGracePeriodSeconds.", NotTo("0"), Budget),
     ("", "trategy.type.", Kept, Budget),
 ];
 
