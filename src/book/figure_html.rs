@@ -29,7 +29,7 @@ pub(super) fn render_body(
     let (previews, stills): (Vec<&FigureStill>, Vec<&FigureStill>) =
         stills[usize::from(lang == Lang::En)].iter().partition(|still| still.is_preview);
     let at = figure.still.0.as_millis();
-    let state = json!({ "spec": figure.spec(), "at": at, "actions": figure.actions() });
+    let state = json!({ "spec": figure.spec(), "at": at, "actions": figure.actions(), "preview": figure.preview });
     let mut out = String::new();
     if stills.len() > 1 {
         let pause = W::Pause.text(lang);

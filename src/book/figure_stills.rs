@@ -32,6 +32,9 @@ pub struct LiveFigureSpec {
     pub until: Duration,
     /// The time of the still image, where playback starts.
     pub still: Duration,
+    /// Whether the still gives nothing away, so that the chapter needs no further picture as its preview.
+    #[serde(default)]
+    pub preview: bool,
     /// The simulated time per second of playback.
     pub pace: Duration,
     /// The timestamps of four frames that the page shows in a loop until the simulation engine has loaded.
@@ -156,7 +159,8 @@ fn push_still(
 
 /// One figure of a chapter also draws the start of the first scene, since its own still may show the outcome.
 fn preview_spec(chapter: &ChapterSpec, figure: &LiveFigureSpec) -> Option<FigureSpec> {
-    let stage = chapter.stages.first()?;
+    let stage =
+        chapter.stages.first().filter(|_| !chapter.figures.iter().any(|other| other.preview))?;
     let chosen =
         chapter.figures.iter().find(|other| other.run == stage.run).or(chapter.figures.first())?;
     // The labels of the other pictures state what the chapter is about to teach.

@@ -64,7 +64,7 @@ function describe(node) {
 function showStill(node) {
   // A figure's own still may show the outcome that the reader is about to predict.
   const preview = figures.includes(node) ? null : document.querySelector("main figure.sekil > template");
-  const figure = preview instanceof HTMLTemplateElement ? preview.content : figures.find((own) => own === node) ?? figures.at(0);
+  const figure = preview instanceof HTMLTemplateElement ? preview.content : figures.find((own) => own === node) ?? figures.find((own) => figureOf(own).preview) ?? figures.at(0);
   if (!figure || state.player) return;
   const still = find(".main .picture", figure);
   fill(find("#picture"), make("div", { className: "picture", role: "img", ariaLabel: still.ariaLabel }, ...document.importNode(still, true).childNodes));
