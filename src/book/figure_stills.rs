@@ -168,7 +168,8 @@ fn preview_spec(chapter: &ChapterSpec, figure: &LiveFigureSpec) -> Option<Figure
         figure.run == stage.run && ["map", "raft", "chart"].contains(&figure.kind.as_str());
     let map = FigureSpec {
         scenario: stage.run.clone(),
-        kind: "map".to_owned(),
+        // A chapter about etcd's keys begins with its members.
+        kind: if figure.kind == "store" { "raft" } else { "map" }.to_owned(),
         pace: 1,
         ..FigureSpec::default()
     };

@@ -62,7 +62,7 @@ function describe(node) {
 
 /** Until the engine runs, the workbench shows a still of the chapter. @param {HTMLElement} node */
 function showStill(node) {
-  // A figure's own still may show the outcome that the reader is about to predict.
+  // A figure's own still may show what the reader is about to predict.
   const preview = figures.includes(node) ? null : document.querySelector("main figure.sekil > template");
   const figure = preview instanceof HTMLTemplateElement ? preview.content : figures.find((own) => own === node) ?? figures.find((own) => figureOf(own).preview) ?? figures.at(0);
   if (!figure || state.player) return;
