@@ -154,6 +154,11 @@ impl IncrementalGrader {
         matches!(self.job, Some(GradingPhase::FirstSeed))
     }
 
+    /// Whether the workbench, which does no grading in the background, has work to do.
+    pub(crate) fn is_awaited_or_reviewing(&self) -> bool {
+        self.is_awaited() || matches!(self.job, Some(GradingPhase::Review(..)))
+    }
+
     pub(crate) fn is_awaited(&self) -> bool {
         matches!(
             self.job,

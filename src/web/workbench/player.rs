@@ -68,7 +68,7 @@ impl Workbench {
 
     pub(super) fn wake_millis(&self) -> Option<u64> {
         let app = &self.host.app;
-        if app.is_chasing() || app.is_prompt_busy() || self.host.grader.is_awaited() {
+        if app.is_chasing() || app.is_prompt_busy() || self.host.grader.is_awaited_or_reviewing() {
             Some(0)
         } else if self.open.is_playing {
             Some(if self.shows_picture { FRAME_MILLIS } else { POLL_MILLIS })
@@ -92,8 +92,8 @@ impl Workbench {
         if host.app.is_chasing() {
             host.app.tick(Span::ZERO);
             host.charge_link_step_budget(host.app.steps_per_tick());
-        } else if host.grader.is_awaited() {
-            host.grader.grade_next_seed(&mut host.app, &host.store, false);
+        } else if host.grader.is_awaited_or_reviewing() {
+            host.grader.grade_next_seed(&mut host.app, &host.store, true);
         } else if host.app.is_playing() {
             host.app.tick(Span::millis(millis));
         } else if is_waiting {

@@ -96,3 +96,11 @@ fn namespace_variables_and_aliases_survive_a_reload() {
     assert_has(&bench.run("echo is-$COLOR"), "is-blue");
     assert_has(&bench.run("pods"), "kube-proxy");
 }
+
+#[test]
+fn a_solved_incident_gets_its_review() {
+    let mut bench = Bench::open(json!({"do": "exercise", "id": "practice-services-1-503"}));
+    bench.run(r#"kubectl -n store patch svc frontend -p '{"spec":{"ports":[{"port":80,"targetPort":3000}]}}'"#);
+    bench.run("check");
+    assert_eq!(bench.state["exercise"]["review"]["commands"][0]["effect"], "needed");
+}
