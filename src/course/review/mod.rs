@@ -37,7 +37,7 @@ const CHART_COLUMNS: u64 = 30;
 pub struct Review {
     is_solved: bool,
     pub commands: Vec<ReviewedCommand>,
-    /// Doing nothing, the learner's repair, and the reference repair.
+    /// The served and lost requests with no repair, with the learner's, and with the reference repair.
     futures: Vec<Future>,
     /// The time that the futures cover.
     period: (SimTime, SimTime),

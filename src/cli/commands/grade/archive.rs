@@ -22,7 +22,7 @@ const MAX_TOTAL_BYTES: u64 = 2 << 30;
 pub(super) struct Submissions {
     name: String,
     unpacked: Option<tempfile::TempDir>,
-    /// The entries that were left out.
+    /// The entries of the zip file that were not extracted.
     pub(super) skipped: Vec<String>,
 }
 
