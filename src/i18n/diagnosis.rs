@@ -316,6 +316,7 @@ crate::texts! {
         NoEndpoints { tr: "{service} için hazır uç yok", en: "{service} has no ready endpoints" },
         FailingEndpoint { tr: "{service}, sağlıksız bir poda hâlâ istek gönderiyor (hazır uç sayısı: {count})", en: "{service} still sends requests to a failing pod among its {count} ready endpoint(s)" },
         TargetPort { tr: "{service}, {port} portuna gelen istekleri podun {target} portuna iletiyor (targetPort)", en: "{service} forwards port {port} to targetPort {target}" },
+        OtherWorkload { tr: "{service}, {selector} seçicisiyle başka bir iş yükünün podlarını da seçiyor; örneğin {pod} (etiketleri: {labels})", en: "the spec.selector {selector} of {service} also matches the pods of another workload, such as {pod} with the labels {labels}" },
         UnknownPortName { tr: "podlarda {target} adında bir port yok; tanımlı portlar: {ports}", en: "the pods have no port named {target}; they declare: {ports}" },
         ScaledToZero { tr: "{object} sıfır kopyaya indirilmiş (spec.replicas)", en: "{object} is scaled to zero (spec.replicas)" },
         OtherNamespace { tr: "{selector} seçicisine uyan podlar {other} ad alanında; bir servis yalnızca kendi ad alanındaki ({namespace}) podları seçer", en: "the pods that match its selector {selector} are in the namespace {other}, and a Service selects only in its own, {namespace}" },

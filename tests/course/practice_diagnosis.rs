@@ -106,7 +106,7 @@ service-target-port service/ targetPort
 sidecar-restart-policy deployment/ restartPolicy
 statefulset-partition statefulset/ partition
 storage-class persistentvolumeclaim/ spec.storageClassName
-stray-pod-label port
+stray-pod-label spec.selector labels
 toleration-effect deployment/ spec.tolerations";
 
 #[test]

@@ -1,5 +1,7 @@
 //! Diagnoses Services and Ingresses: from the selector or rule to the port of a pod.
 
+use std::collections::BTreeSet;
+
 use crate::api::ingress::IngressRules;
 use crate::api::service::ServiceType;
 use crate::api::{IntOrString, Kind, Labels, Object, ObjectKey, Pod, Service, Str};
@@ -94,8 +96,41 @@ impl Explainer<'_> {
         port.or_else(failing).or_else(|| self.load_balancer(service, args))
     }
 
+    /// Examines one ready pod of each controller, because a selector can match the pods of several workloads.
     fn target_port_problem(&self, service: &Service, ready: &[&Pod]) -> Option<Finding> {
-        let first = ready.first()?;
+        let is_endpoint = |pod: &Pod| {
+            service.spec.ports.iter().all(|port| {
+                let target = port.target_port.as_ref();
+                target.is_none_or(|target| pod.spec.resolve_port(target, &port.protocol).is_some())
+            })
+        };
+        let has_endpoint = ready.iter().take(MAX_EXAMINED_PODS).any(|pod| is_endpoint(pod));
+        let mut owners = BTreeSet::new();
+        let pods = ready.iter().take(MAX_EXAMINED_PODS).filter(|pod| {
+            owners.insert(pod.metadata.controller().map_or(&pod.metadata.uid, |owner| &owner.uid))
+        });
+        let (failing, working): (Vec<_>, Vec<_>) = pods
+            // A pod that does not declare a named port is no endpoint for it, so it loses no request.
+            .filter(|pod| is_endpoint(pod) || !has_endpoint)
+            .map(|pod| (*pod, self.pod_port_problem(service, pod)))
+            .partition(|(_, problem)| problem.is_some());
+        let (pod, problem) = failing.into_iter().next()?;
+        let labels = own_labels(&pod.metadata.labels);
+        // Pods with the same labels are versions of one workload, so the selector is not at fault.
+        if working.iter().all(|(other, _)| own_labels(&other.metadata.labels) == labels) {
+            return problem;
+        }
+        let args: Args<'_> = &[
+            ("service", &name(Kind::Service, &service.metadata.key())),
+            ("selector", &format_labels(&service.spec.selector)),
+            ("pod", &name(Kind::Pod, &pod.metadata.key())),
+            ("labels", &labels),
+        ];
+        let finding = self.problem(W::OtherWorkload, args).about(Kind::Pod, &pod.metadata.key());
+        Some(finding.field("metadata.labels").because(problem))
+    }
+
+    fn pod_port_problem(&self, service: &Service, pod: &Pod) -> Option<Finding> {
         service.spec.ports.iter().filter(|port| port.protocol != "UDP").find_map(|port| {
             let target = port.target_port.clone().unwrap_or(IntOrString::Int(port.port));
             let args: Args<'_> = &[
@@ -103,10 +138,10 @@ impl Explainer<'_> {
                 ("port", &port.port),
                 ("target", &target),
             ];
-            let reason = match first.spec.resolve_port(&target, &port.protocol) {
-                Some(number) => self.closed_port(first, number)?,
+            let reason = match pod.spec.resolve_port(&target, &port.protocol) {
+                Some(number) => self.closed_port(pod, number)?,
                 None => {
-                    let ports = first.spec.containers.iter().flat_map(|container| &container.ports);
+                    let ports = pod.spec.containers.iter().flat_map(|container| &container.ports);
                     let ports = list(ports.map(|port| {
                         format!("{} {}", port.name, port.container_port).trim().to_owned()
                     }));
