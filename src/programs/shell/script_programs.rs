@@ -385,6 +385,10 @@ impl ScriptPrograms<'_> {
             {
                 Some(Certainty::UnknownInput)
             }
+            // Listing a directory that exists succeeds, even if some of its entries are unknown.
+            NotSimulated::File(path) if name == "ls" && files.stat(path).is_ok() => {
+                Some(Certainty::Known)
+            }
             NotSimulated::File(path) if is_ending => Some(assume(GuessKind::File, path)),
             NotSimulated::Host(address) if is_ending => Some(assume(GuessKind::Response, address)),
             NotSimulated::Program(_) if is_check(name) && prova_shell::is_simulated(name) => {
