@@ -120,6 +120,30 @@ END
 }
 
 #[test]
+fn external_name_times_out_only_if_the_policies_allow_no_external_address() {
+    let script = r#"kubectl run p --image=curlimages/curl -- sleep 9999
+        for peer in '{"namespaceSelector": {}}' '{"namespaceSelector": {}}, {"ipBlock": {"cidr": "198.51.100.0/24"}}'; do
+            echo '{"apiVersion": "networking.k8s.io/v1", "kind": "NetworkPolicy", "metadata": {"name": "n"},
+                "spec": {"podSelector": {}, "policyTypes": ["Egress"], "egress": [{"to": ['$peer']}]}}' | kubectl apply -f - > /dev/null
+            sleep 30; kubectl exec p -- curl -s -m 3 db.example.com 2> /dev/null; echo $?
+        done"#;
+    let output = shell("external-name", script);
+    assert!(output.ends_with("\n28\n126\n"), "{output}");
+}
+
+#[test]
+fn probe_that_lists_an_existing_directory_does_not_wait_for_the_program() {
+    let scenario = r##"(title: "t", until: "60s", cluster: (images: {"shop/web": (ready: "5m")}),
+        apply: [inline(r#"{apiVersion: v1, kind: Pod, metadata: {name: p}, spec: {containers: [
+            {name: c, image: "shop/web:1", readinessProbe: {exec: {command: [ls]}}}]}}"#)],
+        expect: [eventually(that: ready("pod/p", 1))])"##;
+    let dir = crate::dir_with_file("probe-ls", "a.ron", scenario);
+    let output = crate::prova(&["run", "a.ron", "--lang", "en"], &dir);
+    let text = crate::stdout_text(&output);
+    assert!(output.status.success() && !text.contains("Assumed for"), "{text}");
+}
+
+#[test]
 fn idioms_of_other_courses_work() {
     let script = r#"kubectl create deployment web --image=nginx; kubectl create service nodeport web --tcp=80 --node-port=30080
         kubectl run p --image=curlimages/curl -- sleep 9999; sleep 30

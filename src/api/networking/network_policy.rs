@@ -166,6 +166,17 @@ impl PolicyRules {
         })
     }
 
+    /// Whether an egress rule allows this port on at least one address outside the cluster.
+    #[doc(hidden)]
+    pub fn allows_some_external_address(&self, port: &DestinationPort<'_>) -> bool {
+        self.egress.iter().flatten().any(|rule| {
+            let peers = rule.peers.as_deref().unwrap_or_default();
+            let ports = rule.ports.as_deref().unwrap_or_default();
+            (peers.is_empty() || peers.iter().any(|peer| peer.ip_block.is_some()))
+                && (ports.is_empty() || ports.iter().any(|range| range.matches(port)))
+        })
+    }
+
     /// Whether any rule for this traffic direction restricts which peers are allowed.
     pub fn asks_who(&self, direction: PolicyDirection) -> bool {
         let mut rules = self.rules_for_direction(direction).into_iter().flatten();

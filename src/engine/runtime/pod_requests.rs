@@ -121,6 +121,10 @@ impl Runtime {
             .is_some_and(|(policies, pod)| policies.bars_leaving(pod, target).is_some())
     }
 
+    pub(crate) fn denies_all_external_egress(&self, pod: &Pod, port: i32) -> bool {
+        self.rules.policies().is_some_and(|policies| policies.denies_all_external_egress(pod, port))
+    }
+
     pub(super) fn send_network_request(
         &self,
         cx: &mut Cx<'_>,

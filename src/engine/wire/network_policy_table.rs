@@ -137,6 +137,21 @@ impl NetworkPolicyTable {
         self.blocking_policy(PolicyDirection::Egress, pod, (&to, &port))
     }
 
+    /// Whether the policies drop a pod's TCP connections to this port of every address outside the cluster.
+    pub(crate) fn denies_all_external_egress(&self, pod: &Pod, port: i32) -> bool {
+        let pod = self.latest_pod(pod);
+        let port = DestinationPort { number: port, protocol: "TCP", of: None };
+        let namespace = &pod.metadata.namespace;
+        let all = self.rules.from(&ObjectKey::new(namespace.clone(), ""));
+        let mut isolating = all
+            .take_while(|(key, _)| key.namespace == *namespace)
+            .filter(|(_, rules)| rules.isolates(PolicyDirection::Egress, &pod.metadata.labels))
+            .peekable();
+        !pod.spec.host_network
+            && isolating.peek().is_some()
+            && !isolating.any(|(_, rules)| rules.allows_some_external_address(&port))
+    }
+
     /// The policy that blocks ingress into `pod` from `from`.
     pub fn bars_entering(
         &self,

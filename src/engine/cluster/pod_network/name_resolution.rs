@@ -4,7 +4,7 @@
 //! are not cached.
 //! Source: kubernetes.io/docs/concepts/services-networking/dns-pod-service.
 
-use prova_shell::network::{NameRecord, NetworkReply};
+use prova_shell::network::{NameRecord, NetworkReply, NetworkRequest};
 use serde_json::Value;
 
 use crate::api::{Kind, Object, ObjectKey, Pod, Service};
@@ -77,7 +77,7 @@ impl<'a> Router<'a, '_> {
         let Some(local) = self.local else { return self.resolve_outside(host) };
         let mut records = self.query(host)?;
         records.retain(|record| record.kind == "A");
-        let record = self.choose(records, false).ok_or_else(|| self.not_simulated())?;
+        let record = self.choose(records, false).ok_or_else(|| self.external_host_reply())?;
         let has_address = |key: &ObjectKey| {
             local
                 .rules(key)
@@ -180,9 +180,24 @@ impl<'a> Router<'a, '_> {
             if is_peer || self.is_internal(name) {
                 NetworkReply::NoName
             } else {
-                self.not_simulated()
+                self.external_host_reply()
             }
         })
+    }
+
+    /// The address of an external host is unknown. It does not matter if the policies allow no external address.
+    fn external_host_reply(&self) -> NetworkReply {
+        let (host, port) = self.exchange.destination();
+        let is_lookup = matches!(self.exchange.request, NetworkRequest::Resolve { .. });
+        let client = self.local.zip(self.exchange.pod.as_ref()).filter(|_| !is_lookup);
+        let is_dropped = client
+            .zip(port)
+            .is_some_and(|((local, pod), port)| local.denies_all_external_egress(pod, port));
+        if is_dropped {
+            NetworkReply::TimedOut { address: host.to_owned() }
+        } else {
+            self.not_simulated()
+        }
     }
 
     fn search(&self, rules: &ProxyRules, pod: &Pod, name: &str) -> Option<Vec<NameRecord>> {
