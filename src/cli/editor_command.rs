@@ -51,11 +51,7 @@ pub(crate) fn build_editor_command(editor: &str, file: &str) -> Command {
     } else {
         let mut args = windows_support::split_command(editor).into_iter();
         let name = args.next().unwrap_or_default();
-        let [path, extensions] =
-            ["PATH", "PATHEXT"].map(|name| std::env::var_os(name).unwrap_or_default());
-        let folders: Vec<PathBuf> = std::env::split_paths(&path).collect();
-        let found = windows_support::find_program(&name, &folders, &extensions.to_string_lossy());
-        (found.unwrap_or_else(|| name.into()), args.collect())
+        (windows_support::resolve_program(&name), args.collect())
     };
     let mut command = Command::new(program);
     command.args(args).arg(file);

@@ -25,7 +25,7 @@ use crate::texts::{Key as _, Lang};
 
 use super::output::io_error_messages::describe_io_error;
 use super::output::progress::ProgressLine;
-use super::{dump_folders, read_text_file};
+use super::{dump_folders, read_text_file, windows_support};
 
 /// The scenario that `prova` runs without arguments.
 pub(super) const DEFAULT_SCENARIO: &str = "node-failure";
@@ -250,7 +250,8 @@ fn is_pipe(name: &str) -> bool {
 /// Errors: the tool's error output, or advice if neither is installed.
 fn run_kustomize(folder: &str, lang: Lang) -> Result<String, InputArgError> {
     for (program, verb) in [("kubectl", "kustomize"), ("kustomize", "build")] {
-        let output = match Command::new(program).arg(verb).arg("--").arg(folder).output() {
+        let mut command = Command::new(windows_support::resolve_program(program));
+        let output = match command.arg(verb).arg("--").arg(folder).output() {
             Ok(output) => output,
             Err(error) if error.kind() == std::io::ErrorKind::NotFound => continue,
             Err(error) => {

@@ -11,6 +11,7 @@ use crate::scenario::load::classify_manifest_name;
 
 use crate::cli::environment::env_var;
 use crate::cli::output::{atomic_write, owner_only_file};
+use crate::cli::windows_support::display_path;
 use crate::cli::{editor_command, read_text_file};
 
 /// The names and contents of files, or kubectl's error message.
@@ -31,7 +32,7 @@ fn expand_dir(name: &str) -> Result<Vec<String>, String> {
     }
     let entries = std::fs::read_dir(name).map_err(|error| read_error_message(name, &error))?;
     let paths = entries.flatten().map(|entry| entry.path()).filter(|path| path.is_file());
-    let mut names: Vec<String> = paths.map(|path| path.to_string_lossy().into_owned()).collect();
+    let mut names: Vec<String> = paths.map(|path| display_path(&path)).collect();
     names.retain(|name| classify_manifest_name(name) == Some(true));
     names.sort_unstable();
     Ok(names)

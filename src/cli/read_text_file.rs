@@ -53,7 +53,11 @@ pub(super) fn read(path: impl AsRef<Path>) -> Result<String> {
 ///
 /// Errors: any I/O error, or an exceeded size limit.
 pub(super) fn read_decoded(path: impl AsRef<Path>) -> Result<DecodedFile> {
-    let file = File::open(path)?;
+    let path = path.as_ref();
+    // Windows says only that access is denied.
+    let file = File::open(path).map_err(|error| {
+        if path.is_dir() { Error::from(ErrorKind::IsADirectory) } else { error }
+    })?;
     let metadata = file.metadata()?;
     if !metadata.is_file() {
         return read_stream(file);

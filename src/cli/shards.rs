@@ -27,6 +27,7 @@ use super::clap_command_tree::option;
 use super::exit_codes::CliExit;
 use super::output::console::CliScreen;
 use super::shared_options;
+use super::windows_support::display_path;
 use files::{JobIdentity, ShardDirectory, ShardFileError};
 
 const MAX_SHARDS: u64 = 100_000;
@@ -133,7 +134,7 @@ pub(super) fn run_shard<D: Serialize, T: Serialize + DeserializeOwned>(
         Ok(folder) => folder,
         Err(text) => return report_error(&text, CliExit::Io, screen),
     };
-    let args = [("shard", shard.to_string()), ("file", folder.file(shard).display().to_string())];
+    let args = [("shard", shard.to_string()), ("file", display_path(&folder.file(shard)))];
     if folder.read_shard_results::<T>(shard).is_ok() {
         screen.print_info(&ShardText::Skipped.fill(lang, &args));
         return CliExit::Success;

@@ -1,12 +1,12 @@
-//! Windows support: wildcard expansion, command splitting, `PATHEXT` and the stack size.
+//! Windows support: printed paths, wildcard expansion, command splitting, `PATHEXT` and the stack size.
 //!
 //! The logic is platform-independent, so that it can be tested on every platform.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use glob::{MatchOptions, glob_with};
 
-use crate::scenario::normalize_windows_paths::to_forward_slashes;
+use crate::scenario::normalize_windows_paths::{normalize_path, to_forward_slashes};
 
 /// The main thread's stack size on Linux and macOS, which the nesting limits assume.
 const STACK_BYTES: usize = 8 << 20;
@@ -22,6 +22,11 @@ pub(super) fn with_large_stack<T: Send>(program: impl Fn() -> T + Sync) -> T {
             Err(_) => program(),
         }
     })
+}
+
+/// A path as Prova prints and stores it: with `/`, although Windows joins paths with `\`.
+pub(super) fn display_path(path: &Path) -> String {
+    normalize_path(&path.to_string_lossy())
 }
 
 /// Expands wildcards in the input file arguments, as a Unix shell would.
@@ -67,8 +72,18 @@ pub(super) fn split_command(command: &str) -> Vec<String> {
         .collect()
 }
 
-/// Finds a command's executable. The standard library tries only `.exe`, but `code` is `code.cmd`.
-pub(super) fn find_program(name: &str, folders: &[PathBuf], extensions: &str) -> Option<PathBuf> {
+/// The program to start for a command. The standard library tries only `.exe`, but `code` is `code.cmd`.
+pub(super) fn resolve_program(name: &str) -> PathBuf {
+    if !cfg!(windows) {
+        return name.into();
+    }
+    let [path, extensions] =
+        ["PATH", "PATHEXT"].map(|name| std::env::var_os(name).unwrap_or_default());
+    let folders: Vec<PathBuf> = std::env::split_paths(&path).collect();
+    find_program(name, &folders, &extensions.to_string_lossy()).unwrap_or_else(|| name.into())
+}
+
+fn find_program(name: &str, folders: &[PathBuf], extensions: &str) -> Option<PathBuf> {
     let extensions = extensions.to_ascii_lowercase();
     let names: Vec<String> =
         extensions.split_terminator(';').map(|extension| format!("{name}{extension}")).collect();

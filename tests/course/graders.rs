@@ -102,10 +102,9 @@ fn grade_names_the_workspaces_that_it_left_out() {
             "(",
         );
     }
-    let left_out = std::path::Path::new("ali").join("son").display().to_string();
     for format in [&[][..], &["--csv"], &["--json"]] {
         let (_, output) = run_prova("grade sinif", format, &dir);
-        assert!(output.replace("\\\\", "\\").contains(&left_out), "{output}");
+        assert!(output.contains("ali/son"), "{output}");
     }
 }
 

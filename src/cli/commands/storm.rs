@@ -26,6 +26,7 @@ use crate::cli::{number_format, shared_options};
 use report::{ShrunkViolation, StormSummary};
 
 use crate::cli::bug_option;
+use crate::cli::windows_support::display_path;
 pub(crate) use workers::reproduction_hint;
 
 pub(super) const VERB: SubcommandSpec =
@@ -207,7 +208,7 @@ fn shrink_and_save(
     };
     let text = example.render_scenario(&command, lang);
     let path = unused_path(Path::new(folder), &format!("storm-{}-{seed}", storm.kind.name), &text);
-    let file = path.display().to_string();
+    let file = display_path(&path);
     if let Err(error) = atomic_write::replace_file(&path, text.as_bytes()) {
         let args = [("file", file), ("reason", io_error_messages::describe_io_error(&error, lang))];
         let repeat = StormText::Repeat.fill(lang, &[("command", command)]);

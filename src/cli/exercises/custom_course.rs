@@ -12,6 +12,7 @@ use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::CliScreen;
 use crate::cli::output::file_error;
 use crate::cli::output::file_error::FileAccessError;
+use crate::cli::windows_support::display_path;
 
 /// The extensions of course files. Other files, such as images, are ignored.
 const EXTENSIONS: [&str; 7] = ["sh", "ron", "md", "yaml", "yml", "json", "rs"];
@@ -44,8 +45,7 @@ fn read_dir_recursive(
     dir: &str,
     texts: &mut OrderedMap<String, String>,
 ) -> Result<(), FileAccessError> {
-    let read_error =
-        |path: &Path, error| file_error::wrap_read_error(&path.display().to_string(), error);
+    let read_error = |path: &Path, error| file_error::wrap_read_error(&display_path(path), error);
     let folder = root.join(dir);
     for entry in std::fs::read_dir(&folder).map_err(|error| read_error(&folder, error))? {
         let entry = entry.map_err(|error| read_error(&folder, error))?;

@@ -20,6 +20,7 @@ use crate::cli::engine_fingerprint::BuildIdentity;
 use crate::cli::output::atomic_write;
 use crate::cli::output::io_error_messages::describe_io_error;
 use crate::cli::read_text_file;
+use crate::cli::windows_support::display_path;
 
 const JOB_FILE: &str = "prova-job.json";
 const JOB_SCHEMA: &str = "prova.job/1";
@@ -112,7 +113,7 @@ fn check_job_version(file: &Path, text: &str, lang: Lang) -> Result<(), String> 
     let args = [("found", found), ("known", JOB_SCHEMA)];
     Err(format!(
         "{}: {}",
-        file.display(),
+        display_path(file),
         VersionCompatibilityMessage::LaterFormat.fill(lang, &args)
     ))
 }
@@ -169,8 +170,7 @@ impl ShardDirectory {
     ) -> Result<(ShardDirectory, ShardedJob<D>), String> {
         let file = path.join(JOB_FILE);
         let no_job = |detail: &str| {
-            ShardText::NoJob
-                .fill(lang, &[("file", file.display().to_string().as_str()), ("why", detail)])
+            ShardText::NoJob.fill(lang, &[("file", display_path(&file).as_str()), ("why", detail)])
         };
         let damaged = || no_job(ShardText::Damaged.text(lang));
         let text = read_text_file::read(&file)
@@ -178,7 +178,7 @@ impl ShardDirectory {
         check_job_version(&file, &text, lang)?;
         let JobFile::<Value> { job: stored, description, .. } =
             serde_json::from_str(&text).map_err(|_| damaged())?;
-        let folder = path.display().to_string();
+        let folder = display_path(path);
         if stored.build != current_build() && !is_earlier_release(&stored.build) {
             let args = [("folder", folder), ("found", stored.build), ("wanted", current_build())];
             return Err(ShardText::MergeWithOtherBuild.fill(lang, &args));
@@ -209,8 +209,7 @@ impl ShardDirectory {
 
     /// Warns that the results come from an earlier release, whose seeds may run differently.
     pub(super) fn earlier_release_warning(&self, lang: Lang) -> Option<String> {
-        let args =
-            [("folder", self.path.display().to_string()), ("found", self.identity.build.clone())];
+        let args = [("folder", display_path(&self.path)), ("found", self.identity.build.clone())];
         is_earlier_release(&self.identity.build)
             .then(|| ShardText::EarlierRelease.fill(lang, &args))
     }
@@ -234,7 +233,7 @@ impl ShardDirectory {
         let mut stray_files: Vec<String> = names
             .filter(|name| name.starts_with("shard-") && name.ends_with(".jsonl"))
             .filter(|name| !name.ends_with(&suffix))
-            .map(|name| self.path.join(name).display().to_string())
+            .map(|name| display_path(&self.path.join(name)))
             .collect();
         stray_files.sort_unstable();
         stray_files
@@ -316,14 +315,12 @@ fn other_job_message(
     expected: &JobIdentity,
     lang: Lang,
 ) -> String {
-    let args = [
-        ("folder", folder.display().to_string()),
-        ("how", stored.describe_difference(expected, lang)),
-    ];
+    let args =
+        [("folder", display_path(folder)), ("how", stored.describe_difference(expected, lang))];
     ShardText::OtherJob.fill(lang, &args)
 }
 
 fn write_error_message(file: &Path, error: &io::Error, lang: Lang) -> String {
-    let args = [("file", file.display().to_string()), ("why", describe_io_error(error, lang))];
+    let args = [("file", display_path(file)), ("why", describe_io_error(error, lang))];
     ShardText::Unwritable.fill(lang, &args)
 }

@@ -10,6 +10,7 @@ use crate::kernel::OrderedMap;
 
 use super::exam_files::MAX_FILE_BYTES;
 use crate::cli::output::atomic_write::is_contained_path;
+use crate::cli::windows_support::display_path;
 
 /// The extension of a marker file.
 pub(super) const NOT_UNPACKED: &str = "not-unpacked";
@@ -47,12 +48,12 @@ impl Submissions {
 
     /// A text with the archive's name in place of the temporary folder.
     pub(super) fn shown(&self, text: &str) -> String {
-        let text = text.replace(&*self.root().to_string_lossy(), &self.name);
+        let text = text.replace(&display_path(self.root()), &display_path(Path::new(&self.name)));
         text.replace(&format!(".{NOT_UNPACKED}"), "")
     }
 
     pub(super) fn shown_path(&self, path: &Path) -> PathBuf {
-        self.shown(&path.to_string_lossy()).into()
+        self.shown(&display_path(path)).into()
     }
 }
 

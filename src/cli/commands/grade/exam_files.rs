@@ -12,6 +12,7 @@ use crate::texts::{Key as _, Lang};
 use crate::cli::commands::exam::class_list::{ListedStudent, folded_words};
 use crate::cli::output::io_error_messages::describe_io_error;
 use crate::cli::read_text_file;
+use crate::cli::windows_support::display_path;
 
 /// A larger file is not read, because parsing takes many times its size in memory.
 pub(super) const MAX_FILE_BYTES: u64 = 8 << 20;
@@ -42,7 +43,11 @@ impl HandIn {
             std::mem::swap(kept, &mut new);
         }
         if new.1 != kept.1 {
-            self.remarks.push(format!("{}: {}", new.0.display(), ExamText::Superseded.text(lang)));
+            self.remarks.push(format!(
+                "{}: {}",
+                display_path(&new.0),
+                ExamText::Superseded.text(lang)
+            ));
         }
     }
 }
@@ -55,7 +60,7 @@ pub(super) fn assign_files(
 ) -> io::Result<Vec<String>> {
     let (mut unassigned, mut unusable) = (Vec::new(), Vec::new());
     for path in if root.is_file() { vec![root.to_owned()] } else { list_files(root, MAX_DEPTH)? } {
-        let remark = |text: &str| format!("{}: {text}", path.display());
+        let remark = |text: &str| format!("{}: {text}", display_path(&path));
         let named = students_in_path(path.strip_prefix(root).unwrap_or(&path), class);
         let sender = named.first().copied().filter(|_| named.len() == 1);
         let is_link = path != root && path.is_symlink();

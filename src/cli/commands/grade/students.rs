@@ -17,6 +17,7 @@ use crate::texts::grade_command::GradeCommandText;
 use crate::texts::{Key as _, Lang};
 
 use crate::cli::exercises::grade_workspace;
+use crate::cli::windows_support::display_path;
 
 /// How many directory levels are searched. Unpacked archives often nest a student's work one or two levels
 /// deep.
@@ -40,9 +41,8 @@ impl Student {
     /// Says which workspace is graded, if there are several.
     pub(super) fn workspace_notice(&self, lang: Lang) -> Option<String> {
         let graded = self.workspace.as_ref().filter(|_| !self.other_workspaces.is_empty())?;
-        let others: Vec<_> =
-            self.other_workspaces.iter().map(|path| path.to_string_lossy()).collect();
-        let args = [("graded", graded.display().to_string()), ("others", others.join(", "))];
+        let others: Vec<_> = self.other_workspaces.iter().map(|path| display_path(path)).collect();
+        let args = [("graded", display_path(graded)), ("others", others.join(", "))];
         let text = GradeCommandText::SeveralWorkspaces.fill(lang, &args);
         Some(format!("{}: {text}", self.name).replace(char::is_control, " "))
     }
