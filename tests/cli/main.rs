@@ -5,7 +5,7 @@
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
 use std::io::Write;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::{Output, Stdio};
 
 use serde_json::Value;
@@ -21,15 +21,15 @@ mod explained;
 mod flags;
 mod input;
 mod judged;
+#[path = "../common/links.rs"]
+mod links;
 mod manual;
 mod one_answer;
-#[cfg(target_os = "linux")]
 mod output;
 mod packaging;
 mod processes;
 #[path = "../common/program.rs"]
 mod program;
-#[cfg(unix)]
 mod serve;
 mod shell;
 #[path = "../common/size.rs"]
@@ -88,6 +88,12 @@ fn stdout_text(output: &Output) -> String {
 
 fn stderr_text(output: &Output) -> String {
     String::from_utf8_lossy(&output.stderr).into_owned()
+}
+
+/// Sends a signal such as `TERM`. Windows has no such signals.
+fn send_signal(signal: &str, child: &std::process::Child) {
+    let line = format!("kill -{signal} {}", child.id());
+    assert!(std::process::Command::new("sh").args(["-c", &line]).status().unwrap().success());
 }
 
 fn dir_with_file(name: &str, file: &str, text: &str) -> PathBuf {
@@ -286,25 +292,33 @@ fn third_party_manifests_run_unmodified() {
     assert!(stderr_text(&address).contains("curl -L https://example.com/shop.yaml | prova run -"));
 }
 
+/// Writes a `kubectl` that prints the manifest for `kustomize -- shop`, and returns a `PATH` that finds it.
 #[cfg(unix)]
+fn write_fake_kubectl(dir: &Path) -> String {
+    use std::os::unix::fs::PermissionsExt as _;
+    let program = dir.join("kubectl");
+    let script = "#!/bin/sh\n[ \"$*\" = 'kustomize -- shop' ] || exit 9\ncat built.txt\n";
+    std::fs::write(&program, script).unwrap();
+    std::fs::set_permissions(&program, std::fs::Permissions::from_mode(0o755)).unwrap();
+    format!("{}:/bin:/usr/bin", dir.display())
+}
+
+#[cfg(windows)]
+fn write_fake_kubectl(dir: &Path) -> String {
+    let script = "@echo off\r\nif not \"%*\"==\"kustomize -- shop\" exit 9\r\ntype built.txt\r\n";
+    std::fs::write(dir.join("kubectl.cmd"), script).unwrap();
+    std::path::absolute(dir).unwrap().display().to_string()
+}
+
 #[test]
 fn kustomize_directory_is_built_by_the_installed_kubectl() {
-    use std::os::unix::fs::PermissionsExt as _;
-    let dir = dir_with_file(
-        "kustomize",
-        "kubectl",
-        &format!(
-            "#!/bin/sh\n[ \"$*\" = 'kustomize -- shop' ] || exit 9\ncat <<'END'\n{MANIFEST}END\n"
-        ),
-    );
-    let program = dir.join("kubectl");
-    std::fs::set_permissions(&program, std::fs::Permissions::from_mode(0o755)).unwrap();
+    let dir = dir_with_file("kustomize", "built.txt", MANIFEST);
     let run = |path: &str, folder: &str| {
         let mut command = crate::program::command();
         command.args(["run", "--lang", "en", "--until", "30s", "-k", folder]).current_dir(&dir);
         command.env("PATH", path).stdin(Stdio::null()).output().unwrap()
     };
-    let path = format!("{}:/bin:/usr/bin", dir.display());
+    let path = write_fake_kubectl(&dir);
     let output = run(&path, "shop");
     assert_eq!(process_exit_code(&output), 0, "{}{}", stdout_text(&output), stderr_text(&output));
     assert!(stdout_text(&output).contains("prova run -k shop"));

@@ -1,9 +1,8 @@
 //! `prova serve`, `prova clock` and `prova kubectl`, with Prova's own HTTPS client.
 
 use std::io::{BufRead, BufReader, Read as _};
-use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
+use std::process::{Child, Stdio};
 
 use prova::scenario::diagnostic::Diagnostics;
 use prova::scenario::source::SourceFiles;
@@ -13,7 +12,8 @@ use prova_protocol::message::{JSON, Request};
 use serde_json::{Value, json};
 
 use crate::{
-    MANIFEST, PASSING, folder, process_exit_code, prova, scenario, stderr_text, stdout_text,
+    MANIFEST, PASSING, folder, process_exit_code, prova, scenario, send_signal, stderr_text,
+    stdout_text,
 };
 
 mod client_certificates;
@@ -37,8 +37,18 @@ fn empty_dir(name: &str) -> PathBuf {
     folder(name)
 }
 
-fn file_mode(path: &Path) -> u32 {
-    std::fs::metadata(path).unwrap().permissions().mode() & 0o777
+#[cfg(unix)]
+#[track_caller]
+fn assert_owner_only(path: &Path) {
+    use std::os::unix::fs::PermissionsExt as _;
+    assert_eq!(std::fs::metadata(path).unwrap().permissions().mode() & 0o777, 0o600, "{path:?}");
+}
+
+/// On Windows a file has the access list of its folder, so there is no mode to check.
+#[cfg(not(unix))]
+#[track_caller]
+fn assert_owner_only(path: &Path) {
+    assert!(path.is_file(), "{path:?}");
 }
 
 impl ServerProcess {
@@ -97,14 +107,32 @@ impl ServerProcess {
         serde_json::from_str(&stdout_text(&output)).unwrap()
     }
 
-    /// Sends SIGTERM and returns the server's stderr.
+    /// Sends SIGTERM and returns the server's stderr. On Windows the server is killed instead.
     fn stop(mut self) -> String {
-        let kill = Command::new("sh").args(["-c", &format!("kill {}", self.child.id())]).status();
-        assert!(kill.unwrap().success());
+        if cfg!(windows) {
+            assert!(self.child.try_wait().unwrap().is_none(), "the server has ended by itself");
+            self.child.kill().unwrap();
+        } else {
+            send_signal("TERM", &self.child);
+        }
         let mut stderr = String::new();
         self.child.stderr.take().unwrap().read_to_string(&mut stderr).unwrap();
-        assert_eq!(self.child.wait().unwrap().code(), Some(0), "{stderr}");
+        let status = self.child.wait().unwrap();
+        assert!(cfg!(windows) || status.success(), "{status}: {stderr}");
         stderr
+    }
+
+    /// Stops the server, which must name each file with the digest of its replay. A killed server names
+    /// nothing, so on Windows the files only have to replay.
+    fn stop_and_replay(self, files: &[&str]) {
+        let dir = self.dir.clone();
+        let stderr = self.stop();
+        for file in files {
+            let line =
+                format!("(digest {}); to replay it: prova run {file}", replayed_digest(file, &dir));
+            assert!(cfg!(windows) || stderr.contains(&line), "{line}\n{stderr}");
+            assert_owner_only(&dir.join(file));
+        }
     }
 }
 
@@ -128,7 +156,7 @@ fn replayed_digest(file: &str, dir: &PathBuf) -> String {
 #[test]
 fn server_starts_with_a_ready_cluster_and_an_owner_only_kubeconfig() {
     let server = ServerProcess::start(empty_dir("serve-ready"), &["--paused", "--nodes", "2"]);
-    assert_eq!(file_mode(&server.kubeconfig), 0o600);
+    assert_owner_only(&server.kubeconfig);
     assert_eq!(server.get("/api/v1/nodes").1["items"].as_array().unwrap().len(), 3);
     assert_eq!(server.get("/api/v1/namespaces/default/serviceaccounts/default").0, 200);
     let dir = server.dir.clone();
@@ -250,7 +278,8 @@ fn stalled_watcher_does_not_block_writers_or_other_watchers() {
     }
     let mut received = Vec::new();
     let broken = stalled.read_to_end(&mut received).unwrap_err();
-    assert_ne!(broken.kind(), std::io::ErrorKind::WouldBlock, "the server has dropped it");
+    let timeouts = [std::io::ErrorKind::WouldBlock, std::io::ErrorKind::TimedOut];
+    assert!(!timeouts.contains(&broken.kind()), "the server has dropped it");
     assert!(received.len() < count * text.len());
 }
 
@@ -271,16 +300,11 @@ fn saved_session_and_abandoned_branch_replay_with_the_same_digests() {
     assert_eq!(saved[0]["digest"], replayed_digest("mine.ron", &dir));
     assert_eq!(saved[1]["digest"], replayed_digest("mine-branch-1.ron", &dir));
     assert_ne!(saved[0]["digest"], saved[1]["digest"]);
-    let stderr = server.stop();
-    for file in [".prova/serve-1.ron", ".prova/serve-1-branch-1.ron"] {
-        let line =
-            format!("(digest {}); to replay it: prova run {file}", replayed_digest(file, &dir));
-        assert!(stderr.contains(&line), "{line}\n{stderr}");
-        assert_eq!(file_mode(&dir.join(file)), 0o600);
-    }
+    server.stop_and_replay(&[".prova/serve-1.ron", ".prova/serve-1-branch-1.ron"]);
 }
 
 #[test]
+#[cfg_attr(windows, ignore = "checks Unix permissions")]
 fn session_file_with_request_bodies_is_owner_only() {
     let dir = empty_dir("serve-dashboard");
     std::fs::write(dir.join("a.ron"), scenario(PASSING)).unwrap();
@@ -295,7 +319,7 @@ fn session_file_with_request_bodies_is_owner_only() {
     let holds_the_secret_privately = |file: &str| {
         let text = std::fs::read_to_string(dir.join(file)).unwrap();
         assert!(text.contains("Yg=="), "{file}: {text}");
-        assert_eq!(file_mode(&dir.join(file)), 0o600, "{file}");
+        assert_owner_only(&dir.join(file));
     };
     holds_the_secret_privately(".prova/oturum.ron");
     holds_the_secret_privately("named.ron");
@@ -306,6 +330,7 @@ fn session_file_with_request_bodies_is_owner_only() {
 }
 
 #[test]
+#[cfg_attr(windows, ignore = "sends a Unix signal")]
 fn session_saved_at_max_speed_replays_with_the_same_digest() {
     let dir = empty_dir("serve-max");
     let server = ServerProcess::start(dir.clone(), &["--speed", "max", "--save", "fast.ron"]);

@@ -5,7 +5,10 @@ use std::io::Write as _;
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
 
-use crate::{folder, process_exit_code, prova, stderr_text, stdout_text};
+use crate::links::symlink;
+use crate::{folder, process_exit_code, prova, send_signal, stderr_text, stdout_text};
+
+const INCIDENT_FOLDER: &str = "alistirmalar/05-x-geri-gelen-pod";
 
 fn empty_folder(name: &str) -> PathBuf {
     let name = format!("shell-{name}");
@@ -164,20 +167,30 @@ fn refusals_are_translated_and_name_a_way_on() {
     }
 }
 
-#[cfg(unix)]
 #[test]
 fn incident_writes_files_only_in_its_folder_and_journals_requests() {
     let dir = empty_folder("incident");
-    let exercise = dir.join("alistirmalar/05-x-geri-gelen-pod");
-    fs::create_dir_all(&exercise).unwrap();
-    std::os::unix::fs::symlink(&dir, exercise.join("link")).unwrap();
-    let script =
-        "cat > notes.txt <<EOF\nq\n  h\nEOF\nvi notes.txt\ncreate cm notes --from-file=notes.txt
-for file in ../out ~/out link/out journal.txt; do echo forged > $file; done\nq\n";
-    let (_, _, stderr) = run("learn 05-x --line", script, &dir);
-    assert!(stderr.contains("symbolic link"), "{stderr}");
+    let script = "cat > notes.txt <<EOF\nq\n  h\nEOF\ncreate cm notes --from-file=notes.txt
+for file in ../out '..\\out' ~/out journal.txt; do echo forged > $file; done\nq\n";
+    run("learn 05-x --line", script, &dir);
     assert!(!dir.join("out").exists() && !dir.join("alistirmalar/out").exists());
-    let notes = "q\n  h\nedited\n";
+    let notes = "q\n  h\n";
+    assert_eq!(fs::read_to_string(dir.join(INCIDENT_FOLDER).join("notes.txt")).unwrap(), notes);
+    assert_prints("learn 05-x -- get cm notes -o jsonpath={.data.*}", "", &dir, notes);
+}
+
+#[test]
+#[cfg_attr(windows, ignore = "needs symbolic links, and a POSIX shell as the editor")]
+fn incident_keeps_what_the_editor_wrote_and_follows_no_link() {
+    let dir = empty_folder("incident-link");
+    let exercise = dir.join(INCIDENT_FOLDER);
+    fs::create_dir_all(&exercise).unwrap();
+    symlink(&dir, &exercise.join("link"));
+    let script = "echo first > notes.txt\nvi notes.txt\ncreate cm notes --from-file=notes.txt
+echo forged > link/out\nq\n";
+    let (_, _, stderr) = run("learn 05-x --line", script, &dir);
+    assert!(stderr.contains("symbolic link") && !dir.join("out").exists(), "{stderr}");
+    let notes = "first\nedited\n";
     assert_eq!(fs::read_to_string(exercise.join("notes.txt")).unwrap(), notes);
     assert_prints("learn 05-x -- get cm notes -o jsonpath={.data.*}", "", &dir, notes);
 }
@@ -197,18 +210,18 @@ fn saved_session_replays_and_resumes_without_what_was_rewound() {
     );
 }
 
-#[cfg(unix)]
 #[test]
+#[cfg_attr(windows, ignore = "needs symbolic links, which Wine 8.0 lacks")]
 fn session_is_not_saved_through_a_symbolic_link() {
     let (dir, outside) = (empty_folder("link"), empty_folder("link-target"));
-    std::os::unix::fs::symlink(&outside, dir.join("link")).unwrap();
+    symlink(&outside, &dir.join("link"));
     let (code, _, stderr) = run("shell", "save --session link/s.ron", &dir);
     assert!(code == 1 && stderr.contains("symbolic link"), "{stderr}");
     assert!(!outside.join("s.ron").exists());
 }
 
-#[cfg(unix)]
 #[test]
+#[cfg_attr(windows, ignore = "sends a Unix signal")]
 fn signal_saves_a_script_that_waits_for_input_or_runs() {
     use std::io::BufRead as _;
     for (signal, rest) in [("TERM", ""), ("INT", "; while :; do sleep 1; date > /dev/null; done")] {
@@ -220,8 +233,7 @@ fn signal_saves_a_script_that_waits_for_input_or_runs() {
         writeln!(input, "kubectl create configmap kept{rest}").unwrap();
         let mut output = std::io::BufReader::new(child.stdout.take().unwrap());
         output.read_line(&mut String::new()).unwrap();
-        let kill = format!("kill -{signal} {}", child.id());
-        assert!(std::process::Command::new("sh").args(["-c", &kill]).status().unwrap().success());
+        send_signal(signal, &child);
         assert_eq!(child.wait().unwrap().code(), Some(130), "{signal}");
         assert!(fs::read_to_string(dir.join("s.ron")).unwrap().contains("kept"), "{signal}");
     }

@@ -1,6 +1,6 @@
 //! Starts the program with a data directory that is isolated from the user and other tests.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::process::Command;
 use std::sync::atomic::{AtomicU64, Ordering};
 
@@ -12,15 +12,22 @@ pub(crate) fn command() -> Command {
 /// A command with an empty data directory, for programs that start `prova`.
 pub(crate) fn isolated_command(program: &str) -> Command {
     let mut command = Command::new(program);
-    command.env("XDG_DATA_HOME", unique_unused_path());
+    // Without `APPDATA`, a test that sets an unusable path cannot reach the user's data on Windows.
+    command.env("XDG_DATA_HOME", unique_unused_path()).env_remove("APPDATA");
     command
+}
+
+/// Cargo's folder for the files of tests. Built on Linux for Windows, its path lacks a drive, and the program
+/// ignores a data directory that is not absolute.
+pub(crate) fn temporary_root() -> PathBuf {
+    std::path::absolute(env!("CARGO_TARGET_TMPDIR")).expect("the current directory exists")
 }
 
 /// A unique path that does not exist yet.
 pub(crate) fn unique_unused_path() -> PathBuf {
     static NEXT: AtomicU64 = AtomicU64::new(0);
     let name = format!("{}-{}", std::process::id(), NEXT.fetch_add(1, Ordering::Relaxed));
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("user-data").join(name);
+    let folder = temporary_root().join("user-data").join(name);
     // An earlier run may have had the same process id.
     let _ = std::fs::remove_dir_all(&folder);
     folder

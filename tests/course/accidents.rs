@@ -48,8 +48,8 @@ fn etcdctl_operands_of_the_first_release_load_with_a_warning() {
     }
 }
 
-#[cfg(unix)]
 #[test]
+#[cfg_attr(windows, ignore = "sends a Unix signal")]
 fn interrupted_book_command_removes_its_temporary_files() {
     let dir = test_dir("interrupted-book");
     let mut command = crate::program::command();

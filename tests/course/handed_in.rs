@@ -29,6 +29,37 @@ fn issue_codes(list: &str, dir: &Path) -> Vec<ExamCode> {
 }
 
 #[test]
+fn codes_an_exam_and_marks_work_with_turkish_names_and_spaces_in_paths() {
+    let dir = test_dir("Güz Dönemi Ara Sınavı (İĞÜŞÖÇ)");
+    let (list, codes, marks) = ("sınıf listesi.csv", "sınav kodları.csv", "dönem notları.csv");
+    let read = |name: &str| std::fs::read_to_string(dir.join(name)).unwrap();
+    write_file(&dir, list, "Ad Soyad;Öğrenci No\r\nAyşe Işık;2101\r\nİlker Çağlı;2102\r\n");
+    let (exit, printed) =
+        run_prova("exam --secret erik --topics services", &[list, "--out", codes], &dir);
+    assert_eq!(exit, 0, "{printed}");
+    let issued = read(codes);
+    let code = issued.lines().find_map(|line| line.strip_prefix("İlker Çağlı;2102;;;"));
+    let code = ExamCode::parse(code.expect(&issued)).unwrap();
+
+    let home = dir.join("İlker'in masaüstü");
+    let printed = run_at_prompt(code, &format!("{}\ncheck\n", repaired(code).journal(0)), &home);
+    assert!(printed.contains("Part 1: repaired"), "{printed}");
+    let handed_in =
+        format!("teslim edilenler/İlker Çağlı_7_assignsubmission_file/{}", code.file_name());
+    write_file(&dir, &handed_in, &std::fs::read_to_string(home.join(code.file_name())).unwrap());
+
+    let (exit, printed) =
+        run_prova("grade", &["teslim edilenler", "--exam", codes, "--out", marks], &dir);
+    assert_eq!(exit, 0, "{printed}");
+    assert_eq!(
+        read(marks).lines().skip(1).collect::<Vec<_>>(),
+        ["Ayşe Işık;2101;;;0;0;teslim edilmedi;", "İlker Çağlı;2102;;;100;100;notlandırıldı;"]
+    );
+    let (_, json) = run_prova("grade --json", &["teslim edilenler", "--exam", codes], &dir);
+    assert!(json.contains(&handed_in), "{json}");
+}
+
+#[test]
 fn a_zip_is_graded_and_a_bad_entry_costs_only_its_student() {
     let dir = test_dir("handed-in-zip");
     let codes = issue_codes(
@@ -115,14 +146,14 @@ fn a_class_list_is_read_whole_or_refused() {
     }
 }
 
-#[cfg(unix)]
 #[test]
+#[cfg_attr(windows, ignore = "needs symbolic links, which Wine 8.0 lacks")]
 fn a_link_does_not_lead_out_of_a_students_folder() {
     let dir = test_dir("handed-in-link");
     let folder = "class/can/alistirmalar/01-b-gece-nobeti";
     write_file(&dir, "notes.txt", "password: private");
     std::fs::create_dir_all(dir.join(folder)).unwrap();
-    std::os::unix::fs::symlink(dir.join("notes.txt"), dir.join(folder).join("answer.ron")).unwrap();
+    crate::links::symlink(&dir.join("notes.txt"), &dir.join(folder).join("answer.ron"));
     let (_, printed) = run_prova("grade class 01-b --json --lang en", &[], &dir);
     assert!(printed.contains("was not followed") && !printed.contains("private"), "{printed}");
 }

@@ -154,7 +154,7 @@ fn collect_text_files(folder: &Path, found: &mut Vec<(String, String)>) {
         if path.is_dir() {
             collect_text_files(&path, found);
         } else if let Ok(text) = fs::read_to_string(&path) {
-            found.push((path.display().to_string(), text));
+            found.push((path.display().to_string().replace('\\', "/"), text));
         }
     }
 }

@@ -341,6 +341,7 @@ fn passing_suggests_the_next_exercise_and_regrading_does_not_count_as_an_attempt
 }
 
 #[test]
+#[cfg_attr(all(windows, target_env = "gnu"), ignore = "needs cargo, which Wine lacks")]
 fn learner_program_is_compiled_recorded_and_graded() {
     let dir = test_dir("program");
     for id in ["05-d-kendi-denetleyicin", "06-e-kendi-puanin"] {

@@ -13,6 +13,8 @@ mod habits;
 mod handed_in;
 mod language;
 mod learn;
+#[path = "../common/links.rs"]
+mod links;
 mod manifest_exercises;
 mod own_numbers;
 mod practice;

@@ -13,7 +13,7 @@ const JOURNAL: &str = "alistirmalar/09-x-kasaya-ulasilamiyor/journal.txt";
 const REPAIR: &str = r#"{"spec":{"selector":{"surum":null}}}"#;
 
 fn test_dir(name: &str) -> PathBuf {
-    let folder = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join("manifests").join(name);
+    let folder = crate::program::temporary_root().join("manifests").join(name);
     let _ = std::fs::remove_dir_all(&folder);
     std::fs::create_dir_all(folder.join(ROLE)).unwrap();
     folder

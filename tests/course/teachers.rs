@@ -11,7 +11,7 @@ const COURSE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/book/own-course");
 const EXERCISE: &str = "21-a-ikinci-kasa";
 
 pub(crate) fn test_dir(name: &str) -> PathBuf {
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("teachers").join(name);
+    let folder = crate::program::temporary_root().join("teachers").join(name);
     let _ = std::fs::remove_dir_all(&folder);
     std::fs::create_dir_all(&folder).unwrap();
     folder

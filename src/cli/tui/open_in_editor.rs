@@ -47,7 +47,7 @@ pub(crate) fn open_file_in_editor(
     Ok(())
 }
 
-#[cfg(all(test, unix))]
+#[cfg(test)]
 mod tests {
     use super::*;
 
@@ -57,6 +57,7 @@ mod tests {
     }
 
     #[test]
+    #[cfg_attr(windows, ignore = "needs a POSIX shell")]
     fn first_installed_editor_is_the_default() {
         assert_eq!(
             find_installed_program(&["no-such-editor-here", "sh", "ls"]).as_deref(),
@@ -66,6 +67,7 @@ mod tests {
     }
 
     #[test]
+    #[cfg_attr(windows, ignore = "needs a POSIX shell")]
     fn editor_command_may_have_arguments_and_quotes() {
         assert_eq!(editor_output("echo"), "a b.ron");
         assert_eq!(editor_output("echo --wait"), "--wait a b.ron");

@@ -1,25 +1,32 @@
 //! Invalid destinations and write failures for recordings, new scenarios and stdout.
 
+use std::fs::File;
+
 use super::{
-    MANIFEST, assert_exit_code, file_contains, file_names, read, spawn_shell, stderr_text,
-    stdout_text, test_dir, wait_until, write_file,
+    MANIFEST, assert_bash_exit_code, assert_exit_code, assert_exits, command, file_contains,
+    file_names, read, stderr_text, stdout_text, test_dir, wait_until, write_file,
 };
+use crate::links::symlink;
 
 #[test]
 fn recording_never_overwrites_other_file_types() {
     let dir = test_dir("other-kinds");
     write_file(&dir, "report.json", r#"{"schema":"prova.report/1"}"#);
     write_file(&dir, "later.jsonl", r#"{"prova":"recording","v":99}"#);
-    assert_exit_code(0, "ln -s web.yaml soft && ln web.yaml hard", &dir);
-    for (name, reason) in [
+    std::fs::hard_link(dir.join("web.yaml"), dir.join("hard")).unwrap();
+    let mut cases = vec![
         ("green.ron", "an input of this run"),
         ("./green.ron", "an input of this run"),
         ("web.yaml", "not a Prova recording"),
-        ("soft", "not a Prova recording"),
         ("hard", "not a Prova recording"),
         ("report.json", "not a Prova recording"),
         ("later.jsonl", "format version 99"),
-    ] {
+    ];
+    if cfg!(unix) {
+        symlink(&dir.join("web.yaml"), &dir.join("soft"));
+        cases.push(("soft", "not a Prova recording"));
+    }
+    for (name, reason) in cases {
         let before = read(&dir, name);
         for option in ["--trace", "--record"] {
             let stderr = stderr_text(&assert_exit_code(
@@ -36,28 +43,44 @@ fn recording_never_overwrites_other_file_types() {
 }
 
 #[test]
+#[cfg_attr(
+    not(target_os = "linux"),
+    ignore = "needs symbolic links, Unix permissions and GNU stat"
+)]
 fn overwriting_a_recording_preserves_symlinks_and_permissions() {
     let dir = test_dir("own-kind");
-    assert_exit_code(
+    assert_bash_exit_code(
         0,
         "touch t && chmod 600 t && ln -s t link && prova run -q green.ron --trace t",
         &dir,
     );
-    assert_exit_code(0, "prova run -q green.ron --seed 7 --record link && prova replay t", &dir);
+    assert_bash_exit_code(
+        0,
+        "prova run -q green.ron --seed 7 --record link && prova replay t",
+        &dir,
+    );
     assert!(file_contains(&dir, "t", r#""seed":7"#) && dir.join("link").is_symlink());
-    assert_eq!(stdout_text(&assert_exit_code(0, "stat -c %a t", &dir)), "600\n");
+    assert_eq!(stdout_text(&assert_bash_exit_code(0, "stat -c %a t", &dir)), "600\n");
 }
 
 #[test]
 fn trace_and_recording_cannot_share_a_path() {
     let dir = test_dir("same-place");
-    assert_exit_code(0, "ln -s t link", &dir);
-    for (trace, record) in [("t", "t"), ("t", "./t"), ("link", "t"), ("-", "/dev/stdout")] {
-        assert_exit_code(
-            2,
-            &format!("prova run green.ron --trace {trace} --record {record}"),
-            &dir,
-        );
+    for (trace, record) in [("t", "t"), ("t", "./t"), ("-", "-")] {
+        let line = format!("prova run green.ron --trace {trace} --record {record}");
+        assert_exit_code(2, &line, &dir);
+    }
+    assert!(!dir.join("t").exists());
+}
+
+#[test]
+#[cfg_attr(not(target_os = "linux"), ignore = "needs symbolic links and /dev")]
+fn trace_and_recording_share_no_link_or_device_but_the_null_device() {
+    let dir = test_dir("same-device");
+    assert_bash_exit_code(0, "ln -s t link", &dir);
+    for (trace, record) in [("link", "t"), ("-", "/dev/stdout")] {
+        let line = format!("prova run green.ron --trace {trace} --record {record}");
+        assert_exit_code(2, &line, &dir);
     }
     assert!(!dir.join("t").exists());
     let output =
@@ -68,17 +91,10 @@ fn trace_and_recording_cannot_share_a_path() {
 #[test]
 fn streamed_recording_is_not_mixed_with_other_output() {
     let dir = test_dir("streams");
-    assert_exit_code(0, "prova run green.ron --trace whole && mkfifo fifo", &dir);
-    for redirect in [
-        "--trace - >t",
-        "--json --trace - >t",
-        "--trace /dev/stdout | cat >t",
-        "--trace t >t",
-        "--trace /dev/fd/3 3>t",
-        "--trace fifo & cat fifo >t; wait $!",
-    ] {
-        assert_exit_code(0, &format!("prova run green.ron {redirect}"), &dir);
-        assert!(read(&dir, "t") == read(&dir, "whole"), "{redirect}");
+    assert_exit_code(0, "prova run green.ron --trace whole", &dir);
+    for line in ["prova run green.ron --trace -", "prova run green.ron --json --trace -"] {
+        assert_exits(0, command(line, &dir).stdout(File::create(dir.join("t")).unwrap()), "");
+        assert!(read(&dir, "t") == read(&dir, "whole"), "{line}");
     }
     assert!(
         stderr_text(&assert_exit_code(1, "prova run red.ron --record -", &dir))
@@ -87,6 +103,23 @@ fn streamed_recording_is_not_mixed_with_other_output() {
 }
 
 #[test]
+#[cfg_attr(not(target_os = "linux"), ignore = "needs /dev/fd and FIFOs")]
+fn recording_streams_to_descriptors_and_named_pipes() {
+    let dir = test_dir("descriptors");
+    assert_bash_exit_code(0, "prova run green.ron --trace whole && mkfifo fifo", &dir);
+    for redirect in [
+        "--trace /dev/stdout | cat >t",
+        "--trace t >t",
+        "--trace /dev/fd/3 3>t",
+        "--trace fifo & cat fifo >t; wait $!",
+    ] {
+        assert_bash_exit_code(0, &format!("prova run green.ron {redirect}"), &dir);
+        assert!(read(&dir, "t") == read(&dir, "whole"), "{redirect}");
+    }
+}
+
+#[test]
+#[cfg_attr(not(target_os = "linux"), ignore = "needs the limit on file sizes of `ulimit`")]
 fn failed_write_leaves_files_unchanged() {
     let dir = test_dir("no-room");
     assert_exit_code(0, "prova run -q green.ron --record t", &dir);
@@ -104,7 +137,7 @@ fn failed_write_leaves_files_unchanged() {
         "prova new deep/down/a.ron",
         "prova new deep/a.ron --from big --course course",
     ] {
-        let stderr = stderr_text(&assert_exit_code(6, &format!("ulimit -f 1; {line}"), &dir));
+        let stderr = stderr_text(&assert_bash_exit_code(6, &format!("ulimit -f 1; {line}"), &dir));
         assert!(stderr.contains("cannot be written"), "{stderr}");
         assert_eq!((file_names(&dir), read(&dir, "t")), before, "{line}");
     }
@@ -113,16 +146,30 @@ fn failed_write_leaves_files_unchanged() {
 #[test]
 fn killed_run_keeps_the_previous_recording_and_leaves_no_files() {
     let dir = test_dir("killed");
-    assert_exit_code(0, "prova run -q green.ron --record t && touch said", &dir);
+    assert_exit_code(0, "prova run -q green.ron --record t", &dir);
+    let stdout = File::create(dir.join("said")).unwrap();
     let before = (file_names(&dir), read(&dir, "t"));
-    let mut run = spawn_shell("exec prova run green.ron --until 20h --trace t >said", &dir);
+    let mut run =
+        command("prova run green.ron --until 20h --trace t", &dir).stdout(stdout).spawn().unwrap();
     wait_until(|| file_contains(&dir, "said", "web"));
     run.kill().unwrap();
     run.wait().unwrap();
+    // Windows deletes a file when its last handle is closed, which may follow the end of the process.
+    wait_until(|| !cfg!(windows) || file_names(&dir) == before.0);
     assert!((file_names(&dir), read(&dir, "t")) == before);
 }
 
+/// A file to which every write fails, and the reason that Prova gives. Windows has no `/dev/full`.
+fn unwritable_file(dir: &std::path::Path) -> (File, &'static str) {
+    if cfg!(windows) {
+        (File::open(dir.join("web.yaml")).unwrap(), "permission is denied")
+    } else {
+        (File::create("/dev/full").unwrap(), "there is no space")
+    }
+}
+
 #[test]
+#[cfg_attr(not(any(target_os = "linux", windows)), ignore = "needs /dev/full")]
 fn stdout_write_failure_exits_with_6() {
     let dir = test_dir("full");
     assert_exit_code(0, "prova run -q green.ron --record t", &dir);
@@ -143,10 +190,13 @@ fn stdout_write_failure_exits_with_6() {
         "--help",
         "--version",
     ] {
-        let stderr = stderr_text(&assert_exit_code(6, &format!("prova {args} >/dev/full"), &dir));
-        assert!(stderr.contains("standard output: there is no space"), "{args}: {stderr}");
+        let (file, reason) = unwritable_file(&dir);
+        let output = assert_exits(6, command(&format!("prova {args}"), &dir).stdout(file), "");
+        let stderr = stderr_text(&output);
+        assert!(stderr.contains(&format!("standard output: {reason}")), "{args}: {stderr}");
     }
-    assert_exit_code(6, "prova run green.ron --trace - >/dev/full", &dir);
+    let (file, _) = unwritable_file(&dir);
+    assert_exits(6, command("prova run green.ron --trace -", &dir).stdout(file), "");
 }
 
 #[test]
@@ -154,9 +204,9 @@ fn closed_pipe_does_not_change_the_exit_code() {
     let dir = test_dir("closed");
     for (expected, args) in [(1, "run red.ron"), (1, "run red.ron --json"), (0, "run green.ron")] {
         // The program starts after the pipe is closed.
-        let mut child = spawn_shell(&format!("read; prova {args}"), &dir);
-        drop(child.stdout.take());
-        assert_eq!(child.wait_with_output().unwrap().status.code(), Some(expected), "{args}");
+        let (reader, writer) = std::io::pipe().unwrap();
+        drop(reader);
+        assert_exits(expected, command(&format!("prova {args}"), &dir).stdout(writer), "");
     }
 }
 
@@ -171,25 +221,27 @@ fn saving_a_scenario_requires_the_ron_extension() {
         );
         assert_eq!(file_names(&dir), before);
     }
-    let typed = r#"printf ':do cordon("n1")\n:save x.yaml\n' | prova dashboard green.ron --at 9s"#;
-    assert!(stdout_text(&assert_exit_code(0, typed, &dir)).contains("`x.ron`"));
+    let mut dashboard = command("prova dashboard green.ron --at 9s", &dir);
+    let output = assert_exits(0, &mut dashboard, ":do cordon(\"n1\")\n:save x.yaml\n");
+    assert!(stdout_text(&output).contains("`x.ron`"));
     assert!(!dir.join("x.yaml").exists());
 }
 
 #[test]
+#[cfg_attr(not(target_os = "linux"), ignore = "needs the limit on file sizes of `ulimit`")]
 fn dashboard_reports_a_failed_session_save() {
     let dir = test_dir("unkept");
     let typed = r#"ulimit -f 0; echo ':do cordon("n1")' | prova dashboard green.ron --at 9s"#;
-    assert!(stderr_text(&assert_exit_code(6, typed, &dir)).contains("the session is not kept"));
+    assert!(
+        stderr_text(&assert_bash_exit_code(6, typed, &dir)).contains("the session is not kept")
+    );
 }
 
 #[test]
 fn checking_embedded_book_fails_when_tmpdir_does_not_exist() {
-    let stderr = stderr_text(&assert_exit_code(
-        6,
-        "TMPDIR=no-such-folder prova book check",
-        &test_dir("built-in-book"),
-    ));
+    let mut check = command("prova book check", &test_dir("built-in-book"));
+    check.env(if cfg!(windows) { "TMP" } else { "TMPDIR" }, "no-such-folder");
+    let stderr = stderr_text(&assert_exits(6, &mut check, ""));
     assert!(
         stderr.contains("using the built-in book") && stderr.contains("no-such-folder"),
         "{stderr}"

@@ -2,7 +2,7 @@
 
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
-use std::process::{Child, Output, Stdio};
+use std::process::{Child, Command, Output, Stdio};
 
 use super::{FAILING, MANIFEST, PASSING, process_exit_code, scenario, stderr_text, stdout_text};
 
@@ -41,30 +41,52 @@ fn file_names(folder: &Path) -> Vec<String> {
     file_names
 }
 
-/// Spawns a bash command line with `prova` on the `PATH`, set to English.
-fn spawn_shell(line: &str, dir: &Path) -> Child {
+/// Sets a command to English and pipes its streams.
+fn prepare(mut command: Command, dir: &Path) -> Command {
+    command.current_dir(dir).env("PROVA_LANG", "en").env_remove("PROVA_COURSE");
+    command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
+    command
+}
+
+/// The command for a line `prova ARGUMENTS`, which may have quotes. No shell runs it.
+fn command(line: &str, dir: &Path) -> Command {
+    let mut command = crate::program::command();
+    command.args(shlex::split(line.strip_prefix("prova ").unwrap()).unwrap());
+    prepare(command, dir)
+}
+
+/// The command for a line of bash, with `prova` on the `PATH`.
+fn bash(line: &str, dir: &Path) -> Command {
     let folder = Path::new(env!("CARGO_BIN_EXE_prova")).parent().unwrap();
     let mut command = crate::program::isolated_command("bash");
     command.args(["-o", "pipefail", "-c", &format!("PATH=\"$0:$PATH\"; {line}")]).arg(folder);
-    command.current_dir(dir).env("PROVA_LANG", "en").env_remove("PROVA_COURSE");
-    command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap()
+    prepare(command, dir)
 }
 
-fn run_shell(line: &str, dir: &Path) -> Output {
-    spawn_shell(line, dir).wait_with_output().unwrap()
-}
-
+/// Runs a command with `input` on its standard input.
 #[track_caller]
-fn assert_exit_code(expected: i32, line: &str, dir: &Path) -> Output {
-    let output = run_shell(line, dir);
+fn assert_exits(expected: i32, command: &mut Command, input: &str) -> Output {
+    let mut child = command.spawn().unwrap();
+    write_to_stdin(&mut child, input);
+    let output = child.wait_with_output().unwrap();
     assert_eq!(
         process_exit_code(&output),
         expected,
-        "{line}\n{}{}",
+        "{command:?}\n{}{}",
         stdout_text(&output),
         stderr_text(&output)
     );
     output
+}
+
+#[track_caller]
+fn assert_exit_code(expected: i32, line: &str, dir: &Path) -> Output {
+    assert_exits(expected, &mut command(line, dir), "")
+}
+
+#[track_caller]
+fn assert_bash_exit_code(expected: i32, line: &str, dir: &Path) -> Output {
+    assert_exits(expected, &mut bash(line, dir), "")
 }
 
 fn write_to_stdin(child: &mut Child, text: &str) {

@@ -1,15 +1,19 @@
 //! Concurrent processes in one directory, and terminal restoration on exit.
 
+use std::process::Stdio;
+
 use prova::course::embedded_assets::exercise_ids;
 use prova::course::learner_progress::{LearnerProgress, parse};
 
 use super::{
-    assert_exit_code, file_contains, file_names, process_exit_code, read, spawn_shell, stderr_text,
-    test_dir, wait_until, write_file, write_to_stdin,
+    assert_bash_exit_code, assert_exit_code, assert_exits, bash, command, file_contains,
+    file_names, process_exit_code, read, stderr_text, test_dir, wait_until, write_file,
+    write_to_stdin,
 };
 
 const PROGRESS: &str = ".prova/ilerleme.ron";
 const SESSION: &str = ".prova/oturum.ron";
+const DASHBOARD: &str = "prova dashboard green.ron --at 9s";
 const EXERCISE: &str = "14-b-alarmi-kisalt";
 
 fn progress(dir: &std::path::Path) -> LearnerProgress {
@@ -20,8 +24,10 @@ fn progress(dir: &std::path::Path) -> LearnerProgress {
 fn concurrent_processes_keep_all_progress_records() {
     let dir = test_dir("race");
     let ids = &exercise_ids()[..16];
-    let all: Vec<_> =
-        ids.iter().map(|id| spawn_shell(&format!("prova learn {id} --hint"), &dir)).collect();
+    let all: Vec<_> = ids
+        .iter()
+        .map(|id| command(&format!("prova learn {id} --hint"), &dir).spawn().unwrap())
+        .collect();
     for child in all {
         let output = child.wait_with_output().unwrap();
         assert_eq!(process_exit_code(&output), 0, "{}", stderr_text(&output));
@@ -34,9 +40,11 @@ fn concurrent_processes_keep_all_progress_records() {
 #[test]
 fn hint_progress_is_kept_when_two_processes_open_an_exercise() {
     let dir = test_dir("twice");
-    let mut open = spawn_shell(&format!("prova learn {EXERCISE} --line"), &dir);
+    let mut open = command(&format!("prova learn {EXERCISE} --line"), &dir).spawn().unwrap();
     wait_until(|| file_contains(&dir, PROGRESS, EXERCISE));
-    assert_exit_code(0, &format!("for _ in 1 2 3; do prova learn {EXERCISE} --hint; done"), &dir);
+    for _ in 0..3 {
+        assert_exit_code(0, &format!("prova learn {EXERCISE} --hint"), &dir);
+    }
     write_to_stdin(&mut open, "h\nq\n");
     open.wait_with_output().unwrap();
     assert_eq!(progress(&dir).of(EXERCISE).hint, 3);
@@ -45,12 +53,14 @@ fn hint_progress_is_kept_when_two_processes_open_an_exercise() {
 #[test]
 fn previous_session_is_kept_and_converts_to_a_scenario() {
     let dir = test_dir("in-turn");
-    let cordon =
-        |node| format!(r#"echo ':do cordon("{node}")' | prova dashboard green.ron --at 9s"#);
-    assert_exit_code(0, &cordon("n1"), &dir);
-    let stderr = stderr_text(&assert_exit_code(0, &cordon("n2"), &dir));
-    let (_, command) = stderr.trim_end().split_once("scenario: ").unwrap();
-    assert_exit_code(0, &format!("{command} && prova new --from-session last.ron"), &dir);
+    let cordon = |node: &str| {
+        assert_exits(0, &mut command(DASHBOARD, &dir), &format!(":do cordon({node:?})\n"))
+    };
+    cordon("n1");
+    let stderr = stderr_text(&cordon("n2"));
+    let (_, proposed) = stderr.trim_end().split_once("scenario: ").unwrap();
+    assert_exit_code(0, proposed, &dir);
+    assert_exit_code(0, "prova new --from-session last.ron", &dir);
     assert_exit_code(0, "prova check earlier.ron", &dir);
     assert!(file_contains(&dir, "earlier.ron", r#"cordon("n1")"#), "{}", read(&dir, "earlier.ron"));
     assert!(file_contains(&dir, "last.ron", r#"cordon("n2")"#));
@@ -59,8 +69,7 @@ fn previous_session_is_kept_and_converts_to_a_scenario() {
 #[test]
 fn concurrent_dashboards_save_separate_session_files() {
     let dir = test_dir("side-by-side");
-    let mut both =
-        [0, 1].map(|_| spawn_shell("exec prova dashboard green.ron --at 9s >/dev/null", &dir));
+    let mut both = [0, 1].map(|_| command(DASHBOARD, &dir).stdout(Stdio::null()).spawn().unwrap());
     for (index, step) in [
         (0, r#"cordon("n1")"#),
         (1, r#"cordon("n2")"#),
@@ -83,6 +92,7 @@ fn concurrent_dashboards_save_separate_session_files() {
 }
 
 #[test]
+#[cfg_attr(not(target_os = "linux"), ignore = "needs signals and a pseudo-terminal")]
 fn a_signal_ends_the_dashboard_with_the_terminal_restored() {
     for (signal, exit) in [("TERM", 0), ("INT", 130), ("QUIT", 131), ("HUP", 129)] {
         let dir = test_dir(&format!("signal-{signal}"));
@@ -91,9 +101,10 @@ fn a_signal_ends_the_dashboard_with_the_terminal_restored() {
                      echo $? >exit; stty -g >after\n";
         write_file(&dir, "in-terminal", lines);
         // `script` of util-linux provides the pseudo-terminal.
-        let terminal = spawn_shell("script -qfc 'sh in-terminal' /dev/null >screen", &dir);
+        let terminal =
+            bash("script -qfc 'sh in-terminal' /dev/null >screen", &dir).spawn().unwrap();
         wait_until(|| file_contains(&dir, "screen", "deneme"));
-        assert_exit_code(0, &format!("kill -{signal} $(cat pid)"), &dir);
+        assert_bash_exit_code(0, &format!("kill -{signal} $(cat pid)"), &dir);
         wait_until(|| file_contains(&dir, "after", "\n"));
         terminal.wait_with_output().unwrap();
         assert_eq!(read(&dir, "after"), read(&dir, "before"), "{signal}");

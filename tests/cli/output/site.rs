@@ -10,6 +10,18 @@ use super::{
 /// The glossary runs no scenario, but every page is still written.
 const BUILD: &str = "prova book build --only sozluk";
 
+fn copy_dir(from: &Path, to: &Path) {
+    std::fs::create_dir_all(to).unwrap();
+    for name in file_names(from) {
+        let (from, to) = (from.join(&name), to.join(&name));
+        if from.is_dir() {
+            copy_dir(&from, &to);
+        } else {
+            std::fs::copy(from, to).unwrap();
+        }
+    }
+}
+
 /// Writes a fake engine with a mismatched version to `web`.
 fn write_fake_engine(dir: &Path) {
     for name in ["editor.js", "terminal.js", "THIRD-PARTY-LICENSES.txt"] {
@@ -120,8 +132,9 @@ fn invalid_directory_is_rejected_and_left_unchanged() {
 #[test]
 fn book_build_generates_dashboard_links_and_preserves_output_on_failure() {
     let dir = test_dir("site-links");
-    let root = env!("CARGO_MANIFEST_DIR");
-    assert_exit_code(0, &format!("cp -r '{root}/book' . && ln -s '{root}/scenarios' ."), &dir);
+    for name in ["book", "scenarios"] {
+        copy_dir(&Path::new(env!("CARGO_MANIFEST_DIR")).join(name), &dir.join(name));
+    }
     let linked = [
         (
             "`prova dashboard node-failure --at \"iki söz\" --seed 2 --lang en`",

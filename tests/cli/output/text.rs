@@ -8,7 +8,8 @@ use prova::texts::output_files::OutputFileText;
 use serde_json::{Value, json};
 
 use super::{
-    assert_exit_code, file_names, read, run_shell, stderr_text, stdout_text, test_dir, write_file,
+    assert_bash_exit_code, assert_exit_code, command, file_names, read, stderr_text, stdout_text,
+    test_dir, write_file,
 };
 
 /// Text that must be escaped: a window title sequence, a colour sequence that Prova also uses, the
@@ -21,6 +22,21 @@ const CONTROL_CHARS: &str =
 fn assert_escaped(text: &str, context: &str) {
     let found = text.chars().find(|ch| CONTROL_CHARS.contains(*ch) && !ch.is_ascii_graphic());
     assert_eq!(found, None, "{context}");
+}
+
+/// A file name with as many of `CONTROL_CHARS` as the file system takes.
+fn name_with_control_chars() -> String {
+    let is_legal = |ch: &char| cfg!(target_os = "linux") || (' '..'\u{ffff}').contains(ch);
+    format!("file{}.ron", CONTROL_CHARS.chars().filter(is_legal).collect::<String>())
+}
+
+/// Proposed commands have double quotes on Windows.
+fn with_native_quotes(text: &str) -> String {
+    text.replace('\'', if cfg!(windows) { "\"" } else { "'" })
+}
+
+fn stderr_of(args: &str, dir: &Path) -> String {
+    stderr_text(&command(&format!("prova {args}"), dir).output().unwrap())
 }
 
 fn dir_with_control_chars(name: &str) -> PathBuf {
@@ -40,7 +56,7 @@ fn dir_with_control_chars(name: &str) -> PathBuf {
     });
     write_file(&dir, "nasty.ron", &scenario);
     write_file(&dir, "pod.json", &escape_unprintable(&pod.to_string()));
-    write_file(&dir, &format!("file{CONTROL_CHARS}.ron"), &scenario);
+    write_file(&dir, &name_with_control_chars(), &scenario);
     dir
 }
 
@@ -51,14 +67,14 @@ fn output_messages_have_english_and_turkish_text() {
 
 #[test]
 fn control_characters_from_files_never_reach_the_output() {
-    let dir = dir_with_control_chars("controls");
+    let (dir, name) = (dir_with_control_chars("controls"), name_with_control_chars());
     for args in [
         "run nasty.ron -v",
         "run nasty.ron --plain",
         "run nasty.ron --json",
         "run nasty.ron --trace -",
-        "run file*.ron",
-        "check file*.ron",
+        format!("run '{name}'").as_str(),
+        format!("check '{name}'").as_str(),
         "sweep nasty.ron --seeds 1..2",
         "compare nasty.ron green.ron",
         "explain nasty.ron --at 15s /registry/pods/default/web",
@@ -70,10 +86,11 @@ fn control_characters_from_files_never_reach_the_output() {
         let output = assert_exit_code(0, &format!("prova {args}"), &dir);
         assert_escaped(&(stdout_text(&output) + &stderr_text(&output)), args);
     }
-    for args in ["run \"$(echo file*)x\"", "\"$(echo file*)\"", "new file*"] {
-        let stderr = stderr_text(&run_shell(&format!("prova {args}"), &dir));
-        assert!(stderr.contains(r"\u001b"), "{stderr}");
-        assert_escaped(&stderr, args);
+    let escaped = if name.contains('\u{1b}') { r"\u001b" } else { r"\u009b" };
+    for args in [format!("run '{name}x'"), format!("'{name}'"), format!("new '{name}'")] {
+        let stderr = stderr_of(&args, &dir);
+        assert!(stderr.contains(escaped), "{stderr}");
+        assert_escaped(&stderr, &args);
     }
 }
 
@@ -97,21 +114,29 @@ fn escaped_control_characters_round_trip_in_json_and_recordings() {
 }
 
 #[test]
+#[cfg_attr(windows, ignore = "needs a POSIX shell")]
 fn suggested_command_can_be_pasted_into_a_shell() {
     let dir = test_dir("pasted");
     for name in ["a b;c.ron", "it's $(this).ron", "-dash.ron", "line\nbreak\u{1b}'\\.ron"] {
-        let stderr =
-            stderr_text(&assert_exit_code(0, &format!("prova new -- {}", shell_quote(name)), &dir));
+        let line = format!("prova new -- {}", shell_quote(name));
+        let stderr = stderr_text(&assert_bash_exit_code(0, &line, &dir));
         assert!(dir.join(name).is_file(), "{name}");
         let (_, argument) = stderr.trim_end().split_once("prova run ").unwrap();
-        assert_exit_code(0, &format!("prova check {argument}"), &dir);
+        assert_bash_exit_code(0, &format!("prova check {argument}"), &dir);
     }
+}
+
+#[test]
+fn suggested_command_has_the_quotes_of_the_platform() {
+    let dir = test_dir("quoted");
     for (args, proposed) in [
+        ("new 'a b;c.ron'", "prova run 'a b;c.ron'"),
+        ("new -- -dash.ron", "prova run ./-dash.ron"),
         ("'a b;c.ron'", "prova run 'a b;c.ron'"),
         ("run 'https://example.invalid/a?b&c'", "curl -L 'https://example.invalid/a?b&c' |"),
     ] {
-        let stderr = stderr_text(&run_shell(&format!("prova {args}"), &dir));
-        assert!(stderr.contains(proposed), "{stderr}");
+        let stderr = stderr_of(args, &dir);
+        assert!(stderr.contains(&with_native_quotes(proposed)), "{stderr}");
     }
 }
 
@@ -137,13 +162,15 @@ fn exercise_id_cannot_cause_path_traversal() {
     write_course(&dir, "99-a b;c", "../../outside");
     write_file(&dir, "desk/.keep", "");
     let before = file_names(&dir);
-    let learn = "cd desk && prova learn --course ../course 99-a";
-    let text = stdout_text(&assert_exit_code(1, &format!("{learn} --once"), &dir));
+    let learn = "prova learn --course ../course 99-a";
+    let workspace = dir.join("desk");
+    let text = stdout_text(&assert_exit_code(1, &format!("{learn} --once"), &workspace));
     assert_eq!(file_names(&dir), before);
     assert_eq!(file_names(&dir.join("desk/alistirmalar")), ["99-a b;c"]);
-    assert!(text.contains("prova learn '99-a b;c' --hint"), "{text}");
+    assert!(text.contains(&with_native_quotes("prova learn '99-a b;c' --hint")), "{text}");
     assert!(text.contains(r"\u202e"), "{text}");
     assert_escaped(&text, "the task");
-    let verified = stdout_text(&assert_exit_code(1, &format!("{learn} --verify --seeds 1"), &dir));
+    let verified =
+        stdout_text(&assert_exit_code(1, &format!("{learn} --verify --seeds 1"), &workspace));
     assert!(verified.contains("differs from the id ../../outside"), "{verified}");
 }

@@ -121,7 +121,7 @@ fn issued_certificate_identifies_its_user_until_it_expires_and_the_session_repla
     assert_eq!(server.get(CONFIG_MAPS).0, 401);
 
     let dir = server.dir.clone();
-    assert!(server.stop().contains(&replayed_digest(".prova/serve-1.ron", &dir)));
+    server.stop_and_replay(&[".prova/serve-1.ron"]);
     let saved = std::fs::read_to_string(dir.join(".prova/serve-1.ron")).unwrap();
     assert!(!saved.contains(status["certificate"].as_str().unwrap()));
 }

@@ -1,8 +1,6 @@
 //! Sessions that are written while the server runs, `--resume`, and the results of `prova clock do`.
 
-use std::os::unix::fs::MetadataExt as _;
-
-use super::{CONFIG_MAPS, ServerProcess, empty_dir, file_mode, replayed_digest};
+use super::{CONFIG_MAPS, ServerProcess, assert_owner_only, empty_dir, replayed_digest};
 use crate::{process_exit_code, prova, stderr_text};
 
 const SESSION: &str = ".prova/serve-1.ron";
@@ -11,6 +9,18 @@ fn config_map(name: &str) -> String {
     format!(
         "apiVersion: v1\r\nkind: ConfigMap\r\nmetadata: {{name: {name}}}\r\ndata: {{a: 'ş\"#//'}}\r\n"
     )
+}
+
+/// A number that changes when a session's file is rewritten.
+#[cfg(unix)]
+fn file_identity(metadata: &std::fs::Metadata) -> u64 {
+    std::os::unix::fs::MetadataExt::ino(metadata)
+}
+
+/// Steps are written into blank space, so only a rewrite changes the size.
+#[cfg(not(unix))]
+fn file_identity(metadata: &std::fs::Metadata) -> u64 {
+    metadata.len()
 }
 
 fn has_config_map(server: &ServerProcess, name: &str) -> bool {
@@ -42,7 +52,7 @@ fn killed_server_resumes_with_the_same_digest_and_without_its_manifests() {
     let live = server.run_clock_command(&["goto", "20s"]);
     drop(server);
     std::fs::remove_file(dir.join("map.yaml")).unwrap();
-    assert_eq!(file_mode(&dir.join(SESSION)), 0o600);
+    assert_owner_only(&dir.join(SESSION));
     assert_eq!(live["digest"], replayed_digest(SESSION, &dir));
 
     let server = ServerProcess::start(dir.clone(), &["--resume", "--paused"]);
@@ -51,7 +61,7 @@ fn killed_server_resumes_with_the_same_digest_and_without_its_manifests() {
     let names = ["first", "second", "third", "fourth", "left"];
     assert_eq!(names.map(|name| has_config_map(&server, name)), [true, true, true, true, false]);
     server.create_config_map("fifth", "1");
-    assert!(server.stop().contains(&replayed_digest(".prova/serve-2.ron", &dir)));
+    server.stop_and_replay(&[".prova/serve-2.ron"]);
     let server =
         ServerProcess::start(dir, &["--resume", ".prova/serve-1-branch-1.ron", "--paused"]);
     assert!(has_config_map(&server, "left"));
@@ -64,7 +74,7 @@ fn session_file_is_rewritten_only_when_it_has_doubled() {
     let mut files = Vec::new();
     for number in 0..64 {
         server.create_config_map(&format!("map-{number}"), &"x".repeat(2_000));
-        files.push(std::fs::metadata(dir.join(SESSION)).unwrap().ino());
+        files.push(file_identity(&std::fs::metadata(dir.join(SESSION)).unwrap()));
     }
     files.dedup();
     assert!((2..=5).contains(&files.len()), "{files:?}");
@@ -77,6 +87,7 @@ fn session_file_is_rewritten_only_when_it_has_doubled() {
 }
 
 #[test]
+#[cfg_attr(windows, ignore = "sends a Unix signal")]
 fn failed_write_is_reported_and_repeated() {
     let dir = empty_dir("serve-unwritable");
     let server = ServerProcess::start(dir.clone(), &["--paused", "--save", "out/s.ron"]);
@@ -129,6 +140,7 @@ fn clock_do_shows_the_answer_of_a_command_and_fails_with_it() {
 }
 
 #[test]
+#[cfg_attr(windows, ignore = "Wine 8.0 neither deletes nor replaces an open file")]
 fn deleted_session_file_is_written_again_and_a_replaced_one_is_kept() {
     let dir = empty_dir("serve-deleted");
     let read = |name: &str| std::fs::read_to_string(dir.join(name)).unwrap();
