@@ -60,22 +60,12 @@ pub(crate) fn unknown_verb_message(path: &str, word: &str) -> String {
     let mut similar = verbs::subcommands("");
     similar.extend(UNSUPPORTED.iter().filter(|name| !name.contains(' ')));
     let typed = word.to_lowercase();
-    similar.retain(|name| levenshtein_distance(&typed, name) <= 2 || name.starts_with(&typed));
+    let bytes = |text: &str| text.as_bytes().to_vec();
+    let distance = |name: &str| strsim::generic_levenshtein(&bytes(&typed), &bytes(name));
+    similar.retain(|name| distance(name) <= 2 || name.starts_with(&typed));
     let message = format!("error: unknown command {} for \"kubectl\"", quote(word));
     match similar.is_empty() {
         true => message,
         false => format!("{message}\n\nDid you mean this?\n\t{}", join(similar, "\n\t")),
     }
-}
-
-fn levenshtein_distance(from: &str, to: &str) -> usize {
-    let mut row: Vec<usize> = (0..=to.len()).collect();
-    for (i, a) in from.bytes().enumerate() {
-        let mut diagonal = std::mem::replace(&mut row[0], i + 1);
-        for (j, b) in to.bytes().enumerate() {
-            let cost = (diagonal + usize::from(a != b)).min(row[j] + 1).min(row[j + 1] + 1);
-            diagonal = std::mem::replace(&mut row[j + 1], cost);
-        }
-    }
-    row[to.len()]
 }

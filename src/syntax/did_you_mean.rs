@@ -16,20 +16,21 @@ pub fn find_similar_words<'a>(
     word: &str,
     candidates: impl IntoIterator<Item = &'a str>,
 ) -> Vec<String> {
-    let folded: Vec<char> = fold_case_and_diacritics(word).chars().collect();
-    if folded.is_empty() || folded.len() > 80 {
+    let folded = fold_case_and_diacritics(word);
+    let length = folded.chars().count();
+    if length == 0 || length > 80 {
         return Vec::new();
     }
-    let allowed = (folded.len() / 3).clamp(1, 3);
+    let allowed = (length / 3).clamp(1, 3);
     let mut matches: Vec<(usize, &str)> = Vec::new();
     for candidate in
         candidates.into_iter().filter(|candidate| !are_opposite_bounds(word, candidate))
     {
-        let other: Vec<char> = fold_case_and_diacritics(candidate).chars().collect();
-        let far = folded.len().abs_diff(other.len()) > allowed;
-        let distance = if far { usize::MAX } else { edit_distance(&folded, &other) };
-        let is_prefix =
-            folded.len() >= 3 && other.len() >= 3 && is_either_prefix_of_other(&folded, &other);
+        let other = fold_case_and_diacritics(candidate);
+        let other_length = other.chars().count();
+        let far = length.abs_diff(other_length) > allowed;
+        let distance = if far { usize::MAX } else { strsim::osa_distance(&folded, &other) };
+        let is_prefix = length.min(other_length) >= 3 && is_either_prefix_of_other(&folded, &other);
         if distance <= allowed {
             matches.push((distance, candidate));
         } else if is_prefix {
@@ -50,34 +51,8 @@ fn are_opposite_bounds(a: &str, b: &str) -> bool {
     differ(a, b) || differ(b, a)
 }
 
-fn is_either_prefix_of_other(a: &[char], b: &[char]) -> bool {
+fn is_either_prefix_of_other(a: &str, b: &str) -> bool {
     a.starts_with(b) || b.starts_with(a)
-}
-
-/// The edit distance, counting a transposition as one edit (optimal string alignment).
-fn edit_distance(a: &[char], b: &[char]) -> usize {
-    let width = b.len() + 1;
-    let mut rows = vec![0usize; (a.len() + 1) * width];
-    for (column, cell) in rows.iter_mut().take(width).enumerate() {
-        *cell = column;
-    }
-    for row in 1..=a.len() {
-        rows[row * width] = row;
-        for column in 1..=b.len() {
-            let cost = usize::from(a[row - 1] != b[column - 1]);
-            let above = (row - 1) * width;
-            let mut best = (rows[above + column] + 1)
-                .min(rows[row * width + column - 1] + 1)
-                .min(rows[above + column - 1] + cost);
-            let swapped =
-                row > 1 && column > 1 && a[row - 1] == b[column - 2] && a[row - 2] == b[column - 1];
-            if swapped {
-                best = best.min(rows[(row - 2) * width + column - 2] + 1);
-            }
-            rows[row * width + column] = best;
-        }
-    }
-    rows[a.len() * width + b.len()]
 }
 
 #[cfg(test)]
