@@ -4,6 +4,8 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::path::PathBuf;
 
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
+
 use crate::texts::book_pages::BookThemeText;
 use crate::texts::{Key as _, Lang};
 
@@ -173,9 +175,6 @@ fn short_id(id: &str) -> String {
 }
 
 fn percent_encode(value: &str) -> String {
-    let byte = |byte: u8| match byte {
-        b'0'..=b'9' | b'a'..=b'z' | b'A'..=b'Z' | b'-' | b'.' | b'/' => char::from(byte).into(),
-        _ => format!("%{byte:02X}"),
-    };
-    value.bytes().map(byte).collect()
+    const ESCAPES: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'/');
+    utf8_percent_encode(value, ESCAPES).to_string()
 }

@@ -200,14 +200,6 @@ fn token_subject(signed: &str) -> Option<String> {
 
 /// The path of a target, percent-decoded as the router will see it.
 pub(crate) fn decoded_path(target: &str) -> String {
-    let mut pieces = target.split('?').next().unwrap_or_default().split('%');
-    let mut bytes = pieces.next().unwrap_or_default().as_bytes().to_vec();
-    for piece in pieces {
-        let escape = piece.split_at_checked(2);
-        let escape = escape.and_then(|(hex, rest)| Some((u8::from_str_radix(hex, 16).ok()?, rest)));
-        let (byte, rest) = escape.unwrap_or((b'%', piece));
-        bytes.push(byte);
-        bytes.extend(rest.as_bytes());
-    }
-    String::from_utf8_lossy(&bytes).into_owned()
+    let path = target.split('?').next().unwrap_or_default();
+    percent_encoding::percent_decode_str(path).decode_utf8_lossy().into_owned()
 }

@@ -1,5 +1,6 @@
 //! Go-compatible formatting and parsing of strings, durations and times.
 
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use prova_kernel::{Span, go_duration};
 use prova_protocol::time;
 
@@ -23,11 +24,9 @@ pub(crate) fn join(parts: impl IntoIterator<Item = impl AsRef<str>>, separator: 
 
 /// Percent-encodes one segment of a path or one value of a query.
 pub(crate) fn url_encode(text: &str) -> String {
-    let encode = |byte: u8| {
-        let is_plain = byte.is_ascii_alphanumeric() || b"-._~:".contains(&byte);
-        if is_plain { char::from(byte).to_string() } else { format!("%{byte:02X}") }
-    };
-    text.bytes().map(encode).collect()
+    const ESCAPES: &AsciiSet =
+        &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b'~').remove(b':');
+    utf8_percent_encode(text, ESCAPES).to_string()
 }
 
 /// Parses a Go duration such as `1m30s` into nanoseconds.

@@ -133,17 +133,15 @@ impl RunLink {
 
 /// Percent-decodes and validates a short value.
 fn percent_decode(value: &str) -> Option<String> {
-    let mut parts = value.split('%');
-    let mut bytes = parts.next()?.as_bytes().to_vec();
-    for part in parts {
-        let (code, rest) = part.split_at_checked(2)?;
-        bytes.push(u8::from_str_radix(code, 16).ok()?);
-        bytes.extend(rest.bytes());
+    let decoded = percent_encoding::percent_decode_str(value).decode_utf8().ok()?;
+    // The library keeps a `%` that begins no escape. Each escape makes the value two bytes shorter.
+    if decoded.len() + 2 * value.matches('%').count() != value.len() {
+        return None;
     }
     let is_word = |word: &String| {
         (1..=MAX_VALUE_CHARS).contains(&word.chars().count()) && !word.contains(char::is_control)
     };
-    String::from_utf8(bytes).ok().filter(is_word)
+    Some(decoded.into_owned()).filter(is_word)
 }
 
 fn compress_value(text: &str) -> String {

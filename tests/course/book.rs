@@ -285,26 +285,6 @@ mod links {
         files.chain([page.to_owned()]).map(bytes).sum()
     }
 
-    /// Decodes percent-encoding in a URL, for example `%C4%9F` to `ğ`.
-    fn percent_decode(address: &str) -> String {
-        let bytes = address.as_bytes();
-        let (mut out, mut at) = (Vec::new(), 0);
-        while at < bytes.len() {
-            let code = address.get(at + 1..at + 3).filter(|_| bytes[at] == b'%');
-            match code.and_then(|code| u8::from_str_radix(code, 16).ok()) {
-                Some(byte) => {
-                    out.push(byte);
-                    at += 3;
-                }
-                None => {
-                    out.push(bytes[at]);
-                    at += 1;
-                }
-            }
-        }
-        String::from_utf8_lossy(&out).into_owned()
-    }
-
     #[test]
     fn pages_fit_the_size_limit_and_have_no_dead_links() {
         let out = build_site();
@@ -325,7 +305,8 @@ mod links {
             };
             for link in links.filter(|link| !is_outside(link)) {
                 checked += 1;
-                let link = percent_decode(link);
+                let link =
+                    percent_encoding::percent_decode_str(link).decode_utf8().unwrap().into_owned();
                 let (path, id) = link.split_once('#').unwrap_or((&link, ""));
                 let target = match path {
                     "" => page.clone(),

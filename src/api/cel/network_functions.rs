@@ -8,10 +8,28 @@ use core::net::IpAddr;
 use std::fmt;
 use std::sync::Arc;
 
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
+
 use super::address_parser::{parse_cidr, parse_ip};
 use super::evaluate::EvalResult;
 use super::opaque_values::OpaqueValue;
 use super::value::{MapKey, Value};
+
+/// The characters that Go escapes in a path.
+const PATH_ESCAPES: &AsciiSet = &NON_ALPHANUMERIC
+    .remove(b'-')
+    .remove(b'_')
+    .remove(b'.')
+    .remove(b'~')
+    .remove(b'$')
+    .remove(b'&')
+    .remove(b'+')
+    .remove(b',')
+    .remove(b'/')
+    .remove(b':')
+    .remove(b';')
+    .remove(b'=')
+    .remove(b'@');
 
 /// An absolute URL or an absolute path.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -84,14 +102,13 @@ impl Url {
 
     /// Returns the path unchanged, unless it contains characters that must be escaped.
     fn escaped_path(&self) -> String {
-        let is_safe = |byte: u8| byte.is_ascii_alphanumeric() || b"-_.~$&+,/:;=@".contains(&byte);
-        if self.path.bytes().all(|byte| is_safe(byte) || b"!'()*[]%".contains(&byte)) {
+        let is_valid =
+            |byte: u8| byte.is_ascii_alphanumeric() || b"-_.~$&+,/:;=@!'()*[]%".contains(&byte);
+        if self.path.bytes().all(is_valid) {
             return self.path.clone();
         }
-        let escape = |byte: u8| {
-            if is_safe(byte) { char::from(byte).to_string() } else { format!("%{byte:02X}") }
-        };
-        query_unescape(&self.path.replace('+', "%2B")).bytes().map(escape).collect()
+        let decoded = percent_decode_str(&self.path).decode_utf8_lossy();
+        utf8_percent_encode(&decoded, PATH_ESCAPES).to_string()
     }
 
     fn query_params(&self) -> Value {
@@ -108,19 +125,8 @@ impl Url {
 }
 
 fn query_unescape(text: &str) -> String {
-    let (mut out, mut rest) = (Vec::new(), text.as_bytes());
-    while let [byte, tail @ ..] = rest {
-        let code = tail.get(..2).and_then(|hex| std::str::from_utf8(hex).ok());
-        let code = code.and_then(|hex| u8::from_str_radix(hex, 16).ok());
-        let (decoded, next) = match (byte, code) {
-            (b'%', Some(code)) => (code, &tail[2..]),
-            (b'+', _) => (b' ', tail),
-            _ => (*byte, tail),
-        };
-        out.push(decoded);
-        rest = next;
-    }
-    String::from_utf8_lossy(&out).into_owned()
+    let text = text.replace('+', " ");
+    percent_decode_str(&text).decode_utf8_lossy().into_owned()
 }
 
 fn to_bits_and_width(address: IpAddr) -> (u128, u32) {
