@@ -2,10 +2,14 @@
 
 use std::ops::Range;
 
+use similar::DiffTag;
+use similar::algorithms::{Capture, myers};
+
 use super::support::*;
 
-/// Above this, everything between the common start and end is one change.
-const MAX_TABLE_CELLS: usize = 4 << 20;
+/// If both texts together have more lines between their common start and end, these are one change. The
+/// search takes quadratic time, and a deadline would not be deterministic.
+const MAX_COMPARED_LINES: usize = 4096;
 
 /// The old lines and the new lines that replace them.
 type Change = (Range<usize>, Range<usize>);
@@ -32,9 +36,8 @@ pub(super) fn start(cx: &mut Context, args: &[String]) -> Outcome {
             (Ok(old), Ok(new))
                 if !options.has("q") && !old.contains('\0') && !new.contains('\0') =>
             {
-                cx.charge(
-                    old.lines().count().saturating_mul(new.lines().count()).min(MAX_TABLE_CELLS),
-                );
+                let lines = (old.lines().count() + new.lines().count()).min(MAX_COMPARED_LINES);
+                cx.charge(lines * lines / 4);
                 match context.map(to_usize) {
                     Some(context) => {
                         format!("--- {left}\n+++ {right}\n{}", unified_diff(old, new, context))
@@ -104,35 +107,23 @@ fn marked(mark: &str, lines: &[&str]) -> String {
 /// The changes around a longest common subsequence.
 fn changes(old: &[&str], new: &[&str]) -> Vec<Change> {
     let start = old.iter().zip(new).take_while(|(old, new)| old == new).count();
-    let (old, new) = (&old[start..], &new[start..]);
-    let end = old.iter().rev().zip(new.iter().rev()).take_while(|(old, new)| old == new).count();
-    let (rows, columns) = (old.len() - end, new.len() - end);
-    if (rows + 1).saturating_mul(columns + 1) > MAX_TABLE_CELLS {
-        return vec![(start..start + rows, start..start + columns)];
+    let from_end = old[start..].iter().rev().zip(new[start..].iter().rev());
+    let end = from_end.take_while(|(old, new)| old == new).count();
+    let (old_range, new_range) = (start..old.len() - end, start..new.len() - end);
+    if old_range.len() + new_range.len() > MAX_COMPARED_LINES {
+        return vec![(old_range, new_range)];
     }
-    let mut common = vec![0_u16; (rows + 1) * (columns + 1)];
-    let cell = |row: usize, column: usize| row * (columns + 1) + column;
-    for row in (0..rows).rev() {
-        for column in (0..columns).rev() {
-            let diagonal = common[cell(row + 1, column + 1)] + u16::from(old[row] == new[column]);
-            common[cell(row, column)] =
-                diagonal.max(common[cell(row + 1, column)]).max(common[cell(row, column + 1)]);
-        }
-    }
-    let (mut result, mut row, mut column) = (Vec::new(), 0, 0);
-    while row < rows || column < columns {
-        let from = (row, column);
-        while old[..rows].get(row) != new[..columns].get(column) {
-            if row < rows && common[cell(row + 1, column)] == common[cell(row, column)] {
-                row += 1;
-            } else {
-                column += 1;
+    let mut capture = Capture::new();
+    let Ok(()) = myers::diff(&mut capture, old, old_range, new, new_range);
+    let mut result: Vec<Change> = Vec::new();
+    for edit in capture.ops().iter().filter(|edit| edit.tag() != DiffTag::Equal) {
+        let (removed, added) = (edit.old_range(), edit.new_range());
+        match result.last_mut() {
+            Some(last) if last.0.end == removed.start => {
+                (last.0.end, last.1.end) = (removed.end, added.end);
             }
+            Some(_) | None => result.push((removed, added)),
         }
-        if from != (row, column) {
-            result.push((start + from.0..start + row, start + from.1..start + column));
-        }
-        (row, column) = (row + 1, column + 1);
     }
     result
 }
