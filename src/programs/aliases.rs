@@ -34,7 +34,7 @@ pub mod shell {
     }
 
     built_in! {
-        answers_health = answers_health(container: &Container, port: i32) -> Option<bool>;
+        answers_health = is_serving_health_checks(container: &Container, port: i32) -> Option<bool>;
         beside = predict_exec(container: ContainerRef<'_>, command: &[Str], files: FileChanges, sight: Sight<'_>)
             -> (Option<Span>, Option<i32>);
         course = predict_behavior(container: ContainerRef<'_>, meta: &ObjectMeta, sight: Sight<'_>) -> Option<CommandBehavior>;

@@ -113,7 +113,7 @@ impl ExerciseCluster {
             self.shell.workstation = old.shell.workstation;
             self.shell.workstation.on_rewind(true);
         }
-        if self.is_too_late(screen) {
+        if self.check_time_limit(screen).is_err() {
             return Ok(false);
         }
         self.shell.is_input_shared = true;
@@ -132,15 +132,13 @@ impl ExerciseCluster {
         Ok(matches!(status, Some(Status::Exited(_))))
     }
 
-    fn is_too_late(&self, screen: &mut CliScreen) -> bool {
-        if self.clock >= MAX_TIME {
-            report_failure(
-                screen,
-                &incident_journal::time_limit_message(screen.lang),
-                CliExit::Failed,
-            );
+    /// Errors: the exit code, after reporting that the cluster's time is used up.
+    fn check_time_limit(&self, screen: &mut CliScreen) -> Result<(), CliExit> {
+        if self.clock < MAX_TIME {
+            return Ok(());
         }
-        self.clock >= MAX_TIME
+        let text = incident_journal::time_limit_message(screen.lang);
+        Err(report_failure(screen, &text, CliExit::Failed))
     }
 
     /// Lets the time of typing pass, and records the command.
@@ -224,8 +222,8 @@ pub(crate) fn run_command(
     screen: &mut CliScreen,
 ) -> Result<CliExit, CliExit> {
     let mut cluster = ExerciseCluster::open(exercise, false, screen)?;
-    if cluster.is_too_late(screen) {
-        return Ok(CliExit::Failed);
+    if let Err(exit) = cluster.check_time_limit(screen) {
+        return Ok(exit);
     }
     cluster.command = join_words(args);
     // Input that the command leaves unread must not run as commands.

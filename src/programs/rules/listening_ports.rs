@@ -19,7 +19,7 @@ pub fn probe_port(container: &Container, probe: &Probe) -> Option<i32> {
 /// Simplified: a declared port is open unless the options of a known program show otherwise. In reality,
 /// declared ports can be incomplete or wrong.
 pub fn is_listening_on(catalog: &Catalog, container: &Container, port: i32) -> Option<bool> {
-    if let Some(is_open) = shell::answers_health(catalog, container, port) {
+    if let Some(is_open) = shell::is_serving_health_checks(catalog, container, port) {
         return Some(is_open);
     }
     if shell::is_bound_only_to_localhost(container) {

@@ -74,9 +74,7 @@ pub use image_defaults::{
     first_arg_is_operand, is_long_running, is_private_lookalike, is_server, known_ports,
     may_override_ports,
 };
-pub use known_health_ports::{
-    is_port_opened_by_options, is_serving_health_checks as answers_health,
-};
+pub use known_health_ports::{is_port_opened_by_options, is_serving_health_checks};
 pub use localhost_bound_servers::is_bound_only_to_localhost;
 pub use probe_responses::known_probe_failure;
 #[doc(hidden)]
