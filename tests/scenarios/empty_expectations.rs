@@ -120,6 +120,27 @@ fn expectations_see_derived_endpoints() {
 }
 
 #[test]
+fn cordons_restarts_and_takeovers_have_their_events() {
+    assert_results(
+        r#"steps: [
+            (at: "10s", do: kubectl("cordon n1")), (at: "15s", do: kubectl("uncordon n1")),
+            (at: "10s", do: crash(target: node("n2"), for: "5s")),
+            (at: "10s", do: crash(target: kubelet("n3"), for: "5s")),
+            (at: "10s", do: crash(target: scheduler(1), for: "1s")),
+            (at: "10s", do: crash(target: controller_manager(1), for: "1s")),
+        ]"#,
+        r#"
+        count(of: event(reason: "NodeNotSchedulable", about: "node/n1"), exactly: 1) => passed
+        count(of: event(reason: "NodeSchedulable"), exactly: 1) => passed
+        never(that: event(reason: "NodeNotSchedulable")) => failed
+        count(of: event(reason: "Rebooted", about: "node/n2"), exactly: 1) => passed
+        never(that: event(reason: "Rebooted", about: "node/n3")) => passed
+        count(of: event(reason: "NodeAllocatableEnforced"), exactly: 2) => passed
+        count(of: event(reason: "LeaderElection"), exactly: 2) => passed"#,
+    );
+}
+
+#[test]
 fn unknown_name_is_inconclusive() {
     assert_results(
         r#"steps: [(at: "20s", do: write("pod/single", "/tmp/note", "x")), (at: "20s", do: etcdctl("get color"))]"#,
@@ -130,8 +151,10 @@ fn unknown_name_is_inconclusive() {
         never(that: condition("deployment/shop", "ReplicaFailure", True, "FailedCreate")) => passed
         never(that: event(reason: "OOMKilled")) => unknown-reason
         never(that: event(reason: "OOMKilling")) => unknown-reason
-        never(that: event(reason: "NodeNotSchedulable")) => unknown-reason
-        eventually(that: event(reason: "NodeNotSchedulable")) => unknown-reason
+        never(that: event(reason: "DeploymentRollback")) => unknown-reason
+        eventually(that: event(reason: "DeploymentRollback")) => unknown-reason
+        never(that: event(reason: "NodeNotSchedulable")) => passed
+        never(that: event(reason: "NodeAllocatableEnforced")) => unknown-reason
         count(of: event(reason: "LeaderElection"), at_least: 1) => unknown-reason
         eventually(that: event(reason: "Evicted")) => failed
         never(that: event(reason: "BackOff", about: "deployment/shop")) => unknown-reason pod/shop-*

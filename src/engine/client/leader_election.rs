@@ -6,6 +6,8 @@
 //! Because `renew_deadline` < `lease_duration`, the old leader steps down before another can take over.
 //! Source: kubernetes/client-go:tools/leaderelection/leaderelection.go.
 
+mod takeover_event;
+
 use std::sync::Arc;
 
 use crate::api::small_core_kinds::LeaseSpec;

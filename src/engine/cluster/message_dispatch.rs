@@ -275,7 +275,10 @@ impl World for Cluster {
             ActorRole::Scheduler(n) => self.schedulers[n as usize].start(cx, start),
             ActorRole::Controllers(n) => self.controllers[n as usize].start(cx, start),
             ActorRole::Kubelet(n) => self.nodes[n as usize].kubelet.start(cx, start),
-            ActorRole::Runtime(n) => self.nodes[n as usize].runtime.start(cx, start),
+            ActorRole::Runtime(n) => {
+                self.nodes[n as usize].kubelet.on_runtime_start(start);
+                self.nodes[n as usize].runtime.start(cx, start);
+            }
             ActorRole::Proxy(n) => {
                 let node = &mut self.nodes[n as usize];
                 if node.kubelet.registers() {

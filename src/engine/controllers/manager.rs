@@ -256,6 +256,7 @@ impl ControllerManager {
     }
 
     fn on_leadership_won(&mut self, cx: &mut Cx<'_>) {
+        self.elector.record_takeover(cx, &mut self.client, LEASE);
         self.caches.inform(cx, &mut self.client);
     }
 

@@ -204,6 +204,12 @@ impl Kubelet {
         self.is_synced = false;
     }
 
+    /// Notes that the runtime starts. If the kubelet has stopped too, the whole machine has restarted.
+    pub(crate) fn on_runtime_start(&mut self, start: StartReason) {
+        self.worker_cx.has_rebooted |=
+            start == StartReason::Restart && !self.worker_cx.node.started;
+    }
+
     /// Whether the machine registers as a Node.
     pub fn registers(&self) -> bool {
         self.worker_cx.facts.registers

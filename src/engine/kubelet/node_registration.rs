@@ -57,6 +57,8 @@ pub(super) struct NodeReporter {
     slices_published: bool,
     /// Whether the API server shows the node as ready; `None` before this process first reports.
     pub(super) was_ready: Option<bool>,
+    /// Whether the node was cordoned when this process last looked.
+    pub(super) was_unschedulable: bool,
 }
 
 /// The number of attempts per heartbeat.
@@ -99,6 +101,18 @@ impl WorkerContext {
             if !self.is_preexisting || self.facts.known.is_none() {
                 self.record_node_event(cx, EventDetails::normal("Starting", "Starting kubelet."));
             }
+            if self.is_preexisting {
+                self.node.was_unschedulable =
+                    self.facts.known.as_ref().is_some_and(|node| node.spec.unschedulable);
+            } else {
+                // Simplified: the kubelets that run from the start leave this out, which saves a write for
+                // each node. Source: kubernetes/kubernetes:pkg/kubelet/cm/node_container_manager_linux.go.
+                let message = "Updated Node Allocatable limit across pods";
+                self.record_node_event(
+                    cx,
+                    EventDetails::normal("NodeAllocatableEnforced", message),
+                );
+            }
             self.renew_lease(cx);
         }
         let node = self.initial_node(Time(cx.now()));
@@ -124,6 +138,14 @@ impl WorkerContext {
         let name = self.facts.name.clone();
         let reference = ObjectReference { kind: Kind::Node, name, ..ObjectReference::default() };
         self.recorder.record(cx, &mut self.client, &reference, event);
+    }
+
+    /// Simplified: the boot ID is the Node's UID, here as in `status.nodeInfo`, so it does not change.
+    /// Source: kubernetes/kubernetes:pkg/kubelet/nodestatus/setters.go `MachineInfo`.
+    fn record_reboot(&mut self, cx: &mut Cx<'_>, node: &Node) {
+        let ObjectMeta { name, uid, .. } = &node.metadata;
+        let message = format!("Node {name} has been rebooted, boot id: {uid}");
+        self.record_node_event(cx, EventDetails::warning("Rebooted", message));
     }
 
     pub(super) fn initial_node(&self, now: Time) -> Node {
@@ -214,6 +236,10 @@ impl WorkerContext {
         match result {
             Ok(ApiOk::Object(Object::Node(node))) => {
                 let complete = node.status.conditions.is_true(&well_known_constants::READY);
+                // Only a Node that existed before has an older boot ID.
+                if std::mem::take(&mut self.has_rebooted) && tag == NodeRequestTag::Fetch {
+                    self.record_reboot(cx, &node);
+                }
                 self.node.node = Some(node);
                 self.node.register_tries = 0;
                 if complete && tag == NodeRequestTag::Register {

@@ -162,6 +162,13 @@ impl WorkerContext {
             return;
         }
         self.node.node = Some(node.clone());
+        // Simplified: upstream notices a cordon at its next check, up to ten seconds later.
+        // Source: pkg/kubelet/kubelet_node_status.go `recordNodeSchedulableEvent`.
+        let is_cordoned = node.spec.unschedulable;
+        if std::mem::replace(&mut self.node.was_unschedulable, is_cordoned) != is_cordoned {
+            let reason = if is_cordoned { "NodeNotSchedulable" } else { "NodeSchedulable" };
+            self.record_node_status_event(cx, reason);
+        }
         if self.node.was_ready.is_none() || !self.node_status_has_changed(Time(cx.now())) {
             return;
         }
@@ -171,6 +178,11 @@ impl WorkerContext {
             self.arm_node_status_timer(cx, wait);
             self.node.sync_scheduled = true;
         }
+    }
+
+    fn record_node_status_event(&mut self, cx: &mut Cx<'_>, reason: &'static str) {
+        let message = format!("Node {} status is now: {reason}", self.facts.name);
+        self.record_node_event(cx, EventDetails::normal(reason, message));
     }
 
     /// Whether the API server's conditions differ from the kubelet's.
@@ -211,9 +223,7 @@ impl WorkerContext {
         let ready = self.is_ready(cx.now());
         let changed = self.node.was_ready != Some(ready);
         if self.node.was_ready.replace(ready).is_some_and(|was| was != ready) {
-            let reason = if ready { "NodeReady" } else { "NodeNotReady" };
-            let message = format!("Node {} status is now: {reason}", self.facts.name);
-            self.record_node_event(cx, EventDetails::normal(reason, message));
+            self.record_node_status_event(cx, if ready { "NodeReady" } else { "NodeNotReady" });
         }
         let period = self.config.node_status_report_frequency;
         // After a change, jitter the next report by up to half a period, so that nodes that started together

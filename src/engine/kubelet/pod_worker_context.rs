@@ -82,6 +82,8 @@ pub(super) struct WorkerContext {
     pub(super) scrapers: Vec<Slot>,
     /// Whether this kubelet process was already running when the simulation started.
     pub(super) is_preexisting: bool,
+    /// Whether the machine has restarted since a kubelet last registered. It outlives the process.
+    pub(super) has_rebooted: bool,
     /// Whether a network agent has run on this node. Persisted on disk.
     pub(super) network_is_set_up: bool,
     /// Set when the network becomes ready, so that waiting pods are synced.
@@ -117,6 +119,7 @@ impl WorkerContext {
             lost_leases: Vec::new(),
             scrapers: Vec::new(),
             is_preexisting: false,
+            has_rebooted: false,
             network_is_set_up: false,
             network_became_ready: false,
             started_at: SimTime::ZERO,

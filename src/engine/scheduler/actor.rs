@@ -340,7 +340,8 @@ impl Scheduler {
                 self.owners.apply(id, feed, &mut self.snapshot.selectors);
             }
             Incoming::Leader(input) => match self.elector.handle(cx, &mut self.client, input) {
-                LeadershipChange::Unchanged | LeadershipChange::Won => {}
+                LeadershipChange::Unchanged => {}
+                LeadershipChange::Won => self.elector.record_takeover(cx, &mut self.client, NAME),
                 // The real kube-scheduler exits when it loses leadership, and is then restarted.
                 LeadershipChange::Lost => {
                     self.crash();

@@ -25,7 +25,7 @@ pub(super) const POD_EVENT_REASONS: &str = "BackOff Created Evicted Failed Faile
     FailedScheduling Killing Preempted Pulled Pulling Scheduled Started TaintManagerEviction Unhealthy";
 
 /// Kinds, and the Event reasons that are about them. A reason that is listed at all has all its kinds listed.
-const EVENT_SUBJECTS: [(&str, &str); 15] = [
+const EVENT_SUBJECTS: [(&str, &str); 16] = [
     ("Pod", POD_EVENT_REASONS),
     (
         "Pod",
@@ -38,9 +38,10 @@ const EVENT_SUBJECTS: [(&str, &str); 15] = [
     ),
     (
         "Node",
-        "DeletingNode EvictionThresholdMet NodeHasDiskPressure \
+        "DeletingNode EvictionThresholdMet NodeAllocatableEnforced NodeHasDiskPressure \
          NodeHasInsufficientMemory NodeHasInsufficientPID NodeHasNoDiskPressure NodeHasSufficientMemory \
-         NodeHasSufficientPID NodeNotReady NodeReady RegisteredNode RemovingNode Starting",
+         NodeHasSufficientPID NodeNotReady NodeNotSchedulable NodeReady NodeSchedulable Rebooted \
+         RegisteredNode RemovingNode Starting",
     ),
     ("Node Pod ConfigMap", "ScaleDown ScaleDownEmpty ScaleDownFailed"),
     ("Deployment", "ReplicaSetCreateError ScalingReplicaSet SelectingAll"),
@@ -79,7 +80,11 @@ const EVENT_SUBJECTS: [(&str, &str); 15] = [
          WaitForPodScheduled",
     ),
     ("PersistentVolume", "VolumeFailedDelete VolumeMismatch"),
+    ("Lease", "LeaderElection"),
 ];
+
+/// The reasons that a real cluster also writes when it starts. The engine writes them only later.
+pub(super) const STARTUP_EVENT_REASONS: [&str; 2] = ["LeaderElection", "NodeAllocatableEnforced"];
 
 /// The kinds that get Events with this reason. Empty if they are not known.
 pub(super) fn event_subjects(reason: &str) -> Vec<&'static str> {

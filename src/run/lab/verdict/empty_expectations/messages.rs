@@ -102,6 +102,10 @@ messages! {
         tr: "Prova'nın hiçbir bileşeni `{name}` nedeniyle olay yazmaz",
         en: "no component of Prova writes an Event with the reason `{name}`"
     }
+    STARTUP_EVENT "unknown-reason" {
+        tr: "Prova, kümenin açılışındaki `{name}` olaylarını yazmaz; yalnızca sonrakileri yazar",
+        en: "Prova does not write the `{name}` Events of the cluster's start, only later ones"
+    }
     OOM_EVENT "unknown-reason" {
         tr: "bellek yetmediği için öldürülen konteyner için olay yazılmaz; podun durumuna bakın: `{predicate}`",
         en: "no Event shows an OOM kill; check the pod's status with `{predicate}`"

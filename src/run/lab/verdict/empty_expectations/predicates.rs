@@ -62,10 +62,14 @@ pub(super) fn suggests_typo(name: &str, found: &Untested) -> bool {
     found.suggestion.as_ref().is_some_and(|similar| is_typo(name, similar))
 }
 
-/// Reports a reason that no component writes, and that the scenario did not write either.
+/// Reports a reason that the run did not write, if the engine leaves it out always or at the start.
 pub(super) fn check_reason(filter: &EventFilter, history: &ObjectHistory<'_>) -> Option<Untested> {
     let Spanned { value: reason, span } = filter.reason.as_ref()?;
-    let written = history.observation.metrics.events.keys().map(|reason| reason.as_str());
+    let mut written = history.observation.metrics.events.keys().map(|reason| reason.as_str());
+    let is_startup = known_names::STARTUP_EVENT_REASONS.contains(&reason.as_str());
+    if is_startup && !written.any(|other| other == reason.as_str()) {
+        return Some(messages::STARTUP_EVENT.with(&[("name", reason)]).at(*span));
+    }
     let known = EVENT_REASONS.iter().copied().chain(written);
     let found = messages::UNKNOWN_EVENT_REASON.unless_known(reason, known)?;
     if reason.contains("OOM") {
