@@ -103,3 +103,59 @@ fn is_plausible_tag(tag: &str, newest_major: u32, variants: &str) -> bool {
             word.is_empty() || contains_word(COMMON_VARIANTS, word) || contains_word(variants, word)
         })
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Rows of an image and its tags: one tag for each major version and for each word that its tags contain.
+    /// Source: github.com/docker-library/official-images:library, at 37079fb336 (21 August 2026).
+    const RECORDED_TAGS: &str = "\
+        alpine 20260805 edge 3.24.1 latest
+        busybox 1.38.0-glibc unstable-glibc 1.38.0-uclibc 1.38.0-musl latest
+        caddy 2.11.4-alpine alpine latest 2.11.4-builder-alpine 2.11.4-windowsservercore-ltsc2022
+        caddy 2.11.4-nanoserver-ltsc2022
+        debian bookworm 12.15 bookworm-backports bookworm-slim bullseye 11.11 experimental forky oldoldstable
+        debian oldstable rc-buggy sid stable testing trixie 13.6 latest unstable
+        golang 1.27.0-trixie trixie latest 1.27.0-bookworm 1.27.0-alpine3.24
+        golang 1.27.0-windowsservercore-ltsc2025 1.27.0-nanoserver-ltsc2025 tip-20260815-trixie
+        haproxy 3.5-dev5 3.5-dev5-trixie 3.5-dev5-alpine latest lts 2.8.27
+        httpd 2.4.68 latest 2.4.68-trixie 2.4.68-alpine
+        mariadb 13.0.1-ubi10-rc 13.0.1-resolute-rc 12.3.2-ubi10 lts-ubi10 12.3.2-noble latest 11.8.8-ubi9
+        mariadb 10.11.18-ubi9 10.11.18-jammy
+        memcached 1.6.45 latest 1.6.45-trixie 1.6.45-alpine
+        mongo 8.3.8-noble 8.3.8-windowsservercore-ltsc2025 8.3.8-nanoserver-ltsc2022 7.0.40-jammy
+        mysql 26.7.0 innovation latest 26.7.0-oraclelinux9 26.7.0-oracle 9.7.2 lts 8.4.11
+        nginx 1.31.4 mainline latest 1.31.4-trixie 1.31.4-perl 1.31.4-otel 1.31.4-alpine 1.31.4-alpine-slim
+        nginx stable
+        node 26-alpine3.23 alpine3.23 current-alpine3.23 26-bookworm 26-bookworm-slim 26-bullseye 26-trixie
+        node latest 24-alpine3.23 krypton-alpine3.23 lts-alpine3.23 22-alpine3.23 jod-alpine3.23
+        perl 5.44.0 latest stable 5.44.0-trixie 5.44.0-bookworm 5.44.0-bullseye 5.44.0-slim 5.44.0-threaded
+        perl devel
+        php 8.6.0beta1-cli-trixie 8.6-rc-cli-trixie 8.6.0beta1-apache-trixie 8.6.0beta1-fpm-trixie
+        php 8.6.0beta1-zts-trixie 8.6.0beta1-cli-bookworm 8.6.0beta1-cli-alpine3.24 8.5.10RC1-cli-trixie
+        php cli-trixie latest
+        postgres 19beta3 19beta3-trixie 19beta3-bookworm 19beta3-alpine3.24 18.6 latest 17.11 16.15 15.19
+        postgres 14.24
+        python 3.15.0rc1-trixie 3.15.0rc1-slim-trixie 3.15.0rc1-bookworm 3.15.0rc1-alpine3.24
+        python 3.15.0rc1-windowsservercore-ltsc2025 trixie latest
+        rabbitmq 4.3.5 latest 4.3.5-management 4.3.5-alpine
+        redis 8.10.1 8.10.1-trixie latest 8.10.1-alpine 8.2.9-bookworm 7.4.11 6.2.24
+        ubuntu 22.04 jammy-20260810 24.04 noble-20260810 26.04 resolute-20260811.1 latest rolling
+        ubuntu stonking-20260705 devel";
+
+    #[test]
+    fn recorded_official_tags_exist() {
+        let mut names = Vec::new();
+        for row in RECORDED_TAGS.lines() {
+            let (name, tags) = row.trim().split_once(' ').expect("an image and its tags");
+            for tag in tags.split(' ') {
+                assert_eq!(nonexistent_image_error(&format!("{name}:{tag}")), None);
+            }
+            assert!(nonexistent_image_error(&format!("{name}:99")).is_some(), "{name}");
+            names.push(name);
+        }
+        names.dedup();
+        assert_eq!(names, POPULAR_IMAGES.map(|(name, ..)| name));
+    }
+}
