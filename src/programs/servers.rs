@@ -23,7 +23,7 @@ pub(crate) struct Server {
     root: Option<String>,
     /// The image's `index.html` in that directory.
     index: Option<String>,
-    /// Whether it lists a directory that has no index, and serves files for any method, as Apache does.
+    /// Whether it lists a directory that has no index, and serves files for a POST too, as Apache does.
     lists_directories: bool,
     startup_log: Vec<String>,
     request_log: Option<String>,
@@ -302,7 +302,12 @@ impl<'a> ServerProcess<'a> {
         let is_missing = matches!(page, Page::Missing | Page::Unknown);
         Some(match (page, is_missing.then(|| read(&location))) {
             (Page::Unknown, _) if may_exist => return None,
-            (Page::File(bytes), _) if server.lists_directories => with_content_type(200, bytes),
+            // Source: apache/httpd:server/core.c `default_handler`.
+            (Page::File(bytes), _)
+                if server.lists_directories && matches!(request.method, "POST" | "OPTIONS") =>
+            {
+                with_content_type(200, bytes)
+            }
             (_, Some(Page::Directory(names))) if server.lists_directories => {
                 let items = names.iter().map(|name| {
                     format!("<li>{}</li>\n", name.replace('&', "&amp;").replace('<', "&lt;"))

@@ -392,3 +392,15 @@ fn exec_tells_an_unsimulated_command_from_a_missing_one() {
     );
     assert_eq!(session.get(&format!("{PODS}/p/exec?command=env&tty=true")).1["exitCode"], 0);
 }
+
+#[test]
+fn servers_tell_paths_and_methods_apart() {
+    let mut session = RestSession::new(EMPTY);
+    kubectl_output(&mut session, "run c --image=nicolaka/netshoot -- sleep 9000");
+    kubectl_output(&mut session, "run who --image=traefik/whoami --port=80 --expose");
+    kubectl_output(&mut session, "run apache --image=httpd:2.4 --port=80 --expose");
+    session.advance(90);
+    assert_kubectl(&mut session, "exec c -- curl -s who/api", 0, r#"{"hostname":"who","ip":["#);
+    assert_kubectl(&mut session, "exec c -- curl -si -XPOST apache", 0, "HTTP/1.1 200");
+    assert_kubectl(&mut session, "exec c -- curl -si -XPUT apache", 0, "HTTP/1.1 405");
+}
