@@ -202,6 +202,7 @@ crate::texts! {
         LooksUp { tr: "program {host} adını arıyor", en: "the program looks up {host}" },
         LooksUpFrom { tr: "program {host} adını arıyor ({source})", en: "the program looks up {host} ({source})" },
         OutsideName { tr: "{host} bir servis adı değil; küme dışındaki adlar benzetilmez", en: "{host} is not the name of a Service, and names outside the cluster are not simulated" },
+        ShortLookup { tr: "{host}.cluster.local diye bir ad yok; BusyBox'ın nslookup komutu, kısa adı arama alanlarından birinde bile bulamazsa başarısız olur. Tam adı yazın: {host}.{ns}.svc.cluster.local", en: "{host}.cluster.local does not exist, and BusyBox's nslookup fails if any search domain lacks a short name; use {host}.{ns}.svc.cluster.local" },
         NodeResolver { tr: "spec.dnsPolicy: Default olduğu için pod, adları düğümün DNS çözümleyicisine soruyor; o da servisleri bilmez", en: "with spec.dnsPolicy: Default, the pod asks the node's resolver, which knows no Services" },
         HostNetworkResolver { tr: "hostNetwork kullanan pod, spec.dnsPolicy ClusterFirstWithHostNet değilse adları düğümün DNS çözümleyicisine sorar; o da servisleri bilmez", en: "a pod with hostNetwork asks the node's resolver, which knows no Services, unless spec.dnsPolicy is ClusterFirstWithHostNet" },
         HostAlias { tr: "spec.hostAliases, {names} adını {ip} adresine bağlıyor; bu ad için DNS'e sorulmuyor", en: "spec.hostAliases maps {names} to {ip}, so DNS is not asked" },

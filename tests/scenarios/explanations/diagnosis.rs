@@ -186,3 +186,12 @@ fn an_explanation_without_answers_has_no_finding_and_no_toleration() {
     assert!(!hidden.chain.is_empty(), "{hidden:?}");
     assert!(hidden.findings().is_empty() && !names_toleration(&hidden), "{hidden:?}");
 }
+
+#[test]
+fn a_short_name_in_busybox_nslookup_gets_the_full_name() {
+    let init = "initContainers: [{name: wait, image: 'busybox:1.36', \
+                command: [sh, -c, 'until nslookup kubernetes; do sleep 2; done']}]";
+    let run = run_until(&scenario_of(&[&deployment("image: nginx", init)], ""), &[], 120);
+    let text = findings(&explain_named(&run, "pod/web", Lang::En));
+    assert!(text.contains("use kubernetes.default.svc.cluster.local"), "{text}");
+}

@@ -39,6 +39,9 @@ impl Explainer<'_> {
             return Some(finding.field("spec.hostAliases"));
         }
         let host = unresolved_host(line)?;
+        // BusyBox's nslookup asks for a short name in every search domain, and this is the last one.
+        let short_name = host.strip_suffix(".cluster.local").filter(|name| !name.contains('.'));
+        let host = short_name.unwrap_or(host);
         let mut labels = host.split('.');
         let (service, namespace) =
             (labels.next()?, labels.next().unwrap_or(&pod.metadata.namespace));
@@ -54,6 +57,9 @@ impl Explainer<'_> {
             return Some(self.problem(key, &[]).field("spec.dnsPolicy"));
         }
         let key = ObjectKey::new(namespace, service);
+        if short_name.is_some() && self.model.get(Kind::Service, &key).is_some() {
+            return Some(self.problem(W::ShortLookup, &[("host", &host), ("ns", &namespace)]));
+        }
         let reason =
             self.service_problem(&key).or_else(|| self.service_problem(&dns_service_key()))?;
         let finding = match self.source_of_value(id, host) {
