@@ -158,17 +158,3 @@ impl DistributionChart {
 fn round_to_i32(value: f64) -> i32 {
     format!("{:.0}", value.round()).parse().unwrap_or(0)
 }
-
-/// Joins the parts into as few lines as `fits` allows; a part is never split.
-fn pack_lines(parts: &[String], separator: &str, fits: impl Fn(&str) -> bool) -> Vec<String> {
-    let mut lines: Vec<String> = Vec::new();
-    for part in parts {
-        match lines.last_mut() {
-            Some(line) if fits(&format!("{line}{separator}{part}")) => {
-                line.extend([separator, part])
-            }
-            Some(_) | None => lines.push(part.clone()),
-        }
-    }
-    lines
-}

@@ -2,12 +2,20 @@
 //!
 //! The widths are those of the widest common system font, so text fits in every other font too.
 
+use crate::texts::WordWrapper;
+
 /// The font size in pixels. It must match `figures.css`.
 const FONT_SIZE: i32 = 13;
 pub(super) const LINE_HEIGHT: i32 = 16;
 
 /// Returns the width of the text in pixels.
 pub(super) fn text_width(text: &str, is_bold: bool) -> i32 {
+    let sum = i32::try_from(font_size_thousandths(text)).unwrap_or(0);
+    sum * FONT_SIZE / if is_bold { 875 } else { 1_000 } + 1
+}
+
+/// The width of regular text in thousandths of the font size. Unlike rounded pixels, these add up.
+fn font_size_thousandths(text: &str) -> usize {
     let thousandths = |ch: char| match ch {
         'i' | 'l' | 'j' | 'ı' | 'I' | 'İ' | '\'' => 290,
         ' ' | '.' | ',' | ':' | ';' | '/' | '·' => 335,
@@ -17,10 +25,15 @@ pub(super) fn text_width(text: &str, is_bold: bool) -> i32 {
         '=' | '+' | '×' | '<' | '>' => 840,
         _ if ch.is_uppercase() => 740,
         _ if ch.is_alphanumeric() => 630,
-        _ => 900,
+        _ => 900_usize,
     };
-    let sum: i32 = text.chars().take(1_000).map(thousandths).sum();
-    sum * FONT_SIZE / if is_bold { 875 } else { 1_000 } + 1
+    text.chars().take(1_000).map(thousandths).sum()
+}
+
+/// A wrapper whose lines have a [`text_width`] of at most `max_width`.
+pub(super) fn pixel_wrapper(max_width: i32) -> WordWrapper {
+    let thousandths = max_width.saturating_mul(1_000).saturating_sub(1) / FONT_SIZE;
+    WordWrapper::new(usize::try_from(thousandths).unwrap_or(0), font_size_thousandths)
 }
 
 /// Truncates text with an ellipsis to fit `max_width`.
@@ -42,7 +55,8 @@ pub(super) fn truncate_text(text: &str, max_width: i32, is_bold: bool) -> String
 pub(super) fn wrap_text(text: &str, max_width: i32) -> Vec<String> {
     let (mut pieces, mut last) = (Vec::<String>::new(), ' ');
     for ch in text.chars() {
-        let begins = matches!(last, ' ' | '/' | '-') || last.is_lowercase() && ch.is_uppercase();
+        let begins = ch != ' ' && matches!(last, ' ' | '/' | '-')
+            || last.is_lowercase() && ch.is_uppercase();
         // Keep a number and its unit on one line.
         let is_unit = |piece: &str| ch == 's' && piece.trim_end().parse::<u64>().is_ok();
         match pieces.last_mut() {
@@ -51,14 +65,11 @@ pub(super) fn wrap_text(text: &str, max_width: i32) -> Vec<String> {
         }
         last = ch;
     }
-    let mut lines: Vec<String> = Vec::new();
-    for piece in pieces {
-        match lines.last_mut() {
-            Some(line) if text_width(format!("{line}{piece}").trim_end(), false) <= max_width => {
-                line.push_str(&piece);
-            }
-            Some(_) | None => lines.push(piece),
-        }
+    let (mut wrapper, mut gap) = (pixel_wrapper(max_width), "");
+    for piece in &pieces {
+        let (word, spaces) = piece.split_at(piece.trim_end().len());
+        wrapper.push(gap, word);
+        gap = spaces;
     }
-    lines.iter().map(|line| line.trim_end().to_owned()).collect()
+    wrapper.into_lines()
 }

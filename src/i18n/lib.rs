@@ -38,7 +38,7 @@ mod word_wrap;
 #[doc(hidden)]
 pub use crate::aliases::texts::*;
 #[doc(hidden)]
-pub use word_wrap::wrap_words;
+pub use word_wrap::{WordWrapper, wrap_words};
 
 use std::fmt::Write as _;
 

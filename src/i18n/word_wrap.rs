@@ -1,6 +1,72 @@
-//! Wraps plain text between words.
+//! The word wrapper of every front end. Its callers decide what a word is and how wide it is.
 
 use unicode_width::UnicodeWidthStr as _;
+
+/// Puts each word on the current line if it fits there, and otherwise on a new line.
+#[derive(Debug)]
+pub struct WordWrapper {
+    max_width: usize,
+    measure: fn(&str) -> usize,
+    lines: Vec<String>,
+    /// The width of the current line, or `None` if the next word begins a line.
+    used: Option<usize>,
+}
+
+impl WordWrapper {
+    /// A wrapper for lines of at most `max_width`, in the unit of `measure`.
+    pub fn new(max_width: usize, measure: fn(&str) -> usize) -> WordWrapper {
+        WordWrapper { max_width, measure, lines: Vec::new(), used: None }
+    }
+
+    /// The line on which the next word is tried.
+    pub fn current_line(&self) -> &str {
+        self.used.and(self.lines.last()).map_or("", String::as_str)
+    }
+
+    /// The width of the current line.
+    pub fn used_width(&self) -> usize {
+        self.used.unwrap_or(0)
+    }
+
+    /// Ends the current line if `gap` and `word` do not fit on it. Returns whether it did.
+    pub fn make_room(&mut self, gap: &str, word: &str) -> bool {
+        let needed = (self.measure)(gap) + (self.measure)(word);
+        let is_full = self.used.is_some_and(|used| used + needed > self.max_width);
+        if is_full {
+            self.used = None;
+        }
+        is_full
+    }
+
+    /// Adds a word, which is never split. Returns whether a line break took the place of `gap`.
+    pub fn push(&mut self, gap: &str, word: &str) -> bool {
+        let is_break = self.make_room(gap, word);
+        let gap = if is_break { "" } else { gap };
+        match self.used.and(self.lines.last_mut()) {
+            Some(line) => line.extend([gap, word]),
+            None => self.lines.push([gap, word].concat()),
+        }
+        self.used = Some(self.used_width() + (self.measure)(gap) + (self.measure)(word));
+        is_break
+    }
+
+    /// The lines, of which there are none if no word was added.
+    pub fn into_lines(self) -> Vec<String> {
+        self.lines
+    }
+
+    /// Wraps words that all have the same gap between them.
+    pub fn join(
+        mut self,
+        words: impl IntoIterator<Item = impl AsRef<str>>,
+        gap: &str,
+    ) -> Vec<String> {
+        for (index, word) in words.into_iter().enumerate() {
+            self.push(if index == 0 { "" } else { gap }, word.as_ref());
+        }
+        self.lines
+    }
+}
 
 /// Wraps text at spaces so that no line is wider than `max_width` columns. A command that ends the text stays
 /// whole, and so does a number with its unit.
@@ -15,21 +81,22 @@ pub fn wrap_words(text: &str, max_width: usize) -> Vec<String> {
     let words: Vec<&str> = prose.split(' ').chain(command).collect();
     let is_unit =
         |word: &str| ["s", "ms", "%"].contains(&word.trim_end_matches([',', '.', ':', ';', ')']));
-    let mut lines: Vec<String> = Vec::new();
-    for word in words.chunk_by(|_, next| is_unit(next)).map(|words| words.join(" ")) {
-        match lines.last_mut() {
-            Some(line) if line.width() + 1 + word.width() <= max_width => {
-                *line += &format!(" {word}")
-            }
-            _ => lines.push(word),
-        }
-    }
-    lines
+    let words = words.chunk_by(|_, next| is_unit(next)).map(|words| words.join(" "));
+    WordWrapper::new(max_width, |text| text.width()).join(words, " ")
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn gap_is_dropped_only_at_a_line_break() {
+        let mut wrapper = WordWrapper::new(6, str::len);
+        let words = [(" ", "a"), ("  ", "bc"), (" ", "too-wide"), ("", "d")];
+        assert_eq!(words.map(|(gap, word)| wrapper.push(gap, word)), [false, false, true, true]);
+        assert!(wrapper.make_room(" ", "efghi") && wrapper.current_line().is_empty());
+        assert_eq!(wrapper.into_lines(), [" a  bc", "too-wide", "d"]);
+    }
 
     #[test]
     fn wrapping_breaks_at_spaces_and_preserves_words() {

@@ -4,6 +4,7 @@ use unicode_width::UnicodeWidthStr as _;
 
 use crate::dashboard::page_model::{Role, Text};
 use crate::dashboard::selectable_lines::LineSelection;
+use crate::texts::WordWrapper;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct StyledSpan {
@@ -123,28 +124,23 @@ pub(super) fn drop_clipped_spans(text: &Text, max_width: usize) -> Text {
 pub(super) fn wrap_styled_text(text: &Text, max_width: usize) -> Vec<Text> {
     let max_width = max_width.max(8);
     let mut lines = vec![Text::default()];
-    let mut used = 0;
+    let mut wrapper = WordWrapper::new(max_width, display_width);
     let mut gap = String::new();
     for span in &text.0 {
         for (blank, word) in split_words(&span.text) {
             gap.push_str(blank);
-            let needed = display_width(&gap) + display_width(word);
             // Split the word rather than leave its icon alone on a line.
-            let is_icon = used == 1;
-            if used + needed > max_width && used > 0 && !word.is_empty() && !is_icon {
-                lines.push(Text::default());
-                used = 0;
-                gap.clear();
-            }
-            for part in break_word(word, if is_icon { max_width - 2 } else { max_width }) {
-                if used > 0 && used + display_width(&gap) + display_width(part) > max_width {
+            let is_icon = wrapper.used_width() == 1;
+            let parts = break_word(word, if is_icon { max_width - 2 } else { max_width });
+            let mut is_break = parts.len() > 1 && !is_icon && wrapper.make_room(&gap, word);
+            for part in parts {
+                is_break |= wrapper.push(if is_break { "" } else { gap.as_str() }, part);
+                if std::mem::take(&mut is_break) {
                     lines.push(Text::default());
-                    used = 0;
                     gap.clear();
                 }
                 let line = lines.last_mut().expect("there is always a line");
                 *line = std::mem::take(line).and(span.role, format!("{gap}{part}"));
-                used += display_width(&gap) + display_width(part);
                 gap.clear();
             }
         }

@@ -6,10 +6,10 @@ use crate::texts::sweep_plots::SweepPlotText;
 use crate::texts::{Key as _, Lang};
 
 use super::axis::Axis;
-use super::{DistributionChart, ReferenceCurve, SortedCurve, pack_lines, round_to_i32};
+use super::{DistributionChart, ReferenceCurve, SortedCurve, round_to_i32};
 use crate::figures::canvas::{Point, Rect, SvgCanvas, escape};
 use crate::figures::player::RenderOptions;
-use crate::figures::text_fit::{LINE_HEIGHT, text_width};
+use crate::figures::text_fit::{LINE_HEIGHT, pixel_wrapper, text_width};
 
 /// The prefix of every generated document.
 pub const SVG_SIGNATURE: &str = "<svg class=\"prova-plot\"";
@@ -116,7 +116,7 @@ fn draw_panel(
     }
     let mut entry = |canvas: &mut SvgCanvas, y: &mut i32, parts: Vec<String>| {
         let available_width = page.w - LEGEND_SAMPLE_WIDTH;
-        for line in pack_lines(&parts, " · ", |line| text_width(line, false) <= available_width) {
+        for line in pixel_wrapper(available_width).join(&parts, " · ") {
             *y = canvas.draw_wrapped_text(
                 "",
                 (page.x + LEGEND_SAMPLE_WIDTH, *y),

@@ -4,10 +4,10 @@ use unicode_width::UnicodeWidthStr as _;
 
 use crate::texts::escaping::escape_unprintable;
 use crate::texts::sweep_plots::SweepPlotText;
-use crate::texts::{Key as _, Lang};
+use crate::texts::{Key as _, Lang, WordWrapper};
 
 use super::axis::Axis;
-use super::{DistributionChart, SortedCurve, pack_lines, round_to_i32};
+use super::{DistributionChart, SortedCurve, round_to_i32};
 
 /// The width of the margin to the left of the axis, in terminal columns.
 const GUTTER: usize = 7;
@@ -102,14 +102,14 @@ pub fn render_terminal(
         count => CURVE_MARKERS.chars().cycle().take(count).collect(),
     };
     let entry = |sign: char, parts: &[String]| {
-        let lines = pack_lines(parts, glyphs.separator, |line| line.width() <= width - 2);
-        let lines = lines.into_iter().flat_map(move |line| wrap_text(&line, width - 2));
+        let lines = column_wrapper(width - 2).join(parts, glyphs.separator);
+        let lines = lines.into_iter().flat_map(move |line| label_lines(&line, width - 2));
         let signs = std::iter::once(sign).chain(std::iter::repeat(' '));
         lines.zip(signs).map(|(line, sign)| format!("{sign} {line}"))
     };
-    let mut lines = wrap_text(&chart.heading(axis.as_ref(), lang), width);
+    let mut lines = label_lines(&chart.heading(axis.as_ref(), lang), width);
     if let Some(drawing) = &drawing {
-        lines.extend(wrap_text(SweepPlotText::Share.text(lang), width));
+        lines.extend(label_lines(SweepPlotText::Share.text(lang), width));
         lines.extend(drawing.cumulative_lines(&curves, &signs, 'x'));
         lines.extend(drawing.axis_lines());
     }
@@ -140,22 +140,23 @@ pub fn render_terminal_curves(
         chart.curves.iter().zip(&signs).map(|(curve, sign)| format!("{sign} {}", curve.label));
     let legend: Vec<String> =
         names.chain((!source.is_empty()).then(|| format!("{SQUARE} {source}"))).collect();
-    let mut lines = wrap_text(SweepPlotText::Share.text(lang), width);
+    let mut lines = label_lines(SweepPlotText::Share.text(lang), width);
     lines.extend(plot.cumulative_lines(&curves, &signs, SQUARE));
     lines.extend(plot.axis_lines());
     lines.push(format!("{:>width$}", chart.heading(Some(&axis), lang)));
-    lines.extend(pack_lines(&legend, "   ", |line| line.width() <= width));
+    lines.extend(column_wrapper(width).join(&legend, "   "));
     lines
 }
 
-/// Wraps text at spaces, splitting words that are wider than a line.
-fn wrap_text(text: &str, available_width: usize) -> Vec<String> {
+fn column_wrapper(columns: usize) -> WordWrapper {
+    WordWrapper::new(columns, |text| text.width())
+}
+
+/// The printable lines of a label. A word that is wider than a line is split.
+fn label_lines(text: &str, columns: usize) -> Vec<String> {
     let text = escape_unprintable(text);
-    let pieces = text.split_whitespace().flat_map(|word| {
-        let chars: Vec<String> = word.chars().map(String::from).collect();
-        pack_lines(&chars, "", |piece| piece.width() <= available_width)
-    });
-    pack_lines(&pieces.collect::<Vec<_>>(), " ", |line| line.width() <= available_width)
+    let split = |word: &str| column_wrapper(columns).join(word.chars().map(String::from), "");
+    column_wrapper(columns).join(text.split_whitespace().flat_map(split), " ")
 }
 
 impl TextPlot<'_> {

@@ -5,6 +5,7 @@ use std::collections::VecDeque;
 use unicode_width::UnicodeWidthChar as _;
 
 use crate::dashboard::page_model::{Role, Text};
+use crate::texts::WordWrapper;
 use crate::texts::escaping::escape_unprintable;
 
 const MAX_LINES: usize = 10_000;
@@ -46,14 +47,10 @@ impl Scrollback {
 
     /// Prints a sentence, broken between words.
     pub(super) fn print_wrapped(&mut self, role: Role, text: &str, columns: usize) {
-        let mut row = String::new();
-        for word in text.split_inclusive(' ') {
-            if row.chars().count() + word.trim_end().chars().count() > columns {
-                self.print_line(role, std::mem::take(&mut row).trim_end());
-            }
-            row += word;
+        for row in WordWrapper::new(columns, |text| text.chars().count()).join(text.split(' '), " ")
+        {
+            self.print_line(role, &row);
         }
-        self.print_line(role, &row);
     }
 
     /// Appends a chunk of command output.
@@ -73,7 +70,7 @@ impl Scrollback {
             match ch {
                 // Keep the scroll position if the user has scrolled back.
                 '\n' if self.rows_below > 0 => {
-                    self.rows_below += wrap_line(line, self.columns).len()
+                    self.rows_below += split_into_rows(line, self.columns).len()
                 }
                 '\n' => {}
                 '\t' => line.push_str(&" ".repeat(TAB_STOP - line.chars().count() % TAB_STOP)),
@@ -98,7 +95,7 @@ impl Scrollback {
     /// The number of rows at the width of the last render.
     pub(super) fn row_count(&self) -> usize {
         let rows = |line: &str| {
-            if line.len() <= self.columns { 1 } else { wrap_line(line, self.columns).len() }
+            if line.len() <= self.columns { 1 } else { split_into_rows(line, self.columns).len() }
         };
         self.lines.iter().map(|(_, line)| rows(line)).sum()
     }
@@ -106,9 +103,9 @@ impl Scrollback {
     pub(super) fn visible_rows(&mut self, columns: usize, height: usize) -> Vec<Text> {
         self.columns = columns;
         let rows = self.lines.iter().rev().flat_map(|(role, line)| {
-            wrap_line(line, columns).into_iter().rev().map(move |row| (*role, row))
+            split_into_rows(line, columns).into_iter().rev().map(move |row| (*role, row))
         });
-        let rows: Vec<(Role, &str)> = rows.take(self.rows_below.saturating_add(height)).collect();
+        let rows: Vec<(Role, String)> = rows.take(self.rows_below.saturating_add(height)).collect();
         self.rows_below = rows.len().saturating_sub(height);
         rows.into_iter()
             .skip(self.rows_below)
@@ -124,22 +121,30 @@ impl Scrollback {
     }
 }
 
-/// Wraps a line to the given width, between words if it can. The result always has at least one row.
-fn wrap_line(line: &str, columns: usize) -> Vec<&str> {
-    let (mut rows, mut start, mut used) = (Vec::new(), 0, 0);
-    for (offset, ch) in line.char_indices() {
-        let width = ch.width().unwrap_or(0);
-        if used + width > columns && used > 0 {
-            let row = &line[start..offset];
-            let space = row.rfind(' ').filter(|at| ch != ' ' && !row[..*at].trim().is_empty());
-            let end = space.map_or(offset, |at| start + at + 1);
-            rows.push(&line[start..end]);
-            (start, used) = (end, line[end..offset].chars().filter_map(|ch| ch.width()).sum());
-        }
-        used += width;
+/// The rows of a line, of which there is at least one. As in a terminal, spaces stay and a long word is split.
+fn split_into_rows(line: &str, columns: usize) -> Vec<String> {
+    if line.is_empty() {
+        return vec![String::new()];
     }
-    rows.push(&line[start..]);
-    rows
+    let mut wrapper = WordWrapper::new(columns, cell_count);
+    for word in line.split_inclusive(' ') {
+        // Every frame counts the rows of all lines, so the common case is quick.
+        if wrapper.used_width() + cell_count(word) <= columns {
+            wrapper.push("", word);
+            continue;
+        }
+        if !wrapper.current_line().trim().is_empty() {
+            wrapper.make_room("", word.trim_end_matches(' '));
+        }
+        for character in word.split_inclusive(|_: char| true) {
+            wrapper.push("", character);
+        }
+    }
+    wrapper.into_lines()
+}
+
+fn cell_count(text: &str) -> usize {
+    text.chars().filter_map(|ch| ch.width()).sum()
 }
 
 #[cfg(test)]

@@ -2,6 +2,7 @@
 //!
 //! Source: kubernetes/kubectl:pkg/explain/v2/templates/plaintext.tmpl.
 
+use prova_i18n::WordWrapper;
 use prova_protocol::field_docs::{self, SHOWN_VALUES_MAX};
 use serde_json::Value;
 
@@ -122,20 +123,16 @@ fn enum_values(schema: &Value) -> Vec<String> {
 fn format_paragraphs(text: &str) -> String {
     let mut output = String::new();
     for mut rest in text.split('\n') {
-        output += "    ";
-        let mut column = 0;
+        let mut wrapper = WordWrapper::new(TEXT_WIDTH, |text| text.chars().count());
         while !rest.is_empty() {
-            let (mut gap, tail) = rest.split_at(rest.len() - rest.trim_start().len());
+            let (gap, tail) = rest.split_at(rest.len() - rest.trim_start().len());
             let word = tail.split(char::is_whitespace).next().unwrap_or_default();
-            let width = word.chars().count();
-            if column > 0 && column + gap.len() + width > TEXT_WIDTH {
-                output += if word.is_empty() { "" } else { "\n    " };
-                (column, gap) = (0, "");
-            }
-            output.extend([gap, word]);
-            (column, rest) = (column + gap.len() + width, &tail[word.len()..]);
+            wrapper.push(gap, word);
+            rest = &tail[word.len()..];
         }
-        output.push('\n');
+        // Trailing spaces that do not fit leave an empty line.
+        let lines = wrapper.into_lines().into_iter().filter(|line| !line.is_empty());
+        output += &format!("    {}\n", join(lines, "\n    "));
     }
     output
 }
