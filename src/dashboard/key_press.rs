@@ -5,6 +5,8 @@
 
 use std::fmt;
 
+use prova_shell::line_editor::EditKey;
+
 use crate::texts::fold_case_and_diacritics;
 
 #[doc(hidden)]
@@ -52,6 +54,25 @@ pub struct KeyPress {
     pub shift: bool,
     /// Whether Control was held.
     pub ctrl: bool,
+}
+
+#[doc(hidden)]
+impl From<KeyPress> for EditKey {
+    fn from(press: KeyPress) -> EditKey {
+        match press.key {
+            Key::Letter(ch) if press.ctrl => EditKey::Ctrl(ch),
+            Key::Letter(ch) => EditKey::Insert(ch),
+            Key::Backspace => EditKey::Backspace,
+            Key::Delete => EditKey::Delete,
+            Key::Left => EditKey::Left,
+            Key::Right => EditKey::Right,
+            Key::Home => EditKey::Home,
+            Key::End => EditKey::End,
+            Key::Up => EditKey::Up,
+            Key::Down => EditKey::Down,
+            Key::Enter | Key::Esc | Key::Tab | Key::PageUp | Key::PageDown => EditKey::Other,
+        }
+    }
 }
 
 impl KeyPress {

@@ -19,6 +19,7 @@
 //! | `commands` | the commands that concern files, text and the network |
 //! | `files` | volumes, mounts and permissions |
 //! | `network` | requests and replies |
+//! | `line_editor` | editing and history, for the terminals in front of a shell |
 //!
 //! Layer: 0
 //! Imports: kernel
@@ -34,6 +35,7 @@ pub mod files;
 pub mod grammar;
 mod host;
 pub mod limits;
+pub mod line_editor;
 pub mod network;
 pub mod pattern;
 mod process_table;

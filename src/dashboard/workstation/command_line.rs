@@ -2,13 +2,14 @@
 
 use prova_shell::files::absolute_path;
 
+use prova_shell::line_editor::strip_last_word;
+
 use crate::api::Kind;
 use crate::kernel::StableSort as _;
 use crate::lab::Run;
 use crate::texts::Key as _;
 use crate::texts::dashboard::kubectl::KubectlPromptText;
 
-use super::line_editor::strip_last_word;
 use super::programs::PROGRAMS;
 use super::{Status, Workstation};
 

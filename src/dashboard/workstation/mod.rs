@@ -14,12 +14,11 @@
 //! | `network` | requests to the cluster and to forwarded ports |
 //! | `refusals` | messages about what is not simulated |
 //! | `windows_paths` | the hint for a path with backslashes |
-//! | `command_line` `line_editor` | the optional `kubectl`, and completion; editing and history |
+//! | `command_line` | the optional `kubectl`, and completion |
 
 mod command_line;
 mod files;
 mod kubectl;
-mod line_editor;
 mod minikube;
 mod network;
 mod programs;
@@ -42,9 +41,9 @@ use crate::texts::{Key as _, Lang};
 
 pub use command_line::{join_words, with_kubectl};
 use files::{HOME, SessionFiles};
-pub use line_editor::LineEditor;
 use programs::{Job, PROGRAMS, Program};
 pub use prova_shell::limits::MAX_BUFFER_BYTES as MAX_LINE_BYTES;
+pub use prova_shell::line_editor::LineEditor;
 
 /// The virtual time between two polls of a command that waits for the cluster.
 const POLL_INTERVAL: Span = Span::millis(50);

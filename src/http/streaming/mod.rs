@@ -5,13 +5,13 @@
 //! | File | Contents |
 //! |---|---|
 //! | `upgraded_socket` | the handshakes, and sending and receiving afterwards |
-//! | `remote_command` `line_editor` | the channels of `exec` and `attach`; the terminal |
+//! | `remote_command` `terminal` | the channels of `exec` and `attach`; the terminal |
 //! | `port_forward` `spdy` | forwarded connections; the frames that carry them |
 
-mod line_editor;
 mod port_forward;
 mod remote_command;
 mod spdy;
+mod terminal;
 #[cfg(test)]
 mod tests;
 mod upgraded_socket;

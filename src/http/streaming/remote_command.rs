@@ -7,7 +7,7 @@ use base64::engine::general_purpose::STANDARD;
 use prova_protocol::message::Request;
 use serde_json::{Value, json};
 
-use super::line_editor::{LineEditor, TerminalInput};
+use super::terminal::{Terminal, TerminalInput};
 use super::upgraded_socket::{PendingSocket, Received, Socket};
 use super::{CONNECTION_LOST, Subresource, bytes_field};
 use crate::request_handler::OwnerResponse;
@@ -27,7 +27,7 @@ struct RemoteCommand {
     options: String,
     /// The query that names the session.
     session: String,
-    terminal: Option<LineEditor>,
+    terminal: Option<Terminal>,
     input_bytes: usize,
 }
 
@@ -44,7 +44,7 @@ pub(super) async fn serve(
     let Some(socket) = socket.open().await else {
         return subresource.post(&session, &hang_up).await.ok().map(drop);
     };
-    let terminal = is_enabled(&options, "tty").then(LineEditor::default);
+    let terminal = is_enabled(&options, "tty").then(Terminal::default);
     let mut command =
         RemoteCommand { socket, subresource, options, session, terminal, input_bytes: 0 };
     let outcome = if has_session {
@@ -148,7 +148,7 @@ impl RemoteCommand {
     }
 
     async fn edit_line(&mut self) -> Result<(), String> {
-        let Some((echo, input)) = self.terminal.as_mut().map(LineEditor::edit) else {
+        let Some((echo, input)) = self.terminal.as_mut().map(Terminal::edit) else {
             return Ok(());
         };
         self.write(STDOUT, echo.as_bytes()).await?;

@@ -7,8 +7,8 @@ use base64::engine::general_purpose::STANDARD;
 use prova_protocol::message::Response;
 use serde_json::{Value, json};
 
-use super::line_editor::{LineEditor, TerminalInput};
 use super::spdy::{self, Codec, Frame};
+use super::terminal::{Terminal, TerminalInput};
 use crate::loopback_client::read_head;
 use crate::tests::{next_request, send_raw_get, start_test_server};
 use crate::{HttpServer, ServerEvent};
@@ -47,13 +47,15 @@ fn send_message(stream: &mut BufReader<impl Write>, message: &[u8]) {
 
 #[test]
 fn keys_edit_a_line_even_if_they_arrive_byte_by_byte() {
-    let mut editor = LineEditor::default();
+    let mut editor = Terminal::default();
     for (keys, line) in [
         ("ls çş\x7f\r", "ls ç"),
         ("\nho\x1b[D\x1b[Dec\x05 a\r", "echo a"),
         ("\x1b[A\x1b[A\x1b[A\x1b[Bb\r", "echo ab"),
         ("x\x15one two \x17\x01\x1b[3~\x1b[15~\n", "ne "),
         ("a b c\x1bb\x1bb\x0b\r", "a "),
+        ("ç  ş\x01\x1bfx\x02\x02\x04\r", "ç xş"),
+        ("draft\x10\x0e\r", "draft"),
     ] {
         editor.is_reading = true;
         let inputs = keys.bytes().filter_map(|key| {
@@ -66,7 +68,7 @@ fn keys_edit_a_line_even_if_they_arrive_byte_by_byte() {
 
 #[test]
 fn wrapped_line_is_redrawn_from_its_first_row() {
-    let mut editor = LineEditor::default();
+    let mut editor = Terminal::default();
     (editor.is_reading, editor.width) = (true, 4);
     assert_eq!(editor.display(b"a\n# "), b"a\r\n# ");
     for (keys, echo) in [("abc", "abc"), ("\x01", "\x1b[A\r\x1b[J# abc\x1b[A\r\x1b[3G")] {

@@ -1,8 +1,27 @@
-//! An input line with a cursor and a history.
-
-use crate::dashboard::key_press::{Key, KeyPress};
+//! An input line with a cursor and a history. Each terminal decodes its own keys and draws the line itself.
 
 const MAX_HISTORY_LINES: usize = 500;
+
+/// What a key does to the line.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum EditKey {
+    Insert(char),
+    /// A letter with Ctrl, which has its meaning in readline.
+    Ctrl(char),
+    Backspace,
+    Delete,
+    Left,
+    Right,
+    WordLeft,
+    WordRight,
+    Home,
+    End,
+    Up,
+    Down,
+    /// A key that edits nothing.
+    Other,
+}
 
 #[derive(Debug, Default)]
 pub struct LineEditor {
@@ -50,36 +69,46 @@ impl LineEditor {
     }
 
     /// Handles readline-style editing keys.
-    pub fn handle_key(&mut self, press: KeyPress) {
-        match (press.key, press.ctrl) {
-            (Key::Letter(ch), false) => self.before.push(ch),
-            (Key::Backspace, _) | (Key::Letter('h'), true) => {
-                self.before.pop();
+    pub fn handle_key(&mut self, key: impl Into<EditKey>) {
+        let key: EditKey = key.into();
+        let previous_char = self.before.char_indices().next_back().map_or(0, |(at, _)| at);
+        let next_char_length = self.after.chars().next().map_or(0, char::len_utf8);
+        match key {
+            EditKey::Insert(ch) => self.before.push(ch),
+            EditKey::Backspace | EditKey::Ctrl('h') => self.before.truncate(previous_char),
+            EditKey::Delete | EditKey::Ctrl('d') => {
+                self.after.replace_range(..next_char_length, "")
             }
-            (Key::Delete, _) | (Key::Letter('d'), true) => {
-                self.after = self.after.chars().skip(1).collect()
+            EditKey::Left | EditKey::Ctrl('b') => self.move_left_to(previous_char),
+            EditKey::Right | EditKey::Ctrl('f') => self.move_right_by(next_char_length),
+            EditKey::WordLeft => self.move_left_to(self.previous_word()),
+            EditKey::WordRight => {
+                let rest = self.after.trim_start_matches(|ch: char| !ch.is_whitespace());
+                let length = self.after.len() - rest.trim_start().len();
+                self.move_right_by(length);
             }
-            (Key::Left, _) => {
-                if let Some(ch) = self.before.pop() {
-                    self.after.insert(0, ch);
-                }
-            }
-            (Key::Right, _) if !self.after.is_empty() => self.before.push(self.after.remove(0)),
-            (Key::Home, _) | (Key::Letter('a'), true) => {
-                self.after.insert_str(0, &std::mem::take(&mut self.before));
-            }
-            (Key::End, _) | (Key::Letter('e'), true) => {
-                self.before.push_str(&std::mem::take(&mut self.after));
-            }
-            (Key::Letter('u'), true) => self.before.clear(),
-            (Key::Letter('k'), true) => self.after.clear(),
-            (Key::Letter('w'), true) => {
-                self.before.truncate(strip_last_word(self.before.trim_end()).len());
-            }
-            (Key::Up, _) => self.recall_older(),
-            (Key::Down, _) => self.recall_newer(),
-            _ => {}
+            EditKey::Home | EditKey::Ctrl('a') => self.move_left_to(0),
+            EditKey::End | EditKey::Ctrl('e') => self.move_right_by(self.after.len()),
+            EditKey::Ctrl('u') => self.before.clear(),
+            EditKey::Ctrl('k') => self.after.clear(),
+            EditKey::Ctrl('w') => self.before.truncate(self.previous_word()),
+            EditKey::Up | EditKey::Ctrl('p') => self.recall_older(),
+            EditKey::Down | EditKey::Ctrl('n') => self.recall_newer(),
+            EditKey::Ctrl(_) | EditKey::Other => {}
         }
+    }
+
+    /// The offset at which the word before the cursor begins.
+    fn previous_word(&self) -> usize {
+        strip_last_word(self.before.trim_end()).len()
+    }
+
+    fn move_left_to(&mut self, offset: usize) {
+        self.after.insert_str(0, &self.before.split_off(offset));
+    }
+
+    fn move_right_by(&mut self, bytes: usize) {
+        self.before.extend(self.after.drain(..bytes));
     }
 
     fn recall_older(&mut self) {
@@ -108,6 +137,6 @@ impl LineEditor {
 }
 
 /// Returns `text` up to and including its last whitespace.
-pub(super) fn strip_last_word(text: &str) -> &str {
+pub fn strip_last_word(text: &str) -> &str {
     text.trim_end_matches(|ch: char| !ch.is_whitespace())
 }

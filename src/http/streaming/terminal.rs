@@ -5,11 +5,11 @@
 use std::collections::VecDeque;
 use std::fmt::Write as _;
 
+use prova_shell::line_editor::{EditKey, LineEditor};
 use unicode_width::UnicodeWidthChar as _;
 
 /// Further characters are dropped. Source: torvalds/linux:drivers/tty/n_tty.c `N_TTY_BUF_SIZE`.
 const MAX_LINE_CHARS: usize = 4095;
-const MAX_HISTORY_LINES: usize = 256;
 const MAX_KEY_BYTES: usize = 16;
 const CTRL_C: u8 = 3;
 
@@ -21,7 +21,7 @@ pub(super) enum TerminalInput {
 }
 
 #[derive(Debug, Default)]
-pub(super) struct LineEditor {
+pub(super) struct Terminal {
     /// Whether a program waits for input.
     pub(super) is_reading: bool,
     /// The number of columns, or zero if it is unknown.
@@ -32,15 +32,10 @@ pub(super) struct LineEditor {
     is_after_return: bool,
     /// The output since the last newline.
     prompt: Vec<char>,
-    line: Vec<char>,
-    cursor: usize,
-    /// Earlier lines, newest first.
-    history: VecDeque<Vec<char>>,
-    /// How many lines back the one that is shown lies.
-    recalled: usize,
+    editor: LineEditor,
 }
 
-impl LineEditor {
+impl Terminal {
     pub(super) fn type_keys(&mut self, mut keys: &[u8]) {
         if let Some(at) = keys.iter().rposition(|key| *key == CTRL_C) {
             (keys, self.is_interrupted) = (&keys[at + 1..], true);
@@ -67,7 +62,7 @@ impl LineEditor {
 
     /// Processes keys up to the next input for the program. Returns what to echo, and that input.
     pub(super) fn edit(&mut self) -> (String, Option<TerminalInput>) {
-        let (shown, shown_cursor) = (self.line.clone(), self.cursor);
+        let (shown, shown_cursor) = self.line_and_cursor();
         let (mut input, mut is_cleared) =
             (std::mem::take(&mut self.is_interrupted).then_some(TerminalInput::Interrupt), false);
         while self.is_reading && input.is_none() {
@@ -79,7 +74,7 @@ impl LineEditor {
             input = self.press(&key);
         }
         if input.is_some() {
-            self.cursor = self.line.len();
+            self.editor.handle_key(EditKey::End);
         }
         let mut echo = self.redraw((&shown, shown_cursor), is_cleared);
         if let Some(input) = &input {
@@ -88,8 +83,8 @@ impl LineEditor {
                 TerminalInput::EndOfFile if self.prompt.is_empty() => "",
                 TerminalInput::Line(_) | TerminalInput::EndOfFile => "\r\n",
             };
-            (self.prompt, self.line, self.cursor, self.recalled, self.is_reading) =
-                Default::default();
+            self.editor.take_line();
+            (self.prompt, self.is_reading) = (Vec::new(), false);
         }
         (echo, input)
     }
@@ -115,55 +110,25 @@ impl LineEditor {
 
     fn press(&mut self, key: &str) -> Option<TerminalInput> {
         let is_after_return = std::mem::replace(&mut self.is_after_return, key == "\r");
-        let (cursor, end) = (self.cursor, self.line.len());
-        let (left, right) = (cursor.saturating_sub(1), end.min(cursor + 1));
-        let starts_word = |at: &usize| self.line[at - 1] == ' ' && self.line[*at] != ' ';
-        let word_before = || (1..cursor).rfind(starts_word).unwrap_or(0);
+        let LineEditor { before, after, .. } = &self.editor;
+        let is_full = before.chars().count() + after.chars().count() >= MAX_LINE_CHARS;
         match key {
             "\n" if is_after_return => {}
             "\r" | "\n" => {
-                if end > 0 && self.history.front() != Some(&self.line) {
-                    self.history.push_front(self.line.clone());
-                    self.history.truncate(MAX_HISTORY_LINES);
-                }
-                return Some(TerminalInput::Line(self.line.iter().chain(&['\n']).collect()));
+                let line = format!("{before}{after}\n");
+                self.editor.add_to_history(&line);
+                return Some(TerminalInput::Line(line));
             }
-            "\x04" if end == 0 => return Some(TerminalInput::EndOfFile),
-            "\x04" | "\x1b[3~" => self.delete(cursor, right),
-            "\x08" | "\x7f" => self.delete(left, cursor),
-            "\x0b" => self.delete(cursor, end),
-            "\x15" => self.delete(0, cursor),
-            "\x17" => self.delete(word_before(), cursor),
-            "\x01" | "\x1b[H" | "\x1bOH" | "\x1b[1~" => self.cursor = 0,
-            "\x05" | "\x1b[F" | "\x1bOF" | "\x1b[4~" => self.cursor = end,
-            "\x02" | "\x1b[D" | "\x1bOD" => self.cursor = left,
-            "\x06" | "\x1b[C" | "\x1bOC" => self.cursor = right,
-            "\x1bb" | "\x1b[1;5D" => self.cursor = word_before(),
-            "\x1bf" | "\x1b[1;5C" => {
-                self.cursor = (cursor + 1..end).find(starts_word).unwrap_or(end)
-            }
-            "\x10" | "\x1b[A" | "\x1bOA" if self.recalled < self.history.len() => {
-                self.recall(self.recalled + 1)
-            }
-            "\x0e" | "\x1b[B" | "\x1bOB" if self.recalled > 0 => self.recall(self.recalled - 1),
-            _ => {
-                let character =
-                    key.chars().next().filter(|first| *first == '\t' || !first.is_control());
-                self.line.insert(cursor, character.filter(|_| end < MAX_LINE_CHARS)?);
-                self.cursor += 1;
-            }
+            "\x04" if self.editor.is_empty() => return Some(TerminalInput::EndOfFile),
+            _ if is_full && matches!(decode_key(key), EditKey::Insert(_)) => {}
+            _ => self.editor.handle_key(decode_key(key)),
         }
         None
     }
 
-    fn delete(&mut self, from: usize, to: usize) {
-        self.line.drain(from..to);
-        self.cursor = from;
-    }
-
-    fn recall(&mut self, age: usize) {
-        self.line = age.checked_sub(1).map(|index| self.history[index].clone()).unwrap_or_default();
-        (self.recalled, self.cursor) = (age, self.line.len());
+    fn line_and_cursor(&self) -> (Vec<char>, usize) {
+        let LineEditor { before, after, .. } = &self.editor;
+        (before.chars().chain(after.chars()).collect(), before.chars().count())
     }
 
     /// The row and column after the prompt and `text`.
@@ -174,31 +139,51 @@ impl LineEditor {
     }
 
     /// What turns the line that is shown, with its cursor, into the current one.
-    fn redraw(&self, (shown, cursor): (&[char], usize), is_cleared: bool) -> String {
+    fn redraw(&self, (shown, shown_cursor): (&[char], usize), is_cleared: bool) -> String {
+        let (line, cursor) = self.line_and_cursor();
         let is_appended =
-            cursor == shown.len() && self.cursor == self.line.len() && self.line.starts_with(shown);
+            shown_cursor == shown.len() && cursor == line.len() && line.starts_with(shown);
         let up = |rows: usize| "\x1b[A".repeat(rows) + "\r";
         let prompt: String = self.prompt.iter().collect();
         let (mut echo, from) = match () {
             () if is_cleared => (format!("\x1b[H\x1b[J{prompt}"), 0),
-            () if self.line == shown && self.cursor == cursor => return String::new(),
-            () if is_appended => (String::new(), cursor),
-            () => (format!("{}\x1b[J{prompt}", up(self.position(&shown[..cursor]).0)), 0),
+            () if line == shown && cursor == shown_cursor => return String::new(),
+            () if is_appended => (String::new(), shown_cursor),
+            () => (format!("{}\x1b[J{prompt}", up(self.position(&shown[..shown_cursor]).0)), 0),
         };
         echo.extend(
-            self.line[from..]
-                .iter()
-                .map(|character| if *character == '\t' { ' ' } else { *character }),
+            line[from..].iter().map(|character| if *character == '\t' { ' ' } else { *character }),
         );
         let ((last_row, last_column), (row, column)) =
-            (self.position(&self.line), self.position(&self.line[..self.cursor]));
+            (self.position(&line), self.position(&line[..cursor]));
         // A terminal wraps only when the next character comes.
         if last_row > 0 && last_column == 0 {
             echo += " \r";
         }
-        if self.cursor < self.line.len() {
+        if cursor < line.len() {
             let _ = write!(echo, "{}\x1b[{}G", up(last_row - row), column + 1);
         }
         echo
+    }
+}
+
+/// The meaning of a character or an escape sequence.
+fn decode_key(key: &str) -> EditKey {
+    match key {
+        "\x7f" => EditKey::Backspace,
+        "\x1b[3~" => EditKey::Delete,
+        "\x1b[H" | "\x1bOH" | "\x1b[1~" => EditKey::Home,
+        "\x1b[F" | "\x1bOF" | "\x1b[4~" => EditKey::End,
+        "\x1b[D" | "\x1bOD" => EditKey::Left,
+        "\x1b[C" | "\x1bOC" => EditKey::Right,
+        "\x1bb" | "\x1b[1;5D" => EditKey::WordLeft,
+        "\x1bf" | "\x1b[1;5C" => EditKey::WordRight,
+        "\x1b[A" | "\x1bOA" => EditKey::Up,
+        "\x1b[B" | "\x1bOB" => EditKey::Down,
+        _ => match (key.chars().next(), key.as_bytes()) {
+            (Some(first), _) if first == '\t' || !first.is_control() => EditKey::Insert(first),
+            (_, &[code @ 1..=26]) => EditKey::Ctrl(char::from(b'a' + code - 1)),
+            _ => EditKey::Other,
+        },
     }
 }
