@@ -160,6 +160,38 @@ fn commands_continue_the_open_incident_until_it_is_solved() {
     assert_eq!(solved.map(|topic| &topic["name"]).collect::<Vec<_>>(), ["images"]);
 }
 
+#[cfg(unix)]
+#[test]
+fn a_signal_keeps_the_writes_of_a_running_line() {
+    use std::io::{BufRead as _, BufReader, Write as _};
+    use std::process::{Command, Stdio};
+    // The loop fills the pipe, so the line still runs when the signal arrives.
+    const LINE: &str = "kubectl create configmap kept; while :; do seq 1000; done";
+    for (signal, mode) in [
+        ("TERM", &["--line"][..]),
+        // Only Linux tells a program with piped streams that it does not run under `nohup`.
+        (if cfg!(target_os = "linux") { "HUP" } else { "TERM" }, &["--line"][..]),
+        ("INT", &["--line"][..]),
+        ("TERM", &["--", "sh", "-c", LINE][..]),
+    ] {
+        let dir = test_dir("practice-signal");
+        let mut command = crate::program::command();
+        command.args(["practice", "--cause", "image-typo", "--seed", "4"]).args(mode);
+        command.current_dir(&dir).stdin(Stdio::piped()).stdout(Stdio::piped());
+        let mut child = command.spawn().unwrap();
+        let mut input = child.stdin.take().unwrap();
+        writeln!(input, "{LINE}").unwrap();
+        let mut lines = BufReader::new(child.stdout.take().unwrap()).lines();
+        assert!(lines.any(|line| line.unwrap() == "configmap/kept created"), "{mode:?}");
+        let kill = format!("kill -{signal} {}", child.id());
+        assert!(Command::new("sh").args(["-c", &kill]).status().unwrap().success());
+        lines.for_each(drop);
+        assert_eq!(child.wait().unwrap().code(), Some(130), "{signal} {mode:?}");
+        let journal = dir.join("alistirmalar/practice-cause.image-typo-1-4/journal.txt");
+        assert!(std::fs::read_to_string(journal).unwrap().contains("kept"), "{signal} {mode:?}");
+    }
+}
+
 #[test]
 fn verify_names_each_wrong_verdict_of_a_teachers_cause() {
     let (dir, line) = (test_dir("practice-verify"), "practice canteen --verify --seed 2");

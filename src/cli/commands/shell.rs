@@ -1,9 +1,7 @@
 //! `prova shell`: the student's shell beside a cluster, in a terminal or for a script.
 
 use std::io::{IsTerminal as _, stdin, stdout};
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::mpsc::{RecvTimeoutError, channel};
-use std::time::Duration;
+use std::sync::atomic::AtomicBool;
 
 use clap::ArgMatches;
 
@@ -27,7 +25,7 @@ use crate::cli::serving::boot_served_cluster::{
 use crate::cli::serving::real_time_pacing::{PacingClock, Speed, time_after};
 use crate::cli::serving::save_as_scenario::ServedSession;
 use crate::cli::serving::shell_driver::{ShellDriver, exit_with};
-use crate::cli::serving::shutdown_signals::catch_signals;
+use crate::cli::serving::shutdown_signals::{catch_signals, interruptible_reader};
 use crate::cli::shared_options;
 use crate::cli::tui::shell_terminal::run_in_terminal;
 
@@ -90,7 +88,7 @@ fn run_shell(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExit, Cl
         )
     } else if save.is_some() {
         let shutdown = catch_signals();
-        shell.run_script(&mut interruptible_reader(&shutdown), limit, &shutdown, screen)
+        shell.run_script(&mut interruptible_reader(read_line, &shutdown), limit, &shutdown, screen)
     } else {
         // With nothing to save, a signal may end the process at once.
         shell.run_script(&mut read_line, limit, &AtomicBool::new(false), screen)
@@ -101,29 +99,4 @@ fn run_shell(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExit, Cl
     // The process is about to exit, and dropping a large cluster would take seconds.
     std::mem::forget(shell);
     Ok(exit)
-}
-
-/// Returns a function that reads a line, and gives up once `shutdown` is set. It needs a thread, because a
-/// caught signal does not end a read. Nothing is read between its calls, so an editor gets all of its keys.
-fn interruptible_reader(shutdown: &AtomicBool) -> impl FnMut() -> Option<String> {
-    let ((request, requests), (reply, lines)) = (channel::<()>(), channel::<Option<String>>());
-    let reader = std::thread::Builder::new().spawn(move || {
-        for () in requests {
-            let _ = reply.send(read_line());
-        }
-    });
-    let has_thread = reader.is_ok();
-    move || {
-        if !has_thread {
-            return read_line();
-        }
-        request.send(()).ok()?;
-        loop {
-            match lines.recv_timeout(Duration::from_millis(100)) {
-                Ok(line) => return line,
-                Err(RecvTimeoutError::Timeout) if !shutdown.load(Ordering::SeqCst) => {}
-                Err(_) => return None,
-            }
-        }
-    }
 }

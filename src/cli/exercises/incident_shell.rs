@@ -97,11 +97,13 @@ impl ExerciseCluster {
     }
 
     /// Runs a line of the line mode; `None` is the end of the input. Returns whether the shell has exited.
+    /// If `shutdown` stops the line, its writes so far are recorded.
     ///
     /// Errors: the same as for [`run_command`].
     pub(crate) fn run_line(
         &mut self,
         line: Option<&str>,
+        shutdown: &AtomicBool,
         screen: &mut CliScreen,
     ) -> Result<bool, CliExit> {
         // Another window may have added to the journal.
@@ -122,7 +124,7 @@ impl ExerciseCluster {
             Some(_) => {}
             None => self.shell.workstation.end_input(),
         }
-        let status = self.shell.run_until_input(COMMAND_TIMEOUT, screen);
+        let status = self.shell.run_until_input_or_shutdown(COMMAND_TIMEOUT, shutdown, screen);
         if !self.is_reading() || self.shell.timeline.actions().len() > self.recorded {
             self.finish_command(screen)?;
         }
@@ -228,14 +230,15 @@ pub(crate) fn run_command(
     cluster.command = join_words(args);
     // Input that the command leaves unread must not run as commands.
     cluster.shell.workstation.enter_line(&format!("{}; exit", cluster.command));
-    let mut read_input = || {
+    let read_input: fn() -> Option<String> = || {
         if stdin().is_terminal() {
             return stdin().lines().next()?.ok();
         }
         read_text_file::read_stdin().ok().map(|input| input.text).filter(|text| !text.is_empty())
     };
-    let exit =
-        cluster.shell.run_script(&mut read_input, COMMAND_TIMEOUT, &AtomicBool::new(false), screen);
+    let shutdown = shutdown_signals::catch_signals();
+    let mut next_input = shutdown_signals::interruptible_reader(read_input, &shutdown);
+    let exit = cluster.shell.run_script(&mut next_input, COMMAND_TIMEOUT, &shutdown, screen);
     Ok(if cluster.finish_command(screen)? { exit } else { CliExit::Io })
 }
 

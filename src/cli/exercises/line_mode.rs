@@ -3,6 +3,7 @@
 //!
 //! One table defines all commands. The help and the message for unknown input are generated from it.
 
+use std::sync::atomic::Ordering;
 use std::sync::mpsc::{Receiver, RecvTimeoutError, channel};
 use std::time::Duration;
 
@@ -22,6 +23,8 @@ use crate::cli::exercises::{learner_workspace, watcher};
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::{CliScreen, CliTextStyle};
 use crate::cli::read_text_file::read_line;
+use crate::cli::serving::shell_driver::{INTERRUPTED, exit_with};
+use crate::cli::serving::shutdown_signals::catch_signals;
 
 /// How often the learner's file is checked for changes.
 const POLL_INTERVAL: Duration = Duration::from_millis(300);
@@ -141,7 +144,7 @@ impl<'p> LineModeSession<'p> {
     }
 
     /// Reads commands and watches the file until the learner quits or the input ends. Returns the exit code
-    /// of the last verdict.
+    /// of the last verdict, or 130 after a signal.
     ///
     /// Errors: the same as for [`start`](LineModeSession::start).
     pub(crate) fn run(
@@ -157,6 +160,7 @@ impl<'p> LineModeSession<'p> {
                 2,
             );
         }
+        let shutdown = catch_signals();
         let mut ended = false;
         while !ended {
             screen.flush();
@@ -169,7 +173,8 @@ impl<'p> LineModeSession<'p> {
                         .cluster
                         .take()
                         .map_or_else(|| ExerciseCluster::open(&self.exercise, true, screen), Ok)?;
-                    ended = self.cluster.insert(cluster).run_line(Some(&line), screen)?;
+                    ended =
+                        self.cluster.insert(cluster).run_line(Some(&line), &shutdown, screen)?;
                 }
                 Ok(line) => {
                     ended = self.handle_line(&line, screen)?;
@@ -178,11 +183,15 @@ impl<'p> LineModeSession<'p> {
                     if let Some(cluster) =
                         self.cluster.as_mut().filter(|cluster| cluster.is_reading())
                     {
-                        cluster.run_line(None, screen)?;
+                        cluster.run_line(None, &shutdown, screen)?;
                     }
                     ended = true;
                 }
                 Err(RecvTimeoutError::Timeout) => {}
+            }
+            if shutdown.load(Ordering::SeqCst) {
+                self.exit = exit_with(INTERRUPTED);
+                break;
             }
             // Also grade the file if it was saved just before the input ended.
             let stamp = watcher::file_stamp(&self.exercise);

@@ -30,7 +30,7 @@ pub(crate) struct ShellDriver {
 }
 
 /// The exit code of a shell that a signal has ended.
-const INTERRUPTED: i32 = 130;
+pub(crate) const INTERRUPTED: i32 = 130;
 
 pub(crate) fn exit_with(code: i32) -> CliExit {
     if code == 0 { CliExit::Success } else { CliExit::Kubectl(u8::try_from(code).unwrap_or(1)) }
@@ -92,7 +92,8 @@ impl ShellDriver {
         self.run_until_input_or_shutdown(limit, &AtomicBool::new(false), screen)
     }
 
-    fn run_until_input_or_shutdown(
+    /// Like [`run_until_input`](Self::run_until_input), but the shell counts as exited once `shutdown` is set.
+    pub(crate) fn run_until_input_or_shutdown(
         &mut self,
         limit: Span,
         shutdown: &AtomicBool,

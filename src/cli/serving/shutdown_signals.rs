@@ -1,7 +1,9 @@
-//! The signals that shut a server down.
+//! The signals that shut a server or a shell down.
 
 use std::sync::Arc;
-use std::sync::atomic::AtomicBool;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::mpsc::{RecvTimeoutError, channel};
+use std::time::Duration;
 
 use signal_hook::consts::SIGINT;
 
@@ -16,4 +18,32 @@ pub(crate) fn catch_signals() -> Arc<AtomicBool> {
         let _ = signal_hook::flag::register(signal, flag.clone());
     }
     flag
+}
+
+/// Returns a function that calls `read`, and gives up once `shutdown` is set. It needs a thread, because a
+/// caught signal does not end a read. Nothing is read between its calls, so an editor gets all of its keys.
+pub(crate) fn interruptible_reader(
+    read: fn() -> Option<String>,
+    shutdown: &AtomicBool,
+) -> impl FnMut() -> Option<String> {
+    let ((request, requests), (reply, lines)) = (channel::<()>(), channel::<Option<String>>());
+    let reader = std::thread::Builder::new().spawn(move || {
+        for () in requests {
+            let _ = reply.send(read());
+        }
+    });
+    let has_thread = reader.is_ok();
+    move || {
+        if !has_thread {
+            return read();
+        }
+        request.send(()).ok()?;
+        loop {
+            match lines.recv_timeout(Duration::from_millis(100)) {
+                Ok(line) => return line,
+                Err(RecvTimeoutError::Timeout) if !shutdown.load(Ordering::SeqCst) => {}
+                Err(_) => return None,
+            }
+        }
+    }
 }
