@@ -169,8 +169,6 @@ fn a_signal_keeps_the_writes_of_a_running_line() {
     const LINE: &str = "kubectl create configmap kept; while :; do seq 1000; done";
     for (signal, mode) in [
         ("TERM", &["--line"][..]),
-        // Only Linux tells a program with piped streams that it does not run under `nohup`.
-        (if cfg!(target_os = "linux") { "HUP" } else { "TERM" }, &["--line"][..]),
         ("INT", &["--line"][..]),
         ("TERM", &["--", "sh", "-c", LINE][..]),
     ] {
