@@ -271,6 +271,7 @@ fn draw_logs(canvas: &mut SvgCanvas, election: &ElectionPicture, area: Rect) -> 
     }
     canvas.draw_text("q", (area.x, area.y + 31), 46, W::Index.text(lang));
     let (mut y, row) = (area.y + 36, if canvas.narrow { 20 } else { 26 });
+    let mut entries = Vec::new();
     for member in &election.seats {
         canvas.draw_text("", (area.x, y + row / 2 + 5), 50, &member.name);
         for ((column, term), index) in member.log.iter().enumerate().zip(election.first..) {
@@ -281,12 +282,8 @@ fn draw_logs(canvas: &mut SvgCanvas, election: &ElectionPicture, area: Rect) -> 
                 Some(_) | None if index <= member.commit => StatusColor::Healthy,
                 Some(_) | None => StatusColor::Off,
             };
-            draw_log_entry(
-                canvas,
-                tone,
-                Rect::new(left + to_i32(column) * CELL, y, CELL - 3, row),
-                &term.to_string(),
-            );
+            let rect = Rect::new(left + to_i32(column) * CELL, y, CELL - 3, row);
+            entries.push((tone, rect, term.to_string()));
         }
         y += row + 3;
     }
@@ -297,19 +294,25 @@ fn draw_logs(canvas: &mut SvgCanvas, election: &ElectionPicture, area: Rect) -> 
     ];
     let mut x = area.x;
     for (tone, label) in legend {
-        draw_log_entry(canvas, tone, Rect::new(x, y + 5, 14, 14), "");
+        entries.push((tone, Rect::new(x, y + 5, 14, 14), String::new()));
         canvas.draw_text("q", (x + 18, y + 17), 100, label.text(lang));
         x += 25 + text_width(label.text(lang), false);
+    }
+    // One group for each colour keeps the page light.
+    for (tone, _) in legend {
+        canvas.open_group(tone, None);
+        for (_, rect, term) in entries.iter().filter(|entry| entry.0 == tone) {
+            draw_log_entry(canvas, tone, *rect, term);
+        }
+        canvas.close_group();
     }
     y + 20
 }
 
 fn draw_log_entry(canvas: &mut SvgCanvas, tone: StatusColor, rect: Rect, term: &str) {
-    canvas.open_group(tone, None);
     canvas.draw_rect("box", rect);
     if tone == StatusColor::Lost {
         canvas.draw_path("ink", &format!("M{} {}h-10l10 10z", rect.right(), rect.y));
     }
     canvas.draw_text("m", (rect.center_x(), rect.y + rect.h / 2 + 5), rect.w, term);
-    canvas.close_group();
 }
