@@ -59,7 +59,8 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
     let centres = centres.get(..election.seats.len()).unwrap_or(centres);
     draw_links(canvas, cx, centres);
     for ((index, member), centre) in election.seats.iter().enumerate().zip(centres) {
-        draw_member(canvas, (&election, member), index, *centre);
+        let is_slow = figure_models::has_slow_disk(cx, index);
+        draw_member(canvas, (&election, member), index, *centre, is_slow);
     }
     draw_messages(canvas, &figure_models::raft_messages(cx, spec.message_lifetime()), centres);
     add_leader_toggles(canvas, &election);
@@ -139,6 +140,7 @@ fn draw_member(
     (election, member): (&ElectionPicture, &ElectionMember),
     index: usize,
     (x, y): Point,
+    has_slow_disk: bool,
 ) {
     let lang = canvas.lang;
     let is_deposed = member.led && !member.standing.is_down();
@@ -192,6 +194,11 @@ fn draw_member(
         if index == 0 { ("s c", (x + RADIUS + 12, y)) } else { ("m s c", (x, y + RADIUS + 22)) };
     canvas.draw_text(class, at, 104, &note);
     canvas.close_group();
+    if has_slow_disk && note.is_empty() {
+        canvas.open_group(StatusColor::Warning, None);
+        canvas.draw_text(class, at, 104, PictureLabel::SlowDisk.text(lang));
+        canvas.close_group();
+    }
 }
 
 /// Draws the latest message in each direction. Votes take priority over heartbeats.

@@ -223,3 +223,20 @@ fn services_figure_keeps_lost_requests_and_the_time_of_an_endpoint_removal() {
     assert!(recovered.contains(" lost<"), "{recovered}");
     assert_eq!(recovered.matches("n3 · not ready since second 11").count(), 1, "{recovered}");
 }
+
+/// Draws a figure of the book at any time of its scenario.
+fn frame_at(mut figure: LiveFigureSpec, seconds: u64, narrow: bool) -> FigureFrame {
+    [figure.from, figure.still, figure.until] = [seconds - 2, seconds, seconds + 2]
+        .map(|seconds| format!("{seconds}s").parse().expect("a time"));
+    let mut page = FigurePage { narrow, ..FigurePage::new(&figure) };
+    page.draw(page.at).expect("a frame")
+}
+
+#[test]
+fn raft_figure_labels_each_slow_disk() {
+    let mut figure = find_figure(&load_book(), "anahtarlar");
+    figure.kind = "raft".to_owned();
+    let frame = frame_at(figure, 100, false);
+    assert_eq!(frame.svg.matches(">slow disk<").count(), 2, "{}", frame.svg);
+    assert_eq!(frame.detail, "With a slow disk: etcd-4, etcd-5.");
+}

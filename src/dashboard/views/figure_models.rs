@@ -55,6 +55,12 @@ pub fn is_partitioned(cx: &ViewContext<'_>, members: [usize; 2]) -> bool {
     links.severs(first, second) || links.severs(second, first)
 }
 
+/// Whether the etcd member with this index has a slow disk.
+#[doc(hidden)]
+pub fn has_slow_disk(cx: &ViewContext<'_>, member: usize) -> bool {
+    raft_election::has_slow_disk(cx, member)
+}
+
 /// The last call that was denied or came from a non-admin user, with its flow diagram.
 pub fn last_user_call<'s>(cx: &ViewContext<'s>) -> Option<(&'s LoggedCall, FlowDiagram)> {
     let is_user_call = |call: &&LoggedCall| {

@@ -12,8 +12,8 @@ use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{OrderedSet, SimTime, Slot, Span, StableSort as _};
 use crate::observe::{Delivery, PropertyViolation};
 use crate::raft::{Index, NodeId, Role as RaftRole};
+use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::PictureHeadline as W;
-use crate::texts::{Key as _, Lang};
 use crate::wire::etcd::member_number;
 
 use super::map::{current_leader, is_partitioned, last_step_sentence, member_role, recent_events};
@@ -45,6 +45,12 @@ pub(super) fn is_election_in_progress(cx: &ViewContext<'_>) -> bool {
 pub(super) fn member_slots(cx: &ViewContext<'_>) -> Vec<Slot> {
     let count = cx.seen.directory.counts().etcd_members;
     (0..count).map(|number| cx.seen.directory.slot(ActorRole::Etcd(number))).collect()
+}
+
+/// Whether the disk of the member with this index has been slowed down.
+pub(super) fn has_slow_disk(cx: &ViewContext<'_>, index: usize) -> bool {
+    let member = cx.run.sim().world().etcd_member(index);
+    member.is_some_and(|member| member.disk().fsync() != member.config().fsync)
 }
 
 /// The first etcd property that was violated within the last second.
@@ -83,7 +89,7 @@ pub(super) fn build_picture(cx: &ViewContext<'_>) -> ElectionPicture {
         events: recent_events::recent_entries(cx),
         messages: in_flight_messages(cx, &slots),
     };
-    picture.head = build_headline(&picture, cx.lang);
+    picture.head = build_headline(cx, &picture);
     picture.head.step = last_step_sentence::describe_last_step(cx);
     picture
 }
@@ -120,7 +126,8 @@ fn build_election_member(
     }
 }
 
-fn build_headline(picture: &ElectionPicture, lang: Lang) -> Headline {
+fn build_headline(cx: &ViewContext<'_>, picture: &ElectionPicture) -> Headline {
+    let lang = cx.lang;
     let find = |role| picture.seats.iter().find(|member| member.standing == role);
     let voters = picture.seats.iter().filter(|member| {
         !matches!(member.standing, EtcdMemberState::Learner | EtcdMemberState::Removed)
@@ -137,7 +144,10 @@ fn build_headline(picture: &ElectionPicture, lang: Lang) -> Headline {
         (key.fill(lang, &[("name", member.name.as_str())]), W::AsksMore.fill(lang, &args))
     } else if let Some(member) = find(EtcdMemberState::Leader) {
         let args = [("name", member.name.to_string()), ("term", member.term.to_string())];
-        (W::Leads.fill(lang, &args), W::LeadsMore.text(lang).to_owned())
+        let slow = picture.seats.iter().enumerate().filter(|(index, _)| has_slow_disk(cx, *index));
+        let slow: Vec<&str> = slow.map(|(_, member)| member.name.as_str()).collect();
+        let key = if slow.is_empty() { W::LeadsMore } else { W::SlowMembers };
+        (W::Leads.fill(lang, &args), key.fill(lang, &[("names", slow.join(", "))]))
     } else {
         (W::Leaderless.text(lang).to_owned(), W::NoLeaderMore.text(lang).to_owned())
     };

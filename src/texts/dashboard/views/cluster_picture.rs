@@ -158,6 +158,7 @@ crate::texts! {
         ServersDown { tr: "{count} API sunucusu çalışmıyor.", en: "API servers are down ({count})." },
         ServersDownMore { tr: "İstekleri ötekiler yanıtlıyor.", en: "The others answer." },
         SlowDisks { tr: "etcd'nin {count} üyesinin diski yavaş.", en: "Members of etcd have a slow disk ({count})." },
+        SlowMembers { tr: "Diski yavaş olanlar: {names}.", en: "With a slow disk: {names}." },
         SlowDisksMore { tr: "Her yazma, çoğunluğun diskine ulaşana dek bekler.", en: "Every write waits until a majority has it on disk." },
         Throttled { tr: "API sunucusu isteklere yetişemiyor.", en: "The API server cannot keep up." },
         ThrottledMore { tr: "Kuyruğa sığmayan istekler 429 ile geri çevriliyor.", en: "Whoever finds the queue full is turned away with 429." },
