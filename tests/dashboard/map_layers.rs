@@ -77,6 +77,9 @@ fn map_shows_volume_contents_and_reports_data_loss() {
     let text = screen_at(&mut app, "130s");
     assert!(text.contains("■ siparisler") && text.contains("Terminating"), "{text}");
     assert!(!text.contains("yok oldu"), "{text}");
+    // The new claim is bound, the old volume still exists, and the pod has not started.
+    let text = screen_at(&mut app, "247s");
+    assert!(text.contains("yeni disk") && !text.contains("■ siparisler"), "{text}");
     assert_shows_problem(
         &screen_at(&mut app, "270s"),
         &["yeni disk", "boş", "siparisler: 42", "yok oldu"],

@@ -172,6 +172,9 @@ fn trace_written_file<'s>(
         BackingStore::Server(server) => stranded_on(server),
         BackingStore::Claim(claim) => {
             match claim_data_location(observation, id, claim, &writer.spec.node_name) {
+                Some(location) if is_bound_to_another_volume(observation, id, claim) => {
+                    FileOutcome::Stranded(location.to_string())
+                }
                 Some(location) => stranded_on(&location),
                 None => FileOutcome::Lost,
             }
@@ -180,6 +183,17 @@ fn trace_written_file<'s>(
     let text =
         found.map(|text| first_line(text)).or_else(|| step.map(|step| first_line(&step.text.0)));
     Some(WrittenFile { writer, successor, store, path, text, outcome })
+}
+
+/// Whether a claim has another volume now than when the history entry `id` was recorded.
+fn is_bound_to_another_volume(observation: &Observation, id: FactId, claim: &ObjectKey) -> bool {
+    let kind = Kind::PersistentVolumeClaim;
+    let (Some(Object::PersistentVolumeClaim(old)), Some(Object::PersistentVolumeClaim(new))) =
+        (object_version_at_fact(observation, id, kind, claim), observation.model.get(kind, claim))
+    else {
+        return false;
+    };
+    !new.spec.volume_name.is_empty() && new.spec.volume_name != old.spec.volume_name
 }
 
 /// The volume or node that holds a claim's data, or `None` if the data was deleted.
