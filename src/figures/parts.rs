@@ -103,6 +103,7 @@ fn pod_color_and_status(
             (StatusColor::Lost, LayerLabel::NotReady.text(lang))
         }
         PodDisplayState::Broken => (StatusColor::Lost, pod.word.as_str()),
+        PodDisplayState::Ends if pod.is_completed() => (StatusColor::Off, "Completed"),
         PodDisplayState::Ends => (StatusColor::Off, "Terminating"),
         PodDisplayState::Gone if pod.word == "Terminating" => (StatusColor::Off, "Terminating"),
         PodDisplayState::Gone => (StatusColor::Off, ""),

@@ -99,7 +99,7 @@ fn draw_runtime_stack(
     parts::draw_process(canvas, lower, runtime, "");
     // Simplified: one box represents all shims, although on a real node each pod has its own shim.
     // Source: containerd/containerd:core/runtime/v2/README.md
-    if !node.pods.is_empty() {
+    if node.pods.iter().any(|pod| !pod.is_completed()) {
         canvas.draw_line(
             if runtime.is_running { "wire" } else { "gap" },
             (x, lower.bottom()),

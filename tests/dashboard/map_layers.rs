@@ -153,3 +153,9 @@ fn layer_key_cycles_through_map_layers_and_escape_exits() {
         assert_eq!(screen_text(&mut app), initial);
     }
 }
+
+#[test]
+fn a_completed_pod_stays_on_the_map_and_does_not_count_as_terminating() {
+    let text = screen_at(&mut open("workloads", small_screen_options()), "95s");
+    assert!(text.contains("✔ invoices") && !text.contains("kapanıyor"), "{text}");
+}

@@ -378,7 +378,7 @@ impl ClusterPicture {
     fn notable_activity_target(&self) -> Option<&Target> {
         let strain = self.strains.first().map(|strain| &strain.target);
         let last = self.log.last().filter(|_| !self.idle.is_empty()).map(|entry| &entry.target);
-        let pods = || self.nodes().flat_map(|node| &node.pods);
+        let pods = || self.nodes().flat_map(|node| &node.pods).filter(|pod| !pod.is_completed());
         let is_changing =
             |pod: &&PodView| matches!(pod.look, PodDisplayState::Starts(_) | PodDisplayState::Ends);
         let pod = || pods().find(is_changing).or_else(|| pods().filter(|pod| pod.new).last());

@@ -16,7 +16,7 @@ pub enum PodDisplayState {
     Full,
     /// Failing. The pod's `word` gives the reason.
     Broken,
-    /// Terminating.
+    /// Terminating, or completed.
     Ends,
     /// The pod was lost because its machine went down.
     Gone,
@@ -43,6 +43,14 @@ pub struct PodView {
     pub lags: bool,
     /// Whether a controller recreates the pod elsewhere if it is lost.
     pub replaced: bool,
+}
+
+impl PodView {
+    /// Whether the pod has done its work, and only its object remains.
+    #[doc(hidden)]
+    pub fn is_completed(&self) -> bool {
+        self.look == PodDisplayState::Ends && self.word == "Completed"
+    }
 }
 
 /// The reason that a pod is not scheduled.

@@ -179,6 +179,7 @@ fn describe_pod(pod: &PodView, lang: Lang) -> String {
         }
         PodDisplayState::Full => PictureLabel::Full.text(lang).to_owned(),
         PodDisplayState::Broken => pod.word.clone(),
+        PodDisplayState::Ends if pod.is_completed() => pod.word.clone(),
         PodDisplayState::Ends => W::Ends.text(lang).to_owned(),
         PodDisplayState::Gone => W::Gone.text(lang).to_owned(),
     };

@@ -128,7 +128,8 @@ fn draw_pods(
         draw_pod_tile(canvas, (x, y), width, group, wait);
         let available_width =
             if columns == 1 { (rect.x + rect.width).saturating_sub(x + 3) } else { width };
-        if step > 1 && wait.is_some_and(|countdown| countdown.timeout == TimeoutKind::GracePeriod) {
+        let is_ending = wait.is_some_and(|countdown| countdown.timeout == TimeoutKind::GracePeriod);
+        if step > 1 && (is_ending || pod.is_completed()) {
             canvas.draw_text(x + 2, y + 1, &truncate(&pod.word, available_width), Tint::Quiet);
         } else if step > 1 && pod.look == PodDisplayState::Broken && pod.word != "Running" {
             let available_width = (rect.x + rect.width).saturating_sub(x + 3);
@@ -164,7 +165,8 @@ fn group_pods(pods: &[PodView], capacity: usize) -> Vec<PodGroup<'_>> {
         let is_healthy = |(pod, _): &PodGroup<'_>| {
             !matches!(pod.look, PodDisplayState::Broken | PodDisplayState::Full)
         };
-        let settled = groups.iter().position(|(pod, _)| is_settled(pod));
+        let completed = groups.iter().position(|(pod, _)| pod.is_completed());
+        let settled = completed.or_else(|| groups.iter().position(|(pod, _)| is_settled(pod)));
         groups.remove(settled.or_else(|| groups.iter().position(is_healthy)).unwrap_or(0));
     }
     groups
@@ -190,6 +192,7 @@ fn draw_pod_tile(
         PodDisplayState::Starts(_) => ("◐", Tint::Loud, Some(Tint::Pod)),
         PodDisplayState::Full => ("▲", Tint::OnHeld, Some(Tint::Held)),
         PodDisplayState::Broken => ("✖", Tint::OnHeld, Some(Tint::Held)),
+        PodDisplayState::Ends if pod.is_completed() => ("✔", Tint::Quiet, None),
         PodDisplayState::Ends => ("○", Tint::Quiet, None),
         PodDisplayState::Gone => ("◌", Tint::Quiet, None),
     };

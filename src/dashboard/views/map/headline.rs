@@ -121,7 +121,7 @@ fn describe_failing_orders(cluster: &ClusterPicture, lang: Lang) -> Option<Strin
 
 /// Counts the pods that run, start and stop.
 fn describe_pods(cluster: &ClusterPicture, lang: Lang) -> HeadlineText {
-    let all_pods = || cluster.nodes().flat_map(|node| &node.pods);
+    let all_pods = || cluster.nodes().flat_map(|node| &node.pods).filter(|pod| !pod.is_completed());
     let terminating = all_pods().filter(|pod| pod.look == PodDisplayState::Ends).count();
     let pods = all_pods().count() - terminating;
     let ready = all_pods().filter(|pod| pod.look == PodDisplayState::Works).count();

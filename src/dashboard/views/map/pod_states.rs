@@ -28,6 +28,13 @@ const STUCK_REASONS: [&str; 3] = ["FailedAttachVolume", "FailedCreatePodSandBox"
 /// The maximum number of pending pods to list. The rest are only counted.
 const WAITING_MAX: usize = 200;
 
+/// Completed pods are drawn only in clusters that are small enough to show the names of pods.
+const NODES_WITH_COMPLETED_MAX: usize = 6;
+/// The maximum number of completed pods on a node, so that a CronJob does not fill it.
+const COMPLETED_MAX: usize = 2;
+/// Completed pods fill a node only up to this many pods, so that they displace no running pod.
+const PODS_WITH_COMPLETED_MAX: usize = 6;
+
 /// The actual state of a node's pods, regardless of what has been reported.
 pub(super) fn pods_on_node(
     cx: &ViewContext<'_>,
@@ -57,6 +64,15 @@ pub(super) fn pods_on_node(
         pods.extend(display.map(|display| (object, display)));
     }
     pods.retain(|(pod, _)| pod.metadata.namespace != well_known_constants::NS_KUBE_SYSTEM);
+    if fault.is_none() && cx.run.plan().cluster.nodes.len() <= NODES_WITH_COMPLETED_MAX {
+        let room = PODS_WITH_COMPLETED_MAX.saturating_sub(pods.len()).min(COMPLETED_MAX);
+        let mut completed: Vec<&PodText> =
+            cx.seen.model.pods_on(node).filter(|pod| is_completed(pod)).collect();
+        completed
+            .retain(|pod| pods.iter().all(|(other, _)| other.metadata.uid != pod.metadata.uid));
+        completed.stable_sort_by_key(|pod| pod.metadata.creation_timestamp);
+        pods.extend(completed.into_iter().rev().take(room).map(|pod| (pod, PodDisplayState::Ends)));
+    }
     // Sort the newest pod last, so existing pods keep their positions.
     pods.stable_sort_by_key(|(pod, _)| {
         (pod.metadata.creation_timestamp, pod.metadata.name.clone())
@@ -78,6 +94,12 @@ pub(super) fn pods_on_node(
         tile
     };
     pods.into_iter().map(to_tile).collect()
+}
+
+fn is_completed(pod: &PodText) -> bool {
+    pod.status.phase == PodPhase::Succeeded
+        && !is_system_pod(pod)
+        && PodState::of(pod).word == "Completed"
 }
 
 /// Whether a probe keeps a working program from being ready.
@@ -146,7 +168,7 @@ fn build_pod_view(
         new: version.is_some_and(|(_, new)| *new),
         look: display,
         word: PodState::of(object).word.into_owned(),
-        cpu: RequestTotals::of(object).cpu,
+        cpu: if is_completed(object) { 0 } else { RequestTotals::of(object).cpu },
         lags: false,
         // A StatefulSet waits until the old pod is confirmed deleted, and a DaemonSet pod is tied to its
         // node.
