@@ -159,3 +159,13 @@ fn a_completed_pod_stays_on_the_map_and_does_not_count_as_terminating() {
     let text = screen_at(&mut open("workloads", small_screen_options()), "95s");
     assert!(text.contains("✔ invoices") && !text.contains("kapanıyor"), "{text}");
 }
+
+#[test]
+fn the_cross_of_a_dead_machine_covers_no_pod() {
+    for size in [(80, 24), (100, 24), (120, 24), (120, 29), (160, 45)] {
+        let mut app = open("night-shift", DisplayOptions { size, ..DisplayOptions::default() });
+        let text = screen_at(&mut app, "100s");
+        let shown = ["◌ elle-3", "◌ elle-4", "◌ sef"].iter().all(|pod| text.contains(pod));
+        assert!(shown && (text.contains("▀▄ ▄▀") || text.contains("╌ ✖ ╌")), "{text}");
+    }
+}

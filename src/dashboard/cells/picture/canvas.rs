@@ -42,6 +42,18 @@ impl PictureCanvas<'_> {
         usize::from(self.area.height)
     }
 
+    /// Whether no character has been drawn in a rectangle.
+    pub(super) fn is_blank(&self, (x, y): (usize, usize), (width, height): (usize, usize)) -> bool {
+        let offset = |start: u16, value: usize| {
+            start.saturating_add(u16::try_from(value).unwrap_or(u16::MAX))
+        };
+        let is_blank = |column: usize, row: usize| {
+            let at = (offset(self.area.x, column), offset(self.area.y, row));
+            self.buffer.cell(at).is_none_or(|cell| cell.symbol() == " ")
+        };
+        (y..y + height).all(|row| (x..x + width).all(|column| is_blank(column, row)))
+    }
+
     /// Draws text over the existing background and returns the column after the text.
     pub(super) fn draw_text(&mut self, x: usize, y: usize, text: &str, tint: Tint) -> usize {
         self.write_tinted_text((x, y), text, tint, None)

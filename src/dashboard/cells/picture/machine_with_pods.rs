@@ -228,23 +228,33 @@ fn draw_pod_tile(
 
 /// Draws a cross over a machine that is down.
 fn draw_cross(canvas: &mut PictureCanvas<'_>, rect: CellRect) {
-    draw_large_icon(canvas, rect, ["▀▄ ▄▀", "  █  ", "▄▀ ▀▄"], Tint::Lost);
+    draw_large_icon(canvas, rect, (["▀▄ ▄▀", "  █  ", "▄▀ ▀▄"], " ✖ "), Tint::Lost);
 }
 
 /// Draws a pause icon over a frozen machine.
 fn draw_pause_icon(canvas: &mut PictureCanvas<'_>, rect: CellRect) {
-    draw_large_icon(canvas, rect, ["██ ██", "██ ██", "██ ██"], Tint::Wait);
+    draw_large_icon(canvas, rect, (["██ ██", "██ ██", "██ ██"], " ❚❚ "), Tint::Wait);
 }
 
-/// Draws a three-row icon centred in the machine's lower half, or at the right of a narrow machine.
-fn draw_large_icon(canvas: &mut PictureCanvas<'_>, rect: CellRect, rows: [&str; 3], tint: Tint) {
-    let middle = if rect.width >= 2 * TILE_WIDTH + 2 {
-        rect.center_column()
-    } else {
-        rect.x + rect.width - 5
+/// Draws a three-row icon in the machine's lower half, in the middle of a wide machine or else at the right.
+/// If it would cover a pod in both places, draws `small` on the bottom border instead.
+fn draw_large_icon(
+    canvas: &mut PictureCanvas<'_>,
+    rect: CellRect,
+    (rows, small): ([&str; 3], &str),
+    tint: Tint,
+) {
+    let right = (rect.x + rect.width).saturating_sub(7);
+    let middle = (rect.width >= 2 * TILE_WIDTH + 2).then(|| rect.center_column() - 2);
+    let bottom = (rect.y + rect.height).saturating_sub(1);
+    let top = bottom.saturating_sub(3).max(rect.y + 1);
+    // A blank column keeps the icon apart from the name on its left.
+    let is_free = |left: &usize| canvas.is_blank((left.saturating_sub(1), top), (6, 3));
+    let Some(left) = middle.into_iter().chain([right]).find(is_free) else {
+        canvas.draw_text(right + 1, bottom, small, tint);
+        return;
     };
-    let top = (rect.y + rect.height).saturating_sub(4).max(rect.y + 1);
     for (row, line) in (top..).zip(rows) {
-        canvas.draw_text(middle.saturating_sub(2), row, line, tint);
+        canvas.draw_text(left, row, line, tint);
     }
 }
