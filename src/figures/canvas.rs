@@ -8,7 +8,7 @@ pub(super) use crate::texts::escaping::escape_xml as escape;
 
 use super::fault_controls::FaultToggle;
 use super::player::RenderOptions;
-use super::text_fit::{LINE_HEIGHT, text_width, truncate_text, wrap_text};
+use super::text_fit::{LINE_HEIGHT, condensable_width, text_width, truncate_text, wrap_text};
 
 /// The widths of the two layouts \[px\].
 const WIDE_WIDTH: i32 = 680;
@@ -247,8 +247,7 @@ impl SvgCanvas {
             return;
         }
         let is_bold = class.split(' ').any(|name| name == "s");
-        // Slightly condensed letters read better than a shortened word.
-        let fitted = truncate_text(text, max_width * 6 / 5, is_bold);
+        let fitted = truncate_text(text, condensable_width(max_width), is_bold);
         self.out.push_str("<text");
         if !class.is_empty() {
             let _ = write!(self.out, " class=\"{class}\"");

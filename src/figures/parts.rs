@@ -15,7 +15,7 @@ use crate::texts::figures::FigureLabel as W;
 use crate::texts::{Key as _, Lang};
 
 use super::canvas::{Rect, StatusColor, SvgCanvas, scale_length, to_i32};
-use super::text_fit::{LINE_HEIGHT, text_width, wrap_text};
+use super::text_fit::{LINE_HEIGHT, condensable_width, text_width, wrap_text};
 use super::{DrawResult, fault_controls};
 
 const PODS_MAX: usize = 8;
@@ -125,6 +125,15 @@ pub(super) fn tile_height(note: &str, w: i32) -> i32 {
     26 + LINE_HEIGHT * to_i32(wrap_text(note, w - 10).len())
 }
 
+/// The room for the name in a tile.
+const fn name_width(tile: Rect) -> i32 {
+    tile.w - if tile.is_slim() { 2 } else { 23 }
+}
+
+fn fits_tile(name: &str, tile: Rect) -> bool {
+    text_width(name, false) <= condensable_width(name_width(tile))
+}
+
 /// Draws a box with an icon, a name and a note. In a slim box, the name takes the icon's place.
 pub(super) fn draw_tile(
     canvas: &mut SvgCanvas,
@@ -134,10 +143,10 @@ pub(super) fn draw_tile(
 ) {
     canvas.draw_rect("box", rect);
     if rect.is_slim() && !name.is_empty() {
-        canvas.draw_text("m", (rect.center_x(), rect.y + 18), rect.w - 2, name);
+        canvas.draw_text("m", (rect.center_x(), rect.y + 18), name_width(rect), name);
     } else {
         canvas.draw_status_icon(tone, (rect.x + 11, rect.y + 13));
-        canvas.draw_text("", (rect.x + 20, rect.y + 18), rect.w - 23, name);
+        canvas.draw_text("", (rect.x + 20, rect.y + 18), name_width(rect), name);
     }
     let class = if matches!(tone, StatusColor::Warning | StatusColor::Lost) { "c" } else { "q" };
     canvas.draw_wrapped_text(class, (rect.x + 6, rect.y + 18 + LINE_HEIGHT), rect.w - 10, note);
@@ -154,7 +163,11 @@ pub(super) fn layout_pods(
     let per_row = usize::try_from(area.w / tile_width).unwrap_or(1).clamp(1, 4);
     let (mut rects, mut y) = (Vec::new(), area.y);
     let visible = node.pods.get(..PODS_MAX).unwrap_or(&node.pods);
-    let is_long = |pod: &PodView| pod.version.is_some() || pod.look == PodDisplayState::Broken;
+    let tile = area.columns(per_row, 4).next().unwrap_or(area);
+    let is_long = |pod: &PodView| {
+        let is_cut_off = node.pods.len() <= STACKED_PODS_MAX && !fits_tile(&pod.name, tile);
+        is_cut_off || pod.version.is_some() || pod.look == PodDisplayState::Broken
+    };
     let per_row = if visible.iter().any(is_long) { per_row.div_ceil(2) } else { per_row };
     for row in visible.chunks(per_row) {
         let cells: Vec<Rect> = area.columns(per_row, 4).take(row.len()).collect();
@@ -179,10 +192,12 @@ pub(super) fn draw_pods(
     for (pod, rect) in node.pods.iter().zip(rects) {
         let (tone, note) = pod_color_and_status(pod, cluster, canvas.lang);
         fault_controls::open_pod_group(canvas, cx, Some(&pod.target), tone);
-        let name = match &pod.version {
-            Some(version) if cluster.person.is_none() => format!("{version} {}", pod.name),
-            Some(_) | None => pod.name.clone(),
+        let label = |name: &str| match &pod.version {
+            Some(version) if cluster.person.is_none() => format!("{version} {name}"),
+            Some(_) | None => name.to_owned(),
         };
+        let name = cluster.distinct_pod_name(&pod.name, |name| fits_tile(&label(name), rect));
+        let name = label(&name);
         draw_tile(canvas, rect, tone, [&name, &note]);
         if pod.new {
             canvas.draw_rect("pen", rect);

@@ -36,6 +36,12 @@ pub(super) fn pixel_wrapper(max_width: i32) -> WordWrapper {
     WordWrapper::new(usize::try_from(thousandths).unwrap_or(0), font_size_thousandths)
 }
 
+/// The widest text that is condensed to `max_width`. Slightly condensed letters read better than a shortened
+/// word.
+pub(super) const fn condensable_width(max_width: i32) -> i32 {
+    max_width * 6 / 5
+}
+
 /// Truncates text with an ellipsis to fit `max_width`.
 pub(super) fn truncate_text(text: &str, max_width: i32, is_bold: bool) -> String {
     if text_width(text, is_bold) <= max_width {

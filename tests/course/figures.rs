@@ -240,3 +240,14 @@ fn raft_figure_labels_each_slow_disk() {
     assert_eq!(frame.svg.matches(">slow disk<").count(), 2, "{}", frame.svg);
     assert_eq!(frame.detail, "With a slow disk: etcd-4, etcd-5.");
 }
+
+#[test]
+fn pods_whose_names_begin_alike_can_be_told_apart() {
+    let figure = find_figure(&load_book(), "operator");
+    for (narrow, start) in [(false, "prometheus-"), (true, "…")] {
+        let svg = frame_at(figure.clone(), 90, narrow).svg;
+        for end in ["operator", "ana-0", "ana-1"] {
+            assert!(svg.contains(&format!(">{start}{end}<")), "{end}: {svg}");
+        }
+    }
+}

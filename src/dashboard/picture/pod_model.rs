@@ -141,3 +141,28 @@ pub struct AutoscalerView {
     /// The time until the next sync, or `None` if the controller is not running.
     pub next: Option<Span>,
 }
+
+impl super::ClusterPicture {
+    /// Drops leading words from a pod's name if it does not fit and its start would also be that of another
+    /// pod: `…operator` and `…ana-0` instead of `prometheu…` twice. Other names are left to be truncated.
+    #[doc(hidden)]
+    pub fn distinct_pod_name(&self, name: &str, fits: impl Fn(&str) -> bool) -> String {
+        if fits(name) {
+            return name.to_owned();
+        }
+        let starts = name.char_indices().filter_map(|(index, _)| name.get(..index));
+        let start = starts.take_while(|start| fits(&format!("{start}…"))).last().unwrap_or("");
+        let mut pods = self.nodes().flat_map(|node| &node.pods);
+        let mut shortened = name.to_owned();
+        if pods.any(|pod| pod.name != name && pod.name.starts_with(start)) {
+            let mut rest = name;
+            while !fits(&shortened)
+                && let Some((_, end)) = rest.split_once(['-', '/'])
+            {
+                rest = end;
+                shortened = format!("…{end}");
+            }
+        }
+        shortened
+    }
+}

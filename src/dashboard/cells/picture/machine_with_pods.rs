@@ -72,7 +72,7 @@ pub(super) fn draw_machine(
     } else {
         let below =
             CellRect { y: rect.y + reserved, height: rect.height.saturating_sub(reserved), ..rect };
-        draw_pods(canvas, below, &node.pods, &cluster.countdowns);
+        draw_pods(canvas, below, &node.pods, cluster);
     }
     match node.fault {
         Some(MachineFault::Dead) => draw_cross(canvas, rect),
@@ -98,7 +98,7 @@ fn draw_pods(
     canvas: &mut PictureCanvas<'_>,
     rect: CellRect,
     pods: &[PodView],
-    countdowns: &[Countdown],
+    cluster: &ClusterPicture,
 ) {
     let rows = rect.height.saturating_sub(2).max(1);
     let column_width =
@@ -124,8 +124,10 @@ fn draw_pods(
     };
     for (number, group) in groups.iter().enumerate() {
         let ((x, y), pod) = (position(number), group.0);
-        let wait = countdowns.iter().find(|countdown| countdown.target == pod.target);
-        draw_pod_tile(canvas, (x, y), width, group, wait);
+        let wait = cluster.countdowns.iter().find(|countdown| countdown.target == pod.target);
+        let name = cluster.distinct_pod_name(&pod.name, |name| 2 + display_width(name) <= width);
+        let renamed = PodView { name, ..pod.clone() };
+        draw_pod_tile(canvas, (x, y), width, &(&renamed, group.1), wait);
         let available_width =
             if columns == 1 { (rect.x + rect.width).saturating_sub(x + 3) } else { width };
         let is_ending = wait.is_some_and(|countdown| countdown.timeout == TimeoutKind::GracePeriod);
