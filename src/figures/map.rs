@@ -1,5 +1,5 @@
-//! The cluster map. From top to bottom: the reported node status, the machines with their pods, and the
-//! clients.
+//! The cluster map. From top to bottom: the reported node status, the machines with their pods, the
+//! clients, and custom resources.
 
 use crate::cluster::ActorRole;
 use crate::dashboard::picture::{
@@ -29,14 +29,24 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
         return DrawResult::default();
     };
     let processes = figure_models::collect_processes(cx, spec.message_lifetime());
+    let mut cards = Vec::new();
     let height = match &cluster.layer {
         Layer::Chains(pods) if pods.subject == LayerKind::Containers => {
             map_chains::draw_pods(canvas, cx, pods)
         }
         Layer::Chains(chains) => map_chains::draw(canvas, cx, (&cluster, chains), &processes),
-        Layer::Machines | Layer::Components(_) => draw_nodes(canvas, cx, &cluster, &processes),
+        Layer::Machines | Layer::Components(_) => {
+            cards = figure_models::custom_resource_cards(cx);
+            let end = draw_nodes(canvas, cx, &cluster, &processes);
+            map_chains::draw_cards(canvas, &cards, end)
+        }
     };
-    parts::describe_picture(Picture::Cluster(Box::new(cluster)), height, cx.lang)
+    let mut drawn = parts::describe_picture(Picture::Cluster(Box::new(cluster)), height, cx.lang);
+    for card in cards {
+        drawn.text.push(format!("{}: {}", card.kind, card.lines.join("; ")));
+        drawn.text.extend(Some(card.footer).filter(|footer| !footer.is_empty()));
+    }
+    drawn
 }
 
 fn draw_nodes(

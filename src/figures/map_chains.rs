@@ -98,26 +98,36 @@ pub(super) fn draw(
     top + 92
 }
 
+/// Arranges cards in rows. Returns their rectangles, and the y coordinate at which another row would begin.
+fn layout_cards(cards: &[ObjectCard], area: Rect, per_row: usize) -> (Vec<Rect>, i32) {
+    let (mut y, mut rects) = (area.y, Vec::new());
+    for row in cards.chunks(per_row) {
+        let columns: Vec<Rect> =
+            area.columns(per_row.min(cards.len()), 8).take(row.len()).collect();
+        let heights =
+            row.iter().zip(&columns).map(|(card, rect)| ChainItem::Card(card).height(rect.w));
+        let height = heights.max().unwrap_or(0);
+        rects.extend(columns.iter().map(|rect| rect.with_y_and_height(y, height)));
+        y += height + 8;
+    }
+    (rects, y)
+}
+
+/// Draws cards below `top`, and returns the y coordinate of the bottom edge.
+pub(super) fn draw_cards(canvas: &mut SvgCanvas, cards: &[ObjectCard], top: i32) -> i32 {
+    let area = canvas.page.with_y_and_height(top + 8, 0);
+    let (rects, end) = layout_cards(cards, area, if canvas.narrow { 1 } else { 2 });
+    cards.iter().zip(rects).for_each(|(card, rect)| draw_card(canvas, card, rect));
+    end - 8
+}
+
 /// Draws each pod as a box with its containers, and returns the y coordinate of the bottom edge.
 pub(super) fn draw_pods(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, pods: &LayerChains) -> i32 {
     let (page, mut y) = (canvas.page, canvas.page.y);
     let per_row = if canvas.narrow { 1 } else { 3 };
     for pod in pods.all.iter().take(CHAINS_MAX) {
-        let (mut bottom, mut rects) = (y + 30, Vec::new());
-        for row in pod.containers.chunks(per_row) {
-            let area = Rect::new(page.x + 8, bottom, page.w - 16, 0);
-            let columns: Vec<Rect> = area.columns(per_row.min(pod.containers.len()), 8).collect();
-            let height = row
-                .iter()
-                .zip(&columns)
-                .map(|(card, rect)| ChainItem::Card(card).height(rect.w))
-                .max()
-                .unwrap_or(0);
-            rects.extend(
-                columns.iter().take(row.len()).map(|rect| rect.with_y_and_height(bottom, height)),
-            );
-            bottom += height + 8;
-        }
+        let area = page.inset(8).with_y_and_height(y + 30, 0);
+        let (rects, bottom) = layout_cards(&pod.containers, area, per_row);
         let tone = StatusColor::from_state(pod.card.state);
         fault_controls::open_pod_group(canvas, cx, pod.card.target.as_ref(), tone);
         canvas.draw_rect("box", page.with_y_and_height(y, bottom - y));

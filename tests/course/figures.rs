@@ -251,3 +251,15 @@ fn pods_whose_names_begin_alike_can_be_told_apart() {
         }
     }
 }
+
+#[test]
+fn map_shows_a_custom_resource_and_its_operator() {
+    let figure = find_figure(&load_book(), "operator");
+    let [before, alone, operated] = [12, 30, 90].map(|at| frame_at(figure.clone(), at, false));
+    assert!(!before.svg.contains("custom resource"), "{}", before.svg);
+    for part in [">Prometheus ana<", "ready pods: 0/2<", ">its operator is not running<"] {
+        assert!(alone.svg.contains(part), "{part}: {}", alone.svg);
+    }
+    assert!(alone.detail.starts_with("Prometheus ana is stored, but"), "{}", alone.detail);
+    assert!(operated.text.contains("2/2. its operator: prometheus-operator"), "{}", operated.text);
+}

@@ -4,8 +4,8 @@ use crate::api::{Kind, Time};
 use crate::cluster::ActorRole;
 use crate::dashboard::flow_diagram_model::FlowDiagram;
 use crate::dashboard::picture::{
-    ClusterPicture, ElectionMessage, ElectionPicture, LayerKind, MetricsChart, ProcessView,
-    StoredKey,
+    ClusterPicture, ElectionMessage, ElectionPicture, LayerKind, MetricsChart, ObjectCard,
+    ProcessView, StoredKey,
 };
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{ActorState, SimTime, Slot, Span};
@@ -18,6 +18,12 @@ use super::{api_call_diagram, autoscaler_chart, map, raft_election, time_series}
 /// draw.
 pub fn cluster_model(cx: &ViewContext<'_>, layer: LayerKind) -> Option<ClusterPicture> {
     map::build_picture(cx, Some(layer))
+}
+
+/// The cards of the custom resources, which a figure draws below the machines.
+#[doc(hidden)]
+pub fn custom_resource_cards(cx: &ViewContext<'_>) -> Vec<ObjectCard> {
+    map::custom_resources::build_cards(cx)
 }
 
 pub fn election_model(cx: &ViewContext<'_>) -> ElectionPicture {

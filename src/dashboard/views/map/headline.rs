@@ -12,6 +12,7 @@ use crate::texts::dashboard::views::map_layers::LayerHeadline;
 use crate::texts::{Key as _, Lang};
 
 use super::captions::{HeadlineText, describe_finding};
+use super::custom_resources::describe_missing_operator;
 
 #[expect(clippy::wildcard_enum_match_arm, reason = "a new condition is shown by default")]
 pub(super) fn build_headline(
@@ -69,7 +70,8 @@ pub(super) fn build_headline(
         Some(impact) => [Some(impact), countdown, Some(detail), assumption],
         None => [startup.or(Some(detail)), countdown, None, assumption],
     };
-    let parts: Vec<String> = parts.into_iter().flatten().filter(|part| !part.is_empty()).collect();
+    let parts = [describe_missing_operator(cx)].into_iter().chain(parts).flatten();
+    let parts: Vec<String> = parts.filter(|part| !part.is_empty()).collect();
     Headline { says: summary, more: parts.join(" "), step: String::new() }
 }
 

@@ -9,6 +9,7 @@
 //! | `pod_states` | running and pending pods |
 //! | `workload_state` | Deployment rollouts and the autoscaler |
 //! | `missing_pods` | pods whose creation is rejected, and blocked drains |
+//! | `custom_resources` | custom resources and their operators |
 //! | `etcd_member_state` | etcd member states |
 //! | `control_plane_degradation` | write outages and degradation of the control plane |
 //! | `layers` | layer selection and construction |
@@ -23,6 +24,7 @@
 mod captions;
 mod control_plane_degradation;
 mod countdowns;
+pub(super) mod custom_resources;
 mod etcd_member_state;
 mod headline;
 pub(super) mod last_step_sentence;

@@ -30,6 +30,10 @@ crate::texts! {
         StartupProbe { tr: "açılış", en: "startup" },
         ReadinessProbe { tr: "hazırlık", en: "readiness" },
         LivenessProbe { tr: "canlılık", en: "liveness" },
+        CustomResource { tr: "özel kaynak", en: "custom resource" },
+        ReadyPods { tr: "hazır pod: {ready}/{wanted}", en: "ready pods: {ready}/{wanted}" },
+        Operator { tr: "operatörü: {name} ({node})", en: "its operator: {name} ({node})" },
+        NoOperator { tr: "operatörü çalışmıyor", en: "its operator is not running" },
         Eviction { tr: "tahliye", en: "eviction" },
         Kill { tr: "SIGKILL", en: "SIGKILL" },
         Restart { tr: "yeniden başlatma", en: "restart" },
@@ -125,6 +129,7 @@ crate::texts! {
         MostPagesNoOrders { tr: "Çoğu sayfa açılıyor, siparişler başarısız ({name}).", en: "Most pages load, but orders fail at {name}." },
         NoEndpoints { tr: "{name} servisinin hiç ucu (endpoint) yok.", en: "The Service {name} has no endpoints." },
         NoEndpointsMore { tr: "Gelen istekleri yanıtlayacak pod yok.", en: "No pod answers the requests that it gets." },
+        AwaitsOperator { tr: "{name} kayıtlı, ama operatörü çalışmıyor.", en: "{name} is stored, but its operator is not running." },
         StaleConfiguration { tr: "{name} eski yapılandırmayla çalışıyor.", en: "{name} runs with stale configuration." },
         StaleUntilRestart { tr: "{source} değişti; pod yeni değeri yeniden başlayınca görür.", en: "{source} has changed; the pod sees that when it restarts." },
     }
