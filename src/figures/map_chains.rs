@@ -16,6 +16,8 @@ use super::text_fit::{LINE_HEIGHT, text_width, wrap_text};
 use super::{fault_controls, machines, parts, service_traffic};
 
 const CHAINS_MAX: usize = 3;
+/// More Services fit, since their cards can do without the selector and the address.
+const COMPACT_CHAINS_MAX: usize = 6;
 const TILES_MAX: usize = 7;
 
 #[derive(Clone, Copy)]
@@ -57,13 +59,25 @@ pub(super) fn draw(
     processes: &[ProcessView],
 ) -> i32 {
     let mut y = canvas.page.y;
-    for chain in chains.all.iter().take(CHAINS_MAX) {
-        let chain = service_traffic::with_history(cx, chain);
-        y = draw_chain(canvas, cx, (&chain, chains.subject), y) + 12;
+    let is_services = chains.subject == LayerKind::Services;
+    let is_compact = is_services && chains.all.len() > CHAINS_MAX;
+    let (max, gap) = if is_compact { (COMPACT_CHAINS_MAX, 8) } else { (CHAINS_MAX, 12) };
+    for chain in chains.all.iter().take(max) {
+        let mut chain = service_traffic::with_history(cx, chain);
+        // The selector may be the reason why a Service has no endpoints.
+        if is_compact && chain.card.state == ElementState::Well && chain.absent.is_none() {
+            keep_only_name(&mut chain.card, canvas.narrow);
+        }
+        y = draw_chain(canvas, cx, (&chain, chains.subject), y, is_compact) + gap;
+    }
+    let hidden = chains.all.len().saturating_sub(max) + chains.hidden;
+    if hidden > 0 {
+        let (page, text) = (canvas.page, format!("+{hidden}"));
+        canvas.draw_text("m q", (page.center_x(), y + 10), page.w, &text);
+        y += 20;
     }
     let top = canvas.reserve_height(y);
     let stale = LayerLabel::RulesStale.text(canvas.lang);
-    let is_services = chains.subject == LayerKind::Services;
     let columns = machines::node_columns(canvas, cluster, canvas.page.with_y_and_height(top, 92));
     for (node, rect) in cluster.nodes().zip(columns) {
         let rules = chains.nodes.iter().find(|tile| tile.name == node.name.as_str());
@@ -96,6 +110,15 @@ pub(super) fn draw(
         machines::draw_down_marker(canvas, node, rect.with_y_and_height(top + 26, 42));
     }
     top + 92
+}
+
+/// Reduces a card to its kind and name. The narrow layout's cards are wide enough for both on one line.
+fn keep_only_name(card: &mut ObjectCard, narrow: bool) {
+    card.lines.truncate(1);
+    card.footer.clear();
+    if narrow && let Some(name) = card.lines.pop() {
+        card.kind = format!("{} {name}", card.kind);
+    }
 }
 
 /// Arranges cards in rows. Returns their rectangles, and the y coordinate at which another row would begin.
@@ -161,6 +184,7 @@ fn draw_chain(
     cx: &ViewContext<'_>,
     (chain, topic): (&ConnectionChain, LayerKind),
     top: i32,
+    is_aligned: bool,
 ) -> i32 {
     let before: Vec<ChainItem<'_>> =
         chain.sources.iter().take(TILES_MAX).map(ChainItem::Tile).collect();
@@ -172,7 +196,7 @@ fn draw_chain(
     let rects = if canvas.narrow {
         layout_vertical(canvas, &sides, top)
     } else {
-        layout_horizontal(canvas, &sides, top)
+        layout_horizontal(canvas, &sides, top, is_aligned)
     };
     let Some(center) = rects[1].first().copied() else { return top };
     for side in [0, 2] {
@@ -255,17 +279,19 @@ fn layout_vertical(
     })
 }
 
-/// Lays out the items from left to right for wide screens, with the columns vertically centred.
+/// Lays out the items from left to right for wide screens, with the columns vertically centred. With
+/// `is_aligned` an empty side keeps its column, so that the cards of all chains stand below each other.
 fn layout_horizontal(
     canvas: &SvgCanvas,
     sides: &[Vec<ChainItem<'_>>; 3],
     top: i32,
+    is_aligned: bool,
 ) -> [Vec<Rect>; 3] {
-    let used = sides.iter().filter(|side| !side.is_empty()).count();
+    let used = sides.iter().filter(|side| is_aligned || !side.is_empty()).count();
     let mut columns =
         canvas.page.with_y_and_height(top, 0).columns(used, if used == 3 { 64 } else { 140 });
     let mut rects = sides.each_ref().map(|side| {
-        let column = side.first().and_then(|_| columns.next());
+        let column = if is_aligned || !side.is_empty() { columns.next() } else { None };
         column.map(|column| stack_items(side, column)).unwrap_or_default()
     });
     let end = |side: &[Rect]| side.last().map_or(top, |rect| rect.bottom());

@@ -263,3 +263,13 @@ fn map_shows_a_custom_resource_and_its_operator() {
     assert!(alone.detail.starts_with("Prometheus ana is stored, but"), "{}", alone.detail);
     assert!(operated.text.contains("2/2. its operator: prometheus-operator"), "{}", operated.text);
 }
+
+#[test]
+fn services_figure_shows_the_ingress_and_all_four_services() {
+    let figure = find_figure(&load_book(), "front-door");
+    let [open, closed] = [55, 110].map(|at| frame_at(figure.clone(), at, true).svg);
+    for part in ["Ingress shop", "shop.example/orders", "Service web", "Service web-v2"] {
+        assert!(open.contains(&format!(">{part}<")), "{part}: {open}");
+    }
+    assert!(!open.contains("no controller") && closed.contains(">no controller<"), "{closed}");
+}

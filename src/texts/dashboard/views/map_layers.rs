@@ -60,6 +60,7 @@ crate::texts! {
         NoPodMatches { tr: "eşleşen pod: 0", en: "0 pods match" },
         NoPodReady { tr: "hazır pod: 0", en: "0 pods ready" },
         NoSuchPort { tr: "targetPort yok", en: "no such targetPort" },
+        NoController { tr: "denetleyicisi yok", en: "no controller" },
         NotReady { tr: "hazır değil", en: "not ready" },
         RulesFresh { tr: "kube-proxy ✔", en: "kube-proxy ✔" },
         RulesStale { tr: "kube-proxy: eski", en: "kube-proxy: stale" },

@@ -5,6 +5,7 @@
 //! | `scenario_subject` | infers a scenario's topic |
 //! | `components` `pod_startup` | Kubernetes components and pod startup steps |
 //! | `services` | Services, their clients and their endpoints |
+//! | `ingresses` | Ingresses, their controllers and their rules |
 //! | `configuration` | ConfigMaps and Secrets, and the pods that use them |
 //! | `containers` | the inside of a pod |
 //! | `volumes` | claims, disks and the files on them |
@@ -12,6 +13,7 @@
 mod components;
 mod configuration;
 mod containers;
+mod ingresses;
 mod pod_startup;
 mod scenario_subject;
 mod services;
@@ -52,7 +54,9 @@ pub(super) fn build_layer(
         }
         LayerKind::Services => {
             nodes = services::proxy_rule_tiles(cx, cluster);
-            services::build_service_diagrams(cx, cluster)
+            let mut chains = ingresses::build_ingress_diagrams(cx, cluster);
+            chains.extend(services::build_service_diagrams(cx, cluster));
+            chains
         }
         LayerKind::Configuration => configuration::build_config_diagrams(cx, cluster),
         LayerKind::Containers => containers::build_pod_diagrams(cx, cluster),
