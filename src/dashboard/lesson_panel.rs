@@ -151,6 +151,10 @@ impl<'r> LessonPanel<'r> {
 
     /// Builds the panel's page.
     pub fn page(&self) -> Page {
+        self.page_with_question(self.question())
+    }
+
+    pub(super) fn page_with_question(&self, question: Option<PredictionPrompt>) -> Page {
         let lang = self.words.lang;
         // Before the first bookmark, the introduction is the current passage.
         let current = self.current_passage().unwrap_or(0);
@@ -167,7 +171,7 @@ impl<'r> LessonPanel<'r> {
             lines: vec![Text::new(Role::Accent, self.words.text(key))],
             ..PassageView::default()
         };
-        if let Some(question) = self.question() {
+        if let Some(question) = question {
             let name = format!("bet/{}", question.name);
             let help = Text::new(Role::Faint, self.words.text(DashboardText::BetKeys));
             passages.push(PassageView {

@@ -85,3 +85,16 @@ fn an_incident_shows_its_task_once_and_without_markup() {
         );
     }
 }
+
+#[test]
+fn notes_ask_for_a_prediction_only_while_the_map_hides_its_countdowns() {
+    let mut app = open("node-failure", options((120, 36)));
+    let asks = |app: &mut App| {
+        let panels = format!("{:?}", app.screen().panels);
+        panels.contains("bet/")
+    };
+    keys(&mut app, "g 130s enter");
+    assert!(!asks(&mut app) && screen_text(&mut app).contains("→ eviction"));
+    keys(&mut app, "tab");
+    assert!(asks(&mut app) && !screen_text(&mut app).contains("→ eviction"));
+}

@@ -40,6 +40,7 @@ pub(super) struct PageCache {
 #[derive(Clone, Debug, PartialEq)]
 struct PageKey {
     hides_answers: bool,
+    asks_prediction: bool,
     branch: usize,
     step: u64,
     at: u64,
@@ -356,6 +357,7 @@ impl App {
         Some(PageKey {
             branch: session.current,
             hides_answers: session.hides_answers(),
+            asks_prediction: focus == Focus::Lesson && session.notes_ask(),
             step: cursor.step,
             at: cursor.at.as_nanos(),
             lookahead,

@@ -76,9 +76,18 @@ impl OpenScenario {
         }))
     }
 
+    /// Whether the notes ask for predictions. Those that only stand beside a replay do not, since the
+    /// countdowns of the map would answer them.
+    pub(super) fn notes_ask(&self) -> bool {
+        self.is_reading || self.focus == Focus::Lesson
+    }
+
     /// The lesson panel's page: the chapter, or else the scenario's notes.
     pub(super) fn lesson_page(&self, words: MessageFormatter<'_>) -> Page {
-        self.with_lesson_reader(words, |reading| reading.page()).unwrap_or_else(|| {
+        let page = self.with_lesson_reader(words, |reading| {
+            reading.page_with_question(reading.question().filter(|_| self.notes_ask()))
+        });
+        page.unwrap_or_else(|| {
             let plan = self.timeline().run().plan();
             // Never hide the notes of the user's own scenarios.
             let is_builtin = embedded_assets::text(&self.name).is_some();
