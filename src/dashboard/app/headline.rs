@@ -13,9 +13,16 @@ use super::App;
 use super::open_scenario_state::OpenScenario;
 
 impl App {
-    /// Replaces the view's headline when it would give away an answer. The first override that applies wins.
+    /// Replaces the view's headline when it is outdated or would give away an answer. The first override that
+    /// applies wins.
     fn headline_override(&self) -> Option<Headline> {
-        self.unanswered_exercise_headline()
+        let outdated = self.exercises.is_run_outdated(&self.ui).then(|| Headline {
+            says: self.words().text(ViewHeadline::NotRun),
+            more: self.words().text(ViewHeadline::EarlierRun),
+            step: String::new(),
+        });
+        outdated
+            .or_else(|| self.unanswered_exercise_headline())
             .or_else(|| self.exercises.hidden_cause_headline(&self.ui))
             .or_else(|| self.ui.prediction_headline())
     }

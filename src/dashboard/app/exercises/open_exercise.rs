@@ -208,6 +208,14 @@ impl Exercises {
         }
     }
 
+    /// Whether the open run stems from an earlier save, because the latest one could not be graded.
+    pub(crate) fn is_run_outdated(&self, ui: &UiState) -> bool {
+        let status = self.exercise_session.as_ref().map(|session| &session.status);
+        matches!(status, Some(GradingStatus::Wrong(_)))
+            && ui.session.is_some()
+            && !self.is_in_incident()
+    }
+
     /// The top bar's message while no run is open.
     pub(crate) fn no_run_message(&self) -> ExercisePanelText {
         let is_prediction = self

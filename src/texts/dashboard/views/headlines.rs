@@ -7,6 +7,8 @@ crate::texts! {
     pub enum ViewHeadline {
         WrongAnswers { tr: "Yanıtlarınızdan en az biri tutmadı.", en: "At least one of your answers is wrong." },
         AwaitingAnswers { tr: "Sorular yanıtınızı bekliyor.", en: "The questions are waiting for your answers." },
+        NotRun { tr: "Kaydettiğiniz dosya çalıştırılamadı.", en: "The file that you saved could not be run." },
+        EarlierRun { tr: "Görünen koşu, dosyanın önceki hâline ait.", en: "The run on the screen is that of an earlier save." },
         FirstCause { tr: "İlk neden: {what}", en: "First cause: {what}" },
         Effect { tr: "Sonucu: {what}", en: "Effect: {what}" },
         NoCause { tr: "Bunun bilinen bir nedeni yok.", en: "It has no known cause." },
