@@ -12,6 +12,8 @@ const files = Object.fromEntries(all(".dosya").map((box) => [find("code", box).t
 const STAGE_SECONDS = 14;
 /** Virtual milliseconds per second. The run-up to a moment must end while its sentence is being read. */
 const MOMENT_PACE = 4000;
+/** The longest that the last moment of a stage plays on to reach its effect. */
+const DELAY_MILLIS_MAX = 40_000;
 /** The pictures that stand in for views which only the terminal has. */
 const BROWSER_VIEWS = new Map([["net", "map:services"], ["scheduler", "map:components"]]);
 /** How long a moment outside any stage plays on, so that its effect shows. An election is over within milliseconds. */
@@ -35,14 +37,20 @@ export function idOf(node) {
 
 /**
  * A moment of a stage often names a cause, such as a crash, which the picture shows only by its effects.
- * So it plays a few samples further, but never near the next moment.
+ * So it plays a few samples further, but never near the next moment. The last one plays on to the stage's next caption.
  */
-const momentEnds = new Map(all(".an:not([data-view]) > [data-i]").map((link) => {
+const momentSpans = new Map(all(".an:not([data-view]) > [data-i]").map((link) => {
   const [stage, sample] = [link.getAttribute("href") ?? "", Number(link.dataset.i)];
   const { a, adim, son } = all(stage)[0]?.dataset ?? {};
   const gaps = all(`.an > [href="${stage}"]`).map((own) => (Number(own.dataset.i) - sample) / 2).filter((gap) => gap > 0);
-  const extra = Math.floor(Math.min(5, 8000 / Number(adim), Number(son) - sample, ...gaps));
-  return [link.parentElement, extra > 0 && Number(a) + (sample + extra) * Number(adim)];
+  const step = Number(adim);
+  const delay = all(`${stage} .sozler li`).map((own) => Number(own.dataset.i) - sample).find((gap) => gap > 0) ?? 0;
+  const shortest = gaps.length === 0 && delay * step <= DELAY_MILLIS_MAX ? delay : 0;
+  const extra = Math.max(shortest, Math.floor(Math.min(5, 8000 / step, Number(son) - sample, ...gaps)));
+  const [at, length] = [Number(a) + sample * step, extra * step];
+  // The engine's own run-up is too short to include a cause that lies further back.
+  const runUp = length > 8000 && { from: Math.max(0, at - 2000), pace: Math.max(MOMENT_PACE, Math.ceil(length / 5)) };
+  return [link.parentElement, extra > 0 && { until: at + length, ...runUp }];
 }));
 
 /** @param {HTMLElement} node @returns {Omit<Workbench.Scene, "id">} */
@@ -54,8 +62,8 @@ function describe(node) {
   const { run: scenario = "", at, view, a, adim, son } = node.dataset;
   const { kind, layer, keys } = figures.map((own) => figureOf(own).spec).find((spec) => spec.scenario === scenario) ?? {};
   const scene = view ? { scenario, kind: BROWSER_VIEWS.get(view) ?? view } : { scenario, kind, layer, keys };
-  const after = momentEnds.has(node) ? 0 : (EFFECT_MILLIS.get(scene.kind) ?? 6000);
-  if (!a) return node.matches(".an") ? { ...scene, until: momentEnds.get(node) || at, after, pace: MOMENT_PACE } : { ...scene, at };
+  const after = momentSpans.has(node) ? 0 : (EFFECT_MILLIS.get(scene.kind) ?? 6000);
+  if (!a) return node.matches(".an") ? { ...scene, until: at, after, pace: MOMENT_PACE, ...momentSpans.get(node) } : { ...scene, at };
   const length = Number(adim) * Number(son);
   return { ...scene, at: +a, from: +a, until: +a + length, pace: Math.ceil(length / STAGE_SECONDS) };
 }
