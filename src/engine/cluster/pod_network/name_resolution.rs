@@ -7,6 +7,7 @@
 use prova_shell::network::{NameRecord, NetworkReply, NetworkRequest};
 use serde_json::Value;
 
+use crate::api::service::dns_service_key;
 use crate::api::{Kind, Object, ObjectKey, Pod, Service};
 use crate::runtime::Runtime;
 use crate::wire::dns;
@@ -66,6 +67,12 @@ fn uses_cluster_dns(pod: &Pod) -> bool {
         None | Some("ClusterFirst") => !pod.spec.host_network,
         Some(policy) => policy == "ClusterFirstWithHostNet",
     }
+}
+
+/// Whether the pod's servers and search list are only those of its `dnsConfig`.
+fn has_own_resolver(pod: &Pod) -> bool {
+    pod.spec.rest.get("dnsPolicy").and_then(Value::as_str) == Some("None")
+        && pod.spec.rest.at("/dnsConfig/nameservers/0").is_some()
 }
 
 impl<'a> Router<'a, '_> {
@@ -161,14 +168,20 @@ impl<'a> Router<'a, '_> {
             let (data, _) = self.resolve_outside(name)?;
             return Ok(vec![NameRecord { name: name.to_owned(), kind: "A", data }]);
         };
-        // Whether the nodes' own DNS server knows their names is not known.
-        if pod.spec.rest.at("/dnsConfig/nameservers/0").is_some()
+        let servers: Vec<&str> =
+            items(pod.spec.rest.at("/dnsConfig/nameservers")).filter_map(Value::as_str).collect();
+        let names_cluster_dns = local.rules(&dns_service_key()).is_some_and(|rules| {
+            servers.iter().all(|server| rules.service.spec.cluster_ip.as_str() == *server)
+        });
+        let asks_cluster_dns = uses_cluster_dns(&pod) || has_own_resolver(&pod);
+        // What other servers answer is not known, nor whether the nodes' own server knows their names.
+        if !(servers.is_empty() || names_cluster_dns && asks_cluster_dns)
             || name == "localhost"
             || self.cluster.runtime(name).is_some()
         {
             return Err(self.not_simulated());
         }
-        let records = if uses_cluster_dns(&pod) {
+        let records = if asks_cluster_dns {
             let rules = self.dns_server_rules(local, &pod).ok_or(NetworkReply::NoServer)?;
             self.search(rules, &pod, name)
         } else {
@@ -209,8 +222,8 @@ impl<'a> Router<'a, '_> {
         }
         let namespace = format!("{}{ZONE}", pod.metadata.namespace);
         let added = items(pod.spec.rest.at("/dnsConfig/searches")).filter_map(Value::as_str);
-        let domains =
-            [namespace.as_str(), "svc.cluster.local", "cluster.local"].into_iter().chain(added);
+        let usual = [namespace.as_str(), "svc.cluster.local", "cluster.local"].into_iter();
+        let domains = usual.filter(|_| !has_own_resolver(pod)).chain(added);
         let searched =
             domains.filter(|_| !name.ends_with('.')).map(|domain| format!("{name}.{domain}"));
         let mut candidates = searched.chain([name.trim_end_matches('.').to_owned()]);
