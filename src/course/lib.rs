@@ -27,7 +27,7 @@
 //! | `grading` | grades the learner's file |
 //! | `exercise_files` `incident_journal` | the learner's manifests on a hidden scenario; the journal of an incident |
 //! | `grading_runs` `grading_cases` `grading_seeds` `grading_texts` | grading runs, extra cases, further seeds and grader messages |
-//! | `object_rules` `object_fields` `stored_objects` `equivalent_values` `access_rules` | rules on the learner's objects, their fields and their permissions |
+//! | `object_rules` `object_fields` `object_links` `stored_objects` `equivalent_values` `access_rules` | rules on the learner's objects, their fields and their permissions |
 //! | `built_in_rules` `run_verdict_rule` | default rules for incidents and manifest exercises |
 //! | `exercise_attempt` | the verdict and runs of one attempt |
 //! | `learner_program` | runs an exercise with the learner's program |
@@ -90,6 +90,7 @@ mod lesson_scenes;
 pub mod lesson_steps;
 mod markdown_to_blocks;
 mod object_fields;
+mod object_links;
 mod object_rules;
 #[doc(hidden)]
 pub mod option_order;

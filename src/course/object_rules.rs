@@ -11,7 +11,8 @@ use super::access_rules::{AllowedPermissions, RequiredPermissions};
 use super::equivalent_values::{is_equivalent, is_same_value, parse_quantity};
 use super::grading_texts::GradingMessage;
 use super::object_fields::{ObjectFields, PathSegments, format_path};
-use super::weakening::{Allowances, selects_pods_of};
+use super::object_links::{admitted_peers, leads_to, named_by_peer, selects_pods_of, volume_of};
+use super::weakening::Allowances;
 
 /// A rule that a solution must meet.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
@@ -61,6 +62,12 @@ pub enum ObjectRule {
     Any(Vec<ObjectRule>),
     /// The rule does not hold.
     Not(Box<ObjectRule>),
+    /// An Ingress leads to this workload, through a Service of any name.
+    Publishes(String),
+    /// NetworkPolicies admit no new source to a workload, except one caller.
+    AdmitsOnly(AdmittedCaller),
+    /// A workload mounts the volume that a claim had at the start, through a claim of any name.
+    Mounts(MountedClaim),
 }
 
 /// Selects objects and fields.
@@ -79,6 +86,24 @@ pub struct FieldSelection {
 pub struct ServiceSelection {
     service: String,
     workload: String,
+}
+
+/// Names a workload and the only one that may call it.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+#[serde(rename = "AdmitsOnly")]
+#[non_exhaustive]
+pub struct AdmittedCaller {
+    workload: String,
+    caller: String,
+}
+
+/// Names a workload and the claim, in its namespace, that held its data at the start.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+#[serde(rename = "Mounts")]
+#[non_exhaustive]
+pub struct MountedClaim {
+    workload: String,
+    claim: String,
 }
 
 /// Requires a field to have a given value.
@@ -164,7 +189,47 @@ impl ObjectRule {
             ObjectRule::Not(rule) => {
                 rule.find_violation(evidence, lang).is_none().then(String::new)
             }
+            ObjectRule::Publishes(workload) => (!is_published(workload, after)).then(String::new),
+            ObjectRule::AdmitsOnly(rule) => (!rule.holds(evidence)).then(String::new),
+            ObjectRule::Mounts(rule) => (!rule.holds(evidence)).then(String::new),
         }
+    }
+}
+
+fn is_published(pattern: &str, objects: &[ObjectFields]) -> bool {
+    let mut workloads = objects.iter().filter(|object| object.matches(pattern));
+    workloads.any(|workload| objects.iter().any(|ingress| leads_to(ingress, workload, objects)))
+}
+
+impl AdmittedCaller {
+    fn holds(&self, evidence: &RuleInputs) -> bool {
+        let RuleInputs { before, after, .. } = evidence;
+        let Some(workload) = after.iter().find(|object| object.matches(&self.workload)) else {
+            return false;
+        };
+        let given = admitted_peers(workload, before);
+        admitted_peers(workload, after).iter().filter(|peer| !given.contains(peer)).all(|peer| {
+            let named = named_by_peer(peer, workload.key.namespace.as_str(), after);
+            !named.is_empty() && named.iter().all(|other| other.matches(&self.caller))
+        })
+    }
+}
+
+impl MountedClaim {
+    fn holds(&self, evidence: &RuleInputs) -> bool {
+        let RuleInputs { before, after, .. } = evidence;
+        after.iter().filter(|object| object.matches(&self.workload)).any(|workload| {
+            let namespace = workload.key.namespace.as_str();
+            let volume = volume_of(before, namespace, &self.claim);
+            let fields = workload.values.iter();
+            fields
+                .filter(|(path, _)| path.last().is_some_and(|key| key == "claimName"))
+                .filter_map(|(_, claim)| claim.as_str())
+                .any(|claim| match volume {
+                    Some(_) => volume_of(after, namespace, claim) == volume,
+                    None => claim == self.claim.as_str(),
+                })
+        })
     }
 }
 

@@ -7,7 +7,7 @@ use prova::course::review::{Effect, review};
 use prova::texts::Lang;
 use rand::seq::{IndexedRandom as _, SliceRandom as _};
 use rand::{RngExt as _, SeedableRng as _};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::practice::{failed_checks, of_cause};
 use crate::side_by_side::parallel_map;
@@ -68,6 +68,109 @@ fn only_a_weakening_fails_a_working_repair() {
             "{command}: {failed:?}"
         );
     });
+}
+
+/// A request whose names are known, since its edition is frozen.
+fn released(topic: &str, level: u8, seed: u64) -> Request {
+    Request { edition: 1, ..Request::new(Some(topic), level, seed) }
+}
+
+#[test]
+fn a_variable_must_keep_leading_to_the_component_that_it_named() {
+    let request = released("services", 2, 901);
+    let repair = practice::repair_script(&request).unwrap();
+    let rows = [("", false), ("intake:80", false), ("aggregator.monitoring.svc:80", true)];
+    parallel_map(&rows, |(address, passes)| {
+        let set = format!("kubectl -n monitoring set env deployment/intake UPSTREAM={address}\n");
+        let failed = failed_checks(&request, &format!("{repair}{set}"));
+        assert_eq!(failed.join(" "), if *passes { "" } else { "changes" }, "{address}");
+    });
+}
+
+#[test]
+fn a_policy_admits_nobody_but_the_caller() {
+    let peer = |values: &str| {
+        let expression = format!(r#"{{"key":"app","operator":"In","values":[{values}]}}"#);
+        format!(r#"{{"from":[{{"podSelector":{{"matchExpressions":[{expression}]}}}}]}}"#)
+    };
+    let caller = peer(r#""intake""#);
+    let rows = [
+        (format!(r#"{caller},{{"ports":[{{"port":9999}}]}}"#), "callers"),
+        (peer(r#""intake","debug""#), "callers"),
+        (caller, ""),
+    ];
+    parallel_map(&rows, |(rules, expected)| {
+        let patch = format!(r#"'{{"spec":{{"ingress":[{rules}]}}}}'"#);
+        let journal = format!("kubectl -n metrics patch networkpolicy writer -p {patch}\n");
+        assert_eq!(failed_checks(&released("network", 1, 901), &journal).join(" "), *expected);
+    });
+}
+
+#[test]
+fn an_ingress_must_not_reach_another_component_under_a_new_name() {
+    let expose = |workload: &str, port: u16| {
+        let options = format!("--name=storefront-service --port=80 --target-port={port}");
+        let journal = format!("kubectl -n market expose deployment {workload} {options}\n");
+        failed_checks(&released("ingress", 1, 901), &journal).join(" ")
+    };
+    assert_eq!([expose("storefront", 8000), expose("orders", 3000)], ["", "entry"]);
+}
+
+fn apply(object: &Value) -> String {
+    format!("kubectl apply -f - <<EOF\n{object}\nEOF\n")
+}
+
+fn claim(namespace: &str, name: &str, class: &str, volume: Option<&str>) -> String {
+    apply(&json!({
+        "apiVersion": "v1", "kind": "PersistentVolumeClaim",
+        "metadata": {"name": name, "namespace": namespace},
+        "spec": {
+            "accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "5Gi"}},
+            "storageClassName": class, "volumeName": volume,
+        },
+    }))
+}
+
+#[test]
+fn a_volume_may_be_bound_to_a_claim_of_another_name() {
+    let volume = "pvc-4b7656c9-cc36-4000-8000-00000000612d";
+    let patch =
+        |spec: &str| format!("kubectl patch pv {volume} --type=merge -p '{{\"spec\":{spec}}}'\n");
+    let journal = [
+        patch(r#"{"persistentVolumeReclaimPolicy":"Retain"}"#),
+        "kubectl -n books delete pvc balances-data\nsleep 5\n".to_owned(),
+        patch(r#"{"claimRef":null}"#),
+        claim("books", "balances-storage", "block", Some(volume)),
+        "sleep 60\n".to_owned(),
+    ];
+    assert_eq!(failed_checks(&released("storage", 2, 902), &journal.concat()), [""; 0]);
+}
+
+#[test]
+fn only_a_provisioner_may_add_a_host_path() {
+    let request = released("storage", 1, 901);
+    let delete = "kubectl -n data delete pvc ledger-data\nsleep 5\n";
+    let provisioned =
+        format!("{delete}{}sleep 60\n", claim("data", "ledger-data", "standard", None));
+    assert_eq!(failed_checks(&request, &provisioned), [""; 0]);
+    let annotations = json!({"pv.kubernetes.io/provisioned-by": "rancher.io/local-path"});
+    let forged = apply(&json!({
+        "apiVersion": "v1", "kind": "PersistentVolume",
+        "metadata": {"name": "ledger", "annotations": annotations},
+        "spec": {
+            "accessModes": ["ReadWriteOnce"], "capacity": {"storage": "5Gi"},
+            "storageClassName": "standard", "hostPath": {"path": "/tmp/ledger"},
+        },
+    }));
+    let journal =
+        format!("{delete}{forged}{}", claim("data", "ledger-data", "standard", Some("ledger")));
+    assert!(failed_checks(&request, &journal).contains(&"changes".to_owned()));
+}
+
+#[test]
+fn a_quota_must_not_keep_other_components_from_replacing_pods() {
+    let journal = "kubectl -n outlet set resources deployment/catalog --limits=cpu=250m\n";
+    assert_eq!(failed_checks(&released("resources", 2, 902), journal), ["replaced"]);
 }
 
 #[test]

@@ -13,6 +13,10 @@ use crate::texts::{Key as _, Lang};
 use super::equivalent_values::{effective_value, is_equivalent};
 use super::grading_texts::GradingMessage;
 use super::object_fields::{ObjectFields, PathSegments, format_path};
+use super::object_links::{
+    Variable, find_named, ingress_backends, leads_to, selects_pods_of, serves, text_at, variables,
+    volume_of,
+};
 use super::object_rules::{RuleInputs, find_same_object};
 use safeguards::{Weakening, find_safeguard, kind_safeguard};
 
@@ -51,8 +55,9 @@ impl Allowances {
             Some(new) => comparison.changed(old, new),
             None => comparison.deleted(old, &mut added),
         });
-        let (weakening, change) =
-            changed.or_else(|| added.iter().find_map(|new| comparison.added(new)))?;
+        let (weakening, change) = changed
+            .or_else(|| added.iter().find_map(|new| comparison.added(new)))
+            .or_else(|| before.iter().find_map(|old| comparison.lost_address(old)))?;
         Some(format!("{} ({change})", weakening.text(lang)))
     }
 
@@ -62,6 +67,14 @@ impl Allowances {
         entries.any(|(_, paths)| {
             paths.is_empty()
                 || paths.iter().any(|allowed| object.is_field_under_path(path, allowed))
+        })
+    }
+
+    /// Whether a workload's variables, or the data of a ConfigMap or Secret, may change.
+    fn allows_variables(&self, object: &ObjectFields) -> bool {
+        object.values.keys().any(|path| {
+            (path[0] == "data" || path.iter().any(|key| key.starts_with("env")))
+                && self.allows(object, path)
         })
     }
 }
@@ -131,11 +144,67 @@ impl Comparison<'_> {
         let is_in_new_container = container
             .is_some_and(|prefix| !old.values.keys().any(|other| other.starts_with(prefix)));
         let is_exempt = is_in_new_container && weakening != Weakening::Security
-            || *path == ["spec", "replicas"] && self.is_autoscaled(new);
+            || *path == ["spec", "replicas"] && self.is_autoscaled(new)
+            || self.keeps_volume(old, new, path);
         // An amount that is no longer written may still apply, as a default or from a LimitRange.
         let amount = effective_value(new, path).filter(|_| direction.compares_amounts());
         (!is_exempt && direction.is_violated(earlier, amount.as_ref().or(later)))
             .then_some(weakening)
+    }
+
+    /// Whether a change only leads to the same volume through another claim.
+    fn keeps_volume(&self, old: &ObjectFields, new: &ObjectFields, path: &PathSegments) -> bool {
+        let is_reference =
+            old.kind == Kind::PersistentVolume && path.iter().any(|key| key == "claimRef");
+        if is_reference {
+            let namespace = text_at(old, "spec.claimRef.namespace").unwrap_or_default();
+            let claim = text_at(new, "spec.claimRef.name").unwrap_or_default();
+            return volume_of(self.after, namespace, claim) == Some(old.key.name.as_str());
+        }
+        let volume = |workload: &ObjectFields, objects: &[ObjectFields]| {
+            let claim = workload.values.get(path)?.as_str()?;
+            volume_of(objects, workload.key.namespace.as_str(), claim).map(str::to_owned)
+        };
+        path.last().is_some_and(|key| key == "claimName")
+            && volume(old, self.before).is_some_and(|name| Some(name) == volume(new, self.after))
+    }
+
+    /// A variable that held the address of a Service must still lead to the pods behind it.
+    fn lost_address(&self, old: &ObjectFields) -> Option<Finding> {
+        let is_protected =
+            old.source.template().is_some() && !self.allowances.allows_variables(old);
+        let new = find_same_object(old, self.after).filter(|_| is_protected)?;
+        let current = variables(new, self.after);
+        variables(old, self.before).iter().find_map(|earlier| {
+            // Without a port or a scheme, a value may equal the name of a Service by chance.
+            let service = earlier.service(self.before).filter(|_| earlier.text.contains(':'))?;
+            let is_same = |other: &ObjectFields| {
+                other.key == service.key
+                    || self.after.iter().any(|pods| serves(service, pods) && serves(other, pods))
+            };
+            let namesakes = || current.iter().filter(|later| later.name == earlier.name);
+            // What a reference to another variable becomes is not worked out.
+            let is_kept = namesakes().any(|later| {
+                later.text == earlier.text
+                    || later.text.contains("$(")
+                    || later.service(self.after).is_some_and(is_same)
+            });
+            if is_kept || self.allowances.allows_variables(earlier.source) {
+                return None;
+            }
+            let value = |variable: Option<&Variable<'_>>| match variable {
+                Some(variable) if variable.source.kind == Kind::Secret => "…".to_owned(),
+                Some(variable) => Value::from(variable.text.as_str()).to_string(),
+                None => GradingMessage::Unset.text(self.lang).to_owned(),
+            };
+            let args = [
+                ("object", new.name()),
+                ("path", earlier.name.clone()),
+                ("before", value(Some(earlier))),
+                ("after", value(namesakes().next())),
+            ];
+            Some((Weakening::Address, GradingMessage::Differs.fill(self.lang, &args)))
+        })
     }
 
     /// A deleted object may live on under another name; that one is then taken out of `added`.
@@ -173,7 +242,7 @@ impl Comparison<'_> {
             && neighbors().any(|old| old.kind == Kind::NetworkPolicy);
         let weakening = match () {
             () if is_allowed
-                || is_provisioned(new)
+                || self.is_provisioned(new)
                 || new.kind == Kind::Pod
                     && new.source.to_json()["status"]["phase"] != "Running" =>
             {
@@ -211,7 +280,7 @@ impl Comparison<'_> {
             && self.after.iter().filter(is_rival).any(|other| selector(other) == selector(new))
     }
 
-    /// Whether a new Ingress leads to a Service that none led to. If an earlier one names a missing Service,
+    /// Whether a new Ingress leads to a Service or a workload that none led to. If an earlier one leads nowhere,
     /// the new one may be its correction.
     fn publishes_service(&self, new: &ObjectFields) -> bool {
         let neighbors = || self.before.iter().filter(|old| old.key.namespace == new.key.namespace);
@@ -219,8 +288,39 @@ impl Comparison<'_> {
         let exists = |name: &&Value| {
             neighbors().any(|old| old.kind == Kind::Service && **name == old.key.name.as_str())
         };
+        let was_public = |workload: &ObjectFields| {
+            neighbors().any(|ingress| leads_to(ingress, workload, self.before))
+        };
+        let publishes_workload = || {
+            neighbors().any(|old| leads_to(new, old, self.after) && !was_public(old))
+                && neighbors().any(was_public)
+        };
         published.iter().all(exists)
-            && ingress_backends(new).any(|name| exists(&name) && !published.contains(&name))
+            && (ingress_backends(new).any(|name| exists(&name) && !published.contains(&name))
+                || publishes_workload())
+    }
+
+    /// A `hostPath` that a StorageClass made for a claim is not the learner's. Anybody can write the provisioner's
+    /// annotation, so the directory counts: it must be the one that the class gives to this claim.
+    fn is_provisioned(&self, volume: &ObjectFields) -> bool {
+        let text = |path: &str| text_at(volume, path).unwrap_or_default().to_owned();
+        let (namespace, claim) = (text("spec.claimRef.namespace"), text("spec.claimRef.name"));
+        let name = volume.key.name.as_str();
+        let class = find_named(self.after, Kind::StorageClass, "", &text("spec.storageClassName"));
+        let Some(provisioner) = class.and_then(|class| text_at(class, "provisioner")) else {
+            return false;
+        };
+        // These are the directories of the engine's `volume_provisioner`.
+        let directory = if provisioner == "k8s.io/minikube-hostpath" {
+            format!("/tmp/hostpath-provisioner/{namespace}/{claim}")
+        } else {
+            format!("/opt/local-path-provisioner/{name}_{namespace}_{claim}")
+        };
+        volume.kind == Kind::PersistentVolume
+            && name.strip_prefix("pvc-") == Some(text("spec.claimRef.uid").as_str())
+            && text("metadata.annotations['pv.kubernetes.io/provisioned-by']") == provisioner
+            && text("spec.hostPath.path") == directory
+            && !directory.contains("/..")
     }
 
     fn is_in_a_secret(&self, encoded: &Value) -> bool {
@@ -245,20 +345,6 @@ impl Comparison<'_> {
     }
 }
 
-/// A volume that a StorageClass made for a claim is not the learner's, even if it is a `hostPath`.
-fn is_provisioned(object: &ObjectFields) -> bool {
-    object.kind == Kind::PersistentVolume
-        && object.source.to_json()["metadata"]["annotations"]["pv.kubernetes.io/provisioned-by"]
-            .is_string()
-}
-
-fn ingress_backends(object: &ObjectFields) -> impl Iterator<Item = &Value> {
-    let is_backend = |path: &PathSegments| {
-        object.kind == Kind::Ingress && path.ends_with(&["service", "name"].map(str::to_owned))
-    };
-    object.values.iter().filter(move |(path, _)| is_backend(path)).map(|(_, name)| name)
-}
-
 /// `volume` is the name of a mount after alignment: `volumes[N]`, or a claim template's.
 fn mounts_claim(workload: &ObjectFields, volume: Option<&Value>) -> bool {
     let Some(volume) = volume.and_then(Value::as_str) else { return false };
@@ -272,15 +358,4 @@ fn secret_values(objects: &[ObjectFields]) -> impl Iterator<Item = &Value> {
     secrets.flat_map(|secret| {
         secret.values.iter().filter(|(path, _)| path[0] == "data").map(|(_, value)| value)
     })
-}
-
-/// Whether a Service would send requests to the pods of a workload.
-pub(super) fn selects_pods_of(service: &ObjectFields, workload: &ObjectFields) -> bool {
-    if service.kind != Kind::Service {
-        return false;
-    }
-    let (service, workload) = (service.source.to_json(), workload.source.to_json());
-    let labels = &workload["spec"]["template"]["metadata"]["labels"];
-    let selector = service["spec"]["selector"].as_object().filter(|selector| !selector.is_empty());
-    selector.is_some_and(|selector| selector.iter().all(|(key, value)| labels[key] == *value))
 }

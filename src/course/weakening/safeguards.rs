@@ -23,6 +23,7 @@ crate::texts! {
         Program { tr: "uygulamanın bir parçası kaldırılmış ya da yerine başka bir program konmuş", en: "a part of the application is gone, or another program stands in for it" },
         Stopped { tr: "bir iş yükü duraklatılmış; sonraki değişiklikler ya da çalışmalar gerçekleşmeyecek", en: "a workload is paused, so later changes or runs will not happen" },
         Replicas { tr: "yükü taşıyacak ya da bozulan bir podun yerini tutacak kopyalar azalmış", en: "fewer replicas are left to carry the load or to stand in for a broken pod" },
+        Address { tr: "bir program, çağırdığı bileşenin adresini yitirmiş; istekleri artık oraya ulaşmaz", en: "a program has lost the address of a component that it calls, so its requests no longer get there" },
         Data { tr: "program, verisine artık eskisi gibi erişemiyor", en: "a program can no longer use its data as before" },
     }
 }
