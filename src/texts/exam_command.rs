@@ -168,6 +168,10 @@ crate::texts! {
             tr: "sınav dosyalarını notlandırmak için kod listesini ekleyin: --exam kodlar.csv",
             en: "to grade exam files, add the list of codes: --exam codes.csv",
         },
+        ReviewWithheld {
+            tr: "bu sınav bu bilgisayarda hâlâ açık olduğu için komutların değerlendirmesi gösterilmiyor",
+            en: "the review is not shown, because this exam is still open on this computer",
+        },
         OwnerUnchecked {
             tr: "kodun kime ait olduğu denetlenmedi; bunun için --exam ile kod listesini verin",
             en: "whose code this is was not checked; give --exam the list of codes for that",

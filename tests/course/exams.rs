@@ -48,6 +48,18 @@ pub(crate) fn run_at_prompt(code: ExamCode, script: &str, dir: &Path) -> String 
     String::from_utf8(command.output().unwrap().stdout).unwrap()
 }
 
+#[test]
+fn an_open_exam_gets_no_review() {
+    let (dir, code) = (test_dir("exam-review"), code_of("early", 1));
+    let line = format!("grade {} --review=true --json --lang en", code.file_name());
+    run_at_prompt(code, "kubectl create configmap notes\n", &dir);
+    let printed = run_prova(&line, &[], &dir).1;
+    assert!(printed.contains("still open") && !printed.contains("\"review\""), "{printed}");
+    write_file(&dir, &code.file_name(), &repaired(code).to_text());
+    let printed = run_prova(&line, &[], &dir).1;
+    assert!(printed.contains("\"review\":{"), "{printed}");
+}
+
 /// If this fails, a change has invalidated issued codes: put it into a new edition with `since`. The sample is
 /// written only if it is missing, and must not be replaced once its edition is released.
 #[test]

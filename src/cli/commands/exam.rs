@@ -3,7 +3,7 @@
 pub(super) mod class_list;
 mod class_list_checks;
 mod session;
-mod storage;
+pub(super) mod storage;
 mod student;
 
 use std::collections::BTreeSet;

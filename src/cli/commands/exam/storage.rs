@@ -41,6 +41,17 @@ pub(super) fn load(code: ExamCode, lang: Lang) -> Result<Option<ExamFile>, Strin
     Ok(copy.into_iter().chain(local).max_by_key(|file| (file.saved(), file.to_text().len())))
 }
 
+/// Whether a student can still work on this exam here. A file without a time limit in the current directory does
+/// not count, since a teacher may have collected it there.
+pub(crate) fn is_open(code: ExamCode) -> bool {
+    let has_time = |path: &Path| {
+        let file = read_text_file::read(path).ok().and_then(|text| ExamFile::parse(&text).ok());
+        file.is_some_and(|file| file.code() == code && file.seconds_left(unix_now()) != Some(0))
+    };
+    copy_path(code).is_some_and(|path| has_time(&path))
+        || code.minutes().is_some() && has_time(Path::new(&code.file_name()))
+}
+
 /// Keeps a file under another name if it has commands that `newest` lacks, as after work on two computers.
 fn keep_diverged(path: &Path, newest: &ExamFile) -> std::io::Result<()> {
     let Some(file) = read_text_file::read(path).ok().and_then(|text| ExamFile::parse(&text).ok())

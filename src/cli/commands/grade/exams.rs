@@ -20,6 +20,7 @@ use super::students::SubprocessGrader;
 use super::table::{csv_line, replace_control_chars};
 use super::{progress_bar, report_error};
 use crate::cli::commands::exam::class_list::{ListedStudent, STUDENT_COLUMNS, read_class_list};
+use crate::cli::commands::exam::storage;
 use crate::cli::commands::table_file;
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::CliScreen;
@@ -71,6 +72,7 @@ pub(super) fn grade_exams(
     let progress = progress_bar(class.len(), screen);
     let is_review = matches.get_one("review") == Some(&true);
     let grade = |mut hand_in: HandIn| {
+        let is_review = (is_review || grader.wants_reviews) && may_review(&mut hand_in, lang);
         let parts =
             match &hand_in.file {
                 None => vec![json!({"result": hand_in.problem}); count],
@@ -179,6 +181,13 @@ fn to_html(grades: &[ExamGrade], points: &[usize], lang: Lang) -> String {
         .chain([table_file::translate("result", lang)])
         .collect();
     html_report::to_html(&headings, &grades.iter().map(student).collect::<Vec<_>>(), lang)
+}
+
+/// A review would tell a student which commands to take back. Adds a remark if it must wait.
+fn may_review(hand_in: &mut HandIn, lang: Lang) -> bool {
+    let is_open = storage::is_open(hand_in.code);
+    hand_in.remarks.extend(is_open.then(|| ExamText::ReviewWithheld.text(lang).to_owned()));
+    !is_open
 }
 
 fn review(file: &ExamFile, part: usize, lang: Lang) -> Value {
