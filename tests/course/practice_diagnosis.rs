@@ -29,8 +29,10 @@ fn diagnose(request: &Request) -> Vec<String> {
     explanation.diagnosis.iter().chain(&explanation.remarks).map(text).collect()
 }
 
-/// What the symptom asks for is known only to the task: a permission, or the directory that must last.
-const NOT_DIAGNOSED: [&str; 3] = ["mount-path", "role-api-group", "role-subresource"];
+/// What the symptom asks for is known only to the task: a permission, or the directory that must last. The
+/// size of a quorum is known only to its program.
+const NOT_DIAGNOSED: [&str; 4] =
+    ["mount-path", "quorum-scaled-down", "role-api-group", "role-subresource"];
 
 /// For each cause, the faulty object (or its kind) and field, as the diagnosis words them.
 const EXPECTED: &str = "
