@@ -112,8 +112,10 @@ fn run_one_command(
 
 /// Feeds standard input to the shell. Simulated time passes only while commands run.
 fn run_lines(session: &mut ExamSession, screen: &mut CliScreen) -> Result<CliExit, String> {
+    let shutdown = shutdown_signals::catch_signals();
+    let mut next_line = shutdown_signals::interruptible_reader(read_line, &shutdown);
     loop {
-        let status = session.shell.run_until_input(COMMAND_TIMEOUT, screen);
+        let status = session.shell.run_until_input_or_shutdown(COMMAND_TIMEOUT, &shutdown, screen);
         if status != Some(Status::Reading) && !session.command.is_empty() {
             let timeline = &mut session.shell.timeline;
             timeline.seek(time_after(timeline, COMMAND_DURATION));
@@ -130,7 +132,7 @@ fn run_lines(session: &mut ExamSession, screen: &mut CliScreen) -> Result<CliExi
             Some(_) => {}
         }
         screen.flush();
-        match read_line().as_deref().map(|line| line.trim_end_matches(['\r', '\n'])) {
+        match next_line().as_deref().map(|line| line.trim_end_matches(['\r', '\n'])) {
             None => session.shell.workstation.end_input(),
             Some(line) => match session.intercept(line) {
                 Some(answer) => print_lines(&answer, screen),
