@@ -28,10 +28,6 @@ pub(super) fn start(cx: &mut Context, args: &[String]) -> Outcome {
         ([], Some(unit)) if "date".starts_with(unit) => "%F",
         ([], Some(unit)) if "minutes".starts_with(unit) => "%FT%R+00:00",
         ([], Some(unit)) if "seconds".starts_with(unit) => "%FT%T+00:00",
-        // Any other operand is the time to set, which has digits.
-        ([word], None) if word.bytes().all(|byte| byte.is_ascii_alphabetic()) => {
-            return Err(Stop::Failed(1, format!("invalid date '{word}'")));
-        }
         _ => return Err(cx.unsupported(args.join(" "))),
     };
     let (seconds, nanos) = chosen_time(cx, &options)?;
