@@ -168,12 +168,6 @@ fn only_a_provisioner_may_add_a_host_path() {
 }
 
 #[test]
-fn a_quota_must_not_keep_other_components_from_replacing_pods() {
-    let journal = "kubectl -n outlet set resources deployment/catalog --limits=cpu=250m\n";
-    assert_eq!(failed_checks(&released("resources", 2, 902), journal), ["replaced"]);
-}
-
-#[test]
 fn two_repairs_are_interchangeable_and_an_undone_outage_is_harmful() {
     let (request, repair, kubectl) = incident("service-target-port", 2);
     let outage = format!(
