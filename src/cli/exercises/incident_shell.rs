@@ -124,7 +124,7 @@ impl ExerciseCluster {
             Some(_) => {}
             None => self.shell.workstation.end_input(),
         }
-        let status = self.shell.run_until_input_or_shutdown(COMMAND_TIMEOUT, shutdown, screen);
+        let status = self.shell.run_until_input(COMMAND_TIMEOUT, shutdown, screen);
         if !self.is_reading() || self.shell.timeline.actions().len() > self.recorded {
             self.finish_command(screen)?;
         }

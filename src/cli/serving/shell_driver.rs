@@ -83,17 +83,8 @@ impl ShellDriver {
     }
 
     /// Runs at full speed until the shell wants input or has exited. A line that still waits after `limit` is
-    /// reported and stopped, and gives `None`.
+    /// reported and stopped, and gives `None`. The shell counts as exited once `shutdown` is set.
     pub(crate) fn run_until_input(
-        &mut self,
-        limit: Span,
-        screen: &mut CliScreen,
-    ) -> Option<Status> {
-        self.run_until_input_or_shutdown(limit, &AtomicBool::new(false), screen)
-    }
-
-    /// Like [`run_until_input`](Self::run_until_input), but the shell counts as exited once `shutdown` is set.
-    pub(crate) fn run_until_input_or_shutdown(
         &mut self,
         limit: Span,
         shutdown: &AtomicBool,
@@ -138,7 +129,7 @@ impl ShellDriver {
         screen: &mut CliScreen,
     ) -> CliExit {
         loop {
-            match self.run_until_input_or_shutdown(limit, shutdown, screen) {
+            match self.run_until_input(limit, shutdown, screen) {
                 None => return CliExit::Failed,
                 Some(Status::Exited(code)) => return exit_with(code),
                 Some(_) => match next_line() {

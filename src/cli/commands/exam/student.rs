@@ -115,7 +115,7 @@ fn run_lines(session: &mut ExamSession, screen: &mut CliScreen) -> Result<CliExi
     let shutdown = shutdown_signals::catch_signals();
     let mut next_line = shutdown_signals::interruptible_reader(read_line, &shutdown);
     loop {
-        let status = session.shell.run_until_input_or_shutdown(COMMAND_TIMEOUT, &shutdown, screen);
+        let status = session.shell.run_until_input(COMMAND_TIMEOUT, &shutdown, screen);
         if status != Some(Status::Reading) && !session.command.is_empty() {
             let timeline = &mut session.shell.timeline;
             timeline.seek(time_after(timeline, COMMAND_DURATION));
