@@ -160,3 +160,15 @@ fn idioms_of_other_courses_work() {
     let output = shell("idioms", script);
     assert!(output.ends_with("\n1\n1\n403 200 401 28\n"), "{output}");
 }
+
+#[test]
+fn candidate_waits_for_the_duration_that_the_lease_states() {
+    let script = r#"holder() { kubectl -n kube-system get lease kube-scheduler -o jsonpath='{.spec.holderIdentity} '; }
+        sleep 30
+        kubectl -n kube-system patch lease kube-scheduler --type=merge \
+            -p '{"spec": {"holderIdentity": "other", "leaseDurationSeconds": 300}}' > /dev/null
+        sleep 200; holder; sleep 200; holder"#;
+    let (_, output, errors) = crate::shell::run("shell", script, &crate::folder("lease-duration"));
+    let holders: Vec<&str> = output.split_whitespace().collect();
+    assert!(matches!(holders[..], ["other", next] if next != "other"), "{output}{errors}");
+}

@@ -467,8 +467,12 @@ impl LeaderElector {
     }
 
     /// Whether the last observed Lease is unexpired on this candidate's clock.
+    ///
+    /// Source: kubernetes/client-go:tools/leaderelection/leaderelection.go `isLeaseValid`, which reads the
+    /// duration from the Lease, not from the candidate's configuration.
     fn is_lease_valid(&self, now: SimTime) -> bool {
-        self.observed_at + self.config.lease_duration > now
+        let seconds = self.observed.as_ref().map_or(0, |lease| lease.spec.lease_duration_seconds);
+        self.observed_at + Span::secs(u64::try_from(seconds).unwrap_or(0)) > now
     }
 
     fn arm_timer<T: Clone + std::fmt::Debug>(&mut self, cx: &mut Cx<'_>, client: &ApiClient<T>) {
