@@ -1,7 +1,7 @@
 //! Collects the reported and the actual state of every machine.
 
 use crate::api::{
-    ConditionStatus, KeyRef, Kind, Node as NodeText, ObjectKey, Resource as _, Str, Taint,
+    ConditionStatus, KeyRef, Kind, Node, ObjectKey, Resource as _, Str, Taint,
     well_known_constants,
 };
 use crate::cluster::ClusterMachine;
@@ -36,7 +36,7 @@ pub(super) fn build_zones(cx: &ViewContext<'_>, versions: &VersionLabels) -> Vec
     let shared =
         build_scan_context(cx, zones.values().map(Vec::len).sum::<usize>() > MAX_NODE_CARDS);
     let booting = cx.run.sim().world().booting();
-    let zone = |(name, mut workers): (&str, Vec<(&str, Option<&NodeText>)>)| {
+    let zone = |(name, mut workers): (&str, Vec<(&str, Option<&Node>)>)| {
         workers.stable_sort_by_key(|(name, _)| natural_sort_key(name));
         let capacity = workers.len();
         let indexed = workers.into_iter().enumerate();
@@ -58,13 +58,13 @@ pub(super) fn build_zones(cx: &ViewContext<'_>, versions: &VersionLabels) -> Vec
 /// The worker names in each zone, with the Node object if the worker has registered.
 fn workers_by_zone<'s>(
     cx: &ViewContext<'s>,
-) -> OrderedMap<&'s str, Vec<(&'s str, Option<&'s NodeText>)>> {
+) -> OrderedMap<&'s str, Vec<(&'s str, Option<&'s Node>)>> {
     let (directory, model) = (&cx.seen.directory, &cx.seen.model);
     let get_node = |name: &str| {
         let found = model.named(Kind::Node, KeyRef { namespace: "", name });
-        found.and_then(NodeText::of).map(|node| &**node)
+        found.and_then(Node::of).map(|node| &**node)
     };
-    let mut zones: OrderedMap<&str, Vec<(&str, Option<&NodeText>)>> = OrderedMap::new();
+    let mut zones: OrderedMap<&str, Vec<(&str, Option<&Node>)>> = OrderedMap::new();
     let registers = |plan: &&NodePlan| plan.known.as_ref().is_none_or(|spec| spec.registers);
     let cluster = &cx.run.plan().cluster;
     let spares = cluster.groups.iter().flat_map(|group| &group.spares);
@@ -80,12 +80,12 @@ fn workers_by_zone<'s>(
         .iter()
         .take_while(runs_control_plane)
         .filter_map(|host| get_node(&host.name));
-    let planned: Vec<&NodeText> =
+    let planned: Vec<&Node> =
         zones.values().flatten().filter_map(|(_, object)| *object).collect();
     // Search for manually created Nodes only if the counts show that some exist.
     if planned.len() + planes.count() < model.count(Kind::Node) {
         let planned: OrderedSet<&Str> = planned.iter().map(|node| &node.metadata.name).collect();
-        for node in model.of::<NodeText>().filter(|node| !planned.contains(&node.metadata.name)) {
+        for node in model.of::<Node>().filter(|node| !planned.contains(&node.metadata.name)) {
             let name = node.metadata.name.as_str();
             if directory.machine(name).filter(runs_control_plane).is_none() {
                 let zone = node
@@ -189,7 +189,7 @@ fn build_booting_node_view((index, name): (usize, &str), grace: Span) -> NodeVie
 
 fn build_registered_node_view(
     cx: &ViewContext<'_>,
-    (index, object): (usize, &NodeText),
+    (index, object): (usize, &Node),
     shared: &NodeScanContext,
     versions: &VersionLabels,
 ) -> NodeView {
@@ -242,7 +242,7 @@ fn was_shut_down(cx: &ViewContext<'_>, name: &str) -> bool {
 }
 
 /// The node's first pressure condition. Checks the taints, which is fast because most nodes have none.
-fn pressure_condition(node: &NodeText) -> Option<Str> {
+fn pressure_condition(node: &Node) -> Option<Str> {
     static PRESSURE_TAINTS: [(Str, Str); 3] = [
         (well_known_constants::TAINT_MEMORY_PRESSURE, well_known_constants::MEMORY_PRESSURE),
         (well_known_constants::TAINT_DISK_PRESSURE, well_known_constants::DISK_PRESSURE),

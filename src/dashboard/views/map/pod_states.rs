@@ -1,7 +1,7 @@
 //! Collects the pods that actually run on a machine, and the pending ones.
 
 use crate::api::{
-    Condition, Event, Kind, ObjectKey, Pod as PodText, PodPhase, Resource as _, Str, Time,
+    Condition, Event, Kind, ObjectKey, Pod, PodPhase, Resource as _, Str, Time,
     well_known_constants,
 };
 use crate::dashboard::page_model::Target;
@@ -49,7 +49,7 @@ pub(super) fn pods_on_node(
         running_uids.insert(pod.metadata.uid);
         // Prefer the API server's copy, which is newer than the node's.
         let key = pod.metadata.key();
-        let object = cx.seen.model.get(Kind::Pod, &key).and_then(PodText::of);
+        let object = cx.seen.model.get(Kind::Pod, &key).and_then(Pod::of);
         let object = object.filter(|object| object.metadata.uid == pod.metadata.uid);
         let object = object.map_or(&**pod, |object| &**object);
         let display = pod_state_for_fault(fault).or_else(|| display_state(object, *activity));
@@ -57,7 +57,7 @@ pub(super) fn pods_on_node(
     }
     let not_started =
         cx.seen.model.pods_on(node).filter(|pod| !running_uids.contains(&pod.metadata.uid));
-    let is_active = |pod: &&PodText| !pod.is_terminal();
+    let is_active = |pod: &&Pod| !pod.is_terminal();
     for object in not_started.filter(is_active) {
         let display =
             pod_state_for_fault(fault).or_else(|| display_state(object, PodActivity::Rests));
@@ -66,7 +66,7 @@ pub(super) fn pods_on_node(
     pods.retain(|(pod, _)| pod.metadata.namespace != well_known_constants::NS_KUBE_SYSTEM);
     if fault.is_none() && cx.run.plan().cluster.nodes.len() <= NODES_WITH_COMPLETED_MAX {
         let room = PODS_WITH_COMPLETED_MAX.saturating_sub(pods.len()).min(COMPLETED_MAX);
-        let mut completed: Vec<&PodText> =
+        let mut completed: Vec<&Pod> =
             cx.seen.model.pods_on(node).filter(|pod| is_completed(pod)).collect();
         completed
             .retain(|pod| pods.iter().all(|(other, _)| other.metadata.uid != pod.metadata.uid));
@@ -77,7 +77,7 @@ pub(super) fn pods_on_node(
     pods.stable_sort_by_key(|(pod, _)| {
         (pod.metadata.creation_timestamp, pod.metadata.name.clone())
     });
-    let to_tile = |(object, display): (&PodText, PodDisplayState)| {
+    let to_tile = |(object, display): (&Pod, PodDisplayState)| {
         let mut tile = build_pod_view(cx, object, display, versions);
         tile.lags = running.iter().any(|(pod, activity)| {
             *activity == PodActivity::Lags && pod.metadata.uid == object.metadata.uid
@@ -96,14 +96,14 @@ pub(super) fn pods_on_node(
     pods.into_iter().map(to_tile).collect()
 }
 
-fn is_completed(pod: &PodText) -> bool {
+fn is_completed(pod: &Pod) -> bool {
     pod.status.phase == PodPhase::Succeeded
         && !is_system_pod(pod)
         && PodState::of(pod).word == "Completed"
 }
 
 /// Whether a probe keeps a working program from being ready.
-fn has_failing_probe(cx: &ViewContext<'_>, pod: &PodText) -> bool {
+fn has_failing_probe(cx: &ViewContext<'_>, pod: &Pod) -> bool {
     let finding = diagnose_object(cx.run, (Kind::Pod, &pod.metadata.key()), cx.lang);
     let reason = finding.as_ref().and_then(|finding| finding.reasons.first());
     reason.is_some_and(|reason| {
@@ -112,7 +112,7 @@ fn has_failing_probe(cx: &ViewContext<'_>, pod: &PodText) -> bool {
 }
 
 /// The reason from the latest Event of a stuck pod. Its status shows only `ContainerCreating`.
-fn stuck_reason(cx: &ViewContext<'_>, object: &PodText) -> Option<String> {
+fn stuck_reason(cx: &ViewContext<'_>, object: &Pod) -> Option<String> {
     let is_new = |created: Time| cx.run.now().since(created.0) < STUCK_TIMEOUT;
     if object.status.phase != PodPhase::Pending
         || object.metadata.creation_timestamp.is_none_or(is_new)
@@ -127,7 +127,7 @@ fn stuck_reason(cx: &ViewContext<'_>, object: &PodText) -> Option<String> {
 }
 
 /// Returns the state to display for a pod, or `None` if the pod has finished.
-fn display_state(object: &PodText, activity: PodActivity) -> Option<PodDisplayState> {
+fn display_state(object: &Pod, activity: PodActivity) -> Option<PodDisplayState> {
     let state = PodState::of(object);
     Some(match activity {
         PodActivity::Fetches(progress) => PodDisplayState::Starts(progress / 2),
@@ -154,7 +154,7 @@ fn display_state(object: &PodText, activity: PodActivity) -> Option<PodDisplaySt
 
 fn build_pod_view(
     cx: &ViewContext<'_>,
-    object: &PodText,
+    object: &Pod,
     display: PodDisplayState,
     versions: &VersionLabels,
 ) -> PodView {
@@ -185,7 +185,7 @@ pub(super) fn first_hidden_failing_pod(
 ) -> Option<UnhealthyPod> {
     let model = &cx.seen.model;
     let (count, key) = model.backlog().failing()?;
-    let object = model.get(Kind::Pod, key).and_then(PodText::of)?;
+    let object = model.get(Kind::Pod, key).and_then(Pod::of)?;
     (is_large || is_system_pod(object)).then(|| UnhealthyPod {
         target: Target::Object(Kind::Pod, key.clone()),
         name: display_name(cx, object),
@@ -195,7 +195,7 @@ pub(super) fn first_hidden_failing_pod(
 }
 
 /// The name of the pod's workload, or the pod's name for StatefulSet and standalone pods.
-pub(super) fn display_name(cx: &ViewContext<'_>, object: &PodText) -> String {
+pub(super) fn display_name(cx: &ViewContext<'_>, object: &Pod) -> String {
     let key = object.metadata.key();
     let owner = object.metadata.controller().filter(|owner| owner.kind != Kind::StatefulSet);
     match owner {
@@ -214,8 +214,8 @@ pub(super) fn unscheduled_pods(cx: &ViewContext<'_>) -> (usize, Vec<PendingPodVi
         model.tally().on("").iter().filter(|group| group.state.health == PodHealth::Waiting);
     let count = groups.map(|group| group.pods).sum();
     let pods = model.backlog().waiting().take(WAITING_MAX);
-    let pods = pods.filter_map(|key| model.get(Kind::Pod, key).and_then(PodText::of));
-    let waiting = |object: &PodText| PendingPodView {
+    let pods = pods.filter_map(|key| model.get(Kind::Pod, key).and_then(Pod::of));
+    let waiting = |object: &Pod| PendingPodView {
         target: Target::Object(Kind::Pod, object.metadata.key()),
         name: display_name(cx, object),
         lack: pending_reason(object.status.conditions.get(&well_known_constants::POD_SCHEDULED)),
