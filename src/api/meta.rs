@@ -266,7 +266,8 @@ impl<'de> Deserialize<'de> for Uid {
         match (half(0..16), half(16..32)) {
             (Some(high), Some(low)) if digits.len() == 32 => Ok(Uid([high, low])),
             _ if text.is_empty() => Ok(Uid::default()),
-            // Kubernetes allows any text. Equal texts give equal UIDs, and the REST layer keeps the text.
+            // Kubernetes allows any string as a UID. Hash it, so that equal strings give equal UIDs. The REST
+            // layer keeps the original string.
             _ => Ok(Uid::new(crate::kernel::fnv::hash_64(&text).max(1))),
         }
     }

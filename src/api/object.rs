@@ -265,7 +265,7 @@ impl Object {
             obj => serde_json::json!({"metadata": serde_json::to_value(&obj.metadata).unwrap_or_default()})
         );
         self.meta().rest.put_back(&mut json);
-        // The unmodeled fields of an owner reference must not outlive it.
+        // If all owner references were removed, also remove the unmodeled fields that were stored for them.
         if self.meta().owner_references.is_empty()
             && let Some(Value::Object(metadata)) = json.get_mut("metadata")
         {
@@ -322,7 +322,7 @@ impl Object {
         dispatch!(self, obj => obj.pod_spec().map(|(_, spec)| spec), _obj => None)
     }
 
-    /// Gives templates the defaults of their pods and Jobs, for the setting `legacy-templates`.
+    /// Applies pod and Job defaults to the object's templates, for the setting `legacy-templates`.
     #[doc(hidden)]
     pub fn apply_legacy_template_defaults(&mut self) {
         if self.template().is_none() {

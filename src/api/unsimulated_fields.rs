@@ -45,7 +45,8 @@ impl RawFields {
         let path = pointer.strip_prefix('/')?;
         let (first, mut rest) = split_segment(path);
         let mut found = fields.get(first)?;
-        // `Value::pointer` allocates two strings for each segment, so only escapes and lists are left to it.
+        // `Value::pointer` allocates two strings per segment, so walk the objects directly, and use it only
+        // for escaped names and lists.
         while let (Value::Object(fields), Some(path)) = (found, rest.get(1..)) {
             let (name, after) = split_segment(path);
             if name.as_bytes().contains(&b'~') {

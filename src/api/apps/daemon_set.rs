@@ -186,7 +186,8 @@ impl Describe for DaemonSet {
     }
 
     fn prepare_for_update(&mut self, stored: &Self) {
-        // A default that the update omits is no change of the template.
+        // Apply the defaults first, so that an update that omits a default value does not count as a template
+        // change.
         if defaulting::needs_defaults(&self.spec.template.spec) {
             defaulting::apply_pod_spec_defaults(&mut self.spec.template.spec);
         }

@@ -185,7 +185,8 @@ impl Describe for CronJob {
         self.spec == other.spec
     }
 
-    /// The defaults of a Job are applied only to the Jobs, not to their template.
+    /// Applies defaults. Job defaults are applied to the Jobs that the CronJob creates, not to its
+    /// `jobTemplate`.
     fn complete(this: &mut Arc<Self>) {
         if defaulting::needs_defaults(&this.spec.job_template.spec.template.spec) {
             let template = &mut Arc::make_mut(this).spec.job_template.spec.template;

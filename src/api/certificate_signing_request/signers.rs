@@ -82,7 +82,7 @@ fn check_kubelet_request(
 
 /// What a simulated signer stores in `status.certificate`.
 ///
-/// Invariant: it is not PEM, so the REST layer does not let a client write one.
+/// Invariant: the placeholder is not valid PEM, so the REST layer rejects it if a client writes one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct CertificatePlaceholder {
     pub issued: Time,
@@ -113,7 +113,7 @@ pub fn virtual_expiry(certificate: &[u8]) -> Option<SimTime> {
     Some(SimTime::from_nanos(u64::from_be_bytes(*serial.last_chunk()?)))
 }
 
-/// A verified client certificate, in the form that the `token` of a journaled request holds.
+/// Encodes a verified client certificate as text for the `token` field of a journaled request.
 pub fn encode_credential(subject: &Subject, not_after: SimTime) -> String {
     let fields =
         serde_json::json!([subject.common_name, subject.organizations, Time(not_after).rfc3339()]);

@@ -46,7 +46,7 @@ impl<'a> Der<'a> {
         Some(items)
     }
 
-    /// The fields of a sequence that has exactly `N`.
+    /// The fields of a sequence, or `None` unless it has exactly `N` fields.
     pub fn fields<const N: usize>(self) -> Option<[Der<'a>; N]> {
         self.items().filter(|_| self.tag == SEQUENCE)?.try_into().ok()
     }

@@ -13,7 +13,8 @@ use super::{FieldError, indexed_items, str_field};
 const PATH: &str = "spec.ephemeralContainers";
 const NOT_ALLOWED: &str = "cannot be set for an Ephemeral Container";
 
-/// An ephemeral container has no guaranteed resources, and is no part of the pod's service.
+/// The fields that an ephemeral container must not set, because it has no resource guarantees and serves no
+/// traffic.
 const FORBIDDEN_FIELDS: [&str; 9] = [
     "ports",
     "resources",

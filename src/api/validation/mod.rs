@@ -37,7 +37,8 @@
 //! | `ratcheting` | validation ratcheting |
 //! | `older_version_rules` | rules and dropped fields of older versions |
 //!
-//! Simplified: fields that are not simulated are not validated.
+//! Simplified: not every upstream rule is implemented. The rules also cover many fields that are not
+//! simulated.
 //! Source: kubernetes/kubernetes:pkg/apis/*/validation/validation.go.
 
 mod admission_policies;

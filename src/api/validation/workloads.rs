@@ -37,8 +37,8 @@ pub(crate) fn check_replica_set(set: &ReplicaSet, errors: &mut Vec<FieldError>) 
     check_template(&spec.selector, &spec.template, errors);
 }
 
-/// A missing selector matches nothing, unlike an empty one. The type has no value for it, so the REST layer
-/// marks it with a null among the unmodeled fields.
+/// Validates a workload's selector. A missing selector matches nothing, unlike an empty one. `LabelSelector`
+/// cannot represent a missing selector, so the REST layer stores a null in the unmodeled fields to mark it.
 pub(crate) fn check_selector(
     meta: &ObjectMeta,
     selector: &LabelSelector,
@@ -47,7 +47,8 @@ pub(crate) fn check_selector(
     errors: &mut Vec<FieldError>,
 ) {
     if selector.is_empty() && meta.rest.at("/spec/selector").is_some_and(Value::is_null) {
-        // `ValidateDaemonSetSpec` reports only the mismatch.
+        // For a DaemonSet, upstream's `ValidateDaemonSetSpec` reports only that the selector does not match
+        // the template.
         if owner != "daemonset" {
             errors.push(FieldError::required("spec.selector", ""));
         }
