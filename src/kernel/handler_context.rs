@@ -200,8 +200,9 @@ impl<M: Message, N: From<KernelNote>> Cx<'_, M, N> {
         self.core.links.link_between(from, to).map(|link| link.latency)
     }
 
-    /// Makes [`Self::stream`] take no time and draw no random number until the clock moves, so that an
-    /// exchange between idle actors leaves the rest of the run as it is. Only the routing module may call this.
+    /// Makes [`Self::stream`] deliver without latency and without drawing random numbers until the clock
+    /// advances. Messages between idle actors then do not affect the rest of the run. Only the routing module
+    /// may call this.
     #[doc(hidden)]
     pub const fn suspend_latency(&mut self) {
         self.core.latency_suspended_at = Some(self.core.now);

@@ -330,7 +330,8 @@ impl Links {
         self.streams.get(&pair).map_or(SimTime::ZERO, |state| state.last_arrival)
     }
 
-    /// Sends on a stream. The message waits only for the earlier ones.
+    /// Sends a message on a stream without latency. It arrives as soon as all earlier messages on the stream
+    /// have arrived.
     #[cold]
     pub(super) fn send_without_latency(
         &mut self,

@@ -169,7 +169,8 @@ impl<T> Queue<T> {
             let bucket = self.lowest_filled_bucket()?;
             self.filled[bucket / 64] &= !(1 << (bucket % 64));
             self.last = std::mem::replace(&mut self.earliest[bucket], u64::MAX);
-            // Network jitter gives most events an instant, and so a bucket, of their own.
+            // Fast path: because of network jitter, most events have a unique time and are alone in their
+            // bucket.
             if self.buckets[bucket].len() == 1 {
                 return self.buckets[bucket].pop();
             }

@@ -1,8 +1,9 @@
 //! Stable sorting that is optimized for code size.
 //!
-//! The standard library compiles a whole sorting algorithm, about 10 KB of machine code, for every call with a
-//! closure and for every element type. These methods share one, which sorts indices. They allocate and compare
-//! through a pointer, so the inner loop of a simulation should keep the standard methods.
+//! The standard library compiles a whole sorting algorithm, about 10 KB of machine code, for every call with
+//! a closure and for every element type. These methods share a single instance, which sorts indices. They
+//! allocate memory and compare through dynamic dispatch, so use the standard methods in performance-critical
+//! code.
 
 use std::cmp::Ordering;
 

@@ -161,7 +161,7 @@ impl Span {
     pub fn scaled(self, numerator: u64, denominator: u64) -> Span {
         assert!(denominator > 0, "the denominator must not be zero");
         if let Some(product) = self.0.checked_mul(numerator) {
-            // A 128-bit division is a library call.
+            // Use 64-bit division if the product fits, because 128-bit division is a slow library call.
             return Span(product / denominator);
         }
         let product = u128::from(self.0) * u128::from(numerator) / u128::from(denominator);
