@@ -57,7 +57,8 @@ pub struct ApiServer {
     pub(super) calls: InFlightRequests,
     pub(super) connections: ClientConnections,
     pub(super) watching: ClientWatches,
-    /// The etcd leases of ordinary Events, and of added ones.
+    /// The etcd leases that expire Events: one pool for ordinary Events, and one for added Events (see
+    /// `wire::additions`).
     pub(super) leases: [EventLeases; 2],
     pub(super) added: AddedEvents,
     pub(super) specs: PodSpecInterner,
@@ -95,7 +96,8 @@ pub struct ApiServer {
     pub(super) next_etcd_watch: i64,
     /// Responses waiting to be collected by external clients, by request number.
     pub(super) external_results: OrderedMap<u64, ExternalResult>,
-    /// Recorded for the verdict, so it survives a crash.
+    /// The webhooks that matched a write but were not called. The verdict needs them, so they are kept when
+    /// the server crashes.
     pub(super) uncalled_webhooks: OrderedMap<crate::api::Str, (Kind, crate::api::ObjectKey)>,
     /// Whether the request reports sent to observers include processing stages and changes made by admission.
     /// This setting survives a crash.

@@ -1,4 +1,5 @@
-//! Writes the Events that are [additions], one after another, in an instant in which latency is suspended.
+//! Writes the Events that are [additions] one at a time, with network and disk latency suspended, so that
+//! they do not delay other writes.
 //!
 //! Simplified: such an Event waits for as long as etcd is busy or has no leader.
 
@@ -12,14 +13,16 @@ use crate::wire::{Cx, Note};
 
 use super::actor::ApiServer;
 
-/// The first and the longest wait for an idle etcd. They are not round, so that no other timer shares the instant.
+/// The initial and the maximum delay between checks for an idle etcd. The values are not round numbers, so
+/// that the timer never fires at the same time as another one.
 const WAIT: (Span, Span) = (Span::nanos(1_000_003), Span::nanos(250_000_013));
 /// Source: kubernetes/client-go:tools/record/event.go `maxTriesPerEvent`.
 const TRIES_MAX: u32 = 12;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct AddedEvents {
-    /// The Events and their senders. Unless this is empty, the first is being written or the timer is set.
+    /// The queued Events and their senders. While the queue is not empty, either its first Event is being
+    /// written or the timer is set.
     waiting: VecDeque<(Slot, AddedEvent)>,
     wait: Span,
     /// The failed attempts to write the first Event.
@@ -70,7 +73,8 @@ impl ApiServer {
             self.added.waiting.pop_front();
             self.added.failures = 0;
         }
-        // A refusal comes at once, so a direct call would recurse through all waiting Events.
+        // Use a timer for the next Event. A rejection is reported synchronously, so a direct call could
+        // recurse once per queued Event.
         if !self.added.waiting.is_empty() {
             cx.after(Span::ZERO, ApiServerIn::WriteAddedEvents);
         }

@@ -145,8 +145,8 @@ pub(super) fn scale_outcome(call: &Attributes<'_>, request: &ApiCall) -> Option<
     paths.with_replicas(call.old?, replicas).map(WriteOutcome::Put)
 }
 
-/// The generation after an update. Defaults that the stored object gains on reading do not count, and the
-/// status counts unless it is a subresource.
+/// The `metadata.generation` after an update. Defaults that are applied when the stored object is read do not
+/// count as a change. A status change counts unless the CRD has a status subresource.
 fn next_generation(crd: &Unstructured, next: &Object, old: &Object) -> i64 {
     let mut old = old.clone();
     custom_resources::prune_and_default(crd, &mut old);

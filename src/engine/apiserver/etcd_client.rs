@@ -134,7 +134,8 @@ impl EtcdClient {
         let id = self.next_id;
         self.next_id += 1;
         let sent_at = cx.now();
-        // An added Event does not advance the rotation.
+        // The write of an added Event must not advance the round-robin choice of etcd members, which would
+        // affect later requests.
         let member = if cx.is_latency_suspended() {
             self.current_watch_member()
         } else {

@@ -30,7 +30,7 @@ impl EventLeases {
         (self.current != NO_LEASE && fresh).then_some(self.current)
     }
 
-    /// Like [`Self::fresh`], and counts the Event.
+    /// Returns the lease from [`Self::fresh`], and counts one more Event as attached to it.
     pub(super) fn try_reuse(&mut self, now: SimTime) -> Option<LeaseId> {
         self.fresh(now).inspect(|_| self.attached += 1)
     }

@@ -386,9 +386,11 @@ impl ApiServer {
         Ok(Some(PendingTxn { write, response }))
     }
 
-    /// The Endpoints of a Service's name are deleted with it, whoever wrote them.
+    /// Returns the key of the Endpoints object to delete together with a Service of the same name, regardless
+    /// of who created it.
     ///
-    /// Simplified: both go in one transaction. Endpoints that have a finalizer or are not yet cached stay.
+    /// Simplified: both objects are deleted in one transaction. Endpoints that have a finalizer or are not
+    /// yet cached are not deleted.
     /// Source: kubernetes/kubernetes:pkg/registry/core/service/storage/storage.go `afterDelete`.
     fn key_of_endpoints_to_delete(&self, service: &Object) -> Option<Key> {
         let entry = self.caches[Kind::Endpoints.index()].get(&service.key())?;
@@ -440,7 +442,8 @@ impl ApiServer {
         let PendingTxn { write, response } = pending;
         let mut write = self.with_encryption(write);
         if call.request.call.kind() == Kind::Event && write.object.is_some() {
-            // An added Event shares the ordinary lease if it can, because each lease ends with a write.
+            // An added Event reuses the lease of ordinary Events if possible, because the expiry of another
+            // lease would cause an extra etcd write.
             let is_added = call.is_added_event();
             let (pool, shared) = (usize::from(is_added), self.leases[0].fresh(cx.now()));
             match shared.filter(|_| is_added).or_else(|| self.leases[pool].try_reuse(cx.now())) {

@@ -23,7 +23,8 @@ use super::{etcd_keys, status_errors};
 
 /// The random stream for Service IPs and node ports.
 const CLUSTER_IP: Purpose = Purpose::named("cluster-ip");
-/// Health check ports have their own stream, so that they do not shift the IPs and ports of later Services.
+/// The random stream for health check ports. It is separate, so that allocating one does not change the IPs
+/// and ports of later Services.
 const HEALTH_CHECK_PORT: Purpose = Purpose::named("health-check-port");
 
 /// The etcd keys that reserve a Service's cluster IP and node ports.
@@ -57,7 +58,7 @@ fn health_check_port(service: &Service) -> Option<i32> {
         .then(|| port.and_then(|port| i32::try_from(port).ok()).unwrap_or(0))
 }
 
-/// Errors: a port that the Service does not have yet is outside the range of node ports.
+/// Errors: a newly requested port is outside the node port range.
 pub(super) fn check_node_port_range(
     object: &Object,
     stored: Option<&Object>,
@@ -123,7 +124,8 @@ pub(super) fn allocate(object: &mut Object, config: &Config, cx: &mut Cx<'_>) {
 fn allocate_health_check_port(service: &mut Service, range: NodePortRange, rng: &mut Stream) {
     let start = rng.between(u64::from(range.first), u64::from(range.last));
     let start = u16::try_from(start).unwrap_or(range.first);
-    // The transaction detects only a clash with another Service.
+    // Avoid this Service's own node ports here, because the etcd transaction only detects conflicts with
+    // other Services.
     let taken = node_ports(service);
     let mut candidates = (start..=range.last).chain(range.first..start).map(i32::from);
     if let Some(port) = candidates.find(|port| !taken.contains(port))

@@ -99,7 +99,8 @@ pub struct ApiClient<T> {
     /// The calls rejected with `Retry-After`, with their retry times.
     postponed: Vec<(SimTime, Box<ApiRequest>)>,
     retry_timer: DeadlineTimer,
-    /// Whether the calls are a user's. What a user creates is never an [addition](additions).
+    /// Whether this client acts for a user. Objects that a user creates are never marked as
+    /// [additions](additions).
     is_for_user: bool,
     /// The added Events that wait until an API server can be reached.
     added_events: Vec<additions::AddedEvent>,

@@ -39,7 +39,8 @@ pub(super) enum ConnectionEvent {
 #[derive(Clone, Debug)]
 pub(super) struct ServerConnection {
     balancer: Slot,
-    /// The server that the process dials directly, until it exits.
+    /// The API server that the process connects to directly, bypassing the load balancer, until the process
+    /// exits.
     pinned: Option<Slot>,
     wrap: fn(ClientTimer) -> Msg,
     state: DialState,

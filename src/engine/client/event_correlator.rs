@@ -103,7 +103,8 @@ impl Correlator {
         now: SimTime,
     ) -> Option<CorrelationResult> {
         let mut digest = object_digest(involved);
-        // Additions are counted and limited separately, so that they cannot displace another Event.
+        // Added Events (see `wire::additions`) have their own counts and rate limits, so that they cannot
+        // cause another Event to be dropped.
         if event.is_addition {
             digest.fold(1);
         }

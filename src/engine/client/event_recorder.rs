@@ -55,7 +55,7 @@ pub struct EventDetails {
     pub reason: Str,
     /// A human-readable description.
     pub message: Str,
-    /// Whether the Event is an [addition](additions) although its reason is not new.
+    /// Whether the Event is an [addition](additions) even though release 0.3.0 already used its reason.
     pub is_addition: bool,
 }
 

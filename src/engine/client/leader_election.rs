@@ -121,7 +121,7 @@ pub struct LeaderElector {
     deadline: Option<SimTime>,
     /// Whether the last call failed.
     has_failed: bool,
-    /// When a candidate whose calls fail turns to the API server of its own machine.
+    /// The time at which a candidate whose calls fail switches to the API server on its own machine.
     move_at: Option<SimTime>,
     /// The Lease as last seen or written.
     observed: Option<Arc<Lease>>,
@@ -249,8 +249,9 @@ impl LeaderElector {
         (client.chosen_server()? != local).then_some(local)
     }
 
-    /// A leader moves for its last attempt. A standby without watches would never notice a dead server, so
-    /// after two failures it sends a ping, and moves if that gets no response.
+    /// Schedules the switch to the local API server. A leader switches just before its last renewal attempt.
+    /// A standby has no watches that would detect a dead server, so after two failures it sends a ping, and
+    /// switches if there is no response.
     fn plan_move<T: Clone + std::fmt::Debug>(
         &mut self,
         cx: &mut Cx<'_>,
@@ -263,12 +264,14 @@ impl LeaderElector {
         }
     }
 
-    /// Moves the connection to the candidate's own machine, so that the loss of another one does not affect it.
+    /// Reconnects to the API server on the candidate's own machine, so that the failure of another machine
+    /// does not affect the candidate.
     ///
-    /// Source: kubernetes/kubernetes#94398, since which kubeadm configures the local API server.
-    /// Simplified: the real process never uses the load balancer, so its work does not stall before this
-    /// move, and it loses the Lease when its own API server stops. Here each API server generates other
-    /// pod names, and stored files depend on the server that the load balancer chose.
+    /// Source: kubernetes/kubernetes#94398, which made kubeadm configure the local API server.
+    /// Simplified: the real process never uses the load balancer, so it does not stall before this switch,
+    /// and it loses the Lease when its own API server stops. Prova starts with the load balancer because each
+    /// API server generates different pod names, and saved files depend on the server that the load balancer
+    /// chose.
     fn move_to_local_server<T: Clone + std::fmt::Debug>(
         &mut self,
         cx: &mut Cx<'_>,

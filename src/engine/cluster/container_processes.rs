@@ -18,14 +18,15 @@ use super::message_dispatch::Cluster;
 pub(super) struct SharedProcessState {
     storage: Shared<OrderedMap<Str, NetworkStorage>>,
     pub(super) external_programs_revision: u64,
-    /// The replies that clients outside the cluster have not collected yet.
+    /// The replies that clients outside the cluster have not read yet.
     pub(super) outside_replies: OrderedMap<u64, NetworkReply>,
     /// The requests of pods to the API server, which a higher layer answers.
     pub(super) api_requests: Vec<Exchange>,
     findings: Shared<OrderedMap<WorkloadId, OrderedSet<ProgramFinding>>>,
 }
 
-/// A workload's guesses beyond this many are dropped, but never its first finding of a kind.
+/// The maximum number of findings per workload. Further guesses are dropped, but the first finding of each
+/// type is always kept.
 const MAX_FINDINGS: usize = 24;
 
 /// A PersistentVolume. Simplified: every machine sees a write at once, even across a partition.
@@ -52,7 +53,7 @@ impl Cluster {
         }
     }
 
-    /// The container whose files a message needs.
+    /// Returns the container whose file system must be set up before this message is handled, if any.
     fn entered_container(&self, node: u32, message: &RuntimeIn) -> Option<ContainerId> {
         let runtime = &self.nodes[node as usize].runtime;
         let message = if let RuntimeIn::Cri(CriCall::Probe { container, probe, .. }) = message {

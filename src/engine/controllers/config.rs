@@ -51,7 +51,8 @@ pub struct Config {
     /// (since 1.37).
     /// Source: kubernetes/kubernetes:pkg/features/kube_features.go.
     pub max_unavailable_stateful_set: bool,
-    /// The API server's `legacy-templates`: another spelling of a template is a new revision.
+    /// The API server's `legacy-templates` setting. If true, an equivalent template that is written
+    /// differently creates a new revision.
     pub legacy_templates: bool,
     /// The number of ResourceQuota workers. Default: 5.
     pub concurrent_resource_quota_syncs: u32,

@@ -37,7 +37,7 @@ pub const LABEL_REVISION: Str = arcstr::literal!("controller-revision-hash");
 pub struct DesiredRevision {
     data: Arc<Value>,
     template: PodTemplateSpec,
-    /// Whether another spelling of the template needs a new revision.
+    /// Whether an equivalent template that is written differently needs a new revision.
     legacy_templates: bool,
     owner: (Kind, ObjectMeta),
     revision: i64,
@@ -234,7 +234,7 @@ impl DesiredRevision {
     /// Builds the ControllerRevision.
     pub fn object(&self) -> ControllerRevision {
         let (kind, owner) = &self.owner;
-        // As for a ReplicaSet, the hash covers the defaults of the template's pods.
+        // As for a ReplicaSet, the hash is computed after pod defaults are applied to the template.
         let hashed = ControllerRevision::data_of(&self.template.with_pod_defaults());
         let json = serde_json::to_vec(&hashed).unwrap_or_default();
         let hash = template_hash::hash_template_json(&json, Some(self.collisions));

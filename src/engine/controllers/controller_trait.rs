@@ -300,7 +300,8 @@ pub struct PendingEvent {
     pub reason: Str,
     /// The human-readable message.
     pub message: Str,
-    /// Whether the Event is an [addition](crate::wire::additions) although its reason is not new.
+    /// Whether the Event is an [addition](crate::wire::additions) even though release 0.3.0 already used its
+    /// reason.
     pub is_addition: bool,
 }
 

@@ -245,8 +245,8 @@ impl<C: Controller> Runner<C> {
     }
 }
 
-/// Queues a worker's calls, and returns an empty slot for the result of each. It is not a method, so that it is
-/// compiled once and not for every controller.
+/// Queues a worker's calls, and returns an empty slot for the result of each. This is a free function so that
+/// it is compiled once, instead of once per controller.
 fn queue_calls(
     outbox: &mut VecDeque<(WorkerCallId, ApiCall)>,
     worker: u16,
@@ -260,7 +260,8 @@ fn queue_calls(
     results
 }
 
-/// The queued and delayed keys. It is compiled once per type of key.
+/// Returns the queued and delayed keys. This is a free function so that it is compiled once per key type,
+/// instead of once per controller.
 fn queue_status<K: Ord + Clone + ToString>(queue: &WorkQueue<K>, max: usize) -> QueueStatus {
     QueueStatus {
         waiting: queue.waiting().take(max).map(ToString::to_string).collect(),

@@ -105,7 +105,7 @@ impl MemberDisk {
         self.flush.is_some()
     }
 
-    /// Starts an fsync and returns its duration, which is zero without a random stream.
+    /// Starts an fsync and returns its duration. The duration is zero if `stream` is `None`.
     pub(super) fn begin_fsync(
         &mut self,
         write: Write<Arc<Command>, RaftSnapshotPayload>,

@@ -256,7 +256,7 @@ impl<A: Copy + Ord> WatchHub<A> {
                 if let Some(event) = watcher.filter_event(event) {
                     if watcher.pending.is_empty() {
                         touched.push(*index);
-                        // Most revisions have one event.
+                        // Allocate room for one event, because most revisions have only one.
                         watcher.pending = Vec::with_capacity(1);
                     }
                     watcher.pending.push(event);

@@ -166,7 +166,8 @@ impl WorkerContext {
             let Some(version) = cached_resource_version(&self.sources, &mounted.source) else {
                 continue;
             };
-            // Simplified: the first read for an add-on that ran from the start finds its files current.
+            // Simplified: for a `kube-system` pod that was already running when the run started, the first
+            // read does not count as a change to its files.
             let is_add_on = self.is_preexisting && pod.namespace == "kube-system";
             has_changed |= mounted.version.map_or(!is_add_on, |old| old != version);
             if mounted.version.replace(version).is_some_and(|old| old != version) {

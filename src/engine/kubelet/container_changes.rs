@@ -34,7 +34,7 @@ impl WorkerContext {
 }
 
 impl ContainerRecord {
-    /// Whether the most recent run has another image than the pod asks for.
+    /// Whether the container's most recent run used a different image than the pod spec now specifies.
     pub(super) fn is_outdated(&self) -> bool {
         self.image.is_some() && self.image != self.desired_image
     }
@@ -82,7 +82,7 @@ impl PodWorker {
         self.container_indexes().skip(self.regular_and_init_count())
     }
 
-    /// Whether a regular container is between a forced stop and its next run.
+    /// Whether a regular container was stopped for a forced restart and has not started again yet.
     pub(super) fn is_replacing_container(&self) -> bool {
         let mut indexes = self.regular_and_init_indexes().skip(self.pod.spec.init_containers.len());
         indexes.any(|index| {
@@ -91,7 +91,8 @@ impl PodWorker {
         })
     }
 
-    /// An ephemeral container starts once, even before the pod is initialized, and not again in a new sandbox.
+    /// The next ephemeral container to start. Each starts only once, even before the init containers finish,
+    /// and is not restarted in a new sandbox.
     pub(super) fn next_ephemeral_container_to_start(&self) -> Option<ContainerIndex> {
         let has_run =
             |state: &ContainerState| state.running.is_some() || state.terminated.is_some();

@@ -1,4 +1,4 @@
-//! What the pods of a cluster dump show about its kubelets, where the simulation alone would decide otherwise.
+//! Facts inferred from the pods of a cluster dump that override the kubelet's simulated behavior.
 
 use crate::api::{Object, Pod, Resource as _, Uid};
 use crate::kernel::{OrderedSet, SimTime, Span};
@@ -7,15 +7,16 @@ use super::pod_worker_context::WorkerContext;
 use super::pod_worker_state::PodWorker;
 use super::unsupported_features::{check_sysctls, mount_error};
 
-/// A pod that is scheduled this early in a run owes its node to no step of the scenario.
+/// A pod that is scheduled within this time of the run's start is assumed to be scheduled independently of
+/// the scenario's steps.
 const FIRST_SCHEDULING: Span = Span::secs(5);
 
 #[derive(Debug, Default)]
 pub struct DumpEvidence {
-    /// The pods that had long failed to start, for a reason that the dump may not contain.
+    /// The pods that had been failing to start for a long time, for a reason that the dump may not contain.
     stuck_pods: OrderedSet<Uid>,
-    /// The errors that a plain node would report for pods that are ready. The dumped nodes evidently have
-    /// these volume drivers and allow these sysctls.
+    /// The errors to suppress, because a default node would report them for pods that are ready in the dump.
+    /// The dumped nodes must have these volume drivers and allow these sysctls.
     disproved_errors: OrderedSet<String>,
 }
 
@@ -39,8 +40,9 @@ impl DumpEvidence {
 }
 
 impl WorkerContext {
-    /// Whether the pod's containers never start. A pod that the real scheduler could not place does start on a
-    /// new node, or once the cluster has changed.
+    /// Whether the pod was stuck in the dump, so that its containers never start. A pod that was
+    /// unschedulable in the dump does start if it is scheduled to a new node or after the cluster has
+    /// changed.
     pub(super) fn is_stuck_since_dump(&self, worker: &PodWorker) -> bool {
         let started = worker.pod.status.start_time.map_or(worker.seen_at, |at| at.0);
         self.facts.dump.stuck_pods.contains(&worker.uid())

@@ -164,7 +164,8 @@ impl EvictionManagerState {
         last.is_some_and(|last| now.since(last) < config.eviction_pressure_transition_period)
     }
 
-    /// For memory, disk and PIDs: the last observation of a shortage that has ended since.
+    /// For memory, disk and PIDs, the time at which pressure was last observed, if that pressure has since
+    /// ended.
     pub(super) fn past_shortages(&self) -> [Option<SimTime>; 3] {
         [self.memory, self.disk, self.pids]
             .map(|history| history.last.filter(|_| history.since.is_none()))

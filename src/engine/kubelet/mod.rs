@@ -236,7 +236,8 @@ impl Kubelet {
         &self.worker_cx.facts
     }
 
-    /// For memory, disk and PIDs: the last observation of a shortage that has ended since.
+    /// For memory, disk and PIDs, the time at which pressure was last observed, if that pressure has since
+    /// ended.
     pub fn past_shortages(&self) -> [Option<crate::kernel::SimTime>; 3] {
         self.worker_cx.pressure.past_shortages()
     }

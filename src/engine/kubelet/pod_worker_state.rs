@@ -21,7 +21,7 @@ use super::volume_mounts::PendingMount;
 
 #[derive(Clone, Debug)]
 pub(super) struct PodWorker {
-    /// The latest version from the API server, with its ephemeral containers expanded.
+    /// The latest version from the API server, with its ephemeral containers appended to `containers`.
     pub(super) pod: Arc<Pod>,
     pub(super) requests: AdmissionRequests,
     pub(super) stage: PodStage,

@@ -203,7 +203,8 @@ impl WorkerContext {
         let result = counters.get_mut(kind).observe(kind, &probe, success);
         if !success {
             let mut message = probe_failure_message(worker, index, kind, outcome);
-            // The output of an HTTP probe is its status, which replaces the usual one.
+            // The output of an HTTP probe is the actual status code, so remove the default code from the end
+            // of the message.
             if probe.http_get.is_some() && !output.is_empty() {
                 message.truncate(message.trim_end_matches(|ch: char| ch.is_ascii_digit()).len());
             }

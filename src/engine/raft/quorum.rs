@@ -154,7 +154,7 @@ impl VoterSet {
 /// The loop is quadratic on purpose: for five voters it beats sorting, and allocates nothing.
 fn majority_index(half: &[NodeId], acked: &impl Fn(NodeId) -> Index) -> Index {
     if let [a, b, c] = *half {
-        // The median, for the usual size of a cluster.
+        // Fast path for the usual three voters: the majority index is the median.
         let (a, b, c) = (acked(a), acked(b), acked(c));
         return c.clamp(a.min(b), a.max(b));
     }

@@ -28,7 +28,7 @@ pub(super) struct ContainerProcess {
     /// The behavior derived from the container's command.
     pub(super) behavior: Option<Box<CommandBehavior>>,
     pub(super) mode: CommandMode,
-    /// Whether a script computes without a pause.
+    /// Whether the container's script is in a busy loop.
     pub(super) is_busy: bool,
     /// Whether its server is known to answer some requests with an error.
     pub(super) has_error_statuses: bool,
@@ -71,11 +71,12 @@ pub(super) struct ContainerProcess {
 /// How a container's command is simulated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum CommandMode {
-    /// The shell does not run it.
+    /// The simulated shell does not run the command.
     Opaque,
-    /// The shell runs it and decides how the container ends.
+    /// The simulated shell runs the command and determines how the container exits.
     Evaluated,
-    /// The shell runs it or a part of it, but the model decides how the container ends.
+    /// The simulated shell runs all or part of the command, but the container's `AppModel` determines how it
+    /// exits.
     Overridden,
 }
 
@@ -276,7 +277,7 @@ impl ContainerProcess {
         self.work.background = milli + self.base_cpu_milli();
     }
 
-    /// A loop without a pause takes one core.
+    /// The CPU usage without requests, in millicores. A busy loop uses one core.
     fn base_cpu_milli(&self) -> u64 {
         self.model.idle_cpu_milli.max(if self.is_busy { 1000 } else { 0 })
     }
@@ -311,8 +312,8 @@ impl ContainerProcess {
         Some(done_at)
     }
 
-    /// Adds the work of a command's request, and returns the time until its response. The catalogue's CPU time
-    /// applies unless the scenario has changed the model's.
+    /// Queues the CPU work for a request from a shell command, and returns the response time. `known_cpu`
+    /// from the catalogue is used unless the scenario overrides the CPU time per request.
     pub(super) fn work_on_request(&mut self, now: SimTime, known_cpu: Option<Span>) -> Span {
         let modeled = self.model.cpu_per_request;
         let cpu =

@@ -180,7 +180,8 @@ impl Runtime {
         }
     }
 
-    /// Asks a container's server for the status of a client's request. Without a URL, the client asks for `/`.
+    /// Gets the HTTP status with which a container's server responds to a client's request. If the client has
+    /// no URL, it requests `/`.
     fn serve_url(
         &mut self,
         cx: &mut Cx<'_>,
@@ -194,7 +195,7 @@ impl Runtime {
         let headers = [("Host".to_owned(), host.to_owned())];
         let request =
             HttpRequest { method: "GET", target, headers: &headers, ..HttpRequest::default() };
-        // A client speaks whatever protocol the port expects.
+        // A scenario's client is assumed to use TLS if and only if the port expects it.
         let tls = self.nginx_of(id).and_then(|nginx| nginx.is_tls(serve.target.port)) == Some(true);
         let status = match self.serve(cx.now(), id, (&request, serve.target.port), tls) {
             Served::Response((status, ..)) => status,
@@ -225,7 +226,7 @@ impl Runtime {
         self.answer_traffic(cx, id, (serve.client, serve.request), status);
     }
 
-    /// A status of 400 or more is a lost request.
+    /// Responds to a scenario's client. A status of 400 or more counts as a lost request.
     pub(super) fn answer_traffic(
         &mut self,
         cx: &mut Cx<'_>,

@@ -180,7 +180,7 @@ impl Runtime {
         lookup(pod.metadata.uid).or_else(|| controller.and_then(lookup))
     }
 
-    /// What the scenario says about a container's program.
+    /// The scenario's overrides that apply to a container's program.
     pub(super) fn overrides<'a>(
         &'a self,
         pod: &Pod,
@@ -242,7 +242,8 @@ impl Runtime {
         index: ContainerIndex,
         (rules, lookups): (&ProxyRules, &ServiceLookupLog),
     ) -> Option<CommandBehavior> {
-        // An injected container is repeated without the files and variables that its command needs.
+        // Do not analyze the command of an injected sidecar. It is copied from a cluster dump without its
+        // volumes and environment variables, so the analysis could wrongly predict a failure.
         if self.known_healthy.is_injected(pod, index) {
             return None;
         }
@@ -264,7 +265,7 @@ impl Runtime {
         };
         let links: Option<shell::ServiceLinks<'_>> =
             if has_service_rules(rules) { Some(&links) } else { None };
-        // A dry run cannot wait for a Service, so a script's are assumed to be there.
+        // A dry run cannot wait for a Service, so assume that every Service that a script needs is reachable.
         let check = |need: &ServiceDependency| {
             lookups.record_result();
             if is_script { Some(true) } else { self.can_reach(need, pod) }

@@ -1,5 +1,5 @@
-//! What the running pods of a cluster dump show about images: their registries exist, and they are built for
-//! the operating system of their nodes.
+//! Facts about images that follow from the running pods of a cluster dump: the registry exists, and the image
+//! supports the operating system of the pod's node.
 
 use crate::api::{Labels, Node, Object, Pod, PodPhase, Resource as _, Str};
 use crate::kernel::OrderedSet;
@@ -46,7 +46,7 @@ impl DumpedImages {
 
     /// The reason why a node can never pull an image.
     ///
-    /// Simplified: an image that ran on only one operating system is taken to exist for no other.
+    /// Simplified: an image that ran on only one operating system is assumed to be unavailable for the other.
     pub(super) fn pull_error(&self, image: &str, is_on_windows: bool) -> Option<String> {
         if self.platforms.contains(&(Str::from(image), is_on_windows)) {
             return None;

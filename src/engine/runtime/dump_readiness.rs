@@ -14,7 +14,8 @@ use crate::programs::{Catalog, shell};
 pub(crate) struct KnownHealthyContainers {
     /// The ready containers of a dump, keyed by controller (or pod) UID and container name.
     ready: Arc<OrderedMap<(Uid, Str), ReadyContainer>>,
-    /// The name and image of each container that admission injects. It works in every pod.
+    /// The name and image of each container that admission injects. Such a container is assumed to be healthy
+    /// in every pod.
     injected: Arc<OrderedSet<(Str, Str)>>,
 }
 

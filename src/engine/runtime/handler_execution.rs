@@ -22,7 +22,7 @@ use super::steady_probes::MAX_STEADY_LATENCY;
 /// Source: kubernetes/kubernetes:pkg/probe/http/http.go `RedirectChecker`.
 const MAX_REDIRECTS: usize = 10;
 
-/// A probe's outcome, or a status that no outcome stands for.
+/// A probe's outcome, or the HTTP status code if no `ProbeOutcome` represents it.
 pub(super) type ProbeResult = Result<ProbeOutcome, u16>;
 
 /// Source: kubernetes/kubernetes:pkg/probe/http/http.go `DoHTTPProbe`.
@@ -43,7 +43,8 @@ impl Runtime {
         Some((process, self.sandboxes.get(&process.sandbox)?))
     }
 
-    /// Answers a probe that no command decides. `is_volatile` says that it must not be skipped.
+    /// Determines the result of a probe that the simulated shell does not evaluate. `is_volatile` means that
+    /// the result may change, so later probes must not be skipped.
     pub(super) fn run_probe(
         &mut self,
         cx: &mut Cx<'_>,
@@ -110,7 +111,8 @@ impl Runtime {
         Some(())
     }
 
-    /// Sends a probe's request to the container that listens. Returns `None` if no status of its server is known.
+    /// Sends an HTTP probe to the container that listens on the port. Returns `None` if the server's response
+    /// status is unknown.
     fn serve_probe(
         &mut self,
         cx: &mut Cx<'_>,

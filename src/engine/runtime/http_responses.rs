@@ -1,4 +1,5 @@
-//! The response of a container's server. Commands, HTTP probes and a scenario's traffic all get it here.
+//! Computes the HTTP response of a container's server, for shell commands, HTTP probes and a scenario's
+//! traffic.
 
 use prova_shell::GuessKind;
 use prova_shell::network::{ASSUMED_HEADER, NetworkReply, NetworkRequest};
@@ -16,7 +17,8 @@ use super::pod_requests::{http_reply, http_request};
 
 /// nginx's default `proxy_connect_timeout`.
 pub(super) const PROXY_TIMEOUT: Span = Span::secs(60);
-/// Simplified: a loop of proxies ends with an error after this many, and not when connections run out.
+/// Simplified: a request in a proxy loop fails after this many hops, rather than when connections are
+/// exhausted.
 const MAX_PROXY_HOPS: u8 = 8;
 
 pub(super) enum Served {
@@ -27,7 +29,7 @@ pub(super) enum Served {
     Unknown,
 }
 
-/// Who waits for a proxy's response.
+/// The client that waits for a proxy's response.
 #[derive(Clone, Debug)]
 pub(super) enum ProxyClient {
     /// A command, and the port that it has reached.
@@ -69,7 +71,8 @@ impl Runtime {
         Some(ServerProcess { catalog: &self.config.catalog, pod: &sandbox.pod, container, now })
     }
 
-    /// What a container's server does with a request to a port. Its pod must have caught up.
+    /// Determines how a container's server handles a request to a port. Call `catch_up` first, so that the
+    /// pod's files are current.
     pub(super) fn serve(
         &self,
         now: SimTime,
@@ -113,7 +116,7 @@ impl Runtime {
             Some(nginx) => nginx.access_log(request, &|path| self.is_in_volume(id, path))?,
             None => String::new(),
         };
-        // A line in a file counts as a logged request too.
+        // Call `append_log` even if the line goes to a file, so that the request is counted as logged.
         self.append_log(cx, id, if path.is_empty() { &line } else { "" });
         (!path.is_empty()).then_some(())?;
         self.change_files(cx, id, |files, now| files.append(&path, line.as_bytes(), now).ok())
@@ -127,7 +130,8 @@ impl Runtime {
         (client, timeout): (ProxyClient, Span),
         mut remaining: Upstream,
     ) {
-        // The time is a part of the number, so that no reply from before a reboot matches.
+        // Derive the ID from the current time, so that a reply to a call from before a reboot cannot match
+        // it.
         let id = (self.upstream_calls.last_id + 1).max(cx.now().as_nanos());
         let first =
             usize::try_from(self.upstream_calls.last_id / 1000 % remaining.len().max(1) as u64)
@@ -205,7 +209,7 @@ impl Runtime {
         (exchange.proxy_hops < MAX_PROXY_HOPS).then_some(exchange)
     }
 
-    /// A response that is unknown is assumed to be a success.
+    /// Sends the proxy's response to its client. An unknown response is assumed to be a success.
     fn answer_proxy_client(
         &mut self,
         cx: &mut Cx<'_>,

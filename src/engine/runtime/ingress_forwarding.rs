@@ -23,7 +23,7 @@ const BACKEND_STREAM: Purpose = Purpose::named("backend");
 pub(super) enum IngressRouting {
     /// The program responds itself: it is not an ingress controller, or it redirects.
     Respond,
-    /// With the path that replaces the request's, if any.
+    /// Forward the request to this endpoint, with the rewritten path if there is one.
     Forward(MatchedRoute, EndpointChoice, Option<Str>),
     Error(Option<MatchedRoute>, RequestLossReason),
 }

@@ -1,6 +1,7 @@
-//! Both ends of a command's network request: the calling process and the server that answers and logs.
+//! Sends the network requests of shell commands, and handles them at the destination server, which responds
+//! and logs them.
 //!
-//! Simplified: a server answers a request that it has accepted even if it ends meanwhile.
+//! Simplified: a server responds to a request that it has accepted, even if it exits in the meantime.
 
 use std::sync::Arc;
 
@@ -172,7 +173,8 @@ impl Runtime {
         }
     }
 
-    /// Whether this node's policy rules lack a pod, or still describe an earlier pod of its name.
+    /// Whether this node's NetworkPolicy rules do not include the pod yet, or still describe an earlier pod
+    /// with the same name.
     fn is_new_to_policies(&self, pod: &Pod) -> bool {
         self.rules.policies().is_some_and(|policies| {
             policies
@@ -181,7 +183,8 @@ impl Runtime {
         })
     }
 
-    /// The container that gets an HTTP request, or the reply that needs no program.
+    /// Returns the container that handles an HTTP request, or the reply if no program is involved, such as a
+    /// refused connection.
     fn accept(
         &self,
         now: SimTime,
@@ -218,7 +221,8 @@ impl Runtime {
             });
         let Some((_, id, process)) = on_loopback.or_else(|| self.find_target_container(target))
         else {
-            // An unknown program may listen on a port that it does not declare, so no script may rely on a refusal.
+            // An unknown program may listen on a port that it does not declare, so a script must not rely on
+            // the connection being refused.
             let mut processes = sandbox.containers.iter().filter_map(|id| self.containers.get(id));
             let may_listen =
                 processes.any(|process| process.is_running() && process.model.ports.is_none());

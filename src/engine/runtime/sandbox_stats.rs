@@ -32,7 +32,8 @@ impl Runtime {
         let measured = self.measure_containers(cx.now());
         let ids = || measured.iter().map(|usage| usage.container);
         let pods = || measured.chunk_by(|a, b| a.sandbox == b.sandbox);
-        // The metrics server still holds the last reply, so take the one before it.
+        // Reuse the second most recent reply, because the metrics server still holds a reference to the most
+        // recent one.
         self.stats_replies.swap(0, 1);
         if !ids().eq(self.stats_replies[0].containers.iter().copied()) {
             let samples = pods().map(|pod| self.empty_sample(pod)).collect();

@@ -60,7 +60,7 @@ impl MergeStrategy<'_> {
     /// Merges `desired` into `live` and removes the fields that are in `last` but not in `desired`. A null
     /// value deletes its field. Values that cannot be merged are replaced by `desired`.
     pub fn merged(&self, live: &Value, last: &Value, desired: &Value) -> Value {
-        // One level down, `metadata` is a field like any other.
+        // Nest the values under `root`, so that a top-level `metadata` field gets no special treatment.
         let [live, last, manifest] = [live, last, desired].map(|value| json!({"root": value}));
         let mut schema = json!({});
         for value in [&live, &last, &manifest] {

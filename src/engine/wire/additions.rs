@@ -11,10 +11,11 @@
 //! | Another Event with one of [`REASONS`] | You, with `added` on `EventDetails` or `PendingEvent` |
 //! | Another object of one of [`KINDS`] | You, with [`mark`] |
 //!
-//! Names also depend on the order of nearly simultaneous creations, and so on the random latency of every
-//! earlier message. An added Event therefore travels outside the client's connection, waits in the API server
-//! until etcd is idle, and is then written in no time. Any other addition takes time, and so do the reactions
-//! to it. `tests/scenarios/determinism.rs` detects renamed pods in the built-in scenarios.
+//! Names also depend on the order of nearly simultaneous creations, and therefore on the random latency of
+//! every earlier message. For this reason, an added Event bypasses the client's connection, is queued in the
+//! API server until etcd is idle, and is then written without latency. Other additions, and the reactions to
+//! them, have normal latency. `tests/scenarios/determinism.rs` detects renamed pods in the built-in
+//! scenarios.
 //!
 //! Invariant: the two lists describe release 0.3.0 and never change.
 
@@ -26,24 +27,25 @@ use super::api::{ApiRequest, CallId};
 /// The ID of every request that writes an added Event.
 pub const EVENT_CALL_ID: CallId = u64::MAX - 1;
 
-/// The most added Events that wait in a client or in an API server. Further ones are dropped.
+/// The maximum number of added Events queued in a client or an API server. Further Events are dropped.
 pub const WAITING_EVENTS_MAX: usize = 1_000;
 
-/// An added Event on its way to etcd. Its recorder gets no response.
+/// An added Event that has not been written to etcd yet. The component that recorded it gets no response.
 #[derive(Clone, Debug)]
 pub struct AddedEvent {
     /// Creates the Event, or patches it if it is repeated.
     pub request: ApiRequest,
-    /// The marked object, which is created if the patch finds nothing.
+    /// The Event to create if the patch finds no existing one. It is marked as an addition.
     pub object: Object,
     /// The simulator event that caused it to be recorded.
     pub cause: EventId,
 }
 
-/// The UID of an addition in its create request. The API server replaces it, like any requested UID.
+/// The special UID that marks an addition in a create request. The API server replaces it, like any requested
+/// UID.
 const MARK: Uid = Uid::new(u64::MAX);
 
-/// The kinds of the objects that components created.
+/// The kinds of objects that components created in release 0.3.0.
 #[rustfmt::skip]
 pub const KINDS: &[Kind] = &[
     Kind::Event, Kind::Pod, Kind::CertificateSigningRequest, Kind::ConfigMap, Kind::ControllerRevision,
@@ -52,7 +54,8 @@ pub const KINDS: &[Kind] = &[
     Kind::ServiceAccount, Kind::StatefulSet, Kind::VolumeAttachment,
 ];
 
-/// The reasons of the Events that components recorded, sorted. The kubelet also recorded `OutOfRESOURCE`.
+/// The sorted reasons of the Events that components recorded in release 0.3.0. The kubelet also recorded
+/// `OutOfRESOURCE`.
 #[rustfmt::skip]
 pub const REASONS: &[&str] = &[
     "AmbiguousSelector", "BackOff", "BackoffLimitExceeded", "CalculateExpectedPodCountFailed", "ClaimLost",

@@ -9,7 +9,7 @@ use crate::api::{ObjectMeta, Str};
 /// The `spec.controller` of ingress-nginx.
 pub(super) const CONTROLLER: &str = "k8s.io/ingress-nginx";
 const PREFIX: &str = "nginx.ingress.kubernetes.io/";
-/// The beginnings of the annotations that decide where a request goes or whether it is admitted.
+/// The prefixes of the annotations that affect routing or access control and are not simulated.
 const UNSIMULATED: [&str; 19] = [
     "allowlist-source-range",
     "app-root",
@@ -44,7 +44,8 @@ pub fn unsimulated_annotation(meta: &ObjectMeta) -> Option<&Str> {
 /// What the annotations of one Ingress do to its paths.
 #[derive(Clone, Debug, Default)]
 pub(super) struct PathOptions {
-    /// Whether all paths of its hosts are regular expressions, also those of other Ingresses.
+    /// Whether all paths of this Ingress's hosts are treated as regular expressions, including the paths of
+    /// other Ingresses.
     pub(super) uses_regex: bool,
     rewrite_target: Option<Str>,
     /// The pattern of each path that has special characters.
@@ -76,7 +77,7 @@ impl PathOptions {
                 .filter(|start| start.eq_ignore_ascii_case(rule))
                 .map(|_| None)?,
         };
-        // A target that equals the rule's path is no rewrite.
+        // If the rewrite target equals the rule's path, the path is not rewritten.
         let Some(target) = self.rewrite_target.as_ref().filter(|target| *target != rule) else {
             return Some(path.clone());
         };

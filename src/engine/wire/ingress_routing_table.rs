@@ -143,7 +143,7 @@ impl IngressTable {
         self.route((controller, watches), url).map(|(route, backend, _)| (route, backend))
     }
 
-    /// The same, with the path that the controller sends on if it has rewritten it.
+    /// Finds the route and the backend for a URL, and the rewritten path if the controller rewrites it.
     pub fn route(
         &self,
         (controller, watches): (&str, &dyn Fn(&Str) -> bool),
@@ -171,7 +171,8 @@ impl IngressTable {
     }
 }
 
-/// Once an Ingress asks for regular expressions, ingress-nginx tries all paths of its host as such, longest first.
+/// Matches paths as regular expressions, longest first. ingress-nginx does this for all paths of a host if
+/// any Ingress for that host enables regular expressions.
 fn match_by_regex<'r>(
     entries: impl Iterator<Item = &'r (IngressRules, PathOptions)> + Clone,
     url: &Url,

@@ -1,7 +1,8 @@
 //! Messages that carry one request of `curl`, `wget`, `nc`, `ping` or `nslookup` and its reply.
 //!
-//! Invariant: they draw no latency from a link's random stream, so they move no other message.
-//! Simplified: they take a link's base latency, and only a partition loses them.
+//! Invariant: these messages do not draw from a link's random stream, so they do not change the latency of
+//! any other message.
+//! Simplified: they have the link's base latency, and are lost only in a network partition.
 
 use std::sync::Arc;
 
@@ -14,17 +15,17 @@ use super::node_machine_messages::TargetEndpoint;
 use super::process_messages::{ProcessMessage, RequestOrigin};
 use super::{Cx, Msg};
 
-/// Who waits for a reply.
+/// The sender of a request, to which the reply is delivered.
 #[derive(Clone, Copy, Debug)]
 pub enum Requester {
     Process(RequestOrigin),
-    /// A client outside the cluster, which chooses the number.
+    /// A client outside the cluster, with a request ID that it chose.
     Outside(u64),
-    /// A proxy in a pod, with the number of its call.
+    /// A proxy in a pod, with the ID of its upstream call.
     Upstream(u64),
 }
 
-/// A request on its way.
+/// A network request in transit.
 #[derive(Clone, Debug)]
 pub struct Exchange {
     pub requester: (Slot, Requester),
@@ -35,7 +36,8 @@ pub struct Exchange {
     pub source: Str,
     /// The address that the requested host resolved to.
     pub address: String,
-    /// Whether a line about an unknown program may stand in for its response: no script depends on the text.
+    /// Whether the response of an unknown program may be replaced by a placeholder line, because no script
+    /// depends on its text.
     pub accepts_placeholder: bool,
     /// Whether an ingress controller has forwarded the request.
     pub is_forwarded: bool,

@@ -63,7 +63,7 @@ pub enum RuntimeIn {
 #[derive(Clone, Debug, Default)]
 pub struct ProxyRules {
     services: SharedMap<ObjectKey, Arc<ServiceRules>>,
-    /// The keys of `services`, which cannot be listed.
+    /// The keys of `services`, which are stored separately because that map does not support iteration.
     keys: crate::kernel::SortedMap<ObjectKey, ()>,
     /// The total number of endpoints, ready or not.
     endpoints: usize,

@@ -42,7 +42,7 @@ pub enum ProcessMessage {
     /// Output of a program that runs outside the engine, such as `kubectl`.
     ExternalOutput(ProcessId, Stream, Vec<u8>),
     ExternalExit(ProcessId, i32),
-    /// Such a program was asked for something that is not simulated, which the text names.
+    /// A program outside the engine needed a feature that is not simulated. The text names the feature.
     ExternalNotSimulated(ProcessId, String),
     /// The scheduler or controller manager in this static pod has lost its Lease. It prints `log` and exits.
     LeaseLost {
@@ -60,7 +60,7 @@ pub enum ProcessMessage {
     Network(Box<NetworkMessage>),
 }
 
-/// What a pod's volumes are made from.
+/// The API objects from which a pod's volumes are built.
 #[derive(Clone, Debug)]
 pub struct VolumeSources {
     /// The pod as the downward API shows it.
@@ -144,6 +144,6 @@ pub struct RequestOrigin {
     pub container: ContainerId,
     /// Unique in the container.
     pub id: u64,
-    /// Whether a user's session sent it, and not a script, probe or hook.
+    /// Whether the request comes from a user's `exec` session, rather than from a script, probe or hook.
     pub is_client: bool,
 }

@@ -9,7 +9,7 @@ use super::{Attributes, NamedPlugin, PLUGINS};
 /// The plugins that handle one kind.
 struct KindPlugins {
     all: Vec<&'static NamedPlugin>,
-    /// Those that act in a cluster without webhooks and policies.
+    /// The plugins that must run even if the cluster has no admission webhooks or policies.
     compiled_in: Vec<&'static NamedPlugin>,
 }
 

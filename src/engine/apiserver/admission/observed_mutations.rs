@@ -1,4 +1,4 @@
-//! Repeats on new pods the changes that admission made to the pods of a cluster dump.
+//! Applies to new pods the same changes that admission made to the pods of a cluster dump.
 //!
 //! The webhooks of a real cluster are not simulated, but their effect is the difference between a pod and its
 //! template.
@@ -23,20 +23,22 @@ const CONTAINER_LISTS: [&str; 2] = ["initContainers", "containers"];
 pub enum PodEdit {
     /// Adds an item to a list in the spec.
     Add { list: &'static str, item: Json },
-    /// Changes a field of the pod, or of the named container, that was submitted as `from`.
+    /// Sets a field of the pod, or of the named container, to `to` if its submitted value is `from`.
     Set { container: Option<Str>, path: Vec<String>, from: Json, to: Json },
 }
 
 /// What admission did to the pods of a cluster dump.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ObservedMutations {
-    /// The changes for each workload that has pods, and the injection requests that they already reflect.
+    /// For each workload that has pods, the changes and the sidecar injection requests whose effect they
+    /// already include.
     pub by_workload: OrderedMap<(Kind, ObjectKey), (Vec<PodEdit>, OrderedSet<String>)>,
     /// The changes that all workloads of a namespace share. They apply to its other pods.
     pub by_namespace: OrderedMap<Str, Vec<PodEdit>>,
     /// The containers that each injection request, such as `istio-injection=enabled`, adds.
     pub by_request: OrderedMap<String, Vec<PodEdit>>,
-    /// The controllers whose pods are rejected by something outside the dump, with the message.
+    /// The controllers whose pods are rejected by an admission check that is not in the dump, with the
+    /// rejection message.
     pub rejections: OrderedMap<Uid, Str>,
     /// The name and image of each injected container that works in a ready pod.
     pub working_containers: OrderedSet<(Str, Str)>,
@@ -59,7 +61,8 @@ pub fn injection_requests(labels: &Labels, annotations: &Labels) -> Option<Order
     (!opts_out || !requests.is_empty()).then_some(requests)
 }
 
-/// Whether a namespace's injection request is for a mesh that the pod has no injection switch for.
+/// Whether a namespace's injection request is for a service mesh that none of the pod's injection labels or
+/// annotations refers to.
 fn is_for_another_mesh(request: &str, pod: &Pod) -> bool {
     let mut entries = pod.metadata.labels.iter().chain(pod.metadata.annotations.iter());
     let mesh = MESHES.iter().find(|mesh| request.contains(**mesh));
@@ -90,7 +93,8 @@ impl ObservedMutations {
         (kind, ObjectKey::new(meta.namespace.clone(), name.clone()))
     }
 
-    /// The changes for a workload's pods, apart from those of new injection requests.
+    /// The changes for a workload's pods, excluding those for sidecar injection that was requested after the
+    /// dump.
     pub fn edits_of(&self, workload: &(Kind, ObjectKey)) -> &[PodEdit] {
         let edits = self.by_workload.get(workload).map(|(edits, _)| edits);
         edits.or_else(|| self.by_namespace.get(&workload.1.namespace)).map_or(&[], Vec::as_slice)
@@ -217,7 +221,8 @@ impl PodEdit {
                 if declared == from {
                     *field_mut(target, path)? = to.clone();
                     if self.field() == "priorityClassName" {
-                        // The Priority plugin derives both again.
+                        // Remove `priority` and `preemptionPolicy`, so that the Priority plugin derives them
+                        // from the new class.
                         let spec = target["spec"].as_object_mut()?;
                         spec.retain(|field, _| field != "priority" && field != "preemptionPolicy");
                     }
@@ -228,8 +233,8 @@ impl PodEdit {
     }
 }
 
-/// Sets a request or a limit. Where the template or a LimitRange now gives another amount, the dump does not
-/// show which one wins, so the larger one is used.
+/// Sets a resource request or limit. If the template or a LimitRange now specifies a different amount, the
+/// larger one is used, because the dump does not show which takes precedence.
 fn set_amount(
     container: &mut Json,
     path: &[String],

@@ -72,7 +72,7 @@ fn resolve_service_account(call: &Attributes<'_>, pod: &mut Arc<Pod>) -> Result<
     Ok(())
 }
 
-/// A pod that names pull secrets keeps only its own.
+/// Copies the ServiceAccount's `imagePullSecrets` to the pod, unless the pod specifies its own.
 fn copy_pull_secrets(account: &ServiceAccount, pod: &mut Arc<Pod>) {
     const FIELD: &str = "imagePullSecrets";
     let has_items = |list: &&Value| list.get(0).is_some();

@@ -43,7 +43,8 @@ pub(super) fn delete(
     }
     if !meta.is_terminating() {
         add_finalizers(next.meta_mut(), options.propagation);
-        // Simplified: without a grace period, a CRD goes at once and its objects follow.
+        // Simplified: with a grace period of zero, a CRD is removed immediately and its objects are deleted
+        // afterwards.
         if current.kind() == Kind::CustomResourceDefinition
             && options.grace_period_seconds != Some(0)
         {

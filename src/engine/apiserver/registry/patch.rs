@@ -192,7 +192,8 @@ fn remove_finalizers(object: &mut Object, finalizers: &[Str]) {
 fn merge_patch(current: &Object, patch: &Value) -> Result<WriteOutcome, Status> {
     let mut json = current.to_json();
     merge_json_values(&mut json, patch);
-    // Components patch Events all the time, and always spell them alike.
+    // Skip normalization for Events: components patch them frequently, and always write their fields in the
+    // same form.
     let next = if matches!(current, Object::Event(_)) {
         Object::from_json(current.kind(), json)
     } else {
@@ -216,8 +217,8 @@ pub(crate) fn legacy_patch(
     Some(update(current, &next, ObjectPart::Main))
 }
 
-/// Decodes a patched object, in the stored spelling wherever its meaning is unchanged. A pod template that
-/// has changed is taken as written, so that its hash does not depend on the previous template.
+/// Decodes a patched object, keeping the stored form of each field whose meaning is unchanged. A changed pod
+/// template is kept exactly as written, so that its hash does not depend on the previous template.
 fn decode_patched(current: &Object, written: &Value) -> Result<Object, serde_json::Error> {
     let decode = |json| normal_form::decode_object(current.kind(), json, &mut |_| {});
     let mut json = written.clone();

@@ -286,7 +286,8 @@ impl WatcherRegistry {
         closed
     }
 
-    /// Whether a maintenance round has a watcher to visit. Most kinds have only a few watchers.
+    /// Whether this maintenance round has any watcher to check. Most kinds have few watchers, so most rounds
+    /// can be skipped.
     pub(crate) fn is_visited_in(&self, round: usize) -> bool {
         round % MAINTENANCE_ROUNDS < self.slots.len()
     }

@@ -1,4 +1,5 @@
-//! Marks the objects that are [additions], and sends added Events without touching the connection or its timers.
+//! Marks the objects that are [additions], and sends added Events without affecting the client's connection
+//! or its timers.
 
 use std::sync::Arc;
 

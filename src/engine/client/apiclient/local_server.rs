@@ -21,7 +21,8 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
         self.incoming.retain(|input| !matches!(input, Incoming::Leader(LeaderInput::Answer(_))));
     }
 
-    /// Pings the server unless a watch keeps the connection under observation. Returns whether it did.
+    /// Pings the server if the connection is idle, because no watch would then detect its failure. Returns
+    /// whether it was idle.
     pub(in super::super) fn ping_if_idle(&mut self, cx: &mut Cx<'_>) -> bool {
         let is_idle = !self.is_expecting_traffic();
         if is_idle {

@@ -22,10 +22,10 @@ use super::actor_directory::ActorRole;
 use super::message_dispatch::Cluster;
 
 const ENDPOINT_STREAM: Purpose = Purpose::named("command endpoint");
-/// How many replies wait for clients outside the cluster.
+/// The maximum number of unread replies that are kept for clients outside the cluster.
 const MAX_OUTSIDE_REPLIES: usize = 256;
 
-/// A pod's port and its node, or the reply of a request that reaches no pod.
+/// The target pod's endpoint and node, or the reply to return if the request reaches no pod.
 type Route = Result<(TargetEndpoint, Str), NetworkReply>;
 
 /// The routing of one request.
@@ -36,7 +36,7 @@ struct Router<'a, 'c> {
     /// The machine of the calling pod; `None` outside the cluster.
     local: Option<&'a Runtime>,
     assumes_dns: bool,
-    /// Whether the request is a pod's to the API server.
+    /// Whether the request goes from a pod to the API server.
     is_api_request: bool,
 }
 
@@ -111,7 +111,9 @@ impl<'a> Router<'a, '_> {
         NetworkReply::NotSimulated(self.exchange.destination().0.to_owned())
     }
 
-    /// The time is mixed in, because an `exec` that changes nothing leaves the random stream as it was.
+    /// Picks an item at random, or by source address if `is_sticky`. The current time is included in the
+    /// hash, because a read-only `exec` does not advance the random stream and would always get the same
+    /// item.
     fn choose<T>(&mut self, items: Vec<T>, is_sticky: bool) -> Option<T> {
         let draw =
             (!is_sticky).then(|| self.cx.chance(ENDPOINT_STREAM).bits() ^ self.cx.now().as_nanos());
@@ -182,7 +184,8 @@ impl<'a> Router<'a, '_> {
             if let Some((service, port)) = node_port {
                 return self.route_service(machine, (&service, Some(port)), true);
             }
-            // Outside the range of node ports, one of the node's own programs may listen.
+            // A port outside the node port range may be open, because a program on the node itself may listen
+            // on it.
             let is_closed = self.local.is_none() || (30_000..=32_767).contains(&port);
             let target = machine.find_host_port(port).ok_or_else(|| {
                 if is_closed { self.exchange.refused() } else { self.not_simulated() }
@@ -209,7 +212,8 @@ impl<'a> Router<'a, '_> {
                 machine.machine().node.clone(),
             )),
             (local, None, None) if !is_in_pod_range => {
-                // A packet that a policy drops never leaves the pod, so nothing outside matters.
+                // If a NetworkPolicy denies the egress, the request times out, even though its external
+                // destination is not simulated.
                 let target = tcp_endpoint(ObjectKey::new("", ""), address, port.unwrap_or(0));
                 let is_dropped =
                     local.is_some_and(|local| local.denies_egress(&self.exchange, &target));
@@ -230,7 +234,8 @@ impl<'a> Router<'a, '_> {
         self.route_service(entry, (service, port), true)
     }
 
-    /// Applies the rules on `entry`. A cluster IP is virtual, so packets that match no rule are dropped.
+    /// Applies the Service rules of the node `entry`. A cluster IP is virtual, so packets that match no rule
+    /// are dropped.
     fn route_service(
         &mut self,
         entry: &Runtime,
@@ -258,7 +263,7 @@ impl<'a> Router<'a, '_> {
             if hop.is_some_and(|hop| self.cx.base_latency(hop).is_none()) {
                 return Err(self.exchange.timed_out());
             }
-            // The entry node masquerades what it forwards.
+            // The node that forwards the request replaces the source address with its own (SNAT).
             self.exchange.source = entry.machine().address.clone();
         }
         Ok((target, node))

@@ -20,7 +20,7 @@ use super::{Router, is_address};
 const ZONE: &str = ".svc.cluster.local";
 const MAX_CNAME_CHAIN: usize = 8;
 
-/// An address, and its Service if the name has already told which.
+/// A resolved IP address, and its Service if the name identifies one.
 type Resolved = Result<(String, Option<ObjectKey>), NetworkReply>;
 
 fn items(list: Option<&Value>) -> impl Iterator<Item = &Value> {
@@ -55,7 +55,8 @@ fn lookup(rules: &ProxyRules, name: &str) -> Option<Vec<NameRecord>> {
     (!records.is_empty()).then_some(records)
 }
 
-/// A pod of a headless Service has two names, and the longer one is its own.
+/// Builds the PTR record for an address. A pod of a headless Service has both the Service's name and its own
+/// longer name; the longer one is used.
 fn reverse_lookup(rules: &ProxyRules, service: &ObjectKey, address: &str) -> Option<NameRecord> {
     let records = service_records(rules, service).filter(|record| record.data == address);
     let record = records.max_by_key(|record| record.name.len())?;
@@ -250,7 +251,8 @@ impl<'a> Router<'a, '_> {
         Some(records)
     }
 
-    /// The Services known to a DNS pod that answers. See `dns_lookup_shortcut` for those on the control plane.
+    /// Returns the Service data of a reachable DNS pod. See `dns_lookup_shortcut` for DNS pods on control
+    /// plane machines.
     fn dns_server_rules(&mut self, local: &'a Runtime, pod: &Pod) -> Option<&'a ProxyRules> {
         let (cluster, rules) = (self.cluster, local.packet_rules());
         if rules.policies().is_some_and(|policies| policies.bars_names(pod).is_some()) {

@@ -36,7 +36,7 @@ pub struct InitialSnapshot {
     pub habits: OrderedMap<(Uid, Str), AppModelOverrides>,
     /// Images that cannot be pulled.
     pub lost_images: OrderedSet<Str>,
-    /// The pods that had long failed to start.
+    /// The pods that had been failing to start for a long time when the dump was taken.
     pub stuck_pods: OrderedSet<Uid>,
     /// What admission did to the pods, if anything.
     pub mutations: Option<Arc<ObservedMutations>>,

@@ -46,7 +46,7 @@ pub struct DeploymentSync {
     pub(super) events: Vec<PendingEvent>,
     /// Whether to requeue in order to check the progress deadline.
     is_rolling_out: bool,
-    /// Whether another spelling of the template needs a new ReplicaSet.
+    /// Whether an equivalent template that is written differently needs a new ReplicaSet.
     legacy_templates: bool,
 }
 

@@ -30,7 +30,8 @@ pub fn safe_encode(text: &str) -> String {
 /// maps sorted) with the same FNV-32a. The hashes therefore differ from a real cluster's, but are equally
 /// stable.
 ///
-/// Invariant: the hash covers the defaults of the template's pods. Stored sessions name pods by it.
+/// Invariant: the hash is computed after pod defaults are applied to the template. Saved sessions refer to
+/// pod names that contain it.
 pub fn compute_hash(template: &PodTemplateSpec, collisions: Option<i32>) -> Str {
     hash_template_json(
         &serde_json::to_vec(&template.with_pod_defaults()).unwrap_or_default(),
@@ -75,7 +76,8 @@ pub fn find_new_replica_set<'a>(
     find(is_equal_ignoring_hash).or_else(|| find(is_equal_in_normal_form))
 }
 
-/// Like [`is_equal_ignoring_hash`], but slower: a template that returns may be spelled differently.
+/// Like [`is_equal_ignoring_hash`], but compares the normal forms, which is slower. This recognizes an
+/// earlier template that is applied again with, for example, explicit defaults.
 fn is_equal_in_normal_form(a: &PodTemplateSpec, b: &PodTemplateSpec) -> bool {
     let data = |template: &PodTemplateSpec| {
         let mut template = template.clone();

@@ -31,7 +31,7 @@ pub(super) fn list_instances(
     ReconcilePlan::done()
 }
 
-/// Continues after the list, or after the deletions.
+/// Continues the cleanup when the list request or the delete requests have returned.
 pub(super) fn resume(
     view: &ControllerView<'_>,
     id: &ObjectIdentity,

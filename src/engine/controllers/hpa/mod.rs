@@ -325,7 +325,7 @@ fn on_get_scale_failed(
     update_status(view, scaler, decision)
 }
 
-/// A custom resource has no selector until its operator writes one.
+/// Reports that the target's scale has no selector. A custom resource has none until its operator writes one.
 ///
 /// Source: as above, `validateAndParseSelector`.
 fn on_selector_missing(
@@ -353,7 +353,8 @@ fn apply_decision(
     let target = &scaler.spec.scale_target_ref;
     let target_key = ObjectKey { namespace: key.namespace.clone(), name: target.name.clone() };
     let patch = Box::new(Patch::Scale(decision.desired));
-    // A reference lacks the plural that the CRD declares.
+    // Look up the served kind, because `scaleTargetRef` does not contain the plural name that the CRD
+    // declares.
     let kind = view.caches.served(target.kind).unwrap_or(target.kind);
     let call = ApiCall::Patch { kind, key: target_key, patch };
     let events = std::mem::take(&mut decision.events);

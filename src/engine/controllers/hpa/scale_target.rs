@@ -26,7 +26,7 @@ pub(super) struct TargetScale<'a> {
     pub(super) selector: Cow<'a, LabelSelector>,
 }
 
-/// Errors: the API server's message.
+/// Errors: returns the message that the API server would give, for example if the target does not exist.
 pub(super) fn get_scale<'a>(
     caches: &'a Caches,
     namespace: &Str,

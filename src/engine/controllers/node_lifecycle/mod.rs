@@ -306,7 +306,8 @@ impl NodeLifecycleController {
         let nodes: Vec<&Arc<Node>> = view.caches.all::<Node>().iter().collect();
         self.monitor_new_nodes(view, &nodes);
         let (tracks_nodes, zones) = (self.zones.tracks_nodes(), &mut self.zones);
-        // Nodes, their states and Leases are all sorted by name.
+        // Nodes, their states and their Leases are all sorted by name, so they can be iterated together
+        // without lookups.
         let mut states = self.nodes.iter_mut();
         let mut leases = view.caches.in_namespace::<Lease>(&namespace).peekable();
         for node in nodes {

@@ -30,7 +30,7 @@ pub(super) const SERVICE_ACCOUNT_PATH: &str = "/var/run/secrets/kubernetes.io/se
 const DEFAULT_NAMESERVER: &str = "10.96.0.10";
 /// Simplified: beyond this many Services, only those that the container mentions have variables.
 const MAX_LINKED_SERVICES: usize = 100;
-/// Words with which an endless loop may still end, or reach out of its pod.
+/// Commands that can end an apparently endless loop, or have an effect outside the pod.
 const EFFECT_WORDS: &str = "break curl eval exec exit kill kubectl nc nslookup ping return set source test timeout until wget";
 
 fn items(value: Option<&Value>) -> impl Iterator<Item = &Value> {
@@ -105,7 +105,7 @@ fn resolv_conf(pod: &Pod, nameserver: &str) -> Option<String> {
     )
 }
 
-/// Whether nothing outside its pod can notice what an inline script does.
+/// Whether an inline script has no effects that are visible outside its pod.
 fn is_self_contained(pod: &Pod, argv: &[String]) -> bool {
     let containers = pod.spec.init_containers.iter().chain(&*pod.spec.containers);
     let mut probes = containers
@@ -147,7 +147,7 @@ impl Runtime {
         }
         schedule.wake_by(cx.now());
         let model = self.model_without_command(&sandbox.pod, index);
-        // A script that is not run, as in a dump, may have installed programs.
+        // A script that is not executed, as in a container from a cluster dump, may have installed programs.
         let mut history = ProgramHistory::default();
         history.has_prepared =
             program == MainProgram::Unknown && image.main_program() == MainProgram::Script;
@@ -209,7 +209,7 @@ impl Runtime {
     /// The Services in the environment of a container that started at `since`.
     ///
     /// Source: kubernetes/kubernetes:pkg/kubelet/kubelet_pods.go `getServiceEnvVarMap`.
-    /// Simplified: a Service is missing if it was deleted before anything entered the container.
+    /// Simplified: a Service is omitted if it was deleted before the container's shell was first used.
     fn linked_services(
         &self,
         pod: &Pod,

@@ -80,7 +80,8 @@ impl Runtime {
         }
     }
 
-    /// Runs the loops of a container's pod that have had no timer.
+    /// Runs the overdue processes of a container's pod up to the current time. Loops that nothing observes
+    /// have no timer, so they run only on demand.
     pub(in crate::runtime) fn catch_up(&mut self, cx: &mut Cx<'_>, id: ContainerId) {
         let is_due = self.pod_of(id).is_some_and(|pod| pod.next_due(cx.now()).is_some());
         if let Some(process) = self.containers.get(&id).filter(|_| is_due) {
@@ -167,7 +168,8 @@ impl Runtime {
             Event::Exited { session: MAIN, code: 1.. }
                 if self.shell_decides(container) && self.has_reached_file_limit(container) =>
             {
-                // A real disk has room, so the failure says nothing about the script.
+                // The script may have failed only because of the simulator's file size limit, so its exit
+                // must not end the container.
                 if let Some(shell) = self.shell_mut(container) {
                     shell.log.notice(
                         cx.now(),
@@ -188,7 +190,7 @@ impl Runtime {
                 );
             }
             Event::Exited { session: MAIN, .. } => {
-                // The scenario keeps the container running, so it can still be entered.
+                // The scenario keeps the container running after its script exits, so `exec` must still work.
                 if let Some(shell) = self.shell_mut(container) {
                     shell.make_opaque();
                 }

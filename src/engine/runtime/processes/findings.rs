@@ -10,12 +10,12 @@ use crate::wire::cri::ContainerId;
 
 use super::pod_processes::MAIN;
 
-/// Something in a container that the run does not know.
+/// An assumption or an unsimulated feature in a container, which the verdict reports.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ProgramFinding {
     /// The run went on with a guess.
     Assumed(Guess),
-    /// A script's course depended on a guess, so its failure proves nothing.
+    /// A script's control flow depended on a guess, so its failure is inconclusive.
     ReliedOn(Str, Guess),
     /// The container with this name needed something that is not simulated.
     NotSimulated(Str, String),
@@ -92,7 +92,8 @@ impl Runtime {
         }
     }
 
-    /// Records that an unknown program has succeeded only because its role says so.
+    /// Records that an unknown program's successful exit was only assumed from its container's role, such as
+    /// init container.
     pub(in crate::runtime) fn record_assumed_exit(&mut self, id: ContainerId) {
         let Some(((process, sandbox), image)) = self.process_and_sandbox(id).zip(self.image_of(id))
         else {

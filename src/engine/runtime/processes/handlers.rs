@@ -14,7 +14,7 @@ use super::mentions;
 
 /// Source: kubernetes/kubernetes:pkg/probe/exec/exec.go `maxReadLength`.
 const MAX_OUTPUT_BYTES: usize = 10 << 10;
-/// Words that make a result depend on more than files.
+/// Commands and variables that can change a probe's result even if no file changes.
 const VOLATILE_WORDS: &str = "date kill ps RANDOM";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -53,7 +53,7 @@ fn command_of(container: &Container, kind: HandlerKind) -> Option<&[Str]> {
 }
 
 impl Runtime {
-    /// Whether a probe or hook will be the first to need a container's files.
+    /// Whether a probe or hook runs a command that needs the container's file system.
     pub(crate) fn needs_files(
         &self,
         id: ContainerId,
@@ -173,7 +173,8 @@ impl Runtime {
         };
         let handler = handlers.remove(position);
         match handler.kind {
-            // A probe that asks an unknown program succeeds when the container's model is ready.
+            // If a probe's success was only assumed, because it runs an unknown program, the container's
+            // `AppModel` determines the result.
             HandlerKind::Probe(probe) if handler.is_assumed && code == 0 => {
                 let is_volatile =
                     handler.is_volatile || cx.now().since(handler.started) > MAX_STEADY_LATENCY;

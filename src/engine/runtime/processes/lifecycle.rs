@@ -21,7 +21,8 @@ impl ContainerProcess {
             && self.behavior.as_ref().is_none_or(|behavior| behavior.starts)
     }
 
-    /// A script that is not run, as in a container from a dump, counts as an unknown program.
+    /// The type of the container's first process. A script that is not executed, as in a container from a
+    /// cluster dump, counts as an unknown program.
     pub(super) fn main_program(&self, image: ContainerImage<'_>) -> MainProgram {
         let program = image.main_program();
         if program == MainProgram::Script && self.mode == CommandMode::Opaque {
@@ -57,7 +58,7 @@ impl Runtime {
         self.pod_mut(id)?.containers.get_mut(&id)
     }
 
-    /// Whether a container has a shell and files.
+    /// Whether a container's shell and file system have been created.
     pub(in crate::runtime) fn is_entered(&self, id: ContainerId) -> bool {
         self.shell(id).is_some()
     }
@@ -66,7 +67,8 @@ impl Runtime {
         self.containers.get(&id).is_some_and(|process| process.mode == CommandMode::Evaluated)
     }
 
-    /// Schedules a container's script for `since`. Any other program only affects its volumes.
+    /// Schedules a container's script to start at `since`. If the command is not a script, only its possible
+    /// effects on volumes are recorded.
     pub(in crate::runtime) fn start_command(
         &mut self,
         cx: &mut Cx<'_>,
@@ -98,7 +100,8 @@ impl Runtime {
         cx.after(since.since(cx.now()), ProcessMessage::RunCommand(id));
     }
 
-    /// Whether a container is in a pod of a dump, which lacks the files and variables with which it is known to work.
+    /// Whether a container belongs to a healthy pod from a cluster dump. Its script is not run, because the
+    /// dump lacks the files and variables that it needs.
     pub(in crate::runtime) fn is_from_dump(&self, pod: &Pod, index: ContainerIndex) -> bool {
         let mut indexes =
             (0..u16::MAX).map(ContainerIndex).take_while(|index| index.of(&pod.spec).is_some());
@@ -111,7 +114,8 @@ impl Runtime {
             })
     }
 
-    /// Lets a container whose script cannot go on behave as an unknown program would.
+    /// Treats a container as running an unknown program, after its script has reached something that is not
+    /// simulated.
     pub(super) fn abandon_script(&mut self, cx: &mut Cx<'_>, id: ContainerId) -> Option<()> {
         self.shell_mut(id)?.history.has_prepared = true;
         self.expose_files_to_script(cx.now(), id);
@@ -140,7 +144,8 @@ impl Runtime {
         }
     }
 
-    /// Sends SIGTERM to PID 1, and SIGKILL after `timeout`. `modeled` applies unless the shell decides.
+    /// Sends SIGTERM to PID 1, and SIGKILL after `timeout`. If the simulated shell does not determine the
+    /// exit, the container exits as `modeled` specifies.
     pub(in crate::runtime) fn terminate(
         &mut self,
         cx: &mut Cx<'_>,
@@ -162,7 +167,8 @@ impl Runtime {
         };
         let (has_handler, is_first) =
             (shell.table.handles(MAIN, signals::TERM), !shell.is_signalled);
-        // An endless loop without a trap ignores the signal, so it need not catch up.
+        // An endless loop without a trap ignores SIGTERM, so its pending iterations do not need to be run
+        // first.
         let is_deaf = shell.schedule.is_looping && !has_handler;
         let (after, code) =
             if !has_handler && shell::has_shared_pid_namespace(&shell.setup.pod.spec) {

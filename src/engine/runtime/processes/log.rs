@@ -34,7 +34,7 @@ pub(super) struct Log {
     dropped_lines: u64,
     /// Whether everything that the container printed is simulated.
     is_exact: bool,
-    /// The notices that are not repeated.
+    /// The notices that have been written, so that each appears only once.
     notices: OrderedSet<String>,
 }
 
@@ -42,7 +42,8 @@ pub(super) struct Log {
 #[derive(Clone, Debug, Default)]
 pub struct LogCursor {
     next_line: u64,
-    /// The pod as run up to the last read, so that following a log repeats no work.
+    /// A copy of the pod's processes, advanced to the time of the last read, so that following a log does not
+    /// run them again from the start.
     pod: Option<Shared<PodProcesses>>,
 }
 
@@ -66,7 +67,8 @@ impl Log {
         program: MainProgram,
     ) -> Log {
         let mut log = Log::default();
-        // A script's log is its output alone, as users pipe and count it.
+        // Add no notices at the start of a script's log, because users pipe it into other commands and count
+        // its lines.
         if program == MainProgram::Script {
             log.is_exact = true;
             return log;
@@ -81,7 +83,7 @@ impl Log {
         log
     }
 
-    /// Marks the point at which the container's script meets something that is unknown.
+    /// Adds a notice to the log when the container's script reaches something that is not simulated.
     pub(super) fn explain(&mut self, at: SimTime, event: &Event) {
         if let Event::NotSimulated { session: MAIN, what } = event {
             self.notice_once(at, format!("{}; the script cannot go on without it", describe(what)));

@@ -1,8 +1,8 @@
 //! The processes, files and logs inside containers.
 //!
-//! The shell runs a container's script and decides how the container ends. A program that it does not simulate
-//! is one of its processes, which follows a model from `programs`. A container without a script has no state
-//! here until a session, probe, hook or request enters it.
+//! The simulated shell runs a container's script and determines how the container exits. A program that the
+//! shell does not simulate runs as a process that follows a model from `programs`. A container without a
+//! script has no state here until a session, probe, hook or request needs it.
 //!
 //! | File | Contents |
 //! |---|---|
@@ -51,7 +51,7 @@ pub(super) struct NodeProcesses {
     pods: OrderedMap<SandboxId, Shared<pod_processes::PodProcesses>>,
     sessions: OrderedMap<SessionId, Shared<Session>>,
     externals: OrderedMap<ProcessId, ExternalProgram>,
-    /// The volumes that survive a reboot, by storage name.
+    /// The volumes that persist across a reboot, keyed by `host:PATH` or another name that `storage` assigns.
     storage: OrderedMap<Str, Volume>,
     logged_requests: u64,
     changes: Option<Box<SharedChanges>>,

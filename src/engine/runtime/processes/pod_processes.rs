@@ -1,5 +1,5 @@
-//! The shells and volumes of one pod. They need no event context, so a reader can run a copy up to the
-//! present without changing the world.
+//! The shells and volumes of one pod. They do not depend on the event loop, so a reader can advance a copy to
+//! the current time without changing the simulation.
 
 use std::cell::Cell;
 use std::sync::Arc;
@@ -21,9 +21,10 @@ use super::running_servers::RunningServers;
 
 /// The first process of a container.
 pub(super) const MAIN: Pid = 1;
-/// The rounds of an unobserved loop that are run at once. Most of the time beyond them is skipped.
+/// The maximum number of overdue rounds of an unobserved loop that are run in one batch. After that, most of
+/// the remaining time is skipped.
 pub const MAX_CATCH_UP_ROUNDS: u64 = 20_000;
-/// A round of a loop without a pause counts as this many.
+/// The number of rounds charged for one round of a busy loop.
 const BUSY_ROUND_COST: u64 = 200;
 /// An endless loop needs no timer after this many rounds without input or effect.
 const QUIET_ROUNDS: u32 = 8;
@@ -58,13 +59,13 @@ pub(super) struct ContainerShell {
     pub(super) servers: RunningServers,
     /// Whether PID 1 has got the kubelet's SIGTERM.
     pub(super) is_signalled: bool,
-    /// The number, host and port of the script's latest request.
+    /// The ID, host and port of the script's latest request.
     pub(super) last_request: Option<(u64, String, u16)>,
     /// The hosts that the script has failed to reach.
     pub(super) failed_hosts: Vec<String>,
 }
 
-/// What is fixed when a container starts.
+/// The properties of a container that do not change after it starts.
 #[derive(Debug)]
 pub(super) struct ContainerSetup {
     pub(super) pod: Arc<Pod>,
@@ -109,7 +110,8 @@ pub(super) fn unix_seconds(at: SimTime) -> i64 {
 }
 
 impl ContainerShell {
-    /// Replaces a script that has ended by a process that only the container's model ends.
+    /// Replaces a finished script with a placeholder process, which runs until the container's `AppModel`
+    /// ends it.
     pub(super) fn make_opaque(&mut self) {
         self.table = ProcessTable::new();
         self.table.spawn_opaque(self.setup.launch.spawn.argv.clone());
@@ -151,7 +153,8 @@ impl ContainerShell {
             history: Cell::new(self.history),
             started: Cell::default(),
         };
-        // A probe cannot rely on the list of processes, which lacks those of an unknown program.
+        // A probe cannot rely on the process list, because it omits the processes that an unknown program
+        // would start.
         let hides_processes = !handlers.is_empty()
             && (self.servers.container().is_some()
                 || self.table.is_opaque(MAIN) && !setup.is_sleep);
@@ -187,7 +190,8 @@ impl PodProcesses {
         self.volumes.iter().map(Volume::version).sum()
     }
 
-    /// Whether a request to the pod's own address may leave the pod.
+    /// Whether the pod runs a reverse proxy, which may forward a request for the pod's own address to another
+    /// pod.
     pub(super) fn has_proxy(&self) -> bool {
         self.containers
             .values()
@@ -201,7 +205,8 @@ impl PodProcesses {
         all.min().filter(|(at, _)| *at <= now)
     }
 
-    /// When something may happen that the cluster or a client can notice.
+    /// The next time at which the processes must run because the cluster or a client could observe their
+    /// effects.
     pub(super) fn next_timer(&self, has_sessions: bool) -> Option<SimTime> {
         let running = || self.containers.values().filter(|shell| shell.schedule.ended_at.is_none());
         let is_observed = has_sessions
@@ -223,7 +228,7 @@ impl PodProcesses {
             .min()
     }
 
-    /// Lets the processes that wait for files see a change, except those of the container that made it.
+    /// Wakes the processes that wait for a file change, except those in the container that made the change.
     pub(super) fn notify_of_write(&mut self, now: SimTime, writer: Option<ContainerId>) {
         for (_, shell) in self.containers.iter_mut().filter(|(id, _)| Some(**id) != writer) {
             if shell.schedule.watches_files {
@@ -235,7 +240,8 @@ impl PodProcesses {
         }
     }
 
-    /// Runs all that is due up to `now`, in order. Of the output, only that of `now` is returned.
+    /// Runs all processes that are due up to `now`, in time order. Returns their events, omitting output
+    /// events from before `now`.
     pub(super) fn advance(&mut self, catalog: &Catalog, now: SimTime) -> Vec<(ContainerId, Event)> {
         let (mut events, mut cost, mut first) = (Vec::new(), 0, None);
         while let Some((at, id)) = self.next_due(now) {
@@ -253,7 +259,7 @@ impl PodProcesses {
         events
     }
 
-    /// Pauses the overdue loops, so that they run only for the last `span` before `now`.
+    /// Skips ahead in the overdue loops, so that they run only during the last `span` before `now`.
     fn skip_rounds(&mut self, now: SimTime, span: Span) {
         for shell in self.containers.values_mut() {
             let resume_at = shell.schedule.ended_at.unwrap_or(now).saturating_sub(span);

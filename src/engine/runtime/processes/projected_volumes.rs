@@ -61,7 +61,7 @@ pub(super) struct Projection<'a> {
     pub(super) mtime: i64,
 }
 
-/// Simplified: a pod's token is no JSON Web Token. It authenticates only the requests of that pod.
+/// Simplified: a pod's token is not a JSON Web Token. It authenticates only the requests of that pod.
 pub fn placeholder_token(pod: &Pod) -> String {
     format!("prova-placeholder-token.{}.{}", pod.metadata.namespace, pod.spec.service_account_name)
 }
@@ -174,7 +174,8 @@ impl Projection<'_> {
                 .or_else(|| base64::decode_wrapped(value.as_str()?))
         };
         let data: Vec<_> = entries.map(|(key, value)| (key.clone(), bytes(key, value))).collect();
-        // An object without keys may stand in for one that a dump omits or that an operator fills.
+        // Treat an object without keys as unknown, because it may be a placeholder for one that the dump
+        // omits or that an operator fills.
         (!data.is_empty()).then_some(data)
     }
 
@@ -207,7 +208,8 @@ impl Projection<'_> {
 }
 
 impl PodProcesses {
-    /// Adds or replaces API objects. One that was deleted keeps its files.
+    /// Adds or replaces the API objects that volumes are built from. A deleted object is kept, so its files
+    /// remain.
     fn add_objects(&mut self, objects: &[Object]) {
         self.objects.retain(|old| {
             !objects
@@ -259,7 +261,7 @@ impl Runtime {
             else {
                 continue;
             };
-            // In place, so that the volume's version keeps growing.
+            // Update the volume in place, so that its version number keeps increasing.
             let (old, new) = (&mut pod.volumes[*index], projection.volume(position));
             old.remove("");
             for (path, inode) in
@@ -276,8 +278,8 @@ impl Runtime {
         self.attach_storage(&sources.objects);
     }
 
-    /// The objects that a container's files need and that the kubelet has not read: the service account, which
-    /// admission reads in Kubernetes, and what a pod from a dump had mounted before the run.
+    /// The objects that a container's files need but the kubelet has not read: the ServiceAccount, which
+    /// admission reads in Kubernetes, and the objects that a pod from a dump mounted before the run.
     pub(crate) fn unread_objects(&self, id: ContainerId) -> Vec<(Kind, ObjectKey)> {
         let Some((_, sandbox)) = self.process_and_sandbox(id).filter(|_| self.shell(id).is_none())
         else {

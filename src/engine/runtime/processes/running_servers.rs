@@ -20,9 +20,10 @@ use super::pod_processes::{ContainerShell, MAIN};
 /// The programs of a container that listen or take resources.
 #[derive(Clone, Debug, Default)]
 pub(super) struct RunningServers {
-    /// The programs that have been modeled, and that may still wait for their own servers.
+    /// The programs that have a model but have not started yet, because they may be waiting for a server that
+    /// they depend on.
     pub(super) announced: Vec<StartedProgram>,
-    /// Each program with its start.
+    /// The running programs, each with its start time.
     running: Vec<(SimTime, StartedProgram)>,
     /// Whether the container's model is out of date.
     pub(super) has_changed: bool,
@@ -90,12 +91,13 @@ impl Runtime {
         self.shell(id)?.servers.nginx()
     }
 
-    /// The container as it would be if the server that its script has started were its command.
+    /// The container spec with its command replaced by that of the server that the script has started.
     pub(in crate::runtime) fn server_container(&self, id: ContainerId) -> Option<&Container> {
         self.shell(id)?.servers.container()
     }
 
-    /// Makes a container's model listen as its running programs do.
+    /// Updates a container's `AppModel`, including its open ports, from the programs that its script is
+    /// running.
     pub(super) fn apply_running_servers(&mut self, cx: &mut Cx<'_>, id: ContainerId) -> Option<()> {
         let ((process, sandbox), shell, image) =
             (self.process_and_sandbox(id)?, self.shell(id)?, self.image_of(id)?);

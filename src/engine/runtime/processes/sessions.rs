@@ -21,7 +21,7 @@ use super::storage::FileContent;
 
 /// How many ended sessions a machine keeps for their clients to read.
 const MAX_ENDED_SESSIONS: usize = 64;
-/// What a chunk of output counts besides its bytes.
+/// The overhead that is added to the size of each output chunk when memory use is counted.
 const CHUNK_OVERHEAD_BYTES: usize = 128;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -38,7 +38,7 @@ pub struct Session {
     pub exit_code: Option<i32>,
     /// The runtime's error if the command could not start.
     pub start_error: Option<String>,
-    /// The last thing that was not simulated. Standard error has a line about it.
+    /// The most recent feature that was not simulated. A notice about it was written to standard error.
     pub not_simulated: Option<String>,
     /// Whether a file was written, a signal sent or a process left behind.
     pub has_changed: bool,
@@ -85,7 +85,7 @@ impl SessionOutput {
 }
 
 impl Session {
-    /// The chunks of output from this one on, as far as they are still kept.
+    /// The output chunks from index `offset` on, excluding those that have been discarded.
     pub fn output_from(&self, offset: usize) -> impl Iterator<Item = &SessionOutput> {
         self.output.iter().skip(offset.saturating_sub(self.dropped_chunks))
     }
@@ -307,7 +307,7 @@ impl Runtime {
         }
     }
 
-    /// Attributes a write in a pod to its open sessions.
+    /// Marks all open sessions of a pod as having changed its state, after a write in that pod.
     pub(super) fn note_change_in_sessions(&mut self, sandbox: SandboxId) {
         let open = self.processes.sessions.values_mut();
         for session in
@@ -359,7 +359,8 @@ impl Runtime {
     pub(super) fn add_external(&mut self, id: ProcessId, argv: Vec<String>, cwd: String) {
         let Some(setup) = self.shell(id.container).map(|shell| &shell.setup) else { return };
         let has_token = setup.mounts.iter().any(|mount| mount.path == SERVICE_ACCOUNT_PATH);
-        // A program that does not read its input must leave it to the shell.
+        // A program that does not read standard input must not consume it, because the shell may read it
+        // later.
         let is_stdin_closed =
             !argv.iter().any(|word| ["-", "-f-", "-f=-", "--filename=-"].contains(&word.as_str()));
         let program = ExternalProgram {

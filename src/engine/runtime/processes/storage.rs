@@ -46,7 +46,7 @@ fn network_storage_name(volume: &PersistentVolume) -> Str {
     arcstr::format!("pv:{}", volume.metadata.uid)
 }
 
-/// The name under which an `emptyDir` waits for its pod during a reboot.
+/// The key under which a pod's `emptyDir` is saved while its node reboots.
 fn saved_name(pod: &Pod, volume: &str) -> Str {
     arcstr::format!("pod:{}/{volume}", pod.metadata.uid)
 }
@@ -59,7 +59,8 @@ fn directory(is_empty: bool, mode: u32) -> Inode {
     Inode::new(if is_empty { Content::Directory } else { Content::ImageDirectory }, mode)
 }
 
-/// The storage name and the initial root of a host path. `is_unused` says that the node has nothing there.
+/// The storage key and the initial root directory of a `hostPath` volume. `is_unused` means that the node has
+/// no files at that path.
 ///
 /// Source: kubernetes/kubernetes:pkg/volume/hostpath/host_path.go `makeDir`.
 fn host_path(path: &str, kind: &str, is_unused: bool) -> (Str, Inode) {
@@ -201,7 +202,8 @@ impl Runtime {
         if written.is_empty() {
             return;
         }
-        // An init container often exists to change the owner.
+        // An init container is often used to change a volume's owner, so assume that it makes the volume
+        // writable for everyone.
         let mode = if process.index.is_init(&pod.spec) { 0o777 } else { 0 };
         self.catch_up(cx, id);
         let mut processes = self.processes.pods.remove(&sandbox).unwrap_or_default();
@@ -259,7 +261,7 @@ impl Runtime {
         argv.iter().cloned().chain(texts).collect()
     }
 
-    /// Reads a file of a container that something has entered.
+    /// Reads a file of a container whose file system has already been created.
     #[doc(hidden)]
     pub fn read_file(&self, now: SimTime, id: ContainerId, path: &str) -> FileContent {
         let Some(pod) = self.pod_of(id) else { return FileContent::Unknown };
@@ -271,7 +273,8 @@ impl Runtime {
         pod.read(id, path)
     }
 
-    /// What a server finds at a path. Its pod must have caught up.
+    /// Looks up a path for a container's web server. Call `catch_up` first, so that the pod's files are
+    /// current.
     pub(in crate::runtime) fn read_page(&self, id: ContainerId, path: &str) -> Page {
         let Some((pod, shell)) = self.pod_of(id).zip(self.shell(id)) else { return Page::Unknown };
         match pod.read(id, path) {
@@ -294,7 +297,8 @@ impl Runtime {
         mounts.filter(|mount| mount.path != "/").any(|mount| path.starts_with(&mount.path))
     }
 
-    /// Writes a file for a scenario's `write` step, unless its mount is read-only. Returns whether it is.
+    /// Writes a file for a scenario's `write` step. Returns true if the write failed because the mount is
+    /// read-only.
     pub(in crate::runtime) fn write_file(
         &mut self,
         cx: &mut Cx<'_>,
@@ -364,7 +368,8 @@ impl Runtime {
         }
     }
 
-    /// Replaces the files of a storage. Returns whether a running shell must be told.
+    /// Replaces the files of the persistent storage `name`. Returns whether a running shell mounts it and
+    /// must be notified.
     pub(crate) fn set_storage(&mut self, name: &Str, volume: &Volume) -> bool {
         self.processes.storage.insert(name.clone(), volume.clone());
         let mut has_readers = false;
