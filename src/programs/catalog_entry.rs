@@ -50,7 +50,8 @@ macro_rules! program {
             pub(crate) repositories: Vec<String>,
             /// Overrides that apply to only some of these repositories.
             pub(crate) variants: Vec<Program>,
-            /// What the controllers of custom kinds do. These rows do not depend on an image.
+            /// The rules that describe what the controllers of custom resources do. They apply regardless of
+            /// the image.
             pub(crate) custom_resources: Vec<CustomResourceRule>,
             $($(#[$doc])* $visibility $name: $kind,)+
         }
@@ -110,9 +111,10 @@ program! {
     pub(crate) pages: Option<Pages>,
     /// Whether no argument, variable or mount changes `ports`.
     pub(crate) fixed_ports: bool,
-    /// The only paths that it answers on `ports`. Empty if unknown.
+    /// The complete list of HTTP paths that the program serves on `ports`. Empty if unknown.
     pub(crate) http_paths: Vec<String>,
-    /// What it answers and logs. The last server that the container's command starts applies.
+    /// The responses and log lines of the image's servers. If the container's command starts several, the
+    /// last one applies.
     pub(crate) servers: Vec<Server>,
     pub(crate) depends_on: Option<Dependency>,
     pub(crate) options: Option<OptionsRule>,

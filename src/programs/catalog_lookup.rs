@@ -34,8 +34,8 @@ struct RepositoryIndex<P> {
     patterns: Vec<(RepositoryPattern, P)>,
 }
 
-/// A built-in entry for one repository. It is parsed on first use, because parsing all entries would be a
-/// third of a short run.
+/// A built-in entry for one repository. It is parsed on first use, because parsing all entries would take a
+/// third of the time of a short run.
 #[derive(Default)]
 struct BuiltInProgram {
     text: &'static str,
@@ -89,7 +89,8 @@ impl RepositoryPattern {
     }
 }
 
-/// The repositories of a built-in file. A test checks that the parser finds the same ones.
+/// Extracts the repository names from a built-in file without parsing it. A test checks that the parser finds
+/// the same names.
 fn scan_repositories(text: &str) -> impl Iterator<Item = &str> {
     let list = text.split_once("repositories: [").and_then(|(_, rest)| rest.split_once(']'));
     list.map_or("", |(list, _)| list).split('"').skip(1).step_by(2)
@@ -170,7 +171,7 @@ impl Catalog {
         added.map(Box::as_ref).or_else(built_in).unwrap_or_else(|| &UNKNOWN)
     }
 
-    /// The last row about a custom kind. Added entries come after the built-in ones.
+    /// The last rule that matches a custom kind, so that entries added by the user override built-in ones.
     pub(crate) fn custom_resource_rule(&self, kind: Kind) -> Option<&CustomResourceRule> {
         let added = self.added.iter().flat_map(|added| &added.custom_resources);
         BUILT_IN_CUSTOM_RESOURCES.iter().chain(added).rfind(|rule| rule.matches(kind))

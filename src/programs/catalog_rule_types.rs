@@ -328,7 +328,7 @@ pub(crate) struct ImageContents {
     /// The versions whose dash has no `set -o pipefail`.
     #[serde(default)]
     pub(crate) without_pipefail: Option<ImageVersionRange>,
-    /// The versions whose dash has it.
+    /// The image versions whose dash supports `set -o pipefail`.
     #[serde(default)]
     pub(crate) with_pipefail: Option<ImageVersionRange>,
     /// Entries in `/` in addition to the standard ones.

@@ -7,10 +7,10 @@ use serde_json::Value;
 use crate::api::{Kind, Object, gateway};
 use crate::catalog_lookup::Catalog;
 
-/// The endings of kinds that describe machines.
+/// The name suffixes of custom kinds that describe nodes or machines.
 const NODE_KINDS: [&str; 6] =
     ["machinedeployment", "machinepool", "machineset", "nodeclaim", "nodegroup", "nodepool"];
-/// The endings of kinds that only configure other resources.
+/// The name suffixes of custom kinds that only configure other resources.
 const PASSIVE_KINDS: [&str; 2] = ["secretstore", "template"];
 const POD_COUNT_FIELDS: [&str; 9] = [
     "clusterSize",
@@ -44,7 +44,7 @@ pub enum CustomResourceEffect {
     Nothing,
 }
 
-/// A row of an entry's `custom_resources`.
+/// One rule in the `custom_resources` field of a catalogue entry.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct CustomResourceRule {
@@ -83,7 +83,8 @@ pub struct ActiveCustomResource<'o> {
 }
 
 impl Catalog {
-    /// Whether `object` is a custom resource that is not simulated, has no row, and suggests no effect.
+    /// Whether `object` is a custom resource that is not simulated, that the catalogue has no rule for, and
+    /// whose effect cannot be guessed.
     #[doc(hidden)]
     pub fn has_unknown_effect(&self, object: &Object) -> bool {
         let kind = object.kind();
@@ -122,7 +123,7 @@ impl Catalog {
     }
 }
 
-/// The general rule, for kinds that the catalogue does not list.
+/// Guesses the effect from the kind's name and the spec, for kinds that the catalogue does not list.
 fn guess_effect(kind: Kind, spec: &Value) -> CustomResourceEffect {
     let name = kind.name().to_ascii_lowercase();
     let ends_with_any = |endings: &[&str]| endings.iter().any(|ending| name.ends_with(ending));

@@ -1,4 +1,4 @@
-//! What a known server answers and logs: the catalogue's `servers` field.
+//! The HTTP responses and log lines of well-known servers, from the catalogue's `servers` field.
 
 use serde::Deserialize;
 
@@ -12,9 +12,9 @@ use crate::shell::is_private_lookalike;
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub(crate) struct Server {
-    /// The words with which a command starts it.
+    /// The executable names that start this server.
     executables: Vec<String>,
-    /// Whether it runs only if one of those words is given.
+    /// Whether the server runs only if the container's command names one of `executables`.
     needs_command: bool,
     /// The `Server` header.
     name: String,
@@ -40,16 +40,16 @@ struct Response {
     body: String,
 }
 
-/// What a server finds at a path of its container.
+/// The result of looking up a path in a server's container.
 #[derive(Clone, Debug)]
 pub enum Page {
     /// A file and its contents.
     File(Vec<u8>),
     /// A directory, and the names that are known to be in it.
     Directory(Vec<String>),
-    /// Nothing.
+    /// The path does not exist.
     Missing,
-    /// Whatever the image or an unknown program put there.
+    /// The content is unknown, because it comes from the image or from a program that is not simulated.
     Unknown,
 }
 
@@ -132,7 +132,7 @@ pub fn status_page(status: u16) -> HttpResponse {
     with_content_type(status, page.into_bytes())
 }
 
-/// `/1.26.2`, or nothing if the tag has no version.
+/// The version for the `Server` header, such as `/1.26.2`. Empty if the image tag has no version.
 pub(crate) fn version_suffix(image: &str) -> String {
     let version = reference::tag(image).split('-').next().filter(|version| version.contains('.'));
     version.map(|version| format!("/{version}")).unwrap_or_default()
@@ -180,7 +180,7 @@ impl<'a> ServerProcess<'a> {
         server.filter(|_| !is_private_lookalike(self.catalog, self.container))
     }
 
-    /// Whether the catalogue knows of a request to which it answers with an error.
+    /// Whether, according to the catalogue, the server can respond to some request with an error status.
     pub fn has_error_statuses(&self) -> bool {
         let program = self.catalog.mirrored(&self.container.image);
         let has_status =
@@ -323,7 +323,8 @@ impl<'a> ServerProcess<'a> {
         })
     }
 
-    /// Replaces each `{name}`, or `{name|other}` where the first may be unset. Other braces stay, as in JSON.
+    /// Expands each `{name}` placeholder. In `{name|other}`, `other` is the fallback if `name` is unset.
+    /// Other braces, such as those of JSON, are kept.
     fn expand(&self, template: &str, request: &HttpRequest<'_>) -> String {
         let mut parts = template.split('{');
         let mut text = parts.next().unwrap_or_default().to_owned();

@@ -2,7 +2,8 @@
 
 /// The service meshes, as their labels and annotations name them.
 pub const MESHES: [&str; 4] = ["consul", "istio", "kuma", "linkerd"];
-/// These inject only when a pod asks for it, so their `false` removes no container.
+/// The annotation prefixes of injectors that act only if a pod opts in. Setting one to `false` therefore does
+/// not opt out of any other sidecar.
 pub const OPT_IN_INJECTORS: [&str; 2] = ["dapr.io/", "vault.hashicorp.com/"];
 /// Each sidecar's name, and the pod annotations that set its CPU and memory requests.
 ///

@@ -58,7 +58,7 @@ const CALENDAR_YEARS: std::ops::RangeInclusive<u32> = 2025..=2036;
 /// Snapshots are tagged with their date, such as `alpine:20250108`.
 const SNAPSHOT_DATES: std::ops::Range<u32> = 20_130_101..20_500_101;
 
-/// Returns containerd's error message if the reference is a mistake for a popular image.
+/// Returns containerd's error message if the reference misspells a popular image or has an implausible tag.
 #[doc(hidden)]
 pub fn nonexistent_image_error(image: &str) -> Option<String> {
     if image == MISSING_TUTORIAL_IMAGE {

@@ -113,7 +113,7 @@ const INFINITE_LOOP_MARKERS: &[&str] = &[
 /// The assumed run time of an inline script. Simplified: the real run time depends on the script.
 const INLINE_SCRIPT_TIME: Span = Span::secs(5);
 
-/// Whether a command may create files that it does not get from the shell.
+/// Whether a command may create files by itself, rather than through a shell redirection.
 pub(super) fn may_create_files(argv: &[String]) -> bool {
     let name = argv.first().and_then(|path| path.rsplit('/').next()).unwrap_or_default();
     let has_output = || {
@@ -236,7 +236,7 @@ fn model_from_tables(name: &str, arguments: &[Argument], stdin: bool) -> Command
     }
 }
 
-/// Models a shell that the simulated one does not stand in for, or whose script is unknown.
+/// Models a shell that is not simulated, or whose script is unknown.
 fn model_shell(arguments: &[Argument], stdin: bool) -> CommandModel {
     match (arguments.is_empty(), stdin) {
         (false, _) => CommandModel::Unknown,

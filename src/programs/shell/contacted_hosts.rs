@@ -89,10 +89,10 @@ pub(super) fn is_client(name: &str) -> bool {
 /// Where a client connects if its arguments name no host.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum DefaultServer {
-    /// The image may configure one.
+    /// The server is unknown, because the image may configure a default.
     Unknown,
     Localhost,
-    /// As `Localhost`, and no configuration file names another socket.
+    /// The client connects to the default local socket, because no configuration file can name another one.
     LocalSocket,
 }
 

@@ -198,7 +198,8 @@ impl<'s> ContainerFs<'s> {
             && !super::is_private_lookalike(self.catalog, self.container)
     }
 
-    /// Whether the runtime cannot start a program, because it is missing or only a shell knows it.
+    /// Whether the runtime cannot start a program, because it is missing or is a shell keyword rather than an
+    /// executable.
     pub(super) fn lacks_executable(&self, path: &str) -> bool {
         contains_word(SHELL_KEYWORDS, path) || self.has_program(path) == Some(false)
     }
@@ -360,7 +361,8 @@ impl<'s> ContainerFs<'s> {
         if has_custom_path && !by_path || PATH.iter().any(|folder| self.is_mounted(folder)) {
             return None;
         }
-        // A distribution's base image has no application that could have brought curl along.
+        // The base image of a distribution contains no application that could have installed curl as a
+        // dependency.
         let is_absent = program == "curl" && self.has_no_variables();
         let tag = tag(&self.container.image);
         let is_absent = is_absent || image.absent.contains_name(program) && !tag.contains("alpine");

@@ -36,12 +36,12 @@ const BUSYBOX_USERS: &str = "root:x:0:0:root:/root:/bin/sh\ndaemon:x:1:1:daemon:
 /// Simplified: the ID of every user that an image gives by name.
 const NAMED_USER_ID: u32 = 1000;
 
-/// What a container's first process is.
+/// The type of a container's first process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum MainProgram {
-    /// The shell can begin to run it.
+    /// A command that the simulated shell can start.
     Script,
-    /// A single `sleep`, whose prediction is exact.
+    /// A single `sleep`, whose behavior can be predicted exactly without the shell.
     Sleep,
     /// The server of an image whose files are known.
     KnownServer,
@@ -58,7 +58,8 @@ pub struct Launch {
 }
 
 impl Launch {
-    /// Starts the container's command, a probe or a hook, which goes on where a result is unknown.
+    /// Starts the container's command, a probe or a hook, in a session that assumes unknown results instead
+    /// of stopping.
     pub fn start(&self, table: &mut ProcessTable, spawn: Spawn) -> Pid {
         let pid = table.spawn(spawn);
         table.set_unknown_variables(pid, &self.unknown_variables, self.has_image_variables);
@@ -70,7 +71,8 @@ impl Launch {
 impl ContainerFs<'_> {
     pub(super) fn main_program(&self) -> MainProgram {
         let container = self.container;
-        // The default command of a language's image is its interpreter, for which `sh` only stands in.
+        // The default command of a language image is its interpreter. The catalogue's `sh` is only a
+        // placeholder for it, and must not be run.
         let is_interpreter = container.command.is_empty()
             && container.args.is_empty()
             && self.program_or_mirror().interpreter;
@@ -88,7 +90,8 @@ impl ContainerFs<'_> {
         }
     }
 
-    /// Whether a command's program is a simulated one, may be a mounted script, runs another or needs the network.
+    /// Whether a command must run in the simulated shell: its program is simulated, may be a mounted script,
+    /// wraps another command or is a network client.
     fn needs_shell(&self, argv: &[Str]) -> bool {
         let Some(path) = argv.first().filter(|path| !self.lacks_executable(path)) else {
             return false;
@@ -142,7 +145,8 @@ impl<'p> ContainerImage<'p> {
         self.fs.main_program()
     }
 
-    /// Whether the runtime cannot start a program in the container as the image and the mounts make it.
+    /// Whether `program` is missing from the container's image and mounts, and no earlier program can have
+    /// installed it.
     pub fn lacks(&self, program: &str, history: ProgramHistory) -> bool {
         let may_be_installed = history.has_prepared
             && !program.contains(['/', ' '])
@@ -165,7 +169,8 @@ impl<'p> ContainerImage<'p> {
             return Dialect::Unknown;
         };
         if self.flavour() != Flavour::Gnu {
-            // An installed package may replace BusyBox's commands, and older Alpine has another `nslookup`.
+            // An installed package may replace BusyBox's commands, and older Alpine versions have a different
+            // `nslookup`.
             let is_old =
                 contents.base == BaseImage::Alpine && parse_tag_version(tag(image)) < (3, 11);
             return if history.has_prepared || is_old { Dialect::Unknown } else { Dialect::Ash };
@@ -256,8 +261,8 @@ impl<'p> ContainerImage<'p> {
         }
     }
 
-    /// How the first process starts. `resolved` is the container
-    /// with the values of the downward API, and `services` are those in its environment.
+    /// Builds the command and environment of the first process. `resolved` is the container with its downward
+    /// API values filled in, and `services` are the Services that get environment variables.
     pub fn launch(&self, resolved: &Container, services: &[Arc<Service>]) -> Launch {
         let find = |name: &str| {
             services.iter().rev().find(|service| service.metadata.name == name).cloned()
@@ -274,7 +279,8 @@ impl<'p> ContainerImage<'p> {
         launch
     }
 
-    /// The same, with only the Service variables that the container mentions. `links` is `None` if they are unknown.
+    /// Like `launch`, but sets only the Service variables that the container mentions. `links` is `None` if
+    /// the Services are unknown.
     pub(super) fn launch_with_links(
         &self,
         resolved: &Container,
@@ -416,7 +422,7 @@ impl<'p> ContainerImage<'p> {
         }
     }
 
-    /// The lines with which a known server starts, unless it is predicted to fail.
+    /// The log lines that a known server prints at startup, unless it is predicted to fail.
     pub fn startup_log(&self, catalog: &Catalog, now: SimTime) -> Option<String> {
         let lines = ServerProcess { catalog, pod: self.pod, container: self.container(), now }
             .startup_log()?;
@@ -439,7 +445,7 @@ impl<'p> ContainerImage<'p> {
                 image.top_level.iter().any(|top| path.trim_matches('/') == top)
             })
             || self.container().env.iter().any(|variable| is_within_dir(&variable.value, path));
-        // Its configuration may direct logs or sockets to a sidecar's volume.
+        // A custom configuration may make the server write logs or sockets to a volume that a sidecar shares.
         let Container { args, command, volume_mounts, .. } = self.container();
         let is_configured = volume_mounts.len() > 1 || !args.is_empty() || !command.is_empty();
         // nginx writes only to the paths that its configuration names.
@@ -450,9 +456,10 @@ impl<'p> ContainerImage<'p> {
         !is_document_root && !is_unused && (is_data || is_shared && is_configured)
     }
 
-    /// The lines with which a known program explains its predicted failure.
+    /// The log lines that a known program prints when it fails as predicted.
     pub fn failure_lines(&self) -> Option<String> {
-        // The prediction words them only for a termination message.
+        // The prediction produces these lines only as a termination message, so set `FallbackToLogsOnError`
+        // on a copy of the spec.
         let (mut spec, (list, index)) = (PodSpec::clone(&self.pod.spec), self.position());
         let mut containers =
             spec.rest.get(list).and_then(Value::as_array).cloned().unwrap_or_default();

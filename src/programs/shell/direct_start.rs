@@ -21,7 +21,8 @@ use super::{
 /// The shell's exit code for a command that it does not find.
 const NOT_FOUND: i32 = 127;
 
-/// How the catalogue's program fails at its start. `is_prepared` says that another one may have set up its data.
+/// The startup failure that the catalogue predicts for a program, if any. `is_prepared` means that an earlier
+/// program may have initialized its data.
 pub(super) fn catalog_failure(
     fs: ContainerFs<'_>,
     environment: &Environment,
@@ -45,7 +46,8 @@ pub(super) fn catalog_failure(
         .or_else(|| by_entrypoint.then(|| default_command_exit(fs, environment))?)
 }
 
-/// Returns `None` if the image's default command runs, and nothing is known against it.
+/// Predicts the behavior of a command that needs no shell. Returns `None` if the image's default command runs
+/// and no failure is predicted.
 pub(super) fn direct_behavior(
     fs: ContainerFs<'_>,
     environment: &Environment,
@@ -108,7 +110,8 @@ fn to_behavior(fs: ContainerFs<'_>, process: &Process<'_>) -> CommandBehavior {
     behavior
 }
 
-/// Only PID 1 ignores a signal for which it has no handler.
+/// The response to SIGTERM of a process without a handler. It ignores the signal if it is PID 1, and is
+/// terminated if the pod shares its process namespace.
 pub(super) fn response_without_handler(fs: ContainerFs<'_>) -> SigtermResponse {
     if has_shared_pid_namespace(fs.spec) {
         SigtermResponse::Ends(Span::ZERO, TERMINATED)

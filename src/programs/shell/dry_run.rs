@@ -1,4 +1,4 @@
-//! Runs a command in the real shell without a cluster, to learn how it would end.
+//! Runs a command in the simulated shell without a cluster, to predict how it ends.
 //!
 //! Simplified: the files of ConfigMaps, Secrets and shared volumes are unknown, and no server's response is known.
 
@@ -24,12 +24,12 @@ use super::{CommandBehavior, FileChanges, ProcessEnd, ServiceLookup, SigtermResp
 
 /// A command that has not ended after this many rounds is assumed to run forever.
 const MAX_ROUNDS: u32 = 1500;
-/// A round of a loop without a pause counts as this many.
+/// The number of rounds charged for one round of a busy loop.
 const BUSY_ROUND_COST: u32 = 800;
-/// An endless loop is left after this many rounds, and so is one after SIGTERM.
+/// The number of rounds after which the dry run stops in an endless loop, or after SIGTERM.
 const FEW_ROUNDS: u32 = 20;
 const MAX_FILE_CHANGES: usize = 32;
-/// Any address, for the names that resolve.
+/// The arbitrary IP address that is returned for every name that resolves.
 const ADDRESS: &str = "10.96.0.2";
 
 #[derive(Clone)]
@@ -44,9 +44,9 @@ struct DryRun<'a> {
     now: SimTime,
     history: ProgramHistory,
     announced: Vec<StartedProgram>,
-    /// Each program whose duration is unknown, with its start.
+    /// The programs whose duration is unknown, each with its start time.
     main_programs: Vec<(Pid, SimTime)>,
-    /// Those of them that are servers of the catalogue.
+    /// The entries of `main_programs` that the catalogue lists as servers.
     servers: Vec<Pid>,
     behavior: CommandBehavior,
     exit_code: Option<i32>,
@@ -154,7 +154,8 @@ impl<'a> DryRun<'a> {
         }
     }
 
-    /// Runs until the end or the limit. Returns the state at the start of the longest wait.
+    /// Runs until the command exits or `max_rounds` is reached. Returns a snapshot from the start of the
+    /// longest wait.
     fn finish(&mut self, max_rounds: u32) -> Option<Self> {
         let (mut rounds, mut longest) = (0, None::<(Span, Self)>);
         while rounds < max_rounds && self.exit_code.is_none() {
@@ -189,7 +190,7 @@ impl<'a> DryRun<'a> {
         })
     }
 
-    /// Returns when to run again, and whether a process computes without a pause.
+    /// Runs the processes once. Returns the next wake-up time, and whether a process is in a busy loop.
     fn run_round(&mut self) -> (Option<SimTime>, bool) {
         let (image, root) = (self.image, self.volumes[0].clone());
         let programs = ScriptPrograms {
@@ -201,7 +202,8 @@ impl<'a> DryRun<'a> {
             history: Cell::new(self.history),
             started: Cell::default(),
         };
-        // The day on which a real container runs is unknown, but the time that passes in it is not.
+        // The date on which the real container runs is unknown, but elapsed time, as measured with
+        // `date +%s`, is known.
         let measures_time = self.spawn.argv.iter().any(|word| word.contains("%s"));
         let progress = self.table.run(&mut Host {
             now: self.now.as_nanos(),
@@ -283,7 +285,8 @@ impl<'a> DryRun<'a> {
 
     fn depend_on(&mut self, subject: String) {
         self.behavior.is_sure = false;
-        // Only the body of a response is unknown without naming its source.
+        // An empty subject means the body of a response, which is the only unknown value that has no named
+        // source.
         self.behavior.hangs_on.get_or_insert(if subject.is_empty() {
             "response".to_owned()
         } else {

@@ -1,9 +1,10 @@
-//! What a program that is not simulated may have done to files.
+//! The file changes that a program that is not simulated may have made.
 
 use prova_shell::files::{Content, Inode, absolute_path};
 use prova_shell::{Files, ProgramCall, Volume};
 
-/// Lets the directories from `path` down have unknown entries, and grants them the permissions in `mode`.
+/// Marks `path` and the directories below it as possibly having unknown entries, and adds the permissions in
+/// `mode` to them.
 ///
 /// If `fills_empty_files`, the bytes of an empty file become unknown: it is usually a log that was created for
 /// the program.
@@ -30,7 +31,7 @@ pub fn allow_unknown_files(volume: &mut Volume, path: &str, mode: u32, fills_emp
     }
 }
 
-/// Lets a program write to the mounts for which `may_write` holds.
+/// Marks the writable mounts for which `may_write` is true as possibly containing unknown files.
 pub(super) fn expose_mounts(
     files: &mut Files<'_>,
     changes_owners: bool,
@@ -43,7 +44,7 @@ pub(super) fn expose_mounts(
     }
 }
 
-/// Makes the files unknown that a program edits in place, as in `yq -i … file`.
+/// Marks the contents of a file as unknown if a program edits it in place, as in `yq -i … file`.
 pub(super) fn forget_edited_files(call: &ProgramCall<'_>, files: &mut Files<'_>, now: i64) {
     let is_in_place = |word: &String| {
         ["-i", "-pi", "--in-place", "--inplace"].iter().any(|option| word.starts_with(option))

@@ -1,7 +1,7 @@
 //! The behavior of a container's command, and of the programs that a script starts.
 //!
-//! The shell of `prova-shell` runs scripts. It asks this module about every other program, and so does the
-//! runtime if such a program is the container's command.
+//! The shell of `prova-shell` runs scripts, and queries this module for each program that it does not
+//! simulate. The container runtime queries this module if such a program is the container's command.
 //!
 //! | File | Contents |
 //! |---|---|
@@ -155,7 +155,7 @@ pub struct CommandBehavior {
     pub in_vain: Option<Span>,
     /// The first Service that could not be reached.
     pub asks: Option<ServiceDependency>,
-    /// Always empty.
+    /// Always empty. The field remains because it is part of the public API.
     pub heard: Vec<(ServiceDependency, Option<bool>)>,
     /// The files that the command creates and removes.
     pub files: FileChanges,
@@ -166,7 +166,7 @@ pub struct CommandBehavior {
 /// A timestamped log of the files that a command creates and removes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct FileChanges {
-    /// The path, the time, and the file unless it was removed.
+    /// Each change as its path, its time and the new file, which is `None` if the file was removed.
     changes: Vec<(String, Span, Option<prova_shell::files::Inode>)>,
     /// Whether a program may have created files that are not in `changes`.
     has_untracked: bool,
@@ -256,7 +256,8 @@ pub fn has_nginx_configuration(catalog: &Catalog, container: &crate::api::Contai
 }
 
 impl CommandBehavior {
-    /// The behavior of a script before it has run: it does not listen, and only the shell ends it.
+    /// The initial behavior of a script: it listens on no port, and runs until the simulated shell reports
+    /// its exit.
     #[doc(hidden)]
     pub fn of_script() -> Self {
         exits_without_command::behavior_with_end(ProcessEnd::Never, true)
@@ -268,9 +269,11 @@ impl CommandBehavior {
 #[doc(hidden)]
 pub const MAX_MESSAGE_LINES: usize = 80;
 
-/// A container's termination message: the end of its file, or else of these lines of its log.
+/// A container's termination message: the end of its termination message file, or else the end of the given
+/// log lines.
 ///
-/// Source: the same file, `MaxContainerTerminationMessageLength` and `…LogLength`.
+/// Source: kubernetes/kubernetes:pkg/kubelet/container/runtime.go `MaxContainerTerminationMessageLength`,
+/// `MaxContainerTerminationMessageLogLength`.
 #[doc(hidden)]
 pub fn termination_message(file: &[u8], log: &[u8]) -> Option<Str> {
     let (bytes, max_bytes) = if file.is_empty() { (log, 2048) } else { (file, 4096) };

@@ -1,4 +1,4 @@
-//! What the tables of well-known commands say about one process.
+//! Predicts the behavior of one process from the tables of well-known commands.
 
 use crate::kernel::{OrderedMap, Span};
 
@@ -28,15 +28,15 @@ pub(super) struct Process<'a> {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Lifetime {
-    /// The exit code is `None` if it reports the result of a check.
+    /// It exits after this duration. The exit code is `None` if it reports the result of a check.
     Exits(Span, Option<i32>),
     /// It exits at once with this code and this message.
     Fails(i32, String),
-    /// It has no handler for SIGTERM.
+    /// It runs forever, and has no handler for SIGTERM.
     Forever(StressLoad),
-    /// It exits at once and leaves a server behind.
+    /// It exits immediately and leaves a server running in the background.
     Daemonizes,
-    /// Its position in the script and the container's role decide.
+    /// Its lifetime is inferred from its position in the script and the container's role.
     Unknown,
     /// As `Unknown`, unless its configuration makes it a daemon.
     MayDaemonize,

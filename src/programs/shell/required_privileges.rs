@@ -124,7 +124,7 @@ pub(super) fn lacks_capability(fs: ContainerFs<'_>) -> bool {
     })
 }
 
-/// Whether even root may not give a file to another user.
+/// Whether the container lacks the `CHOWN` capability, so that even root cannot change a file's owner.
 pub(super) fn lacks_chown(fs: ContainerFs<'_>) -> bool {
     fs.security_context_field("privileged").and_then(Value::as_bool) != Some(true)
         && is_capability_dropped(fs.security_context_field("capabilities"), "CHOWN")

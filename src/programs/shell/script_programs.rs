@@ -1,7 +1,8 @@
-//! Answers the shell's question about a program that it does not simulate.
+//! Provides the shell with a behavior model for each program that the shell does not simulate.
 //!
-//! The catalogue and the tables of commands see the process's own arguments, environment and files. Where they
-//! say nothing, the last program of a script is the container's main program, and an earlier one succeeds.
+//! The catalogue and the tables of commands are matched against the process's arguments, environment and
+//! files. If nothing matches, the last program of a script is treated as the container's main program, and an
+//! earlier program is assumed to succeed.
 
 use std::cell::Cell;
 use std::sync::Arc;
@@ -53,18 +54,18 @@ pub struct ProgramRole {
 /// What the earlier programs of a container may have done.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct ProgramHistory {
-    /// Whether one may have installed programs or set up data.
+    /// Whether an earlier program may have installed software or initialized data.
     pub has_prepared: bool,
     has_daemon: bool,
 }
 
-/// What the shell's owner needs to know of a program when it begins to run.
+/// The information that the container runtime needs about a program when the program starts.
 #[derive(Clone, Debug, Default)]
 pub struct StartedProgram {
     pub pid: Pid,
     /// The lines for the container's log, if the program's own are known.
     pub log: Option<String>,
-    /// Says what is assumed about the program, if it is unknown.
+    /// For an unknown program, the log notice that states what is assumed about it.
     pub notice: Option<String>,
     /// `None` if it does not listen, and `Some(None)` if its ports are unknown.
     pub ports: Option<Option<Vec<i32>>>,
@@ -87,7 +88,7 @@ pub struct ScriptPrograms<'a> {
     /// Whether a session is that of a probe, which is assumed to change nothing.
     pub is_probe: &'a dyn Fn(Pid) -> bool,
     pub history: Cell<ProgramHistory>,
-    /// The programs that were announced.
+    /// The programs whose start the shell will report with `Event::ProgramStarted`.
     pub started: Cell<Vec<StartedProgram>>,
 }
 
@@ -96,7 +97,7 @@ fn base_name(path: &str) -> &str {
 }
 
 impl ScriptPrograms<'_> {
-    /// How a program behaves, or `None` if its session may not assume it.
+    /// Returns the behavior of a program, or `None` if it is unknown and the session may not assume it.
     pub fn model(&self, call: &ProgramCall<'_>, files: &mut Files<'_>) -> Option<ProgramBehavior> {
         let fs = self.image.fs;
         let is_program = matches!(call.reason, NotSimulated::Program(_));
@@ -161,7 +162,8 @@ impl ScriptPrograms<'_> {
     /// The pod's spec as it would be if the process were the container's command.
     fn spec_for(&self, call: &ProgramCall<'_>, argv: &[String], uses_entrypoint: bool) -> PodSpec {
         let fs = self.image.fs;
-        // The kubelet's expansion must not apply a second time.
+        // Escape `$(`, so that the kubelet's variable expansion is not applied to the arguments a second
+        // time.
         let escape = |text: &str| Str::from(text.replace("$(", "$$("));
         let is_relevant = |(name, value): &&(String, Option<String>)| {
             let is_link = service_env_vars::may_be_service_variable(name)
@@ -303,7 +305,8 @@ impl ScriptPrograms<'_> {
 
     fn default_server(&self, call: &ProgramCall<'_>) -> DefaultServer {
         let fs = self.image.fs;
-        // Without a mount, a script in a server's image has neither a configuration nor a socket from elsewhere.
+        // If a server's image has no mounts and no earlier setup, its client can only use the default local
+        // socket.
         let is_alone = fs.container.volume_mounts.is_empty()
             && !self.history.get().has_prepared
             && fs.program().runs.is_some();
@@ -314,7 +317,7 @@ impl ScriptPrograms<'_> {
         }
     }
 
-    /// The rule for a program without an entry.
+    /// Models a program that has no catalogue entry.
     fn model_unknown(
         &self,
         call: &ProgramCall<'_>,
@@ -332,7 +335,8 @@ impl ScriptPrograms<'_> {
         behavior.on_termination = Some((self.role.stops_after.as_nanos(), self.role.stop_code));
         if !started.is_main {
             behavior.duration = Some(if call.session == MAIN { SETUP_TIME.as_nanos() } else { 0 });
-            // As in `start-server; tail -f log`, it may leave the container's server behind.
+            // The program may start the container's server in the background, as in
+            // `start-server; tail -f log`.
             behavior.detaches =
                 must_run && call.position == Position::BeforeSimulated && !history.has_daemon;
             self.history.set(ProgramHistory {
@@ -348,7 +352,8 @@ impl ScriptPrograms<'_> {
         }
     }
 
-    /// How certain the result is, where that does not follow from the program alone.
+    /// Determines whether the program's result is assumed or guessed, in the cases where this depends on its
+    /// arguments or files.
     fn certainty(
         &self,
         call: &ProgramCall<'_>,
@@ -433,7 +438,8 @@ impl ScriptPrograms<'_> {
         (crate::api::meta::EPOCH_UNIX_SECS + self.now.as_secs()).cast_signed()
     }
 
-    /// Tells the owner about a program that listens, takes resources or leaves a gap in the log.
+    /// Requests a start event for a program that listens on a port, uses resources or has output that is not
+    /// simulated.
     pub(super) fn announce(
         &self,
         call: &ProgramCall<'_>,

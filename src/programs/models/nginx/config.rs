@@ -11,7 +11,7 @@ use crate::reference::contains_word;
 
 /// The prefix of relative paths.
 pub(crate) const CONFIG_DIRECTORY: &str = "/etc/nginx";
-/// The parameters of `listen` that have no value and change nothing here.
+/// The parameters of `listen` that take no value and do not affect the simulation.
 const LISTEN_FLAGS: &str = "bind default default_server deferred http2 quic reuseport ssl";
 
 /// A configuration that nginx has accepted.
@@ -23,7 +23,7 @@ pub struct NginxConfig {
     pub(super) upstreams: OrderedMap<String, Vec<String>>,
     /// The first directive that is not simulated, or the first file that is unknown.
     pub(super) unknown: Option<NotSimulated>,
-    /// The addresses that nginx resolves when it starts, each with its error.
+    /// The addresses that nginx resolves at startup, each with the error to print if the lookup fails.
     pub(super) resolved: Vec<(String, String)>,
     /// The directive and the path of each file or directory that nginx opens when it starts.
     pub(super) paths: Vec<(String, String)>,
@@ -81,7 +81,7 @@ pub(super) fn split_url(url: &str) -> Option<(bool, &str, &str)> {
 }
 
 impl NginxConfig {
-    /// The ports on the pod's address, or `None` if they are unknown.
+    /// The ports that nginx listens on at the pod's IP address, or `None` if they are unknown.
     pub(crate) fn ports(&self) -> Option<Vec<i32>> {
         let external = self.listens().filter(|listen| !listen.is_loopback);
         self.unknown.is_none().then(|| external.map(|listen| listen.port).collect())
@@ -105,7 +105,7 @@ impl NginxConfig {
         self.unknown.get_or_insert(NotSimulated::Feature { command: "nginx".to_owned(), feature });
     }
 
-    /// Reads the directives of one context. `server` is the enclosing one.
+    /// Reads the directives of one context. `server` is the enclosing `server` block.
     pub(super) fn read_block(
         &mut self,
         list: &[Directive],

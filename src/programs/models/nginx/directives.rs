@@ -33,7 +33,7 @@ const STATEMENTS: [(&str, &str, usize, usize); 19] = [
     ("uwsgi_temp_path", "http server location", 1, 4),
     ("include", "", 1, 1),
 ];
-/// The harmless directives of each context but `http`.
+/// The directives that do not affect the simulation, for each context except `http`.
 const HARMLESS_BY_CONTEXT: [(&str, &str); 3] = [
     (
         "main",
@@ -45,7 +45,8 @@ const HARMLESS_BY_CONTEXT: [(&str, &str); 3] = [
         "hash ip_hash keepalive keepalive_requests keepalive_timeout least_conn random zone",
     ),
 ];
-/// The harmless directives of `http` and its blocks that have exactly one argument.
+/// The directives of `http` and its nested blocks that do not affect the simulation and take exactly one
+/// argument.
 const HARMLESS_WITH_ONE_ARGUMENT: &str = "absolute_redirect autoindex charset chunked_transfer_encoding \
     client_body_buffer_size client_body_timeout client_header_buffer_size client_header_timeout \
     client_max_body_size default_type etag gzip gzip_comp_level gzip_http_version gzip_min_length gzip_static \
@@ -57,7 +58,8 @@ const HARMLESS_WITH_ONE_ARGUMENT: &str = "absolute_redirect autoindex charset ch
     server_name_in_redirect server_names_hash_bucket_size server_names_hash_max_size server_tokens \
     set_real_ip_from ssl_ciphers ssl_ecdh_curve ssl_prefer_server_ciphers ssl_session_tickets \
     ssl_session_timeout tcp_nodelay tcp_nopush types_hash_bucket_size types_hash_max_size underscores_in_headers";
-/// The other harmless directives there, with their greatest number of arguments.
+/// The other directives of `http` that do not affect the simulation, each with its maximum number of
+/// arguments.
 const HARMLESS: [(&str, usize); 4] = [
     (
         "expires gzip_buffers keepalive_timeout large_client_header_buffers open_file_cache proxy_buffers proxy_redirect proxy_set_header ssl_session_cache",
@@ -76,7 +78,8 @@ const FLAGS: &str = "absolute_redirect accept_mutex autoindex chunked_transfer_e
     http2 log_not_found multi_accept pcre_jit port_in_redirect proxy_buffering proxy_request_buffering \
     proxy_ssl_server_name proxy_ssl_verify real_ip_recursive reset_timedout_connection sendfile \
     server_name_in_redirect ssl_prefer_server_ciphers ssl_session_tickets tcp_nodelay tcp_nopush underscores_in_headers";
-/// The first words of the names of nginx's own variables. Of those that end with `_`, any continuation exists.
+/// The names of nginx's built-in variables. An entry that ends with `_` is a prefix, which matches any
+/// variable that starts with it.
 const VARIABLES: &str = "arg_ args binary_remote_addr body_bytes_sent bytes_sent connection connection_requests \
     content_length content_type cookie_ date_gmt date_local document_root document_uri gzip_ratio host hostname \
     http2 http_ https is_args msec nginx_version pid pipe proxy_add_x_forwarded_for proxy_host proxy_port \
@@ -85,7 +88,7 @@ const VARIABLES: &str = "arg_ args binary_remote_addr body_bytes_sent bytes_sent
     request_uri scheme sent_http_ server_addr server_name server_port server_protocol ssl_ status time_iso8601 \
     time_local upstream_ uri";
 
-/// Whether a directive may stand only once in a block.
+/// Whether a directive may appear only once in a block.
 pub(super) fn is_single(name: &str) -> bool {
     let others = "daemon events http keepalive_timeout pid proxy_pass root try_files user worker_connections worker_processes";
     contains_word(others, name)
@@ -191,7 +194,7 @@ pub(super) fn check(directive: &Directive, context: &'static str) -> Result<bool
     Err(directive.error(&message))
 }
 
-/// The known directive whose name is nearly this one.
+/// The known directive with a similar name, to suggest for a typo.
 pub(super) fn likely_spelling(name: &str) -> Option<&'static str> {
     let lists =
         HARMLESS_BY_CONTEXT.iter().map(|(_, names)| *names).chain(HARMLESS.map(|(names, _)| names));

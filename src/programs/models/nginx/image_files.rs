@@ -8,7 +8,7 @@ use crate::api::Container;
 /// The directories in which a volume changes what nginx reads or writes.
 const DIRECTORIES: [&str; 3] = ["/etc/nginx/", "/var/log/nginx/", "/docker-entrypoint.d/"];
 const TEMPLATE_DIRECTORY: &str = "/etc/nginx/templates";
-/// The files that a configuration may include, and whose directives are all harmless.
+/// The files that a configuration may include, and whose directives do not affect the simulation.
 pub(super) const HARMLESS_FILES: [&str; 5] =
     ["fastcgi.conf", "fastcgi_params", "mime.types", "scgi_params", "uwsgi_params"];
 pub(super) const TEMPORARY_PATHS: [(&str, &str); 5] = [
@@ -30,7 +30,8 @@ pub(crate) fn is_customized(container: &Container) -> bool {
     }) || container.command.iter().chain(&container.args).any(|word| word == "-c")
 }
 
-/// Simplified: the two files have only the directives that matter here.
+/// Adds the image's default configuration to `root`. Simplified: its two files contain only the directives
+/// that affect the simulation.
 pub(crate) fn add_to(root: &mut Volume, image: &str, mtime: i64) {
     let is_unprivileged = image.contains("unprivileged");
     let (port, pid, mode) =
@@ -72,7 +73,8 @@ pub(crate) fn add_to(root: &mut Volume, image: &str, mtime: i64) {
     }
 }
 
-/// Does what the entrypoint does to the configuration. Returns the path of a file whose effect is unknown.
+/// Renders the configuration templates as the image's entrypoint does. Returns the path of a file whose
+/// effect is unknown, if there is one.
 ///
 /// Source: nginx/docker-nginx:entrypoint/20-envsubst-on-templates.sh.
 pub(super) fn run_entrypoint(

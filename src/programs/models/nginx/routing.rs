@@ -1,4 +1,4 @@
-//! Selects the server and the location of a request, and responds as they say.
+//! Selects the `server` and `location` blocks for a request, and builds the response from their directives.
 
 use prova_shell::NetworkRequest;
 use prova_shell::files::absolute_path;
@@ -29,7 +29,7 @@ enum Step {
     Redirect(String),
 }
 
-/// One request on its way through a server.
+/// The state of one request while it is routed through a `server` block.
 struct Routing<'a> {
     config: &'a NginxConfig,
     request: &'a HttpRequest<'a>,
@@ -103,7 +103,7 @@ impl NginxConfig {
             .or_else(|| servers().next())
     }
 
-    /// The value of a directive in the innermost block for a request that has it.
+    /// The value of a directive for a request, taken from the innermost matching block that sets it.
     fn setting(&self, (request, port): (&HttpRequest<'_>, i32), name: &str) -> Option<&str> {
         let server = self.find_server(port, host(request))?;
         let locations =
@@ -112,7 +112,8 @@ impl NginxConfig {
         Some(blocks.find_map(|block| block.get(name))?.first()?)
     }
 
-    /// The file that gets a request's line, or `None` if there is none. An empty path is the container's log.
+    /// The path of the access log for a request, or `None` if it is not logged to a file or stream. An empty
+    /// path means the container's log.
     pub fn access_log(
         &self,
         request: (&HttpRequest<'_>, i32),
@@ -215,7 +216,7 @@ impl<'a> Routing<'a> {
     fn step(&mut self, server: &'a Block) -> Option<Step> {
         let respond = |response| Some(Step::Done(NginxAction::Respond(response)));
         let block = *self.blocks.last()?;
-        // A proxy for `/api/` redirects `/api`, unless that has a location of its own.
+        // If `/api/` is proxied, nginx redirects `/api` to it, unless `/api` has its own location.
         let is_proxied_directory = server.locations.iter().any(|(matcher, block)| {
             matches!(matcher, Matcher::Prefix(prefix, _) if prefix.strip_suffix('/') == Some(&self.path)) && block.get("proxy_pass").is_some()
         });
@@ -270,7 +271,7 @@ impl<'a> Routing<'a> {
     fn returned(&self, args: &[String]) -> Option<HttpResponse> {
         let (status, text) =
             args[0].parse().map_or((302, args.first()), |status| (status, args.get(1)));
-        // The status is certain even if the text is not.
+        // The status code is known even if the body cannot be expanded.
         let text = text.map(|text| {
             self.expand(&text.replace("$scheme", "http")).unwrap_or_else(|| "…".to_owned())
         });

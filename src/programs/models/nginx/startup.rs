@@ -7,7 +7,7 @@ use super::config::{CONFIG_DIRECTORY, Listen, NginxConfig, VirtualServer};
 use super::image_files::{self, HARMLESS_FILES, TEMPORARY_PATHS};
 use super::syntax::{self, Directive};
 
-/// Bounds a configuration that includes itself.
+/// The maximum number of included files, which stops a configuration that includes itself.
 const MAX_FILES: usize = 200;
 /// The image links these files to standard output and standard error.
 const LINKED_LOGS: [&str; 2] = ["/var/log/nginx/access.log", "/var/log/nginx/error.log"];
@@ -133,7 +133,7 @@ pub(crate) fn load(
             .extend(config.resolved.iter().filter_map(|upstream| resolution(&config, upstream)));
         requests.dedup_by(|later, earlier| later.request == earlier.request);
     }
-    // An unknown file may turn the daemon off.
+    // An unknown included file could contain `daemon off`.
     let is_daemon = config.is_daemon.unwrap_or(is_complete);
     Ok(Startup { unknown: config.unknown.clone(), config, requests, is_daemon })
 }
@@ -191,7 +191,7 @@ fn open_paths(config: &NginxConfig, files: &mut Files<'_>, now: i64) -> Result<(
         defaults.filter(|(name, _)| config.paths.iter().all(|(directive, _)| directive != name));
     let given = config.paths.iter().map(|(directive, path)| (directive.as_str(), path.clone()));
     let mut paths: Vec<(&str, String)> = given.chain(defaults).collect();
-    // nginx writes its PID last.
+    // nginx writes its PID file after opening all other files.
     let last: Vec<_> = paths.extract_if(.., |(directive, _)| *directive == "pid").collect();
     paths.extend(last);
     for (directive, path) in paths {

@@ -4,7 +4,7 @@ use std::iter::Peekable;
 use std::str::Chars;
 use std::sync::Arc;
 
-/// Simplified: nginx has no such limit.
+/// The maximum nesting depth of blocks. Simplified: nginx has no such limit.
 pub(super) const MAX_DEPTH: usize = 24;
 
 #[derive(Clone, Debug)]
@@ -17,7 +17,7 @@ pub(super) struct Directive {
 }
 
 impl Directive {
-    /// Words an error as nginx does.
+    /// Formats an error message as nginx does.
     pub(super) fn error(&self, message: &str) -> String {
         format!("{message} in {}:{}", self.location.0, self.location.1)
     }
