@@ -17,7 +17,8 @@ type Value = Result<i64, &'static str>;
 
 const SYNTAX_ERROR: &str = "arithmetic syntax error";
 const TOO_DEEP: &str = "expression recursion loop detected";
-/// How much text of variables that hold expressions is evaluated. Their nesting can take exponential time.
+/// The maximum number of bytes evaluated from variables whose value is itself an expression. Without a limit,
+/// nested references could take exponential time.
 const MAX_INDIRECT_BYTES: usize = 1024;
 /// The binary operators with their precedence, longer ones first.
 #[rustfmt::skip]
@@ -38,7 +39,7 @@ struct Evaluator<'a> {
     variables: &'a mut dyn Variables,
     depth: u32,
     indirect_bytes: &'a mut usize,
-    /// Inside the operand that `&&`, `||` or `?:` does not evaluate.
+    /// Whether the parser is inside an operand that `&&`, `||` or `?:` skips by short-circuit evaluation.
     is_skipping: bool,
 }
 
@@ -182,7 +183,7 @@ impl<'a> Evaluator<'a> {
             "!=" => (left != right).into(),
             "&&" => (left != 0 && right != 0).into(),
             "||" => (left != 0 || right != 0).into(),
-            // The comma, and plain assignment.
+            // The comma operator and plain assignment both evaluate to the right operand.
             _ => right,
         })
     }

@@ -18,12 +18,13 @@ pub(crate) type Outcome = Result<Step, Stop>;
 #[derive(Debug)]
 pub(crate) enum Step {
     Exit(i32),
-    /// Call again as soon as the output has drained. Long output is written in pieces of about `PIPE_BYTES`.
+    /// Call the command again as soon as its output has been read. Long output is written in pieces of about
+    /// `PIPE_BYTES`.
     Continue,
-    /// Call again at this time, or when something arrives that this step asked for in vain: input, a reply, a
-    /// child's exit, a change of files. The call may come early.
+    /// Call the command again at this time, or when an event that it waits for occurs: input, a network
+    /// reply, a child's exit or a file change. The call may come earlier.
     Wait(Option<u64>),
-    /// Call this from now on, starting at once.
+    /// Replace the running command with this one, and call it immediately.
     Become(Box<dyn Command>),
 }
 
@@ -69,7 +70,7 @@ impl fmt::Debug for dyn Command {
     }
 }
 
-/// Continues with `step`, which is called until it exits.
+/// Continues the command by calling `step` repeatedly until it exits.
 pub(crate) fn resume(
     step: impl FnMut(&mut Context) -> Outcome + Clone + Send + Sync + 'static,
 ) -> Outcome {
@@ -97,9 +98,9 @@ pub(crate) fn with_stdin(
 /// The result of reading.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Input {
-    /// Never empty.
+    /// The bytes that were read. There is at least one.
     Data(Vec<u8>),
-    /// Return [`Step::Wait`].
+    /// No input is available yet, so the command should return [`Step::Wait`].
     Pending,
     End,
 }

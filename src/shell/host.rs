@@ -1,4 +1,4 @@
-//! What the owner of a process table provides and receives.
+//! The interface between a process table and its owner (the code that runs it): inputs and events.
 
 use std::fmt;
 
@@ -37,7 +37,7 @@ pub mod signals {
     }
 }
 
-/// The surroundings of the processes during one call of `ProcessTable::run`.
+/// The clock, files and callbacks that processes use during one call of `ProcessTable::run`.
 pub struct Host<'a> {
     /// Virtual time in nanoseconds. It never decreases.
     pub now: u64,
@@ -53,19 +53,19 @@ pub struct Host<'a> {
     pub models: Option<ProgramModels<'a>>,
 }
 
-/// Which shell `sh` is.
+/// The shell implementation that `sh` refers to.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Dialect {
-    /// It accepts all that BusyBox's does.
+    /// The shell is unknown. It accepts everything that BusyBox's shell accepts.
     #[default]
     Unknown,
-    /// The image has BusyBox.
+    /// BusyBox's shell, ash.
     Ash,
-    /// `has_pipefail` is `None` if the release is unknown.
+    /// Debian's dash. `has_pipefail` is `None` if its version is unknown.
     Dash { has_pipefail: Option<bool> },
 }
 
-/// Whose messages and formats the commands use.
+/// The implementation, such as BusyBox or GNU, whose messages and output formats the commands use.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Flavour {
     #[default]
@@ -78,13 +78,13 @@ pub enum Flavour {
 /// Whether a program exists, and who runs it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Lookup {
-    /// This package runs it if it can. Otherwise the same as `Unknown`.
+    /// This package simulates the program if it implements it. Otherwise this is treated as `Unknown`.
     Simulated,
-    /// The image lacks it: exit code 127.
+    /// The image does not contain the program, so the command exits with 127.
     Missing,
-    /// The owner runs it: [`Event::External`].
+    /// The owner of the process table runs the program when it receives [`Event::External`].
     External,
-    /// [`Event::NotSimulated`].
+    /// The program's behavior is unknown, so running it causes [`Event::NotSimulated`].
     Unknown,
 }
 
@@ -148,19 +148,22 @@ pub enum Event {
     Prompt { session: Pid, continuation: bool, cwd: String },
     /// The session's first process has ended. When PID 1 ends, all other sessions exit with 137.
     Exited { session: Pid, code: i32 },
-    /// Answer with `ProcessTable::answer`, or never. `id` is unique in the table.
+    /// A network request. The owner may reply with `ProcessTable::answer`, or let it time out. `id` is unique
+    /// in the table.
     Network { session: Pid, id: u64, request: NetworkRequest },
     /// The owner runs this program and ends it with `ProcessTable::external_exit`.
     External { session: Pid, pid: Pid, argv: Vec<String>, env: Vec<(String, String)>, cwd: String },
     /// An external program was killed.
     Cancelled { pid: Pid },
-    /// `kill` hit an opaque process, whose reaction is left to the owner, or a process of another session.
+    /// `kill` signaled a process of another session, or an opaque (not simulated) process. The owner decides
+    /// how an opaque process reacts.
     Signalled { pid: Pid, signal: u8, is_opaque: bool },
-    /// Processes were stopped so that no branch is taken on an unknown result. A shell on a terminal abandons
-    /// its line, or only the background job. Elsewhere the whole session ends: PID 1 becomes opaque, and any
-    /// other session exits with 126.
+    /// Processes were stopped so that the script does not branch on an unknown result. A shell on a terminal
+    /// abandons the current line, or only the background job. Otherwise the whole session ends: PID 1 becomes
+    /// an opaque (not simulated) process, and any other session exits with 126.
     NotSimulated { session: Pid, what: NotSimulated },
-    /// The session goes on with a guess. It is decisive if the script's course depends on it.
+    /// The session continues with an assumed result. `is_decisive` is true if the script's control flow
+    /// depends on it.
     Assumed { session: Pid, guess: Guess, is_decisive: bool },
     /// The session goes on without a feature that is not simulated.
     Skipped { session: Pid, what: NotSimulated },
@@ -172,10 +175,11 @@ pub enum Event {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Progress {
     pub events: Vec<Event>,
-    /// When to run again at the latest. A loop that repeats itself without effect sets no time.
+    /// The latest time at which to call `run` again. A loop whose iterations have no effect does not set it.
     pub wake_at: Option<u64>,
-    /// A process computes without a pause, which takes a core.
+    /// Whether a process is in a busy loop, which uses one CPU core.
     pub is_busy: bool,
-    /// A process waits for a file to change, so run again whenever somebody else changes a mounted volume.
+    /// Whether a process waits for a file to change. If so, call `run` again after every external change to a
+    /// mounted volume.
     pub watches_files: bool,
 }

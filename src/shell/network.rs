@@ -1,8 +1,9 @@
 //! The requests that network commands send, and the replies that the shell's owner gives.
 //!
-//! A command keeps its own timeout, so the owner may leave a request unanswered.
+//! Each command enforces its own timeout, so the owner may leave a request unanswered.
 
-/// The header of a response whose status and body are assumed. Its value is the line that says so.
+/// The header that marks a response whose status and body are assumed. Its value is the notice to show to the
+/// user.
 pub const ASSUMED_HEADER: &str = "X-Prova-Assumed";
 
 /// One operation on the simulated network. A `host` is a name or an IP address.
@@ -51,7 +52,7 @@ impl NetworkRequest {
         }
     }
 
-    /// What is asked for: `db`, `db:5432` or `web:80/cart`.
+    /// The request's target as text: `db`, `db:5432` or `web:80/cart`.
     pub(crate) fn subject(&self) -> String {
         match self {
             Self::Resolve { name: host } | Self::Ping { host } => host.clone(),
@@ -102,12 +103,14 @@ pub enum NetworkReply {
         /// The resolved address.
         address: String,
     },
-    /// The packets are dropped. May be sent at once: the command still waits for its timeout.
+    /// The packets are dropped. The owner may send this reply immediately, because the command still waits
+    /// for its own timeout.
     TimedOut {
         /// The resolved address.
         address: String,
     },
-    /// The outcome is unknown, for example for a host outside the cluster. Holds the subject.
+    /// The outcome is unknown, for example for a host outside the cluster. The text names what is not
+    /// simulated.
     NotSimulated(String),
 }
 

@@ -14,7 +14,7 @@ enum Token<'a> {
     Star,
     Any,
     Char(char),
-    /// What stands between the brackets.
+    /// The text between the brackets of a bracket expression.
     Set(&'a str),
 }
 
@@ -66,13 +66,15 @@ impl<'a> Pattern<'a> {
         cx.charge_within_limit(work).map(|()| lengths)
     }
 
-    /// Also returns the work done, at whose limit it gives up.
+    /// Returns the lengths of the matching prefixes or suffixes, and the amount of work done. Stops early at
+    /// the work limit.
     fn search(&self, text: &str, at_end: bool) -> (Vec<usize>, usize) {
         let count = self.0.len();
         let token = |index| {
             (index < count).then(|| &self.0[if at_end { count - 1 - index } else { index }])
         };
-        // The positions in the pattern, ascending. Those before the last star can match nothing that it cannot.
+        // `states` holds the active positions in the pattern, in ascending order. Reaching a `*` discards the
+        // earlier positions, because the `*` matches everything that they could.
         let enter = |states: &mut Vec<usize>, mut index: usize| {
             while let Some(Token::Star) = token(index) {
                 states.clear();

@@ -1,4 +1,4 @@
-//! The question that a process table asks about a program that it does not simulate, and its owner's answer.
+//! The types with which a process table asks its owner how a program that is not simulated behaves.
 
 use crate::files::Files;
 use crate::host::{NotSimulated, Pid};
@@ -9,14 +9,14 @@ use crate::unknown::Guess;
 pub type ProgramModels<'a> =
     &'a dyn Fn(&ProgramCall<'_>, &mut Files<'_>) -> Option<ProgramBehavior>;
 
-/// What its script runs after a program.
+/// The position of a program in its script, classified by the commands that run after it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Position {
-    /// Another program that is not simulated, or a command that needs its output.
+    /// It is followed by another program that is not simulated, or by a command that needs its output.
     Earlier,
-    /// Only simulated commands, or a loop.
+    /// It is followed only by simulated commands, or by a loop.
     BeforeSimulated,
-    /// Only commands such as `echo` and `exit`.
+    /// It is followed only by commands such as `echo` and `exit`.
     BeforeHarmless,
     Last,
     /// The script does not wait for it.
@@ -33,13 +33,14 @@ pub struct ProgramCall<'a> {
     pub env: Vec<(String, Option<String>)>,
     pub cwd: &'a str,
     pub position: Position,
-    /// Whether its input is that of a session which has not closed it.
+    /// Whether the program's standard input is the session's input, and is still open.
     pub has_stdin: bool,
     /// Whether a command such as `gosu` has started it as another user.
     pub is_user_changed: bool,
     /// Whether its session may go on with a result that is only assumed.
     pub assumes: bool,
-    /// Why it is not simulated. For a simulated command, this is what it did not know.
+    /// Why the program is not simulated. For a simulated command, this is the unsupported feature or the
+    /// unknown file.
     pub reason: &'a NotSimulated,
 }
 
@@ -49,9 +50,9 @@ pub enum Certainty {
     #[default]
     Known,
     Assumed(Guess),
-    /// It checks something, so the other result is as likely.
+    /// The program is a check, so success and failure are equally plausible.
     Guessed(Guess),
-    /// It checks text that is unknown.
+    /// The program's result depends on input that is unknown.
     UnknownInput,
     /// The result depends on a feature that is not simulated.
     Skipped(NotSimulated),
@@ -67,11 +68,11 @@ pub struct Wrapper {
     pub changes_user: bool,
 }
 
-/// A request without whose success a program exits.
+/// A network request that must succeed, or else the program exits with an error.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RequiredRequest {
     pub request: NetworkRequest,
-    /// Whether an answer that the name does not exist is a failure.
+    /// Whether the request fails if DNS reports that the name does not exist (NXDOMAIN).
     pub needs_name: bool,
     pub error: String,
     pub exit_code: i32,
@@ -79,10 +80,10 @@ pub struct RequiredRequest {
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ProgramBehavior {
-    /// If set, nothing else applies.
+    /// Set if the program only runs another command. The other fields are then ignored.
     pub wraps: Option<Wrapper>,
     pub requests: Vec<RequiredRequest>,
-    /// In nanoseconds. `None` if it keeps running.
+    /// The run time in nanoseconds, or `None` if the program keeps running.
     pub duration: Option<u64>,
     pub exit_code: i32,
     pub certainty: Certainty,

@@ -46,7 +46,7 @@ impl Buffer {
         &self.bytes[self.offset..]
     }
 
-    /// Whether a reader that has found nothing should try again.
+    /// Whether a blocked reader should try to read again.
     pub(crate) fn has_news(&self) -> bool {
         self.unread().len() > self.scanned || !self.has_writer || self.has_end_mark
     }
@@ -79,7 +79,7 @@ impl Buffer {
                 .map(|end| self.scanned + end + 1)
         };
         let length = match max {
-            // A terminal hands over one line at a time.
+            // A read from a terminal returns at most one line.
             Some(max) if self.is_terminal => line().unwrap_or(unread.len()).min(max),
             Some(max) => unread.len().min(max),
             None if is_ending || unread.len() >= MAX_BUFFER_BYTES => line().unwrap_or(unread.len()),

@@ -1,8 +1,9 @@
 //! Results that Prova does not know, and how a script goes on without them.
 //!
-//! Unknown text is a marker character, which travels through variables, pipes and arguments like any other.
-//! An exit status carries a flag above its low byte. A session that assumes results may use both freely, but
-//! it stops where it would branch on the output of a program that is not simulated.
+//! Unknown text is represented by a marker character, which passes through variables, pipes and arguments
+//! like any other character. An uncertain exit status has a flag above its low byte. A session that assumes
+//! results continues with both, but stops before it branches on the output of a program that is not
+//! simulated.
 
 use crate::command::Context;
 use crate::host::{Event, NotSimulated};
@@ -15,14 +16,14 @@ pub(crate) const VALUE: char = '\u{fdd1}';
 pub(crate) const IMAGE_VALUE: char = '\u{fdd2}';
 pub(crate) const MARKERS: [char; 3] = [OUTPUT, VALUE, IMAGE_VALUE];
 
-/// A word or a text that is unknown, for the owner of a process table.
+/// The marker with which the owner of a process table represents an unknown word or text.
 pub const UNKNOWN_WORD: &str = "\u{fdd1}";
 
 /// The status depends on unknown output.
 pub(crate) const STATUS_UNKNOWN: i32 = 1 << 8;
 /// The status is that of a program which is assumed to succeed.
 pub(crate) const STATUS_ASSUMED: i32 = 1 << 9;
-/// The status is the result of a check that could as well have had the other.
+/// The status is a guess for a check that could equally well have succeeded or failed.
 pub(crate) const STATUS_GUESSED: i32 = 1 << 10;
 pub(crate) const STATUS_FLAGS: i32 = STATUS_UNKNOWN | STATUS_ASSUMED | STATUS_GUESSED;
 
@@ -102,7 +103,8 @@ impl Context<'_> {
         self.table.sessions.entry(session).or_default().last_guess = Some(guess);
     }
 
-    /// Reports that the script's course depends on the latest guess, so that a failure would prove nothing.
+    /// Reports that the script's control flow depends on the latest guess, so that a later failure is treated
+    /// as inconclusive.
     pub(crate) fn rely_on_last_guess(&mut self) {
         let session = self.current().session;
         let state = self.table.sessions.entry(session).or_default();
@@ -124,7 +126,7 @@ impl Context<'_> {
         }
     }
 
-    /// The reason to stop at a branch on unknown text.
+    /// The error to report when a script branches on unknown text.
     pub(crate) fn unknown_output(&self) -> NotSimulated {
         let session = self.table.sessions.get(&self.current().session);
         let source = session.map(|session| session.unknown_source.clone()).unwrap_or_default();
@@ -138,7 +140,8 @@ impl Context<'_> {
             Guess::new(GuessKind::Exit, source).subject;
     }
 
-    /// Writes unknown output, unless it would only be shown.
+    /// Writes the marker for unknown output to a pipe or file. Writes nothing if standard output goes
+    /// directly to the session.
     pub(crate) fn print_unknown(&mut self) {
         if !self.table.is_session_stream(self.current().pid, 1) {
             self.process().has_unknown_input = false;

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use super::awk_syntax::{Expression, Phase, RESERVED, Rule, Statement, parse, unescape};
 use super::support::*;
 
-/// A value compares as a number if it has one, and otherwise as text.
+/// An awk value. It is compared numerically if `number` is set, and otherwise as text.
 #[derive(Clone)]
 struct Value {
     text: String,
@@ -19,7 +19,8 @@ impl Value {
         Self { text: text.to_owned(), number: leading_number(text).and(text.trim().parse().ok()) }
     }
 
-    /// Simplified: a fraction has the six digits of `%.6g`, but never an exponent.
+    /// Simplified: a fraction is printed with six significant digits, as by `%.6g`, but never with an
+    /// exponent.
     fn from_number(number: f64) -> Self {
         let rounded = if number.fract() == 0.0 {
             number + 0.0
@@ -196,7 +197,8 @@ fn apply(operator: &str, left: Value, right: &Value) -> Result<Value, Stop> {
     }))
 }
 
-/// Converts each value to what its conversion expects, which the `printf` command does not do.
+/// Runs awk's `printf`. Unlike the shell command, it first converts each value to the type that its format
+/// specifier expects.
 fn print_formatted(cx: &mut Context, values: &[Value]) -> Result<(), Stop> {
     let format = &values[0].text;
     let mut args = Vec::new();

@@ -6,7 +6,7 @@ use regex_lite::Regex;
 
 use super::support::*;
 
-/// The operands of one statement or pattern, which bounds the depth of recursion.
+/// The maximum number of operands in one statement or pattern. This bounds the recursion depth.
 const MAX_OPERANDS: usize = 64;
 
 /// Binary operators by rising precedence. The empty one is concatenation.
@@ -21,7 +21,7 @@ const OPERATORS: [&[&str]; 7] = [
 ];
 const CONCATENATION: usize = 4;
 
-/// Keywords, functions and special variables that must not pass as ordinary variables.
+/// Keywords, functions and special variables, which must not be parsed as ordinary variable names.
 pub(super) const RESERVED: &str = "BEGIN END ARGC ARGV CONVFMT ENVIRON IGNORECASE OFMT RS break continue \
     delete do else exit for func function getline gsub if in index int length match next nextfile \
     print printf rand return split sprintf sub substr system tolower toupper while";

@@ -3,7 +3,7 @@
 use super::support::*;
 
 pub(super) fn start(cx: &mut Context, args: &[String]) -> Outcome {
-    // A mode such as `-x` is no option.
+    // A mode such as `-x` must not be parsed as an option.
     let mut args = args.to_vec();
     let is_mode = |arg: &String| ["-r", "-w", "-x"].iter().any(|start| arg.starts_with(start));
     if let Some(index) = args.iter().take_while(|arg| *arg != "--").position(is_mode) {

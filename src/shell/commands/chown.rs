@@ -1,7 +1,7 @@
 //! `chown` and `chgrp`: change the owner and the group of files.
 //!
-//! Simplified: only the IDs of `root` and `nobody` are known. A file that is given to another name becomes
-//! accessible to every user, because any of them may have that name.
+//! Simplified: only the IDs of `root` and `nobody` are known. A file whose owner is changed to any other name
+//! becomes accessible to every user, because that name could belong to any user ID.
 
 use super::support::*;
 
@@ -24,7 +24,7 @@ pub(super) fn start(cx: &mut Context, args: &[String]) -> Outcome {
     }
     let mut names = options.required()?.to_vec();
     let mut next = 0;
-    // The unknown entries of a directory have no owner that could matter.
+    // `-R` visits only the known entries of a directory, because no owner is simulated for unknown entries.
     while let Some(name) = names.get(next).cloned().filter(|_| options.has("R")) {
         names.extend(
             cx.files.known_names(&cx.absolute(&name)).iter().map(|child| join(&name, child)),

@@ -44,7 +44,7 @@ pub(super) fn for_each_source(
         .split_last()
         .filter(|(_, sources)| !sources.is_empty())
         .ok_or_else(|| failure("missing operand"))?;
-    // The image may have a directory there, unless the name is plainly that of a file.
+    // An unknown target is assumed to be a directory of the image, unless its name looks like a file name.
     let name = base_name(target);
     let is_file_name = !target.ends_with('/')
         && (name.trim_end_matches(".d").contains('.') || name == base_name(&sources[0]));
@@ -81,7 +81,7 @@ fn copy(cx: &mut Context, options: &Options, source: &str, target: &str) -> Resu
             result => result,
         }
     };
-    // A new directory stays writable for the files that follow.
+    // Keep a new directory writable, so that its files can be copied into it.
     let mode = inode.mode | if inode.is_directory() { 0o700 } else { 0 };
     if options.has("p") || options.has("a") {
         result = result

@@ -19,7 +19,7 @@ pub(super) fn start(cx: &mut Context, args: &[String]) -> Outcome {
     }
     let format = match (&options.operands[..], options.value("I")) {
         ([format], None) if format.starts_with('+') => &format[1..],
-        // Any other operand is the time to set, which must be numeric.
+        // An operand that is not a format sets the clock, so a word of only letters is an invalid date.
         ([word], None) if word.bytes().all(|byte| byte.is_ascii_alphabetic()) => {
             return Err(failure(format!("invalid date '{word}'")));
         }

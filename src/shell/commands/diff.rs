@@ -11,7 +11,7 @@ use super::support::*;
 /// search takes quadratic time, and a deadline would not be deterministic.
 const MAX_COMPARED_LINES: usize = 4096;
 
-/// The old lines and the new lines that replace them.
+/// A range of old lines, and the range of new lines that replaces it.
 type Change = (Range<usize>, Range<usize>);
 
 pub(super) fn start(cx: &mut Context, args: &[String]) -> Outcome {
@@ -104,7 +104,7 @@ fn marked(mark: &str, lines: &[&str]) -> String {
     lines.iter().flat_map(|line| [mark, line, end(line)]).collect()
 }
 
-/// The changes around a longest common subsequence.
+/// Returns the line ranges that are not part of a longest common subsequence of `old` and `new`.
 fn changes(old: &[&str], new: &[&str]) -> Vec<Change> {
     let start = old.iter().zip(new).take_while(|(old, new)| old == new).count();
     let from_end = old[start..].iter().rev().zip(new[start..].iter().rev());

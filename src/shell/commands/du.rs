@@ -19,7 +19,8 @@ pub(super) fn start(cx: &mut Context, args: &[String]) -> Outcome {
         let paths = walk(cx, &[name.to_owned()])?;
         let depth =
             |path: &str| path[name.len()..].split('/').filter(|part| !part.is_empty()).count();
-        // The sizes of the entries that wait for their directory, by depth.
+        // For each depth, the total size of the entries that have not yet been added to their parent
+        // directory.
         let mut sums = vec![0; paths.iter().map(|path| depth(path) + 2).max().unwrap_or(2)];
         for path in paths.iter().rev() {
             let inode = stat(cx, path).map_err(|error| open_error(cx, path, error))?;

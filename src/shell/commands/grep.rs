@@ -30,10 +30,10 @@ struct FileState {
     name: String,
     line_number: u64,
     count: u64,
-    /// The last line of the trailing context.
+    /// The number of the last line to print as context after a match (`-A`).
     print_until: u64,
     last_printed: Option<u64>,
-    /// The candidates for the leading context.
+    /// The most recent lines, which are printed as context if a match follows (`-B`).
     recent: VecDeque<(u64, Vec<u8>)>,
     recent_bytes: usize,
 }

@@ -36,7 +36,8 @@ impl Amount {
         Ok(Self { count: options.count(key)?.unwrap_or(10), sign, is_bytes: key == "c" })
     }
 
-    /// Counts down over the start of `bytes`, and returns the size of that part.
+    /// Returns how many leading bytes fit into the remaining count of lines or bytes, and reduces the count
+    /// accordingly.
     pub(super) fn consume(&mut self, bytes: &[u8]) -> usize {
         let mut size = 0;
         while self.count > 0 && size < bytes.len() {
@@ -46,7 +47,7 @@ impl Amount {
         size
     }
 
-    /// The offset of the last lines or bytes.
+    /// Returns the offset at which the last `count` lines or bytes begin.
     pub(super) fn tail_start(self, bytes: &[u8]) -> usize {
         let count = to_usize(self.count);
         let size = if self.is_bytes {

@@ -53,7 +53,8 @@ fn entry(cx: &Context, path: String, label: String) -> Result<Entry, Stop> {
 }
 
 fn list(cx: &mut Context, options: &Options, path: &str) -> Result<Vec<Entry>, Stop> {
-    // Of a directory of the image, the known part is printed before the command stops.
+    // For a directory of the image, print the known entries first, then report that the rest is not
+    // simulated.
     let (mut names, result) = match cx.files.list(&cx.absolute(path)) {
         Err(error @ FileError::Unknown) => {
             (cx.files.known_names(&cx.absolute(path)), Err(open_error(cx, path, error)))
@@ -133,7 +134,7 @@ fn print_entries(cx: &mut Context, options: &Options, entries: &[Entry]) -> Resu
 
 fn details(cx: &mut Context, options: &Options, Entry { path, inode, .. }: &Entry) -> String {
     if inode.content == Content::ImageFile {
-        // As GNU's `ls` shows a file that it cannot stat.
+        // GNU `ls` uses this format for a file that it cannot stat.
         return format!("-????????? {0:>4} {0:8} {0:8} {0:>9} {0:>12} ", "?");
     }
     let children = cx.files.known_names(&cx.absolute(path));
@@ -157,7 +158,7 @@ fn details(cx: &mut Context, options: &Options, Entry { path, inode, .. }: &Entr
     format!("{} {links:4} {user:8} {group:8} {size} {time} ", format_mode(inode))
 }
 
-/// For example `drwxrwsr-x`.
+/// Formats the file type and permissions, for example as `drwxrwsr-x`.
 pub(super) fn format_mode(inode: &Inode) -> String {
     let other = if inode.is_file() { '-' } else { 'c' };
     let mut text = String::from(if inode.is_directory() { 'd' } else { other });

@@ -15,7 +15,8 @@ pub(super) fn start(cx: &mut Context, args: &[String]) -> Outcome {
             cx.files.create_directory(&path, now)
         };
         created.map_err(|error| file_error(cx, "create directory", name, error))?;
-        // Without a class, `+` applies the umask.
+        // A symbolic mode without `u`, `g`, `o` or `a` respects the umask, so `+rwx` gives the default
+        // permissions.
         super::chmod::change_mode(cx, name, options.value("m").unwrap_or("a-rwx,+rwx"))
     })
 }

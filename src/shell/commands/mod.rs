@@ -1,8 +1,8 @@
 //! The commands that concern files, text and the network.
 //!
-//! Each command is the file of its name and one line in `find`. `support` has what they share: the
-//! option parser, the input of filters, file access, regular expressions, archives and HTTP.
-//! Formats follow BusyBox 1.35. The common GNU options work in every flavour.
+//! Each command has a file of the same name and one line in `find`. `support` contains the shared code: the
+//! option parser, filter input, file access, regular expressions, archives and HTTP. Output formats follow
+//! BusyBox 1.35. Common GNU options are accepted for every `Flavour`.
 
 mod awk;
 mod awk_syntax;

@@ -9,7 +9,7 @@ use crate::network::NameRecord;
 const DNS_SERVICE: &str = "kube-dns.kube-system.svc.cluster.local";
 const NO_SERVER: &str = ";; connection timed out; no servers could be reached\n\n";
 
-/// The names that BusyBox has still to ask for, and the results so far.
+/// The names that BusyBox's `nslookup` has not queried yet, and the results so far.
 #[derive(Clone)]
 struct Queries {
     names: Vec<String>,
@@ -20,7 +20,7 @@ struct Queries {
 }
 
 pub(super) fn start(cx: &mut Context, args: &[String]) -> Outcome {
-    // Its long options have one dash.
+    // The long options of `nslookup` have one dash, so add a second one for the option parser.
     let doubled = |arg: &String| {
         if arg.starts_with('-') {
             format!("-{}", arg.replace("-q=", "-type="))
@@ -54,7 +54,8 @@ pub(super) fn start(cx: &mut Context, args: &[String]) -> Outcome {
     let is_address = name.parse::<Ipv4Addr>().is_ok();
     if cx.dialect == Dialect::Ash && cx.flavour == Flavour::Busybox && !is_address {
         let search = settings.lines().find_map(|line| line.strip_prefix("search")).unwrap_or("");
-        // BusyBox asks for a name with a dot as it is, and for any other in every search domain.
+        // BusyBox queries a name that contains a dot unchanged. It tries any other name in every search
+        // domain.
         let domains = search.split_whitespace().filter(|_| !name.contains('.'));
         let mut names: Vec<String> = domains.map(|domain| format!("{name}.{domain}")).collect();
         names.extend(names.is_empty().then(|| name.trim_end_matches('.').to_owned()));
@@ -80,7 +81,7 @@ pub(super) fn start(cx: &mut Context, args: &[String]) -> Outcome {
     })
 }
 
-/// Fails if any of the names does not exist, even if another does.
+/// Queries each remaining name. The command fails if any name does not exist, even if another one resolves.
 ///
 /// Source: busybox:networking/nslookup.c `add_query_with_search`, `send_queries`.
 fn query_each(cx: &mut Context, mut queries: Queries) -> Outcome {
@@ -126,7 +127,8 @@ fn format_record(NameRecord { name, kind, data }: &NameRecord) -> String {
     }
 }
 
-/// The format of BusyBox 1.28, which looks up the name of each address. `None` means that no server answers.
+/// Prints the result in the format of BusyBox 1.28, which includes a reverse lookup of each address. `None`
+/// means that no DNS server responded.
 fn print_numbered(
     cx: &mut Context,
     server: &str,

@@ -43,7 +43,7 @@ struct Editor {
     rules: Vec<Rule>,
     is_quiet: bool,
     line_number: u64,
-    /// A line that waits until it is known whether it is the last.
+    /// The current line, which is buffered until it is known whether it is the last line (address `$`).
     held: Option<String>,
     output: String,
     lacks_newline: bool,
@@ -147,7 +147,7 @@ impl Rule {
     fn selects(&mut self, line: &str, number: u64, is_last: bool) -> bool {
         let starts = match &self.from {
             None => true,
-            // `0,/re/` begins before the first line, so that line can end it.
+            // The range `0,/re/` begins before line 1, so a match on line 1 already ends it.
             Some(Address::Line(0)) if number == 1 => self.range_start.replace(0).is_none(),
             Some(Address::Line(first) | Address::Following(first)) => number == *first,
             Some(Address::Last) => is_last,
@@ -197,7 +197,7 @@ impl Substitution {
 struct Parser<'s> {
     rest: &'s str,
     is_extended: bool,
-    /// What an empty pattern stands for.
+    /// The previous regular expression, which an empty pattern (`//`) reuses.
     last_pattern: String,
 }
 

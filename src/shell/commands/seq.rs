@@ -6,7 +6,7 @@ const MAX_DIGITS: usize = 40;
 const STEP_OUTPUT_BYTES: usize = 4096;
 
 pub(super) fn start(cx: &mut Context, args: &[String]) -> Outcome {
-    // A negative number is no option.
+    // A negative number must not be parsed as an option.
     let mut args = args.to_vec();
     if let Some(index) = args
         .iter()

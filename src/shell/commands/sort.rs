@@ -31,7 +31,7 @@ pub(super) fn start(cx: &mut Context, args: &[String]) -> Outcome {
             input.extend((*last != b'\n').then_some(b'\n'));
             check_memory(input.len())?;
         } else if let Item::Finish(0) = item {
-            // Each line costs a record for each key.
+            // Estimate the memory use: sorting stores one record per line and sort key.
             let size_bytes = (input.len() + 32 * lines(&input).count()).saturating_mul(keys.len());
             check_memory(size_bytes)?;
             cx.charge(size_bytes);
@@ -75,7 +75,8 @@ impl Key {
         Some(Self { first: bounds.next()??, last: bounds.next().unwrap_or(Some(u32::MAX))?, flags })
     }
 
-    /// The rank of the unit, the number and the text by which a line is sorted.
+    /// Returns the sort key of a line: the rank of its size suffix (for `-h`), its numeric value and its
+    /// text.
     fn value(&self, line: &[u8], separator: Option<u8>) -> (Option<usize>, f64, Vec<u8>) {
         let fields: Vec<_> = match separator {
             Some(separator) => line.split(|byte| *byte == separator).collect(),

@@ -9,7 +9,8 @@ use crate::files::relative_to;
 pub(super) fn start(cx: &mut Context, args: &[String]) -> Outcome {
     let mut args = args.to_vec();
     if let Some(first) = args.first_mut().filter(|first| !first.starts_with('-')) {
-        // In the traditional form, `f` takes the next argument wherever it stands.
+        // In the traditional option form without a dash, `f` takes the next argument regardless of its
+        // position among the letters.
         *first =
             format!("-{}{}", first.replace('f', ""), if first.contains('f') { "f" } else { "" });
     }
@@ -138,6 +139,6 @@ fn extract(
         }
         cx.files.write(&path, inode.bytes(), if options.has("m") { now } else { inode.mtime })?;
     }
-    // An existing directory may belong to somebody else.
+    // Ignore a failure to set the mode, because an existing directory may belong to another user.
     cx.files.set_mode(&path, mode).or(Ok(()))
 }

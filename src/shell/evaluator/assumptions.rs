@@ -1,4 +1,4 @@
-//! How the shell itself goes on where a result is unknown. See [`crate::unknown`].
+//! How the shell continues when an exit status or a value is unknown. See [`crate::unknown`].
 
 use super::builtins::is_listed;
 use super::{Frame, Shell};
@@ -10,10 +10,12 @@ use crate::unknown::{self, GuessKind, STATUS_ASSUMED, STATUS_GUESSED, STATUS_UNK
 const HARMLESS_BUILTINS: &str = "complete disown history shopt times ulimit";
 
 impl Shell {
-    /// Reports that the next frame acts on a status that is not known, and stops if none may be assumed.
+    /// Checks whether the next frame branches on an uncertain exit status. Reports the guess, or stops the
+    /// script if the status cannot be assumed.
     pub(super) fn check_status(&self, cx: &mut Context, frame: &Frame) -> Result<(), Stop> {
         let status = self.scope.status;
-        // After `&&` and under `set -e`, the other result of a program would be a failure too.
+        // `&&` and `set -e` do not count as branches: if the program failed instead, the script would fail
+        // too.
         let is_choice = match frame {
             Frame::Chain(rest, next) => rest[*next..].iter().any(|(is_and, _)| !is_and),
             Frame::Check if self.has_option('e') && !self.is_tested => false,
@@ -43,7 +45,8 @@ impl Shell {
         Ok(())
     }
 
-    /// The status of a builtin that cannot use its unknown arguments.
+    /// Returns the exit status of a builtin that cannot run because an argument is unknown, or `None` if it
+    /// can run.
     pub(super) fn status_for_unknown_arguments(
         cx: &mut Context,
         name: &str,
@@ -64,11 +67,11 @@ impl Shell {
         Some(STATUS_ASSUMED)
     }
 
-    /// The status with which a builtin ends that has met something unknown.
+    /// Returns the exit status to assume for a builtin that needed something that is not simulated.
     pub(super) fn assume_builtin(cx: &mut Context, name: &str, what: NotSimulated) -> i32 {
         match &what {
             NotSimulated::File(path) => {
-                // A file that is read into the shell may set any variable.
+                // An unknown file that is sourced could set any variable.
                 cx.variables().is_incomplete |= is_listed(". source", name);
                 cx.guess(GuessKind::File, path);
                 STATUS_ASSUMED
@@ -90,7 +93,7 @@ impl Shell {
     }
 }
 
-/// Whether the frame is that of `|| true`.
+/// Whether the rest of the frame is `|| true` or `|| :`.
 fn ignores_status(frame: &Frame) -> bool {
     let Frame::Chain(rest, next) = frame else { return false };
     let [(false, crate::grammar::Node::Simple(command))] = &rest[*next..] else { return false };

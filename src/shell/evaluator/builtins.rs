@@ -14,11 +14,13 @@ use crate::limits::MAX_DEFINITIONS;
 use crate::unknown::{self, GuessKind, STATUS_UNKNOWN};
 use crate::utilities::{self, Options};
 
-/// Their errors end a script, and assignments before them last.
+/// The POSIX special builtins. An error in one ends the script, and variable assignments that precede one
+/// persist.
 pub(super) const SPECIAL_BUILTINS: &str =
     ": . break continue eval exec exit export local readonly return set shift source trap unset";
 const REGULAR_BUILTINS: &str = "echo [ true test printf false alias cd command declare hash jobs kill let pwd read type typeset umask unalias wait";
-/// An image cannot lack these, so they must not be looked up as programs.
+/// Builtins that are not simulated. They must not be looked up as programs, which would report them as
+/// missing from the image.
 const UNSUPPORTED_BUILTINS: &str = "bg builtin complete disown fg getopts history mapfile popd pushd readarray shopt time times ulimit";
 const KEYWORDS: &str = "! { } case do done elif else esac fi for function if in then until while";
 
@@ -92,7 +94,7 @@ impl Shell {
         Ok(self.finish(status))
     }
 
-    /// Runs a script next. Returns the status that it starts with.
+    /// Pushes a script onto the stack to run next. Returns the initial value of `$?`.
     fn evaluate(&mut self, script: Arc<str>) -> i32 {
         let status = if script.trim().is_empty() { 0 } else { self.scope.status };
         self.push(Frame::Script(script, 0));
@@ -108,7 +110,7 @@ impl Shell {
         Ok(self.evaluate(script))
     }
 
-    /// `exit` and `return`.
+    /// Implements `exit` and `return`.
     fn leave(&mut self, cx: &mut Context, returns: bool, code: Option<&String>) -> Outcome {
         let code = match code {
             Some(text) if unknown::is_unknown(text) => Some(STATUS_UNKNOWN),
@@ -146,7 +148,7 @@ impl Shell {
         self.run_command(cx, options.operands, false)
     }
 
-    /// `type` and `command -v`.
+    /// Implements `type` and `command -v`.
     fn describe(&self, cx: &mut Context, names: &[String], is_verbose: bool) -> Result<i32, Stop> {
         let mut status = 0;
         for name in names {
@@ -210,7 +212,7 @@ impl Shell {
     }
 }
 
-/// Runs a builtin that is a program too. None of them waits.
+/// Runs a builtin that also exists as a program, such as `echo`. All of these finish in one step.
 fn run_utility(cx: &mut Context, name: &str, arguments: &[String]) -> Result<i32, Stop> {
     if let Some(start) = utilities::find(name)
         && let Step::Exit(code) = start(cx, arguments)?

@@ -1,4 +1,4 @@
-//! Compound commands, and the parking of loops that repeat themselves.
+//! Runs compound commands, and parks (suspends) loops whose iterations change nothing.
 
 use std::sync::Arc;
 
@@ -23,7 +23,8 @@ pub(super) struct RunningLoop {
     previous: Option<(LoopState, u64)>,
 }
 
-/// Everything that an iteration without effects depends on.
+/// The state that determines what a loop iteration does. If an iteration leaves it unchanged, the next
+/// iteration will behave identically.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct LoopState {
     activity: u64,
@@ -34,7 +35,8 @@ struct LoopState {
 }
 
 impl Shell {
-    /// Invariant: before the last expansion, nothing but variables changes, because the command may start over.
+    /// Invariant: only variables may change until the last word is expanded, because the command restarts
+    /// after each command substitution.
     pub(super) fn start_node(&mut self, cx: &mut Context, node: &Node) -> Expanded<Step> {
         match node.clone() {
             Node::Simple(command) => return self.start_simple(cx, &command),
@@ -171,18 +173,20 @@ impl Shell {
             .extend(definition.step.clone().map(|step| (Frame::Run(Node::Arithmetic(step)), true)));
         match period {
             Some(0) => return cx.park(0),
-            // A `sleep` that lasts the whole period parks the loop.
+            // Record the period, so that a `sleep` of exactly this duration suspends the loop until something
+            // changes.
             Some(period) => cx.process().repetition = Some((cx.revision(), period)),
             None => {}
         }
         Step::Continue
     }
 
-    /// The duration of the last iteration, if it has changed nothing.
+    /// Returns the duration of the last iteration if that iteration changed no state.
     fn detect_repetition(&self, cx: &mut Context, running: &mut RunningLoop) -> Option<u64> {
         let previous = running.previous.take();
         running.iterations += 1;
-        // Keeping the state makes the next assignment copy all variables, so long loops are sampled.
+        // Saving the state forces the next assignment to copy all variables, so a long loop is checked only
+        // on every eighth iteration.
         let is_sampled = running.iterations < 4 || running.iterations.is_multiple_of(8);
         if previous.is_none() && !is_sampled {
             return None;
@@ -200,7 +204,7 @@ impl Shell {
         since.map(|since| cx.now().saturating_sub(since))
     }
 
-    /// `break` and `continue`.
+    /// Implements `break` and `continue`.
     pub(super) fn leave_loops(&mut self, cx: &mut Context, count: usize, continues: bool) -> Step {
         let frames = self.stack.iter().map(|(frame, _)| frame).enumerate().rev();
         let loops =

@@ -20,7 +20,7 @@ impl Shell {
         127
     }
 
-    /// The status of a builtin that dash lacks or runs differently.
+    /// Handles a builtin that dash lacks or implements differently, and returns its exit status.
     pub(super) fn run_dash_builtin(
         &self,
         cx: &mut Context,
@@ -61,7 +61,7 @@ impl Shell {
         Some(code)
     }
 
-    /// Fails if this is a dash without `set -o pipefail`.
+    /// Fails if the shell is a version of dash that does not support `set -o pipefail`.
     pub(super) fn check_pipefail(&self, cx: &mut Context) -> Result<(), Stop> {
         match cx.dialect {
             Dialect::Dash { has_pipefail: Some(false) } if self.scope.is_dash => {

@@ -78,7 +78,8 @@ impl Shell {
             .map_err(|message| variables.stop.unwrap_or_else(|| error(message)))
     }
 
-    /// `origin` is that of the word's plain text.
+    /// Expands a word into pieces. `origin` applies to its literal text, and determines whether that text is
+    /// split and globbed.
     fn expand(&mut self, cx: &mut Context, word: &Word, origin: Origin) -> Expanded<Pieces> {
         let mut pieces = Pieces::default();
         let expanded = if origin == Origin::Quoted { origin } else { Origin::Expansion };
@@ -119,7 +120,7 @@ impl Shell {
                 Part::Unsupported(_) if self.scope.is_dash => {
                     return Err(error("Bad substitution").into());
                 }
-                // An array is a value like any other that is unknown.
+                // Arrays are not simulated, so treat an array as an unknown value.
                 Part::Unsupported(text)
                     if cx.assumes() && (text.starts_with("NAME=") || text.contains('[')) =>
                 {
@@ -294,7 +295,7 @@ impl Shell {
     }
 }
 
-/// The marker that stands for the value of a variable, in a session that may go on without it.
+/// Returns `marker` in place of a variable's unknown value, if the session may continue with unknown values.
 fn unknown_value(cx: &mut Context, name: &str, marker: char) -> Result<Option<String>, Stop> {
     let variable = format!("${name}");
     if !cx.assumes() {
@@ -323,7 +324,7 @@ struct ArithmeticVariables<'a, 'h> {
 impl arithmetic::Variables for ArithmeticVariables<'_, '_> {
     fn get(&mut self, name: &str) -> Option<String> {
         let value = self.shell.parameter(self.cx, name).and_then(|value| {
-            // A counter that is unset begins at 0, as it does if the image does not set it.
+            // In arithmetic, an unset variable evaluates to 0. Assume that the image does not set it.
             let value =
                 value.map_or_else(|| image_value(self.cx, name).map(|_| String::new()), Ok)?;
             if unknown::is_unknown(&value) {

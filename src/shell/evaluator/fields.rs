@@ -12,10 +12,10 @@ pub(super) const DEFAULT_IFS: &str = " \t\n";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Origin {
-    /// May hold wildcards.
+    /// Unquoted literal text, which may contain wildcards.
     Literal,
     Quoted,
-    /// May hold wildcards, and is split.
+    /// The result of an unquoted expansion, which may contain wildcards and is split into fields.
     Expansion,
     /// The space between two arguments in `$@`.
     Separator,
@@ -49,7 +49,8 @@ impl Pieces {
         self.pieces.into_iter().map(|(_, text)| text).collect()
     }
 
-    /// The escapes suit globs and regular expressions alike.
+    /// Returns the word as a pattern with its quoted characters escaped. The result is valid both as a glob
+    /// and as a regular expression.
     pub(super) fn pattern(&self) -> String {
         let mut pattern = String::new();
         for (origin, text) in &self.pieces {
@@ -87,7 +88,8 @@ impl Pieces {
 
     fn split(self, separators: &str) -> Vec<Self> {
         let (mut fields, mut current) = (Vec::new(), None::<Self>);
-        // White space has ended the last field, so one further separator belongs to it.
+        // Whether white space ended the previous field. If so, one following `IFS` character is part of the
+        // same delimiter.
         let mut follows_space = false;
         for (origin, text) in self.pieces {
             match origin {
@@ -118,7 +120,8 @@ impl Pieces {
     }
 }
 
-/// The paths that match. Those in an unknown directory are one unknown path.
+/// Returns the paths that match a glob. If the directory's contents are unknown, returns a single unknown
+/// path.
 fn glob(cx: &mut Context, pattern: &str) -> Result<Vec<String>, Stop> {
     match matching_paths(cx, pattern) {
         Err(Stop::NotSimulated(what)) if cx.assumes() => {
@@ -148,7 +151,7 @@ fn matching_paths(cx: &mut Context, pattern: &str) -> Result<Vec<String>, Stop> 
         for prefix in std::mem::take(&mut paths) {
             let directory = cx.absolute(&format!("{prefix}."));
             let entries = if is_prose {
-                // A workstation can load the directory and run the command again.
+                // Report the unknown directory, so that the workstation can load it and rerun the command.
                 if cx.is_workstation() && cx.files.list(&directory) == Err(FileError::Unknown) {
                     let (session, what) =
                         (cx.current().session, NotSimulated::File(directory.clone()));
@@ -179,7 +182,8 @@ fn matching_paths(cx: &mut Context, pattern: &str) -> Result<Vec<String>, Stop> 
     Ok(found)
 }
 
-/// Expands `{a,b}` and `{1..3}`, if the word has braces. Simplified: they hold only plain text and do not nest.
+/// Expands `{a,b}` and `{1..3}`, if the word has braces. Simplified: braces may contain only plain text and
+/// cannot be nested.
 pub(super) fn expand_braces(cx: &mut Context, word: &Word) -> Result<Option<Vec<Word>>, Stop> {
     if !word.parts.iter().any(|part| matches!(part, Part::Text(text) if text.contains('{'))) {
         return Ok(None);
@@ -236,7 +240,7 @@ fn alternatives(inner: &str) -> Option<Vec<String>> {
         Ok(code) if letters.is_some() => char::from(code).to_string(),
         Ok(_) | Err(_) => format!("{number:0width$}"),
     };
-    // One item too many for `check_size`.
+    // Generate at most one item more than the limit allows, so that `check_size` rejects an oversized range.
     let numbers = numbers.take(crate::limits::MAX_VARIABLE_BYTES / 8 + 1);
     Some(
         numbers

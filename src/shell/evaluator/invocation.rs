@@ -10,7 +10,7 @@ use crate::host::Dialect;
 use crate::limits::MAX_VARIABLE_BYTES;
 use crate::process_table::Body;
 
-/// `pipefail` has no letter of its own.
+/// The placeholder letter for `pipefail`, which has no single-letter option.
 pub(super) const PIPEFAIL: char = '|';
 const LONG_OPTIONS: [(&str, char); 9] = [
     ("allexport", 'a'),
@@ -24,7 +24,8 @@ const LONG_OPTIONS: [(&str, char); 9] = [
     ("xtrace", 'x'),
 ];
 
-/// The process table is cloned for every line, which should not copy all the lines before it.
+/// Pending lines are stored in shared chunks of this size, so that cloning the process table after each line
+/// does not copy all earlier lines.
 const CHUNK_BYTES: usize = 4096;
 
 #[derive(Clone, Debug, Default)]
@@ -32,15 +33,16 @@ pub(super) struct LineReader {
     /// The lines of an incomplete command.
     chunks: Vec<Arc<String>>,
     pub(super) size_bytes: usize,
-    /// The same without the lines that leave the parser's state as it was. Only this is parsed after each line,
-    /// so that a long command costs linear time.
+    /// The incomplete command without the lines that did not change the parser's state. Only this text is
+    /// parsed again after each line, so that reading a long command takes linear time.
     outline: String,
-    /// The repetitions in which a line of the outline ends, each with the offset of that end.
+    /// For each line of `outline` that ends inside a repeated construct such as a list, that construct and
+    /// the offset of the line's end.
     repetitions: Vec<(Repetition, usize)>,
-    /// The end of an open here-document, before which parsing again is pointless.
+    /// The delimiter of an open here-document. The command is not parsed again until this line arrives.
     delimiter: Option<String>,
     has_prompted: bool,
-    /// A script in UTF-16 so far. It can only be decoded as a whole.
+    /// The bytes of a UTF-16 script read so far. They are decoded once the whole script has been read.
     undecoded: Vec<u8>,
 }
 
@@ -100,7 +102,8 @@ pub(crate) fn start(cx: &mut Context, arguments: &[String]) -> Outcome {
         && let Some(path) = operands.next()
     {
         shell.scope.name = path.as_str().into();
-        // With a frame left to run, the last command does not replace the shell.
+        // Push an empty frame, so that the last command runs as a child instead of replacing the shell
+        // process.
         shell.push(Frame::List([].into(), 0));
         shell.push(Frame::Script(read_script(cx, path)?, 0));
     } else {
@@ -128,7 +131,8 @@ impl Shell {
         self.scope.options.extend(is_on.then_some(flag));
     }
 
-    /// Returns the operands, unless there are neither operands nor `--`.
+    /// Applies the options in `arguments` and returns the operands. Returns `None` if there is no operand and
+    /// no `--`.
     pub(super) fn set_options<'a>(
         &mut self,
         cx: &mut Context,
@@ -167,7 +171,8 @@ impl Shell {
         }
     }
 
-    /// Runs the next line. Lines before a syntax error have their effect.
+    /// Parses and runs the next line of a script. As in a real shell, the lines before a syntax error are
+    /// executed.
     pub(super) fn continue_script(
         &mut self,
         cx: &mut Context,
@@ -197,7 +202,7 @@ impl Shell {
     }
 
     fn syntax_error(&self, cx: &Context, reason: &SyntaxError) -> Stop {
-        // Bash has more syntax, such as `select` and `@(a|b)`, so the script may well be right.
+        // Bash has syntax that this parser lacks, such as `select` and `@(a|b)`, so the script may be valid.
         let may_be_bash = self.scope.is_bash && !cx.current().is_interactive;
         if *reason == SyntaxError::TooDeep
             || may_be_bash && matches!(reason, SyntaxError::Unexpected(_))

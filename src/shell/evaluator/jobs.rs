@@ -11,7 +11,8 @@ use crate::limits::{MAX_PROCESSES, MAX_VARIABLE_BYTES, PIPE_BYTES};
 use crate::process_table::Body;
 use crate::streams::Descriptor;
 
-/// Where the shell reads a command substitution. No redirection can name it.
+/// The file descriptor from which the shell reads the output of a command substitution. Its number is too
+/// high for a redirection to refer to.
 const CAPTURE_FD: u16 = 256;
 
 #[derive(Clone, Debug)]
@@ -25,9 +26,9 @@ pub(super) struct Job {
 #[derive(Clone, Debug)]
 pub(super) struct Waiting {
     pids: Vec<Pid>,
-    /// `wait -n`
+    /// Whether `-n` was given, so that the exit of any one job ends the wait.
     is_for_any: bool,
-    /// Without operands the status is 0.
+    /// Whether any job was named. If none was, `wait` exits with 0.
     has_operands: bool,
 }
 
@@ -40,7 +41,7 @@ impl Shell {
         Box::new(Self {
             scope: self.scope.clone(),
             stack: vec![(Frame::Run(node), self.is_tested)],
-            // For `kill $(jobs -p)`.
+            // A subshell inherits the job list, so that `kill $(jobs -p)` works.
             jobs: self.jobs.clone(),
             last_job: self.last_job,
             random: cx.random_seed(),

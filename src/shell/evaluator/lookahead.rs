@@ -1,4 +1,4 @@
-//! Reads what a shell has still to run from its stack.
+//! Inspects a shell's stack to find out which commands its script runs next.
 
 use super::builtins::{is_builtin, is_listed};
 use super::{Frame, Shell};
@@ -7,16 +7,16 @@ use crate::host::Pid;
 use crate::program_model::Position;
 use crate::utilities::{is_simulated, parse_duration};
 
-/// The commands that scripts have after their main program, to report or clean up when it has ended.
+/// Commands that scripts typically run after their main program has exited, to report the result or clean up.
 const HARMLESS_COMMANDS: &str = ": [ date echo exit false kill printf return rm test true wait";
-/// A longer `sleep` is meant to keep the container running.
+/// The longest `sleep` that counts as cleanup. A longer one is assumed to keep the container running.
 const MAX_HARMLESS_SLEEP_NANOS: u64 = 600_000_000_000;
 
 fn earliest<'n>(nodes: impl IntoIterator<Item = &'n Node>) -> Position {
     nodes.into_iter().map(before).min().unwrap_or(Position::Last)
 }
 
-/// The position of a program that this command follows.
+/// Returns the `Position` that a program has if `node` runs after it.
 fn before(node: &Node) -> Position {
     match node {
         Node::Simple(command) => before_simple(command),

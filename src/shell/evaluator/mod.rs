@@ -41,18 +41,19 @@ use crate::unknown::{STATUS_FLAGS, STATUS_UNKNOWN};
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Shell {
     scope: Scope,
-    /// Each frame with its value of `is_tested`.
+    /// The pending frames, each with the value that `is_tested` has while it runs.
     stack: Vec<(Frame, bool)>,
     /// Whether the current command is part of a condition, where `set -e` does not apply.
     is_tested: bool,
     jobs: Vec<jobs::Job>,
     last_job: Option<Pid>,
     random: u64,
-    /// The output and status of the current command's substitutions so far. Its expansion starts over after each
-    /// one, which spares the expansion from being resumable.
+    /// The output and status of the current command's finished substitutions. Expansion restarts from the
+    /// beginning after each substitution, so the expansion code does not need to be resumable.
     substitutions: Vec<(String, i32)>,
     used_substitutions: usize,
-    /// Undoes the assignments of this step when the expansion starts over.
+    /// The previous values of the variables assigned in this step, which are restored when expansion
+    /// restarts.
     undo: SavedVariables,
 }
 
@@ -64,7 +65,7 @@ struct Scope {
     arguments: Arc<[String]>,
     functions: Arc<BTreeMap<Arc<str>, Arc<Node>>>,
     aliases: Arc<BTreeMap<String, String>>,
-    /// The aliases being expanded, which do not apply again.
+    /// The aliases that are being expanded. They are not expanded again, which prevents recursion.
     active_aliases: Vec<String>,
     /// The letters of the options that are set.
     options: String,
@@ -96,7 +97,7 @@ enum Frame {
     /// Applies `set -e`.
     Check,
     Cleanup(Cleanup),
-    /// The end of a trap's action, with the status before it.
+    /// Marks the end of a trap's action, and holds the exit status to restore.
     EndTrap(i32),
     Exit(i32),
     /// A script's text from an offset on.
@@ -111,10 +112,11 @@ enum Frame {
     Read(Box<read::Reading>),
 }
 
-/// What also happens when `break`, `return` or an error leaves a command.
+/// A cleanup action that runs when a command ends, even through `break`, `return` or an error.
 #[derive(Clone, Debug)]
 enum Cleanup {
-    /// Undoes redirections down to this count, and the assignments before a command.
+    /// Restores file descriptors until this many saved ones remain, and undoes the assignments that prefixed
+    /// the command.
     Restore(usize, SavedVariables),
     /// The end of a function, with the caller's arguments and the variables that `local` hides.
     Function(Arc<[String]>, SavedVariables),
@@ -123,7 +125,7 @@ enum Cleanup {
     Alias,
 }
 
-/// Why a command does not go on.
+/// The reason why a command was interrupted before it could start.
 enum Interruption {
     /// The expansion needs the output of this command first.
     Substitute(Node),
@@ -189,7 +191,8 @@ impl Shell {
                         self.push(Frame::Run(node));
                     }
                 } else {
-                    // Only `|| true` is skipped on an unknown status, and then both ways succeed.
+                    // With an unknown status, only `|| true` can be skipped. The list succeeds in either
+                    // case, so its status is now known.
                     self.scope.status &= !STATUS_UNKNOWN;
                 }
             }
@@ -220,7 +223,8 @@ impl Shell {
         Ok(Step::Continue)
     }
 
-    /// Starts a command, or else the next command substitution that it needs.
+    /// Starts a command. If it needs the output of a command substitution first, starts that instead and
+    /// retries the command afterwards.
     fn attempt(&mut self, cx: &mut Context, node: Node) -> Outcome {
         if self.stack.len() > MAX_STACK_FRAMES {
             return Err(error("commands or function calls are nested too deeply"));

@@ -15,7 +15,7 @@ pub(super) struct Reading {
     delimiter: u8,
     max_bytes: Option<u32>,
     deadline: Option<u64>,
-    /// Each byte so far, and whether a backslash protects it.
+    /// The bytes read so far, each with whether it was escaped by a backslash.
     line: Vec<(u8, bool)>,
     follows_backslash: bool,
 }

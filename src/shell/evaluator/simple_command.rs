@@ -185,7 +185,7 @@ impl Shell {
         }
     }
 
-    /// Opens a file. If it or its directory is unknown, both are assumed to exist.
+    /// Opens a file. If it is unknown whether the file or its directory exists, assumes that they do.
     fn open_or_assume(
         &self,
         cx: &mut Context,

@@ -161,7 +161,8 @@ impl Shell {
                 continue;
             }
             writable(cx, name)?;
-            // An entry without a value records that the image's value is gone too.
+            // Keep an entry without a value, to record that the variable is unset even if the image defines
+            // it.
             let variables = cx.variables();
             let is_recorded = variables.is_incomplete && check_size(variables.size_bytes).is_ok();
             variables.replace(name, is_recorded.then(Variable::default));

@@ -80,7 +80,8 @@ impl fmt::Display for FileError {
     }
 }
 
-/// A device file. Whoever holds the process's streams serves it; [`Files`] only knows that it exists.
+/// A device file. [`Files`] only knows that it exists; reads and writes are handled by the code that owns the
+/// process's streams.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Device {
     /// `/dev/null`.
@@ -157,7 +158,7 @@ pub struct Files<'a> {
     pub volumes: &'a mut [Volume],
     /// The mounts, in any order. The parents of a mount point exist implicitly.
     pub mounts: &'a [Mount],
-    /// Whose permissions apply.
+    /// The user whose permissions are checked.
     pub user: &'a User,
 }
 
@@ -209,7 +210,7 @@ impl<'a> Files<'a> {
         }
     }
 
-    /// The sorted names that are known to be in a directory, which may be one of the image.
+    /// The sorted names of a directory's known entries. A directory of the image may have more.
     pub fn known_names(&self, path: &str) -> Vec<String> {
         let Ok((mount, key)) = self.locate(path) else { return Vec::new() };
         let stored = self.volumes[mount.volume].descendants(&key).into_iter().map(|(key, _)| key);
@@ -273,8 +274,8 @@ impl<'a> Files<'a> {
         Ok(())
     }
 
-    /// Simplified: an image is assumed to have no regular files directly in these directories, except
-    /// hidden ones such as `.bashrc`.
+    /// Simplified: an image is assumed to have no regular files directly in the directories listed below,
+    /// except hidden files such as `.bashrc`.
     fn is_assumed_new(&self, path: &str) -> bool {
         let (parent, name) = path.rsplit_once('/').unwrap_or_default();
         ["/home", "/opt", "/root", "/var", "/var/log"].contains(&parent)
@@ -305,7 +306,8 @@ impl<'a> Files<'a> {
             let prefix = &path[..end];
             match self.stat(prefix) {
                 Ok(inode) if inode.is_directory() || end < path.len() => {}
-                // If the image has the directory, the command needs no permission.
+                // The image may already contain the directory, so a failure to create it is reported as
+                // unknown.
                 Err(FileError::Unknown) => {
                     self.create(prefix, Content::ImageDirectory, now)
                         .map_err(|_| FileError::Unknown)?;
@@ -326,7 +328,8 @@ impl<'a> Files<'a> {
         self.store(path, Inode { mode: mode & 0o7777, ..inode })
     }
 
-    /// Changes the owner and the group. `is_named` says that one of them has an ID that is unknown.
+    /// Changes the owner and the group. `is_named` means that either was given by a name whose numeric ID is
+    /// unknown.
     ///
     /// Source: man7.org/linux/man-pages/man2/chown.2.html.
     pub fn set_owner(
@@ -360,7 +363,7 @@ impl<'a> Files<'a> {
         self.locate(path).ok().map(|(mount, _)| mount.path.as_str())
     }
 
-    /// Records that a path which the image may have is a directory.
+    /// Records the assumption that an unknown path of the image is a directory.
     pub(crate) fn assume_directory(&mut self, path: &str) {
         if let (Err(FileError::Unknown), Ok((mount, key))) = (self.lookup(path), self.locate(path))
         {
@@ -368,7 +371,7 @@ impl<'a> Files<'a> {
         }
     }
 
-    /// Removes a file, or a directory without known entries. A path that the image may have is
+    /// Removes a file, or a directory without known entries. If the path was unknown, it is known to be
     /// absent afterwards.
     pub fn remove(&mut self, path: &str) -> Result<(), FileError> {
         let (index, key) = self.check_unlink(path)?;
@@ -468,7 +471,7 @@ impl<'a> Files<'a> {
     }
 
     fn create(&mut self, path: &str, content: Content, now: i64) -> Result<(), FileError> {
-        // A write to one of these talks to the kernel.
+        // Files in these directories are kernel interfaces, so writes to them are not ordinary file writes.
         let is_special = ["/proc/", "/sys/", "/dev/"].iter().any(|root| path.starts_with(root));
         if is_special && self.stat(path) == Err(FileError::Unknown) {
             return Err(FileError::Unknown);

@@ -11,7 +11,7 @@ pub struct User {
     pub gid: u32,
     /// The supplementary groups.
     pub groups: Vec<u32>,
-    /// Whether the capability `CHOWN` was dropped, without which even root cannot give a file away.
+    /// Whether the capability `CHOWN` was dropped. Without it, even root cannot change a file's owner.
     pub lacks_chown: bool,
 }
 

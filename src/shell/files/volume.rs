@@ -178,7 +178,7 @@ impl Volume {
         }
     }
 
-    /// Gives every inode to a pod's `fsGroup`.
+    /// Sets the group of every inode to a pod's `fsGroup`.
     /// Source: kubernetes/kubernetes:pkg/volume/volume_linux.go `changeFilePermission`.
     pub fn apply_fs_group(&mut self, gid: u32, read_only: bool) {
         for inode in Arc::make_mut(&mut self.inodes).values_mut().flatten() {
@@ -206,7 +206,7 @@ impl Volume {
         }
     }
 
-    /// Extends a regular file in place, so that a log costs no copy for each line.
+    /// Appends to a regular file in place, so that a log file is not copied for every line.
     pub(super) fn extend(&mut self, path: &str, bytes: &[u8], now: i64) {
         let entry = Arc::make_mut(&mut self.inodes).get_mut(path.trim_matches('/'));
         if let Some(Some(Inode { content: Content::File(data), mtime, .. })) = entry {

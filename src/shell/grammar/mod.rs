@@ -73,7 +73,7 @@ pub struct SimpleCommand {
 pub struct Redirect {
     pub fd: u8,
     pub kind: RedirectKind,
-    /// Set during parsing: a here-document's text follows the end of its line.
+    /// The target word. It is set later for a here-document, whose text begins only on the next line.
     target: Arc<OnceLock<Word>>,
 }
 
@@ -123,7 +123,7 @@ pub enum Part {
         body: Node,
     },
     Arithmetic(Expression),
-    /// The text of a feature of bash, such as an array.
+    /// The source text of a bash feature that is not simulated, such as an array.
     Unsupported(String),
 }
 
@@ -190,7 +190,7 @@ impl Word {
 pub enum SyntaxError {
     /// The text ends too early, so more lines may complete it.
     Incomplete(String),
-    /// A here-document lacks this delimiter so far.
+    /// The text ends inside a here-document that has this delimiter.
     OpenHereDocument(String),
     Unexpected(String),
     TooDeep,

@@ -25,13 +25,15 @@ pub(crate) fn parse_line(text: &str, may_continue: bool) -> Parsed<(Node, &str)>
     parser.line().map(|node| (node, parser.rest))
 }
 
-/// A repetition in the grammar, such as a list or a quoted text: its offset in the script, and its kind.
+/// A repeated construct of the grammar, such as a command list or a quoted string, identified by its offset
+/// in the script and its kind.
 ///
-/// Invariant: if a text and a longer one both end between two items of the same repetition, the same lines
-/// complete them.
+/// Invariant: if a text and an extension of it both end between two items of the same construct, any further
+/// lines that complete one also complete the other.
 pub(crate) type Repetition = (usize, &'static str);
 
-/// Returns why more lines may be needed, and the repetition between whose items the text ends.
+/// Parses a possibly incomplete line. Returns the syntax error, if any, and the repeated construct inside
+/// which the text ends.
 pub(crate) fn check_line(text: &str) -> (Option<SyntaxError>, Option<Repetition>) {
     let mut parser = Parser { may_continue: true, ..Parser::new(text, 0) };
     let error = parser.line().err();
@@ -52,9 +54,9 @@ pub(super) struct Parser<'a> {
     pub(super) may_continue: bool,
     /// The here-documents that start on the next line.
     pub(super) pending: Vec<HereDocument>,
-    /// Whether it has read syntax that dash lacks.
+    /// Whether the parser has read syntax that dash does not support.
     has_extension: bool,
-    /// As a [`Repetition`], but counted from the end of the text.
+    /// The [`Repetition`] inside which the text ends, with its offset counted from the end of the text.
     repetition: Option<(usize, &'static str)>,
 }
 
@@ -70,7 +72,8 @@ impl<'a> Parser<'a> {
         }
     }
 
-    /// Call this between two items of the repetition that began when `rest` was `start`.
+    /// Records that the parser is between two items of a repeated construct. `start` is the value that `rest`
+    /// had when the construct began.
     pub(super) fn mark_repetition(&mut self, start: &str, kind: &'static str) {
         if self.rest.is_empty() && !start.is_empty() && self.pending.is_empty() {
             self.repetition = Some((start.len(), kind));
@@ -187,7 +190,7 @@ impl<'a> Parser<'a> {
         Ok(Node::List(nodes.into()))
     }
 
-    /// A list, which may be empty, and its closing token.
+    /// Parses a command list, which may be empty, followed by the token `end`.
     pub(super) fn block(&mut self, end: &str) -> Parsed<Node> {
         let list = self.list(false)?;
         self.expect(end).map(|()| list)

@@ -43,7 +43,7 @@ impl<'a> Parser<'a> {
         Some(ch)
     }
 
-    /// The text consumed since `rest` was `start`.
+    /// The text consumed since `self.rest` had the value `start`.
     pub(super) fn since(&self, start: &'a str) -> &'a str {
         &start[..start.len() - self.rest.len()]
     }
@@ -53,7 +53,7 @@ impl<'a> Parser<'a> {
         self.strip(end).then_some(()).ok_or_else(|| SyntaxError::Incomplete(message.into()))
     }
 
-    /// Parses text that has been cut out, which further lines cannot complete.
+    /// Parses an extracted piece of text with a separate parser. Further input lines cannot continue it.
     fn inner<T>(&self, text: &str, parse: fn(&mut Parser) -> Parsed<T>) -> Parsed<T> {
         Parser::new(text, self.depth).nested(parse).map_err(|error| {
             let is_cut = matches!(error, SyntaxError::Incomplete(_));
@@ -109,7 +109,7 @@ impl<'a> Parser<'a> {
         Ok(Part::Substitution { body: self.inner(&source, |parser| parser.block(""))?, source })
     }
 
-    /// Parses what follows `$`. Returns `None` if the sign stands for itself.
+    /// Parses what follows `$`. Returns `None` if the `$` is a literal character.
     fn dollar(&mut self, quoting: Quoting) -> Parsed<Option<Part>> {
         let start = self.rest;
         Ok(Some(if let Some(text) = self.double_parentheses() {
@@ -148,7 +148,8 @@ impl<'a> Parser<'a> {
         if body == Err(SyntaxError::TooDeep)
             && let Some(end) = closing_parenthesis(start)
         {
-            // Only its output is unknown: the rest of the script can still be read.
+            // Skip a substitution that is nested too deeply. Its output is unknown, but the rest of the
+            // script can still be parsed.
             self.rest = &start[end + 1..];
             return Ok(Part::Unsupported("$($(…))".into()));
         }

@@ -1,4 +1,4 @@
-//! A running process's access to the table and the host: its system calls.
+//! The interface through which a running process accesses the process table and the host, like system calls.
 
 use std::sync::Arc;
 
@@ -29,7 +29,8 @@ pub(crate) struct Context<'a> {
     /// Replaces the body of the process after this step.
     pub(crate) next_body: Option<Body>,
     pub(crate) write_error: Option<Stop>,
-    /// The process has done something that keeps a loop from being parked.
+    /// Whether the process has had a side effect, which prevents an enclosing loop from being suspended as
+    /// idle.
     pub(crate) has_effect: bool,
     pub(crate) has_broken_pipe: bool,
     pub(super) lookup: &'a dyn Fn(&str) -> Lookup,
@@ -114,7 +115,8 @@ impl<'a> Context<'a> {
         self.now
     }
 
-    /// Unix seconds and nanoseconds. A loop that reads the clock is never parked.
+    /// The current time in Unix seconds and nanoseconds. Reading it prevents an enclosing loop from being
+    /// suspended as idle.
     pub(crate) fn unix_time(&mut self) -> (i64, u32) {
         self.has_effect = true;
         let nanos = u32::try_from(self.now % NANOS_PER_SECOND).unwrap_or_default();
@@ -128,7 +130,7 @@ impl<'a> Context<'a> {
         self.hostname.bytes().fold(self.now ^ (self.table.random_count << 40), mix)
     }
 
-    /// Reads what standard input has.
+    /// Reads the bytes that are available on standard input.
     pub(crate) fn read(&mut self) -> Input {
         self.read_at_most(PIPE_BYTES)
     }
@@ -137,7 +139,7 @@ impl<'a> Context<'a> {
         self.read_from(0, Some(max.clamp(1, PIPE_BYTES)))
     }
 
-    /// Reads one line with its line end, which the last line and an overlong one lack.
+    /// Reads one line, including its newline. The last line and a line that is too long may have no newline.
     pub(crate) fn read_line(&mut self) -> Input {
         self.read_from(0, None)
     }
@@ -160,7 +162,8 @@ impl<'a> Context<'a> {
         input
     }
 
-    /// Never fails or blocks: errors and full pipes take effect after the step.
+    /// Writes to standard output. This never fails or blocks: write errors and full pipes are handled after
+    /// the step.
     pub(crate) fn print(&mut self, bytes: impl AsRef<[u8]>) {
         self.write(1, bytes.as_ref());
     }
@@ -176,7 +179,8 @@ impl<'a> Context<'a> {
 
     pub(super) fn write(&mut self, fd: u16, bytes: &[u8]) {
         self.charge(bytes.len());
-        // What a filter makes of unknown text is unknown, unless it only copies it.
+        // If a filter has read unknown input, its output is unknown too and is not written. `cat` and `tee`
+        // are exempt, because they only copy their input.
         let is_unknown = self.current().has_unknown_input
             && !self.is_shell
             && !matches!(self.name(), "cat" | "tee");
@@ -228,7 +232,8 @@ impl<'a> Context<'a> {
             .into()
     }
 
-    /// Separates an unknown result, which stops the script, from an ordinary error.
+    /// Turns `FileError::Unknown` into the outer error, which stops the script. Ordinary file errors stay in
+    /// the inner result.
     pub(crate) fn known<T>(
         &self,
         path: &str,
@@ -244,7 +249,8 @@ impl<'a> Context<'a> {
         self.table.script_decoder.is_some()
     }
 
-    /// In a container, a script keeps its carriage returns and its byte order mark, and fails on them.
+    /// Decodes a script. In a container, carriage returns and a byte order mark are kept, so they cause
+    /// errors as in a real shell.
     pub(crate) fn script_text(&self, bytes: &[u8]) -> String {
         match self.table.script_decoder {
             Some(decode) => decode(bytes),
@@ -256,12 +262,14 @@ impl<'a> Context<'a> {
         self.table.is_terminal(self.current().pid, fd)
     }
 
-    /// Counts work on this many bytes. Standard input and output are counted already.
+    /// Charges the session's step budget for processing this many bytes. Standard input and output are
+    /// charged automatically.
     pub(crate) fn charge(&mut self, bytes: usize) {
         self.work_bytes = self.work_bytes.saturating_add(bytes);
     }
 
-    /// For work that can grow faster than its input.
+    /// Like `charge`, but fails at `MAX_STEP_WORK_BYTES`. Use it for work that can grow faster than its
+    /// input.
     pub(crate) fn charge_within_limit(&mut self, bytes: usize) -> Result<(), Stop> {
         self.charge(bytes);
         if self.work_bytes > MAX_STEP_WORK_BYTES {
@@ -279,14 +287,16 @@ impl<'a> Context<'a> {
         (self.files.version(), self.table.signal_count)
     }
 
-    /// Stands in for all further iterations of a loop, each of which takes `period`, until something changes.
+    /// Suspends a loop whose iterations have no effect until a file changes or a signal arrives. `period` is
+    /// the duration of one iteration.
     pub(crate) fn park(&mut self, period: u64) -> Step {
         self.watch_files();
         self.process().wait.period = Some(period);
         Step::Wait((period > 0).then(|| self.now.saturating_add(period)))
     }
 
-    /// Grows with each effect of the session and each transfer through this process's descriptors.
+    /// A counter that increases with each side effect in the session, and with each read or write through
+    /// this process's descriptors.
     pub(crate) fn activity(&mut self) -> u64 {
         let (session, has_effect) = (self.current().session, std::mem::take(&mut self.has_effect));
         let session = self.table.sessions.entry(session).or_default();
@@ -299,7 +309,7 @@ impl<'a> Context<'a> {
         effects + transfers.sum::<u64>()
     }
 
-    /// Sends a request, and forgets the previous one.
+    /// Sends a network request, and discards the state of the previous request.
     pub(crate) fn send(&mut self, request: NetworkRequest) {
         self.table.last_id += 1;
         let id = self.table.last_id;
@@ -401,7 +411,7 @@ impl<'a> Context<'a> {
         self.flagged_exit_code(child).map(|code| code & 0xff)
     }
 
-    /// The exit code with the flags that say how well it is known.
+    /// A child's exit code, including the flags that mark it as unknown, assumed or guessed.
     pub(crate) fn flagged_exit_code(&mut self, child: Pid) -> Option<i32> {
         self.process().exit_codes.remove(&child)
     }

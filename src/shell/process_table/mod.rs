@@ -46,7 +46,7 @@ pub struct ProcessTable {
     pub(crate) events: Vec<Event>,
     last_pid: Pid,
     turns: u64,
-    /// For buffers and requests.
+    /// The last ID assigned to a buffer or a network request.
     last_id: u64,
     signal_count: u64,
     random_count: u64,
@@ -60,14 +60,15 @@ type ScriptDecoder = fn(&[u8]) -> String;
 pub(crate) struct Session {
     input: BufferId,
     stdin: Stdin,
-    /// The remaining budget. One expensive step can make it negative.
+    /// The remaining budget of steps. One expensive step can make it negative.
     steps: i64,
     refilled_at: u64,
-    /// Counts the actions that keep a loop from being parked, such as output or reading the clock.
+    /// The number of side effects, such as output or reading the clock. A loop that has any is not suspended
+    /// as idle.
     effects: u64,
-    /// Whether it goes on where a result is unknown.
+    /// Whether the session continues with an assumption when a result is unknown.
     pub(crate) assumes: bool,
-    /// The guesses that were reported, each with whether it was decisive.
+    /// The guesses that have been reported, each with whether the script's control flow depended on it.
     pub(crate) guesses: BTreeSet<(Guess, bool)>,
     pub(crate) last_guess: Option<Guess>,
     pub(crate) skipped: Vec<NotSimulated>,
@@ -128,8 +129,8 @@ impl ProcessTable {
         pid
     }
 
-    /// Makes the expansion of these variables not simulated. If the image may set more, the same goes for every
-    /// unset variable in upper case that is expanded without a default.
+    /// Marks the values of these variables as unknown. If `image_may_set_more` is true, every unset
+    /// upper-case variable that is expanded without a default is unknown too.
     pub fn set_unknown_variables(
         &mut self,
         session: Pid,
@@ -172,7 +173,7 @@ impl ProcessTable {
         self.session_of_stream(pid, 0).is_some_and(|session| session.stdin != Stdin::Closed)
     }
 
-    /// Too much unread input ends the session.
+    /// Appends to a session's standard input. The session ends if its unread input exceeds the limit.
     pub fn write_stdin(&mut self, session: Pid, bytes: &[u8]) {
         // A typed line runs even if a background job has used up the budget and the clock is paused.
         self.grant_steps(session, BURST_STEPS);
@@ -185,7 +186,8 @@ impl ProcessTable {
         input.write(bytes);
     }
 
-    /// On a terminal this is Ctrl-D, which ends the input of one reader.
+    /// Closes a session's standard input. On a terminal this acts as Ctrl-D, so only one reader sees the end
+    /// of the file.
     pub fn close_stdin(&mut self, session: Pid) {
         let Some(input) = self.input_mut(session) else { return };
         input.has_end_mark = true;
@@ -206,7 +208,8 @@ impl ProcessTable {
         }
     }
 
-    /// The client has gone. Only a terminal sends a signal, which background jobs survive.
+    /// Handles the client's disconnection. Only a session with a terminal gets `SIGHUP`, and its background
+    /// jobs keep running.
     pub fn hang_up(&mut self, session: Pid) {
         let group = self.foreground(session);
         let Some(input) = self.input_mut(session) else { return };
@@ -230,7 +233,8 @@ impl ProcessTable {
     pub fn answer(&mut self, id: u64, reply: NetworkReply) {
         if let Some(process) = self.processes.iter_mut().find(|process| process.request == Some(id))
         {
-            // After a dropped packet the command still waits for its request's timeout, and does not sleep.
+            // If the packet was dropped, keep the request pending, so that the command counts as waiting for
+            // its timeout rather than as sleeping.
             let is_dropped =
                 matches!(reply, NetworkReply::TimedOut { .. } | NetworkReply::NoServer);
             (process.request, process.reply) = (is_dropped.then_some(id), Some(reply));
@@ -278,7 +282,7 @@ impl ProcessTable {
         script
     }
 
-    /// Whether any process of the session lives, in the background too.
+    /// Whether any process of the session is still running, including background jobs.
     pub fn has_processes(&self, session: Pid) -> bool {
         self.live().any(|process| process.session == session)
     }
@@ -321,8 +325,9 @@ impl ProcessTable {
         self.session_of_stream(pid, fd).is_some_and(|session| session.stdin == Stdin::Terminal)
     }
 
-    /// Takes the input that an external program has so far, and tells whether it has ended. If not, run the
-    /// table and ask again. Too much input ends the program.
+    /// Removes and returns the input available to an external program, and whether that input has ended. If
+    /// it has not, run the table and call this again. The program is terminated if its input exceeds the
+    /// limit.
     pub fn external_stdin(&mut self, pid: Pid) -> (Vec<u8>, bool) {
         let descriptor = self.process(pid).and_then(|process| process.env.descriptors.get(&0));
         let Some(&Descriptor::Reader(id)) = descriptor else { return (Vec::new(), true) };

@@ -1,4 +1,5 @@
-//! Runs a program that is not simulated as a process that follows its owner's model of it.
+//! Runs a program that is not simulated, using a model of its behavior that the process table's owner
+//! provides.
 
 use super::{Body, Context, ProcessTable};
 use crate::command::{Outcome, Step, Stop, resume};
@@ -10,7 +11,7 @@ use crate::program_model::{Certainty, Position, ProgramBehavior, ProgramCall};
 use crate::unknown::{self, GuessKind, STATUS_ASSUMED, STATUS_GUESSED, STATUS_UNKNOWN};
 
 const STOP_SIGNALS: [u8; 3] = [signals::INT, signals::QUIT, signals::TERM];
-/// The cost of asking the owner, which bounds a loop of programs.
+/// The number of steps charged for requesting a model, which limits how fast a loop can start programs.
 const STEPS_PER_MODEL: usize = 20;
 /// How long a client waits for its server.
 const CLIENT_TIMEOUT_NANOS: u64 = 3_000_000_000;
@@ -29,7 +30,7 @@ impl ProcessTable {
         }
     }
 
-    /// What the shells above a process will run after it.
+    /// Classifies the commands that the ancestor shells of a process will run after it exits.
     fn position(&self, mut pid: Pid) -> Position {
         let mut position = Position::Last;
         while let Some(parent) = self.process(pid).and_then(|child| self.process(child.parent)) {
@@ -52,7 +53,8 @@ impl ProcessTable {
 }
 
 impl Context<'_> {
-    /// Lets the current process go on as the owner's model of its program, if there is one.
+    /// Asks the owner for a model of the current program, and runs the process according to it. Fails with
+    /// `reason` if there is no model.
     pub(super) fn start_modeled_program(&mut self, reason: NotSimulated) -> Outcome {
         let Some(models) = self.models else { return Err(reason.into()) };
         let process = &self.table.processes[self.index];
@@ -97,7 +99,8 @@ impl Context<'_> {
         match &behavior.certainty {
             Certainty::Known => {
                 if behavior.exit_code != 0 {
-                    // What was assumed before might have prevented the failure.
+                    // The failure may be caused by an earlier wrong guess, so report that the result depends
+                    // on that guess.
                     self.rely_on_last_guess();
                 }
                 0
@@ -105,7 +108,8 @@ impl Context<'_> {
             Certainty::Assumed(guess) | Certainty::Guessed(guess) => {
                 self.guess(guess.kind, &guess.subject);
                 if behavior.detaches && guess.kind == GuessKind::Exit {
-                    // The program might as well be the server that keeps the container running.
+                    // The program is assumed to exit, but it could be the container's long-running server, so
+                    // the result depends on this guess.
                     self.rely_on_last_guess();
                 }
                 let is_check = matches!(behavior.certainty, Certainty::Guessed(_));
@@ -132,7 +136,7 @@ fn supervise(cx: &mut Context, argv: Vec<String>) -> Outcome {
     })
 }
 
-/// Contacts the servers that the program needs, from this one on, and then runs it.
+/// Sends the program's required requests, starting with the one at `index`, and then runs the program.
 fn send_requests(cx: &mut Context, behavior: ProgramBehavior, index: usize) -> Outcome {
     let Some(needed) = behavior.requests.get(index).cloned() else { return run(cx, &behavior) };
     let step = exchange(cx, needed.request.clone(), CLIENT_TIMEOUT_NANOS, {

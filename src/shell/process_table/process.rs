@@ -24,7 +24,7 @@ pub(crate) struct Process {
     pub(crate) body: Body,
     pub(crate) is_interactive: bool,
     pub(crate) is_stopped: bool,
-    /// Such a process leaves the table when the current step is over.
+    /// Whether the process has exited. It is removed from the table after the current step.
     pub(crate) has_exited: bool,
     pub(crate) pending_signals: BTreeSet<u8>,
     /// Makes an interactive shell drop the current line with this status.
@@ -32,21 +32,25 @@ pub(crate) struct Process {
     /// The exit codes of children that have not been waited for.
     pub(crate) exit_codes: BTreeMap<Pid, i32>,
     pub(super) wait: Wait,
-    /// The turn in which it last ran or was created. The lowest runs next.
+    /// The scheduling turn in which the process last ran or was created. The process with the lowest value
+    /// runs next.
     pub(super) turn: u64,
-    /// Set inside a loop that repeats itself, with the duration of an iteration.
+    /// Set while the process is in a loop whose iterations have no effect. Includes the duration of one
+    /// iteration.
     pub(crate) repetition: Option<(Revision, u64)>,
     pub(super) request: Option<u64>,
     pub(super) reply: Option<NetworkReply>,
-    /// An instant, and how much the process has written to a session's output in it.
+    /// A virtual time, and the number of bytes that the process has written to a session's output at that
+    /// time.
     pub(super) written: (u64, usize),
-    /// The modeled program that it runs, or whose daemon it is.
+    /// The modeled program that this process runs, or that started it as a daemon.
     pub(super) program: Option<Pid>,
     /// Whether it has read text that is unknown.
     pub(crate) has_unknown_input: bool,
 }
 
-/// Changes whenever a loop without effects might take another course: the files' version and a signal count.
+/// The version of the mounted files and a count of signals. A suspended loop resumes when either changes,
+/// because it may then behave differently.
 pub(crate) type Revision = (u64, u64);
 
 /// What a child inherits.
@@ -56,7 +60,8 @@ pub(crate) struct Environment {
     pub(crate) cwd: Arc<str>,
     pub(crate) umask: u32,
     pub(crate) descriptors: BTreeMap<u16, Descriptor>,
-    /// An empty action ignores the signal. Only those are inherited.
+    /// The trap action for each signal. An empty action ignores the signal, and only ignored signals are
+    /// inherited by children.
     pub(crate) traps: BTreeMap<u8, Arc<str>>,
     pub(super) is_user_changed: bool,
 }
@@ -86,12 +91,14 @@ pub(super) struct Wait {
     pub(super) is_blocked: bool,
     pub(super) until: Option<u64>,
     pub(super) input: Option<BufferId>,
-    /// A full pipe, which holds the process back whether it is blocked or not.
+    /// A full pipe that the process writes to. The process does not run until there is space, regardless of
+    /// `is_blocked`.
     pub(super) output: Option<BufferId>,
     pub(super) revision: Option<Revision>,
-    /// The period of a parked loop; 0 if it never pauses.
+    /// The iteration time of a suspended loop, or 0 if the loop never sleeps.
     pub(super) period: Option<u64>,
-    /// The next step needs no budget, so that a lack of it causes no timeout.
+    /// Whether the next step runs even if the step budget is exhausted, so that the budget cannot cause a
+    /// timeout.
     pub(super) is_urgent: bool,
 }
 
@@ -100,7 +107,7 @@ pub(crate) struct Variable {
     pub(crate) value: Option<Arc<str>>,
     pub(crate) is_exported: bool,
     pub(crate) is_read_only: bool,
-    /// It is set, but Prova does not know to what.
+    /// Whether the variable is set to a value that Prova does not know.
     pub(crate) is_unknown: bool,
 }
 

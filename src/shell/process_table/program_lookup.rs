@@ -16,7 +16,7 @@ const WRAPPING_COMMANDS: [&str; 10] =
     ["[", "ash", "bash", "dash", "echo", "env", "nohup", "sh", "test", "timeout"];
 
 impl Context<'_> {
-    /// A file with known contents and this name in a directory of `PATH`.
+    /// Searches `PATH` for a file that has this name and whose contents are known.
     pub(crate) fn search_path(&self, name: &str, access: Access) -> Option<String> {
         let path = self.current().env.variables.get("PATH").filter(|_| !name.contains('/'))?;
         path.split(':').take(64).map(|directory| format!("{directory}/{name}")).find(|path| {
@@ -25,7 +25,8 @@ impl Context<'_> {
         })
     }
 
-    /// The answer of the host, unless the name is the path of an ordinary file.
+    /// Asks the host whether the image has this program. Returns `None` if `name` is a path that must be
+    /// looked up as an ordinary file.
     fn installed(&self, name: &str) -> Option<Lookup> {
         let Some((directory, base)) = name.rsplit_once('/') else {
             return Some((self.lookup)(name));
@@ -119,12 +120,13 @@ impl Context<'_> {
             };
         let head = self.script_text(&bytes[..bytes.len().min(256)]);
         let interpreter = head.split('\n').next().and_then(|line| line.strip_prefix("#!"));
-        // Source: execve(2). A shell runs such a file itself, but the container runtime does not.
+        // A shell runs a script without a `#!` line itself, but the container runtime does not. Source:
+        // execve(2).
         if interpreter.is_none() && self.is_started_by_runtime() {
             self.eprint(format!("exec {name}: exec format error\n"));
             return Ok(Step::Exit(255));
         }
-        // A carriage return is a part of the interpreter's name.
+        // With Windows line endings, the carriage return becomes part of the interpreter's name.
         if interpreter.is_some_and(|line| line.ends_with('\r') && !line.contains(" -")) {
             return self.fail_to_start(name, FileError::NotFound);
         }

@@ -1,6 +1,7 @@
 //! Runs processes in turn, within each session's budget of steps.
 //!
-//! Commands take no virtual time. The budget is a token bucket, so an endless computation does.
+//! Commands normally take no virtual time. The step budget is a token bucket that refills over time, so a
+//! busy loop does advance the clock.
 
 use super::process::Wait;
 use super::{Body, Context, Process, ProcessTable, Revision};
@@ -11,16 +12,17 @@ use crate::streams::Buffer;
 use crate::unknown::{STATUS_ASSUMED, STATUS_FLAGS, STATUS_GUESSED, STATUS_UNKNOWN};
 
 const NANOS_PER_STEP: u64 = 1_000_000_000 / STEPS_PER_SECOND.unsigned_abs();
-/// How long a process runs before the next one does.
+/// The number of steps that a process runs before the next process gets its turn.
 const STEPS_PER_TURN: i64 = 250;
 
 impl ProcessTable {
-    /// Runs until every process is blocked. All of it happens at `host.now`: to catch up, call this once for
-    /// each [`Progress::wake_at`].
+    /// Runs until every process is blocked. Everything happens at the time `host.now`. To simulate a longer
+    /// period, call this once for each [`Progress::wake_at`].
     pub fn run(&mut self, host: &mut Host) -> Progress {
         for session in self.sessions.values_mut() {
             let steps = host.now.saturating_sub(session.refilled_at) / NANOS_PER_STEP;
-            // A session that has run dry waits for a second's worth, however often the table is run.
+            // An exhausted budget is refilled only after one second's worth of steps has accrued, regardless
+            // of how often `run` is called.
             let total = session.steps.saturating_add_unsigned(steps);
             if session.steps > 0 || total >= STEPS_PER_SECOND {
                 session.steps = total.min(BURST_STEPS);
@@ -58,7 +60,8 @@ impl ProcessTable {
         {
             if wait.revision.take_if(|seen| *seen != revision).is_some() {
                 match (wait.period.take(), &mut wait.until) {
-                    // The parked loop continues in the iteration that it would have reached.
+                    // Resume the suspended loop at the end of the iteration that it would be in if it had
+                    // kept running.
                     (Some(period @ 1..), Some(until)) => {
                         *until = until
                             .saturating_add(now.saturating_sub(*until).div_ceil(period) * period);
@@ -146,7 +149,7 @@ impl Context<'_> {
         outcome
     }
 
-    /// The status of a command whose input was unknown.
+    /// Ends a command that has read unknown input: marks its output as unknown, and returns its exit status.
     fn end_on_unknown_input(&mut self) -> i32 {
         if !matches!(self.name(), "cat" | "tee") {
             self.print_unknown();
@@ -162,7 +165,8 @@ impl Context<'_> {
         let Process { pid, session, .. } = *self.current();
         let (code, flags) = (code & 0xff, if code < 0 { 0 } else { code & STATUS_FLAGS });
         if pid == session && pid != 1 && flags & STATUS_UNKNOWN != 0 {
-            // A probe or hook such as `status | grep UP` takes no branch, so its success can be assumed.
+            // A probe or hook such as `status | grep UP` does not branch on the result, so it can be assumed
+            // to succeed.
             self.guess(crate::GuessKind::Output, &self.unknown_output().to_string());
             return self.table.exit(pid, 0);
         } else if pid == session && flags & STATUS_UNKNOWN != 0 {

@@ -14,9 +14,11 @@ const NOT_SIMULATED_STATUS: i32 = 126;
 const KILLED_STATUS: i32 = 137;
 
 impl ProcessTable {
-    /// `sender` is the sending session, if the signal comes from inside.
+    /// Delivers a signal. `sender` is the sending session, or `None` if the signal comes from outside the
+    /// container.
     pub(crate) fn deliver(&mut self, pid: Pid, signal: u8, sender: Option<Pid>) {
-        // Source: pid_namespaces(7): PID 1 gets only the signals that it handles, and these two from outside.
+        // PID 1 receives only the signals that it handles, and `KILL` and `STOP` from outside the container.
+        // Source: pid_namespaces(7).
         let is_forced = [KILL, STOP].contains(&signal);
         if signal == 0 || pid == 1 && is_forced && sender.is_some() {
             return;
@@ -103,7 +105,7 @@ impl ProcessTable {
         process.env.traps.clear();
     }
 
-    /// Removes what has ended, and finds out which pipes still have a reader and a writer.
+    /// Removes the processes that have exited, and determines which pipes still have a reader and a writer.
     pub(super) fn sweep(&mut self) {
         if !std::mem::take(&mut self.needs_sweep) {
             return;

@@ -5,7 +5,7 @@ use crate::arithmetic::parse_number;
 use crate::command::{Context, Outcome, Step, Stop};
 use crate::limits::MAX_BUFFER_BYTES;
 
-/// Ends the error about a conversion that [`format`] lacks.
+/// The suffix of the error message for a format specifier that [`format`] does not support.
 const INVALID_FORMAT: &str = ": invalid format";
 
 pub(super) fn echo(cx: &mut Context, arguments: &[String]) -> Outcome {
@@ -27,7 +27,7 @@ pub(super) fn printf(cx: &mut Context, arguments: &[String]) -> Outcome {
         Some(split) => split,
     };
     let (output, mut errors) = format(template, values);
-    // Only BusyBox objects to an empty or missing number.
+    // Only BusyBox reports an error for an empty or missing number.
     errors.retain(|error| cx.flavour != crate::Flavour::Gnu || !error.ends_with(" ''"));
     let unknown = errors.last().and_then(|error| error.strip_suffix(INVALID_FORMAT));
     if let Some(conversion) =
@@ -175,7 +175,7 @@ impl<'a> Formatter<'a> {
         (!is_cut).then_some(rest.as_str())
     }
 
-    /// `width` is filled with zeros.
+    /// Formats a numeric argument, padded with zeros to `width`.
     fn numeral(
         &mut self,
         conversion: char,

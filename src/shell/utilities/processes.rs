@@ -74,7 +74,7 @@ pub(super) fn timeout(cx: &mut Context, arguments: &[String]) -> Outcome {
         }
         let is_gnu = cx.flavour == Flavour::Gnu;
         if let Some((_, signal)) = alarms.pop_if(|(time, _)| *time <= cx.now()) {
-            // GNU's signals the whole process group.
+            // GNU `timeout` signals the whole process group.
             let mut targets = vec![child];
             for process in cx.table.live().filter(|_| is_gnu) {
                 targets.extend(targets.contains(&process.parent).then_some(process.pid));

@@ -55,9 +55,9 @@ struct Test<'a, 'h> {
     cx: &'a mut Context<'h>,
     rest: &'a [&'a str],
     is_extended: bool,
-    /// Inside an operand of `&&` or `||` that does not matter.
+    /// Whether the parser is inside an operand of `&&` or `||` that short-circuit evaluation skips.
     is_skipping: bool,
-    /// The flags for the exit status.
+    /// The flags that mark the exit status as unknown, assumed or guessed.
     flags: i32,
 }
 
@@ -154,7 +154,7 @@ impl Test<'_, '_> {
         })
     }
 
-    /// A file that is unknown is assumed to exist.
+    /// Evaluates a unary test. If it is unknown whether the file exists, assumes that it does.
     fn unary_or_guess(&mut self, operator: &str, operand: &str) -> Result<bool, Stop> {
         let is_text = ["-n", "-z"].contains(&operator);
         if is_text && !operand.is_empty() && operand.chars().all(|ch| ch == unknown::OUTPUT)

@@ -91,7 +91,7 @@ pub fn unpack_archive(mut archive: &[u8]) -> Option<Vec<(String, Inode)>> {
     Some(members)
 }
 
-/// A name that stays inside the directory that it is extracted to.
+/// Sanitizes a member name, so that it cannot escape the directory that the archive is extracted to.
 pub(crate) fn member_name(name: &str) -> String {
     let mut parts: Vec<_> =
         name.rsplit('/').filter(|part| !part.is_empty()).take_while(|part| *part != "..").collect();

@@ -5,7 +5,7 @@ use super::{
 };
 use crate::limits::BYTES_PER_STEP;
 
-/// `can't VERB 'NAME': ERROR`, or `NAME: ERROR` if the verb is empty.
+/// Builds the error `can't VERB 'NAME': ERROR`, or `NAME: ERROR` if the verb is empty.
 pub(crate) fn file_error(cx: &Context, verb: &str, name: &str, error: FileError) -> Stop {
     let cannot = if is_gnu(cx) { "cannot" } else { "can't" };
     if error == FileError::Unknown {
@@ -112,7 +112,7 @@ pub(crate) fn join(directory: &str, name: &str) -> String {
     format!("{}/{name}", directory.strip_suffix('/').unwrap_or(directory))
 }
 
-/// The names and everything below them, parents first.
+/// Returns the given paths and all their descendants, with parents before children.
 pub(crate) fn walk(cx: &mut Context, names: &[String]) -> Result<Vec<String>, Stop> {
     let (mut found, mut size_bytes) = (Vec::new(), 0);
     let mut stack: Vec<_> = names.iter().rev().cloned().collect();

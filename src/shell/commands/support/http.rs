@@ -2,7 +2,7 @@
 
 use super::{Context, NetworkRequest, SECOND_NANOS, Stop};
 
-/// When the kernel gives up connecting. Source: tcp(7), `tcp_syn_retries`.
+/// The time after which Linux abandons a TCP connection attempt. Source: tcp(7), `tcp_syn_retries`.
 pub(crate) const CONNECT_TIMEOUT_NANOS: u64 = 127 * SECOND_NANOS;
 
 pub(crate) type Headers = Vec<(String, String)>;
@@ -65,7 +65,8 @@ impl Url {
         })
     }
 
-    /// `Host` and the `NAME: VALUE` lines. A line replaces earlier ones, or removes them if it has no value.
+    /// Builds the request headers from `Host` and the `NAME: VALUE` lines. A line replaces earlier headers of
+    /// the same name, or removes them if it has no value.
     pub(crate) fn headers(&self, lines: &[&str]) -> Headers {
         let mut headers = vec![("Host".to_owned(), self.authority.clone())];
         for (name, value) in lines.iter().filter_map(|line| line.split_once(':')) {
@@ -108,7 +109,8 @@ pub(crate) fn format_head(first: &str, headers: &Headers, prefix: &str, end: &st
     format!("{prefix}{first}{end}{lines}{prefix}{end}")
 }
 
-/// Says that a response is assumed. Only needed where its body, which says the same, is not printed.
+/// Prints a notice if the response is assumed rather than simulated. The body contains the same notice, so
+/// call this only when the body is not printed.
 pub(crate) fn warn_if_assumed(cx: &mut Context, headers: &Headers) {
     if let Some(notice) = header(headers, crate::network::ASSUMED_HEADER) {
         cx.eprint(format!("{notice}\n"));

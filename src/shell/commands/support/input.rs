@@ -6,7 +6,7 @@ use std::sync::Arc;
 use super::*;
 use crate::limits::PIPE_BYTES;
 
-/// Keeps the output of one step small.
+/// The maximum number of lines processed in one step, which keeps the output of a step small.
 const LINES_PER_STEP: usize = 16;
 
 /// How much one [`Item::Data`] holds.
@@ -14,7 +14,7 @@ const LINES_PER_STEP: usize = 16;
 pub(crate) enum Unit {
     /// One line with its newline, which the last may lack.
     Line,
-    /// Whatever has arrived.
+    /// All input that is currently available.
     Chunk,
     /// A whole file, even an empty one.
     File,
@@ -25,7 +25,7 @@ pub(crate) enum Item<'a> {
     Open(&'a str),
     Data(&'a [u8]),
     Close,
-    /// The end of all input, with the exit code that unreadable files have caused.
+    /// The end of all input, with the exit code, which is nonzero if a file could not be read.
     Finish(i32),
 }
 

@@ -36,7 +36,7 @@ pub(super) fn print_line(cx: &mut Context, line: impl AsRef<[u8]>) {
     cx.print([line.as_ref(), b"\n"].concat());
 }
 
-/// Fails if a command may not hold this much in memory.
+/// Fails if `size_bytes` exceeds the memory limit for one command.
 pub(super) fn check_memory(size_bytes: usize) -> Result<(), Stop> {
     if size_bytes > MAX_BUFFER_BYTES {
         return Err(failure(format!(
@@ -47,7 +47,7 @@ pub(super) fn check_memory(size_bytes: usize) -> Result<(), Stop> {
     Ok(())
 }
 
-/// Saturates, so that a large count acts the same on 32 bits.
+/// Converts a count to `usize`. It saturates, so that a large count has the same effect on 32-bit targets.
 pub(super) fn to_usize(count: u64) -> usize {
     usize::try_from(count).unwrap_or(usize::MAX)
 }
@@ -103,7 +103,7 @@ pub(crate) fn exchange(
     })
 }
 
-/// Continues at a later time.
+/// Suspends the command and continues it at the given virtual time.
 pub(super) fn at_time(
     time: u64,
     mut finish: impl FnMut(&mut Context) -> Outcome + Clone + Send + Sync + 'static,

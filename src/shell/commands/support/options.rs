@@ -103,7 +103,7 @@ impl Options {
         Ok(u64::try_from(nanos).ok().filter(|nanos| *nanos > 0))
     }
 
-    /// The operands, of which there must be one.
+    /// Returns the operands, or fails if there are none.
     pub(crate) fn required(&self) -> Result<&[String], Stop> {
         if self.operands.is_empty() { Err(failure("missing operand")) } else { Ok(&self.operands) }
     }

@@ -1,12 +1,12 @@
 //! Translates POSIX regular expressions for `regex_lite`.
 //!
-//! Simplified: of several matching alternatives the first wins, not the longest.
+//! Simplified: if several alternatives match, the first is used, whereas POSIX uses the longest.
 
 use regex_lite::{Regex, RegexBuilder};
 
 use super::{Context, Stop};
 
-/// Bounds the work for each byte of input.
+/// The size limit of a compiled expression, which bounds the matching time per input byte.
 const MAX_COMPILED_BYTES: usize = 256 << 10;
 
 /// Rewrites a basic or an extended expression, with GNU's escapes.
@@ -41,7 +41,7 @@ pub(crate) fn translate(cx: &Context, pattern: &str, is_extended: bool) -> Resul
             _ if !is_operator => result += &regex_lite::escape(&ch.to_string()),
             '[' => chars = translate_bracket(rest, &mut result).chars(),
             '{' if rest.starts_with(',') => result += "{0",
-            // POSIX has no lazy repetition.
+            // POSIX has no lazy quantifier, so drop the `?` of `*?`.
             '?' if result.ends_with('*') && !result.ends_with("\\*") => {}
             _ => result.push(ch),
         }

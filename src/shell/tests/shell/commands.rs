@@ -1,4 +1,5 @@
-//! What the comparison with BusyBox cannot show: mounts, permissions, streaming, limits and GNU forms.
+//! Tests of behavior that the comparison with BusyBox does not cover: mounts, permissions, streaming, limits
+//! and GNU options.
 
 use proptest::prelude::*;
 use prova_shell::commands::{pack_archive, unified_diff, unpack_archive};
@@ -16,7 +17,8 @@ fn output(container: &mut Container, script: &str) -> String {
     container.ran(session).stdout
 }
 
-/// One volume that root owns: at `/srv/data`, read-only at `/ro`, and one file of it at `/tmp/one`.
+/// A container with one volume owned by root. It is mounted at `/srv/data` and read-only at `/ro`, and one of
+/// its files is mounted at `/tmp/one`.
 fn mounted() -> Container {
     let mut container = Container::serving();
     container.volumes.push(Volume::new(Inode::new(Content::Directory, 0o755)));

@@ -7,7 +7,7 @@ use prova_shell::{
 
 pub(crate) const SECOND: u64 = 1_000_000_000;
 
-/// What a session has done.
+/// The recorded results of a session.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Ran {
     pub(crate) stdout: String,
@@ -30,13 +30,13 @@ pub(crate) struct Container {
 }
 
 impl Container {
-    /// The first session will be PID 1.
+    /// Creates a container without processes, so that the first session becomes PID 1.
     pub(crate) fn new() -> Self {
         let mounts = vec![Mount { path: "/".into(), ..Mount::default() }];
         Self { volumes: vec![Volume::image(true, 0)], mounts, ..Self::default() }
     }
 
-    /// PID 1 is a server.
+    /// Creates a container in which a server already runs as PID 1.
     pub(crate) fn serving() -> Self {
         let mut container = Self::new();
         container.table.spawn_opaque(vec!["server".into()]);

@@ -51,7 +51,7 @@ fn a_long_computation_takes_virtual_time_and_spares_other_sessions() {
     assert_eq!(container.ran(1).stdout, "30000\n");
 }
 
-/// The budget of steps counts the parsed bytes, so a quadratic cost would take virtual time.
+/// Parsed bytes are charged to the step budget, so quadratic parsing would show up as elapsed virtual time.
 #[test]
 fn a_long_command_on_standard_input_is_read_at_a_linear_cost() {
     for (start, item, end) in [
