@@ -10,9 +10,9 @@ use crate::schema::builtin_type_table::{self, BuiltinType};
 pub(crate) const DESCRIPTIONS: &str = include_str!("descriptions.txt");
 pub(crate) const ENUMS: &str = include_str!("enums.txt");
 
-/// Stands for a field name in the description of a type itself.
+/// The placeholder field name under which the description of a type itself is stored.
 pub const WHOLE_TYPE: &str = ".";
-/// Stands for a type name in the descriptions of the fields that all kinds share.
+/// The placeholder type name under which the descriptions of fields common to all kinds are stored.
 pub const ANY_KIND: &str = "meta.v1.*";
 
 /// The label of the line that lists an enumeration, in English and Turkish.

@@ -17,7 +17,8 @@ pub fn build_definitions(resources: &[OpenApiResource]) -> Map<String, Value> {
         let mut document = build_group_document(group, version, resources).unwrap_or_default();
         let Value::Object(schemas) = document["components"]["schemas"].take() else { continue };
         for (name, mut schema) in schemas {
-            // A kind that another group embeds, such as a claim, is marked only in its own document.
+            // A kind that another group embeds, such as PersistentVolumeClaim, has
+            // `x-kubernetes-group-version-kind` only in its own group's document, so prefer that schema.
             let is_kind = schema.get("x-kubernetes-group-version-kind").is_some();
             if is_kind || !definitions.contains_key(&name) {
                 convert_schema(&mut schema);

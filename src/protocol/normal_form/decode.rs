@@ -7,7 +7,8 @@ use serde_json::{Map, Value};
 use super::{fields_of, for_each_element, is_unset, set_field, shape_of};
 use crate::schema::builtin_type_table::BuiltinType;
 
-/// Stands in for a custom kind. Only its metadata is typed, so nothing else can be lost.
+/// The type used for custom resources. Only their metadata is typed, so only metadata fields can be lost in
+/// decoding.
 static ANY_OBJECT: BuiltinType = BuiltinType::Struct("core.v1.Namespace");
 
 /// Like [`Object::read`], but an optional field that is `""` or 0 counts as absent and so gets its default.
@@ -26,7 +27,7 @@ pub fn decode_object(
 }
 
 fn remove_zero_scalars(shape: &BuiltinType, value: &mut Value) {
-    // A pod template stays as it is spelled if it can be read that way, to keep its hash.
+    // If a pod template can be decoded as written, leave it unchanged, so that its hash stays the same.
     if shape.name() == "PodTemplateSpec"
         && json_deserializer::read::<PodTemplateSpec>(value).is_ok()
     {
@@ -46,7 +47,8 @@ fn remove_zero_scalars(shape: &BuiltinType, value: &mut Value) {
     }
 }
 
-/// Adds the pointer fields that are in `written` but not in `served` to the object's unmodeled fields.
+/// Preserves the fields that are pointers in Go and were lost in decoding: those in `written` but not in
+/// `served`. They are added to the object's unmodeled fields.
 ///
 /// Simplified: the status, pod specs and lists are left out, because components rewrite them without regard
 /// to unmodeled fields. Owner references are included.

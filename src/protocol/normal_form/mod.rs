@@ -3,7 +3,7 @@
 //! A real API server decodes into Go types, which cannot tell an absent field from `null`, `false`, `0`, `""`
 //! or `[]` unless the field is a pointer. `shapes.txt` marks the pointers, and `defaults.txt` has the defaults.
 //!
-//! Objects are served and compared in the normal form, but stored as they were first spelled, because the
+//! Objects are served and compared in the normal form, but stored as they were first written, because the
 //! names of ReplicaSets, revisions and pods contain a hash of the stored template.
 //!
 //! | File | Contents |
@@ -45,7 +45,7 @@ pub fn normalize_object(kind: Kind, json: &mut Value) {
     }
 }
 
-/// Whether the data of two ControllerRevisions holds the same pod template, however it is spelled.
+/// Whether two ControllerRevisions hold the same pod template after both are converted to the normal form.
 pub fn is_same_revision_data(left: &Value, right: &Value) -> bool {
     is_equal(&POD_TEMPLATE, &left["spec"]["template"], &right["spec"]["template"])
 }
@@ -101,7 +101,8 @@ fn is_equal(shape: &BuiltinType, left: &Value, right: &Value) -> bool {
     })
 }
 
-/// Compares two values of a field after defaulting. Each comes with the struct that it is read in.
+/// Compares two values of a field after defaulting. Each value is paired with its parent struct, on which the
+/// default may depend.
 fn is_field_equal(owner: &BuiltinType, field: &StructField, sides: [(&Value, &Value); 2]) -> bool {
     let [left, right] = sides.map(|(value, parent)| {
         applicable_default(owner, field, value, parent).unwrap_or(if is_unset(field, value) {

@@ -13,11 +13,12 @@ use super::{
 };
 use crate::schema::builtin_type_table::BuiltinType;
 
-/// Defaults that a new part of a template keeps if it states them. Stored sessions name pods whose template
-/// hash covers these, and no other defaults.
+/// The default values that are kept if a new part of a template sets them explicitly. Saved sessions refer to
+/// pod names whose template hash includes these defaults, and no others.
 const HASHED_DEFAULTS: [&str; 4] = ["divisor", "expirationSeconds", "service", "volumeMode"];
 
-/// Gives each field of `desired` the spelling that it has in `stored`, if both mean the same.
+/// Replaces each field of `desired` with its value in `stored` if the two are equivalent, such as a default
+/// value and an absent field.
 ///
 /// Invariant: the normal form of `desired` does not change, except for the units of quantities.
 pub fn use_stored_spelling(kind: Kind, desired: &mut Value, stored: &Value) {
@@ -64,7 +65,8 @@ fn respell(
         if new == old {
             continue;
         }
-        // A new struct loses only its defaults, which the client may have copied from a response.
+        // In a struct that is not stored yet, remove only default values, which the client may have copied
+        // from a response.
         let may_change = scope == Scope::AllFields && !stored.is_null()
             || [old, new]
                 .iter()

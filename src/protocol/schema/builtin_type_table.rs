@@ -145,8 +145,8 @@ impl StructField {
         })
     }
 
-    /// Whether a zero value differs from an absent one. This is assumed for a field without a protobuf
-    /// number, whose Go declaration is unknown.
+    /// Whether the field is a pointer in Go, so that its zero value differs from an absent value. A field
+    /// without a protobuf number is assumed to be one, because its Go declaration is unknown.
     pub(crate) fn is_pointer(&self) -> bool {
         self.numbers.is_empty() || self.has_marker("pointer")
     }

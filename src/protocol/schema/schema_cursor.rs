@@ -89,7 +89,8 @@ impl<'a> SchemaCursor<'a> {
         if let SchemaCursor::BuiltIn(_, field) = self { field?.marker_value(name) } else { None }
     }
 
-    /// A marker of a built-in field, or the OpenAPI extension that stands for it.
+    /// Returns a patch marker, such as the merge key, of a built-in field. For a custom resource, returns the
+    /// equivalent OpenAPI extension.
     fn patch_marker(self, name: &str, extension: &str) -> Option<&'a str> {
         if let SchemaCursor::Custom(schema, _) = self {
             return schema[extension].as_str();
