@@ -116,7 +116,8 @@ impl ServedResource {
     pub(crate) fn from_kind(kind: Kind, api_version: &str) -> ServedResource {
         let (group, version) = split_api_version(api_version);
         let listed_in = |table: &'static [(&'static str, &'static str)]| {
-            // Every kubectl command asks for all kinds, and a search is much cheaper than a split.
+            // Search for the substring first, which is much faster than splitting. Every kubectl command runs
+            // this for all kinds.
             let plural = kind.plural();
             let is_listed = move |resources: &str| {
                 resources.contains(plural) && resources.split(' ').any(|name| name == plural)

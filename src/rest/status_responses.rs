@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 
 use crate::resource_routing::ResourceRoute;
 
-/// The beginnings of the errors that a real API server returns as 500 without a reason.
+/// The prefixes of the error messages that a real API server returns with status 500 and no `reason`.
 const ERRORS_WITHOUT_REASON: [&str; 3] = [
     "This pod has more than one",
     "resourceVersion should not be set",

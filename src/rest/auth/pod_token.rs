@@ -8,7 +8,8 @@ use super::service_account_jwt;
 use crate::RestContext;
 
 impl RestContext<'_> {
-    /// A token that is bound to the pod. Simplified: it never expires, where the kubelet would renew it.
+    /// Returns a token that is bound to the pod. Simplified: it never expires, whereas a real token expires
+    /// and the kubelet renews it.
     pub fn pod_token(self, pod: &Pod) -> Option<String> {
         let (world, meta) = (self.sim.world(), &pod.metadata);
         let issuer = Str::from(world.api_server_at(0)?.service_account_issuer());

@@ -1,4 +1,5 @@
-//! Serves objects in the normal form, and restores the stored spelling on writes; see [`normal_form`].
+//! Serves objects in the normal form, and converts unchanged fields back to their stored form on writes; see
+//! [`normal_form`].
 
 use prova_engine::api::{Kind, Object};
 use prova_protocol::normal_form;

@@ -70,7 +70,7 @@ pub(super) fn to_json_without_placeholders(object: &Object) -> Value {
     };
     if let Object::Lease(lease) = object {
         omit("/spec", "leaseDurationSeconds", 0.into());
-        // Leader election writes both fields, and a kubelet neither.
+        // Leader election sets both `acquireTime` and `leaseTransitions`. A kubelet's Lease has neither.
         if lease.spec.acquire_time.is_none() {
             omit("/spec", "leaseTransitions", 0.into());
         }
@@ -102,7 +102,7 @@ fn convert_pod(direction: ConversionDirection, json: &mut Value) {
         direction.apply_to_items(json, list, "imageID", &"".into());
         for status in json.pointer_mut(list).and_then(Value::as_array_mut).into_iter().flatten() {
             let Some(id) = non_empty_string_at(status, "/containerID") else { continue };
-            // During a back-off, the ID is still that of the container that ended last.
+            // During a restart back-off, `containerID` still refers to the container that exited last.
             let is_waiting = status["state"]["waiting"].is_object();
             let state = if is_waiting { "/lastState/terminated" } else { "/state/terminated" };
             direction.apply_field(status, state, "containerID", id.into());

@@ -1,4 +1,5 @@
-//! Shifts the timestamps that the simulation made, and returns those that clients wrote unchanged.
+//! Converts simulated timestamps to the client's clock, and returns the timestamps that clients wrote
+//! unchanged.
 //!
 //! Components compare stored times with the virtual clock, so a client's time is stored as a virtual time too.
 //! What the client wrote is recorded in the object's unmodelled metadata, and is served for as long as the field
@@ -164,8 +165,9 @@ impl KnownTimes {
         self.record.values().find(|entry| entry[form] == time)
     }
 
-    /// Whether a timestamp in the body would get the virtual time of a different, recorded one. This
-    /// happens if a client moves a time by exactly as much as the clock has jumped.
+    /// Whether a timestamp in the body would map to the same virtual time as a different timestamp that was
+    /// recorded earlier. This happens if a client changes a time by exactly the amount that the clock has
+    /// jumped.
     pub(crate) fn has_collision(
         &self,
         resource: &ServedResource,
@@ -175,7 +177,8 @@ impl KnownTimes {
         let mut has_collision = false;
         visit_times(resource, body, &mut |path, text, is_micro_time| {
             let mut time = canonical(text, is_micro_time);
-            // A time that the simulation made may equal a recorded one.
+            // A timestamp that the simulation set is allowed to equal a recorded one, so it is not a
+            // collision.
             let is_simulated = self.times.contains_key(path) && !self.record.contains_key(path);
             if !is_simulated && !is_set_by_server(path) && time_offset != 0 {
                 let written = time.clone();

@@ -1,7 +1,7 @@
 //! Derives a Service's Endpoints from its EndpointSlices.
 //!
-//! Simplified: the resource version is the newest of the Service and its slices. The object goes when the
-//! selector is removed, and is not truncated at 1,000 addresses.
+//! Simplified: the resource version is the newest of the Service and its slices. The object disappears when
+//! the selector is removed, and is not truncated at 1,000 addresses.
 //! Source: kubernetes/kubernetes:pkg/controller/endpoint/endpoints_controller.go `syncService`.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -100,7 +100,8 @@ pub(super) fn derive(storage: EtcdReader<'_>, key: &Key, revision: Revision) -> 
     if stored.is_some_and(|stored| stored.mod_revision < newest) {
         object.meta_mut().labels = labels(service);
     }
-    // An update of a stored object is compared with its stored version.
+    // If the object is stored, report its stored resource version, because an update is checked against that
+    // version.
     Some(super::key_value(key, object, stored.map_or(newest, |stored| stored.mod_revision)))
 }
 

@@ -28,7 +28,8 @@ pub(super) fn key(kind: Kind) -> Option<Key> {
     Some(etcd_keys::key(kind, &object_key(kind)?))
 }
 
-/// A cluster from a dump, or without system pods, has only the objects that were given to it.
+/// Whether to derive the metrics server's objects. They are not derived for a cluster from a dump, or for one
+/// without system pods.
 fn has_objects(env: RestContext<'_>) -> bool {
     let cluster = &env.plan.cluster;
     env.sim.world().metrics_server().is_some()

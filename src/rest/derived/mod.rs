@@ -1,5 +1,5 @@
-//! Objects and fields that clients expect and no simulated component reads. They are derived when they are
-//! read, so they cost a run nothing and take no random draws.
+//! Objects and fields that clients expect and no simulated component reads. They are derived on read, so they
+//! neither slow down a run nor consume random numbers.
 //!
 //! | File | Contents |
 //! |---|---|
@@ -78,7 +78,8 @@ impl<'a> Collection<'a> {
             .then(|| endpoints::affected_key(self.storage, change))
             .flatten();
         let key = derived.as_ref().unwrap_or(&change.key);
-        // Stored Endpoints are deleted in their Service's revision, and that change reports them.
+        // Stored Endpoints are deleted in the same revision as their Service. Their own change reports the
+        // deletion, so do not report it twice.
         let is_stored_at = |revision: Revision| self.storage.pair_at(key, revision).is_some();
         let is_reported = derived.is_some()
             && is_stored_at(change.mod_revision - 1)
@@ -124,7 +125,8 @@ pub(crate) fn is_only_derived(env: RestContext<'_>, route: &ResourceRoute) -> bo
         && Collection::new(env, kind).get(&key, storage.revision).is_some()
 }
 
-/// Converts a write to an object of the metrics server. A manifest that is applied over it is stored.
+/// Converts a write to a derived object of the metrics server. Applying a manifest creates a stored object,
+/// which replaces the derived one.
 ///
 /// Errors: 400 for any other write, which would have no effect.
 pub(crate) fn convert_write(route: &ResourceRoute, request: &Request) -> Result<Request, Response> {

@@ -60,7 +60,8 @@ pub(super) fn request_to_json(request: &NetworkRequest) -> Value {
         NetworkRequest::Ping { host } => json!({"ping": host}),
         NetworkRequest::Connect { host, port } => json!({"host": host, "port": port}),
         NetworkRequest::Http { host, port, tls, method, path, headers } => {
-            // A browser sends what it has for `localhost`, which must not reach a saved session.
+            // A browser sends its cookies and credentials for `localhost`, which must not be written to a
+            // saved session.
             let is_secret = |name: &str| {
                 ["authorization", "cookie", "proxy-authorization"]
                     .contains(&name.to_ascii_lowercase().as_str())

@@ -1,6 +1,7 @@
 //! Requests from outside to the servers in pods: the workstation's, `portforward`, and `proxy`.
 //!
-//! Each one is load and may be logged, so it is journaled like a write: as a `POST` whose body describes it.
+//! A request adds load and may be logged, so it is journaled like a write, as a `POST` whose body describes
+//! the request.
 //!
 //! | File | Contents |
 //! |---|---|
@@ -80,7 +81,8 @@ pub(crate) fn handle(
     Ok(RequestOutcome::Write(journaled))
 }
 
-/// The workstation's network needs no permission in the cluster, but `serve` offers it to no stranger.
+/// Authorizes a network request. A request from the workstation needs no RBAC permission, but its caller must
+/// not be anonymous.
 fn authorize(env: RestContext<'_>, info: &RequestInfo, request: &Request) -> Result<(), Response> {
     let user = auth::authenticate(env, &request.caller)?;
     if info.path == WORKSTATION_PATH && user.name != auth::ANONYMOUS {
@@ -163,7 +165,8 @@ impl OutsideRequest {
         Ok(OutsideRequest { request, pod, is_proxied })
     }
 
-    /// Simplified: to a pod and its policies, the API server's proxy has the address of the workstation.
+    /// Sends the request into the simulation. Simplified: pods and NetworkPolicies see the workstation's
+    /// address as the source of requests through the API server's proxy.
     pub(crate) fn submit(self, sim: &mut Sim<Cluster>, cause: EventId) -> PendingReply {
         let (id, client) =
             (sim.intervene(Slot::OUTSIDE, 31).0, sim.world().directory().slot(ActorRole::Kubectl));

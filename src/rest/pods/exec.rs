@@ -22,7 +22,8 @@ use crate::request_info::RequestInfo;
 use crate::status_responses::{self, bad_request};
 use crate::{RequestOutcome, ResponseStream, RestContext, StreamSource, auth, resource_routing};
 
-/// The low bits of a runtime's session ID, which tie it to the pod and subresource that were authorized.
+/// The number of low bits of a runtime's session ID that identify the pod and subresource for which the
+/// session was authorized.
 const SCOPE_BITS: u32 = 18;
 
 pub(crate) fn is_session_request(target: &RequestInfo) -> bool {
@@ -31,7 +32,8 @@ pub(crate) fn is_session_request(target: &RequestInfo) -> bool {
         && matches!(target.subresource.as_str(), "exec" | "attach")
 }
 
-/// Answers a request that changes nothing, and returns any other to be journaled.
+/// Responds immediately to a request that has no side effects. Any other request is returned to the caller to
+/// be journaled.
 pub(crate) fn handle_session_request(
     env: RestContext<'_>,
     target: &RequestInfo,
@@ -90,8 +92,8 @@ fn parse_call(
             .filter(exists)
             .ok_or_else(|| status_responses::not_found("sessions", text))?
     } else {
-        // Saved steps name this number, so it depends only on the request and its time. The hash separates
-        // the sessions that start in one instant.
+        // Saved steps refer to the session by this number, so it must depend only on the request and its
+        // time. The hash distinguishes sessions that start at the same time.
         let hash =
             fnv::hash_64(&format!("{}{}", request.target, String::from_utf8_lossy(&request.body)));
         let first = env.sim.now().as_nanos() / 1_000_000 * 1_000 + hash % 1_000;

@@ -1,4 +1,5 @@
-//! Delivers one request of a session to a node's container runtime, on a clone of the simulation or for real.
+//! Delivers one request of a session to a node's container runtime, either in the simulation or in a trial
+//! run on a clone of it.
 
 use prova_engine::api::{Kind, Str};
 use prova_engine::cluster::Cluster;
@@ -14,7 +15,7 @@ use super::session_output::{CONNECTION_LOST, whole_result};
 /// How long a journaled request waits for the network, so that a command ends even on a paused clock. It is
 /// short, because the client's next input, such as Ctrl-C, waits for the response.
 const MAX_REPLY_WAIT: Span = Span::secs(1);
-/// A trial outlasts the timeout of a TCP connection, which is about two minutes.
+/// The time limit for a trial run on a clone. It exceeds the TCP connection timeout of about two minutes.
 const MAX_TRIAL_TIME: Span = Span::mins(5);
 const MAX_TRIAL_EVENTS: usize = 100_000;
 
@@ -22,7 +23,7 @@ const MAX_TRIAL_EVENTS: usize = 100_000;
 #[derive(Clone, Debug)]
 pub(crate) struct SessionCall {
     pub(super) node: Str,
-    /// The session as its client names it.
+    /// The session number that the client uses.
     pub(super) number: u64,
     pub(super) id: SessionId,
     pub(super) messages: Vec<ProcessMessage>,
@@ -53,7 +54,7 @@ impl SessionCall {
         is_settled.then(|| respond(session, &json!({"session": self.number})))
     }
 
-    /// Answers input that has no effect: there is none, or the session has ended.
+    /// Responds immediately if the request has no effect, because it has no input or the session has ended.
     pub(super) fn answer_if_idle(&self, sim: &Sim<Cluster>) -> Option<Response> {
         let session = self.session(sim)?;
         let is_idle = self.messages.is_empty() || session.exit_code.is_some();
@@ -78,7 +79,8 @@ impl SessionCall {
             let next = sim.next_at().filter(|next| *next <= self.sent_at + MAX_TRIAL_TIME)?;
             sim.run_until(next, &mut NoopObserver);
             let (cluster, session) = (sim.world(), self.session(&sim)?);
-            // A higher layer runs kubectl and answers for the API server, which it cannot do on the clone.
+            // kubectl and API requests from pods are handled by a higher layer, which has no access to the
+            // clone.
             let runs_kubectl =
                 std::mem::replace(&mut revision, cluster.external_programs_revision()) != revision
                     && cluster

@@ -22,7 +22,7 @@ pub(crate) struct SessionFollower {
     pod: Arc<Pod>,
     id: SessionId,
     offset: usize,
-    /// The number of inputs after which the client was last told that the session reads.
+    /// The session's input count when the client was last notified that the session is waiting for input.
     announced_input: Option<u64>,
 }
 
@@ -68,7 +68,7 @@ impl SessionFollower {
         StreamChunk { bytes, is_last: session.exit_code.is_some() }
     }
 
-    /// The end of the stream after a rewind.
+    /// The final lines of the stream if the simulation was rewound, which ends the session.
     pub(crate) fn expire() -> Vec<u8> {
         failure_lines("[prova] the clock went back, so this session has ended")
     }

@@ -159,7 +159,7 @@ fn check_conditions(conditions: &[Value], errors: &mut Vec<FieldError>) {
 fn updated_certificate(new: &Value, old: &Value, errors: &mut Vec<FieldError>) -> Value {
     let [new_text, old_text] = [new, old].map(|field| field.as_str().unwrap_or_default());
     let certificate = decode_pem_field(new, "CERTIFICATE");
-    // A client writes back the certificate that it was served in place of the placeholder.
+    // A client may write back the signed certificate that it received instead of the stored placeholder.
     let expiry = certificate.as_deref().and_then(virtual_expiry);
     let is_served = CertificatePlaceholder::decode(old)
         .is_some_and(|stored| expiry == Some(stored.not_after.0));

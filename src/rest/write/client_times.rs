@@ -13,8 +13,8 @@ use crate::resource_routing::ResourceRoute;
 /// The query parameter of a journaled request that holds how far the client's clock was ahead, in seconds.
 const TIME_OFFSET: &str = "provaTimeOffset";
 
-/// Shifts the body. The offset is added to `target` only if the body has a new timestamp, so that other writes
-/// are journaled independently of the wall clock.
+/// Converts the timestamps in the body to virtual times. The clock offset is added to `target` only if the
+/// body has a new timestamp, so that the journal entries of other writes do not depend on the wall clock.
 pub(super) fn shift_request(
     env: RestContext<'_>,
     route: &ResourceRoute,
@@ -44,7 +44,8 @@ fn visit_body(body: &mut Value, visit: &mut dyn FnMut(&mut Value)) {
     }
 }
 
-/// Visits the value of a JSON patch operation. It is nested at its path meanwhile, so that the schema applies.
+/// Visits the value of a JSON patch operation. The value is temporarily nested at its path, so that the
+/// object's schema applies to it.
 fn visit_patch_value(operation: &mut Value, visit: &mut dyn FnMut(&mut Value)) -> Option<()> {
     let path = operation["path"].as_str().filter(|path| path.matches('/').count() <= MAX_DEPTH)?;
     let steps: Vec<&str> = path.split('/').skip(1).collect();

@@ -8,7 +8,7 @@ use prova_syntax::source::{FileId, SourceFile};
 use prova_syntax::yaml;
 use serde_json::Value;
 
-/// Limits on the messages, which may become headers.
+/// The messages are limited in number and size, because they may be sent as `Warning` headers.
 const MAX_MESSAGES: usize = 20;
 const MAX_PATH_CHARS: usize = 200;
 

@@ -1,7 +1,7 @@
 //! Writes to the Endpoints of a Service with a selector, which are derived on read until a client changes them.
 //!
-//! Simplified: the first change stores the object, with a new UID. A real controller restores deleted
-//! Endpoints at once; here they never go.
+//! Simplified: the first change stores the object, with a new UID. A real controller immediately recreates
+//! deleted Endpoints, whereas here they never disappear.
 //! Source: kubernetes/kubernetes:pkg/controller/endpoint/endpoints_controller.go `onEndpointsDelete`.
 
 use std::sync::Arc;
@@ -19,7 +19,8 @@ const SUBSETS_WARNING: &str = "the change of subsets has no effect: Prova derive
     selector; remove the selector to manage them yourself";
 const RESTORED_WARNING: &str = "the Endpoints of a Service with a selector are restored at once";
 
-/// Applies a change to the object that clients see, because the stored addresses are outdated.
+/// Applies a change to the derived object that clients see instead of the stored one, whose addresses are
+/// outdated.
 #[derive(Debug)]
 struct UpdateOfServed {
     served: Object,
@@ -38,7 +39,7 @@ fn served_object(env: RestContext<'_>, write: &WriteRequest) -> Option<Object> {
     (call.kind() == Kind::Endpoints).then(|| derived::managed_endpoints(env, &call.key()))?
 }
 
-/// Errors: a `POST` names derived Endpoints.
+/// Errors: `AlreadyExists` if a `POST` would create Endpoints that already exist as a derived object.
 pub(super) fn check_create(env: RestContext<'_>, write: &WriteRequest) -> Result<(), Status> {
     served_object(env, write)
         .map_or(Ok(()), |served| Err(already_exists_status(Kind::Endpoints, &served)))
@@ -96,7 +97,8 @@ fn to_new_object(mut object: Object, served: &Object) -> Result<Object, Status> 
     Ok(object)
 }
 
-/// The outcome for a client, to whom the object existed before the write.
+/// Adjusts the outcome of a write to derived Endpoints. The client saw the object as existing, so `Created`
+/// becomes `Updated` and `NotFound` becomes `Deleted`.
 pub(super) fn client_outcome(served: &Object, outcome: RestWriteOutcome) -> RestWriteOutcome {
     if let RestWriteOutcome::Created(object) = outcome {
         return RestWriteOutcome::Updated(object);
@@ -105,7 +107,8 @@ pub(super) fn client_outcome(served: &Object, outcome: RestWriteOutcome) -> Rest
     {
         return outcome;
     }
-    // kubectl waits until the object under this name has another UID than the deleted one.
+    // Return a different UID, because `kubectl delete` waits until no object with this name has the returned
+    // UID.
     let mut deleted = served.clone();
     deleted.meta_mut().uid = derived::stable_uid(&served.meta().uid.to_string());
     RestWriteOutcome::Deleted(deleted)

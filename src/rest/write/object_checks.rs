@@ -1,4 +1,5 @@
-//! Rules for a written object that components always keep, so that only external writes are checked.
+//! Validation rules that are checked only for external clients, because simulated components never violate
+//! them.
 
 use prova_engine::api::validation::{self, FieldError};
 use prova_engine::api::{Kind, Object};
@@ -22,12 +23,13 @@ fn string_bytes(json: &Value) -> usize {
     }
 }
 
-/// Simplified: of a kind that is stored as protobuf, only the strings count.
+/// Rejects an object that exceeds etcd's request size limit. Simplified: for a kind that is stored as
+/// protobuf, only the size of its strings is counted.
 pub(super) fn check_size(route: &ResourceRoute, json: &Value) -> Result<(), Status> {
     let kind = route.resource.kind;
     let is_json = matches!(kind, Kind::Custom(_) | Kind::CustomResourceDefinition);
     let size = if is_json { json.to_string().len() } else { string_bytes(json) };
-    // Validation reports the lower limit of these kinds.
+    // ConfigMaps and Secrets have a lower size limit, which validation reports instead.
     let has_own_limit = matches!(kind, Kind::ConfigMap | Kind::Secret);
     if size > MAX_STORED_BYTES && !has_own_limit && route.query.get("dryRun").is_none() {
         return Err(Status::new(StatusReason::InternalError, "etcdserver: request is too large"));
@@ -46,7 +48,8 @@ pub(super) fn check_create(
     if route.resource.group != "events.k8s.io" {
         return Ok(());
     }
-    // The API server reports these, after it has generated the name.
+    // Exclude the errors common to all versions, because the API server reports them after it has generated
+    // the name.
     let common = validation::validate_create(object);
     let mut errors = validation::validate_create_as(object, &route.resource.api_version());
     errors.retain(|error| !common.contains(error));
@@ -91,7 +94,7 @@ pub(super) fn check_update(
             &[field_error_cause(&error)],
         ));
     }
-    // The conflict takes precedence.
+    // If the resource version is stale, the API server reports a conflict instead of these validation errors.
     if meta.resource_version != 0 && meta.resource_version != stored.resource_version {
         return Ok(());
     }

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use prova_engine::api::{Kind, Object, Quantity};
 use serde_json::Value;
 
-/// Each warning is a header, and clients limit their number.
+/// The maximum number of warnings. Each is sent as a header, and clients limit the number of headers.
 const MAX_WARNINGS: usize = 50;
 
 /// The warnings for a written object. An update gets them only if it changes a workload's spec.

@@ -207,7 +207,8 @@ pub(super) fn to_object(route: &ResourceRoute, mut json: Value) -> Result<Object
         Kind::Deployment | Kind::ReplicaSet | Kind::StatefulSet | Kind::DaemonSet
     );
     if needs_selector && route.subresource.is_empty() && spec["selector"].is_null() {
-        // Validation tells a missing selector from an empty one by this null, and refuses both.
+        // Store a null, so that validation can distinguish a missing selector from an empty one. It rejects
+        // both, with different messages.
         let rest = &mut object.meta_mut().rest;
         let mut fields = rest.get("spec").and_then(Value::as_object).cloned().unwrap_or_default();
         fields.insert("selector".to_owned(), Value::Null);

@@ -140,7 +140,7 @@ impl CompletedWrite {
         }
     }
 
-    /// Like [`CompletedWrite::response`], with what depends on the parts of the client's request that are not
+    /// Like [`CompletedWrite::response`], but also applies the parts of the client's request that are not
     /// journaled: its `Accept` header and its duplicate fields.
     pub fn response_to(&self, request: &Request, time_offset: i64) -> Option<Response> {
         let mut response = self.response(time_offset)?;

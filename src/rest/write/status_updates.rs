@@ -21,7 +21,7 @@ pub(super) fn writable_metadata(kind: Kind) -> &'static [&'static str] {
     }
 }
 
-/// Validates the status of a served object. What was already wrong before the update is tolerated.
+/// Validates the status of a served object. Errors that existed before the update are ignored.
 pub(super) fn validate(kind: Kind, new: &Value, old: &Value) -> Vec<FieldError> {
     let tolerated = status_errors(kind, old);
     let mut errors = status_errors(kind, new);

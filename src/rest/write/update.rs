@@ -111,7 +111,8 @@ pub(super) fn update(
     Ok(WriteRequest { calls: vec![call], dry_run: false, warnings })
 }
 
-/// An apply with a UID is meant for that object, so it must not recreate it.
+/// Rejects a server-side apply that specifies a UID for a missing object, because it must not recreate that
+/// object.
 fn check_no_uid(route: &ResourceRoute, applied: &Value) -> Result<(), Status> {
     let Some(uid) = applied["metadata"]["uid"].as_str().filter(|uid| !uid.is_empty()) else {
         return Ok(());
@@ -222,7 +223,8 @@ impl UpdatedObject for ObjectUpdateRequest {
             object.apply_legacy_template_defaults();
             object.complete();
         }
-        // The server owns these fields, so `creationTimestamp: null` in a manifest is no change.
+        // The server owns these fields, so `creationTimestamp: null` in a manifest does not count as a
+        // change.
         let (meta, stored) = (object.meta_mut(), current.meta());
         (meta.creation_timestamp, meta.generation) = (stored.creation_timestamp, stored.generation);
         let mut defaulted = defaulted_object_json(route, &object);
@@ -240,7 +242,8 @@ impl UpdatedObject for ObjectUpdateRequest {
             && route.subresource.is_empty()
             && !matches!(object, Object::Stored(_))
         {
-            // Nor is an empty value in place of an allocated one, such as `clusterIP: ""`.
+            // An empty value in place of an allocated one, such as `clusterIP: ""`, does not count as a
+            // change either.
             let mut prepared = object.clone();
             prepared.prepare_for_update(current);
             defaulted = defaulted_object_json(route, &prepared);
