@@ -97,7 +97,8 @@ impl BearerTokenAuthority {
         let path = decoded_path(&request.target);
         let segments: Vec<&str> = path.split('/').filter(|segment| !segment.is_empty()).collect();
         match segments.as_slice() {
-            // Only on reads: permission to create a Secret must not be enough to obtain a token.
+            // Sign tokens only on reads, because permission to create a Secret must not be enough to obtain a
+            // token.
             ["api", "v1", "secrets"] | ["api", "v1", "namespaces", _, "secrets", ..]
                 if request.method == "GET" =>
             {

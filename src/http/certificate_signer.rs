@@ -24,7 +24,8 @@ use yasna::{DERWriter, Tag, construct_der};
 use crate::bearer_tokens::decoded_path;
 use crate::tls_certificates::crypto_provider;
 
-/// A certificate is remembered so that every read gives the same bytes. Beyond this number, one is forgotten.
+/// The maximum number of cached certificates. They are cached so that every read returns the same bytes. When
+/// the cache is full, one entry is evicted.
 const MAX_REMEMBERED: usize = 1024;
 const SUBJECT_KEY_IDENTIFIER: &[u8] = &[0x55, 29, 14];
 /// The DER of the extended key usages that consist of `clientAuth` and of `serverAuth`.
@@ -150,7 +151,8 @@ fn encode_time(unix_seconds: i64) -> Vec<u8> {
     primitive(tag, &text.as_bytes()[start..])
 }
 
-/// Of the extensions that a request asks for, only the alternative names are granted.
+/// Encodes a certificate's extensions. Of the requested extensions, only the subject alternative names are
+/// copied.
 ///
 /// Source: RFC 5280, section 4.2.1.
 fn encode_extensions(request: &CertificateRequest<'_>, usages: &[&str], key_id: &[u8]) -> Vec<u8> {

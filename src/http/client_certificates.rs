@@ -1,7 +1,7 @@
 //! Authentication by client certificate.
 //!
-//! As in kube-apiserver, the handshake accepts any certificate, so that a foreign one gets 401 rather than a
-//! TLS alert. The simulated API server checks the expiry, on the virtual clock.
+//! As in kube-apiserver, the handshake accepts any certificate, so that a certificate from another CA gets
+//! 401 rather than a TLS alert. The simulated API server checks the expiry against the virtual clock.
 //!
 //! Source: kubernetes/apiserver:pkg/server/secure_serving.go, pkg/authentication/request/x509/x509.go.
 
@@ -30,7 +30,8 @@ pub(crate) struct ClientVerifier {
 impl ClientVerifier {
     /// The credential of a certificate, or `None` if it is not a client certificate of this authority.
     ///
-    /// Invariant: whenever this gives a credential, the handshake has proved that the client has the key.
+    /// Invariant: if this returns a credential, the TLS handshake has proved that the client has the private
+    /// key.
     pub(crate) fn authenticate(&self, certificate: &[u8]) -> Option<Credential> {
         let [body, _, signature] = Der::first(certificate)?.fields()?;
         let authority = UnparsedPublicKey::new(&ECDSA_P256_SHA256_ASN1, &self.authority);
@@ -49,8 +50,9 @@ impl ClientVerifier {
         )))
     }
 
-    /// rustls cannot read the version 1 certificates of `openssl x509 -req`. A foreign certificate identifies
-    /// nobody, so its proof does not matter.
+    /// Ignores a handshake signature error if the certificate is from another CA. This is safe because such a
+    /// certificate authenticates nobody. It is needed because rustls cannot parse the version 1 certificates
+    /// of `openssl x509 -req`.
     fn ignore_if_foreign(
         &self,
         certificate: &[u8],
@@ -61,8 +63,8 @@ impl ClientVerifier {
     }
 }
 
-/// Combines the results for a certificate and for a token; `None` is a failure. The first user counts, and
-/// a request is anonymous only if neither has failed.
+/// Combines the results of certificate and token authentication, where `None` is a failure. The first method
+/// that identifies a user is used. A request is anonymous only if neither method failed.
 ///
 /// Source: kubernetes/apiserver:pkg/authentication/request/union/union.go.
 pub(crate) fn first_credential(

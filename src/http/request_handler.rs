@@ -81,7 +81,8 @@ impl ServerState {
         (answer, departure)
     }
 
-    /// Such a client cannot retry, so its request waits for the quota instead of getting 429.
+    /// Passes on a request for an upgraded connection. Its client cannot retry, so the request waits for
+    /// quota instead of failing with 429.
     pub(crate) async fn ask_for_upgraded_client(
         &self,
         request: Request,

@@ -15,7 +15,7 @@ use tokio_rustls::TlsAcceptor;
 use crate::certificate_signer::CertificateSigner;
 use crate::client_certificates::ClientVerifier;
 
-/// What a port needs for TLS.
+/// The TLS state that a listening port needs.
 #[derive(Clone)]
 pub(crate) struct ServerTls {
     pub(crate) acceptor: TlsAcceptor,

@@ -1,6 +1,7 @@
 //! The upgraded connections of `exec`, `attach` and `port-forward`.
 //!
-//! Each is translated to ordinary requests of its caller, so the server's owner knows no stream protocol.
+//! Each connection is translated into ordinary API requests with the client's credentials, so the code that
+//! runs the simulation needs no streaming protocol.
 //!
 //! | File | Contents |
 //! |---|---|
@@ -62,8 +63,9 @@ impl PendingUpgrade {
         if is_port_forward && request.method == "GET" {
             "POST".clone_into(&mut request.method);
         } else if handshake.is_err() {
-            // After a failed WebSocket upgrade kubectl tries SPDY and prints that second error, which must
-            // be the API's own. So the API is asked, but the command must not run.
+            // After a failed WebSocket upgrade, kubectl retries with SPDY and prints the error of that
+            // attempt. Send the request as a dry run, so that it returns the API's error but does not run the
+            // command.
             request.target = format!("{path}?{query}&dryRun=All");
         }
         let subresource =
@@ -98,7 +100,7 @@ struct Subresource {
 }
 
 impl Subresource {
-    /// Errors: the message of a response other than 200.
+    /// Errors: returns the response's message if its status is not 200.
     async fn send(&self, request: Request) -> Result<(OwnerResponse, DisconnectGuard), String> {
         let request = Request { caller: self.caller.clone(), ..request };
         let (answer, guard) =

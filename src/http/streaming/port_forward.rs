@@ -1,6 +1,6 @@
 //! Serves `pods/portforward`. Each forwarded connection is a pair of SPDY streams, for errors and for data.
 //!
-//! Invariant: nothing is dialled. A request is parsed here and answered by the simulation.
+//! Invariant: no real network connection is opened. A request is parsed here and answered by the simulation.
 //! Simplified: a connection carries one HTTP/1 request, whose body is ignored.
 //! Source: kubernetes/kubelet:pkg/cri/streaming/portforward/httpstream.go.
 
@@ -31,7 +31,7 @@ struct Tunnel {
     subresource: Subresource,
     /// The connections by their header `requestID`.
     connections: BTreeMap<String, ForwardedConnection>,
-    /// Takes the response or the error with which a connection ends.
+    /// The channel that receives the final response or error of each connection.
     answers: UnboundedSender<(String, Result<Vec<u8>, String>)>,
 }
 

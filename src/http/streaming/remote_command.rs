@@ -59,7 +59,7 @@ pub(super) async fn serve(
     if outcome.is_ok() && command.terminal.as_ref().is_some_and(|terminal| terminal.width == 0) {
         command.socket.skip_message().await;
     }
-    // `attach` reports no exit code: `kubectl run -i` would take it for a failure to attach.
+    // `attach` reports no exit code, because `kubectl run -i` would interpret it as a failure to attach.
     // Source: kubernetes/kubelet:pkg/cri/streaming/remotecommand/attach.go `ServeAttach`.
     let is_attach = command.subresource.path.ends_with("/attach");
     let status = match outcome.map(|code| if is_attach { 0 } else { code }) {
@@ -99,7 +99,7 @@ impl RemoteCommand {
                 Received::Cluster(chunk) => Some(chunk.ok_or(CONNECTION_LOST)?),
                 Received::Client(message) => {
                     self.on_message(&message.ok_or(CONNECTION_LOST)?).await?;
-                    // A flood of input must not hold up the output.
+                    // Check for output too, so that continuous input cannot delay it indefinitely.
                     chunks.try_recv().ok()
                 }
             };

@@ -17,7 +17,8 @@ const CONTROL: u32 = 0x8000_0000;
 const FIN: u8 = 1;
 const MAX_HEADER_BYTES: usize = 4096;
 
-/// The protocol's zlib dictionary is these words, each after its length, and then `DICTIONARY_END`.
+/// The protocol's zlib dictionary consists of these words, each prefixed with its length, followed by
+/// `DICTIONARY_END`.
 const DICTIONARY_WORDS: &str = "\
     options,head,post,put,delete,trace,accept,accept-charset,accept-encoding,accept-language,\
     accept-ranges,age,allow,authorization,cache-control,connection,content-base,content-encoding,\
@@ -48,7 +49,7 @@ pub(super) enum Frame {
     Reset {
         stream: u32,
     },
-    /// The whole frame, which is its own answer.
+    /// A PING frame. The reply is the same frame, so all its bytes are kept.
     Ping(Vec<u8>),
 }
 
@@ -61,7 +62,7 @@ pub(super) struct Codec {
 }
 
 impl Codec {
-    /// The frames that these bytes complete, or `None` if the client breaks the protocol.
+    /// Appends `bytes` to the buffer and returns the complete frames, or `None` on a protocol violation.
     pub(super) fn decode(&mut self, bytes: &[u8]) -> Option<Vec<Frame>> {
         let unread = [&std::mem::take(&mut self.unread), bytes].concat();
         let (mut rest, mut frames) = (unread.as_slice(), Vec::new());
@@ -93,7 +94,8 @@ impl Codec {
         if self.inflater.is_none() {
             let names_dictionary = block.get(1)? & 0x20 != 0;
             block = block.get(if names_dictionary { 6 } else { 2 }..)?;
-            // miniz_oxide takes no dictionary, so it is inflated first, to fill the window.
+            // miniz_oxide does not support preset dictionaries, so inflate the dictionary first to fill the
+            // sliding window.
             let words = DICTIONARY_WORDS
                 .split(',')
                 .map(|word| [&length_bytes(word.as_bytes()), word.as_bytes()].concat());
@@ -102,7 +104,8 @@ impl Codec {
             inflate(inflater, &stored_block(&dictionary), &mut plain, MZFlush::None).status.ok()?;
         }
         let mut length = 0;
-        // One call stops where the window wraps around.
+        // `inflate` returns early when its sliding window wraps around, so call it until the block is
+        // consumed.
         while !block.is_empty() {
             let result =
                 inflate(self.inflater.as_mut()?, block, &mut plain[length..], MZFlush::None);

@@ -1,6 +1,7 @@
 //! The terminal of a session: echo, line editing and history. Only whole lines enter the simulation.
 //!
-//! Simplified: keys other than Ctrl-C wait, unechoed, until a program reads. There is no completion.
+//! Simplified: keys other than Ctrl-C are buffered and not echoed until a program reads input. There is no
+//! tab completion.
 
 use std::collections::VecDeque;
 use std::fmt::Write as _;
@@ -8,7 +9,8 @@ use std::fmt::Write as _;
 use prova_shell::line_editor::{EditKey, LineEditor};
 use unicode_width::UnicodeWidthChar as _;
 
-/// Further characters are dropped. Source: torvalds/linux:drivers/tty/n_tty.c `N_TTY_BUF_SIZE`.
+/// The maximum length of a line. Further characters are dropped. Source: torvalds/linux:drivers/tty/n_tty.c
+/// `N_TTY_BUF_SIZE`.
 const MAX_LINE_CHARS: usize = 4095;
 const MAX_KEY_BYTES: usize = 16;
 const CTRL_C: u8 = 3;
@@ -44,7 +46,7 @@ impl Terminal {
         self.typed.extend(keys);
     }
 
-    /// After the keys so far, a program reads the end of the file.
+    /// Closes the input. A program reads the buffered keys, and then the end of the file.
     pub(super) const fn close(&mut self) {
         self.is_closed = true;
     }

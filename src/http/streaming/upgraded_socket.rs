@@ -21,7 +21,7 @@ use crate::request_handler::header_values;
 use crate::response_body::ResponseBody;
 use crate::server_limits;
 
-/// The preferred one is first; only it can close standard input.
+/// The supported subprotocols, in order of preference. Only v5 can close standard input.
 /// Source: kubernetes/apimachinery:pkg/util/remotecommand/constants.go.
 const COMMAND_PROTOCOLS: &[&str] = &["v5.channel.k8s.io", "v4.channel.k8s.io"];
 /// Source: kubernetes/apimachinery:pkg/util/portforward/constants.go.
@@ -45,7 +45,7 @@ pub(super) enum Socket {
     Plain(TokioIo<Upgraded>),
 }
 
-/// What arrived first. `None` is the end of that source.
+/// A message from the client or the cluster, whichever arrived first. `None` means that this side has closed.
 pub(super) enum Received<T> {
     Client(Option<Vec<u8>>),
     Cluster(Option<T>),
