@@ -69,7 +69,7 @@ pub enum IoRequest {
     /// Keep this kubeconfig for later commands. The driver replies with `Done` or `Failed`.
     SaveConfig(String),
     /// Forward a local port until the command ends. The driver sends each HTTP request as the body of
-    /// `forward`, or without one to the API server. It replies with `Done` or `Failed`.
+    /// `forward`, or directly to the API server if `forward` is `None`. It replies with `Done` or `Failed`.
     Listen { port: u16, forward: Option<Request> },
     /// Wait for a forwarded connection. The driver replies with `Connection`, or with `Failed` if the API
     /// server could not forward it.

@@ -26,7 +26,7 @@ fn length(value: &Value) -> Option<usize> {
 
 pub(super) fn call(name: &str, arguments: &[Value]) -> Result<Value, String> {
     Ok(match (name, arguments) {
-        // The caller has stopped at the argument that decides.
+        // The caller evaluates the arguments with short-circuiting, so the last one is the result.
         ("and" | "or", [.., last]) => last.clone(),
         ("not", [value]) => (!is_truthy(value)).into(),
         ("len", [value]) => length(value).ok_or("the value has no length")?.into(),

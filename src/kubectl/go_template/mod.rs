@@ -109,7 +109,7 @@ impl<'a> State<'a> {
         Ok(())
     }
 
-    /// Sets the pipeline's last variable to the last value, and so on.
+    /// Assigns `values` to the pipeline's variables, matching both lists from the end.
     fn bind(&mut self, pipeline: &Pipeline<'a>, values: &[&Value]) -> Result<(), String> {
         for (name, value) in pipeline.variables.iter().rev().zip(values.iter().rev()) {
             if pipeline.is_assignment {

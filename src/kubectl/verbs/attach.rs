@@ -107,7 +107,8 @@ pub(super) fn await_pod(
 
 /// Waits for a new container and attaches to it.
 ///
-/// Simplified: what it has already printed is always shown; kubectl shows that only if it has exited.
+/// Simplified: the container's earlier output is always shown, whereas kubectl shows it only if the container
+/// has exited.
 pub(super) fn attach_when_started(cx: &mut Context<'_>, pod: &Value, container: &str) -> Result {
     let pod = await_pod(cx, pod, &|pod| {
         let status = find_named(&pod["status"], container);
@@ -119,7 +120,7 @@ pub(super) fn attach_when_started(cx: &mut Context<'_>, pod: &Value, container: 
     let log =
         cx.send_with_retries(&Request::new("GET", target), IoRequest::Send).catch_failure()?;
     if let Ok(log) = &log {
-        // Scripts read standard output, so Prova's notices stay out of it.
+        // Keep Prova's notices out of standard output, because scripts parse it.
         for line in String::from_utf8_lossy(&log.body).split_inclusive('\n') {
             match line.strip_prefix("[prova] ") {
                 None => cx.print(line)?,
@@ -132,7 +133,8 @@ pub(super) fn attach_when_started(cx: &mut Context<'_>, pod: &Value, container: 
         return log.map(drop);
     }
     match attach(cx, &pod, container) {
-        // The status lags behind a container that exits at once.
+        // The container may have exited before its status was updated. Attaching then fails, and the log is
+        // the only output.
         Err(error) if error.status_code() == 500 => log.map(drop),
         result => result,
     }

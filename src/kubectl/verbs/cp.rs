@@ -78,7 +78,8 @@ impl RemotePath<'_> {
         let members: Vec<_> =
             files.iter().map(|(path, bytes)| (member(path), Inode::file(bytes))).collect();
         let archive = pack_archive(&members);
-        // The pod would refuse it too, but the request would stay in the session.
+        // Check the size here. The pod would reject the archive too, but only after the request was recorded
+        // in the session.
         if archive.len() > MAX_BUFFER_BYTES {
             let limit = MAX_BUFFER_BYTES >> 20;
             return fail(format!(

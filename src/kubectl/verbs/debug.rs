@@ -100,7 +100,8 @@ fn validate(args: &KubectlArgs) -> Result {
     }
 }
 
-/// Simplified: the suffix is derived from the pod, where kubectl's is random.
+/// Generates the debug container's name. Simplified: its suffix is derived from the pod, whereas kubectl's is
+/// random.
 fn generate_name(pod: &Value) -> String {
     const ALPHABET: &[u8] = b"bcdfghjklmnpqrstvwxz2456789";
     let seed = pod.name().bytes().fold(0, |seed, byte| (seed * 31 + usize::from(byte)) % 9_999_991);

@@ -86,7 +86,7 @@ fn dry_run_apply(cx: &mut Context<'_>, item: &ResourceInfo, live: &Value) -> Res
     } else if live.is_null() {
         return cx.send_write_request("POST", &collection, CLIENT_SIDE_MANAGER, &item.object);
     }
-    // The annotation stays as it is, or every change would show twice.
+    // Leave the last-applied annotation unchanged, because the diff would otherwise show every change twice.
     let mut modified = with_last_applied(&item.object);
     modified.remove("metadata.annotations", LAST_APPLIED);
     let (patch_type, patch) = three_way_patch(item, &modified, live)?;

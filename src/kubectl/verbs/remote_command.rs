@@ -40,7 +40,8 @@ pub(super) enum Streams<'a> {
 struct Relay {
     partial_line: Vec<u8>,
     captured: Vec<u8>,
-    /// Input is taken only while the process reads, so that it does not swallow the user's next commands.
+    /// Whether the remote process is reading. Input is consumed only then, so that the user's next commands
+    /// are not sent to it.
     wants_input: bool,
 }
 
@@ -140,7 +141,7 @@ impl RemoteCommand<'_> {
             return Err(Error::Exit(String::new(), INTERRUPTED));
         };
         relay.wants_input = false;
-        // If the process has just exited, the stream will say so.
+        // Ignore 404: the process has just exited, and the output stream will report its exit code.
         post(cx, session, &body).ignore_not_found().map(|_| None)
     }
 

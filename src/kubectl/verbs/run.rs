@@ -88,7 +88,8 @@ fn run(cx: &mut Context<'_>) -> Result {
     printer.print_next(cx, &pod, "created", !args.is_flag_enabled("expose"))
 }
 
-/// Attaches to the new pod, and fails with its exit code if it is never restarted.
+/// Attaches to the new pod. With `restartPolicy: Never`, waits for the pod to finish and exits with the
+/// container's exit code.
 fn run_attached(cx: &mut Context<'_>, pod: &Value) -> Result {
     let container = pod["spec"]["containers"][0].str_at("name");
     attach::attach_when_started(cx, pod, container)?;

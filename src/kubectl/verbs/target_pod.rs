@@ -56,7 +56,7 @@ pub(super) fn find_object(cx: &mut Context<'_>, target: &str) -> Result<Value> {
     Ok(selection.items.first().map(|item| item.object.clone()).unwrap_or_default())
 }
 
-/// A pod itself, or the best pod of a workload or Service.
+/// Returns the object if it is a pod, or else the preferred pod of the workload or Service.
 pub(super) fn first_pod(cx: &mut Context<'_>, object: &Value) -> Result<Value> {
     if object["kind"] == "Pod" {
         return Ok(object.clone());

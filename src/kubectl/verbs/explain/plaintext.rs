@@ -42,7 +42,8 @@ impl<'a> Renderer<'a> {
         Some(if fields.is_empty() { text } else { format!("{text}FIELDS:\n{fields}") })
     }
 
-    /// A schema, followed by those of its type and its elements. Skips the types named in `visited`.
+    /// Returns a schema, followed by the schemas of its referenced type and its elements. Skips the types
+    /// named in `visited`.
     fn parts(&self, mut schema: &'a Value, visited: &mut Vec<&'a str>) -> Vec<&'a Value> {
         if let Some(name) = referenced_name(schema) {
             if visited.contains(&name) {
