@@ -313,7 +313,8 @@ impl FactStore {
             return;
         }
         if self.skips_causes {
-            // The verdict asks whether an object has ever existed.
+            // Record the object even when causes are skipped, because the verdict checks whether it has ever
+            // existed.
             if change.kind != Kind::Event || change.new.is_none() {
                 self.newest.insert((change.kind, change.key.clone()), id);
             }

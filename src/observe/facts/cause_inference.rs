@@ -267,8 +267,9 @@ impl FactStore {
         let affects_pod =
             |fact: &Fact| fact.is_about(Kind::Pod, pod) || fact.is_fault_affecting(pod);
         if call.user.starts_with(KUBELET_USER_PREFIX) && !origin_fact.is_some_and(affects_pod) {
-            // An Event is already linked to its object's history. A container does not end because its pod
-            // was bound or became ready.
+            // Use the pod's previous change as the cause only if the pod has progressed. An Event is already
+            // linked to its object's history, and a container restart is not caused by the pod being bound or
+            // becoming ready.
             let is_progress = change.kind == Kind::Pod && !is_container_restart(change);
             return self.previous.get(pod).copied().filter(|_| is_progress);
         }
