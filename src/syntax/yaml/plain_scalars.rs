@@ -58,7 +58,7 @@ fn parse_number(text: &str) -> Option<Value> {
     if !first.is_ascii_digit() && !matches!(first, b'+' | b'-' | b'.') || text.starts_with("._") {
         return None;
     }
-    // Rejects timestamps early.
+    // Fast path: text that ends with `Z`, such as a timestamp, cannot be a number.
     if text.ends_with('Z') {
         return None;
     }
