@@ -216,8 +216,9 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// Descriptions of expectations. `{must}` is the modal verb, which a negation changes. A time window
-    /// begins a Turkish sentence and continues an English one, so it brings its own space.
+    /// Descriptions of expectations. `{must}` is the modal verb, which changes if the expectation is negated.
+    /// A time window comes first in a Turkish sentence and later in an English one, so its text includes the
+    /// separating space.
     pub enum ExpectationText {
         Always { tr: "{window}her an {that}", en: "at all times{window}, {that}" },
         Never { tr: "{window}hiçbir anda {that}", en: "{that} at any time{window}" },

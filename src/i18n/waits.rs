@@ -1,7 +1,8 @@
-//! Messages about waits, and about the links of a causal chain that are not facts.
+//! Messages about waiting periods, and about the steps of a causal chain that are not recorded facts.
 
 crate::texts! {
-    /// A wait and its reason. A reason is a rule in the present tense, so it fits an open and a finished wait.
+    /// A waiting period and its reason. Each reason is a general rule in the present tense, so that it suits
+    /// both an ongoing and a finished wait.
     pub enum WaitText {
         Waited { tr: "{span} bekledi: {reason}", en: "waited {span}: {reason}" },
         Waiting { tr: "{since} anından beri bekliyor: {reason}", en: "waiting since {since}: {reason}" },
