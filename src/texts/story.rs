@@ -1,4 +1,5 @@
-//! The story that `prova run` tells: its timeline, the end of its verdict, and Kubernetes' messages.
+//! The narrative output of `prova run`: the timeline, the closing lines of the verdict, and translations of
+//! Kubernetes' messages.
 
 crate::texts! {
     /// Lines of the timeline, and their parts.
@@ -83,8 +84,8 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// Messages of Kubernetes' components. The English text is the pattern that recognizes a message, and the
-    /// first match wins. `{why}` is translated in turn, and so is each item of `{list}`.
+    /// Messages of Kubernetes' components. The English text also serves as the pattern that recognizes a
+    /// message, and the first match is used. `{why}` and each item of `{list}` are translated recursively.
     #[non_exhaustive]
     pub enum ComponentMessage {
         NoNode { tr: "{count} düğümün hiçbiri uygun değil: {list}", en: "0/{count} nodes are available: {list}" },

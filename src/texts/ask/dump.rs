@@ -1,7 +1,7 @@
-//! What `prova ask` says about the dump itself.
+//! Messages of `prova ask` about the cluster dump itself.
 
 crate::texts! {
-    /// What a dump shows, and what it cannot show.
+    /// Messages about the contents and the limitations of a cluster dump.
     pub enum DumpText {
         MissingKinds {
             tr: "Dökümde şu türlerden hiç nesne yok: {names}. Kümede varsa yanıtı değiştirebilirler (prova ask --how).",

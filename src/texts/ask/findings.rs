@@ -78,7 +78,7 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// What to do where no command is safe.
+    /// Advice for findings that no command can fix safely.
     pub enum AdviceText {
         ControlPlane {
             tr: "en az üç kontrol düzlemi düğümü çalıştırın; çoğu {names} dışında olsun",
