@@ -319,7 +319,7 @@ impl Caveat {
         }
     }
 
-    /// A caveat about an object that a run has found.
+    /// Builds a caveat for an object from something that was discovered while the simulation ran.
     #[doc(hidden)]
     pub fn about((kind, key): &(Kind, ObjectKey), field: &str, turn: CaveatKind) -> Caveat {
         let metadata = ObjectMeta::named(key.namespace.clone(), key.name.clone());

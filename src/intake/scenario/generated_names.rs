@@ -15,7 +15,8 @@ pub(super) const ADAPT_CHARTS: &str = "kubeadm.adapt-charts";
 
 /// Source: kubernetes/apimachinery:pkg/util/rand/rand.go `alphanums`.
 const SUFFIX_ALPHABET: &str = "bcdfghjklmnpqrstvwxz2456789";
-/// What `SafeEncodeString` in the same file makes of decimal digits.
+/// The characters that Kubernetes' `SafeEncodeString` produces from decimal digits, and therefore those of a
+/// template hash.
 const HASH_ALPHABET: &str = "456789bcdf";
 
 impl Plan {

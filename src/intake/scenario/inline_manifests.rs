@@ -52,7 +52,7 @@ pub fn inline_step(text: &str, action: &Action, scenario: &str, sources: &dyn So
 
 fn inline_action(action: &Action, span: Span, inline: Inliner<'_>) -> Option<Replacement> {
     let (replaced, value) = inline_source(step_manifest(action)?, inline)?;
-    // The command line stays as it is, because `answer` refers to it.
+    // Leave the command line unchanged, because `answer` refers to it.
     if let Action::Kubectl(kubectl) = action
         && kubectl.command.span == replaced
     {

@@ -204,7 +204,8 @@ fn behavior_caveat(
         return Some(Caveat::new(object, &format!("{field} (∞)"), CaveatKind::Fails));
     }
     match &behavior.hangs_on {
-        // The run itself reports what a script depends on, except that its date is not the real one.
+        // A script's dependencies are reported at run time, so they need no caveat here. The exception is
+        // `date`, because the simulated date differs from the real one.
         value if is_script && value.as_deref() != Some("date") => None,
         Some(value) => Some(Caveat::new(object, &format!("{field} ({value})"), CaveatKind::Fails)),
         // A Job's pods are expected to exit.

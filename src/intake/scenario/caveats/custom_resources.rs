@@ -1,7 +1,8 @@
 //! Caveats for custom resources whose controllers would create or scale pods, nodes or Secrets, and for
 //! the nodes with devices that a real cluster autoscaler would add.
 //!
-//! The catalogue says what a resource probably does. This module finds the objects to which that matters.
+//! The catalogue predicts what a resource's controller does. This module finds the objects that this would
+//! affect.
 
 use serde_json::Value;
 
@@ -41,7 +42,8 @@ pub(in crate::scenario) fn custom_resource_caveats(plan: &Plan) -> Vec<Caveat> {
     let all: Vec<&Object> = applied().chain(dumped()).collect();
     let mut caveats = scale_up_caveats(plan, &all);
     caveats.extend(device_caveats(plan, &all));
-    // What the resources of a dump have created is in the dump.
+    // If no manifest is applied, no further caveats are needed, because a dump already contains the objects
+    // that its custom resources created.
     if applied().next().is_none() {
         return caveats;
     }
@@ -67,7 +69,8 @@ pub(in crate::scenario) fn custom_resource_caveats(plan: &Plan) -> Vec<Caveat> {
             caveats.extend(objects.minimum_caveats(resource));
         }
     }
-    // With a dump and expectations, `dump_controllers` reports a node autoscaler.
+    // If there is a dump and the scenario has expectations, `dump_controllers` already reports the node
+    // autoscaler.
     let pool = active.iter().find(|resource| resource.effect == CustomResourceEffect::CreatesNodes);
     let pool = pool.filter(|_| plan.is_bare || plan.cluster.snapshot.is_none());
     for workload in applied().filter(|object| object.pod_spec().is_some()) {
@@ -128,7 +131,7 @@ impl<'p> PlanObjects<'p> {
         })
     }
 
-    /// Caveats for a scaler that may want more pods than are simulated, even without load.
+    /// Caveats for an autoscaling resource whose minimum replica count may exceed the simulated count.
     fn minimum_caveats(&self, scaler: &ActiveCustomResource<'_>) -> Vec<Caveat> {
         let target = self.all.iter().copied().find(|object| is_scaled_by(object, scaler));
         let simulated = target.map_or(0, |target| {
@@ -149,8 +152,8 @@ impl<'p> PlanObjects<'p> {
             .collect()
     }
 
-    /// The resources that would create the Secrets and ConfigMaps that a workload lacks. Empty if one would
-    /// still be missing, because the workload then fails anyway.
+    /// The custom resources that would create the Secrets and ConfigMaps that a workload lacks. Empty if any
+    /// of those would still be missing, because the workload would then fail on a real cluster too.
     fn config_sources(
         &self,
         workload: &Object,
@@ -185,8 +188,8 @@ impl<'p> PlanObjects<'p> {
     }
 }
 
-/// Whether a resource can act in the namespace of `object`. The scope of an assumed definition is unknown, so
-/// the name of the kind counts too.
+/// Whether a custom resource can act in the namespace of `object`. The scope of an assumed CRD is unknown, so
+/// a kind whose name starts with `Cluster` is treated as cluster-scoped.
 fn is_in_scope(resource: &Object, object: &Object) -> bool {
     let namespace = &resource.meta().namespace;
     namespace.is_empty()
@@ -194,7 +197,8 @@ fn is_in_scope(resource: &Object, object: &Object) -> bool {
         || resource.kind().name().strip_prefix("Cluster").is_some_and(|rest| !rest.is_empty())
 }
 
-/// Operators name what they create after the resource: `db-app` or `admin.db.credentials` for `db`.
+/// Whether `name` is derived from the resource's name. Operators do this, for example `db-app` or
+/// `admin.db.credentials` for `db`.
 fn is_named_after(name: &str, resource: &Object) -> bool {
     let delimited = |name: &str| format!("-{}-", name.replace('.', "-"));
     delimited(name).contains(&delimited(&resource.meta().name))
@@ -240,8 +244,9 @@ fn find_autoscaler<'o>(
         .find(|object| is_autoscaler_of(object, target) && object.meta().namespace == *namespace)
 }
 
-/// Finds what scales a workload through a controller that is not simulated, and its maximum if it has one: the
-/// autoscaler of the workload's custom owner, or a custom resource.
+/// Finds the object that scales a workload through a controller that is not simulated, and its maximum
+/// replica count, if any. The object is either a custom resource or the autoscaler of the workload's custom
+/// owner.
 #[doc(hidden)]
 pub fn find_unsimulated_scaler<'o>(
     catalog: &Catalog,
@@ -369,7 +374,8 @@ impl Caveat {
                 let (namespace, name) = split_namespace_and_name(&args.service.value);
                 return subject.matches(Kind::Service, namespace, name);
             }
-            // The object itself is stored as on a real cluster.
+            // The custom resource itself is stored as on a real cluster, so a check for its existence is not
+            // affected.
             let is_about_storage =
                 matches!(predicate, Predicate::Exists(args) if args.of.value == *subject);
             let counts_all_pods = matches!(predicate, Predicate::Pods(pods) if pods.of.is_none());

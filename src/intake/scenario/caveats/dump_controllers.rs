@@ -54,7 +54,8 @@ pub(in crate::scenario) fn find_dump_caveats(plan: &Plan) -> Vec<Caveat> {
         {
             caveats.push(Caveat { client: Some((*client).to_owned()), ..caveat.clone() });
         }
-        // A hook matters only to the requests that its pod receives.
+        // A preStop hook affects only the requests that its pod receives, so it needs only the caveats for
+        // clients.
         caveats.extend((field != PRE_STOP).then_some(caveat));
     };
     for object in dumped().chain(applied()) {

@@ -35,7 +35,8 @@ pub fn find_failing_probes(catalog: &Catalog, spec: &PodSpec) -> Vec<String> {
     fields
 }
 
-/// The kubelet sends the probe, so a loopback address is the node's.
+/// Whether a probe's host is a loopback address. The kubelet sends the probe, so that address refers to the
+/// node and not the pod.
 fn asks_the_node(probe: &Probe) -> bool {
     let get = probe.http_get.as_ref();
     get.is_some_and(|get| ["localhost", "127.0.0.1"].contains(&get.host.as_str()))

@@ -1,6 +1,7 @@
 //! Caveats for images that public registries are known not to serve, in a run from a cluster dump.
 //!
-//! Such a pull fails on a bare cluster. A dumped cluster may have a mirror, so there the result is open.
+//! Such a pull fails on a new cluster. A dumped cluster may have a registry mirror, so there the result is
+//! inconclusive.
 
 use super::{Caveat, CaveatKind};
 use crate::api::{Kind, Object, Str};
@@ -35,7 +36,8 @@ pub(super) fn unavailable_image_caveats(plan: &Plan) -> Vec<Caveat> {
     let workloads = || dumped().filter(is_top_level).chain(applied());
     let in_use: OrderedSet<&Str> = dumped().filter(is_top_level).flat_map(images_of).collect();
     let mut images: OrderedSet<&Str> = workloads().flat_map(images_of).collect();
-    // An image that the cluster uses was pulled once, so only a withdrawn tag speaks against it.
+    // An image that the dumped cluster uses was pulled successfully before, so report it only if its tag has
+    // since been removed.
     images.retain(|image| {
         public_pull_error(image)
             .is_some_and(|error| !in_use.contains(image) || error.ends_with("not found"))
@@ -62,7 +64,8 @@ impl Caveat {
             let (Expectation::Settles(check) | Expectation::Eventually(check)) = expectation else {
                 return false;
             };
-            // One pod that was running before is enough for such an expectation.
+            // An expectation of at least one pod is met by a pod that is already running, so it needs no
+            // image pull.
             let needs_one_pod =
                 matches!(&check.that, Predicate::Pods(pods) if pods.at_least == Some(1));
             !failed && !needs_one_pod && self.affects_predicate(&check.that, false)

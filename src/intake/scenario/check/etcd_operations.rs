@@ -82,8 +82,9 @@ impl ScenarioChecker<'_> {
     }
 }
 
-/// Whether only the spelling of a key or value is invalid. Release 0.1.0 split the line at white space and
-/// took every word without `--` as it stood, and its scenarios must still load.
+/// Whether the command is invalid only because of how a key or value is written. Release 0.1.0 split the line
+/// at white space and took every word that did not start with `--` literally, and its scenarios must still
+/// load.
 fn has_legacy_operand(command: &str) -> bool {
     let words = command.trim().trim_start_matches("etcdctl ").split_whitespace();
     let (flags, words): (Vec<&str>, Vec<&str>) = words.partition(|word| word.starts_with("--"));

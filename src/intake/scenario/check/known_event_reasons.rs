@@ -1,6 +1,7 @@
 //! The Event reasons that the simulated components can emit.
 
-/// Invariant: the engine writes each of them, because `never` would hold for any other reason.
+/// Invariant: the engine records Events with each of these reasons. For any other reason, a `never`
+/// expectation would trivially pass.
 ///
 /// Source: kubernetes/kubernetes:pkg/kubelet/events/event.go, pkg/kubelet/lifecycle/predicate.go,
 /// pkg/controller/*, pkg/scheduler.

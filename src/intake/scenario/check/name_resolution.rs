@@ -366,7 +366,8 @@ impl ScenarioChecker<'_> {
     /// Warns about an unknown Event reason.
     pub fn reason(&mut self, reason: &Spanned<String>) {
         if !REASONS.contains(&reason.value.as_str()) {
-            // `Killing` resembles `OOMKilling`, but no Event shows an OOM kill.
+            // Suggest nothing for a reason that contains `OOM`. `Killing` would be the closest match, but no
+            // Event reports an OOM kill.
             let candidates = REASONS.iter().copied().filter(|_| !reason.value.contains("OOM"));
             let suggestions = find_similar_words(&reason.value, candidates);
             let diagnostic =

@@ -41,7 +41,8 @@ impl FieldFiller {
         }
     }
 
-    /// Anonymizers write one word for all addresses, which would make all pods one endpoint.
+    /// Gives a pod a unique IP address if an anonymizer has masked it. With the same mask for all addresses,
+    /// all pods would be one endpoint.
     fn replace_masked_address(&mut self, pod: &mut Json) {
         let is_masked =
             |ip: &str| !ip.chars().all(|ch| ch.is_ascii_hexdigit() || ".:".contains(ch));

@@ -13,7 +13,8 @@ use super::pod_template_diff::diff_pod_and_template;
 const WORKLOAD_FIELDS: [&str; 5] =
     ["labels", "readinessGates", "resources", "topologySpreadConstraints", "hostNetwork"];
 
-/// Parts of the messages with which pods are rejected, and the kind that lets the simulation decide by itself.
+/// Substrings of the messages with which pods are rejected. If the dump contains the kind next to one, that
+/// rejection is simulated instead of copied.
 const REJECTIONS: [(&str, Option<Kind>); 6] = [
     ("denied the request", None),
     ("security context constraint", None),
@@ -104,7 +105,8 @@ fn take_sample(
             ("labels", Some(key)) => {
                 pods.iter().all(|(pod, _)| pod.metadata.labels.get(key) == Some(&value))
             }
-            // A default class that has been deleted is no longer assigned.
+            // Keep an assigned priority class only if it is still a global default, because a deleted class
+            // is no longer assigned.
             ("priorityClassName", _) => global.contains_key(&(Kind::PriorityClass, value)),
             _ => true,
         }
@@ -130,7 +132,8 @@ fn take_sample(
 
 /// Derives the rules for workloads, namespaces and injection requests.
 fn generalize(mut samples: Vec<Sample>, mutations: &mut ObservedMutations) {
-    // A pod with few requests shows best what each of them adds.
+    // Process the pods with the fewest injection requests first, because they show most clearly which
+    // containers each request adds.
     samples.stable_sort_by_key(|sample| (sample.requests.len(), std::cmp::Reverse(sample.created)));
     let mut injected_since: OrderedMap<String, Option<Time>> = OrderedMap::new();
     for sample in samples.iter().filter(|sample| sample.added_containers().next().is_some()) {
@@ -155,8 +158,8 @@ fn generalize(mut samples: Vec<Sample>, mutations: &mut ObservedMutations) {
         });
     }
     for sample in samples {
-        // A pod without a sidecar is exempt only if it is newer than those that got one. Otherwise it may
-        // predate the request.
+        // A pod without a sidecar counts as exempt from injection only if it is newer than the pods that have
+        // one. An older pod may have been created before injection was enabled.
         let has_sidecar = sample.added_containers().next().is_some();
         let is_reflected = |request: &String| {
             has_sidecar || injected_since.get(request).is_none_or(|at| *at < sample.created)
@@ -172,7 +175,8 @@ fn is_general(edit: &PodEdit) -> bool {
     !is_specific && !WORKLOAD_FIELDS.contains(&edit.field())
 }
 
-/// The message with which a controller's pods are rejected, unless the simulation can find it by itself.
+/// The message of a controller's `ReplicaFailure` condition if admission rejects its pods, unless the
+/// simulation can reproduce that rejection.
 fn find_rejection(controller: &Object, kinds: &OrderedSet<Kind>) -> Option<Str> {
     let conditions = controller.conditions().filter(|all| all.is_true("ReplicaFailure"))?;
     let message = &conditions.get("ReplicaFailure")?.message;

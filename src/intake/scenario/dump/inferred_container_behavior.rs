@@ -113,7 +113,8 @@ fn is_long_unready(pod: &Json, dumped_at: u64) -> bool {
         && since.is_some_and(|since| dumped_at.saturating_sub(since) > STUCK_AFTER_NANOS)
 }
 
-/// Whether the pod has long waited for a node, a sandbox or a container, and no other inference explains why.
+/// Whether the pod has been waiting a long time for a node, a sandbox or a container, for a reason that no
+/// other inference explains.
 fn is_stuck_before_start(pod: &Json, dumped_at: u64) -> bool {
     let is_explained = |status: &Json| {
         let [reason, message] =

@@ -203,14 +203,14 @@ pub(crate) fn read_dump(
     DumpImport { dump, redacted_files, files_to_apply }
 }
 
-/// Whether an object is the Deployment that `prova serve` shows for its add-on. It has no pod, and must not
-/// get one.
+/// Whether an object is the metrics server's Deployment that `prova serve` derives. It has no pod, and none
+/// must be created for it.
 fn is_simulated_metrics_server(object: &Object) -> bool {
     let uid = Uid::new(fnv::hash_64("/registry/deployments/kube-system/metrics-server"));
     object.meta().uid == uid && object.key() == ObjectKey::new("kube-system", "metrics-server")
 }
 
-/// Adds to the dumped objects what they imply.
+/// Builds the snapshot from the dumped objects and the state that is inferred from them.
 fn build_snapshot(
     mut objects: Vec<Object>,
     mut observed: BehaviorCollector,

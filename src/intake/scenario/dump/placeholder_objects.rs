@@ -180,7 +180,8 @@ fn collect_other_refs(spec: &PodSpec, namespace: &Str, required: &mut Referenced
     }
 }
 
-/// A pod of a PriorityClass or RuntimeClass. Admission has copied the values of the class into it.
+/// Finds a pod that uses a PriorityClass or RuntimeClass. Admission copied the class's values into the pod,
+/// so the class can be reconstructed from it.
 fn find_class_user<'o>(objects: &'o [Object], kind: Kind, name: &str) -> Option<&'o PodSpec> {
     let mut specs = objects.iter().filter_map(Pod::of).map(|pod| &*pod.spec);
     if kind == Kind::PriorityClass {
@@ -192,8 +193,9 @@ fn find_class_user<'o>(objects: &'o [Object], kind: Kind, name: &str) -> Option<
     }
 }
 
-/// Whether the dump would list the object if it existed: it has other classes of the kind, or the
-/// ServiceAccount or ConfigMap that every namespace has.
+/// Whether an object is missing because it was deleted, rather than because its kind was not dumped. This is
+/// assumed if the dump has other classes of that kind, or the namespace's default ServiceAccount or root CA
+/// ConfigMap.
 fn is_deleted((kind, key): &(Kind, ObjectKey), existing: &OrderedSet<(Kind, ObjectKey)>) -> bool {
     let has = |name: &str| existing.contains(&(*kind, ObjectKey::new(key.namespace.clone(), name)));
     let is_class = matches!(kind, Kind::PriorityClass | Kind::RuntimeClass)

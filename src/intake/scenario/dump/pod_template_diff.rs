@@ -45,7 +45,8 @@ pub(super) fn diff_pod_and_template(pod: &Arc<Pod>, controller: &Object) -> Vec<
     let is_daemon = controller.kind() == Kind::DaemonSet;
     let mut edits = diff_containers(&before["spec"], &after["spec"]);
     if is_outdated(pod, controller) {
-        // Its other differences may be the update itself.
+        // For a pod of an older template, keep only the injected containers, because other differences may
+        // come from the template update.
         edits.retain(|edit| edit.added_container().is_some());
         return edits;
     }

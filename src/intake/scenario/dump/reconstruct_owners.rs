@@ -112,7 +112,8 @@ fn build_controller(
         .ok()
 }
 
-/// The DaemonSet controller overwrites a pod's node affinity, so the original is known only by its effect.
+/// Adds a node affinity that excludes the nodes without a pod. The DaemonSet controller overwrites each pod's
+/// node affinity, so the original can only be inferred from where the pods run.
 fn exclude_nodes_without_pod(pod_spec: &mut Json, pods: &[&Arc<Pod>], nodes: &[&Arc<Node>]) {
     let pinned_node = |pod: &Pod| {
         let affinity = serde_json::to_value(&pod.spec.affinity).unwrap_or_default();

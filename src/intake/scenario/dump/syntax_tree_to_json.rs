@@ -62,7 +62,8 @@ pub(super) fn kind_from_path(path: &str) -> Option<Kind> {
         };
         Kind::ALL.into_iter().find(|kind| kind.facts().plural == plural)
     });
-    // The folder decides, since a namespace may be named like a kind.
+    // Prefer the directory name to the file name, because the file is named after a namespace, which could
+    // equal the name of a kind.
     kinds.last().filter(|kind| *kind != Kind::Secret)
 }
 

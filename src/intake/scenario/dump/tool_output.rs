@@ -1,4 +1,4 @@
-//! Turns the text that tools write into plain YAML or JSON documents.
+//! Converts the output of tools such as `kubectl cluster-info dump` into plain YAML or JSON documents.
 
 /// Source: kubernetes/kubectl:pkg/cmd/clusterinfo/clusterinfo_dump.go.
 const LOG_START: &str = "==== START logs for ";
@@ -17,7 +17,8 @@ pub(super) fn extract_documents(text: &str) -> Option<String> {
     let (mut documents, mut is_log, mut has_version) = (String::new(), false, false);
     for (number, line) in text.split_inclusive('\n').enumerate() {
         if is_log || line.starts_with(LOG_START) || line.starts_with(CLOSING_LINE) {
-            // A log need not end with a line break. The empty line keeps the numbers of later lines.
+            // The end marker may be in the middle of a line, because a log need not end with a newline. Write
+            // an empty line to preserve later line numbers.
             is_log = (is_log || line.starts_with(LOG_START)) && !line.contains(LOG_END);
             documents.push('\n');
             continue;
@@ -27,7 +28,8 @@ pub(super) fn extract_documents(text: &str) -> Option<String> {
         } else if line.starts_with("apiVersion:") && std::mem::replace(&mut has_version, true) {
             documents.push_str("---\n");
         }
-        // Masked keys must stay distinct, and masked values equal to their copies in other objects.
+        // Masked keys must remain unique, and masked values must remain equal to their copies in other
+        // objects.
         let key = line.split_once(": ").map(|(key, _)| key).or(line.trim_end().strip_suffix(':'));
         let is_key =
             key.is_some_and(|key| key.trim_start().split(' ').all(|word| word.contains(MASK)));
@@ -38,6 +40,7 @@ pub(super) fn extract_documents(text: &str) -> Option<String> {
             ),
         );
     }
-    // kubectl ends every log, so the dump is cut off. The parser then reports the first log.
+    // kubectl writes an end marker after every log, so a missing one means that the dump is truncated. Return
+    // `None`, so that the parser reports an error at the first log.
     (!is_log).then_some(documents)
 }

@@ -1,4 +1,4 @@
-//! Removes the errors that only follow from another one.
+//! Removes the errors that are only consequences of another error.
 //!
 //! Loading goes on after a value that cannot be read, so that one run reports every mistake. The value is then
 //! missing, and later checks must not report that as a second mistake.
@@ -21,7 +21,7 @@ enum Stage {
     Meaning,
 }
 
-/// The stage that reports an error, which the number of its code tells.
+/// The loading stage that reported an error, derived from the number of its error code.
 fn stage(error: &Diagnostic) -> Stage {
     match error.code.code[1..].parse::<u32>().unwrap_or(u32::MAX) {
         0..100 => Stage::File,
@@ -78,7 +78,8 @@ fn follows_from(error: &Diagnostic, cause: &Diagnostic, files: &SourceFiles) -> 
     }
 }
 
-/// An unclosed quote garbles its line. If it swallows a bracket there, it garbles the rest of the file.
+/// Whether `error` is caused by an unclosed quote. Such a quote corrupts its line, or the rest of the file if
+/// it encloses a bracket.
 fn is_garbled_by_quote(error: &Diagnostic, text: &str, quote: usize) -> bool {
     let Some((before, after)) = text.split_at_checked(quote) else { return false };
     let rest_of_line = after.lines().next().unwrap_or_default();
@@ -97,14 +98,14 @@ fn is_part_of_decimal_comma(error: &Diagnostic, cause: &Diagnostic, text: &str) 
     cause.code == &ron_syntax::RON_MIXED && between == Some(",")
 }
 
-/// The field that `cause` has misspelled.
+/// The correct name of the field that `cause` reports as misspelled.
 fn misspelled_field(cause: &Diagnostic) -> Option<&str> {
     let intended =
         cause.suggestions.first().filter(|_| cause.code == &schema_mismatch::UNKNOWN_FIELD);
     intended.map(String::as_str)
 }
 
-/// Whether `error` misses a `targetPort` only because its default, the Service's port, is invalid.
+/// Whether `error` reports a missing `targetPort` only because its default, the Service's `port`, is invalid.
 fn misses_default_of_invalid_port(error: &Diagnostic, cause: &Diagnostic) -> bool {
     let port = format!("{}.port", text_argument(error, "owner"));
     error.code == &schema_mismatch::MISSING_FIELD
@@ -112,20 +113,21 @@ fn misses_default_of_invalid_port(error: &Diagnostic, cause: &Diagnostic) -> boo
         && (text_argument(cause, "path") == port || misspelled_field(cause) == Some("port"))
 }
 
-/// Whether `error` misses the field that `cause` has misspelled.
+/// Whether `error` reports as missing the same field that `cause` reports as misspelled.
 fn misses_misspelled_field(error: &Diagnostic, cause: &Diagnostic) -> bool {
     let Some(field) = misspelled_field(cause) else { return false };
     if [&api_validation::SELECTOR_MISMATCH, &api_validation::EMPTY_SELECTOR].contains(&error.code) {
         return ["selector", "matchLabels", "template", "metadata", "labels"].contains(&field);
     }
-    // Many rules have no argument for the field that they miss, so their English text is searched.
+    // Many diagnostics do not have the missing field as an argument, so search their English message instead.
     let message = error.message(Lang::En);
     let is_absence = error.code == &schema_mismatch::MISSING_FIELD
         || stage(error) == Stage::Validation && message.contains(" no ");
     is_absence && message.split(|ch: char| !ch.is_alphanumeric()).any(|word| word == field)
 }
 
-/// Whether `error` misses a name that the part with `cause` may have defined.
+/// Whether `error` reports an unknown name that may be defined in the part that failed to load because of
+/// `cause`.
 fn names_lost_definition(error: &Diagnostic, cause: &Diagnostic, files: &SourceFiles) -> bool {
     let section = match error.code {
         code if code == &unknown_names::UNKNOWN_TRAFFIC => "traffic",
@@ -145,11 +147,12 @@ fn names_lost_definition(error: &Diagnostic, cause: &Diagnostic, files: &SourceF
     if stage(cause) == Stage::File || is_misspelled_section {
         return true;
     }
-    // The name may be in an entry that was dropped, or in a manifest that was.
+    // The name may be defined in a list entry or a manifest that was dropped because of the error.
     let name = text_argument(error, "name").rsplit('/').next().unwrap_or_default().to_lowercase();
     let Some(file) = files.get(cause.place.file) else { return false };
     if path.starts_with(section) {
-        // A mistake in one entry of a list affects only the names of that entry; `n2` belongs to `"n"`.
+        // An error in one list entry affects only the names that this entry defines. Trailing digits are
+        // ignored, because the entry `"n"` defines `n2`.
         let entry = enclosing_entry(file.slice(file.whole()), cause.place.span.start);
         let stem = name.trim_end_matches(|ch: char| ch.is_ascii_digit());
         return entry.filter(|_| section != "apply").is_none_or(|entry| {

@@ -43,7 +43,8 @@ impl ScenarioLoader<'_> {
         overrides: &Overrides,
     ) {
         let cluster = scenario.map(|scenario| &scenario.cluster);
-        // A recorded step, whose time is no whole microsecond, applies what it applied in its live session.
+        // Do not adapt the manifests of a recorded step, which must apply the same objects as in its live
+        // session. Its time is not a whole number of microseconds, which identifies it.
         let is_planned = |index: usize| {
             let step = scenario.and_then(|scenario| scenario.steps.get(index));
             step.is_some_and(|step| step.at.value.0.as_nanos().is_multiple_of(1_000))
@@ -51,7 +52,7 @@ impl ScenarioLoader<'_> {
         let planned = later.iter_mut().filter(|(index, _)| is_planned(**index));
         let mut all: Vec<&mut Manifest> =
             first.iter_mut().chain(planned.flat_map(|(_, manifests)| manifests)).collect();
-        // If hooks are all that was given, they are what should be tested.
+        // If the manifests contain only Helm hooks, keep them, because the user must want to test the hooks.
         let has_others =
             all.iter().flat_map(|manifest| &manifest.objects).any(|item| !is_other_hook(item));
         let adapts = setting_value(ADAPT_CHARTS, cluster, overrides);
@@ -79,7 +80,8 @@ impl ScenarioLoader<'_> {
         let (Some(scenario), Some(adapted)) = (scenario, adapted) else { return false };
         let actions: Vec<_> = scenario.steps.iter().map(|step| &step.action).collect();
         let names = find_generated_names(&(actions, &scenario.expect, &scenario.bookmarks));
-        // A word of the manifests, such as `web-https`, only looks generated.
+        // A name that appears in the manifests, such as `web-https`, is not generated even if it looks like
+        // it.
         let declared: OrderedSet<String> =
             items().flat_map(|item| find_generated_names(&item.object.to_json())).collect();
         let Some(name) = names.into_iter().find(|name| !declared.contains(name)) else {
@@ -144,7 +146,8 @@ impl ScenarioLoader<'_> {
         }
     }
 
-    /// Moves the files' own definitions, and assumed ones for the other custom kinds, to an earlier apply.
+    /// Moves the CustomResourceDefinitions in the manifests, and assumed ones for the other custom kinds,
+    /// into a manifest that is applied earlier.
     fn install_definitions_first(&mut self, first: &mut Vec<Manifest>, later: &StepManifests) {
         let items =
             first.iter().chain(later.values().flatten()).flat_map(|manifest| &manifest.objects);
@@ -164,7 +167,8 @@ impl ScenarioLoader<'_> {
                 |item: &mut ManifestObject| item.object.kind() == Kind::CustomResourceDefinition;
             objects.extend(manifest.objects.extract_if(.., is_definition));
         }
-        // A saved session lists the created namespaces first, and must give the same order.
+        // Insert the CRDs after the namespaces. A saved session lists its namespaces first, and its replay
+        // must apply objects in the same order.
         let has_only_namespaces = |manifest: &&Manifest| {
             manifest.objects.iter().all(|item| item.object.kind() == Kind::Namespace)
         };
@@ -221,8 +225,8 @@ fn setting_value(flag: &str, cluster: Option<&Cluster>, overrides: &Overrides) -
     values.iter().find(|(name, _)| name.ends_with(flag)).map(|(_, value)| value == "true")
 }
 
-/// Builds a schemaless CustomResourceDefinition, by name, for each custom kind in `applied` that neither list
-/// defines.
+/// Builds a schemaless CustomResourceDefinition for each custom kind in `applied` that has none in `applied`
+/// or `existing`. The result is keyed by CRD name.
 #[doc(hidden)]
 pub fn assumed_definitions(applied: &[Object], existing: &[Object]) -> OrderedMap<String, Value> {
     let definitions = applied.iter().chain(existing).filter_map(|object| {

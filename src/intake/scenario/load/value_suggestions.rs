@@ -1,4 +1,4 @@
-//! Suggests the form in which a mistyped value of a scenario was probably meant.
+//! Suggests the intended form of a mistyped value in a scenario.
 
 use super::common_mistake_hints::text_argument;
 use crate::scenario::diagnostic::Diagnostic;
@@ -19,7 +19,7 @@ pub(super) fn add_suggestion(error: Diagnostic, files: &SourceFiles) -> Diagnost
             &ron_syntax::RON_DECIMAL_COMMA,
             SourceLocation { span, ..error.place },
         );
-        // Before three digits, the comma may separate thousands.
+        // A comma before exactly three digits may be a thousands separator.
         let whole =
             number.split_once(',').filter(|(whole, digits)| digits.len() == 3 && *whole != "0");
         let whole = whole.map(|(whole, digits)| format!("{whole}{digits}"));
@@ -35,7 +35,7 @@ pub(super) fn add_suggestion(error: Diagnostic, files: &SourceFiles) -> Diagnost
     error.suggest(suggestion)
 }
 
-/// The span of a number such as `0,9`, which was read as one value too many.
+/// The span of a number with a decimal comma, such as `0,9`, which the parser read as two values.
 fn find_decimal_comma(error: &Diagnostic, text: &str) -> Option<Span> {
     let Span { start, end } = error.place.span;
     let comma = if error.code == &schema_mismatch::WRONG_COUNT {

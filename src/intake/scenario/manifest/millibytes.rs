@@ -6,7 +6,8 @@ use crate::scenario::source::SourceLocation;
 use crate::scenario::syntax_tree::SyntaxNode;
 use crate::texts::diagnostics::api_validation::MILLIBYTES;
 
-/// Larger numbers are intended: the API server itself prints `1.2Gi` as `1288490188800m`.
+/// The largest number that is reported as a mistake. Larger numbers are intentional, because the API server
+/// itself prints `1.2Gi` as `1288490188800m`.
 const MAX_MISTAKEN: u64 = 1_000_000;
 
 pub(super) fn warn_of_millibytes(manifests: &[&Manifest], diagnostics: &mut Diagnostics) {

@@ -31,7 +31,7 @@ struct KubectlStepArgs {
     command: Spanned<String>,
     #[serde(default)]
     stdin: Option<Spanned<ManifestSource>>,
-    /// Stands in for the file that `-f` names.
+    /// The manifest to use instead of reading the file that `-f` names.
     #[serde(default)]
     contents: Option<Spanned<ManifestSource>>,
 }

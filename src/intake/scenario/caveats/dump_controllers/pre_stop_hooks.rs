@@ -7,8 +7,8 @@ use crate::scenario::plan::{APPLY_AT, Plan};
 use crate::scenario::steps::Action;
 use crate::wire::cri::ContainerIndex;
 
-/// Whether such a hook could prevent every lost request: the plan only restarts workloads, and each container
-/// with a port has a hook.
+/// Whether a preStop hook of unknown duration could prevent all lost requests. This is the case if the plan
+/// only restarts workloads, and every container with a port has a hook.
 pub(super) fn depends_on_unknown_hook(plan: &Plan, spec: &PodSpec) -> bool {
     let catalog = &plan.cluster.catalog;
     let is_unknown = |(index, container): (u16, &Container)| {
