@@ -99,8 +99,8 @@ pub struct ApiClient<T> {
     /// The calls rejected with `Retry-After`, with their retry times.
     postponed: Vec<(SimTime, Box<ApiRequest>)>,
     retry_timer: DeadlineTimer,
-    /// Whether this client acts for a user. Objects that a user creates are never marked as
-    /// [additions](additions).
+    /// Whether this client acts for a user. An object that a user creates is never marked as an
+    /// [addition](additions).
     is_for_user: bool,
     /// The added Events that wait until an API server can be reached.
     added_events: Vec<additions::AddedEvent>,
