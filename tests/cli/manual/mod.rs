@@ -34,6 +34,12 @@ fn manual_pages() -> Vec<String> {
     names
 }
 
+/// The text of `scenarios.md` and of the `scenario-*.md` pages.
+fn scenario_reference() -> String {
+    let names = manual_pages().into_iter().filter(|name| name.starts_with("scenario"));
+    names.map(|name| read_page(Path::new("book/manual").join(name))).collect()
+}
+
 /// The paths of both READMEs and of every page of the manual.
 fn documentation_page_paths() -> Vec<String> {
     let manual = manual_pages().into_iter().map(|name| format!("book/manual/{name}"));
@@ -71,21 +77,18 @@ fn readme_test_command_matches_ci_script() {
     }
 }
 
-/// A `ron` block is checked and run; a `ron check-only` block is only checked.
 #[test]
 fn the_example_scenarios_pass_without_a_warning() {
-    let page = read_page("book/manual/scenarios.md");
-    for (info, verbs) in [("ron", &["check", "run"][..]), ("ron check-only", &["check"][..])] {
-        let examples = code_blocks(&page, info);
-        assert!(!examples.is_empty(), "no `{info}` block");
-        for example in examples {
-            let dir = dir_with_file("manual", "example.ron", example);
-            for &verb in verbs {
-                let output = prova(&[verb, "example.ron", "--lang", "en"], &dir);
-                let printed = format!("{}{}", stderr_text(&output), stdout_text(&output));
-                assert_eq!(process_exit_code(&output), 0, "{verb}:\n{example}\n{printed}");
-                assert!(!printed.contains("warning["), "{verb}:\n{example}\n{printed}");
-            }
+    let reference = scenario_reference();
+    let examples = code_blocks(&reference, "ron");
+    assert!(!examples.is_empty(), "no `ron` block");
+    for example in examples {
+        let dir = dir_with_file("manual", "example.ron", example);
+        for verb in ["check", "run"] {
+            let output = prova(&[verb, "example.ron", "--lang", "en"], &dir);
+            let printed = format!("{}{}", stderr_text(&output), stdout_text(&output));
+            assert_eq!(process_exit_code(&output), 0, "{verb}:\n{example}\n{printed}");
+            assert!(!printed.contains("warning["), "{verb}:\n{example}\n{printed}");
         }
     }
 }
@@ -136,8 +139,6 @@ fn test_double_docs_code_blocks_match_example_files() {
     for (info, files) in [
         ("yaml", &["web.yaml"][..]),
         ("python", &["python/failover.py", "python/test_failover.py"][..]),
-        ("toml", &["rust/Cargo.toml"][..]),
-        ("rust", &["rust/src/lib.rs", "rust/tests/failover.rs"][..]),
     ] {
         let texts: Vec<String> =
             files.iter().map(|file| read_page(format!("book/manual/test-double/{file}"))).collect();

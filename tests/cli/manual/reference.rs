@@ -10,7 +10,7 @@ use prova::scenario::schema::{Many, Scenario};
 use serde::de::value::{Error, MapAccessDeserializer, MapDeserializer, SeqDeserializer};
 use serde::de::{DeserializeOwned, Deserializer, Error as _, IntoDeserializer, Visitor};
 
-use super::read_page;
+use super::{read_page, scenario_reference};
 
 type MemberNames = &'static [&'static str];
 
@@ -185,12 +185,12 @@ fn missing_entries(page: &str) -> Vec<ReferenceEntry> {
 
 #[test]
 fn scenario_reference_documents_every_keyword() {
-    assert_eq!(missing_entries(&read_page("book/manual/scenarios.md")), []);
+    assert_eq!(missing_entries(&scenario_reference()), []);
 }
 
 #[test]
 fn missing_reference_entry_is_detected() {
-    let page = read_page("book/manual/scenarios.md");
+    let page = scenario_reference();
     for name in ["one_way", "ignores_sigterm", "host_of", "without", "secretbox", "boot", "rps"] {
         assert_ne!(missing_entries(&page.replace(name, "")), [], "{name}");
     }
