@@ -95,7 +95,8 @@ impl OpenClientRequests {
                 RequestOutcome::Hangs => self.queued.push((id, request)),
                 RequestOutcome::Stream(head, stream) => {
                     outputs.push((id, ClientOutput::Head(head)));
-                    // Waiting for a revision from before a rewind would skip the changes that lead to it.
+                    // The awaited revision dates from before a rewind. Waiting for it would skip the changes
+                    // up to that revision, so the watch expires instead.
                     if stream
                         .awaited_revision()
                         .is_some_and(|awaited| awaited <= self.highest_revision)

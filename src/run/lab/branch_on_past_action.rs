@@ -14,7 +14,7 @@ use super::timeline::Timeline;
 /// How far a copy of the simulation runs to learn the answer to a command.
 const LOOKAHEAD: Span = Span::secs(1);
 
-/// The commands that end while it observes, each with its error if it failed.
+/// An observer that collects the commands that finish, each with its error if it failed.
 struct EndedCommands(Vec<(Str, Option<Str>)>);
 
 impl Observer<Cluster> for EndedCommands {
@@ -36,7 +36,7 @@ fn upcoming_answers(mut sim: Sim<Cluster>) -> Vec<(Str, Option<Str>)> {
     ended.0
 }
 
-/// The error of the command that `run` has just begun and `before` has not.
+/// Returns the error of the command that has started in `run` but not in the earlier state `before`.
 fn command_error(run: &Run, before: Sim<Cluster>) -> Option<Str> {
     let mut answers = upcoming_answers(run.sim().clone());
     for (earlier, _) in upcoming_answers(before) {

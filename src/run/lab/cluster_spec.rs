@@ -119,8 +119,8 @@ pub(super) fn is_gateway(object: &Object) -> bool {
 /// Whether any object in the plan's manifests, steps or snapshot matches.
 pub(super) fn has_object(plan: &Plan, predicate: fn(&Object) -> bool) -> bool {
     let existing = plan.cluster.snapshot.iter().flat_map(|snapshot| &snapshot.objects);
-    // A recorded step, whose time is no whole microsecond, was unknown when its live session began. The replay
-    // must begin in the same way.
+    // Skip the steps recorded in a live session, whose times are not whole microseconds. They were unknown
+    // when that session started, and the replay must start from the same cluster.
     let planned = plan.steps.iter().filter(|step| step.at.as_nanos().is_multiple_of(1_000));
     let later = planned.flat_map(|step| &step.objects);
     plan.objects.iter().chain(later).chain(existing).any(predicate)

@@ -60,7 +60,8 @@ struct DependencyIndex {
     readers: OrderedMap<StateTopic, Vec<LeafId>>,
     /// The kinds that some predicate reads. Most writes are to Leases, which are rarely read.
     kinds: OrderedSet<Kind>,
-    /// Whether a topic names an object. If none does, the owners of a changed object are not looked up.
+    /// Whether any topic refers to a specific object. If not, the owners of a changed object are not looked
+    /// up.
     names_objects: bool,
     /// All window boundaries with their expectation indices, sorted by time.
     edges: Vec<(SimTime, WindowEdge, usize)>,
@@ -233,7 +234,7 @@ impl ExpectationEvaluator {
         self.next_edge = self.index.window_edge_time(self.edges_passed);
     }
 
-    /// The index of an expectation that fails whatever happens after `now`.
+    /// Returns the index of an expectation that is certain to fail, whatever happens after `now`.
     pub(super) fn find_certain_failure(
         &self,
         now: SimTime,
@@ -247,12 +248,14 @@ impl ExpectationEvaluator {
         self.cases.get(number).is_some_and(ExpectationState::has_held)
     }
 
-    /// When which object fit a pattern of the expectation at index `number`, while other matches did not.
+    /// Returns the time and the object of the first partial match of the expectation at index `number`: the
+    /// object satisfied a predicate while other objects that match the same pattern did not.
     pub(super) fn partial_match(&self, number: usize) -> Option<&(SimTime, Str)> {
         self.cases.get(number)?.partial_match.as_ref()
     }
 
-    /// A command that was updating a workload when the expectation at index `number` held, and did not succeed.
+    /// Returns a command that was updating a workload when the expectation at index `number` became true, and
+    /// that has not succeeded.
     pub(super) fn unconfirmed_update(
         &self,
         number: usize,
@@ -261,7 +264,8 @@ impl ExpectationEvaluator {
         self.cases.get(number)?.pending_updates.first_unconfirmed(observation)
     }
 
-    /// A client with too few latencies for the expectation at index `number`, with its lost and total requests.
+    /// Returns a client that measured too few latencies for the expectation at index `number`, with its
+    /// numbers of lost and total requests.
     pub(super) fn unmeasured_client(&self, number: usize) -> Option<(&Str, u64, u64)> {
         self.cases.get(number)?.counters.unmeasured_client()
     }
@@ -278,7 +282,7 @@ impl ExpectationEvaluator {
         }
     }
 
-    /// Takes over the requests that a copy of this evaluator has counted.
+    /// Copies the request counters from `other`, which is a clone of this evaluator.
     pub(super) fn copy_request_counters(&mut self, other: &ExpectationEvaluator) {
         for (case, other) in self.cases.iter_mut().zip(&other.cases) {
             case.counters.clone_from(&other.counters);

@@ -9,7 +9,7 @@
 //! | `spelling` | likely spellings of a name that matched nothing |
 //! | `messages` | the reasons, in both languages |
 //!
-//! Only the plan's own steps are judged. A user action may miss.
+//! Only the plan's own steps are checked. An interactive user action is allowed to have no effect.
 
 mod absent_targets;
 mod commands;
@@ -62,9 +62,9 @@ pub(super) struct ExecutedStep {
 /// The findings about a run's steps.
 #[derive(Default)]
 pub(super) struct StepFindings {
-    /// These make the run inconclusive.
+    /// The findings that make the run inconclusive.
     pub(super) reasons: Vec<Untested>,
-    /// These are only reported.
+    /// The findings that are reported but do not affect the verdict.
     pub(super) remarks: Vec<Untested>,
 }
 
@@ -146,7 +146,7 @@ impl StepFindings {
     }
 }
 
-/// The miss of a step whose commands, if it has any, gave no reason.
+/// Returns why a step had no effect, for a step whose commands (if any) revealed no problem.
 fn remaining_miss(
     step: &PlannedStep,
     executed: &ExecutedStep,
@@ -154,13 +154,14 @@ fn remaining_miss(
     observation: &Observation,
 ) -> Option<Miss> {
     let action = &step.action.value;
-    // These wait for their containers, so they have missed only if they are still waiting.
+    // These steps wait for their containers, so they had no effect only if they are still waiting.
     let waits = matches!(action, Action::ContainerCrash(_) | Action::Write(_));
     let miss = executed.miss.clone().filter(|_| !waits || run.is_over() && run.is_retrying(action));
     if miss.is_some() || !run.is_over() {
         return miss;
     }
-    // The built-in kubectl reads without delay, and its answer is judged.
+    // A step at the very end of the run has no time to take effect. A kubectl step is exempt, because its
+    // reads take no time and its output is checked.
     if step.at == run.now() && !matches!(action, Action::Kubectl(_)) {
         return Some(Miss::new(MissReason::AtTheEnd, ""));
     }
@@ -187,7 +188,7 @@ fn is_unobserved_fault(step: &PlannedStep, plan: &Plan) -> bool {
     is_fault && !is_exempt && plan.expect.iter().all(|expectation| has_closed(&expectation.value))
 }
 
-/// Once `eventually` or `before` has held, no later step can change that.
+/// Whether a later step can still affect an outcome. Once `eventually` or `before` has held, it cannot.
 fn depends_on_later_steps(plan: &Plan) -> bool {
     let mut all = plan.expect.iter().map(|expectation| &expectation.value);
     plan.is_bare
@@ -198,8 +199,9 @@ fn all_steps_may_miss(plan: &Plan) -> bool {
     plan.notes.contains(MAY_MISS) || STORM_TITLES.iter().any(|title| plan.title.starts_with(title))
 }
 
-/// Whether the step is tagged, was generated, or was recorded in a live session. A session stamps each action
-/// with the next nanosecond, so this also recognizes the sessions and links of earlier releases.
+/// Whether the step is allowed to have no effect: it is tagged, was generated, or was recorded in a live
+/// session. A session stamps each action with the next nanosecond, so the time also identifies the sessions
+/// and links of earlier releases.
 fn may_miss(step: &PlannedStep) -> bool {
     step.note.contains(MAY_MISS)
         || step.action.span == Span::default()

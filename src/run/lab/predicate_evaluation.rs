@@ -110,7 +110,8 @@ pub(super) fn evaluate_composite(
     match parts.iter().zip(&results).find(|(_, (is_met, _))| *is_met == is_any) {
         Some(deciding) => (is_any, named(deciding)),
         None if is_any => {
-            // Alternatives that differ only in the expected value have observed the same.
+            // Alternatives that differ only in the expected value report the same observed value, so remove
+            // the duplicates.
             let mut texts: Vec<String> = parts.iter().zip(&results).map(named).collect();
             texts.dedup();
             (false, texts.join("; "))
@@ -119,7 +120,8 @@ pub(super) fn evaluate_composite(
     }
 }
 
-/// The leaf predicates from left to right, each with the value that helps `predicate` to be `wanted`.
+/// The leaf predicates from left to right, each with the value that it needs for `predicate` to equal
+/// `wanted`.
 pub(super) fn signed_leaves(predicate: &Predicate, wanted: bool) -> Vec<(&Predicate, bool)> {
     if let Predicate::Not(part) = predicate {
         return signed_leaves(part, !wanted);

@@ -222,7 +222,8 @@ impl Verdict {
         }
     }
 
-    /// Nothing happened, so nothing passed: this is the only place where that is decided.
+    /// Makes the verdict inconclusive for each step or expectation that tested nothing. This is the only
+    /// place that applies this rule.
     fn add_untested(&mut self, steps: StepFindings, expectations: Vec<Untested>) {
         for found in steps.reasons.into_iter().chain(expectations) {
             self.add_reason(VerdictStatus::Inconclusive, VerdictCause::Untested(found));
@@ -230,7 +231,8 @@ impl Verdict {
         self.remarks.extend(steps.remarks.into_iter().map(VerdictCause::Untested));
     }
 
-    /// Without expectations, a blocked drain fails the run. A slow one is an unanswered command.
+    /// In a run without expectations, a blocked drain fails the run. A drain that is merely slow is reported
+    /// as an unanswered command.
     fn check_drains(&mut self, run: &Run) {
         for drain in run.seen().map(unfinished_drains::unfinished_drains).unwrap_or_default() {
             match (run.plan().is_bare, &drain.why) {

@@ -280,7 +280,8 @@ pub(super) fn failed_probe<'m>(pod: &Pod, model: &'m CommittedState) -> Option<&
         pod.status.init_container_statuses.iter().chain(&pod.status.container_statuses);
     statuses.find_map(|status| {
         let last_run = status.last_state.terminated.as_ref()?;
-        // The kubelet throttles a pod's Events, so an older one counts if a signal could have ended this run too.
+        // The kubelet rate-limits a pod's Events, so an older Event is accepted if a signal could have ended
+        // this run too.
         let may_be_killed =
             [0, 137, 143].contains(&last_run.exit_code) && last_run.reason != "OOMKilled";
         let prefix = format!("Container {} failed ", status.name);
@@ -295,7 +296,7 @@ pub(super) fn failed_probe<'m>(pod: &Pod, model: &'m CommittedState) -> Option<&
     })
 }
 
-/// Names the volume and class of a claim that waits for one particular volume. No Event does.
+/// Names the volume and class of a claim that waits for one particular volume, because no Event reports them.
 pub(super) fn awaited_volume(key: &ObjectKey, model: &CommittedState) -> Option<String> {
     let Object::PersistentVolumeClaim(claim) = model.get(Kind::PersistentVolumeClaim, key)? else {
         return None;

@@ -41,7 +41,8 @@ pub fn describe_observed(observed: &str, lang: Lang) -> String {
 fn describe_labeled_parts(parts: &str, lang: Lang) -> String {
     let part = |part: &str| match part.split_once("`: ") {
         Some((label, observed)) => {
-            // The observed value tells what was asked of it, so `ready(deployment/web)` needs only its subject.
+            // The observed value already shows what was tested, so `ready(deployment/web)` is shortened to
+            // its subject.
             let subject =
                 label.rsplit_once('(').map_or(label, |(_, rest)| rest.trim_end_matches(')'));
             let subject =

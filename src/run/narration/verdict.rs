@@ -99,7 +99,7 @@ pub fn reason_lines(
     located_reason_lines(run, report, lang, in_full, &|untested| untested.text(lang))
 }
 
-/// Like [`reason_lines`], for a front end that can add the place in the scenario file to a finding.
+/// Like [`reason_lines`], for a front end that can add a finding's location in the scenario file.
 pub fn located_reason_lines(
     run: &Run,
     report: &RunReport,

@@ -8,8 +8,8 @@ use crate::kernel::OrderedMap;
 use crate::lab::run::Run;
 use crate::scenario::caveats::missing_generated_secrets;
 
-/// The kinds of a hook that creates a Secret. Helm may delete the hook before it installs the pods that need
-/// the Secret, so these objects are remembered.
+/// The kinds that make up a Helm hook that creates a Secret. Helm may delete the hook before it installs the
+/// pods that need the Secret, so these objects are remembered.
 const HOOK_KINDS: [Kind; 5] =
     [Kind::ClusterRole, Kind::ClusterRoleBinding, Kind::Job, Kind::Role, Kind::RoleBinding];
 const OTHER_KINDS: [Kind; 5] =
@@ -18,9 +18,10 @@ const CERT_MANAGER_KINDS: [&str; 3] = ["Certificate", "ClusterIssuer", "Issuer"]
 
 #[derive(Debug, Default)]
 pub(super) struct GeneratedSecrets {
-    /// Whether a client has written a role about Secrets. Without one, no program can create any.
+    /// Whether a client has written a role that mentions Secrets. Without such a role, no program can create
+    /// a Secret.
     has_role: bool,
-    /// Whether a write since the last check could change the result.
+    /// Whether a write since the last check could change which Secrets are needed.
     is_stale: bool,
     hooks: OrderedMap<(Kind, ObjectKey), Object>,
 }

@@ -52,7 +52,8 @@ impl CachedPredicate {
         })
     }
 
-    /// Tracks the single matches of the patterns that must not fit for the predicate to be `wanted`.
+    /// Starts tracking individual objects for each leaf that has a name pattern and must be false for the
+    /// predicate to equal `wanted`.
     pub(super) fn track_partial_matches(&mut self, wanted: bool) {
         for (leaf, (predicate, wanted)) in
             self.leaves.iter_mut().zip(signed_leaves(&self.predicate, wanted))
@@ -61,7 +62,8 @@ impl CachedPredicate {
         }
     }
 
-    /// A fitting match, if the predicate would not be `wanted` were one match enough for a pattern.
+    /// Returns an object that satisfies a leaf on its own, if the predicate would differ from `wanted` when
+    /// one matching object were enough to satisfy each pattern.
     pub(super) fn find_partial_match(
         &mut self,
         wanted: bool,

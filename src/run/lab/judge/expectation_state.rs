@@ -44,7 +44,8 @@ pub(super) struct ExpectationState {
     /// Set while a command in flight can still revoke the outcome of `eventually`.
     provisional: Option<ProvisionalResult>,
     pub(super) pending_updates: PendingUpdates,
-    /// The first object that would have violated the expectation if one match of a pattern were enough.
+    /// The first object that satisfied the predicate on its own. It would have violated the expectation if a
+    /// pattern required only one of its objects to do so.
     pub(super) partial_match: Option<(SimTime, Str)>,
 }
 
@@ -157,7 +158,7 @@ impl ExpectationState {
             _ if !self.is_open => false,
             Expectation::Settles(_) => now > self.end && self.outcome(now, observation).is_broken(),
             Expectation::Requests(spec) => self.counters.has_lost_too_many(spec),
-            // Only an excess of Events names an object.
+            // A failure names an object only if there are too many Events, which no later Event can undo.
             Expectation::Count(_) => matches!(
                 self.outcome(now, observation),
                 ExpectationOutcome::Broken(ExpectationFailure { about: Some(_), .. })
@@ -186,10 +187,10 @@ impl ExpectationState {
                 }
                 self.evaluate(self.start, observation);
             }
-            // The requests in flight still count.
+            // Do not decide yet, because the requests that are in flight still count.
             WindowEdge::Closes if self.counts_requests() => {}
-            // All changes within the time window have already been evaluated, including the last one.
-            // A provisional result stays so, because its write can arrive after the window.
+            // All changes within the time window have already been evaluated, including the last one. A
+            // provisional result remains provisional, because the pending write can arrive after the window.
             WindowEdge::Closes => self.decided = Some(self.outcome(self.end, observation)),
         }
     }
@@ -227,7 +228,8 @@ impl ExpectationState {
             }
             Expectation::Settles(_) if holds => {
                 self.since[0] = self.since[0].or(Some(now));
-                // A match may fit for a while, as long as that ends by the deadline.
+                // An object may satisfy the predicate temporarily, as long as it stops doing so by the
+                // deadline.
                 if now <= self.end || self.partial_match.is_none() {
                     self.partial_match =
                         watch.find_partial_match(true, observation).map(|name| (now, name));

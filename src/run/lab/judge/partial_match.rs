@@ -1,4 +1,4 @@
-//! Tracks which matches of a pattern fit a predicate that needs all of them to fit.
+//! Tracks which objects satisfy a predicate that is true only if all objects that match its name pattern do.
 //!
 //! `never(condition("pod/web-*", "Ready", False))` holds while one of two pods is ready, which is rarely what
 //! its author means.
@@ -14,14 +14,14 @@ use crate::scenario::scalar_types::ObjectRef;
 #[derive(Clone, Debug)]
 pub(super) struct FittingMatches {
     pattern: ObjectRef,
-    /// A copy of the predicate, whose target is replaced by one match at a time.
+    /// A copy of the predicate, whose target is replaced by one matching object at a time.
     single: Predicate,
     fitting: OrderedSet<Str>,
-    /// The matches to evaluate again. `None` means all.
+    /// The objects that must be evaluated again. `None` means all of them.
     changed: Option<OrderedSet<Str>>,
 }
 
-/// The target of a predicate that is true only if every match fits.
+/// Returns the target of a predicate that is true only if every matching object satisfies it.
 fn universal_target(predicate: &mut Predicate) -> Option<&mut ObjectRef> {
     match predicate {
         Predicate::Ready(spec) | Predicate::Available(spec) => {
@@ -73,7 +73,7 @@ impl FittingMatches {
         }
     }
 
-    /// The name of a match that fits.
+    /// Returns the name of an object that satisfies the predicate.
     pub(super) fn first(&mut self, observation: &Observation) -> Option<Str> {
         // `data` is about the pods of its target, and also depends on their volumes.
         let reads_pods = matches!(self.single, Predicate::Data(_));

@@ -189,7 +189,7 @@ fn object_topic(reference: &ObjectRef) -> StateTopic {
     }
 }
 
-/// The topics of an object and of what it is derived from.
+/// The state topics of an object and of the objects from which it is derived.
 fn content_topics(reference: &ObjectRef) -> Vec<StateTopic> {
     let mut topics = vec![object_topic(reference)];
     if reference.kind == Kind::Endpoints {

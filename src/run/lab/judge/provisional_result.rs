@@ -1,6 +1,8 @@
-//! Keeps `eventually` from holding for a workload's old spec while a command that changes it is in flight.
+//! Prevents `eventually` from holding for a workload's old spec while a command that changes the spec is in
+//! flight.
 //!
-//! A step at 40 s reaches etcd some milliseconds later, so a window from 40 s still opens on the old template.
+//! A step at 40 s reaches etcd some milliseconds later, so a window that opens at 40 s still sees the old
+//! template.
 
 use crate::api::Str;
 use crate::kernel::SimTime;
@@ -10,10 +12,10 @@ use crate::scenario::expect::predicate::Predicate;
 
 use super::cached_predicate::CachedPredicate;
 
-/// The words of commands that can last long and change no workload's spec.
+/// The words that identify commands that can run for a long time and do not change a workload's spec.
 const WAITING_COMMANDS: [&str; 6] = ["delete", "drain", "etcdctl", "get", "status", "wait"];
 
-/// The words of commands that are meant to change a spec.
+/// The words that identify commands that are meant to change a spec.
 const UPDATING_COMMANDS: [&str; 7] =
     ["apply", "patch", "replace", "restart", "scale", "set", "undo"];
 
@@ -47,7 +49,7 @@ fn has_pending_write(at: SimTime, observation: &Observation) -> bool {
 }
 
 impl ProvisionalResult {
-    /// Returns `None` if the result is final.
+    /// Returns `None` if no pending command can change the result.
     pub(super) fn new(
         at: SimTime,
         predicate: &CachedPredicate,
@@ -79,7 +81,7 @@ pub(super) struct PendingUpdates {
     answered: usize,
 }
 
-/// Whether a command line may update a workload whose spec the leaf compares with its status.
+/// Whether a command line may update a workload whose rollout or readiness the leaf predicate tests.
 fn may_update(command: &str, leaf: &Predicate, observation: &Observation) -> bool {
     let target = if let Predicate::RolledOut(spec) = leaf {
         &spec.of.value

@@ -15,14 +15,15 @@ pub(super) struct RequestCounters {
     baseline: (u64, u64),
     /// The number of requests served by a pod on the client's own node.
     node_local: u64,
-    /// The pods that responded, if a bound asks for them.
+    /// The pods that responded. They are recorded only if a bound of the expectation needs them.
     pods: OrderedSet<Str>,
     latencies: OrderedMap<Str, ClientLatency>,
-    /// The number of each client's requests that were lost without a latency, if a bound asks for latencies.
+    /// For each client, the number of lost requests that have no latency. It is recorded only if the
+    /// expectation limits latency.
     unmeasured: OrderedMap<Str, u64>,
 }
 
-/// The histogram is only for display. The counts decide, because they are exact.
+/// The latencies of one client. The histogram is only for display. The exact counts decide the outcome.
 #[derive(Clone, Debug, Default)]
 struct ClientLatency {
     histogram: LatencyHistogram,
@@ -83,7 +84,8 @@ impl RequestCounters {
         }
     }
 
-    /// A client that lost over 1 % of its requests without a latency, with their number and its total.
+    /// Returns a client that lost over 1 % of its requests without a measured latency, with the number of
+    /// those requests and the total.
     pub(super) fn unmeasured_client(&self) -> Option<(&Str, u64, u64)> {
         self.unmeasured.iter().find_map(|(client, &lost)| {
             let total =
@@ -92,7 +94,7 @@ impl RequestCounters {
         })
     }
 
-    /// The highest 99th percentile of all clients, rounded up but not beyond a bound that it meets.
+    /// Formats the highest 99th percentile of all clients. It is rounded up, but not beyond `met_bound`.
     fn format_p99(&self, met_bound: Option<Span>) -> String {
         let clients = || self.latencies.values();
         let p99 = clients().filter_map(|client| client.histogram.percentile(99)).max();

@@ -1,4 +1,5 @@
-//! Distinguishes a command's target that is gone from one that never existed. kubectl answers both alike.
+//! Distinguishes a command's target that was deleted from a target that never existed. kubectl gives the same
+//! response for both.
 
 use crate::api::label_selector_parser::Selector;
 use crate::api::{Kind, Object};
@@ -14,7 +15,8 @@ pub(super) struct Arguments(Vec<String>);
 impl Arguments {
     pub(super) fn parse(line: &str) -> Arguments {
         let words = prova_kubectl::split_shell_words(line).unwrap_or_default();
-        // Splitting drops the program, but `targets` looks at the word before each argument.
+        // Splitting removes the program name. Add it back, because `targets` reads the word before each
+        // argument.
         Arguments(std::iter::once("kubectl".to_owned()).chain(words).collect())
     }
 

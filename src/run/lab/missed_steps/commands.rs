@@ -1,7 +1,8 @@
-//! Judges the commands of a run by their answers.
+//! Checks from their results whether the commands of a run had an effect.
 //!
 //! A command that found nothing or changed nothing, and a wait that did not succeed, have tested nothing,
-//! unless an `answer` predicate expects that. A refusal can be the point of a scenario, so it is a remark.
+//! unless an `answer` predicate expects that result. A scenario may be meant to show a refusal, so a refusal
+//! is only a remark.
 
 use std::collections::VecDeque;
 
@@ -39,7 +40,7 @@ const NOT_FOUND: [&str; 11] = [
 /// Refusals that may quote one of the errors above, such as a missing ServiceAccount.
 const REFUSALS: [&str; 3] = ["is forbidden", "webhook \"", "is invalid"];
 
-/// Marks the errors in which kubectl rewords a response, or declines because of the cluster's state.
+/// Substrings of the errors in which kubectl rewords a response, or refuses because of the cluster's state.
 const CLUSTER_ERRORS: [&str; 6] =
     ["server", "onnection", "failed to ", "failed: ", "paused deployment", PRUNED_OR_UNKNOWN];
 
@@ -136,7 +137,7 @@ impl Command<'_> {
         let Some(error) = self.error() else {
             return Miss::new(reason, format!("`{}`", self.line));
         };
-        // kubectl prints its progress first.
+        // Skip the progress lines that kubectl prints before the error.
         let lines =
             error.lines().skip_while(|line| !line.to_ascii_lowercase().starts_with("error"));
         let lines: Vec<&str> = lines.collect();
@@ -195,7 +196,8 @@ impl<'r> CommandLog<'r> {
         }
     }
 
-    /// Returns why a step's commands tested nothing, and adds a remark for the first that failed otherwise.
+    /// Returns why a step's commands tested nothing. Adds a remark for the first command that failed for
+    /// another reason.
     pub(super) fn judge_step(
         &self,
         step: &PlannedStep,
@@ -226,7 +228,7 @@ impl<'r> CommandLog<'r> {
                 .next()
                 .filter(|_| commands().all(is_empty))
                 .map(|first| first.miss(MissReason::Unchanged));
-            // kubectl declines a rollback to the current template, which counts as a refusal.
+            // kubectl skips a rollback to the current template, and that counts as a refusal.
             let is_tolerated = |command: &Command<'_>| {
                 command.verb() == ["rollout", "undo"] || command.has_flag(&["--ignore-not-found"])
             };
@@ -234,7 +236,7 @@ impl<'r> CommandLog<'r> {
             remarks.extend(tolerated.map(|miss| miss.to_finding(Some(step))));
             return miss;
         };
-        // Without expectations the error has already failed the run.
+        // In a run without expectations, the error has already failed the run.
         if is_bare && command.error().is_some() && !is_request {
             return None;
         }
@@ -246,7 +248,7 @@ impl<'r> CommandLog<'r> {
                 .and_then(|error| spelling::suggest_for_error(error, &self.observation.model));
             return Some(command.miss(reason).suggest(similar));
         }
-        // An unfinished drain has a remark of its own, which names the budget.
+        // An unfinished drain is reported in a separate remark, which names the PodDisruptionBudget.
         if !command.line.starts_with("kubectl drain ") {
             remarks.push(command.miss(reason).to_finding(Some(step)));
         }
@@ -274,7 +276,7 @@ impl<'r> CommandLog<'r> {
             NOT_FOUND.iter().any(|text| line.contains(text))
                 && !REFUSALS.iter().any(|text| line.contains(text))
         };
-        // What a manifest lacks is a namespace or a definition, not a target.
+        // For a manifest, "not found" means a missing namespace or CRD, and not a missing target of the step.
         let creates = matches!(action, Action::Apply(_)) || command.verb()[0] == "apply";
         Some(if command.error()?.lines().any(is_not_found) && !creates {
             MissReason::NotFound
@@ -287,7 +289,8 @@ impl<'r> CommandLog<'r> {
         })
     }
 
-    /// The misses that the answer alone does not show.
+    /// Whether the command names an object or revision that never existed, which its output alone does not
+    /// show.
     fn has_unknown_target(&self, command: &Command<'_>) -> bool {
         let Some((_, outcome)) = command.answer else { return false };
         let arguments = || Arguments::parse(command.line);
@@ -307,7 +310,8 @@ impl<'r> CommandLog<'r> {
         }
     }
 
-    /// Whether kubectl itself gave up. Reads take no simulated time, but a write that was sent does.
+    /// Whether kubectl failed before it sent a write. Reads take no simulated time but writes do, so such a
+    /// command ends at the time at which it started.
     fn is_client_error(&self, command: &Command<'_>) -> bool {
         let Some((end, Err(error))) = command.answer else { return false };
         let time = |id: FactId| self.observation.facts.get(id).map(|fact| fact.at);
@@ -319,7 +323,7 @@ impl<'r> CommandLog<'r> {
     fn has_changed_nothing(&self, command: &Command<'_>, step: &PlannedStep) -> bool {
         let Some((end, Ok(output))) = command.answer else { return false };
         let [verb, _] = command.verb();
-        // A template may print nothing for an object that did change.
+        // An output template may print nothing even though the object changed.
         if !WRITING_VERBS.contains(&verb)
             || command.has_flag(&["--dry-run", "jsonpath", "-ojsonpath"])
         {
@@ -331,7 +335,8 @@ impl<'r> CommandLog<'r> {
         }) {
             return true;
         }
-        // These report success either way. Not every change to a pod or a Lease is a fact.
+        // These commands report success even if nothing changed, so the recorded facts decide. Changes to
+        // pods and Leases are not all recorded as facts.
         let is_silent = verb == "scale"
             || matches!(
                 step.action.value,
@@ -347,7 +352,7 @@ impl<'r> CommandLog<'r> {
         is_silent && is_recorded && (command.start.0..end.0).all(is_unrelated)
     }
 
-    /// Whether an `answer` predicate describes what the command got.
+    /// Whether an `answer` predicate expects the command's result.
     fn is_expected(&self, command: &Command<'_>) -> bool {
         let Some((_, outcome)) = command.answer else { return false };
         let (Ok(text) | Err(text)) = outcome;

@@ -1,7 +1,7 @@
 //! The messages about steps that had no effect.
 
 crate::texts::texts! {
-    /// The frame around a reason.
+    /// The text that surrounds a reason in a message.
     pub(super) enum StepText {
         InStep { tr: "{at} anındaki `{step}` adımı: {text}", en: "step `{step}` at {at}: {text}" },
     }

@@ -117,14 +117,15 @@ impl Preconditions<'_> {
             Action::Flood(step) => nonzero("at_once", step.at_once)
                 .and(nonzero("duration", step.duration.0.as_nanos())),
             Action::EtcdLoad(step) => nonzero("duration", step.duration.0.as_nanos()),
-            // `commands` judges these by their answers.
+            // The module `commands` checks these steps by their results.
             Action::Apply(_) | Action::Kubectl(_) | Action::Request(_) => Ok(()),
             Action::Cordon(_) | Action::Uncordon(_) | Action::Drain(_) | Action::Taint(_) => Ok(()),
             Action::CreateToken(_) | Action::Etcdctl(_) => Ok(()),
             Action::SnapshotSave(_) | Action::EncryptionConfig(_) => Ok(()),
-            // `unused_names` judges these at the end, since their targets may appear later.
+            // The module `unused_names` checks these steps at the end of the run, since their targets may
+            // appear later.
             Action::ImagePullFailure(_) | Action::SetMetric(_) | Action::ElectionTrial(_) => Ok(()),
-            // These have no target.
+            // These steps have no target.
             Action::UseContext(_) | Action::RenewCertificates(_) => Ok(()),
         }
     }
@@ -159,7 +160,8 @@ impl Preconditions<'_> {
     }
 
     fn crash(&self, step: &Crash) -> Checked {
-        // An end within the run restarts the target, even if that was already down.
+        // A crash that ends within the run restarts the target, so it has an effect even if the target was
+        // already down.
         if step.lasting.is_some_and(|duration| self.cx.now() + duration.0 < self.plan.until) {
             return self.exist([&step.target]);
         }
@@ -198,13 +200,14 @@ impl Preconditions<'_> {
         }
         let checked = self.in_state(&target.value, &[state]);
         if target.value.is_late() {
-            // It may now resolve to another process than the one that the fault hit.
+            // The target may now resolve to a different process than the one that the fault affected.
             return require(checked.is_ok(), MissReason::NothingToEnd, target);
         }
         checked.or_else(|_| self.follows_its_fault(action))
     }
 
-    /// After a fault on a leader or on a pod's host, a scenario has to recover every candidate.
+    /// Checks that an earlier step started the fault that this step ends. After a fault on `leader(…)` or
+    /// `host_of(…)`, any target is accepted, because the scenario has to recover every candidate.
     fn follows_its_fault(&self, action: &Action) -> Checked {
         let StepEffect::Ends { what: ended, whom: target } = action.effect() else { return Ok(()) };
         let begins = |step: &PlannedStep| {
@@ -245,7 +248,8 @@ impl Preconditions<'_> {
             .map_err(|miss| miss.suggest(spelling::suggest_reference(reference, self.model)))
     }
 
-    /// A plain name is sent to the API server, whose answer is judged.
+    /// Checks that a name pattern matches an object. A plain name is sent to the API server, and the response
+    /// is checked instead.
     fn pattern_matches(&self, reference: &Spanned<ObjectRef>) -> Checked {
         if reference.value.is_pattern() { self.matches(&reference.value) } else { Ok(()) }
     }
@@ -265,7 +269,8 @@ impl Preconditions<'_> {
             .map(|(_, activity)| activity)
     }
 
-    /// For faults that are kept in the sandbox, and so also affect containers that start later.
+    /// Returns the matching pods that have a sandbox. That is enough for faults that are stored in the
+    /// sandbox, because they also affect containers that start later.
     fn started_pods(
         &self,
         reference: &Spanned<ObjectRef>,
@@ -284,7 +289,8 @@ impl Preconditions<'_> {
         let mut pods = self.pods(reference, max)?;
         pods.retain(|pod| {
             let Some(activity) = self.activity(pod) else { return false };
-            // The activity does not distinguish regular containers from init containers and pulls.
+            // The activity does not show whether a regular container runs, so pods with init containers or an
+            // image pull are checked by their container statuses.
             let is_clear =
                 pod.spec.init_containers.is_empty() && !matches!(activity, PodActivity::Fetches(_));
             let mut statuses = pod.status.container_statuses.iter();
@@ -294,7 +300,8 @@ impl Preconditions<'_> {
         require(!pods.is_empty(), MissReason::NotRunning, reference).map(|()| pods)
     }
 
-    /// The reason to report if a step that waits for its containers never stops waiting.
+    /// Returns the reason to report if a step that waits for its containers is still waiting at the end of
+    /// the run.
     fn awaited(&self, reference: &Spanned<ObjectRef>, container: Option<&str>) -> Checked {
         let pods = self.pods(reference, None)?;
         if let Some(name) = container {

@@ -7,7 +7,8 @@ use crate::scenario::scalar_types::ObjectRef;
 
 const WORKLOADS: [Kind; 4] = [Kind::Deployment, Kind::StatefulSet, Kind::DaemonSet, Kind::Job];
 
-/// The workload that was mistaken for its pods, or a similar name or pattern in any namespace.
+/// Suggests the workload whose name was used for its pods, or else a similar name or pattern in any
+/// namespace.
 pub(super) fn suggest_reference(reference: &ObjectRef, model: &CommittedState) -> Option<String> {
     let key = ObjectKey::new(reference.namespace.as_str(), reference.name.as_str());
     let workload = WORKLOADS.into_iter().find(|kind| model.get(*kind, &key).is_some());

@@ -39,7 +39,7 @@ pub(super) fn find_unused_models(plan: &Plan, observation: &Observation) -> Vec<
     misses.into_iter().map(|miss| miss.to_finding(None).at_key(miss.name)).collect()
 }
 
-/// The miss of a step whose target may appear at any later time.
+/// Returns why a step had no effect, for the steps whose target may appear at any later time.
 pub(super) fn find_unused_in_step(
     step: &PlannedStep,
     run: &Run,
@@ -65,7 +65,8 @@ pub(super) fn find_unused_in_step(
     has_missed.then(|| Miss::new(MissReason::NoLeader, ""))
 }
 
-/// Any change to a pod with the image counts, since a scenario may test that a cached image needs no pull.
+/// Finds a pull failure for an image that no pod uses. Any change to a pod with the image counts as a use,
+/// since a scenario may test that a cached image needs no pull.
 fn find_unused_pull_failure(
     fault: &ImagePullFailure,
     start: SimTime,
@@ -115,7 +116,8 @@ fn used_images<'r>(plan: &'r Plan, observation: &'r Observation) -> OrderedSet<&
     image_names(all.chain(manual.map(|container| container.image.as_str())))
 }
 
-/// The images, also without their digests and without their tags, as `cluster.images` may name them.
+/// The image names, each also without its digest and without its tag, because `cluster.images` may use any of
+/// these forms.
 fn image_names<'r>(all: impl Iterator<Item = &'r str>) -> OrderedSet<&'r str> {
     let mut images = OrderedSet::new();
     for image in all.collect::<OrderedSet<_>>() {

@@ -164,8 +164,8 @@ impl<'a> ResolvedTarget<'a> {
         }
     }
 
-    /// Resolves `text` with the given objects of the [`DEFINING_KINDS`]. What follows a built-in kind and a
-    /// slash is an object's name, as for kubectl, unless it looks like a subresource.
+    /// Resolves `text` with the given objects of the [`DEFINING_KINDS`]. As in kubectl, the text after a
+    /// built-in kind and a slash is an object's name, unless it looks like a subresource.
     pub(in crate::lab) fn new(text: &'a str, objects: &[&'a Object]) -> Self {
         let mut resolved = ResolvedTarget::parse(text, objects);
         if let RequestTarget::Resource { resource, subresource, name, .. } = &mut resolved.target

@@ -42,7 +42,7 @@ impl Run {
             Some(token) if token == placeholder_token(pod) => {
                 Credential::Token(self.rest_context(0).pod_token(pod).unwrap_or_default())
             }
-            // Only the HTTP server of `prova serve` can verify a signature.
+            // This token is a JWT, and only the HTTP server of `prova serve` can verify its signature.
             Some(token) if token.starts_with("ey") => return unknown,
             Some(_) => Credential::Token(String::new()),
             None => Credential::Anonymous,

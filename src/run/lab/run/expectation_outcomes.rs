@@ -9,7 +9,8 @@ use super::Run;
 /// How long a copy of a finished run waits for the requests in flight.
 const GRACE_PERIOD: Span = Span::secs(10);
 
-/// How often a run looks for a certain failure. Counting Events costs more than a step.
+/// The number of simulation steps between two checks for a failure that is already certain. Counting Events
+/// costs more than one step.
 const FAILURE_POLL_STEPS: usize = 2_048;
 
 impl Run {
@@ -42,7 +43,8 @@ impl Run {
         });
         for (expectation, outcome) in self.plan.expect.iter().zip(&mut outcomes) {
             if self.ends_before_window(&expectation.value) {
-                // Nothing violated it. The verdict reports it as untested.
+                // The run ended before the window opened, so nothing violated the expectation. The verdict
+                // reports it as untested.
                 *outcome = ExpectationOutcome::Held(None);
             }
         }
@@ -76,7 +78,7 @@ impl Run {
             .count()
     }
 
-    /// The number of requests from the expectation's window that outlast the grace period too.
+    /// The number of requests from the expectation's window that are still unfinished after the grace period.
     pub(in crate::lab) fn requests_without_result(&self, expectation: &Expectation) -> usize {
         let may_outlast = self.plan.traffic.iter().any(|traffic| traffic.timeout.0 > GRACE_PERIOD)
             && self.requests_in_flight(expectation, self.now()) > 0;
@@ -84,8 +86,8 @@ impl Run {
         later.map_or(0, |later| later.requests_in_flight(expectation, self.now()))
     }
 
-    /// Continues a copy of a finished run until the requests that count have ended, so that the run and its
-    /// digest stay as they are. Returns `None` if there are no such requests.
+    /// Continues a copy of a finished run until the counted requests have ended. Using a copy leaves the run
+    /// and its digest unchanged. Returns `None` if there are no such requests.
     fn finish_client_requests(&self) -> Option<Run> {
         let end = self.now();
         let is_waiting = |run: &Run| {

@@ -16,7 +16,7 @@ use crate::wire::process_messages::{ProcessId, ProcessMessage};
 use super::Run;
 use super::kubectl_step::KubectlStep;
 
-/// Marks the errors about what only a real kubectl or a real container can do.
+/// Substrings of the errors about features that only a real kubectl or a real container has.
 const NOT_SIMULATED: [&str; 3] = [" is not built in;", " is not simulated", "[prova]"];
 
 #[derive(Clone, Debug, Default)]
@@ -30,7 +30,7 @@ pub(super) struct KubectlProcesses {
 struct KubectlProcess {
     runtime: Slot,
     program: ExternalProgram,
-    /// `None` from the exit until the runtime has heard of it.
+    /// `None` once the command has exited, until the container runtime has processed the exit.
     command: Option<KubectlStep>,
     /// A request that waits for the end of standard input.
     blocked: Option<IoRequest>,
@@ -43,7 +43,7 @@ impl Run {
         !processes.is_empty() || *revision != self.sim.world().external_programs_revision()
     }
 
-    /// Whether network policies or a partition keep the pod from every API server.
+    /// Whether network policies or a partition prevent the pod from reaching any API server.
     pub(super) fn is_cut_off_from_api(&self, pod: &Pod) -> bool {
         let (world, node) = (self.sim.world(), &pod.spec.node_name);
         let Some((runtime, slot)) = world.runtime(node).zip(world.runtime_of(node)) else {
@@ -199,7 +199,8 @@ impl KubectlProcess {
         self.command = None;
     }
 
-    /// Unlike a failure, this lets the script take no branch.
+    /// Reports that the command is not simulated. Unlike a failure, this does not let the script branch on an
+    /// exit code.
     fn report_not_simulated(&mut self, run: &mut Run) {
         let line = self.program.argv.join(" ");
         run.sim.inject(self.runtime, ProcessMessage::ExternalNotSimulated(self.program.id, line));

@@ -25,7 +25,8 @@ const MAX_OUTPUT_BYTES: usize = 1 << 20;
 /// The retry interval for a blocked request.
 const RETRY_PERIOD: Span = Span::secs(1);
 
-/// How long kubectl takes to start in a pod. Reads take no time, so this is what paces a loop of them.
+/// How long kubectl takes to start in a pod. Reads take no time, so this delay limits the rate of a loop of
+/// reads.
 const START_TIME: Span = Span::millis(200);
 
 /// Source: kubernetes/client-go:transport/cache.go.

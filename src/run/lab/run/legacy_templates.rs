@@ -1,7 +1,7 @@
 //! Turns on `legacy-templates` for the stored files that depend on how 0.2.0 handled pod templates.
 //!
-//! That release stored a pod's defaults in its template and compared templates by their spelling, so the same
-//! update could give other pod names. Its files do not say which release wrote them.
+//! That release stored a pod's defaults in its template and compared templates literally, so the same update
+//! could produce different pod names. Stored files do not record which release wrote them.
 
 use std::sync::Arc;
 
@@ -14,15 +14,16 @@ use crate::scenario::steps::request::SendRequest;
 
 use super::{Run, RunOptions};
 
-/// The query parameter that tells a recorded change of resources from one that 0.2.0 recorded.
+/// The query parameter that distinguishes a newly recorded change of resources from a change that 0.2.0
+/// recorded.
 const CURRENT_RULES: &str = "provaLegacyTemplates=false";
-/// Bounds the work before a run starts, also for a link from a stranger.
+/// Limits the trial runs before a run starts, also when the plan comes from an untrusted link.
 const MAX_TRIAL_STEPS: u64 = 1_000_000;
-/// How often a trial looks for the names in expectations.
+/// How often a trial run checks whether the names in the expectations exist.
 const SAMPLE_INTERVAL: Span = Span::secs(2);
 
 impl Run {
-    /// Marks a write for the journal, if its replay would otherwise turn on `legacy-templates`.
+    /// Marks a write in the journal, if replaying it would otherwise turn on `legacy-templates`.
     pub(in crate::lab) fn mark_template_rules(&self, mut request: SendRequest) -> SendRequest {
         if changes_resources(&request) && !self.plan.has_legacy_templates() {
             let path = &mut request.path.value;
@@ -40,7 +41,8 @@ fn changes_resources(request: &SendRequest) -> bool {
         && ["limits", "requests"].iter().any(|field| body.contains(field))
 }
 
-/// Returns the plan to run. An explicit setting always wins.
+/// Returns the plan to run, with `legacy-templates` turned on if needed. An explicit setting takes
+/// precedence.
 pub(super) fn resolve(plan: Arc<Plan>, seed: Option<u64>) -> Arc<Plan> {
     let is_legacy = if plan.cluster.settings.contains_key(LEGACY_TEMPLATES) {
         plan.has_legacy_templates()
@@ -59,7 +61,8 @@ fn with_legacy_templates(plan: &Plan) -> Arc<Plan> {
     Arc::new(plan)
 }
 
-/// `None` unless a recorded step, whose time is no whole microsecond, changes resources.
+/// Whether 0.2.0 recorded the plan. Returns `None` if no recorded step changes resources. A step is a
+/// recorded one if its time is not a whole microsecond.
 fn is_legacy_recording(plan: &Plan) -> Option<bool> {
     let mut recorded = plan.steps.iter().filter(|step| !step.at.as_nanos().is_multiple_of(1_000));
     recorded.find_map(|step| {
@@ -87,7 +90,8 @@ fn may_change_template(action: &Action, objects: &[Object]) -> bool {
     matches!(action, Action::Kubectl(_)) || objects.iter().any(|object| object.template().is_some())
 }
 
-/// Runs the plan unobserved. A step's name must exist when the step begins, any other name at some time.
+/// Runs the plan without observers and counts the generated names that do not exist. A name in a step must
+/// exist when the step begins, and any other name at some time during the run.
 fn count_missing_names(plan: Arc<Plan>, seed: Option<u64>) -> usize {
     let steps = plan.steps.iter().filter(|step| step.objects.is_empty());
     let steps = steps.map(|step| (step.at, find_generated_names(&step.action)));

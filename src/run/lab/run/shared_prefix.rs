@@ -1,4 +1,4 @@
-//! Simulates only once the time before several plans begin to differ.
+//! Simulates the common beginning of several plans only once.
 //!
 //! Invariant: a branch has the same digest, facts and verdict as a run of its plan from the start.
 
@@ -29,8 +29,8 @@ pub struct SharedPrefix {
 }
 
 impl SharedPrefix {
-    /// Returns `None` unless there are several plans, and they run alike at least until `earliest`. The caller
-    /// may advance `run` up to that time.
+    /// Returns `None` unless there are several plans and their runs are identical at least until `earliest`.
+    /// The caller may advance `run` up to that time.
     pub fn new(plans: &[Arc<Plan>], seed: Option<u64>, earliest: SimTime) -> Option<SharedPrefix> {
         let [first, _, ..] = plans else { return None };
         let until = plans.iter().map(|plan| plan.until).min()?;
@@ -52,7 +52,8 @@ impl SharedPrefix {
             return None;
         }
         let run = Run::new(Arc::new(trunk), RunOptions { seed, observe: true }).ok()?;
-        // In these runs, the expectations decide what is recorded.
+        // A run that checks guarantees or has a large cluster cannot be shared, because its expectations
+        // decide what is recorded.
         let is_shareable = run.guarantees.is_none() && !run.is_large();
         is_shareable.then(|| SharedPrefix { run, plans: plans.to_vec(), end })
     }
@@ -77,14 +78,16 @@ fn is_same_step(left: &PlannedStep, right: &PlannedStep) -> bool {
     left.at == right.at && left.action == right.action && left.objects == right.objects
 }
 
-/// Whether a crash counts as missed depends on whether it ends within the run.
+/// Whether the step is a crash that ends before `until`. This affects whether the step is reported as having
+/// no effect.
 fn recovers_before(step: &PlannedStep, until: SimTime) -> bool {
     let Action::Crash(crash) = &step.action.value else { return false };
     crash.lasting.is_some_and(|duration| step.at + duration.0 < until)
 }
 
-/// Later steps and expectations can reach back to the start of a run: they decide which kinds are watched, which
-/// users exist, whether etcd is checked and whether `legacy-templates` is on.
+/// Whether both plans start the same cluster. Later steps and expectations affect the start of a run: they
+/// decide which kinds are watched, which users exist, whether etcd is checked and whether `legacy-templates`
+/// is on.
 fn boots_like(plan: &Plan, trunk: &Plan) -> bool {
     let watched: [fn(&Object) -> bool; 5] =
         [is_admission_registration, is_flow_control, is_network_policy, is_ingress, is_gateway];

@@ -38,14 +38,14 @@ pub enum Assumption {
     },
     /// The setting `legacy-templates`, which keeps the pod names of 0.2.0, does not change the result.
     LegacyTemplates,
-    /// What was guessed about the files, responses and results of a workload's programs.
+    /// The assumptions made about the files, responses and results of a workload's programs.
     #[doc(hidden)]
     ProgramsBehave {
         kind: Kind,
         key: crate::api::ObjectKey,
         guesses: Vec<prova_engine::shell::Guess>,
     },
-    /// The controllers of these custom kinds, of which nothing is known, create and change nothing.
+    /// The controllers of these unknown custom kinds are assumed to create and change nothing.
     #[doc(hidden)]
     CustomKindsHaveNoEffect { kinds: Vec<&'static str> },
 }
@@ -80,7 +80,8 @@ fn sidecar_assumption(run: &Run) -> Option<Assumption> {
     (!requests.is_empty()).then_some(Assumption::NoSidecarIsInjected { requests })
 }
 
-/// Names the applied custom kinds of unknown effect. What those of a dump have created is in the dump.
+/// Lists the applied custom kinds whose effect is unknown. Custom resources from a dump are left out, because
+/// the dump already contains the objects that their controllers created.
 fn custom_kind_assumption(run: &Run) -> Option<Assumption> {
     let plan = run.plan();
     let applied = plan.objects.iter().chain(plan.steps.iter().flat_map(|step| &step.objects));

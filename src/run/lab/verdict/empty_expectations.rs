@@ -1,4 +1,4 @@
-//! Finds the expectations that held only because they had nothing to look at, and those that waited for an
+//! Finds the expectations that held only because they had nothing to evaluate, and those that waited for an
 //! Event that is not simulated.
 //!
 //! Invariant: expectations and predicates are matched exhaustively here and in `predicates`, so a new one
@@ -41,7 +41,8 @@ pub(super) fn find(run: &Run, outcomes: &[ExpectationOutcome]) -> Vec<Untested> 
         };
         let found = check_window(expectation, run)
             .or_else(|| check_inputs((number, expectation), *met_at, &history))?;
-        // These two have released causes of their own.
+        // Unknown objects and overdue clients are already reported with their own verdict causes, which are
+        // part of the released API.
         let is_reported = unknown_objects::find_in_expectation(expectation, run).is_some()
             || pending_requests::find_overdue_client(expectation, run).is_some();
         (!is_reported).then(|| found.of_expectation(number))
@@ -49,7 +50,7 @@ pub(super) fn find(run: &Run, outcomes: &[ExpectationOutcome]) -> Vec<Untested> 
     .collect()
 }
 
-/// An expectation that needs an Event which no component writes could not have held.
+/// Reports an expectation that cannot hold because it needs an Event that no simulated component writes.
 fn check_awaited_events(
     expectation: &Expectation,
     history: &ObjectHistory<'_>,
@@ -77,7 +78,7 @@ fn check_awaited_events(
     })
 }
 
-/// The written end of a window that must be watched to its end.
+/// The explicit end of the expectation's window, if the run must reach that end for the result to count.
 fn required_end(expectation: &Expectation) -> Option<&Spanned<Duration>> {
     match expectation {
         Expectation::Always(spec) | Expectation::Never(spec) => spec.until.as_ref(),
@@ -152,7 +153,8 @@ fn check_inputs(
             .then(|| messages::NO_REQUEST.with(&[])),
         Expectation::Guarantee(spec) => {
             let kind = missing_subject(spec.property()?, history)?;
-            // A storm lists all guarantees, whichever workloads it drew.
+            // A storm (a generated scenario) lists all guarantees whatever its workloads are, so one
+            // applicable guarantee is enough.
             let applies = |other: &Spanned<Expectation>| {
                 matches!(&other.value, Expectation::Guarantee(other)
                     if other.property().and_then(|property| missing_subject(property, history)).is_none())
@@ -163,7 +165,8 @@ fn check_inputs(
     }
 }
 
-/// A percentile says nothing about refused requests, so many of them need a bound of their own.
+/// Reports a latency bound if many requests were refused. A percentile ignores refused requests, so they need
+/// a separate bound.
 fn check_latencies(number: usize, spec: &Requests, run: &Run) -> Option<Untested> {
     if spec.lost_at_most.or(spec.lost_at_least).is_some() || spec.availability_at_least.is_some() {
         return None;

@@ -1,4 +1,5 @@
-//! What the run did not know about programs: the assumptions of a verdict, and the reasons why it is inconclusive.
+//! Turns what the run did not know about programs into the verdict's assumptions and its reasons for being
+//! inconclusive.
 
 use crate::api::ingress::IngressRules;
 use crate::api::pod::{PodPhase, RestartPolicy};
@@ -126,13 +127,15 @@ fn is_about_requests(run: &Run, cause: &VerdictCause) -> bool {
 }
 
 impl Verdict {
-    /// Turns the failures that may follow from a workload's caveat into open results. Returns whether there are any.
+    /// Makes the failures that may result from a workload's caveat inconclusive. Returns whether there are
+    /// any.
     fn doubt_failures(&mut self, run: &Run, caveat: &Caveat) -> bool {
         let is_own = |cause: &VerdictCause| {
             expectation_of(run, cause).is_some_and(|expected| caveat.turns(&expected, false))
         };
         let has_own = self.reasons.iter().any(|reason| is_own(&reason.cause));
-        // Another workload fails for reasons of its own, but a Service or a client may depend on this one.
+        // The failure of another workload is independent of this workload, but a Service or a client may
+        // depend on it.
         let is_dependent = |cause: &VerdictCause| {
             expectation_of(run, cause).is_some_and(|expected| {
                 caveat.turns(&expected, true)
@@ -198,7 +201,8 @@ fn routing_caveats(run: &Run) -> Vec<Caveat> {
     ingresses.filter_map(caveat).collect()
 }
 
-/// The Jobs that still run, and whose scripts end only if something happens that a dry run cannot foresee.
+/// Caveats for the Jobs that are still running, and whose scripts wait for a condition that the simulation
+/// cannot predict.
 fn waiting_jobs(run: &Run) -> Vec<Caveat> {
     let pods = run.seen().into_iter().flat_map(|observation| observation.model.of::<Pod>());
     let pods = pods.filter(|pod| {

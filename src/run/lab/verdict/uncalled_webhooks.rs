@@ -9,7 +9,8 @@ use crate::scenario::caveats::{Caveat, CaveatKind};
 
 use super::{Verdict, VerdictCause, VerdictStatus};
 
-/// Adds the caveats. A failed expectation becomes inconclusive too, since the webhook might have met it.
+/// Adds the caveats. A failed expectation becomes inconclusive too, since it might have held if the webhook
+/// had been called.
 pub(super) fn add_caveats(verdict: &mut Verdict, run: &Run) {
     let caveats: Vec<Caveat> =
         admission_caveats(run).into_iter().chain(conversion_caveats(run)).collect();
@@ -46,7 +47,7 @@ fn admission_caveats(run: &Run) -> Vec<Caveat> {
         .collect()
 }
 
-/// Simplified: reads leave no trace, so any object of a kind with several versions may have been converted.
+/// Simplified: reads are not recorded, so any object of a kind with several versions may have been converted.
 fn conversion_caveats(run: &Run) -> Vec<Caveat> {
     let Some(observation) = run.seen() else { return Vec::new() };
     let caveat = |definition: &Object| {

@@ -23,11 +23,11 @@ pub struct Untested {
     pub code: &'static str,
     /// The index of the affected expectation in the plan.
     pub expectation: Option<usize>,
-    /// The place in the scenario file.
+    /// The location in the scenario file.
     pub span: Option<Span>,
     /// A likely spelling of the name that matched nothing.
     pub suggestion: Option<String>,
-    /// The map key that the finding is about. A plan keeps no spans of keys.
+    /// The map key that the finding is about. It is stored because a plan has no source locations for keys.
     key: Option<String>,
     turkish: String,
     english: String,
@@ -55,7 +55,7 @@ impl Untested {
         Untested { expectation: Some(number), ..self }
     }
 
-    /// Sets the place, unless it is the empty span of a generated value.
+    /// Sets the source location, unless it is the empty span of a generated value.
     #[doc(hidden)]
     #[must_use]
     pub fn at(self, span: Span) -> Untested {
@@ -66,7 +66,7 @@ impl Untested {
         Untested { key: Some(key), ..self }
     }
 
-    /// The byte offset of the place in the scenario's text.
+    /// The byte offset of the source location in the scenario's text.
     pub fn offset_in(&self, scenario: &str) -> Option<usize> {
         let key = || scenario.find(&format!("\"{}\":", self.key.as_ref()?));
         self.span.map(|span| span.start).or_else(key)
@@ -90,7 +90,7 @@ impl Untested {
     }
 }
 
-/// Collects all findings, and gives those without a place that of their expectation.
+/// Collects all findings. A finding without a source location gets the location of its expectation.
 pub(super) fn find_all(run: &Run, outcomes: &[ExpectationOutcome]) -> Vec<Untested> {
     let all = FINDERS.iter().flat_map(|find| find(run, outcomes));
     all.map(|found| {

@@ -61,8 +61,8 @@ pub enum Condition {
 }
 
 impl Finding {
-    /// The first classified finding on the path of first reasons. Without one, this finding. A remark counts
-    /// only if it is classified itself.
+    /// Returns the first classified finding that is reached by following each finding's first reason, or else
+    /// this finding. A remark is returned only if it is classified itself.
     pub(super) fn into_classified(self) -> Option<Finding> {
         let mut path = std::iter::successors(Some(&self), |finding| finding.reasons.first());
         let classified = path.find(|finding| finding.condition != Condition::Other);

@@ -30,8 +30,8 @@ pub(super) struct Explainer<'r> {
     pub(super) model: &'r CommittedState,
     pub(super) lang: Lang,
     pub(super) now: SimTime,
-    /// The objects that the diagnosis has descended through. Objects can depend on each other in a cycle, as
-    /// a webhook does that must admit its own pod.
+    /// The objects that the diagnosis has visited on the current path. Dependencies can form a cycle, for
+    /// example when a webhook must admit its own pod.
     pub(super) path: Cell<Vec<(Kind, ObjectKey)>>,
 }
 

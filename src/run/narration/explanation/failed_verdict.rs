@@ -1,4 +1,4 @@
-//! The diagnosis with which a failed verdict begins.
+//! The diagnosis that is printed at the start of a failed verdict.
 
 use crate::api::{Kind, ObjectKey};
 use crate::kernel::SimTime;
@@ -11,11 +11,13 @@ use crate::wire::Note;
 
 use super::{Explanation, Subject, explain};
 
-/// A verdict may have thousands of reasons, which usually share a cause.
+/// The maximum number of subjects to explain. A verdict may have thousands of reasons, which usually share a
+/// cause.
 const MAX_SUBJECTS: usize = 3;
 
-/// Explains the first failures of a verdict, at the time of the first one. `None` if the run did not fail, or
-/// if nothing in the cluster was wrong then, as when an expectation asks for more than the manifests do.
+/// Explains the first failures of a verdict, at the time of the first one. Returns `None` if the run did not
+/// fail, or if the cluster was healthy at that time, for example because an expectation requires more than
+/// the manifests specify.
 pub fn explain_failure(run: &Run, report: &RunReport, lang: Lang) -> Option<Explanation> {
     let reasons = report.verdict.reasons.iter();
     let failed = reasons.filter(|reason| reason.status == VerdictStatus::Failed);
@@ -24,7 +26,7 @@ pub fn explain_failure(run: &Run, report: &RunReport, lang: Lang) -> Option<Expl
         .take(MAX_SUBJECTS)
         .collect();
     let at = failures.first()?.0;
-    // A second run of a large cluster would take too long, so that one is explained at its end.
+    // Replaying a large cluster would take too long, so a large run is explained at its end instead.
     let replay = (at < run.now() && !run.is_large()).then(|| run.replay_until(at)).flatten();
     let run = replay.as_ref().unwrap_or(run);
     let explanations = failures.iter().map(|(_, subject)| explain(run, subject, lang));

@@ -12,7 +12,7 @@ use super::waits::Wait;
 pub enum FindingLevel {
     /// The state is as configured.
     Remark,
-    /// The state is not as wanted yet, and nothing is known to block it.
+    /// The desired state has not been reached yet, and nothing is known to block it.
     InProgress,
     Problem,
 }
@@ -34,7 +34,7 @@ pub struct Finding {
     /// A clause without a final period, with the values that were compared.
     pub text: String,
     pub object: Option<(Kind, ObjectKey)>,
-    /// The field of `object` that decides, or empty.
+    /// The field of `object` that causes this state, or an empty string.
     pub field: &'static str,
     /// The fact that brought this state about.
     pub cause: Option<FactId>,
@@ -56,7 +56,7 @@ impl Finding {
         }
     }
 
-    /// Names the object of this finding, and of those reasons that name none.
+    /// Sets the object of this finding, and of its reasons that have no object.
     pub(super) fn about(mut self, kind: Kind, key: &ObjectKey) -> Finding {
         if self.object.is_none() {
             self.object = Some((kind, key.clone()));
@@ -81,7 +81,7 @@ impl Finding {
         Finding { level, ..self }
     }
 
-    /// Adds reasons. Work in progress that a problem blocks is a problem too.
+    /// Adds reasons. An in-progress finding becomes a problem if one of its reasons is a problem.
     pub(super) fn because(mut self, reasons: impl IntoIterator<Item = Finding>) -> Finding {
         for reason in reasons {
             if self.level == FindingLevel::InProgress {
@@ -95,7 +95,8 @@ impl Finding {
         self
     }
 
-    /// Forgets the deadlines that have passed, because a component checks periodically or has restarted its timer.
+    /// Removes the deadlines that have passed. A wait can outlast its deadline, because a component checks
+    /// only periodically or has restarted its timer.
     pub(super) fn drop_missed_deadlines(&mut self, now: SimTime) {
         if let Some(wait) = self.wait.as_mut().filter(|wait| wait.is_open) {
             wait.until = wait.until.filter(|until| now <= *until);
@@ -103,12 +104,14 @@ impl Finding {
         self.reasons.iter_mut().for_each(|reason| reason.drop_missed_deadlines(now));
     }
 
-    /// The reason to show where there is room for one: the first that names a field, with what it was compared to.
+    /// The reason to show if only one fits: the first reason that names a field, followed by the value that
+    /// the field was compared with.
     pub fn main_reason(&self) -> Option<String> {
         let first = self.reasons.first()?;
         match first.reasons.first() {
             Some(_) if first.field.is_empty() => first.main_reason(),
-            // A probe is long to describe, and a narrow line would lose its reason.
+            // A probe's description is long, so put the reason first, where a narrow line does not truncate
+            // it.
             Some(next) if first.field.ends_with("Probe") => {
                 Some(format!("{} ({})", next.text, first.field))
             }
@@ -117,7 +120,7 @@ impl Finding {
         }
     }
 
-    /// The end of the path of first reasons, which is the most specific statement.
+    /// The most specific finding, which is reached by following each finding's first reason.
     pub fn deepest(&self) -> &Finding {
         self.reasons.first().map_or(self, Finding::deepest)
     }

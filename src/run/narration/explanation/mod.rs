@@ -1,4 +1,5 @@
-//! Explains the state of a run: what is not as wanted (the diagnosis), and what led to it (the causal chain).
+//! Explains the state of a run: how it differs from the desired state (the diagnosis), and what led to that
+//! (the causal chain).
 //!
 //! Invariant: every sentence is derived from the state and the facts of the run, never from a scenario's name
 //! or notes. The front ends only draw the result.
@@ -85,11 +86,11 @@ impl Subject {
     }
 }
 
-/// The answer to "why".
+/// The explanation of a subject: its diagnosis, remarks and causal chain.
 #[derive(Clone, Debug, Default)]
 pub struct Explanation {
     pub at: SimTime,
-    /// What is not as wanted. Empty if all is well.
+    /// The differences from the desired state. Empty if the subject is healthy.
     pub diagnosis: Vec<Finding>,
     /// What is as configured but may surprise, such as a Deployment without an autoscaler.
     pub remarks: Vec<Finding>,
@@ -103,7 +104,7 @@ impl Explanation {
         flatten(self.diagnosis.iter().chain(&self.remarks))
     }
 
-    /// A finding's wait, unless the chain shows that wait where it ended.
+    /// A finding's wait, unless the causal chain already shows that wait.
     pub fn wait_outside_chain<'f>(&self, finding: &'f Finding) -> Option<&'f Wait> {
         finding
             .wait
@@ -123,17 +124,18 @@ impl Explanation {
         waits
     }
 
-    /// The longest wait that a setting decides, which is the one most worth a fork.
+    /// The longest wait whose length comes from a setting. Changing that setting in a fork has the most
+    /// effect.
     pub fn adjustable_wait(&self) -> Option<&Wait> {
         let adjustable = self.waits().into_iter().filter(|wait| wait.alternative.is_some());
         let length = |wait: &&Wait| wait.until.unwrap_or(self.at).since(wait.since);
-        // Nearly every pod waits for its image, so a short pull is no reason for a fork.
+        // Nearly every pod waits for its image, so a short pull is not suggested for a fork.
         let is_routine =
             |wait: &&Wait| wait.kind == WaitKind::ImagePull && length(wait) < LONG_PULL;
         adjustable.filter(|wait| !is_routine(wait)).rev().max_by_key(length)
     }
 
-    /// The last fact of the chain that is a cause of its first.
+    /// The root cause: the last fact of the chain that is a cause of the chain's first fact.
     pub fn root(&self) -> Option<&Link> {
         let causes = self.chain.iter().take_while(|link| link.relation != Relation::After);
         causes.filter(|link| link.is_fact && link.relation != Relation::Besides).last()
@@ -166,7 +168,7 @@ pub fn leading_findings(run: &Run, lang: Lang) -> Vec<Finding> {
     Explainer::new(run, lang).map(|explainer| explainer.leading_findings()).unwrap_or_default()
 }
 
-/// What is not as wanted about one object.
+/// How one object differs from its desired state.
 pub fn diagnose_object(run: &Run, (kind, key): (Kind, &ObjectKey), lang: Lang) -> Option<Finding> {
     Explainer::new(run, lang)?.object_problem(kind, key)
 }

@@ -46,7 +46,7 @@ pub enum WaitKind {
     LoadBalancer,
     Schedule,
     TimeToLive,
-    /// A wait without a timer, which another fact ends.
+    /// A wait that has no timer and lasts until another fact ends it.
     Blocked,
 }
 
@@ -89,7 +89,8 @@ impl Wait {
         key.fill(lang, &args)
     }
 
-    /// The length of a finished wait and what decided it, for a line that has no room for the sentence.
+    /// The length of a finished wait and the setting or field that determined it, as a short form of the full
+    /// sentence.
     pub fn summary(&self, lang: Lang) -> Option<String> {
         let flag = self.setting.as_ref().and_then(|setting| Some(setting.split_once('.')?.1));
         let name = flag.or(self.field.rsplit('.').next().filter(|field| !field.is_empty()))?;
@@ -155,8 +156,8 @@ impl Explainer<'_> {
         Span::read(&self.setting(name)).unwrap_or_default()
     }
 
-    /// Attributes a wait to a setting. The alternative is the first valid one of a few values, because
-    /// settings constrain each other.
+    /// Attributes a wait to a setting. The suggested alternative is the first valid value of a few
+    /// candidates, because settings constrain each other.
     pub(super) fn set_by_setting(&self, wait: Wait, name: &str) -> Wait {
         let value = self.setting(name);
         let candidates = match (value.parse::<u64>(), value.parse::<f64>(), Span::read(&value)) {
@@ -193,7 +194,8 @@ impl Explainer<'_> {
     pub(super) fn node_grace_wait(&self, last_heartbeat: SimTime, before: FactId) -> Wait {
         let name = "kube-controller-manager.node-monitor-grace-period";
         let length = self.duration_setting(name);
-        // One check passes until the controller sees a heartbeat, and another until it sees the timeout.
+        // The controller checks once per period, so it can take one period to notice a heartbeat and another
+        // to notice the timeout.
         let period = self.duration_setting("kube-controller-manager.node-monitor-period");
         let args: Args<'_> = &[
             ("value", &self.span(length)),

@@ -1,4 +1,4 @@
-//! The names that Kubernetes uses even if a run never shows them, as lists separated by spaces.
+//! Space-separated lists of names that are valid in Kubernetes even if they never occur in a run.
 
 use crate::api::Kind;
 

@@ -14,7 +14,7 @@ impl Message {
         Untested::new(self.0, |lang| self.1.fill(lang, &args))
     }
 
-    /// A finding with a likely spelling, unless `name` is among the known ones.
+    /// Returns a finding that suggests a likely spelling, unless `name` is one of the known names.
     pub(super) fn unless_known<'a>(
         &self,
         name: &str,

@@ -40,7 +40,8 @@ impl<'r> ObjectHistory<'r> {
     fn replaced(&self) -> impl Iterator<Item = (&Object, SimTime)> {
         let recorded = self.observation.facts.iter().filter_map(|(_, fact)| {
             let FactKind::Changed(change) = &fact.what else { return None };
-            // A restored snapshot removes objects without a change of their own, so new ones count too.
+            // Restoring a snapshot removes objects without recording a change, so newly created versions are
+            // included too.
             Some((change.old.as_ref().or(change.new.as_ref())?, fact.at))
         });
         recorded.chain(self.dumped().map(|object| (object, SimTime::ZERO)))
@@ -61,7 +62,8 @@ impl<'r> ObjectHistory<'r> {
         self.derived_versions(target).into_iter().chain(stored)
     }
 
-    /// Derived Endpoints have no recorded versions, so each version of a slice stands for one.
+    /// Derived Endpoints have no recorded versions, so each version of an EndpointSlice counts as a version
+    /// of the Endpoints.
     fn derived_versions(&self, target: &ObjectRef) -> Vec<(Object, SimTime)> {
         if target.kind != Kind::Endpoints {
             return Vec::new();
@@ -98,13 +100,15 @@ impl<'r> ObjectHistory<'r> {
     pub(super) fn existed(&self, target: &ObjectRef, (start, end): (SimTime, SimTime)) -> bool {
         self.versions(target).any(|(object, last_seen)| {
             let created = object.meta().creation_timestamp.map_or(SimTime::ZERO, |time| time.0);
-            // The timestamps of a dump are not those of the run.
+            // The creation timestamps in a dump are not in simulated time, so they cannot be compared with
+            // `end`.
             last_seen >= start
                 && (created <= end || self.dumped().any(|other| is_match(target, other)))
         })
     }
 
-    /// Whether the scenario asked for the object, so that its absence is the cluster's doing.
+    /// Whether the scenario tried to create the object. If so, its absence is caused by the cluster and not
+    /// by a wrong name.
     pub(super) fn was_requested(&self, target: &ObjectRef) -> bool {
         let plan = self.run.plan();
         let mut declared =

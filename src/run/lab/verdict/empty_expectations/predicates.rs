@@ -1,7 +1,7 @@
-//! What each predicate must have seen for its result to count.
+//! Checks that each predicate observed enough for its result to be meaningful.
 //!
-//! Most predicates are false for a name that matches nothing. Where one had to be true it has therefore seen
-//! something, and where it had to be false its names are checked.
+//! Most predicates are false for a name that matches nothing. A predicate that had to be true has therefore
+//! observed an object. For a predicate that had to be false, the names are checked.
 
 use serde_json::Value;
 
@@ -29,21 +29,21 @@ const WHOLE_RUN: (SimTime, SimTime) = (SimTime::ZERO, SimTime::MAX);
 const OOM_PREDICATE: &str =
     r#"field("pod/NAME", "status.containerStatuses[0].state.terminated.reason", "OOMKilled")"#;
 
-/// When a predicate had the value that its expectation needs.
+/// The period in which a predicate had the value that its expectation needs.
 #[derive(Clone, Copy)]
 pub(super) enum Period {
     Throughout(SimTime, SimTime),
     By { at: SimTime, deadline: SimTime },
 }
 
-/// What a predicate needs of its object.
+/// What a predicate requires of the object that it names.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Need {
-    /// It reads the object, which must exist in the window.
+    /// The predicate reads the object, so the object must exist during the window.
     Content,
-    /// It has a meaning while the object is gone, but the name must be right.
+    /// The predicate is meaningful while the object is absent, but the name must be correct.
     Name,
-    /// Absence is the point, so only a probable typo is reported.
+    /// The predicate tests that the object is absent, so only a probable typo is reported.
     Spelling,
 }
 
@@ -133,7 +133,7 @@ impl PredicateInputs<'_> {
                 .or_else(|| self.check_object(filter.about.as_ref()?, Need::Name)),
             (Predicate::Audited(spec), false) => self.check_audit_filter(spec),
             (Predicate::Answer(spec), false) => self.check_command(&spec.to),
-            // These cannot have this value without having seen something.
+            // These predicates can have this value only if they observed an object.
             (
                 Predicate::RolledOut(_)
                 | Predicate::Encrypted(_)
@@ -148,7 +148,7 @@ impl PredicateInputs<'_> {
                 true,
             )
             | (Predicate::Linearizable(_) | Predicate::Holds(_), false) => None,
-            // Loading the scenario has checked all their arguments.
+            // The arguments of these predicates were all validated when the scenario was loaded.
             (Predicate::Leader(_) | Predicate::Cordoned(_) | Predicate::Etcd(_), _) => None,
             // These are not leaves.
             (Predicate::All(_) | Predicate::Any(_) | Predicate::Not(_), _) => None,
@@ -164,7 +164,8 @@ impl PredicateInputs<'_> {
             Period::Throughout(start, end) => (need == Need::Content
                 && !history.existed(target, (start, end)))
             .then(|| messages::NO_OBJECT_IN_WINDOW.with(&[("name", target)])),
-            // A window that ends before the object appears states its absence on purpose.
+            // If the window ends before the object appears, the expectation deliberately tests that the
+            // object is absent.
             Period::By { deadline, .. }
                 if need == Need::Spelling
                     && !history.existed(target, (SimTime::ZERO, deadline)) =>
@@ -178,7 +179,8 @@ impl PredicateInputs<'_> {
     }
 
     fn report_missing(&self, target: &ObjectRef, need: Need) -> Option<Untested> {
-        // A node that loading accepted is one that the autoscaler could have added.
+        // If the loader accepted a node name that never existed, the cluster autoscaler could have added that
+        // node.
         let is_spare_node = target.kind == Kind::Node && !target.is_pattern();
         if need != Need::Content && (is_spare_node || self.history.was_requested(target)) {
             return None;
@@ -193,7 +195,7 @@ impl PredicateInputs<'_> {
             .then(|| found.suggest(similar.map(|similar| similar.to_string())))
     }
 
-    /// Checks a name that need not belong to an object.
+    /// Reports a probable typo in a name that is not required to belong to an existing object.
     fn check_spelling(&self, target: &ObjectRef) -> Option<Untested> {
         (!self.history.existed(target, WHOLE_RUN))
             .then(|| self.report_missing(target, Need::Spelling))?
@@ -209,7 +211,7 @@ impl PredicateInputs<'_> {
     }
 
     fn check_absence(&self, target: &Spanned<ObjectRef>) -> Option<Untested> {
-        // In `all([exists(x), not(ready(x))])`, `exists` only guards the other part.
+        // In `all([exists(x), not(ready(x))])`, `exists` is only a precondition of the other predicate.
         let is_guard = self.leaves.iter().any(|(leaf, _)| {
             !matches!(leaf, Predicate::Exists(_)) && referenced_object(leaf) == Some(&target.value)
         });
@@ -266,14 +268,16 @@ impl PredicateInputs<'_> {
             path.split_last_key().is_none()
                 && versions.all(|(object, _)| path.find(&object.to_json()).is_null())
         })?;
-        // If another object has this very value there, such as an injected sidecar, its absence is the point.
+        // If another object has the same value at this path, such as an injected sidecar, the expectation
+        // deliberately tests that this object lacks it.
         let is_elsewhere = self.history.of_kind(spec.of.value.kind).any(|other| {
             spec.path.value.find(&other.to_json()).as_str() == Some(spec.is.0.as_str())
         });
         (!is_elsewhere).then(|| messages::UNKNOWN_INDEX.with(&[("name", &missing)]))
     }
 
-    /// Loading has checked the fields of the path, but neither the keys of maps nor the value.
+    /// Checks the map keys and the value of a field predicate. The loader has validated only the field names
+    /// of the path.
     fn check_field(&self, spec: &FieldPredicate) -> Option<Untested> {
         let target = &spec.of.value;
         if spec.path.value.to_string() == "status.phase" {
@@ -287,7 +291,8 @@ impl PredicateInputs<'_> {
             if !spec.path.value.find(&json).is_null() {
                 return None;
             }
-            // A struct has fields with similar names, such as `podIP` and `podIPs`.
+            // Check only maps of strings, because a struct can have fields with similar names, such as
+            // `podIP` and `podIPs`.
             let map =
                 parent.find(&json).as_object().filter(|map| map.values().all(Value::is_string));
             keys.extend(map.into_iter().flat_map(|map| map.keys().cloned()));

@@ -6,7 +6,8 @@ use crate::lab::run::Run;
 use crate::programs::reference::public_pull_error;
 use crate::scenario::caveats::Caveat;
 
-/// New nodes matter only to unschedulable pods, and an unavailable image only to a node that must pull it.
+/// Whether the caveat applies to this run. A caveat about new nodes requires an unschedulable pod, and a
+/// caveat about an unavailable image requires a node that must pull the image.
 pub(super) fn is_met(caveat: &Caveat, run: &Run) -> bool {
     let has_precondition = caveat.is_about_new_nodes() || caveat.is_about_image_pull();
     let Some(observation) = run.seen().filter(|_| has_precondition) else { return true };

@@ -1,4 +1,4 @@
-//! Accounts for what controllers do on a timer: autoscalers, Jobs, CronJobs and load balancers.
+//! Explains the timer-driven actions of controllers: autoscalers, Jobs, CronJobs and load balancers.
 
 use crate::api::{
     CronJob, HorizontalPodAutoscaler, Job, Kind, ObjectKey, OwnerReference, Pod, PodPhase, Service,
@@ -12,8 +12,8 @@ use super::super::explainer::name;
 use super::{Explainer, MAX_UNEXPLAINED_DELAY, Step, WaitKind, seconds, versions};
 
 impl<'r> Explainer<'r> {
-    /// An autoscaler syncs on a timer, so the causal graph leads only to its creation. The causes are its
-    /// calculation, its metric and the load.
+    /// Explains a rescale by the autoscaler's calculation, its metric and the load. An autoscaler syncs on a
+    /// timer, so the causal graph alone leads only to its creation.
     pub(super) fn rescale(&self, id: FactId) -> Option<Step> {
         self.model.of::<HorizontalPodAutoscaler>().next()?;
         let (scaler, decision) = decision_behind(self.run, id)?;
@@ -25,7 +25,7 @@ impl<'r> Explainer<'r> {
             decision.rescaled
                 && wait.until.is_some_and(|due| due <= decision.at + MAX_UNEXPLAINED_DELAY)
         });
-        // If the scenario supplies the metric, the graph knows the step that set it.
+        // If the scenario supplies the metric, the causal graph contains the step that set it.
         let mut causes =
             build_causal_chain(&self.observation.facts, id).into_iter().map(|entry| entry.fact);
         let metric_step = causes.find(|cause| {
@@ -38,14 +38,14 @@ impl<'r> Explainer<'r> {
         )
     }
 
-    /// The controller of the object that a fact creates, with its key.
+    /// The controller owner of the object whose creation the fact records, with the owner's key.
     fn creator(&self, id: FactId) -> Option<(&'r OwnerReference, ObjectKey)> {
         let change = self.change(id).filter(|change| change.old.is_none())?;
         let owner = change.new.as_ref()?.meta().controller()?;
         Some((owner, ObjectKey::new(change.key.namespace.clone(), owner.name.clone())))
     }
 
-    /// A CronJob creates a Job on its schedule.
+    /// Explains a Job that a CronJob created on its schedule.
     pub(super) fn scheduled_job(&self, id: FactId) -> Option<Step> {
         let (owner, key) = self.creator(id).filter(|(owner, _)| owner.kind == Kind::CronJob)?;
         let annotations = &self.change(id)?.new.as_ref()?.meta().annotations;
@@ -68,7 +68,7 @@ impl<'r> Explainer<'r> {
         ]))
     }
 
-    /// A Job replaces a failed pod after a back-off.
+    /// Explains a pod that a Job created to replace a failed pod after a back-off.
     pub(super) fn job_retry(&self, id: FactId) -> Option<Step> {
         let (owner, _) = self.creator(id).filter(|(owner, _)| owner.kind == Kind::Job)?;
         let (ended, pod) = self.changes(id).find_map(|(other, change)| {
@@ -81,7 +81,8 @@ impl<'r> Explainer<'r> {
         (pod.status.phase == PodPhase::Failed).then(|| Step::to(ended).after([wait]))
     }
 
-    /// A controller adopts a pod that has its labels, and deletes it if it then has too many.
+    /// Explains the deletion of a surplus pod: a controller adopted a pod that has its labels, and then had
+    /// too many.
     pub(super) fn surplus_pod(&self, id: FactId) -> Option<Step> {
         let (_, pod) = self
             .updated::<Pod>(id)
@@ -97,7 +98,7 @@ impl<'r> Explainer<'r> {
             .then(|| Step::to(created).reason(self.time_of(id), text, None))
     }
 
-    /// The TTL controller deletes a finished Job.
+    /// Explains the deletion of a finished Job by the TTL controller.
     pub(super) fn job_expiry(&self, id: FactId) -> Option<Step> {
         let (old, new) = versions::<Job>(self.change(id)?);
         let job = old.filter(|old| {
@@ -131,7 +132,8 @@ impl<'r> Explainer<'r> {
         )
     }
 
-    /// A controller that finds its work when it first lists the objects acts because of those objects.
+    /// Explains an object that a controller created right after its first election. The cause is the object's
+    /// owner, and not the election.
     pub(super) fn controlled_creation(&self, id: FactId) -> Option<Step> {
         let (owner, key) = self.creator(id)?;
         let is_first_election = |cause: FactId| {

@@ -1,4 +1,4 @@
-//! Accounts for the time that etcd, the schedulers and the controller managers are without a leader.
+//! Explains the periods in which etcd, the schedulers or the controller managers have no leader.
 
 use crate::api::Lease;
 use crate::cluster::ElectionGroup;
@@ -34,7 +34,7 @@ impl Explainer<'_> {
                 if *effect == FaultEffect::Heals || *effect == FaultEffect::Mends && actors.iter().any(|actor| members.contains(actor)))
         });
         if role == RaftRole::Follower {
-            // A member follows because it starts again, or because another member campaigns or leads.
+            // A member becomes a follower because it restarts, or because another member campaigns or leads.
             let campaign = self.latest_note(id, |note| {
                 matches!(
                     note,
@@ -77,7 +77,7 @@ impl Explainer<'_> {
             .into_iter()
             .flatten()
             .find(|cause| *cause > previous)?;
-        // The takeover shows the previous holder's last renewal.
+        // The Lease update of the takeover contains the previous holder's last renewal time.
         let mut takeovers =
             self.changes(FactId(id.0 + 1)).take_while(|(other, _)| *other > previous);
         let takeover = takeovers

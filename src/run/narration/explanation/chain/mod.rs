@@ -1,7 +1,7 @@
 //! Builds the causal chain of a fact.
 //!
-//! The causal graph knows which message led to a fact. It does not know why a timer was set, so a rule
-//! accounts for each kind of wait. Where no rule accounts for a delay, the earlier fact is not called a cause.
+//! The causal graph records which message led to a fact, but not why a timer was set. A rule therefore
+//! explains each kind of wait. If no rule explains a delay, the earlier fact is not presented as a cause.
 //!
 //! | File | Contents |
 //! |---|---|
@@ -32,9 +32,9 @@ use super::explainer::{Args, Explainer, list, versions};
 use super::waits::{Wait, WaitKind, seconds};
 
 const MAX_CHAIN_LENGTH: usize = 40;
-/// Messages, work queues and rate limits account for a delay up to this long.
+/// A delay up to this long is normal for messages, work queues and rate limits, and needs no explanation.
 const MAX_UNEXPLAINED_DELAY: Span = Span::secs(3);
-/// Shorter waits are not worth a line.
+/// Shorter waits are not reported.
 const MIN_REPORTED_WAIT: Span = Span::secs(1);
 
 /// How a link relates to the link that it follows.
@@ -76,7 +76,7 @@ pub struct Link {
     pub waits: Vec<Wait>,
 }
 
-/// What lies between a fact and its cause.
+/// The waits and the reasons between a fact and its cause.
 #[derive(Default)]
 pub(super) struct Step {
     pub(super) waits: Vec<Wait>,
@@ -124,7 +124,7 @@ impl Explainer<'_> {
             let is_shown = self.is_informative(id, &links)
                 || !step.waits.is_empty()
                 || !step.reasons.is_empty();
-            // What led to a merely earlier fact explains nothing about the effect.
+            // This fact only preceded the effect, so its own causes are irrelevant and the chain ends here.
             if is_shown && relation == Relation::After && !hides_answers {
                 self.push_fact(&mut links, (id, relation), Vec::new());
                 break;
@@ -155,7 +155,8 @@ impl Explainer<'_> {
                 .cause
                 .filter(|cause| *cause < id && !self.observation.facts.is_beginning(id))
                 .map(|cause| {
-                    // A link that is left out must not turn an earlier fact into a cause.
+                    // If a hidden link only preceded the effect, its cause must not be presented as a cause
+                    // of the effect.
                     let is_cause = (is_explained || self.is_direct_cause(cause, id))
                         && (is_shown || relation != Relation::After);
                     (cause, if is_cause { Relation::Because } else { Relation::After })
@@ -210,7 +211,7 @@ impl Explainer<'_> {
     }
 
     fn is_direct_cause(&self, cause: FactId, effect: FactId) -> bool {
-        // The graph links these notes to the state that they met, however old that state is.
+        // The causal graph links these notes to the state that they observed, however old that state is.
         let reports_state = matches!(
             self.note(effect),
             Some(
@@ -230,7 +231,8 @@ impl Explainer<'_> {
         describe_fact(self.fact(id)?, &self.observation.directory).into_iter().next()
     }
 
-    /// Leaves out changes that say nothing, the first leaders, and repeated status columns of one object.
+    /// Whether a fact belongs in the chain. Uninformative changes, the initial leader elections and repeated
+    /// status changes of one object do not.
     fn is_informative(&self, id: FactId, links: &[Link]) -> bool {
         let Some(fields) = self.fields(id) else { return false };
         match fields.what {

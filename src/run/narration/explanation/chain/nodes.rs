@@ -1,4 +1,4 @@
-//! Accounts for the time between a node's failure and the eviction of its pods, and for new machines.
+//! Explains the time between a node's failure and the eviction of its pods, and the arrival of new machines.
 
 use crate::api::well_known_constants::{DISRUPTION_TARGET, NS_KUBE_NODE_LEASE, READY};
 use crate::api::{ConditionStatus, Kind, Node, Object, ObjectKey, Pod};
@@ -28,7 +28,8 @@ impl Explainer<'_> {
             .process_fault(&self.node_agents(name), id)
             .or_else(|| self.kubelet_rejection(name, id));
         let cause = cause.or_else(|| self.process_fault(&self.api_servers(), id));
-        // Renewals are not facts, so the last one is known only while the node stays silent.
+        // Lease renewals are not recorded as facts, so the last renewal before the failure is known only if
+        // the node has not renewed since.
         let renewed = self.last_renewal(&NS_KUBE_NODE_LEASE, name).filter(|renewed| *renewed < at);
         let since = renewed.or(cause.map(|cause| self.time_of(cause)))?;
         let mut wait = self.node_grace_wait(since, id).ended(at);
@@ -106,7 +107,7 @@ impl Explainer<'_> {
             _ => return None,
         };
         let key = ObjectKey::new("", pod.spec.node_name.clone());
-        // A taint that the pod does not tolerate ends every wait.
+        // A taint that the pod does not tolerate evicts it without a wait.
         let is_intolerable = |node: &Node| {
             let mut taints = no_execute_taints(&node.spec.taints).into_iter();
             taints.any(|taint| {

@@ -1,4 +1,4 @@
-//! Accounts for the time that a pod spends starting, restarting and terminating.
+//! Explains the time that a pod spends starting, restarting and terminating.
 
 use crate::api::pod::ContainerStateTerminated;
 use crate::api::well_known_constants::{READY, TAINT_OUT_OF_SERVICE};
@@ -19,7 +19,7 @@ fn restart_count(pod: &Pod, name: &Str) -> i32 {
 }
 
 impl Explainer<'_> {
-    /// The wait of the container that started last for its first successful probe.
+    /// The time that the container that started last waited for its first successful probe.
     fn first_success(&self, pod: &Pod, at: SimTime) -> Option<Wait> {
         let waits = containers_of(pod).filter_map(|(container, status)| {
             let probe = probes_of(container).find(|(field, _)| *field != "livenessProbe")?;
@@ -30,7 +30,7 @@ impl Explainer<'_> {
         waits.max_by_key(|wait| wait.since).filter(|wait| pod.is_ready() && is_long(wait))
     }
 
-    /// A bound pod starts when its volumes and images are there and its init containers have finished.
+    /// A bound pod starts when its volumes and images are available and its init containers have finished.
     pub(super) fn pod_startup(&self, id: FactId) -> Option<Step> {
         let (_, pod) = self.updated::<Pod>(id).filter(|(old, new)| {
             old.status.phase == PodPhase::Pending && new.status.phase == PodPhase::Running
@@ -148,7 +148,8 @@ impl Explainer<'_> {
         )
     }
 
-    /// A pod becomes unready, or ends, with its node, with a container, or by its readiness probe.
+    /// A pod becomes unready or terminates because its node fails, a container exits or its readiness probe
+    /// fails.
     pub(super) fn pod_unready(&self, id: FactId) -> Option<Step> {
         let (old, pod) = self.updated::<Pod>(id).filter(|(_, new)| new.status.reason.is_empty())?;
         let (became_unready, has_ended) =

@@ -1,4 +1,4 @@
-//! Accounts for the time that a pod waits for a node, and for the scheduler's choice.
+//! Explains the time that a pod waits for a node, and the scheduler's choice of node.
 
 use crate::api::well_known_constants::DISRUPTION_TARGET;
 use crate::api::{Kind, Node, Pod, Str};
@@ -41,7 +41,8 @@ impl Explainer<'_> {
                 (WaitText::SuitableNode, self.node_release(node, (rejected, id)))
             }
         };
-        // A cluster's start is not what a user asks about, so the chain goes on with the pod's creation.
+        // The cluster's startup is not a useful cause, so in that case the chain continues with the pod's
+        // creation.
         let has_root = |release: &FactId| {
             key == WaitText::Scheduler
                 || self
@@ -111,7 +112,8 @@ impl Explainer<'_> {
             (std::cmp::Reverse(score.total), Some(&score.node) != decision.node.as_ref())
         });
         let filtered = decision.filtered.iter().filter(|(node, plugin, _)| {
-            // Every decision leaves out the control plane's machines, which explains nothing.
+            // Omit the control plane nodes: every scheduling decision filters them out, so they explain
+            // nothing.
             let mut taints =
                 self.get::<Node>("", node).into_iter().flat_map(|node| node.spec.taints.iter());
             *plugin != "TaintToleration"

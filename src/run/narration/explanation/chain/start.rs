@@ -12,7 +12,8 @@ use super::diagnosis::group_of_lease;
 use super::{Explainer, MAX_UNEXPLAINED_DELAY};
 
 impl Explainer<'_> {
-    /// The chain begins at what is wrong. Only a healthy subject is explained by its latest change.
+    /// Returns the fact at which the chain starts. That is the cause of the subject's problem or, for a
+    /// healthy subject, its latest change.
     pub(crate) fn chain_start(&self, subject: &Subject, findings: &[Finding]) -> Option<FactId> {
         let worst = findings.iter().rev().max_by_key(|finding| finding.level);
         let cause = flatten(worst).into_iter().find_map(|(_, finding)| finding.cause);
@@ -51,7 +52,7 @@ impl Explainer<'_> {
     /// The last change that a user made to an object or to the workload that owns it.
     fn last_edit(&self, (kind, key): &(Kind, ObjectKey)) -> Option<FactId> {
         let mut object = self.model.get(*kind, key)?;
-        // Owner references cannot be trusted to be free of cycles.
+        // Limit the depth, because owner references can form a cycle.
         for _ in 0..3 {
             object = self.controller_of(object.meta()).unwrap_or(object);
         }

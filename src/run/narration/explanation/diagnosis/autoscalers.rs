@@ -70,7 +70,7 @@ impl Explainer<'_> {
         Some(inactive.because([reason]))
     }
 
-    /// States that the autoscaler's last action was to undo a number of replicas outside its range.
+    /// Reports that the autoscaler's last action was to override a number of replicas outside its range.
     fn override_remark(&self, scaler: &HorizontalPodAutoscaler) -> Option<Finding> {
         let event = self.event(&scaler.metadata, |event| event.reason == "SuccessfulRescale")?;
         let args: Args<'_> = &[
@@ -107,7 +107,8 @@ impl Explainer<'_> {
         )
     }
 
-    /// The window in which an earlier recommendation keeps `replicas` pods against that of `decision`.
+    /// The stabilization window during which an earlier recommendation keeps `replicas` pods, although
+    /// `decision` recommends another number.
     pub(crate) fn stabilization_wait(
         &self,
         scaler: &HorizontalPodAutoscaler,
@@ -118,7 +119,8 @@ impl Explainer<'_> {
         let keeps = |other: &ScalingDecision| {
             if is_down { other.proposal >= replicas } else { other.proposal <= replicas }
         };
-        // A recommendation is repeated until the sync before the next decision: an unchanged sync writes no status.
+        // A sync that changes nothing writes no status, so the recommendation was last made one sync period
+        // before the next decision.
         let changed = earlier.get(earlier.iter().rposition(keeps)? + 1).unwrap_or(decision).at;
         let since = changed.saturating_sub(self.duration_setting(SYNC_PERIOD));
         let behavior = scaler.spec.behavior.as_ref();

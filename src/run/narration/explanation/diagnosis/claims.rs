@@ -64,7 +64,8 @@ impl<'r> Explainer<'r> {
                     .problem(W::UnknownClass, args)
                     .because([self.missing(Kind::StorageClass, &ObjectKey::new("", class))]),
             };
-            // A class that only labels volumes made by hand needs no StorageClass.
+            // A class name that only matches claims to statically provisioned volumes needs no StorageClass
+            // object.
             match nearest.and_then(|volume| Some((volume, self.unsuitable_volume(claim, volume)?)))
             {
                 Some((volume, mismatch)) if volume.class() == claim.class() => Some(mismatch),
@@ -181,7 +182,7 @@ impl<'r> Explainer<'r> {
         )
     }
 
-    /// A volume that only nodes other than the filtered ones can reach.
+    /// Finds a volume whose node affinity excludes the nodes that the scheduler filtered out.
     pub(super) fn unreachable_volume(&self, pod: &Pod, nodes: &str) -> Option<Finding> {
         self.bound_volumes(pod).into_iter().find_map(|volume| {
             let terms = &volume.spec.node_affinity.as_ref()?.required.as_ref()?.node_selector_terms;

@@ -18,7 +18,7 @@ use super::{Args, Explainer, Finding, FindingLevel, worst};
 const MAX_QUOTED_CHARS: usize = 160;
 /// This many lines at the end of a log are searched for an error.
 const MAX_READ_LINES: usize = 8;
-/// A container that is not ready this long after a restart has another problem than the restart.
+/// If a container is still not ready this long after a restart, the restart is not the cause.
 const RECOVERY_TIME: Span = Span::secs(30);
 /// An init container that has run for this long may be meant as a sidecar.
 const LONG_INITIALIZATION: Span = Span::secs(45);
@@ -83,7 +83,8 @@ impl<'r> Explainer<'r> {
         )
     }
 
-    /// The latest of the last lines of a run that reports a failed lookup, and why it failed.
+    /// Finds the latest line at the end of a run's log that reports a failed name lookup, and the reason for
+    /// the failure.
     pub(super) fn failed_lookup(
         &self,
         id: PodContainer<'_>,
@@ -172,7 +173,7 @@ impl<'r> Explainer<'r> {
             .because(is_endless.then(|| self.remark(W::NotSidecar, &[])))
     }
 
-    /// What a pod that counts as healthy fails to reach.
+    /// Reports a dependency that a pod fails to reach although the pod counts as healthy.
     pub(super) fn connection_remark(&self, pod: &Pod) -> Option<Finding> {
         let lookup = || {
             containers_of(pod).find_map(|(container, status)| {
@@ -283,7 +284,7 @@ impl<'r> Explainer<'r> {
             .restarts((pod, container), status, exit)
             .at_level(FindingLevel::Remark)
             .caused_by(restart);
-        // The chain of the restart gives its reasons.
+        // If the restart is recorded as a fact, its causal chain already shows the reasons.
         remark.reasons.retain(|_| restart.is_none());
         Some(remark.about(crate::api::Kind::Pod, &pod.metadata.key()))
     }

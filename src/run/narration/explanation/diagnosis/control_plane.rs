@@ -143,7 +143,7 @@ impl Explainer<'_> {
         if !voters.is_empty() && alive < quorum {
             let args: Args<'_> = &[("alive", &alive), ("all", &voters.len()), ("quorum", &quorum)];
             let problems = self.member_problems();
-            // The latest fault is the one that cost the quorum.
+            // The latest fault caused the loss of quorum.
             let cause = problems.iter().filter_map(|problem| problem.cause).max();
             let finding = self.problem(W::NoQuorum, args).caused_by(cause).because(problems);
             return Some(finding.classified(Condition::NoQuorum { alive, voters: voters.len() }));
@@ -170,7 +170,7 @@ impl Explainer<'_> {
         })
     }
 
-    /// Why no scheduler or no controller manager works, if none does.
+    /// Why no scheduler or no controller manager is working. `None` if at least one is.
     pub(super) fn group_outage(&self, group: ElectionGroup) -> Option<Finding> {
         let members = self.members(group);
         if members.is_empty() || self.leader(group).is_some() {
@@ -189,7 +189,8 @@ impl Explainer<'_> {
             blocker.or_else(|| self.member_problems().pop().filter(|_| stopped.is_empty()));
         let has_standby = stopped.len() < members.len() && blocker.is_none();
         let renewed = self.last_renewal(&NS_KUBE_SYSTEM, component).filter(|_| has_standby);
-        // A process that has just started has not seen the Lease before, so it waits for the whole duration.
+        // A process that has just started has not observed the Lease before, so it waits for the whole Lease
+        // duration.
         let start = self.latest_note(self.end(), |note| {
             matches!(note, Note::Fault { effect: FaultEffect::Mends, actors, .. } if members.iter().any(|slot| actors.contains(slot)))
         });
@@ -217,7 +218,7 @@ impl Explainer<'_> {
         self.write_outage().or_else(|| self.group_outage(ElectionGroup::Controllers))
     }
 
-    /// The rejection of a user's request, unless a role or certificate was issued since.
+    /// Finds the rejection of a user's request, unless a role or certificate has been issued since then.
     pub(super) fn denial(&self, is_user: impl Fn(&str) -> bool) -> Option<Finding> {
         let id = self.latest_note(
             self.end(),

@@ -1,4 +1,4 @@
-//! Diagnoses drains, and the PodDisruptionBudgets that hold them up.
+//! Diagnoses drains, and the PodDisruptionBudgets that block them.
 
 use crate::api::{Kind, ObjectKey, Pod, PodDisruptionBudget, Str};
 use crate::narration::unfinished_drains::{DrainStatus, unfinished_drains};

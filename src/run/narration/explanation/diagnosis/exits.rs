@@ -24,7 +24,7 @@ impl Explainer<'_> {
         let (key, started) = (pod.metadata.key(), exit.started_at.0);
         let period = (started, exit.finished_at.0 + Span::secs(1));
         let line = self.last_log_line(id, started).unwrap_or_else(|| quote(&exit.message));
-        // A status has whole seconds only.
+        // The timestamps in a container status have a resolution of one second.
         let lifetime = match exit.finished_at.0.since(started) {
             Span::ZERO => format!("<{}", self.span(Span::secs(1))),
             lifetime => self.span(lifetime),
@@ -107,7 +107,8 @@ impl Explainer<'_> {
         exit: &ContainerStateTerminated,
         args: Args<'_>,
     ) -> Option<Finding> {
-        // The Events of a crash loop are rate-limited, so a short run counts without an Event of its own.
+        // The Events of a crash loop are rate-limited, so a short run is attributed to the kubelet even if it
+        // has no Event.
         let grace = seconds(pod.spec.termination_grace_period_seconds) + Span::secs(2);
         let is_short = exit.finished_at.0.since(exit.started_at.0) <= grace;
         let has_hook = container.lifecycle.as_ref().is_some_and(|hooks| hooks.post_start.is_some());

@@ -1,4 +1,4 @@
-//! Remarks on what an object went through, which its present state does not show.
+//! Remarks on past events that an object's current state does not show.
 
 use crate::api::well_known_constants::DISRUPTION_TARGET;
 use crate::api::{Kind, Object, ObjectKey, Pod};
@@ -9,7 +9,8 @@ use super::explainer::versions;
 use super::{Args, Explainer, Finding, name};
 
 impl Explainer<'_> {
-    /// States that a claim has only the name of an earlier claim, and not its data.
+    /// Reports that a claim was recreated with the name of an earlier claim, and so does not have that
+    /// claim's data.
     pub(super) fn replaced_claim(&self, key: &ObjectKey) -> Option<Finding> {
         let claim = (Kind::PersistentVolumeClaim, key);
         let deleted = self.latest_change(self.end(), claim, |change| change.new.is_none())?;

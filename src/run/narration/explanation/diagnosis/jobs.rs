@@ -59,7 +59,7 @@ impl Explainer<'_> {
                 } else {
                     self.worst_pod(active)
                 };
-                // A Job whose pods run is as it should be.
+                // Running pods are normal for a Job, so they are not a problem.
                 let level =
                     if reason.is_some() { FindingLevel::InProgress } else { FindingLevel::Remark };
                 let failures = pods
@@ -82,7 +82,7 @@ impl Explainer<'_> {
         })
     }
 
-    /// The next time of a CronJob's schedule, and a time before it that the change to summer time skips.
+    /// The next scheduled time of a CronJob, and any earlier time that daylight saving time skips.
     pub(super) fn next_run(&self, cron_job: &CronJob) -> Option<Finding> {
         let spec = Some(&cron_job.spec).filter(|spec| !spec.suspend)?;
         let epoch = WallClock::read(&self.setting("kube-controller-manager.wall-clock"))?.0;
@@ -132,7 +132,8 @@ impl Explainer<'_> {
                     .because(self.controller_outage()),
             );
         };
-        // The newest Job may be too young to have failed as the one before it did.
+        // Check the previous Job too, because the newest Job may not have run long enough to fail in the same
+        // way.
         let recent = jobs.iter().take(if latest.is_finished() { 1 } else { 2 });
         if let Some(problem) =
             worst(recent.filter_map(|job| self.object_problem(Kind::Job, &job.metadata.key())))

@@ -66,7 +66,8 @@ impl Explainer<'_> {
         finding.because([user.unwrap_or_else(|| self.finalizers(meta))])
     }
 
-    /// A finalizer outside Kubernetes' own needs a controller, which Prova does not simulate.
+    /// Reports an object's finalizers. A third-party finalizer needs a controller, which Prova does not
+    /// simulate.
     pub(super) fn finalizers(&self, meta: &ObjectMeta) -> Finding {
         let is_built_in = |name: &Str| {
             name.contains("kubernetes.io/")
@@ -88,7 +89,7 @@ impl Explainer<'_> {
         if meta.is_terminating() || self.controller_of(meta).is_some() {
             return None;
         }
-        // An owner that was never deleted is of a kind that a dump left out.
+        // If the owner is missing but was never deleted, the cluster dump omitted its kind.
         let key = ObjectKey::new(meta.namespace.clone(), owner.name.clone());
         let deleted =
             self.latest_change(self.end(), (owner.kind, &key), |change| change.new.is_none())?;

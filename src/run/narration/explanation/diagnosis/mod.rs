@@ -1,4 +1,5 @@
-//! The rules of a diagnosis. A rule states what is not as wanted, and descends to the object that blocks it.
+//! The rules of a diagnosis. A rule reports how an object differs from its desired state, and then examines
+//! the object that blocks it.
 //!
 //! | File | Subject |
 //! |---|---|
@@ -58,10 +59,11 @@ const MAX_DEPTH: usize = 7;
 const STARTUP_TIME: SimTime = SimTime::from_secs(5);
 /// The diagnosis of the cluster lists at most this many findings.
 const MAX_FINDINGS: usize = 50;
-/// A headline chooses among this many findings about nodes, and among as many about other objects.
+/// The headline is chosen from at most this many findings about nodes, and as many about other objects.
 const MAX_LEADING_FINDINGS: usize = 24;
 const MAX_LEADING_FINDINGS_IF_LARGE: usize = 3;
-/// Above this many pods, only those that the status of their workload points to are examined.
+/// In a cluster with more pods than this, only the pods of workloads whose status shows a problem are
+/// examined.
 const MAX_EXAMINED_PODS: usize = 2_000;
 
 /// The kinds that the diagnosis of the cluster examines, with causes before their symptoms.
@@ -112,7 +114,7 @@ impl Explainer<'_> {
         }
     }
 
-    /// Whether the first nodes are still registering, which is no fault.
+    /// Whether the first nodes are still registering, which is not a fault.
     fn is_starting(&self) -> bool {
         let is_ready = |node: &Node| node.status.conditions.is_true(&READY);
         let control_planes = self.observation.directory.counts().control_planes as usize;
@@ -147,7 +149,8 @@ impl Explainer<'_> {
         machines.stable_sort_by_key(|(fault, _)| (fault.is_none(), *fault));
         let nodes = machines.into_iter().filter_map(|(_, name)| self.node_problem(name));
         let applications = self.application_findings().filter_map(Finding::into_classified);
-        // A workload names only one of its pods, and its findings may be beyond the limit.
+        // Examine pods separately, because a workload's finding names only one of its pods and may be cut off
+        // by the limit.
         let unsettled = self.unsettled_pods().chain(self.client_problems());
         let others = self.control_plane_problems().into_iter().chain(nodes.take(limit));
         let others = others.chain(self.drain_problems(None)).chain(unsettled);
@@ -192,7 +195,7 @@ impl Explainer<'_> {
             .chain(pods.filter_map(|pod| self.stale_configuration(pod)).take(1))
     }
 
-    /// The most important finding about an object, which may be a remark on a doubtful configuration.
+    /// The most important finding about an object, which may be a remark on a questionable configuration.
     #[expect(clippy::wildcard_enum_match_arm, reason = "other kinds have no rule")]
     fn object_finding(&self, object: &Object) -> Option<Finding> {
         let id = (object.kind(), object.key());
@@ -236,7 +239,7 @@ impl Explainer<'_> {
         finding.map(|finding| finding.about(object.kind(), &object.key()))
     }
 
-    /// What is not as wanted about an object that exists.
+    /// How an existing object differs from its desired state.
     pub(super) fn object_problem(&self, kind: Kind, key: &ObjectKey) -> Option<Finding> {
         let finding = self.object_finding(self.model.get(kind, key)?);
         finding.filter(|finding| finding.level != FindingLevel::Remark)
@@ -292,7 +295,7 @@ impl Explainer<'_> {
             _ if object.template().is_some() => {
                 let is_explained = !findings.is_empty();
                 let remarks = self.workload_remarks(object, is_well).into_iter();
-                // The lack of an autoscaler is worth a line only if nothing else explains the number of pods.
+                // Mention that there is no autoscaler only if nothing else explains the number of pods.
                 findings.extend(remarks.filter(|remark| {
                     !(is_well && is_explained && remark.field == "spec.replicas")
                 }));

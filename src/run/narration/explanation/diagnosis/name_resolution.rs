@@ -69,7 +69,7 @@ impl Explainer<'_> {
         Some(finding.because([reason]))
     }
 
-    /// The environment variable or the key of a ConfigMap from which a container has a text.
+    /// The environment variable or ConfigMap key from which a container gets `text`.
     fn source_of_value(&self, (pod, container): PodContainer<'_>, text: &str) -> Option<String> {
         let variable = container.env.iter().find(|variable| variable.value.contains(text));
         let maps = self.all::<ConfigMap>(&pod.metadata.namespace);

@@ -1,4 +1,4 @@
-//! Diagnoses a node: the actual state of its machine, what Kubernetes knows of it, and its drain.
+//! Diagnoses a node: the actual state of its machine, its status in Kubernetes, and its drain.
 
 use crate::api::well_known_constants::{self as names, NS_KUBE_NODE_LEASE};
 use crate::api::{ConditionStatus, Kind, Node, ObjectKey, Str, Taint};
@@ -250,7 +250,7 @@ impl<'r> Explainer<'r> {
         Some(finding.about(Kind::Node, &key).field("spec.unschedulable").caused_by(cause))
     }
 
-    /// Says which pods a node takes, and when it loses those that it has.
+    /// Reports which pods can be scheduled on a node, and when its current pods will be evicted.
     pub(super) fn node_remarks(&self, node: &Node, is_well: bool) -> Vec<Finding> {
         let node_name = &node.metadata.name;
         let cordon = node.spec.unschedulable.then(|| self.cordon(&[node])).flatten();

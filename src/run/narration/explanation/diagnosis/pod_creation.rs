@@ -17,7 +17,8 @@ fn between<'t>(text: &'t str, start: &str, end: &str) -> Option<&'t str> {
 }
 
 impl Explainer<'_> {
-    /// Why a workload or Job has fewer pods than it wants. `has_unready_pod` says that one of them is not ready.
+    /// Why a workload or Job has fewer pods than desired. `has_unready_pod` is true if one of its pods is not
+    /// ready.
     pub(super) fn creation_problem(
         &self,
         object: &Object,
@@ -34,7 +35,8 @@ impl Explainer<'_> {
         let sets =
             sets.filter(|set| set.meta().controller().is_some_and(|owner| owner.uid == meta.uid));
         let message = sets.chain([object]).find_map(|creator| {
-            // A ReplicaSet reports the failure in its status. An Event is current until a pod is created.
+            // A ReplicaSet reports the failure in its status. Otherwise the Event applies until the next pod
+            // is created.
             let condition =
                 creator.conditions().and_then(|conditions| conditions.get(&REPLICA_FAILURE));
             let event = self.event(creator.meta(), |event| {
@@ -68,7 +70,7 @@ impl Explainer<'_> {
         self.run.sim().world().misses_roles().then(|| self.denial(is_creator)).flatten()
     }
 
-    /// States that something that decides on admission has changed since the last rejected attempt.
+    /// Reports that an object that affects admission has changed since the last rejected attempt.
     fn outdated_rejection(&self, event: &Event) -> Option<Finding> {
         let (rejected, _) = self.model.changed(Kind::Event, &event.metadata.key())?;
         let message = event
@@ -103,7 +105,7 @@ impl Explainer<'_> {
         Some(self.in_progress(W::AwaitsRetry, args).caused_by(Some(id)))
     }
 
-    /// Relates the API server's message to the object that is behind it.
+    /// Finds the object that caused the rejection in the API server's message.
     fn admission_rejection(&self, message: &str, workload: &Object) -> Finding {
         let namespace = &workload.meta().namespace;
         let message = message.split_once("is forbidden: ").map_or(message, |(_, reason)| reason);
@@ -193,8 +195,8 @@ impl Explainer<'_> {
         Some(finding.caused_by(cause).because([reason.unwrap_or_else(answer)]))
     }
 
-    /// The change in which a Service lost its last ready endpoint. A webhook's replacement pod may be rejected
-    /// for the lack of that very webhook, so the present state does not show how it began.
+    /// The change in which a Service lost its last ready endpoint. A webhook's replacement pod may be
+    /// rejected because that same webhook is down, so the current state does not show the original cause.
     pub(super) fn last_endpoint_loss(&self, service: &ObjectKey) -> Option<FactId> {
         let is_ready = |slice: &EndpointSlice| {
             slice.endpoints.iter().any(|endpoint| endpoint.conditions.ready)

@@ -43,7 +43,7 @@ impl Explainer<'_> {
         })
     }
 
-    /// Whether a node's kubelet cannot act on its pods, or cannot report what it does.
+    /// Whether a node's kubelet cannot manage its pods, or cannot report their status.
     fn is_unattended(&self, node: &str) -> bool {
         machine_fault(self.run, node).is_some_and(|fault| fault != MachineFault::ProxyDead)
             || self
@@ -158,7 +158,7 @@ impl Explainer<'_> {
         };
         let warning = || {
             let event = self.event(&pod.metadata, |event| {
-                // Other components than the kubelet write these.
+                // These Events come from the scheduler and the node controller, and not from the kubelet.
                 let is_foreign =
                     ["FailedScheduling", "NodeNotReady"].contains(&event.reason.as_str());
                 event.kind == EventType::Warning && !is_foreign
@@ -166,7 +166,7 @@ impl Explainer<'_> {
             let at = self.time(event.last_timestamp?.0);
             let args: Args<'_> =
                 &[("reason", &event.reason), ("message", &event.message), ("at", &at)];
-            // A source that were still missing would have been found among the volumes.
+            // If the volume's source were still missing, the volume check would already have reported it.
             let is_resolved = event.reason == "FailedMount" && event.message.ends_with("not found");
             let finding = if is_resolved {
                 self.in_progress(W::AwaitsMount, args).classified(Condition::PodFails)

@@ -1,4 +1,4 @@
-//! Diagnoses failing probes: what a probe asks for, and what the program offers.
+//! Diagnoses failing probes by comparing what a probe requests with what the program serves.
 
 use crate::api::pod::{ContainerStateTerminated, ContainerStatus, Probe};
 use crate::api::{Container, IntOrString, Pod};
@@ -11,7 +11,7 @@ use super::containers::{PodContainer, quote};
 use super::waits::seconds;
 use super::{Args, Explainer, Finding, list};
 
-/// A probe under its field name.
+/// A probe with the name of its field.
 type NamedProbe<'c> = (&'static str, &'c Probe);
 
 pub(crate) fn probes_of(container: &Container) -> impl Iterator<Item = NamedProbe<'_>> {
@@ -29,7 +29,7 @@ fn probed_port(probe: &Probe) -> Option<IntOrString> {
     http.or(tcp).or(probe.grpc.as_ref().map(|grpc| IntOrString::Int(grpc.port)))
 }
 
-/// A probe's handler in the words of the manifest.
+/// Formats a probe's handler with the field names of the manifest.
 fn format_handler(probe: &Probe) -> String {
     let port = probed_port(probe).map(|port| port.to_string()).unwrap_or_default();
     match (&probe.http_get, &probe.exec) {
@@ -197,7 +197,8 @@ impl Explainer<'_> {
         exit: &ContainerStateTerminated,
     ) -> Option<Finding> {
         let (pod, container) = id;
-        // The kubelet throttles a pod's Events, so an older one counts if a signal could have ended this run too.
+        // The kubelet rate-limits a pod's Events, so an older Event is accepted if a signal could have ended
+        // this run too.
         let may_be_killed = [0, 137, 143].contains(&exit.exit_code);
         let prefix = format!("Container {} failed ", container.name);
         let kill = self.event(&pod.metadata, |event| {

@@ -161,7 +161,8 @@ impl Explainer<'_> {
         references.find_map(|reference| self.unresolved(id.0, &reference))
     }
 
-    /// Finds a ConfigMap or Secret that changed after a container read it for the only time.
+    /// Finds a ConfigMap or Secret that changed after a container read it, where the container does not read
+    /// it again.
     pub(super) fn stale_configuration(&self, pod: &Pod) -> Option<Finding> {
         containers_of(pod).find_map(|(container, status)| {
             let started = status.state.running.as_ref()?.started_at.0;

@@ -23,14 +23,15 @@ use super::{Args, Condition, Explainer, Finding, FindingLevel, list, name};
 
 /// A client counts as losing requests for this long after its last loss.
 const RECENT_LOSS: Span = Span::secs(5);
-/// A slow client counts as losing requests for this long, if one of its last ten was lost.
+/// A client with a low request rate counts as losing requests for this long, if one of its last ten requests
+/// was lost.
 const RECENT_LOSS_OF_SLOW_CLIENT: Span = Span::secs(30);
 
 fn parse_selector(json: &Value) -> Option<LabelSelector> {
     serde_json::from_value(json.clone()).ok().filter(|_| json.is_object())
 }
 
-/// The rules of one direction of a NetworkPolicy, in the words of the manifest.
+/// Formats the ingress or egress rules of a NetworkPolicy with the field names of the manifest.
 fn format_rules(policy: &Value, (field, peers): (&str, &str)) -> String {
     let items = |json: &Value| json.as_array().cloned().unwrap_or_default();
     let peer = |peer: Value| {
@@ -93,12 +94,12 @@ impl<'r> Explainer<'r> {
         Some(finding.caused_by(reason.is_none().then_some(id)).because(reason))
     }
 
-    /// A request that a node's rules sent to a pod that had been told to stop just before.
+    /// Finds a request that a node's proxy rules sent to a pod that had just begun to terminate.
     fn stopping_pod(&self, loss: FactId, request: &RequestNote) -> Option<Finding> {
         let service =
             Some(request.told_of()).filter(|_| request.lost == Some(RequestLossReason::Refused))?;
         let selector = &self.get::<Service>(&service.namespace, &service.name)?.spec.selector;
-        // A refusal does not name the pod, so this takes the pod of the Service that was deleted last.
+        // A refused connection does not identify the pod, so use the Service's most recently deleted pod.
         let mut recent = self
             .changes(loss)
             .take_while(|(id, _)| self.time_of(loss).since(self.time_of(*id)) <= RECENT_LOSS);
@@ -311,7 +312,7 @@ impl<'r> Explainer<'r> {
         let stopping =
             self.last_loss(client).and_then(|(id, request)| self.stopping_pod(id, request));
         let mut remarks = vec![self.loss_count(client, W::LostEarlier).because(stopping)];
-        // Requests are lost on a failed node until the node controller marks that node.
+        // Requests to a failed node are lost until the node controller marks the node as not ready.
         let detection = self.last_loss(client).and_then(|(loss, _)| {
             let (fault, end) =
                 (self.observation.facts.causes(loss).next()?, self.time_of(loss) + RECENT_LOSS);

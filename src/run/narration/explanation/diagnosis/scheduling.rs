@@ -1,4 +1,4 @@
-//! Diagnoses an unscheduled pod: compares what it asks for with what each filtered node has.
+//! Diagnoses an unscheduled pod by comparing its requirements with each node that the scheduler filtered out.
 
 use crate::api::pod::DEFAULT_SCHEDULER;
 use crate::api::well_known_constants::POD_SCHEDULED;
@@ -102,7 +102,8 @@ impl<'r> Explainer<'r> {
         reasons
     }
 
-    /// Groups the filtered nodes. Failed nodes come first, because the others were enough before they failed.
+    /// Groups the filtered nodes. Failed nodes come first, because the cluster had enough nodes before they
+    /// failed.
     fn rejections(&self, decision: &'r SchedulingDecisionNote) -> Vec<Rejection<'r>> {
         let mut groups: Vec<Rejection<'r>> = Vec::new();
         for (node, plugin, message) in &decision.filtered {
@@ -187,7 +188,7 @@ impl<'r> Explainer<'r> {
         })]
     }
 
-    /// Compares the pod's request with the node that has the most left.
+    /// Compares the pod's resource request with the node that has the most of that resource available.
     fn insufficient(&self, pod: &Pod, nodes: &[&Node], resource: &str) -> Option<Finding> {
         let requested = |pod: &Pod| match resource {
             "pods" => 1_000,

@@ -14,7 +14,7 @@ use super::{
     Args, Condition, Explainer, Finding, FindingLevel, MAX_EXAMINED_PODS, list, name, worst,
 };
 
-/// How well labels match a selector. A value that is nearly the same suggests a typing error.
+/// How well labels match a selector. A nearly equal value scores too, because it suggests a typo.
 fn resemblance(selector: &Labels, labels: &Labels) -> usize {
     let score = |(key, wanted): (&Str, &Str)| match labels.get(key) {
         Some(value) if value == wanted => 4,
@@ -44,7 +44,7 @@ pub(super) fn ingress_rules(ingress: &Object) -> Option<IngressRules> {
 }
 
 impl Explainer<'_> {
-    /// What is wrong with a Service that something calls. For its caller, any lack of endpoints is a problem.
+    /// The problem of a Service that has a caller. For the caller, having no endpoints is always a problem.
     pub(super) fn service_problem(&self, key: &ObjectKey) -> Option<Finding> {
         let Some(object) = self.model.get(Kind::Service, key) else {
             return Some(self.missing(Kind::Service, key));
@@ -228,7 +228,8 @@ impl Explainer<'_> {
         )
     }
 
-    /// Says how many of the selected pods are endpoints, why one is not, and why a client cannot reach them.
+    /// Reports how many of the selected pods are endpoints, why a pod is not, and why a client cannot reach
+    /// them.
     pub(super) fn service_remarks(&self, service: &Service, is_well: bool) -> Vec<Finding> {
         let key = service.metadata.key();
         let (mut pods, endpoints) =
@@ -282,8 +283,8 @@ impl Explainer<'_> {
         worst(self.class_problem(&rules).into_iter().chain(backend))
     }
 
-    /// Finds an Ingress that no controller takes. Without any controller this is a remark, because manifests
-    /// usually leave the controller to the cluster.
+    /// Finds an Ingress that no ingress controller handles. If the cluster has no controller at all, this is
+    /// only a remark, because manifests usually assume that the cluster provides one.
     pub(super) fn class_problem(&self, rules: &IngressRules) -> Option<Finding> {
         let mut table = IngressTable::default();
         for class in self.model.all(Kind::IngressClass) {

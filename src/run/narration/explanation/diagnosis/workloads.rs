@@ -92,14 +92,15 @@ impl Explainer<'_> {
             return None;
         }
         let mut pods = self.model.pods_of(kind, &key);
-        // A node's own pods fail with it, which the finding about the node already says.
+        // The system DaemonSet pods on a failed node are already covered by the finding about that node.
         let is_down_with_node = |pod: &Pod| {
             kind == Kind::DaemonSet
                 && is_system_pod(pod)
                 && machine_fault(self.run, &pod.spec.node_name).is_some()
         };
         let excused = pods.iter().filter(|pod| is_down_with_node(pod)).count();
-        // A StatefulSet replaces a pod only when it is gone. The other controllers do not wait for that.
+        // A StatefulSet replaces a pod only after it has been removed. The other controllers do not wait for
+        // the removal.
         let is_old = |pod: &&Pod| {
             self.controller_of(&pod.metadata).is_some_and(|set| set.pod_spec() != object.pod_spec())
         };
@@ -266,7 +267,7 @@ impl Explainer<'_> {
         Some(self.remark(W::SkipsNodes, args))
     }
 
-    /// Says what decides the number of replicas, and what the pods of a healthy workload went through.
+    /// Reports what determines the number of replicas, and past disruptions of a healthy workload's pods.
     pub(super) fn workload_remarks(&self, object: &Object, is_well: bool) -> Vec<Finding> {
         let (kind, key) = (object.kind(), object.key());
         let mut scalers = self.all::<HorizontalPodAutoscaler>(&key.namespace);
