@@ -54,7 +54,7 @@ fn embedded_text(path: &str) -> Option<&'static str> {
     find_file(dir, rest)?.contents_utf8()
 }
 
-/// The chapters of the first releases. Teachers numbered their own after these.
+/// The number of chapters in the first releases. Teachers numbered their own chapters after these.
 #[doc(hidden)]
 pub const ORIGINAL_CHAPTERS: u32 = 18;
 
@@ -77,8 +77,9 @@ fn chapter_number(path: &str) -> Option<u32> {
     name.split(|ch: char| !ch.is_ascii_digit()).next()?.parse().ok()
 }
 
-/// Whether a built-in file belongs to a later chapter whose number a teacher's own chapter or exercise
-/// has. An exercise that names the built-in chapter is an addition to it.
+/// Whether a built-in file is hidden because it belongs to a later chapter whose number a teacher's own
+/// chapter or exercise uses. An exercise that names the built-in chapter extends that chapter and does not
+/// hide it.
 pub(super) fn is_displaced(path: &str) -> bool {
     let number = chapter_number(path).filter(|number| *number > ORIGINAL_CHAPTERS);
     let is_addition = |custom: &str| {
@@ -143,7 +144,8 @@ pub fn chapter_paths() -> Vec<String> {
 /// The sorted paths of the RON files in a subfolder of `scenarios`.
 pub(super) fn scenario_folder_paths(folder: &str) -> Vec<String> {
     let prefix = format!("scenarios/{folder}/");
-    // A checkout has every file, and may have deleted some since the program was built.
+    // Ignore the embedded files for a checkout. It contains every file, and some may have been deleted since
+    // the program was built.
     let embedded =
         SCENARIOS.get_dir(folder).filter(|_| !is_checkout()).into_iter().flat_map(Dir::files);
     let names = embedded.filter_map(|file| file.path().file_name()?.to_str());
@@ -198,8 +200,8 @@ fn list_paths(dir: &Dir<'_>, prefix: &str, suffix: &str, include: fn(&str) -> bo
     paths
 }
 
-/// Exercises that edit a scenario file, which chapter 11 introduces. They keep the IDs under which learners
-/// have stored them.
+/// The exercises that moved to chapter 11, because that chapter introduces editing scenario files. They keep
+/// their IDs, under which learners have stored their work.
 const MOVED_TO_CHAPTER_11: [&str; 3] =
     ["02-a-kendi-kumen", "03-b-suc-ortagi-yok", "10-d-diskteki-parola"];
 

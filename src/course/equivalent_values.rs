@@ -7,7 +7,7 @@ use crate::programs::reference::familiar_name;
 
 use super::object_fields::{ObjectFields, PathSegments};
 
-/// The ends of paths, without list indexes, and the JSON value that means the same as leaving the field out.
+/// Path suffixes without list indexes, each with the JSON value that is equivalent to omitting the field.
 ///
 /// Source: the field descriptions of the Kubernetes API reference.
 const DEFAULTS: [(&str, &str); 31] = [
@@ -87,7 +87,8 @@ pub(super) fn parse_quantity(value: &Value) -> Option<Quantity> {
     value.as_str().map_or_else(|| value.to_string().parse(), str::parse).ok()
 }
 
-/// The value that applies: the written one, or else what other fields, other objects or a default make it.
+/// The effective value of a field: the explicit value, or else the value implied by other fields, other
+/// objects or a default.
 pub(super) fn effective_value(object: &ObjectFields, path: &PathSegments) -> Option<Value> {
     let (last, parent) = path.split_last()?;
     let child =

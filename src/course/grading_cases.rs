@@ -160,7 +160,8 @@ impl GradingRun<'_> {
             self.apply_edits(exercise, &mut plan)?;
         }
         if self.case.is_some_and(|case| !case.steps.is_empty()) {
-            // The case's steps may take away the targets of the scenario's own. A step without a span may miss.
+            // The case's steps may remove the targets of the scenario's own steps. Clear the source location
+            // of those steps, so that the verdict does not report them as having had no effect.
             for step in &mut plan.steps {
                 step.action.span = crate::scenario::source::Span::default();
             }
@@ -190,7 +191,7 @@ impl GradingRun<'_> {
         let errors = ron_loader::render_load_errors(&loaded, exercise.lang);
         let Some(Submission::Scenario(parsed)) = loaded.value else { return Err(errors) };
         let (mut edited, after) = *parsed;
-        // The comparison needs none of the original's manifests.
+        // Only parse the original scenario, because the comparison does not need its manifests.
         let original = exercise.read_asset(file).unwrap_or_default();
         let original = ron_loader::from_str::<Scenario>(file, original, "scenario");
         let errors = ron_loader::render_load_errors(&original, exercise.lang);

@@ -47,7 +47,7 @@ impl Detail {
 #[derive(Default)]
 struct Findings {
     lines: OrderedMap<usize, CheckResult>,
-    /// Why a run does not pass apart from its checks, and its case.
+    /// The reason why a run does not pass although its checks do, and the name of its case.
     objection: Option<(String, Option<String>)>,
     /// The cluster when the incident opened.
     opening: Option<(Vec<ObjectFields>, Option<ProtectedStateBaseline>)>,
@@ -186,7 +186,7 @@ pub(super) fn run_checks_and_rules(
             build_untimed_check_result(name, text.text(lang), Some(observed))
         }));
     }
-    // Beside a failed check, a step that missed is only a consequence.
+    // If a check failed, a step without effect is only a consequence of that failure, so it is not reported.
     let objection = objection.filter(|_| lines.iter().all(|line| line.held));
     lines.extend(check_whole_run(exercise, evidence.as_ref(), objection, lang));
     Ok((lines, evidence))
@@ -199,7 +199,8 @@ fn check_rules(exercise: &Exercise, evidence: &RuleInputs, lang: Lang) -> Vec<Ch
     results.collect()
 }
 
-/// Returns a failure for the learner's objects, or else for `objection`, a verdict's reason and its case.
+/// Returns a failure for a problem in the learner's objects, or else for `objection`, which is a reason from
+/// the verdict with the name of its case.
 fn check_whole_run(
     exercise: &Exercise,
     evidence: Option<&RuleInputs>,

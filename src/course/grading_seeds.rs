@@ -10,7 +10,7 @@ use super::exercise_schema::Exercise;
 use super::grading::{CheckResult, Submission};
 use super::grading_runs::{Detail, run_checks_and_rules};
 
-/// Grades one seed without explaining a failure, which ends its runs as soon as it is certain.
+/// Grades one seed without explaining a failure, so its runs can stop as soon as a failure is certain.
 ///
 /// Errors: a run could not start, which is a bug in the exercise.
 pub fn check_seed(
@@ -37,13 +37,14 @@ pub fn find_failing_seed(
     found.transpose()
 }
 
-/// Returns what `probe` finds on the lowest seed. Seeds start in order, and none starts after a find.
+/// Returns the result of `probe` for the lowest seed that has one. Seeds start in order, and no higher seed
+/// starts once a result is found.
 pub fn find_lowest<T: Send>(
     seeds: RangeInclusive<u64>,
     probe: impl Fn(u64) -> Option<T> + Sync,
 ) -> Option<T> {
     let (next, last) = (AtomicU64::new(*seeds.start()), AtomicU64::new(*seeds.end()));
-    // A thread would otherwise begin in the middle of the range.
+    // Take seeds from a shared counter. Otherwise a thread would start in the middle of the range.
     let finds = each(vec![(); seeds.count()], |()| {
         let seed = next.fetch_add(1, Ordering::SeqCst);
         let found = (seed <= last.load(Ordering::SeqCst)).then(|| probe(seed))??;

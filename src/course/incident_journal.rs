@@ -48,7 +48,7 @@ pub struct Incident {
     /// How long the cluster is observed after the settling period. Default: one minute.
     #[serde(default = "one_minute")]
     pub watch: Duration,
-    /// What it means for the application that a check or rule fails, by its name.
+    /// The consequence for the application of each failed check or rule, by the name of the check or rule.
     #[serde(default)]
     pub(super) otherwise: OrderedMap<String, BilingualText>,
 }

@@ -17,7 +17,8 @@ const RELEASED_ANCHORS: &str = include_str!("lesson-steps-0.2.0.txt");
 const OPENING_WORDS: usize = 30;
 const ANCHOR_WORDS: usize = 10;
 const STEM_BYTES: usize = 6;
-/// A step matches with the same name, or with this many parts of an anchor. Fewer happen by accident.
+/// A step matches if it has the same name or contains this many parts of an anchor. Fewer parts can match by
+/// chance.
 const MIN_SCORE: usize = 8;
 
 struct StepWords {
@@ -96,12 +97,12 @@ fn steps_of(chapter: &str) -> Option<&'static [StepWords]> {
     }))
 }
 
-/// What to store beside the number of a step. The first step needs nothing.
+/// The anchor to store with the number of a step. The first step needs no anchor.
 pub(super) fn anchor(chapter: &str, step: usize) -> Option<String> {
     (step > 0).then(|| steps_of(chapter))??.get(step).map(StepWords::anchor)
 }
 
-/// Today's number of a stored step.
+/// The current number of a step that was stored with an earlier version of the chapter.
 pub(super) fn locate(chapter: &str, step: usize, anchor: Option<&str>) -> usize {
     let Some(steps) = (step > 0).then(|| steps_of(chapter)).flatten() else { return step };
     let find = |anchor: &str| {
@@ -116,7 +117,7 @@ pub(super) fn locate(chapter: &str, step: usize, anchor: Option<&str>) -> usize 
     let released = RELEASED_ANCHORS.lines().skip_while(|line| *line != chapter).skip(1);
     let released: Vec<&str> =
         released.take_while(|line| !line.is_empty()).take(step.saturating_add(1)).collect();
-    // If the passage is gone, the learner goes on after the last one that is left.
+    // If the passage was removed, continue after the nearest earlier passage that still exists.
     let mut earlier = released.iter().rev().enumerate();
     earlier.find_map(|(gone, anchor)| Some(find(anchor)? + gone.min(1))).unwrap_or(step)
 }

@@ -37,7 +37,7 @@ pub(super) struct ObjectFields {
     pub(super) key: ObjectKey,
     pub(super) values: OrderedMap<PathSegments, Value>,
     pub(super) source: Object,
-    /// Fields that a stored workload does not have, but behaves as if it had.
+    /// Fields that are absent from a stored workload but implied by its other fields.
     pub(super) implied: OrderedMap<PathSegments, Value>,
 }
 
@@ -63,7 +63,7 @@ impl ObjectFields {
         ObjectFields { kind, key, values, source, implied: OrderedMap::new() }
     }
 
-    /// The same object with the fields of a rewritten form of it.
+    /// A copy of this object whose fields come from the rewritten form `json`.
     pub(super) fn with_fields(&self, json: Value) -> ObjectFields {
         ObjectFields { values: flatten(json), ..self.clone() }
     }

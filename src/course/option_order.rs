@@ -4,7 +4,8 @@ use crate::kernel::StableSort as _;
 
 use super::embedded_assets;
 
-/// Chosen so that the right options of the built-in course are spread evenly.
+/// The salt is chosen so that the correct options of the built-in course are spread evenly over the
+/// positions.
 const SALT: u64 = 235;
 
 /// The stored indices of `count` options, in display order. `key` is a question's id or a prediction's name.
@@ -23,7 +24,8 @@ pub fn displayed<'a, T>(key: &str, options: &'a [T]) -> Vec<&'a T> {
     display_order(key, options.len()).into_iter().filter_map(|index| options.get(index)).collect()
 }
 
-/// Not the engine's hash, because printed worksheets must outlive changes to that.
+/// Mixes a byte into the hash. The engine's hash is not used, because printed worksheets must stay valid if
+/// that hash changes.
 fn mix(hash: u64, byte: u8) -> u64 {
     let product = (hash ^ u64::from(byte)).wrapping_mul(0x9e37_79b9_7f4a_7c15);
     (product ^ (product >> 29)).wrapping_mul(0xbf58_476d_1ce4_e5b9)

@@ -15,7 +15,7 @@ use super::object_rules::{RuleInputs, find_same_object};
 /// The name of the rule in results and in `fails`.
 pub(super) const NAME: &str = "run";
 
-/// Why a run does not pass, unless one of its checks says so already.
+/// Why a run does not pass, unless one of its checks already reports a failure.
 ///
 /// With `is_authored`, the steps and image models are the exercise's. A correct solution may make them
 /// redundant, for example by already having the replicas to which a step scales.
@@ -33,8 +33,8 @@ pub(super) fn find_in_verdict(
         .then(|| describe_cause(cause, run, report, lang))
 }
 
-/// What a run of the learner's objects as standalone manifests would report. A scenario with expectations
-/// trusts its author about these things; a grader cannot trust the learner.
+/// Returns the problem that a run of the learner's objects as standalone manifests would report. A scenario
+/// with expectations skips these checks because its author is trusted, but a grader must apply them.
 pub(super) fn find_in_objects(
     exercise: &Exercise,
     evidence: &RuleInputs,
@@ -43,7 +43,7 @@ pub(super) fn find_in_objects(
     let RuleInputs { before, after, run } = evidence;
     let catalog = &run.plan().cluster.catalog;
     let is_new = |object: &ObjectFields| find_same_object(object, before).is_none();
-    // In an incident, a new bare pod is a tool for looking around.
+    // In an incident, a new standalone pod is assumed to be a debugging pod and is not checked.
     let is_tool = |object: &ObjectFields| {
         exercise.incident.is_some() && object.kind == Kind::Pod && is_new(object)
     };
@@ -62,7 +62,8 @@ pub(super) fn find_in_objects(
         let is_given = |new: &Caveat| {
             given.iter().any(|old| (&old.object, &old.field) == (&new.object, &new.field))
         };
-        // The exercise vouches for the storage behind its own volumes, also once they come into use.
+        // The storage behind the exercise's own volumes is assumed to work, even if they are first used by
+        // the learner's objects.
         let is_given_storage = |new: &Caveat| {
             let subject = new.subject();
             let is_subject = |old: &ObjectFields| {

@@ -3,7 +3,8 @@
 use super::exercise_schema::Exercise;
 use super::learner_progress::{ExerciseState, LearnerProgress};
 
-/// Repeats the mark in the exercise's folder, because students hand in no progress file.
+/// The file that repeats the record in the exercise's folder, because students do not hand in their progress
+/// file.
 pub const MARKER_FILE: &str = ".solution-shown";
 
 /// Stored among a record's unknown fields, which every release keeps and merges.
@@ -11,7 +12,7 @@ const FIELD: &str = "solution_shown";
 
 #[doc(hidden)]
 impl LearnerProgress {
-    /// Reading the solution of a solved exercise leaves no mark.
+    /// Records that the solution was shown, unless the exercise is already solved.
     pub fn mark_solution_shown(&mut self, id: &str) {
         if self.state(id) != ExerciseState::Done && !self.is_solution_shown(id) {
             self.of(id).rest.push((FIELD.to_owned(), "true".to_owned()));
@@ -24,8 +25,8 @@ impl LearnerProgress {
     }
 }
 
-/// Whether `text` holds the reference solution, including lines that nobody would write in the same way: its
-/// comments, or a script in place of a journal's requests.
+/// Whether `text` contains the reference solution, including lines that a learner would not write
+/// identically: its comments, or a script instead of a journal's recorded requests.
 pub fn is_pasted_solution(exercise: &Exercise, text: &str) -> bool {
     let (solution, starters) = (exercise.solution_text(), exercise.starter_files());
     let is_distinctive = |line: &str| {

@@ -1,4 +1,5 @@
-//! Reads the objects of an incident's cluster so that rules judge what a workload does, not how it is written.
+//! Reads the objects of an incident's cluster in a normalized form, so that rules check what a workload does
+//! and not how it is written.
 
 use serde_json::Value;
 
@@ -11,7 +12,8 @@ use super::object_rules::find_same_object;
 const CONTAINERS: &str = "/spec/template/spec/containers";
 const CRON_JOB_CONTAINERS: &str = "/spec/jobTemplate/spec/template/spec/containers";
 
-/// The containers that `earlier` had keep their index, although a strategic merge patch puts a new one first.
+/// Returns the user's objects. Containers that exist in `earlier` keep their index, although a strategic
+/// merge patch inserts a new container first.
 pub(super) fn stored_objects(run: &Run, earlier: &[ObjectFields]) -> Vec<ObjectFields> {
     let everything = run.seen().into_iter().flat_map(|observation| observation.model.everything());
     let mut objects = flatten_user_objects(everything);
@@ -57,7 +59,8 @@ pub(super) fn stored_objects(run: &Run, earlier: &[ObjectFields]) -> Vec<ObjectF
     objects
 }
 
-/// A limit is also the request, and a LimitRange provides what is still missing. Earlier entries win.
+/// The resources that a container gets implicitly: a limit is also the default request, and a LimitRange
+/// provides the remaining values. Earlier entries take precedence.
 fn implied_resources(container: &Value, defaults: &[&Value]) -> Vec<(String, Value)> {
     let sources = [("requests", &container["resources"]["limits"])].into_iter().chain(
         defaults
@@ -73,7 +76,7 @@ fn implied_resources(container: &Value, defaults: &[&Value]) -> Vec<(String, Val
     fields
 }
 
-/// An exec probe that only fetches a page of its own pod asks what an HTTP probe asks.
+/// Converts each exec probe that only fetches a page from its own pod into the equivalent HTTP probe.
 fn implied_http_probes(container: &Value) -> Vec<(String, Value)> {
     let fields =
         ["livenessProbe", "readinessProbe", "startupProbe"].into_iter().filter_map(|probe| {

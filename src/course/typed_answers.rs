@@ -70,8 +70,8 @@ pub(super) fn remove_thousands_separator(input: &str) -> String {
 
 #[doc(hidden)]
 impl Exercise {
-    /// The words that a question offers: yes and no, or the inline code of the last sentence of the task that
-    /// lists the right answer among others. Empty if the answer is free.
+    /// The choices that a question offers: yes and no, or the inline code spans of the task's last sentence
+    /// that lists the right answer among others. Empty if the answer is free text.
     pub fn choices(&self, question: &ExerciseQuestion) -> Vec<String> {
         let ExpectedAnswer::Text(expected) = &question.is else { return Vec::new() };
         let (right, task) = (expected.is.as_str(), self.text().replace('\n', " "));

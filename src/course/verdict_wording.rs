@@ -1,4 +1,4 @@
-//! Prepares a verdict for the learner: it gives no answer away, and explains its Turkish terms.
+//! Prepares a verdict for the learner: removes what would reveal an answer, and explains the Turkish terms.
 
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::predicate::Predicate;
@@ -20,7 +20,8 @@ const TERMS: [(&str, &str); 6] = [
     ("eviction", "tahliye"),
 ];
 
-/// What the failure of a predicate means for the application. `None` if its own words already say so.
+/// The consequence of a failed predicate for the application. `None` if the predicate's own description
+/// already states it.
 fn consequence(predicate: &Predicate) -> Option<GradingMessage> {
     match predicate {
         Predicate::All(parts) | Predicate::Any(parts) => parts.iter().find_map(consequence),
@@ -51,7 +52,7 @@ fn consequence(predicate: &Predicate) -> Option<GradingMessage> {
     }
 }
 
-/// Whether a rule's failure is worded as a field or a predicate, which may be the cause.
+/// Whether the message of a failed rule names a field or a predicate, and so may reveal the cause.
 fn names_a_field(rule: &ObjectRule) -> bool {
     if let ObjectRule::All(rules) | ObjectRule::Any(rules) = rule {
         rules.iter().all(names_a_field)
@@ -60,7 +61,7 @@ fn names_a_field(rule: &ObjectRule) -> bool {
     }
 }
 
-/// Fits a command's output into a sentence. The title of an HTML page stands for the page.
+/// Shortens a command's output to fit into a sentence. An HTML page is replaced by its title.
 fn summarize_output(output: &str) -> String {
     const CHARS_MAX: usize = 200;
     let title = output.split_once("<title>").and_then(|(_, rest)| rest.split_once("</title>"));
@@ -72,7 +73,7 @@ fn summarize_output(output: &str) -> String {
     line
 }
 
-/// The words of a message from the last `start` before `placeholder` up to it.
+/// The words of a message between the last `start` before `placeholder` and that placeholder.
 fn words_before<'t>(message: &'t str, start: char, placeholder: &str) -> &'t str {
     let head = message.split_once(placeholder).map_or(message, |(head, _)| head);
     &head[head.rfind(start).unwrap_or(0)..]
@@ -95,7 +96,8 @@ impl GradeReport {
         }
     }
 
-    /// Words the failures of an incident as consequences, since finding their causes is the task.
+    /// Rewords the failures of an incident as consequences, because the learner's task is to find their
+    /// causes.
     pub(super) fn hide_diagnoses(&mut self, exercise: &Exercise) {
         let checks = exercise.checks.iter().enumerate().map(|(number, check)| {
             let message = match &check.that {
@@ -135,7 +137,8 @@ impl GradeReport {
         }
     }
 
-    /// Joins the questions with two choices while one is wrong, since naming it would name its answer.
+    /// Merges the results of all questions with two choices if any of them is wrong, because naming the wrong
+    /// one would reveal its answer.
     pub(super) fn join_two_way_answers(&mut self, exercise: &Exercise) {
         let answer = |line: &CheckResult| {
             let question = exercise.questions.iter().find(|question| question.name == line.name)?;
@@ -156,7 +159,8 @@ impl GradeReport {
         });
     }
 
-    /// A verdict can come before the chapter that teaches its words.
+    /// Adds the English terms to a Turkish verdict, because the learner may not yet have read the chapter
+    /// that introduces them.
     pub(super) fn add_english_terms(&mut self, lang: Lang) {
         for line in self.lines.iter_mut().filter(|line| lang == Lang::Tr && line.sides.is_none()) {
             for text in

@@ -17,7 +17,7 @@ pub const MAX_MINUTES: u64 = 1000;
 const ALPHABET: &str = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
 const LENGTH: usize = 24;
 const CHECKSUM_BITS: u32 = 20;
-/// How often a part is drawn again to avoid the cause of an earlier part.
+/// The maximum number of times that a part is drawn again to avoid repeating the cause of an earlier part.
 const MAX_REDRAWS: u32 = 16;
 
 /// The offset and width of a field, in bits.
@@ -29,7 +29,7 @@ const EDITION: Field = (66, 16);
 const MINUTES: Field = (82, 10);
 const PARTS: Field = (92, 4);
 const LEVEL: Field = (96, 2);
-/// Zero in this layout.
+/// The format version, which is zero for this layout.
 const FORMAT: Field = (98, 2);
 
 /// What the teacher chooses for the whole class.
@@ -78,7 +78,7 @@ fn topic_names(edition: u16) -> Result<Vec<String>, ExamError> {
     Ok(topics.into_iter().map(|topic| topic.name).collect())
 }
 
-/// Mixed into the fields, whose long runs of zeros would be hard to type.
+/// A mask that is mixed into the fields, because their long runs of zeros would be hard to type.
 fn field_mask(checksum: u128) -> u128 {
     hash_fields(&["mask", &checksum.to_string()]) >> (128 - FORMAT.0 - FORMAT.1)
 }
@@ -123,13 +123,14 @@ impl ExamCode {
     }
 
     /// The generator's request for each part. Every field affects the seeds, so a code with a longer time
-    /// limit is another exam.
+    /// limit gives a different exam.
     pub fn requests(self) -> Result<Vec<Request>, ExamError> {
         let (edition, chosen): (u16, u32) = (self.field(EDITION), self.field(TOPICS));
         let names = topic_names(edition)?.into_iter().zip(0..TOPICS.1);
         let mut topics: Vec<String> =
             names.filter(|(_, bit)| chosen >> bit & 1 == 1).map(|(name, _)| name).collect();
-        // With enough parts, a part has the same topic for the whole class.
+        // Shuffle the topics per student only if there are more topics than parts. Otherwise each part has
+        // the same topic for the whole class.
         if topics.len() > self.part_count() {
             topics.stable_sort_by_key(|name| hash_fields(&["topic", &self.0.to_string(), name]));
         }

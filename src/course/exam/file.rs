@@ -23,7 +23,8 @@ pub struct ExamFile {
     saved: u64,
     /// Set once the time is up, so that setting the clock back does not reopen the exam.
     is_closed: bool,
-    /// A hash of the drawn causes. With other causes the journals would fail through no fault of the student.
+    /// A hash of the drawn causes. It detects changed causes, with which the student's correct journals would
+    /// fail.
     incidents: String,
     journals: Vec<String>,
 }
@@ -92,7 +93,8 @@ impl ExamFile {
         serde_json::to_string_pretty(&stored).unwrap_or_default() + "\n"
     }
 
-    /// Detects damage and edits. It is no signature: the student's program cannot keep a key from the student.
+    /// Detects damage and edits. It is not a signature, because a program on the student's machine cannot
+    /// keep a key secret from the student.
     fn checksum(&self) -> String {
         let ExamFile { code, started, saved, is_closed, incidents, journals } = self;
         let header = format!("file {code} {started} {saved} {is_closed} {incidents}");
@@ -155,8 +157,8 @@ impl ExamFile {
         Ok((exercise, loaded.value.ok_or(ExamError::Incident(errors))?))
     }
 
-    /// The requirements that an attempted repair fails. Without them a student could not know, for example,
-    /// that a rollback is not what is wanted.
+    /// The requirements that an attempted repair does not meet. Without them a student could not know, for
+    /// example, that a rollback is not an accepted repair.
     pub fn unmet_requirements(&self, part: usize, report: &GradeReport) -> Vec<String> {
         let mut unmet = Vec::new();
         for line in report.lines.iter().filter(|line| !line.held && self.is_attempted(part)) {

@@ -11,7 +11,7 @@ use super::selection::select;
 use super::templates::Template;
 
 const ORDER_FIELD: &str = "order";
-/// From this hint on, the cause was told rather than found.
+/// The first hint that reveals the cause. A learner who needs it has not found the cause alone.
 const REVEALING_HINT: u64 = 3;
 /// How many seeds are searched for a suitable incident.
 const SEARCHED_SEEDS: usize = 300;
@@ -64,7 +64,7 @@ pub struct TopicResult {
     pub solved: usize,
     /// Incidents that needed more hints, were skipped, or were left after a failed check.
     pub failed: usize,
-    /// Whether the last of these failed, so that the topic comes back.
+    /// Whether the latest incident of this topic failed, so that the topic is due to be repeated.
     pub is_due: bool,
 }
 
@@ -88,9 +88,10 @@ pub fn topic_results(progress: &LearnerProgress) -> OrderedMap<String, TopicResu
     results
 }
 
-/// A new incident, by default at the current level. A failed topic comes back after one other incident.
+/// Chooses a new incident, by default at the current level. A failed topic is repeated after one other
+/// incident.
 ///
-/// It searches the seeds instead of asking for the failed topic, which the id would give away.
+/// The seeds are searched for that topic, because requesting the topic would reveal it in the id.
 pub fn next_request(progress: &LearnerProgress, topic: Option<&str>, level: Option<u8>) -> Request {
     let past = history(progress);
     let (last_level, last_seed) =
@@ -101,7 +102,7 @@ pub fn next_request(progress: &LearnerProgress, topic: Option<&str>, level: Opti
     let is_last_topic =
         |topic: &str| recent.iter().take(1).flatten().any(|cause| cause.header.topic == topic);
     due.retain(|topic, result| result.is_due && !is_last_topic(topic));
-    // Lower is better.
+    // A lower rank is better.
     let rank = |request: &Request| {
         let drawn = causes(request);
         let is_drawn = |old: &&Template| drawn.iter().any(|cause| cause.name == old.name);

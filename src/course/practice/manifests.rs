@@ -31,7 +31,8 @@ pub(super) fn parse_yaml(
     Problem::check(loader, Some(values.filter(|(_, value)| !value.is_null()).collect()))
 }
 
-/// Unlike `SyntaxNode::json` it keeps nulls, with which a patch removes fields.
+/// Converts a node to JSON. Unlike `SyntaxNode::json`, it keeps nulls, because a patch uses them to remove
+/// fields.
 fn to_json(node: &SyntaxNode) -> Value {
     if let syntax_tree::Value::Map(entries) = &node.value {
         entries.iter().map(|entry| (entry.key.clone(), to_json(&entry.value))).collect()
@@ -42,7 +43,7 @@ fn to_json(node: &SyntaxNode) -> Value {
     }
 }
 
-/// Turns `deploy/web` into `deployment/NAMESPACE/web`, the spelling of rules.
+/// Turns `deploy/web` into `deployment/NAMESPACE/web`, the form that rules use.
 pub(super) fn qualify(object: &str, namespace: &str) -> String {
     let (word, name) = object.split_once('/').unwrap_or((object, "*"));
     let kind = word.to_lowercase().parse::<Kind>().ok();
@@ -58,7 +59,7 @@ fn schema_of(object: &Value) -> Option<Schema> {
     Schema::built_in(object["apiVersion"].as_str()?, object["kind"].as_str()?)
 }
 
-/// Finds misspelt fields and wrong types while the template's line is still known.
+/// Finds misspelt fields and wrong types early, while errors can still name the template's line.
 fn check_fields(object: &Value) -> Result<(), Problem> {
     let Some(schema) = schema_of(object) else { return Ok(()) };
     if let Some(field) = schema.prune(&mut object.clone()).first() {

@@ -79,7 +79,7 @@ crate::texts! {
     }
 }
 
-/// An error in both languages, because templates are read once for all requests.
+/// An error message in both languages, because templates are read once for all requests.
 #[derive(Clone, Debug)]
 pub(super) struct Problem(BilingualText);
 
@@ -98,7 +98,7 @@ impl Problem {
         Problem::with_args(key, &[("word", word)])
     }
 
-    /// Suggests the similar names, or else all of them.
+    /// Reports an unknown name, and suggests the similar names or else all names.
     pub(super) fn unknown<'n>(word: &str, names: impl IntoIterator<Item = &'n str>) -> Problem {
         let mut names: Vec<&str> = names.into_iter().collect();
         names.sort_unstable();

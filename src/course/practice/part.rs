@@ -27,8 +27,8 @@ const RESTART_TIME: Span = Span::secs(25);
 /// How long the replaced pods are observed.
 const RESTART_WATCH: Span = Span::secs(10);
 
-/// The fields that may hold placeholders. Those with an underscore are copied as text, and are deserialized
-/// only to report mistakes in the author's file.
+/// The fields that may hold placeholders. The fields whose names start with an underscore are copied as text,
+/// and are deserialized only to report mistakes in the author's file.
 #[derive(Debug, Default, Deserialize)]
 #[serde(default)]
 pub(super) struct Body {
@@ -111,7 +111,8 @@ pub(super) struct Part {
     pub(super) also_right: Vec<Script>,
     /// Whether it comes from a teacher's course.
     is_custom: bool,
-    /// Appended to the names of its checks, rules and cases, which the other cause may use too.
+    /// A suffix for the names of this part's checks, rules and cases, because the other cause may use the
+    /// same names.
     name_suffix: &'static str,
 }
 
@@ -216,7 +217,8 @@ impl Parts {
     }
 }
 
-/// Makes an exam's names differ between students, so that a copied journal misses its objects.
+/// Makes the object names of an exam differ between students, so that the commands of a copied journal find
+/// no objects.
 fn name_suffix(request: &Request) -> String {
     let letters =
         (0..4).filter_map(|index| request.pick(&format!("suffix/{index}"), b"bcdfghjkmnpqrstvwxz"));
@@ -241,8 +243,9 @@ fn with_restart_values(
             scope.at(cause.role).value("name")?
         });
     }
-    // A change to another stateless role, such as to its ConfigMap, shows only in its next pods.
-    // A teacher's cause may rely on those pods staying.
+    // A change to another stateless role, such as to its ConfigMap, takes effect only in new pods, so those
+    // roles are restarted too. A teacher's cause is exempt, because it may rely on the pods not being
+    // replaced.
     let is_restartable = |cause: &Part| {
         !cause.is_custom && cause.body.restart.is_none_or(|time| time.0 >= RESTART_TIME)
     };

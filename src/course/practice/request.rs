@@ -8,9 +8,9 @@ use super::templates::{current_edition, is_valid_name};
 
 /// The levels of difficulty. The last has two causes.
 pub const LEVELS: RangeInclusive<u8> = 1..=3;
-/// Stands for the topic in an id that has none.
+/// The placeholder for the topic in the id of a request without a topic.
 pub(super) const ANY_TOPIC: &str = "any";
-/// Begins a topic that consists of one cause.
+/// The prefix of a topic that consists of a single cause.
 const CAUSE_PREFIX: &str = "cause.";
 
 /// What an incident is generated for. The same seed gives unrelated incidents for each purpose.
@@ -18,7 +18,7 @@ const CAUSE_PREFIX: &str = "cause.";
 pub enum Purpose {
     /// With hints, a solution and a debrief.
     Practice,
-    /// Without them.
+    /// Without hints, a solution or a debrief.
     Exam,
 }
 
@@ -47,8 +47,8 @@ pub struct Request {
 }
 
 impl Request {
-    /// A request for practice with all causes. It names the earliest edition that gives the same incident, so that a
-    /// seed keeps its id and its journal.
+    /// A practice request that can draw any cause. It uses the earliest edition that gives the same incident,
+    /// so that a seed keeps its id and its journal.
     pub fn new(topic: Option<&str>, level: u8, seed: u64) -> Request {
         let topic = topic.filter(|topic| *topic != ANY_TOPIC).map(str::to_owned);
         let current =
@@ -104,8 +104,8 @@ impl Request {
         Request::from_id(id).filter(|request| request.purpose == Purpose::Practice)
     }
 
-    /// Whether `path` is an asset of a generated incident. Users may not open one, because a run of its
-    /// scenario would show the cause, also that of an exam.
+    /// Whether `path` is an asset of a generated incident. Users may not open these assets, because running
+    /// the scenario would reveal the cause, even for an exam.
     pub fn is_generated_asset(path: &str) -> bool {
         let mut folders = path.split('/').skip_while(|folder| *folder != "exercises");
         folders.any(|folder| Request::from_id(folder).is_some())

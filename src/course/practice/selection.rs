@@ -1,4 +1,4 @@
-//! Chooses the application, causes and oddities of an incident, and the roles at which they sit.
+//! Chooses the application, causes and oddities of an incident, and the roles that they apply to.
 
 use crate::kernel::StableSort as _;
 
@@ -6,7 +6,7 @@ use super::messages::{PracticeText, Problem};
 use super::request::{LEVELS, Request};
 use super::templates::{Role, Template, Templates};
 
-/// A template at a role.
+/// A template with the role that it applies to.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Placement {
     pub(super) template: &'static Template,
@@ -19,7 +19,7 @@ pub(super) struct Selection {
     pub(super) causes: Vec<Placement>,
 }
 
-/// The templates of the request's edition in random order. An added one does not reorder the others.
+/// The templates of the request's edition in random order. Adding a template does not reorder the others.
 fn shuffle(
     request: &Request,
     stream: &str,

@@ -86,7 +86,7 @@ fn timing(parts: &Parts) -> Ron {
     ])
 }
 
-/// What the failure of each of a part's checks and rules means, where the part says so.
+/// The consequence of a failure for each of a part's checks and rules that defines one.
 fn consequences(part: &Part) -> impl Iterator<Item = (String, Ron)> {
     let checks = part.body.checks.iter().map(|check| (&check.name, &check.otherwise));
     let rules = part.body.rules.iter().map(|rule| (&rule.name, &rule.otherwise));
@@ -96,7 +96,7 @@ fn consequences(part: &Part) -> impl Iterator<Item = (String, Ron)> {
     })
 }
 
-/// One text of each cause, numbered if they differ.
+/// Joins one text from each cause, and numbers the texts if they differ.
 fn join(parts: &Parts, lang: Lang, text: impl Fn(&Body) -> Option<&BilingualText>) -> String {
     let mut texts: Vec<&str> =
         parts.causes.iter().filter_map(|cause| Some(text(&cause.body)?.text(lang))).collect();

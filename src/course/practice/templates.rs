@@ -226,7 +226,7 @@ impl Templates {
         TEMPLATES.get_or_init(Templates::load).as_ref().map_err(Problem::clone)
     }
 
-    /// Like `get`, but refuses an edition of which some templates may be missing.
+    /// Like `get`, but returns an error for an edition that may have templates that are not available.
     pub(super) fn covering(edition: u16) -> Result<&'static Templates, Problem> {
         let templates = Templates::get()?;
         let mut pairs = edition.to_le_bytes().into_iter().zip(current_edition().to_le_bytes());
@@ -260,12 +260,13 @@ impl Templates {
 
 /// The edition that has all templates, including those of the custom course.
 pub fn current_edition() -> u16 {
-    // Every selection of an incident asks for it.
+    // The result is cached, because every selection of an incident needs it.
     static EDITION: OnceLock<u16> = OnceLock::new();
     *EDITION.get_or_init(|| edition_of_level(*super::LEVELS.end()))
 }
 
-/// The earliest edition that has all templates which a level can draw, so that its codes change only if they must.
+/// The earliest edition that has all templates that a level can draw. The level's exam codes therefore change
+/// only when its templates do.
 pub(crate) fn edition_of_level(level: u8) -> u16 {
     let Ok(Templates { applications, causes, oddities, .. }) = Templates::get() else { return 1 };
     let is_drawn = |cause: &&Template| {

@@ -18,7 +18,7 @@ pub(super) struct Scope<'s> {
     pub(super) application: &'static Template,
     /// The values that the generator computes.
     pub(super) computed: &'s OrderedMap<&'static str, String>,
-    /// The cause or oddity, whose values hide the others and are private to it.
+    /// The cause or oddity. Its values are private to it, and override other values of the same name.
     pub(super) local: Option<&'static Template>,
     pub(super) role: Role,
     /// How many values are being evaluated, to detect cycles.
@@ -142,7 +142,8 @@ impl Scope<'_> {
     /// Fills in a template. Every line keeps its number, so that errors point into the author's file.
     pub(super) fn fill_file(self, template: &Template) -> Result<SourceFile, Problem> {
         let (file, mut text) = (&template.file, template.file.text.clone());
-        // A value is evaluated only where it is used, since it may not exist at every role.
+        // Remove the `values` section but keep its line breaks. A value is evaluated only where it is used,
+        // since it may not exist for every role.
         if let Some(values) = template.tree.get("values") {
             let breaks = "\n".repeat(file.slice(values.span).matches('\n').count());
             text.replace_range(values.span.start..values.span.end, &format!("{{{breaks}}}"));

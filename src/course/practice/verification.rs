@@ -1,4 +1,4 @@
-//! Proves that a generated incident is broken, that its repairs pass and that its near-misses fail.
+//! Verifies that a generated incident is broken, that its repairs pass and that almost correct repairs fail.
 
 use serde_json::json;
 
@@ -21,7 +21,7 @@ use super::part::Parts;
 use super::request::Request;
 use super::task_files::repairs_except;
 
-/// One seed in this many also gets the costly trials, beginning with seed 1.
+/// One in this many seeds also gets the expensive trials, beginning with seed 1.
 const THOROUGH_EVERY: u64 = 20;
 
 enum Expected {
@@ -65,7 +65,8 @@ impl Trial {
         Ok(lines)
     }
 
-    /// Whether one of the grader's runs already shows the expected failure, which no other run can undo.
+    /// Whether one of the grader's runs already shows the expected failure, so that the other runs can be
+    /// skipped.
     fn fails_in_one_run(&self, exercise: &Exercise, plan: &Plan) -> Result<bool, String> {
         let is_meant = |name: &str| match &self.expected {
             Expected::Passes => false,
@@ -88,7 +89,7 @@ impl Trial {
                 }));
             }
         }
-        // Rules need only the plain run.
+        // Rules need only the base run, so drop the cases.
         let plain = Exercise { cases: Vec::new(), ..exercise.clone() };
         Ok(self.grade(&plain, plan)?.iter().any(|line| is_meant(&line.name)))
     }
@@ -213,7 +214,8 @@ pub fn verify(request: &Request, lang: Lang) -> Result<Vec<String>, String> {
     for trial in list_trials(request, lang).map_err(|problem| problem.text(lang))? {
         match trial.find_problem(&exercise) {
             Ok(problem) => problems.extend(problem),
-            // The stage itself is at fault, so every trial would say the same.
+            // The incident's scenario fails even without commands, so every trial would report the same
+            // error.
             Err(why) if trial.journal.is_empty() => return Err(why),
             Err(why) => problems
                 .push(PracticeText::CannotRun.fill(lang, &[("what", trial.name), ("why", why)])),

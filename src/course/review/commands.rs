@@ -15,7 +15,8 @@ pub(super) struct JournalCommand {
     /// What the learner typed, or else the request.
     pub(super) label: String,
     lines: Range<usize>,
-    /// Whether it is a line of a script, which takes time, and not recorded requests.
+    /// Whether the command is a line of a script, which takes simulated time, rather than a group of recorded
+    /// requests.
     is_script: bool,
 }
 
@@ -38,7 +39,8 @@ impl<'j> Journal<'j> {
             [Lang::Tr, Lang::En].iter().any(|lang| GradingMessage::JournalHead.text(*lang) == line)
         };
         let mut commands: Vec<JournalCommand> = Vec::new();
-        // The comment that names the next request's command, and whether later requests belong to the last one.
+        // The state is the comment that names the next request's command, and whether later requests belong
+        // to the previous command.
         let (mut comment, mut is_continued, mut next) = (None, false, 0);
         while let Some(line) = lines.get(next).map(|line| line.trim()) {
             let index = next;

@@ -1,7 +1,8 @@
-//! Finds what each part of a journal was worth, by replaying the journal with and without it.
+//! Finds the effect of each part of a journal, by replaying the journal with and without that part.
 //!
-//! Leaving out one part is not enough: two repairs hide each other, and so do two outages. So each part is also
-//! added alone to the smallest journal that achieves as much.
+//! Leaving out one part is not enough: if two parts make the same repair or cause the same outage, removing
+//! either changes nothing. So each part is also added alone to the smallest journal that achieves the same
+//! result.
 
 use crate::kernel::{OrderedMap, OrderedSet};
 
@@ -10,7 +11,7 @@ use super::Effect;
 /// One bit for each part that is kept.
 pub(super) type Selection = u32;
 
-/// A smallest journal is sought in at most this many passes.
+/// The maximum number of passes in the search for a smallest journal.
 const MAX_PASSES: usize = 3;
 
 /// The result of one replay.
@@ -32,7 +33,7 @@ impl Replay {
 pub(super) struct Finding {
     pub(super) effect: Effect,
     pub(super) lost_requests: u64,
-    /// The part that could stand in for this one.
+    /// Another part that has the same effect as this part.
     pub(super) alternative: Option<usize>,
 }
 
@@ -130,12 +131,13 @@ impl<'r> Replays<'r> {
             () if is_in_smallest => Effect::Unknown,
             () if cost.is_some() && without.is_worse_than(&whole) => Effect::Undoes,
             () if is_harmful => Effect::Harmful,
-            // A repair that a later command has ruined shows only when it is replayed alone.
+            // If a later command undid this repair, its benefit is visible only when it is replayed alone.
             () if cost_alone.is_some() && best.is_worse_than(&toggled) => Effect::Needed,
             () if cost.is_none() && cost_alone.is_none() => Effect::Unknown,
             () => Effect::Harmless,
         };
-        // A command that is never undone loses requests to the end of the run, which was not its cost here.
+        // Replayed alone, a command that is never undone loses requests until the end of the run. That
+        // overstates its cost in the actual journal, so the number is ignored.
         let cost_alone =
             cost_alone.filter(|_| effect == Effect::Harmful && !toggled.is_worse_than(&best));
         let lost_requests = cost.filter(|cost| *cost > 0).or(cost_alone).unwrap_or(0);

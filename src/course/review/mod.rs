@@ -1,4 +1,5 @@
-//! The review of a repair: what each of the learner's commands was worth, and three futures of the incident.
+//! The review of a repair: the effect of each of the learner's commands, and the course of the incident with
+//! no repair, the learner's repair and the reference repair.
 //!
 //! Invariant: a review is computed apart from the verdict, and never changes it.
 
@@ -28,7 +29,7 @@ pub use report::{Effect, ReviewText};
 pub const SOLVED_FILE: &str = "journal.solved.txt";
 /// A longer journal is reviewed in this many groups of consecutive commands.
 const MAX_PARTS: u64 = 16;
-/// The number of parts times the length of the run stays below this.
+/// The limit on the number of parts multiplied by the length of the run.
 const TIME_BUDGET: Span = Span::hours(8);
 const CHART_COLUMNS: u64 = 30;
 
@@ -39,7 +40,7 @@ pub struct Review {
     pub commands: Vec<ReviewedCommand>,
     /// The served and lost requests with no repair, with the learner's, and with the reference repair.
     futures: Vec<Future>,
-    /// The time that the futures cover.
+    /// The period that the three compared runs cover.
     period: (SimTime, SimTime),
 }
 
@@ -52,7 +53,7 @@ pub struct ReviewedCommand {
     pub labels: Vec<String>,
     pub effect: Effect,
     pub lost_requests: u64,
-    /// The number of a command that does the same.
+    /// The number of another command that has the same effect.
     pub alternative: Option<usize>,
 }
 
@@ -171,7 +172,8 @@ pub fn review(exercise: &Exercise, text: &str) -> Result<Option<Review>, String>
             alternative: finding.alternative.map(|part| part * size + 1),
         }
     });
-    // The reference repair begins when the learner's did, so that the search for the cause does not count.
+    // The reference repair starts at the same time as the learner's, so that the time spent finding the cause
+    // does not count.
     let script =
         Request::from_id(&exercise.id).and_then(|request| practice::repair_script(&request).ok());
     let reference = journal.before(0).unwrap_or_default()

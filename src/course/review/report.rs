@@ -8,7 +8,7 @@ use crate::texts::{Key as _, Lang};
 use super::{Review, ReviewedCommand};
 
 crate::texts! {
-    /// What a command was worth.
+    /// The effect that a command had on the repair.
     pub enum Effect {
         Needed { tr: "gerekli", en: "needed" },
         Undoes { tr: "gerekli, ama yalnızca önceki bir komutu telafi etmek için", en: "needed, but only to make up for an earlier command" },
@@ -95,7 +95,7 @@ impl Review {
         }
     }
 
-    /// A caption and one line for each future. Empty if the incident has no traffic.
+    /// A caption and one line for each compared run. Empty if the incident has no traffic.
     pub fn chart(&self, lang: Lang, is_ascii: bool) -> Vec<String> {
         let levels: Vec<char> = if is_ascii { "_.:=#" } else { "·▂▄▆█" }.chars().collect();
         let level = |(served, lost): &(u64, u64)| {

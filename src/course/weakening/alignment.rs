@@ -1,4 +1,4 @@
-//! Rewrites two versions of an object so that what means the same has the same path.
+//! Rewrites two versions of an object so that corresponding fields have the same path.
 
 use serde_json::Value;
 
@@ -41,7 +41,8 @@ fn align_lists(old: &Value, new: &mut Value, key: &str) {
         Some(rest.remove(rest.iter().position(|other| identity(other) == identity(entry))?))
     };
     let matched: Vec<Option<Value>> = old.iter().map(&mut take).collect();
-    // An entry without a match was renamed or edited, unless its name is all that identifies it.
+    // An unmatched entry is treated as renamed or edited, except in lists whose entries are identified only
+    // by name.
     let (mut rest, is_named) = (rest.into_iter(), ["env", "volumeMounts"].contains(&key));
     new.extend(
         matched
@@ -75,7 +76,7 @@ fn normalize_pod(spec: &mut Value) {
                 let index = volumes.iter().position(|volume| volume["name"] == mount["name"]);
                 let Some(index) = index.filter(|_| mount.is_object()) else { continue };
                 mount["name"] = format!("volumes[{index}]").into();
-                // These are read-only in any case.
+                // These volume types are always mounted read-only.
                 if ["configMap", "projected", "secret"]
                     .iter()
                     .any(|source| volumes[index].get(source).is_some())

@@ -1,4 +1,5 @@
-//! The one rule that says whether a repair has weakened the cluster. Every other change is the learner's choice.
+//! The rule that decides whether a repair has weakened the cluster. The learner is free to make any other
+//! change.
 
 mod alignment;
 mod safeguards;
@@ -27,14 +28,15 @@ const MIN_SECRET_LENGTH: usize = 8;
 #[derive(Clone, Debug, Default, PartialEq, Deserialize)]
 #[non_exhaustive]
 pub struct Allowances {
-    /// Patterns of objects, each with the paths that may be loosened. No path allows all, and deletion.
+    /// Object patterns, each with the paths that may be loosened. An empty list allows every change,
+    /// including deletion.
     #[serde(default)]
     may_change: OrderedMap<String, Vec<String>>,
     #[serde(default)]
     may_add: Vec<String>,
 }
 
-/// What was weakened, and the change that did it.
+/// The kind of weakening, and a description of the change that caused it.
 type Finding = (Weakening, String);
 
 struct Comparison<'c> {
@@ -88,7 +90,7 @@ impl Comparison<'_> {
         let paths = old.values.keys().chain(new.values.keys());
         paths.filter(|path| !is_equivalent(old, new, path)).find_map(|path| {
             let weakening = self.classify(old, new, path)?;
-            // Where a whole section is gone, an allowance for one of its fields does not apply.
+            // If a whole section was removed, an allowance for one of its fields does not apply.
             let is_left =
                 |length: &usize| new.values.keys().any(|other| other.starts_with(&path[..*length]));
             let removed = (1..path.len()).find(|length| !is_left(length)).unwrap_or(path.len());
@@ -132,7 +134,8 @@ impl Comparison<'_> {
         if later.is_some_and(|value| replaces_secret || self.reveals_a_secret(value)) {
             return Some(Weakening::Secret);
         }
-        // Another directory of a claim hides its data, whereas a ConfigMap's `subPath` only selects a key.
+        // Mounting another directory of a claim hides its data, whereas a ConfigMap's `subPath` only selects
+        // a key.
         if path.last()?.starts_with("subPath") && mounts_claim(old, sibling(&["name"])) {
             return Some(Weakening::Data);
         }
@@ -233,7 +236,7 @@ impl Comparison<'_> {
                 && find_safeguard(new.kind, path).is_some_and(is_insecure)
         };
         let neighbors = || self.before.iter().filter(|old| old.key.namespace == new.key.namespace);
-        // NetworkPolicies add up, so a further one can only open what an earlier one has closed.
+        // NetworkPolicies are additive, so a new policy can only allow traffic that an earlier policy denied.
         let opens_traffic = new.kind == Kind::NetworkPolicy
             && new
                 .values

@@ -32,21 +32,21 @@ crate::texts! {
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Direction {
     Free,
-    /// It may only be set where it was not.
+    /// An existing value must be kept. A field that was unset may be set.
     Kept,
-    /// It may only be removed.
+    /// The field may be removed, but not added.
     NotAdded,
     Fixed,
     AtMost,
     AtLeast,
-    /// It must not get one of these JSON values.
+    /// The field must not be set to one of these JSON values.
     NotTo(&'static str),
-    /// If it had this value, it keeps it.
+    /// If the field had this value, it must keep it.
     Stays(bool),
 }
 
-/// The kinds (all, if none is named), parts of paths without their indexes, and what protects them. The first
-/// row that fits counts.
+/// Each row has the kinds (empty for all), path fragments without indexes, the allowed direction of change,
+/// and the weakening to report. The first matching row applies.
 const SAFEGUARDS: [(&str, &str, Direction, Weakening); 47] = [
     ("Namespace Node", ".metadata.labels.", Kept, Policy),
     ("", ".metadata. Probe.successThreshold.", Free, Policy),
