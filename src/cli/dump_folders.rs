@@ -12,8 +12,8 @@ use super::read_text_file::read_decoded;
 /// Where support bundles and must-gather keep the Nodes.
 const NODE_PATHS: [&str; 2] =
     ["cluster-resources/nodes.json", "cluster-scoped-resources/core/nodes"];
-/// Files that are large and decide nothing, or that the tools collect only in part. With some of the roles or
-/// flow schemas, the simulation would deny what the cluster allows.
+/// Files that are large and do not affect the result, or that the tools collect only partially. With only
+/// some of the roles or flow schemas, the simulation would deny requests that the cluster allows.
 const SKIPPED: [&str; 9] = [
     "/events.json",
     "/events.yaml",
@@ -87,8 +87,8 @@ fn is_yaml_or_json(path: &Path) -> bool {
     !is_hidden && classify_manifest_name(&path.to_string_lossy()) == Some(true)
 }
 
-/// Whether an API server wrote objects into the file. An unreadable file of a dump counts, so that the loader
-/// reports it.
+/// Whether the file contains objects exported from an API server. An unreadable file of a dump is included,
+/// so that the loader reports it.
 fn contains_objects(path: &Path, if_unreadable: bool) -> bool {
     let is_exported = |text: &str| {
         text.contains("metadata")

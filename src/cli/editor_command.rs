@@ -24,8 +24,8 @@ pub(crate) fn configured_editor() -> Option<String> {
     ["VISUAL", "EDITOR"].into_iter().filter_map(env_var).find(|editor| !editor.trim().is_empty())
 }
 
-/// Says how to type, save and quit before vi opens for someone who has not chosen it. On Windows the
-/// editor has its own window, so this says what the terminal waits for.
+/// Explains how to type, save and quit before vi opens for a user who has not chosen it. On Windows the
+/// editor has its own window, so the note says that the terminal waits for it.
 pub(crate) fn introduce_fallback(editor: &str, lang: Lang) {
     let (stdin, mut stderr) = (std::io::stdin(), std::io::stderr());
     if editor == "vi"

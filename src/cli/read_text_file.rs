@@ -85,7 +85,8 @@ pub(crate) fn read_line() -> Option<String> {
     if lines.is_empty() {
         let (mut input, mut bytes) = (std::io::stdin().lock(), Vec::new());
         (&mut input).take(MAX_LINE_BYTES as u64).read_until(b'\n', &mut bytes).ok()?;
-        // In UTF-16 that byte need not end a line, so the rest of the input is decoded at once.
+        // In UTF-16 a newline byte may be part of another character, so the rest of the input is decoded at
+        // once.
         let is_utf16 = matches!(
             bytes.as_slice(),
             [0xff, 0xfe, ..] | [0xfe, 0xff, ..] | [1..=0x7f, 0, ..] | [0, 1..=0x7f, ..]

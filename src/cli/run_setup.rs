@@ -81,7 +81,7 @@ pub(super) fn load_inputs(
     if let Some(note) =
         super::skipped_folders::skipped_folders_note(inputs, &prepared.names, screen.lang)
     {
-        // `--quiet` hides remarks, but this one limits what a pass means.
+        // `--quiet` hides remarks, but this remark is still shown because it limits what a pass means.
         if screen.options.quiet {
             screen.error(&note);
         }
@@ -113,7 +113,7 @@ pub(super) fn load_resolved(
         return Err(load_exit_code(diagnostics, files, &names));
     };
     let mut remarks = super::output::folded_diagnostics::format_lines(diagnostics, files, lang);
-    // A missing definition fails the run whatever else happens, so it comes first.
+    // A missing CRD always fails the run, so its remark comes first.
     remarks.stable_sort_by_key(|remark| !remark.contains(CUSTOM_KIND.code));
     remarks.extend(in_cluster_clients_note(&plan, lang));
     remarks.extend(sequential_apply_note(&plan, lang));

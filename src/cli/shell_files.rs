@@ -1,4 +1,4 @@
-//! The disk and the editor, as the student's shell reaches them.
+//! File system and editor access for the student's shell.
 
 use std::io::ErrorKind;
 use std::path::Path;
@@ -24,7 +24,8 @@ pub(crate) fn list_folder(name: &str, lang: Lang) -> HostFiles {
     Ok(names.map(|name| (name, Vec::new())).collect())
 }
 
-/// Refuses a name outside the working folder. No symbolic link is followed, because it may lead out.
+/// Refuses a name outside the working folder. Symbolic links are not followed, because they may point outside
+/// it.
 pub(crate) fn check_writable(name: &str, lang: Lang) -> Result<(), String> {
     if !atomic_write::is_contained_path(name) || Path::new(name).ancestors().any(Path::is_symlink) {
         return Err(ShellText::LeavesFolder.text(lang).to_owned());

@@ -95,7 +95,8 @@ fn parse_code_and_part(
         .map(|number| (0..count).find(|part| *part as u64 + 1 == number))
     {
         Some(None) => Err(no_part()),
-        // A default would send successive commands to different clusters.
+        // Require the part, because the default changes as parts are attempted, and successive commands would
+        // go to different clusters.
         None if count > 1 && matches.contains_id("action") => Err(no_part()),
         part => Ok((code, part.flatten())),
     }
@@ -110,7 +111,7 @@ fn issue_codes(
     let secret = string_value(matches, "secret").filter(|word| !word.trim().is_empty());
     let secret = secret
         .ok_or_else(|| report_failure(screen, ExamText::NeedsSecret.text(lang), CliExit::Usage))?;
-    // A teacher's own cause may be invalid.
+    // Loading the topics fails if one of the teacher's own causes is invalid.
     practice::topics(practice::current_edition(), lang)
         .map_err(|error| report_failure(screen, &error, CliExit::Invalid))?;
     let topics: BTreeSet<String> = string_values(matches, "topics")

@@ -69,7 +69,7 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
 }
 
 const LABEL_WIDTH: usize = 14;
-/// Among the objects that match a prefix, this many are diagnosed to find the one that is meant.
+/// The maximum number of objects that are diagnosed to choose among those that match a prefix.
 const MAX_RANKED_OBJECTS: usize = 500;
 
 /// Explains a diagnostic code or an object.
@@ -181,7 +181,7 @@ fn parse_query(args: &ExplainArgs, lang: Lang) -> Result<ObjectQuery, String> {
     // An etcd key is not an object reference; it is looked up directly.
     let name = if arg.starts_with('/') { "*" } else { arg.trim_end_matches(['*', '…', '.']) };
     let name = if name.contains('/') { name.to_owned() } else { format!("pod/{name}") };
-    // A bare word that is no valid name of a pod may still be a client's.
+    // A bare word that is not a valid pod name may still be the name of a client.
     let object = name.parse().ok();
     if object.is_none() && arg.contains('/') {
         return Err(CliMessage::BadObject.fill(lang, &[("word", arg.as_str())]));
@@ -302,7 +302,7 @@ fn explain_subject(
     CliExit::Success
 }
 
-/// The same question, with another value of the setting that decides a wait.
+/// The same `prova explain` command, with another value for the setting that determines a wait.
 fn command_with_other_value(wait: &Wait, args: &ExplainArgs) -> Option<String> {
     let mut overrides = args.overrides.clone();
     overrides.settings.retain(|assignment| {
@@ -322,7 +322,8 @@ fn command_with_other_value(wait: &Wait, args: &ExplainArgs) -> Option<String> {
     ))
 }
 
-/// Prints the answer first. The long rows of the state, which the diagnosis covers, need `-v`.
+/// Prints the explanation, starting with the answer. The long state rows repeat the diagnosis, so they are
+/// shown only with `-v`.
 fn print_explanation(
     explanation: &Explanation,
     (subject, state): (&Subject, &[(&str, String)]),
@@ -395,7 +396,8 @@ fn find_matching_objects(
             && (key.namespace == target.namespace || !target.kind.is_namespaced())
     };
     let objects = observation.model.all(target.kind).filter(|object| is_match(&object.key()));
-    // What is wrong comes first, then what has restarted, since these most likely need explaining.
+    // List objects with problems first and restarted objects next, since the user most likely wants those
+    // explained.
     let urgency = |(index, object): (usize, &Object)| {
         let level = (index < MAX_RANKED_OBJECTS)
             .then(|| diagnose_object(run, (target.kind, &object.key()), Lang::En))

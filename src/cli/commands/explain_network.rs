@@ -80,7 +80,7 @@ impl NetworkQuery {
         for explanation in losing {
             print_findings(explanation, screen);
             print_chain(explanation, screen);
-            // While requests are lost, the served ones are a distraction.
+            // If requests are being lost, show the served requests only with `--verbose`.
             let lost = W::Lost.text(lang).split('{').next().unwrap_or_default();
             sections.retain(|(title, _)| title.starts_with(lost) || screen.options.verbose);
         }

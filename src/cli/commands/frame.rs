@@ -28,7 +28,7 @@ use crate::cli::tui::event_loop::{DashboardArgs, create_app};
 pub(super) const VERB: SubcommandSpec =
     SubcommandSpec { name: "frame", alias: "kare", define, run };
 
-/// How long an animation shows a screen with a dialog, and any other.
+/// How long an animation shows a screen that has a dialog, followed by the time for any other screen.
 const DIALOG_MILLIS: usize = 800;
 const SCREEN_MILLIS: usize = 3_000;
 

@@ -106,7 +106,7 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
         .group(clap::ArgGroup::new("wish").args(actions))
 }
 
-/// The option with which `prova grade` asks its subprocesses for a review, or spares them one.
+/// The hidden option with which `prova grade` turns the review on or off in its subprocesses.
 pub(super) fn review_arg() -> clap::Arg {
     clap::Arg::new("review").long("review").value_parser(clap::value_parser!(bool)).hide(true)
 }
@@ -115,7 +115,7 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     run_with_id(shared_options::string_value(matches, "id"), matches, screen)
 }
 
-/// Also runs the arguments of `prova practice`, which has the same actions.
+/// Runs the command for one exercise. `prova practice` also calls this, because it has the same actions.
 pub(super) fn run_with_id(
     id: Option<String>,
     matches: &ArgMatches,

@@ -1,4 +1,4 @@
-//! `prova practice --verify`: proves the incidents of a range of seeds, on all cores.
+//! `prova practice --verify`: verifies the incidents of a range of seeds, on all cores.
 
 use clap::ArgMatches;
 use serde_json::json;
@@ -17,7 +17,7 @@ use crate::cli::output::console::CliScreen;
 use crate::cli::serving::boot_served_cluster::report_failure;
 use crate::cli::shared_options::{is_set, string_value};
 
-/// Each generated incident stays in memory, at about 20 KB.
+/// The limit on the number of seeds, because each generated incident stays in memory and takes about 20 KB.
 const MAX_SEEDS: u64 = 20_000;
 /// Problems are printed after each batch of this many incidents.
 const BATCH_SIZE: usize = 100;

@@ -40,7 +40,8 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
         .arg(option(lang, ("save", "kaydet"), "DOSYA", ServeCommandText::Save))
         .arg(
             flag(lang, "resume", Some("surdur"), ServeCommandText::Resume)
-                // These would change the past, and with it the pod names that the session's steps use.
+                // These options would change the start of the run, and so the pod names that the session's
+                // steps use.
                 .conflicts_with_all(
                     boot_served_cluster::scenario_args(lang).map(|arg| arg.get_id().clone()),
                 ),
@@ -134,7 +135,7 @@ pub(super) fn session_to_resume(
     found.map_err(|(text, exit)| report_failure(screen, text.text(screen.lang), exit))
 }
 
-/// Returns `None`, after saying so, if the session cannot be saved and no file was asked for.
+/// If the session cannot be saved and no file was requested, prints a message and returns `None`.
 fn create_recorder(
     session: &ServedSession,
     timeline: &Timeline,
@@ -192,7 +193,7 @@ fn save_on_exit(
     if let Err(error) = &saved {
         exit = report_failure(screen, error, CliExit::Io);
     }
-    // The other locations may be on another disk.
+    // If saving failed, try other locations, which may be on another disk.
     let temporary = std::env::temp_dir().join(format!("prova-serve-{}.ron", std::process::id()));
     for file in [session.unused_name(), temporary.display().to_string()] {
         saved = saved.or_else(|_| session.save(timeline, &file, lang));

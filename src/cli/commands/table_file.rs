@@ -1,4 +1,5 @@
-//! The option `--out` of the teacher's commands. Windows PowerShell garbles what `>` redirects.
+//! The option `--out` of the teacher's commands. It exists because Windows PowerShell changes the encoding of
+//! output that `>` redirects.
 
 use std::path::Path;
 
@@ -80,7 +81,8 @@ pub(super) fn write_text(
     Ok(())
 }
 
-/// Writes a table that is given with commas. For `--out` it gets semicolons, at which Turkish Excel splits.
+/// Writes a comma-separated table. With `--out` it uses semicolons, which Excel expects in the Turkish
+/// locale.
 pub(super) fn write_table(
     csv: &str,
     inputs: &[&str],

@@ -93,7 +93,8 @@ pub(crate) fn grade_exercises(
 fn grade_exercise(exercise: &Exercise, class: Option<&str>, lang: Lang) -> Result<Value, String> {
     let mut grade = grade_file(exercise, None, class, lang)?;
     if exercise.incident.is_some() {
-        // Trying again after a success must not cost the mark.
+        // If the current attempt fails, grade the saved journal of an earlier success, so that retrying
+        // cannot lower the grade.
         let solved = workspace_path(exercise, review::SOLVED_FILE);
         grade["journal"] = json!(exercise.desk_file());
         if grade["result"] != "passed" && Path::new(&solved).exists() {
@@ -108,7 +109,7 @@ fn read_progress(lang: Lang) -> Option<LearnerProgress> {
     learner_progress::parse(PROGRESS_FILE, &InputSources::new(lang).read(PROGRESS_FILE).ok()?).value
 }
 
-/// `journal` names a file that stands in for an incident's journal.
+/// If `journal` is set, that file is graded instead of the incident's journal.
 fn grade_file(
     exercise: &Exercise,
     journal: Option<String>,

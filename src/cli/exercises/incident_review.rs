@@ -15,7 +15,7 @@ use crate::cli::serving::boot_served_cluster::report_failure;
 pub(crate) fn print_review(exercise: &Exercise, is_at_prompt: bool, screen: &mut CliScreen) {
     let lang = screen.lang;
     screen.flush();
-    // The verdict reports a journal that cannot be replayed.
+    // A journal that cannot be replayed is ignored here, because the verdict reports it.
     let Ok(Some(review)) =
         review::review(exercise, &exercise.learner_text(&InputSources::new(lang)))
     else {
@@ -46,7 +46,7 @@ pub(crate) fn print_review(exercise: &Exercise, is_at_prompt: bool, screen: &mut
     screen.write_wrapped("    ", &key.fill(lang, &[("id", &exercise.id)]), CliTextStyle::Plain, 4);
 }
 
-/// Shortens the journal to the moment before a command, and keeps the whole one beside it.
+/// Truncates the journal to just before a command, and saves the complete journal next to it.
 pub(crate) fn retry(
     exercise: &Exercise,
     progress: &LearnerProgress,

@@ -143,7 +143,7 @@ impl ExerciseCluster {
         Err(report_failure(screen, &text, CliExit::Failed))
     }
 
-    /// Lets the time of typing pass, and records the command.
+    /// Advances the clock by the simulated typing time, and records the command.
     fn finish_command(&mut self, screen: &mut CliScreen) -> Result<bool, CliExit> {
         let (command, timeline) = (std::mem::take(&mut self.command), &mut self.shell.timeline);
         if command
@@ -273,7 +273,7 @@ pub(crate) fn start_incident_server(
 }
 
 impl TimelineServer {
-    /// Advances the clock and answers the waiting requests. The journal reaches up to `recorded`.
+    /// Advances the clock and answers the waiting requests. `recorded` is the time at which the journal ends.
     pub(crate) fn serve_incident_slice(&mut self, timeline: &mut Timeline, recorded: SimTime) {
         self.wait();
         self.clock.tick(timeline);

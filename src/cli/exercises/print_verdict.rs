@@ -77,7 +77,7 @@ pub(super) fn print_exercise_verdict(
         screen.write_wrapped("  ", &text, CliTextStyle::Warning, 4);
     }
     for line in &verdict.lines {
-        // The name of an incident's case is the author's, and tells the learner nothing.
+        // The case names of an incident are internal to the exercise, so they are not shown to the learner.
         let case = line.case.clone().filter(|_| exercise.incident.is_none());
         print_check(&CheckResult { case, ..line.clone() }, screen);
     }

@@ -229,7 +229,7 @@ impl GradingJob {
         send(event);
         let Some(submission) = passing else { return };
         let is_current = || latest_job.load(Ordering::SeqCst) == self.number;
-        // After a failed first seed, all the others run, to find one that passes for a comparison.
+        // If the first seed failed, run all other seeds to find a passing seed to compare with.
         let failing = find_lowest(MORE_SEEDS, |seed| {
             let (update, passed) =
                 is_current().then(|| hosting::check_seed(exercise, &submission, seed, lang))?;

@@ -151,7 +151,7 @@ impl CliScreen {
         self.width
     }
 
-    /// Wraps later text at `columns` at the latest, also in a pipe.
+    /// Limits the width at which later text is wrapped to `columns`, also in a pipe.
     pub(crate) fn limit_width(&mut self, columns: usize) {
         self.width = Some(self.width.map_or(columns, |width| width.min(columns)));
     }

@@ -14,11 +14,11 @@ use std::time::Duration;
 use super::termination_signals::termination_signals;
 
 static DIRS: Mutex<Vec<PathBuf>> = Mutex::new(Vec::new());
-/// The first thread may add files during a removal.
+/// The maximum number of attempts to remove a directory. The main thread may add files during a removal.
 const MAX_REMOVALS: usize = 100;
 
-/// Runs `work`, which may list directories to remove on a signal. A signal waits for it to finish, and after
-/// a signal it does not start.
+/// Runs `work`, which may register directories to remove on a signal. A signal is handled only after `work`
+/// has finished, and `work` does not start after a signal.
 pub(crate) fn uninterrupted<T>(work: impl FnOnce(&mut Vec<PathBuf>) -> T) -> T {
     static WATCHER: Once = Once::new();
     WATCHER.call_once(|| {

@@ -13,7 +13,8 @@ pub(crate) fn termination_signals() -> Vec<i32> {
     vec![consts::SIGINT, consts::SIGTERM, consts::SIGBREAK]
 }
 
-/// Whether the process runs under `nohup`. Only Linux tells; elsewhere, redirected streams suggest it.
+/// Whether the process runs under `nohup`. Only Linux reports this directly. Elsewhere it is inferred from
+/// redirected streams.
 #[cfg(unix)]
 fn is_hangup_ignored() -> bool {
     use std::io::IsTerminal as _;

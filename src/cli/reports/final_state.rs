@@ -32,7 +32,7 @@ pub(super) fn print_final_state(
     let Some(observation) = run.seen() else { return };
     print_requests(observation, screen);
     print_names(screen, StoryEnding::StillDown, &stopped_processes(run, observation));
-    // A failed verdict without expectations has listed them as its reasons.
+    // In a run without expectations, a failed verdict has already listed these problems as its reasons.
     if !has_diagnosis || !report.outcomes.is_empty() {
         print_unready_pods(run, observation, has_diagnosis, screen);
     }
@@ -81,9 +81,9 @@ fn stopped_processes(run: &Run, observation: &Observation) -> Vec<String> {
     names.iter().map(ToString::to_string).collect()
 }
 
-/// Prints why pods are not ready; without `--verbose`, for one pod of each of the first few workloads.
-/// After a diagnosis, that is the status which kubectl shows. Per-node system pods on unreachable nodes are
-/// omitted.
+/// Prints why pods are not ready. Without `--verbose`, prints one pod for each of the first few workloads. If
+/// a diagnosis was printed, only the status that kubectl shows is given. Per-node system pods on unreachable
+/// nodes are omitted.
 fn print_unready_pods(
     run: &Run,
     observation: &Observation,

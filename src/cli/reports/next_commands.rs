@@ -1,4 +1,4 @@
-//! Ends a report with the commands that ask why, repeat the run and show its chapter.
+//! Ends a report with suggested commands that explain the result, repeat the run and show its chapter.
 
 use unicode_width::UnicodeWidthStr as _;
 
@@ -67,7 +67,7 @@ pub(super) fn print_next_commands(
     }
 }
 
-/// Prints a command so that it can be copied to the end of its line.
+/// Prints a command last on its line, so that it is easy to copy.
 fn print_command(screen: &mut CliScreen, label: &str, command: &str, remark: &str) {
     let dim = |text: String| screen.styled(&text, CliTextStyle::Dim);
     let fits =
@@ -96,7 +96,8 @@ fn find_chapter(scenario: &str, lang: Lang) -> Option<(String, String)> {
     let chapter = localized_chapter(&id, lang)?.value?;
     let title = chapter.head.name(lang).split(':').next()?;
     let label = format!("{}, {title}", StoryEnding::Chapter.fill(lang, &[("number", number)]));
-    // The dashboard finds a chapter by its passages itself.
+    // The option is needed only if the chapter has no passages about the scenario. Otherwise the dashboard
+    // finds the chapter.
     let option = if passages > 0 { String::new() } else { format!(" --lesson {number}") };
     Some((label, option))
 }

@@ -152,7 +152,7 @@ fn print_diagnosis(run: &Run, explanation: &Explanation, screen: &mut CliScreen)
     let heading = ExplanationText::Diagnosis.fill(lang, &[at(explanation.at)]);
     screen.write_line(&screen.styled(&heading, CliTextStyle::Bold));
     print_findings(explanation, screen);
-    // That the manifests were applied explains nothing.
+    // The initial apply of the manifests is not a useful cause, so it is not shown.
     let is_step = |root: &&Link| match run
         .seen()
         .and_then(|seen| seen.facts.get(root.fact))
@@ -215,7 +215,7 @@ fn print_status_line(status: VerdictStatus, text: &str, screen: &mut CliScreen) 
     screen.write_wrapped(&head, text, paint, 4);
 }
 
-/// Prints the expectations that did not pass; of implicit ones only the first few. `--verbose` prints all.
+/// Prints the expectations that did not pass, but only the first few implicit ones. `--verbose` prints all.
 fn print_expectations(run: &Run, report: &RunReport, screen: &mut CliScreen) {
     let lang = screen.lang;
     let mut limiter = LineLimiter::new(run.plan().is_bare && !screen.options.verbose);
@@ -257,7 +257,7 @@ fn print_other_reasons(
     }
     limiter.print_omitted_counts(screen);
     let remarks = &report.verdict.remarks;
-    // The timeline has told each refused command, so the first one stands for all.
+    // The timeline has already shown each refused command, so only the first is repeated here.
     let mut refusals = 0;
     let shown = remarks.iter().filter(|remark| {
         let is_refusal = matches!(remark, VerdictCause::Untested(found) if found.code == "refused");
@@ -274,12 +274,12 @@ fn print_other_reasons(
     }
 }
 
-/// Prints the assumptions of nearly every run in one line, and each other one in full.
+/// Prints the assumptions that nearly every run has on one line, and every other assumption in full.
 fn print_assumptions(run: &Run, report: &RunReport, screen: &mut CliScreen) {
     let lang = screen.lang;
     let is_brief = !screen.options.verbose && !screen.options.quiet;
     let mut common = Vec::new();
-    // A scenario describes its programs itself, so their assumptions are only counted.
+    // A scenario defines the behavior of its own programs, so the assumptions about them are only counted.
     let is_counted = |assumption: &&Assumption| {
         is_brief && !run.plan().is_bare && matches!(assumption, Assumption::ProgramsBehave { .. })
     };

@@ -1,4 +1,4 @@
-//! Adds the place in the scenario file to findings about steps and expectations.
+//! Adds the location in the scenario file to findings about steps and expectations.
 
 use std::cell::OnceCell;
 

@@ -128,7 +128,8 @@ impl TimelineServer {
         Ok(UserAction { objects, ..UserAction::new(parse_action(&step, lang)?, step) })
     }
 
-    /// Answers the commands that have ended. A paused clock advances for the others, as it does for a write.
+    /// Responds to the commands that have ended. A paused clock is advanced while others are still running,
+    /// as it is for a write.
     pub(super) fn continue_commands(&mut self, timeline: &mut Timeline) {
         for (id, mut command) in std::mem::take(&mut self.commands) {
             let outcome = command.poll(timeline);

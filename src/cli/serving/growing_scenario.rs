@@ -1,7 +1,7 @@
 //! A scenario file to which steps are added in place, at a cost that does not grow with the file.
 //!
-//! The file has blank space at the end of `steps`. A step is written there behind `//`, and overwriting those
-//! two bytes commits it.
+//! The file has blank space at the end of `steps`. A step is first written there as a `//` comment, and is
+//! then committed by overwriting those two bytes.
 //!
 //! Invariant: wherever the process is killed or a write fails, the file is a complete scenario.
 
@@ -13,7 +13,7 @@ use std::path::Path;
 use crate::kernel::SimTime;
 use crate::scenario::insert_source_entry::field_span;
 
-/// The room for the value of `until`.
+/// The number of bytes reserved for the value of `until`.
 const UNTIL_BYTES: usize = 48;
 const MIN_BLANK_BYTES: usize = 16 * 1024;
 
@@ -33,8 +33,8 @@ pub(super) fn format_until(end: SimTime) -> String {
 }
 
 impl GrowingScenario {
-    /// Writes a scenario whose `steps` end with a comma. The blank space is as large as the text, so that all
-    /// rewrites together take linear time.
+    /// Writes a scenario whose `steps` end with a comma. The blank space is as large as the text, so the file
+    /// doubles at each rewrite and all rewrites together take linear time.
     pub(super) fn write(path: &Path, text: &str, write: WriteFile) -> io::Result<GrowingScenario> {
         let until = field_span(text, "until").ok_or(ErrorKind::InvalidData)?;
         let (before, after) = (&text[..until.start], &text[until.end..]);

@@ -57,7 +57,7 @@ const MAX_EVENTS_PER_POLL: usize = 64;
 pub(super) struct TimelineServer {
     /// Controls whether and how fast simulated time advances. Clients can also change these settings.
     pub(super) clock: PacingClock,
-    /// Invariant: a change is recorded before any client is told of it.
+    /// Invariant: a change is recorded before any client is notified of it.
     pub(super) recorder: Option<SessionRecorder>,
     /// Whether only API requests may change the cluster, because an incident's journal holds nothing else.
     pub(super) is_incident: bool,

@@ -74,7 +74,8 @@ impl SessionRecorder {
         }
         let Some(name) = self.name.clone() else { return Ok(Vec::new()) };
         let text = session.scenario_text(run, &name, self.lang)?;
-        // If the file is up to date, this only removes its blank space, which a full disk may prevent.
+        // If the file is up to date, this write only removes its blank space, so a failure (such as a full
+        // disk) is not an error.
         let is_up_to_date = self.file.take().is_some() && Path::new(&name).exists();
         if let Err(error) = self.writer()(Path::new(&name), text.as_bytes())
             && !is_up_to_date
@@ -89,7 +90,7 @@ impl SessionRecorder {
     }
 
     fn write_changes(&mut self, session: &ServedSession, run: &Run) -> Result<(), String> {
-        // A deleted file is created again. One that the user has replaced is left to them.
+        // A deleted file is created again. A file that the user has replaced is not overwritten.
         if self
             .file
             .as_ref()
@@ -101,7 +102,7 @@ impl SessionRecorder {
         let current = (run.actions().len(), session.end_time(run));
         let is_same_branch = self.branch_files.len() == session.branches.len();
         let is_appended = self.file.as_mut().filter(|_| is_same_branch).is_some_and(|file| {
-            // The end moves first, so that no step is ever beyond it.
+            // Update `until` first, so that the file never has a step after its end time.
             current == self.written
                 || file.set_until(current.1).is_ok()
                     && run
@@ -120,7 +121,7 @@ impl SessionRecorder {
         self.file = None;
         let lang = self.lang;
         let name = self.name.clone().unwrap_or_else(|| session.unused_name());
-        // A branch is written before its steps leave the session's file.
+        // Write a branch's file before its steps are removed from the session's file.
         for branch in session.branches.iter().skip(self.branch_files.len()) {
             let mut names =
                 (self.branch_files.len() + 1..).map(|number| branch_name(&name, number));
@@ -133,7 +134,7 @@ impl SessionRecorder {
         let text = session.scenario_text(run, &name, lang)?;
         match GrowingScenario::write(Path::new(&name), &text, self.writer()) {
             Ok(file) => (self.name, self.owns_file, self.file) = (Some(name), true, Some(file)),
-            // Someone else has taken the name since the server started.
+            // Another process has created a file with this name since the server started.
             Err(error)
                 if error.kind() == ErrorKind::AlreadyExists && name != session.unused_name() =>
             {

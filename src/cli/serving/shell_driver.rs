@@ -25,7 +25,7 @@ pub(crate) struct ShellDriver {
     pub(crate) timeline: Timeline,
     /// `None` in an exercise.
     pub(crate) session: Option<ServedSession>,
-    /// Whether another thread reads standard input, and would take an editor's keys.
+    /// Whether another thread reads standard input, and so would consume the key presses meant for an editor.
     pub(crate) is_input_shared: bool,
 }
 
@@ -119,8 +119,8 @@ impl ShellDriver {
         Some(Status::Exited(INTERRUPTED))
     }
 
-    /// Feeds lines to the shell, each when it is wanted, and returns the exit code. Nothing more runs once
-    /// `shutdown` is set.
+    /// Feeds lines to the shell whenever it is ready for input, and returns the exit code. Nothing more runs
+    /// once `shutdown` is set.
     pub(crate) fn run_script(
         &mut self,
         next_line: &mut dyn FnMut() -> Option<String>,

@@ -82,7 +82,8 @@ impl ExitSignal {
 
 #[cfg(not(unix))]
 impl ExitSignal {
-    /// Ignores Ctrl-C. The dashboard reads it as a key, so as a signal it was meant for the editor.
+    /// Ignores SIGINT. The dashboard reads Ctrl-C as a key press, so the signal can only have been meant for
+    /// the editor.
     pub(crate) fn catch() -> ExitSignal {
         let _ = signal_hook::flag::register(signal_hook::consts::SIGINT, Arc::default());
         ExitSignal::default()

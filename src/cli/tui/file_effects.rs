@@ -35,7 +35,7 @@ pub(crate) enum HostAction {
     Edit(String),
     /// Open this text in an editor and pass the result to kubectl.
     EditText(String),
-    /// The same for a file of the shell.
+    /// Edits a file of the shell in the user's editor.
     EditFile {
         program: String,
         name: String,
@@ -89,7 +89,7 @@ impl TerminalHost {
         self.save_course_state(app);
         let (lang, mut effects) = (app.look().lang, VecDeque::from(app.effects()));
         while let Some(effect) = effects.pop_front() {
-            // `ls -l` asks for one file after another, which should not take a frame each.
+            // `ls -l` loads files one after another, and each load should not have to wait for a frame.
             let is_load = matches!(effect, HostEffect::ListFolder(_) | HostEffect::ReadFile(_))
                 && loads.next().is_some();
             match effect {

@@ -163,7 +163,8 @@ fn handle_line(app: &mut App, line: &str, screen: &mut CliScreen) {
         } else if line.is_empty() || fold_case_and_diacritics(line) == "esc" {
             return app.press(KeyPress::of(Key::Esc));
         }
-        // While a kubectl command is running, a line that types no word is a sequence of shortcuts.
+        // While a kubectl command is running, a line without letters or digits is treated as a sequence of
+        // shortcuts.
         let types_word = |press: &KeyPress| press.typed().is_some_and(char::is_alphanumeric);
         if console.status.is_none() || parse_key_sequence(line).iter().any(types_word) {
             app.paste(line);
@@ -177,7 +178,7 @@ fn handle_line(app: &mut App, line: &str, screen: &mut CliScreen) {
         select_item(app, number, screen);
         return;
     }
-    // The whole line is known here, so a lone letter is not the start of an answer.
+    // The whole line is known here, so a single letter is not the start of an answer.
     if app.are_letters_answers() && line.parse().is_ok_and(char::is_alphabetic) {
         app.press(KeyPress::of(Key::Esc));
     }

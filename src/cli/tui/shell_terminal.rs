@@ -35,7 +35,8 @@ pub(crate) trait ShellHost {
         Ok(None)
     }
 
-    /// Sees each line first. If it returns an answer, the shell does not get the line.
+    /// Receives each line before the shell does. If it returns a response, the line is not passed to the
+    /// shell.
     fn intercept(&mut self, _line: &str) -> Option<String> {
         None
     }
@@ -55,7 +56,7 @@ impl ShellHost for ShellDriver {
 #[derive(Default)]
 struct LineTerminal {
     editor: LineEditor,
-    /// Lines that were typed or pasted before their turn.
+    /// Lines that were typed or pasted before the shell was ready for them.
     lines: VecDeque<String>,
     /// The input line on the screen: the text before and after the cursor, and the cursor's row in it.
     drawn: Option<(String, String, u16)>,
@@ -81,9 +82,9 @@ impl Drop for LineTerminal {
     }
 }
 
-/// Returns a function that waits for an event up to a timeout, and fails once the terminal is closed.
-/// Nothing is read between its calls, so an editor gets all of its keys.
-/// It needs a thread, because crossterm never returns from reading a closed terminal.
+/// Returns a function that waits for an event up to a timeout, and fails once the terminal is closed. Nothing
+/// is read between its calls, so an editor receives all key presses. It uses a thread, because crossterm
+/// never returns from reading a closed terminal.
 fn event_reader() -> io::Result<impl Fn(Duration) -> io::Result<Option<Event>>> {
     let ((request, timeouts), (reply, events)) = (mpsc::channel::<Duration>(), mpsc::channel());
     std::thread::Builder::new().spawn(move || {
@@ -247,7 +248,7 @@ impl LineTerminal {
             return Ok(());
         }
         self.start_line()?;
-        // The space makes a full row wrap, so that the cursor has a cell.
+        // The trailing space makes a full row wrap, so that the cursor moves to the next row.
         write!(stdout(), "{before}{after} ")?;
         let columns =
             terminal::size().ok().map(|size| size.0).filter(|columns| *columns > 1).unwrap_or(80);

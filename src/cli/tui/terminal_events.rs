@@ -14,10 +14,10 @@ use crate::dashboard::key_press::Key;
 
 use super::terminal_setup::convert_key;
 
-/// The longest pause within a burst. It is not zero, because crossterm then gives up at the first record that
-/// it ignores, such as a press of Shift.
+/// The longest pause between the events of one burst. It is not zero, because with a zero timeout crossterm
+/// stops at the first input record that it ignores, such as a press of Shift.
 const BURST_GAP: Duration = Duration::from_millis(5);
-/// A shorter burst may be shortcuts that were typed during a slow frame.
+/// The minimum length of a paste. A shorter burst may be shortcuts that were typed during a slow frame.
 const MIN_PASTE_CHARS: usize = 8;
 
 #[derive(Debug, Default)]
@@ -64,7 +64,7 @@ fn convert_burst(burst: Vec<Event>, held: &mut Vec<char>) -> Vec<Event> {
     converted
 }
 
-/// Drops a release, unless it had no press. That is an Alt code, and becomes a press.
+/// Drops a key release. A release without a preceding press is an Alt code, and is converted to a press.
 fn drop_release(event: Event, held: &mut Vec<char>) -> Option<Event> {
     let Event::Key(key) = event else { return Some(event) };
     let is_press = key.kind != KeyEventKind::Release;
@@ -75,9 +75,9 @@ fn drop_release(event: Event, held: &mut Vec<char>) -> Option<Event> {
         held.push(ch);
         return Some(Event::Key(key));
     }
-    // If Shift comes up first, a key is released as another character than it was pressed.
+    // If Shift is released first, the key's release reports a different character than its press.
     let had_press = was_held || held.pop().is_some();
-    // A terminal may keep the press of its own shortcut, such as Ctrl-V, and pass on the release.
+    // A terminal may consume the press of its own shortcut, such as Ctrl-V, and forward only the release.
     let is_shortcut = ch.is_ascii_alphanumeric()
         || key.modifiers.intersects(KeyModifiers::CONTROL | KeyModifiers::ALT);
     (!had_press && !is_shortcut).then(|| Event::Key(KeyEvent::new(key.code, KeyModifiers::NONE)))

@@ -186,7 +186,7 @@ pub(super) fn parse_ask_args(matches: &ArgMatches, lang: Lang) -> Result<AskArgs
     Ok(args)
 }
 
-/// Splits `DUMP... [QUESTION [ARGUMENT]...]`. A word that is no path counts as a misspelled question.
+/// Splits `DUMP... [QUESTION [ARGUMENT]...]`. A word that is not a path is treated as a misspelled question.
 fn split_positional_args(matches: &ArgMatches) -> (Vec<String>, Option<String>, Vec<String>) {
     let is_path = |word: &String| {
         QUESTIONS.iter().all(|spec| spec.name != word.as_str())

@@ -148,7 +148,7 @@ impl AskReport {
             lines.extend(
                 entry.rows(self.lang).iter().map(|row| format!("{}: {}", row.object, row.text)),
             );
-            // A test viewer shows a skipped case as harmless, which an inconclusive answer is not.
+            // Report an inconclusive answer as failed, because test viewers show a skipped case as harmless.
             let has_passed = entry.answer.outcome.status == VerdictStatus::Passed;
             let status = if has_passed { VerdictStatus::Passed } else { VerdictStatus::Failed };
             (entry.answer.args.join(" "), status, lines.join("\n"))

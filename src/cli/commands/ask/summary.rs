@@ -14,7 +14,7 @@ use super::report::AskReport;
 /// The number of rows shown without `-v`, so that the summary fits on a screen of 24 lines.
 pub(super) const MAX_SUMMARY_ROWS: usize = 16;
 
-/// What happens to one object in one answer. Greater is worse.
+/// What happens to one object in one answer. A greater value is a worse outcome.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Finding {
     pub(super) status: VerdictStatus,
@@ -88,7 +88,7 @@ impl WorkloadSummary {
     /// The object's name, and a cell for each question.
     pub(super) fn cells<'s>(&'s self, row: &'s SummaryRow) -> Vec<&'s str> {
         let cell = |question: &String| {
-            // The loss of the whole cluster has one row, but affects every object.
+            // The loss of the whole cluster is stored as one row, but it applies to every object.
             row.findings
                 .get(question)
                 .or_else(|| self.total_losses.get(question))

@@ -136,7 +136,7 @@ fn print_answers(report: &AskReport, screen: &mut CliScreen) {
         );
         if is_brief {
             screen.write_wrapped(&prefix, &format!("{title} {verdict}"), CliTextStyle::Plain, 2);
-            // A "yes" must not hide what it left out.
+            // Print what was not evaluated even for a passing answer.
             let outcome = &entry.answer.outcome;
             if let Some(note) = outcome.not_judged.as_ref().filter(|_| !screen.options.quiet) {
                 print_item("  ", note, screen);
@@ -178,7 +178,7 @@ fn print_details(report: &AskReport, entry: &AnswerEntry, screen: &mut CliScreen
                 let head = format!("  {}{pad}", screen.styled(label, CliTextStyle::Dim));
                 let text = flatten_to_one_line(&line);
                 if entry.commands().contains(&&line) {
-                    // A wrapped command could not be pasted into a shell.
+                    // Do not wrap the command, because a wrapped command could not be pasted into a shell.
                     screen.write_line(&format!("{head}  {text}"));
                 } else {
                     screen.write_wrapped(&head, &text, CliTextStyle::Plain, LABEL_WIDTH + 2);

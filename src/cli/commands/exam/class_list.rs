@@ -30,7 +30,7 @@ const HEADINGS: [&str; 7] = [
     "code kod",
 ];
 
-/// How the row below a table begins, as [`folded_words`].
+/// The first words of a totals row below a table, normalized by [`folded_words`].
 const TOTALS: [&str; 6] = [
     "total ",
     "toplam ",
@@ -40,7 +40,7 @@ const TOTALS: [&str; 6] = [
     "number of students ",
 ];
 
-/// How many rows are searched for the headings, which may stand below a title.
+/// How many rows are searched for the headings, which may be below a title.
 const MAX_HEADER_ROW: usize = 20;
 
 /// A row's line number and its cells.
@@ -70,7 +70,7 @@ impl ListedStudent {
         self.cells().into_iter().find(|cell| !cell.is_empty()).unwrap_or_default()
     }
 
-    /// The label with the next identifier, which tells namesakes apart.
+    /// The label followed by the next identifier, which distinguishes students with the same name.
     pub(crate) fn full_label(&self) -> String {
         self.cells()
             .into_iter()
@@ -92,7 +92,8 @@ impl ListedStudent {
                     || self.name.is_empty() && self.id.contains(' '))
     }
 
-    /// What the code is derived from. The name comes last, because its spelling gets corrected.
+    /// The identifier from which the exam code is derived. The name is the last choice, because its spelling
+    /// may be corrected later.
     pub(crate) fn key(&self) -> String {
         let mut cells = [&self.email, &self.username, &self.id, &self.name].into_iter();
         cells
@@ -144,7 +145,7 @@ fn parse_class_list(text: &str, lang: Lang) -> Result<Vec<ListedStudent>, (usize
     let mut students: Vec<ListedStudent> = Vec::new();
     for row in rows.iter().skip(header.map_or(0, |(index, _)| index + 1)) {
         let mut student = match header {
-            // Lists that were joined repeat their headings.
+            // Skip repeated headings, which occur when several lists were concatenated.
             Some((_, columns)) if find_columns(&row.1) == columns => continue,
             Some((index, _))
                 if row.1.iter().skip(rows[index].1.len()).any(|cell| !cell.is_empty()) =>
@@ -160,7 +161,7 @@ fn parse_class_list(text: &str, lang: Lang) -> Result<Vec<ListedStudent>, (usize
         if is_recipient_line(&student) {
             return error(row.0, ExamText::RecipientLine);
         }
-        // In a numbered list, `1.` or `1)` stands before the name.
+        // In a numbered list, `1.` or `1)` precedes the name.
         let is_ordinal = |word: &&str| {
             word.strip_suffix(['.', ')', '-']).is_some_and(|number| number.parse::<u16>().is_ok())
         };
@@ -173,7 +174,8 @@ fn parse_class_list(text: &str, lang: Lang) -> Result<Vec<ListedStudent>, (usize
         match students.iter().find(|other| other.key() == key) {
             _ if student.is_decoration(&row.1) => {}
             None => students.push(student),
-            // A student in two groups is listed twice. With only a name, it could be two students.
+            // A student in two groups is listed twice. If the rows have only a name, they could be two
+            // different students.
             Some(other)
                 if (other.cells(), &other.code) == (student.cells(), &student.code)
                     && !student.cells()[1..].concat().is_empty() => {}
@@ -226,8 +228,8 @@ fn find_columns(cells: &[String]) -> Columns {
         .map(|names| names.split(' ').find_map(|name| cells.iter().position(|cell| cell == name)))
 }
 
-/// The first row with the most recognized headings. A lone heading further down counts only above the first
-/// row of its width, because `Adi` is also a name and `Student` a role.
+/// Finds the first row with the most recognized headings. A later row with a single heading counts only if it
+/// precedes all other rows of its width, because `Adi` is also a name and `Student` is also a role.
 fn find_header(rows: &[Row]) -> Option<(usize, Columns)> {
     let width = |row: &Row| row.1.iter().filter(|cell| !cell.is_empty()).count();
     let candidates = rows.iter().take(MAX_HEADER_ROW).map(|row| find_columns(&row.1)).enumerate();
@@ -246,7 +248,7 @@ fn find_header(rows: &[Row]) -> Option<(usize, Columns)> {
 fn read_student((line, cells): &Row, columns: Columns) -> ListedStudent {
     let [full, first, last, id, email, username, code] = columns
         .map(|column| column.and_then(|index| cells.get(index)).cloned().unwrap_or_default());
-    // The heading `Öğrenci` may also stand above the ID.
+    // The heading `Öğrenci` (student) may also label the ID column.
     let is_number = !full.is_empty() && full.bytes().all(|byte| byte.is_ascii_digit());
     let (full, id) =
         if is_number && id.len() < full.len() { (String::new(), full) } else { (full, id) };

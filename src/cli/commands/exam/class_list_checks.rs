@@ -4,24 +4,24 @@ use crate::texts::exam_command::ExamText;
 
 use super::class_list::{ListedStudent, Row};
 
-/// How HTML, XML, RTF and JSON begin, in small letters.
+/// The lowercase prefixes of HTML, XML, RTF and JSON files.
 const MARKUP: [&str; 10] =
     ["<!", "<?xml", "<body", "<div", "<head", "<html", "<meta", "<table", "{", "["];
 /// What the Turkish letters become if UTF-8 is read as Windows-1254.
 const MISREAD_UTF8: [&str; 9] = ["Ã§", "Ã‡", "Ã¶", "Ã–", "Ã¼", "Ãœ", "Ä±", "Ä°", "ÅŸ"];
-/// What they become if code page 857 is read as Windows-1254.
+/// What the Turkish letters become if code page 857 is read as Windows-1254.
 const MISREAD_DOS: &str = "€‡§¦˜™šŸ”\u{fffd}";
 /// A shorter number is not taken for an ID.
 const MIN_ID_DIGITS: usize = 5;
 
-/// The line and the cause, if the text is no table or its letters are garbled.
+/// Returns the line number and the error if the text is not a table or has a wrong encoding.
 pub(super) fn find_unreadable(text: &str, is_encoding_guessed: bool) -> Option<(usize, ExamText)> {
     let start = text.trim_start().chars().take(8).collect::<String>().to_ascii_lowercase();
     if text.contains('\0') || MARKUP.iter().any(|markup| start.starts_with(markup)) {
         return Some((1, ExamText::NotText));
     }
     let is_garbled = |ch: char| {
-        // Box drawing characters are what PowerShell's `>` makes of UTF-8.
+        // PowerShell's `>` turns UTF-8 text into box drawing characters.
         ('\u{2500}'..='\u{259f}').contains(&ch)
             || ('\u{80}'..='\u{9f}').contains(&ch)
             || is_encoding_guessed && MISREAD_DOS.contains(ch)
@@ -32,7 +32,7 @@ pub(super) fn find_unreadable(text: &str, is_encoding_guessed: bool) -> Option<(
     Some((index + 1, ExamText::Garbled))
 }
 
-/// Whether a row holds addresses as a mail program writes them, or several students.
+/// Whether a row contains addresses in the format of an email client, or several students.
 pub(super) fn is_recipient_line(student: &ListedStudent) -> bool {
     let [name, _, email, _] = student.cells();
     email.contains(['<', ' ']) && email.contains('@')

@@ -18,8 +18,8 @@ use crate::cli::output::atomic_write;
 use crate::cli::serving::shell_driver::ShellDriver;
 use crate::cli::tui::shell_terminal::ShellHost;
 
-/// How long the cluster runs on after a line, at the prompt and while a command waits. A terminal that is
-/// left open must not use up the incident's virtual time.
+/// How long the simulation continues after each input line, at the prompt and while a command waits. The
+/// limit keeps an idle terminal from using up the incident's virtual time.
 const IDLE_SECS: u64 = 60;
 const WAITING_SECS: u64 = 900;
 /// The remaining times at which the student is reminded.
@@ -44,7 +44,7 @@ pub(super) struct ExamSession {
     pub(super) command: String,
     lang: Lang,
     part: usize,
-    /// How many of the timeline's actions are in the journal, be it stored or not.
+    /// The number of the timeline's actions that are in the journal, whether or not it has been saved.
     recorded: usize,
     failed_save: Option<FailedSave>,
     /// Whether the student was last told that saving fails.
@@ -67,7 +67,8 @@ impl ExamSession {
         let task = (workspace_path(&exercise, "task.md"), exercise.text().to_owned());
         // The first starter file is the journal, which an exam keeps in its own file.
         for (name, text) in exercise.starter_files().into_iter().skip(1).chain([task]) {
-            // An existing file stays, and saving reports a folder that cannot be written.
+            // The error is ignored: an existing file is kept, and an unwritable folder is reported when
+            // saving.
             let _ = atomic_write::create_new_file(Path::new(&name), text.as_bytes());
         }
         let workstation = Workstation::new(lang, Some(&exercise), true);
@@ -100,7 +101,8 @@ impl ExamSession {
         (self.clock, self.recorded) = (self.clock.max(now), timeline.actions().len());
         let expected = strip_trailing_clock_line(&expected);
         let outcome = storage::update(&mut self.file, lang, |file| {
-            // A failed save may have reached the copy, which then has some of this window's new writes.
+            // A failed save may still have updated the backup copy, which then contains some of this window's
+            // new writes.
             let stored = strip_trailing_clock_line(file.journal(part));
             let is_from_this_window = stored.starts_with(expected) && text.starts_with(stored);
             is_from_this_window.then(|| file.record(part, &text, unix_now()))
@@ -118,7 +120,7 @@ impl ExamSession {
         }
     }
 
-    /// Like `save`, but while there is time left, a file that cannot be written is no error.
+    /// Like `save`, but a failed write is not an error while the exam has time left.
     pub(super) fn save_or_defer(&mut self) -> Result<(), String> {
         let result = self.save();
         let has_time = self.file.seconds_left(unix_now()) != Some(0);
@@ -180,7 +182,7 @@ impl ExamSession {
             |word: &str| word.parse::<usize>().ok().and_then(|number| number.checked_sub(1));
         Ok(Some(match line.split_whitespace().collect::<Vec<_>>()[..] {
             ["task" | "gorev"] => self.task(),
-            // These read the stored journals, which lack the unsaved work.
+            // These commands read the stored journals, which do not contain unsaved work.
             ["check" | "denetle" | "next" | "sonraki"] | ["part" | "soru", _]
                 if self.failed_save.is_some() =>
             {
@@ -194,7 +196,8 @@ impl ExamSession {
             ["part" | "soru", number] => {
                 self.switch_to(index(number).unwrap_or(count)).map(|()| self.task())?
             }
-            // The number guards against the `reset` that people type to clear a terminal.
+            // The part number is required, so that typing `reset` to clear the terminal does not reset the
+            // part.
             ["reset" | "bastan", number] if index(number) == Some(self.part) => self.reset()?,
             ["reset" | "bastan" | "rewind", ..] | ["part" | "soru" | "help" | "yardim" | "?"] => {
                 self.fill(ExamText::Commands)

@@ -70,8 +70,8 @@ fn keep_diverged(path: &Path, newest: &ExamFile) -> std::io::Result<()> {
     )
 }
 
-/// Applies `change` to the stored file under a lock, so that other windows keep their work. `file` stands in
-/// if nothing is stored, and receives the result unless there is an error.
+/// Applies `change` to the stored file under a lock, so that other windows keep their work. `file` is used if
+/// nothing is stored, and receives the result unless there is an error.
 pub(super) fn update<T>(
     file: &mut ExamFile,
     lang: Lang,

@@ -1,6 +1,7 @@
 //! Unpacks a zip of submissions, such as Moodle's, into a temporary folder.
 //!
-//! An entry that cannot be unpacked leaves an empty marker file, so that it costs only its own student.
+//! An entry that cannot be unpacked is replaced by an empty marker file, so that it affects only that
+//! student's grade.
 
 use std::fs::File;
 use std::io::{self, Read as _};
@@ -46,7 +47,7 @@ impl Submissions {
         self.unpacked.as_ref().map_or(Path::new(&self.name), tempfile::TempDir::path)
     }
 
-    /// A text with the archive's name in place of the temporary folder.
+    /// Replaces the temporary folder in a text with the name of the archive.
     pub(super) fn shown(&self, text: &str) -> String {
         let text = text.replace(&display_path(self.root()), &display_path(Path::new(&self.name)));
         text.replace(&format!(".{NOT_UNPACKED}"), "")
@@ -91,7 +92,7 @@ fn unpack(file: File, root: &Path) -> io::Result<Vec<String>> {
             return Err(io::ErrorKind::FileTooLarge.into());
         }
         if content.is_none_or(|content| std::fs::write(&path, content).is_err()) {
-            // Without a marker, the name is still reported.
+            // The error is ignored, because the name is reported even if the marker cannot be created.
             let _ = File::create(root.join(format!("{name}.{NOT_UNPACKED}")));
             skipped.push(name);
         }

@@ -9,7 +9,8 @@ use crate::texts::{Key as _, Lang};
 use super::StudentGrades;
 use crate::cli::read_text_file;
 
-/// Adds `same_journal_as` to the grades in one column, and a remark where it names somebody.
+/// Adds `same_journal_as` to the grades in one column, and a remark to each grade that matches another
+/// student's.
 pub(super) fn mark_copies(
     rows: &mut [StudentGrades],
     column: usize,
@@ -23,7 +24,7 @@ pub(super) fn mark_copies(
     let texts: Vec<String> = rows.iter().map(|row| read(row).unwrap_or_default()).collect();
     let journals: Vec<Vec<&str>> = texts.iter().map(|text| significant_lines(text)).collect();
     for index in 0..rows.len() {
-        // Writes added to a finished repair do not hide that it was copied.
+        // A copied repair is detected even if further writes were appended to it.
         let contains = |copy: usize, original: usize| {
             !journals[original].is_empty()
                 && journals[copy].starts_with(&journals[original])

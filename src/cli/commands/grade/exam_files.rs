@@ -1,4 +1,4 @@
-//! Finds the handed-in exam files in a folder, and decides whose each one is.
+//! Finds the submitted exam files in a folder, and assigns each to a student.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -25,7 +25,7 @@ pub(super) struct HandIn {
     pub(super) student: ListedStudent,
     pub(super) code: ExamCode,
     pub(super) file: Option<(PathBuf, ExamFile)>,
-    /// Without a usable file: `missing`, `invalid`, `other-code` or `not-graded`.
+    /// The result if there is no usable file: `missing`, `invalid`, `other-code` or `not-graded`.
     pub(super) problem: &'static str,
     pub(super) remarks: Vec<String>,
 }
@@ -52,7 +52,7 @@ impl HandIn {
     }
 }
 
-/// Gives each file below `root` to a student. Returns a remark for each file that is nobody's.
+/// Assigns each file below `root` to a student. Returns a remark for each file that belongs to no student.
 pub(super) fn assign_files(
     root: &Path,
     class: &mut [HandIn],
@@ -87,7 +87,8 @@ pub(super) fn assign_files(
                 class[sender].problem = "other-code";
                 class[sender].remarks.push(remarks.0);
                 class[owner].remarks.push(remarks.1);
-                // The path may be misleading, so the teacher decides if the owner has no other file.
+                // The path may be wrong, so if the code's owner has no other file, leave the grade to the
+                // teacher.
                 if class[owner].problem == "missing" {
                     class[owner].problem = "not-graded";
                 }
@@ -98,7 +99,7 @@ pub(super) fn assign_files(
                 let ambiguity =
                     remark(&ExamText::AmbiguousName.fill(lang, &[("students", names.join(", "))]));
                 class[owner].remarks.push(ambiguity);
-                // The code tells namesakes apart.
+                // The exam code distinguishes students who have the same name.
                 if named.contains(&owner) {
                     class[owner].accept((path, file), lang);
                 } else if class[owner].problem == "missing" {
@@ -114,7 +115,7 @@ pub(super) fn assign_files(
     for (sender, problem, remark) in unusable {
         match sender.map(|index| &mut class[index]) {
             None => unassigned.push(remark),
-            // Notes and screenshots may lie next to the exam file.
+            // Notes and screenshots may be stored next to the exam file, and are ignored.
             Some(row) if row.file.is_some() && !remark.contains(".json") => {}
             Some(row) => {
                 row.problem = if matches!(row.problem, "missing" | "invalid") {
@@ -169,15 +170,16 @@ fn list_files(folder: &Path, depth: usize) -> io::Result<Vec<PathBuf>> {
     Ok(files)
 }
 
-/// The students whom the outermost part of a path names best. Several are namesakes.
+/// The students that best match the outermost path component that names a student. Several are returned if
+/// they have the same name.
 fn students_in_path(path: &Path, class: &[HandIn]) -> Vec<usize> {
     let best_matches = |component: &std::ffi::OsStr| {
         let mut words = folded_words(&component.to_string_lossy());
-        // Moodle writes NAME_NUMBER_assignsubmission_file, with a number of its own.
+        // Moodle names folders NAME_NUMBER_assignsubmission_file, where the number is not the student's ID.
         if let Some(index) = words.iter().position(|word| word == "assignsubmission") {
             words.truncate(index.saturating_sub(1));
         }
-        // A group of the code may happen to spell a name.
+        // Remove the exam code, because one of its groups may happen to spell a name.
         if let Some(index) =
             words.windows(6).position(|groups| ExamCode::parse(&groups.concat()).is_ok())
         {

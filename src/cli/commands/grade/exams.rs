@@ -259,7 +259,7 @@ impl ExamGrade {
     fn new(mut hand_in: HandIn, mut parts: Vec<Value>, points: &[usize]) -> ExamGrade {
         for (part, max) in parts.iter_mut().zip(points) {
             let earned = if part["result"] == "passed" { *max } else { 0 };
-            // A zero would hide that the teacher still has to look.
+            // An ungraded part has no points, because a zero would hide that the teacher must still grade it.
             part["points"] = json!((part["result"] != "not-graded").then_some(earned));
             part["of"] = json!(max);
             let reason = part["why"].as_str().and_then(|text| text.lines().next());

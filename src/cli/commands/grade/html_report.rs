@@ -1,4 +1,5 @@
-//! The teacher's report as one self-contained page: the marks, the reviews, and what the class has in common.
+//! The teacher's report as one self-contained page: the grades, the reviews, and the results that are common
+//! in the class.
 
 use std::cmp::Reverse;
 
@@ -68,7 +69,8 @@ fn kind_of_command(command: &str) -> String {
     kept.collect::<Vec<_>>().join(" ")
 }
 
-/// For each key, the students for whom it counts and those whom it concerns; the most frequent first.
+/// Renders a ranking, most frequent first. Each key has the number of students for whom the flag is set, and
+/// the number of students who have that key.
 fn ranking(
     title: W,
     heading: W,

@@ -110,7 +110,8 @@ pub(super) struct SubprocessGrader {
     pub(super) class: Option<String>,
     pub(super) course: Option<String>,
     pub(super) runs_programs: bool,
-    /// A review gets a process of its own, so that its failure cannot cost a mark.
+    /// Whether to compute reviews. Each runs in a separate process, so that its failure cannot affect a
+    /// grade.
     pub(super) wants_reviews: bool,
     pub(super) lang: Lang,
 }
@@ -177,7 +178,7 @@ impl SubprocessGrader {
     ) -> io::Result<T> {
         let (mut output, writer) = io::pipe()?;
         let mut child = command.stdout(writer.try_clone()?).stderr(writer).spawn()?;
-        // The command holds the pipe open.
+        // Drop the command, because it keeps the write end of the pipe open.
         drop(command);
         let (sender, receiver) = mpsc::channel();
         std::thread::spawn(move || {

@@ -81,7 +81,7 @@ pub(super) fn print_csv(
         if all_series.iter().any(|series| series.setting.is_some()) { ",setting" } else { "" };
     screen.write_line(&format!("seed,measure,unit,value,expectations_broken,digest{last}"));
     all_series.iter().for_each(|series| print_series_csv_rows(series, measures, screen));
-    // The table has no column for them, so they go to standard error.
+    // The table has no column for remarks, so they go to standard error.
     let lang = screen.lang;
     all_series
         .iter()

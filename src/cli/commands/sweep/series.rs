@@ -96,7 +96,8 @@ impl SeedResult {
     }
 }
 
-/// Remarks about the same place are of one kind, since pod names in their texts vary with the seed.
+/// Localizes a remark. Remarks about the same source location get the same kind, because the pod names in
+/// their texts vary with the seed.
 fn localize_remark(cause: &VerdictCause, locator: &FindingLocator<'_>) -> Option<LocalizedNote> {
     if let VerdictCause::Drain(drain) = cause {
         let kind = format!("drain {}", drain.node);

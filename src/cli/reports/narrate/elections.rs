@@ -1,4 +1,4 @@
-//! Tells the elections of etcd: the rounds without a winner in one line, and the winner with its votes.
+//! Reports etcd's elections: one line for the rounds without a winner, and one for the winner with its votes.
 
 use crate::kernel::{OrderedSet, SimTime, Span};
 use crate::lab::Run;
@@ -12,7 +12,7 @@ use super::story::StoryFact;
 use super::story_line::{StoryLine, list_names};
 use super::timeline::Timeline;
 
-/// Rounds without a winner are told after this long, even if they go on.
+/// Rounds without a winner are reported after this long, even if they continue.
 const MAX_SILENCE: Span = Span::mins(5);
 
 /// The roles that members have taken since the last line.
@@ -24,7 +24,7 @@ struct Candidacy {
     at: SimTime,
     member: String,
     term: u64,
-    /// The fact that the member has won.
+    /// The fact that records the member's election as leader.
     victory: Option<crate::observe::FactId>,
 }
 

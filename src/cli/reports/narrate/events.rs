@@ -1,4 +1,4 @@
-//! Selects the Events that the story tells, and translates the messages of Kubernetes' components.
+//! Selects the Events to report, and translates the messages of Kubernetes' components.
 
 use crate::api::{Kind, ObjectKey, Pod, Resource as _};
 use crate::narration::LineSeverity;
@@ -12,10 +12,10 @@ use super::pods::{NarratedPod, cron_job_of};
 use super::story::{CONSEQUENCE_WINDOW, Story, StoryFact};
 use super::story_line::{Folding, StoryLine, Withdrawal};
 
-/// Warnings that say the same as a change of an object, or as another Event.
+/// The reasons of warnings that duplicate a reported object change or another Event.
 const REDUNDANT_REASONS: [&str; 4] =
     ["FailedScheduling", "NodeNotReady", "BackOff", "FailedComputeMetricsReplicas"];
-/// Events that are no warnings, but tell an outcome.
+/// Events that are not warnings, but are reported because they describe an outcome.
 const NOTABLE_EVENTS: [(Kind, &str); 8] = [
     (Kind::Pod, "Preempted"),
     (Kind::Pod, "Evicted"),
@@ -93,7 +93,8 @@ impl Story {
         self.timeline.add(fact.as_outcome(line));
     }
 
-    /// Tells that a CronJob has created a Job. The Event that says so is rate-limited, and cannot be counted.
+    /// Reports that a CronJob has created a Job. The corresponding Event is rate-limited, so it cannot be
+    /// used to count Jobs.
     pub(super) fn on_job_created(&mut self, fact: StoryFact<'_>) {
         let Some((Kind::Job, key)) = &fact.fields.object else { return };
         let Some(cron_job) = fact.field("owner").strip_prefix("CronJob/") else { return };
@@ -107,7 +108,7 @@ impl Story {
         self.timeline.add(line.about(&subject, Folding::Similar));
     }
 
-    /// The workloads that lose pods to a taint at the same time share a line.
+    /// Reports an eviction. Workloads that lose pods to a taint at the same time share a line.
     fn on_eviction(&mut self, fact: StoryFact<'_>, workload: String) {
         let line = StoryLine::new(fact.at, LineSeverity::Warning, StoryText::Evicted, &[])
             .about("", Folding::Never);
@@ -122,7 +123,7 @@ impl Story {
     }
 }
 
-/// Whether an Event about a pod follows from what was told about the pod already.
+/// Whether an Event about a pod is an expected consequence of what was already reported about the pod.
 fn is_routine(pod: &NarratedPod, reason: &str, message: &str) -> bool {
     let is_known_unready = pod.was_ready && !pod.is_ready && message.starts_with("Readiness");
     pod.is_system
@@ -141,8 +142,8 @@ pub(super) fn translate_fact(fields: &FactFields, lang: Lang) -> (LineSeverity, 
     format_fact(&fields, lang)
 }
 
-/// Removes the parts of a component's message that repeat it, and translates it. Turkish quotes a message
-/// that it does not know.
+/// Removes the redundant parts of a component's message, and translates it. In Turkish, an unknown message is
+/// quoted untranslated.
 pub(super) fn translate_message(message: &str, lang: Lang) -> String {
     let message = shorten_message(message);
     match lang {

@@ -1,4 +1,4 @@
-//! Tells when the clients' request rates rise and fall, which the plan says in advance.
+//! Reports when the clients' request rates rise and fall. The rates are read from the plan.
 
 use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::narration::client_names::client_name;
@@ -45,7 +45,7 @@ pub(super) fn load_lines(plan: &Plan, lang: Lang) -> Vec<StoryLine> {
             segments.chunk_by(|one, next| direction(one) == direction(next) && !is_start(one))
         {
             let ((from, before), (to, after)) = (trend[0][0], trend[trend.len() - 1][1]);
-            // That the first clients begin is no news.
+            // The initial start of the first clients is not reported.
             if before != after && !(is_start(trend[0]) && Some(to) <= first_request) {
                 let message =
                     if after > before { StoryText::LoadRises } else { StoryText::LoadFalls };
@@ -87,7 +87,8 @@ fn client_curves(plan: &Plan, client: &Traffic) -> Vec<(SimTime, RateCurve)> {
     std::iter::once(first).chain(later).collect()
 }
 
-/// The corners of the rate over the whole run. A repeating curve has a line of its own, and counts as flat.
+/// The points at which the rate curve changes slope during the run. A repeating curve is reported on a
+/// separate line, and is treated as flat here.
 fn rate_points(curves: &[(SimTime, RateCurve)], end: SimTime) -> Vec<(SimTime, u64)> {
     let ends = curves.iter().skip(1).map(|(at, _)| end.min(*at)).chain([end]);
     let pieces = curves.iter().zip(ends).filter(|((from, _), to)| from <= to).flat_map(

@@ -1,4 +1,4 @@
-//! Tells each period in which a Service loses requests.
+//! Reports each period in which a Service loses requests.
 
 use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::narration::fact_sentence::describe_lost_request;
@@ -16,9 +16,10 @@ const MIN_RECOVERY_TIME: Span = Span::secs(5);
 /// At low request rates, an outage ends only after no request is lost for this multiple of the average
 /// interval between losses.
 const RECOVERY_GAPS: u64 = 12;
-/// Losses that recur within this time, with no step between them, are one period.
+/// Losses that recur within this time, with no step between them, count as one period.
 const RECURRENCE_WINDOW: Span = Span::secs(60);
-/// A longer outage gets one line for its start and one for its end, so that later lines need not wait.
+/// An outage longer than this gets separate lines for its start and its end, so that it does not delay the
+/// printing of later lines.
 const MAX_SILENCE: Span = Span::mins(20);
 
 /// The open period of each Service.
@@ -95,7 +96,8 @@ impl RequestLosses {
                         &args,
                     );
                     line.to = period.last;
-                    // Rare losses have a long recovery time, but do not go on.
+                    // Infrequent losses have a long recovery time, so they count as ongoing only if the last
+                    // loss is recent.
                     let goes_on = !has_recovered && idle <= RECURRENCE_WINDOW;
                     line.clauses
                         .extend(goes_on.then(|| StoryText::StillLost.text(lang).to_owned()));

@@ -1,7 +1,7 @@
-//! The narrator: prints a run as a story.
+//! Prints a run as a chronological summary, called the story.
 //!
-//! An outcome is one line, which folds its expected consequences and its repeats. With `--verbose`, every
-//! fact gets a line instead.
+//! Each outcome is one line, into which its expected consequences and its repeats are merged. With
+//! `--verbose`, every fact gets a line instead.
 //!
 //! | File | Contents |
 //! |---|---|
@@ -50,7 +50,7 @@ use story::Story;
 use story_line::StoryLine;
 pub(super) use story_line::list_names;
 
-/// Every pod waits a few seconds for its image and its probes. Only longer waits get a line.
+/// The shortest wait that is reported. Every pod waits a few seconds for its image and its probes.
 const MIN_WAIT: Span = Span::secs(5);
 const MAX_WAITS: usize = 2;
 
@@ -90,7 +90,7 @@ impl<'s> Narrator<'s> {
         }
     }
 
-    /// Prints the remaining lines, and returns the last outcome that had to wait, or else the last one.
+    /// Prints the remaining lines. Returns the last outcome that involved a wait, or else the last outcome.
     pub(crate) fn finish(mut self, run: &Run) -> Option<Highlight> {
         self.print_story(run, true);
         self.highlight
@@ -121,7 +121,7 @@ impl<'s> Narrator<'s> {
         }
     }
 
-    /// What the line's outcome waited for, unless an earlier line has said so.
+    /// The waits that preceded the line's outcome, except those that an earlier line has shown.
     fn new_waits(&mut self, run: &Run, line: &StoryLine) -> Vec<String> {
         let lang = self.screen.lang;
         // A long run has dropped the causes of its facts.

@@ -1,4 +1,4 @@
-//! Tells changes of nodes and Services, and folds their expected consequences into them.
+//! Reports changes of nodes and Services, and merges their expected consequences into the same lines.
 
 use crate::api::{Kind, Node, ObjectKey, Resource as _, well_known_constants};
 use crate::kernel::{SimTime, Span};
@@ -16,11 +16,11 @@ const NEVER_REPORTED: &str = "NodeStatusNeverUpdated";
 const CONDITION_TAINT: &str = "node.kubernetes.io/";
 /// The nodes that are ready by this time are part of the boot.
 const JOIN_END: SimTime = SimTime::from_secs(30);
-/// The time that a node which is back takes to restart its pods and lose its taints.
+/// The time that a recovered node takes to restart its pods and have its taints removed.
 const RECOVERY_WINDOW: Span = Span::secs(15);
 
 impl Story {
-    /// The line that has just told that a node is well again, or that it is not.
+    /// The recent line that reported the node's recovery (if `is_well`) or its failure.
     pub(super) fn node_line(
         &mut self,
         node: &str,
@@ -76,7 +76,8 @@ impl Story {
         }
     }
 
-    /// Endpoints that follow their pods get no line. A loss is added to the line that tells its cause.
+    /// Endpoint changes that only follow from pod changes get no line. A lost endpoint is added to the line
+    /// that reports its cause.
     pub(super) fn on_endpoints(&mut self, fact: StoryFact<'_>) {
         let (service, from, to) = (fact.field("service"), fact.field("from"), fact.field("to"));
 

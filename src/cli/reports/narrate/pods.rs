@@ -1,4 +1,4 @@
-//! Tracks pods, and tells what goes wrong with them.
+//! Tracks pods, and reports their problems.
 
 use crate::api::well_known_constants::NS_KUBE_SYSTEM;
 use crate::api::{Kind, ObjectKey, Pod, Resource as _};
@@ -14,7 +14,7 @@ use super::story::{Story, StoryFact};
 use super::story_line::{Folding, StoryLine, Withdrawal};
 use super::workloads::workload_name;
 
-/// A pod's state before the fact that is being told. The cluster model may already contain a newer state.
+/// A pod's state before the fact that is being reported. The cluster model may already contain a newer state.
 #[derive(Clone, Debug, Default)]
 pub(super) struct NarratedPod {
     pub(super) owner: String,
@@ -31,7 +31,8 @@ pub(super) struct NarratedPod {
     pub(super) deleted_at: Option<SimTime>,
     is_of_job: bool,
     is_of_cron_job: bool,
-    /// The scheduler's latest reasons, without their numbers, which change with every other pod.
+    /// The scheduler's latest reasons, without the node counts, which change whenever another pod is
+    /// scheduled.
     unschedulable: String,
 }
 
@@ -109,7 +110,7 @@ impl Story {
         self.timeline.add(line);
     }
 
-    /// A warning at the start of the run is dropped if the start succeeds nevertheless.
+    /// A warning at the start of the run is dropped if the startup succeeds anyway.
     pub(super) fn start_up_withdrawal(&self) -> Withdrawal {
         let is_starting =
             self.start_up.since().is_some_and(|since| self.timeline.last_step <= since);
@@ -149,7 +150,7 @@ impl Story {
             _ => return,
         };
         self.on_pod_started(&pod.owner, fact, None);
-        // The completion of a CronJob's Job says the same.
+        // The success of a CronJob's pod is not reported, because the completion of its Job is.
         if tone == LineSeverity::Bad || !pod.is_of_cron_job {
             self.timeline.add(pod.line(
                 fact,
@@ -196,7 +197,7 @@ impl NarratedPod {
         self.is_ending = pod.is_terminal() || pod.metadata.is_terminating();
     }
 
-    /// A line that counts the pods of one workload to which the same has happened.
+    /// A line that counts the pods of one workload that had the same change.
     fn line(
         &self,
         fact: StoryFact<'_>,
@@ -216,7 +217,7 @@ impl NarratedPod {
     }
 }
 
-/// Whether the scheduler saw the pod just before a controller created its claim, as it usually does.
+/// Whether the scheduler tried the pod just before a controller created its claim, which is normal.
 fn is_waiting_for_claim(message: &str) -> bool {
     ["ResourceClaim not created yet", "waiting for ephemeral volume controller"]
         .iter()

@@ -1,4 +1,5 @@
-//! Tells an autoscaler's decisions in one direction as a series, with its first and last calculation.
+//! Reports an autoscaler's consecutive decisions in one direction as a series, with the first and last
+//! calculation.
 
 use std::sync::Arc;
 
@@ -22,12 +23,12 @@ use super::workloads::workload_name;
 
 /// A longer pause between two decisions ends a series.
 const MAX_PAUSE: Span = Span::mins(5);
-/// A series is told after this long, even if it goes on.
+/// A series is reported after this long, even if it continues.
 const MAX_LENGTH: Span = Span::hours(2);
 /// A series with more sizes shows only the first and last ones.
 const MAX_SHOWN_SIZES: usize = 10;
 
-/// The series that have not been told yet, oldest first.
+/// The series that have not been reported yet, oldest first.
 #[derive(Debug, Default)]
 pub(super) struct ScalingSeries(Vec<Series>);
 
@@ -85,7 +86,7 @@ impl ScalingSeries {
         self.0.first().map(|series| series.ends[0].1)
     }
 
-    /// Returns `false` if the workload's series has been told already.
+    /// Returns `false` if the workload's series has already been reported.
     pub(super) fn on_pods_ready(
         &mut self,
         workload: &str,

@@ -1,4 +1,4 @@
-//! Tells the start of a run in one line: what was applied, and what became ready.
+//! Summarizes the start of a run in one line: what was applied, and what became ready.
 
 use crate::kernel::{SimTime, Span};
 use crate::narration::LineSeverity;
@@ -26,7 +26,7 @@ pub(super) struct StartUp {
     later_applies: Vec<SimTime>,
     /// The command that is running, and its sentence.
     running: Option<(String, String)>,
-    /// Replaces the number of applied objects if some were refused.
+    /// The text that is shown instead of the number of applied objects if some were refused.
     failed_command: Option<String>,
     /// The numbers of containers and machines of a scenario without Kubernetes.
     by_hand: Option<(usize, usize)>,

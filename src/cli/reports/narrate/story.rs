@@ -1,4 +1,4 @@
-//! Passes each fact to the part of the story that it belongs to, and tells the steps of the scenario.
+//! Dispatches each fact to the part of the story that handles it, and reports the steps of the scenario.
 
 use crate::api::{Kind, Node, Object, ObjectKey, Resource as _};
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span, StableSort as _};
@@ -24,7 +24,7 @@ use super::story_line::{Folding, StoryLine};
 use super::timeline::{START_UP_LIMIT, Timeline};
 use super::workloads::Workloads;
 
-/// How often the open parts of the story are checked for their end.
+/// How often the unfinished parts of the story are checked for completion.
 const TICK: Span = Span::secs(1);
 /// The end of the boot phase, whose elections and endpoints are not reported.
 pub(super) const BOOT_END: SimTime = SimTime::from_secs(5);
@@ -76,7 +76,7 @@ pub(super) struct Story {
     last_command: (SimTime, String),
     elections: Elections,
     losses: RequestLosses,
-    /// The notes of the steps that have not been told yet.
+    /// The notes of the steps that have not been reported yet.
     notes: Vec<(SimTime, String)>,
     /// Each bookmark's note, and whether a condition decides its time.
     bookmarks: OrderedMap<String, (String, bool)>,
@@ -131,7 +131,7 @@ impl Story {
             }
         }
         let mut aspects = describe_fact(fact, &observation.directory);
-        // A restart comes before the readiness that is written with it.
+        // Report a restart before the readiness change that is in the same status update.
         aspects.stable_sort_by_key(|fields| fields.what != "pod.restarted");
         for fields in &aspects {
             self.add_aspect(StoryFact { id, at: fact.at, fields, observation }, pod.as_ref());
@@ -180,15 +180,15 @@ impl Story {
         self.start_up.on_answer(fact);
         let mut line = fact.line(self.lang);
         if let Some(error) = fact.fields.field("error").filter(|_| self.last_command.1 == command) {
-            // The line above names the command.
+            // The command is not repeated here, because the previous line names it.
             let error = crate::narration::shorten_messages::fold_similar_lines(error, self.lang);
-            // kubectl's errors stay as they are, except for the one that Prova words itself.
+            // kubectl's errors are not translated, except for the error that Prova itself generates.
             let unreachable = ComponentMessage::NoServer.pair();
             let error = error.replace(unreachable.en, ComponentMessage::NoServer.text(self.lang));
             line =
                 StoryLine::new(fact.at, LineSeverity::Bad, VerdictText::Refused, &[("why", error)]);
         }
-        // What kubectl prints on success adds nothing, but the answer of etcdctl is what was asked for.
+        // Omit kubectl's output on success, but show etcdctl's output, because it is the purpose of the step.
         if line.tone == LineSeverity::Bad
             || command.starts_with("etcdctl") && fact.field("answer").len() > 2
         {
@@ -196,7 +196,7 @@ impl Story {
         }
     }
 
-    /// Tells a command or a fault, with the scenario's note. Only a fault has a `target`.
+    /// Reports a command or a fault, with the scenario's note. Only a fault has a `target`.
     fn add_step(&mut self, fact: StoryFact<'_>, target: &str) {
         let mut line = StoryLine::sentence(fact.at, format_fact(fact.fields, self.lang));
         let note = self.notes.iter().position(|(at, _)| *at == fact.at);
@@ -239,7 +239,8 @@ impl Story {
             self.losses.since(),
         ];
         let horizon = open.into_iter().flatten().min().unwrap_or(SimTime::MAX);
-        // The line of a bookmark's moment may be added as late as the report of a stalled change.
+        // Delay each bookmark, because the line that it belongs to may be added as late as the report of a
+        // stalled change.
         let now = if is_end { SimTime::MAX } else { now };
         let is_due = |(at, _): &mut (SimTime, String)| {
             *at + TICK <= horizon && now.since(*at) > START_UP_LIMIT

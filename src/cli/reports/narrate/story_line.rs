@@ -1,4 +1,4 @@
-//! One line of the story, with everything that was folded into it.
+//! One line of the story, with everything that was merged into it.
 
 use crate::api::{Kind, ObjectKey};
 use crate::kernel::{OrderedMap, OrderedSet, SimTime};
@@ -16,13 +16,13 @@ const MAX_LISTED_NAMES: usize = 6;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Folding {
     Never,
-    /// Its repeats until the next step, and the same change to other subjects.
+    /// Repeats of the line until the next step, and the same change to other subjects.
     Alike,
-    /// As `Alike`, but the first few subjects get a line each, because their figures differ.
+    /// Like `Alike`, but the first few subjects get a line each, because their numbers differ.
     Similar,
-    /// As `Similar`, and also across steps: the state that it reports has never ended.
+    /// Like `Similar`, but also across steps, because the reported state has not ended.
     Lasting,
-    /// As `Similar`, but no repeats, because each has figures of its own.
+    /// Like `Similar`, but repeats are not merged, because each has its own numbers.
     Outcome,
 }
 
@@ -30,9 +30,9 @@ pub(super) enum Folding {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Withdrawal {
     Never,
-    /// If its object is ready soon.
+    /// The warning is dropped if its object becomes ready soon.
     IfReady,
-    /// If its object is ready soon, and no step has helped it.
+    /// The warning is dropped if its object becomes ready soon without an intervening step.
     IfReadyUnaided,
 }
 
@@ -51,7 +51,7 @@ pub(super) struct StoryLine {
     pub(super) withdrawal: Withdrawal,
     /// The objects that the line counts, each with its node and the number of times that it was added.
     pub(super) members: OrderedMap<String, (String, u64)>,
-    /// The other subjects to which the same happened.
+    /// The other subjects that had the same change.
     pub(super) others: Vec<String>,
     /// Expected consequences, as a label and a name.
     pub(super) effects: OrderedSet<(StoryText, String)>,
@@ -106,7 +106,8 @@ impl StoryLine {
         StoryLine::new(at, tone, NarrationMessage::Command, &[("command", text)])
     }
 
-    /// Lets lines that differ from this one at most in their subject be folded into it.
+    /// Sets the subject, and allows lines that differ from this line only in their subject to be merged into
+    /// it.
     pub(super) fn about(mut self, subject: &str, folding: Folding) -> Self {
         let values = self.args.iter().map(|(_, value)| value.replacen(subject, "", 1));
         self.pattern = values.fold(self.message.en.to_owned(), |pattern, value| pattern + &value);

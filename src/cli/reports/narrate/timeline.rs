@@ -1,4 +1,4 @@
-//! Keeps the lines of the story in time order, and folds repeats into them until they are printed.
+//! Keeps the lines of the story in time order, and merges repeats into them until they are printed.
 
 use std::collections::VecDeque;
 
@@ -7,9 +7,10 @@ use crate::narration::LineSeverity;
 
 use super::story_line::{Folding, StoryLine, Withdrawal};
 
-/// The time that starting may take. What is unfinished after so long without progress is reported.
+/// The time allowed for a startup. A startup that makes no progress for this long is reported.
 pub(super) const START_UP_LIMIT: Span = Span::secs(60);
-/// Every line is held for this long, because a stalled change is reported at the time of its last progress.
+/// Every line is buffered for this long, because a stalled change is inserted at the time of its last
+/// progress.
 const MIN_HOLD: Span = Span::secs(65);
 /// A line is printed after this long even if it still repeats, so that a long run shows progress.
 const MAX_HOLD: Span = Span::hours(2);
@@ -18,7 +19,7 @@ const MAX_HELD_LINES: usize = 40;
 const REPEAT_WINDOW: Span = Span::mins(20);
 /// The longest pause between two subjects of one line. The node controller taints a node every 10 s.
 const SUBJECT_WINDOW: Span = Span::secs(15);
-/// The number of subjects that get a line each if their figures differ.
+/// The number of subjects that get a line each if their numbers differ.
 const MAX_SIMILAR_LINES: usize = 3;
 
 /// The lines that have not been printed yet.
@@ -68,7 +69,7 @@ impl Timeline {
             alike.clone().filter(|(_, earlier)| line.from.since(earlier.to) <= SUBJECT_WINDOW);
         let separate = if line.folding == Folding::Alike { 1 } else { MAX_SIMILAR_LINES };
         let shared = recent.clone().nth(separate - 1).and(recent.next());
-        // A warning that may be withdrawn cannot stand for other subjects.
+        // A warning that may be withdrawn later is not merged with the lines of other subjects.
         let shared = shared.filter(|_| line.withdrawal == Withdrawal::Never);
         if line.folding == Folding::Outcome {
             return shared
@@ -122,11 +123,12 @@ impl Timeline {
         });
     }
 
-    /// Puts a bookmark's note below the line of its moment, if there is one.
+    /// Attaches a bookmark's note to the line that has the same time, if there is one.
     pub(super) fn add_bookmark(&mut self, bookmark: StoryLine, note: String, is_observed: bool) {
         let at = bookmark.from;
         let is_near = |line: &&mut StoryLine| {
-            // What happens just after a start-up has begun does not describe all of it.
+            // A line that covers a period, such as a startup, does not get the note of a bookmark that is
+            // merely near its start.
             let is_period =
                 line.tone == LineSeverity::Act && line.to.since(line.from) >= Span::secs(1);
             line.from == at

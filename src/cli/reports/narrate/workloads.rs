@@ -1,7 +1,7 @@
-//! Folds everything that follows from one change of a workload into its outcome.
+//! Summarizes all consequences of one change to a workload as a single outcome.
 //!
-//! An episode begins when a workload is created, scaled or given a new template, or when its pods come or go.
-//! It is told when the workload is as wanted again, or when it has stalled.
+//! An episode begins when a workload is created, scaled or given a new template, or when its pods are created
+//! or removed. It is reported when the workload reaches its desired state again, or when it has stalled.
 
 use crate::api::{Kind, Object, ObjectKey, WorkloadProgress};
 use crate::kernel::{OrderedMap, SimTime, Span};
@@ -15,7 +15,7 @@ use super::story::{Story, StoryFact};
 use super::story_line::{Folding, StoryLine, list_nodes};
 use super::timeline::START_UP_LIMIT;
 
-/// The controllers take their next step within this time, so a longer pause ends an episode.
+/// The controllers act within this time, so a longer pause ends an episode.
 pub(super) const QUIET_TIME: Span = Span::millis(2_500);
 
 #[derive(Debug, Default)]
@@ -83,7 +83,7 @@ pub(super) fn workload_name(key: &ObjectKey) -> String {
 }
 
 impl Story {
-    /// Returns the workload's episode, which makes progress at `at`.
+    /// Returns the workload's episode, and records that it made progress at `at`.
     pub(super) fn episode(&mut self, workload: &str, at: SimTime) -> &mut Episode {
         let is_start_up =
             self.start_up.since().is_some_and(|since| self.timeline.last_step <= since);
@@ -127,7 +127,8 @@ impl Story {
         }
     }
 
-    /// Restarts an unfinished episode that a new template or a late rescale replaces.
+    /// Restarts an unfinished episode if the workload gets a new template, or is rescaled after the episode
+    /// has stalled.
     fn begin_change(&mut self, name: &str, at: SimTime, has_new_template: bool) {
         let Some(episode) = self.workloads.episodes.get_mut(name) else { return };
         if !episode.is_start_up && (episode.is_stalled || has_new_template) {
@@ -154,7 +155,7 @@ impl Story {
         if let Some(node) = node {
             episode.ready.push((node.to_owned(), fact.at.since(created)));
             episode.outcome = Some(fact.id);
-            // What is still missing is reported again.
+            // Clear the flag, so that the pods that are still missing are reported again.
             episode.is_stalled &= episode.is_batch;
         }
     }
@@ -164,7 +165,7 @@ impl Story {
         self.episode(workload, fact.at).removed.push(node.to_owned());
     }
 
-    /// Tells the episodes that are complete or have stalled.
+    /// Reports the episodes that are complete or have stalled.
     pub(super) fn close_episodes(&mut self, now: SimTime, is_end: bool) {
         let Workloads { known, episodes } = &mut self.workloads;
         episodes.retain(|name, episode| {
@@ -270,7 +271,7 @@ impl Episode {
             }
             (false, _) if is_scaled => (LineSeverity::Good, StoryText::ScaledReady),
             (true, _) if is_scaled => (LineSeverity::Neutral, StoryText::Scaled),
-            // That the pods of a Job start is expected; their end is the outcome.
+            // The start of a Job's pods is not reported, because the outcome of a Job is their completion.
             (false, _) if self.is_batch && !self.is_stalled => return None,
             (false, false) if !self.is_batch => (LineSeverity::Good, StoryText::PodsReplaced),
             (false, _) => (LineSeverity::Good, StoryText::PodsReady),
@@ -279,7 +280,8 @@ impl Episode {
         })
     }
 
-    /// A warning about the workload already says why nothing has happened.
+    /// The message for a stalled episode. It may be `None` if a warning about the workload already explains
+    /// the stall.
     fn stall_message(&self, exists: bool, has_warning: bool) -> Option<(LineSeverity, StoryText)> {
         let message = match (self.starting.is_empty(), self.ready.is_empty()) {
             _ if self.images.is_some() && exists => StoryText::RolloutStands,
