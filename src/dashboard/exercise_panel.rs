@@ -185,7 +185,7 @@ impl TaskPanel<'_> {
             GradingStatus::Judged(attempt) => self.push_verdict(attempt, &mut blocks),
         }
         blocks.extend(self.hint_blocks());
-        // The excerpt of an error quotes the learner's file, whose backticks are text.
+        // An error's excerpt quotes the learner's file, so its backticks are not formatted as code.
         let count = if matches!(self.standing, GradingStatus::Wrong(_)) { 1 } else { blocks.len() };
         blocks[..count].iter_mut().for_each(set_code_apart);
         Page { title: Text::plain(exercise.title.as_str()), blocks }
@@ -237,7 +237,7 @@ pub fn format_revealed_hints(exercise: &Exercise, revealed: usize, lang: Lang) -
         .collect()
 }
 
-/// As much of an id as is needed to open the exercise again.
+/// The shortest prefix of an id that is enough to open the exercise again.
 fn short_id(id: &str) -> String {
     if crate::course::practice::Request::from_practice_id(id).is_some() {
         return id.to_owned();

@@ -47,7 +47,7 @@ pub struct LessonRow {
     pub continues: bool,
     /// Whether the row belongs to the selected option.
     pub is_chosen: bool,
-    /// What a screen reader says instead of a row of a table.
+    /// The text that a screen reader speaks instead of a table row.
     pub(super) spoken: Option<String>,
 }
 

@@ -65,7 +65,7 @@ pub(super) fn blocks_to_paragraphs(blocks: &[ProseBlock], columns: u16) -> Vec<P
     paragraphs
 }
 
-/// Highlights the text between backticks. A line of code, or a backtick without its pair, stays as it is.
+/// Highlights the text between backticks. A line of code or an unmatched backtick is left unchanged.
 pub(super) fn highlight_inline_code(text: &Text) -> Text {
     let mut styled = Text::default();
     for span in &text.0 {
@@ -132,7 +132,7 @@ fn column_paragraphs(rows: &[Vec<String>], widths: &[usize]) -> Vec<Paragraph> {
                     if index == 0 { Role::Title } else { Role::Plain },
                     text.trim_end(),
                 ),
-                // A blank line tells wrapped rows apart.
+                // If cells wrap, rows are separated by a blank line.
                 is_joined: line > 0 || index == 1 || index > 1 && !wraps,
                 keep_with_next: index + 1 < rows.len(),
                 is_code: true,

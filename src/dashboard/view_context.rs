@@ -36,12 +36,13 @@ pub struct ViewContext<'a> {
     pub filter: &'a TextFilter,
     /// Whether an exercise has unanswered questions whose answers the scenario's bookmarks would reveal.
     pub asks: bool,
-    /// Whether an unsolved exercise or an open prediction leaves it to the learner to find the causes.
+    /// Whether causes are hidden, because the learner must find them for an unsolved exercise or an open
+    /// prediction.
     pub hides_answers: bool,
 }
 
 impl ViewContext<'_> {
-    /// Explains a subject, as far as that gives no answer away.
+    /// Explains a subject without revealing an answer that is hidden.
     pub fn explain(&self, subject: &Subject) -> Explanation {
         let explain = if self.hides_answers { explain_without_answers } else { explain };
         explain(self.run, subject, self.lang)

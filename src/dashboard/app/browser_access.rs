@@ -73,7 +73,7 @@ impl App {
         self.kubectl.has_keyboard_focus(&self.ui)
     }
 
-    /// Whether the open exercise is solved, so that Enter leads on.
+    /// Whether the open exercise is solved, so that Enter opens the next one.
     pub fn can_advance(&self) -> bool {
         self.exercises.can_advance_from_exercise(&self.ui, &self.kubectl)
     }

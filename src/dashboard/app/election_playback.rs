@@ -146,7 +146,7 @@ impl OpenScenario {
         self.pending_time = Span::ZERO;
         let (before, steps) =
             (saturating_u32(self.observation().facts.len()), self.first_batch_size());
-        // The text of a lesson may describe a moment within the election.
+        // Stop at the lesson's stop time, because its text may describe a moment within the election.
         let end = self.stop_at.filter(|_| self.hides_future).unwrap_or(self.timeline().end());
         self.timeline_mut().go_on(SeekTarget::Time(to.min(end)), steps);
         if let Some(leader) = self.find_election_event(before, ElectionEvent::LeaderElected) {

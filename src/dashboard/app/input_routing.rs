@@ -167,7 +167,8 @@ impl App {
             has_changed |= kubectl.poll_command(ui);
             let end = ui.session.as_ref().map(|session| session.timeline().end());
             exercises.update_incident(ui, kubectl);
-            // A `sleep` that had reached the end of an incident goes on in the extended run.
+            // If the run was extended, poll again, so that a `sleep` that had reached the end of the incident
+            // continues.
             if end != ui.session.as_ref().map(|session| session.timeline().end()) {
                 continue;
             }
@@ -186,7 +187,7 @@ impl App {
         if !self.exercises.are_views_locked() {
             return usize::from(console_height_and_panel_fit(rows).0.saturating_sub(2));
         }
-        // Above the prompt is the task or else the top bar, and below it the key bar.
+        // The task pane or the top bar is above the prompt, and the key bar is below it.
         let above =
             task_pane_rows(&self.exercises.task_page(&self.ui), (self.ui.display.size.0, rows));
         usize::from(rows.saturating_sub(above.unwrap_or(1) + 3))

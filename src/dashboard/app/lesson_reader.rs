@@ -184,7 +184,7 @@ impl UiState {
         }
     }
 
-    /// Gives a picture that has no room for the notes the start of the current passage.
+    /// Adds the start of the current passage to a picture that has no room for the notes.
     pub(super) fn add_guiding_sentence(&self, panels: &mut [Panel]) {
         let Some(session) = self.session.as_deref().filter(|session| session.shows_notes) else {
             return;
@@ -203,11 +203,11 @@ impl UiState {
         let notes = || {
             session.timeline().run().plan().notes.split_whitespace().collect::<Vec<_>>().join(" ")
         };
-        // Later sentences of a scenario's notes may tell its outcome.
+        // Use only the start of a scenario's notes, because later sentences may reveal its outcome.
         let text = passage
             .or_else(|| split_sentences(&notes()).next().map(str::to_owned))
             .unwrap_or_default();
-        // A colon would announce a list that the sentence does not show.
+        // Replace a final colon, because the list that it introduces is not shown.
         let text = text.strip_suffix(':').map_or_else(|| text.clone(), |start| format!("{start}."));
         let text = text.replace('`', "");
         let sentences = split_sentences(&text).map(Text::plain).collect();
@@ -267,7 +267,7 @@ impl App {
             .overlay
             .as_ref()
             .is_some_and(|overlay| matches!(overlay.kind, PromptKind::Prediction(_)));
-        // Notes that only stand beside a replay ask for no answer.
+        // When the notes are only shown beside a replay, they do not ask for a prediction.
         let is_reading = self.ui.session.as_ref().is_some_and(|session| session.is_reading);
         let is_read =
             panels.iter().any(|panel| panel.focus == Focus::Lesson && (panel.active || is_reading));

@@ -362,7 +362,7 @@ impl UiState {
 
     pub(super) fn format_current_time(&self) -> String {
         let now = self.session.as_ref().map_or(SimTime::ZERO, |session| session.now());
-        // A running clock keeps its width.
+        // While the clock runs, use a fixed format so that its width does not change.
         if self.session.as_ref().is_some_and(|session| session.playing) {
             return number_format::format_timestamp(self.display.lang, now);
         }

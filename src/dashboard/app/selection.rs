@@ -179,7 +179,8 @@ impl App {
         }
     }
 
-    /// A pod on the map opens in the picture. Opening it there shows its details.
+    /// Returns the containers view for a pod on the map. If that view is already shown, returns `None`, so
+    /// that the pod's detail page opens.
     fn pod_interior_in_picture(&mut self, target: &Target) -> Option<Target> {
         let (page, Target::Object(Kind::Pod, key)) = (self.focused_page(), target) else {
             return None;

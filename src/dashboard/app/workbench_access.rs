@@ -33,7 +33,8 @@ impl App {
         let previous = self.ui.session.take_if(|session| {
             session.is_scratch && session.name == opened.name && !session.is_changed()
         });
-        // The caller seeks to its scene. Going back from a later time would simulate the start twice.
+        // The caller seeks to its scene. Open at time zero, because seeking back from a later time would
+        // simulate the start twice.
         self.open_at_time_zero(LoadedScenario { lesson: Some(String::new()), ..opened })?;
         self.kubectl.reset();
         if let Some(session) = &mut self.ui.session {
@@ -111,7 +112,7 @@ impl App {
         Ok(())
     }
 
-    /// Removes the scenario's own steps and what it expects of them, and starts the run again.
+    /// Removes the scenario's own steps and the expectations about them, and restarts the run.
     pub fn remove_scripted_steps(&mut self) {
         let Some(session) = &mut self.ui.session else { return };
         let mut plan = Plan::clone(session.timeline().run().plan());
@@ -125,7 +126,7 @@ impl App {
             .text
             .take()
             .and_then(|text| ["steps", "expect", "bookmarks"].iter().try_fold(text, clear));
-        // No other scene may take over this run.
+        // Clear `is_scratch`, so that no other scene reuses this modified run.
         (branch.timeline, session.snapshot, session.is_scratch) = (timeline, None, false);
         session.max_lookahead_step = Some(0);
     }

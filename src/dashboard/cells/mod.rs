@@ -106,7 +106,7 @@ pub fn draw(screen: &Screen, theme: &Theme, buffer: &mut Buffer) -> Vec<Clickabl
 
 /// The width of a text panel beside a diagram.
 const SIDE_PANEL_WIDTH: u16 = 40;
-/// What a task gets beyond that, for its padding and its longer lines.
+/// The extra width of a task panel, for its padding and its longer lines.
 const TASK_EXTRA_WIDTH: u16 = 6;
 /// The minimum height at which the footer includes the row of successful requests.
 const TALL_SCREEN_ROWS: u16 = 29;
@@ -147,7 +147,7 @@ impl ScreenRenderer<'_> {
         if let Some(overlay) = &screen.overlay {
             self.draw_overlay(overlay, middle);
         }
-        // Over the tabs and the timeline, a notice hides nothing of the picture.
+        // The notice is drawn over the tabs and the timeline, so that it does not cover the picture.
         self.draw_notice(area);
     }
 
@@ -206,7 +206,7 @@ impl ScreenRenderer<'_> {
         });
         let widths = columns.iter().map(|column| match column[0].page.picture() {
             Some(_) => Constraint::Fill(1),
-            // A task that is being read needs the room more than a map without pods does.
+            // Widen the focused task panel if the map has no pods to show.
             None if is_map_bare
                 && columns.len() == 2
                 && column[0].focus == Focus::Task

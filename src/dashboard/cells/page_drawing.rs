@@ -66,7 +66,8 @@ impl ScreenRenderer<'_> {
         }
     }
 
-    /// Marks prose only in its margin, because reversing a paragraph would be distracting.
+    /// Marks selected prose only in its margin, because a whole paragraph in reverse video would be
+    /// distracting.
     fn mark_selected_row(&mut self, line: &StyledLine, row: Rect, focus: Focus) {
         let has_margin = line
             .spans

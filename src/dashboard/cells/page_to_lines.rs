@@ -72,7 +72,7 @@ pub(super) fn layout_page(page: &Page, layout: LayoutOptions) -> Vec<StyledLine>
 }
 
 fn prose_lines(number: usize, texts: &[Text], layout: LayoutOptions) -> Vec<StyledLine> {
-    // Items, code and remarks have a role of their own, and stay with others of that role.
+    // List items, code and remarks each have their own role, and no blank line is inserted between them.
     let role = |text: &Text| text.0.first().map_or(Role::Plain, |span| span.role);
     let mut out = Vec::new();
     for (line, text) in texts.iter().enumerate() {

@@ -40,7 +40,7 @@ impl ScreenRenderer<'_> {
         self.draw_text(title, &Text::new(Role::Title, format!(" {} ", overlay.title)));
         let [mut line, mut list] =
             Layout::vertical([Constraint::Length(input), Constraint::Min(0)]).areas(inner);
-        // A filter stands above its list, but a prediction below its question.
+        // A filter's input line is above its list, but a prediction's input line is below its question.
         if overlay.low {
             (list.y, line.y) = (inner.y, inner.y + list.height);
         }

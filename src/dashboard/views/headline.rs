@@ -113,7 +113,8 @@ fn main_path(links: &[ChainLink]) -> Vec<&ChainLink> {
     let mut path: Vec<&ChainLink> = Vec::new();
     for link in links.iter().filter(|link| !is_aside(link)) {
         match path.last() {
-            // A diagnosis, whose links have no time, has further branches after its main one.
+            // The links of a diagnosis have no time. Stop at the end of its first branch, which is the main
+            // one.
             Some(last) if link.at.is_empty() && link.depth <= last.depth => break,
             Some(_) | None => path.push(link),
         }

@@ -32,7 +32,7 @@ fn detail_page(cx: &ViewContext<'_>, target: &Target) -> Option<Page> {
     is_named("members").then(|| build_page(cx)).or_else(|| is_named("logs").then(|| logs_page(cx)))
 }
 
-/// Only the members and the ends of their logs, which fit above the text of a lesson.
+/// A page with only the members and the ends of their logs, which fits above the text of a lesson.
 fn logs_page(cx: &ViewContext<'_>) -> Page {
     const ENTRIES: usize = 3;
     let (mut page, members) = (build_page(cx), member_snapshots(cx));

@@ -113,7 +113,7 @@ pub(super) fn add_verdict_to_headline(head: &mut Headline, cx: &ViewContext<'_>)
         W::Short.fill(lang, &[("status", verdict::status_label(report.verdict.status, lang))]);
     if let Some(reason) = verdict::main_reason(run, &report, lang) {
         head.says = if is_healthy { short } else { format!("{short} {}", head.says) };
-        // Where the headline names a problem, it already gives the diagnosis.
+        // If the headline names a problem, its detail already contains the diagnosis and is kept.
         if is_healthy || head.more.is_empty() || report.verdict.status != VerdictStatus::Failed {
             head.more = reason;
         }

@@ -83,7 +83,7 @@ fn severity_text(cx: &ViewContext<'_>, severity: LineSeverity, sentence: &str) -
     }
 }
 
-/// A wait is drawn faintly and without a time, below what waited.
+/// A wait is drawn faintly and without a time, below the fact that it delayed.
 fn wait_link(cx: &ViewContext<'_>, wait: &Wait, depth: u32) -> ChainLink {
     ChainLink {
         target: None,

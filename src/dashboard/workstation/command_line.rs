@@ -1,4 +1,4 @@
-//! Lines that leave out `kubectl`, and completion.
+//! Handles command lines that omit `kubectl`, and tab completion.
 
 use prova_shell::files::absolute_path;
 
@@ -15,8 +15,8 @@ use super::{Status, Workstation};
 
 const MAX_COMPLETIONS: usize = 60;
 
-/// Whether a line starts with kubectl's arguments. Where the shell has a command of the same name, the
-/// arguments decide.
+/// Whether a line starts with kubectl's arguments but omits `kubectl`. If the shell has a command of the same
+/// name, the arguments decide.
 fn omits_kubectl(line: &str) -> bool {
     let command = line.split(['|', ';', '&', '<', '>', '#']).next().unwrap_or_default();
     let words: Vec<&str> = command.split_whitespace().collect();

@@ -1,7 +1,7 @@
-//! The session's files, laid over the working folder.
+//! The session's files, as an overlay on the working folder.
 //!
-//! The working folder is loaded on demand, and again for each command line. What has not been loaded looks to
-//! the shell like the unknown files of an image.
+//! The working folder is loaded on demand, and again for each command line. The shell treats a path that has
+//! not been loaded like a file of an image whose content is unknown.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -22,7 +22,8 @@ use super::{HostFiles, Workstation};
 
 /// Where the working folder appears.
 pub(super) const HOME: &str = "/home/student";
-/// Outside the working folder, which may hold a real kubeconfig.
+/// The path of the simulated kubeconfig. It is outside the working folder, which may contain a real
+/// kubeconfig.
 pub(super) const KUBECONFIG: &str = "/run/kubeconfig";
 const USER_ID: u32 = 1000;
 /// The number of earlier states that a rewind can return to.
@@ -33,7 +34,7 @@ type Changes = BTreeMap<String, Option<Inode>>;
 
 #[derive(Debug)]
 pub(super) struct SessionFiles {
-    /// Ends with a slash.
+    /// The exercise's folder, with a trailing slash.
     exercise_folder: Option<String>,
     /// The files without the session's changes.
     base: Volume,
@@ -60,7 +61,8 @@ fn is_within(path: &str, directory: &str) -> bool {
     path.strip_prefix(directory).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
 }
 
-/// The modification time is before the run, so that every write changes it.
+/// Creates an inode that the user owns. Its modification time precedes the run, so that every write changes
+/// it.
 fn user_inode(content: Content, mode: u32) -> Inode {
     Inode {
         uid: USER_ID,
@@ -71,7 +73,8 @@ fn user_inode(content: Content, mode: u32) -> Inode {
 }
 
 impl Workstation {
-    /// Returns the session's text files in the working folder. A rewind no longer takes them back.
+    /// Returns the session's text files in the working folder. After this call, a rewind no longer reverts
+    /// them.
     pub fn keep_files(&mut self) -> BTreeMap<String, String> {
         self.files.forget_history();
         let read = |path| {
@@ -194,7 +197,8 @@ impl SessionFiles {
         removed.map(|(path, _)| (format!("/{path}"), None)).chain(written).collect()
     }
 
-    /// The paths that must be loaded for a run with these results to be right.
+    /// The paths that the processes used but that are not loaded. They must be loaded for the results to be
+    /// correct.
     pub(super) fn needed_paths(&self, copy: &Volume, events: &[Event]) -> Vec<String> {
         let mut paths = Vec::new();
         for event in events {
@@ -206,7 +210,8 @@ impl SessionFiles {
                 paths.extend(argv.first().cloned());
             }
         }
-        // `>>`, `touch`, `mv` and `mkdir` succeed on what is unknown.
+        // `>>`, `touch`, `mv` and `mkdir` succeed on paths that are not loaded, so check the changed paths
+        // too.
         let changes = self.difference(copy);
         if changes.values().flatten().any(|inode| !matches!(inode.content, Content::File(_))) {
             paths.extend(changes.into_keys());
@@ -230,7 +235,7 @@ impl SessionFiles {
         self.current = self.history.len() - 1;
         let is_learner_file = |path: &&String| {
             let name = self.exercise_folder.as_ref().and_then(|folder| path.strip_prefix(folder));
-            // The verdict comes from these two, and Prova writes them itself.
+            // The journal and the fingerprint file determine the verdict, so only Prova may write them.
             name.is_some_and(|name| {
                 ![incident_journal::FILE, FINGERPRINT_FILE].contains(&name.to_lowercase().as_str())
             })
@@ -262,7 +267,7 @@ impl SessionFiles {
         self.with_copy(|files| files.read(path)).0.map(|bytes| bytes.to_vec())
     }
 
-    /// The first part of `path` that has not been loaded, and how to ask for it.
+    /// The first part of `path` that has not been loaded, and the effect that requests it from the host.
     pub(super) fn next_load(&self, path: &str) -> Option<(String, HostEffect)> {
         let mut ends = path.match_indices('/').map(|(end, _)| end).chain([path.len()]);
         ends.find_map(|end| {
@@ -276,8 +281,8 @@ impl SessionFiles {
         })
     }
 
-    /// Stores the answer to [`Self::next_load`]. What cannot be loaded loses its permission to read. Returns
-    /// the first error of a command line.
+    /// Stores the answer to [`Self::next_load`]. A path that cannot be loaded is marked as unreadable.
+    /// Returns an error only for the first failure of a command line.
     pub(super) fn load(&mut self, path: &str, mut answer: HostFiles, lang: Lang) -> Option<String> {
         if self.base.size_bytes() > MAX_VOLUME_BYTES / 2
             || self.base.descendants("").len() > MAX_VOLUME_FILES
@@ -327,7 +332,8 @@ impl SessionFiles {
         }
     }
 
-    /// From now on a saved file is read from the disk, where the user may edit it.
+    /// Handles the result of a save. A saved file is read from the disk from then on, because the user may
+    /// edit it there.
     pub(super) fn on_saved(&mut self, path: &str, is_saved: bool) {
         if is_saved && host_name(path).is_some() {
             for (_, changes) in &mut self.history {

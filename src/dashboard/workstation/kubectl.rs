@@ -16,7 +16,8 @@ use super::files::{HOME, KUBECONFIG, host_name};
 use super::programs::{Job, Program, Turn};
 use super::{HostFiles, Recipient, Workstation, refusals};
 
-/// After this many commands a line starts one per second, so that an endless loop takes virtual time.
+/// After this many commands, a command line starts only one kubectl per second, so that an endless loop
+/// advances virtual time.
 const BURST_COMMANDS: u32 = 200;
 
 #[derive(Debug)]
@@ -27,7 +28,7 @@ pub(super) struct KubectlProcess {
     /// Standard input so far, if it is read as a file.
     input: Vec<u8>,
     is_reading: bool,
-    /// The pod has not asked for input since the last Ctrl-C, so the next one ends kubectl.
+    /// Whether the pod has not read input since the last Ctrl-C, so that the next Ctrl-C ends kubectl.
     is_interrupted: bool,
 }
 
@@ -91,7 +92,8 @@ impl Workstation {
         })
     }
 
-    /// Whether a kubectl that has the user's input wants none now. A pasted line then waits for its turn.
+    /// Whether kubectl is attached to the user's input but is not reading it now. A pasted line is then
+    /// queued.
     pub(super) fn is_pod_busy(&self) -> bool {
         let has_input = |job: &&Job| {
             self.table.is_session_stream(job.pid, 0) && !self.table.is_background(job.pid)
@@ -113,7 +115,7 @@ impl Workstation {
         self.branches.extend(process.session.take_branches());
         let (stdout, stderr) = process.session.take_raw_output();
         let (mut is_active, input_bytes) = (false, process.input.len());
-        // A warning comes before the result and an error after it, but a prompt must come last.
+        // Print warnings before the result and errors after it, but keep a prompt as the last output.
         let lines = stdout.iter().rposition(|byte| *byte == b'\n').map_or(0, |end| end + 1);
         let (first, last) =
             stdout.split_at(if progress == KubectlProgress::Exited(0) { 0 } else { lines });
@@ -205,8 +207,8 @@ impl Workstation {
         Poll::Ready(Ok(files))
     }
 
-    /// Reads the file of a flag such as `-f`. One that the session lacks is left to the host, which also finds
-    /// files outside the working folder.
+    /// Reads the file of a flag such as `-f`. A file that the session does not have is requested from the
+    /// host, which can also read files outside the working folder.
     fn read_argument(
         &mut self,
         process: &mut KubectlProcess,

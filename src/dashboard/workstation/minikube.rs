@@ -1,4 +1,4 @@
-//! `minikube ip` and `minikube service --url`, with which other courses reach a node port.
+//! `minikube ip` and `minikube service --url`, which other courses use to reach a NodePort.
 //!
 //! Simplified: the cluster's first Ready node stands for minikube's only one.
 

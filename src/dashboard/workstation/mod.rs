@@ -47,11 +47,12 @@ pub use prova_shell::line_editor::LineEditor;
 
 /// The virtual time between two polls of a command that waits for the cluster.
 const POLL_INTERVAL: Span = Span::millis(50);
-/// Later sleeps of a line wait for the clock, so that an endless loop can be watched.
+/// The number of sleeps per command line that skip time. Later sleeps wait for the clock, so that an endless
+/// loop can be watched.
 const MAX_SKIPPED_SLEEPS: u32 = 30;
-/// A longer sleep, such as `sleep infinity`, waits for the clock too.
+/// A longer sleep, such as `sleep infinity`, also waits for the clock instead of skipping time.
 const MAX_SKIPPED_SPAN: Span = Span::hours(31 * 24);
-/// Limits one poll, so that a front end can read Ctrl-C during an endless loop.
+/// The maximum number of rounds in one poll, so that a front end can read Ctrl-C during an endless loop.
 const MAX_ROUNDS: u32 = 200;
 
 /// The host's answer to an effect: names with contents, or an error message.
@@ -92,7 +93,7 @@ pub enum Status {
     Exited(i32),
 }
 
-/// Who receives the host's answer.
+/// The recipient of the host's answer.
 #[derive(Debug)]
 enum Recipient {
     /// This path of the working folder is being loaded.
@@ -121,21 +122,22 @@ pub struct Workstation {
     recipient: Option<Recipient>,
     branches: Vec<Timeline>,
     now: SimTime,
-    /// How far the processes' clock is ahead, because it cannot go back.
+    /// The offset of the processes' clock from virtual time. A rewind increases it, because that clock must
+    /// not go back.
     rewound_seconds: u64,
     wake_at: Option<SimTime>,
     exit_code: Option<i32>,
     /// The sleeps since the last line of input.
     sleep_count: u32,
-    /// The same for kubectl, and when it last started.
+    /// The number of kubectl commands since the last line of input, and when the last one started.
     kubectl_starts: (u32, SimTime),
     /// The words of the current command that look like paths with backslashes.
     windows_paths: Vec<String>,
 }
 
 impl Workstation {
-    /// Starts a shell in the exercise's folder, or else in the working folder. An interactive shell survives
-    /// errors, and lets the user leave out `kubectl`.
+    /// Starts a shell in the exercise's folder, or else in the working folder. An interactive shell does not
+    /// exit on errors, and lets the user omit `kubectl`.
     pub fn new(lang: Lang, exercise: Option<&Exercise>, is_interactive: bool) -> Workstation {
         let folder = exercise.map(|exercise| format!("{HOME}/{}", workspace_path(exercise, "")));
         let mut workstation = Workstation {
@@ -190,7 +192,7 @@ impl Workstation {
         self.status == Status::Ready && self.table.process_count() == 1
     }
 
-    /// The text before the input line, if a line is wanted.
+    /// The prompt text before the input line, if the shell is waiting for a line.
     pub fn prompt(&self) -> Option<&str> {
         let reading = (self.status == Status::Reading).then_some(self.label.as_str());
         reading.or((self.status == Status::Ready).then_some("$ "))
@@ -213,7 +215,7 @@ impl Workstation {
 
     /// Ctrl-D, or the end of a script.
     pub fn end_input(&mut self) {
-        // Input gives the shell a turn even if background jobs have used up its budget.
+        // An empty write makes the shell run even if background jobs have used up its budget.
         self.table.write_stdin(self.shell, &[]);
         self.table.close_stdin(self.shell);
         self.on_input();
@@ -241,8 +243,8 @@ impl Workstation {
         }
     }
 
-    /// Ends the commands that have seen a future which no longer holds. On another run, times mean something
-    /// else, so the files stay as they are.
+    /// Ends the running commands, because they have observed state that the rewind discarded. If another run
+    /// was opened, its times are unrelated, so the files are not rewound.
     pub fn on_rewind(&mut self, is_other_run: bool) {
         self.stop_command();
         self.jobs.keys().for_each(|pid| self.table.signal(*pid, signals::KILL));
@@ -326,14 +328,15 @@ impl Workstation {
             && self.is_interactive
             && let Some(Output::Stdout(bytes) | Output::Stderr(bytes)) = self.output.last_mut()
         {
-            // An unfinished line, such as the prompt of a shell in a pod, goes before the input.
+            // An unterminated last line, such as the prompt of a shell in a pod, becomes the label of the
+            // input line.
             let start = bytes.iter().rposition(|byte| *byte == b'\n').map_or(0, |end| end + 1);
             self.label += &screen_text(&bytes.split_off(start));
         }
         self.status
     }
 
-    /// Gives everything one turn. Returns whether anything happened.
+    /// Polls each process, job and request once. Returns whether anything happened.
     fn run_round(&mut self, timeline: &mut Timeline) -> bool {
         let now = timeline.run().now();
         if now < self.now {
@@ -375,7 +378,8 @@ impl Workstation {
         }
     }
 
-    /// Runs the processes on a copy, which is dropped if they touch a file that has not been loaded.
+    /// Runs the processes on a copy of the files, which is discarded if they access a file that has not been
+    /// loaded.
     fn run_processes(&mut self) -> bool {
         let (mut table, offset) = (self.table.clone(), self.rewound_seconds * 1_000_000_000);
         let (progress, volume) = self.files.with_copy(|files| {

@@ -27,7 +27,7 @@ struct Listener {
     pid: Pid,
     /// `None` for `kubectl proxy`.
     forward: Option<Request>,
-    /// What kubectl has yet to learn.
+    /// The replies that kubectl has not received yet.
     backlog: Vec<IoReply>,
 }
 

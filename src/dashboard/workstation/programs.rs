@@ -38,7 +38,7 @@ pub(super) struct Job {
 
 #[derive(Debug)]
 pub(super) enum Program {
-    /// Has no state besides its arguments.
+    /// The job has not started, and has no state besides its arguments.
     New,
     Kubectl(Box<KubectlProcess>),
     Sleep(SimTime),
@@ -57,7 +57,7 @@ pub(super) struct Watch {
     pub(super) is_refused: bool,
 }
 
-/// The result of a job's turn.
+/// The result of polling a job once.
 pub(super) enum Turn {
     Blocked,
     Active,
@@ -92,7 +92,7 @@ impl Job {
 }
 
 impl Workstation {
-    /// Gives a job one turn. Returns whether anything happened.
+    /// Polls a job once. Returns whether anything happened.
     pub(super) fn run_job(&mut self, pid: Pid, timeline: &mut Timeline) -> bool {
         let Some(mut job) = self.jobs.remove(&pid) else { return false };
         let turn = match &mut job.program {

@@ -1,11 +1,11 @@
-//! Says in the course's language what is not simulated, and what to do instead.
+//! Explains in the course's language what is not simulated, and what to do instead.
 
 use prova_shell::NotSimulated;
 
 use crate::texts::shell::ShellText;
 use crate::texts::{Key as _, Lang};
 
-/// How the built-in kubectl ends a refusal.
+/// The suffix of the built-in kubectl's error for an unsupported command.
 const KUBECTL_REFUSAL: &str = " is not built in; use kubectl with `prova serve`";
 
 pub(super) fn describe(what: &NotSimulated, lang: Lang) -> String {
@@ -30,7 +30,8 @@ pub(super) fn describe(what: &NotSimulated, lang: Lang) -> String {
     ShellText::NotSimulated.fill(lang, &[("what", subject.as_str()), ("advice", advice.text(lang))])
 }
 
-/// Rewords the refusals in kubectl's error output. A plain `prova serve` would be another cluster.
+/// Rewords the refusals in kubectl's error output. They suggest `prova serve`, which would start a different
+/// cluster.
 pub(super) fn translate_kubectl(stderr: &str, is_incident: bool, lang: Lang) -> String {
     let text = if is_incident { ShellText::NotBuiltInIncident } else { ShellText::NotBuiltIn };
     let translate = |line: &str| match line.split_once(KUBECTL_REFUSAL) {

@@ -15,7 +15,8 @@ impl Workstation {
 
     pub fn restore_settings(&mut self, kubeconfig: Option<&str>, script: &[String]) {
         if let Some(text) = kubeconfig {
-            // A text that is too large for the files was not written by `settings`.
+            // The error is ignored, because a kubeconfig that is too large to write cannot have come from
+            // `settings`.
             let _ = self.files.write(KUBECONFIG, text.as_bytes(), crate::kernel::SimTime::ZERO);
         }
         self.table.write_stdin(self.shell, format!("{}\n", script.join("\n")).as_bytes());

@@ -1,6 +1,7 @@
 //! The hint for a path such as `.\web.yaml`, whose backslashes the shell removes.
 //!
-//! A backslash has other uses, so the hint waits until the damaged name appears in an error or as a new file.
+//! A backslash has other uses, so the hint is shown only when the name without backslashes appears in an
+//! error or as a new file.
 
 use crate::texts::Key as _;
 use crate::texts::shell::ShellText;
@@ -15,7 +16,7 @@ fn path_words(text: &str) -> impl Iterator<Item = &str> {
     words.map(|word| word.trim_end_matches([':', '\\']))
 }
 
-/// Leaves out escapes such as `a\n` and `tls\.crt`.
+/// Whether a word looks like a Windows path. Escapes such as `a\n` and `tls\.crt` do not count.
 fn is_windows_path(word: &str) -> bool {
     word.split_once('\\').is_some_and(|(folder, rest)| {
         matches!(folder, "." | "..")

@@ -138,7 +138,7 @@ impl Exercises {
         if record.state != ExerciseState::Done {
             record.state = ExerciseState::Skipped;
         }
-        // The browser's workbench shows only the prompt.
+        // Also print the solution at the prompt, because the browser's workbench shows only the prompt.
         let title = ExercisePanelText::SolutionTitle.text(ui.display.lang);
         kubectl.print_section(title, &session.exercise.solution_text());
         kubectl.close();
@@ -157,7 +157,7 @@ impl Exercises {
         if ui.warn_if_unsaved() {
             return;
         }
-        // Giving up first shows the solution and the review; skipping once more leaves the incident.
+        // The first skip shows the solution and the review. A second skip leaves the incident.
         let is_open = matches!(self.progress.state(&id), ExerciseState::New | ExerciseState::Tried);
         let has_review = self.exercise_session.as_ref().is_some_and(|session| {
             crate::course::review::command_count(&session.journal.text) > 0

@@ -66,7 +66,7 @@ impl App {
         Some(view)
     }
 
-    /// The part of `exercise_view` that needs no run and gives nothing away.
+    /// The part of `exercise_view` that needs no run and reveals no answer.
     pub fn task_view(exercise: &Exercise, attempt: Option<&ExerciseAttempt>) -> Value {
         let form = match (&exercise.incident, exercise.kind.answers()) {
             (Some(_), _) => "incident",
@@ -196,7 +196,7 @@ fn verdict_view(panel: &TaskPanel<'_>, attempt: &ExerciseAttempt) -> Value {
     let check = |line: &CheckResult| {
         let links = panel.check_result_links(TaskItem::Line(0), line);
         let details: Value = links.iter().skip(1).map(|link| link.text.letters()).collect();
-        // Only the first seed's main run is on the screen.
+        // Only the first seed's main run is shown on the screen.
         let is_shown =
             line.case.is_none() && seeds.broken.is_none() && panel.exercise.incident.is_none();
         let at = line.at.filter(|_| is_shown && (line.held || line.sides.is_none()));

@@ -25,7 +25,8 @@ impl SeedResults {
 }
 
 impl Exercises {
-    /// Records the result of an additional seed. A failure decides at once, a pass only after the last seed.
+    /// Records the result of an additional seed. One failure fails the attempt at once, but a pass requires
+    /// all seeds.
     pub(super) fn record_seed_result(
         &mut self,
         ui: &mut UiState,

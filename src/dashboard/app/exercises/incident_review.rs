@@ -16,7 +16,7 @@ use super::Exercises;
 pub(super) struct ReviewState {
     journal: Option<String>,
     pub(super) review: Option<Review>,
-    /// What the prompt says when it reopens after a retry.
+    /// The notice that the prompt shows when it reopens after a retry.
     pub(super) retry_notice: Option<String>,
 }
 
@@ -32,7 +32,8 @@ impl App {
         let GradingStatus::Judged(attempt) = &session.status else { return None };
         let journal = match self.exercises.progress.state(&session.exercise.id) {
             _ if attempt.verdict.passed() => &session.text,
-            // Later commands would otherwise start a review each.
+            // A skipped incident is reviewed only once. Otherwise every later command would start another
+            // review.
             ExerciseState::Skipped if session.review.journal.is_none() => &session.journal.text,
             ExerciseState::New
             | ExerciseState::Tried
@@ -91,7 +92,7 @@ impl Exercises {
             ]
         });
         let chart = review.chart(lang, ascii);
-        // The panel is narrow, so each title stands above its bars.
+        // The panel is narrow, so each title is placed above its bars.
         let rows = chart.iter().skip(1).filter_map(|row| row.split_once(' '));
         let rows = rows.flat_map(|(bars, title)| {
             [Text::new(Role::Faint, title), Text::new(Role::Warning, bars)]
@@ -99,7 +100,7 @@ impl Exercises {
         let rows = chart.first().map(Text::plain).into_iter().chain(rows);
         let rows = rows.map(|text| ChainLink { target: None, depth: 0, at: String::new(), text });
         let hints = [review.method(lang), ReviewText::RetryInPanel.text(lang).to_owned()];
-        // The commands come last, next to the link at which the cursor rests.
+        // The commands come last, next to the link that is initially selected.
         vec![
             Block::Heading(Text::new(Role::Title, ReviewText::Title.text(lang))),
             Block::Chain(rows.collect()),

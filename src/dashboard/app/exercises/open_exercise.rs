@@ -164,7 +164,7 @@ impl Exercises {
         ui.cache = PageCache::default();
         match update {
             GradingUpdate::Judging => {
-                // A failure that is still shown belongs to the previous save.
+                // A failure notice that is still shown refers to the previous save, so remove it.
                 ui.notice.take_if(|notice| notice.0.iter().any(|part| part.role == Role::Bad));
                 exercise_session.status = GradingStatus::Judging;
                 exercise_session.seeds = SeedResults::default();
@@ -237,7 +237,8 @@ impl Exercises {
         };
         let skipped: Vec<&str> =
             embedded_assets::exercise_ids().into_iter().filter(before).collect();
-        // Drawing the next incident is too slow for every key, and only a passed exercise links to it.
+        // Generating the next incident is too slow to repeat at every key press, and only a passed exercise
+        // links to it.
         let has_passed = matches!(&exercise_session.status, GradingStatus::Judged(attempt) if attempt.verdict.passed());
         let next = has_passed.then(|| next_exercise(id, &self.progress)).flatten();
         let task = TaskPanel {
@@ -251,7 +252,7 @@ impl Exercises {
             ascii: ui.display.ascii,
         };
         let mut page = task.page();
-        // The review stands above the link to the next exercise and the hints.
+        // The review is inserted above the link to the next exercise and above the hints.
         let is_next = |block: &Block| matches!(block, Block::Chain(links) if links.iter().any(|link| matches!(link.target.as_ref().and_then(TaskItem::of), Some(TaskItem::Exercise(_)))));
         let index =
             page.blocks.iter().position(is_next).unwrap_or(page.blocks.len().saturating_sub(2));
@@ -268,7 +269,8 @@ impl Exercises {
     pub(super) fn is_solved(&self) -> bool {
         let Some(session) = &self.exercise_session else { return false };
         let GradingStatus::Judged(attempt) = &session.status else { return false };
-        // The progress may stem from an earlier version of the file.
+        // The recorded progress may come from an earlier version of the file, so the current attempt must
+        // pass too.
         let is_confirmed = session.seeds.broken.is_none() && !session.seeds.is_provisional(attempt);
         attempt.verdict.passed() && is_confirmed && self.is_done()
     }

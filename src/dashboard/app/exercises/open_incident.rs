@@ -32,8 +32,8 @@ const UNLOCK_VIEWS_HINT_LEVEL: u64 = 3;
 const INITIAL_RUN_LENGTH: Span = Span::mins(30);
 /// The clock pauses this long after the last command, because grading replays the whole run.
 const IDLE_TIMEOUT: Span = Span::mins(2);
-/// The end of a command that takes this long, such as `kubectl wait`, is recorded, so that the incident
-/// reopens in the state that the command reported.
+/// If a command such as `kubectl wait` takes at least this long, its end time is recorded, so that the
+/// incident reopens in the state that the command reported.
 const RECORDED_WAIT: Span = Span::millis(500);
 
 /// Commands that modify the run without kubectl or switch to another run.
@@ -192,7 +192,7 @@ impl Exercises {
             ui.open_count += 1;
             kubectl.reset();
             kubectl.open_kubectl(ui, self.prompt_greeting());
-            // One row may go to the steps of a lesson.
+            // Reserve one row for the step indicator of a lesson.
             let size = (ui.display.size.0, ui.display.size.1.saturating_sub(1));
             if task_pane_rows(&self.task_page(ui), size).is_none() {
                 self.print_task(ui, kubectl);
@@ -225,7 +225,7 @@ impl Exercises {
         );
     }
 
-    /// Runs `check`, `hint`, `task` or `skip`. Returns false for a line of the shell.
+    /// Runs `check`, `hint`, `task` or `skip`. Returns false for any other line, which goes to the shell.
     pub(crate) fn run_incident_builtin(
         &mut self,
         ui: &mut UiState,

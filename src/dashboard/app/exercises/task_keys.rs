@@ -15,7 +15,7 @@ use crate::texts::{Key as _, LocalizedText};
 
 use super::Exercises;
 
-/// The real time that a predicted run takes.
+/// The real time in which the run of a prediction is played.
 const PLAYBACK_SECONDS: u64 = 12;
 
 impl Exercises {

@@ -52,14 +52,14 @@ pub(super) struct KubectlPrompt {
     shell: Option<Workstation>,
     /// The exercise that the shell belongs to.
     exercise_id: Option<String>,
-    /// Lines that wait for their turn.
+    /// The input lines that have not been run yet.
     queued: VecDeque<String>,
     branch_name: String,
     /// The count of opened scenarios and the timeline position at the last poll.
     position: Option<(usize, ClientPosition)>,
-    /// The time that the running command has skipped.
+    /// The virtual time that the running command has skipped by sleeping.
     slept: Span,
-    /// Set when such a command ends, so that an incident records the time.
+    /// Set when a command that has slept ends, so that an incident records the new time.
     pub(super) has_slept: bool,
 }
 
@@ -81,7 +81,7 @@ impl KubectlPrompt {
         self.shell.as_ref().map_or(Status::Ready, Workstation::status)
     }
 
-    /// Whether a command runs that wants no input.
+    /// Whether a command is running that does not read input.
     pub(super) fn has_running_command(&self) -> bool {
         !matches!(self.status(), Status::Ready | Status::Reading)
     }
@@ -168,7 +168,7 @@ impl KubectlPrompt {
         self.queued.push_back(line.to_owned());
     }
 
-    /// Takes the line whose turn has come, and adds it to the history.
+    /// Takes the next queued line if the shell is ready for it, and adds it to the history.
     pub(super) fn next_line(&mut self, ui: &UiState) -> Option<String> {
         ui.client_position().filter(|_| !self.has_running_command())?;
         self.queued.pop_front().inspect(|line| self.editor.add_to_history(line))
@@ -203,7 +203,7 @@ impl KubectlPrompt {
         }
     }
 
-    /// Runs the shell at the cursor, which `sleep` moves. Returns whether the screen changed.
+    /// Runs the shell at the timeline's cursor, which `sleep` advances. Returns whether the screen changed.
     pub(super) fn poll_command(&mut self, ui: &mut UiState) -> bool {
         let (before, mut has_changed) = (std::mem::discriminant(&self.status()), false);
         while ui.client_position().is_some() {
@@ -272,7 +272,7 @@ impl KubectlPrompt {
         changes.has_written || !outputs.is_empty()
     }
 
-    /// Ends the running command, and drops the lines behind it.
+    /// Stops the running command, and discards the queued lines.
     pub(super) fn stop_command(&mut self) {
         self.queued.clear();
         self.slept = Span::ZERO;
@@ -333,7 +333,7 @@ impl KubectlPrompt {
         None
     }
 
-    /// Inserts pasted text. Its complete lines run in turn.
+    /// Inserts pasted text. Its complete lines are run one after another.
     pub(super) fn paste_text(&mut self, text: &str) {
         self.queued.extend(self.editor.paste(text));
     }
@@ -391,7 +391,7 @@ impl KubectlPrompt {
             placeholder: placeholder
                 .filter(|_| editor.is_empty() && !self.is_reading())
                 .unwrap_or_default(),
-            // The status takes the row of the input line, so it gives way to typed text.
+            // The status is shown in the row of the input line, so it is hidden once the user types.
             status: (self.has_running_command() && editor.is_empty())
                 .then(|| ui.words().text(status)),
         })

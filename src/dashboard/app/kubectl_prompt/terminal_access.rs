@@ -10,7 +10,7 @@ use super::scrollback::Scrollback;
 
 #[doc(hidden)]
 impl App {
-    /// Opens the prompt without a greeting, and closes what covers it.
+    /// Opens the prompt without a welcome message, and closes anything that covers it.
     pub fn ensure_prompt(&mut self) {
         self.ui.overlay = None;
         self.kubectl.open_kubectl(&self.ui, &[]);
@@ -30,7 +30,7 @@ impl App {
         self.kubectl.stop_command();
     }
 
-    /// Runs lines in turn, and leaves the input line as it is.
+    /// Queues lines to run one after another, and leaves the input line unchanged.
     pub fn queue_shell_lines(&mut self, text: &str) {
         self.ensure_prompt();
         text.lines().for_each(|line| self.kubectl.queue_line(line));
@@ -70,12 +70,12 @@ impl App {
         self.kubectl.output = Scrollback::default();
     }
 
-    /// Prints a sentence of the host.
+    /// Prints a message from the host.
     pub fn print_at_prompt(&mut self, role: Role, text: &str) {
         self.kubectl.output.print_wrapped(role, text, self.ui.display.size.0.into());
     }
 
-    /// Prints a line of an earlier session. A command returns to the history too.
+    /// Prints a line from an earlier session. A command is also added to the history again.
     pub fn restore_prompt_line(&mut self, role: Role, line: &str) {
         self.kubectl.print(role, &format!("{line}\n"));
         if let Some(command) = line.strip_prefix("$ ").filter(|_| role == Role::Strong) {

@@ -232,7 +232,8 @@ impl LessonNavigator {
             (None, _) => Vec::new(),
         };
         paragraphs.push(message_paragraph(ui, Role::Faint, GuidedPathText::WatchTheRun));
-        // The text must fit one page. The hint goes first, and stays only if nothing else does.
+        // The text must fit on one page. The hint is dropped first, and is shown alone if no other paragraph
+        // fits.
         let fits =
             |paragraphs: &&[Paragraph]| paginate(paragraphs, placement, ui.display.size).len() == 1;
         let (text, hint) = paragraphs.split_at(paragraphs.len() - 1);

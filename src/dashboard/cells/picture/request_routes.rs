@@ -65,7 +65,7 @@ pub(super) fn draw_clients(
     }
 }
 
-/// Drops the hops before the failing one, or the last one, if that would be cut off.
+/// Removes the hops before the failing hop (or before the last hop), if that hop would otherwise be cut off.
 fn elide_first_hops(row: &mut Vec<TintedText>, route: &ClientRoute, width: usize) {
     // The name and the rate come first, then an arrow and a box for each hop.
     let hop = route.breaks_at.unwrap_or(usize::MAX).min(route.hops.len().saturating_sub(1));

@@ -46,7 +46,7 @@ pub(super) struct PictureBounds {
     pub(super) bottom: usize,
 }
 
-/// A shorter screen has no room for a sentence below the picture.
+/// The minimum screen height for a sentence below the picture.
 const GUIDED_SCREEN_ROWS: u16 = 24;
 /// The column where the headline starts, after the clock.
 const INDENT: usize = 15;
@@ -137,7 +137,7 @@ fn truncate_at_clause(text: &str, available_width: usize) -> String {
     let mut fits = ends
         .map(|(offset, _)| &text[..offset])
         .filter(|text| display_width(text) < available_width);
-    // A label such as "Lost requests" says nothing without its value.
+    // Do not cut the text after a label such as "Lost requests", which is meaningless without its value.
     let is_label = |start: &&str| {
         let last_sentence = start.rsplit_once(". ").map(|(_, sentence)| sentence);
         text[start.len()..].starts_with(':')
@@ -184,7 +184,7 @@ pub(super) fn draw_log_and_get_bounds(
     let height = canvas.height();
     let bottom = height.saturating_sub(usize::from(FooterLayout::Full.row_count()));
     if guiding_sentences(screen).is_some() {
-        // The sentence takes the row of answered requests, and the blank row above the picture.
+        // The sentence uses the row of answered requests and the blank row above the picture.
         return draw_guiding_sentence(canvas, screen, PictureBounds { top: 2, bottom: bottom + 1 });
     }
     if height < 33 || screen.projector {

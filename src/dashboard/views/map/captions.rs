@@ -58,7 +58,7 @@ pub(super) fn describe_finding(
     }
 }
 
-/// Whether a finding without a caption states only what a learner can see, and not yet its cause.
+/// Whether a finding without a caption describes only a visible symptom, and so does not reveal its cause.
 fn is_symptom(condition: &Condition) -> bool {
     *condition < Condition::KubeletRejected
         || [Condition::DataLost, Condition::OrdersLost].contains(condition)
@@ -107,7 +107,8 @@ fn control_plane_caption(
     })
 }
 
-/// The diagnosis lists only some of the nodes in one condition, so the caption counts them on the map.
+/// The caption of a finding about nodes. The diagnosis lists only some of the affected nodes, so they are
+/// counted on the map.
 #[expect(clippy::wildcard_enum_match_arm, reason = "other conditions have other captions")]
 fn node_caption(cluster: &ClusterPicture, finding: &Finding, lang: Lang) -> Option<HeadlineText> {
     let alike = |is_alike: fn(&NodeView) -> bool| {

@@ -32,7 +32,7 @@ pub(super) fn build_headline(
     };
     let first =
         findings.iter().find(is_drawn).filter(|finding| finding.condition < Condition::Settling);
-    // The counts describe pods that start or stop better than a finding about one of them.
+    // While pods start or stop, the pod counts are a better headline than a finding about one pod.
     let first = first.or(findings.first()).filter(|finding| match &finding.condition {
         Condition::StaleConfiguration(..) => {
             !is_changing && (shows_configuration || !cx.hides_answers)
@@ -75,7 +75,8 @@ pub(super) fn build_headline(
     Headline { says: summary, more: parts.join(" "), step: String::new() }
 }
 
-/// Whether a further finding replaces the detail of the first, whose consequences the map already shows.
+/// Whether a second finding should replace the detail text of the first, whose consequences the map already
+/// shows.
 fn is_second_problem(first: &Finding, other: &Finding) -> bool {
     let is_outage = first.condition <= Condition::Machine(MachineFault::ProxyDead)
         || first.condition == Condition::PodUnscheduled;
@@ -86,7 +87,7 @@ fn is_second_problem(first: &Finding, other: &Finding) -> bool {
             | Condition::CreationRejected
             | Condition::NodeReturned
     ) && other.condition != first.condition;
-    // Without a quorum, the stopped members are the first problem itself.
+    // If the quorum is lost, the stopped members are the cause of the first problem and not a second problem.
     let has_quorum = first.condition > Condition::EtcdUnreachable;
     // A user waits for a drain, so a blocked one is always reported.
     matches!(other.condition, Condition::DrainBlocked(_))
@@ -131,7 +132,7 @@ fn describe_pods(cluster: &ClusterPicture, lang: Lang) -> HeadlineText {
     let desired = pods.saturating_add(cluster.missing);
     let count = [("pods", desired.to_string()), ("ready", ready.to_string())];
     if ready < desired {
-        // kubectl says Running before the program in the container answers.
+        // kubectl shows Running before the program in the container responds.
         let running = ready
             + all_pods()
                 .filter(|pod| {

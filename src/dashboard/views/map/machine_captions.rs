@@ -1,4 +1,4 @@
-//! The headline for a fault of a machine: what is true, and what Kubernetes knows of it.
+//! The headline for a machine fault: the actual state, and the state that Kubernetes reports.
 
 use crate::dashboard::picture::{
     ClusterPicture, Countdown, MachineFault, NodeView, PodDisplayState, ReportedStatus, TimeoutKind,

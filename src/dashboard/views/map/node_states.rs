@@ -257,7 +257,8 @@ fn requested_cpu(cx: &ViewContext<'_>, name: &str) -> i64 {
     PodStateGroup::asked(cx.seen.model.tally().on(name)).cpu
 }
 
-/// The picture has its own type for a fault, whose path and methods are stable.
+/// Converts the machine's fault to the picture's own type, which is kept because its path and methods are
+/// public API.
 fn worst_fault(cx: &ViewContext<'_>, name: &str) -> Option<MachineFault> {
     Some(match machine_fault(cx.run, name)? {
         explanation::MachineFault::Dead => MachineFault::Dead,

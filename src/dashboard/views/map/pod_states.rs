@@ -138,7 +138,7 @@ fn display_state(object: &Pod, activity: PodActivity) -> Option<PodDisplayState>
         {
             PodDisplayState::Broken
         }
-        // A running init container is not the application yet.
+        // A running init container does not mean that the application has started.
         PodActivity::Works(_) if state.word == "PodInitializing" => PodDisplayState::Starts(500),
         PodActivity::Works(wait) if wait > OVERLOAD_LATENCY => PodDisplayState::Full,
         PodActivity::Works(_) => PodDisplayState::Works,

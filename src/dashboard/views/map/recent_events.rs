@@ -162,7 +162,7 @@ fn format_event_line(
             let key = key.map(|(namespace, name)| ObjectKey::new(namespace, name));
             let pod = key.and_then(|key| cx.seen.model.get(Kind::Pod, &key)).and_then(Pod::of);
             let node = pod.map(|pod| pod.spec.node_name.to_string()).unwrap_or_default();
-            // The node at which a request entered is named only if that node is at fault.
+            // The node through which a request entered the cluster is named only if that node has a fault.
             let entry = Some(field("node")).filter(|entry| machine_fault(cx.run, entry).is_some());
             let node = if node.is_empty() { entry.unwrap_or_default().to_owned() } else { node };
             let key = if node.is_empty() { W::Lost } else { W::LostAt };

@@ -1,5 +1,5 @@
-//! The answer box asks one question after another, and keeps what is typed before the first or after the last
-//! from running as hot keys.
+//! The answer box, which asks an exercise's questions in sequence. It also prevents text that is typed before
+//! the first question or after the last from acting as hot keys.
 
 use crate::dashboard::app::prompt_overlay::PromptKind;
 use crate::dashboard::app::ui_state::UiState;
@@ -15,9 +15,9 @@ use super::super::Exercises;
 pub(super) struct AnswerRound {
     /// The questions after the one in the box.
     remaining: Vec<String>,
-    /// The box has closed by itself, so the learner may still be typing answers.
+    /// Whether the box has closed automatically, in which case the learner may still be typing answers.
     is_over: bool,
-    /// The last key was Esc, so the next is a hot key.
+    /// Whether the last key was Esc, so that the next key is a hot key.
     is_escaped: bool,
 }
 
@@ -48,7 +48,8 @@ impl Exercises {
         true
     }
 
-    /// Does not wait for the grader, since the next keys may come sooner.
+    /// Opens the next question without waiting for the grader, because the next key presses may arrive before
+    /// its result.
     pub(crate) fn ask_next_question(&mut self, ui: &mut UiState) {
         let Some(session) = &mut self.exercise_session else { return };
         session.round.is_over = session.round.remaining.is_empty();
@@ -76,7 +77,8 @@ impl Exercises {
         ui.overlay.is_none() && (session.round.is_over || is_waiting && !session.round.is_escaped)
     }
 
-    /// Keeps what is typed while an incident loads for its prompt. Returns whether the key is used up.
+    /// Buffers the keys that are typed while an incident loads, for its prompt. Returns whether the key was
+    /// consumed.
     pub(crate) fn buffer_type_ahead(&mut self, ui: &UiState, press: KeyPress) -> bool {
         let is_loading = self.is_in_incident() && ui.session.is_none() && ui.overlay.is_none();
         let Some(session) = &mut self.exercise_session else { return false };
@@ -86,14 +88,15 @@ impl Exercises {
         if press.key == Key::Backspace {
             return session.type_ahead.pop().is_some();
         }
-        // Enter alone is no command, and must still lead on through the lesson.
+        // Enter on an empty line is not buffered, because it must still advance the lesson.
         let ends_line = press.key == Key::Enter && !session.type_ahead.is_empty();
         let typed = press.typed().or(ends_line.then_some('\n'));
         session.type_ahead.extend(typed);
         typed.is_some()
     }
 
-    /// A letter or digit begins a round, unless it follows Esc. Returns whether the key is used up.
+    /// A letter or digit starts a round of questions, unless it follows Esc. Returns whether the key was
+    /// consumed.
     pub(crate) fn handle_answer_key(&mut self, ui: &mut UiState, press: KeyPress) -> bool {
         let is_guarded = self.are_letters_answers(ui);
         let is_in_box = ui
@@ -115,7 +118,7 @@ impl Exercises {
             ui.notify(Role::Unknown, ExercisePanelText::AllAnswered.text(ui.display.lang));
             return true;
         }
-        // Reading the verdict changes nothing.
+        // Scrolling through the verdict does not change the state of the round.
         session.round.is_over &=
             matches!(press.key, Key::Up | Key::Down | Key::PageUp | Key::PageDown);
         press.key == Key::Esc

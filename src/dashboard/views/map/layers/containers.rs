@@ -38,7 +38,7 @@ fn pod_diagram(cluster: &ClusterPicture, pod: &Pod, lang: Lang) -> ConnectionCha
         let status = statuses().find(|status| status.name == container.name);
         let mut card = container_card((role, container), status, lang);
         if tile.state == ElementState::Lost {
-            // The last report is out of date.
+            // The node is lost, so the kubelet's last report is out of date.
             (card.state, card.lines[1]) =
                 (ElementState::Lost, W::ContainerLost.text(lang).to_owned());
             card.lines.iter_mut().for_each(|line| *line = line.replace(" ✔", "").replace(" ✖", ""));
