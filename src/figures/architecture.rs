@@ -72,7 +72,7 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
 fn draw_pod_startup(canvas: &mut SvgCanvas, cluster: &ClusterPicture, top: i32) -> i32 {
     let startup =
         if let Layer::Components(layer) = &cluster.layer { layer.startup.as_ref() } else { None };
-    // The row of kubectl has room for the queue, which keeps the figure on one screen.
+    // The pending pods are drawn in the same row as kubectl, so that the figure fits on one screen.
     if !cluster.waiting.is_empty() {
         let rect = Rect::new(canvas.page.center_x() - 68, 1, 160, 26);
         let text = format!("Pending: {}", cluster.queue);

@@ -51,7 +51,7 @@ impl Rect {
         self.y + self.h
     }
 
-    /// Whether there is room for only one word, as with more than three nodes on a phone.
+    /// Whether there is room for only one word, for example with more than three nodes on a phone.
     pub(super) const fn is_slim(self) -> bool {
         self.w < 82
     }

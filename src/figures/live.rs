@@ -10,10 +10,11 @@ use super::canvas::SvgCanvas;
 use super::player::{FigureFrame, RenderOptions, format_clock};
 use super::{FigureKind, FigureSpec, KINDS, fault_controls, map, parts};
 
-/// More nodes leave no room for names on a phone.
+/// The maximum number of nodes on the map. With more nodes, their names do not fit on a phone.
 const MAP_NODES_MAX: usize = 6;
 
-/// The kind of figure with this name, or for the dashboard view with this name, if it can show the plan.
+/// The figure kind that has this name or corresponds to the dashboard view of this name, if that kind can
+/// show the plan.
 pub fn suitable_kind(name: &str, plan: &Plan) -> Option<&'static str> {
     let kind = KINDS.iter().find(|kind| kind.name == name || kind.view == name)?;
     let is_map = kind.name == map::KIND.name && !plan.is_etcd_alone();

@@ -19,7 +19,7 @@ use super::text_fit::{LINE_HEIGHT, condensable_width, text_width, wrap_text};
 use super::{DrawResult, fault_controls};
 
 const PODS_MAX: usize = 8;
-/// A single column of more pods would be too high for a phone.
+/// The maximum number of pods in one column. A column of more pods would be too tall for a phone.
 const STACKED_PODS_MAX: usize = 5;
 /// The height of a process that shows only its name.
 pub(super) const PROCESS_HEIGHT: i32 = 28;
@@ -263,7 +263,7 @@ pub(super) fn draw_startup_steps(canvas: &mut SvgCanvas, startup: &PodStartup, t
             std::cmp::Ordering::Equal => StatusColor::Starting,
             std::cmp::Ordering::Greater => StatusColor::Off,
         };
-        // If the names do not fit in one row, only the current step has one.
+        // If the names do not fit in one row, only the current step shows its name.
         let share = Rect::new(x, y, (page.w + 4) / count - 4, 26);
         let (w, name): (i32, &str) = match (share.is_slim(), index == current) {
             (false, _) => (share.w, name),
@@ -292,7 +292,7 @@ pub(super) fn draw_requests(
     let (lang, page) = (canvas.lang, canvas.page);
     let mut routes: Vec<&ClientRoute> = cluster.routes.iter().collect();
     if canvas.narrow {
-        // A phone has room only for the route that fares worst.
+        // A phone has room for only one route, so the route in the worst state comes first.
         routes.stable_sort_by_key(|route| std::cmp::Reverse(route.state));
     }
     routes.truncate(if canvas.narrow { 1 } else { 3 });

@@ -23,7 +23,7 @@ const RADIUS: i32 = 43;
 /// The centre positions of the etcd members in the three-member and five-member layouts.
 const THREE_MEMBER_LAYOUT: &[Point] = &[(165, 56), (56, 236), (274, 236)];
 const FIVE_MEMBER_LAYOUT: &[Point] = &[(165, 54), (276, 150), (240, 296), (90, 296), (54, 150)];
-/// On a phone the logs go below the members, so these move closer together.
+/// The layout on a phone, where the logs are drawn below the members and the members are closer together.
 const NARROW_THREE_MEMBER_LAYOUT: &[Point] = &[(165, 50), (54, 160), (276, 160)];
 const NARROW_FIVE_MEMBER_LAYOUT: &[Point] =
     &[(165, 50), (276, 116), (226, 236), (104, 236), (54, 116)];

@@ -18,7 +18,7 @@ pub(super) fn with_history(cx: &ViewContext<'_>, chain: &ConnectionChain) -> Con
     let clients = clients.filter(|client| client.service == *service);
     for (tile, client) in annotated.sources.iter_mut().zip(clients) {
         let (_, lost) = cx.seen.metrics.requests_of(Some(&client.name));
-        // A failing client shows the count already.
+        // The tile of a failing client already shows the count.
         if lost > 0 && tile.state < ElementState::Degraded {
             let lost = PictureLabel::Lost.fill(cx.lang, &[("count", format_count(cx.lang, lost))]);
             tile.note = format!("{} · {lost}", tile.note);

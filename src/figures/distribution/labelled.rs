@@ -1,4 +1,4 @@
-//! A distribution for readers: each curve has its label beside it, and the statistics are in a table.
+//! A distribution chart for the book: each curve has its label beside it, and the statistics are in a table.
 
 use crate::figures::canvas::{Point, Rect, SvgCanvas, escape};
 use crate::figures::player::RenderOptions;
@@ -19,7 +19,7 @@ struct Plot<'a> {
     curves: &'a [SortedCurve<'a>],
     /// The published points, which a label must not cover.
     squares: Vec<Point>,
-    /// The heights that have a label.
+    /// The y coordinates that already have a label.
     taken: Vec<i32>,
 }
 
@@ -72,7 +72,8 @@ impl Plot<'_> {
         self.taken.push(y);
     }
 
-    /// The ends of a curve's widest flat stretch. The tail is left out, where a gap only means few samples.
+    /// The ends of a curve's widest flat section. The tail is excluded, because a gap there only means that
+    /// there are few samples.
     fn widest_step(&self, curve: &SortedCurve<'_>) -> Option<[Point; 2]> {
         let count = curve.values.len();
         let pairs = curve.values.iter().zip(curve.values.iter().skip(1)).zip(1..count * 4 / 5);

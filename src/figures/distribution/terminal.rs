@@ -13,7 +13,7 @@ use super::{DistributionChart, SortedCurve, round_to_i32};
 const GUTTER: usize = 7;
 const WIDTH_RANGE: (usize, usize) = (20, 120);
 const CURVE_MARKERS: &str = "ABCDEFGHIJKLMNOPQRSTUVWXYZ";
-/// Drawn over the curves.
+/// The marker that is drawn over the curves.
 const SQUARE: char = '■';
 
 struct Glyphs {
