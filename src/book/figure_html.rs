@@ -20,7 +20,7 @@ pub(super) fn render_figure(id: &str, caption: &str, body: Option<&String>) -> S
     )
 }
 
-/// Renders a figure's still images and controls. The controls open the workbench in its place.
+/// Renders a figure's still images and controls. The controls replace the figure with the workbench.
 pub(super) fn render_body(
     lang: Lang,
     figure: &LiveFigureSpec,

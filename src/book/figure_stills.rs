@@ -32,7 +32,7 @@ pub struct LiveFigureSpec {
     pub until: Duration,
     /// The time of the still image, where playback starts.
     pub still: Duration,
-    /// Whether the still gives nothing away, so that the chapter needs no further picture as its preview.
+    /// Whether the still reveals no outcome, so that it can also serve as the chapter's preview.
     #[serde(default)]
     pub preview: bool,
     /// The simulated time per second of playback.
@@ -57,7 +57,7 @@ pub struct LiveFigureSpec {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct FigureStill {
     pub(super) at: u64,
-    /// Whether the workbench shows it beside the first prediction, until the engine runs.
+    /// Whether the workbench shows this still beside the first prediction until the engine has started.
     pub(super) is_preview: bool,
     pub(super) wide: FigureFrame,
     pub(super) narrow: FigureFrame,
@@ -157,18 +157,20 @@ fn push_still(
     Ok(())
 }
 
-/// One figure of a chapter also draws the start of the first scene, since its own still may show the outcome.
+/// The preview that one figure of each chapter renders from the start of the first scene, because the
+/// figure's own still may reveal the outcome.
 fn preview_spec(chapter: &ChapterSpec, figure: &LiveFigureSpec) -> Option<FigureSpec> {
     let stage =
         chapter.stages.first().filter(|_| !chapter.figures.iter().any(|other| other.preview))?;
     let chosen =
         chapter.figures.iter().find(|other| other.run == stage.run).or(chapter.figures.first())?;
-    // The labels of the other pictures state what the chapter is about to teach.
+    // Other kinds of figure are not used, because their labels would reveal what the chapter is about to
+    // teach.
     let is_neutral =
         figure.run == stage.run && ["map", "raft", "chart"].contains(&figure.kind.as_str());
     let map = FigureSpec {
         scenario: stage.run.clone(),
-        // A chapter about etcd's keys begins with its members.
+        // The preview of a chapter about etcd's keys shows the etcd members.
         kind: if figure.kind == "store" { "raft" } else { "map" }.to_owned(),
         pace: 1,
         ..FigureSpec::default()

@@ -23,7 +23,7 @@ use super::source_loader::{BookSources, ProjectDirectory, page_name, scenario_fi
 const COMMAND_TIMEOUT: Span = Span::mins(15);
 /// The simulated time between two polls of a waiting command.
 const POLL_INTERVAL: Span = Span::millis(50);
-/// Ends a loop that takes no simulated time.
+/// The limit that ends a loop in which no simulated time passes.
 const MAX_POLLS: u32 = 100_000;
 /// How far past the end of its scenario a block may run.
 const OVERTIME: Span = Span::mins(24 * 60);
@@ -112,7 +112,7 @@ fn run_kubectl_block(
     };
     shared.seek(time);
     let mut fork = shared.clone();
-    // Both editions show the same output, and the real tools speak English.
+    // Use English in both editions, because the real tools print English.
     let mut shell = Workstation::new(Lang::En, None, true);
     for manifest in job.manifests {
         shell.add_file(&manifest.name, &format!("{}\n", manifest.yaml));

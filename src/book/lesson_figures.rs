@@ -63,7 +63,7 @@ fn to_markdown(html: &str) -> String {
     html.split("</tr>").filter(|row| row.contains("<tr")).map(row).collect()
 }
 
-/// Entities stay, since Markdown has the same.
+/// Removes HTML tags. Entities are kept, because Markdown supports them too.
 fn strip_tags(html: &str) -> String {
     let texts = html.split('<').map(|part| part.split_once('>').map_or(part, |(_, text)| text));
     texts.collect::<String>().trim().replace('|', "\\|")

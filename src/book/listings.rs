@@ -39,7 +39,7 @@ pub(super) struct BlockCommand {
     pub(super) text: String,
     /// The strings that the output must contain.
     pub(super) expected_output: Vec<String>,
-    /// The strings that it must not contain.
+    /// The strings that the output must not contain.
     pub(super) absent_output: Vec<String>,
     pub(super) must_fail: bool,
     pub(super) line: usize,
@@ -111,7 +111,7 @@ fn parse_block(
     lang: Lang,
 ) -> Result<KubectlBlock, PageProblem> {
     let mut args = split_args(directive.args);
-    // Only the workbench reads the view.
+    // Ignore the view argument, which only the workbench reads.
     args.pop_if(|arg| arg.starts_with("view="));
     let Ok([scenario, at]) = <[String; 2]>::try_from(args) else {
         return Err((directive.line, ListingText::KubectlUsage.text(lang).to_owned()));

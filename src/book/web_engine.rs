@@ -84,8 +84,8 @@ impl WebEngine {
     }
 }
 
-/// Writes the engine's id into an edition's pages, and adds the edition's service worker. Its text changes
-/// with any file, which makes browsers renew their copy.
+/// Writes the engine's id into an edition's pages, and adds the edition's service worker. The worker's text
+/// changes whenever any file changes, which makes browsers refresh their cache.
 fn bind_edition(edition: &Path, top: &str, engine_id: &str) -> io::Result<()> {
     let (mut files, mut hasher) = (list_files(edition)?, DefaultHasher::new());
     files.retain(|name| !name.starts_with("en/") && !name.starts_with('.'));
@@ -99,7 +99,8 @@ fn bind_edition(edition: &Path, top: &str, engine_id: &str) -> io::Result<()> {
         }
         hasher.write(&std::fs::read(path)?);
     }
-    // Some hosts serve it only with the status 404, and one failure discards the whole copy.
+    // Some hosts serve `404.html` only with the status 404, and one failed request would discard the whole
+    // offline cache.
     files.remove("404.html");
     files.extend(
         ["editor", "terminal"].map(|name| format!("{top}{FOLDER}/{name}.js?v={engine_id}")),

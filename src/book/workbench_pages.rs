@@ -54,7 +54,7 @@ pub(super) fn write_tasks(theme: &Path, lang: Lang) -> std::io::Result<()> {
     })
 }
 
-/// Gives a page its script and, if it has something to run, the workbench.
+/// Adds the script to a page, and also the workbench if the page has something to run.
 pub(super) fn equip(page: String, name: &str, book: &BookSources, has_engine: bool) -> String {
     let page = book.chapters.iter().fold(page, |page, chapter| {
         let link = format!("<a data-chapter href=\"{}.html\"", chapter.front.id);
