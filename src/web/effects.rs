@@ -144,7 +144,8 @@ impl BrowserHost {
         let Ok(text) = String::from_utf8(bytes) else {
             return self.app.provide(Err(ShellText::NotText.text(self.lang()).to_owned()));
         };
-        // Grading opens another run, which would stop a command that still waits for this answer.
+        // Answer the shell first. Grading opens another run, which would stop a command that is still waiting
+        // for this answer.
         self.app.provide(Ok(Vec::new()));
         if self
             .grader

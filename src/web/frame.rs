@@ -21,7 +21,7 @@ const UNDERLINED: u8 = 2;
 const CUSTOM_DRAWN: u8 = 4;
 /// A symbol whose glyph may not match its cell width.
 const SYMBOL: u8 = 8;
-/// A selection, a notice or the cursor. The page tints what a terminal shows in reverse video.
+/// Marks a selection, a notice or the cursor. The page uses a tint where a terminal uses reverse video.
 const MARKED: u8 = 16;
 
 /// The maximum number of screen reader sentences. Longer lists must be filtered.

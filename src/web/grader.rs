@@ -154,7 +154,8 @@ impl IncrementalGrader {
         matches!(self.job, Some(GradingPhase::FirstSeed))
     }
 
-    /// Whether the workbench, which does no grading in the background, has work to do.
+    /// Whether a requested verdict or a review is pending. The workbench does no other grading in the
+    /// background.
     pub(crate) fn is_awaited_or_reviewing(&self) -> bool {
         self.is_awaited() || matches!(self.job, Some(GradingPhase::Review(..)))
     }

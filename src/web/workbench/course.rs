@@ -50,7 +50,7 @@ impl Workbench {
         let host = &mut self.host;
         let Some(exercise) = &host.grader.exercise else { return };
         if exercise.incident.is_some() {
-            // Fails only if the journal is invalid, which the verdict already says.
+            // This fails only if the journal is invalid, and the verdict already reports that.
             let _ = self.run_lines("check");
         } else if exercise.kind.answers() {
             self.open.answer_errors = host.app.submit_answers(&answers);
@@ -64,7 +64,7 @@ impl Workbench {
         let Some(mut view) = self.host.app.exercise_view() else { return Value::Null };
         self.hide_exam_details(&mut view);
         let verdict = &view["verdict"];
-        // Without a run, the student must learn why.
+        // An invalid incident has no run, so its verdict is shown without a request, to explain why.
         let is_due = verdict["status"] == "passed"
             || verdict["status"] == "invalid" && self.host.app.is_in_incident();
         if !self.host.grader.is_requested && !is_due {

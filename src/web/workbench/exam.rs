@@ -49,7 +49,7 @@ impl Workbench {
         Ok(())
     }
 
-    /// Records the journal. The part opens again if the time is up, or another tab has changed it.
+    /// Records the journal. The part is reopened if the time is up, or if another tab has changed it.
     pub(super) fn record_exam(&mut self) -> Result<(), ExamError> {
         let Some(OpenExam { file: known, part, journal_path }) = self.open.exam.clone() else {
             return Ok(());
@@ -107,7 +107,7 @@ impl Workbench {
         }))
     }
 
-    /// Leaves of an exam's verdict only whether the part has passed, and its unmet requirements.
+    /// Reduces an exam's verdict to whether the part has passed and which requirements it does not meet.
     pub(super) fn hide_exam_details(&self, exercise: &mut Value) {
         let Some(exam) = &self.open.exam else { return };
         (exercise["debrief"], exercise["next"]) = (Value::Null, Value::Null);

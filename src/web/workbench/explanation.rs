@@ -1,4 +1,4 @@
-//! The explanation with which the card of the selection begins, and the fork with another length of its wait.
+//! The explanation at the top of the selection's card, and the fork that changes the length of its wait.
 
 use prova_dashboard::page_model::{Block, ChainLink, Role};
 use prova_dashboard::views::{explain_target, explanation_blocks};
@@ -32,7 +32,8 @@ impl Workbench {
         Some(explain_target(&cx, &target))
     }
 
-    /// An exercise is graded as the student left it, so only scenes and links fork.
+    /// The wait that a fork can change. Only scenes and links can be forked, because an exercise must be
+    /// graded as the student left it.
     fn forkable_wait<'e>(&self, explanation: &'e Explanation) -> Option<&'e Wait> {
         explanation.adjustable_wait().filter(|_| !matches!(self.open.source, Source::Exercise))
     }

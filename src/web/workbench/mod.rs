@@ -84,7 +84,7 @@ struct Activity {
     last_step: Option<Step>,
     /// The number of steps before each of the student's changes.
     undo_counts: Vec<usize>,
-    /// Whether there is work to store, and what was last stored.
+    /// Whether the student has made a change that must be stored. The next field holds what was last stored.
     is_touched: bool,
     saved: Option<saved_work::SavedWork>,
     is_too_large: bool,
@@ -97,7 +97,7 @@ struct Activity {
     selected: Option<String>,
     /// The setting that the open fork changes, as `name=value`.
     fork: Option<String>,
-    /// The last submitted answers, and why some were not taken.
+    /// The last submitted answers. The next field holds the errors of those that were rejected.
     answers: Texts,
     answer_errors: Texts,
     solution: Option<String>,

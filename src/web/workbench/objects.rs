@@ -21,7 +21,7 @@ const KINDS: &str = "Pod Deployment ReplicaSet StatefulSet DaemonSet Job CronJob
 const OPEN_POD: &str = "containers";
 const ROWS_MAX: usize = 100;
 
-/// Something that can be done to the selection: a command if there is one, or else the steps.
+/// An action on the selection. It runs as a command if it has one, or else as scenario steps.
 struct Offer {
     label: String,
     steps: Vec<String>,
@@ -146,7 +146,8 @@ impl Workbench {
                 command: Some(format!("kubectl {verb} {name}")),
             }));
         }
-        // Faults that end by themselves repeat others, and the picture offers to heal a cut.
+        // Omit the faults that end automatically, which duplicate other entries, and `heal()`, which the
+        // picture already offers.
         menu.retain(|(_, step, _)| !step.contains("(target: ") && step != "heal()");
         menu.stable_sort_by_key(|(.., command)| command.is_none());
         offers.extend(menu.into_iter().map(|(label, step, command)| Offer {
@@ -154,7 +155,7 @@ impl Workbench {
             steps: vec![step],
             command,
         }));
-        // On a dead machine there is nothing left to break, and no log to read.
+        // On a machine that is down, no further fault can be injected and no log can be read.
         if target.is_some_and(|target| is_on_dead_machine(&cx, &target)) {
             offers.retain(|offer| {
                 offer.command.as_ref().is_some_and(|line| !line.starts_with("kubectl logs"))

@@ -17,7 +17,7 @@ use crate::texts::WebMessage;
 const LEAD_IN_MILLIS: u64 = 10_000;
 /// The real time that a scene takes, unless it names its pace.
 const PLAYBACK_SECS: u64 = 8;
-/// By this time the first pods run.
+/// The time by which the first pods are running.
 const STARTUP_MILLIS: u64 = 15_000;
 
 impl Workbench {
@@ -33,7 +33,7 @@ impl Workbench {
     }
 
     fn open_scene(&mut self, requested: Scene) -> Result<(), String> {
-        // Folders hold the large scenarios and the solutions.
+        // Scenarios in subfolders are not opened, because they are the large scenarios and the solutions.
         if requested.scenario.contains('/') {
             return Err(unknown_name_message(&requested.scenario, self.host.lang()));
         }
@@ -133,7 +133,8 @@ impl Workbench {
         }
         let is_first = std::mem::replace(&mut self.open.run_number, number).is_none();
         let is_incident = self.host.app.is_in_incident();
-        // At the last instant the views show the verdict instead of the cluster.
+        // Stop just before the end, because at the last instant the views show the verdict instead of the
+        // cluster.
         let until = millis_of(if is_incident { self.now() } else { self.end() }).saturating_sub(1);
         self.open.spec.until = until;
         self.open.spec.pace =

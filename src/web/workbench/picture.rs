@@ -96,7 +96,7 @@ impl Workbench {
         }
         let button = |FaultToggle { key, label, repairs, .. }: &FaultToggle| {
             let shown = buttons.contains(&key) || *repairs && !buttons.is_empty();
-            // An author's switch may be harmless, such as asking for a pod.
+            // A switch that the author defined need not be a fault. For example, it may create a pod.
             let is_fault = !repairs && spec.switches.iter().all(|switch| switch.id != *key);
             json!({ "key": key, "label": label, "repairs": repairs, "fault": is_fault, "shown": shown })
         };
@@ -111,7 +111,7 @@ impl Workbench {
         Some(picture)
     }
 
-    /// A button whose target no longer exists does nothing.
+    /// Performs a button's action. A button whose target no longer exists does nothing.
     pub(super) fn press(&mut self, key: &str) -> Result<(), String> {
         self.finish_seek();
         self.picture_view();

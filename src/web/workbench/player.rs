@@ -17,14 +17,14 @@ use crate::texts::WebMessage;
 const FRAME_MILLIS: u64 = 80;
 const POLL_MILLIS: u64 = 200;
 const CLOCK_MILLIS: u64 = 2_000;
-/// Virtual milliseconds per second: while a command waits, after a write, and after a fault on the map. A
-/// dead node's pods are replaced only after six minutes.
+/// The playback speeds, in virtual milliseconds per second: while a command waits, after a write, and after a
+/// fault on the map. A failed node's pods are replaced only after six minutes.
 const WAITING_PACE: u64 = 10_000;
 const WRITE_PACE: u64 = 2_000;
 const FAULT_PACE: u64 = 28_000;
-/// The real time for which a run plays on after a change.
+/// The real time for which playback continues after a change.
 const AFTERMATH_SECS: u64 = 15;
-/// Lets each step of a fault take effect before the next.
+/// The delay between the steps of a fault, so that each takes effect before the next.
 const STEP_GAP: Span = Span::millis(300);
 
 pub(super) fn time_of(millis: u64) -> SimTime {
@@ -150,7 +150,7 @@ impl Workbench {
         }
     }
 
-    /// Lets the slider follow the clock, and plays on after a write so that its effect shows.
+    /// Moves the slider with the clock, and continues playback after a write so that its effect is visible.
     pub(super) fn follow_changes(&mut self) {
         self.open.spec.until = self.open.spec.until.max(millis_of(self.now()));
         let last = self.steps().pop();
@@ -176,7 +176,8 @@ impl Workbench {
         self.open.is_unscripted = true;
     }
 
-    /// A repair, or a fault of a pod that the script has created, needs what the script has done so far.
+    /// Whether this fault replaces the scenario's own steps. Once those steps have begun, only a node fault
+    /// does: a repair, or a fault on a pod that they created, depends on their effects.
     fn replaces_script(&self, fault: &[String]) -> bool {
         let (Source::Scene(shown), Some((_, timeline))) =
             (&self.open.source, self.host.app.timeline())
@@ -222,7 +223,7 @@ impl Workbench {
         Ok(())
     }
 
-    /// Reaches the moment at which the student's next action belongs.
+    /// Completes a pending seek, so that the student's next action happens at the intended time.
     pub(super) fn finish_seek(&mut self) {
         while self.host.app.is_chasing() && self.host.app.shell_status() == Status::Ready {
             self.tick(0);

@@ -84,13 +84,13 @@ pub(super) struct Scene {
     pub(super) script: Script,
 }
 
-/// What becomes of the scenario's own steps.
+/// How the scenario's own steps are handled.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(super) enum Script {
     #[default]
     Kept,
     Removed,
-    /// They are removed at the user's first fault.
+    /// The steps are removed when the user injects the first fault.
     Replaceable,
 }

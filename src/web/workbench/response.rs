@@ -47,7 +47,8 @@ impl Workbench {
         response
     }
 
-    /// Answers `hint` and `check` at an incident's prompt too, which hides the task on a phone.
+    /// Also prints the results of `hint` and `check` at an incident's prompt, because on a phone the prompt
+    /// hides the task.
     fn echo_news(&mut self, exercise: &Value) {
         let before = self.sent.get("exercise").filter(|before| before["id"] == exercise["id"]);
         let Some(before) = before.filter(|_| self.host.app.is_in_incident()) else { return };

@@ -13,7 +13,7 @@ use crate::effects::SESSION_BYTES_MAX;
 use crate::texts::WebMessage;
 
 const TRANSCRIPT_BYTES_MAX: usize = 16 << 10;
-/// Above this total, the work that was left longest ago is dropped.
+/// The limit on the total size of stored work. Above it, the least recently used work is dropped.
 const TOTAL_BYTES_MAX: usize = 1 << 20;
 /// A stored run that is longer than this was not written by the workbench.
 const END_MAX: SimTime = SimTime::from_secs(31 * 24 * 3_600);

@@ -1,6 +1,7 @@
 //! Connects the prompt to a terminal emulator.
 //!
-//! Invariant: every escape sequence is written here. The prompt has escaped those in a command's output.
+//! Invariant: every escape sequence is written here. The prompt has already escaped the sequences in a
+//! command's output.
 
 use prova_dashboard::app::App;
 use prova_dashboard::key_press::{Key, KeyPress};
@@ -49,7 +50,7 @@ fn move_cursor(count: usize, direction: char) -> String {
 }
 
 impl TerminalScreen {
-    /// Returns what turns the screen into the prompt's current state.
+    /// Returns the output that updates the emulator's screen to the prompt's current state.
     pub(super) fn update(&mut self, app: &App) -> String {
         let (columns, rows) = (usize::from(app.look().size.0), usize::from(app.look().size.1));
         let input = app.prompt_input();
@@ -155,14 +156,14 @@ impl Workbench {
     }
 
     fn begin_command(&mut self) {
-        // The command is meant for the run that the grader is about to open.
+        // Grade the first seed now, because the command must go to the run that the grader opens.
         if self.host.grader.is_at_first_seed() {
             self.host.grader.grade_next_seed(&mut self.host.app, &self.host.store, false);
         }
         self.finish_seek();
         self.adopt_run();
         self.host.app.ensure_prompt();
-        // A scene may play much faster than anyone can type.
+        // Pause an untouched scene, because it may play much faster than the user can type.
         self.open.is_playing &= self.open.is_touched;
         self.begin_change();
     }
