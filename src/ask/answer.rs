@@ -43,7 +43,7 @@ pub enum RemedyResult {
     NoneFound {
         trials: usize,
     },
-    /// The changes save the `cured` objects and harm no other, but the experiment still does not pass.
+    /// The changes fix the `cured` objects and harm no other object, but the experiment still does not pass.
     Partial {
         changes: Vec<SuggestedChange>,
         trials: usize,
@@ -71,9 +71,9 @@ pub struct QuestionAnswer {
     /// The minimum and maximum of the outcome's measure across seeds.
     pub range: Option<(u64, u64)>,
     pub remedy: RemedyResult,
-    /// What to do where no command is safe. It is not simulated.
+    /// Advice for the cases in which no command is safe. It is not simulated.
     pub advice: Vec<String>,
-    /// Whether Prova only guessed that the user wants to know this.
+    /// Whether Prova chose this question itself, rather than the user asking for it.
     pub is_guess: bool,
     pub assumptions: Vec<AnswerAssumption>,
     /// Whether to print a single line, because this is one of many answers.

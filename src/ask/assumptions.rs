@@ -39,8 +39,9 @@ impl AnswerAssumption {
     }
 }
 
-/// Marks the standing assumptions that cannot change this answer: optimistic ones under a "no",
-/// pessimistic ones under a "yes", and those about something that did not happen. Any other stays relevant.
+/// Marks the general assumptions that cannot change this answer: optimistic assumptions if it is "no",
+/// pessimistic assumptions if it is "yes", and assumptions about something that did not happen. All others
+/// remain relevant.
 pub(super) fn mark_irrelevant_assumptions(answer: &mut QuestionAnswer, options: &AskOptions) {
     let (outcome, lang) = (&answer.outcome, options.lang);
     let question = answer.args.first().map_or("", String::as_str);

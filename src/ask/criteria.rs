@@ -12,7 +12,7 @@ use super::study::{AskError, ClusterDumpStudy};
 use super::survey::SurveyedWorkload;
 use super::trial::AskTrial;
 
-/// The mildest damage that fails a loss or a drain.
+/// The least severe damage that makes a node loss or a drain fail.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FailOn {
     /// Any time without a ready pod. The default for losses.

@@ -64,7 +64,7 @@ pub struct WorkloadResult {
     pub down_for: Option<Span>,
 }
 
-/// An object that keeps drains from finishing.
+/// An object that prevents drains from finishing.
 #[derive(Clone, Debug)]
 pub struct DrainBlocker {
     /// The identifier of the reason in machine-readable output.
@@ -248,14 +248,14 @@ impl ExperimentOutcome {
         });
     }
 
-    /// Adds a row after those that are as bad or worse.
+    /// Inserts a row after the rows that are equally or more severe.
     pub(super) fn add_row(&mut self, row: WorkloadResult) {
         self.rows.insert(self.rows.partition_point(|other| other.state <= row.state), row);
     }
 
     /// How the damage to an object, or the drain that it blocks, counts towards the verdict.
     pub fn status_of(&self, object: &str) -> VerdictStatus {
-        // Without a control plane no status changes, so no expectation about a workload breaks.
+        // Without a control plane, no status is updated, so no expectation about a workload fails.
         let is_stranded = self.stops_control_plane()
             && self.objects_in_states(&[WorkloadImpact::Down]).contains(&object);
         let default = if is_stranded { self.status } else { VerdictStatus::Passed };
@@ -266,7 +266,7 @@ impl ExperimentOutcome {
         self.is_violated(&ExpectationSubject::ControlPlane)
     }
 
-    /// The objects because of which the experiment does not pass.
+    /// The objects that cause the experiment to fail.
     pub(super) fn failing_objects(&self) -> OrderedSet<&str> {
         let names = self.statuses.keys().chain(self.rows.iter().map(|row| &row.object));
         names

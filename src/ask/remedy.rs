@@ -78,16 +78,16 @@ pub(super) enum ProposedRemedy {
     MaxUnavailable {
         owner: WorkloadId,
     },
-    /// Creates a budget that lets the pods of `selector` go one at a time.
+    /// Creates a budget that allows the pods of `selector` to be evicted one at a time.
     AddBudget {
         key: ObjectKey,
         selector: String,
     },
-    /// Deletes a budget whose pods another one protects.
+    /// Deletes a budget whose pods another budget already protects.
     DeleteBudget {
         key: ObjectKey,
     },
-    /// Stands in for a change that would be unsafe, or that only the user can work out.
+    /// Advice instead of a change that would be unsafe, or that only the user can determine.
     Advice {
         text: AdviceText,
         object: String,
@@ -140,7 +140,7 @@ impl ProposedRemedy {
         })
     }
 
-    /// Whether both change the same thing, so that the later one replaces the earlier.
+    /// Whether both remedies change the same thing, so that the later one replaces the earlier.
     fn has_same_target(&self, other: &ProposedRemedy) -> bool {
         use ProposedRemedy::{Advice, Nodes, Quota};
         if let (Nodes { templates: left, .. }, Nodes { templates: right, .. }) = (self, other) {

@@ -46,8 +46,8 @@ impl Savepoint {
         }
     }
 
-    /// Returns the trial to the savepoint. Checkpoints become frequent again, because what blocks one node
-    /// often blocks the next.
+    /// Rolls the trial back to the savepoint. The checkpoint interval is reset, because what blocks one
+    /// node's drain often blocks the next.
     pub(super) fn roll_back(
         &mut self,
         study: &ClusterDumpStudy,

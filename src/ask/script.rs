@@ -71,7 +71,8 @@ impl ScenarioScript {
     pub fn to_ron(&self, dump: &[String], path: &dyn Fn(&str) -> String) -> String {
         let ScriptSetup { nodes, autoscaled, images, traffic } = &self.setup;
         let until = self.until.map_or_else(|| quote_ron_string(DEFAULT_UNTIL), time_literal);
-        // The dump may already be in the state that a generated step asks for.
+        // Allow the steps to have no effect, because the dump may already be in the state that a generated
+        // step requests.
         let notes = format!("{} {}", self.notes, crate::lab::MAY_MISS);
         let mut lines = vec![
             format!("{SIGNATURE}("),

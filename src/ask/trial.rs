@@ -213,7 +213,8 @@ impl AskTrial {
         Ok(())
     }
 
-    /// Repeats the run from `initial`, so that `always` expectations that were set later see all of it.
+    /// Repeats the run from `initial`, so that `always` expectations that were added later are evaluated over
+    /// the whole run.
     pub(super) fn replay_from(
         &mut self,
         study: &ClusterDumpStudy,
@@ -226,7 +227,8 @@ impl AskTrial {
         Ok(())
     }
 
-    /// Runs until `until` and takes the further steps of `script`, which continues this trial's own.
+    /// Runs until `until`, and performs the additional steps of `script`, which extends this trial's own
+    /// script.
     pub(super) fn catch_up(
         &mut self,
         study: &ClusterDumpStudy,

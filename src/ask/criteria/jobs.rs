@@ -1,4 +1,4 @@
-//! Running Jobs that fail for good, or find no other node, when they lose a pod.
+//! Finds the running Jobs that fail permanently, or cannot be rescheduled, when they lose a pod.
 
 use crate::api::{Kind, Object, ObjectKey, Pod, PodPhase, Str};
 use crate::ask::outcome::{ExperimentOutcome, WorkloadImpact, workload_row};
@@ -32,7 +32,7 @@ fn affected_workloads<'t>(
     trial: &'t AskTrial,
     nodes: &'t [Str],
 ) -> impl Iterator<Item = &'t SurveyedWorkload> {
-    // A budget may have kept a pod on its node.
+    // A PodDisruptionBudget may have prevented a pod's eviction from its node.
     let is_hit = move |pod: &Pod| {
         let (node, current) =
             (&pod.spec.node_name, trial.committed_state().get(Kind::Pod, &pod.metadata.key()));
@@ -66,7 +66,8 @@ fn find_damaged_jobs(study: &ClusterDumpStudy, trial: &AskTrial, nodes: &[Str]) 
     damaged.collect()
 }
 
-/// A stopped pod has not done its work, even if the simulated program exits with 0 on SIGTERM.
+/// Assesses a Job whose pod was stopped. The pod has not finished its work, even if the simulated program
+/// exits with 0 on SIGTERM.
 fn assess_last_attempt(
     trial: &AskTrial,
     workload: &SurveyedWorkload,
@@ -100,7 +101,8 @@ fn assess_job(
 ) -> Option<DamagedJob> {
     let (job, workload) = (format_object_ref(Kind::Job, key), workload.clone());
     for reason in FAILURE_REASONS {
-        // The Event outlives a Job with a TTL; the condition is set while a pod is still terminating.
+        // Check both: the Event remains after a Job with a TTL is deleted, and the condition is set while a
+        // pod is still terminating.
         let condition = format!(
             "not(any([event(reason: \"{reason}\", about: {job}), \
              condition(of: {job}, kind: \"FailureTarget\", is: True, reason: \"{reason}\")]))"
@@ -122,8 +124,8 @@ fn assess_job(
     Some(DamagedJob { workload, state: WorkloadImpact::Degraded, cause, condition })
 }
 
-/// A broken expectation for each damaged Job that fails the answer. A CronJob's next run makes up for a
-/// failed one.
+/// Builds a failing expectation for each damaged Job that makes the answer fail. By default a CronJob's
+/// failed Job does not, because the next run repeats its work.
 pub(crate) fn build_expectations(
     study: &ClusterDumpStudy,
     trial: &AskTrial,

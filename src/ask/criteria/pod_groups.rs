@@ -27,7 +27,7 @@ pub(crate) struct PodGroup {
     pub(crate) workload: Option<WorkloadId>,
     /// Whether simulated controllers replace all the pods.
     is_replaced: bool,
-    /// Whether the minimum only follows from `maxUnavailable`, which paces evictions.
+    /// Whether the minimum is only derived from `maxUnavailable`, which limits the rate of evictions.
     is_derived: bool,
 }
 
@@ -40,7 +40,8 @@ fn selected_pods<'t>((kind, key): &WorkloadId, trial: &'t AskTrial) -> Vec<&'t P
     pods.map(|pod| &**pod).filter(|pod| budget.selects(pod)).collect()
 }
 
-/// The status is not enough: it is stale where the disruption controller cannot read an operator's scale.
+/// Computes the number of healthy pods that a budget requires. Its status is not enough, because the status
+/// is stale if the disruption controller cannot read the scale of an operator's resource.
 ///
 /// Source: kubernetes/kubernetes:pkg/controller/disruption/disruption.go `getExpectedPodCount`.
 fn desired_healthy(budget: &PodDisruptionBudget, serving: usize) -> Option<usize> {
@@ -52,7 +53,8 @@ fn desired_healthy(budget: &PodDisruptionBudget, serving: usize) -> Option<usize
     usize::try_from(count).ok()
 }
 
-/// Finds the groups, before an experiment. One that is satisfied whenever a workload serves is left out.
+/// Finds the pod groups before an experiment. A group is omitted if it is satisfied whenever its workload has
+/// a serving pod.
 pub(crate) fn find_pod_groups(study: &ClusterDumpStudy, trial: &AskTrial) -> Vec<PodGroup> {
     let mut serving = OrderedMap::new();
     for workload in trial.survey.workloads.values() {
@@ -75,7 +77,8 @@ pub(crate) fn find_pod_groups(study: &ClusterDumpStudy, trial: &AskTrial) -> Vec
         });
         judged.clone().next()?;
         let whole = judged.find(|(workload, count)| *count == workload.serving.len());
-        // An add-on that may pause does not vouch for its budget, or for a Service that it shares.
+        // A background add-on is allowed to be down, so checking the workload does not cover its budget or a
+        // Service that it shares.
         let is_implied = whole.is_some_and(|entry| {
             Service::of(object).is_some_and(|service| roles::is_for_metrics(service))
                 || !roles::is_background_add_on(entry.0, trial.committed_state())
@@ -115,7 +118,7 @@ impl PodGroup {
         let condition = if self.is_service() && (self.is_replaced || !may_dip) {
             count(&object)
         } else if !self.is_replaced {
-            // Naming the pods lets the verdict take their operator into account.
+            // Name the individual pods, so that the verdict can take their operator into account.
             let mut pods: Vec<&Arc<Pod>> = self.pods.iter().collect();
             pods.stable_sort_by_key(|pod| lost.contains(&pod.spec.node_name));
             let ready = pods

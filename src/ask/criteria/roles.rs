@@ -13,7 +13,7 @@ const DATABASE_WORDS: &str = "cassandra clickhouse cockroach couchdb database el
 const DATABASE_PORTS: [u64; 10] = [1433, 1521, 2379, 3306, 5432, 5672, 6379, 9042, 9092, 27017];
 const CONTROLLER_WORDS: &str = "autoscaler cainjector controller controllers manager operator provisioner \
     scheduler velero";
-/// Words that mark a workload on the path of requests, whatever else its name says.
+/// Words that identify a workload that is on the request path, whatever else its name contains.
 const DATA_PLANE_WORDS: &str = "coredns dns gateway ingress ingressgateway router traefik tunnel";
 
 /// Whether the name of the workload, or of its first image, contains one of `words`.

@@ -143,7 +143,8 @@ impl Upgrade {
             let name = &node.metadata.name;
             let mut stuck = drains::drain_node(study, trial, name)?;
             if let Some(drain) = stuck.as_ref().filter(|drain| drain.is_retrying) {
-                // Repeat the drain with a timeout. Otherwise it would go on evicting beside the next one.
+                // Repeat the drain with a timeout. Otherwise it would keep evicting pods during the next
+                // drain.
                 let timeout = trial.now().since(drain.started_at);
                 savepoint.roll_back(study, trial)?;
                 if let Some(Ok(_)) = drains::run_drain(study, trial, name, Some(timeout))? {

@@ -41,7 +41,7 @@ pub(super) struct StuckDrain {
 pub(super) struct DrainResults {
     pub(super) drained: Vec<Str>,
     pub(super) stuck: Vec<StuckDrain>,
-    /// What the question expects besides.
+    /// The question's additional expectations.
     pub(super) expectations: Vec<TrialExpectation>,
 }
 
@@ -55,7 +55,7 @@ impl DrainResults {
         self.stuck.iter().flat_map(|stuck| stuck.diagnoses.iter().map(move |entry| (stuck, entry)))
     }
 
-    /// The first blocker among those that count as much as the verdict.
+    /// The first blocker whose status equals that of the verdict.
     pub(super) fn deciding_blocker(
         &self,
         outcome: &ExperimentOutcome,
@@ -137,7 +137,8 @@ pub(super) fn drain_node(
     let error = match run_drain(study, trial, node, None)? {
         Some(Ok(_)) => return Ok(None),
         Some(Err(error)) => {
-            // A budget that only waits for the pods of the previous node is no blocker.
+            // Wait until the cluster settles, because a budget that only waits for the pods of the previous
+            // node is not a blocker.
             trial.run_until_settled();
             Some(error)
         }
@@ -173,7 +174,7 @@ fn waived_budgets(study: &ClusterDumpStudy) -> Vec<ObjectKey> {
         .collect()
 }
 
-/// Stands in for the ignored operators, which would keep their budgets satisfied.
+/// Deletes the waived budgets. This models the ignored operators, which would keep their budgets satisfied.
 pub(super) fn delete_waived_budgets(
     study: &ClusterDumpStudy,
     trial: &mut AskTrial,
@@ -300,7 +301,8 @@ pub(super) fn explain_failure(
     outcome.lacks_nodes |= !nodes.is_empty();
     planner.add_changes(others);
     outcome.remedies = planner.into_changes(trial);
-    // The estimate at the end covers all nodes, but it is missing if the drained nodes came back.
+    // Prefer the final estimate of missing nodes, which covers all drains. It does not exist if the drained
+    // nodes were uncordoned, so keep one earlier estimate in that case.
     nodes.truncate(usize::from(!outcome.remedies.iter().any(ProposedRemedy::is_adding_nodes)));
     merge_changes(&mut outcome.remedies, nodes);
 }

@@ -219,7 +219,8 @@ impl NodeLoss {
             trial.run_until_done_or_idle((QUIET_PERIOD, limit), &mut |_| false);
         }
         if let Some(initial) = initial {
-            // Only now is it known which Jobs fail, and which pods a node autoscaler could save.
+            // Only after the run is it known which Jobs fail and which pods a node autoscaler could save, so
+            // set the expectations again.
             let jobs = jobs::build_expectations(study, &trial, &names);
             trial.set_expectations(study, [build(&trial), jobs].concat())?;
             if study.options.fail_on == Some(FailOn::Outage) {

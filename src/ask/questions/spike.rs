@@ -406,7 +406,7 @@ impl Experiment for LoadSpikeExperiment {
         outcome.rows.retain(|row| row.object != workload.name());
         self.explain_failure(&trial, workload, &mut outcome, lang);
         if describe_unsimulated_scaler(study, workload).is_some() {
-            // That controller would undo a manual change of the replicas.
+            // Offer no remedy, because that controller would undo a manual change of the replicas.
             outcome.remedies.clear();
         }
         let (before, ready) = (workload.serving.len(), trial.watch.serving_count(&self.owner));

@@ -35,8 +35,9 @@ fn quote(word: &str) -> String {
     format!("'{}'", word.replace('\'', r"'\''"))
 }
 
-/// `matchLabelKeys` keeps the old pods of a rollout out of the count. `nodeTaintsPolicy` does the same for
-/// lost and cordoned nodes, so that the rule does not keep replacements Pending.
+/// Builds a topology spread constraint. `matchLabelKeys` excludes the old pods of a rollout from the count,
+/// and `nodeTaintsPolicy` excludes lost and cordoned nodes, so that the constraint does not keep replacements
+/// Pending.
 fn spread_constraint(owner: &WorkloadId, key: &str, selector: &Value) -> Value {
     let mut rule = json!({"maxSkew": 1, "topologyKey": key, "whenUnsatisfiable": "DoNotSchedule",
         "nodeTaintsPolicy": "Honor", "labelSelector": selector});

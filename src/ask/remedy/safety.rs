@@ -1,5 +1,5 @@
-//! Chooses how to make a workload redundant, and replaces changes that pass in the simulation but would
-//! harm a real cluster with advice.
+//! Chooses how to make a workload redundant. A change that passes in the simulation but would harm a real
+//! cluster is replaced with advice.
 
 use serde_json::Value;
 
@@ -28,8 +28,8 @@ fn workload_json(workload: &SurveyedWorkload, trial: &AskTrial) -> Value {
     object.map(Object::to_json).unwrap_or_default()
 }
 
-/// The change that keeps a workload from losing its pods together: to the loss of one domain of
-/// `topology_key`, or without a key, to a drain.
+/// Proposes the change that prevents a workload from losing all its pods at once, either to the loss of one
+/// domain of `topology_key` or, without a key, to a drain.
 pub(crate) fn propose_redundancy(
     workload: &SurveyedWorkload,
     topology_key: Option<&'static str>,
@@ -84,7 +84,7 @@ fn find_objection(change: &ProposedRemedy, trial: &AskTrial) -> Option<ProposedR
     let workload = trial.survey.workloads.get(owner)?;
     let is_recreated = workload_json(workload, trial)["spec"]["strategy"]["type"] == "Recreate";
     let objections = if let Replicas { hpa, .. } = change {
-        // An autoscaler that may add replicas shows that they are safe.
+        // If an autoscaler may add replicas, running several replicas is known to be safe.
         let is_unproven = hpa.as_ref().is_none_or(|(_, max)| *max < 2);
         let is_exclusive =
             workload.desired == 1 && (is_recreated || has_writable_inline_volume(workload));

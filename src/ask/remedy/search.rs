@@ -75,7 +75,7 @@ impl RemedySearch<'_> {
         Ok(RemedyResult::Partial { changes, trials, cured })
     }
 
-    /// Whether the changes take a workload down, by themselves or by lifting what protected it.
+    /// Whether the changes take a workload down, either directly or by removing what protected it.
     fn is_harmful(&self, outcome: &ExperimentOutcome) -> bool {
         let states = [WorkloadImpact::Down, WorkloadImpact::Interrupted];
         let (before, after) =

@@ -10,8 +10,8 @@ use crate::ask::shortage::required_label_keys;
 use crate::ask::survey::{is_control_plane, zone_of};
 use crate::kernel::{OrderedMap, OrderedSet};
 
-/// One worker of each pool in each zone. Nodes form a pool if no pod of the dump can tell them apart: they have
-/// the same size, extended resources, taints and required labels.
+/// One worker of each pool in each zone. Nodes form a pool if they are equivalent for every pod of the dump:
+/// they have the same size, extended resources, taints and required labels.
 pub(super) fn pool_templates(objects: &[Object]) -> Vec<&Arc<Node>> {
     let mut keys: OrderedSet<Str> =
         objects.iter().filter_map(Object::pod_spec).flat_map(required_label_keys).collect();

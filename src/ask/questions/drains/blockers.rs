@@ -115,7 +115,8 @@ fn refuses_eviction(budget: &PodDisruptionBudget, pod: &Pod) -> bool {
     status.disruptions_allowed == 0 && (pod.is_ready() || !evicts_unready)
 }
 
-/// The API server evicts no pod that has several budgets. One can go if another is as wide and as strict.
+/// Diagnoses a pod that several budgets select, which the API server refuses to evict. A budget can be
+/// deleted if another selects at least the same pods and is at least as strict.
 fn diagnose_overlap(
     trial: &AskTrial,
     budgets: &[&Arc<PodDisruptionBudget>],
@@ -175,7 +176,7 @@ fn diagnose_budget(
     } else if workload.class == WorkloadClass::Batch {
         planner.add_changes([advise(AdviceText::WaitForJob, workload.name())]);
     } else if healthy < all || is_waiting {
-        // A looser budget would let the remaining healthy pods go.
+        // Do not suggest a looser budget, because it would allow the remaining healthy pods to be evicted.
         shortage
             .iter()
             .for_each(|shortage| planner.add_shortage(trial, (&workload.owner, shortage), 1));
