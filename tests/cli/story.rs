@@ -1,4 +1,4 @@
-//! The story that `prova run` tells: its size, and the rules that fold facts into lines.
+//! Tests the summary that `prova run` prints: its size, and the rules that merge facts into lines.
 
 use unicode_width::UnicodeWidthStr as _;
 

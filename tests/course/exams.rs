@@ -13,7 +13,7 @@ use prova::texts::Lang;
 
 use crate::teachers::{run_prova, test_dir, write_file};
 
-/// One topic at the lowest level, so that many students share a cause.
+/// A code for one topic at the lowest level, so that many students share a cause.
 fn code_of(student: &str, parts: u64) -> ExamCode {
     let settings =
         ExamSettings { topics: vec!["services".into()], level: 1, parts, minutes: Some(30) };
@@ -110,7 +110,8 @@ fn a_code_tolerates_case_and_look_alikes_but_no_typo() {
     }
 }
 
-/// Tries each student's file with each other code. The small size replays three pairs with the same cause.
+/// Grades each student's file with every other student's code. At the small test size, only three pairs with
+/// the same cause are replayed.
 #[test]
 fn in_a_class_of_30_no_file_passes_with_another_code() {
     let class: Vec<ExamFile> =

@@ -1,4 +1,5 @@
-//! No mark is lost or misplaced, and the teacher's files open where teachers open them.
+//! Tests that no grade is lost or given to the wrong student, and that the teacher's files open in the
+//! programs that teachers use.
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 

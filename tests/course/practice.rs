@@ -1,4 +1,5 @@
-//! `prova practice`: generated incidents, their proof, a teacher's causes and the learner's history.
+//! Tests `prova practice`: generated incidents, their verification, a teacher's causes and the learner's
+//! history.
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
@@ -44,7 +45,7 @@ pub(crate) fn failed_checks(request: &Request, journal: &str) -> Vec<String> {
     verdict.lines.into_iter().filter(|line| !line.held).map(|line| line.name).collect()
 }
 
-/// Seed 1 also tries a slow learner, and generic manifests in place of the application.
+/// For seed 1, the verification also tries a slow learner, and generic manifests in place of the application.
 #[test]
 fn incidents_of_each_level_are_proven() {
     let exam = Request { purpose: Purpose::Exam, ..Request::new(None, 2, 2) };

@@ -91,7 +91,7 @@ fn patch_fields(line: &str) -> Fields {
     fields
 }
 
-/// The commands in a text. One such as `kubectl scale` writes its field without any YAML.
+/// The commands in a text. A command such as `kubectl scale` sets its field without any YAML.
 fn commands(text: &str) -> Fields {
     let command = Regex::new("kubectl ((set|create|rollout) )?[a-z]+").unwrap();
     command.find_iter(text).map(|found| found.as_str().to_owned()).collect()

@@ -67,7 +67,8 @@ fn pressing_enter_repeatedly_advances_to_the_second_chapter() {
     assert!(all.contains("│ kind: Deployment") && all.contains("deployment.apps/web created"));
 }
 
-/// Runs are skipped, but each kubectl prompt needs a cluster, so the small size takes the last two chapters.
+/// At the small test size, only the last two chapters are tested, because each kubectl prompt needs a cluster
+/// even though runs are skipped.
 #[test]
 fn each_chapter_advances_to_the_next_and_the_course_ends_at_the_overview() {
     let paths = embedded_assets::chapter_paths();

@@ -93,7 +93,7 @@ fn right_option_is_in_each_place_about_equally_often() {
     for mut all in [predictions, questions] {
         all.retain(|options| options.contains(&true));
         for position in 0..4 {
-            // In sixtieths, so that the shares of up to six options are whole.
+            // Count in sixtieths, so that the shares of up to six options are whole numbers.
             let having = || all.iter().filter(|options| position < options.len());
             let fair: usize = having().map(|options| 60 / options.len()).sum();
             let found = having().filter(|options| options[position]).count() * 60;

@@ -350,7 +350,7 @@ fn every_scenario_opens_and_every_view_is_drawn_at_every_size() {
     for (index, name) in common::sampled_scenario_names().into_iter().enumerate() {
         let mut app = open(&name, DisplayOptions::default());
         keys(&mut app, "g 20s enter");
-        // In a small test, the scenarios take turns with the screen sizes.
+        // At the small test size, each scenario gets one of the screen sizes, in rotation.
         let count = if size::is_full() { sizes.len() } else { 1 };
         for size in sizes.into_iter().cycle().skip(index * count).take(count) {
             app.resize(size.0, size.1);

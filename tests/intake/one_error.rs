@@ -1,4 +1,4 @@
-//! One mistake gets one error, with the value that was probably meant.
+//! Tests that one mistake produces one error, which suggests the value that was probably meant.
 
 use prova::scenario::source::InMemorySources;
 use prova::scenario::{self, Overrides, render_diagnostics};

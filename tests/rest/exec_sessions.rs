@@ -41,7 +41,7 @@ fn open(session: &mut RestSession, subresource: &str) -> String {
     target
 }
 
-/// The new lines of the followed session, with `<reading>` and `<CODE>` for those that are no output.
+/// The new lines of the followed session. `<reading>` and `<CODE>` represent the lines that are not output.
 fn output(session: &mut RestSession) -> String {
     let polled = session.clients.poll(&mut session.timeline, true);
     let mut text = String::new();

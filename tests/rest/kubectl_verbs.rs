@@ -8,7 +8,7 @@ use serde_json::json;
 
 use crate::session::{EMPTY, RestSession, make_deployment};
 
-/// A cluster and the surroundings of its kubectl.
+/// A cluster and the environment of its kubectl.
 pub(crate) struct Client {
     pub(crate) session: RestSession,
     environment: Environment,

@@ -1,4 +1,4 @@
-//! Tests what kubectl shows of a scheduler or controller manager whose Lease is in danger.
+//! Tests what kubectl shows for a scheduler or controller manager that cannot renew its Lease.
 
 use serde_json::Value;
 

@@ -1,4 +1,4 @@
-//! Tests that an Event or an object that release 0.3.0 did not create renames no pod.
+//! Tests that Events and objects that release 0.3.0 did not create do not change any pod name.
 
 use prova::api::{Kind, Object, ObjectReference, Str};
 use prova::client::{ApiClient, ClientConfig, EventDetails, EventRecorder, EventsConfig, Incoming};

@@ -1,4 +1,5 @@
-//! An expectation passes only if it had something to look at, and its predicates mean what they say.
+//! Tests that an expectation passes only if it had something to evaluate, and that its predicates have their
+//! documented meaning.
 
 use std::sync::Arc;
 

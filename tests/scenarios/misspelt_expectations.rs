@@ -53,7 +53,7 @@ const EXCEPTIONS: [&str; 11] = [
     "event contains",
     "field is",
     "linearizable without",
-    // Absence is the point.
+    // These predicates deliberately test that an object is absent.
     "exists of",
 ];
 

@@ -39,7 +39,7 @@ fn add_job(dump: &mut Dump, (name, node): (&str, &str), cpu: &str, retries: u32)
     let (labels, mut spec) = (json!({"job": name}), pod_spec(name, cpu));
     spec["restartPolicy"] = "Never".into();
     if retries > 0 {
-        // A program with a port is taken for a server, which exits with 0 on SIGTERM.
+        // Prova treats a program with a port as a server, which exits with 0 on SIGTERM.
         let container = spec["containers"][0].as_object_mut().unwrap();
         container.retain(|name, _| name != "ports" && name != "readinessProbe");
     }

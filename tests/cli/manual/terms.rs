@@ -1,4 +1,4 @@
-//! One concept has one Turkish term, that of the book's glossary.
+//! Tests that each concept has one Turkish term, the one in the book's glossary.
 
 use std::path::{Path, PathBuf};
 
@@ -23,7 +23,7 @@ const REJECTED: [(&str, &str); 15] = [
     ("node'", "düğüm"),
 ];
 
-/// These quote the English terms and the original notes.
+/// The pages that are exempt, because they quote the English terms and the original notes.
 const QUOTING_PAGES: [&str; 2] = ["sozluk.md", "ek-notlar.md"];
 
 /// Code, placeholders, glosses and quotations may use any word.

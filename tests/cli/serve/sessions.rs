@@ -42,7 +42,7 @@ fn killed_server_resumes_with_the_same_digest_and_without_its_manifests() {
         write(name);
         server.run_clock_command(&["do", step]);
     }
-    // The first policy starts watches that a replay must not start earlier.
+    // The first NetworkPolicy starts new watches. A replay must not start them earlier than the session did.
     let policy = "{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: p}, spec: {podSelector: {}}}";
     server.run_clock_command(&["do", &format!("apply(inline({policy:?}))")]);
     server.run_clock_command(&["goto", "15s"]);
@@ -133,7 +133,7 @@ fn clock_do_shows_the_answer_of_a_command_and_fails_with_it() {
             "{output:?}"
         );
     }
-    // The error of the `apply` is still to come, and is not this step's.
+    // The error of the earlier `apply` has not arrived yet, and must not be reported for this step.
     server.run_clock_command(&["do", r#"cordon("n1")"#]);
     let answer = server.run_clock_command(&["do", r#"kubectl("get node n1 -o name")"#]);
     assert_eq!(answer["output"], "node/n1\n");

@@ -1,4 +1,4 @@
-//! Updates after a create: what the defaults of one write do to the next.
+//! Updates after a create: how the defaults of one write affect the next write.
 
 use super::samples::{NAME, Sample};
 use super::*;

@@ -1,4 +1,4 @@
-//! Spellings of one object: zero values, nulls, stated defaults and other units.
+//! Equivalent ways to write one object: zero values, nulls, explicit defaults and other units.
 //!
 //! The second write changes nothing, the third changes one field, and the last may change it back.
 

@@ -54,7 +54,7 @@ fn a_deleted_definition_waits_for_the_finalizers_of_its_objects() {
     patch(&mut session, &held, &json!({"metadata": {"finalizers": null}}));
     session.advance(6);
     assert_eq!(session.get(&definition).0, 404);
-    // With nothing to wait for, it goes while the clock is paused.
+    // A CRD without custom resources is deleted at once, even while the clock is paused.
     create(&mut session, DEFINITIONS, &kiln_definition(&json!({}), &json!({})));
     session.send("DELETE", &definition, &json!({}));
     assert_eq!(session.get(&definition).0, 404);

@@ -24,7 +24,7 @@ fn a_lease_keeps_any_time_and_reapplying_it_after_a_jump_writes_nothing() {
         assert_ne!(first["creationTimestamp"], second["creationTimestamp"]);
         assert!(!second.to_string().contains("prova"), "{second}");
     }
-    // Both times fall on the same virtual time.
+    // With their offsets, both timestamps map to the same virtual time.
     for (offset, time) in
         [(YEAR, "2028-01-01T00:10:00.000000Z"), (YEAR - 600, "2028-01-01T00:00:00.000000Z")]
     {

@@ -1,4 +1,5 @@
-//! Tests of explanations: the diagnosis of broken manifests, and the proof of chains and waits by replay.
+//! Tests of explanations: the diagnosis of broken manifests, and the verification of causal chains and waits
+//! by replay.
 
 mod diagnosis;
 mod roots;

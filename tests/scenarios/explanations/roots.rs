@@ -17,7 +17,7 @@ use crate::side_by_side::parallel_map;
 /// A fact that is merely delayed by up to this long still counts as happening.
 const TOLERANCE: Span = Span::secs(10);
 
-/// The facts that a user asks about, each with the field that tells its direction.
+/// The facts that a user asks about, each with the field that shows the direction of the change.
 const EXPLAINED_FACTS: [(&str, &str); 12] = [
     ("node.ready", "ready"),
     ("node.tainted", "taint"),
@@ -33,8 +33,9 @@ const EXPLAINED_FACTS: [(&str, &str); 12] = [
     ("lease.leader", ""),
 ];
 
-/// The facts that happen without their root too, only earlier: the root is an outage of the control plane that
-/// delays what another step asks for. Each is listed with its scenario and the second of the root.
+/// The facts that also happen without their root cause, only earlier. Their root cause is a control plane
+/// outage that delays another step. Each is listed with its scenario and the time of the root cause in
+/// seconds.
 const EXCEPTIONS: [(&str, u64, &str); 7] = [
     ("api-flood", 60, "object.scaled Deployment web"),
     ("harmless-alone", 480, "pod.ready frontend-6fbd7cc8cd true"),
@@ -45,7 +46,8 @@ const EXCEPTIONS: [(&str, u64, &str); 7] = [
     ("watch-gap", 30, "object.created Pod web"),
 ];
 
-/// Describes a fact without what a replay changes by chance: a pod's generated name, and who wins an election.
+/// Describes a fact without the details that vary between replays: a pod's generated name, and the winner of
+/// an election.
 fn signature(observation: &Observation, fact: &Fact) -> Option<String> {
     let fields = describe_fact(fact, &observation.directory).into_iter().next()?;
     let (_, direction) = EXPLAINED_FACTS.iter().find(|(what, _)| *what == fields.what)?;

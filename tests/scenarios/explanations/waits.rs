@@ -14,7 +14,7 @@ const PREFERS_N1: &str = "affinity: {nodeAffinity: {preferredDuringSchedulingIgn
 struct Case {
     kind: WaitKind,
     scenario: String,
-    /// Empty for the first such wait in the run.
+    /// The subject to explain. If empty, the first wait of this kind in the run is used.
     subject: &'static str,
     secs: u64,
     /// For a field: the text in the scenario that sets it, and a text that sets a larger value.
@@ -151,7 +151,7 @@ fn failed_pulls_are_more_frequent_with_the_suggested_back_off() {
     assert_ne!(attempt(&[first.assignment().expect("a setting")]).since, first.since);
 }
 
-/// An open wait's deadline is a forecast, which the rest of the run must bear out.
+/// The deadline of an open wait is a prediction, which the rest of the run must confirm.
 #[test]
 fn an_open_wait_ends_at_its_deadline() {
     let cases = [
@@ -161,7 +161,7 @@ fn an_open_wait_ends_at_its_deadline() {
         (WaitKind::JobBackOff, "job", "job/gonder", 35),
     ];
     parallel_map(&cases, |(kind, name, subject, secs)| {
-        // `full-disk` ends before its wait does.
+        // Extend the run, because `full-disk` ends before its wait does.
         let scenario = built_in(name).replace(r#"until: "8m""#, r#"until: "12m""#);
         let open_wait = |settings: &[String], secs: u64| {
             let explanation =

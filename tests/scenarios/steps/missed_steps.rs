@@ -188,7 +188,7 @@ fn expected_absence_passes_and_a_failure_stays_a_failure() {
 #[test]
 fn tolerated_misses_are_remarks() {
     let undo = r#"rollback("deployment/cart", 1)"#;
-    // The first is skipped, and the second renumbers the revision that the third asks for.
+    // The first undo is skipped, and the second renumbers the revision that the third requests.
     let actions = steps([
         undo,
         r#"set_image("deployment/cart", "store/cart:2")"#,

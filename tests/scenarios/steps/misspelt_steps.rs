@@ -13,8 +13,8 @@ use prova::scenario::{Overrides, load};
 
 use crate::common::{RepositoryFiles, load_builtin_plan, scenario_names};
 
-/// The steps without a name that must refer to something. A user, a group and a key in etcd are free, and
-/// the built-in message faults apply to all members.
+/// The steps that have no name that must refer to something. Any user, group or etcd key is valid, and the
+/// built-in message faults apply to all members.
 const WITHOUT_NAMES: [&str; 7] = [
     "use_context",
     "renew_certificates",
@@ -25,15 +25,17 @@ const WITHOUT_NAMES: [&str; 7] = [
     "reorder_messages",
 ];
 
-/// The loader rejects many misspellings. This many must get past it, or the verdict would go untested.
+/// The loader rejects many misspellings. At least this many must pass the loader, or the verdict would not be
+/// tested.
 const MIN_JUDGED: usize = 8;
 
-/// The kind of a command with a label selector, and the scenario that has such commands.
+/// The label under which commands with a label selector are counted. The next constant is the scenario that
+/// has such commands.
 const SELECTOR: &str = "kubectl -l";
 const WITH_SELECTORS: &str = "exercises/05-x-geri-gelen-pod/stage";
 
-/// The free names in other steps, which the step itself introduces: a step's keyword (empty for any), and the
-/// text from which on its names are free.
+/// The names that a step introduces itself, and that therefore cannot be misspelt. Each entry has a step's
+/// keyword (empty for any step), and the text after which such names occur.
 const FREE_FROM: [(&str, &str); 10] = [
     ("", "inline("),
     ("", ", name:"),

@@ -1,4 +1,4 @@
-//! Steps that test nothing.
+//! Tests of scenario steps that have no effect.
 
 mod missed_steps;
 mod misspelt_steps;
