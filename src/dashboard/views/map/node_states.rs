@@ -1,8 +1,7 @@
 //! Collects the reported and the actual state of every machine.
 
 use crate::api::{
-    ConditionStatus, KeyRef, Kind, Node, ObjectKey, Resource as _, Str, Taint,
-    well_known_constants,
+    ConditionStatus, KeyRef, Kind, Node, ObjectKey, Resource as _, Str, Taint, well_known_constants,
 };
 use crate::cluster::ClusterMachine;
 use crate::dashboard::page_model::Target;
@@ -80,8 +79,7 @@ fn workers_by_zone<'s>(
         .iter()
         .take_while(runs_control_plane)
         .filter_map(|host| get_node(&host.name));
-    let planned: Vec<&Node> =
-        zones.values().flatten().filter_map(|(_, object)| *object).collect();
+    let planned: Vec<&Node> = zones.values().flatten().filter_map(|(_, object)| *object).collect();
     // Search for manually created Nodes only if the counts show that some exist.
     if planned.len() + planes.count() < model.count(Kind::Node) {
         let planned: OrderedSet<&Str> = planned.iter().map(|node| &node.metadata.name).collect();
