@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use serde_json::json;
 
-use crate::texts::figures::FigureControlLabel as W;
+use crate::texts::figures::FigureControlLabel;
 use crate::texts::{Key as _, Lang};
 
 use super::directive_expansion::escape;
@@ -32,7 +32,7 @@ pub(super) fn render_body(
     let state = json!({ "spec": figure.spec(), "at": at, "actions": figure.actions(), "preview": figure.preview });
     let mut out = String::new();
     if stills.len() > 1 {
-        let pause = W::Pause.text(lang);
+        let pause = FigureControlLabel::Pause.text(lang);
         // Writing to a String cannot fail.
         let _ = write!(out, "<label class=\"hold\"><input type=\"checkbox\"> {pause}</label>");
     }
@@ -70,8 +70,13 @@ fn render_controls(
     figure: &LiveFigureSpec,
     FigureStill { at, wide, .. }: &FigureStill,
 ) -> String {
-    let [play_label, time, open, no_engine] =
-        [W::Play, W::Time, W::Open, W::NoEngine].map(|label| label.text(lang));
+    let [play_label, time, open, no_engine] = [
+        FigureControlLabel::Play,
+        FigureControlLabel::Time,
+        FigureControlLabel::Open,
+        FigureControlLabel::NoEngine,
+    ]
+    .map(|label| label.text(lang));
     let spec = figure.spec();
     let mut out = String::from("<div class=\"controls\" hidden><div class=\"breaks\">");
     for key in &figure.buttons {

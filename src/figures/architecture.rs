@@ -7,7 +7,7 @@ use crate::dashboard::picture::{
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::figure_models;
 use crate::texts::Key as _;
-use crate::texts::figures::FigureLabel as W;
+use crate::texts::figures::FigureLabel;
 
 use super::canvas::{Point, Rect, StatusColor, SvgCanvas};
 use super::parts::PROCESS_HEIGHT;
@@ -49,7 +49,7 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
     });
     let end = canvas.reserve_height(ends.max().unwrap_or(0).max(WORKERS_Y + 136));
     canvas.draw_rect("frame", page.with_y_and_height(30, end - 25));
-    canvas.draw_text("e q", (page.right() - 6, 24), 100, W::Cluster.text(lang));
+    canvas.draw_text("e q", (page.right() - 6, 24), 100, FigureLabel::Cluster.text(lang));
     let api_rect = draw_control_plane(canvas, &processes, inner.with_y_and_height(35, 137));
     for (node, column) in workers() {
         draw_worker_node(
@@ -88,7 +88,8 @@ fn describe_process(canvas: &SvgCanvas, process: &ProcessView) -> Option<String>
         process.role,
         ActorRole::ApiServer(_) | ActorRole::Scheduler(_) | ActorRole::Controllers(_)
     );
-    let state = if process.is_running { W::Runs } else { W::Stopped }.text(canvas.lang);
+    let state =
+        if process.is_running { FigureLabel::Runs } else { FigureLabel::Stopped }.text(canvas.lang);
     is_central.then(|| {
         format!("{} ({}): {state}", parts::display_name(process, canvas.lang), process.machine)
     })
@@ -131,7 +132,7 @@ fn draw_control_plane(
     };
     canvas.draw_rect("card", rect);
     let (x, max_width) = (rect.x + 26, rect.w - 32);
-    let title = W::ControlNode.fill(lang, &[("name", api.machine.as_str())]);
+    let title = FigureLabel::ControlNode.fill(lang, &[("name", api.machine.as_str())]);
     canvas.draw_text("s", (x, rect.y + 17), max_width, &title);
     let others = processes
         .iter()
@@ -142,15 +143,15 @@ fn draw_control_plane(
         let text = if canvas.narrow {
             format!("+ {others}")
         } else {
-            W::Also.fill(lang, &[("names", others)])
+            FigureLabel::Also.fill(lang, &[("names", others)])
         };
         canvas.draw_text("q", (x, rect.y + 33), max_width, &text);
     }
     type RolePredicate = fn(ActorRole) -> bool;
-    let roles: [(RolePredicate, W); 3] = [
-        (|role| matches!(role, ActorRole::Scheduler(_)), W::SchedulerRole),
-        (|role| matches!(role, ActorRole::Controllers(_)), W::ControllerRole),
-        (|role| matches!(role, ActorRole::Etcd(_)), W::EtcdRole),
+    let roles: [(RolePredicate, FigureLabel); 3] = [
+        (|role| matches!(role, ActorRole::Scheduler(_)), FigureLabel::SchedulerRole),
+        (|role| matches!(role, ActorRole::Controllers(_)), FigureLabel::ControllerRole),
+        (|role| matches!(role, ActorRole::Etcd(_)), FigureLabel::EtcdRole),
     ];
     let cells =
         Rect::new(x, rect.y + 40, max_width, 37).columns(3, if canvas.narrow { 4 } else { 16 });
@@ -175,7 +176,7 @@ fn draw_control_plane(
         canvas.draw_rect("box", button);
         canvas.draw_text("m", (button.center_x(), button.y + 16), button.w, "kubectl");
     }
-    parts::draw_process(canvas, api_rect, api, W::ApiServerRole.text(lang));
+    parts::draw_process(canvas, api_rect, api, FigureLabel::ApiServerRole.text(lang));
     (api_rect, api.is_running)
 }
 
@@ -204,7 +205,12 @@ fn draw_worker_node(
     let is_open = api_runs && node.fault != Some(MachineFault::Cut);
     let (left, right) = (rect.x + 36, rect.right() - 8);
     if !canvas.narrow {
-        canvas.draw_text("q", (rect.x + 46, rect.y + 19), 100, W::Worker.text(canvas.lang));
+        canvas.draw_text(
+            "q",
+            (rect.x + 46, rect.y + 19),
+            100,
+            FigureLabel::Worker.text(canvas.lang),
+        );
     }
     let kubelet = Rect { w: inner.w - 9, ..inner.with_y_and_height(rect.y + 28, PROCESS_HEIGHT) };
     let runtime =

@@ -6,7 +6,7 @@ use crate::dashboard::picture::{MachineFault, NodeView, ProcessView};
 use crate::dashboard::view_context::ViewContext;
 use crate::narration::fact_sentence;
 use crate::texts::Key as _;
-use crate::texts::figures::FigureControlLabel as W;
+use crate::texts::figures::FigureControlLabel;
 
 use super::canvas::{StatusColor, SvgCanvas};
 use super::spec::Switch;
@@ -36,7 +36,8 @@ pub(super) fn crash_toggle(key: &str, label: String, target: &str, is_down: bool
 
 pub(super) fn node_toggle(canvas: &SvgCanvas, node: &NodeView) -> FaultToggle {
     let (name, is_down) = (node.name.as_str(), node.fault == Some(MachineFault::Dead));
-    let label = if is_down { W::Revive } else { W::Kill }.fill(canvas.lang, &[("name", name)]);
+    let label = if is_down { FigureControlLabel::Revive } else { FigureControlLabel::Kill }
+        .fill(canvas.lang, &[("name", name)]);
     crash_toggle(&format!("node:{name}"), label, &format!("node({name:?})"), is_down)
 }
 
@@ -63,7 +64,8 @@ pub(super) fn process_toggle(
         | ActorRole::Authorizer
         | ActorRole::Cloud => return None,
     };
-    let label = if process.is_running { W::Stop } else { W::Start };
+    let label =
+        if process.is_running { FigureControlLabel::Stop } else { FigureControlLabel::Start };
     Some(crash_toggle(
         &process.name,
         label.fill(canvas.lang, &[("name", display_name)]),
@@ -91,7 +93,8 @@ pub(super) fn partition_toggle(
         // The partition was created elsewhere, so its name is unknown.
         (true, false) => "heal".to_owned(),
     };
-    let label = if is_cut { W::Heal } else { W::Cut }.fill(canvas.lang, &[("name", name)]);
+    let label = if is_cut { FigureControlLabel::Heal } else { FigureControlLabel::Cut }
+        .fill(canvas.lang, &[("name", name)]);
     FaultToggle::new(&format!("link:{name}"), label, step, is_cut)
 }
 
@@ -122,9 +125,9 @@ fn delete_pod_toggle(
     let Target::Object(kind @ crate::api::Kind::Pod, key) = target else { return None };
     cx.seen.model.get(*kind, key).filter(|pod| !pod.meta().is_terminating())?;
     let step = format!("delete({:?})", fact_sentence::object_name(*kind, key));
-    let any = W::DeleteAnyPod.text(canvas.lang).to_owned();
+    let any = FigureControlLabel::DeleteAnyPod.text(canvas.lang).to_owned();
     canvas.add_toggle(FaultToggle::new("pod", any, step.clone(), false));
-    let label = W::DeletePod.fill(canvas.lang, &[("name", key.name.as_str())]);
+    let label = FigureControlLabel::DeletePod.fill(canvas.lang, &[("name", key.name.as_str())]);
     Some(FaultToggle::new(&format!("pod:{}", key.name), label, step, false))
 }
 

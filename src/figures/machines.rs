@@ -5,7 +5,7 @@ use crate::dashboard::view_context::ViewContext;
 use crate::scenario::plan::Plan;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::PictureLabel;
-use crate::texts::figures::FigureLabel as W;
+use crate::texts::figures::FigureLabel;
 
 use super::canvas::{Rect, StatusColor, SvgCanvas, to_i32};
 use super::fault_controls;
@@ -73,14 +73,14 @@ pub(super) fn draw_reported_status(
     } else if let Some(beat) = node.beat {
         let age = format!("{} s", beat.as_secs());
         let secs = node.grace.as_secs().saturating_sub(beat.as_secs()).to_string();
-        let countdown = W::UnknownIn.fill(lang, &[("secs", secs)]);
+        let countdown = FigureLabel::UnknownIn.fill(lang, &[("secs", secs)]);
         let has_room = rect.w >= 170;
         if is_overdue && !has_room && !is_slim {
             canvas.draw_text("m c", line, rect.w + 12, &countdown);
         } else {
             let text = match (is_overdue && has_room, node.is_late() && has_room) {
                 (true, _) => format!("{age} · {countdown}"),
-                (false, true) => format!("{}: {age}", W::NoHeartbeat.text(lang)),
+                (false, true) => format!("{}: {age}", FigureLabel::NoHeartbeat.text(lang)),
                 (false, false) => age,
             };
             canvas.draw_heart_icon((line.0 - text_width(&text, false) / 2 - 3, line.1 - 5));

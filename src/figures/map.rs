@@ -10,7 +10,7 @@ use crate::dashboard::views::figure_models;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::PictureLabel;
 use crate::texts::dashboard::views::map_layers::LayerLabel;
-use crate::texts::figures::FigureLabel as W;
+use crate::texts::figures::FigureLabel;
 
 use super::canvas::{Rect, StatusColor, SvgCanvas, to_i32};
 use super::machines::{self, STATUS_HEIGHT, UPLINK_HEIGHT};
@@ -121,7 +121,7 @@ fn draw_control_plane(
     canvas.draw_rect("band", band);
     let (mut x, widths) = if canvas.narrow { (6, [50, 90, 80, 86]) } else { (134, [132; 4]) };
     if !canvas.narrow {
-        canvas.draw_text("q", (band.x + 8, band.y + 23), 120, W::ControlPlane.text(lang));
+        canvas.draw_text("q", (band.x + 8, band.y + 23), 120, FigureLabel::ControlPlane.text(lang));
     }
     if members_height > 0 {
         let row = Rect::new(x, band.y + 5, band.right() - x - 6, parts::PROCESS_HEIGHT);
@@ -184,7 +184,7 @@ fn draw_cpu_requests(
     let lang = canvas.lang;
     let [taken, cpu] = [node.taken, node.cpu].map(|milli| u64::try_from(milli).unwrap_or(0));
     let cores = |milli| crate::narration::number_format::format_cores(lang, milli);
-    let label = if rect.is_slim() { "" } else { W::Reserved.text(lang) };
+    let label = if rect.is_slim() { "" } else { FigureLabel::Reserved.text(lang) };
     let text = format!("{label} {}/{}", cores(node.taken), cores(node.cpu));
     canvas.open_group(StatusColor::Healthy, None);
     canvas.draw_text("q", (rect.x, rect.y + 41), rect.w, text.trim_start());

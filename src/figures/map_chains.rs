@@ -9,7 +9,7 @@ use crate::dashboard::picture::{
 use crate::dashboard::view_context::ViewContext;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::map_layers::LayerLabel;
-use crate::texts::figures::FigureLabel as W;
+use crate::texts::figures::FigureLabel;
 
 use super::canvas::{Point, Rect, StatusColor, SvgCanvas, to_i32};
 use super::text_fit::{LINE_HEIGHT, text_width, wrap_text};
@@ -84,7 +84,7 @@ pub(super) fn draw(
         let note = match rules.filter(|tile| tile.state >= ElementState::Degraded) {
             // kube-proxy is already drawn, so the caption only needs to say what is stale.
             Some(rules) if !machines::is_down(node) && rules.note == stale => {
-                W::StaleRules.text(canvas.lang).to_owned()
+                FigureLabel::StaleRules.text(canvas.lang).to_owned()
             }
             Some(rules) if !machines::is_down(node) => rules.note.clone(),
             Some(_) | None if machines::is_down(node) => machines::problem_label(canvas, node),

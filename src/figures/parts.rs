@@ -11,7 +11,7 @@ use crate::narration::client_names::client_name;
 use crate::narration::number_format;
 use crate::texts::dashboard::views::cluster_picture::PictureLabel;
 use crate::texts::dashboard::views::map_layers::LayerLabel;
-use crate::texts::figures::FigureLabel as W;
+use crate::texts::figures::FigureLabel;
 use crate::texts::{Key as _, Lang};
 
 use super::canvas::{Rect, StatusColor, SvgCanvas, scale_length, to_i32};
@@ -61,7 +61,7 @@ pub(super) fn draw_process(canvas: &mut SvgCanvas, rect: Rect, process: &Process
     let tone = if process.is_running { StatusColor::Plain } else { StatusColor::Lost };
     canvas.open_group(tone, fault_controls::process_toggle(canvas, process, &label));
     canvas.draw_rect("box", rect);
-    let note = if process.is_running { note } else { W::Stopped.text(lang) };
+    let note = if process.is_running { note } else { FigureLabel::Stopped.text(lang) };
     let note = if rect.h > PROCESS_HEIGHT { note } else { "" };
     let (x, y, max_width) = (rect.center_x(), rect.y + rect.h / 2, rect.w - 6);
     canvas.draw_text("m", (x, if note.is_empty() { y + 4 } else { y - 3 }), max_width, name);
@@ -97,7 +97,7 @@ fn pod_color_and_status(
 ) -> (StatusColor, String) {
     let (tone, word) = match pod.look {
         PodDisplayState::Works => (StatusColor::Healthy, ""),
-        PodDisplayState::Starts(_) => (StatusColor::Starting, W::Starting.text(lang)),
+        PodDisplayState::Starts(_) => (StatusColor::Starting, FigureLabel::Starting.text(lang)),
         PodDisplayState::Full => (StatusColor::Warning, PictureLabel::Full.text(lang)),
         PodDisplayState::Broken if pod.word == "Running" => {
             (StatusColor::Lost, LayerLabel::NotReady.text(lang))
@@ -235,7 +235,7 @@ pub(super) fn draw_pending_pods(canvas: &mut SvgCanvas, cluster: &ClusterPicture
     let tray = canvas.page.with_y_and_height(top + 8, h + 32);
     canvas.open_group(StatusColor::Warning, None);
     canvas.draw_rect("frame", tray);
-    let title = format!("{}: {}", W::Unscheduled.text(lang), cluster.queue);
+    let title = format!("{}: {}", FigureLabel::Unscheduled.text(lang), cluster.queue);
     canvas.draw_text("s c", (tray.x + 8, tray.y + 18), tray.w - 16, &title);
     for (pod, cell) in visible() {
         draw_tile(

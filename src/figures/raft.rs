@@ -9,7 +9,7 @@ use crate::kernel::{OrderedSet, SimTime, StableSort as _};
 use crate::scenario::plan::Plan;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::PictureLabel;
-use crate::texts::figures::{FigureControlLabel, FigureLabel as W};
+use crate::texts::figures::{FigureControlLabel, FigureLabel};
 
 use super::canvas::{Point, Rect, StatusColor, SvgCanvas, to_i32};
 use super::fault_controls::{self, FaultToggle};
@@ -65,7 +65,7 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
     draw_messages(canvas, &figure_models::raft_messages(cx, spec.message_lifetime()), centres);
     add_leader_toggles(canvas, &election);
     let ring_bottom = centres.iter().map(|(_, y)| y + RADIUS + 37).max().unwrap_or(0);
-    canvas.draw_text("m q", (165, ring_bottom), 320, W::Ring.text(canvas.lang));
+    canvas.draw_text("m q", (165, ring_bottom), 320, FigureLabel::Ring.text(canvas.lang));
     let area = if canvas.narrow {
         canvas.page.with_y_and_height(ring_bottom + 4, 0)
     } else {
@@ -270,13 +270,13 @@ fn add_direction_arrow(label: &str, from: Point, to: Point) -> String {
 fn draw_logs(canvas: &mut SvgCanvas, election: &ElectionPicture, area: Rect) -> i32 {
     const CELL: i32 = 30;
     let (lang, left) = (canvas.lang, area.x + 54);
-    canvas.draw_text("", (area.x, area.y + 14), area.w, W::Logs.text(lang));
+    canvas.draw_text("", (area.x, area.y + 14), area.w, FigureLabel::Logs.text(lang));
     let leader = election.seats.iter().find(|member| member.standing == EtcdMemberState::Leader);
     let count = election.seats.iter().map(|member| member.log.len()).max().unwrap_or(0);
     for (column, index) in (0..to_i32(count)).zip(election.first..).step_by(2) {
         canvas.draw_text("m q", (left + column * CELL + 14, area.y + 31), 44, &index.to_string());
     }
-    canvas.draw_text("q", (area.x, area.y + 31), 46, W::Index.text(lang));
+    canvas.draw_text("q", (area.x, area.y + 31), 46, FigureLabel::Index.text(lang));
     let (mut y, row) = (area.y + 36, if canvas.narrow { 20 } else { 26 });
     let mut entries = Vec::new();
     for member in &election.seats {
@@ -295,9 +295,9 @@ fn draw_logs(canvas: &mut SvgCanvas, election: &ElectionPicture, area: Rect) -> 
         y += row + 3;
     }
     let legend = [
-        (StatusColor::Healthy, W::Committed),
-        (StatusColor::Off, W::Uncommitted),
-        (StatusColor::Lost, W::Conflicts),
+        (StatusColor::Healthy, FigureLabel::Committed),
+        (StatusColor::Off, FigureLabel::Uncommitted),
+        (StatusColor::Lost, FigureLabel::Conflicts),
     ];
     let mut x = area.x;
     for (tone, label) in legend {

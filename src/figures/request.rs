@@ -7,7 +7,7 @@ use crate::dashboard::views::figure_models;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::api_requests::RequestViewText;
 use crate::texts::dashboard::views::flow_diagrams::AccessControlFlowText;
-use crate::texts::figures::FigureLabel as W;
+use crate::texts::figures::FigureLabel;
 
 use super::canvas::{Point, Rect, StatusColor, SvgCanvas, to_i32};
 use super::text_fit::{LINE_HEIGHT, wrap_text};
@@ -26,7 +26,8 @@ const NARROW_DETAIL_LINES: usize = 2;
 fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, _: &FigureSpec) -> DrawResult {
     let (lang, page) = (canvas.lang, canvas.page);
     let Some((call, diagram)) = figure_models::last_user_call(cx) else {
-        let head = Headline { says: W::NoRequest.text(lang).to_owned(), ..Headline::default() };
+        let head =
+            Headline { says: FigureLabel::NoRequest.text(lang).to_owned(), ..Headline::default() };
         return DrawResult {
             height: canvas.reserve_height(200),
             text: vec![head.says.clone()],
@@ -102,9 +103,9 @@ fn stack_stages(stages: &[FlowStage], page: Rect) -> Vec<(Rect, Point)> {
 fn draw_stage(canvas: &mut SvgCanvas, stage: &FlowStage, rect: Rect, (x, y): Point) {
     let lang = canvas.lang;
     let checks = [
-        (AccessControlFlowText::Who.text(lang), "authentication", W::Authentication),
-        (AccessControlFlowText::May.text(lang), "authorization", W::Authorization),
-        (RequestViewText::Admission.text(lang), "admission", W::Admission),
+        (AccessControlFlowText::Who.text(lang), "authentication", FigureLabel::Authentication),
+        (AccessControlFlowText::May.text(lang), "authorization", FigureLabel::Authorization),
+        (RequestViewText::Admission.text(lang), "admission", FigureLabel::Admission),
     ];
     let check = checks.into_iter().find(|(name, ..)| *name == stage.name);
     let toggle =

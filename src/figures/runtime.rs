@@ -6,7 +6,7 @@ use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::figure_models;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::PictureLabel;
-use crate::texts::figures::FigureLabel as W;
+use crate::texts::figures::FigureLabel;
 
 use super::architecture::draw_connection;
 use super::canvas::{Rect, StatusColor, SvgCanvas};
@@ -91,7 +91,7 @@ fn draw_runtime_stack(
         canvas.draw_cross("pen", (x, upper.bottom() + 14), 4);
     }
     if !runtime.is_running && !canvas.narrow {
-        let text = W::Refused.text(canvas.lang);
+        let text = FigureLabel::Refused.text(canvas.lang);
         canvas.draw_text("c", (x + 15, upper.bottom() + 19), rect.w / 2 - 15, text);
     }
     canvas.close_group();

@@ -8,7 +8,7 @@ use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::figure_models;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::PictureLabel;
-use crate::texts::figures::FigureLabel as W;
+use crate::texts::figures::FigureLabel;
 
 use super::canvas::{Rect, StatusColor, SvgCanvas};
 use super::{DrawResult, FigureKind, FigureSpec, fault_controls, parts, raft};
@@ -65,8 +65,9 @@ fn draw_members(
 ) -> Vec<String> {
     let (lang, (up, voters)) = (canvas.lang, EtcdMemberView::voters(&cluster.etcd));
     let counts = [("up", up), ("all", voters), ("need", voters / 2 + 1)];
-    let mut text =
-        vec![W::Majority.fill(lang, &counts.map(|(name, count)| (name, count.to_string())))];
+    let mut text = vec![
+        FigureLabel::Majority.fill(lang, &counts.map(|(name, count)| (name, count.to_string()))),
+    ];
     canvas.draw_rect("band", band);
     canvas.draw_text("m q", (band.center_x(), band.bottom() - 6), band.w - 12, &text[0]);
     let cells = band.inset(4).with_y_and_height(band.y + 2, 84).columns(cluster.etcd.len(), 2);
@@ -107,8 +108,8 @@ fn draw_members(
 /// bottom edge.
 fn draw_key_table(canvas: &mut SvgCanvas, keys: &[StoredKey], top: i32) -> i32 {
     let (lang, page, mut y) = (canvas.lang, canvas.page, top + 19);
-    canvas.draw_text("q", (page.x + 8, top + 13), 200, W::Key.text(lang));
-    canvas.draw_text("e q", (page.right() - 8, top + 13), 100, W::Revision.text(lang));
+    canvas.draw_text("q", (page.x + 8, top + 13), 200, FigureLabel::Key.text(lang));
+    canvas.draw_text("e q", (page.right() - 8, top + 13), 100, FigureLabel::Revision.text(lang));
     let newest = keys.iter().map(|entry| entry.revision).max();
     for entry in keys {
         let is_newest = Some(entry.revision) == newest;

@@ -9,7 +9,7 @@ use crate::narration::client_names::client_name;
 use crate::narration::explanation::{Subject, explain};
 use crate::narration::request_network_path::{self, PathSection};
 use crate::observe::Observation;
-use crate::texts::network::RequestPathText as W;
+use crate::texts::network::RequestPathText;
 use crate::texts::{Key as _, Lang};
 use crate::wire::dns;
 
@@ -81,7 +81,7 @@ impl NetworkQuery {
             print_findings(explanation, screen);
             print_chain(explanation, screen);
             // If requests are being lost, show the served requests only with `--verbose`.
-            let lost = W::Lost.text(lang).split('{').next().unwrap_or_default();
+            let lost = RequestPathText::Lost.text(lang).split('{').next().unwrap_or_default();
             sections.retain(|(title, _)| title.starts_with(lost) || screen.options.verbose);
         }
         for (title, lines) in &sections {
@@ -111,7 +111,8 @@ fn dns_section(
 ) -> PathSection {
     let (name, ttl) = (dns::service_fqdn(service), run.sim().world().dns_ttl());
     let records = observation.model.records(service);
-    let title = if records.is_empty() { W::NoRecords } else { W::Records };
+    let title =
+        if records.is_empty() { RequestPathText::NoRecords } else { RequestPathText::Records };
     let lines = records
         .iter()
         .map(|record| (record.name.clone(), request_network_path::format_dns_record(record, ttl)))
@@ -124,11 +125,14 @@ fn report_unknown_client(
     observation: &Observation,
     screen: &mut CliScreen,
 ) -> CliExit {
-    let mut text = W::NoRequests.fill(screen.lang, &[("client", client)]);
+    let mut text = RequestPathText::NoRequests.fill(screen.lang, &[("client", client)]);
     let names: Vec<&str> =
         observation.metrics.clients.keys().map(|name| client_name(screen.lang, name)).collect();
     if !names.is_empty() {
-        text = format!("{text} {}", W::Clients.fill(screen.lang, &[("names", names.join(", "))]));
+        text = format!(
+            "{text} {}",
+            RequestPathText::Clients.fill(screen.lang, &[("names", names.join(", "))])
+        );
     }
     screen.error(&text);
     CliExit::Usage

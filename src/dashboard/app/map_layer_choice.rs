@@ -5,7 +5,7 @@ use crate::dashboard::picture::{LayerKind, Picture};
 use crate::dashboard::screen_model::Focus;
 use crate::dashboard::views::VIEWS;
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::map_layers::LayerLabel as W;
+use crate::texts::dashboard::views::map_layers::LayerLabel;
 
 use super::ui_state::UiState;
 
@@ -16,7 +16,7 @@ impl UiState {
         let Some(session) = self.session.as_deref() else { return };
         let mut cx = self.view_context(session, Focus::Main);
         if cx.run.plan().by_hand.is_some() {
-            return self.notify(Role::Unknown, W::OnlyMachines.text(lang));
+            return self.notify(Role::Unknown, LayerLabel::OnlyMachines.text(lang));
         }
         let opened = &session.panes[0].open_targets;
         let selected =
@@ -36,6 +36,9 @@ impl UiState {
         (session.focus, session.comparison) = (Focus::Main, None);
         session.panes[0].close_all();
         session.panes[0].open_detail_page(next.selection_target());
-        self.notify(Role::Accent, W::Chosen.fill(lang, &[("name", next.label().text(lang))]));
+        self.notify(
+            Role::Accent,
+            LayerLabel::Chosen.fill(lang, &[("name", next.label().text(lang))]),
+        );
     }
 }

@@ -6,7 +6,7 @@
 use crate::dashboard::page_model::Target;
 use crate::kernel::{SimTime, Span};
 use crate::narration::number_format;
-use crate::texts::dashboard::views::chart::ChartLabel as W;
+use crate::texts::dashboard::views::chart::ChartLabel;
 use crate::texts::{Key as _, Lang};
 
 use super::{Headline, ScalingFormula, ValueUnit};
@@ -130,7 +130,7 @@ impl Plot {
             ("peak", self.unit.format_value(lang, peak)),
             ("at", format_seconds(reached.map_or(SimTime::ZERO, |(at, _)| *at))),
         ];
-        if peak == 0 { W::AltFlat } else { W::AltPlot }.fill(lang, &args)
+        if peak == 0 { ChartLabel::AltFlat } else { ChartLabel::AltPlot }.fill(lang, &args)
     }
 }
 
@@ -191,16 +191,18 @@ impl MetricsChart {
                 plot.scalings.iter().skip(plot.scalings.len().saturating_sub(MAX_SCALINGS));
             let latest: Vec<String> =
                 latest.map(|(at, pods)| format!("{}: {pods:+}", format_seconds(*at))).collect();
-            sentences.push((None, W::AltScalings.fill(lang, &[("list", latest.join(", "))])));
+            sentences
+                .push((None, ChartLabel::AltScalings.fill(lang, &[("list", latest.join(", "))])));
         }
         sentences.extend(self.formula.iter().map(|formula| (None, formula.to_sentence())));
         for choice in &self.choices {
-            let key = if choice.shown { W::AltSelected } else { W::AltOther };
+            let key = if choice.shown { ChartLabel::AltSelected } else { ChartLabel::AltOther };
             sentences.push((Some(&choice.target), key.fill(lang, &[("name", &choice.name)])));
         }
         let new_pod = self.new_pod.iter();
         sentences.extend(
-            new_pod.map(|(pod, name)| (Some(pod), W::NewPod.fill(lang, &[("name", name)]))),
+            new_pod
+                .map(|(pod, name)| (Some(pod), ChartLabel::NewPod.fill(lang, &[("name", name)]))),
         );
         sentences
     }

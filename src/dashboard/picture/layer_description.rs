@@ -3,7 +3,7 @@
 use crate::dashboard::page_model::Target;
 use crate::narration::number_format;
 use crate::texts::dashboard::views::cluster_picture::PictureLabel;
-use crate::texts::dashboard::views::map_layers::{LayerHeadline, LayerLabel as W};
+use crate::texts::dashboard::views::map_layers::{LayerHeadline, LayerLabel};
 use crate::texts::{Key as _, Lang};
 
 use super::{
@@ -43,26 +43,28 @@ impl Countdown {
 
 impl ClientRoute {
     /// A short label for the outcome of the route's requests.
-    pub const fn outcome(&self) -> W {
+    pub const fn outcome(&self) -> LayerLabel {
         match (self.state, self.views_pages) {
-            (ElementState::Idle, _) => W::Idle,
-            (ElementState::Well | ElementState::Starting, true) => W::PagesLoad,
-            (ElementState::Well | ElementState::Starting, false) => W::Served,
-            (ElementState::Degraded, true) => W::MostPagesLoad,
-            (ElementState::Degraded, false) => W::SomeFail,
-            (ElementState::Broken | ElementState::Lost, _) => W::AllFail,
+            (ElementState::Idle, _) => LayerLabel::Idle,
+            (ElementState::Well | ElementState::Starting, true) => LayerLabel::PagesLoad,
+            (ElementState::Well | ElementState::Starting, false) => LayerLabel::Served,
+            (ElementState::Degraded, true) => LayerLabel::MostPagesLoad,
+            (ElementState::Degraded, false) => LayerLabel::SomeFail,
+            (ElementState::Broken | ElementState::Lost, _) => LayerLabel::AllFail,
         }
     }
 }
 
 impl LayerChains {
     /// The text shown when there are no chains.
-    pub const fn empty_label(&self) -> W {
+    pub const fn empty_label(&self) -> LayerLabel {
         match self.subject {
-            LayerKind::Configuration => W::NoConfiguration,
-            LayerKind::Volumes => W::NoVolumes,
-            LayerKind::Containers => W::NoPods,
-            LayerKind::Services | LayerKind::Machines | LayerKind::Components => W::NoServices,
+            LayerKind::Configuration => LayerLabel::NoConfiguration,
+            LayerKind::Volumes => LayerLabel::NoVolumes,
+            LayerKind::Containers => LayerLabel::NoPods,
+            LayerKind::Services | LayerKind::Machines | LayerKind::Components => {
+                LayerLabel::NoServices
+            }
         }
     }
 }
@@ -80,8 +82,8 @@ fn describe_card(card: &ObjectCard) -> LayerSentence<'_> {
 fn describe_tile<'a>(tile: &PodOrClientTile, path: &str, lang: Lang) -> LayerSentence<'a> {
     let link = match tile.link {
         WireState::Open => "",
-        WireState::Closed => W::Closed.text(lang),
-        WireState::Missing => W::Unlinked.text(lang),
+        WireState::Closed => LayerLabel::Closed.text(lang),
+        WireState::Missing => LayerLabel::Unlinked.text(lang),
     };
     // This sentence has no selection target, because the pod can already be selected in the description of
     // its machine.
@@ -131,7 +133,10 @@ fn describe_components<'a>(
     for (node, runtime) in &components.runtimes {
         sentences.push((
             None,
-            format!("{}: {node}: kubelet, {runtime}, kube-proxy", W::Components.text(lang)),
+            format!(
+                "{}: {node}: kubelet, {runtime}, kube-proxy",
+                LayerLabel::Components.text(lang)
+            ),
         ));
     }
     if let Some(startup) = &components.startup {
@@ -140,20 +145,21 @@ fn describe_components<'a>(
             (None, describe_startup_steps(startup, lang)),
         ]);
         for (node, score) in &startup.scores {
-            let score = score.map(|score| W::Score.fill(lang, &[("score", score.to_string())]));
+            let score =
+                score.map(|score| LayerLabel::Score.fill(lang, &[("score", score.to_string())]));
             sentences.push((
                 None,
-                format!("{node}: {}", score.as_deref().unwrap_or(W::Filtered.text(lang))),
+                format!("{node}: {}", score.as_deref().unwrap_or(LayerLabel::Filtered.text(lang))),
             ));
         }
     }
 }
 
 fn describe_startup_steps(startup: &PodStartup, lang: Lang) -> String {
-    let now = if startup.is_stuck { W::Stuck } else { W::UnderWay };
+    let now = if startup.is_stuck { LayerLabel::Stuck } else { LayerLabel::UnderWay };
     let steps =
         startup.steps.iter().enumerate().map(|(index, (_, name))| match index.cmp(&startup.done) {
-            std::cmp::Ordering::Less => format!("{name} ({})", W::Done.text(lang)),
+            std::cmp::Ordering::Less => format!("{name} ({})", LayerLabel::Done.text(lang)),
             std::cmp::Ordering::Equal => format!("{name} ({})", now.text(lang)),
             std::cmp::Ordering::Greater => name.clone(),
         });
@@ -166,9 +172,10 @@ fn describe_route(route: &ClientRoute, lang: Lang) -> String {
     let rate =
         PictureLabel::Rate.fill(lang, &[("rate", number_format::format_rate(lang, route.rate))]);
     let broken = route.breaks_at.and_then(|index| hops.get(index));
-    let broken = broken.map(|name| W::BreaksAt.fill(lang, &[("name", name)])).unwrap_or_default();
+    let broken =
+        broken.map(|name| LayerLabel::BreaksAt.fill(lang, &[("name", name)])).unwrap_or_default();
     let is_over = route.state < ElementState::Degraded && route.lost > 0;
-    let lost = if is_over { W::LostEarlier.pair() } else { PictureLabel::Lost.pair() };
+    let lost = if is_over { LayerLabel::LostEarlier.pair() } else { PictureLabel::Lost.pair() };
     let lost = lost.fill(lang, &[("count", number_format::format_count(lang, route.lost))]);
     join_parts([path.as_str(), &rate, route.outcome().text(lang), &broken, &lost])
 }

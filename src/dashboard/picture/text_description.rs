@@ -3,7 +3,7 @@
 use crate::dashboard::page_model::Target;
 use crate::kernel::OrderedMap;
 use crate::narration::number_format;
-use crate::texts::dashboard::views::cluster_picture::{PictureAltText as W, PictureLabel};
+use crate::texts::dashboard::views::cluster_picture::{PictureAltText, PictureLabel};
 use crate::texts::dashboard::views::compare::BranchOutcomeText;
 use crate::texts::{Key as _, Lang};
 
@@ -150,10 +150,10 @@ fn describe_machine<'a>(
 fn describe_node<'a>(node: &'a NodeView, lang: Lang, out: &mut Vec<PictureSentence<'a>>) {
     let mut parts = vec![format!("{} {}", node.name, status_label(node.belief, lang))];
     if let Some(beat) = node.beat.filter(|_| node.is_late()) {
-        parts.push(W::Beat.fill(lang, &[("secs", beat.as_secs().to_string())]));
+        parts.push(PictureAltText::Beat.fill(lang, &[("secs", beat.as_secs().to_string())]));
         let left = node.grace.saturating_sub(beat).as_secs();
         if node.belief != ReportedStatus::Unknown && left > 0 {
-            parts.push(W::GivesUp.fill(lang, &[("secs", left.to_string())]));
+            parts.push(PictureAltText::GivesUp.fill(lang, &[("secs", left.to_string())]));
         }
     }
     parts.extend(node.label().map(|label| label.text(lang).to_owned()));
@@ -164,7 +164,7 @@ fn describe_node<'a>(node: &'a NodeView, lang: Lang, out: &mut Vec<PictureSenten
     if node.answers.lost > 0 {
         let args = [("lost", node.answers.lost), ("all", node.answers.all())];
         let args = args.map(|(name, count)| (name, count.to_string()));
-        parts.push(W::LostHere.fill(lang, &args));
+        parts.push(PictureAltText::LostHere.fill(lang, &args));
     }
     out.push((Some(&node.target), parts.join("; ")));
     out.extend(node.pods.iter().map(|pod| (Some(&pod.target), describe_pod(pod, lang))));
@@ -172,16 +172,16 @@ fn describe_node<'a>(node: &'a NodeView, lang: Lang, out: &mut Vec<PictureSenten
 
 fn describe_pod(pod: &PodView, lang: Lang) -> String {
     let state = match pod.look {
-        PodDisplayState::Works => W::Works.text(lang).to_owned(),
+        PodDisplayState::Works => PictureAltText::Works.text(lang).to_owned(),
         PodDisplayState::Starts(part) => {
             let args = [("percent", (part / 10).to_string())];
-            W::Starts.fill(lang, &args)
+            PictureAltText::Starts.fill(lang, &args)
         }
         PodDisplayState::Full => PictureLabel::Full.text(lang).to_owned(),
         PodDisplayState::Broken => pod.word.clone(),
         PodDisplayState::Ends if pod.is_completed() => pod.word.clone(),
-        PodDisplayState::Ends => W::Ends.text(lang).to_owned(),
-        PodDisplayState::Gone => W::Gone.text(lang).to_owned(),
+        PodDisplayState::Ends => PictureAltText::Ends.text(lang).to_owned(),
+        PodDisplayState::Gone => PictureAltText::Gone.text(lang).to_owned(),
     };
     match &pod.version {
         Some(version) => format!("{} {version}: {state}", pod.name),

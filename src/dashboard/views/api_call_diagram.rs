@@ -5,7 +5,7 @@ use crate::dashboard::flow_diagram_model::{FlowDiagram, FlowStage, StageOutcome}
 use crate::dashboard::page_model::{Role, Text};
 use crate::dashboard::view_context::ViewContext;
 use crate::texts::dashboard::views::api_requests::RequestViewText as Words;
-use crate::texts::dashboard::views::flow_diagrams::AccessControlFlowText as W;
+use crate::texts::dashboard::views::flow_diagrams::AccessControlFlowText;
 use crate::texts::{Key as _, Lang};
 use crate::wire::observer_notes::CallNote;
 
@@ -19,10 +19,11 @@ pub(super) fn call_diagram(cx: &ViewContext<'_>, note: &CallNote) -> FlowDiagram
     let lang = cx.lang;
     let refused = note.refused.as_ref().map(|(reason, _)| find_rejection_stage(note, *reason));
     let user = match short_user_name(&note.user) {
-        _ if refused == Some(CallStage::Authenticate) => W::Nobody.text(lang),
+        _ if refused == Some(CallStage::Authenticate) => AccessControlFlowText::Nobody.text(lang),
         user => user,
     };
-    let caller = FlowStage::new(W::Caller.text(lang), StageOutcome::Plain, user);
+    let caller =
+        FlowStage::new(AccessControlFlowText::Caller.text(lang), StageOutcome::Plain, user);
     let caller = caller.and(note.verb).and(note.kind.name());
     // Queueing and validation are not access checks, so show them only if they reject the call.
     let is_visible = |stage: &CallStage| {
@@ -51,8 +52,8 @@ pub(super) fn short_user_name(user: &str) -> &str {
 
 fn stage_name(stage: CallStage, lang: Lang) -> &'static str {
     match stage {
-        CallStage::Authenticate => W::Who.text(lang),
-        CallStage::Authorize => W::May.text(lang),
+        CallStage::Authenticate => AccessControlFlowText::Who.text(lang),
+        CallStage::Authorize => AccessControlFlowText::May.text(lang),
         CallStage::Queue => Words::Queue.text(lang),
         CallStage::Admission => Words::Admission.text(lang),
         CallStage::Validation => Words::Validation.text(lang),
@@ -65,8 +66,8 @@ fn build_rejecting_stage(note: &CallNote, stage: CallStage, lang: Lang) -> FlowS
     let code = reason.map(|reason| reason.code().to_string()).unwrap_or_default();
     let plugin = note.admitted.iter().find(|plugin| plugin.refused);
     let cause = match (stage, plugin) {
-        (CallStage::Authenticate, _) => W::NotKnown.text(lang).to_owned(),
-        (CallStage::Authorize, _) => W::NotAllowed.text(lang).to_owned(),
+        (CallStage::Authenticate, _) => AccessControlFlowText::NotKnown.text(lang).to_owned(),
+        (CallStage::Authorize, _) => AccessControlFlowText::NotAllowed.text(lang).to_owned(),
         (_, Some(plugin)) => plugin.plugin.to_owned(),
         (_, None) => reason.map(|reason| format!("{reason:?}")).unwrap_or_default(),
     };
@@ -76,14 +77,14 @@ fn build_rejecting_stage(note: &CallNote, stage: CallStage, lang: Lang) -> FlowS
 fn build_passed_stage(note: &CallNote, stage: CallStage, lang: Lang) -> FlowStage {
     let station =
         |passing: StageOutcome, word: &str| FlowStage::new(stage_name(stage, lang), passing, word);
-    let passed = |word: W| station(StageOutcome::Passes, word.text(lang));
+    let passed = |word: AccessControlFlowText| station(StageOutcome::Passes, word.text(lang));
     let fields = mutated_fields(note);
     match stage {
         CallStage::Authenticate if note.user == ANONYMOUS => {
-            station(StageOutcome::Holds, W::Anonymous.text(lang))
+            station(StageOutcome::Holds, AccessControlFlowText::Anonymous.text(lang))
         }
-        CallStage::Authenticate => passed(W::Known),
-        CallStage::Authorize => passed(W::Allowed),
+        CallStage::Authenticate => passed(AccessControlFlowText::Known),
+        CallStage::Authorize => passed(AccessControlFlowText::Allowed),
         CallStage::Admission if is_read_only(note) => {
             station(StageOutcome::Skipped, Words::NotNeeded.text(lang))
         }
@@ -91,17 +92,19 @@ fn build_passed_stage(note: &CallNote, stage: CallStage, lang: Lang) -> FlowStag
             let more = match &fields[1..] {
                 [] => String::new(),
                 [second] => (*second).to_owned(),
-                rest => W::MoreFields.fill(lang, &[("count", rest.len().to_string())]),
+                rest => AccessControlFlowText::MoreFields
+                    .fill(lang, &[("count", rest.len().to_string())]),
             };
-            passed(W::Changed).and(fields[0]).and(&more)
+            passed(AccessControlFlowText::Changed).and(fields[0]).and(&more)
         }
         CallStage::Storage if is_read_only(note) && super::api_requests::is_from_cache(note) => {
             station(StageOutcome::Skipped, Words::FromCache.text(lang))
         }
-        CallStage::Storage if is_read_only(note) => passed(W::Read),
+        CallStage::Storage if is_read_only(note) => passed(AccessControlFlowText::Read),
         CallStage::Storage if note.version > 0 => {
-            let revision = W::Revision.fill(lang, &[("revision", note.version.to_string())]);
-            passed(W::Written).and(&revision)
+            let revision = AccessControlFlowText::Revision
+                .fill(lang, &[("revision", note.version.to_string())]);
+            passed(AccessControlFlowText::Written).and(&revision)
         }
         CallStage::Storage => station(StageOutcome::Plain, Words::Fine.text(lang)),
         CallStage::Queue | CallStage::Admission | CallStage::Validation => {
@@ -123,20 +126,20 @@ fn mutated_fields(note: &CallNote) -> Vec<&str> {
 pub(super) fn summarize_call(cx: &ViewContext<'_>, note: &CallNote) -> Text {
     let Some((reason, _)) = &note.refused else {
         let key = match note.version {
-            _ if is_read_only(note) => W::SaysRead,
-            0 => W::SaysPassed,
-            _ if mutated_fields(note).is_empty() => W::SaysWritten,
-            _ => W::SaysChanged,
+            _ if is_read_only(note) => AccessControlFlowText::SaysRead,
+            0 => AccessControlFlowText::SaysPassed,
+            _ if mutated_fields(note).is_empty() => AccessControlFlowText::SaysWritten,
+            _ => AccessControlFlowText::SaysChanged,
         };
         return super::shared_helpers::status_line(cx, Role::Good, key.text(cx.lang));
     };
     let key = match find_rejection_stage(note, *reason) {
-        CallStage::Authenticate => W::SaysWho,
-        CallStage::Authorize => W::SaysMay,
-        CallStage::Queue => W::SaysQueue,
-        CallStage::Admission => W::SaysAdmission,
-        CallStage::Validation => W::SaysInvalid,
-        CallStage::Storage => W::SaysFailed,
+        CallStage::Authenticate => AccessControlFlowText::SaysWho,
+        CallStage::Authorize => AccessControlFlowText::SaysMay,
+        CallStage::Queue => AccessControlFlowText::SaysQueue,
+        CallStage::Admission => AccessControlFlowText::SaysAdmission,
+        CallStage::Validation => AccessControlFlowText::SaysInvalid,
+        CallStage::Storage => AccessControlFlowText::SaysFailed,
     };
     let args = [("user", note.user.to_string()), ("reason", format!("{reason:?}"))];
     super::shared_helpers::status_line(cx, Role::Bad, &key.fill(cx.lang, &args))

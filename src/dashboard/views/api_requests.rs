@@ -12,7 +12,7 @@ use crate::narration::{fact_sentence, number_format};
 use crate::observe::LoggedCall;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::api_requests as words;
-use crate::texts::dashboard::views::api_requests::RequestViewText as W;
+use crate::texts::dashboard::views::api_requests::RequestViewText;
 use crate::texts::dashboard::views::flow_diagrams::AccessControlFlowText;
 use crate::wire::api::StatusReason;
 use crate::wire::observer_notes::{AuthFailureDetails, CallNote};
@@ -30,15 +30,15 @@ pub(super) const VIEW: View =
         .with_kubernetes_required();
 
 fn build_page(cx: &ViewContext<'_>) -> Page {
-    let label = |key: W| key.text(cx.lang);
+    let label = |key: RequestViewText| key.text(cx.lang);
     let columns = vec![
-        text_column(label(W::Time), SizeTier::Small, 10, 0),
-        text_column(label(W::User), SizeTier::Small, 14, 1),
-        text_column(label(W::Verb), SizeTier::Small, 6, 0),
-        text_column(label(W::Kind), SizeTier::Normal, 8, 0),
-        text_column(label(W::Object), SizeTier::Small, 14, 2),
-        text_column(label(W::Outcome), SizeTier::Small, 8, 0),
-        numeric_column(label(W::Took), SizeTier::Wide, 7),
+        text_column(label(RequestViewText::Time), SizeTier::Small, 10, 0),
+        text_column(label(RequestViewText::User), SizeTier::Small, 14, 1),
+        text_column(label(RequestViewText::Verb), SizeTier::Small, 6, 0),
+        text_column(label(RequestViewText::Kind), SizeTier::Normal, 8, 0),
+        text_column(label(RequestViewText::Object), SizeTier::Small, 14, 2),
+        text_column(label(RequestViewText::Outcome), SizeTier::Small, 8, 0),
+        numeric_column(label(RequestViewText::Took), SizeTier::Wide, 7),
     ];
     // Most calls are Lease renewals, so show only the newest one.
     let mut renewals = 0;
@@ -70,17 +70,18 @@ fn build_page(cx: &ViewContext<'_>) -> Page {
         selected.or(rows.get(now)).map(|(call, _)| api_call_diagram::call_diagram(cx, &call.note));
     let rows: Vec<PageRow> = rows.into_iter().rev().map(|(_, row)| row).collect();
     let empty = if cx.filter.text.is_empty() {
-        label(W::NoCalls).to_owned()
+        label(RequestViewText::NoCalls).to_owned()
     } else {
-        W::NothingFits.fill(cx.lang, &[("filter", cx.filter.text.as_str())])
+        RequestViewText::NothingFits.fill(cx.lang, &[("filter", cx.filter.text.as_str())])
     };
     let args = [("shown", number_format::format_count(cx.lang, rows.len() as u64))];
-    let prose = Text::new(Role::Faint, label(W::HowToRead));
+    let prose = Text::new(Role::Faint, label(RequestViewText::HowToRead));
     let list = [Block::Prose(vec![prose]), Block::Table(Table { columns, rows, empty })];
-    let mut title = Text::new(Role::Faint, W::Shown.fill(cx.lang, &args));
+    let mut title = Text::new(Role::Faint, RequestViewText::Shown.fill(cx.lang, &args));
     if renewals > 1 {
         let args = [("count", number_format::format_count(cx.lang, renewals - 1))];
-        title = title.and(Role::Faint, format!(" · {}", W::Folded.fill(cx.lang, &args)));
+        title =
+            title.and(Role::Faint, format!(" · {}", RequestViewText::Folded.fill(cx.lang, &args)));
     }
     Page { title, blocks: diagram.map(Block::Diagram).into_iter().chain(list).collect() }
 }
@@ -130,7 +131,7 @@ fn kind_with_subresource(note: &CallNote) -> String {
 
 fn object_name(cx: &ViewContext<'_>, note: &CallNote) -> String {
     match note.key.name.as_str() {
-        "" => W::All.text(cx.lang).to_owned(),
+        "" => RequestViewText::All.text(cx.lang).to_owned(),
         _ => display_key(&note.key),
     }
 }
@@ -149,29 +150,29 @@ fn compact_outcome_text(cx: &ViewContext<'_>, note: &CallNote) -> Text {
 
 fn outcome_text(cx: &ViewContext<'_>, note: &CallNote) -> Text {
     let Some((reason, _)) = &note.refused else {
-        return success_text(cx, W::Fine.text(cx.lang));
+        return success_text(cx, RequestViewText::Fine.text(cx.lang));
     };
     let args = [("code", reason.code().to_string()), ("reason", format!("{reason:?}"))];
-    Text::state(Role::Bad, W::Refused.fill(cx.lang, &args), cx.ascii)
+    Text::state(Role::Bad, RequestViewText::Refused.fill(cx.lang, &args), cx.ascii)
 }
 
 /// Shows a call's user, request and stages.
 pub(super) fn call_detail_page(cx: &ViewContext<'_>, id: EventId) -> Page {
     let Some(call) = cx.seen.tape.call(id) else {
-        let text = Text::state(Role::Unknown, W::Gone.text(cx.lang), cx.ascii);
+        let text = Text::state(Role::Unknown, RequestViewText::Gone.text(cx.lang), cx.ascii);
         return Page { title: Text::default(), blocks: vec![Block::Prose(vec![text])] };
     };
-    let heading = |key: W| Block::Heading(Text::new(Role::Title, key.text(cx.lang)));
+    let heading = |key: RequestViewText| Block::Heading(Text::new(Role::Title, key.text(cx.lang)));
     let note = &call.note;
     let diagram =
         FlowDiagram { target: Some(Target::Call(id)), ..api_call_diagram::call_diagram(cx, note) };
     let mut blocks = vec![Block::Diagram(diagram), Block::Pairs(call_properties(cx, call))];
     blocks.extend(super::request_details::changed_field_blocks(cx, note));
-    blocks.extend([heading(W::Stages), stage_table(cx, note)]);
+    blocks.extend([heading(RequestViewText::Stages), stage_table(cx, note)]);
     if !note.admitted.is_empty() {
-        blocks.extend([heading(W::Plugins), admission_plugin_table(cx, note)]);
+        blocks.extend([heading(RequestViewText::Plugins), admission_plugin_table(cx, note)]);
     }
-    blocks.extend([heading(W::Further), Block::Chain(related_links(cx, call))]);
+    blocks.extend([heading(RequestViewText::Further), Block::Chain(related_links(cx, call))]);
     Page { title: format_call_title(cx, note), blocks }
 }
 
@@ -200,9 +201,11 @@ pub(super) fn explain_call(cx: &ViewContext<'_>, id: EventId) -> Option<Page> {
 
 /// Returns the error message for a rejected request, followed by any details of the denial that the API
 /// server did not send to the client.
-fn rejection_details(note: &CallNote) -> Vec<(W, Text)> {
-    let message =
-        note.refused.iter().map(|(_, message)| (W::Said, Text::new(Role::Bad, message.as_str())));
+fn rejection_details(note: &CallNote) -> Vec<(RequestViewText, Text)> {
+    let message = note
+        .refused
+        .iter()
+        .map(|(_, message)| (RequestViewText::Said, Text::new(Role::Bad, message.as_str())));
     message.chain(note.denial.iter().flat_map(|denial| denial_details(denial))).collect()
 }
 
@@ -210,43 +213,46 @@ fn call_properties(cx: &ViewContext<'_>, call: &LoggedCall) -> Vec<(String, Text
     let note = &call.note;
     let moment = |at| Text::plain(number_format::format_timestamp(cx.lang, at));
     let mut pairs = vec![
-        (W::Outcome, outcome_text(cx, note)),
-        (W::User, Text::plain(note.user.as_str())),
-        (W::Server, Text::plain(cx.seen.directory.name(call.server).as_str())),
-        (W::Arrived, moment(call.at.saturating_sub(note.took))),
-        (W::Answered, moment(call.at)),
-        (W::Took, Text::plain(number_format::format_span(cx.lang, note.took))),
+        (RequestViewText::Outcome, outcome_text(cx, note)),
+        (RequestViewText::User, Text::plain(note.user.as_str())),
+        (RequestViewText::Server, Text::plain(cx.seen.directory.name(call.server).as_str())),
+        (RequestViewText::Arrived, moment(call.at.saturating_sub(note.took))),
+        (RequestViewText::Answered, moment(call.at)),
+        (RequestViewText::Took, Text::plain(number_format::format_span(cx.lang, note.took))),
     ];
     // On a small screen, omit the server and arrival time to fit the stages.
     if cx.tier < SizeTier::Wide {
-        pairs.retain(|(key, _)| !matches!(key, W::Server | W::Arrived));
+        pairs.retain(|(key, _)| !matches!(key, RequestViewText::Server | RequestViewText::Arrived));
     }
     if note.version > 0 {
-        pairs.push((W::Version, Text::plain(note.version.to_string())));
+        pairs.push((RequestViewText::Version, Text::plain(note.version.to_string())));
     }
     pairs.extend(rejection_details(note));
     pairs.into_iter().map(|(key, text)| (key.text(cx.lang).to_owned(), text)).collect()
 }
 
 /// The details of a 401 or 403 that the server does not return to the caller.
-fn denial_details(denial: &AuthFailureDetails) -> Vec<(W, Text)> {
+fn denial_details(denial: &AuthFailureDetails) -> Vec<(RequestViewText, Text)> {
     let mut pairs = Vec::new();
     if denial.reason == StatusReason::Unauthorized {
-        pairs.push((W::Log, Text::plain(denial.log.as_str())));
+        pairs.push((RequestViewText::Log, Text::plain(denial.log.as_str())));
     }
     let authorizers: Vec<String> =
         denial.asked.iter().map(|(name, message)| format!("{name}: {message}")).collect();
     if !authorizers.is_empty() {
-        pairs.push((W::Asked, Text::plain(authorizers.join(" → "))));
+        pairs.push((RequestViewText::Asked, Text::plain(authorizers.join(" → "))));
     }
     if !denial.enough.is_empty() {
-        pairs.push((W::Searched, Text::plain(denial.rules.len().to_string())));
-        pairs.push((W::Enough, Text::plain(denial.enough.as_str())));
+        pairs.push((RequestViewText::Searched, Text::plain(denial.rules.len().to_string())));
+        pairs.push((RequestViewText::Enough, Text::plain(denial.enough.as_str())));
     }
     // Rules that apply to the same resource are the most useful for showing which permission is missing.
     let resource = format!("\"{}", denial.object.0.plural());
     for (source, rule) in denial.rules.iter().filter(|(_, rule)| rule.contains(&resource)) {
-        pairs.push((W::Rule, Text::plain(rule.as_str()).and(Role::Faint, format!("  {source}"))));
+        pairs.push((
+            RequestViewText::Rule,
+            Text::plain(rule.as_str()).and(Role::Faint, format!("  {source}")),
+        ));
     }
     pairs
 }
@@ -261,7 +267,7 @@ fn related_links(cx: &ViewContext<'_>, call: &LoggedCall) -> Vec<ChainLink> {
         at: number_format::format_timestamp(cx.lang, at),
         text: Text::plain(text),
     };
-    let message = W::ItsMessage.text(cx.lang).to_owned();
+    let message = RequestViewText::ItsMessage.text(cx.lang).to_owned();
     let mut links = vec![link(Target::Message(note.request), arrived, message)];
     if !note.key.name.is_empty() {
         let name = fact_sentence::object_name(note.kind, &note.key);
@@ -306,14 +312,16 @@ impl CallStage {
     }
 
     /// The stage's display name and description.
-    const fn name_and_description(self) -> (W, W) {
+    const fn name_and_description(self) -> (RequestViewText, RequestViewText) {
         match self {
-            CallStage::Authenticate => (W::Authenticate, W::AuthenticateDoes),
-            CallStage::Authorize => (W::Authorize, W::AuthorizeDoes),
-            CallStage::Queue => (W::Queue, W::QueueDoes),
-            CallStage::Admission => (W::Admission, W::AdmissionDoes),
-            CallStage::Validation => (W::Validation, W::ValidationDoes),
-            CallStage::Storage => (W::Storage, W::StorageDoes),
+            CallStage::Authenticate => {
+                (RequestViewText::Authenticate, RequestViewText::AuthenticateDoes)
+            }
+            CallStage::Authorize => (RequestViewText::Authorize, RequestViewText::AuthorizeDoes),
+            CallStage::Queue => (RequestViewText::Queue, RequestViewText::QueueDoes),
+            CallStage::Admission => (RequestViewText::Admission, RequestViewText::AdmissionDoes),
+            CallStage::Validation => (RequestViewText::Validation, RequestViewText::ValidationDoes),
+            CallStage::Storage => (RequestViewText::Storage, RequestViewText::StorageDoes),
         }
     }
 }
@@ -367,10 +375,10 @@ pub(super) fn find_rejection_stage(note: &CallNote, reason: StatusReason) -> Cal
 /// Lists each change or rejection by an admission plugin.
 fn admission_plugin_table(cx: &ViewContext<'_>, note: &CallNote) -> Block {
     let columns = vec![
-        text_column(W::Plugin.text(cx.lang), SizeTier::Small, 24, 0),
-        text_column(W::Did.text(cx.lang), SizeTier::Small, 24, 1),
+        text_column(RequestViewText::Plugin.text(cx.lang), SizeTier::Small, 24, 0),
+        text_column(RequestViewText::Did.text(cx.lang), SizeTier::Small, 24, 1),
     ];
-    let refused = || Text::state(Role::Bad, W::RefusedHere.text(cx.lang), cx.ascii);
+    let refused = || Text::state(Role::Bad, RequestViewText::RefusedHere.text(cx.lang), cx.ascii);
     let rows = note.admitted.iter().flat_map(|plugin| {
         let changes = plugin.did.iter().map(|change| Text::plain(change.as_str()));
         let lines = changes.chain(plugin.refused.then(refused));
@@ -396,12 +404,12 @@ fn stage_duration(note: &CallNote, stage: CallStage, last: CallStage) -> Span {
 }
 
 fn stage_table(cx: &ViewContext<'_>, note: &CallNote) -> Block {
-    let label = |key: W| key.text(cx.lang);
+    let label = |key: RequestViewText| key.text(cx.lang);
     let columns = vec![
-        text_column(label(W::Stage), SizeTier::Small, 18, 0),
-        text_column(label(W::Verdict), SizeTier::Small, 12, 0),
-        numeric_column(label(W::Took), SizeTier::Small, 7),
-        text_column(label(W::Does), SizeTier::Wide, 24, 1),
+        text_column(label(RequestViewText::Stage), SizeTier::Small, 18, 0),
+        text_column(label(RequestViewText::Verdict), SizeTier::Small, 12, 0),
+        numeric_column(label(RequestViewText::Took), SizeTier::Small, 7),
+        text_column(label(RequestViewText::Does), SizeTier::Wide, 24, 1),
     ];
     let refused = note.refused.as_ref().map(|(reason, _)| find_rejection_stage(note, *reason));
     let rows = CallStage::ALL.into_iter().map(|stage| {
@@ -430,30 +438,36 @@ fn stage_result(
     (stage, refused): (CallStage, Option<CallStage>),
 ) -> (Text, Option<Span>) {
     let dash = if cx.ascii { "-" } else { "–" };
-    let faint = |key: W| Text::new(Role::Faint, format!("{dash} {}", key.text(cx.lang)));
+    let faint =
+        |key: RequestViewText| Text::new(Role::Faint, format!("{dash} {}", key.text(cx.lang)));
     let is_skipped =
         matches!(stage, CallStage::Admission | CallStage::Validation) && is_read_only(note);
     match refused {
-        Some(refusing) if stage > refusing => (faint(W::NotReached), None),
+        Some(refusing) if stage > refusing => (faint(RequestViewText::NotReached), None),
         Some(refusing) if stage == refusing => {
-            let text = Text::state(Role::Bad, W::RefusedHere.text(cx.lang), cx.ascii);
+            let text = Text::state(Role::Bad, RequestViewText::RefusedHere.text(cx.lang), cx.ascii);
             (text, Some(stage_duration(note, stage, refusing)))
         }
-        Some(_) | None if is_skipped => (faint(W::NotNeeded), None),
-        Some(refusing) => {
-            (success_text(cx, W::Passed.text(cx.lang)), Some(stage_duration(note, stage, refusing)))
-        }
+        Some(_) | None if is_skipped => (faint(RequestViewText::NotNeeded), None),
+        Some(refusing) => (
+            success_text(cx, RequestViewText::Passed.text(cx.lang)),
+            Some(stage_duration(note, stage, refusing)),
+        ),
         // The call never reached etcd: a cached read or a no-op write.
         None if stage == CallStage::Storage && is_from_cache(note) => {
             let duration = stage_duration(note, stage, CallStage::Storage);
             match (is_read_only(note), duration.is_zero()) {
-                (true, _) => (success_text(cx, W::FromCache.text(cx.lang)), Some(duration)),
-                (false, true) => (faint(W::NotNeeded), None),
-                (false, false) => (success_text(cx, W::Passed.text(cx.lang)), Some(duration)),
+                (true, _) => {
+                    (success_text(cx, RequestViewText::FromCache.text(cx.lang)), Some(duration))
+                }
+                (false, true) => (faint(RequestViewText::NotNeeded), None),
+                (false, false) => {
+                    (success_text(cx, RequestViewText::Passed.text(cx.lang)), Some(duration))
+                }
             }
         }
         None => (
-            success_text(cx, W::Passed.text(cx.lang)),
+            success_text(cx, RequestViewText::Passed.text(cx.lang)),
             Some(stage_duration(note, stage, CallStage::Storage)),
         ),
     }

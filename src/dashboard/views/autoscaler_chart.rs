@@ -12,7 +12,7 @@ use crate::narration::autoscaling::{
 };
 use crate::texts::Key as _;
 use crate::texts::autoscaling::{FormulaText, ScalingDecisionText, ScalingHeadline};
-use crate::texts::dashboard::views::chart::ChartLabel as W;
+use crate::texts::dashboard::views::chart::ChartLabel;
 
 use super::shared_helpers::display_key;
 use super::time_series::{SAMPLES, empty_chart, new_plot, pod_plots};
@@ -43,7 +43,7 @@ pub(super) fn build_autoscaler_chart(cx: &ViewContext<'_>) -> Option<MetricsChar
     }
     for mut pods in pod_plots(cx, &[(kind, key.clone())]) {
         let max = u64::try_from(scaler.spec.max_replicas).unwrap_or(0);
-        let label = W::Max.fill(lang, &[("count", max.to_string())]);
+        let label = ChartLabel::Max.fill(lang, &[("count", max.to_string())]);
         let fits = (pods.peak()..=pods.peak() * HEADROOM).contains(&(max * 1_000));
         pods.rule = fits.then_some((max * 1_000, label));
         let change = |decision: &ScalingDecision| {
@@ -103,11 +103,11 @@ fn build_load_plot(cx: &ViewContext<'_>, load: &ClientLoad, end: SimTime) -> Plo
     let moments = (0..=SAMPLES).map(|index| SimTime::ZERO + step.saturating_mul(index));
     let moments = moments.take_while(|at| *at < now).chain([now]);
     let points = moments.map(|at| (at, Some(load.total_rate(at)))).collect();
-    let label =
-        W::Rate.fill(lang, &[("rate", ValueUnit::Rate.format_value(lang, load.total_rate(now)))]);
+    let label = ChartLabel::Rate
+        .fill(lang, &[("rate", ValueUnit::Rate.format_value(lang, load.total_rate(now)))]);
     Plot {
         rank: 1,
-        ..new_plot(PlotKind::Requests, W::Load.text(lang), StepCurve { label, points })
+        ..new_plot(PlotKind::Requests, ChartLabel::Load.text(lang), StepCurve { label, points })
     }
 }
 
@@ -118,8 +118,10 @@ fn usage_plot(cx: &ViewContext<'_>, reading: &MetricReading, history: &[ScalingD
         (decision.at, same.and_then(|same| same.value))
     };
     let label = match reading.value.map(|value| unit.format_value(lang, value)) {
-        None => W::Unknown.text(lang).to_owned(),
-        Some(value) if unit == ValueUnit::Percent => W::OfRequest.fill(lang, &[("value", value)]),
+        None => ChartLabel::Unknown.text(lang).to_owned(),
+        Some(value) if unit == ValueUnit::Percent => {
+            ChartLabel::OfRequest.fill(lang, &[("value", value)])
+        }
         Some(value) => value,
     };
     let curve = StepCurve { label, points: history.iter().map(point).collect() };
@@ -136,9 +138,9 @@ fn summarize_load_and_pods(cx: &ViewContext<'_>, workload: &ObjectKey, plots: &[
         |curve: &StepCurve| ValueUnit::Rate.format_value(lang, curve.value_at(now).unwrap_or(0));
     let clause = |plot: &Plot| match (plot.subject, &plot.desired) {
         (PlotKind::Requests, _) => {
-            Some(W::Receives.fill(lang, &[("rate", format_value(&plot.actual))]))
+            Some(ChartLabel::Receives.fill(lang, &[("rate", format_value(&plot.actual))]))
         }
-        (PlotKind::Pods, Some(desired)) => Some(W::ReadyOf.fill(
+        (PlotKind::Pods, Some(desired)) => Some(ChartLabel::ReadyOf.fill(
             lang,
             &[("ready", format_value(&plot.actual)), ("wanted", format_value(desired))],
         )),

@@ -11,7 +11,7 @@ use crate::narration::fact_sentence::loss_reason_text;
 use crate::narration::number_format;
 use crate::observe::{ClientRequestPaths, RequestPath, loss_reason_name};
 use crate::texts::dashboard::views::api_requests::RequestViewText;
-use crate::texts::dashboard::views::flow_diagrams::RequestFlowText as W;
+use crate::texts::dashboard::views::flow_diagrams::RequestFlowText;
 use crate::texts::dashboard::views::headlines::TrafficHeadline;
 use crate::texts::network::RequestPathText;
 use crate::texts::{Key as _, Lang};
@@ -86,8 +86,11 @@ fn uses_ingress(trace: &RequestPath) -> bool {
 /// Shows each stage of a request, or each Service if it passed through several.
 pub(super) fn request_diagram(cx: &ViewContext<'_>, trace: &RequestPath) -> FlowDiagram {
     let (lang, end) = (cx.lang, &trace.end);
-    let client =
-        FlowStage::new(W::Client.text(lang), StageOutcome::Plain, client_name(lang, &end.client));
+    let client = FlowStage::new(
+        RequestFlowText::Client.text(lang),
+        StageOutcome::Plain,
+        client_name(lang, &end.client),
+    );
     let mut stations = vec![client.and(&number_format::format_timestamp(lang, trace.at))];
     // A DNS or network policy failure is not caused by any Service, so show the individual stages of the
     // request.
@@ -102,7 +105,9 @@ pub(super) fn request_diagram(cx: &ViewContext<'_>, trace: &RequestPath) -> Flow
     }
     let answer = RequestPathText::Answer.text(lang);
     stations.push(match failed_stage(trace) {
-        Some(_) => FlowStage::new(answer, StageOutcome::Unreached, W::NotCome.text(lang)),
+        Some(_) => {
+            FlowStage::new(answer, StageOutcome::Unreached, RequestFlowText::NotCome.text(lang))
+        }
         None => FlowStage::new(
             answer,
             StageOutcome::Passes,
@@ -119,8 +124,12 @@ fn service_stages(cx: &ViewContext<'_>, trace: &RequestPath) -> Vec<FlowStage> {
         let Some(stage) = failed_stage(trace).filter(|_| index + 1 == services.len()) else {
             let hop = trace.hops.iter().find(|hop| hop.called == **service);
             let node = hop.and_then(|hop| hop.choice.as_ref()).map_or("", |choice| &choice.node);
-            return FlowStage::new(&service.name, StageOutcome::Passes, W::Reached.text(lang))
-                .and(node);
+            return FlowStage::new(
+                &service.name,
+                StageOutcome::Passes,
+                RequestFlowText::Reached.text(lang),
+            )
+            .and(node);
         };
         match has_no_ready_pods(cx, trace) {
             true => FlowStage::new(
@@ -155,7 +164,11 @@ fn last_hop_stages(cx: &ViewContext<'_>, trace: &RequestPath) -> Vec<FlowStage> 
         .nth(1)
         .filter(|_| trace.hops.len() > 1 + usize::from(uses_ingress(trace)));
     if let Some(hop) = before {
-        stations.push(FlowStage::new(W::Via.text(lang), StageOutcome::Passes, &hop.called.name));
+        stations.push(FlowStage::new(
+            RequestFlowText::Via.text(lang),
+            StageOutcome::Passes,
+            &hop.called.name,
+        ));
     }
     let entry = if uses_ingress(trace) && before.is_none() {
         trace.hops.first()
@@ -222,10 +235,10 @@ fn stage_name(cx: &ViewContext<'_>, stage: ClientRequestStage, via_ingress: bool
         ClientRequestStage::Name if by_hand => RequestPathText::Name.text(cx.lang),
         ClientRequestStage::Name => "DNS",
         ClientRequestStage::Entry => RequestPathText::Door.text(cx.lang),
-        ClientRequestStage::Rule if via_ingress => W::Router.text(cx.lang),
+        ClientRequestStage::Rule if via_ingress => RequestFlowText::Router.text(cx.lang),
         ClientRequestStage::Rule => RequestPathText::Rule.text(cx.lang),
         ClientRequestStage::Policy => RequestPathText::Policy.text(cx.lang),
-        ClientRequestStage::Pod if by_hand => W::Container.text(cx.lang),
+        ClientRequestStage::Pod if by_hand => RequestFlowText::Container.text(cx.lang),
         ClientRequestStage::Pod => RequestPathText::Pod.text(cx.lang),
     }
 }
@@ -249,11 +262,11 @@ fn build_passed_stage(
         ClientRequestStage::Name => {
             let is_cached =
                 entry.and_then(|hop| hop.lookup.as_ref()).is_some_and(|lookup| lookup.is_cached);
-            let word = if is_cached { W::Cached } else { W::Found };
+            let word = if is_cached { RequestFlowText::Cached } else { RequestFlowText::Found };
             station(word.text(lang)).and(entry.map_or("", |hop| &hop.called.name))
         }
         ClientRequestStage::Entry | ClientRequestStage::Policy => {
-            station(W::Open.text(lang)).and(entry.map_or("", |hop| &hop.node))
+            station(RequestFlowText::Open.text(lang)).and(entry.map_or("", |hop| &hop.node))
         }
         ClientRequestStage::Rule => {
             let last = trace.hops.last();
@@ -261,11 +274,12 @@ fn build_passed_stage(
                 last.and_then(|hop| hop.choice.as_ref()).map_or(1, |choice| choice.among);
             let rule = trace.end.led.as_ref().map(|route| route.rule.as_str());
             let rule = rule.or(last.map(|hop| hop.called.name.as_str())).unwrap_or_default();
-            station(&W::Among.fill(lang, &[("count", candidates.to_string())])).and(rule)
+            station(&RequestFlowText::Among.fill(lang, &[("count", candidates.to_string())]))
+                .and(rule)
         }
-        ClientRequestStage::Pod => {
-            station(W::Reached.text(lang)).and(target_pod(trace).0).and(target_pod(trace).1)
-        }
+        ClientRequestStage::Pod => station(RequestFlowText::Reached.text(lang))
+            .and(target_pod(trace).0)
+            .and(target_pod(trace).1),
     }
 }
 
@@ -277,12 +291,12 @@ fn build_failed_stage(
     let end = &trace.end;
     let status;
     let word = match end.lost {
-        _ if stage == ClientRequestStage::Policy => W::Dropped.text(lang),
-        Some(RequestLossReason::NoName) => W::NoName.text(lang),
-        Some(RequestLossReason::Leaves) => W::Outward.text(lang),
-        Some(RequestLossReason::Closed) => W::Shut.text(lang),
-        Some(RequestLossReason::Pending) => W::NoAddress.text(lang),
-        Some(RequestLossReason::NoEndpoint) => W::NoEnd.text(lang),
+        _ if stage == ClientRequestStage::Policy => RequestFlowText::Dropped.text(lang),
+        Some(RequestLossReason::NoName) => RequestFlowText::NoName.text(lang),
+        Some(RequestLossReason::Leaves) => RequestFlowText::Outward.text(lang),
+        Some(RequestLossReason::Closed) => RequestFlowText::Shut.text(lang),
+        Some(RequestLossReason::Pending) => RequestFlowText::NoAddress.text(lang),
+        Some(RequestLossReason::NoEndpoint) => RequestFlowText::NoEnd.text(lang),
         Some(RequestLossReason::ErrorStatus(code)) => {
             status = code.to_string();
             &status
@@ -290,8 +304,10 @@ fn build_failed_stage(
         Some(RequestLossReason::NoRule) => "404",
         Some(RequestLossReason::BadBackend) => "500",
         Some(RequestLossReason::Unavailable) => "503",
-        Some(RequestLossReason::Refused) => W::Refuses.text(lang),
-        Some(RequestLossReason::TimedOut | RequestLossReason::NoDns) | None => W::Silent.text(lang),
+        Some(RequestLossReason::Refused) => RequestFlowText::Refuses.text(lang),
+        Some(RequestLossReason::TimedOut | RequestLossReason::NoDns) | None => {
+            RequestFlowText::Silent.text(lang)
+        }
     };
     let station = FlowStage::new(name, StageOutcome::Stops, word);
     match stage {
@@ -314,12 +330,12 @@ pub(super) fn summarize_request(cx: &ViewContext<'_>, trace: &RequestPath) -> Te
         return status_line(cx, Role::Bad, &TrafficHeadline::NoEndpoint.fill(lang, &args));
     }
     let (role, key) = match failed_stage(trace) {
-        None => (Role::Good, W::SaysServed),
-        Some(ClientRequestStage::Name) => (Role::Bad, W::SaysName),
-        Some(ClientRequestStage::Entry) => (Role::Bad, W::SaysDoor),
-        Some(ClientRequestStage::Rule) => (Role::Bad, W::SaysRule),
-        Some(ClientRequestStage::Policy) => (Role::Bad, W::SaysPolicy),
-        Some(ClientRequestStage::Pod) => (Role::Bad, W::SaysPod),
+        None => (Role::Good, RequestFlowText::SaysServed),
+        Some(ClientRequestStage::Name) => (Role::Bad, RequestFlowText::SaysName),
+        Some(ClientRequestStage::Entry) => (Role::Bad, RequestFlowText::SaysDoor),
+        Some(ClientRequestStage::Rule) => (Role::Bad, RequestFlowText::SaysRule),
+        Some(ClientRequestStage::Policy) => (Role::Bad, RequestFlowText::SaysPolicy),
+        Some(ClientRequestStage::Pod) => (Role::Bad, RequestFlowText::SaysPod),
     };
     let reason = end.lost.map_or("", |reason| loss_reason_text(loss_reason_name(reason), lang));
     let duration = number_format::format_span(lang, end.took);

@@ -7,7 +7,7 @@ use crate::dashboard::view_context::ViewContext;
 use crate::lab::{FieldDifference as ObjectDiffKind, ObjectDifference};
 use crate::narration::{fact_sentence, number_format};
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::compare::CompareViewText as W;
+use crate::texts::dashboard::views::compare::CompareViewText;
 
 use super::shared_helpers::{fact_summary, text_column};
 
@@ -27,7 +27,7 @@ pub fn build_comparison_page(
         ("right", right.to_owned()),
         ("count", number_format::format_count(cx.lang, visible.len() as u64)),
     ];
-    let title = Text::plain(W::Between.fill(cx.lang, &args));
+    let title = Text::plain(CompareViewText::Between.fill(cx.lang, &args));
     let select = |predicate: fn(&ObjectDiffKind) -> bool| -> Vec<&ObjectDifference> {
         visible.iter().copied().filter(|diff| predicate(&diff.difference)).collect()
     };
@@ -35,11 +35,11 @@ pub fn build_comparison_page(
     let added = select(|change| matches!(change, ObjectDiffKind::Added));
     let removed = select(|change| matches!(change, ObjectDiffKind::Removed));
     let changed = select(|change| matches!(change, ObjectDiffKind::Changed(_)));
-    blocks.extend(added_or_removed_section(cx, W::Added, Role::Added, &added));
-    blocks.extend(added_or_removed_section(cx, W::Removed, Role::Removed, &removed));
+    blocks.extend(added_or_removed_section(cx, CompareViewText::Added, Role::Added, &added));
+    blocks.extend(added_or_removed_section(cx, CompareViewText::Removed, Role::Removed, &removed));
     blocks.extend(changed_object_blocks(cx, &changed));
     if blocks.is_empty() {
-        blocks.push(Block::Prose(vec![Text::plain(W::Same.text(cx.lang))]));
+        blocks.push(Block::Prose(vec![Text::plain(CompareViewText::Same.text(cx.lang))]));
     }
     Page { title, blocks }
 }
@@ -55,14 +55,14 @@ fn matches_filter(cx: &ViewContext<'_>, diff: &ObjectDifference) -> bool {
     cx.filter.lets_through(&text)
 }
 
-fn build_heading_block(cx: &ViewContext<'_>, key: W) -> Block {
+fn build_heading_block(cx: &ViewContext<'_>, key: CompareViewText) -> Block {
     Block::Heading(Text::new(Role::Title, key.text(cx.lang)))
 }
 
 /// Lists the objects that exist on only one side.
 fn added_or_removed_section(
     cx: &ViewContext<'_>,
-    key: W,
+    key: CompareViewText,
     role: Role,
     diffs: &[&ObjectDifference],
 ) -> Vec<Block> {
@@ -70,8 +70,8 @@ fn added_or_removed_section(
         return Vec::new();
     }
     let columns = vec![
-        text_column(W::Object.text(cx.lang), SizeTier::Small, 20, 1),
-        text_column(W::Because.text(cx.lang), SizeTier::Normal, 20, 1),
+        text_column(CompareViewText::Object.text(cx.lang), SizeTier::Small, 20, 1),
+        text_column(CompareViewText::Because.text(cx.lang), SizeTier::Normal, 20, 1),
     ];
     let rows = diffs.iter().map(|diff| PageRow {
         target: Some(Target::Object(diff.kind, diff.key.clone())),
@@ -90,14 +90,19 @@ fn changed_object_blocks(cx: &ViewContext<'_>, diffs: &[&ObjectDifference]) -> V
     if diffs.is_empty() {
         return Vec::new();
     }
-    let mut blocks = vec![build_heading_block(cx, W::Changed)];
+    let mut blocks = vec![build_heading_block(cx, CompareViewText::Changed)];
     for diff in diffs {
         let ObjectDiffKind::Changed(fields) = &diff.difference else { continue };
         blocks.push(changed_object_row(cx, diff));
         let columns = vec![
-            text_column(&format!("  {}", W::Field.text(cx.lang)), SizeTier::Small, 20, 0),
-            text_column(W::Old.text(cx.lang), SizeTier::Small, 8, 1),
-            text_column(W::New.text(cx.lang), SizeTier::Small, 8, 1),
+            text_column(
+                &format!("  {}", CompareViewText::Field.text(cx.lang)),
+                SizeTier::Small,
+                20,
+                0,
+            ),
+            text_column(CompareViewText::Old.text(cx.lang), SizeTier::Small, 8, 1),
+            text_column(CompareViewText::New.text(cx.lang), SizeTier::Small, 8, 1),
         ];
         let rows = fields.iter().map(|(path, old, new)| PageRow {
             target: Some(Target::Object(diff.kind, diff.key.clone())),

@@ -13,7 +13,7 @@ use crate::kernel::StableSort as _;
 use crate::narration::number_format;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::controllers as words;
-use crate::texts::dashboard::views::controllers::ControllerViewText as W;
+use crate::texts::dashboard::views::controllers::ControllerViewText;
 use crate::texts::dashboard::views::flow_diagrams::ControllerFlowText;
 
 use super::View;
@@ -68,17 +68,17 @@ fn find_controller(cx: &ViewContext<'_>, target: &str) -> Option<ControllerSnaps
 }
 
 fn build_page(cx: &ViewContext<'_>) -> Page {
-    let label = |key: W| key.text(cx.lang);
+    let label = |key: ControllerViewText| key.text(cx.lang);
     let title = match &leading_controller_manager(cx) {
         Some((name, _)) => Text::state(Role::Leader, name, cx.ascii),
-        None => Text::state(Role::Bad, label(W::Nobody), cx.ascii),
+        None => Text::state(Role::Bad, label(ControllerViewText::Nobody), cx.ascii),
     };
     let columns = vec![
-        text_column(label(W::Name), SizeTier::Small, 20, 0),
-        numeric_column(label(W::Waiting), SizeTier::Small, 5),
-        numeric_column(label(W::Working), SizeTier::Normal, 5),
-        text_column(label(W::Last), SizeTier::Small, 16, 1),
-        numeric_column(label(W::When), SizeTier::Small, 8),
+        text_column(label(ControllerViewText::Name), SizeTier::Small, 20, 0),
+        numeric_column(label(ControllerViewText::Waiting), SizeTier::Small, 5),
+        numeric_column(label(ControllerViewText::Working), SizeTier::Normal, 5),
+        text_column(label(ControllerViewText::Last), SizeTier::Small, 16, 1),
+        numeric_column(label(ControllerViewText::When), SizeTier::Small, 8),
     ];
     let mut visible = list_controllers(cx, 1);
     visible.retain(|controller| cx.filter.lets_through(controller.name));
@@ -110,7 +110,11 @@ fn build_page(cx: &ViewContext<'_>) -> Page {
             ..linked_row(controller_target(controller), cells)
         }
     });
-    let table = Table { columns, rows: rows.collect(), empty: label(W::Nothing).to_owned() };
+    let table = Table {
+        columns,
+        rows: rows.collect(),
+        empty: label(ControllerViewText::Nothing).to_owned(),
+    };
     let selected =
         visible.iter().find(|controller| cx.chosen == Some(&controller_target(controller))).or(now);
     let diagram = selected
@@ -121,13 +125,13 @@ fn build_page(cx: &ViewContext<'_>) -> Page {
 /// The key that a controller last synced, and how long ago.
 fn last_sync_cells(cx: &ViewContext<'_>, queue: &QueueStatus) -> [Text; 2] {
     let Some((at, key, succeeded)) = &queue.last else {
-        return [Text::new(Role::Faint, W::Never.text(cx.lang)), Text::default()];
+        return [Text::new(Role::Faint, ControllerViewText::Never.text(cx.lang)), Text::default()];
     };
     let key = work_queue_diagram::format_queue_key(key, cx.lang);
     let result = if *succeeded {
         Text::plain(key)
     } else {
-        let failed = W::Failed.fill(cx.lang, &[("key", key)]);
+        let failed = ControllerViewText::Failed.fill(cx.lang, &[("key", key)]);
         Text::state(Role::Warning, failed, cx.ascii)
     };
     [result, Text::new(Role::Faint, format_age(Some(*at), cx))]
@@ -137,7 +141,7 @@ fn last_sync_cells(cx: &ViewContext<'_>, queue: &QueueStatus) -> [Text; 2] {
 fn controller_detail_page(cx: &ViewContext<'_>, opened: &Target) -> Option<Page> {
     let Target::Named(name) = opened else { return None };
     let controller = find_controller(cx, name)?;
-    let label = |key: W| key.text(cx.lang).to_owned();
+    let label = |key: ControllerViewText| key.text(cx.lang).to_owned();
     let line = |key: &str, state: String| {
         let object = controller
             .resolve_key(key)
@@ -148,15 +152,22 @@ fn controller_detail_page(cx: &ViewContext<'_>, opened: &Target) -> Option<Page>
         ];
         PageRow { target: object.map(|(kind, key)| Target::Object(kind, key)), cells, now: false }
     };
-    let working = controller.queue.working.iter().map(|key| line(key, label(W::IsWorking)));
-    let waiting = controller.queue.waiting.iter().map(|key| line(key, label(W::IsWaiting)));
+    let working =
+        controller.queue.working.iter().map(|key| line(key, label(ControllerViewText::IsWorking)));
+    let waiting =
+        controller.queue.waiting.iter().map(|key| line(key, label(ControllerViewText::IsWaiting)));
     let later = controller.queue.delayed.iter().map(|(at, key)| {
-        line(key, W::Later.fill(cx.lang, &[("at", number_format::format_timestamp(cx.lang, *at))]))
+        line(
+            key,
+            ControllerViewText::Later
+                .fill(cx.lang, &[("at", number_format::format_timestamp(cx.lang, *at))]),
+        )
     });
-    let columns =
-        [W::Key, W::State].map(|head| text_column(&label(head), SizeTier::Small, 24, 1)).into();
+    let columns = [ControllerViewText::Key, ControllerViewText::State]
+        .map(|head| text_column(&label(head), SizeTier::Small, 24, 1))
+        .into();
     let rows = working.chain(waiting).chain(later).collect();
-    let table = Table { columns, rows, empty: label(W::Idle) };
+    let table = Table { columns, rows, empty: label(ControllerViewText::Idle) };
     let diagram = FlowDiagram {
         target: Some(opened.clone()),
         ..work_queue_diagram::build_diagram(cx, &controller)

@@ -11,7 +11,7 @@ use crate::narration::number_format;
 use crate::observe::{PrefixCounts, PrefixStats};
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::etcd as words;
-use crate::texts::dashboard::views::etcd::EtcdViewText as W;
+use crate::texts::dashboard::views::etcd::EtcdViewText;
 use crate::texts::dashboard::views::flow_diagrams::{AccessControlFlowText, StorageFlowText};
 use crate::wire::etcd::{KeyValue, NO_LEASE, format_stored_value};
 
@@ -65,7 +65,8 @@ fn folder_page(cx: &ViewContext<'_>, path: &str) -> Page {
         let mut page =
             folder_table_page(cx, (path, count, readable), large_folder_rows(cx, folders, path));
         if !cx.filter.is_empty() {
-            page.blocks.push(Block::Prose(vec![Text::new(Role::Faint, W::Many.text(cx.lang))]));
+            page.blocks
+                .push(Block::Prose(vec![Text::new(Role::Faint, EtcdViewText::Many.text(cx.lang))]));
         }
         return page;
     }
@@ -144,15 +145,15 @@ fn folder_table_page(
     let revision = number_format::format_count(lang, u64::try_from(revision).unwrap_or(0));
     let count = number_format::format_count(lang, count as u64);
     let args = [("path", path), ("count", &count), ("revision", &revision)];
-    let title = Text::plain(W::Title.fill(lang, &args));
-    let label = |key: W| key.text(lang);
+    let title = Text::plain(EtcdViewText::Title.fill(lang, &args));
+    let label = |key: EtcdViewText| key.text(lang);
     let columns = vec![
-        text_column(label(W::Key), SizeTier::Small, 24, 1),
-        numeric_column(label(W::Revision), SizeTier::Small, 8),
-        numeric_column(label(W::Version), SizeTier::Wide, 6),
-        text_column(label(W::Disk), SizeTier::Small, 20, 1),
+        text_column(label(EtcdViewText::Key), SizeTier::Small, 24, 1),
+        numeric_column(label(EtcdViewText::Revision), SizeTier::Small, 8),
+        numeric_column(label(EtcdViewText::Version), SizeTier::Wide, 6),
+        text_column(label(EtcdViewText::Disk), SizeTier::Small, 20, 1),
     ];
-    let empty = label(W::Nothing).to_owned();
+    let empty = label(EtcdViewText::Nothing).to_owned();
     let summary = match readable {
         0 => Text::new(Role::Strong, StorageFlowText::SaysTree.text(lang)),
         _ => {
@@ -212,10 +213,13 @@ fn collapsed_folder_cells(
     let count = |count: usize| [("count", number_format::format_count(lang, count as u64))];
     let bar = "■".repeat(keys.div_ceil(BAR_SCALE.0).min(BAR_SCALE.1));
     let keys = Text::new(Role::Good, bar)
-        .and(Role::Faint, format!(" {}", W::Count.fill(lang, &count(keys))));
+        .and(Role::Faint, format!(" {}", EtcdViewText::Count.fill(lang, &count(keys))));
     let keys = match encrypted {
         0 => keys,
-        _ => keys.and(Role::Good, format!("  {}", W::SealedSome.fill(lang, &count(encrypted)))),
+        _ => keys.and(
+            Role::Good,
+            format!("  {}", EtcdViewText::SealedSome.fill(lang, &count(encrypted))),
+        ),
     };
     vec![name, number_text(newest), Text::default(), keys]
 }
@@ -227,7 +231,7 @@ fn value_preview(cx: &ViewContext<'_>, pair: &KeyValue) -> Text {
     let text: String = format_stored_value(pair).chars().take(max).collect();
     match pair.value.seal() {
         Some(_) => {
-            let label = W::Sealed.text(cx.lang);
+            let label = EtcdViewText::Sealed.text(cx.lang);
             Text::state(Role::Good, label, cx.ascii).and(Role::Faint, format!(" {text}"))
         }
         None => Text::new(Role::Faint, text),
@@ -237,16 +241,16 @@ fn value_preview(cx: &ViewContext<'_>, pair: &KeyValue) -> Text {
 /// Shows a key's revisions and its value as stored on disk.
 fn key_detail_page(cx: &ViewContext<'_>, pair: &KeyValue) -> Page {
     let lang = cx.lang;
-    let label = |key: W| key.text(lang).to_owned();
+    let label = |key: EtcdViewText| key.text(lang).to_owned();
     let mut pairs = vec![
-        (label(W::Created), number_text(pair.create_revision)),
-        (label(W::Changed), number_text(pair.mod_revision)),
-        (label(W::Version), number_text(pair.version)),
+        (label(EtcdViewText::Created), number_text(pair.create_revision)),
+        (label(EtcdViewText::Changed), number_text(pair.mod_revision)),
+        (label(EtcdViewText::Version), number_text(pair.version)),
     ];
     if pair.lease != NO_LEASE {
-        pairs.push((label(W::Lease), Text::plain(format!("{:x}", pair.lease))));
+        pairs.push((label(EtcdViewText::Lease), Text::plain(format!("{:x}", pair.lease))));
     }
-    let heading = Block::Heading(Text::new(Role::Title, label(W::OnDisk)));
+    let heading = Block::Heading(Text::new(Role::Title, label(EtcdViewText::OnDisk)));
     let value = Block::Prose(vec![Text::plain(format_stored_value(pair))]);
     let title = Text::new(Role::Strong, pair.key.as_str());
     Page {

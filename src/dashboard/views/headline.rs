@@ -13,7 +13,7 @@ use crate::narration::explanation::Relation;
 use crate::narration::verdict::describe_broken_property;
 use crate::narration::{fact_sentence, number_format, observed_values};
 use crate::scenario::expect::Expectation;
-use crate::texts::dashboard::views::headlines::ViewHeadline as W;
+use crate::texts::dashboard::views::headlines::ViewHeadline;
 use crate::texts::etcd_properties::EtcdRunMessage;
 use crate::texts::{Key as _, Lang};
 
@@ -128,11 +128,11 @@ pub(crate) fn headline_for_causal_chain(cx: &ViewContext<'_>, page: &Page) -> He
     match page.blocks.first() {
         Some(Block::Chain(links)) => match main_path(links)[..] {
             [effect, .., first] => new(
-                W::FirstCause.fill(lang, &[("what", text_without_icon(&first.text))]),
-                W::Effect.fill(lang, &[("what", text_without_icon(&effect.text))]),
+                ViewHeadline::FirstCause.fill(lang, &[("what", text_without_icon(&first.text))]),
+                ViewHeadline::Effect.fill(lang, &[("what", text_without_icon(&effect.text))]),
             ),
             [only] if only.at.is_empty() => new(text_without_icon(&only.text), ""),
-            [only] => new(text_without_icon(&only.text), W::NoCause.text(lang)),
+            [only] => new(text_without_icon(&only.text), ViewHeadline::NoCause.text(lang)),
             [] => headline_for_page(page),
         },
         Some(Block::Prose(texts)) => {
@@ -158,9 +158,9 @@ fn headline_for_target(cx: &ViewContext<'_>, target: &Target) -> Option<Headline
         }
         Target::Process(slot) => {
             let key = match cx.run.sim().state(*slot) {
-                ActorState::Running => W::ProcessRuns,
-                ActorState::Paused => W::ProcessPaused,
-                ActorState::Crashed => W::ProcessDown,
+                ActorState::Running => ViewHeadline::ProcessRuns,
+                ActorState::Paused => ViewHeadline::ProcessPaused,
+                ActorState::Crashed => ViewHeadline::ProcessDown,
             };
             Some(new(key.fill(lang, &[("name", cx.seen.directory.name(*slot))]), ""))
         }
@@ -172,9 +172,9 @@ fn headline_for_target(cx: &ViewContext<'_>, target: &Target) -> Option<Headline
 fn headline_for_message(cx: &ViewContext<'_>, id: EventId) -> Option<Headline> {
     let delivery = cx.seen.tape.delivery(id)?;
     let key = match delivery.lost {
-        Some(_) => W::MessageLost,
-        None if delivery.is_timer() => W::Timer,
-        None => W::MessageArrived,
+        Some(_) => ViewHeadline::MessageLost,
+        None if delivery.is_timer() => ViewHeadline::Timer,
+        None => ViewHeadline::MessageArrived,
     };
     let name = |slot| process_name(cx, slot);
     Some(new(key.fill(cx.lang, &[("from", name(delivery.from)), ("to", name(delivery.to))]), ""))
@@ -184,14 +184,17 @@ fn headline_for_object(cx: &ViewContext<'_>, kind: Kind, key: &ObjectKey) -> Hea
     let (lang, model) = (cx.lang, &cx.seen.model);
     let name = fact_sentence::object_name(kind, key);
     let Some(object) = model.get(kind, key) else {
-        return new(W::ObjectGone.fill(lang, &[("name", name)]), "");
+        return new(ViewHeadline::ObjectGone.fill(lang, &[("name", name)]), "");
     };
     let summary = match status_text(cx, object) {
         Some(state) => format!("{name}: {state}."),
-        None => W::ObjectShown.fill(lang, &[("name", name)]),
+        None => ViewHeadline::ObjectShown.fill(lang, &[("name", name)]),
     };
     let since = model.changed(kind, key).map(|(at, _)| format_age(Some(at), cx));
-    new(summary, since.map(|age| W::Changed.fill(lang, &[("age", age)])).unwrap_or_default())
+    new(
+        summary,
+        since.map(|age| ViewHeadline::Changed.fill(lang, &[("age", age)])).unwrap_or_default(),
+    )
 }
 
 /// A short status of a pod, node or workload.
@@ -199,14 +202,18 @@ fn status_text(cx: &ViewContext<'_>, object: &Object) -> Option<String> {
     if let Object::Pod(pod) = object {
         let (role, word) = pod_state(pod, &cx.seen.model);
         let is_unknown = role == Role::Unknown;
-        return Some(if is_unknown { W::LastKnown.fill(cx.lang, &[("word", word)]) } else { word });
+        return Some(if is_unknown {
+            ViewHeadline::LastKnown.fill(cx.lang, &[("word", word)])
+        } else {
+            word
+        });
     }
     if let Object::Node(node) = object {
         return Some(node_state(node).1.to_owned());
     }
     let (available, desired) = available_and_desired_replicas(object)?;
     let args = [("ready", available.to_string()), ("wanted", desired.to_string())];
-    Some(W::ReadyOf.fill(cx.lang, &args))
+    Some(ViewHeadline::ReadyOf.fill(cx.lang, &args))
 }
 
 /// Lists the nodes, workloads and pods that are not in their desired state, system objects last.
@@ -239,11 +246,15 @@ pub(super) fn headline_for_unhealthy_objects(cx: &ViewContext<'_>) -> Headline {
     };
     let mut names: Vec<String> = unhealthy.iter().take(MAX_NAMED_OBJECTS).map(describe).collect();
     let rest = unhealthy.len() - names.len();
-    names.extend((rest > 0).then(|| W::Others.fill(lang, &[("count", rest.to_string())])));
+    names.extend(
+        (rest > 0).then(|| ViewHeadline::Others.fill(lang, &[("count", rest.to_string())])),
+    );
     match (unhealthy.is_empty(), model.count(Kind::Node)) {
-        (false, _) => new(W::NotInDesiredState.text(lang), format!("{}.", names.join("; "))),
-        (true, _) if cx.run.plan().by_hand.is_some() => new(W::NoApi.text(lang), ""),
-        (true, 0) => new(W::NoNodes.text(lang), ""),
-        (true, _) => new(W::InDesiredState.text(lang), ""),
+        (false, _) => {
+            new(ViewHeadline::NotInDesiredState.text(lang), format!("{}.", names.join("; ")))
+        }
+        (true, _) if cx.run.plan().by_hand.is_some() => new(ViewHeadline::NoApi.text(lang), ""),
+        (true, 0) => new(ViewHeadline::NoNodes.text(lang), ""),
+        (true, _) => new(ViewHeadline::InDesiredState.text(lang), ""),
     }
 }

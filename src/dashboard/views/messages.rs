@@ -12,7 +12,7 @@ use crate::narration::{fact_sentence, number_format};
 use crate::observe::Delivery;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::messages as words;
-use crate::texts::dashboard::views::messages::MessageViewText as W;
+use crate::texts::dashboard::views::messages::MessageViewText;
 use crate::texts::dashboard::views::object_story::ObjectHistoryText;
 
 use super::shared_helpers::{numeric_column, process_name, text_column};
@@ -65,9 +65,13 @@ fn index_deliveries<'a>(cx: &ViewContext<'a>) -> DeliveryIndex<'a> {
 }
 
 fn build_page(cx: &ViewContext<'_>) -> Page {
-    let paragraph = |key: W| Block::Prose(vec![Text::plain(key.text(cx.lang))]);
+    let paragraph = |key: MessageViewText| Block::Prose(vec![Text::plain(key.text(cx.lang))]);
     if cx.seen.tape.deliveries().next().is_none() {
-        let key = if cx.run.now() == SimTime::ZERO { W::Nothing } else { W::Brief };
+        let key = if cx.run.now() == SimTime::ZERO {
+            MessageViewText::Nothing
+        } else {
+            MessageViewText::Brief
+        };
         return Page { title: Text::default(), blocks: vec![paragraph(key)] };
     }
     if should_show_object_history(cx) {
@@ -75,7 +79,8 @@ fn build_page(cx: &ViewContext<'_>) -> Page {
     }
     let lanes = busiest_lanes(cx);
     if lanes.is_empty() {
-        let text = W::NothingFits.fill(cx.lang, &[("filter", cx.filter.text.as_str())]);
+        let text =
+            MessageViewText::NothingFits.fill(cx.lang, &[("filter", cx.filter.text.as_str())]);
         let blocks = vec![Block::Prose(vec![Text::new(Role::Faint, text)])];
         return Page { title: Text::default(), blocks };
     }
@@ -85,12 +90,12 @@ fn build_page(cx: &ViewContext<'_>) -> Page {
         ("count", messages.clone().count().to_string()),
         ("lost", messages.filter(|delivery| delivery.lost.is_some()).count().to_string()),
     ];
-    let title = Text::new(Role::Faint, W::Shown.fill(cx.lang, &args));
+    let title = Text::new(Role::Faint, MessageViewText::Shown.fill(cx.lang, &args));
     let names = lanes.iter().map(|slot| process_name(cx, *slot)).collect();
     let arrows = build_arrows(cx, &lanes, &window);
-    let mut prose = vec![Text::new(Role::Faint, W::HowToRead.text(cx.lang))];
+    let mut prose = vec![Text::new(Role::Faint, MessageViewText::HowToRead.text(cx.lang))];
     if hidden > 0 {
-        let text = W::Hidden.fill(cx.lang, &[("count", hidden.to_string())]);
+        let text = MessageViewText::Hidden.fill(cx.lang, &[("count", hidden.to_string())]);
         prose.push(Text::new(Role::Faint, text));
     }
     let blocks = vec![Block::Lanes(SequenceDiagram { lanes: names, arrows }), Block::Prose(prose)];
@@ -154,7 +159,7 @@ fn matches_filter(cx: &ViewContext<'_>, delivery: &Delivery) -> bool {
         return true;
     }
     let name = |slot: Slot| process_name(cx, slot);
-    let lost = if delivery.lost.is_some() { W::Lost.text(cx.lang) } else { "" };
+    let lost = if delivery.lost.is_some() { MessageViewText::Lost.text(cx.lang) } else { "" };
     let (from, to) = (name(delivery.from), name(delivery.to));
     cx.filter.lets_through(&format!("{from} {to} {} {lost}", delivery_label(cx, delivery)))
 }
@@ -162,10 +167,10 @@ fn matches_filter(cx: &ViewContext<'_>, delivery: &Delivery) -> bool {
 /// Formats a delivery's name and object.
 fn delivery_label(cx: &ViewContext<'_>, delivery: &Delivery) -> String {
     if delivery.is_timer() {
-        return W::LocalOne.fill(cx.lang, &[("word", delivery.word)]);
+        return MessageViewText::LocalOne.fill(cx.lang, &[("word", delivery.word)]);
     }
     let word = match delivery.word {
-        "" => W::Message.text(cx.lang),
+        "" => MessageViewText::Message.text(cx.lang),
         word => word,
     };
     match object_name(delivery) {
@@ -214,7 +219,7 @@ fn build_arrows(cx: &ViewContext<'_>, lanes: &[Slot], window: &[&Delivery]) -> V
         } else if let Some((arrow, count)) = timer_groups.get_mut(&from) {
             *count += 1;
             let total = number_format::format_count(cx.lang, *count);
-            arrows[*arrow].label = W::Locals.fill(cx.lang, &[("count", total)]);
+            arrows[*arrow].label = MessageViewText::Locals.fill(cx.lang, &[("count", total)]);
             arrows[*arrow].lit |= highlighted;
             continue;
         } else {
@@ -282,14 +287,14 @@ fn causal_ancestors<'a>(by_id: &DeliveryIndex<'a>, id: EventId) -> Vec<&'a Deliv
 pub(super) fn message_page(cx: &ViewContext<'_>, id: EventId) -> Page {
     let by_id = index_deliveries(cx);
     let Some(delivery) = by_id.get(&id) else {
-        let text = Text::state(Role::Unknown, W::Gone.text(cx.lang), cx.ascii);
+        let text = Text::state(Role::Unknown, MessageViewText::Gone.text(cx.lang), cx.ascii);
         return Page { title: Text::default(), blocks: vec![Block::Prose(vec![text])] };
     };
-    let heading = |key: W| Block::Heading(Text::new(Role::Title, key.text(cx.lang)));
-    let none = |key: W| Block::Prose(vec![Text::new(Role::Faint, key.text(cx.lang))]);
+    let heading = |key: MessageViewText| Block::Heading(Text::new(Role::Title, key.text(cx.lang)));
+    let none = |key: MessageViewText| Block::Prose(vec![Text::new(Role::Faint, key.text(cx.lang))]);
     let mut blocks = vec![Block::Pairs(detail_fields(cx, &by_id, delivery))];
     if cx.seen.tape.call(id).is_some() {
-        let text = Text::plain(W::ItsCall.text(cx.lang));
+        let text = Text::plain(MessageViewText::ItsCall.text(cx.lang));
         let at = number_format::format_timestamp(cx.lang, delivery.at);
         blocks.push(Block::Chain(vec![ChainLink {
             target: Some(Target::Call(id)),
@@ -298,17 +303,21 @@ pub(super) fn message_page(cx: &ViewContext<'_>, id: EventId) -> Page {
             text,
         }]));
     }
-    blocks.push(heading(W::Causes));
+    blocks.push(heading(MessageViewText::Causes));
     let causes = causal_ancestors(&by_id, id);
     let links: Vec<ChainLink> = (0..)
         .zip(causes.iter().take(CAUSES_MAX))
         .map(|(n, cause)| cause_link(cx, n, cause))
         .collect();
-    blocks.push(if links.is_empty() { none(W::NoCause) } else { Block::Chain(links) });
+    blocks.push(if links.is_empty() {
+        none(MessageViewText::NoCause)
+    } else {
+        Block::Chain(links)
+    });
     if let Some(fact) = cx.seen.facts.behind(id) {
         blocks.push(why::fact_cause_chain(cx, fact));
     }
-    blocks.push(heading(W::Consequences));
+    blocks.push(heading(MessageViewText::Consequences));
     blocks.push(consequences_table(cx, &by_id, id));
     Page { title: Text::new(Role::Strong, delivery_label(cx, delivery)), blocks }
 }
@@ -321,30 +330,31 @@ fn detail_fields(
     let name = |slot: Slot| Text::plain(process_name(cx, slot));
     let moment = |at: SimTime| Text::plain(number_format::format_timestamp(cx.lang, at));
     let mut pairs = vec![
-        (W::State, delivery_status(cx, delivery)),
-        (W::From, name(delivery.from)),
-        (W::To, name(delivery.to)),
-        (W::Word, Text::plain(delivery.word)),
-        (W::About, Text::plain(object_name(delivery).unwrap_or_default())),
+        (MessageViewText::State, delivery_status(cx, delivery)),
+        (MessageViewText::From, name(delivery.from)),
+        (MessageViewText::To, name(delivery.to)),
+        (MessageViewText::Word, Text::plain(delivery.word)),
+        (MessageViewText::About, Text::plain(object_name(delivery).unwrap_or_default())),
     ];
     if let Some(sent) = by_id.get(&delivery.cause).map(|cause| cause.at) {
-        pairs.push((W::Sent, moment(sent)));
+        pairs.push((MessageViewText::Sent, moment(sent)));
     }
-    let arrived = if delivery.lost.is_some() { W::LostAt } else { W::Arrived };
+    let arrived =
+        if delivery.lost.is_some() { MessageViewText::LostAt } else { MessageViewText::Arrived };
     pairs.push((arrived, moment(delivery.at)));
-    pairs.push((W::Took, Text::plain(format_latency(cx, by_id, delivery))));
-    pairs.push((W::Event, Text::plain(delivery.id.0.to_string())));
+    pairs.push((MessageViewText::Took, Text::plain(format_latency(cx, by_id, delivery))));
+    pairs.push((MessageViewText::Event, Text::plain(delivery.id.0.to_string())));
     let non_empty = pairs.into_iter().filter(|(_, text)| !text.letters().is_empty());
     non_empty.map(|(key, text)| (key.text(cx.lang).to_owned(), text)).collect()
 }
 
 fn delivery_status(cx: &ViewContext<'_>, delivery: &Delivery) -> Text {
     let (role, key) = match delivery.lost {
-        Some(DropReason::Dead) => (Role::Bad, W::Dead),
-        Some(DropReason::Cut) => (Role::Bad, W::Cut),
-        Some(DropReason::Lossy) => (Role::Bad, W::Lossy),
-        None if delivery.is_timer() => (Role::Good, W::Local),
-        None => (Role::Good, W::Delivered),
+        Some(DropReason::Dead) => (Role::Bad, MessageViewText::Dead),
+        Some(DropReason::Cut) => (Role::Bad, MessageViewText::Cut),
+        Some(DropReason::Lossy) => (Role::Bad, MessageViewText::Lossy),
+        None if delivery.is_timer() => (Role::Good, MessageViewText::Local),
+        None => (Role::Good, MessageViewText::Delivered),
     };
     Text::state(role, key.text(cx.lang), cx.ascii)
 }
@@ -370,19 +380,20 @@ fn cause_link(cx: &ViewContext<'_>, depth: u32, delivery: &Delivery) -> ChainLin
 }
 
 fn consequences_table(cx: &ViewContext<'_>, by_id: &DeliveryIndex<'_>, id: EventId) -> Block {
-    let tr = |key: W| key.text(cx.lang);
+    let tr = |key: MessageViewText| key.text(cx.lang);
     let columns = vec![
-        text_column(tr(W::At), SizeTier::Small, 10, 0),
-        text_column(tr(W::Route), SizeTier::Small, 16, 0),
-        text_column(tr(W::Word), SizeTier::Small, 14, 1),
-        numeric_column(tr(W::Took), SizeTier::Small, 7),
+        text_column(tr(MessageViewText::At), SizeTier::Small, 10, 0),
+        text_column(tr(MessageViewText::Route), SizeTier::Small, 16, 0),
+        text_column(tr(MessageViewText::Word), SizeTier::Small, 14, 1),
+        numeric_column(tr(MessageViewText::Took), SizeTier::Small, 7),
     ];
     let caused = by_id.values().filter(|delivery| delivery.cause == id && delivery.id != id);
     let rows = caused.take(CONSEQUENCES_MAX).map(|delivery| {
         let role = if delivery.lost.is_some() { Role::Bad } else { Role::Plain };
         let text = match delivery.lost {
             Some(_) => {
-                let text = format!("{}: {}", delivery_label(cx, delivery), tr(W::Lost));
+                let text =
+                    format!("{}: {}", delivery_label(cx, delivery), tr(MessageViewText::Lost));
                 Text::state(role, text, cx.ascii)
             }
             None => Text::plain(delivery_label(cx, delivery)),
@@ -396,5 +407,5 @@ fn consequences_table(cx: &ViewContext<'_>, by_id: &DeliveryIndex<'_>, id: Event
         PageRow { target: Some(Target::Message(delivery.id)), cells, now: false }
     });
     let rows = rows.collect();
-    Block::Table(Table { columns, rows, empty: tr(W::NoConsequences).to_owned() })
+    Block::Table(Table { columns, rows, empty: tr(MessageViewText::NoConsequences).to_owned() })
 }

@@ -14,7 +14,7 @@ use crate::observe::{LatencyHistogram, RequestCounts};
 use crate::scenario::Plan;
 use crate::scenario::steps::Action;
 use crate::texts::dashboard::views::metrics as words;
-use crate::texts::dashboard::views::metrics::MetricsViewText as W;
+use crate::texts::dashboard::views::metrics::MetricsViewText;
 use crate::texts::{Key as _, Lang};
 use crate::wire::api::StatusReason;
 
@@ -57,21 +57,25 @@ fn detail_page(cx: &ViewContext<'_>, target: &Target) -> Option<Page> {
 }
 
 fn build_metrics_list_page(cx: &ViewContext<'_>) -> Page {
-    let heading = |key: W| Block::Heading(Text::new(Role::Title, key.text(cx.lang)));
-    let mut blocks = vec![heading(W::Workloads), workload_table(cx)];
-    blocks.extend([heading(W::Requests), request_table(cx), heading(W::Figures)]);
+    let heading = |key: MetricsViewText| Block::Heading(Text::new(Role::Title, key.text(cx.lang)));
+    let mut blocks = vec![heading(MetricsViewText::Workloads), workload_table(cx)];
+    blocks.extend([
+        heading(MetricsViewText::Requests),
+        request_table(cx),
+        heading(MetricsViewText::Figures),
+    ]);
     blocks.push(Block::Pairs(summary_statistics(cx)));
     Page { title: Text::default(), blocks }
 }
 
 fn workload_table(cx: &ViewContext<'_>) -> Block {
-    let tr = |key: W| key.text(cx.lang);
+    let tr = |key: MetricsViewText| key.text(cx.lang);
     let columns = vec![
-        text_column(tr(W::Workload), SizeTier::Small, 14, 1),
-        numeric_column(tr(W::Desired), SizeTier::Small, 7),
-        numeric_column(tr(W::Present), SizeTier::Normal, 8),
-        numeric_column(tr(W::Ready), SizeTier::Small, 5),
-        numeric_column(tr(W::Available), SizeTier::Small, 14),
+        text_column(tr(MetricsViewText::Workload), SizeTier::Small, 14, 1),
+        numeric_column(tr(MetricsViewText::Desired), SizeTier::Small, 7),
+        numeric_column(tr(MetricsViewText::Present), SizeTier::Normal, 8),
+        numeric_column(tr(MetricsViewText::Ready), SizeTier::Small, 5),
+        numeric_column(tr(MetricsViewText::Available), SizeTier::Small, 14),
     ];
     let model = &cx.seen.model;
     let workloads = WORKLOAD_KINDS.into_iter().flat_map(|kind| model.all(kind));
@@ -100,7 +104,11 @@ fn workload_table(cx: &ViewContext<'_>) -> Block {
         ];
         linked_row(Target::Object(kind, key), cells)
     });
-    Block::Table(Table { columns, rows: rows.collect(), empty: tr(W::NoWorkloads).to_owned() })
+    Block::Table(Table {
+        columns,
+        rows: rows.collect(),
+        empty: tr(MetricsViewText::NoWorkloads).to_owned(),
+    })
 }
 
 pub(super) fn workload_progress(object: &Object) -> Option<WorkloadProgress> {
@@ -119,12 +127,12 @@ pub(super) fn workload_progress(object: &Object) -> Option<WorkloadProgress> {
 }
 
 fn request_table(cx: &ViewContext<'_>) -> Block {
-    let tr = |key: W| key.text(cx.lang);
+    let tr = |key: MetricsViewText| key.text(cx.lang);
     let columns = vec![
-        text_column(tr(W::Client), SizeTier::Small, 12, 1),
-        numeric_column(tr(W::Served), SizeTier::Small, 6),
-        numeric_column(tr(W::Lost), SizeTier::Small, 6),
-        numeric_column(tr(W::Availability), SizeTier::Small, 8),
+        text_column(tr(MetricsViewText::Client), SizeTier::Small, 12, 1),
+        numeric_column(tr(MetricsViewText::Served), SizeTier::Small, 6),
+        numeric_column(tr(MetricsViewText::Lost), SizeTier::Small, 6),
+        numeric_column(tr(MetricsViewText::Availability), SizeTier::Small, 8),
         numeric_column("p50", SizeTier::Normal, 7),
         numeric_column("p90", SizeTier::Wide, 7),
         numeric_column("p99", SizeTier::Normal, 7),
@@ -134,7 +142,11 @@ fn request_table(cx: &ViewContext<'_>) -> Block {
         let target = cx.seen.directory.find(name).map(Target::Process);
         PageRow { target, cells: request_cells(cx.lang, name, counts), now: false }
     });
-    Block::Table(Table { columns, rows: rows.collect(), empty: tr(W::NoRequests).to_owned() })
+    Block::Table(Table {
+        columns,
+        rows: rows.collect(),
+        empty: tr(MetricsViewText::NoRequests).to_owned(),
+    })
 }
 
 fn request_cells(lang: Lang, name: &str, counts: &RequestCounts) -> Vec<Text> {
@@ -159,7 +171,7 @@ fn format_percentile(latency: &LatencyHistogram, percent: u64, lang: Lang) -> St
 
 fn summary_statistics(cx: &ViewContext<'_>) -> Vec<(String, Text)> {
     let (lang, metrics) = (cx.lang, &cx.seen.metrics);
-    let none = || W::None.text(lang).to_owned();
+    let none = || MetricsViewText::None.text(lang).to_owned();
     let leader = match metrics.raft_leader_known() {
         Some(name) => Text::state(Role::Leader, name, cx.ascii),
         None => Text::state(Role::Bad, none(), cx.ascii),
@@ -169,7 +181,7 @@ fn summary_statistics(cx: &ViewContext<'_>) -> Vec<(String, Text)> {
         .refused
         .iter()
         .map(|(code, count)| {
-            W::RefusedTimes.fill(
+            MetricsViewText::RefusedTimes.fill(
                 lang,
                 &[
                     ("code", format_status_code(*code)),
@@ -185,42 +197,48 @@ fn summary_statistics(cx: &ViewContext<'_>) -> Vec<(String, Text)> {
         ("ninety", format_percentile(writes, 90, lang)),
         ("most", format_percentile(writes, 99, lang)),
     ];
-    let write_latency = if writes.count() == 0 { none() } else { W::Percentiles.fill(lang, &args) };
+    let write_latency =
+        if writes.count() == 0 { none() } else { MetricsViewText::Percentiles.fill(lang, &args) };
     let sim = cx.run.sim();
     let rows = [
-        (W::RaftLeader, leader),
-        (W::Elections, number_text(metrics.elections)),
-        (W::Leaderless, format_leaderless_time(cx)),
-        (W::Pending, number_text(waiting)),
-        (W::Unready, number_text(unready)),
-        (W::SchedulerQueue, format_scheduler_queue(cx)),
-        (W::ControllerQueue, format_controller_queues(cx)),
-        (W::Refused, Text::plain(refused)),
-        (W::Writes, Text::plain(write_latency)),
-        (W::WriteGap, Text::plain(number_format::format_span(lang, metrics.write_gap()))),
-        (W::Commands, number_text(sim.world().kubectl_busy())),
-        (W::Queue, Text::plain(number_format::format_count(lang, sim.pending() as u64))),
+        (MetricsViewText::RaftLeader, leader),
+        (MetricsViewText::Elections, number_text(metrics.elections)),
+        (MetricsViewText::Leaderless, format_leaderless_time(cx)),
+        (MetricsViewText::Pending, number_text(waiting)),
+        (MetricsViewText::Unready, number_text(unready)),
+        (MetricsViewText::SchedulerQueue, format_scheduler_queue(cx)),
+        (MetricsViewText::ControllerQueue, format_controller_queues(cx)),
+        (MetricsViewText::Refused, Text::plain(refused)),
+        (MetricsViewText::Writes, Text::plain(write_latency)),
+        (
+            MetricsViewText::WriteGap,
+            Text::plain(number_format::format_span(lang, metrics.write_gap())),
+        ),
+        (MetricsViewText::Commands, number_text(sim.world().kubectl_busy())),
+        (
+            MetricsViewText::Queue,
+            Text::plain(number_format::format_count(lang, sim.pending() as u64)),
+        ),
     ];
     rows.into_iter().map(|(key, text)| (key.text(lang).to_owned(), text)).collect()
 }
 
 /// Formats an HTTP status code with its most common reason.
 fn format_status_code(code: u16) -> String {
-    use StatusReason as R;
     let common = [
-        R::BadRequest,
-        R::Unauthorized,
-        R::Forbidden,
-        R::NotFound,
-        R::Conflict,
-        R::Expired,
-        R::Invalid,
+        StatusReason::BadRequest,
+        StatusReason::Unauthorized,
+        StatusReason::Forbidden,
+        StatusReason::NotFound,
+        StatusReason::Conflict,
+        StatusReason::Expired,
+        StatusReason::Invalid,
     ];
     let mut reasons = common.into_iter().chain([
-        R::TooManyRequests,
-        R::InternalError,
-        R::ServiceUnavailable,
-        R::Timeout,
+        StatusReason::TooManyRequests,
+        StatusReason::InternalError,
+        StatusReason::ServiceUnavailable,
+        StatusReason::Timeout,
     ]);
     reasons
         .find(|reason| reason.code() == code)
@@ -243,10 +261,10 @@ fn format_leaderless_time(cx: &ViewContext<'_>) -> Text {
         ("total", number_format::format_span(lang, periods.iter().copied().sum())),
         ("count", periods.len().to_string()),
     ];
-    let text = Text::plain(W::LeaderlessText.fill(lang, &args));
+    let text = Text::plain(MetricsViewText::LeaderlessText.fill(lang, &args));
     match metrics.leaderless_since {
         Some(since) => {
-            let message = W::NoLeaderSince
+            let message = MetricsViewText::NoLeaderSince
                 .fill(lang, &[("at", number_format::format_timestamp(lang, since))]);
             let state = Text::state(Role::Bad, message, cx.ascii).letters();
             text.and(Role::Plain, "; ").and(Role::Bad, state)
@@ -262,7 +280,7 @@ fn leader_role(cx: &ViewContext<'_>, group: ElectionGroup) -> Option<ActorRole> 
 }
 
 fn format_scheduler_queue(cx: &ViewContext<'_>) -> Text {
-    let none = || Text::new(Role::Faint, W::None.text(cx.lang));
+    let none = || Text::new(Role::Faint, MetricsViewText::None.text(cx.lang));
     let Some(ActorRole::Scheduler(number)) = leader_role(cx, ElectionGroup::Scheduler) else {
         return none();
     };
@@ -274,12 +292,12 @@ fn format_scheduler_queue(cx: &ViewContext<'_>) -> Text {
         ("backoff", backoff.to_string()),
         ("parked", parked.to_string()),
     ];
-    Text::plain(W::SchedulerQueueText.fill(cx.lang, &args))
+    Text::plain(MetricsViewText::SchedulerQueueText.fill(cx.lang, &args))
 }
 
 /// Lists the controllers with queued or active work.
 fn format_controller_queues(cx: &ViewContext<'_>) -> Text {
-    let none = || Text::new(Role::Faint, W::None.text(cx.lang));
+    let none = || Text::new(Role::Faint, MetricsViewText::None.text(cx.lang));
     let Some(ActorRole::Controllers(number)) = leader_role(cx, ElectionGroup::Controllers) else {
         return none();
     };
@@ -291,7 +309,7 @@ fn format_controller_queues(cx: &ViewContext<'_>) -> Text {
             ("waiting", waiting.to_string()),
             ("working", working.to_string()),
         ];
-        W::ControllerQueueText.fill(cx.lang, &args)
+        MetricsViewText::ControllerQueueText.fill(cx.lang, &args)
     };
     let parts: Vec<String> = busy.map(format_load).collect();
     if parts.is_empty() { Text::plain("0") } else { Text::plain(parts.join("; ")) }

@@ -16,7 +16,7 @@ use crate::observe::{RequestCounts, loss_reason_name};
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::headlines::TrafficHeadline;
 use crate::texts::dashboard::views::net as words;
-use crate::texts::dashboard::views::net::NetworkViewText as W;
+use crate::texts::dashboard::views::net::NetworkViewText;
 use crate::texts::dashboard::views::objects::ObjectViewText;
 use crate::texts::verdict::VerdictText;
 use crate::wire::node_machine_messages::ServiceRules;
@@ -81,7 +81,7 @@ fn build_page(cx: &ViewContext<'_>) -> Page {
     } else {
         blocks.extend([
             service_table(cx, None),
-            heading_block(W::Requests.text(cx.lang)),
+            heading_block(NetworkViewText::Requests.text(cx.lang)),
             client_table(cx),
         ]);
     }
@@ -92,7 +92,7 @@ fn build_page(cx: &ViewContext<'_>) -> Page {
         let matches_filter = |key: &&ObjectKey| cx.filter.lets_through(&display_key(key));
         blocks.extend(keys.iter().filter(matches_filter).flat_map(|key| service_blocks(cx, key)));
     } else {
-        let hint = Text::new(Role::Faint, W::OpenOne.text(cx.lang));
+        let hint = Text::new(Role::Faint, NetworkViewText::OpenOne.text(cx.lang));
         blocks.push(Block::Prose(vec![hint]));
     }
     Page { title: Text::default(), blocks }
@@ -104,14 +104,14 @@ fn heading_block(text: impl Into<String>) -> Block {
 
 /// Builds a table of all Services, or of just `only`.
 fn service_table(cx: &ViewContext<'_>, only: Option<&ObjectKey>) -> Block {
-    let tr = |key: W| key.text(cx.lang);
+    let tr = |key: NetworkViewText| key.text(cx.lang);
     let columns = vec![
-        text_column(tr(W::Service), SizeTier::Small, 10, 1),
+        text_column(tr(NetworkViewText::Service), SizeTier::Small, 10, 1),
         text_column("ClusterIP", SizeTier::Small, 14, 0),
-        numeric_column(tr(W::ReadyEnds), SizeTier::Small, 6),
-        text_column(tr(W::Rules), SizeTier::Small, 10, 0),
-        numeric_column(tr(W::Won), SizeTier::Normal, 6),
-        numeric_column(tr(W::Lost), SizeTier::Small, 6),
+        numeric_column(tr(NetworkViewText::ReadyEnds), SizeTier::Small, 6),
+        text_column(tr(NetworkViewText::Rules), SizeTier::Small, 10, 0),
+        numeric_column(tr(NetworkViewText::Won), SizeTier::Normal, 6),
+        numeric_column(tr(NetworkViewText::Lost), SizeTier::Small, 6),
     ];
     let services = cx.seen.model.of::<Service>().filter(|service| {
         let key = service.metadata.key();
@@ -128,7 +128,7 @@ fn service_table(cx: &ViewContext<'_>, only: Option<&ObjectKey>) -> Block {
         let text = ObjectViewText::More.fill(cx.lang, &[("count", omitted.to_string())]);
         rows.push(PageRow { target: None, cells: vec![Text::new(Role::Faint, text)], now: false });
     }
-    Block::Table(Table { columns, rows, empty: tr(W::NoServices).to_owned() })
+    Block::Table(Table { columns, rows, empty: tr(NetworkViewText::NoServices).to_owned() })
 }
 
 fn is_system_service(service: &Service) -> bool {
@@ -146,8 +146,11 @@ fn rule_sync_summary(cx: &ViewContext<'_>, service: &ObjectKey) -> Text {
         states.iter().filter(|(_, rules)| matches!(rules, ProxyRuleState::Fresh(_))).count();
     let stale = states.iter().filter(|(_, rules)| rules.is_out_of_sync()).count();
     let args = [("fresh", fresh.to_string()), ("stale", stale.to_string())];
-    let (role, key) =
-        if stale == 0 { (Role::Good, W::AllFresh) } else { (Role::Warning, W::Cells) };
+    let (role, key) = if stale == 0 {
+        (Role::Good, NetworkViewText::AllFresh)
+    } else {
+        (Role::Warning, NetworkViewText::Cells)
+    };
     Text::state(role, key.fill(cx.lang, &args), cx.ascii)
 }
 
@@ -159,7 +162,7 @@ fn service_row(cx: &ViewContext<'_>, service: &Service, checks_rules: bool) -> P
     let rules = if checks_rules {
         rule_sync_summary(cx, &key)
     } else {
-        Text::new(Role::Faint, W::WhenOpened.text(cx.lang))
+        Text::new(Role::Faint, NetworkViewText::WhenOpened.text(cx.lang))
     };
     let counts = cx.seen.metrics.requests.get(&key);
     let (served, lost) = counts.map_or((0, 0), |counts| (counts.served, counts.lost()));
@@ -184,14 +187,14 @@ fn shows_client_paths(cx: &ViewContext<'_>) -> bool {
 
 /// Builds a table of request counts and loss reasons per client.
 fn client_table(cx: &ViewContext<'_>) -> Block {
-    let tr = |key: W| key.text(cx.lang);
+    let tr = |key: NetworkViewText| key.text(cx.lang);
     let has_paths = shows_client_paths(cx);
     let mut columns = vec![
-        text_column(tr(W::Client), SizeTier::Small, 12, 0),
-        numeric_column(tr(W::Won), SizeTier::Small, 6),
-        numeric_column(tr(W::Lost), SizeTier::Small, 6),
-        numeric_column(tr(W::Share), SizeTier::Normal, 8),
-        text_column(tr(W::Why), SizeTier::Small, 16, 1),
+        text_column(tr(NetworkViewText::Client), SizeTier::Small, 12, 0),
+        numeric_column(tr(NetworkViewText::Won), SizeTier::Small, 6),
+        numeric_column(tr(NetworkViewText::Lost), SizeTier::Small, 6),
+        numeric_column(tr(NetworkViewText::Share), SizeTier::Normal, 8),
+        text_column(tr(NetworkViewText::Why), SizeTier::Small, 16, 1),
     ];
     if has_paths {
         columns.iter_mut().skip(3).for_each(|column| column.from = SizeTier::Wide);
@@ -219,7 +222,11 @@ fn client_table(cx: &ViewContext<'_>) -> Block {
         }
         PageRow { target, cells, now: false }
     });
-    Block::Table(Table { columns, rows: rows.collect(), empty: tr(W::NoRequests).to_owned() })
+    Block::Table(Table {
+        columns,
+        rows: rows.collect(),
+        empty: tr(NetworkViewText::NoRequests).to_owned(),
+    })
 }
 
 /// Returns a heading that lists the APIs (Ingress, Gateway API) that routed external requests to Services.
@@ -231,17 +238,17 @@ fn ingress_heading(cx: &ViewContext<'_>) -> &'static str {
 /// Builds a table of ingress routes: host and path, Ingress or route, and Service. Pods are listed under
 /// their Service.
 fn ingress_table(cx: &ViewContext<'_>) -> Block {
-    let tr = |key: W| key.text(cx.lang);
+    let tr = |key: NetworkViewText| key.text(cx.lang);
     let columns = vec![
-        text_column(tr(W::Address), SizeTier::Small, 16, 1),
+        text_column(tr(NetworkViewText::Address), SizeTier::Small, 16, 1),
         text_column(ingress_heading(cx), SizeTier::Normal, 10, 0),
-        text_column(tr(W::Service), SizeTier::Small, 12, 0),
-        numeric_column(tr(W::Won), SizeTier::Small, 6),
-        numeric_column(tr(W::Lost), SizeTier::Small, 6),
+        text_column(tr(NetworkViewText::Service), SizeTier::Small, 12, 0),
+        numeric_column(tr(NetworkViewText::Won), SizeTier::Small, 6),
+        numeric_column(tr(NetworkViewText::Lost), SizeTier::Small, 6),
     ];
     let rows = cx.seen.metrics.ways.iter().map(|((rule, (_, route), service), counts)| {
         let lost_role = if counts.lost() == 0 { Role::Plain } else { Role::Bad };
-        let rule = if rule.is_empty() { tr(W::EveryOther) } else { rule.as_str() };
+        let rule = if rule.is_empty() { tr(NetworkViewText::EveryOther) } else { rule.as_str() };
         let cells = vec![
             Text::new(Role::Strong, rule),
             Text::plain(display_key(route)),
@@ -270,9 +277,9 @@ fn format_loss_reasons(cx: &ViewContext<'_>, counts: &RequestCounts) -> String {
 fn service_blocks(cx: &ViewContext<'_>, key: &ObjectKey) -> Vec<Block> {
     let args = [("service", display_key(key))];
     vec![
-        heading_block(W::Endpoints.fill(cx.lang, &args)),
+        heading_block(NetworkViewText::Endpoints.fill(cx.lang, &args)),
         endpoint_table(cx, key),
-        heading_block(W::RulesOf.fill(cx.lang, &args)),
+        heading_block(NetworkViewText::RulesOf.fill(cx.lang, &args)),
         rules_table(cx, key),
     ]
 }
@@ -286,13 +293,13 @@ fn endpoint_pod(endpoint: &Endpoint) -> Option<ObjectKey> {
 }
 
 fn endpoint_table(cx: &ViewContext<'_>, service: &ObjectKey) -> Block {
-    let tr = |key: W| key.text(cx.lang);
+    let tr = |key: NetworkViewText| key.text(cx.lang);
     let columns = vec![
-        text_column(tr(W::Pod), SizeTier::Small, 16, 1),
-        text_column(tr(W::Address), SizeTier::Normal, 12, 0),
-        text_column(tr(W::Node), SizeTier::Small, 6, 0),
-        text_column(tr(W::State), SizeTier::Small, 12, 0),
-        numeric_column(tr(W::Won), SizeTier::Normal, 6),
+        text_column(tr(NetworkViewText::Pod), SizeTier::Small, 16, 1),
+        text_column(tr(NetworkViewText::Address), SizeTier::Normal, 12, 0),
+        text_column(tr(NetworkViewText::Node), SizeTier::Small, 6, 0),
+        text_column(tr(NetworkViewText::State), SizeTier::Small, 12, 0),
+        numeric_column(tr(NetworkViewText::Won), SizeTier::Normal, 6),
     ];
     let served = cx.seen.metrics.served_by.get(service);
     let rows = service_endpoints(cx, service).into_iter().map(|endpoint| {
@@ -318,7 +325,11 @@ fn endpoint_table(cx: &ViewContext<'_>, service: &ObjectKey) -> Block {
         ];
         PageRow { target: pod.map(|pod| Target::Object(Kind::Pod, pod)), cells, now: false }
     });
-    Block::Table(Table { columns, rows: rows.collect(), empty: tr(W::NoEndpoints).to_owned() })
+    Block::Table(Table {
+        columns,
+        rows: rows.collect(),
+        empty: tr(NetworkViewText::NoEndpoints).to_owned(),
+    })
 }
 
 /// The state of a node's proxy rules for one Service, compared with the ready pods.
@@ -416,11 +427,11 @@ fn classify_proxy_rules(
 }
 
 fn rules_table(cx: &ViewContext<'_>, service: &ObjectKey) -> Block {
-    let tr = |key: W| key.text(cx.lang);
+    let tr = |key: NetworkViewText| key.text(cx.lang);
     let columns = vec![
-        text_column(tr(W::Node), SizeTier::Small, 8, 0),
-        text_column(tr(W::State), SizeTier::Small, 12, 0),
-        text_column(tr(W::LeadsTo), SizeTier::Small, 16, 1),
+        text_column(tr(NetworkViewText::Node), SizeTier::Small, 8, 0),
+        text_column(tr(NetworkViewText::State), SizeTier::Small, 12, 0),
+        text_column(tr(NetworkViewText::LeadsTo), SizeTier::Small, 16, 1),
     ];
     let nodes = rule_states_by_node(cx, service);
     let many = nodes.len() > NODES_MAX;
@@ -429,7 +440,7 @@ fn rules_table(cx: &ViewContext<'_>, service: &ObjectKey) -> Block {
     let mut rows: Vec<PageRow> = listed.map(|(node, rules)| rules_row(cx, node, rules)).collect();
     if nodes.len() > rows.len() {
         let args = [("count", (nodes.len() - rows.len()).to_string())];
-        let text = Text::new(Role::Faint, W::More.fill(cx.lang, &args));
+        let text = Text::new(Role::Faint, NetworkViewText::More.fill(cx.lang, &args));
         rows.push(PageRow { target: None, cells: vec![text], now: false });
     }
     Block::Table(Table { columns, rows, empty: String::new() })
@@ -437,18 +448,21 @@ fn rules_table(cx: &ViewContext<'_>, service: &ObjectKey) -> Block {
 
 fn rules_row(cx: &ViewContext<'_>, node: &Str, rules: &ProxyRuleState) -> PageRow {
     let (role, key) = match rules {
-        ProxyRuleState::Fresh(_) => (Role::Good, W::Fresh),
-        ProxyRuleState::Stale(..) => (Role::Warning, W::Stale),
-        ProxyRuleState::Behind(..) => (Role::Starting, W::Behind),
-        ProxyRuleState::None => (Role::Waiting, W::None),
-        ProxyRuleState::Off => (Role::Bad, W::Off),
+        ProxyRuleState::Fresh(_) => (Role::Good, NetworkViewText::Fresh),
+        ProxyRuleState::Stale(..) => (Role::Warning, NetworkViewText::Stale),
+        ProxyRuleState::Behind(..) => (Role::Starting, NetworkViewText::Behind),
+        ProxyRuleState::None => (Role::Waiting, NetworkViewText::None),
+        ProxyRuleState::Off => (Role::Bad, NetworkViewText::Off),
     };
     let backends = match rules {
         ProxyRuleState::Fresh(good) => number_text(good),
         ProxyRuleState::Behind(good, missing) => Text::plain(format!("{good}/{}", good + missing)),
         ProxyRuleState::Stale(stale, good) => stale.iter().fold(number_text(good), |text, pod| {
             let text = text.and(Role::Plain, " + ");
-            text.and(Role::Warning, W::StaleEnd.fill(cx.lang, &[("pod", display_key(pod))]))
+            text.and(
+                Role::Warning,
+                NetworkViewText::StaleEnd.fill(cx.lang, &[("pod", display_key(pod))]),
+            )
         }),
         ProxyRuleState::None | ProxyRuleState::Off => Text::default(),
     };

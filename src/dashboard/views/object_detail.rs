@@ -6,7 +6,7 @@ use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{SimTime, StableSort as _};
 use crate::narration::{fact_sentence, number_format, object_state};
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::objects::ObjectViewText as W;
+use crate::texts::dashboard::views::objects::ObjectViewText;
 
 use super::object_table;
 use super::objects::ROWS_MAX;
@@ -25,7 +25,7 @@ pub(super) fn build_page(cx: &ViewContext<'_>, kind: Kind, key: &ObjectKey) -> P
             blocks.extend(yaml_blocks(cx, object));
         }
         None => {
-            let text = Text::state(Role::Unknown, W::Gone.text(cx.lang), cx.ascii);
+            let text = Text::state(Role::Unknown, ObjectViewText::Gone.text(cx.lang), cx.ascii);
             blocks.push(Block::Prose(vec![text]));
             blocks.extend(event_blocks(cx, kind, key));
         }
@@ -37,7 +37,7 @@ pub(super) fn build_page(cx: &ViewContext<'_>, kind: Kind, key: &ObjectKey) -> P
 pub(super) fn yaml_page(cx: &ViewContext<'_>, kind: Kind, key: &ObjectKey) -> Page {
     let Some(object) = cx.seen.model.get(kind, key) else { return build_page(cx, kind, key) };
     let title = Text::new(Role::Strong, fact_sentence::object_name(kind, key));
-    let title = title.and(Role::Faint, format!("  {}", W::Raw.text(cx.lang)));
+    let title = title.and(Role::Faint, format!("  {}", ObjectViewText::Raw.text(cx.lang)));
     let raw = yaml_blocks(cx, object).into_iter().filter(|block| matches!(block, Block::Prose(_)));
     Page { title, blocks: raw.collect() }
 }
@@ -47,23 +47,24 @@ fn summary_fields(cx: &ViewContext<'_>, object: &Object) -> Vec<(String, Text)> 
     let mut pairs = Vec::new();
     if let Object::Pod(pod) = object {
         let (role, status) = pod_state(pod, &cx.seen.model);
-        let label = W::Status.text(lang).to_owned();
+        let label = ObjectViewText::Status.text(lang).to_owned();
         pairs.push((label, Text::state(role, status, cx.ascii)));
     }
     let rows = object_state::rows(object, &cx.seen.model, lang);
     pairs.extend(rows.into_iter().map(|(label, value)| (label.to_owned(), Text::plain(value))));
-    let mut push =
-        |key: W, value: String| pairs.push((key.text(lang).to_owned(), Text::plain(value)));
+    let mut push = |key: ObjectViewText, value: String| {
+        pairs.push((key.text(lang).to_owned(), Text::plain(value)))
+    };
     if !meta.labels.is_empty() {
         let labels: Vec<String> =
             meta.labels.iter().map(|(key, value)| format!("{key}={value}")).collect();
-        push(W::Labels, labels.join(", "));
+        push(ObjectViewText::Labels, labels.join(", "));
     }
-    push(W::OwnAge, format_age(meta.creation_timestamp.map(|Time(at)| at), cx));
-    push(W::Uid, meta.uid.to_string());
+    push(ObjectViewText::OwnAge, format_age(meta.creation_timestamp.map(|Time(at)| at), cx));
+    push(ObjectViewText::Uid, meta.uid.to_string());
     if let Some((at, revision)) = cx.seen.model.changed(object.kind(), &meta.key()) {
-        push(W::Revision, revision.to_string());
-        push(W::LastChange, number_format::format_timestamp(lang, at));
+        push(ObjectViewText::Revision, revision.to_string());
+        push(ObjectViewText::LastChange, number_format::format_timestamp(lang, at));
     }
     pairs
 }
@@ -74,7 +75,7 @@ fn owner_block(cx: &ViewContext<'_>, object: &Object) -> Option<Block> {
     let owner = meta.controller()?;
     let key = ObjectKey::new(meta.namespace.clone(), owner.name.clone());
     let name = Text::plain(fact_sentence::object_name(owner.kind, &key));
-    let columns = vec![text_column(W::Owner.text(cx.lang), SizeTier::Small, 20, 1)];
+    let columns = vec![text_column(ObjectViewText::Owner.text(cx.lang), SizeTier::Small, 20, 1)];
     let rows = vec![linked_row(Target::Object(owner.kind, key), vec![name])];
     Some(Block::Table(Table { columns, rows, empty: String::new() }))
 }
@@ -106,7 +107,7 @@ fn dependent_blocks(cx: &ViewContext<'_>, kind: Kind, object: &Object) -> Vec<Bl
     if rows.is_empty() {
         return Vec::new();
     }
-    let title = format!("{}: {}", W::Owned.text(cx.lang), dependent_kind.name());
+    let title = format!("{}: {}", ObjectViewText::Owned.text(cx.lang), dependent_kind.name());
     let columns = object_table::build_columns(cx, dependent_kind);
     let table = Table { columns, rows, empty: String::new() };
     vec![Block::Heading(Text::new(Role::Title, title)), Block::Table(table)]
@@ -117,13 +118,13 @@ fn condition_blocks(cx: &ViewContext<'_>, object: &Object) -> Vec<Block> {
     if conditions.is_empty() {
         return Vec::new();
     }
-    let tr = |key: W| key.text(cx.lang);
+    let tr = |key: ObjectViewText| key.text(cx.lang);
     let columns = vec![
-        text_column(tr(W::Condition), SizeTier::Small, 16, 0),
-        text_column(tr(W::Status), SizeTier::Small, 7, 0),
-        text_column(tr(W::Since), SizeTier::Normal, 6, 0),
-        text_column(tr(W::Reason), SizeTier::Small, 12, 1),
-        text_column(tr(W::Message), SizeTier::Wide, 12, 2),
+        text_column(tr(ObjectViewText::Condition), SizeTier::Small, 16, 0),
+        text_column(tr(ObjectViewText::Status), SizeTier::Small, 7, 0),
+        text_column(tr(ObjectViewText::Since), SizeTier::Normal, 6, 0),
+        text_column(tr(ObjectViewText::Reason), SizeTier::Small, 12, 1),
+        text_column(tr(ObjectViewText::Message), SizeTier::Wide, 12, 2),
     ];
     let rows = conditions.iter().map(|condition| {
         let role = match condition.status {
@@ -141,7 +142,10 @@ fn condition_blocks(cx: &ViewContext<'_>, object: &Object) -> Vec<Block> {
         crate::dashboard::page_model::PageRow { target: None, cells, now: false }
     });
     let table = Table { columns, rows: rows.collect(), empty: String::new() };
-    vec![Block::Heading(Text::new(Role::Title, tr(W::Conditions))), Block::Table(table)]
+    vec![
+        Block::Heading(Text::new(Role::Title, tr(ObjectViewText::Conditions))),
+        Block::Table(table),
+    ]
 }
 
 /// Returns the Events for an object, oldest first.
@@ -164,7 +168,7 @@ pub(super) fn latest_event_blocks(cx: &ViewContext<'_>, kind: Kind, key: &Object
     if lines.is_empty() {
         return Vec::new();
     }
-    let title = Text::new(Role::Title, W::Events.text(cx.lang));
+    let title = Text::new(Role::Title, ObjectViewText::Events.text(cx.lang));
     vec![Block::Heading(title), Block::Prose(lines)]
 }
 
@@ -173,7 +177,7 @@ fn event_line(cx: &ViewContext<'_>, event: &Event, target: &str) -> Text {
     let role = if event.kind == EventType::Warning { Role::Warning } else { Role::Strong };
     let age = format_age(event_last_seen_time(event), cx);
     let text = format!("{}{target}: {}", if target.is_empty() { "" } else { " " }, event.message);
-    Text::new(Role::Faint, W::Ago.fill(cx.lang, &[("age", age.as_str())]))
+    Text::new(Role::Faint, ObjectViewText::Ago.fill(cx.lang, &[("age", age.as_str())]))
         .and(Role::Plain, " ")
         .and(role, event.reason.as_str())
         .and(Role::Plain, text)
@@ -205,7 +209,7 @@ pub(super) fn recent_events(cx: &ViewContext<'_>, max: usize) -> Vec<Text> {
             return text;
         }
         let args = [("count", (count - 1).to_string())];
-        text.and(Role::Faint, format!(" ({})", W::Others.fill(cx.lang, &args)))
+        text.and(Role::Faint, format!(" ({})", ObjectViewText::Others.fill(cx.lang, &args)))
     };
     groups.iter().take(max).map(line).collect()
 }
@@ -219,14 +223,20 @@ fn event_blocks(cx: &ViewContext<'_>, kind: Kind, key: &ObjectKey) -> Vec<Block>
     if kind == Kind::Event {
         return Vec::new();
     }
-    let empty = W::NoEvents.text(cx.lang).to_owned();
+    let empty = ObjectViewText::NoEvents.text(cx.lang).to_owned();
     let table = Table { columns: object_table::build_columns(cx, Kind::Event), rows, empty };
-    vec![Block::Heading(Text::new(Role::Title, W::Events.text(cx.lang))), Block::Table(table)]
+    vec![
+        Block::Heading(Text::new(Role::Title, ObjectViewText::Events.text(cx.lang))),
+        Block::Table(table),
+    ]
 }
 
 /// Renders the object as YAML, one paragraph per line.
 fn yaml_blocks(cx: &ViewContext<'_>, object: &Object) -> Vec<Block> {
     let yaml = prova_protocol::yaml::to_string(&object.to_json());
     let lines = yaml.lines().map(|line| Text::new(Role::Plain, line)).collect();
-    vec![Block::Heading(Text::new(Role::Title, W::Raw.text(cx.lang))), Block::Prose(lines)]
+    vec![
+        Block::Heading(Text::new(Role::Title, ObjectViewText::Raw.text(cx.lang))),
+        Block::Prose(lines),
+    ]
 }

@@ -16,7 +16,7 @@ use crate::narration::fact_sentence::{field, object_name};
 use crate::narration::number_format;
 use crate::observe::{Fact, FactFields, FactId, FactKind, ObjectChange};
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::object_story::ObjectHistoryText as W;
+use crate::texts::dashboard::views::object_story::ObjectHistoryText;
 use crate::wire::Note;
 
 use super::headline::text_without_icon;
@@ -110,7 +110,7 @@ pub(super) fn build_page(cx: &ViewContext<'_>) -> Page {
         }
     };
     let diagram = if steps.is_empty() {
-        Block::Prose(vec![Text::plain(W::Nothing.text(lang))])
+        Block::Prose(vec![Text::plain(ObjectHistoryText::Nothing.text(lang))])
     } else {
         let lanes = parties.iter().map(|party| participant_name(cx, party)).collect();
         Block::Lanes(SequenceDiagram { lanes, arrows: steps.iter().map(arrow).collect() })
@@ -119,21 +119,21 @@ pub(super) fn build_page(cx: &ViewContext<'_>) -> Page {
         target: Some(Target::Named(ALL_MESSAGES_PAGE.to_owned())),
         depth: 0,
         at: String::new(),
-        text: Text::new(Role::Faint, W::Everything.text(lang)),
+        text: Text::new(Role::Faint, ObjectHistoryText::Everything.text(lang)),
     };
     let title = match earlier {
         0 => Text::default(),
-        _ => Text::new(Role::Faint, W::LastSteps.text(lang)),
+        _ => Text::new(Role::Faint, ObjectHistoryText::LastSteps.text(lang)),
     };
     Page { title, blocks: vec![diagram, Block::Chain(vec![all_link])] }
 }
 
 fn participant_name(cx: &ViewContext<'_>, party: &Participant) -> String {
     let key = match party {
-        Participant::User => W::User,
-        Participant::Controller => W::Controller,
-        Participant::Scheduler => W::Scheduler,
-        Participant::Api => W::Api,
+        Participant::User => ObjectHistoryText::User,
+        Participant::Controller => ObjectHistoryText::Controller,
+        Participant::Scheduler => ObjectHistoryText::Scheduler,
+        Participant::Api => ObjectHistoryText::Api,
         Participant::Kubelet(node) => return format!("kubelet@{node}"),
         Participant::Runtime => return "containerd".to_owned(),
     };
@@ -204,13 +204,13 @@ fn node_name_for_object(kind: Kind, key: &ObjectKey, newest_first: &[(FactId, &F
 }
 
 /// The label of the watch event that notifies the reader of the writer's change.
-fn watch_event_label(writer: &Participant, reader: &Participant) -> Option<W> {
+fn watch_event_label(writer: &Participant, reader: &Participant) -> Option<ObjectHistoryText> {
     match (writer, reader) {
         (Participant::User | Participant::Controller, Participant::Scheduler) => {
-            Some(W::SeesUnbound)
+            Some(ObjectHistoryText::SeesUnbound)
         }
-        (Participant::Scheduler, Participant::Kubelet(_)) => Some(W::SeesBound),
-        (Participant::User, Participant::Controller) => Some(W::SeesChange),
+        (Participant::Scheduler, Participant::Kubelet(_)) => Some(ObjectHistoryText::SeesBound),
+        (Participant::User, Participant::Controller) => Some(ObjectHistoryText::SeesChange),
         _ => None,
     }
 }
@@ -241,13 +241,17 @@ fn step_from_fact(
         FactKind::Noted(Note::Denied(denial)) => {
             let args =
                 [("user", denial.user.to_string()), ("code", denial.reason.code().to_string())];
-            return Some((Participant::Api, Participant::User, W::Denied.fill(cx.lang, &args)));
+            return Some((
+                Participant::Api,
+                Participant::User,
+                ObjectHistoryText::Denied.fill(cx.lang, &args),
+            ));
         }
         FactKind::Noted(Note::EvictionRefused { .. }) => {
             return Some((
                 Participant::Api,
                 Participant::User,
-                W::EvictionRefused.text(cx.lang).to_owned(),
+                ObjectHistoryText::EvictionRefused.text(cx.lang).to_owned(),
             ));
         }
         FactKind::Noted(_) => return None,
@@ -260,25 +264,27 @@ fn step_from_fact(
         };
         let (from, to, key) = match fields.what {
             "object.created" if kind == Kind::Node && !is_dependent => {
-                (kubelet(), Participant::Api, W::Register)
+                (kubelet(), Participant::Api, ObjectHistoryText::Register)
             }
-            "object.created" => (sender(), Participant::Api, W::Create),
-            "object.scaled" => (sender(), Participant::Api, W::Scale),
-            "object.terminating" => (sender(), Participant::Api, W::Delete),
+            "object.created" => (sender(), Participant::Api, ObjectHistoryText::Create),
+            "object.scaled" => (sender(), Participant::Api, ObjectHistoryText::Scale),
+            "object.terminating" => (sender(), Participant::Api, ObjectHistoryText::Delete),
             _ if is_dependent => return None,
-            "object.deleted" => (Participant::Api, Participant::Api, W::Deleted),
-            "deployment.template" => (sender(), Participant::Api, W::Template),
-            "deployment.progress" => (Participant::Controller, Participant::Api, W::Progress),
-            "node.cordoned" if field(fields, "cordoned") == "true" => {
-                (sender(), Participant::Api, W::Cordon)
+            "object.deleted" => (Participant::Api, Participant::Api, ObjectHistoryText::Deleted),
+            "deployment.template" => (sender(), Participant::Api, ObjectHistoryText::Template),
+            "deployment.progress" => {
+                (Participant::Controller, Participant::Api, ObjectHistoryText::Progress)
             }
-            "node.cordoned" => (sender(), Participant::Api, W::Uncordon),
-            "node.tainted" => (sender(), Participant::Api, W::Taint),
-            "node.untainted" => (sender(), Participant::Api, W::Untaint),
+            "node.cordoned" if field(fields, "cordoned") == "true" => {
+                (sender(), Participant::Api, ObjectHistoryText::Cordon)
+            }
+            "node.cordoned" => (sender(), Participant::Api, ObjectHistoryText::Uncordon),
+            "node.tainted" => (sender(), Participant::Api, ObjectHistoryText::Taint),
+            "node.untainted" => (sender(), Participant::Api, ObjectHistoryText::Untaint),
             "object.changed"
                 if sender() == Participant::User && !matches!(kind, Kind::Pod | Kind::Node) =>
             {
-                (Participant::User, Participant::Api, W::Update)
+                (Participant::User, Participant::Api, ObjectHistoryText::Update)
             }
             "object.columns" | "budget.counted" | "quota.used" | "endpoints.ready" => {
                 return Some((
@@ -300,7 +306,7 @@ fn step_from_status_update(
     fields: &FactFields,
     change: &ObjectChange,
     kubelet: Participant,
-) -> Option<(Participant, Participant, W)> {
+) -> Option<(Participant, Participant, ObjectHistoryText)> {
     // The node controller marks a pod unready without changing its container statuses.
     let is_marked = matches!(&change.new, Some(Object::Pod(pod))
         if pod.status.container_statuses.iter().all(|status| status.ready));
@@ -308,23 +314,25 @@ fn step_from_status_update(
         && field(fields, "source") == "kubelet"
         && fields.object.as_ref().is_some_and(|(kind, _)| *kind == Kind::Pod);
     let (from, key) = match fields.what {
-        "pod.bound" => (Participant::Scheduler, W::Bind),
-        "pod.unschedulable" => (Participant::Scheduler, W::Unschedulable),
-        "pod.ready" if field(fields, "ready") == "true" => (kubelet, W::Ready),
-        "pod.ready" if is_marked => (Participant::Controller, W::MarkedUnready),
-        "pod.ready" => (kubelet, W::Unready),
-        "pod.restarted" => (kubelet, W::Restarted),
+        "pod.bound" => (Participant::Scheduler, ObjectHistoryText::Bind),
+        "pod.unschedulable" => (Participant::Scheduler, ObjectHistoryText::Unschedulable),
+        "pod.ready" if field(fields, "ready") == "true" => (kubelet, ObjectHistoryText::Ready),
+        "pod.ready" if is_marked => (Participant::Controller, ObjectHistoryText::MarkedUnready),
+        "pod.ready" => (kubelet, ObjectHistoryText::Unready),
+        "pod.restarted" => (kubelet, ObjectHistoryText::Restarted),
         "pod.phase" if ["Succeeded", "Failed"].contains(&field(fields, "to")) => {
-            (kubelet, W::Ended)
+            (kubelet, ObjectHistoryText::Ended)
         }
         "node.ready" if field(fields, "status") == "Unknown" => {
-            (Participant::Controller, W::NodeUnknown)
+            (Participant::Controller, ObjectHistoryText::NodeUnknown)
         }
-        "node.ready" => (kubelet, W::NodeStatus),
+        "node.ready" => (kubelet, ObjectHistoryText::NodeStatus),
         "event" if is_from_kubelet && field(fields, "reason") == "Started" => {
-            return Some((kubelet, Participant::Runtime, W::Start));
+            return Some((kubelet, Participant::Runtime, ObjectHistoryText::Start));
         }
-        "event" if is_from_kubelet && field(fields, "type") == "Warning" => (kubelet, W::Problem),
+        "event" if is_from_kubelet && field(fields, "type") == "Warning" => {
+            (kubelet, ObjectHistoryText::Problem)
+        }
         _ => return None,
     };
     Some((from, Participant::Api, key))

@@ -8,7 +8,7 @@ use crate::dashboard::page_model::{Column, PageRow, Role, SizeTier, Target, Text
 use crate::dashboard::view_context::ViewContext;
 use crate::narration::fact_sentence;
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::objects::ObjectViewText as W;
+use crate::texts::dashboard::views::objects::ObjectViewText;
 
 use super::shared_helpers::{
     display_key, format_age, format_ready_containers, linked_row, node_state, number_text,
@@ -30,62 +30,65 @@ enum ColumnWidth {
 /// The columns between name and age, each with its name in the API, its translated heading and the
 /// smallest screen that shows it. `None` for a kind that has the default columns of `kubectl get`.
 #[expect(clippy::wildcard_enum_match_arm, reason = "all others are shown as kubectl shows them")]
-fn column_layout(kind: Kind) -> Option<&'static [(&'static str, W, SizeTier, ColumnWidth)]> {
+fn column_layout(
+    kind: Kind,
+) -> Option<&'static [(&'static str, ObjectViewText, SizeTier, ColumnWidth)]> {
     Some(match kind {
         Kind::Pod => &[
-            ("Ready", W::Ready, Small, Fixed(5)),
-            ("Status", W::Status, Small, Fixed(12)),
-            ("Restarts", W::Restarts, Wide, Count),
-            ("Node", W::Node, Small, Fixed(6)),
-            ("IP", W::Address, Wide, Fixed(12)),
+            ("Ready", ObjectViewText::Ready, Small, Fixed(5)),
+            ("Status", ObjectViewText::Status, Small, Fixed(12)),
+            ("Restarts", ObjectViewText::Restarts, Wide, Count),
+            ("Node", ObjectViewText::Node, Small, Fixed(6)),
+            ("IP", ObjectViewText::Address, Wide, Fixed(12)),
         ],
         Kind::Deployment => &[
-            ("Ready", W::Ready, Small, Fixed(5)),
-            ("Up-to-date", W::UpToDate, Small, Count),
-            ("Available", W::Available, Small, Count),
+            ("Ready", ObjectViewText::Ready, Small, Fixed(5)),
+            ("Up-to-date", ObjectViewText::UpToDate, Small, Count),
+            ("Available", ObjectViewText::Available, Small, Count),
         ],
         Kind::ReplicaSet => &[
-            ("Desired", W::Desired, Small, Count),
-            ("Current", W::Current, Small, Count),
-            ("Ready", W::Ready, Small, Count),
+            ("Desired", ObjectViewText::Desired, Small, Count),
+            ("Current", ObjectViewText::Current, Small, Count),
+            ("Ready", ObjectViewText::Ready, Small, Count),
         ],
         Kind::Service => &[
-            ("Type", W::Type, Normal, Fixed(9)),
-            ("Cluster-IP", W::ClusterIp, Small, Fixed(12)),
-            ("Port(s)", W::Ports, Normal, Growing(20, 1)),
+            ("Type", ObjectViewText::Type, Normal, Fixed(9)),
+            ("Cluster-IP", ObjectViewText::ClusterIp, Small, Fixed(12)),
+            ("Port(s)", ObjectViewText::Ports, Normal, Growing(20, 1)),
         ],
         Kind::EndpointSlice => &[
-            ("Ports", W::Ports, Normal, Fixed(5)),
-            ("Endpoints", W::Endpoints, Small, Growing(16, 2)),
+            ("Ports", ObjectViewText::Ports, Normal, Fixed(5)),
+            ("Endpoints", ObjectViewText::Endpoints, Small, Growing(16, 2)),
         ],
         Kind::Node => &[
-            ("Status", W::Status, Small, Fixed(10)),
-            ("Roles", W::Roles, Normal, Fixed(8)),
-            ("Version", W::Version, Wide, Fixed(8)),
+            ("Status", ObjectViewText::Status, Small, Fixed(10)),
+            ("Roles", ObjectViewText::Roles, Normal, Fixed(8)),
+            ("Version", ObjectViewText::Version, Wide, Fixed(8)),
         ],
         Kind::HorizontalPodAutoscaler => &[
-            ("Reference", W::Reference, Normal, Fixed(12)),
-            ("Targets", W::Targets, Small, Fixed(9)),
-            ("MinPods", W::Least, Normal, Count),
-            ("MaxPods", W::Most, Normal, Count),
-            ("Replicas", W::Replicas, Small, Count),
+            ("Reference", ObjectViewText::Reference, Normal, Fixed(12)),
+            ("Targets", ObjectViewText::Targets, Small, Fixed(9)),
+            ("MinPods", ObjectViewText::Least, Normal, Count),
+            ("MaxPods", ObjectViewText::Most, Normal, Count),
+            ("Replicas", ObjectViewText::Replicas, Small, Count),
         ],
-        Kind::Lease => {
-            &[("Holder", W::Holder, Small, Fixed(12)), ("Renewed", W::Renewed, Small, Fixed(6))]
-        }
-        Kind::ConfigMap | Kind::Secret => &[("Data", W::Data, Small, Count)],
-        Kind::Namespace => &[("Status", W::Status, Small, Fixed(10))],
+        Kind::Lease => &[
+            ("Holder", ObjectViewText::Holder, Small, Fixed(12)),
+            ("Renewed", ObjectViewText::Renewed, Small, Fixed(6)),
+        ],
+        Kind::ConfigMap | Kind::Secret => &[("Data", ObjectViewText::Data, Small, Count)],
+        Kind::Namespace => &[("Status", ObjectViewText::Status, Small, Fixed(10))],
         Kind::Event => &[
-            ("Last Seen", W::LastSeen, Small, Fixed(6)),
-            ("Reason", W::Reason, Small, Fixed(12)),
-            ("Message", W::Message, Small, Growing(16, 4)),
+            ("Last Seen", ObjectViewText::LastSeen, Small, Fixed(6)),
+            ("Reason", ObjectViewText::Reason, Small, Fixed(12)),
+            ("Message", ObjectViewText::Message, Small, Growing(16, 4)),
         ],
         _ => return None,
     })
 }
 
 pub(super) fn build_columns(cx: &ViewContext<'_>, kind: Kind) -> Vec<Column> {
-    let mut columns = vec![text_column(W::Name.text(cx.lang), SizeTier::Small, 20, 2)];
+    let mut columns = vec![text_column(ObjectViewText::Name.text(cx.lang), SizeTier::Small, 20, 2)];
     match column_layout(kind) {
         Some(layout) => columns.extend(layout.iter().map(|&(_, label, tier, width)| match width {
             Count => numeric_column(label.text(cx.lang), tier, 5),
@@ -97,7 +100,7 @@ pub(super) fn build_columns(cx: &ViewContext<'_>, kind: Kind) -> Vec<Column> {
         }
     }
     if kind != Kind::Event {
-        columns.push(text_column(W::Age.text(cx.lang), Normal, 5, 0));
+        columns.push(text_column(ObjectViewText::Age.text(cx.lang), Normal, 5, 0));
     }
     columns
 }
@@ -213,7 +216,7 @@ fn event_cells(cx: &ViewContext<'_>, event: &Event) -> Vec<Text> {
     };
     let mut message = Text::plain(event.message.as_str());
     if event.count > 1 {
-        let times = W::Times.fill(cx.lang, &[("count", event.count.to_string())]);
+        let times = ObjectViewText::Times.fill(cx.lang, &[("count", event.count.to_string())]);
         message = message.and(Role::Faint, format!(" ({times})"));
     }
     let last_seen = event.last_timestamp.or(event.metadata.creation_timestamp).map(|Time(at)| at);

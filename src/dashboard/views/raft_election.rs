@@ -13,7 +13,7 @@ use crate::kernel::{OrderedSet, SimTime, Slot, Span, StableSort as _};
 use crate::observe::{Delivery, PropertyViolation};
 use crate::raft::{Index, NodeId, Role as RaftRole};
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::PictureHeadline as W;
+use crate::texts::dashboard::views::cluster_picture::PictureHeadline;
 use crate::wire::etcd::member_number;
 
 use super::map::{current_leader, is_partitioned, last_step_sentence, member_role, recent_events};
@@ -136,26 +136,39 @@ fn build_headline(cx: &ViewContext<'_>, picture: &ElectionPicture) -> Headline {
     let alive = voters.filter(|member| !member.standing.is_down()).count();
     let (summary, detail) = if alive < picture.majority.min(all) {
         let args = [("alive", alive.to_string()), ("all", all.to_string())];
-        (W::NoMajority.fill(lang, &args), W::NoMajorityMore.text(lang).to_owned())
+        (
+            PictureHeadline::NoMajority.fill(lang, &args),
+            PictureHeadline::NoMajorityMore.text(lang).to_owned(),
+        )
     } else if let Some(member) = find(EtcdMemberState::Candidate) {
-        let key = if member.asks_first { W::Probes } else { W::Asks };
+        let key = if member.asks_first { PictureHeadline::Probes } else { PictureHeadline::Asks };
         let args = [("all", all), ("majority", picture.majority)];
         let args = args.map(|(name, count)| (name, count.to_string()));
-        (key.fill(lang, &[("name", member.name.as_str())]), W::AsksMore.fill(lang, &args))
+        (
+            key.fill(lang, &[("name", member.name.as_str())]),
+            PictureHeadline::AsksMore.fill(lang, &args),
+        )
     } else if let Some(member) = find(EtcdMemberState::Leader) {
         let args = [("name", member.name.to_string()), ("term", member.term.to_string())];
         let slow = picture.seats.iter().enumerate().filter(|(index, _)| has_slow_disk(cx, *index));
         let slow: Vec<&str> = slow.map(|(_, member)| member.name.as_str()).collect();
-        let key = if slow.is_empty() { W::LeadsMore } else { W::SlowMembers };
-        (W::Leads.fill(lang, &args), key.fill(lang, &[("names", slow.join(", "))]))
+        let key =
+            if slow.is_empty() { PictureHeadline::LeadsMore } else { PictureHeadline::SlowMembers };
+        (PictureHeadline::Leads.fill(lang, &args), key.fill(lang, &[("names", slow.join(", "))]))
     } else {
-        (W::Leaderless.text(lang).to_owned(), W::NoLeaderMore.text(lang).to_owned())
+        (
+            PictureHeadline::Leaderless.text(lang).to_owned(),
+            PictureHeadline::NoLeaderMore.text(lang).to_owned(),
+        )
     };
     let isolated =
         picture.seats.iter().filter(|member| member.is_cut).map(|member| member.name.as_str());
     let isolated = isolated.collect::<Vec<_>>().join(", ");
-    let detail =
-        if isolated.is_empty() { detail } else { W::MemberCut.fill(lang, &[("names", isolated)]) };
+    let detail = if isolated.is_empty() {
+        detail
+    } else {
+        PictureHeadline::MemberCut.fill(lang, &[("names", isolated)])
+    };
     Headline { says: summary, more: detail, step: String::new() }
 }
 

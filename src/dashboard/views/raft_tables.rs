@@ -11,7 +11,7 @@ use crate::narration::number_format;
 use crate::raft::{Index, NodeId, Position, Progress, ProgressState, Role as RaftRole, Term};
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::raft as words;
-use crate::texts::dashboard::views::raft::RaftViewText as W;
+use crate::texts::dashboard::views::raft::RaftViewText;
 
 use super::map::member_role;
 use super::shared_helpers::{linked_row, number_text, numeric_column, text_column};
@@ -41,7 +41,8 @@ fn logs_page(cx: &ViewContext<'_>) -> Page {
         table.rows.drain(..table.rows.len().saturating_sub(ENTRIES));
     }
     page.blocks.truncate(1);
-    page.blocks.extend([Block::Heading(Text::new(Role::Title, W::Log.text(cx.lang))), logs]);
+    page.blocks
+        .extend([Block::Heading(Text::new(Role::Title, RaftViewText::Log.text(cx.lang))), logs]);
     page
 }
 
@@ -141,9 +142,9 @@ fn build_page(cx: &ViewContext<'_>) -> Page {
     let title = match leader {
         Some(member) => {
             let args = [("leader", member.name.clone()), ("term", member.term.to_string())];
-            Text::state(Role::Leader, W::Title.fill(cx.lang, &args), cx.ascii)
+            Text::state(Role::Leader, RaftViewText::Title.fill(cx.lang, &args), cx.ascii)
         }
-        None => Text::state(Role::Bad, W::NoLeader.text(cx.lang), cx.ascii),
+        None => Text::state(Role::Bad, RaftViewText::NoLeader.text(cx.lang), cx.ascii),
     };
     let mut blocks = vec![member_table(cx, &members, leader)];
     for member in &members {
@@ -154,13 +155,15 @@ fn build_page(cx: &ViewContext<'_>) -> Page {
         }
     }
     if let Some(member) = leader {
-        blocks.push(heading(W::Progress.fill(cx.lang, &[("leader", member.name.clone())])));
+        blocks.push(heading(
+            RaftViewText::Progress.fill(cx.lang, &[("leader", member.name.clone())]),
+        ));
         blocks.push(progress_table(cx, &members, member));
     }
-    blocks.push(heading(W::Log.text(cx.lang).to_owned()));
+    blocks.push(heading(RaftViewText::Log.text(cx.lang).to_owned()));
     blocks.push(log_table(cx, &members, leader));
     blocks.push(Block::Pairs(quorum_summary(cx, &members)));
-    let prose = Text::new(Role::Faint, W::HowToRead.text(cx.lang));
+    let prose = Text::new(Role::Faint, RaftViewText::HowToRead.text(cx.lang));
     blocks.push(Block::Prose(vec![prose]));
     Page { title, blocks }
 }
@@ -170,17 +173,17 @@ fn member_table(
     members: &[MemberSnapshot],
     leader: Option<&MemberSnapshot>,
 ) -> Block {
-    let tr = |key: W| key.text(cx.lang);
+    let tr = |key: RaftViewText| key.text(cx.lang);
     let columns = vec![
-        text_column(tr(W::Member), SizeTier::Small, 6, 1),
-        text_column(tr(W::State), SizeTier::Small, 11, 0),
-        numeric_column(tr(W::Term), SizeTier::Small, 4),
-        text_column(tr(W::Vote), SizeTier::Normal, 6, 0),
-        text_column(tr(W::Clock), SizeTier::Small, 14, 0),
-        numeric_column(tr(W::Last), SizeTier::Small, 8),
-        numeric_column(tr(W::Commit), SizeTier::Small, 5),
-        numeric_column(tr(W::Applied), SizeTier::Wide, 5),
-        numeric_column(tr(W::Stable), SizeTier::Wide, 5),
+        text_column(tr(RaftViewText::Member), SizeTier::Small, 6, 1),
+        text_column(tr(RaftViewText::State), SizeTier::Small, 11, 0),
+        numeric_column(tr(RaftViewText::Term), SizeTier::Small, 4),
+        text_column(tr(RaftViewText::Vote), SizeTier::Normal, 6, 0),
+        text_column(tr(RaftViewText::Clock), SizeTier::Small, 14, 0),
+        numeric_column(tr(RaftViewText::Last), SizeTier::Small, 8),
+        numeric_column(tr(RaftViewText::Commit), SizeTier::Small, 5),
+        numeric_column(tr(RaftViewText::Applied), SizeTier::Wide, 5),
+        numeric_column(tr(RaftViewText::Stable), SizeTier::Wide, 5),
     ];
     let rows = members.iter().map(|member| {
         let vote = member.vote.map_or_else(|| "-".to_owned(), |id| member_name(members, id));
@@ -192,7 +195,7 @@ fn member_table(
             number_text(member.term),
             Text::plain(vote),
             election_timer_text(cx, member),
-            Text::plain(W::LastText.fill(cx.lang, &args)),
+            Text::plain(RaftViewText::LastText.fill(cx.lang, &args)),
             number_text(member.commit),
             number_text(member.applied),
             number_text(member.stable),
@@ -200,7 +203,11 @@ fn member_table(
         let now = leader.is_some_and(|leader| leader.id == member.id);
         PageRow { now, ..linked_row(Target::Process(member.slot), cells) }
     });
-    Block::Table(Table { columns, rows: rows.collect(), empty: tr(W::NoMembers).to_owned() })
+    Block::Table(Table {
+        columns,
+        rows: rows.collect(),
+        empty: tr(RaftViewText::NoMembers).to_owned(),
+    })
 }
 
 /// Formats a member's status. At most one of the members that claim leadership is shown as the leader.
@@ -210,20 +217,30 @@ fn status_text(
     leader: Option<&MemberSnapshot>,
 ) -> Text {
     let (role, key) = match (member.state, member.role) {
-        _ if member.display_role == EtcdMemberState::Removed => (Role::Faint, W::Removed),
-        _ if member.display_role == EtcdMemberState::Learner => (Role::Follower, W::Learner),
-        (ActorState::Crashed, _) => (Role::Bad, W::Crashed),
-        (ActorState::Paused, RaftRole::Leader) => (Role::Bad, W::PausedLeader),
+        _ if member.display_role == EtcdMemberState::Removed => {
+            (Role::Faint, RaftViewText::Removed)
+        }
+        _ if member.display_role == EtcdMemberState::Learner => {
+            (Role::Follower, RaftViewText::Learner)
+        }
+        (ActorState::Crashed, _) => (Role::Bad, RaftViewText::Crashed),
+        (ActorState::Paused, RaftRole::Leader) => (Role::Bad, RaftViewText::PausedLeader),
         (ActorState::Paused, RaftRole::Follower | RaftRole::PreCandidate | RaftRole::Candidate) => {
-            (Role::Bad, W::Paused)
+            (Role::Bad, RaftViewText::Paused)
         }
         (ActorState::Running, RaftRole::Leader) => {
             let is_leader = leader.is_some_and(|leader| leader.id == member.id);
-            if is_leader { (Role::Leader, W::Leader) } else { (Role::Warning, W::OldLeader) }
+            if is_leader {
+                (Role::Leader, RaftViewText::Leader)
+            } else {
+                (Role::Warning, RaftViewText::OldLeader)
+            }
         }
-        (ActorState::Running, RaftRole::Candidate) => (Role::Candidate, W::Candidate),
-        (ActorState::Running, RaftRole::PreCandidate) => (Role::Candidate, W::PreCandidate),
-        (ActorState::Running, RaftRole::Follower) => (Role::Follower, W::Follower),
+        (ActorState::Running, RaftRole::Candidate) => (Role::Candidate, RaftViewText::Candidate),
+        (ActorState::Running, RaftRole::PreCandidate) => {
+            (Role::Candidate, RaftViewText::PreCandidate)
+        }
+        (ActorState::Running, RaftRole::Follower) => (Role::Follower, RaftViewText::Follower),
     };
     Text::state(role, key.text(cx.lang), cx.ascii)
 }
@@ -241,12 +258,17 @@ fn election_timer_text(cx: &ViewContext<'_>, member: &MemberSnapshot) -> Text {
     let bar: String =
         (0..TIMER_WIDTH).map(|cell| if cell < cells { full } else { empty }).collect();
     let args = [("elapsed", member.elapsed.to_string()), ("timeout", timeout)];
-    let key = if cx.tier == SizeTier::Small { W::TicksShort } else { W::Ticks };
+    let key =
+        if cx.tier == SizeTier::Small { RaftViewText::TicksShort } else { RaftViewText::Ticks };
     Text::new(Role::Accent, bar).and(Role::Plain, format!(" {}", key.fill(cx.lang, &args)))
 }
 
 fn votes_heading(cx: &ViewContext<'_>, member: &MemberSnapshot) -> String {
-    let key = if member.role == RaftRole::Candidate { W::Votes } else { W::PreVotes };
+    let key = if member.role == RaftRole::Candidate {
+        RaftViewText::Votes
+    } else {
+        RaftViewText::PreVotes
+    };
     let granted = member.votes.iter().filter(|(_, granted)| *granted).count();
     let args = [
         ("member", member.name.clone()),
@@ -262,17 +284,17 @@ fn votes_table(
     members: &[MemberSnapshot],
     candidate: &MemberSnapshot,
 ) -> Block {
-    let tr = |key: W| key.text(cx.lang);
+    let tr = |key: RaftViewText| key.text(cx.lang);
     let columns = vec![
-        text_column(tr(W::Member), SizeTier::Small, 6, 0),
-        text_column(tr(W::Answer), SizeTier::Small, 12, 1),
+        text_column(tr(RaftViewText::Member), SizeTier::Small, 6, 0),
+        text_column(tr(RaftViewText::Answer), SizeTier::Small, 12, 1),
     ];
     let rows = members.iter().map(|member| {
         let answer = candidate.votes.iter().find(|(id, _)| *id == member.id);
         let (role, key) = match answer {
-            Some((_, true)) => (Role::Good, W::Granted),
-            Some((_, false)) => (Role::Bad, W::Refused),
-            None => (Role::Waiting, W::Awaited),
+            Some((_, true)) => (Role::Good, RaftViewText::Granted),
+            Some((_, false)) => (Role::Bad, RaftViewText::Refused),
+            None => (Role::Waiting, RaftViewText::Awaited),
         };
         let answer = Text::state(role, tr(key), cx.ascii);
         linked_row(Target::Process(member.slot), vec![Text::plain(member.name.as_str()), answer])
@@ -285,21 +307,21 @@ fn progress_table(
     members: &[MemberSnapshot],
     leader: &MemberSnapshot,
 ) -> Block {
-    let tr = |key: W| key.text(cx.lang);
+    let tr = |key: RaftViewText| key.text(cx.lang);
     let columns = vec![
-        text_column(tr(W::Member), SizeTier::Small, 6, 1),
-        text_column(tr(W::Mode), SizeTier::Small, 14, 0),
-        numeric_column(tr(W::Match), SizeTier::Small, 5),
-        numeric_column(tr(W::Next), SizeTier::Small, 5),
-        numeric_column(tr(W::Behind), SizeTier::Small, 6),
-        numeric_column(tr(W::Inflight), SizeTier::Wide, 5),
-        text_column(tr(W::Heard), SizeTier::Small, 10, 0),
+        text_column(tr(RaftViewText::Member), SizeTier::Small, 6, 1),
+        text_column(tr(RaftViewText::Mode), SizeTier::Small, 14, 0),
+        numeric_column(tr(RaftViewText::Match), SizeTier::Small, 5),
+        numeric_column(tr(RaftViewText::Next), SizeTier::Small, 5),
+        numeric_column(tr(RaftViewText::Behind), SizeTier::Small, 6),
+        numeric_column(tr(RaftViewText::Inflight), SizeTier::Wide, 5),
+        text_column(tr(RaftViewText::Heard), SizeTier::Small, 10, 0),
     ];
     let rows = leader.progress.iter().map(|(id, progress)| {
         let (role, key) = match (*id == leader.id, progress.recent_active) {
-            (true, _) => (Role::Leader, W::Itself),
-            (false, true) => (Role::Good, W::Active),
-            (false, false) => (Role::Bad, W::Silent),
+            (true, _) => (Role::Leader, RaftViewText::Itself),
+            (false, true) => (Role::Good, RaftViewText::Active),
+            (false, false) => (Role::Bad, RaftViewText::Silent),
         };
         // While probing, the leader does not know the follower's match index.
         let behind = match (progress.state, leader.last.index.saturating_sub(progress.matched)) {
@@ -329,7 +351,7 @@ fn log_table(
     members: &[MemberSnapshot],
     leader: Option<&MemberSnapshot>,
 ) -> Block {
-    let mut columns = vec![numeric_column(W::Index.text(cx.lang), SizeTier::Small, 5)];
+    let mut columns = vec![numeric_column(RaftViewText::Index.text(cx.lang), SizeTier::Small, 5)];
     columns.extend(members.iter().map(|member| text_column(&member.name, SizeTier::Small, 12, 1)));
     let window = visible_log_range(cx);
     let last = *window.end();
@@ -344,7 +366,7 @@ fn log_table(
         PageRow { target: None, cells, now: index == last }
     });
     let rows = if last == 0 { Vec::new() } else { rows.collect() };
-    let empty = W::NoEntries.text(cx.lang).to_owned();
+    let empty = RaftViewText::NoEntries.text(cx.lang).to_owned();
     Block::Table(Table { columns, rows, empty })
 }
 
@@ -360,21 +382,21 @@ fn log_entry_text(
     let sign = |role: Role| role.sign(cx.ascii).unwrap_or_default();
     let Some(term) = term else {
         return if index < member.first {
-            Text::new(Role::Faint, format!("- {}", W::EntryCompacted.text(cx.lang)))
+            Text::new(Role::Faint, format!("- {}", RaftViewText::EntryCompacted.text(cx.lang)))
         } else {
-            Text::new(Role::Faint, format!("- {}", W::EntryMissing.text(cx.lang)))
+            Text::new(Role::Faint, format!("- {}", RaftViewText::EntryMissing.text(cx.lang)))
         };
     };
     let (role, sign, key) = if differs {
-        (Role::Warning, sign(Role::Warning), W::EntryOther)
+        (Role::Warning, sign(Role::Warning), RaftViewText::EntryOther)
     } else if index <= member.applied {
-        (Role::Good, check, W::EntryApplied)
+        (Role::Good, check, RaftViewText::EntryApplied)
     } else if index <= member.commit {
-        (Role::Good, check, W::EntryCommitted)
+        (Role::Good, check, RaftViewText::EntryCommitted)
     } else if index <= member.stable {
-        (Role::Waiting, sign(Role::Waiting), W::EntryStable)
+        (Role::Waiting, sign(Role::Waiting), RaftViewText::EntryStable)
     } else {
-        (Role::Starting, sign(Role::Starting), W::EntryVolatile)
+        (Role::Starting, sign(Role::Starting), RaftViewText::EntryVolatile)
     };
     let role = if member.is_running() { role } else { Role::Faint };
     Text::plain(format!("{term} ")).and(role, format!("{sign} {}", key.text(cx.lang)))
@@ -390,26 +412,29 @@ fn quorum_summary(cx: &ViewContext<'_>, members: &[MemberSnapshot]) -> Vec<(Stri
         ("majority", majority.to_string()),
         ("alive", alive.to_string()),
     ];
-    let quorum = W::MajorityText.fill(lang, &args);
+    let quorum = RaftViewText::MajorityText.fill(lang, &args);
     let quorum = if alive < majority {
-        let text = W::MajorityLost.fill(lang, &[("text", quorum)]);
+        let text = RaftViewText::MajorityLost.fill(lang, &[("text", quorum)]);
         Text::state(Role::Bad, text, cx.ascii)
     } else {
         Text::state(Role::Good, quorum, cx.ascii)
     };
-    let mut pairs = vec![(W::Majority, quorum)];
+    let mut pairs = vec![(RaftViewText::Majority, quorum)];
     if let Some(since) = metrics.leaderless_since {
         let span = number_format::format_span(lang, cx.run.now().since(since));
         let args = [("at", number_format::format_timestamp(lang, since)), ("span", span)];
-        let text = W::LeaderlessFor.fill(lang, &args);
-        pairs.push((W::NoLeader, Text::state(Role::Bad, text, cx.ascii)));
+        let text = RaftViewText::LeaderlessFor.fill(lang, &args);
+        pairs.push((RaftViewText::NoLeader, Text::state(Role::Bad, text, cx.ascii)));
     }
     let periods: Vec<Span> = metrics.leaderless_until(cx.run.now()).map(|(_, span)| span).collect();
     let args = [
         ("total", number_format::format_span(lang, periods.iter().copied().sum())),
         ("count", periods.len().to_string()),
     ];
-    pairs.push((W::LeaderlessTotal, Text::plain(W::LeaderlessText.fill(lang, &args))));
-    pairs.push((W::Elections, number_text(metrics.elections)));
+    pairs.push((
+        RaftViewText::LeaderlessTotal,
+        Text::plain(RaftViewText::LeaderlessText.fill(lang, &args)),
+    ));
+    pairs.push((RaftViewText::Elections, number_text(metrics.elections)));
     pairs.into_iter().map(|(key, text)| (key.text(lang).to_owned(), text)).collect()
 }

@@ -13,7 +13,7 @@ use crate::observe::RequestPath;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::api_requests::RequestViewText;
 use crate::texts::dashboard::views::flow_diagrams::RequestFlowText;
-use crate::texts::network::RequestPathText as W;
+use crate::texts::network::RequestPathText;
 use crate::wire::observer_notes::CallNote;
 
 use super::client_request_diagram;
@@ -95,7 +95,7 @@ pub(super) fn dns_record_blocks(cx: &ViewContext<'_>, service: &ObjectKey) -> Ve
     let lines = records
         .iter()
         .map(|record| (record.name.clone(), request_network_path::format_dns_record(record, ttl)));
-    let title = W::Records.fill(cx.lang, &[("service", display_key(service))]);
+    let title = RequestPathText::Records.fill(cx.lang, &[("service", display_key(service))]);
     if records.is_empty() { Vec::new() } else { section_blocks((title, lines.collect())).into() }
 }
 

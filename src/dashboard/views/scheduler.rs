@@ -15,7 +15,7 @@ use crate::observe::{Fact, FactId, FactKind};
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::headlines::SchedulerHeadline;
 use crate::texts::dashboard::views::scheduler as words;
-use crate::texts::dashboard::views::scheduler::SchedulerViewText as W;
+use crate::texts::dashboard::views::scheduler::SchedulerViewText;
 use crate::wire::Note;
 use crate::wire::observer_notes::{NodeScore, SchedulingDecisionNote};
 
@@ -115,7 +115,7 @@ fn latest_decisions<'a>(
     let count = u32::try_from(cx.seen.facts.len()).unwrap_or(u32::MAX);
     let matching = (0..count).rev().map(FactId).filter_map(|id| {
         let (fact, note) = decision_of_fact(cx, id)?;
-        let node = note.node.as_deref().unwrap_or(W::NoPlace.text(cx.lang));
+        let node = note.node.as_deref().unwrap_or(SchedulerViewText::NoPlace.text(cx.lang));
         let text = format!("{} {node} {}", display_key(&note.pod), note.message);
         cx.filter.lets_through(&text).then_some((id, fact, note))
     });
@@ -132,11 +132,11 @@ fn build_scheduler_page(cx: &ViewContext<'_>) -> Page {
     let decisions = latest_decisions(cx, max);
     let heading = |text: String| Block::Heading(Text::new(Role::Title, text));
     let mut blocks = vec![Block::Pairs(queue_summary(cx))];
-    blocks.push(heading(W::Decisions.text(cx.lang).to_owned()));
+    blocks.push(heading(SchedulerViewText::Decisions.text(cx.lang).to_owned()));
     blocks.push(decision_table(cx, &decisions));
     if let Some((_, _, note)) = decisions.first() {
         let args = [("pod", display_key(&note.pod))];
-        blocks.push(heading(W::DecisionOn.fill(cx.lang, &args)));
+        blocks.push(heading(SchedulerViewText::DecisionOn.fill(cx.lang, &args)));
         blocks.extend(score_blocks(cx, note));
     }
     Page { title: Text::default(), blocks }
@@ -144,15 +144,15 @@ fn build_scheduler_page(cx: &ViewContext<'_>) -> Page {
 
 /// Shows the leading scheduler and its queue sizes.
 fn queue_summary(cx: &ViewContext<'_>) -> Vec<(String, Text)> {
-    let tr = |key: W| key.text(cx.lang).to_owned();
+    let tr = |key: SchedulerViewText| key.text(cx.lang).to_owned();
     let world = cx.run.sim().world();
     let leader = world.leader(ElectionGroup::Scheduler, |slot| is_process_running(cx, slot));
     let Some(slot) = leader else {
-        let text = Text::state(Role::Bad, tr(W::NoLeader), cx.ascii);
-        return vec![(tr(W::Leads), text)];
+        let text = Text::state(Role::Bad, tr(SchedulerViewText::NoLeader), cx.ascii);
+        return vec![(tr(SchedulerViewText::Leads), text)];
     };
     let name = cx.seen.directory.name(slot);
-    let mut pairs = vec![(tr(W::Leads), Text::state(Role::Leader, name, cx.ascii))];
+    let mut pairs = vec![(tr(SchedulerViewText::Leads), Text::state(Role::Leader, name, cx.ascii))];
     if let Some(ActorRole::Scheduler(number)) = cx.seen.directory.role(slot)
         && let Some([active, backoff, parked, tried]) = world.scheduler_queue(number)
     {
@@ -162,7 +162,10 @@ fn queue_summary(cx: &ViewContext<'_>) -> Vec<(String, Text)> {
             ("backoff", backoff.to_string()),
             ("parked", parked.to_string()),
         ];
-        pairs.push((tr(W::Queue), Text::plain(W::QueueText.fill(cx.lang, &args))));
+        pairs.push((
+            tr(SchedulerViewText::Queue),
+            Text::plain(SchedulerViewText::QueueText.fill(cx.lang, &args)),
+        ));
     }
     pairs
 }
@@ -171,13 +174,13 @@ fn decision_table(
     cx: &ViewContext<'_>,
     decisions: &[(FactId, &Fact, &SchedulingDecisionNote)],
 ) -> Block {
-    let tr = |key: W| key.text(cx.lang);
+    let tr = |key: SchedulerViewText| key.text(cx.lang);
     let score_table_columns = vec![
-        text_column(tr(W::Time), SizeTier::Small, 10, 0),
-        text_column(tr(W::Pod), SizeTier::Small, 16, 1),
-        text_column(tr(W::Outcome), SizeTier::Small, 12, 0),
-        numeric_column(tr(W::Filtered), SizeTier::Small, 6),
-        numeric_column(tr(W::Scored), SizeTier::Small, 9),
+        text_column(tr(SchedulerViewText::Time), SizeTier::Small, 10, 0),
+        text_column(tr(SchedulerViewText::Pod), SizeTier::Small, 16, 1),
+        text_column(tr(SchedulerViewText::Outcome), SizeTier::Small, 12, 0),
+        numeric_column(tr(SchedulerViewText::Filtered), SizeTier::Small, 6),
+        numeric_column(tr(SchedulerViewText::Scored), SizeTier::Small, 9),
     ];
     let rows = decisions.iter().enumerate().map(|(index, (id, fact, note))| {
         let cells = vec![
@@ -185,7 +188,7 @@ fn decision_table(
             Text::plain(display_key(&note.pod)),
             match &note.node {
                 Some(node) => Text::state(Role::Good, node, cx.ascii),
-                None => Text::state(Role::Bad, tr(W::NoPlace), cx.ascii),
+                None => Text::state(Role::Bad, tr(SchedulerViewText::NoPlace), cx.ascii),
             },
             number_text(note.filtered.len()),
             number_text(note.scored.len()),
@@ -193,9 +196,9 @@ fn decision_table(
         PageRow { now: index == 0, ..linked_row(Target::Fact(*id), cells) }
     });
     let empty = if cx.filter.text.is_empty() {
-        tr(W::NoDecisions).to_owned()
+        tr(SchedulerViewText::NoDecisions).to_owned()
     } else {
-        W::NothingFits.fill(cx.lang, &[("filter", cx.filter.text.as_str())])
+        SchedulerViewText::NothingFits.fill(cx.lang, &[("filter", cx.filter.text.as_str())])
     };
     Block::Table(Table { columns: score_table_columns, rows: rows.collect(), empty })
 }
@@ -209,7 +212,7 @@ fn decision_page(cx: &ViewContext<'_>, fact: &Fact, note: &SchedulingDecisionNot
     };
     let mut blocks = vec![Block::Chain(vec![pod])];
     blocks.extend(score_blocks(cx, note));
-    let title = W::DecisionOn.fill(cx.lang, &[("pod", display_key(&note.pod))]);
+    let title = SchedulerViewText::DecisionOn.fill(cx.lang, &[("pod", display_key(&note.pod))]);
     Page { title: Text::new(Role::Strong, title), blocks }
 }
 
@@ -258,16 +261,16 @@ fn score_blocks(cx: &ViewContext<'_>, note: &SchedulingDecisionNote) -> Vec<Bloc
     if outcomes.len() > NODES_MAX {
         let args =
             [("count", number_format::format_count(cx.lang, (outcomes.len() - NODES_MAX) as u64))];
-        let mut cells = vec![Text::new(Role::Faint, W::More.fill(cx.lang, &args))];
+        let mut cells = vec![Text::new(Role::Faint, SchedulerViewText::More.fill(cx.lang, &args))];
         cells.resize(width, Text::default());
         rows.push(PageRow { target: None, cells, now: false });
     }
-    let empty = W::NoNodes.text(cx.lang).to_owned();
+    let empty = SchedulerViewText::NoNodes.text(cx.lang).to_owned();
     let mut prose = Vec::new();
     if !note.message.is_empty() {
         prose.push(Text::state(Role::Bad, &note.message, cx.ascii));
     }
-    prose.push(Text::new(Role::Faint, W::HowToRead.text(cx.lang)));
+    prose.push(Text::new(Role::Faint, SchedulerViewText::HowToRead.text(cx.lang)));
     vec![Block::Table(Table { columns: score_table_columns, rows, empty }), Block::Prose(prose)]
 }
 
@@ -277,11 +280,11 @@ fn is_wide_screen(cx: &ViewContext<'_>) -> bool {
 }
 
 fn score_table_columns(cx: &ViewContext<'_>, plugins: &[&'static str]) -> Vec<Column> {
-    let tr = |key: W| key.text(cx.lang);
+    let tr = |key: SchedulerViewText| key.text(cx.lang);
     let mut score_table_columns = vec![
-        text_column(tr(W::Node), SizeTier::Small, 6, 0),
-        text_column(tr(W::Verdict), SizeTier::Small, 9, 0),
-        numeric_column(tr(W::Total), SizeTier::Small, 6),
+        text_column(tr(SchedulerViewText::Node), SizeTier::Small, 6, 0),
+        text_column(tr(SchedulerViewText::Verdict), SizeTier::Small, 9, 0),
+        numeric_column(tr(SchedulerViewText::Total), SizeTier::Small, 6),
     ];
     if is_wide_screen(cx) {
         score_table_columns.extend(
@@ -289,9 +292,14 @@ fn score_table_columns(cx: &ViewContext<'_>, plugins: &[&'static str]) -> Vec<Co
                 .iter()
                 .map(|plugin| numeric_column(short_plugin_name(plugin), SizeTier::Wide, 5)),
         );
-        score_table_columns.push(text_column(tr(W::Why), SizeTier::Small, 20, 1));
+        score_table_columns.push(text_column(tr(SchedulerViewText::Why), SizeTier::Small, 20, 1));
     } else {
-        score_table_columns.push(text_column(tr(W::Scores), SizeTier::Small, 24, 1));
+        score_table_columns.push(text_column(
+            tr(SchedulerViewText::Scores),
+            SizeTier::Small,
+            24,
+            1,
+        ));
     }
     score_table_columns
 }
@@ -311,12 +319,12 @@ fn short_plugin_name(plugin: &str) -> &str {
 }
 
 fn node_row(cx: &ViewContext<'_>, outcome: &NodeVerdict<'_>, plugins: &[&'static str]) -> PageRow {
-    let state = |role: Role, key: W| Text::state(role, key.text(cx.lang), cx.ascii);
+    let state = |role: Role, key: SchedulerViewText| Text::state(role, key.text(cx.lang), cx.ascii);
     let (node, verdict, total, scores, reason) = match outcome {
         NodeVerdict::Scored(score, wins) => {
             let verdict = match wins {
-                true => state(Role::Leader, W::Chosen),
-                false => state(Role::Good, W::Suitable),
+                true => state(Role::Leader, SchedulerViewText::Chosen),
+                false => state(Role::Good, SchedulerViewText::Suitable),
             };
             let reason =
                 if is_wide_screen(cx) { String::new() } else { format_scores(&score.plugins) };
@@ -329,12 +337,18 @@ fn node_row(cx: &ViewContext<'_>, outcome: &NodeVerdict<'_>, plugins: &[&'static
             )
         }
         NodeVerdict::OnlyFeasible(node) => {
-            let reason = W::OnlyOne.text(cx.lang).to_owned();
-            (*node, state(Role::Leader, W::Chosen), "-".to_owned(), [].as_slice(), reason)
+            let reason = SchedulerViewText::OnlyOne.text(cx.lang).to_owned();
+            (
+                *node,
+                state(Role::Leader, SchedulerViewText::Chosen),
+                "-".to_owned(),
+                [].as_slice(),
+                reason,
+            )
         }
         NodeVerdict::Filtered(node, plugin, reason) => {
             let reason = format!("{plugin}: {reason}");
-            (*node, state(Role::Bad, W::Out), "-".to_owned(), [].as_slice(), reason)
+            (*node, state(Role::Bad, SchedulerViewText::Out), "-".to_owned(), [].as_slice(), reason)
         }
     };
     let mut cells = vec![Text::new(Role::Strong, node), verdict, Text::plain(total)];

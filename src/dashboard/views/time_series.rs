@@ -8,7 +8,7 @@ use crate::kernel::{SimTime, StableSort as _};
 use crate::narration::number_format;
 use crate::observe::{FactKind, ResponseCounts};
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::chart::{ChartHeadline, ChartLabel as W};
+use crate::texts::dashboard::views::chart::{ChartHeadline, ChartLabel};
 
 use super::metrics::{WORKLOAD_KINDS, workload_progress};
 use super::shared_helpers::display_key;
@@ -53,11 +53,11 @@ pub(super) fn build_chart(cx: &ViewContext<'_>) -> MetricsChart {
     let (served, lost) = cx.seen.metrics.all_requests();
     if served + lost > 0 {
         let curve = request_rate_curve(cx, chart.end, |counts| counts.served);
-        chart.plots.push(new_plot(PlotKind::Requests, W::Answered.text(lang), curve));
+        chart.plots.push(new_plot(PlotKind::Requests, ChartLabel::Answered.text(lang), curve));
     }
     if lost > 0 {
         let curve = request_rate_curve(cx, chart.end, |counts| counts.lost);
-        chart.plots.push(new_plot(PlotKind::Losses, W::Lost.text(lang), curve));
+        chart.plots.push(new_plot(PlotKind::Losses, ChartLabel::Lost.text(lang), curve));
     }
     let objects = WORKLOAD_KINDS.into_iter().flat_map(|kind| cx.seen.model.all(kind));
     let workloads = objects.filter(|object| object.meta().namespace != NS_KUBE_SYSTEM);
@@ -74,7 +74,7 @@ pub(super) fn build_chart(cx: &ViewContext<'_>) -> MetricsChart {
     if served + lost > 0 {
         let counts = [("served", served), ("lost", lost)];
         let counts = counts.map(|(name, count)| (name, number_format::format_count(lang, count)));
-        chart.head.more = W::Totals.fill(lang, &counts);
+        chart.head.more = ChartLabel::Totals.fill(lang, &counts);
     }
     if workloads.len() > WORKLOADS_MAX {
         workloads.stable_sort_by_key(|(_, pods)| pods.ready >= pods.wanted);
@@ -111,7 +111,7 @@ fn request_rate_curve(
     let point = |(index, counts)| (SimTime::from_secs(index * width), Some(mean(counts)));
     let points = (0_u64..).zip(seconds.chunks(chunk)).map(point).collect();
     let rate = ValueUnit::Rate.format_value(cx.lang, seconds.rchunks(chunk).next().map_or(0, mean));
-    StepCurve { label: W::Rate.fill(cx.lang, &[("rate", rate)]), points }
+    StepCurve { label: ChartLabel::Rate.fill(cx.lang, &[("rate", rate)]), points }
 }
 
 /// The ready and desired pod counts in thousandths, or zeros if the workload does not exist.
@@ -140,15 +140,15 @@ pub(super) fn pod_plots(cx: &ViewContext<'_>, workloads: &[(Kind, ObjectKey)]) -
     let to_plot = |((kind, key), mut history): (&(Kind, ObjectKey), ReplicaHistory)| {
         let now = ready_and_desired_millipods(Some(cx.seen.model.get(*kind, key)?));
         history.push((if history.is_empty() { SimTime::ZERO } else { cx.run.now() }, now));
-        let curve = |label: W, pick: fn([u64; 2]) -> u64| StepCurve {
+        let curve = |label: ChartLabel, pick: fn([u64; 2]) -> u64| StepCurve {
             label: label.fill(lang, &[("count", ValueUnit::Count.format_value(lang, pick(now)))]),
             points: history.iter().map(|(at, pods)| (*at, Some(pick(*pods)))).collect(),
         };
-        let title = W::PodsOf.fill(lang, &[("name", display_key(key))]);
-        let desired = Some(curve(W::Wanted, |[_, desired]| desired));
+        let title = ChartLabel::PodsOf.fill(lang, &[("name", display_key(key))]);
+        let desired = Some(curve(ChartLabel::Wanted, |[_, desired]| desired));
         Some(Plot {
             desired,
-            ..new_plot(PlotKind::Pods, &title, curve(W::Ready, |[ready, _]| ready))
+            ..new_plot(PlotKind::Pods, &title, curve(ChartLabel::Ready, |[ready, _]| ready))
         })
     };
     workloads.iter().zip(histories).filter_map(to_plot).collect()

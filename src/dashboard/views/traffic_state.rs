@@ -9,7 +9,7 @@ use crate::narration::client_names::client_name;
 use crate::narration::number_format;
 use crate::observe::RequestPath;
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::headlines::TrafficHeadline as W;
+use crate::texts::dashboard::views::headlines::TrafficHeadline;
 
 use super::client_request_diagram;
 use super::headline::new;
@@ -59,7 +59,11 @@ pub(super) fn headline(cx: &ViewContext<'_>) -> Headline {
         clients.filter_map(|client| current_request(cx, client)).collect();
     paths.stable_sort_by_key(|path| path.end.lost.is_none());
     let sentence = |path: &&RequestPath| {
-        let key = if path.end.lost.is_some() { W::Fails } else { W::OtherServed };
+        let key = if path.end.lost.is_some() {
+            TrafficHeadline::Fails
+        } else {
+            TrafficHeadline::OtherServed
+        };
         let service = visited_services(path).last().map(|key| display_key(key)).unwrap_or_default();
         key.fill(
             lang,
@@ -73,15 +77,16 @@ pub(super) fn headline(cx: &ViewContext<'_>) -> Headline {
     let recent = cx.seen.flow.sum_of_late(cx.run.now());
     let history = match cx.seen.metrics.all_requests() {
         (0, 0) => String::new(),
-        (_, 0) => W::NoneLost.text(lang).to_owned(),
-        (_, lost) => {
-            W::LostBefore.fill(lang, &[("count", number_format::format_count(lang, lost))])
-        }
+        (_, 0) => TrafficHeadline::NoneLost.text(lang).to_owned(),
+        (_, lost) => TrafficHeadline::LostBefore
+            .fill(lang, &[("count", number_format::format_count(lang, lost))]),
     };
     match (recent.lost, recent.served) {
-        (1.., _) => new(W::Losing.text(lang), history),
-        (0, 1..) => new(W::Served.text(lang), history),
-        (0, 0) => new(W::Idle.text(lang), describe_empty_service(cx).unwrap_or(history)),
+        (1.., _) => new(TrafficHeadline::Losing.text(lang), history),
+        (0, 1..) => new(TrafficHeadline::Served.text(lang), history),
+        (0, 0) => {
+            new(TrafficHeadline::Idle.text(lang), describe_empty_service(cx).unwrap_or(history))
+        }
     }
 }
 
@@ -94,5 +99,5 @@ fn describe_empty_service(cx: &ViewContext<'_>) -> Option<String> {
             && model.ready_endpoints(key) == 0
     };
     let service = model.keys(Kind::Service).find(is_empty)?;
-    Some(W::NoEndpoint.fill(cx.lang, &[("service", display_key(service))]))
+    Some(TrafficHeadline::NoEndpoint.fill(cx.lang, &[("service", display_key(service))]))
 }

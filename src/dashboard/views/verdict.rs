@@ -10,7 +10,7 @@ use crate::narration::{expectations, verdict};
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::PictureHeadline as Situation;
 use crate::texts::dashboard::views::headlines::ViewHeadline;
-use crate::texts::dashboard::views::verdict::{self as words, VerdictViewText as W};
+use crate::texts::dashboard::views::verdict::{self as words, VerdictViewText};
 
 use super::View;
 
@@ -21,9 +21,8 @@ pub(super) const VIEW: View =
 fn headline(cx: &ViewContext<'_>) -> Headline {
     let lang = cx.lang;
     let summary = match final_report(cx) {
-        Some(report) => {
-            W::Short.fill(lang, &[("status", verdict::status_label(report.verdict.status, lang))])
-        }
+        Some(report) => VerdictViewText::Short
+            .fill(lang, &[("status", verdict::status_label(report.verdict.status, lang))]),
         None if cx.asks => ViewHeadline::AwaitingAnswers.text(lang).to_owned(),
         None => ViewHeadline::Running.text(lang).to_owned(),
     };
@@ -48,7 +47,7 @@ fn status_role(status: VerdictStatus) -> Role {
 fn build_verdict_page(cx: &ViewContext<'_>) -> Page {
     let (run, lang) = (cx.run, cx.lang);
     let Some(report) = final_report(cx) else {
-        let blocks = vec![Block::Prose(vec![Text::plain(W::NotYet.text(lang))])];
+        let blocks = vec![Block::Prose(vec![Text::plain(VerdictViewText::NotYet.text(lang))])];
         return Page { title: Text::default(), blocks };
     };
     let line =
@@ -104,13 +103,13 @@ pub(super) fn add_verdict_to_headline(head: &mut Headline, cx: &ViewContext<'_>)
     let is_healthy = head.says == Situation::Calm.text(lang);
     let Some(report) = final_report(cx) else {
         if let Some(caveat) = is_healthy.then(|| unconditional_caveat(run.plan())).flatten() {
-            W::NoFaultSeen.text(lang).clone_into(&mut head.says);
+            VerdictViewText::NoFaultSeen.text(lang).clone_into(&mut head.says);
             head.more = verdict::describe_caveat(caveat, lang);
         }
         return;
     };
-    let short =
-        W::Short.fill(lang, &[("status", verdict::status_label(report.verdict.status, lang))]);
+    let short = VerdictViewText::Short
+        .fill(lang, &[("status", verdict::status_label(report.verdict.status, lang))]);
     if let Some(reason) = verdict::main_reason(run, &report, lang) {
         head.says = if is_healthy { short } else { format!("{short} {}", head.says) };
         // If the headline names a problem, its detail already contains the diagnosis and is kept.
@@ -123,6 +122,8 @@ pub(super) fn add_verdict_to_headline(head: &mut Headline, cx: &ViewContext<'_>)
     let is_about_images =
         |assumption: &Assumption| matches!(assumption, Assumption::ImagesCanBePulled { .. });
     if report.verdict.assumptions.iter().any(is_about_images) {
-        head.more = format!("{} {}", head.more, W::ImagesAssumed.text(lang)).trim().to_owned();
+        head.more = format!("{} {}", head.more, VerdictViewText::ImagesAssumed.text(lang))
+            .trim()
+            .to_owned();
     }
 }

@@ -8,7 +8,7 @@ use crate::dashboard::page_model::Role;
 use crate::dashboard::view_context::ViewContext;
 use crate::narration::number_format;
 use crate::texts::dashboard::views::controllers::ControllerViewText;
-use crate::texts::dashboard::views::flow_diagrams::ControllerFlowText as W;
+use crate::texts::dashboard::views::flow_diagrams::ControllerFlowText;
 use crate::texts::{Key as _, Lang};
 
 use super::shared_helpers::{format_age, status_line};
@@ -74,9 +74,9 @@ impl ControllerSnapshot {
 
 pub(super) fn format_queue_key(key: &str, lang: Lang) -> String {
     match key.split_once(' ') {
-        _ if key == "*" => W::Everything.text(lang).to_owned(),
-        Some(("zone", "")) => W::Nodes.text(lang).to_owned(),
-        Some(("zone", zone)) => W::Zone.fill(lang, &[("zone", zone)]),
+        _ if key == "*" => ControllerFlowText::Everything.text(lang).to_owned(),
+        Some(("zone", "")) => ControllerFlowText::Nodes.text(lang).to_owned(),
+        Some(("zone", zone)) => ControllerFlowText::Zone.fill(lang, &[("zone", zone)]),
         Some(_) | None => key.strip_prefix("default/").unwrap_or(key).to_owned(),
     }
 }
@@ -92,44 +92,48 @@ pub(super) fn build_diagram(cx: &ViewContext<'_>, controller: &ControllerSnapsho
     let (lang, queue) = (cx.lang, &controller.queue);
     let first =
         |keys: &[String]| keys.first().map(|key| format_queue_key(key, lang)).unwrap_or_default();
-    let station = |name: W, count: usize, none: W| match count {
+    let station = |name: ControllerFlowText, count: usize, none: ControllerFlowText| match count {
         0 => {
             FlowStage::new(name.text(lang), StageOutcome::Plain, &format!("□ {}", none.text(lang)))
         }
         _ => FlowStage::new(name.text(lang), StageOutcome::Plain, &format_count_bar(count, lang)),
     };
-    let later = queue
-        .delayed
-        .first()
-        .map(|(at, _)| W::Later.fill(lang, &[("at", number_format::format_timestamp(lang, *at))]));
-    let last = W::Last.text(lang);
+    let later = queue.delayed.first().map(|(at, _)| {
+        ControllerFlowText::Later.fill(lang, &[("at", number_format::format_timestamp(lang, *at))])
+    });
+    let last = ControllerFlowText::Last.text(lang);
     let last = match &queue.last {
         None => FlowStage::new(last, StageOutcome::Skipped, ControllerViewText::Never.text(lang)),
         Some((at, key, succeeded)) => {
             let (passing, label) = if *succeeded {
-                (StageOutcome::Passes, W::Done)
+                (StageOutcome::Passes, ControllerFlowText::Done)
             } else {
-                (StageOutcome::Holds, W::Failed)
+                (StageOutcome::Holds, ControllerFlowText::Failed)
             };
-            let ago = W::Ago.fill(lang, &[("span", format_age(Some(*at), cx))]);
+            let ago = ControllerFlowText::Ago.fill(lang, &[("span", format_age(Some(*at), cx))]);
             FlowStage::new(last, passing, label.text(lang))
                 .and(&format_queue_key(key, lang))
                 .and(&ago)
         }
     };
     let stations = vec![
-        FlowStage::new(W::Watches.text(lang), StageOutcome::Plain, W::Watch.text(lang))
-            .and(W::Tells.text(lang)),
-        station(W::Queue, controller.waiting, W::Empty)
+        FlowStage::new(
+            ControllerFlowText::Watches.text(lang),
+            StageOutcome::Plain,
+            ControllerFlowText::Watch.text(lang),
+        )
+        .and(ControllerFlowText::Tells.text(lang)),
+        station(ControllerFlowText::Queue, controller.waiting, ControllerFlowText::Empty)
             .and(&first(&queue.waiting))
             .and(&later.unwrap_or_default()),
-        station(W::Workers, controller.working, W::Idle).and(&first(&queue.working)),
+        station(ControllerFlowText::Workers, controller.working, ControllerFlowText::Idle)
+            .and(&first(&queue.working)),
         last,
     ];
     let (role, key) = match controller.waiting + controller.working {
-        _ if controller.has_failed() => (Role::Warning, W::SaysFailed),
-        0 => (Role::Good, W::SaysIdle),
-        _ => (Role::Starting, W::SaysBusy),
+        _ if controller.has_failed() => (Role::Warning, ControllerFlowText::SaysFailed),
+        0 => (Role::Good, ControllerFlowText::SaysIdle),
+        _ => (Role::Starting, ControllerFlowText::SaysBusy),
     };
     let (waiting, working) = (controller.waiting.to_string(), controller.working.to_string());
     let args = [("name", controller.short_name()), ("waiting", &waiting), ("working", &working)];

@@ -2,7 +2,7 @@
 
 use crate::kernel::{Span, StableSort as _};
 use crate::observe::{ClientRequestPaths, Observation, RequestPath, loss_reason_name};
-use crate::texts::network::RequestPathText as W;
+use crate::texts::network::RequestPathText;
 use crate::texts::{Key as _, Lang};
 use crate::wire::dns::{self, DnsAnswer, DnsLookupResult, DnsRecord};
 use crate::wire::kube_proxy_messages::IpvsScheduler;
@@ -29,7 +29,8 @@ pub fn build_path_sections(
     observation: &Observation,
     (lang, ascii): (Lang, bool),
 ) -> Vec<PathSection> {
-    let mut paths = [(W::Served, &client.served), (W::Lost, &client.lost)];
+    let mut paths =
+        [(RequestPathText::Served, &client.served), (RequestPathText::Lost, &client.lost)];
     paths.stable_sort_by_key(|(_, path)| std::cmp::Reverse(path.as_ref().map(|path| path.at)));
     let requests = paths.into_iter().filter_map(|(title, path)| {
         let path = path.as_ref()?;
@@ -39,7 +40,7 @@ pub fn build_path_sections(
         ))
     });
     let pods = build_pod_histogram_rows(client, (lang, ascii));
-    let pods = (!pods.is_empty()).then(|| (W::Pods.text(lang).to_owned(), pods));
+    let pods = (!pods.is_empty()).then(|| (RequestPathText::Pods.text(lang).to_owned(), pods));
     requests.chain(pods).collect()
 }
 
@@ -57,7 +58,7 @@ fn build_pod_histogram_rows(
     pods.stable_sort_by_key(|(_, count)| std::cmp::Reverse(*count));
     if pods.len() > MAX_PODS {
         let others = pods.split_off(MAX_PODS - 1);
-        let name = W::Others.fill(lang, &[("count", others.len().to_string())]);
+        let name = RequestPathText::Others.fill(lang, &[("count", others.len().to_string())]);
         pods.push((name, others.iter().map(|(_, count)| count).sum()));
     }
     let max = pods.iter().map(|(_, count)| *count).max().unwrap_or(1);
@@ -75,46 +76,61 @@ fn describe_path(
     lang: Lang,
 ) -> Vec<(String, String)> {
     let end = &path.end;
-    let mut lines: Vec<(W, String)> = Vec::new();
+    let mut lines: Vec<(RequestPathText, String)> = Vec::new();
     for hop in &path.hops {
         let is_routed =
             hop.choice.as_ref().is_some_and(|choice| choice.by == SelectionMethod::Controller);
         match &hop.lookup {
-            Some(lookup) => lines.push((W::Name, describe_dns_lookup(hop, lookup, lang))),
+            Some(lookup) => {
+                lines.push((RequestPathText::Name, describe_dns_lookup(hop, lookup, lang)))
+            }
             None if hop.door != EntryPoint::Inside => {
-                lines.push((W::Door, describe_entry_point(hop, lang)))
+                lines.push((RequestPathText::Door, describe_entry_point(hop, lang)))
             }
             None => {}
         }
         if let Some(route) = end.led.as_ref().filter(|_| is_routed) {
             let route_name = fact_sentence::object_name(route.kind, &route.by);
-            lines.push((W::Rule, format!("{route_name} {}", route.rule)));
+            lines.push((RequestPathText::Rule, format!("{route_name} {}", route.rule)));
         }
         match &hop.choice {
             Some(choice) => {
                 let pod = &choice.target;
                 let at =
                     format!("{} · {}:{} · {}", pod.pod.name, pod.address, pod.port, choice.node);
-                lines
-                    .extend([(W::Rule, describe_endpoint_choice(hop, choice, lang)), (W::Pod, at)]);
+                lines.extend([
+                    (RequestPathText::Rule, describe_endpoint_choice(hop, choice, lang)),
+                    (RequestPathText::Pod, at),
+                ]);
             }
             None => lines.extend(
-                describe_missing_endpoint(hop, end.lost, lang).map(|reason| (W::Rule, reason)),
+                describe_missing_endpoint(hop, end.lost, lang)
+                    .map(|reason| (RequestPathText::Rule, reason)),
             ),
         }
     }
     let machine = end.asked.and_then(|slot| observation.directory.machine_of(slot));
     if let Some(machine) = machine.filter(|_| path.hops.is_empty() && end.barred.is_none()) {
-        lines.push((W::Door, W::Silent.fill(lang, &[("node", machine.name.as_str())])));
+        lines.push((
+            RequestPathText::Door,
+            RequestPathText::Silent.fill(lang, &[("node", machine.name.as_str())]),
+        ));
     }
     if let Some(blocked) = &end.barred {
-        lines.push((W::Policy, W::Barred.fill(lang, &[("policy", blocked.policy.name.as_str())])));
+        lines.push((
+            RequestPathText::Policy,
+            RequestPathText::Barred.fill(lang, &[("policy", blocked.policy.name.as_str())]),
+        ));
     }
     let reason = end
         .lost
         .map_or("", |reason| fact_sentence::loss_reason_text(loss_reason_name(reason), lang));
     let args = [("took", number_format::format_span(lang, end.took)), ("why", reason.to_owned())];
-    lines.push((W::Answer, if end.lost.is_some() { W::Failed } else { W::Came }.fill(lang, &args)));
+    lines.push((
+        RequestPathText::Answer,
+        if end.lost.is_some() { RequestPathText::Failed } else { RequestPathText::Came }
+            .fill(lang, &args),
+    ));
     lines.into_iter().map(|(word, text)| (word.text(lang).to_owned(), text)).collect()
 }
 
@@ -122,9 +138,9 @@ fn describe_dns_lookup(hop: &ConnectionHop, lookup: &DnsLookupResult, lang: Lang
     let name = dns::service_fqdn(&hop.called);
     let server = lookup.server.as_deref().unwrap_or_default();
     let answer = match &lookup.answer {
-        DnsAnswer::NoServer => return W::NoServer.fill(lang, &[("name", name)]),
+        DnsAnswer::NoServer => return RequestPathText::NoServer.fill(lang, &[("name", name)]),
         DnsAnswer::Awaited => {
-            return W::Awaited.fill(lang, &[("name", &*name), ("server", server)]);
+            return RequestPathText::Awaited.fill(lang, &[("name", &*name), ("server", server)]);
         }
         DnsAnswer::NoName => format!("{name} → NXDOMAIN"),
         // Without Kubernetes, names come from Docker or a manually maintained table.
@@ -147,9 +163,9 @@ fn describe_dns_lookup(hop: &ConnectionHop, lookup: &DnsLookupResult, lang: Lang
         }
     };
     let message = match (lookup.is_cached, server) {
-        (true, _) => W::FromCache,
-        (false, "") => W::Fresh,
-        (false, _) => W::FromServer,
+        (true, _) => RequestPathText::FromCache,
+        (false, "") => RequestPathText::Fresh,
+        (false, _) => RequestPathText::FromServer,
     };
     let ttl = format!("{} s", lookup.ttl.as_secs());
     message.fill(lang, &[("answer", &*answer), ("ttl", &ttl), ("server", server)])
@@ -164,9 +180,9 @@ fn describe_entry_point(hop: &ConnectionHop, lang: Lang) -> String {
         .filter(|_| hop.door != EntryPoint::NodePort)
         .and_then(|service| service.ingress().next());
     let message = match (port.unwrap_or(0), address) {
-        (0, _) => W::Outside,
-        (_, None) => W::NodePort,
-        (_, Some(_)) => W::Balancer,
+        (0, _) => RequestPathText::Outside,
+        (_, None) => RequestPathText::NodePort,
+        (_, Some(_)) => RequestPathText::Balancer,
     };
     let (port, address) = (port.unwrap_or(0).to_string(), address.unwrap_or_default());
     message.fill(lang, &[("node", hop.node.as_str()), ("port", &port), ("address", address)])
@@ -175,27 +191,27 @@ fn describe_entry_point(hop: &ConnectionHop, lang: Lang) -> String {
 /// Describes which component selected the pod, how, and from which endpoints.
 fn describe_endpoint_choice(hop: &ConnectionHop, choice: &EndpointChoice, lang: Lang) -> String {
     let endpoints = match choice.reach {
-        EndpointScope::Everywhere => W::Everywhere,
-        EndpointScope::Local => W::Local,
-        EndpointScope::Node => W::ForNode,
-        EndpointScope::Zone => W::ForZone,
+        EndpointScope::Everywhere => RequestPathText::Everywhere,
+        EndpointScope::Local => RequestPathText::Local,
+        EndpointScope::Node => RequestPathText::ForNode,
+        EndpointScope::Zone => RequestPathText::ForZone,
     };
     let endpoints = endpoints.fill(lang, &[("count", choice.among.to_string())]);
     let is_by_hand =
         hop.service.as_ref().is_some_and(|service| service.metadata.resource_version == 0);
     let (message, mode) = match choice.by {
-        SelectionMethod::Rules(_) if is_by_hand => (W::ByHand, String::new()),
+        SelectionMethod::Rules(_) if is_by_hand => (RequestPathText::ByHand, String::new()),
         SelectionMethod::Rules(balancing) => {
             let message = match balancing.scheduler() {
-                None => W::Random,
-                Some(IpvsScheduler::RoundRobin) => W::InTurn,
-                Some(IpvsScheduler::SourceHashing) => W::ByAddress,
+                None => RequestPathText::Random,
+                Some(IpvsScheduler::RoundRobin) => RequestPathText::InTurn,
+                Some(IpvsScheduler::SourceHashing) => RequestPathText::ByAddress,
             };
             (message, balancing.mode.write())
         }
-        SelectionMethod::Affinity => (W::AsBefore, String::new()),
-        SelectionMethod::Client => (W::ByClient, String::new()),
-        SelectionMethod::Controller => (W::ByController, String::new()),
+        SelectionMethod::Affinity => (RequestPathText::AsBefore, String::new()),
+        SelectionMethod::Client => (RequestPathText::ByClient, String::new()),
+        SelectionMethod::Controller => (RequestPathText::ByController, String::new()),
     };
     let (node, service) = (hop.node.as_str(), hop.called.name.as_str());
     message
@@ -216,6 +232,7 @@ fn describe_missing_endpoint(
         lost,
         Some(RequestLossReason::Closed | RequestLossReason::Pending | RequestLossReason::Leaves)
     );
-    let message = if hop.service.is_some() { W::NoPod } else { W::NoRule };
+    let message =
+        if hop.service.is_some() { RequestPathText::NoPod } else { RequestPathText::NoRule };
     (has_address && !is_closed).then(|| message.fill(lang, &[("node", hop.node.as_str())]))
 }

@@ -14,7 +14,7 @@ use crate::scenario::caveats::{Caveat, CaveatKind};
 use crate::scenario::expect::Expectation;
 use crate::texts::diagnosis::ProgramAssumption;
 use crate::texts::etcd_properties::EtcdRunMessage;
-use crate::texts::verdict::{VerdictStatusText, VerdictText as W};
+use crate::texts::verdict::{VerdictStatusText, VerdictText};
 use crate::texts::{Key as _, Lang};
 
 pub(super) use unhealthy_objects::describe_unhealthy;
@@ -62,12 +62,16 @@ pub fn headline(run: &Run, report: &RunReport, lang: Lang) -> String {
         }
     }
     let (key, count) = match verdict.status {
-        _ if verdict.found_a_bug() => (W::Broken, report.violations.len()),
-        VerdictStatus::Inconclusive => (W::Untold, verdict.caveats().count()),
-        VerdictStatus::Passed if all > 0 => (W::Passed, 0),
-        VerdictStatus::Passed => (if by_hand { W::NothingByHand } else { W::Nothing }, 0),
-        VerdictStatus::Failed if !report.outcomes.is_empty() => (W::Failed, 0),
-        VerdictStatus::Failed => (if by_hand { W::DownByHand } else { W::Down }, 0),
+        _ if verdict.found_a_bug() => (VerdictText::Broken, report.violations.len()),
+        VerdictStatus::Inconclusive => (VerdictText::Untold, verdict.caveats().count()),
+        VerdictStatus::Passed if all > 0 => (VerdictText::Passed, 0),
+        VerdictStatus::Passed => {
+            (if by_hand { VerdictText::NothingByHand } else { VerdictText::Nothing }, 0)
+        }
+        VerdictStatus::Failed if !report.outcomes.is_empty() => (VerdictText::Failed, 0),
+        VerdictStatus::Failed => {
+            (if by_hand { VerdictText::DownByHand } else { VerdictText::Down }, 0)
+        }
     };
     let args = [
         ("held", passed),
@@ -111,8 +115,9 @@ pub fn located_reason_lines(
     for reason in &report.verdict.reasons {
         match &reason.cause {
             VerdictCause::Command(CommandFailure::Answer(errors)) if !in_full => {
-                let refused =
-                    |detail: String| (reason.status, W::Refused.fill(lang, &[("why", detail)]));
+                let refused = |detail: String| {
+                    (reason.status, VerdictText::Refused.fill(lang, &[("why", detail)]))
+                };
                 lines.extend(fold_repeats::fold_errors(errors, lang).into_iter().map(refused));
             }
             VerdictCause::Untested(untested) => lines.push((reason.status, locate(untested))),
@@ -182,7 +187,7 @@ pub fn describe_cause(cause: &VerdictCause, run: &Run, report: &RunReport, lang:
         }
         VerdictCause::Property(broken) => describe_broken_property(broken, lang),
         VerdictCause::Command(failed) => {
-            W::Refused.fill(lang, &[("why", describe_failure(failed, run, lang))])
+            VerdictText::Refused.fill(lang, &[("why", describe_failure(failed, run, lang))])
         }
         VerdictCause::Drain(drain) => drain.text(lang),
         VerdictCause::Object(kind, key, detail) => {
@@ -211,9 +216,9 @@ pub fn describe_cause(cause: &VerdictCause, run: &Run, report: &RunReport, lang:
             .fill(lang, &[("object", object_state::name(*kind, key))]),
         VerdictCause::Host(host) => unhealthy_objects::describe_host_failure(host, lang),
         VerdictCause::ControlPlane(halt) => match halt {
-            ControlPlaneOutage::Writes => W::Stale,
-            ControlPlaneOutage::Controllers => W::NoControllers,
-            ControlPlaneOutage::Scheduler => W::NoScheduler,
+            ControlPlaneOutage::Writes => VerdictText::Stale,
+            ControlPlaneOutage::Controllers => VerdictText::NoControllers,
+            ControlPlaneOutage::Scheduler => VerdictText::NoScheduler,
         }
         .text(lang)
         .to_owned(),
@@ -269,7 +274,7 @@ pub fn describe_assumption(assumption: &Assumption, lang: Lang) -> String {
                 &[("object", object_state::name(*kind, key)), ("guesses", texts.join("; "))],
             )
         }
-        Assumption::DnsResolves => W::DnsAssumed.text(lang).to_owned(),
+        Assumption::DnsResolves => VerdictText::DnsAssumed.text(lang).to_owned(),
         Assumption::ImagesCanBePulled { named, count } => {
             let names = fold_repeats::format_name_list(
                 named.iter().map(|name| name.as_str()),
@@ -336,18 +341,18 @@ fn describe_caveat_for(objects: &str, caveat: &Caveat, lang: Lang) -> String {
         return text;
     }
     let key = match caveat.turn {
-        CaveatKind::Waits => W::Waits,
-        CaveatKind::Ends => W::Ends,
-        CaveatKind::Fails => W::Fails,
-        CaveatKind::Forbidden => W::Forbidden,
-        CaveatKind::Unready => W::Unready,
-        CaveatKind::Evicts => W::Evicts,
-        CaveatKind::Closed => W::Closed,
-        CaveatKind::Blocks => W::Blocks,
-        CaveatKind::Opens => W::Opens,
-        CaveatKind::Brings => W::Brings,
-        CaveatKind::Vetoes | CaveatKind::Answers => W::Vetoes,
-        CaveatKind::Asks => W::Asks,
+        CaveatKind::Waits => VerdictText::Waits,
+        CaveatKind::Ends => VerdictText::Ends,
+        CaveatKind::Fails => VerdictText::Fails,
+        CaveatKind::Forbidden => VerdictText::Forbidden,
+        CaveatKind::Unready => VerdictText::Unready,
+        CaveatKind::Evicts => VerdictText::Evicts,
+        CaveatKind::Closed => VerdictText::Closed,
+        CaveatKind::Blocks => VerdictText::Blocks,
+        CaveatKind::Opens => VerdictText::Opens,
+        CaveatKind::Brings => VerdictText::Brings,
+        CaveatKind::Vetoes | CaveatKind::Answers => VerdictText::Vetoes,
+        CaveatKind::Asks => VerdictText::Asks,
     };
     key.fill(lang, &[("object", objects), ("field", caveat.field.as_str())])
 }

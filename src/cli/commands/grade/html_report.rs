@@ -6,7 +6,7 @@ use std::cmp::Reverse;
 use serde_json::Value;
 
 use crate::kernel::{OrderedMap, OrderedSet, StableSort as _};
-use crate::texts::grade_command::GradeCommandText as W;
+use crate::texts::grade_command::GradeCommandText;
 use crate::texts::{Key as _, Lang};
 
 const MAX_RANKED: usize = 10;
@@ -72,8 +72,8 @@ fn kind_of_command(command: &str) -> String {
 /// Renders a ranking, most frequent first. Each key has the number of students for whom the flag is set, and
 /// the number of students who have that key.
 fn ranking(
-    title: W,
-    heading: W,
+    title: GradeCommandText,
+    heading: GradeCommandText,
     entries: impl Iterator<Item = (String, usize, bool)>,
     lang: Lang,
 ) -> String {
@@ -87,13 +87,16 @@ fn ranking(
         students.into_iter().filter(|(_, (counted, _))| !counted.is_empty()).collect();
     rows.stable_sort_by_key(|(_, (counted, _))| Reverse(counted.len()));
     let body = if rows.is_empty() {
-        format!("<p>{}</p>\n", W::Nobody.text(lang))
+        format!("<p>{}</p>\n", GradeCommandText::Nobody.text(lang))
     } else {
         let cells = rows
             .into_iter()
             .take(MAX_RANKED)
             .map(|(key, (counted, all))| vec![key, format!("{} / {}", counted.len(), all.len())]);
-        table(&[heading, W::StudentCount].map(|key| key.text(lang).to_owned()), cells)
+        table(
+            &[heading, GradeCommandText::StudentCount].map(|key| key.text(lang).to_owned()),
+            cells,
+        )
     };
     format!("<h2>{}</h2>\n{body}", title.text(lang))
 }
@@ -159,10 +162,10 @@ pub(super) fn to_html(headings: &[String], students: &[StudentReport], lang: Lan
          <meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; style-src 'unsafe-inline'\">\n\
          <title>{title}</title>\n<style>{STYLE}</style>\n<h1>{title}</h1>\n{}{}{}",
         table(headings, marks),
-        ranking(W::FailedCauses, W::Cause, causes, lang),
-        ranking(W::HarmfulCommands, W::Command, commands, lang),
+        ranking(GradeCommandText::FailedCauses, GradeCommandText::Cause, causes, lang),
+        ranking(GradeCommandText::HarmfulCommands, GradeCommandText::Command, commands, lang),
         code = if lang == Lang::En { "en" } else { "tr" },
-        title = W::ReportTitle.text(lang),
+        title = GradeCommandText::ReportTitle.text(lang),
     );
     for student in students {
         html += &format!("<section>\n<h3>{}</h3>\n", escape(&student.name));

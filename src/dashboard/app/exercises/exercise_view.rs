@@ -17,7 +17,7 @@ use crate::dashboard::exercise_panel::{
     GradingStatus, SeedResults, TaskItem, TaskPanel, next_exercise,
 };
 use crate::texts::Key as _;
-use crate::texts::dashboard::exercise_panel::ExercisePanelText as W;
+use crate::texts::dashboard::exercise_panel::ExercisePanelText;
 
 #[doc(hidden)]
 impl App {
@@ -41,9 +41,11 @@ impl App {
             ascii: false,
         };
         let (attempt, mut verdict) = match &session.status {
-            GradingStatus::Judging => (None, empty_verdict("grading", W::Judging.text(lang), None)),
+            GradingStatus::Judging => {
+                (None, empty_verdict("grading", ExercisePanelText::Judging.text(lang), None))
+            }
             GradingStatus::Wrong(error) => {
-                (None, empty_verdict("invalid", W::Invalid.text(lang), Some(error)))
+                (None, empty_verdict("invalid", ExercisePanelText::Invalid.text(lang), Some(error)))
             }
             GradingStatus::Judged(attempt) => (Some(&**attempt), verdict_view(&panel, attempt)),
         };
@@ -92,7 +94,7 @@ impl App {
         for ExerciseQuestion { name, .. } in questions.unwrap_or_default() {
             let result = match answers.get(&name).filter(|answer| !answer.trim().is_empty()) {
                 Some(answer) => self.exercises.answer_question(&mut self.ui, &name, answer),
-                None => Err(W::NoAnswer.text(self.ui.display.lang).to_owned()),
+                None => Err(ExercisePanelText::NoAnswer.text(self.ui.display.lang).to_owned()),
             };
             errors.extend(result.err().map(|error| (name, error)));
         }
@@ -181,17 +183,19 @@ fn verdict_view(panel: &TaskPanel<'_>, attempt: &ExerciseAttempt) -> Value {
     let held = ("held", verdict.lines.iter().filter(|line| line.held).count().to_string());
     let counts = [held.clone(), ("all", verdict.lines.len().to_string())];
     let (status, summary) = match &seeds.broken {
-        Some((seed, _)) => ("failed", W::SeedBroken.fill(lang, &[("seed", seed.to_string())])),
-        None if !verdict.passed() => ("failed", W::NotHeld.fill(lang, &counts)),
+        Some((seed, _)) => {
+            ("failed", ExercisePanelText::SeedBroken.fill(lang, &[("seed", seed.to_string())]))
+        }
+        None if !verdict.passed() => ("failed", ExercisePanelText::NotHeld.fill(lang, &counts)),
         None if has_seeds && !seeds.is_done() => {
             let args = [
                 held,
                 ("played", seeds.played.to_string()),
                 ("all", SeedResults::all().to_string()),
             ];
-            ("grading", W::Confirming.fill(lang, &args))
+            ("grading", ExercisePanelText::Confirming.fill(lang, &args))
         }
-        None => ("passed", W::Held.fill(lang, &counts)),
+        None => ("passed", ExercisePanelText::Held.fill(lang, &counts)),
     };
     let check = |line: &CheckResult| {
         let links = panel.check_result_links(TaskItem::Line(0), line);

@@ -5,7 +5,7 @@ use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::{BranchComparison, WorkloadAvailability};
 use crate::kernel::SimTime;
 use crate::narration::number_format;
-use crate::texts::dashboard::views::compare::BranchOutcomeText as W;
+use crate::texts::dashboard::views::compare::BranchOutcomeText;
 use crate::texts::{Key as _, Lang};
 
 use super::canvas::PictureCanvas;
@@ -21,11 +21,11 @@ pub(super) fn result_rows(lang: Lang, comparison: &BranchComparison, max: usize)
     let [old, new] = &comparison.sides;
     let mut rows = vec![[String::new(), old.name.clone(), new.name.clone()]];
     rows.extend(old.rows.iter().zip(&new.rows).take(max).map(|(old, new)| {
-        let label = W::BackAt.fill(lang, &[("name", old.name.as_str())]);
+        let label = BranchOutcomeText::BackAt.fill(lang, &[("name", old.name.as_str())]);
         [label, format_recovery_time(lang, old), format_recovery_time(lang, new)]
     }));
     if old.lost + new.lost > 0 {
-        let label = W::LostRequests.text(lang).to_owned();
+        let label = BranchOutcomeText::LostRequests.text(lang).to_owned();
         rows.push([
             label,
             number_format::format_count(lang, old.lost),
@@ -38,8 +38,8 @@ pub(super) fn result_rows(lang: Lang, comparison: &BranchComparison, max: usize)
 
 fn format_recovery_time(lang: Lang, row: &WorkloadAvailability) -> String {
     match row.gaps.last().map(|gap| gap.until) {
-        None => W::NeverShort.text(lang).to_owned(),
-        Some(None) => W::StaysShort.text(lang).to_owned(),
+        None => BranchOutcomeText::NeverShort.text(lang).to_owned(),
+        Some(None) => BranchOutcomeText::StaysShort.text(lang).to_owned(),
         Some(Some(at)) => {
             let nanos = at.since(SimTime::ZERO).as_nanos();
             format!("{} s", (nanos + 500_000_000) / 1_000_000_000)

@@ -12,7 +12,7 @@ use crate::kernel::{SimTime, Span};
 use crate::narration::number_format;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::PictureLabel;
-use crate::texts::dashboard::views::compare::BranchOutcomeText as W;
+use crate::texts::dashboard::views::compare::BranchOutcomeText;
 
 use super::branch_result_numbers::{draw_result_table, result_rows};
 use super::canvas::PictureCanvas;
@@ -166,7 +166,7 @@ fn draw_outage_bar(
         canvas.draw_text(from, row, &sign.repeat(to - from), tint);
     }
     let label = if is_down {
-        format!(" {} ", W::NoPods.text(canvas.lang))
+        format!(" {} ", BranchOutcomeText::NoPods.text(canvas.lang))
     } else {
         format!(" {}/{} ", gap.works, gap.wanted)
     };

@@ -5,7 +5,7 @@ use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::{FormulaTerm, MetricsChart, Plot, PlotKind, ScalingFormula};
 use crate::dashboard::screen_model::TimelineStrip;
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::chart::ChartLabel as W;
+use crate::texts::dashboard::views::chart::ChartLabel;
 
 use super::canvas::PictureCanvas;
 use super::chart_plot::{self, TimeScale};
@@ -34,7 +34,7 @@ pub(super) fn draw_chart(
     let available_rows = frame.bottom.saturating_sub(y + axis_rows + formula_rows);
     let plots = plot_heights(chart, available_rows, is_tall);
     if plots.is_empty() {
-        canvas.draw_text(GUTTER + 1, y + 1, W::Nothing.text(canvas.lang), Tint::Quiet);
+        canvas.draw_text(GUTTER + 1, y + 1, ChartLabel::Nothing.text(canvas.lang), Tint::Quiet);
         y += 3;
     }
     let scales = chart.formula.is_some();
@@ -107,7 +107,7 @@ fn draw_new_pod_label(
     let Some((pod, name)) = &chart.new_pod else { return };
     let short = format!("…{}", name.rsplit('-').next().unwrap_or(name));
     let available_width = canvas.width().saturating_sub(after + 4);
-    let texts = [name, &short].map(|name| W::NewPod.fill(canvas.lang, &[("name", name)]));
+    let texts = [name, &short].map(|name| ChartLabel::NewPod.fill(canvas.lang, &[("name", name)]));
     if let Some(text) = texts.iter().find(|text| display_width(text) <= available_width) {
         let x = canvas.width().saturating_sub(display_width(text) + 2);
         canvas.draw_text(x, y, text, Tint::Quiet);
@@ -123,7 +123,7 @@ fn draw_time_axis(
     scale: TimeScale,
 ) {
     canvas.draw_text(GUTTER, y, &format!("└{}", "─".repeat(scale.columns + 1)), Tint::Quiet);
-    canvas.draw_right_aligned(GUTTER - 3, y + 1, W::Time.text(canvas.lang), Tint::Quiet);
+    canvas.draw_right_aligned(GUTTER - 3, y + 1, ChartLabel::Time.text(canvas.lang), Tint::Quiet);
     for (at, label) in chart.ticks(scale.columns as u64 / 9, canvas.lang) {
         let x = scale.screen_column(at);
         if x > GUTTER {
@@ -185,7 +185,7 @@ fn draw_formula(
     let outcome = truncate(&formula.outcome, canvas.width().saturating_sub(left + 2));
     canvas.draw_text(left, row + 1, &outcome, Tint::Text);
     if is_tall {
-        x = canvas.draw_text(left, y, W::Calculation.text(canvas.lang), Tint::Quiet);
+        x = canvas.draw_text(left, y, ChartLabel::Calculation.text(canvas.lang), Tint::Quiet);
     }
     draw_autoscaler_selector(canvas, (x + 2, y), chart);
 }

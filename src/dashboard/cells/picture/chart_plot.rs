@@ -5,7 +5,7 @@ use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::{Plot, PlotKind};
 use crate::kernel::SimTime;
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::chart::ChartLabel as W;
+use crate::texts::dashboard::views::chart::ChartLabel;
 
 use super::canvas::PictureCanvas;
 
@@ -143,7 +143,12 @@ pub(super) fn draw_scaling_events(
     plot: &Plot,
     scale: TimeScale,
 ) {
-    canvas.draw_right_aligned(scale.left - 2, y, W::Autoscaler.text(canvas.lang), Tint::Text);
+    canvas.draw_right_aligned(
+        scale.left - 2,
+        y,
+        ChartLabel::Autoscaler.text(canvas.lang),
+        Tint::Text,
+    );
     let mut marks: Vec<(usize, i64)> = Vec::new();
     for (at, pods) in &plot.scalings {
         let x = scale.left + scale.column_index_at(*at);

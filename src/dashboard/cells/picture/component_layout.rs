@@ -9,7 +9,7 @@ use crate::dashboard::picture::{
 };
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::PictureLabel;
-use crate::texts::dashboard::views::map_layers::LayerLabel as W;
+use crate::texts::dashboard::views::map_layers::LayerLabel;
 
 use super::MAX_DETAILED_MACHINES;
 use super::api_server_connections::{draw_connection, fault_icon};
@@ -103,7 +103,7 @@ fn draw_api_server(canvas: &mut PictureCanvas<'_>, rect: CellRect, cluster: &Clu
     canvas.draw_text(
         rect.x + 1,
         rect.y,
-        &format!(" {} ", W::ApiServer.text(canvas.lang)),
+        &format!(" {} ", LayerLabel::ApiServer.text(canvas.lang)),
         Tint::Loud,
     );
 }
@@ -217,11 +217,11 @@ fn draw_kubelet_connection(
     let is_chosen = startup.node.as_ref() == Some(&node.name);
     let score = startup.scores.iter().find(|(name, _)| *name == node.name).map(|(_, score)| *score);
     let score = score.map(|score| match score {
-        Some(score) => W::Score.fill(canvas.lang, &[("score", score.to_string())]),
-        None => format!("✖ {}", W::Filtered.text(canvas.lang)),
+        Some(score) => LayerLabel::Score.fill(canvas.lang, &[("score", score.to_string())]),
+        None => format!("✖ {}", LayerLabel::Filtered.text(canvas.lang)),
     });
     if is_chosen {
-        let label = W::Picked.text(canvas.lang);
+        let label = LayerLabel::Picked.text(canvas.lang);
         let long = score
             .map(|score| format!("✔ {label}: {score}"))
             .filter(|text| display_width(text) + 2 <= rect.width);

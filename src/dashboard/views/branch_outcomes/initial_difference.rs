@@ -7,7 +7,7 @@ use crate::scenario::plan::PlannedStep;
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::settings;
 use crate::scenario::steps::action_label;
-use crate::texts::dashboard::views::compare::BranchChangeText as W;
+use crate::texts::dashboard::views::compare::BranchChangeText;
 use crate::texts::{Key as _, Lang};
 
 /// One difference in the inputs, with a summary and a short note for each branch.
@@ -26,8 +26,8 @@ pub(super) fn branch_differences(first: &Run, second: &Run, lang: Lang) -> Vec<B
     if seeds[0] != seeds[1] {
         let args = [("old", seeds[0].as_str()), ("new", seeds[1].as_str())];
         differences.push(BranchDifference {
-            summary: W::Seed.fill(lang, &args),
-            notes: seeds.map(|seed| W::SeedNote.fill(lang, &[("seed", seed)])),
+            summary: BranchChangeText::Seed.fill(lang, &args),
+            notes: seeds.map(|seed| BranchChangeText::SeedNote.fill(lang, &[("seed", seed)])),
         });
     }
     differences
@@ -46,7 +46,7 @@ fn flag_differences(first: &Run, second: &Run, lang: Lang) -> Vec<BranchDifferen
         }
         let formatted = values.map(|value| format_flag_value(setting.flag, &value, lang));
         let args = [("old", formatted[0].as_str()), ("new", &formatted[1]), ("flag", setting.flag)];
-        let summary = W::of_flag(setting.flag).fill(lang, &args);
+        let summary = BranchChangeText::of_flag(setting.flag).fill(lang, &args);
         Some(BranchDifference { summary, notes: formatted })
     };
     names.into_iter().filter_map(describe).collect()
@@ -69,7 +69,10 @@ fn step_differences(first: &Run, second: &Run, lang: Lang) -> Vec<BranchDifferen
     let is_same = |step: &PlannedStep, other: &PlannedStep| {
         step.at == other.at && step.action.value == other.action.value
     };
-    let only_in = |from: &[PlannedStep], others: &[PlannedStep], key: W| -> Vec<BranchDifference> {
+    let only_in = |from: &[PlannedStep],
+                   others: &[PlannedStep],
+                   key: BranchChangeText|
+     -> Vec<BranchDifference> {
         let missing = from.iter().filter(|step| !others.iter().any(|other| is_same(step, other)));
         let describe = |step: &PlannedStep| {
             let name = action_label(step.action.value.word(), lang);
@@ -83,8 +86,8 @@ fn step_differences(first: &Run, second: &Run, lang: Lang) -> Vec<BranchDifferen
         };
         missing.map(describe).collect()
     };
-    let mut differences = only_in(old, new, W::Without);
-    differences.extend(only_in(new, old, W::With));
+    let mut differences = only_in(old, new, BranchChangeText::Without);
+    differences.extend(only_in(new, old, BranchChangeText::With));
     differences
 }
 
@@ -97,16 +100,18 @@ fn user_action_differences(first: &Run, second: &Run, lang: Lang) -> Vec<BranchD
             .collect()
     };
     let (old, new) = (describe_actions(first), describe_actions(second));
-    let only_in =
-        |from: &[(String, String)], others: &[(String, String)], key: W| -> Vec<BranchDifference> {
-            let missing = from.iter().filter(|action| !others.contains(action));
-            let describe = |(at, label): &(String, String)| {
-                let summary = key.fill(lang, &[("at", at.as_str()), ("what", label)]);
-                BranchDifference { summary, notes: Default::default() }
-            };
-            missing.map(describe).collect()
+    let only_in = |from: &[(String, String)],
+                   others: &[(String, String)],
+                   key: BranchChangeText|
+     -> Vec<BranchDifference> {
+        let missing = from.iter().filter(|action| !others.contains(action));
+        let describe = |(at, label): &(String, String)| {
+            let summary = key.fill(lang, &[("at", at.as_str()), ("what", label)]);
+            BranchDifference { summary, notes: Default::default() }
         };
-    let mut differences = only_in(&old, &new, W::Without);
-    differences.extend(only_in(&new, &old, W::With));
+        missing.map(describe).collect()
+    };
+    let mut differences = only_in(&old, &new, BranchChangeText::Without);
+    differences.extend(only_in(&new, &old, BranchChangeText::With));
     differences
 }

@@ -18,7 +18,7 @@ use crate::dashboard::picture::{
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span, StableSort as _};
 use crate::lab::{MarkKind, Timeline};
 use crate::observe::{Observation, ResponseCounts};
-use crate::texts::dashboard::views::compare::BranchOutcomeText as W;
+use crate::texts::dashboard::views::compare::BranchOutcomeText;
 use crate::texts::{Key as _, Lang};
 
 use super::shared_helpers::display_key;
@@ -83,7 +83,7 @@ pub fn branch_comparison_page(
     comparison.why.extend(summary_sentence::explain_losses([old, new], &comparison, lang));
     if frontier < end {
         let at = crate::narration::number_format::format_timestamp(lang, frontier);
-        comparison.why.push(W::SoFar.fill(lang, &[("at", at)]));
+        comparison.why.push(BranchOutcomeText::SoFar.fill(lang, &[("at", at)]));
     }
     let title = Text::plain(comparison.head.says.as_str());
     Page { title, blocks: vec![Block::Picture(Picture::Futures(Box::new(comparison)))] }
@@ -154,7 +154,7 @@ fn write_outage_row(observation: &Observation, lang: Lang) -> WorkloadAvailabili
         observation.metrics.leaderless.iter().map(|(from, span)| gap(*from, Some(*from + *span)));
     let open = observation.metrics.leaderless_since.map(|from| gap(from, None));
     WorkloadAvailability {
-        name: W::Writes.text(lang).to_owned(),
+        name: BranchOutcomeText::Writes.text(lang).to_owned(),
         gaps: finished.chain(open).collect(),
     }
 }

@@ -5,7 +5,7 @@ use crate::dashboard::picture::{BranchComparison, TimeDifference, WorkloadAvaila
 use crate::kernel::{SimTime, Span};
 use crate::narration::number_format;
 use crate::observe::{FactKind, Observation};
-use crate::texts::dashboard::views::compare::{BranchChangeText, BranchOutcomeText as W};
+use crate::texts::dashboard::views::compare::{BranchChangeText, BranchOutcomeText};
 use crate::texts::{Key as _, Lang};
 
 const NOISE_THRESHOLD: Span = Span::millis(100);
@@ -57,7 +57,7 @@ pub(super) fn summarize_outcome(comparison: &BranchComparison, lang: Lang) -> Ou
             OutcomeSummary { summary: lost, time_difference: None }
         }
         (None, lost) => {
-            let same = W::Same.text(lang);
+            let same = BranchOutcomeText::Same.text(lang);
             let summary = lost.map_or(same.to_owned(), |lost| format!("{same} {lost}"));
             OutcomeSummary { summary, time_difference: None }
         }
@@ -72,9 +72,12 @@ fn describe_loss_difference(comparison: &BranchComparison, lang: Lang) -> Option
     }
     let count = |number: u64| number_format::format_count(lang, number);
     Some(match (old.lost, new.lost) {
-        (0, 0) => W::NoneLost.text(lang).to_owned(),
-        (lost, other) if lost == other => W::SameLost.fill(lang, &[("lost", count(lost))]),
-        (lost, other) => W::LostInstead.fill(lang, &[("old", count(lost)), ("new", count(other))]),
+        (0, 0) => BranchOutcomeText::NoneLost.text(lang).to_owned(),
+        (lost, other) if lost == other => {
+            BranchOutcomeText::SameLost.fill(lang, &[("lost", count(lost))])
+        }
+        (lost, other) => BranchOutcomeText::LostInstead
+            .fill(lang, &[("old", count(lost)), ("new", count(other))]),
     })
 }
 
@@ -88,27 +91,33 @@ fn summarize_workload_difference(
     let downtime = [old.long(end), new.long(end)];
     let differs = Span::nanos(downtime[0].as_nanos().abs_diff(downtime[1].as_nanos()));
     let name = ("name", old.name.clone());
-    let describe = |key: W, span: Span| {
+    let describe = |key: BranchOutcomeText, span: Span| {
         Some((key.fill(lang, &[name.clone(), ("span", format_rounded_duration(lang, span))]), None))
     };
     if differs < NOISE_THRESHOLD && old.is_whole() == new.is_whole() {
         return None;
     }
-    let is_writes = old.name == W::Writes.text(lang);
+    let is_writes = old.name == BranchOutcomeText::Writes.text(lang);
     if is_writes {
         return describe(
-            if downtime[1] < downtime[0] { W::WritesSooner } else { W::WritesLater },
+            if downtime[1] < downtime[0] {
+                BranchOutcomeText::WritesSooner
+            } else {
+                BranchOutcomeText::WritesLater
+            },
             differs,
         );
     }
     match (old.gaps.as_slice(), new.gaps.as_slice()) {
-        (_, []) => return describe(W::Spared, differs),
-        ([], [.., last]) if last.until.is_some() => return describe(W::Struck, differs),
+        (_, []) => return describe(BranchOutcomeText::Spared, differs),
+        ([], [.., last]) if last.until.is_some() => {
+            return describe(BranchOutcomeText::Struck, differs);
+        }
         _ => {}
     }
     match (old.is_whole(), new.is_whole()) {
-        (false, true) => return describe(W::Recovers, differs),
-        (true, false) => return describe(W::NeverBack, differs),
+        (false, true) => return describe(BranchOutcomeText::Recovers, differs),
+        (true, false) => return describe(BranchOutcomeText::NeverBack, differs),
         (false, false) | (true, true) => {}
     }
     let last_gaps = old.gaps.iter().zip(&new.gaps).next_back();
@@ -118,11 +127,22 @@ fn summarize_workload_difference(
         Some([old.until.filter(|_| same)?, new.until?])
     });
     let Some(moments) = recoveries else {
-        return describe(if downtime[1] < downtime[0] { W::Shorter } else { W::Longer }, differs);
+        return describe(
+            if downtime[1] < downtime[0] {
+                BranchOutcomeText::Shorter
+            } else {
+                BranchOutcomeText::Longer
+            },
+            differs,
+        );
     };
     let sooner = moments[1] < moments[0];
     let span = format_rounded_duration(lang, time_between(moments[0], moments[1]));
-    let (key, short) = if sooner { (W::Sooner, W::Earlier) } else { (W::Later, W::After) };
+    let (key, short) = if sooner {
+        (BranchOutcomeText::Sooner, BranchOutcomeText::Earlier)
+    } else {
+        (BranchOutcomeText::Later, BranchOutcomeText::After)
+    };
     let text = short.fill(lang, &[("span", span.as_str())]);
     Some((key.fill(lang, &[name, ("span", span)]), Some(TimeDifference { moments, text })))
 }
@@ -171,8 +191,8 @@ pub(super) fn explain_losses(
     let lost = [comparison.sides[0].lost, comparison.sides[1].lost];
     let near = lost[0].abs_diff(lost[1]) * 50 <= lost[0].max(lost[1]);
     match (near, time_between(old.0, new.0) < TIME_TOLERANCE) {
-        (true, true) => Some(W::WhyLost.fill(lang, &args)),
-        (false, false) => Some(W::WhyNoticed.fill(lang, &args)),
+        (true, true) => Some(BranchOutcomeText::WhyLost.fill(lang, &args)),
+        (false, false) => Some(BranchOutcomeText::WhyNoticed.fill(lang, &args)),
         (true, false) | (false, true) => None,
     }
 }

@@ -11,7 +11,7 @@ use crate::dashboard::views::shared_helpers::display_key;
 use crate::narration::explanation::{Condition, Finding};
 use crate::narration::number_format::{format_cores, format_count};
 use crate::observe::PodState;
-use crate::texts::dashboard::views::cluster_picture::PictureHeadline as W;
+use crate::texts::dashboard::views::cluster_picture::PictureHeadline;
 use crate::texts::dashboard::views::map_layers::LayerHeadline;
 use crate::texts::dashboard::views::why::CauseViewText;
 use crate::texts::{Key, Lang};
@@ -80,14 +80,22 @@ fn control_plane_caption(
     let lang = cx.lang;
     let is_isolated = |reason: &Finding| matches!(reason.condition, Condition::MemberIsolated(_));
     Some(match finding.condition {
-        Condition::NoApiServer => fill(W::NoApi, W::NoApiMore, lang, &[]),
-        Condition::EtcdFull => fill(W::NoSpace, W::NoMajorityMore, lang, &[]),
-        Condition::NoEtcdLeader => fill(W::NoLeader, W::NoLeaderMore, lang, &[]),
-        Condition::NoQuorum { alive: 0, .. } => fill(W::NoMember, W::NoMajorityMore, lang, &[]),
+        Condition::NoApiServer => {
+            fill(PictureHeadline::NoApi, PictureHeadline::NoApiMore, lang, &[])
+        }
+        Condition::EtcdFull => {
+            fill(PictureHeadline::NoSpace, PictureHeadline::NoMajorityMore, lang, &[])
+        }
+        Condition::NoEtcdLeader => {
+            fill(PictureHeadline::NoLeader, PictureHeadline::NoLeaderMore, lang, &[])
+        }
+        Condition::NoQuorum { alive: 0, .. } => {
+            fill(PictureHeadline::NoMember, PictureHeadline::NoMajorityMore, lang, &[])
+        }
         Condition::NoQuorum { .. } if finding.reasons.iter().any(is_isolated) => return None,
         Condition::NoQuorum { alive, voters } => {
             let args = [("all", voters.to_string()), ("alive", alive.to_string())];
-            fill(W::NoMajority, W::NoMajorityMore, lang, &args)
+            fill(PictureHeadline::NoMajority, PictureHeadline::NoMajorityMore, lang, &args)
         }
         Condition::MemberIsolated(_) => {
             let names = findings.iter().filter_map(|other| {
@@ -95,14 +103,24 @@ fn control_plane_caption(
                 Some(cx.seen.directory.name(slot).to_string())
             });
             let names = names.collect::<Vec<String>>().join(", ");
-            fill(W::MemberCut, W::MemberCutMore, lang, &[("names", names)])
+            fill(
+                PictureHeadline::MemberCut,
+                PictureHeadline::MemberCutMore,
+                lang,
+                &[("names", names)],
+            )
         }
         Condition::MemberDown { spare } => (
-            W::MembersDown.fill(lang, &[("count", count_alike(finding, findings).to_string())]),
-            W::MembersDownMore.fill(lang, &[("count", spare.to_string())]),
+            PictureHeadline::MembersDown
+                .fill(lang, &[("count", count_alike(finding, findings).to_string())]),
+            PictureHeadline::MembersDownMore.fill(lang, &[("count", spare.to_string())]),
         ),
-        Condition::NoScheduler => fill(W::IdleScheduler, W::IdleMore, lang, &[]),
-        Condition::NoControllers => fill(W::IdleControllers, W::IdleMore, lang, &[]),
+        Condition::NoScheduler => {
+            fill(PictureHeadline::IdleScheduler, PictureHeadline::IdleMore, lang, &[])
+        }
+        Condition::NoControllers => {
+            fill(PictureHeadline::IdleControllers, PictureHeadline::IdleMore, lang, &[])
+        }
         _ => degradation(cx, finding, findings)?.said,
     })
 }
@@ -123,32 +141,37 @@ fn node_caption(cluster: &ClusterPicture, finding: &Finding, lang: Lang) -> Opti
         Condition::ClusterStarting
             if cluster.nodes().all(|node| node.belief == ReportedStatus::Nothing) =>
         {
-            fill(W::Building, W::BuildingMore, lang, &[])
+            fill(PictureHeadline::Building, PictureHeadline::BuildingMore, lang, &[])
         }
         Condition::ClusterStarting | Condition::NodeNotReady | Condition::NodeBooting => {
             let ready = cluster.nodes().filter(|node| node.belief == ReportedStatus::Ready).count();
             let args =
                 [("nodes", cluster.nodes().count().to_string()), ("ready", ready.to_string())];
-            fill(W::NotAllReady, W::BuildingNodes, lang, &args)
+            fill(PictureHeadline::NotAllReady, PictureHeadline::BuildingNodes, lang, &args)
         }
         Condition::Machine(_) => machine_caption(cluster, node()?, lang)?,
         Condition::NodePressure => {
             let mut args = alike(|node| node.pressure.is_some());
             args.push(("word", node()?.pressure.as_ref()?.to_string()));
             let has_several = cluster.nodes().filter(|node| node.pressure.is_some()).count() > 1;
-            fill(if has_several { W::ManyPressed } else { W::Pressed }, W::PressedMore, lang, &args)
+            fill(
+                if has_several { PictureHeadline::ManyPressed } else { PictureHeadline::Pressed },
+                PictureHeadline::PressedMore,
+                lang,
+                &args,
+            )
         }
         Condition::NodeDeleted => {
             let args = alike(|node| node.belief == ReportedStatus::Deleted);
-            fill(W::NodeDeleted, W::NodeDeletedMore, lang, &args)
+            fill(PictureHeadline::NodeDeleted, PictureHeadline::NodeDeletedMore, lang, &args)
         }
         Condition::NodeReturned => {
             let args = alike(|node| node.belief == ReportedStatus::Unknown && node.fault.is_none());
-            fill(W::Returned, W::ReturnedMore, lang, &args)
+            fill(PictureHeadline::Returned, PictureHeadline::ReturnedMore, lang, &args)
         }
         Condition::DrainBlocked(budget) => {
             let args = [("node", node()?.name.to_string()), ("budget", budget.to_string())];
-            fill(W::Held, W::HeldMore, lang, &args)
+            fill(PictureHeadline::Held, PictureHeadline::HeldMore, lang, &args)
         }
         _ => return None,
     })
@@ -166,16 +189,23 @@ fn pod_caption(
     let tile = cluster.nodes().flat_map(|node| &node.pods).find(|tile| tile.target == target);
     let name = display_name(cx, pod);
     Some(match &finding.condition {
-        Condition::PodUnscheduled if finding.deepest().field == "spec.schedulingGates" => {
-            (W::Placing.fill(lang, &[("count", format_size(lang, cluster.queue))]), String::new())
-        }
+        Condition::PodUnscheduled if finding.deepest().field == "spec.schedulingGates" => (
+            PictureHeadline::Placing.fill(lang, &[("count", format_size(lang, cluster.queue))]),
+            String::new(),
+        ),
         Condition::PodUnscheduled => describe_unscheduled_pods(cluster, &target, lang)?,
-        Condition::PodSlow => fill(W::Slowed, W::SlowedMore, lang, &[("name", name)]),
+        Condition::PodSlow => {
+            fill(PictureHeadline::Slowed, PictureHeadline::SlowedMore, lang, &[("name", name)])
+        }
         Condition::PodOverloaded => {
             let next = cluster.scaler.as_ref().and_then(|scaler| scaler.next);
-            let detail = if next.is_some() { W::OverloadScaler } else { W::OverloadMore };
+            let detail = if next.is_some() {
+                PictureHeadline::OverloadScaler
+            } else {
+                PictureHeadline::OverloadMore
+            };
             let seconds = next.unwrap_or_default().as_secs().to_string();
-            fill(W::Overload, detail, lang, &[("name", name), ("secs", seconds)])
+            fill(PictureHeadline::Overload, detail, lang, &[("name", name), ("secs", seconds)])
         }
         Condition::PodHangs if !cx.hides_answers => return None,
         Condition::PodHangs | Condition::PodFails => {
@@ -187,17 +217,18 @@ fn pod_caption(
             let detail = stuck.map(|rollout| {
                 let args =
                     [("old", rollout.versions[0].clone()), ("ready", rollout.ready[0].to_string())];
-                W::RolloutStuck.fill(lang, &args)
+                PictureHeadline::RolloutStuck.fill(lang, &args)
             });
             // The application's other pods may still be healthy.
             let version = tile.and_then(|tile| tile.version.as_ref());
             let name = version.map_or(name.clone(), |version| format!("{name} {version}"));
-            let key = if word == "Running" { W::Unready } else { W::Broken };
+            let key =
+                if word == "Running" { PictureHeadline::Unready } else { PictureHeadline::Broken };
             let mut summary = key.fill(lang, &[("name", name), ("word", word)]);
             if let Some(count) = cluster.ailing.as_ref().and_then(|pod| pod.among) {
                 summary = format!(
                     "{summary} {}",
-                    W::AilingAmong.fill(lang, &[("count", format_size(lang, count))])
+                    PictureHeadline::AilingAmong.fill(lang, &[("count", format_size(lang, count))])
                 );
             }
             (summary, detail.unwrap_or_default())
@@ -218,17 +249,20 @@ fn describe_unscheduled_pods(
 ) -> Option<HeadlineText> {
     let count = [("count", format_size(lang, cluster.queue))];
     if cluster.idle.contains(&ElectedComponent::Scheduler) {
-        return Some(fill(W::NoScheduler, W::IdleMore, lang, &count));
+        return Some(fill(PictureHeadline::NoScheduler, PictureHeadline::IdleMore, lang, &count));
     }
     let pod =
         cluster.waiting.iter().find(|pod| pod.target == *target).or(cluster.waiting.first())?;
     Some(match pod.lack {
-        PendingReason::Look => (W::Placing.fill(lang, &count), String::new()),
-        PendingReason::Memory => (W::NoMemory.fill(lang, &count), String::new()),
-        PendingReason::Match => (W::NoMatch.fill(lang, &count), String::new()),
+        PendingReason::Look => (PictureHeadline::Placing.fill(lang, &count), String::new()),
+        PendingReason::Memory => (PictureHeadline::NoMemory.fill(lang, &count), String::new()),
+        PendingReason::Match => (PictureHeadline::NoMatch.fill(lang, &count), String::new()),
         PendingReason::Cpu => {
             let args = [("name", pod.name.clone()), ("cpu", format_cores(lang, pod.cpu))];
-            (W::NoRoom.fill(lang, &count), W::NoRoomMore.fill(lang, &args))
+            (
+                PictureHeadline::NoRoom.fill(lang, &count),
+                PictureHeadline::NoRoomMore.fill(lang, &args),
+            )
         }
     })
 }
@@ -244,14 +278,18 @@ fn application_caption(
     Some(match finding.condition {
         Condition::CreationRejected => {
             let shortage = super::missing_pods::replica_shortage(cx, finding)?;
-            let key = if shortage.quota.is_some() { W::ShortQuota } else { W::Short };
+            let key = if shortage.quota.is_some() {
+                PictureHeadline::ShortQuota
+            } else {
+                PictureHeadline::Short
+            };
             let args = [
                 ("name", shortage.name),
                 ("quota", shortage.quota.unwrap_or_default()),
                 ("have", shortage.have.to_string()),
                 ("wanted", shortage.wanted.to_string()),
             ];
-            fill(key, W::ShortMore, lang, &args)
+            fill(key, PictureHeadline::ShortMore, lang, &args)
         }
         Condition::NoEndpoints => fill(
             LayerHeadline::NoEndpoints,
@@ -265,7 +303,7 @@ fn application_caption(
                 .map(|customers| customers.late)
                 .filter(|recent| recent.lost > 0)?;
             let args = [("served", recent.served.to_string()), ("lost", recent.lost.to_string())];
-            fill(W::Losing, W::LosingMore, lang, &args)
+            fill(PictureHeadline::Losing, PictureHeadline::LosingMore, lang, &args)
         }
         Condition::RollingOut => {
             let rollout = cluster.rollout.as_ref()?;
@@ -277,7 +315,7 @@ fn application_caption(
                 ("ready", rollout.ready.iter().sum::<usize>().to_string()),
                 ("wanted", rollout.wanted.to_string()),
             ];
-            fill(W::Rollout, W::RolloutMore, lang, &args)
+            fill(PictureHeadline::Rollout, PictureHeadline::RolloutMore, lang, &args)
         }
         _ => return None,
     })

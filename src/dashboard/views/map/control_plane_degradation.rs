@@ -7,7 +7,7 @@ use crate::dashboard::picture::{
 use crate::dashboard::view_context::ViewContext;
 use crate::narration::explanation::{Condition, Finding};
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::{PictureHeadline as W, PictureLabel};
+use crate::texts::dashboard::views::cluster_picture::{PictureHeadline, PictureLabel};
 
 #[expect(
     clippy::wildcard_enum_match_arm,
@@ -51,22 +51,39 @@ pub(super) fn degradation(
         ("all", servers.to_string()),
     ];
     let (target, label, summary, detail) = match &finding.condition {
-        Condition::ComponentUnauthorized(request) => {
-            (Target::Call(*request), PictureLabel::Unauthorized, W::Expired, W::IdleMore)
-        }
+        Condition::ComponentUnauthorized(request) => (
+            Target::Call(*request),
+            PictureLabel::Unauthorized,
+            PictureHeadline::Expired,
+            PictureHeadline::IdleMore,
+        ),
         Condition::ComponentForbidden(name) => {
             args.push(("name", name.clone()));
-            (Target::Fact(finding.cause?), PictureLabel::Forbidden, W::NoRole, W::NoRoleMore)
+            (
+                Target::Fact(finding.cause?),
+                PictureLabel::Forbidden,
+                PictureHeadline::NoRole,
+                PictureHeadline::NoRoleMore,
+            )
         }
-        Condition::ApiServerDown(slot) => {
-            (Target::Process(*slot), PictureLabel::Servers, W::ServersDown, W::ServersDownMore)
-        }
-        Condition::Throttled(request) => {
-            (Target::Call(*request), PictureLabel::Throttled, W::Throttled, W::ThrottledMore)
-        }
-        Condition::SlowDisk(slot) => {
-            (Target::Process(*slot), PictureLabel::SlowDisk, W::SlowDisks, W::SlowDisksMore)
-        }
+        Condition::ApiServerDown(slot) => (
+            Target::Process(*slot),
+            PictureLabel::Servers,
+            PictureHeadline::ServersDown,
+            PictureHeadline::ServersDownMore,
+        ),
+        Condition::Throttled(request) => (
+            Target::Call(*request),
+            PictureLabel::Throttled,
+            PictureHeadline::Throttled,
+            PictureHeadline::ThrottledMore,
+        ),
+        Condition::SlowDisk(slot) => (
+            Target::Process(*slot),
+            PictureLabel::SlowDisk,
+            PictureHeadline::SlowDisks,
+            PictureHeadline::SlowDisksMore,
+        ),
         _ => return None,
     };
     let sentences = (summary.fill(cx.lang, &args), detail.text(cx.lang).to_owned());

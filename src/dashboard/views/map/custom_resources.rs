@@ -6,7 +6,7 @@ use crate::dashboard::picture::{ElementState, ObjectCard};
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::shared_helpers::display_key;
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::map_layers::{LayerHeadline, LayerLabel as W};
+use crate::texts::dashboard::views::map_layers::{LayerHeadline, LayerLabel};
 
 use super::pod_states::display_name;
 
@@ -25,20 +25,21 @@ pub(in crate::dashboard::views) fn build_cards(cx: &ViewContext<'_>) -> Vec<Obje
 }
 
 fn build_card(cx: &ViewContext<'_>, object: &Object) -> ObjectCard {
-    let (lang, label) = (cx.lang, W::CustomResource.text(cx.lang));
+    let (lang, label) = (cx.lang, LayerLabel::CustomResource.text(cx.lang));
     let mut card =
         ObjectCard { kind: title(object), lines: vec![label.to_owned()], ..ObjectCard::default() };
     if !prometheus_operator::KINDS.contains(&object.kind()) {
         return card;
     }
     let [ready, wanted] = pod_counts(cx, object).map(|count| count.to_string());
-    let pods = W::ReadyPods.fill(lang, &[("ready", ready), ("wanted", wanted)]);
+    let pods = LayerLabel::ReadyPods.fill(lang, &[("ready", ready), ("wanted", wanted)]);
     card.lines = vec![format!("{label} · {pods}")];
     if let Some(pod) = ready_operator(cx) {
         let args = [("name", display_name(cx, pod)), ("node", pod.spec.node_name.to_string())];
-        card.footer = W::Operator.fill(lang, &args);
+        card.footer = LayerLabel::Operator.fill(lang, &args);
     } else if !cx.hides_answers {
-        (card.footer, card.state) = (W::NoOperator.text(lang).to_owned(), ElementState::Degraded);
+        (card.footer, card.state) =
+            (LayerLabel::NoOperator.text(lang).to_owned(), ElementState::Degraded);
     }
     card
 }

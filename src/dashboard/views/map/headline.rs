@@ -7,7 +7,7 @@ use crate::dashboard::picture::{
 };
 use crate::dashboard::view_context::ViewContext;
 use crate::narration::explanation::{Condition, Finding, MachineFault};
-use crate::texts::dashboard::views::cluster_picture::PictureHeadline as W;
+use crate::texts::dashboard::views::cluster_picture::PictureHeadline;
 use crate::texts::dashboard::views::map_layers::LayerHeadline;
 use crate::texts::{Key as _, Lang};
 
@@ -23,7 +23,7 @@ pub(super) fn build_headline(
     let lang = cx.lang;
     let describe = |finding: &Finding| describe_finding(cx, cluster, (finding, findings));
     let (pods, orders) = (describe_pods(cluster, lang), describe_failing_orders(cluster, lang));
-    let is_changing = pods.0 != W::Calm.text(lang);
+    let is_changing = pods.0 != PictureHeadline::Calm.text(lang);
     let shows_configuration = matches!(&cluster.layer, Layer::Chains(chains) if chains.subject == LayerKind::Configuration);
     // The map does not draw control plane machines, but shows their components.
     let is_drawn = |finding: &&Finding| {
@@ -58,14 +58,14 @@ pub(super) fn build_headline(
             break;
         }
     }
-    let startup =
-        pod_startup(cluster).filter(|_| detail.is_empty() || summary == W::Starting.text(lang));
+    let startup = pod_startup(cluster)
+        .filter(|_| detail.is_empty() || summary == PictureHeadline::Starting.text(lang));
     let running = cluster.countdowns.iter().filter(|countdown| !countdown.remaining.is_zero());
     let countdown = running.min_by_key(|countdown| countdown.remaining);
     let countdown = countdown.map(|countdown| countdown.describe_expiry(lang));
     // Successful client requests depend on the assumption that DNS still works.
     let assumption = (cluster.shut.is_some() && cx.run.sim().world().assumes_dns())
-        .then(|| W::DnsAssumed.text(lang).to_owned());
+        .then(|| PictureHeadline::DnsAssumed.text(lang).to_owned());
     let parts = match impact {
         Some(impact) => [Some(impact), countdown, Some(detail), assumption],
         None => [startup.or(Some(detail)), countdown, None, assumption],
@@ -143,22 +143,30 @@ fn describe_pods(cluster: &ClusterPicture, lang: Lang) -> HeadlineText {
         let detail = if cluster.is_crowded() && pods == 0 {
             String::new()
         } else if running > ready {
-            W::WarmingUp.fill(lang, &[&count[..], &[("running", running.to_string())]].concat())
+            PictureHeadline::WarmingUp
+                .fill(lang, &[&count[..], &[("running", running.to_string())]].concat())
         } else {
-            W::StartingMore.fill(lang, &count)
+            PictureHeadline::StartingMore.fill(lang, &count)
         };
-        let summary = if ready == pods && !cluster.is_crowded() { W::Missing } else { W::Starting };
+        let summary = if ready == pods && !cluster.is_crowded() {
+            PictureHeadline::Missing
+        } else {
+            PictureHeadline::Starting
+        };
         return (summary.fill(lang, &[("count", cluster.missing.to_string())]), detail);
     }
     if terminating > 0 {
-        return (W::Ending.fill(lang, &[("count", terminating.to_string())]), String::new());
+        return (
+            PictureHeadline::Ending.fill(lang, &[("count", terminating.to_string())]),
+            String::new(),
+        );
     }
     let rate = cluster.customers.map_or(0, |customers| customers.rate / 1_000);
     let detail = match (rate, pods) {
         (0, 0) if cluster.is_crowded() => String::new(),
-        (0, 0) => W::CalmEmpty.text(lang).to_owned(),
-        (0, _) => W::CalmMore.fill(lang, &count),
-        (rate, _) => W::CalmServed.fill(lang, &[("rate", rate.to_string())]),
+        (0, 0) => PictureHeadline::CalmEmpty.text(lang).to_owned(),
+        (0, _) => PictureHeadline::CalmMore.fill(lang, &count),
+        (rate, _) => PictureHeadline::CalmServed.fill(lang, &[("rate", rate.to_string())]),
     };
-    (W::Calm.text(lang).to_owned(), detail)
+    (PictureHeadline::Calm.text(lang).to_owned(), detail)
 }

@@ -6,9 +6,7 @@ use crate::dashboard::view_context::ViewContext;
 use crate::kernel::Slot;
 use crate::narration::fact_sentence::{format_fact, object_name};
 use crate::observe::{Delivery, Fact, FactFields, FactId, FactKind, describe_fact};
-use crate::texts::dashboard::views::last_step_sentences::{
-    ActorNameText, StepDescriptionText as W,
-};
+use crate::texts::dashboard::views::last_step_sentences::{ActorNameText, StepDescriptionText};
 use crate::texts::{Key as _, Lang};
 use crate::wire::Note;
 
@@ -73,11 +71,11 @@ fn format_fact_sentence(fields: &FactFields, lang: Lang) -> Option<String> {
     let object_name = fields.object.as_ref().map(|(kind, key)| object_name(*kind, key));
     let field = |name: &str| fields.field(name).unwrap_or_default().to_owned();
     let key = match fields.what {
-        "lease.leader" if field("leads") == "true" => W::Leads,
-        "lease.leader" => W::LeadsNoMore,
-        "event" => W::Recorded,
-        "pod.ready" if field("ready") == "false" => W::NotReady,
-        "request.lost" => W::NoAnswer,
+        "lease.leader" if field("leads") == "true" => StepDescriptionText::Leads,
+        "lease.leader" => StepDescriptionText::LeadsNoMore,
+        "event" => StepDescriptionText::Recorded,
+        "pod.ready" if field("ready") == "false" => StepDescriptionText::NotReady,
+        "request.lost" => StepDescriptionText::NoAnswer,
         _ => return None,
     };
     let mut args = ["identity", "lease", "reason", "message"].map(|name| (name, field(name)));

@@ -4,7 +4,7 @@ use crate::dashboard::picture::{
     ClusterPicture, Countdown, MachineFault, NodeView, PodDisplayState, ReportedStatus, TimeoutKind,
 };
 use crate::kernel::Span;
-use crate::texts::dashboard::views::cluster_picture::PictureHeadline as W;
+use crate::texts::dashboard::views::cluster_picture::PictureHeadline;
 use crate::texts::dashboard::views::map_layers::LayerHeadline;
 use crate::texts::{Key as _, Lang};
 
@@ -20,20 +20,20 @@ pub(super) fn machine_caption(
             matches!(pod.look, PodDisplayState::Broken | PodDisplayState::Starts(_))
         }) =>
         {
-            W::KubeletLacks
+            PictureHeadline::KubeletLacks
         }
-        ReportedStatus::Unknown | ReportedStatus::Deleted => W::KubeletKnown,
+        ReportedStatus::Unknown | ReportedStatus::Deleted => PictureHeadline::KubeletKnown,
         ReportedStatus::Ready | ReportedStatus::NotReady | ReportedStatus::Nothing => {
-            W::KubeletMore
+            PictureHeadline::KubeletMore
         }
     };
     let (summary, detail) = match node.fault? {
         MachineFault::Dead | MachineFault::Frozen => return describe_down_nodes(cluster, lang),
         MachineFault::Cut => return describe_partitioned_nodes(cluster, lang),
-        MachineFault::KubeletFrozen => (W::KubeletFrozen, kubelet_detail),
-        MachineFault::KubeletDead => (W::KubeletDead, kubelet_detail),
-        MachineFault::RuntimeDead => (W::RuntimeDead, W::RuntimeMore),
-        MachineFault::ProxyDead => (W::ProxyDead, W::ProxyMore),
+        MachineFault::KubeletFrozen => (PictureHeadline::KubeletFrozen, kubelet_detail),
+        MachineFault::KubeletDead => (PictureHeadline::KubeletDead, kubelet_detail),
+        MachineFault::RuntimeDead => (PictureHeadline::RuntimeDead, PictureHeadline::RuntimeMore),
+        MachineFault::ProxyDead => (PictureHeadline::ProxyDead, PictureHeadline::ProxyMore),
     };
     Some((summary.fill(lang, &[("node", node.name.as_str())]), detail.text(lang).to_owned()))
 }
@@ -69,13 +69,13 @@ fn describe_pod_impact(cluster: &ClusterPicture, node: &NodeView, lang: Lang) ->
     let is_replacing = cluster.missing + cluster.queue > 0
         || others.any(|pod| matches!(pod.look, PodDisplayState::Starts(_)));
     let key = if node.pods.is_empty() {
-        W::HeardEmpty.pair()
+        PictureHeadline::HeardEmpty.pair()
     } else if replaced == 0 {
-        W::HeardStays.pair()
+        PictureHeadline::HeardStays.pair()
     } else if !cluster.nodes().any(is_schedulable) {
-        W::HeardNowhere.pair()
+        PictureHeadline::HeardNowhere.pair()
     } else if !is_evicted {
-        W::HeardMore.pair()
+        PictureHeadline::HeardMore.pair()
     } else if is_replacing {
         LayerHeadline::Replacing.pair()
     } else if replaced < node.pods.len() {
@@ -102,36 +102,40 @@ fn describe_down_nodes(cluster: &ClusterPicture, lang: Lang) -> Option<HeadlineT
     let detected = down.iter().filter(|node| node.belief != ReportedStatus::Ready).count();
     let [node] = down[..] else {
         let args = [("count", down.len().to_string()), ("names", format_node_names(&down))];
-        let detail = if detected == 0 { W::ManyUnheard } else { W::ManyDeadMore };
+        let detail = if detected == 0 {
+            PictureHeadline::ManyUnheard
+        } else {
+            PictureHeadline::ManyDeadMore
+        };
         let detail = detail.fill(lang, &[("known", detected.to_string())]);
-        return (!down.is_empty()).then(|| (W::ManyDead.fill(lang, &args), detail));
+        return (!down.is_empty()).then(|| (PictureHeadline::ManyDead.fill(lang, &args), detail));
     };
     let name = [("node", node.name.as_str())];
     let summary = match (node.fault, detected) {
-        (Some(MachineFault::Frozen), _) => W::MachineFrozen,
-        _ if node.was_shut_down => W::Off,
-        (_, 0) => W::Unheard,
-        (_, _) => W::Heard,
+        (Some(MachineFault::Frozen), _) => PictureHeadline::MachineFrozen,
+        _ if node.was_shut_down => PictureHeadline::Off,
+        (_, 0) => PictureHeadline::Unheard,
+        (_, _) => PictureHeadline::Heard,
     };
     let detail = if detected > 0 {
         // In a large cluster, the map model does not include individual pods.
         if cluster.is_crowded() {
-            W::HeardMore.text(lang).to_owned()
+            PictureHeadline::HeardMore.text(lang).to_owned()
         } else {
             describe_pod_impact(cluster, node, lang)
         }
     } else if node.answers.lost > 0 {
-        W::UnheardLost.fill(lang, &name)
+        PictureHeadline::UnheardLost.fill(lang, &name)
     } else {
         let args = [("secs", format_secs(node.beat)), ("grace", node.grace.as_secs().to_string())];
-        W::UnheardMore.fill(lang, &args)
+        PictureHeadline::UnheardMore.fill(lang, &args)
     };
     let is_due = |countdown: &Countdown| {
         countdown.target == node.target
             && countdown.timeout == TimeoutKind::Toleration
             && countdown.remaining.is_zero()
     };
-    let is_evicting = summary == W::Heard && cluster.countdowns.iter().any(is_due);
+    let is_evicting = summary == PictureHeadline::Heard && cluster.countdowns.iter().any(is_due);
     let summary = if is_evicting { LayerHeadline::Evicting.pair() } else { summary.pair() };
     Some((summary.fill(lang, &name), detail))
 }
@@ -147,17 +151,21 @@ fn describe_partitioned_nodes(cluster: &ClusterPicture, lang: Lang) -> Option<He
             && zone.nodes.iter().all(|node| node.fault == Some(MachineFault::Cut))
     });
     let summary = match (isolated_zone, isolated.len()) {
-        (_, 1) => W::NodeCut.fill(lang, &[("node", first.name.as_str()), ("secs", &age)]),
-        (Some(zone), _) => W::ZoneCut.fill(lang, &[("zone", zone.name.as_str()), ("secs", &age)]),
+        (_, 1) => {
+            PictureHeadline::NodeCut.fill(lang, &[("node", first.name.as_str()), ("secs", &age)])
+        }
+        (Some(zone), _) => {
+            PictureHeadline::ZoneCut.fill(lang, &[("zone", zone.name.as_str()), ("secs", &age)])
+        }
         (None, count) => {
             let args = [("count", count.to_string()), ("names", format_node_names(&isolated))];
-            W::ManyCut.fill(lang, &args)
+            PictureHeadline::ManyCut.fill(lang, &args)
         }
     };
     let detected = isolated.iter().filter(|node| node.belief != ReportedStatus::Ready).count();
     let detail = match detected {
-        0 => W::CutMore.text(lang).to_owned(),
-        _ => W::CutKnown.fill(lang, &[("count", detected.to_string())]),
+        0 => PictureHeadline::CutMore.text(lang).to_owned(),
+        _ => PictureHeadline::CutKnown.fill(lang, &[("count", detected.to_string())]),
     };
     Some((summary, detail))
 }

@@ -9,7 +9,7 @@ use crate::narration::explanation::{machine_fault, waits_before};
 use crate::narration::fact_sentence::{format_fact, workload_of};
 use crate::narration::number_format;
 use crate::observe::{Fact, FactFields, FactId, FactKind, describe_fact};
-use crate::texts::dashboard::views::cluster_picture::PictureLogText as W;
+use crate::texts::dashboard::views::cluster_picture::PictureLogText;
 use crate::texts::{Key as _, Lang};
 use crate::wire::Note;
 
@@ -154,7 +154,7 @@ fn format_event_line(
         let (kind, key) = object()?;
         Some(workload_of(*kind, key, None, cx.seen))
     };
-    let fill = |key: W, args: &[(&str, String)]| Some((false, key.fill(lang, args)));
+    let fill = |key: PictureLogText, args: &[(&str, String)]| Some((false, key.fill(lang, args)));
     match fields.what {
         "fault" => Some((false, describe_fault(cx, (id, fact), fields))),
         "request.lost" => {
@@ -165,7 +165,7 @@ fn format_event_line(
             // The node through which a request entered the cluster is named only if that node has a fault.
             let entry = Some(field("node")).filter(|entry| machine_fault(cx.run, entry).is_some());
             let node = if node.is_empty() { entry.unwrap_or_default().to_owned() } else { node };
-            let key = if node.is_empty() { W::Lost } else { W::LostAt };
+            let key = if node.is_empty() { PictureLogText::Lost } else { PictureLogText::LostAt };
             Some((true, key.fill(lang, &[("name", name()?), ("node", node)])))
         }
         "hand.set-up" | "hand.first-table" => None,
@@ -176,18 +176,22 @@ fn format_event_line(
             let reason = field("error")
                 .split_once(" is forbidden: ")
                 .map_or(field("error"), |parts| parts.1);
-            fill(W::Failed, &[("why", reason.to_owned())])
+            fill(PictureLogText::Failed, &[("why", reason.to_owned())])
         }
         "kubectl" if fields.field("answer").is_none() => Some((false, format_fact(fields, lang).1)),
         "raft.role" if matches!(field("role"), "leader" | "candidate") => {
-            let key = if field("role") == "leader" { W::Elected } else { W::Stands };
+            let key = if field("role") == "leader" {
+                PictureLogText::Elected
+            } else {
+                PictureLogText::Stands
+            };
             fill(key, &[("name", field("member").to_owned()), ("term", field("term").to_owned())])
         }
         "node.ready" => {
             let key = match field("status") {
-                "True" => W::NodeReady,
-                "Unknown" => W::GivenUp,
-                _ => W::NodeNotReady,
+                "True" => PictureLogText::NodeReady,
+                "Unknown" => PictureLogText::GivenUp,
+                _ => PictureLogText::NodeNotReady,
             };
             fill(key, &[("name", object()?.1.name.to_string())])
         }
@@ -195,11 +199,11 @@ fn format_event_line(
             let is_complete =
                 field("available") == field("wanted") && field("updated") == field("wanted");
             let args = [("name", name()?), ("count", field("wanted").to_owned())];
-            if is_complete { fill(W::AllReady, &args) } else { None }
+            if is_complete { fill(PictureLogText::AllReady, &args) } else { None }
         }
-        "pod.unschedulable" => fill(W::NoPlace, &[("name", name()?)]),
+        "pod.unschedulable" => fill(PictureLogText::NoPlace, &[("name", name()?)]),
         "event" if field("reason") == "TaintManagerEviction" => {
-            fill(W::Evicted, &[("name", name()?)])
+            fill(PictureLogText::Evicted, &[("name", name()?)])
         }
         _ => None,
     }
@@ -217,7 +221,9 @@ pub(super) fn describe_fault(
         return note.to_owned();
     }
     let text = format_fact(fields, cx.lang).1;
-    text.strip_prefix(&format!("{}: ", W::Fault.text(cx.lang))).unwrap_or(&text).to_owned()
+    text.strip_prefix(&format!("{}: ", PictureLogText::Fault.text(cx.lang)))
+        .unwrap_or(&text)
+        .to_owned()
 }
 
 /// Returns the note of the scenario step that injected a fault. When several faults occur at once, those

@@ -14,7 +14,7 @@ use crate::observe::{Fact, FactId, FactKind};
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_map::ManualHostsText;
 use crate::texts::dashboard::views::cluster_picture::ManualOperationText;
-use crate::texts::dashboard::views::flow_diagrams::AddressTableText as W;
+use crate::texts::dashboard::views::flow_diagrams::AddressTableText;
 use crate::wire::Note;
 use crate::wire::manual_deployment_messages::ManualAction;
 
@@ -173,24 +173,24 @@ fn address_lookup_diagram(
         };
     };
     let service = [("service", line.service.as_str())];
-    let destination = W::There.text(lang);
+    let destination = AddressTableText::There.text(lang);
     let (destination, role, summary) = match line.is_there {
         true => (
             FlowStage::new(destination, StageOutcome::Passes, &line.said.container),
             Role::Good,
-            W::SaysFresh,
+            AddressTableText::SaysFresh,
         ),
         false => (
-            FlowStage::new(destination, StageOutcome::Stops, W::Nobody.text(lang)),
+            FlowStage::new(destination, StageOutcome::Stops, AddressTableText::Nobody.text(lang)),
             Role::Bad,
-            W::SaysStale,
+            AddressTableText::SaysStale,
         ),
     };
     let stations = vec![
-        FlowStage::new(W::Machine.text(lang), StageOutcome::Plain, machine)
-            .and(&W::Seeks.fill(lang, &service)),
-        FlowStage::new(W::Table.text(lang), StageOutcome::Plain, &line.said.address)
-            .and(W::Typed.text(lang)),
+        FlowStage::new(AddressTableText::Machine.text(lang), StageOutcome::Plain, machine)
+            .and(&AddressTableText::Seeks.fill(lang, &service)),
+        FlowStage::new(AddressTableText::Table.text(lang), StageOutcome::Plain, &line.said.address)
+            .and(AddressTableText::Typed.text(lang)),
         destination.and(&line.said.machine),
     ];
     // If the table is correct, report stopped containers instead.
@@ -211,9 +211,9 @@ fn status_headline(
     let down: Vec<&str> =
         down.filter(|name| container.is_none_or(|selected| selected == *name)).collect();
     let (role, key) = match down.as_slice() {
-        _ if host.is_off => (Role::Bad, W::WhyOff),
-        [] => (Role::Good, W::WhyRuns),
-        _ => (Role::Bad, W::WhyDown),
+        _ if host.is_off => (Role::Bad, AddressTableText::WhyOff),
+        [] => (Role::Good, AddressTableText::WhyRuns),
+        _ => (Role::Bad, AddressTableText::WhyDown),
     };
     let names = down.join(", ");
     let args = [("machine", machine), ("names", &names), ("name", container.unwrap_or(machine))];
@@ -273,7 +273,7 @@ pub(in crate::dashboard::views) fn explanation_page(
         at: number_format::format_timestamp(lang, fact.at),
         text: fact_summary(fact, cx),
     });
-    let heading = Block::Heading(Text::new(Role::Title, W::Happened.text(lang)));
+    let heading = Block::Heading(Text::new(Role::Title, AddressTableText::Happened.text(lang)));
     let blocks = vec![Block::Prose(prose), heading, Block::Chain(links.collect())];
     Some(Page { title: Text::new(Role::Strong, key.name.as_str()), blocks })
 }

@@ -15,7 +15,7 @@ use crate::narration::number_format;
 use crate::observe::ResponseCounts;
 use crate::runtime::PodActivity;
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::{ManualOperationText as W, PictureHeadline};
+use crate::texts::dashboard::views::cluster_picture::{ManualOperationText, PictureHeadline};
 use crate::texts::dashboard::views::objects::ObjectViewText;
 
 use super::{
@@ -139,7 +139,7 @@ fn build_container(
         version: orders.map(|orders| number_format::format_count(cx.lang, orders)),
         new: false,
         look: display,
-        word: W::Down.text(cx.lang).to_owned(),
+        word: ManualOperationText::Down.text(cx.lang).to_owned(),
         cpu: 0,
         lags: activity == Some(&PodActivity::Lags),
         replaced: false,
@@ -162,12 +162,12 @@ fn last_known_state(
 ) -> LastKnownMachineState {
     let lang = cx.lang;
     let record = watch.machines.iter().find(|record| record.machine == node.name);
-    let text = W::Stale.fill(lang, &[("count", stale.to_string())]);
+    let text = ManualOperationText::Stale.fill(lang, &[("count", stale.to_string())]);
     let stale = if stale > 0 && node.fault.is_none() { text } else { String::new() };
     let Some((record, at)) = record.and_then(|record| Some((record, record.looked?))) else {
         let brief = ["?".to_owned(), String::new()];
         return LastKnownMachineState {
-            saw: W::Never.text(lang).to_owned(),
+            saw: ManualOperationText::Never.text(lang).to_owned(),
             brief,
             stale,
             ..LastKnownMachineState::default()
@@ -176,8 +176,8 @@ fn last_known_state(
     let actual = host_containers(cx.run, &node.name);
     let counts = [("up", record.up.to_string()), ("all", record.of.to_string())];
     let observed = match record.silent {
-        true => W::SawNone.text(lang).to_owned(),
-        false => W::Saw.fill(lang, &counts),
+        true => ManualOperationText::SawNone.text(lang).to_owned(),
+        false => ManualOperationText::Saw.fill(lang, &counts),
     };
     let is_wrong = record.silent != actual.is_off
         || !record.silent && record.up != actual.planned - actual.down.len();
@@ -188,7 +188,7 @@ fn last_known_state(
     LastKnownMachineState {
         saw: observed,
         is_wrong,
-        ago: W::Ago.fill(lang, &[("span", span)]),
+        ago: ManualOperationText::Ago.fill(lang, &[("span", span)]),
         brief,
         stale,
     }
@@ -202,17 +202,21 @@ fn describe_admin_activity(
     let lang = cx.lang;
     let rough = |span: Span| [("span", number_format::approximate_duration(lang, span))];
     if let Some(until) = watch.asleep_until {
-        return W::Sleeps.fill(lang, &rough(until.since(cx.run.now())));
+        return ManualOperationText::Sleeps.fill(lang, &rough(until.since(cx.run.now())));
     }
     if watch.machines.iter().all(|record| record.looked.is_none()) {
-        return W::SetsUp.text(lang).to_owned();
+        return ManualOperationText::SetsUp.text(lang).to_owned();
     }
     let text = match &watch.doing {
-        None => return W::Rests.fill(lang, &rough(plan.looks_every)),
-        Some(CurrentAdminTask::Starts(name)) => W::Starts.fill(lang, &[("name", name.as_str())]),
-        Some(CurrentAdminTask::Copies(name)) => W::Copies.fill(lang, &[("name", name.as_str())]),
+        None => return ManualOperationText::Rests.fill(lang, &rough(plan.looks_every)),
+        Some(CurrentAdminTask::Starts(name)) => {
+            ManualOperationText::Starts.fill(lang, &[("name", name.as_str())])
+        }
+        Some(CurrentAdminTask::Copies(name)) => {
+            ManualOperationText::Copies.fill(lang, &[("name", name.as_str())])
+        }
     };
-    let queue = W::Queue.fill(lang, &[("count", watch.waiting.to_string())]);
+    let queue = ManualOperationText::Queue.fill(lang, &[("count", watch.waiting.to_string())]);
     if watch.waiting == 0 { text } else { format!("{text}; {queue}") }
 }
 
@@ -226,7 +230,7 @@ fn count_down_containers(node: &NodeView) -> usize {
 fn format_container_totals(cx: &ViewContext<'_>, cluster: &ClusterPicture) -> String {
     let total: usize = cluster.nodes().map(|node| node.pods.len()).sum();
     let up = total - cluster.nodes().map(count_down_containers).sum::<usize>();
-    W::Sum.fill(cx.lang, &[("all", total.to_string()), ("up", up.to_string())])
+    ManualOperationText::Sum.fill(cx.lang, &[("all", total.to_string()), ("up", up.to_string())])
 }
 
 /// Describes the most important condition and its consequence.
@@ -243,8 +247,8 @@ fn build_headline(
     };
     if watch.machines.iter().all(|record| record.looked.is_none()) {
         return to_headline(
-            W::Building.text(lang).to_owned(),
-            W::BuildingMore.text(lang).to_owned(),
+            ManualOperationText::Building.text(lang).to_owned(),
+            ManualOperationText::BuildingMore.text(lang).to_owned(),
         );
     }
     let off: Vec<&NodeView> = cluster.nodes().filter(|node| node.fault.is_some()).collect();
@@ -256,7 +260,7 @@ fn build_headline(
     let count = ("count", count.to_string());
     let asleep_note = watch.asleep_until.map(|until| {
         let span = number_format::approximate_duration(lang, until.since(cx.run.now()));
-        W::NobodyLooks.fill(lang, &[("span", span)])
+        ManualOperationText::NobodyLooks.fill(lang, &[("span", span)])
     });
     let is_noticed = |node: &&NodeView| {
         let record = watch.machines.iter().find(|record| record.machine == node.name);
@@ -264,23 +268,26 @@ fn build_headline(
     };
     let detail = |nodes: &[&NodeView]| match &asleep_note {
         Some(text) => text.clone(),
-        None if !nodes.iter().any(is_noticed) => W::NotSeen.text(lang).to_owned(),
-        None => W::OneByOne.text(lang).to_owned(),
+        None if !nodes.iter().any(is_noticed) => ManualOperationText::NotSeen.text(lang).to_owned(),
+        None => ManualOperationText::OneByOne.text(lang).to_owned(),
     };
     match (off.as_slice(), degraded.as_slice()) {
-        ([node], _) => {
-            to_headline(W::MachineOff.fill(lang, &[("node", node.name.as_str())]), detail(&off))
-        }
+        ([node], _) => to_headline(
+            ManualOperationText::MachineOff.fill(lang, &[("node", node.name.as_str())]),
+            detail(&off),
+        ),
         ([_, ..], _) => {
             let names: Vec<&str> = off.iter().take(4).map(|node| node.name.as_str()).collect();
             let args = [("count", off.len().to_string()), ("names", names.join(", "))];
-            to_headline(W::MachinesOff.fill(lang, &args), detail(&off))
+            to_headline(ManualOperationText::MachinesOff.fill(lang, &args), detail(&off))
         }
         ([], [node]) => {
             let args = [("node", node.name.to_string()), count];
-            to_headline(W::ContainersDown.fill(lang, &args), detail(&degraded))
+            to_headline(ManualOperationText::ContainersDown.fill(lang, &args), detail(&degraded))
         }
-        ([], [_, ..]) => to_headline(W::ManyDown.fill(lang, &[count]), detail(&degraded)),
+        ([], [_, ..]) => {
+            to_headline(ManualOperationText::ManyDown.fill(lang, &[count]), detail(&degraded))
+        }
         ([], []) => all_running_headline(cx, cluster, stale),
     }
 }
@@ -293,14 +300,14 @@ fn all_running_headline(cx: &ViewContext<'_>, cluster: &ClusterPicture, stale: u
     databases.sort_unstable_by(|left, right| right.cmp(left));
     let orders: Vec<String> =
         databases.iter().map(|count| number_format::format_count(lang, *count)).collect();
-    let diverged = W::Drifts
+    let diverged = ManualOperationText::Drifts
         .fill(lang, &[("count", databases.len().to_string()), ("orders", orders.join(", "))]);
     let served = recent.served.to_string();
     let (summary, detail) = if recent.lost > 0 {
         let summary = PictureHeadline::Losing.fill(lang, &[("lost", recent.lost.to_string())]);
         let detail = match stale {
             0 => PictureHeadline::LosingMore.fill(lang, &[("served", served)]),
-            _ => W::StaleMore.fill(lang, &[("count", stale.to_string())]),
+            _ => ManualOperationText::StaleMore.fill(lang, &[("count", stale.to_string())]),
         };
         (summary, detail)
     } else {

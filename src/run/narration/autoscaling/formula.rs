@@ -1,7 +1,7 @@
 //! An autoscaler's formula as terms, and the units of its values.
 
 use crate::narration::number_format;
-use crate::texts::autoscaling::FormulaText as W;
+use crate::texts::autoscaling::FormulaText;
 use crate::texts::{Key as _, Lang};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -59,7 +59,9 @@ impl ValueUnit {
                 number(thousandths.saturating_add(500) / 1_000 * 1_000)
             }
             ValueUnit::Count | ValueUnit::Rate => number(thousandths),
-            ValueUnit::Percent => W::Percent.fill(lang, &[("number", number(thousandths))]),
+            ValueUnit::Percent => {
+                FormulaText::Percent.fill(lang, &[("number", number(thousandths))])
+            }
             ValueUnit::Cores => format!("{thousandths}m"),
             ValueUnit::Bytes => format!("{}Mi", number(thousandths >> 20)),
         }

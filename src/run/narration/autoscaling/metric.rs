@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 use crate::api::{Object, Quantity};
-use crate::texts::autoscaling::FormulaText as W;
+use crate::texts::autoscaling::FormulaText;
 use crate::texts::{Key as _, Lang};
 
 use super::formula::ValueUnit;
@@ -97,7 +97,7 @@ impl MetricReading {
     pub fn label(&self, lang: Lang) -> String {
         let name = match self.name.as_str() {
             "cpu" if self.is_resource() => "CPU",
-            "memory" if self.is_resource() => W::Memory.text(lang),
+            "memory" if self.is_resource() => FormulaText::Memory.text(lang),
             name => name,
         };
         self.container

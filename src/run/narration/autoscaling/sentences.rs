@@ -2,7 +2,7 @@
 
 use crate::kernel::Span;
 use crate::narration::number_format;
-use crate::texts::autoscaling::{FormulaText as W, ScalingDecisionText, ScalingHeadline};
+use crate::texts::autoscaling::{FormulaText, ScalingDecisionText, ScalingHeadline};
 use crate::texts::{Key as _, Lang};
 
 use super::decision::{ScalingDecision, ScalingLimit};
@@ -11,7 +11,7 @@ use super::formula::{FormulaTerm, ScalingFormula, ValueUnit};
 impl ScalingDecision {
     /// The formula with the actual values filled in.
     pub fn build_formula(&self, lang: Lang) -> ScalingFormula {
-        let pods = |count: u64| W::Pods.fill(lang, &[("count", count.to_string())]);
+        let pods = |count: u64| FormulaText::Pods.fill(lang, &[("count", count.to_string())]);
         let mut terms = Vec::new();
         if let Some((reading, (_, result))) = self.deciding_metric().zip(self.formula) {
             let value = reading.unit.format_value(lang, reading.value.unwrap_or(0));
@@ -27,7 +27,7 @@ impl ScalingDecision {
                 (FormulaTerm::Sign, " × ".to_owned()),
                 (used, format!("{} {value}", reading.label(lang))),
                 (FormulaTerm::Sign, " / ".to_owned()),
-                (FormulaTerm::Target, W::Target.fill(lang, &[("value", target)])),
+                (FormulaTerm::Target, FormulaText::Target.fill(lang, &[("value", target)])),
                 (FormulaTerm::Sign, ") = ".to_owned()),
                 (FormulaTerm::Result, pods(result)),
             ];

@@ -17,7 +17,7 @@ use crate::lab::Run;
 use crate::narration::number_format::rounded_duration;
 use crate::observe::{FactId, is_system_pod};
 use crate::scenario::settings;
-use crate::texts::waits::WaitText as W;
+use crate::texts::waits::WaitText;
 use crate::texts::{Key as _, Lang};
 use crate::wire::Note;
 use crate::wire::setting_definition::SettingValue;
@@ -76,9 +76,9 @@ impl Wait {
         let time = |at: SimTime| rounded_duration(lang, at.since(SimTime::ZERO));
         let until = self.until.unwrap_or(self.since);
         let key = match (self.is_open, self.until) {
-            (false, _) => W::Waited,
-            (true, Some(_)) => W::WaitingUntil,
-            (true, None) => W::Waiting,
+            (false, _) => WaitText::Waited,
+            (true, Some(_)) => WaitText::WaitingUntil,
+            (true, None) => WaitText::Waiting,
         };
         let args = [
             ("span", rounded_duration(lang, until.since(self.since))),
@@ -127,7 +127,13 @@ pub(super) fn seconds(count: impl TryInto<u64>) -> Span {
 
 impl Explainer<'_> {
     /// An open wait without a deadline.
-    pub(super) fn wait(&self, kind: WaitKind, since: SimTime, key: W, args: Args<'_>) -> Wait {
+    pub(super) fn wait(
+        &self,
+        kind: WaitKind,
+        since: SimTime,
+        key: WaitText,
+        args: Args<'_>,
+    ) -> Wait {
         Wait {
             kind,
             since,
@@ -179,7 +185,12 @@ impl Explainer<'_> {
     }
 
     /// A wait whose length is the duration in a setting. The message gets it as `{value}`.
-    pub(super) fn timer(&self, (kind, key): (WaitKind, W), since: SimTime, name: &str) -> Wait {
+    pub(super) fn timer(
+        &self,
+        (kind, key): (WaitKind, WaitText),
+        since: SimTime,
+        name: &str,
+    ) -> Wait {
         let length = self.duration_setting(name);
         let wait = self.wait(kind, since, key, &[("value", &self.span(length))]);
         self.set_by_setting(wait.due(since + length), name)
@@ -205,7 +216,8 @@ impl Explainer<'_> {
         // A new leader has seen no heartbeat yet, so it gives every node a full grace period.
         let since = self.controller_takeover(before).map(|id| self.time_of(id));
         let since = since.map_or(last_heartbeat, |takeover| takeover.max(last_heartbeat));
-        let key = if since > last_heartbeat { W::NodeGraceRestarted } else { W::NodeGrace };
+        let key =
+            if since > last_heartbeat { WaitText::NodeGraceRestarted } else { WaitText::NodeGrace };
         let wait = self.wait(WaitKind::NodeGracePeriod, since, key, args);
         self.set_by_setting(wait.due(since + length), name)
     }
@@ -222,7 +234,7 @@ impl Explainer<'_> {
         let length = self.duration_setting(&name);
         let retry = self.duration_setting(&format!("{component}.leader-elect-retry-period"));
         let args: Args<'_> = &[("value", &self.span(length)), ("retry", &self.span(retry))];
-        let wait = self.wait(WaitKind::Lease, since, W::Lease, args);
+        let wait = self.wait(WaitKind::Lease, since, WaitText::Lease, args);
         self.set_by_setting(wait.due(since + length), &name)
     }
 
@@ -231,14 +243,17 @@ impl Explainer<'_> {
         let range = self.setting(range_name);
         if range != "none" {
             return self.set_by_setting(
-                self.wait(kind, since, W::ElectionRange, &[("value", &range)]),
+                self.wait(kind, since, WaitText::ElectionRange, &[("value", &range)]),
                 range_name,
             );
         }
         let timeout = self.duration_setting("etcd.election-timeout");
         let args: Args<'_> =
             &[("min", &self.span(timeout)), ("max", &self.span(timeout.saturating_mul(2)))];
-        self.set_by_setting(self.wait(kind, since, W::Election, args), "etcd.election-timeout")
+        self.set_by_setting(
+            self.wait(kind, since, WaitText::Election, args),
+            "etcd.election-timeout",
+        )
     }
 
     /// The latest change that put a taint on a node.
@@ -290,9 +305,10 @@ impl Explainer<'_> {
         });
         let name = format!("kube-apiserver.{flag}");
         Some(if !is_explicit && self.setting(&name) == length.as_secs().to_string() {
-            self.set_by_setting(wait(W::DefaultToleration), &name)
+            self.set_by_setting(wait(WaitText::DefaultToleration), &name)
         } else {
-            wait(W::Toleration).set_by_field("spec.tolerations.tolerationSeconds", length.as_secs())
+            wait(WaitText::Toleration)
+                .set_by_field("spec.tolerations.tolerationSeconds", length.as_secs())
         })
     }
 
@@ -313,7 +329,8 @@ impl Explainer<'_> {
         let length = seconds(pod.metadata.deletion_grace_period_seconds?);
         let due = pod.metadata.deletion_timestamp?.0;
         let (kind, since) = (WaitKind::TerminationGracePeriod, due.saturating_sub(length));
-        let wait = self.wait(kind, since, W::TerminationGrace, &[("value", &self.span(length))]);
+        let wait =
+            self.wait(kind, since, WaitText::TerminationGrace, &[("value", &self.span(length))]);
         Some(wait.due(due).set_by_field("spec.terminationGracePeriodSeconds", length.as_secs()))
     }
 
@@ -323,7 +340,7 @@ impl Explainer<'_> {
         let args: Args<'_> =
             &[("value", &self.span(self.duration_setting(name))), ("max", &self.span(max))];
         self.set_by_setting(
-            self.wait(WaitKind::RestartBackOff, since, W::RestartBackOff, args),
+            self.wait(WaitKind::RestartBackOff, since, WaitText::RestartBackOff, args),
             name,
         )
     }
@@ -339,7 +356,7 @@ impl Explainer<'_> {
     pub(super) fn job_back_off_wait(&self, since: SimTime) -> Wait {
         let args: Args<'_> =
             &[("value", &self.span(INITIAL_BACKOFF)), ("max", &self.span(MAX_BACKOFF))];
-        self.wait(WaitKind::JobBackOff, since, W::JobBackOff, args)
+        self.wait(WaitKind::JobBackOff, since, WaitText::JobBackOff, args)
     }
 
     /// The consecutive failures after which the result of a probe changes.
@@ -347,7 +364,7 @@ impl Explainer<'_> {
         let period = self.span(seconds(probe.period_seconds));
         let args: Args<'_> =
             &[("probe", &field), ("count", &probe.failure_threshold), ("period", &period)];
-        let wait = self.wait(WaitKind::ProbeThreshold, since, W::ProbeThreshold, args);
+        let wait = self.wait(WaitKind::ProbeThreshold, since, WaitText::ProbeThreshold, args);
         wait.set_by_field("failureThreshold", probe.failure_threshold)
     }
 
@@ -358,38 +375,39 @@ impl Explainer<'_> {
         let args: Args<'_> = &[("probe", &field), ("delay", &delay), ("period", &period)];
         if probe.initial_delay_seconds == 0 {
             return self
-                .wait(WaitKind::FirstProbe, since, W::FirstProbe, args)
+                .wait(WaitKind::FirstProbe, since, WaitText::FirstProbe, args)
                 .set_by_field("periodSeconds", probe.period_seconds);
         }
-        self.wait(WaitKind::FirstProbe, since, W::DelayedProbe, args)
+        self.wait(WaitKind::FirstProbe, since, WaitText::DelayedProbe, args)
             .set_by_field("initialDelaySeconds", probe.initial_delay_seconds)
     }
 
     pub(super) fn image_pull_wait(&self, image: &str, since: SimTime) -> Wait {
-        let wait = self.wait(WaitKind::ImagePull, since, W::ImagePull, &[("image", &image)]);
+        let wait = self.wait(WaitKind::ImagePull, since, WaitText::ImagePull, &[("image", &image)]);
         self.set_by_setting(wait, "containerd.image-pull-bandwidth")
     }
 
     pub(super) fn init_container_wait(&self, name: &str, since: SimTime) -> Wait {
-        self.wait(WaitKind::InitContainer, since, W::InitContainer, &[("name", &name)])
+        self.wait(WaitKind::InitContainer, since, WaitText::InitContainer, &[("name", &name)])
     }
 
     pub(super) fn boot_wait(&self, group: &str, since: SimTime) -> Option<Wait> {
         let mut groups = self.run.plan().cluster.groups.iter();
         let length = groups.find(|plan| plan.name == group)?.sizes.boot.0;
-        let wait = self.wait(WaitKind::Boot, since, W::Boot, &[("value", &self.span(length))]);
+        let wait =
+            self.wait(WaitKind::Boot, since, WaitText::Boot, &[("value", &self.span(length))]);
         Some(wait.due(since + length).set_by_field("autoscale.boot", length))
     }
 
     pub(super) fn load_balancer_wait(&self, since: SimTime) -> Wait {
         let name = "kube-controller-manager.cloud-balancer-takes";
-        self.timer((WaitKind::LoadBalancer, W::LoadBalancer), since, name)
+        self.timer((WaitKind::LoadBalancer, WaitText::LoadBalancer), since, name)
     }
 
     /// The time for which the attach/detach controller leaves a volume on a node that does not respond.
     pub(super) fn forced_detach_wait(&self, since: SimTime) -> Wait {
         let args: Args<'_> = &[("value", &self.span(MAX_WAIT_FOR_UNMOUNT))];
-        self.wait(WaitKind::Detach, since, W::Detach, args).due(since + MAX_WAIT_FOR_UNMOUNT)
+        self.wait(WaitKind::Detach, since, WaitText::Detach, args).due(since + MAX_WAIT_FOR_UNMOUNT)
     }
 
     pub(super) fn detach_wait(&self, attachment: &VolumeAttachment) -> Option<Wait> {

@@ -10,7 +10,7 @@ use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::shared_helpers::is_process_running;
 use crate::kernel::StableSort as _;
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::map_layers::LayerLabel as W;
+use crate::texts::dashboard::views::map_layers::LayerLabel;
 
 use super::super::missing_pods::workloads_with_replica_counts;
 use super::{MACHINES_MAX, pod_startup};
@@ -23,12 +23,12 @@ pub(super) fn build_components(cx: &ViewContext<'_>, cluster: &ClusterPicture) -
     let mut controllers = component_card(
         cx,
         (ElectionGroup::Controllers, ActorRole::Controllers),
-        (W::Controllers, "controller-manager"),
+        (LayerLabel::Controllers, "controller-manager"),
     );
     let mut scheduler = component_card(
         cx,
         (ElectionGroup::Scheduler, ActorRole::Scheduler),
-        (W::Scheduler, "kube-scheduler"),
+        (LayerLabel::Scheduler, "kube-scheduler"),
     );
     if let Some(startup) = &mut startup {
         let actor = match startup.current_step() {
@@ -56,11 +56,13 @@ pub(super) fn build_components(cx: &ViewContext<'_>, cluster: &ClusterPicture) -
     controllers.lines.extend(replica_lines(cx));
     scheduler.lines.extend(startup.as_ref().and_then(placement_line));
     if cluster.queue > 1 {
-        scheduler.lines.push(W::Queue.fill(cx.lang, &[("count", cluster.queue.to_string())]));
+        scheduler
+            .lines
+            .push(LayerLabel::Queue.fill(cx.lang, &[("count", cluster.queue.to_string())]));
     }
     for card in [&mut controllers, &mut scheduler].into_iter().filter(|card| card.lines.is_empty())
     {
-        card.lines.push(W::Idle.text(cx.lang).to_owned());
+        card.lines.push(LayerLabel::Idle.text(cx.lang).to_owned());
         card.state = card.state.max(ElementState::Idle);
     }
     let runtimes =
@@ -72,7 +74,7 @@ pub(super) fn build_components(cx: &ViewContext<'_>, cluster: &ClusterPicture) -
 fn component_card(
     cx: &ViewContext<'_>,
     (group, role): (ElectionGroup, fn(u32) -> ActorRole),
-    (name, process): (W, &str),
+    (name, process): (LayerLabel, &str),
 ) -> ObjectCard {
     let directory = &cx.seen.directory;
     let slots =
@@ -81,9 +83,9 @@ fn component_card(
     let (state, status) = match leader {
         Some(_) => (ElementState::Well, None),
         None if slots().any(|slot| is_process_running(cx, slot)) => {
-            (ElementState::Idle, Some(W::NoLeader.text(cx.lang).to_owned()))
+            (ElementState::Idle, Some(LayerLabel::NoLeader.text(cx.lang).to_owned()))
         }
-        None => (ElementState::Broken, Some(format!("✖ {}", W::Stopped.text(cx.lang)))),
+        None => (ElementState::Broken, Some(format!("✖ {}", LayerLabel::Stopped.text(cx.lang)))),
     };
     ObjectCard {
         target: leader.or_else(|| slots().next()).map(Target::Process),
@@ -100,7 +102,7 @@ fn replica_lines(cx: &ViewContext<'_>) -> Vec<String> {
     counts.stable_sort_by_key(|(_, [actual, desired])| actual == desired);
     let line = |(object, [actual, desired]): (&Object, [u64; 2])| {
         let name = object.meta().name.to_string();
-        W::Replicas.fill(
+        LayerLabel::Replicas.fill(
             cx.lang,
             &[("name", name), ("have", actual.to_string()), ("wanted", desired.to_string())],
         )

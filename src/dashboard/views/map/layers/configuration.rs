@@ -14,7 +14,7 @@ use crate::kernel::{OrderedMap, SimTime};
 use crate::narration::written_data::first_line;
 use crate::observe::FactKind;
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::map_layers::LayerLabel as W;
+use crate::texts::dashboard::views::map_layers::LayerLabel;
 use crate::wire::Note;
 
 use super::{OBJECTS_MAX, application_pods, pod_tile};
@@ -247,18 +247,18 @@ fn consumer_tile(
     reference: &ConfigReference<'_>,
 ) -> PodOrClientTile {
     let lang = cx.lang;
-    let usage = if reference.is_file { W::AsFile } else { W::AsEnv }.text(lang);
+    let usage = if reference.is_file { LayerLabel::AsFile } else { LayerLabel::AsEnv }.text(lang);
     let note = match (find_missing_config(cx, reference), history.find_stale_key(pod, reference)) {
-        (Some(MissingConfig::Key(key)), _) => W::NoKey.fill(lang, &[("key", key)]),
-        (Some(MissingConfig::Object), _) => W::Missing.text(lang).to_owned(),
+        (Some(MissingConfig::Key(key)), _) => LayerLabel::NoKey.fill(lang, &[("key", key)]),
+        (Some(MissingConfig::Object), _) => LayerLabel::Missing.text(lang).to_owned(),
         (None, Some((key, value))) => {
             tile.state = tile.state.max(ElementState::Degraded);
             let value = value
                 .filter(|_| reference.source.0 == Kind::ConfigMap)
                 .map(|value| format!("{key}={}", first_line(&value)));
             value.map_or_else(
-                || W::Stale.text(lang).to_owned(),
-                |value| W::StaleValue.fill(lang, &[("value", value)]),
+                || LayerLabel::Stale.text(lang).to_owned(),
+                |value| LayerLabel::StaleValue.fill(lang, &[("value", value)]),
             )
         }
         (None, None) => return PodOrClientTile { note: usage.to_owned(), ..tile },
@@ -280,14 +280,18 @@ fn source_card(
         // A missing ConfigMap or Secret is not an error if all references to it are optional.
         let is_needed = consumers.iter().any(|tile| tile.link == WireState::Closed);
         let state = if is_needed { ElementState::Broken } else { ElementState::Idle };
-        return ObjectCard { footer: W::DoesNotExist.text(cx.lang).to_owned(), state, ..card };
+        return ObjectCard {
+            footer: LayerLabel::DoesNotExist.text(cx.lang).to_owned(),
+            state,
+            ..card
+        };
     };
     for (key, value) in config_data(object).into_iter().flat_map(Labels::iter).take(KEYS_MAX) {
         let value = if kind == Kind::Secret { "****".to_owned() } else { first_line(value) };
         card.lines.push(format!("{key}={value}"));
     }
     if consumers.is_empty() {
-        W::Unused.text(cx.lang).clone_into(&mut card.footer);
+        LayerLabel::Unused.text(cx.lang).clone_into(&mut card.footer);
     }
     ObjectCard { target: Some(Target::Object(kind, key)), ..card }
 }

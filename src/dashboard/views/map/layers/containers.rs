@@ -5,7 +5,7 @@ use crate::api::{Container, Pod};
 use crate::dashboard::picture::{ClusterPicture, ConnectionChain, ElementState, ObjectCard};
 use crate::dashboard::view_context::ViewContext;
 use crate::observe::{PodState, is_system_pod};
-use crate::texts::dashboard::views::map_layers::LayerLabel as W;
+use crate::texts::dashboard::views::map_layers::LayerLabel;
 use crate::texts::{Key as _, Lang};
 
 use super::super::opened_pod;
@@ -31,16 +31,17 @@ fn pod_diagram(cluster: &ClusterPicture, pod: &Pod, lang: Lang) -> ConnectionCha
         || pod.status.init_container_statuses.iter().chain(pod.status.container_statuses.iter());
     let init = pod.spec.init_containers.iter().map(|container| {
         let is_sidecar = container.restart_policy == Some(RestartPolicy::Always);
-        (if is_sidecar { W::Sidecar } else { W::InitContainer }, container)
+        (if is_sidecar { LayerLabel::Sidecar } else { LayerLabel::InitContainer }, container)
     });
-    let all = init.chain(pod.spec.containers.iter().map(|container| (W::Container, container)));
+    let all =
+        init.chain(pod.spec.containers.iter().map(|container| (LayerLabel::Container, container)));
     let containers = all.map(|(role, container)| {
         let status = statuses().find(|status| status.name == container.name);
         let mut card = container_card((role, container), status, lang);
         if tile.state == ElementState::Lost {
             // The node is lost, so the kubelet's last report is out of date.
             (card.state, card.lines[1]) =
-                (ElementState::Lost, W::ContainerLost.text(lang).to_owned());
+                (ElementState::Lost, LayerLabel::ContainerLost.text(lang).to_owned());
             card.lines.iter_mut().for_each(|line| *line = line.replace(" ✔", "").replace(" ✖", ""));
         }
         card
@@ -59,18 +60,21 @@ fn pod_diagram(cluster: &ClusterPicture, pod: &Pod, lang: Lang) -> ConnectionCha
 
 /// The lines are the name, the state, the restarts, the last exit and the probes.
 fn container_card(
-    (role, container): (W, &Container),
+    (role, container): (LayerLabel, &Container),
     status: Option<&ContainerStatus>,
     lang: Lang,
 ) -> ObjectCard {
-    let waiting = (ElementState::Idle, W::ContainerWaits.text(lang).to_owned());
+    let waiting = (ElementState::Idle, LayerLabel::ContainerWaits.text(lang).to_owned());
     let (state, word) =
         status.and_then(|status| describe_state(role, status, lang)).unwrap_or(waiting);
     let restarts = status.map_or(0, |status| status.restart_count).to_string();
-    let mut lines =
-        vec![container.name.to_string(), word, W::Restarts.fill(lang, &[("count", restarts)])];
+    let mut lines = vec![
+        container.name.to_string(),
+        word,
+        LayerLabel::Restarts.fill(lang, &[("count", restarts)]),
+    ];
     lines.extend(status.and_then(|status| status.last_state.terminated.as_ref()).map(|exit| {
-        W::LastExit.fill(
+        LayerLabel::LastExit.fill(
             lang,
             &[("reason", exit.reason.to_string()), ("code", exit.exit_code.to_string())],
         )
@@ -80,12 +84,12 @@ fn container_card(
     let is_ready = running.filter(|_| has_started == Some(true)).map(|status| status.ready);
     // The status does not report liveness: a failure shows as a restart.
     let probes = [
-        (W::StartupProbe, container.startup_probe.as_ref(), has_started),
-        (W::ReadinessProbe, container.readiness_probe.as_ref(), is_ready),
-        (W::LivenessProbe, container.liveness_probe.as_ref(), None),
+        (LayerLabel::StartupProbe, container.startup_probe.as_ref(), has_started),
+        (LayerLabel::ReadinessProbe, container.readiness_probe.as_ref(), is_ready),
+        (LayerLabel::LivenessProbe, container.liveness_probe.as_ref(), None),
     ];
-    if role != W::InitContainer && probes.iter().all(|(_, probe, _)| probe.is_none()) {
-        lines.push(W::NoProbes.text(lang).to_owned());
+    if role != LayerLabel::InitContainer && probes.iter().all(|(_, probe, _)| probe.is_none()) {
+        lines.push(LayerLabel::NoProbes.text(lang).to_owned());
     }
     lines.extend(probes.into_iter().filter_map(|(name, probe, has_passed)| {
         let sign = has_passed.map_or("", |has_passed| if has_passed { " ✔" } else { " ✖" });
@@ -95,11 +99,15 @@ fn container_card(
 }
 
 /// `None` while the container waits for those before it.
-fn describe_state(role: W, status: &ContainerStatus, lang: Lang) -> Option<(ElementState, String)> {
-    let text = |key: W| key.text(lang).to_owned();
+fn describe_state(
+    role: LayerLabel,
+    status: &ContainerStatus,
+    lang: Lang,
+) -> Option<(ElementState, String)> {
+    let text = |key: LayerLabel| key.text(lang).to_owned();
     if let Some(exit) = &status.state.terminated {
         return Some(match exit.exit_code {
-            0 => (ElementState::Idle, text(W::ContainerDone)),
+            0 => (ElementState::Idle, text(LayerLabel::ContainerDone)),
             code => (ElementState::Broken, format!("{} ({code})", exit.reason)),
         });
     }
@@ -107,10 +115,10 @@ fn describe_state(role: W, status: &ContainerStatus, lang: Lang) -> Option<(Elem
         Some("PodInitializing") => None,
         Some(reason @ "ContainerCreating") => Some((ElementState::Starting, reason.to_owned())),
         Some(reason) => Some((ElementState::Broken, reason.to_owned())),
-        None if status.ready || role == W::InitContainer => {
-            Some((ElementState::Well, text(W::ContainerRuns)))
+        None if status.ready || role == LayerLabel::InitContainer => {
+            Some((ElementState::Well, text(LayerLabel::ContainerRuns)))
         }
-        None => Some((ElementState::Starting, text(W::ContainerNotReady))),
+        None => Some((ElementState::Starting, text(LayerLabel::ContainerNotReady))),
     }
 }
 

@@ -9,7 +9,7 @@ use crate::dashboard::picture::{
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::shared_helpers::display_key;
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::map_layers::LayerLabel as W;
+use crate::texts::dashboard::views::map_layers::LayerLabel;
 use crate::wire::ingress_routing_table::{IngressTable, controller_for_image};
 
 use super::{CHAINS_MAX, pod_tile};
@@ -56,7 +56,7 @@ fn build_ingress_diagram(
         ..ObjectCard::default()
     };
     if is_stopped {
-        W::NoController.text(cx.lang).clone_into(&mut card.footer);
+        LayerLabel::NoController.text(cx.lang).clone_into(&mut card.footer);
         card.state = ElementState::Degraded;
     }
     ConnectionChain {

@@ -11,7 +11,7 @@ use crate::kernel::StableSort as _;
 use crate::observe::{Fact, FactKind};
 use crate::runtime::PodActivity;
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::map_layers::{LayerHeadline, LayerLabel as W};
+use crate::texts::dashboard::views::map_layers::{LayerHeadline, LayerLabel};
 use crate::wire::Note;
 
 use super::super::missing_pods::workloads_with_replica_counts;
@@ -43,16 +43,16 @@ pub(super) fn select_pod_startup_to_track(
 }
 
 fn startup_steps(cx: &ViewContext<'_>, owners: &[Kind], has_service: bool) -> Vec<(Step, String)> {
-    let text = |key: W| key.text(cx.lang);
+    let text = |key: LayerLabel| key.text(cx.lang);
     let pod_steps = [
-        (Step::Stored, text(W::Stored)),
-        (Step::Bound, text(W::Bound)),
+        (Step::Stored, text(LayerLabel::Stored)),
+        (Step::Bound, text(LayerLabel::Bound)),
         (Step::Kubelet, "kubelet"),
-        (Step::Pulled, text(W::Pulled)),
-        (Step::Started, text(W::Started)),
-        (Step::Ready, text(W::Ready)),
+        (Step::Pulled, text(LayerLabel::Pulled)),
+        (Step::Started, text(LayerLabel::Started)),
+        (Step::Ready, text(LayerLabel::Ready)),
     ];
-    let endpoint = has_service.then(|| (Step::Endpoint, text(W::Endpoint)));
+    let endpoint = has_service.then(|| (Step::Endpoint, text(LayerLabel::Endpoint)));
     let owners = owners.iter().map(|kind| (Step::Owner, kind.name().to_string()));
     owners
         .chain(pod_steps.into_iter().chain(endpoint).map(|(step, name)| (step, name.to_owned())))

@@ -15,7 +15,7 @@ use crate::narration::client_names::client_name;
 use crate::narration::number_format;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::PictureLabel;
-use crate::texts::dashboard::views::map_layers::LayerLabel as W;
+use crate::texts::dashboard::views::map_layers::LayerLabel;
 use crate::traffic::TrafficGenerator;
 
 use super::super::request_routes;
@@ -60,7 +60,7 @@ pub(super) fn build_service_diagrams(
             target: None,
             kind: "Service".to_owned(),
             lines: vec![display_key(key)],
-            footer: W::Missing.text(cx.lang).to_owned(),
+            footer: LayerLabel::Missing.text(cx.lang).to_owned(),
             state: ElementState::Broken,
         };
         chains.push(ConnectionChain {
@@ -120,16 +120,19 @@ fn build_service_diagram(
         let selected = cx.seen.model.pods_of(Kind::Service, &key);
         let reason = if selected.is_empty() {
             chain.sinks.extend(unselected_pod_tiles(cx, cluster, service));
-            W::NoPodMatches
+            LayerLabel::NoPodMatches
         } else if selected.iter().any(|pod| pod.is_ready()) {
-            W::NoSuchPort
+            LayerLabel::NoSuchPort
         } else {
-            W::NoPodReady
+            LayerLabel::NoPodReady
         };
         chain.sinks.iter_mut().for_each(|tile| tile.link = WireState::Missing);
         chain.absent = Some(ObjectCard {
-            kind: W::Endpoints.text(lang).to_owned(),
-            lines: vec![W::NoEndpoints.text(lang).to_owned(), reason.text(lang).to_owned()],
+            kind: LayerLabel::Endpoints.text(lang).to_owned(),
+            lines: vec![
+                LayerLabel::NoEndpoints.text(lang).to_owned(),
+                reason.text(lang).to_owned(),
+            ],
             state: ElementState::Broken,
             ..ObjectCard::default()
         });
@@ -253,9 +256,9 @@ pub(super) fn proxy_rule_tiles(
         };
         // A healthy kube-proxy catches up quickly, so this does not count as degraded.
         let (key, state) = match (application_services(cx).any(is_stale), node.fault) {
-            (false, _) => (W::RulesFresh, ElementState::Well),
-            (true, None) => (W::RulesStale, ElementState::Starting),
-            (true, Some(_)) => (W::RulesStale, ElementState::Degraded),
+            (false, _) => (LayerLabel::RulesFresh, ElementState::Well),
+            (true, None) => (LayerLabel::RulesStale, ElementState::Starting),
+            (true, Some(_)) => (LayerLabel::RulesStale, ElementState::Degraded),
         };
         PodOrClientTile {
             name: node.name.to_string(),

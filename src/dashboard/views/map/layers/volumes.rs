@@ -19,7 +19,7 @@ use crate::narration::written_data::{
     database_with_lost_orders, first_line, volume_stores,
 };
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::map_layers::LayerLabel as W;
+use crate::texts::dashboard::views::map_layers::LayerLabel;
 
 use super::{OBJECTS_MAX, application_pods, pod_tile};
 
@@ -136,9 +136,9 @@ fn build_storage_diagram(
     store: &BackingStore,
     usage: &StorageUsage<'_>,
 ) -> ConnectionChain {
-    let text = |key: W| key.text(cx.lang).to_owned();
+    let text = |key: LayerLabel| key.text(cx.lang).to_owned();
     let node = usage.pods.first().map(|pod| pod.spec.node_name.to_string()).unwrap_or_default();
-    let simple_cards = |kind: &str, name: &str, location: W, footer: String| {
+    let simple_cards = |kind: &str, name: &str, location: LayerLabel, footer: String| {
         let card = ObjectCard {
             kind: kind.to_owned(),
             lines: vec![name.to_owned()],
@@ -148,22 +148,30 @@ fn build_storage_diagram(
     };
     let (card, mut disk) = match store {
         BackingStore::Container => {
-            simple_cards(&text(W::Container), "/", W::InContainer, String::new())
+            simple_cards(&text(LayerLabel::Container), "/", LayerLabel::InContainer, String::new())
         }
-        BackingStore::EmptyDir(name) => simple_cards("emptyDir", name, W::InPod, String::new()),
-        BackingStore::HostPath(path) => simple_cards("hostPath", path, W::OnMachine, node),
-        BackingStore::Server(server) => simple_cards("nfs", server, W::OnServer, String::new()),
+        BackingStore::EmptyDir(name) => {
+            simple_cards("emptyDir", name, LayerLabel::InPod, String::new())
+        }
+        BackingStore::HostPath(path) => simple_cards("hostPath", path, LayerLabel::OnMachine, node),
+        BackingStore::Server(server) => {
+            simple_cards("nfs", server, LayerLabel::OnServer, String::new())
+        }
         BackingStore::Claim(key) => claim_cards(cx, key, &node),
     };
     let absent = lost_data_card(cx, usage);
     if let Some(disk) = &mut disk {
         disk.lines = content_lines(cx, usage);
         if disk.lines.is_empty() {
-            disk.lines.push(text(if absent.is_some() { W::Empty } else { W::NothingWritten }));
+            disk.lines.push(text(if absent.is_some() {
+                LayerLabel::Empty
+            } else {
+                LayerLabel::NothingWritten
+            }));
             disk.state = ElementState::Idle;
         }
-        if absent.is_some() && disk.kind == text(W::Disk) {
-            disk.kind = text(W::NewDisk);
+        if absent.is_some() && disk.kind == text(LayerLabel::Disk) {
+            disk.kind = text(LayerLabel::NewDisk);
         }
     }
     let tile = |pod: &&Pod| {
@@ -190,7 +198,7 @@ fn claim_cards(
     key: &ObjectKey,
     node: &str,
 ) -> (ObjectCard, Option<ObjectCard>) {
-    let text = |key: W| key.text(cx.lang).to_owned();
+    let text = |key: LayerLabel| key.text(cx.lang).to_owned();
     let mut card = ObjectCard {
         kind: "PVC".to_owned(),
         lines: vec![display_key(key)],
@@ -198,7 +206,7 @@ fn claim_cards(
     };
     let Some(claim) = get_claim(cx, key) else {
         return (
-            ObjectCard { footer: text(W::Missing), state: ElementState::Broken, ..card },
+            ObjectCard { footer: text(LayerLabel::Missing), state: ElementState::Broken, ..card },
             None,
         );
     };
@@ -210,15 +218,15 @@ fn claim_cards(
         (card.footer, card.state) = ("Terminating".to_owned(), ElementState::Degraded);
     }
     let Some(volume) = bound_volume(cx, claim) else {
-        card.lines.push(text(W::NoDisk));
+        card.lines.push(text(LayerLabel::NoDisk));
         return (ObjectCard { state: card.state.max(ElementState::Starting), ..card }, None);
     };
     let (kind, footer) = match volume.medium() {
-        StorageMedium::Machine(_) => (W::OnMachine, node.to_owned()),
-        StorageMedium::Server(_) => (W::OnServer, String::new()),
+        StorageMedium::Machine(_) => (LayerLabel::OnMachine, node.to_owned()),
+        StorageMedium::Server(_) => (LayerLabel::OnServer, String::new()),
         StorageMedium::Disk { .. } => match attached_nodes(cx, volume).join(", ") {
-            nodes if nodes.is_empty() => (W::Disk, text(W::Detached)),
-            nodes => (W::Disk, W::Attached.fill(cx.lang, &[("node", nodes)])),
+            nodes if nodes.is_empty() => (LayerLabel::Disk, text(LayerLabel::Detached)),
+            nodes => (LayerLabel::Disk, LayerLabel::Attached.fill(cx.lang, &[("node", nodes)])),
         },
     };
     let target = Some(Target::Object(Kind::PersistentVolume, volume.metadata.key()));
@@ -243,9 +251,10 @@ fn content_lines(cx: &ViewContext<'_>, usage: &StorageUsage<'_>) -> Vec<String> 
             [] => {}
             [count] => lines.push(format!(
                 "■ {}",
-                W::Orders.fill(cx.lang, &[("count", number_format::format_count(cx.lang, count))])
+                LayerLabel::Orders
+                    .fill(cx.lang, &[("count", number_format::format_count(cx.lang, count))])
             )),
-            _ => lines.push(format!("■ {}", W::OrdersKept.text(cx.lang))),
+            _ => lines.push(format!("■ {}", LayerLabel::OrdersKept.text(cx.lang))),
         }
     }
     lines
@@ -253,24 +262,24 @@ fn content_lines(cx: &ViewContext<'_>, usage: &StorageUsage<'_>) -> Vec<String> 
 
 /// Builds a card for the data that the pods can no longer read.
 fn lost_data_card(cx: &ViewContext<'_>, usage: &StorageUsage<'_>) -> Option<ObjectCard> {
-    let text = |key: W| key.text(cx.lang).to_owned();
+    let text = |key: LayerLabel| key.text(cx.lang).to_owned();
     let lost: Vec<_> =
         usage.writes.iter().filter(|write| write.outcome != FileOutcome::Readable).collect();
     let mut lines: Vec<String> = lost.iter().map(|write| format_file(write)).collect();
     if usage.stores_orders && database_with_lost_orders(cx.run, cx.seen).is_some() {
-        lines.push(text(W::OldOrders));
+        lines.push(text(LayerLabel::OldOrders));
     }
     let (footer, state) = match lost.first().map(|write| &write.outcome) {
         Some(FileOutcome::Stranded(location)) => {
-            (W::DataLeft.fill(cx.lang, &[("place", location)]), ElementState::Degraded)
+            (LayerLabel::DataLeft.fill(cx.lang, &[("place", location)]), ElementState::Degraded)
         }
         Some(FileOutcome::Lost | FileOutcome::Readable) | None => {
-            (text(W::DataGone), ElementState::Lost)
+            (text(LayerLabel::DataGone), ElementState::Lost)
         }
     };
     (!lines.is_empty()).then(|| ObjectCard {
         target: None,
-        kind: text(W::OldData),
+        kind: text(LayerLabel::OldData),
         lines,
         footer,
         state,

@@ -4,7 +4,7 @@ use crate::api::{ConditionStatus, HorizontalPodAutoscaler, Kind};
 use crate::narration::autoscaling::{
     ScalingDecision, ScalingLimit, decision_history, scale_target,
 };
-use crate::texts::diagnosis::AutoscalerDiagnosis as W;
+use crate::texts::diagnosis::AutoscalerDiagnosis;
 use crate::texts::waits::WaitText;
 
 use super::waits::{Wait, WaitKind, seconds};
@@ -15,13 +15,15 @@ const SYNC_PERIOD: &str = "kube-controller-manager.horizontal-pod-autoscaler-syn
 impl Explainer<'_> {
     pub(super) fn autoscaler_finding(&self, scaler: &HorizontalPodAutoscaler) -> Option<Finding> {
         let key = scaler.metadata.key();
-        let inactive = self
-            .in_progress(W::Inactive, &[("scaler", &name(Kind::HorizontalPodAutoscaler, &key))]);
+        let inactive = self.in_progress(
+            AutoscalerDiagnosis::Inactive,
+            &[("scaler", &name(Kind::HorizontalPodAutoscaler, &key))],
+        );
         let inactive = inactive.about(Kind::HorizontalPodAutoscaler, &key);
         let (kind, target) = scale_target(scaler);
         let Some(workload) = self.model.get(kind, &target) else {
             let reason = self
-                .problem(W::Target, &[("object", &name(kind, &target))])
+                .problem(AutoscalerDiagnosis::Target, &[("object", &name(kind, &target))])
                 .field("spec.scaleTargetRef");
             return Some(inactive.because([reason.because([self.missing(kind, &target)])]));
         };
@@ -55,17 +57,19 @@ impl Explainer<'_> {
                 ("resource", &resource),
                 ("name", &container.map_or("", |container| &container.name)),
             ];
-            self.problem(W::NoRequest, args).about(kind, &target).field("resources.requests")
+            self.problem(AutoscalerDiagnosis::NoRequest, args)
+                .about(kind, &target)
+                .field("resources.requests")
         } else if failed.reason == "ScalingDisabled" {
             return self.scaling_remark(scaler);
         } else if failed.reason.starts_with("FailedGet") && failed.reason != "FailedGetScale" {
             let message = failed
                 .message
                 .trim_start_matches("the HPA was unable to compute the replica count: ");
-            self.in_progress(W::NoMetrics, &[("message", &message)])
+            self.in_progress(AutoscalerDiagnosis::NoMetrics, &[("message", &message)])
                 .because(self.object_problem(kind, &target))
         } else {
-            self.problem(W::Reports, &[("message", &failed.message)])
+            self.problem(AutoscalerDiagnosis::Reports, &[("message", &failed.message)])
         };
         Some(inactive.because([reason]))
     }
@@ -79,7 +83,10 @@ impl Explainer<'_> {
             ("min", &scaler.spec.min_replicas),
             ("max", &scaler.spec.max_replicas),
         ];
-        event.message.contains("Current number of replicas").then(|| self.remark(W::Overrode, args))
+        event
+            .message
+            .contains("Current number of replicas")
+            .then(|| self.remark(AutoscalerDiagnosis::Overrode, args))
     }
 
     pub(super) fn scaling_remark(&self, scaler: &HorizontalPodAutoscaler) -> Option<Finding> {
@@ -101,7 +108,7 @@ impl Explainer<'_> {
             .stabilization_wait(scaler, (decision, earlier), decision.desired)
             .filter(|_| is_held);
         Some(
-            self.remark(W::Calculation, args)
+            self.remark(AutoscalerDiagnosis::Calculation, args)
                 .about(Kind::HorizontalPodAutoscaler, &key)
                 .waiting(wait),
         )

@@ -3,7 +3,7 @@
 use crate::api::persistent_volume_claim::SELECTED_NODE;
 use crate::api::{Kind, ObjectKey, PersistentVolume, PersistentVolumeClaim, Pod, ResourceList};
 use crate::api::{StorageClass, Str, VolumeAttachment};
-use crate::texts::diagnosis::ClaimDiagnosis as W;
+use crate::texts::diagnosis::ClaimDiagnosis;
 
 use super::explainer::format_requirement;
 use super::{Args, Explainer, Finding, list, name};
@@ -27,7 +27,7 @@ impl<'r> Explainer<'r> {
             && claim.metadata.annotations.get(&SELECTED_NODE).is_none();
         let volumes = || self.model.of::<PersistentVolume>();
         let reason = if claim.status.phase == "Lost" {
-            return Some(self.problem(W::Lost, args));
+            return Some(self.problem(ClaimDiagnosis::Lost, args));
         } else if claim.is_bound() {
             return None;
         } else if !claim.spec.volume_name.is_empty() {
@@ -38,18 +38,26 @@ impl<'r> Explainer<'r> {
                     &ObjectKey::new("", claim.spec.volume_name.clone()),
                 )),
             };
-            Some(self.in_progress(W::NamesVolume, args).field("spec.volumeName").because(reason))
+            Some(
+                self.in_progress(ClaimDiagnosis::NamesVolume, args)
+                    .field("spec.volumeName")
+                    .because(reason),
+            )
         } else if class.is_some_and(StorageClass::provisions)
             || volumes().any(|volume| self.unsuitable_volume(claim, volume).is_none())
         {
             if awaits_consumer {
-                return Some(self.remark(W::AwaitsConsumer, args));
+                return Some(self.remark(ClaimDiagnosis::AwaitsConsumer, args));
             }
             let failure = self.event(&claim.metadata, |event| event.reason == "ProvisioningFailed");
-            let failure = failure
-                .map(|event| self.problem(W::ProvisioningFails, &[("message", &event.message)]));
+            let failure = failure.map(|event| {
+                self.problem(ClaimDiagnosis::ProvisioningFails, &[("message", &event.message)])
+            });
             let provisioning = class.filter(|class| class.provisions()).map(|class| {
-                self.in_progress(W::Provisioning, &[("provisioner", &class.provisioner)])
+                self.in_progress(
+                    ClaimDiagnosis::Provisioning,
+                    &[("provisioner", &class.provisioner)],
+                )
             });
             failure.or_else(|| self.controller_outage()).or(provisioning)
         } else {
@@ -58,10 +66,10 @@ impl<'r> Explainer<'r> {
             let nearest = candidates
                 .max_by_key(|volume| (volume.class() == claim.class(), volume.claim().is_none()));
             let finding = match (class, claim.class()) {
-                (Some(_), _) => self.problem(W::NoProvisioner, args),
-                (None, "") => self.problem(W::NoClass, args),
+                (Some(_), _) => self.problem(ClaimDiagnosis::NoProvisioner, args),
+                (None, "") => self.problem(ClaimDiagnosis::NoClass, args),
                 (None, class) => self
-                    .problem(W::UnknownClass, args)
+                    .problem(ClaimDiagnosis::UnknownClass, args)
                     .because([self.missing(Kind::StorageClass, &ObjectKey::new("", class))]),
             };
             // A class name that only matches claims to statically provisioned volumes needs no StorageClass
@@ -76,7 +84,7 @@ impl<'r> Explainer<'r> {
                 ),
             }
         };
-        Some(self.in_progress(W::Unbound, args).because(reason))
+        Some(self.in_progress(ClaimDiagnosis::Unbound, args).because(reason))
     }
 
     fn unsuitable_volume(
@@ -91,7 +99,7 @@ impl<'r> Explainer<'r> {
                 ("claim", &name(Kind::PersistentVolumeClaim, &other)),
                 ("phase", &volume.status.phase),
             ];
-            return Some(self.problem(W::Taken, args));
+            return Some(self.problem(ClaimDiagnosis::Taken, args));
         }
         let is_selected = claim
             .spec
@@ -117,7 +125,7 @@ impl<'r> Explainer<'r> {
             ),
             ("message", &message),
         ];
-        Some(self.problem(W::Mismatch, args))
+        Some(self.problem(ClaimDiagnosis::Mismatch, args))
     }
 
     fn bound_volumes(&self, pod: &Pod) -> Vec<&'r PersistentVolume> {
@@ -135,7 +143,7 @@ impl<'r> Explainer<'r> {
                 return self.object_problem(Kind::PersistentVolumeClaim, &key);
             }
             let finding = self
-                .problem(W::NeedsClaim, &[("claim", &key.name)])
+                .problem(ClaimDiagnosis::NeedsClaim, &[("claim", &key.name)])
                 .field("spec.volumes.persistentVolumeClaim.claimName");
             Some(finding.because([self.missing(Kind::PersistentVolumeClaim, &key)]))
         });
@@ -161,7 +169,9 @@ impl<'r> Explainer<'r> {
         let args: Args<'_> =
             &[("volume", &name(Kind::PersistentVolume, &volume.metadata.key())), ("node", &node)];
         let Some(other) = attachments().find(|attachment| attachment.spec.node_name != node) else {
-            return Some(self.in_progress(W::Attaching, args).because(self.controller_outage()));
+            return Some(
+                self.in_progress(ClaimDiagnosis::Attaching, args).because(self.controller_outage()),
+            );
         };
         let (other_node, claim) = (&other.spec.node_name, volume.claim()?);
         let mut pods = self
@@ -170,11 +180,14 @@ impl<'r> Explainer<'r> {
             .filter(|pod| pod.metadata.namespace == claim.namespace && !pod.is_terminal());
         let user = pods.find(|pod| pod.claim_names().any(|name| name == claim.name)).map(|pod| {
             let key = pod.metadata.key();
-            self.object_problem(Kind::Pod, &key)
-                .unwrap_or_else(|| self.problem(W::InUse, &[("pod", &name(Kind::Pod, &key))]))
+            self.object_problem(Kind::Pod, &key).unwrap_or_else(|| {
+                self.problem(ClaimDiagnosis::InUse, &[("pod", &name(Kind::Pod, &key))])
+            })
         });
-        let finding =
-            self.in_progress(W::AttachedElsewhere, &[args, &[("other", other_node)]].concat());
+        let finding = self.in_progress(
+            ClaimDiagnosis::AttachedElsewhere,
+            &[args, &[("other", other_node)]].concat(),
+        );
         Some(
             finding
                 .waiting(self.detach_wait(other))
@@ -195,7 +208,7 @@ impl<'r> Explainer<'r> {
                 ("names", &nodes),
             ];
             Some(
-                self.problem(W::OutOfReach, args)
+                self.problem(ClaimDiagnosis::OutOfReach, args)
                     .about(Kind::PersistentVolume, &key)
                     .field("spec.nodeAffinity"),
             )

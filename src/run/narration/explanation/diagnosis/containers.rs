@@ -6,7 +6,7 @@ use crate::kernel::{SimTime, Span};
 use crate::observe::FactId;
 use crate::runtime::{ContainerRun, LogCursor, PodActivity};
 use crate::texts::Key as _;
-use crate::texts::diagnosis::ContainerDiagnosis as W;
+use crate::texts::diagnosis::ContainerDiagnosis;
 use crate::texts::waits::WaitText;
 use crate::wire::Note;
 use crate::wire::cri::RunState;
@@ -124,11 +124,14 @@ impl<'r> Explainer<'r> {
                 _ if waiting.message.contains("runAsNonRoot")
                     || waiting.message.contains("non-root policy") =>
                 {
-                    Some(self.problem(W::RunsAsRoot, args).field("securityContext.runAsUser"))
+                    Some(
+                        self.problem(ContainerDiagnosis::RunsAsRoot, args)
+                            .field("securityContext.runAsUser"),
+                    )
                 }
                 _ => Some(
                     self.missing_reference(id)
-                        .unwrap_or_else(|| self.problem(W::CannotStart, args)),
+                        .unwrap_or_else(|| self.problem(ContainerDiagnosis::CannotStart, args)),
                 ),
             };
         }
@@ -153,8 +156,10 @@ impl<'r> Explainer<'r> {
         let (pod, container) = id;
         let command = quote(&[&container.command[..], &container.args].concat().join(" "));
         let command = if command.is_empty() { container.image.to_string() } else { command };
-        let finding =
-            self.in_progress(W::InitRunning, &[("name", &container.name), ("command", &command)]);
+        let finding = self.in_progress(
+            ContainerDiagnosis::InitRunning,
+            &[("name", &container.name), ("command", &command)],
+        );
         let line = self.last_log_line(id, started);
         let reason = self
             .failed_lookup(id, started)
@@ -164,13 +169,13 @@ impl<'r> Explainer<'r> {
             && !command.contains("until ")
             && !command.contains("while !")
             && self.now.since(started) > LONG_INITIALIZATION;
-        let log = || Some(self.remark(W::LastLine, &[("line", line.as_ref()?)]));
+        let log = || Some(self.remark(ContainerDiagnosis::LastLine, &[("line", line.as_ref()?)]));
         let wait = self.init_container_wait(&container.name, started);
         finding
             .field("initContainers")
             .waiting(Some(wait))
             .because(reason.or_else(log))
-            .because(is_endless.then(|| self.remark(W::NotSidecar, &[])))
+            .because(is_endless.then(|| self.remark(ContainerDiagnosis::NotSidecar, &[])))
     }
 
     /// Reports a dependency that a pod fails to reach although the pod counts as healthy.
@@ -180,8 +185,11 @@ impl<'r> Explainer<'r> {
                 let started = status.state.running.as_ref()?.started_at.0;
                 let (line, reason) = self.failed_lookup((pod, container), started)?;
                 Some(
-                    self.remark(W::Logs, &[("name", &container.name), ("line", &line)])
-                        .because([reason]),
+                    self.remark(
+                        ContainerDiagnosis::Logs,
+                        &[("name", &container.name), ("line", &line)],
+                    )
+                    .because([reason]),
                 )
             })
         };
@@ -193,8 +201,9 @@ impl<'r> Explainer<'r> {
         let is_pulling = matches!(self.activity(pod), Some(PodActivity::Fetches(_)));
         let event = self.event(&pod.metadata, |event| is_pulling && event.reason == "Pulling")?;
         let wait = self.image_pull_wait(&container.image, event.last_timestamp?.0);
-        let finding =
-            self.in_progress(W::Pulling, &[("name", &container.name)]).waiting(Some(wait));
+        let finding = self
+            .in_progress(ContainerDiagnosis::Pulling, &[("name", &container.name)])
+            .waiting(Some(wait));
         event.message.contains(container.image.as_str()).then_some(finding)
     }
 
@@ -205,14 +214,17 @@ impl<'r> Explainer<'r> {
         let answer = failure.and_then(|event| event.message.split(" [prova]").next());
         let error = answer.and_then(|answer| answer.rsplit(": ").next()).unwrap_or(message);
         let error = if answer.is_some_and(|answer| answer.contains("repository does not exist")) {
-            self.text(W::NoRepository, &[])
+            self.text(ContainerDiagnosis::NoRepository, &[])
         } else {
-            error.replace(W::NoRegistry.pair().en, &self.text(W::NoRegistry, &[]))
+            error.replace(
+                ContainerDiagnosis::NoRegistry.pair().en,
+                &self.text(ContainerDiagnosis::NoRegistry, &[]),
+            )
         };
         let args: Args<'_> =
             &[("name", &container.name), ("image", &container.image), ("error", &error)];
         if container.image_pull_policy == "Never" {
-            return self.problem(W::NeverPulled, args).field("imagePullPolicy");
+            return self.problem(ContainerDiagnosis::NeverPulled, args).field("imagePullPolicy");
         }
         let wait = failure.and_then(|event| event.last_timestamp).map(|at| {
             let wait = self.timer(
@@ -225,7 +237,10 @@ impl<'r> Explainer<'r> {
         let fault = self.latest_note(self.end(), |note| {
             matches!(note, Note::Fault { name: "image_pull_failure", target, .. } if target.contains(container.image.as_str()))
         });
-        self.problem(W::PullFails, args).field("image").waiting(wait).caused_by(fault)
+        self.problem(ContainerDiagnosis::PullFails, args)
+            .field("image")
+            .waiting(wait)
+            .caused_by(fault)
     }
 
     fn restarts(
@@ -248,13 +263,13 @@ impl<'r> Explainer<'r> {
             ("policy", &format!("{policy:?}")),
         ];
         let key = if must_complete(id) {
-            W::RetriesInit
+            ContainerDiagnosis::RetriesInit
         } else if policy == RestartPolicy::Never {
-            W::RestartsByRule
+            ContainerDiagnosis::RestartsByRule
         } else if exit.exit_code == 0 && reason.field == "command" {
-            W::RestartsAfterSuccess
+            ContainerDiagnosis::RestartsAfterSuccess
         } else {
-            W::Restarts
+            ContainerDiagnosis::Restarts
         };
         let restart = self.last_restart(pod, status).filter(|_| reason.cause.is_none());
         self.problem(key, args)

@@ -5,7 +5,7 @@ use crate::api::{Kind, ObjectKey};
 use crate::cluster::{ActorRole, ElectionGroup};
 use crate::kernel::{ActorState, Slot, Span};
 use crate::lab::{ControlPlaneOutage, control_plane_outage};
-use crate::texts::diagnosis::ControlPlaneDiagnosis as W;
+use crate::texts::diagnosis::ControlPlaneDiagnosis;
 use crate::texts::waits::WaitText;
 use crate::wire::FaultEffect;
 use crate::wire::Note;
@@ -76,9 +76,9 @@ impl Explainer<'_> {
     fn stopped_processes(&self, slots: &[Slot]) -> Vec<Finding> {
         let stopped = slots.iter().filter(|slot| !self.is_running(**slot)).map(|slot| {
             let key = if self.run.sim().state(*slot) == ActorState::Paused {
-                W::ProcessPaused
+                ControlPlaneDiagnosis::ProcessPaused
             } else {
-                W::ProcessDown
+                ControlPlaneDiagnosis::ProcessDown
             };
             let finding =
                 self.problem(key, &[("process", &self.observation.directory.name(*slot))]);
@@ -110,7 +110,7 @@ impl Explainer<'_> {
                 continue;
             } else if voters.iter().filter(is_severed).count() * 2 >= voters.len() {
                 let finding = self
-                    .problem(W::MemberIsolated, &[("process", &process)])
+                    .problem(ControlPlaneDiagnosis::MemberIsolated, &[("process", &process)])
                     .classified(Condition::MemberIsolated(slot));
                 findings.push(finding.caused_by(self.process_fault(&voters, self.end())));
             } else if fsync != usual {
@@ -120,7 +120,7 @@ impl Explainer<'_> {
                     ("usual", &self.span(usual.median())),
                 ];
                 findings.push(
-                    self.problem(W::SlowDisk, args)
+                    self.problem(ControlPlaneDiagnosis::SlowDisk, args)
                         .classified(Condition::SlowDisk(slot))
                         .caused_by(self.named_fault(self.end(), "slow_disk")),
                 );
@@ -133,7 +133,9 @@ impl Explainer<'_> {
         let (sim, voters) = (self.run.sim(), self.voters());
         if let Some(alarm) = self.observation.active_nospace_alarm_fact() {
             let quota = self.setting("etcd.quota-backend-bytes");
-            let finding = self.problem(W::NoSpace, &[("quota", &quota)]).caused_by(Some(alarm));
+            let finding = self
+                .problem(ControlPlaneDiagnosis::NoSpace, &[("quota", &quota)])
+                .caused_by(Some(alarm));
             return Some(finding.classified(Condition::EtcdFull));
         }
         let running = || voters.iter().filter(|slot| self.is_running(**slot));
@@ -145,13 +147,18 @@ impl Explainer<'_> {
             let problems = self.member_problems();
             // The latest fault caused the loss of quorum.
             let cause = problems.iter().filter_map(|problem| problem.cause).max();
-            let finding = self.problem(W::NoQuorum, args).caused_by(cause).because(problems);
+            let finding = self
+                .problem(ControlPlaneDiagnosis::NoQuorum, args)
+                .caused_by(cause)
+                .because(problems);
             return Some(finding.classified(Condition::NoQuorum { alive, voters: voters.len() }));
         } else if voters.is_empty() || self.leader(ElectionGroup::Etcd).is_some() {
             return None;
         }
         let wait = self.observation.metrics.leaderless_since.map(|since| self.election_wait(since));
-        let finding = self.in_progress(W::NoEtcdLeader, &[]).classified(Condition::NoEtcdLeader);
+        let finding = self
+            .in_progress(ControlPlaneDiagnosis::NoEtcdLeader, &[])
+            .classified(Condition::NoEtcdLeader);
         Some(finding.waiting(wait).because(self.member_problems()))
     }
 
@@ -159,13 +166,16 @@ impl Explainer<'_> {
     pub(super) fn write_outage(&self) -> Option<Finding> {
         let servers = self.api_servers();
         if !servers.is_empty() && !servers.iter().any(|slot| self.is_running(*slot)) {
-            let finding = self.problem(W::NoApiServer, &[]).classified(Condition::NoApiServer);
+            let finding = self
+                .problem(ControlPlaneDiagnosis::NoApiServer, &[])
+                .classified(Condition::NoApiServer);
             return Some(finding.because(self.stopped_processes(&servers)));
         }
         self.etcd_outage().or_else(|| {
             let is_cut_off = control_plane_outage(self.run) == Some(ControlPlaneOutage::Writes);
             let cause = || self.process_fault(&[servers, self.voters()].concat(), self.end());
-            let finding = || self.problem(W::EtcdUnreachable, &[]).caused_by(cause());
+            let finding =
+                || self.problem(ControlPlaneDiagnosis::EtcdUnreachable, &[]).caused_by(cause());
             is_cut_off.then(|| finding().classified(Condition::EtcdUnreachable))
         })
     }
@@ -177,9 +187,9 @@ impl Explainer<'_> {
             return None;
         }
         let (component, key, condition) = if group == ElectionGroup::Scheduler {
-            (SCHEDULER, W::NoScheduler, Condition::NoScheduler)
+            (SCHEDULER, ControlPlaneDiagnosis::NoScheduler, Condition::NoScheduler)
         } else {
-            (CONTROLLER_MANAGER, W::NoControllers, Condition::NoControllers)
+            (CONTROLLER_MANAGER, ControlPlaneDiagnosis::NoControllers, Condition::NoControllers)
         };
         // The first election is a part of the cluster's start.
         let condition = if self.now < STARTUP_TIME { Condition::Settling } else { condition };
@@ -228,16 +238,22 @@ impl Explainer<'_> {
         let mut later = self.changes(self.end()).take_while(|(other, _)| *other > id);
         let (key, is_mended) = if denial.reason == StatusReason::Forbidden {
             (
-                W::Forbidden,
+                ControlPlaneDiagnosis::Forbidden,
                 later.any(|(_, change)| {
                     change.new.is_some() && change.kind.group() == Kind::Role.group()
                 }),
             )
         } else {
-            (W::Unauthorized, self.named_fault(self.end(), "renew_certificates") > Some(id))
+            (
+                ControlPlaneDiagnosis::Unauthorized,
+                self.named_fault(self.end(), "renew_certificates") > Some(id),
+            )
         };
-        let key =
-            if denial.enough.is_empty() && key == W::Forbidden { W::ForbiddenSaying } else { key };
+        let key = if denial.enough.is_empty() && key == ControlPlaneDiagnosis::Forbidden {
+            ControlPlaneDiagnosis::ForbiddenSaying
+        } else {
+            key
+        };
         let needed = denial
             .enough
             .split_once("--verb")
@@ -296,7 +312,7 @@ impl Explainer<'_> {
             status == Some(StatusReason::TooManyRequests) && call.note.part != "eviction"
         })?;
         let condition = Condition::Throttled(rejected.note.request);
-        Some(self.problem(W::Throttled, &[]).classified(condition))
+        Some(self.problem(ControlPlaneDiagnosis::Throttled, &[]).classified(condition))
     }
 
     pub(super) fn group_findings(&self, group: ElectionGroup) -> Vec<Finding> {
@@ -315,7 +331,14 @@ impl Explainer<'_> {
                 ("quorum", &(members.len() / 2 + 1)),
                 ("all", &members.len()),
             ];
-            self.remark(if is_etcd { W::HasQuorum } else { W::Leads }, args)
+            self.remark(
+                if is_etcd {
+                    ControlPlaneDiagnosis::HasQuorum
+                } else {
+                    ControlPlaneDiagnosis::Leads
+                },
+                args,
+            )
         });
         outage.into_iter().chain(problems).chain(leader).collect()
     }
@@ -325,7 +348,7 @@ impl Explainer<'_> {
         let stopped = self.stopped_processes(&servers);
         let args: Args<'_> =
             &[("count", &(servers.len() - stopped.len())), ("all", &servers.len())];
-        let serving = outage.is_none().then(|| self.remark(W::ServersUp, args));
+        let serving = outage.is_none().then(|| self.remark(ControlPlaneDiagnosis::ServersUp, args));
         outage.into_iter().chain(stopped).chain(self.throttling()).chain(serving).collect()
     }
 

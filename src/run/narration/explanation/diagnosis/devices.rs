@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 use crate::api::{Kind, Object, ObjectKey, Pod};
-use crate::texts::diagnosis::SchedulingDiagnosis as W;
+use crate::texts::diagnosis::SchedulingDiagnosis;
 
 use super::{Args, Explainer, Finding, list, name};
 
@@ -67,9 +67,11 @@ impl Explainer<'_> {
                 text(&taint["effect"])
             )
         }));
-        let tainted =
-            (!rules.is_empty()).then(|| self.remark(W::TaintedDevices, &[("rules", &rules)]));
-        self.problem(W::NoDevice, args).field("spec.resourceClaims").because(tainted)
+        let tainted = (!rules.is_empty())
+            .then(|| self.remark(SchedulingDiagnosis::TaintedDevices, &[("rules", &rules)]));
+        self.problem(SchedulingDiagnosis::NoDevice, args)
+            .field("spec.resourceClaims")
+            .because(tainted)
     }
 
     /// Compares a pod's unbound claim with the capacity that the storage driver reports.
@@ -90,7 +92,7 @@ impl Explainer<'_> {
             ("free", &list(capacities.iter().map(|capacity| text(&capacity["capacity"])))),
         ];
         Some(
-            self.problem(W::NoCapacity, args)
+            self.problem(SchedulingDiagnosis::NoCapacity, args)
                 .about(claim.kind(), &claim.key())
                 .field("spec.resources"),
         )
@@ -106,7 +108,7 @@ impl Explainer<'_> {
                 pod.claim_names().find(|claim| other.claim_names().any(|name| name == *claim))?;
             let args: Args<'_> =
                 &[("claim", &claim), ("pod", &name(Kind::Pod, &other.metadata.key()))];
-            Some(self.problem(W::ExclusiveClaim, args).field("spec.accessModes"))
+            Some(self.problem(SchedulingDiagnosis::ExclusiveClaim, args).field("spec.accessModes"))
         })
     }
 }

@@ -2,7 +2,7 @@
 
 use crate::api::{Kind, ObjectKey, Pod, PodDisruptionBudget, Str};
 use crate::narration::unfinished_drains::{DrainStatus, unfinished_drains};
-use crate::texts::diagnosis::NodeDiagnosis as W;
+use crate::texts::diagnosis::NodeDiagnosis;
 use crate::wire::Note;
 
 use super::explainer::format_selector;
@@ -32,7 +32,7 @@ impl Explainer<'_> {
             ("pod", &name(Kind::Pod, pod)),
             ("message", why),
         ];
-        Some(self.remark(W::Drained, args))
+        Some(self.remark(NodeDiagnosis::Drained, args))
     }
 
     /// The unfinished drains of one node, or the running drains of all.
@@ -46,9 +46,10 @@ impl Explainer<'_> {
             drains.filter(|drain| only.is_none_or(|node| drain.node == *node)).map(|drain| {
                 let mut pods = self.model.pods_on(&drain.node);
                 let reason = match &drain.why {
-                    DrainStatus::Failed(error) => Some(
-                        self.problem(W::DrainFailed, &[("message", &error.replace('\n', " "))]),
-                    ),
+                    DrainStatus::Failed(error) => Some(self.problem(
+                        NodeDiagnosis::DrainFailed,
+                        &[("message", &error.replace('\n', " "))],
+                    )),
                     DrainStatus::Held(budget) => {
                         pods.find_map(|pod| self.refused_eviction(pod, budget))
                     }
@@ -60,8 +61,9 @@ impl Explainer<'_> {
                     DrainStatus::Held(budget) => Condition::DrainBlocked(budget),
                     DrainStatus::Failed(_) | DrainStatus::Waits => Condition::Other,
                 };
-                let finding =
-                    self.in_progress(W::Draining, &[("node", &drain.node)]).classified(condition);
+                let finding = self
+                    .in_progress(NodeDiagnosis::Draining, &[("node", &drain.node)])
+                    .classified(condition);
                 finding.about(Kind::Node, &ObjectKey::new("", drain.node.clone())).because(reason)
             });
         findings.collect()
@@ -76,7 +78,8 @@ impl Explainer<'_> {
             self.end(),
             |note| matches!(note, Note::EvictionRefused { pod, .. } if *pod == key),
         )?;
-        let finding = self.problem(W::EvictionRefused, &[("pod", &name(Kind::Pod, &key))]);
+        let finding =
+            self.problem(NodeDiagnosis::EvictionRefused, &[("pod", &name(Kind::Pod, &key))]);
         Some(finding.caused_by(Some(refusal)).because([self.exhausted_budget(budget)]))
     }
 
@@ -97,7 +100,9 @@ impl Explainer<'_> {
         ];
         let unready =
             self.all::<Pod>(&key.namespace).filter(|pod| budget.selects(pod) && !pod.is_ready());
-        let finding = self.problem(W::BudgetExhausted, args).about(Kind::PodDisruptionBudget, &key);
+        let finding = self
+            .problem(NodeDiagnosis::BudgetExhausted, args)
+            .about(Kind::PodDisruptionBudget, &key);
         finding.field(field).because(self.worst_pod(unready.collect()))
     }
 
@@ -109,7 +114,7 @@ impl Explainer<'_> {
                 ("budget", &name(Kind::PodDisruptionBudget, &budget.metadata.key())),
                 ("selector", &selector),
             ];
-            return Some(self.remark(W::BudgetEmpty, args).field("spec.selector"));
+            return Some(self.remark(NodeDiagnosis::BudgetEmpty, args).field("spec.selector"));
         }
         (budget.status.disruptions_allowed == 0)
             .then(|| self.exhausted_budget(budget).at_level(FindingLevel::Remark))

@@ -5,7 +5,7 @@ use crate::api::{Kind, Pod, well_known_constants as names};
 use crate::kernel::{SimTime, Span};
 use crate::observe::{FactId, is_system_pod};
 use crate::runtime::FileContent;
-use crate::texts::diagnosis::ContainerDiagnosis as W;
+use crate::texts::diagnosis::ContainerDiagnosis;
 use crate::wire::{FaultEffect, Note};
 
 use super::containers::{PodContainer, quote};
@@ -40,12 +40,16 @@ impl Explainer<'_> {
         if exit.reason == "OOMKilled" {
             self.out_of_memory(id, period.1)
         } else if let Some(crash) = self.pod_fault(&key, &["container_crash"], period) {
-            self.problem(W::Exited, args).caused_by(Some(crash))
+            self.problem(ContainerDiagnosis::Exited, args).caused_by(Some(crash))
         } else if ["Unknown", "ContainerStatusUnknown"].contains(&exit.reason.as_str()) {
             let crash = self.latest_note(self.end(), |note| {
                 matches!(note, Note::Fault { effect: FaultEffect::Silences, machines, pods, .. } if pods.is_empty() && machines.contains(&pod.spec.node_name))
             });
-            let text = if crash.is_some() { W::LostWithMachine } else { W::Exited };
+            let text = if crash.is_some() {
+                ContainerDiagnosis::LostWithMachine
+            } else {
+                ContainerDiagnosis::Exited
+            };
             self.problem(text, args)
                 .caused_by(crash.filter(|id| (period.0..=period.1).contains(&self.time_of(*id))))
         } else if let Some(probe) = self.fatal_probe(id, exit) {
@@ -54,10 +58,14 @@ impl Explainer<'_> {
             memory_limit.filter(|limit| exit.reason == "StartError" && limit.value() < 1 << 20)
         {
             let args = [args, &[("limit", limit)]].concat();
-            self.problem(W::LimitTooLow, &args).field("resources.limits.memory")
+            self.problem(ContainerDiagnosis::LimitTooLow, &args).field("resources.limits.memory")
         } else if ["StartError", "ContainerCannotRun"].contains(&exit.reason.as_str()) {
             let error = exit.message.split_once("exec: ").map_or(line.as_str(), |(_, error)| error);
-            let text = if error.is_empty() { W::CommandNotFound } else { W::StartError };
+            let text = if error.is_empty() {
+                ContainerDiagnosis::CommandNotFound
+            } else {
+                ContainerDiagnosis::StartError
+            };
             self.problem(text, &[&args[..3], &[("line", &quote(error)), args[4]]].concat())
                 .field("command")
         } else if let Some(kill) = self.kill_by_kubelet(id, exit, args) {
@@ -70,10 +78,13 @@ impl Explainer<'_> {
                 .or_else(|| self.failed_dependency(pod, started))
                 .filter(|_| exit.exit_code != 0);
             let command = (!container.command.is_empty() && (exit.exit_code == 0))
-                .then(|| self.remark(W::Command, args));
-            let finding =
-                self.problem(if line.is_empty() { W::Exited } else { W::ExitedSaying }, args);
-            finding
+                .then(|| self.remark(ContainerDiagnosis::Command, args));
+            let text = if line.is_empty() {
+                ContainerDiagnosis::Exited
+            } else {
+                ContainerDiagnosis::ExitedSaying
+            };
+            self.problem(text, args)
                 .field("command")
                 .caused_by(self.lease_loss(id, period))
                 .because(reason.or(command))
@@ -97,7 +108,7 @@ impl Explainer<'_> {
         let inline = words.clone().any(|word| word.contains("\r\n")).then_some("(command)");
         let script = inline
             .or_else(|| words.find_map(|word| word.split_whitespace().take(8).find(has_crlf)))?;
-        Some(self.problem(W::WindowsLineEnds, &[("script", &script)]))
+        Some(self.problem(ContainerDiagnosis::WindowsLineEnds, &[("script", &script)]))
     }
 
     /// A run that the kubelet ended because of a failed postStart hook or a resize.
@@ -117,7 +128,10 @@ impl Explainer<'_> {
                 && (is_short || event.last_timestamp >= Some(exit.started_at))
         });
         if has_hook && hook.is_some() {
-            return Some(self.problem(W::PostStartFailed, args).field("lifecycle.postStart"));
+            return Some(
+                self.problem(ContainerDiagnosis::PostStartFailed, args)
+                    .field("lifecycle.postStart"),
+            );
         }
         let message = format!("Container {} resize requires restart", container.name);
         self.event(&pod.metadata, |event| {
@@ -127,7 +141,9 @@ impl Explainer<'_> {
             let (old, new) = versions::<Pod>(change);
             old.zip(new).is_some_and(|(old, new)| old.spec.containers != new.spec.containers)
         });
-        Some(self.problem(W::Resized, args).field("resizePolicy").caused_by(resize))
+        Some(
+            self.problem(ContainerDiagnosis::Resized, args).field("resizePolicy").caused_by(resize),
+        )
     }
 
     /// The fact in which the scheduler or controller manager in a container lost its Lease during a run.
@@ -152,9 +168,9 @@ impl Explainer<'_> {
         let needed =
             self.runs(id).last().and_then(|run| run.model.memory).filter(|_| leak.is_none());
         let text = match (&limit, needed) {
-            (None, _) => W::KilledByNode,
-            (Some(_), None) => W::OutOfMemory,
-            (Some(_), Some(_)) => W::NeedsMoreMemory,
+            (None, _) => ContainerDiagnosis::KilledByNode,
+            (Some(_), None) => ContainerDiagnosis::OutOfMemory,
+            (Some(_), Some(_)) => ContainerDiagnosis::NeedsMoreMemory,
         };
         let needed = format!("{}Mi", needed.unwrap_or(0) >> 20);
         let args: Args<'_> = &[

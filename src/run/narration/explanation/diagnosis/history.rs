@@ -2,7 +2,7 @@
 
 use crate::api::well_known_constants::DISRUPTION_TARGET;
 use crate::api::{Kind, Object, ObjectKey, Pod};
-use crate::texts::diagnosis::{ObjectDiagnosis as W, PodDiagnosis};
+use crate::texts::diagnosis::{ObjectDiagnosis, PodDiagnosis};
 use crate::wire::Note;
 
 use super::explainer::versions;
@@ -22,7 +22,9 @@ impl Explainer<'_> {
             [marked.unwrap_or(deleted), deleted, created].map(|id| self.time(self.time_of(id)));
         let args: Args<'_> =
             &[("claim", &name(claim.0, key)), ("marked", &marked_at), ("gone", &gone), ("at", &at)];
-        Some(self.remark(W::ReplacedClaim, args).about(claim.0, key).caused_by(marked))
+        Some(
+            self.remark(ObjectDiagnosis::ReplacedClaim, args).about(claim.0, key).caused_by(marked),
+        )
     }
 
     pub(super) fn replaced_claim_of(&self, pod: &Pod) -> Option<Finding> {
@@ -49,7 +51,7 @@ impl Explainer<'_> {
                 .filter(|created| *created > loss)?;
             let args: Args<'_> =
                 &[("webhook", &webhook["name"].as_str()?), ("service", &name(Kind::Service, &key))];
-            Some(self.remark(W::WebhookSkipped, args).caused_by(Some(loss)))
+            Some(self.remark(ObjectDiagnosis::WebhookSkipped, args).caused_by(Some(loss)))
         })
     }
 
@@ -73,7 +75,7 @@ impl Explainer<'_> {
             ("command", command),
             ("message", &error.trim().replace('\n', " ")),
         ];
-        (edit < Some(id)).then(|| self.remark(W::Refused, args))
+        (edit < Some(id)).then(|| self.remark(ObjectDiagnosis::Refused, args))
     }
 
     /// Why a pod that no longer exists was removed or is not replaced.
@@ -83,7 +85,9 @@ impl Explainer<'_> {
         let pod = versions::<Pod>(self.change(deleted)?).0?;
         let node = &pod.spec.node_name;
         if !node.is_empty() && self.observation.directory.machine(node).is_none() {
-            return Some(self.remark(W::Orphaned, &[("node", node)]).field("spec.nodeName"));
+            return Some(
+                self.remark(ObjectDiagnosis::Orphaned, &[("node", node)]).field("spec.nodeName"),
+            );
         }
         pod.metadata.controller().is_none().then(|| self.remark(PodDiagnosis::NoController, &[]))
     }
@@ -99,7 +103,7 @@ impl Explainer<'_> {
             .filter_map(|pod| pod.spec.containers.first())
             .find(|container| container.image != *image)?;
         Some(self.remark(
-            W::NoRollout,
+            ObjectDiagnosis::NoRollout,
             &[("kind", &object.kind().name()), ("old", &old.image), ("new", image)],
         ))
     }
@@ -127,7 +131,7 @@ impl Explainer<'_> {
                 ("node", &pod.spec.node_name),
                 ("reason", reason),
             ];
-            Some(self.remark(W::LostPod, args))
+            Some(self.remark(ObjectDiagnosis::LostPod, args))
         })
     }
 }

@@ -8,7 +8,7 @@ use crate::controllers::job::pod_failure_backoff::{
     BackoffRecord, INITIAL_BACKOFF, MAX_BACKOFF, pod_finish_time,
 };
 use crate::kernel::{SimTime, StableSort as _};
-use crate::texts::diagnosis::JobDiagnosis as W;
+use crate::texts::diagnosis::JobDiagnosis;
 use crate::wire::setting_definition::SettingValue as _;
 
 use super::waits::seconds;
@@ -34,18 +34,20 @@ impl Explainer<'_> {
             .map(|pod| pod.metadata.key());
         let failure = || self.object_problem(Kind::Pod, last_failure.as_ref()?);
         Some(match failed.map(|condition| condition.reason.as_str()) {
-            Some("DeadlineExceeded") => {
-                self.problem(W::DeadlineExceeded, args).field("spec.activeDeadlineSeconds")
-            }
+            Some("DeadlineExceeded") => self
+                .problem(JobDiagnosis::DeadlineExceeded, args)
+                .field("spec.activeDeadlineSeconds"),
             Some("BackoffLimitExceeded") => self
-                .problem(W::BackoffLimitExceeded, args)
+                .problem(JobDiagnosis::BackoffLimitExceeded, args)
                 .field("spec.backoffLimit")
                 .because(failure()),
-            Some(_) => self.problem(W::Failed, args).because(failure()),
+            Some(_) => self.problem(JobDiagnosis::Failed, args).because(failure()),
             None if job.is_finished() => return None,
-            None if spec.suspend => self.remark(W::Suspended, args).field("spec.suspend"),
+            None if spec.suspend => {
+                self.remark(JobDiagnosis::Suspended, args).field("spec.suspend")
+            }
             None if spec.parallelism == Some(0) => {
-                self.problem(W::NoParallelism, args).field("spec.parallelism")
+                self.problem(JobDiagnosis::NoParallelism, args).field("spec.parallelism")
             }
             None => {
                 let active: Vec<&Pod> =
@@ -77,7 +79,10 @@ impl Explainer<'_> {
                 let wait = ended
                     .filter(|_| due > self.now)
                     .map(|id| self.job_back_off_wait(self.time_of(id)).due(due));
-                self.in_progress(W::Unfinished, args).at_level(level).waiting(wait).because(reason)
+                self.in_progress(JobDiagnosis::Unfinished, args)
+                    .at_level(level)
+                    .waiting(wait)
+                    .because(reason)
             }
         })
     }
@@ -108,8 +113,8 @@ impl Explainer<'_> {
             ("zone", &zone_name),
             ("skipped", &format(on_the_clock)),
         ];
-        let skipped = is_skipped.then(|| self.remark(W::SkippedTime, args));
-        Some(self.remark(W::NextRun, args).field("spec.schedule").because(skipped))
+        let skipped = is_skipped.then(|| self.remark(JobDiagnosis::SkippedTime, args));
+        Some(self.remark(JobDiagnosis::NextRun, args).field("spec.schedule").because(skipped))
     }
 
     pub(super) fn cron_job_finding(&self, cron_job: &CronJob) -> Option<Finding> {
@@ -123,11 +128,11 @@ impl Explainer<'_> {
         let args: Args<'_> =
             &[("job", &name(Kind::CronJob, &key)), ("schedule", &spec.schedule), ("name", &latest)];
         if spec.suspend {
-            return Some(self.remark(W::Suspended, args).field("spec.suspend"));
+            return Some(self.remark(JobDiagnosis::Suspended, args).field("spec.suspend"));
         }
         let Some(latest) = jobs.first() else {
             return Some(
-                self.remark(W::NotScheduledYet, args)
+                self.remark(JobDiagnosis::NotScheduledYet, args)
                     .field("spec.schedule")
                     .because(self.controller_outage()),
             );
@@ -138,10 +143,10 @@ impl Explainer<'_> {
         if let Some(problem) =
             worst(recent.filter_map(|job| self.object_problem(Kind::Job, &job.metadata.key())))
         {
-            return Some(self.in_progress(W::JobUnsuccessful, args).because([problem]));
+            return Some(self.in_progress(JobDiagnosis::JobUnsuccessful, args).because([problem]));
         }
         let is_skipping =
             spec.concurrency_policy == ConcurrencyPolicy::Forbid && !latest.is_finished();
-        is_skipping.then(|| self.remark(W::Skips, args).field("spec.concurrencyPolicy"))
+        is_skipping.then(|| self.remark(JobDiagnosis::Skips, args).field("spec.concurrencyPolicy"))
     }
 }

@@ -2,7 +2,7 @@
 
 use crate::api::{Kind, Object, ObjectKey, ObjectMeta, Pod, Str};
 use crate::scenario::did_you_mean::find_similar_words;
-use crate::texts::diagnosis::ObjectDiagnosis as W;
+use crate::texts::diagnosis::ObjectDiagnosis;
 use crate::wire::Note;
 
 use super::{Args, Explainer, Finding, list, name, worst};
@@ -23,11 +23,11 @@ impl Explainer<'_> {
         let others = list(neighbours().filter(|name| !is_built_in(name)));
         let deleted = self.latest_change(self.end(), (kind, key), |change| change.new.is_none());
         let (text, other) = match (elsewhere, similar) {
-            _ if deleted.is_some() => (W::Deleted, String::new()),
-            (Some(other), _) => (W::InOtherNamespace, other.namespace.to_string()),
-            (None, Some(similar)) => (W::MissingSimilar, similar),
-            (None, None) if others.is_empty() => (W::Missing, others),
-            (None, None) => (W::MissingAmong, others),
+            _ if deleted.is_some() => (ObjectDiagnosis::Deleted, String::new()),
+            (Some(other), _) => (ObjectDiagnosis::InOtherNamespace, other.namespace.to_string()),
+            (None, Some(similar)) => (ObjectDiagnosis::MissingSimilar, similar),
+            (None, None) if others.is_empty() => (ObjectDiagnosis::Missing, others),
+            (None, None) => (ObjectDiagnosis::MissingAmong, others),
         };
         let args: Args<'_> =
             &[("object", &name(kind, key)), ("namespace", &key.namespace), ("other", &other)];
@@ -36,7 +36,8 @@ impl Explainer<'_> {
 
     pub(super) fn restore_remark(&self, kind: Kind, key: &ObjectKey) -> Option<Finding> {
         let restore = self.latest_note(self.end(), |note| matches!(note, Note::Restored(_)))?;
-        let remark = self.remark(W::Restored, &[("at", &self.time(self.time_of(restore)))]);
+        let remark =
+            self.remark(ObjectDiagnosis::Restored, &[("at", &self.time(self.time_of(restore)))]);
         self.fact(restore)?.is_about(kind, key).then(|| remark.caused_by(Some(restore)))
     }
 
@@ -46,8 +47,9 @@ impl Explainer<'_> {
         let marked = self.latest_change(self.end(), (kind, &key), |change| {
             change.old.as_ref().is_some_and(|old| !old.meta().is_terminating())
         });
-        let finding =
-            self.in_progress(W::Terminating, &[("object", &name(kind, &key))]).caused_by(marked);
+        let finding = self
+            .in_progress(ObjectDiagnosis::Terminating, &[("object", &name(kind, &key))])
+            .caused_by(marked);
         if kind == Kind::Namespace {
             let contents = self.model.everything().filter(|other| {
                 other.meta().namespace == meta.name && other.meta().is_terminating()
@@ -61,7 +63,7 @@ impl Explainer<'_> {
                 ("names", &list(meta.finalizers.iter())),
                 ("pod", &name(Kind::Pod, &pod.metadata.key())),
             ];
-            self.problem(W::ClaimInUse, args).field("metadata.finalizers")
+            self.problem(ObjectDiagnosis::ClaimInUse, args).field("metadata.finalizers")
         });
         finding.because([user.unwrap_or_else(|| self.finalizers(meta))])
     }
@@ -75,9 +77,9 @@ impl Explainer<'_> {
         };
         let args: Args<'_> = &[("names", &list(meta.finalizers.iter()))];
         let finding = if meta.finalizers.iter().all(is_built_in) {
-            self.in_progress(W::Finalizers, args).because(self.controller_outage())
+            self.in_progress(ObjectDiagnosis::Finalizers, args).because(self.controller_outage())
         } else {
-            self.problem(W::UnknownFinalizers, args)
+            self.problem(ObjectDiagnosis::UnknownFinalizers, args)
         };
         finding.field("metadata.finalizers")
     }
@@ -98,7 +100,8 @@ impl Explainer<'_> {
         let reason = self
             .controller_outage()
             .or_else(|| self.denial(|user| user.ends_with("garbage-collector")));
-        let finding = self.in_progress(W::OwnerDeleted, args).field("metadata.ownerReferences");
+        let finding =
+            self.in_progress(ObjectDiagnosis::OwnerDeleted, args).field("metadata.ownerReferences");
         Some(finding.caused_by(reason.is_none().then_some(deleted)).because(reason))
     }
 }

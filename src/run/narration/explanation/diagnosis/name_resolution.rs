@@ -4,7 +4,7 @@ use serde_json::Value;
 
 use crate::api::service::dns_service_key;
 use crate::api::{ConfigMap, Kind, ObjectKey};
-use crate::texts::diagnosis::ReferenceDiagnosis as W;
+use crate::texts::diagnosis::ReferenceDiagnosis;
 
 use super::containers::PodContainer;
 use super::{Explainer, Finding, list, name};
@@ -34,8 +34,10 @@ impl Explainer<'_> {
         let is_in_line = |alias: &&Value| alias["ip"].as_str().is_some_and(|ip| line.contains(ip));
         if let Some(alias) = aliases.find(is_in_line) {
             let names = list(alias["hostnames"].as_array()?.iter().filter_map(Value::as_str));
-            let finding =
-                self.problem(W::HostAlias, &[("names", &names), ("ip", &alias["ip"].as_str()?)]);
+            let finding = self.problem(
+                ReferenceDiagnosis::HostAlias,
+                &[("names", &names), ("ip", &alias["ip"].as_str()?)],
+            );
             return Some(finding.field("spec.hostAliases"));
         }
         let host = unresolved_host(line)?;
@@ -48,23 +50,33 @@ impl Explainer<'_> {
         let is_namespace =
             self.model.get(Kind::Namespace, &ObjectKey::new("", namespace)).is_some();
         if !is_namespace && labels.next() != Some("svc") {
-            return Some(self.problem(W::OutsideName, &[("host", &host)]));
+            return Some(self.problem(ReferenceDiagnosis::OutsideName, &[("host", &host)]));
         }
         // Source: kubernetes.io/docs/concepts/services-networking/dns-pod-service, "Pod's DNS Policy".
         let policy = spec["dnsPolicy"].as_str().unwrap_or("ClusterFirst");
         if policy == "Default" || policy == "ClusterFirst" && spec["hostNetwork"] == true {
-            let key = if policy == "Default" { W::NodeResolver } else { W::HostNetworkResolver };
+            let key = if policy == "Default" {
+                ReferenceDiagnosis::NodeResolver
+            } else {
+                ReferenceDiagnosis::HostNetworkResolver
+            };
             return Some(self.problem(key, &[]).field("spec.dnsPolicy"));
         }
         let key = ObjectKey::new(namespace, service);
         if short_name.is_some() && self.model.get(Kind::Service, &key).is_some() {
-            return Some(self.problem(W::ShortLookup, &[("host", &host), ("ns", &namespace)]));
+            return Some(
+                self.problem(
+                    ReferenceDiagnosis::ShortLookup,
+                    &[("host", &host), ("ns", &namespace)],
+                ),
+            );
         }
         let reason =
             self.service_problem(&key).or_else(|| self.service_problem(&dns_service_key()))?;
         let finding = match self.source_of_value(id, host) {
-            Some(source) => self.problem(W::LooksUpFrom, &[("host", &host), ("source", &source)]),
-            None => self.problem(W::LooksUp, &[("host", &host)]),
+            Some(source) => self
+                .problem(ReferenceDiagnosis::LooksUpFrom, &[("host", &host), ("source", &source)]),
+            None => self.problem(ReferenceDiagnosis::LooksUp, &[("host", &host)]),
         };
         Some(finding.because([reason]))
     }

@@ -7,7 +7,7 @@ use crate::kernel::{ActorState, Slot};
 use crate::lab::Run;
 use crate::observe::{FactId, PodStateGroup};
 use crate::runtime::Runtime;
-use crate::texts::diagnosis::NodeDiagnosis as W;
+use crate::texts::diagnosis::NodeDiagnosis;
 use crate::texts::waits::WaitText;
 use crate::wire::Note;
 use crate::wire::cloud_provider_messages::{MachineEventKind, MachineNote};
@@ -92,12 +92,12 @@ impl<'r> Explainer<'r> {
 
     fn fault_finding(&self, node: &Str, fault: MachineFault) -> Finding {
         let key = match fault {
-            MachineFault::Dead => W::MachineDown,
-            MachineFault::Frozen => W::MachineFrozen,
-            MachineFault::Cut => W::Partitioned,
-            MachineFault::KubeletFrozen | MachineFault::KubeletDead => W::KubeletDown,
-            MachineFault::RuntimeDead => W::RuntimeDown,
-            MachineFault::ProxyDead => W::ProxyDown,
+            MachineFault::Dead => NodeDiagnosis::MachineDown,
+            MachineFault::Frozen => NodeDiagnosis::MachineFrozen,
+            MachineFault::Cut => NodeDiagnosis::Partitioned,
+            MachineFault::KubeletFrozen | MachineFault::KubeletDead => NodeDiagnosis::KubeletDown,
+            MachineFault::RuntimeDead => NodeDiagnosis::RuntimeDown,
+            MachineFault::ProxyDead => NodeDiagnosis::ProxyDown,
         };
         let cause = self.process_fault(&self.node_agents(node), self.end());
         self.problem(key, &[("node", node)])
@@ -123,7 +123,8 @@ impl<'r> Explainer<'r> {
     pub(super) fn booting_machine(&self, node: &Str) -> Option<Finding> {
         let id = self.observation.facts.newest(Kind::Node, &ObjectKey::new("", node.clone()))?;
         let Note::Machine(note) = self.note(id)? else { return None };
-        let finding = self.in_progress(W::Booting, &[("node", node)]).caused_by(Some(id));
+        let finding =
+            self.in_progress(NodeDiagnosis::Booting, &[("node", node)]).caused_by(Some(id));
         let finding = finding
             .about(Kind::Node, &ObjectKey::new("", node.clone()))
             .classified(Condition::NodeBooting);
@@ -136,7 +137,8 @@ impl<'r> Explainer<'r> {
         let (deletion, world) =
             (self.observation.facts.newest(Kind::Node, key)?, self.run.sim().world());
         let exists = world.runtime_of(&key.name).is_some_and(|slot| !world.has_no_machine(slot));
-        let finding = self.problem(W::Deleted, &[("node", &key.name)]).caused_by(Some(deletion));
+        let finding =
+            self.problem(NodeDiagnosis::Deleted, &[("node", &key.name)]).caused_by(Some(deletion));
         let condition = if fault.is_some() { Condition::Other } else { Condition::NodeDeleted };
         let finding = finding.because(fault.map(|fault| self.fault_finding(&key.name, fault)));
         (exists && fault != Some(MachineFault::Dead))
@@ -166,13 +168,13 @@ impl<'r> Explainer<'r> {
             Some(ConditionStatus::Unknown) => {
                 let rejection = self.kubelet_rejection(node_name, self.end());
                 let rejection = rejection.map(|id| {
-                    self.problem(W::CertificateExpired, &[("node", node_name)])
+                    self.problem(NodeDiagnosis::CertificateExpired, &[("node", node_name)])
                         .caused_by(Some(id))
                         .classified(Condition::KubeletRejected)
                 });
                 let has_returned = fault.is_none() && rejection.is_none();
                 let reason = machine().or(rejection).or_else(|| self.write_outage());
-                self.problem(W::Unknown, &[("node", node_name)])
+                self.problem(NodeDiagnosis::Unknown, &[("node", node_name)])
                     .classified(if has_returned {
                         Condition::NodeReturned
                     } else {
@@ -183,8 +185,10 @@ impl<'r> Explainer<'r> {
             }
             Some(ConditionStatus::False) | None => {
                 let message = ready.map(|condition| condition.message.as_str()).unwrap_or_default();
-                let finding =
-                    self.in_progress(W::NotReady, &[("node", node_name), ("message", &message)]);
+                let finding = self.in_progress(
+                    NodeDiagnosis::NotReady,
+                    &[("node", node_name), ("message", &message)],
+                );
                 finding
                     .caused_by(changed().filter(|_| fault.is_none()))
                     .because(machine())
@@ -197,7 +201,7 @@ impl<'r> Explainer<'r> {
                 let wait = heartbeat()
                     .filter(|_| outage.is_none())
                     .map(|at| self.node_grace_wait(at, self.end()));
-                self.problem(W::Undetected, &[("node", node_name)])
+                self.problem(NodeDiagnosis::Undetected, &[("node", node_name)])
                     .waiting(wait)
                     .because(machine())
                     .because(outage)
@@ -235,7 +239,8 @@ impl<'r> Explainer<'r> {
         let setting = "kubelet.evictionPressureTransitionPeriod";
         let wait = ended
             .map(|at| self.timer((WaitKind::PressureTransition, WaitText::Pressure), at, setting));
-        let text = if wait.is_some() { W::PastPressure } else { W::Pressure };
+        let text =
+            if wait.is_some() { NodeDiagnosis::PastPressure } else { NodeDiagnosis::Pressure };
         let finding = self.problem(text, &[("node", node_name), ("condition", condition)]);
         Some(finding.caused_by(cause.or(fault)).waiting(wait).classified(Condition::NodePressure))
     }
@@ -243,7 +248,7 @@ impl<'r> Explainer<'r> {
     pub(super) fn cordon(&self, nodes: &[&Node]) -> Option<Finding> {
         let key = nodes.first()?.metadata.key();
         let finding = self.problem(
-            W::Cordoned,
+            NodeDiagnosis::Cordoned,
             &[("names", &list(nodes.iter().map(|node| &node.metadata.name)))],
         );
         let cause = self.transition(self.end(), &key, |node: &Node| node.spec.unschedulable);
@@ -260,7 +265,8 @@ impl<'r> Explainer<'r> {
             node.spec.taints.iter().filter(|taint| !taint.key.starts_with("node.kubernetes.io/"))
         };
         if let Some(first) = taints().next() {
-            let remark = self.remark(W::Tainted, &[("taints", &list(taints().map(format_taint)))]);
+            let remark = self
+                .remark(NodeDiagnosis::Tainted, &[("taints", &list(taints().map(format_taint)))]);
             remarks.push(remark.field("spec.taints").caused_by(self.taint_added(
                 node_name,
                 first,
@@ -269,7 +275,7 @@ impl<'r> Explainer<'r> {
         }
         remarks.extend(
             self.next_eviction(node)
-                .map(|wait| self.remark(W::NotEvictedYet, &[]).waiting(Some(wait))),
+                .map(|wait| self.remark(NodeDiagnosis::NotEvictedYet, &[]).waiting(Some(wait))),
         );
         if remarks.is_empty() && is_well {
             let requested = PodStateGroup::asked(self.model.tally().on(node_name));
@@ -280,7 +286,7 @@ impl<'r> Explainer<'r> {
                 ("used", &self.cores(requested.cpu)),
                 ("all", &self.cores(allocatable)),
             ];
-            remarks.push(self.remark(W::TakesPods, args));
+            remarks.push(self.remark(NodeDiagnosis::TakesPods, args));
         }
         remarks
     }

@@ -5,7 +5,7 @@ use crate::api::stateful_set::PodManagementPolicy;
 use crate::api::well_known_constants::REPLICA_FAILURE;
 use crate::api::{EndpointSlice, Event, Kind, LimitRange, Object, ObjectKey, Str};
 use crate::observe::FactId;
-use crate::texts::diagnosis::CreationDiagnosis as W;
+use crate::texts::diagnosis::CreationDiagnosis;
 
 use super::explainer::versions;
 use super::{Args, Condition, Explainer, Finding, list, name};
@@ -53,7 +53,8 @@ impl Explainer<'_> {
         });
         if let Some((message, event)) = message {
             let rejection = || {
-                self.problem(W::Rejected, &[]).because([self.admission_rejection(message, object)])
+                self.problem(CreationDiagnosis::Rejected, &[])
+                    .because([self.admission_rejection(message, object)])
             };
             let finding =
                 event.and_then(|event| self.outdated_rejection(event)).unwrap_or_else(rejection);
@@ -61,7 +62,9 @@ impl Explainer<'_> {
         }
         let is_ordered = matches!(object, Object::StatefulSet(set) if set.spec.pod_management_policy == PodManagementPolicy::OrderedReady);
         if is_ordered && has_unready_pod {
-            return Some(self.remark(W::Ordered, &[]).field("spec.podManagementPolicy"));
+            return Some(
+                self.remark(CreationDiagnosis::Ordered, &[]).field("spec.podManagementPolicy"),
+            );
         }
         let account = format!("kube-system:{}-controller", object.kind().name().to_lowercase());
         let is_creator = |user: &str| {
@@ -102,7 +105,7 @@ impl Explainer<'_> {
             ("object", &name(change.kind, &change.key)),
             ("changed", &self.time(self.time_of(id))),
         ];
-        Some(self.in_progress(W::AwaitsRetry, args).caused_by(Some(id)))
+        Some(self.in_progress(CreationDiagnosis::AwaitsRetry, args).caused_by(Some(id)))
     }
 
     /// Finds the object that caused the rejection in the API server's message.
@@ -111,7 +114,7 @@ impl Explainer<'_> {
         let message = message.split_once("is forbidden: ").map_or(message, |(_, reason)| reason);
         let message = message.trim_start_matches("Error creating: ");
         let missing = |field: &'static str, kind: Kind, key: ObjectKey| {
-            self.problem(W::Names, &[("field", &field), ("name", &key.name)])
+            self.problem(CreationDiagnosis::Names, &[("field", &field), ("name", &key.name)])
                 .field(field)
                 .because([self.missing(kind, &key)])
         };
@@ -135,17 +138,23 @@ impl Explainer<'_> {
                 ObjectKey::new("", spec.priority_class_name.clone()),
             )
         } else if message.contains("violates PodSecurity") {
-            self.problem(W::PodSecurity, &[("namespace", namespace), ("message", &message)])
-                .field("securityContext")
+            self.problem(
+                CreationDiagnosis::PodSecurity,
+                &[("namespace", namespace), ("message", &message)],
+            )
+            .field("securityContext")
         } else if message.contains(" usage per ") || message.contains("limit to request ratio") {
             let ranges = list(
                 self.all::<LimitRange>(namespace)
                     .map(|range| name(Kind::LimitRange, &range.metadata.key())),
             );
-            self.problem(W::LimitRange, &[("names", &ranges), ("message", &message)])
-                .field("resources")
+            self.problem(
+                CreationDiagnosis::LimitRange,
+                &[("names", &ranges), ("message", &message)],
+            )
+            .field("resources")
         } else {
-            self.problem(W::Message, &[("message", &message)])
+            self.problem(CreationDiagnosis::Message, &[("message", &message)])
         }
     }
 
@@ -156,7 +165,7 @@ impl Explainer<'_> {
                 ("quota", &name(Kind::ResourceQuota, &quota(quota_name))),
                 ("required", &between(message, "must specify ", "\n")?),
             ];
-            return Some(self.problem(W::QuotaRequires, args).field("resources"));
+            return Some(self.problem(CreationDiagnosis::QuotaRequires, args).field("resources"));
         }
         let key = quota(between(message, "exceeded quota: ", ",")?);
         let args: Args<'_> = &[
@@ -166,7 +175,7 @@ impl Explainer<'_> {
             ("limited", &between(message, "limited: ", "\n")?),
         ];
         Some(
-            self.problem(W::QuotaExceeded, args)
+            self.problem(CreationDiagnosis::QuotaExceeded, args)
                 .about(Kind::ResourceQuota, &key)
                 .field("spec.hard"),
         )
@@ -183,15 +192,16 @@ impl Explainer<'_> {
         let reason = service.as_ref().and_then(|service| self.service_problem(service));
         let answer = || {
             self.problem(
-                W::Message,
+                CreationDiagnosis::Message,
                 &[("message", &message.rsplit("\": ").next().unwrap_or(message))],
             )
         };
         let cause = service
             .filter(|service| self.model.ready_endpoints(service) == 0)
             .and_then(|service| self.last_endpoint_loss(&service));
-        let finding =
-            self.problem(W::WebhookUnreachable, &[("webhook", &webhook)]).field("failurePolicy");
+        let finding = self
+            .problem(CreationDiagnosis::WebhookUnreachable, &[("webhook", &webhook)])
+            .field("failurePolicy");
         Some(finding.caused_by(cause).because([reason.unwrap_or_else(answer)]))
     }
 

@@ -7,7 +7,7 @@ use crate::api::{ConditionStatus, EventType, Kind, Node, ObjectKey, Pod, PodPhas
 use crate::controllers::taint_eviction::no_execute_taints;
 use crate::kernel::{SimTime, Span};
 use crate::runtime::PodActivity;
-use crate::texts::diagnosis::PodDiagnosis as W;
+use crate::texts::diagnosis::PodDiagnosis;
 use crate::wire::Note;
 
 use super::list;
@@ -34,7 +34,7 @@ impl Explainer<'_> {
             PodPhase::Succeeded => return None,
             PodPhase::Failed => self.failed_pod(pod, args),
             _ if pod.spec.node_name.is_empty() => self
-                .in_progress(W::Unscheduled, args)
+                .in_progress(PodDiagnosis::Unscheduled, args)
                 .classified(Condition::PodUnscheduled)
                 .because(self.scheduling_reasons(pod)),
             PodPhase::Pending | PodPhase::Running | PodPhase::Unknown => {
@@ -55,14 +55,17 @@ impl Explainer<'_> {
         let marked = self
             .transition(self.end(), &pod.metadata.key(), |pod: &Pod| pod.metadata.is_terminating());
         let node = &pod.spec.node_name;
-        let finding =
-            if !pod.metadata.finalizers.is_empty() && (pod.is_terminal() || node.is_empty()) {
-                self.in_progress(W::Terminating, args).because([self.finalizers(&pod.metadata)])
-            } else if self.is_unattended(node) {
-                self.problem(W::TerminationUnconfirmed, args).because(self.node_problem(node))
-            } else {
-                self.in_progress(W::Terminating, args).waiting(self.termination_wait(pod))
-            };
+        let finding = if !pod.metadata.finalizers.is_empty()
+            && (pod.is_terminal() || node.is_empty())
+        {
+            self.in_progress(PodDiagnosis::Terminating, args)
+                .because([self.finalizers(&pod.metadata)])
+        } else if self.is_unattended(node) {
+            self.problem(PodDiagnosis::TerminationUnconfirmed, args)
+                .because(self.node_problem(node))
+        } else {
+            self.in_progress(PodDiagnosis::Terminating, args).waiting(self.termination_wait(pod))
+        };
         finding.caused_by(marked)
     }
 
@@ -77,13 +80,13 @@ impl Explainer<'_> {
         if let Some((reason, message)) = status.or(disruption) {
             let failed = self.transition(self.end(), &pod.metadata.key(), Pod::is_terminal);
             let args = [args, &[("reason", reason), ("message", message)]].concat();
-            return self.problem(W::FailedWith, &args).caused_by(failed);
+            return self.problem(PodDiagnosis::FailedWith, &args).caused_by(failed);
         }
         let exit = containers_of(pod).find_map(|(container, status)| {
             let exit = status.state.terminated.as_deref().filter(|exit| exit.exit_code != 0)?;
             Some(self.exit_finding((pod, container), exit))
         });
-        self.problem(W::Failed, args).because(exit)
+        self.problem(PodDiagnosis::Failed, args).because(exit)
     }
 
     /// A pod whose node is down, unreachable or about to evict it.
@@ -91,8 +94,10 @@ impl Explainer<'_> {
         let node_name = &pod.spec.node_name;
         let Some(node) = self.get::<Node>("", node_name) else {
             let missing = self.missing(Kind::Node, &ObjectKey::new("", node_name.clone()));
-            let finding =
-                self.problem(W::OnMissingNode, args).field("spec.nodeName").because([missing]);
+            let finding = self
+                .problem(PodDiagnosis::OnMissingNode, args)
+                .field("spec.nodeName")
+                .because([missing]);
             return self.run.plan().by_hand.is_none().then_some(finding);
         };
         let is_down = matches!(
@@ -104,20 +109,24 @@ impl Explainer<'_> {
         if !is_down && (pod.is_ready() || !self.is_unattended(node_name)) {
             let cause = self.taint_added(node_name, taints.first()?, self.end());
             return Some(
-                self.in_progress(W::OnTaintedNode, args).waiting(Some(wait?)).caused_by(cause),
+                self.in_progress(PodDiagnosis::OnTaintedNode, args)
+                    .waiting(Some(wait?))
+                    .caused_by(cause),
             );
         }
         let key = match (is_down, pod.is_ready()) {
-            (true, true) => W::DownButReady,
-            (true, false) => W::DownWithNode,
-            (false, _) => W::OnUnreadyNode,
+            (true, true) => PodDiagnosis::DownButReady,
+            (true, false) => PodDiagnosis::DownWithNode,
+            (false, _) => PodDiagnosis::OnUnreadyNode,
         };
         let is_detected =
             node.status.conditions.status(&names::READY) == Some(ConditionStatus::Unknown);
         let stays = match (&wait, taints.is_empty()) {
             (Some(_), _) => self.controller_outage(),
-            (None, false) => Some(self.remark(W::ToleratesForever, &[]).field("spec.tolerations")),
-            (None, true) => is_detected.then(|| self.remark(W::NotTainted, &[])),
+            (None, false) => {
+                Some(self.remark(PodDiagnosis::ToleratesForever, &[]).field("spec.tolerations"))
+            }
+            (None, true) => is_detected.then(|| self.remark(PodDiagnosis::NotTainted, &[])),
         };
         Some(
             self.in_progress(key, args)
@@ -129,18 +138,16 @@ impl Explainer<'_> {
 
     fn running_pod(&self, pod: &Pod, args: Args<'_>) -> Option<Finding> {
         if pod.is_ready() {
-            let restarts =
-                || Some(self.problem(W::Restarting, args).because([self.container_problem(pod)?]));
-            let resize = || {
-                let pending = pod.status.conditions.get("PodResizePending")?;
-                let args =
-                    [args, &[("reason", &pending.reason), ("message", &pending.message)]].concat();
-                let cause = self.transition(self.end(), &pod.metadata.key(), |other: &Pod| {
-                    other.spec.containers == pod.spec.containers
-                });
-                Some(self.problem(W::ResizePending, &args).field("resources").caused_by(cause))
+            let restarts = || {
+                Some(
+                    self.problem(PodDiagnosis::Restarting, args)
+                        .because([self.container_problem(pod)?]),
+                )
             };
-            return self.serving_problem(pod).or_else(restarts).or_else(resize);
+            return self
+                .serving_problem(pod)
+                .or_else(restarts)
+                .or_else(|| self.pending_resize(pod, args));
         }
         if let Some(finding) = self.partly_finished(pod) {
             return Some(finding);
@@ -152,7 +159,7 @@ impl Explainer<'_> {
                 .get(&names::READY)
                 .filter(|ready| ready.reason == "ReadinessGatesNotReady")?;
             Some(
-                self.problem(W::ReadinessGate, &[("message", &ready.message)])
+                self.problem(PodDiagnosis::ReadinessGate, &[("message", &ready.message)])
                     .field("spec.readinessGates"),
             )
         };
@@ -169,9 +176,9 @@ impl Explainer<'_> {
             // If the volume's source were still missing, the volume check would already have reported it.
             let is_resolved = event.reason == "FailedMount" && event.message.ends_with("not found");
             let finding = if is_resolved {
-                self.in_progress(W::AwaitsMount, args).classified(Condition::PodFails)
+                self.in_progress(PodDiagnosis::AwaitsMount, args).classified(Condition::PodFails)
             } else {
-                self.problem(W::Warning, args)
+                self.problem(PodDiagnosis::Warning, args)
             };
             pod.status.pod_ip.is_empty().then_some(finding)
         };
@@ -186,10 +193,10 @@ impl Explainer<'_> {
             .filter_map(|reason| reason.wait.as_ref())
             .any(|wait| wait.kind == super::waits::WaitKind::RestartBackOff);
         let text = match pod.status.phase {
-            PodPhase::Pending => W::NotStarted,
-            _ if is_backing_off => W::CrashLoop,
+            PodPhase::Pending => PodDiagnosis::NotStarted,
+            _ if is_backing_off => PodDiagnosis::CrashLoop,
             PodPhase::Running | PodPhase::Succeeded | PodPhase::Failed | PodPhase::Unknown => {
-                W::NotReady
+                PodDiagnosis::NotReady
             }
         };
         let fails = reason.iter().any(|reason| {
@@ -197,6 +204,16 @@ impl Explainer<'_> {
         });
         let condition = if fails { Condition::PodFails } else { Condition::Other };
         Some(self.in_progress(text, args).because(reason).classified(condition))
+    }
+
+    /// A resize that the kubelet has not accepted.
+    fn pending_resize(&self, pod: &Pod, args: Args<'_>) -> Option<Finding> {
+        let pending = pod.status.conditions.get("PodResizePending")?;
+        let args = [args, &[("reason", &pending.reason), ("message", &pending.message)]].concat();
+        let cause = self.transition(self.end(), &pod.metadata.key(), |other: &Pod| {
+            other.spec.containers == pod.spec.containers
+        });
+        Some(self.problem(PodDiagnosis::ResizePending, &args).field("resources").caused_by(cause))
     }
 
     /// A pod that does not end, because only some of its containers have finished.
@@ -216,7 +233,8 @@ impl Explainer<'_> {
         let applies = pod.spec.restart_policy != RestartPolicy::Always
             && !finished.is_empty()
             && !running.is_empty();
-        applies.then(|| self.in_progress(W::PartlyFinished, args).field("spec.containers"))
+        applies
+            .then(|| self.in_progress(PodDiagnosis::PartlyFinished, args).field("spec.containers"))
     }
 
     /// Finds a program that hangs, is slow or is overloaded.
@@ -236,12 +254,13 @@ impl Explainer<'_> {
                 let wait = probe
                     .zip(cause)
                     .map(|(probe, cause)| self.probe_wait(probe, self.time_of(cause)));
-                let text = if probe.is_some() { W::Hangs } else { W::HangsUnprobed };
+                let text =
+                    if probe.is_some() { PodDiagnosis::Hangs } else { PodDiagnosis::HangsUnprobed };
                 let finding = self.problem(text, args).classified(Condition::PodHangs);
                 Some(finding.caused_by(cause).waiting(wait))
             }
             PodActivity::Lags => {
-                let finding = self.problem(W::Slow, args).classified(Condition::PodSlow);
+                let finding = self.problem(PodDiagnosis::Slow, args).classified(Condition::PodSlow);
                 Some(finding.caused_by(fault(&["slow_app"])))
             }
             PodActivity::Works(delay) if delay > OVERLOAD_LATENCY => {
@@ -252,7 +271,8 @@ impl Explainer<'_> {
                     .map_or_else(|| "-".to_owned(), ToString::to_string);
                 let span = self.span(delay);
                 let args = [args, &[("span", &span), ("limit", &limit)]].concat();
-                let finding = self.problem(W::Overloaded, &args).field("resources.limits.cpu");
+                let finding =
+                    self.problem(PodDiagnosis::Overloaded, &args).field("resources.limits.cpu");
                 Some(finding.classified(Condition::PodOverloaded))
             }
             PodActivity::Fetches(_)
@@ -275,8 +295,11 @@ impl Explainer<'_> {
                 None => self.service_problem(service)?,
             };
             Some(
-                self.in_progress(W::AwaitsService, &[("service", &name(Kind::Service, service))])
-                    .because([reason]),
+                self.in_progress(
+                    PodDiagnosis::AwaitsService,
+                    &[("service", &name(Kind::Service, service))],
+                )
+                .because([reason]),
             )
         });
         service.or_else(|| self.account_denial(pod))
@@ -286,24 +309,25 @@ impl Explainer<'_> {
         let mut remarks: Vec<Finding> =
             self.past_restart(pod).filter(|_| is_well).into_iter().collect();
         if pod.status.phase == PodPhase::Succeeded {
-            remarks.push(
-                self.remark(W::Succeeded, &[("policy", &format!("{:?}", pod.spec.restart_policy))]),
-            );
+            remarks.push(self.remark(
+                PodDiagnosis::Succeeded,
+                &[("policy", &format!("{:?}", pod.spec.restart_policy))],
+            ));
         }
         if pod.metadata.controller().is_none()
             && (pod.status.phase == PodPhase::Failed || pod.metadata.is_terminating())
         {
-            remarks.push(self.remark(W::NoController, &[]));
+            remarks.push(self.remark(PodDiagnosis::NoController, &[]));
         }
         if pod.metadata.controller().is_some_and(|owner| owner.kind == Kind::Node) {
-            remarks.push(self.remark(W::Mirror, &[("node", &pod.spec.node_name)]));
+            remarks.push(self.remark(PodDiagnosis::Mirror, &[("node", &pod.spec.node_name)]));
         }
         let mut unready = containers_of(pod)
             .filter(|(_, status)| !status.ready && status.state.running.is_some());
         if unready.any(|(container, status)| {
             container.readiness_probe.is_some() && status.restart_count == 0
         }) {
-            remarks.push(self.remark(W::ReadinessOnly, &[]));
+            remarks.push(self.remark(PodDiagnosis::ReadinessOnly, &[]));
         }
         remarks.extend(self.skipped_webhook(pod));
         let drains = crate::narration::unfinished_drains::unfinished_drains(self.observation);

@@ -5,7 +5,7 @@ use crate::api::{Container, IntOrString, Pod};
 use crate::kernel::{SimTime, Span};
 use crate::programs::{rules, shell};
 use crate::runtime::PodActivity;
-use crate::texts::diagnosis::ProbeDiagnosis as W;
+use crate::texts::diagnosis::ProbeDiagnosis;
 
 use super::containers::{PodContainer, quote};
 use super::waits::seconds;
@@ -71,7 +71,7 @@ impl Explainer<'_> {
                 .or_else(|| shell::known_ports(catalog, container));
             ports.extend(known.into_iter().flatten().chain(declared).filter(is_open));
         }
-        let key = if ports.is_empty() { W::NoPort } else { W::OtherPort };
+        let key = if ports.is_empty() { ProbeDiagnosis::NoPort } else { ProbeDiagnosis::OtherPort };
         Some(self.problem(key, &[("port", &port), ("ports", &list(ports))]))
     }
 
@@ -82,7 +82,7 @@ impl Explainer<'_> {
     ) -> Option<Finding> {
         let port = probed_port(probe)?;
         let Some(number) = container.resolve_port(&port) else {
-            return Some(self.problem(W::UnknownPortName, &[("port", &port)]));
+            return Some(self.problem(ProbeDiagnosis::UnknownPortName, &[("port", &port)]));
         };
         self.closed_port(pod, number)
     }
@@ -95,7 +95,11 @@ impl Explainer<'_> {
         period: (SimTime, SimTime),
     ) -> Option<Finding> {
         let pod = id.0;
-        let faults = [("hang", W::Hangs), ("not_ready", W::ReportsUnready), ("slow_app", W::Slow)];
+        let faults = [
+            ("hang", ProbeDiagnosis::Hangs),
+            ("not_ready", ProbeDiagnosis::ReportsUnready),
+            ("slow_app", ProbeDiagnosis::Slow),
+        ];
         let faults = faults
             .into_iter()
             .filter(|(name, _)| *name != "not_ready" || field == "readinessProbe");
@@ -120,7 +124,7 @@ impl Explainer<'_> {
         {
             let args: Args<'_> =
                 &[("needed", &self.span(needed)), ("allowed", &self.span(allowed))];
-            return Some(self.problem(W::SlowStart, args).field(field));
+            return Some(self.problem(ProbeDiagnosis::SlowStart, args).field(field));
         }
         let prefix = field.replace("Probe", " probe");
         let event = self.event(&pod.metadata, |event| {
@@ -132,11 +136,11 @@ impl Explainer<'_> {
             if message.starts_with("Get \"") { message.split_once("\": ")?.1 } else { message };
         let message = message.trim_start_matches("rpc error: code = Unknown desc = ");
         let key = match message {
-            "" => W::CommandFails,
+            "" => ProbeDiagnosis::CommandFails,
             _ if message.contains("timed out") || message.contains("deadline exceeded") => {
-                W::TimesOut
+                ProbeDiagnosis::TimesOut
             }
-            _ => W::Reports,
+            _ => ProbeDiagnosis::Reports,
         };
         let reason = self.serving_problem(pod).or_else(|| self.failed_dependency(pod, period.0));
         Some(
@@ -171,11 +175,12 @@ impl Explainer<'_> {
             && self.probe_port_problem(id, probe).is_none()
             && self.activity(pod) != Some(PodActivity::Hangs)
         {
-            let starting = (self.now < started + warm_up)
-                .then(|| self.in_progress(W::WarmingUp, &[("needed", &self.span(warm_up))]));
+            let starting = (self.now < started + warm_up).then(|| {
+                self.in_progress(ProbeDiagnosis::WarmingUp, &[("needed", &self.span(warm_up))])
+            });
             let wait = self.first_probe_wait((field, probe), started);
             return Some(
-                self.in_progress(W::NotPassedYet, args)
+                self.in_progress(ProbeDiagnosis::NotPassedYet, args)
                     .field(field)
                     .waiting(Some(wait))
                     .because(starting),
@@ -187,7 +192,12 @@ impl Explainer<'_> {
             self.transition(self.end(), &pod.metadata.key(), |pod: &Pod| !pod.is_ready())
                 .filter(|id| *id > fault)
         });
-        Some(self.problem(W::Fails, args).field(field).caused_by(unready).because(reason))
+        Some(
+            self.problem(ProbeDiagnosis::Fails, args)
+                .field(field)
+                .caused_by(unready)
+                .because(reason),
+        )
     }
 
     /// The probe for which the kubelet killed a container. The status shows only an exit code, often 0.
@@ -221,7 +231,7 @@ impl Explainer<'_> {
         let wait =
             self.probe_wait((field, probe), since).ended(killed.unwrap_or(exit.finished_at.0));
         Some(
-            self.problem(W::Killed, args)
+            self.problem(ProbeDiagnosis::Killed, args)
                 .field(field)
                 .waiting(Some(wait))
                 .caused_by(cause)

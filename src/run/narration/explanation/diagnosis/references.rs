@@ -3,7 +3,7 @@
 use crate::api::pod_volumes::Volume;
 use crate::api::{Container, Kind, Object, ObjectKey, Pod, Str};
 use crate::kernel::SimTime;
-use crate::texts::diagnosis::ReferenceDiagnosis as W;
+use crate::texts::diagnosis::ReferenceDiagnosis;
 
 use super::containers::PodContainer;
 use super::{Args, Condition, Explainer, Finding, FindingLevel, containers_of, list, name};
@@ -116,11 +116,16 @@ impl Explainer<'_> {
             &[("field", &reference.field), ("object", &name(reference.kind, &key))];
         let finding = match self.model.get(reference.kind, &key) {
             _ if reference.optional == Some(true) => return None,
-            None => self.problem(W::Needs, args).because([self.missing(reference.kind, &key)]),
+            None => self
+                .problem(ReferenceDiagnosis::Needs, args)
+                .because([self.missing(reference.kind, &key)]),
             Some(object) => {
                 let keys = keys_of(object);
                 let wanted = reference.keys.iter().find(|wanted| !keys.contains(wanted))?;
-                self.problem(W::NoKey, &[args, &[("key", wanted), ("keys", &list(&keys))]].concat())
+                self.problem(
+                    ReferenceDiagnosis::NoKey,
+                    &[args, &[("key", wanted), ("keys", &list(&keys))]].concat(),
+                )
             }
         };
         Some(finding.field(reference.field))
@@ -149,10 +154,10 @@ impl Explainer<'_> {
             let mut mounts = id.1.volume_mounts.iter();
             return Some(match mounts.find(|mount| line.contains(mount.mount_path.as_str())) {
                 Some(mount) => self
-                    .problem(W::ReadOnlyMount, &[("path", &mount.mount_path)])
+                    .problem(ReferenceDiagnosis::ReadOnlyMount, &[("path", &mount.mount_path)])
                     .field("volumeMounts"),
                 None => self
-                    .problem(W::ReadOnlyRoot, &[])
+                    .problem(ReferenceDiagnosis::ReadOnlyRoot, &[])
                     .field("securityContext.readOnlyRootFilesystem"),
             });
         }
@@ -184,7 +189,7 @@ impl Explainer<'_> {
                     ("field", &reference.field),
                 ];
                 let remark = self
-                    .remark(W::Stale, args)
+                    .remark(ReferenceDiagnosis::Stale, args)
                     .about(Kind::Pod, &pod.metadata.key())
                     .classified(Condition::StaleConfiguration(reference.kind, key.clone()))
                     .field(reference.field);
@@ -218,7 +223,7 @@ impl Explainer<'_> {
         let args: Args<'_> =
             &[("object", &name(Kind::RoleBinding, &binding.key())), ("field", &field)];
         Some(
-            self.remark(W::GrantsNothing, args)
+            self.remark(ReferenceDiagnosis::GrantsNothing, args)
                 .field(field)
                 .because([self.missing(kind, &key).at_level(FindingLevel::Remark)]),
         )

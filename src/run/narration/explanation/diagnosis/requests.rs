@@ -11,7 +11,7 @@ use crate::narration::client_names::client_name;
 use crate::narration::fact_sentence::loss_reason_text;
 use crate::narration::number_format::format_count;
 use crate::observe::{FactId, loss_reason_name};
-use crate::texts::diagnosis::RequestDiagnosis as W;
+use crate::texts::diagnosis::RequestDiagnosis;
 use crate::traffic::TrafficClient;
 use crate::wire::Note;
 use crate::wire::network_policy_table::PolicyDenial;
@@ -61,7 +61,7 @@ impl<'r> Explainer<'r> {
     }
 
     /// States how many requests a client has lost, and when.
-    fn loss_count(&self, client: &Str, key: W) -> Finding {
+    fn loss_count(&self, client: &Str, key: RequestDiagnosis) -> Finding {
         let counts = self.observation.metrics.clients.get(client).cloned().unwrap_or_default();
         let (first, last) = counts.lost_between.unwrap_or_default();
         let reason = self.last_loss(client).and_then(|(_, request)| request.lost);
@@ -76,7 +76,7 @@ impl<'r> Explainer<'r> {
                 &reason.map_or("", |reason| loss_reason_text(loss_reason_name(reason), self.lang)),
             ),
         ];
-        self.remark(if counts.lost() == 0 { W::NoneLost } else { key }, args)
+        self.remark(if counts.lost() == 0 { RequestDiagnosis::NoneLost } else { key }, args)
     }
 
     pub(super) fn client_problem(&self, client: &Str) -> Option<Finding> {
@@ -88,7 +88,7 @@ impl<'r> Explainer<'r> {
         let (id, request) = self.last_loss(client)?;
         let reason = self.loss_reason(request).or_else(|| self.stopping_pod(id, request));
         let finding = self
-            .loss_count(client, W::Losing)
+            .loss_count(client, RequestDiagnosis::Losing)
             .at_level(FindingLevel::Problem)
             .classified(Condition::RequestsLost);
         Some(finding.caused_by(reason.is_none().then_some(id)).because(reason))
@@ -115,9 +115,11 @@ impl<'r> Explainer<'r> {
             ))
         })?;
         let lacks_hook = pod.spec.containers.iter().all(|container| container.pre_stop().is_none());
-        let hook = lacks_hook.then(|| self.remark(W::NoPreStop, &[]).field("lifecycle.preStop"));
-        let finding =
-            self.problem(W::StoppingPod, &[("pod", &name(Kind::Pod, key))]).about(Kind::Pod, key);
+        let hook = lacks_hook
+            .then(|| self.remark(RequestDiagnosis::NoPreStop, &[]).field("lifecycle.preStop"));
+        let finding = self
+            .problem(RequestDiagnosis::StoppingPod, &[("pod", &name(Kind::Pod, key))])
+            .about(Kind::Pod, key);
         Some(finding.caused_by(Some(marked)).because(hook))
     }
 
@@ -137,7 +139,7 @@ impl<'r> Explainer<'r> {
         let entry_node = || {
             let machine = self.observation.directory.machine_of(request.asked?)?;
             Some(
-                self.problem(W::EntryNode, &[("node", &machine.name)])
+                self.problem(RequestDiagnosis::EntryNode, &[("node", &machine.name)])
                     .because([self.node_problem(&machine.name)?]),
             )
         };
@@ -148,8 +150,10 @@ impl<'r> Explainer<'r> {
                 self.service_problem(&dns_service_key()).or_else(entry_node)
             }
             RequestLossReason::Closed => {
-                let finding =
-                    self.problem(W::NotExposed, &[("service", &name(Kind::Service, service))]);
+                let finding = self.problem(
+                    RequestDiagnosis::NotExposed,
+                    &[("service", &name(Kind::Service, service))],
+                );
                 Some(finding.about(Kind::Service, service).field("spec.type"))
             }
             RequestLossReason::Pending => {
@@ -160,7 +164,7 @@ impl<'r> Explainer<'r> {
                 let pod = request.pod.as_ref()?;
                 Some(
                     self.problem(
-                        W::ErrorStatus,
+                        RequestDiagnosis::ErrorStatus,
                         &[("pod", &name(Kind::Pod, pod)), ("status", &status)],
                     )
                     .about(Kind::Pod, pod),
@@ -196,7 +200,10 @@ impl<'r> Explainer<'r> {
             None => Some(self.missing(Kind::DaemonSet, &proxy))
                 .filter(|missing| missing.cause.is_some()),
         };
-        Some(self.problem(W::StaleRules, &[("pod", &name(Kind::Pod, key))]).because(reason))
+        Some(
+            self.problem(RequestDiagnosis::StaleRules, &[("pod", &name(Kind::Pod, key))])
+                .because(reason),
+        )
     }
 
     fn local_policy(&self, key: &ObjectKey) -> Option<Finding> {
@@ -206,8 +213,10 @@ impl<'r> Explainer<'r> {
             ("spec.internalTrafficPolicy", service.keeps_inside_local()),
         ];
         let (field, _) = policies.into_iter().find(|(_, is_local)| *is_local)?;
-        let finding = self
-            .problem(W::LocalOnly, &[("service", &name(Kind::Service, key)), ("field", &field)]);
+        let finding = self.problem(
+            RequestDiagnosis::LocalOnly,
+            &[("service", &name(Kind::Service, key)), ("field", &field)],
+        );
         Some(finding.about(Kind::Service, key).field(field))
     }
 
@@ -240,7 +249,11 @@ impl<'r> Explainer<'r> {
             ("ingress", &name(Kind::Ingress, &nearest.key)),
             ("rules", &rules),
         ];
-        Some(self.problem(W::NoRule, args).about(Kind::Ingress, &nearest.key).field("spec.rules"))
+        Some(
+            self.problem(RequestDiagnosis::NoRule, args)
+                .about(Kind::Ingress, &nearest.key)
+                .field("spec.rules"),
+        )
     }
 
     /// Compares what a policy allows with the connection that it dropped.
@@ -272,14 +285,17 @@ impl<'r> Explainer<'r> {
             caller.filter(|_| !rules.is_empty() && denial.direction == PolicyDirection::Ingress);
         let caller = caller.map(|pod| {
             self.remark(
-                W::Caller,
+                RequestDiagnosis::Caller,
                 &[
                     ("labels", &own_labels(&pod.metadata.labels)),
                     ("namespace", &pod.metadata.namespace),
                 ],
             )
         });
-        let finding = self.problem(if rules.is_empty() { W::DeniesAll } else { W::Denies }, args);
+        let finding = self.problem(
+            if rules.is_empty() { RequestDiagnosis::DeniesAll } else { RequestDiagnosis::Denies },
+            args,
+        );
         let cause = self.observation.facts.newest(Kind::NetworkPolicy, &denial.policy);
         finding
             .about(Kind::NetworkPolicy, &denial.policy)
@@ -302,7 +318,9 @@ impl<'r> Explainer<'r> {
         let blocked = clients
             .find(|finding| finding.deepest().object == Some((Kind::NetworkPolicy, policy.key())));
         let args: Args<'_> = &[("selector", &format_selector(&selector)), ("count", &pods.count())];
-        Some(blocked.unwrap_or_else(|| self.remark(W::Isolates, args).field("spec.podSelector")))
+        Some(blocked.unwrap_or_else(|| {
+            self.remark(RequestDiagnosis::Isolates, args).field("spec.podSelector")
+        }))
     }
 
     pub(super) fn client_findings(&self, client: &Str) -> Vec<Finding> {
@@ -311,7 +329,8 @@ impl<'r> Explainer<'r> {
         }
         let stopping =
             self.last_loss(client).and_then(|(id, request)| self.stopping_pod(id, request));
-        let mut remarks = vec![self.loss_count(client, W::LostEarlier).because(stopping)];
+        let mut remarks =
+            vec![self.loss_count(client, RequestDiagnosis::LostEarlier).because(stopping)];
         // Requests to a failed node are lost until the node controller marks the node as not ready.
         let detection = self.last_loss(client).and_then(|(loss, _)| {
             let (fault, end) =
@@ -326,10 +345,12 @@ impl<'r> Explainer<'r> {
                 .waits
                 .pop()
         });
-        remarks
-            .extend(detection.map(|wait| self.remark(W::UntilDetected, &[]).waiting(Some(wait))));
+        remarks.extend(
+            detection
+                .map(|wait| self.remark(RequestDiagnosis::UntilDetected, &[]).waiting(Some(wait))),
+        );
         if !self.control_plane_problems().is_empty() {
-            remarks.push(self.remark(W::NoControlPlaneNeeded, &[]));
+            remarks.push(self.remark(RequestDiagnosis::NoControlPlaneNeeded, &[]));
         }
         remarks
     }

@@ -7,7 +7,7 @@ use crate::cluster::ElectionGroup;
 use crate::kernel::StableSort as _;
 use crate::observe::is_system_pod;
 use crate::scenario::did_you_mean::find_similar_words;
-use crate::texts::diagnosis::SchedulingDiagnosis as W;
+use crate::texts::diagnosis::SchedulingDiagnosis;
 use crate::wire::Note;
 use crate::wire::cloud_provider_messages::{MachineEventKind, MachineNote};
 use crate::wire::observer_notes::SchedulingDecisionNote;
@@ -37,7 +37,8 @@ impl<'r> Explainer<'r> {
         if !spec.scheduling_gates.is_empty() {
             let gates = list(spec.scheduling_gates.iter().map(|gate| &gate.name));
             return vec![
-                self.problem(W::Gated, &[("names", &gates)]).field("spec.schedulingGates"),
+                self.problem(SchedulingDiagnosis::Gated, &[("names", &gates)])
+                    .field("spec.schedulingGates"),
             ];
         }
         let outage = || self.write_outage().or_else(|| self.group_outage(ElectionGroup::Scheduler));
@@ -46,8 +47,11 @@ impl<'r> Explainer<'r> {
                 || self.setting("kube-scheduler.profiles").contains(spec.scheduler_name.as_str());
             if !is_known {
                 return vec![
-                    self.problem(W::UnknownScheduler, &[("name", &spec.scheduler_name)])
-                        .field("spec.schedulerName"),
+                    self.problem(
+                        SchedulingDiagnosis::UnknownScheduler,
+                        &[("name", &spec.scheduler_name)],
+                    )
+                    .field("spec.schedulerName"),
                 ];
             }
             return outage().or_else(|| self.claim_problem(pod)).into_iter().collect();
@@ -70,24 +74,20 @@ impl<'r> Explainer<'r> {
         }
         if reasons.is_empty() {
             let message = condition.message.split(" preemption:").next().unwrap_or_default();
-            let key =
-                if message.contains("(pod is not owner)") { W::ForeignClaim } else { W::Reports };
+            let key = if message.contains("(pod is not owner)") {
+                SchedulingDiagnosis::ForeignClaim
+            } else {
+                SchedulingDiagnosis::Reports
+            };
             reasons.push(self.problem(key, &[("message", &message)]));
         }
         if !pod.status.nominated_node_name.is_empty() {
-            reasons.push(
-                self.in_progress(W::Preempting, &[("node", &pod.status.nominated_node_name)]),
-            );
+            reasons.push(self.in_progress(
+                SchedulingDiagnosis::Preempting,
+                &[("node", &pod.status.nominated_node_name)],
+            ));
         }
-        let machines = self.observation.directory.machines().iter().take(MAX_COMPARED_NODES);
-        let absent = list(machines.map(|machine| &machine.name).filter(|name| {
-            self.get::<Node>("", name).is_none()
-                && machine_fault(self.run, name) == Some(MachineFault::Dead)
-                && self.observation.facts.fault_on(name).is_some()
-        }));
-        reasons.extend(
-            (!absent.is_empty()).then(|| self.remark(W::AbsentMachines, &[("names", &absent)])),
-        );
+        reasons.extend(self.absent_machines_remark());
         let has_priorities = || {
             self.model
                 .of::<Pod>()
@@ -96,10 +96,23 @@ impl<'r> Explainer<'r> {
         let has_no_victims =
             condition.message.contains("No preemption victims") && !self.is_crowded();
         if has_no_victims && pod.status.nominated_node_name.is_empty() && has_priorities() {
-            reasons.push(self.remark(W::NoVictims, &[("priority", &spec.priority)]));
+            reasons
+                .push(self.remark(SchedulingDiagnosis::NoVictims, &[("priority", &spec.priority)]));
         }
         reasons.extend(self.new_node_outlook(pod).into_iter().chain(outage()));
         reasons
+    }
+
+    /// The machines that are down because of a fault and have no Node object.
+    fn absent_machines_remark(&self) -> Option<Finding> {
+        let machines = self.observation.directory.machines().iter().take(MAX_COMPARED_NODES);
+        let absent = list(machines.map(|machine| &machine.name).filter(|name| {
+            self.get::<Node>("", name).is_none()
+                && machine_fault(self.run, name) == Some(MachineFault::Dead)
+                && self.observation.facts.fault_on(name).is_some()
+        }));
+        (!absent.is_empty())
+            .then(|| self.remark(SchedulingDiagnosis::AbsentMachines, &[("names", &absent)]))
     }
 
     /// Groups the filtered nodes. Failed nodes come first, because the cluster had enough nodes before they
@@ -148,8 +161,11 @@ impl<'r> Explainer<'r> {
                 let ports = pod.spec.containers.iter().flat_map(|container| &container.ports);
                 let ports = list(ports.map(|port| port.host_port).filter(|port| *port > 0));
                 Some(
-                    self.problem(W::HostPort, &[("names", &names), ("ports", &ports)])
-                        .field("ports.hostPort"),
+                    self.problem(
+                        SchedulingDiagnosis::HostPort,
+                        &[("names", &names), ("ports", &ports)],
+                    )
+                    .field("ports.hostPort"),
                 )
             }
             "InterPodAffinity" => self.pod_affinity(pod, &names, rejection.message),
@@ -158,9 +174,9 @@ impl<'r> Explainer<'r> {
                 constraints.find(|constraint| constraint.when_unsatisfiable == "DoNotSchedule").map(
                     |constraint| {
                         let key = if rejection.message.contains("missing required label") {
-                            W::SpreadLabel
+                            SchedulingDiagnosis::SpreadLabel
                         } else {
-                            W::Spread
+                            SchedulingDiagnosis::Spread
                         };
                         let args: Args<'_> = &[
                             ("names", &names),
@@ -184,7 +200,10 @@ impl<'r> Explainer<'r> {
             _ => None,
         };
         vec![finding.unwrap_or_else(|| {
-            self.problem(W::Filtered, &[("names", &names), ("message", &rejection.message)])
+            self.problem(
+                SchedulingDiagnosis::Filtered,
+                &[("names", &names), ("message", &rejection.message)],
+            )
         })]
     }
 
@@ -219,8 +238,15 @@ impl<'r> Explainer<'r> {
             ("names", &node_names(nodes)),
         ];
         Some(
-            self.problem(if resource == "pods" { W::TooManyPods } else { W::Insufficient }, args)
-                .field("resources.requests"),
+            self.problem(
+                if resource == "pods" {
+                    SchedulingDiagnosis::TooManyPods
+                } else {
+                    SchedulingDiagnosis::Insufficient
+                },
+                args,
+            )
+            .field("resources.requests"),
         )
     }
 
@@ -263,7 +289,15 @@ impl<'r> Explainer<'r> {
             ("names", &node_names(nodes)),
             ("found", &found),
         ];
-        self.problem(if found.is_empty() { W::NoLabel } else { W::OtherLabel }, args).field(field)
+        self.problem(
+            if found.is_empty() {
+                SchedulingDiagnosis::NoLabel
+            } else {
+                SchedulingDiagnosis::OtherLabel
+            },
+            args,
+        )
+        .field(field)
     }
 
     fn untolerated_taint(&self, pod: &Pod, nodes: &[&Node]) -> Option<Finding> {
@@ -274,7 +308,7 @@ impl<'r> Explainer<'r> {
         })?;
         let args: Args<'_> = &[("names", &node_names(nodes)), ("taint", &format_taint(taint))];
         if taint.key == CONTROL_PLANE_TAINT {
-            return Some(self.remark(W::ControlPlane, args));
+            return Some(self.remark(SchedulingDiagnosis::ControlPlane, args));
         }
         let is_automatic = taint.key.starts_with("node.kubernetes.io/");
         let near_miss = tolerations
@@ -286,7 +320,7 @@ impl<'r> Explainer<'r> {
                     if toleration.operator == "Exists" { &taint.value } else { &toleration.value };
                 let tolerated =
                     format_taint(&Taint { value: value.clone(), effect, ..taint.clone() });
-                self.problem(W::OtherToleration, &[("taint", &tolerated)])
+                self.problem(SchedulingDiagnosis::OtherToleration, &[("taint", &tolerated)])
                     .about(Kind::Pod, &pod.metadata.key())
                     .field("spec.tolerations")
             });
@@ -295,7 +329,7 @@ impl<'r> Explainer<'r> {
         let added =
             self.taint_added(&node.metadata.name, taint, self.end()).filter(|_| reason.is_none());
         let finding = self
-            .problem(W::Untolerated, args)
+            .problem(SchedulingDiagnosis::Untolerated, args)
             .about(Kind::Node, &node.metadata.key())
             .field("spec.taints");
         Some(finding.caused_by(added).because(reason))
@@ -304,9 +338,13 @@ impl<'r> Explainer<'r> {
     fn pod_affinity(&self, pod: &Pod, names: &str, message: &str) -> Option<Finding> {
         let affinity = pod.spec.affinity.as_ref().filter(|_| !message.contains("existing pods"))?;
         let (key, field, rules) = if message.contains("anti-affinity") {
-            (W::AntiAffinity, "spec.affinity.podAntiAffinity", &affinity.pod_anti_affinity)
+            (
+                SchedulingDiagnosis::AntiAffinity,
+                "spec.affinity.podAntiAffinity",
+                &affinity.pod_anti_affinity,
+            )
         } else {
-            (W::Affinity, "spec.affinity.podAffinity", &affinity.pod_affinity)
+            (SchedulingDiagnosis::Affinity, "spec.affinity.podAffinity", &affinity.pod_affinity)
         };
         let term = rules.as_ref()?.required_during_scheduling_ignored_during_execution.first()?;
         let selector = term.label_selector.as_ref().map(format_selector).unwrap_or_default();
@@ -325,7 +363,9 @@ impl<'r> Explainer<'r> {
             ["NotTriggerScaleUp", "TriggeredScaleUp"].contains(&event.reason.as_str())
         });
         if let Some(event) = verdict.filter(|event| event.reason == "NotTriggerScaleUp") {
-            return Some(self.problem(W::NoScaleUp, &[("message", &event.message)]));
+            return Some(
+                self.problem(SchedulingDiagnosis::NoScaleUp, &[("message", &event.message)]),
+            );
         }
         let is_booting = |note: &MachineNote| {
             note.what == MachineEventKind::Ordered && self.get::<Node>("", &note.machine).is_none()

@@ -6,7 +6,7 @@ use crate::api::ingress::IngressRules;
 use crate::api::service::ServiceType;
 use crate::api::{IntOrString, Kind, Labels, Object, ObjectKey, Pod, Service, Str};
 use crate::scenario::did_you_mean::find_similar_words;
-use crate::texts::diagnosis::ServiceDiagnosis as W;
+use crate::texts::diagnosis::ServiceDiagnosis;
 use crate::wire::ingress_routing_table::{IngressTable, controller_for_image};
 
 use super::explainer::format_labels;
@@ -65,7 +65,7 @@ impl Explainer<'_> {
         let args: Args<'_> = &[("service", &name(Kind::Service, &key)), ("count", &endpoints)];
         if service.spec.selector.is_empty() {
             return (endpoints == 0 && key.name != "kubernetes")
-                .then(|| self.remark(W::NoSelector, args).field("spec.selector"));
+                .then(|| self.remark(ServiceDiagnosis::NoSelector, args).field("spec.selector"));
         }
         let mut pods = self.model.pods_of(Kind::Service, &key);
         pods.retain(|pod| !pod.is_terminal());
@@ -80,7 +80,10 @@ impl Explainer<'_> {
                 .or_else(|| self.no_backend(service, pods))
                 .or_else(|| self.controller_outage());
             let level = reason.as_ref().map_or(FindingLevel::InProgress, |reason| reason.level);
-            let finding = self.in_progress(W::NoEndpoints, args).at_level(level).because(reason);
+            let finding = self
+                .in_progress(ServiceDiagnosis::NoEndpoints, args)
+                .at_level(level)
+                .because(reason);
             let condition = if level == FindingLevel::InProgress {
                 Condition::Other
             } else {
@@ -91,7 +94,7 @@ impl Explainer<'_> {
         let failing = || {
             let pod =
                 self.worst_pod(ready).filter(|finding| finding.level == FindingLevel::Problem)?;
-            Some(self.problem(W::FailingEndpoint, args).because([pod]))
+            Some(self.problem(ServiceDiagnosis::FailingEndpoint, args).because([pod]))
         };
         port.or_else(failing).or_else(|| self.load_balancer(service, args))
     }
@@ -126,7 +129,9 @@ impl Explainer<'_> {
             ("pod", &name(Kind::Pod, &pod.metadata.key())),
             ("labels", &labels),
         ];
-        let finding = self.problem(W::OtherWorkload, args).about(Kind::Pod, &pod.metadata.key());
+        let finding = self
+            .problem(ServiceDiagnosis::OtherWorkload, args)
+            .about(Kind::Pod, &pod.metadata.key());
         Some(finding.field("metadata.labels").because(problem))
     }
 
@@ -145,10 +150,17 @@ impl Explainer<'_> {
                     let ports = list(ports.map(|port| {
                         format!("{} {}", port.name, port.container_port).trim().to_owned()
                     }));
-                    self.problem(W::UnknownPortName, &[("target", &target), ("ports", &ports)])
+                    self.problem(
+                        ServiceDiagnosis::UnknownPortName,
+                        &[("target", &target), ("ports", &ports)],
+                    )
                 }
             };
-            Some(self.problem(W::TargetPort, args).field("spec.ports.targetPort").because([reason]))
+            Some(
+                self.problem(ServiceDiagnosis::TargetPort, args)
+                    .field("spec.ports.targetPort")
+                    .because([reason]),
+            )
         })
     }
 
@@ -173,7 +185,8 @@ impl Explainer<'_> {
             let scaled = self.latest_change(self.end(), (kind, &key), |change| {
                 change.old.as_ref().and_then(Object::replicas) != Some(0)
             });
-            let remark = self.remark(W::ScaledToZero, &[("object", &name(kind, &key))]);
+            let remark =
+                self.remark(ServiceDiagnosis::ScaledToZero, &[("object", &name(kind, &key))]);
             return Some(remark.about(kind, &key).field("spec.replicas").caused_by(scaled));
         } else if !pods.is_empty() {
             return self.worst_pod(pods);
@@ -189,18 +202,18 @@ impl Explainer<'_> {
         let finding =
             match (candidates().find(|pod| pod.metadata.labels.contains_all(selector)), nearest) {
                 (Some(pod), _) => self.problem(
-                    W::OtherNamespace,
+                    ServiceDiagnosis::OtherNamespace,
                     &[args, &[("other", &pod.metadata.namespace)]].concat(),
                 ),
                 (None, Some(pod)) => {
                     let (pod_name, labels) =
                         (name(Kind::Pod, &pod.metadata.key()), own_labels(&pod.metadata.labels));
                     self.problem(
-                        W::OtherLabels,
+                        ServiceDiagnosis::OtherLabels,
                         &[args, &[("pod", &pod_name), ("labels", &labels)]].concat(),
                     )
                 }
-                (None, None) => self.problem(W::NoPods, args),
+                (None, None) => self.problem(ServiceDiagnosis::NoPods, args),
             };
         Some(
             finding
@@ -216,12 +229,12 @@ impl Explainer<'_> {
         } else if ["", "false", "none"]
             .contains(&self.setting("kube-controller-manager.cloud-provider").as_str())
         {
-            return Some(self.remark(W::NoCloudProvider, args).field("spec.type"));
+            return Some(self.remark(ServiceDiagnosis::NoCloudProvider, args).field("spec.type"));
         }
         let requested = self.transition(self.end(), &service.metadata.key(), is_balanced);
         let wait = requested.map(|id| self.load_balancer_wait(self.time_of(id)));
         Some(
-            self.in_progress(W::AddressPending, args)
+            self.in_progress(ServiceDiagnosis::AddressPending, args)
                 .waiting(wait)
                 .caused_by(requested)
                 .because(self.controller_outage()),
@@ -240,7 +253,8 @@ impl Explainer<'_> {
             ("all", &pods.len()),
             ("selector", &format_labels(&service.spec.selector)),
         ];
-        let remark = (endpoints > 0 && !pods.is_empty()).then(|| self.remark(W::Endpoints, args));
+        let remark = (endpoints > 0 && !pods.is_empty())
+            .then(|| self.remark(ServiceDiagnosis::Endpoints, args));
         pods.retain(|pod| !pod.is_ready());
         let mut clients = self.observation.metrics.clients.keys().filter(|client| {
             is_well && self.last_loss(client).is_some_and(|(_, loss)| *loss.told_of() == key)
@@ -252,7 +266,9 @@ impl Explainer<'_> {
                 (self.model.get(Kind::Service, &key).is_some_and(|object| {
                     object.to_json()["spec"]["sessionAffinity"] == "ClientIP"
                 }))
-                .then(|| self.remark(W::Affinity, &[]).field("spec.sessionAffinity")),
+                .then(|| {
+                    self.remark(ServiceDiagnosis::Affinity, &[]).field("spec.sessionAffinity")
+                }),
             )
             .chain(remark.map(|remark| remark.because(self.worst_pod(pods))))
             .collect()
@@ -273,12 +289,16 @@ impl Explainer<'_> {
                 // This port name refers to an annotation of the AWS Load Balancer Controller.
                 _ if backend.port.to_string() == "use-annotation" => return None,
                 Some(service) => self.problem(
-                    W::OtherServicePort,
+                    ServiceDiagnosis::OtherServicePort,
                     &[("ports", &list(service.spec.ports.iter().map(|port| port.port)))],
                 ),
                 None => self.service_problem(&backend.service)?,
             };
-            Some(self.in_progress(W::Backend, args).field("spec.rules.backend").because([reason]))
+            Some(
+                self.in_progress(ServiceDiagnosis::Backend, args)
+                    .field("spec.rules.backend")
+                    .because([reason]),
+            )
         });
         worst(self.class_problem(&rules).into_iter().chain(backend))
     }
@@ -316,18 +336,18 @@ impl Explainer<'_> {
                     .as_ref()
                     .filter(|_| self.model.get(Kind::IngressClass, &class).is_none())
                     .map(|_| {
-                        self.remark(W::UnknownClass, args)
+                        self.remark(ServiceDiagnosis::UnknownClass, args)
                             .because([self.missing(Kind::IngressClass, &class)])
                     });
-                self.remark(W::NoController, args).because(class)
+                self.remark(ServiceDiagnosis::NoController, args).because(class)
             }
-            None if classes.is_empty() => self.problem(W::NoClasses, args),
-            None => self.problem(W::NoClass, args),
+            None if classes.is_empty() => self.problem(ServiceDiagnosis::NoClasses, args),
+            None => self.problem(ServiceDiagnosis::NoClass, args),
             Some(_) if self.model.get(Kind::IngressClass, &class).is_some() => {
-                self.problem(W::OtherController, args)
+                self.problem(ServiceDiagnosis::OtherController, args)
             }
             Some(_) => self
-                .problem(W::UnknownClass, args)
+                .problem(ServiceDiagnosis::UnknownClass, args)
                 .because([self.missing(Kind::IngressClass, &class)]),
         };
         Some(finding.field("spec.ingressClassName").about(Kind::Ingress, &rules.key))

@@ -5,7 +5,7 @@ use crate::kernel::OrderedSet;
 use crate::narration::written_data::{
     FileOutcome, database_with_lost_orders, first_line, writer_name, written_files,
 };
-use crate::texts::diagnosis::DataDiagnosis as W;
+use crate::texts::diagnosis::DataDiagnosis;
 
 use super::{Args, Condition, Explainer, Finding, list};
 
@@ -18,10 +18,15 @@ impl Explainer<'_> {
             .or_else(|| writes.iter().find(|file| file.outcome != FileOutcome::Readable))?;
         let paths: OrderedSet<String> = lost().map(|file| first_line(file.path)).collect();
         let (text, reason, path, location) = match &first.outcome {
-            FileOutcome::Stranded(location) => {
-                (W::Stranded, W::StayedOn, first_line(first.path), location.as_str())
+            FileOutcome::Stranded(location) => (
+                DataDiagnosis::Stranded,
+                DataDiagnosis::StayedOn,
+                first_line(first.path),
+                location.as_str(),
+            ),
+            FileOutcome::Lost | FileOutcome::Readable => {
+                (DataDiagnosis::Lost, DataDiagnosis::StorageGone, list(paths), "")
             }
-            FileOutcome::Lost | FileOutcome::Readable => (W::Lost, W::StorageGone, list(paths), ""),
         };
         let args: Args<'_> = &[
             ("name", &writer_name(self.observation, first.writer)),
@@ -35,8 +40,9 @@ impl Explainer<'_> {
 
     pub(super) fn lost_orders(&self) -> Option<Finding> {
         let service = database_with_lost_orders(self.run, self.observation)?;
-        let reason = self.problem(W::StartedEmpty, &[("name", &service.name)]);
-        let finding = self.problem(W::OrdersLost, &[]).classified(Condition::OrdersLost);
+        let reason = self.problem(DataDiagnosis::StartedEmpty, &[("name", &service.name)]);
+        let finding =
+            self.problem(DataDiagnosis::OrdersLost, &[]).classified(Condition::OrdersLost);
         Some(finding.about(Kind::Service, service).because([reason]))
     }
 }

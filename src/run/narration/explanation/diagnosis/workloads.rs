@@ -9,7 +9,7 @@ use crate::kernel::StableSort as _;
 use crate::lab::differing_fields;
 use crate::narration::autoscaling::scale_target;
 use crate::observe::is_system_pod;
-use crate::texts::diagnosis::WorkloadDiagnosis as W;
+use crate::texts::diagnosis::WorkloadDiagnosis;
 
 use super::containers::quote;
 use super::explainer::format_labels;
@@ -72,11 +72,11 @@ impl Explainer<'_> {
                 ),
             ];
             if pod.metadata.is_terminating() {
-                return Some(self.remark(W::SameName, args));
+                return Some(self.remark(WorkloadDiagnosis::SameName, args));
             }
             // Source: kubernetes.io/docs/concepts/workloads/controllers/statefulset, "Forced rollback".
             (is_rolling && is_outdated(pod, set) && !pod.is_ready())
-                .then(|| self.remark(W::ForcedRollback, args))
+                .then(|| self.remark(WorkloadDiagnosis::ForcedRollback, args))
         })
     }
 
@@ -134,10 +134,10 @@ impl Explainer<'_> {
             .then(|| self.creation_problem(object, pod.is_some() && count < wanted))
             .flatten();
         let text = match &limit {
-            Some(_) => W::RollingOut,
-            None if count < wanted => W::TooFewPods,
-            None if ready < wanted => W::TooFewReady,
-            None if pod.is_some() => W::SomePodFails,
+            Some(_) => WorkloadDiagnosis::RollingOut,
+            None if count < wanted => WorkloadDiagnosis::TooFewPods,
+            None if ready < wanted => WorkloadDiagnosis::TooFewReady,
+            None if pod.is_some() => WorkloadDiagnosis::SomePodFails,
             None if wanted + excused == 0 => return self.daemon_set_remark(object),
             None => return self.availability_delay(object),
         };
@@ -145,13 +145,13 @@ impl Explainer<'_> {
         let mut reasons: Vec<Finding> =
             creation.into_iter().chain(pod).chain(change).chain(identity.or(limit)).collect();
         reasons.stable_sort_by_key(|reason| std::cmp::Reverse(reason.level));
-        let condition =
-            if text == W::RollingOut { Condition::RollingOut } else { Condition::Other };
-        Some(
-            self.in_progress(text, args)
-                .because(reasons)
-                .classified_at(FindingLevel::InProgress, condition),
-        )
+        let condition = if text == WorkloadDiagnosis::RollingOut {
+            Condition::RollingOut
+        } else {
+            Condition::Other
+        };
+        let finding = self.in_progress(text, args).because(reasons);
+        Some(finding.classified_at(FindingLevel::InProgress, condition))
     }
 
     /// Ready pods that do not count as available yet.
@@ -163,8 +163,9 @@ impl Explainer<'_> {
             ("count", &status.available_replicas),
             ("delay", &delay),
         ];
-        (delay > 0 && status.available_replicas < status.ready_replicas)
-            .then(|| self.in_progress(W::NotAvailableYet, args).field("spec.minReadySeconds"))
+        (delay > 0 && status.available_replicas < status.ready_replicas).then(|| {
+            self.in_progress(WorkloadDiagnosis::NotAvailableYet, args).field("spec.minReadySeconds")
+        })
     }
 
     /// The fields in which a Deployment's template differs from that of the ReplicaSet that it replaces.
@@ -179,7 +180,8 @@ impl Explainer<'_> {
         let changes = list(fields.iter().filter_map(|(path, old, new)| {
             Some(quote(&format!("{}: {old} → {new}", path.strip_prefix("spec.template.spec.")?)))
         }));
-        (!changes.is_empty()).then(|| self.remark(W::TemplateChange, &[("changes", &changes)]))
+        (!changes.is_empty())
+            .then(|| self.remark(WorkloadDiagnosis::TemplateChange, &[("changes", &changes)]))
     }
 
     /// The rule of the update strategy that holds a rollout back.
@@ -192,19 +194,21 @@ impl Explainer<'_> {
                 let partition =
                     strategy.rolling_update.as_ref().map_or(0, |rolling| rolling.partition);
                 match strategy.kind {
-                    UpdateStrategyType::OnDelete => self.problem(W::OnDelete, &[]),
+                    UpdateStrategyType::OnDelete => self.problem(WorkloadDiagnosis::OnDelete, &[]),
                     UpdateStrategyType::RollingUpdate if partition > 0 => {
-                        self.problem(W::Partition, &[("partition", &partition)])
+                        self.problem(WorkloadDiagnosis::Partition, &[("partition", &partition)])
                     }
-                    UpdateStrategyType::RollingUpdate => self.remark(W::OneAtATime, &[]),
+                    UpdateStrategyType::RollingUpdate => {
+                        self.remark(WorkloadDiagnosis::OneAtATime, &[])
+                    }
                 }
             }
             Object::DaemonSet(_)
                 if object.to_json()["spec"]["updateStrategy"]["type"] == "OnDelete" =>
             {
-                self.problem(W::OnDelete, &[])
+                self.problem(WorkloadDiagnosis::OnDelete, &[])
             }
-            Object::DaemonSet(_) => self.remark(W::OneAtATime, &[]),
+            Object::DaemonSet(_) => self.remark(WorkloadDiagnosis::OneAtATime, &[]),
             _ => return None,
         };
         Some(finding.field("spec.updateStrategy"))
@@ -218,9 +222,11 @@ impl Explainer<'_> {
                 &deployment.metadata.key(),
                 |deployment: &Deployment| deployment.spec.paused,
             );
-            return Some(self.problem(W::Paused, &[]).field("spec.paused").caused_by(paused));
+            return Some(
+                self.problem(WorkloadDiagnosis::Paused, &[]).field("spec.paused").caused_by(paused),
+            );
         } else if spec.strategy.kind == StrategyType::Recreate {
-            return Some(self.remark(W::Recreate, &[]).field("spec.strategy"));
+            return Some(self.remark(WorkloadDiagnosis::Recreate, &[]).field("spec.strategy"));
         }
         let rolling = spec.strategy.rolling_update.as_ref()?;
         let (surge, unavailable) = resolve_surge_and_unavailable(
@@ -229,8 +235,11 @@ impl Explainer<'_> {
             spec.replicas,
         )
         .ok()?;
-        let key =
-            if spec.min_ready_seconds > 0 { W::RollingLimitsWithDelay } else { W::RollingLimits };
+        let key = if spec.min_ready_seconds > 0 {
+            WorkloadDiagnosis::RollingLimitsWithDelay
+        } else {
+            WorkloadDiagnosis::RollingLimits
+        };
         let args: Args<'_> =
             &[("surge", &surge), ("unavailable", &unavailable), ("delay", &spec.min_ready_seconds)];
         Some(self.remark(key, args).field("spec.strategy"))
@@ -251,10 +260,12 @@ impl Explainer<'_> {
             match taints.find(|taint| {
                 !spec.tolerations.iter().any(|toleration| toleration.tolerates(taint, true))
             }) {
-                _ if !node.metadata.labels.contains_all(&spec.node_selector) => {
-                    self.text(W::LacksLabels, &[("labels", &format_labels(&spec.node_selector))])
-                }
-                Some(taint) => self.text(W::UntoleratedTaint, &[("taint", &format_taint(taint))]),
+                _ if !node.metadata.labels.contains_all(&spec.node_selector) => self.text(
+                    WorkloadDiagnosis::LacksLabels,
+                    &[("labels", &format_labels(&spec.node_selector))],
+                ),
+                Some(taint) => self
+                    .text(WorkloadDiagnosis::UntoleratedTaint, &[("taint", &format_taint(taint))]),
                 None => "nodeAffinity".to_owned(),
             }
         };
@@ -264,7 +275,7 @@ impl Explainer<'_> {
             ("names", &list(nodes().map(|node| &node.metadata.name))),
             ("reasons", &list(nodes().map(reason))),
         ];
-        Some(self.remark(W::SkipsNodes, args))
+        Some(self.remark(WorkloadDiagnosis::SkipsNodes, args))
     }
 
     /// Reports what determines the number of replicas, and past disruptions of a healthy workload's pods.
@@ -298,10 +309,10 @@ impl Explainer<'_> {
         {
             let finding = match self.controller_of(object.meta()) {
                 Some(owner) => self.remark(
-                    W::ScaledByOwner,
+                    WorkloadDiagnosis::ScaledByOwner,
                     &[("owner", &name(owner.kind(), &owner.key())), ("count", &replicas)],
                 ),
-                None => self.remark(W::NoAutoscaler, &[("count", &replicas)]),
+                None => self.remark(WorkloadDiagnosis::NoAutoscaler, &[("count", &replicas)]),
             };
             remarks.push(finding.field("spec.replicas"));
         }
