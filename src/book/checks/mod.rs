@@ -1,0 +1,15 @@
+//! Checks the chapters: their claims, numbers, manifests and structure, and the topics that they cover.
+//!
+//! | File | Contents |
+//! |---|---|
+//! | `claim_verification` | verifies a claim against a run of its scenario |
+//! | `hardcoded_number_check` | hard-coded quantities |
+//! | `manifest_check` | whether the API server accepts each manifest |
+//! | `chapter_structure_check` | the required structure of a chapter |
+//! | `topic_coverage` | coverage of the course's topics |
+
+pub mod chapter_structure_check;
+pub mod claim_verification;
+pub mod hardcoded_number_check;
+pub(super) mod manifest_check;
+pub mod topic_coverage;

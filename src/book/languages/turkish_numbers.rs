@@ -1,0 +1,253 @@
+//! Formats numbers for Turkish prose: `48,7`, `4.480`, `on beş saniye`.
+
+use crate::texts::book_pages::TranslationCheckText;
+use crate::texts::{Key as _, Lang};
+
+use super::english_numbers;
+use crate::scenario_runs::scenario_measurements::SCALE;
+
+#[doc(hidden)]
+pub use crate::aliases::turkish_numbers::*;
+
+/// One half, in thousandths.
+const HALF: u64 = SCALE / 2;
+
+const ONES: [&str; 9] = ["bir", "iki", "üç", "dört", "beş", "altı", "yedi", "sekiz", "dokuz"];
+
+/// The Turkish words for the multiples of ten, from 10 to 100.
+const TENS: [&str; 10] =
+    ["on", "yirmi", "otuz", "kırk", "elli", "altmış", "yetmiş", "seksen", "doksan", "yüz"];
+
+const ORDINALS: [&str; 10] = [
+    "birinci",
+    "ikinci",
+    "üçüncü",
+    "dördüncü",
+    "beşinci",
+    "altıncı",
+    "yedinci",
+    "sekizinci",
+    "dokuzuncu",
+    "onuncu",
+];
+
+/// Unit names, symbols and factors, in thousandths of a second or byte. Sizes are binary, as in etcd.
+pub(super) const UNITS: [(&str, &[&str], u64); 7] = [
+    ("milisaniye", &["ms"], 1),
+    ("saniye", &["s", "sn"], SCALE),
+    ("dakika", &["dk"], 60 * SCALE),
+    ("saat", &[], 3600 * SCALE),
+    ("kilobayt", &["KB", "Ki", "KiB"], SCALE << 10),
+    ("megabayt", &["MB", "Mi", "MiB"], SCALE << 20),
+    ("gigabayt", &["GB", "Gi", "GiB"], SCALE << 30),
+];
+
+/// The number at the start of a phrase.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct ParsedNumber<'t> {
+    /// The value, in thousandths.
+    pub(crate) value: u64,
+    /// The number of decimal places, or `None` if the number is spelled out.
+    pub(crate) decimals: Option<usize>,
+    /// The rest of the phrase.
+    pub(crate) rest: &'t str,
+}
+
+/// Lowercases a word with the Turkish rules for dotted and dotless I.
+pub(crate) fn to_lowercase(word: &str) -> String {
+    word.replace('İ', "i").replace('I', "ı").to_lowercase()
+}
+
+/// The value of a number word, in thousandths.
+pub(crate) fn parse_number_word(word: &str) -> Option<u64> {
+    let word = to_lowercase(word);
+    let position =
+        |list: &[&str]| (1_u64..).zip(list).find(|(_, name)| **name == word).map(|entry| entry.0);
+    match word.as_str() {
+        "yarım" | "buçuk" => Some(HALF),
+        // `dört` (four) becomes `dörd` before a vowel, as in `dörde`.
+        "dörd" => Some(4 * SCALE),
+        "bin" => Some(1000 * SCALE),
+        _ => position(&ONES)
+            .or(position(&ORDINALS))
+            .or(position(&TENS).map(|value| value * 10))
+            .map(|value| value * SCALE),
+    }
+}
+
+pub(crate) fn is_ordinal(word: &str) -> bool {
+    ORDINALS.contains(&to_lowercase(word).as_str())
+}
+
+/// The factor of the unit at the start of `text`, ignoring suffixes.
+pub(crate) fn unit_factor(text: &str) -> Option<u64> {
+    let first = text.split(|ch: char| !ch.is_alphanumeric()).find(|token| !token.is_empty())?;
+    let fits = |name: &str, symbols: &[&str]| {
+        to_lowercase(first).starts_with(name) || symbols.contains(&first)
+    };
+    UNITS.iter().find(|(name, symbols, _)| fits(name, symbols)).map(|unit| unit.2)
+}
+
+fn parse_digits(text: &str) -> Option<ParsedNumber<'_>> {
+    let end = text.find(|ch: char| !ch.is_ascii_digit() && !".,".contains(ch));
+    let digits = text[..end.unwrap_or(text.len())].trim_end_matches(['.', ',']);
+    let plain = digits.replace('.', "");
+    let (integer, fraction) = plain.split_once(',').unwrap_or((&plain, ""));
+    let thousandths = format!("{fraction:0<3}");
+    let value = integer.parse::<u64>().ok()? * SCALE + thousandths.get(..3)?.parse::<u64>().ok()?;
+    Some(ParsedNumber { value, decimals: Some(fraction.len().min(3)), rest: &text[digits.len()..] })
+}
+
+fn parse_number_words(text: &str) -> Option<ParsedNumber<'_>> {
+    let (mut value, mut rest) = (0_u64, text);
+    loop {
+        let (first, tail) = rest.split_once(char::is_whitespace).unwrap_or((rest, ""));
+        let Some(next) = parse_number_word(first) else { break };
+        value = if next >= 100 * SCALE {
+            // In `iki bin üç yüz` (2,300), `yüz` (hundred) multiplies only `üç` (three), not the thousands.
+            value - value % next + (value % next).max(SCALE) * (next / SCALE)
+        } else if value.is_multiple_of(10_u64.pow(next.ilog10() + 1)) {
+            value + next
+        } else {
+            // `bir iki` means "a few", not three.
+            return None;
+        };
+        rest = tail.trim_start();
+    }
+    (value > 0).then_some(ParsedNumber { value, decimals: None, rest })
+}
+
+/// Formats a value in thousandths with `decimals` decimal places.
+pub fn format_number(value: u64, decimals: usize) -> String {
+    let unit = match decimals {
+        0 => SCALE,
+        1 => 100,
+        2 => 10,
+        _ => 1,
+    };
+    let rounded = (value + unit / 2) / unit * unit;
+    let integer = (rounded / SCALE).to_string();
+    let mut out = String::new();
+    for (index, digit) in integer.char_indices() {
+        if index > 0 && (integer.len() - index).is_multiple_of(3) {
+            out.push('.');
+        }
+        out.push(digit);
+    }
+    if decimals > 0 {
+        out.push(',');
+        out.push_str(&format!("{:03}", rounded % SCALE)[..decimals.min(3)]);
+    }
+    out
+}
+
+/// Converts a Turkish-formatted number to the separators of `lang`.
+pub(crate) fn localize_number(lang: Lang, number: String) -> String {
+    let swap = |ch| match ch {
+        '.' => ',',
+        ',' => '.',
+        digit => digit,
+    };
+    if lang == Lang::En { number.chars().map(swap).collect() } else { number }
+}
+
+/// Formats a value as an integer, or with one decimal place if it is fractional and below 10.
+pub fn format_rounded(value: u64) -> String {
+    let is_integer = value.is_multiple_of(SCALE) || value >= 10 * SCALE;
+    format_number(value, usize::from(!is_integer))
+}
+
+/// Updates a phrase with the measured value, keeping its format and unit. Spelled-out and exact numbers are
+/// left unchanged, because their suffixes would not fit another number.
+///
+/// Errors: the phrase does not start with a number, or the value has changed so much that the sentence needs
+/// review. A number in digits may differ by 10% or by one unit in its last digit. A spelled-out number must
+/// still be the nearest value.
+pub fn update_phrase(phrase: &str, value: u64, is_exact: bool) -> Result<String, String> {
+    update_localized_phrase(Lang::Tr, phrase, value, is_exact)
+}
+
+/// Like [`update_phrase`], for the given language.
+pub(crate) fn update_localized_phrase(
+    lang: Lang,
+    phrase: &str,
+    value: u64,
+    is_exact: bool,
+) -> Result<String, String> {
+    let old = match lang {
+        Lang::Tr => parse_digits(phrase).or_else(|| parse_number_words(phrase)),
+        Lang::En => english_numbers::parse_number(phrase),
+    };
+    let old =
+        old.ok_or_else(|| TranslationCheckText::NoNumber.fill(lang, &[("written", phrase)]))?;
+    let unit = if lang == Lang::En {
+        english_numbers::unit_factor(old.rest)
+    } else {
+        unit_factor(old.rest)
+    };
+    let unit = unit.unwrap_or(SCALE);
+    let write = |value, decimals| localize_number(lang, format_number(value, decimals));
+    let new = value.saturating_mul(SCALE) / unit;
+    let (error, digit) = (new.abs_diff(old.value), [SCALE, 100, 10, 1][old.decimals.unwrap_or(0)]);
+    let fits = match old.decimals {
+        _ if is_exact => old.value.saturating_mul(unit) == value.saturating_mul(SCALE),
+        Some(_) => error <= (old.value / 10).max(digit),
+        None if old.value.is_multiple_of(SCALE) => error < HALF,
+        None => error < HALF / 2,
+    };
+    if !fits {
+        let new = write(new, if new.is_multiple_of(SCALE) { 0 } else { 3 });
+        return Err(
+            TranslationCheckText::NumberChanged.fill(lang, &[("written", phrase), ("new", &new)])
+        );
+    }
+    let decimals = old.decimals.filter(|_| !is_exact);
+    Ok(decimals.map_or_else(|| phrase.to_owned(), |decimals| write(new, decimals) + old.rest))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn update_phrase_replaces_number_and_rejects_change_beyond_tolerance() {
+        let update = |phrase, value| update_phrase(phrase, value, false);
+        assert_eq!(update("49", 48_749), Ok("49".to_owned()));
+        assert_eq!(update("48,7", 48_250), Ok("48,3".to_owned()));
+        assert_eq!(update("4.480", 4_481_000), Ok("4.481".to_owned()));
+        assert_eq!(update("0", 1_000), Ok("1".to_owned()));
+        assert!(update("49", 40_000).is_err());
+        assert!(update("çok", 1).is_err());
+        assert_eq!(update("60\\. saniyede", 62_000), Ok("62\\. saniyede".to_owned()));
+    }
+
+    #[test]
+    fn spelled_out_number_must_equal_the_value_in_exact_mode() {
+        for (phrase, value) in [
+            ("On beş\nsaniye", 15_000),
+            ("İki yüz kırk pod", 240_000),
+            ("iki bin üç yüz", 2_300_000),
+            ("Üçüncü dakikada", 180_000),
+            ("bir buçuk dakika", 90_000),
+            ("100 ms'de", 100),
+            ("60. saniyede", 60_000),
+            ("2 GB'tır", 2_000 << 30),
+        ] {
+            assert_eq!(update_phrase(phrase, value, true).as_deref(), Ok(phrase));
+            assert!(update_phrase(phrase, value + 1, true).is_err(), "{phrase}");
+        }
+        assert_eq!(update_phrase("altı dakika", 358_000, false).as_deref(), Ok("altı dakika"));
+        assert!(update_phrase("altı dakika", 320_000, false).is_err());
+        assert!(update_phrase("üç pod", 4_000, false).is_err());
+        assert!(update_phrase("bir iki saniye", 3_000, false).is_err());
+    }
+
+    #[test]
+    fn numbers_are_rounded_and_grouped() {
+        assert_eq!(
+            [format_rounded(3_000), format_rounded(873), format_rounded(48_749)],
+            ["3", "0,9", "49"]
+        );
+        assert_eq!(format_number(1_234_567_000, 0), "1.234.567");
+    }
+}

@@ -1,0 +1,146 @@
+//! Parses the listings of a page: its `manifest` and `kubectl` directives.
+
+use crate::texts::book_listings::ListingText;
+use crate::texts::{Key as _, Lang};
+
+use super::directive_parser::{Directive, parse_all_directives, split_args, subslice_line_number};
+
+/// The longest manifest line that a lesson can show untruncated in an 80-column terminal.
+const MAX_COLUMNS: usize = 76;
+
+/// A line number and an error message.
+pub(crate) type PageProblem = (usize, String);
+
+/// A YAML file that a page shows.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct ManifestListing<'t> {
+    pub(crate) name: String,
+    /// The scenario whose objects the manifest must match.
+    pub(crate) scenario: Option<String>,
+    pub(crate) yaml: &'t str,
+    /// The line of the page on which the YAML begins.
+    pub(crate) line: usize,
+}
+
+/// Commands that run at a given time in a scenario.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct KubectlBlock {
+    pub(crate) scenario: String,
+    /// When to run the commands, given as a bookmark name or a time.
+    pub(crate) at: String,
+    pub(crate) commands: Vec<BlockCommand>,
+    pub(crate) line: usize,
+}
+
+/// One command of a block, with its expected result.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct BlockCommand {
+    /// The command as displayed.
+    pub(crate) text: String,
+    /// The strings that the output must contain.
+    pub(crate) expected_output: Vec<String>,
+    /// The strings that the output must not contain.
+    pub(crate) absent_output: Vec<String>,
+    pub(crate) must_fail: bool,
+    pub(crate) line: usize,
+}
+
+/// The parsed listings of a page, and any parse errors.
+#[derive(Debug, Default)]
+pub(crate) struct Listings<'t> {
+    pub(crate) manifests: Vec<ManifestListing<'t>>,
+    /// The blocks, each with its [`block_key`].
+    pub(crate) blocks: Vec<(String, KubectlBlock)>,
+    pub(crate) problems: Vec<PageProblem>,
+}
+
+impl<'t> Listings<'t> {
+    pub(crate) fn parse(page: &'t str, lang: Lang) -> Listings<'t> {
+        let mut listings = Listings::default();
+        for directive in parse_all_directives(page) {
+            let body = directive.body.unwrap_or_default();
+            match directive.word {
+                "manifest" => {
+                    listings.add_manifest(&directive, subslice_line_number(page, body), lang)
+                }
+                "kubectl" => {
+                    match parse_block(&directive, subslice_line_number(page, body), lang) {
+                        Ok(block) => listings.blocks.push((block_key(&directive), block)),
+                        Err(problem) => listings.problems.push(problem),
+                    }
+                }
+                _ => {}
+            }
+        }
+        listings
+    }
+
+    fn add_manifest(&mut self, directive: &Directive<'t>, line: usize, lang: Lang) {
+        let mut args = split_args(directive.args).into_iter();
+        let name = args.next().filter(|name| name.ends_with(".yaml") && !name.contains('/'));
+        let (Some(name), scenario, None) = (name, args.next(), args.next()) else {
+            self.problems.push((directive.line, ListingText::ManifestUsage.text(lang).to_owned()));
+            return;
+        };
+        if self.manifests.iter().any(|other| other.name == name) {
+            self.problems
+                .push((directive.line, ListingText::DuplicateName.fill(lang, &[("name", &name)])));
+        }
+        let yaml = directive.body.unwrap_or_default();
+        for (line, width) in (line..).zip(yaml.lines().map(|text| text.chars().count())) {
+            if width > MAX_COLUMNS {
+                let args = [("width", width.to_string()), ("most", MAX_COLUMNS.to_string())];
+                self.problems.push((line, ListingText::TooWide.fill(lang, &args)));
+            }
+        }
+        self.manifests.push(ManifestListing { name, scenario, yaml, line });
+    }
+}
+
+/// Returns a key that identifies a `kubectl` block within its page. The key is the same in every language
+/// edition.
+pub(crate) fn block_key(directive: &Directive<'_>) -> String {
+    let lines = directive.body.unwrap_or_default().lines().map(str::trim);
+    let lines: Vec<&str> = lines.filter(|line| !line.is_empty()).collect();
+    format!("{}\n{}", split_args(directive.args).join(" "), lines.join("\n"))
+}
+
+fn parse_block(
+    directive: &Directive<'_>,
+    first_line: usize,
+    lang: Lang,
+) -> Result<KubectlBlock, PageProblem> {
+    let mut args = split_args(directive.args);
+    // Ignore the view argument, which only the workbench reads.
+    args.pop_if(|arg| arg.starts_with("view="));
+    let Ok([scenario, at]) = <[String; 2]>::try_from(args) else {
+        return Err((directive.line, ListingText::KubectlUsage.text(lang).to_owned()));
+    };
+    let mut commands: Vec<BlockCommand> = Vec::new();
+    let mut lines = (first_line..).zip(directive.body.unwrap_or_default().lines());
+    while let Some((line, text)) = lines.next() {
+        let mut text = text.trim().to_owned();
+        while text.ends_with('\\')
+            && let Some((_, next)) = lines.next()
+        {
+            text = format!("{text}\n{}", next.trim_end());
+        }
+        let bad = || (line, ListingText::BadLine.fill(lang, &[("line", &text)]));
+        let (shows, fails) = (text.strip_prefix("# shows:"), text.strip_prefix("# fails:"));
+        if let Some(expected) = shows.or(fails).map(str::trim) {
+            let last = commands.last_mut().filter(|_| !expected.is_empty()).ok_or_else(bad)?;
+            last.expected_output.push(expected.to_owned());
+            last.must_fail |= fails.is_some();
+        } else if let Some(absent) = text.strip_prefix("# lacks:") {
+            commands.last_mut().ok_or_else(bad)?.absent_output.push(absent.trim().to_owned());
+        } else if text.starts_with('#') {
+            return Err(bad());
+        } else if !text.is_empty() {
+            commands.push(BlockCommand { text, line, ..BlockCommand::default() });
+        }
+    }
+    if commands.is_empty() {
+        return Err((directive.line, ListingText::NoCommand.text(lang).to_owned()));
+    }
+    Ok(KubectlBlock { scenario, at, commands, line: directive.line })
+}

@@ -1,0 +1,19 @@
+//! Renders the contents of a page as HTML that is readable without scripts.
+//!
+//! | File | Contents |
+//! |---|---|
+//! | `directive_expansion` | expands directives to HTML with a text fallback |
+//! | `interactive_widgets` | animations, predictions and sliders |
+//! | `listing_html` | manifests and kubectl blocks |
+//! | `quiz_html` | interactive quiz questions |
+//! | `worksheet` | printable worksheets |
+//! | `glossary` | terms, and the English term at first use |
+//! | `workbench_attributes` | what the workbench reads in a chapter |
+
+pub mod directive_expansion;
+pub(super) mod glossary;
+pub mod interactive_widgets;
+mod listing_html;
+pub mod quiz_html;
+mod workbench_attributes;
+pub mod worksheet;

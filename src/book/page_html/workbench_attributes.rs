@@ -1,0 +1,37 @@
+//! The attributes by which the workbench finds the scenes, exercises and questions of a page.
+
+use crate::course::quiz::QuizKind;
+
+use super::directive_expansion::escape;
+use crate::loading::directive_parser::{Directive, split_args};
+use crate::loading::source_loader::BookSources;
+
+/// Adds to the HTML of a directive what the workbench needs in order to open or grade it.
+pub(super) fn annotate(mut html: String, directive: &Directive<'_>, book: &BookSources) -> String {
+    let args = split_args(directive.args);
+    let arg = |index: usize| args.get(index).map_or("", String::as_str);
+    let view = args.iter().find_map(|arg| arg.strip_prefix("view=")).unwrap_or_default();
+    let id = format!("{}-{}", directive.word, arg(0));
+    let attributes = match directive.word {
+        "an" | "kubectl" => vec![("data-run", arg(0)), ("data-at", arg(1)), ("data-view", view)],
+        "sahne" => vec![("data-view", view)],
+        "alistirma" => vec![("id", id.as_str())],
+        "sinama" => {
+            let question = book.questions.iter().find(|quiz| quiz.id == arg(0));
+            let (input, unit) = match question.map(|quiz| &quiz.kind) {
+                Some(QuizKind::Choice(_)) | None => ("choice", ""),
+                Some(QuizKind::Order(_)) => ("order", ""),
+                Some(QuizKind::Number(number)) => ("number", number.unit.as_str()),
+                Some(QuizKind::Short(_)) => ("word", ""),
+            };
+            vec![("id", id.as_str()), ("data-input", input), ("data-unit", unit)]
+        }
+        _ => Vec::new(),
+    };
+    for (name, value) in attributes.into_iter().filter(|(_, value)| !value.is_empty()) {
+        if let Some(end) = html.find('>') {
+            html.insert_str(end, &format!(" {name}=\"{}\"", escape(value)));
+        }
+    }
+    html
+}

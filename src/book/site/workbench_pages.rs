@@ -1,0 +1,86 @@
+//! Adds the workbench to the site: its panel beside a chapter, and the pages for exercises, practice and exams.
+//!
+//! The templates are in `book/theme/workbench`, with both languages side by side as `{{Turkish|English}}`.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use mdbook_core::book::Chapter;
+use serde_json::Value;
+
+use crate::course::embedded_assets::exercise_ids;
+use crate::course::exercise_schema::localized_exercise;
+use crate::dashboard::app::App;
+use crate::texts::Lang;
+
+use super::dashboard_page::select_language;
+use crate::loading::source_loader::BookSources;
+
+/// The pages that open a task.
+const TASK_PAGES: [&str; 3] = ["practice.html", "exam.html", "workbench.html"];
+
+pub(super) fn is_task_page(name: &str) -> bool {
+    TASK_PAGES.contains(&name)
+}
+
+/// Returns `None` if the book has a theme of its own without this template.
+fn template(name: &str, book: &BookSources) -> Option<String> {
+    let text = std::fs::read_to_string(book.root.join("book/theme/workbench").join(name)).ok()?;
+    Some(select_language(&text, book.lang))
+}
+
+/// The task pages, as chapters for mdBook.
+pub(super) fn task_pages(book: &BookSources) -> Vec<Chapter> {
+    let page = |name: &str| {
+        let text = template(name, book)?;
+        let title = text.split_once("<h1>")?.1.split_once("</h1>")?.0.to_owned();
+        Some(Chapter::new(&title, text, name.replace(".html", ".md"), Vec::new()))
+    };
+    TASK_PAGES.into_iter().filter_map(page).collect()
+}
+
+/// Writes each chapter's exercises as `tasks-NN.js`, so that a task can be read before the engine arrives.
+/// They are the built-in ones, as in the engine.
+pub(super) fn write_tasks(theme: &Path, lang: Lang) -> std::io::Result<()> {
+    let mut chapters: BTreeMap<&str, Vec<Value>> = BTreeMap::new();
+    for id in exercise_ids() {
+        let exercise = localized_exercise(id, lang).and_then(|loaded| loaded.value);
+        let tasks = chapters.entry(id.split('-').next().unwrap_or_default()).or_default();
+        tasks.extend(exercise.map(|exercise| App::task_view(&exercise, None)));
+    }
+    chapters.into_iter().try_for_each(|(number, tasks)| {
+        let script = format!("(Prova.tasks??=[]).push(...{});\n", Value::from(tasks));
+        std::fs::write(theme.join(format!("tasks-{number}.js")), script)
+    })
+}
+
+/// Adds the script to a page, and also the workbench if the page has something to run.
+pub(super) fn equip(page: String, name: &str, book: &BookSources, has_engine: bool) -> String {
+    let page = book.chapters.iter().fold(page, |page, chapter| {
+        let link = format!("<a data-chapter href=\"{}.html\"", chapter.front.id);
+        page.replace(&link, &format!("{link} data-exercises=\"{}\"", chapter.front.exercises.len()))
+    });
+    // An appendix needs the workbench only if it has commands.
+    let is_lesson = page.contains("<p class=\"kunye\"") || page.contains("<div class=\"komutlar\"");
+    let has_scenes = is_lesson && name != "index.html" && page.contains(" data-run=\"");
+    let script = |name: &str| format!("<script defer src=\"theme/{name}.js\"></script>");
+    let style = |name: &str| format!("<link rel=\"stylesheet\" href=\"theme/{name}.css\">\n");
+    let has_figure = |class: &str| page.contains(&format!("<figure class=\"{class}\""));
+    let is_beside = has_engine && (has_scenes || is_task_page(name));
+    let is_inline = has_engine && has_figure("sekil");
+    let has_recordings = has_figure("sahne") || has_figure("ayar");
+    let head = if is_beside {
+        // The class is set before the first paint, and only where scripts run.
+        style("workbench")
+            + "<script>document.documentElement.classList.add('bench')</script>\n"
+            + &script(if has_scenes { "chapter" } else { "task" })
+    } else if is_inline || has_recordings {
+        let scripts = [(is_inline, "inline"), (has_recordings, "recordings")];
+        let needed = scripts.into_iter().filter(|(is_needed, _)| *is_needed);
+        needed.fold(style("inline"), |head, (_, name)| head + &script(name))
+    } else {
+        script("site")
+    };
+    let panel = template("panel.html", book).filter(|_| is_beside || is_inline);
+    page.replace("%Script%", &head).replace("%Workbench%", &panel.unwrap_or_default())
+}
