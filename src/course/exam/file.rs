@@ -5,9 +5,10 @@
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::course::exercise_attempt::first_seed;
+use crate::course::assets::ron_loader;
+use crate::course::grader::exercise_attempt::first_seed;
 use crate::course::{
-    Exercise, GradeReport, Submission, grade_submission, load_submission, practice, ron_loader,
+    Exercise, GradeReport, Submission, grade_submission, load_submission, practice,
 };
 use crate::texts::Lang;
 

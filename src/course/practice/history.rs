@@ -4,7 +4,7 @@
 //! earlier releases preserve like any unknown field.
 
 use crate::kernel::{OrderedMap, StableSort as _};
-use crate::learner_progress::{ExerciseRecord, ExerciseState, LearnerProgress};
+use crate::saved_progress::learner_progress::{ExerciseRecord, ExerciseState, LearnerProgress};
 
 use super::request::{LEVELS, Request};
 use super::selection::select;

@@ -5,8 +5,8 @@ use prova_protocol::{merge_patch, strategic_merge};
 use serde_json::Value;
 
 use crate::api::Kind;
+use crate::assets::ron_loader::RonLoader;
 use crate::kernel::StableSort as _;
-use crate::ron_loader::RonLoader;
 use crate::scenario::source::SourceFile;
 use crate::scenario::syntax_tree::{self, SyntaxNode};
 use crate::scenario::yaml::parse_yaml_documents;

@@ -1,7 +1,7 @@
 //! The texts of `prova practice`, and errors that point into a template.
 
-use crate::exercise_schema::BilingualText;
-use crate::ron_loader::{RonLoader, render_load_errors};
+use crate::assets::ron_loader::{RonLoader, render_load_errors};
+use crate::exercises::exercise_schema::BilingualText;
 use crate::scenario::did_you_mean::find_similar_words;
 use crate::scenario::source::SourceFile;
 use crate::texts::{Key as _, Lang};

@@ -33,9 +33,9 @@ mod verification;
 
 use std::sync::{PoisonError, RwLock};
 
-use crate::exercise_schema::{Exercise, localized_exercise};
+use crate::assets::ron_loader::render_load_errors;
+use crate::exercises::exercise_schema::{Exercise, localized_exercise};
 use crate::kernel::OrderedMap;
-use crate::ron_loader::render_load_errors;
 use crate::texts::{Key as _, Lang};
 
 pub use history::{TopicResult, begin, current, next_id, next_request, topic_results};

@@ -3,7 +3,7 @@
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 
-use crate::exercise_schema::{BilingualText, BuiltIn, GradingCase, ObjectRule};
+use crate::exercises::exercise_schema::{BilingualText, BuiltIn, GradingCase, ObjectRule};
 use crate::kernel::{OrderedMap, Span};
 use crate::scenario::expect::Expectation;
 use crate::scenario::scalar_types::Duration;

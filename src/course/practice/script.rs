@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::incident_journal::{COMMAND_DURATION, parse_sleep_duration, split_heredoc};
+use crate::exercises::incident_journal::{COMMAND_DURATION, parse_sleep_duration, split_heredoc};
 use crate::kernel::Span;
 use crate::scenario::source::SourceFile;
 use crate::scenario::syntax_tree::spanned::Spanned;

@@ -1,7 +1,7 @@
 //! Generates an incident's hidden scenario, with its manifests and catalogue entries.
 
-use crate::exercise_files::HIDDEN_SCENARIO_FILE;
-use crate::incident_journal::MAX_TIME;
+use crate::exercises::exercise_files::HIDDEN_SCENARIO_FILE;
+use crate::exercises::incident_journal::MAX_TIME;
 use crate::kernel::SimTime;
 
 use super::messages::Problem;

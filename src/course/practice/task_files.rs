@@ -1,6 +1,6 @@
 //! Generates an incident's task, checks, rules, hints and repairs, in both languages.
 
-use crate::exercise_schema::BilingualText;
+use crate::exercises::exercise_schema::BilingualText;
 use crate::kernel::{OrderedMap, Span};
 use crate::scenario::syntax_tree::SyntaxNode;
 use crate::texts::{Key as _, Lang, wrap_words};

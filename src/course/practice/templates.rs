@@ -5,10 +5,10 @@ use std::sync::OnceLock;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
-use crate::embedded_assets;
-use crate::exercise_schema::BilingualText;
+use crate::assets::embedded_assets;
+use crate::assets::ron_loader::RonLoader;
+use crate::exercises::exercise_schema::BilingualText;
 use crate::kernel::OrderedMap;
-use crate::ron_loader::RonLoader;
 use crate::scenario::source::SourceFile;
 use crate::scenario::syntax_tree::deserializer::{DeserializeContext, deserialize_node};
 use crate::scenario::syntax_tree::{SyntaxNode, Value};

@@ -2,16 +2,16 @@
 
 use serde_json::json;
 
-use crate::exercise_attempt::FIRST_SEED;
-use crate::exercise_files::load_graded_files;
-use crate::exercise_schema::Exercise;
-use crate::grading::{CheckResult, Submission, start_run};
-use crate::grading_cases::list_grading_runs;
-use crate::grading_runs::{Detail, run_checks_and_rules};
-use crate::incident_journal::{COMMAND_DURATION, describe_failed_commands};
+use crate::assets::ron_loader::render_load_errors;
+use crate::exercises::exercise_files::load_graded_files;
+use crate::exercises::exercise_schema::Exercise;
+use crate::exercises::incident_journal::{COMMAND_DURATION, describe_failed_commands};
+use crate::grader::exercise_attempt::FIRST_SEED;
+use crate::grader::grading::{CheckResult, Submission, start_run};
+use crate::grader::grading_cases::list_grading_runs;
+use crate::grader::grading_runs::{Detail, run_checks_and_rules};
 use crate::kernel::SimTime;
 use crate::lab::{ExpectationOutcome, Run};
-use crate::ron_loader::render_load_errors;
 use crate::scenario::plan::Plan;
 use crate::texts::{Key as _, Lang};
 

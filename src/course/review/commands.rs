@@ -2,8 +2,8 @@
 
 use std::ops::Range;
 
-use crate::grading_texts::GradingMessage;
-use crate::incident_journal::{COMMAND_DURATION, split_heredoc};
+use crate::exercises::incident_journal::{COMMAND_DURATION, split_heredoc};
+use crate::grader::grading_texts::GradingMessage;
 use crate::texts::{Key as _, Lang};
 
 const READING_VERBS: [&str; 9] =

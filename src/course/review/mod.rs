@@ -7,17 +7,17 @@ mod commands;
 mod effects;
 mod report;
 
-use crate::exercise_attempt::FIRST_SEED;
-use crate::exercise_files::load_graded_files;
-use crate::exercise_revision::workspace_path;
-use crate::exercise_schema::Exercise;
-use crate::grading::{Submission, start_run};
-use crate::grading_cases::GradingRun;
-use crate::grading_runs::{Detail, run_checks_and_rules};
+use crate::assets::ron_loader::render_load_errors;
+use crate::exercises::exercise_files::load_graded_files;
+use crate::exercises::exercise_revision::workspace_path;
+use crate::exercises::exercise_schema::Exercise;
+use crate::grader::exercise_attempt::FIRST_SEED;
+use crate::grader::grading::{Submission, start_run};
+use crate::grader::grading_cases::GradingRun;
+use crate::grader::grading_runs::{Detail, run_checks_and_rules};
 use crate::kernel::{SimTime, Span};
-use crate::learner_progress::fingerprint;
 use crate::practice::{self, Request};
-use crate::ron_loader::render_load_errors;
+use crate::saved_progress::learner_progress::fingerprint;
 use crate::scenario::plan::Plan;
 use crate::texts::Key as _;
 

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::grading::format_time;
+use crate::grader::grading::format_time;
 use crate::texts::{Key as _, Lang};
 
 use super::{Review, ReviewedCommand};

@@ -1,0 +1,18 @@
+//! The files embedded in the program, the RON loader, and the tables that apply to the whole course.
+//!
+//! | File | Contents |
+//! |---|---|
+//! | `embedded_assets` | the embedded assets, and the learner's files that override them |
+//! | `ron_loader` | deserialization from RON, with the diagnostics of the scenario language |
+//! | `glossary` | term lookup and English annotations |
+//! | `scenario_translations` | English translations of the scenarios |
+//! | `course_note_corrections` | corrections of the course notes |
+//! | `topic_to_run_table` | course topics and the runs that demonstrate them |
+
+pub mod course_note_corrections;
+pub mod embedded_assets;
+#[doc(hidden)]
+pub mod glossary;
+pub mod ron_loader;
+pub mod scenario_translations;
+pub mod topic_to_run_table;

@@ -1,0 +1,23 @@
+//! The definition of an exercise, the files in which a learner solves it, and the checks for its author.
+//!
+//! | File | Contents |
+//! |---|---|
+//! | `exercise_schema` | the schema of `exercise.ron` |
+//! | `exercise_translation` | the English translation of an exercise |
+//! | `exercise_files` `incident_journal` | the learner's manifests on a hidden scenario; the journal of an incident |
+//! | `learner_answers` `typed_answers` | the learner's answers; units and choices in them |
+//! | `exercise_revision` | whether an exercise has changed since a learner began it |
+//! | `exercise_author_checks` `solution_variants` | exercise validation; near misses |
+
+pub mod exercise_author_checks;
+pub(super) mod exercise_files;
+#[doc(hidden)]
+pub mod exercise_revision;
+pub mod exercise_schema;
+pub mod exercise_translation;
+#[doc(hidden)]
+pub mod incident_journal;
+pub mod learner_answers;
+pub mod solution_variants;
+#[doc(hidden)]
+pub mod typed_answers;

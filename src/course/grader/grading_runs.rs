@@ -1,0 +1,319 @@
+//! Runs an exercise on one seed and evaluates its checks and rules.
+
+use std::sync::Arc;
+
+use crate::api::Object;
+use crate::kernel::{OrderedMap, SimTime};
+use crate::lab::{Run, SharedPrefix};
+use crate::narration::verdict;
+use crate::scenario::plan::Plan;
+use crate::texts::{Key as _, Lang};
+
+use super::exercise_attempt::FIRST_SEED;
+use super::grading::{CheckResult, start_run, to_check_result};
+use super::grading_cases::{GradingRun, list_grading_runs};
+use super::grading_texts::GradingMessage;
+use crate::exercises::exercise_files::{has_same_identity, load_starter_plan, provided_objects};
+use crate::exercises::exercise_schema::Exercise;
+use crate::exercises::incident_journal::Incident;
+use crate::solution_rules::built_in_rules::{ProtectedStateBaseline, can_violate_built_in_rules};
+use crate::solution_rules::object_fields::{self, ObjectFields};
+use crate::solution_rules::object_rules::{RuleInputs, describe_first_difference};
+use crate::solution_rules::run_verdict_rule;
+use crate::solution_rules::stored_objects::stored_objects;
+
+/// The name of the check that fails when a provided object is redefined.
+const PROVIDED_OBJECTS_CHECK: &str = "given";
+
+/// How much a caller needs to know about a failure.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Detail {
+    /// Every failed check, with its time and cause.
+    Explained,
+    /// Only that a check fails.
+    Outcome,
+}
+
+impl Detail {
+    fn limit_recording(self, run: &mut Run) {
+        match self {
+            Detail::Explained => run.skip_inspection(),
+            Detail::Outcome => run.skip_causes(),
+        }
+    }
+}
+
+/// What the runs of one seed have shown so far.
+#[derive(Default)]
+struct Findings {
+    lines: OrderedMap<usize, CheckResult>,
+    /// The reason why a run does not pass although its checks do, and the name of its case.
+    objection: Option<(String, Option<String>)>,
+    /// The cluster when the incident opened.
+    opening: Option<(Vec<ObjectFields>, Option<ProtectedStateBaseline>)>,
+    /// The finished base run, if the rules need it.
+    base_run: Option<Run>,
+}
+
+impl Findings {
+    fn record_opening(&mut self, run: &mut Run, opens: Option<SimTime>) {
+        let Some(opens) = opens.filter(|_| self.opening.is_none()) else { return };
+        run.play_until(opens);
+        self.opening = Some((stored_objects(run, &[]), ProtectedStateBaseline::from_run(run)));
+    }
+
+    fn finish_run(
+        &mut self,
+        exercise: &Exercise,
+        trial: GradingRun<'_>,
+        run: &mut Run,
+        lang: Lang,
+    ) {
+        let report = run.finish();
+        if self.objection.is_none() {
+            let is_authored = exercise.has_hidden_scenario() || trial.case.is_some();
+            let reason = run_verdict_rule::find_in_verdict(run, &report, is_authored, lang);
+            self.objection = reason.map(|reason| (reason, trial.name()));
+        }
+        let results = trial.checks(exercise).into_iter().zip(&report.outcomes);
+        for (index, ((number, check), outcome)) in results.enumerate() {
+            let expectation =
+                run.plan().expect.get(index).map_or(&check.that, |spanned| &spanned.value);
+            let mut line =
+                to_check_result(exercise.check_name(number), expectation, (outcome, &*run), lang);
+            if let Some(reason) = verdict::inconclusive_reason(index, run, &report, lang) {
+                (line.held, line.seen) = (false, reason);
+            }
+            if self.lines.get(&number).is_none_or(|earlier| earlier.held && !line.held) {
+                self.lines.insert(number, CheckResult { case: trial.name(), ..line });
+            }
+        }
+    }
+}
+
+/// Simulates the base run and the cases of one seed.
+fn run_cases(
+    exercise: &Exercise,
+    plan: &Plan,
+    seed: Option<u64>,
+    detail: Detail,
+    lang: Lang,
+) -> Result<Findings, String> {
+    let rotation = seed.filter(|seed| *seed != FIRST_SEED);
+    let wants_evidence =
+        exercise.has_rules() && (rotation.is_none() || exercise.incident.is_some());
+    let gathers = |trial: &GradingRun<'_>| wants_evidence && trial.case.is_none();
+    let mut trials = list_grading_runs(exercise, rotation);
+    trials.retain(|trial| gathers(trial) || !trial.checks(exercise).is_empty());
+    let plans = trials.iter().map(|trial| trial.build_plan(exercise, plan).map(Arc::new));
+    let plans = plans.collect::<Result<Vec<_>, _>>()?;
+
+    let opens = exercise.incident.as_ref().map(Incident::start_time);
+    let alike = trials.iter().zip(&plans).filter(|(trial, _)| !trial.has_edits());
+    let alike: Vec<_> = alike.map(|(_, plan)| plan.clone()).collect();
+    let mut prefix = SharedPrefix::new(&alike, seed, opens.unwrap_or(SimTime::ZERO));
+    let mut findings = Findings::default();
+    if let Some(prefix) = &mut prefix {
+        detail.limit_recording(&mut prefix.run);
+        findings.record_opening(&mut prefix.run, opens);
+    }
+    for (trial, plan) in trials.into_iter().zip(plans) {
+        let checks = trial.checks(exercise);
+        // A later case cannot make a failed check pass.
+        let is_open =
+            |(number, _): &(usize, _)| findings.lines.get(number).is_none_or(|line| line.held);
+        if !checks.iter().any(is_open) && !gathers(&trial) {
+            continue;
+        }
+        let branch = prefix.as_mut().and_then(|prefix| prefix.branch(&plan));
+        let mut run = branch.map_or_else(|| start_run(plan, seed), Ok)?;
+        detail.limit_recording(&mut run);
+        findings.record_opening(&mut run, opens);
+        if detail == Detail::Outcome
+            && let Some((number, _)) = run.play_until_failure().and_then(|index| checks.get(index))
+        {
+            let name = exercise.check_name(*number);
+            findings
+                .lines
+                .insert(*number, build_untimed_check_result(&name, "", Some(String::new())));
+            break;
+        }
+        findings.finish_run(exercise, trial, &mut run, lang);
+        if gathers(&trial) {
+            findings.base_run = Some(run);
+        }
+        if detail == Detail::Outcome && findings.lines.values().any(|line| !line.held) {
+            break;
+        }
+    }
+    Ok(findings)
+}
+
+/// Returns the check results, then the rule results, and the evidence used for the rules.
+///
+/// Manifests do not depend on the seed, so rules are checked against them only on the first seed.
+pub(crate) fn run_checks_and_rules(
+    exercise: &Exercise,
+    plan: &Plan,
+    seed: Option<u64>,
+    detail: Detail,
+    lang: Lang,
+) -> Result<(Vec<CheckResult>, Option<RuleInputs>), String> {
+    let Findings { lines, objection, opening, base_run } =
+        run_cases(exercise, plan, seed, detail, lang)?;
+    let (mut baseline, mut redefined) = (None, None);
+    let evidence = match (base_run, opening) {
+        (None, _) => None,
+        (Some(run), Some((before, protected))) => {
+            baseline = protected;
+            Some(RuleInputs { after: stored_objects(&run, &before), before, run })
+        }
+        (Some(run), None) => {
+            let start = load_starter_plan(exercise)?;
+            if !exercise.files.is_empty() {
+                redefined = check_redefined_objects(exercise, plan, &start, lang);
+                baseline = starter_baseline(plan, &start, seed)?;
+            }
+            Some(collect_manifest_evidence(exercise, plan, &start, run))
+        }
+    };
+    let mut lines: Vec<CheckResult> = lines.into_values().collect();
+    lines.extend(evidence.iter().flat_map(|evidence| check_rules(exercise, evidence, lang)));
+    lines.extend(redefined);
+    if let Some((baseline, evidence)) = baseline.zip(evidence.as_ref()) {
+        let broken = baseline.violations(exercise, &evidence.run, lang).into_iter();
+        lines.extend(broken.map(|(name, text, observed)| {
+            build_untimed_check_result(name, text.text(lang), Some(observed))
+        }));
+    }
+    // If a check failed, a step without effect is only a consequence of that failure, so it is not reported.
+    let objection = objection.filter(|_| lines.iter().all(|line| line.held));
+    lines.extend(check_whole_run(exercise, evidence.as_ref(), objection, lang));
+    Ok((lines, evidence))
+}
+
+fn check_rules(exercise: &Exercise, evidence: &RuleInputs, lang: Lang) -> Vec<CheckResult> {
+    let results = exercise.rules.iter().map(|rule| {
+        build_untimed_check_result(&rule.name, &rule.note, rule.that.find_violation(evidence, lang))
+    });
+    results.collect()
+}
+
+/// Returns a failure for a problem in the learner's objects, or else for `objection`, which is a reason from
+/// the verdict with the name of its case.
+fn check_whole_run(
+    exercise: &Exercise,
+    evidence: Option<&RuleInputs>,
+    objection: Option<(String, Option<String>)>,
+    lang: Lang,
+) -> Option<CheckResult> {
+    let found =
+        evidence.and_then(|evidence| run_verdict_rule::find_in_objects(exercise, evidence, lang));
+    let (reason, case) = found.map(|reason| (reason, None)).or(objection)?;
+    let requirement = GradingMessage::RunPasses.text(lang);
+    Some(CheckResult {
+        case,
+        ..build_untimed_check_result(run_verdict_rule::NAME, requirement, Some(reason))
+    })
+}
+
+impl Exercise {
+    /// Whether grading needs to inspect the learner's objects.
+    fn has_rules(&self) -> bool {
+        let mut conditions = self.misconceptions.iter().flat_map(|mistake| &mistake.when);
+        self.has_hidden_scenario()
+            || !self.rules.is_empty()
+            || !self.debrief.did.is_empty()
+            || conditions.any(|condition| condition.that.is_some())
+    }
+}
+
+/// The final cluster state for the starter manifests, if the learner's manifests could break a built-in rule.
+fn starter_baseline(
+    plan: &Plan,
+    start: &Plan,
+    seed: Option<u64>,
+) -> Result<Option<ProtectedStateBaseline>, String> {
+    if !can_violate_built_in_rules(plan, start) {
+        return Ok(None);
+    }
+    let mut run = start_run(Arc::new(start.clone().with_expectations([])), seed)?;
+    run.skip_causes();
+    run.play_until(start.until);
+    Ok(ProtectedStateBaseline::from_run(&run))
+}
+
+fn build_untimed_check_result(
+    name: &str,
+    requirement: &str,
+    violation: Option<String>,
+) -> CheckResult {
+    CheckResult {
+        name: name.to_owned(),
+        demand: requirement.to_owned(),
+        held: violation.is_none(),
+        at: None,
+        seen: violation.unwrap_or_default(),
+        object: None,
+        cause: None,
+        fact: None,
+        case: None,
+        sides: None,
+    }
+}
+
+/// Collects the starter manifests and the learner's, including those that the learner's steps apply.
+fn collect_manifest_evidence(
+    exercise: &Exercise,
+    plan: &Plan,
+    start: &Plan,
+    run: Run,
+) -> RuleInputs {
+    let objects = |plan: &Plan| {
+        let submitted = plan.steps.iter().filter(|step| {
+            exercise.applies_learner_manifest(&step.action.value)
+                || !start.steps.iter().any(|provided| provided.action == step.action)
+        });
+        object_fields::flatten_user_objects(
+            plan.objects.iter().chain(submitted.flat_map(|step| &step.objects)),
+        )
+    };
+    RuleInputs { before: objects(start), after: objects(plan), run }
+}
+
+/// Returns a failure if the learner's manifests redefine an object of the hidden scenario.
+fn check_redefined_objects(
+    exercise: &Exercise,
+    plan: &Plan,
+    start: &Plan,
+    lang: Lang,
+) -> Option<CheckResult> {
+    let later =
+        plan.steps.iter().filter(|step| exercise.applies_learner_manifest(&step.action.value));
+    let submitted: Vec<&Object> =
+        plan.objects.iter().chain(later.flat_map(|step| &step.objects)).collect();
+    // Exclude objects that the learner's later manifest is supposed to change.
+    let editable =
+        start.steps.iter().filter(|step| exercise.applies_learner_manifest(&step.action.value));
+    let editable: Vec<&Object> = editable.flat_map(|step| &step.objects).collect();
+    let mut provided = provided_objects(exercise, start);
+    provided.retain(|provided| !editable.iter().any(|object| has_same_identity(object, provided)));
+    let violation = provided.iter().find_map(|provided| {
+        let mut copies = submitted.iter().filter(|object| has_same_identity(object, provided));
+        copies.find_map(|copy| {
+            describe_first_difference(
+                &ObjectFields::from_object(provided),
+                &[ObjectFields::from_object(copy)],
+                &|_| true,
+                lang,
+            )
+        })
+    });
+    violation.map(|observed| {
+        build_untimed_check_result(
+            PROVIDED_OBJECTS_CHECK,
+            GradingMessage::ProvidedObjectsUnchanged.text(lang),
+            Some(observed),
+        )
+    })
+}

@@ -1,0 +1,24 @@
+//! Grades a learner's solution by running it, and words the verdict.
+//!
+//! | File | Contents |
+//! |---|---|
+//! | `grading` | grades the learner's file |
+//! | `grading_runs` `grading_cases` `grading_seeds` | grading runs, extra cases and further seeds |
+//! | `exercise_attempt` | the verdict and runs of one attempt |
+//! | `learner_program` | runs an exercise with the learner's program |
+//! | `prediction_checks` | compares predictions with outcomes |
+//! | `common_mistakes` | detection of common mistakes |
+//! | `grading_texts` `verdict_wording` | grader messages; a verdict as the learner reads it |
+
+mod common_mistakes;
+pub mod exercise_attempt;
+pub mod grading;
+pub(super) mod grading_cases;
+pub(super) mod grading_runs;
+#[doc(hidden)]
+pub mod grading_seeds;
+#[doc(hidden)]
+pub mod grading_texts;
+pub mod learner_program;
+pub mod prediction_checks;
+mod verdict_wording;

@@ -1,0 +1,183 @@
+//! Prepares a verdict for the learner: removes what would reveal an answer, and explains the Turkish terms.
+
+use crate::scenario::expect::Expectation;
+use crate::scenario::expect::predicate::Predicate;
+use crate::texts::verdict::ObservationText;
+use crate::texts::{Key as _, Lang};
+
+use super::grading::{CheckResult, GradeReport};
+use super::grading_texts::GradingMessage;
+use crate::exercises::exercise_schema::{Exercise, ObjectRule};
+use crate::exercises::typed_answers::AnswerText;
+
+/// The words that students hear in English at work, with their Turkish forms in verdicts.
+const TERMS: [(&str, &str); 6] = [
+    ("endpoint", "uç uçlar uçları"),
+    ("taint", "leke lekesi"),
+    ("Lease", "kira kirası"),
+    ("volume", "birim birimi"),
+    ("scheduler", "zamanlayıcı"),
+    ("eviction", "tahliye"),
+];
+
+/// The consequence of a failed predicate for the application. `None` if the predicate's own description
+/// already states it.
+fn consequence(predicate: &Predicate) -> Option<GradingMessage> {
+    match predicate {
+        Predicate::All(parts) | Predicate::Any(parts) => parts.iter().find_map(consequence),
+        Predicate::Not(part) => consequence(part).map(|_| GradingMessage::OtherState),
+        Predicate::Ready(_) | Predicate::Available(_) | Predicate::RolledOut(_) => {
+            Some(GradingMessage::PodsNotReady)
+        }
+        Predicate::Data(_) => Some(GradingMessage::RecordLost),
+        // The output of `logs` or `describe` would show the cause, and that of `exec` only a symptom.
+        Predicate::Answer(answer) => {
+            (!answer.to.starts_with("kubectl exec")).then_some(GradingMessage::HiddenOutput)
+        }
+        Predicate::Pods(_) | Predicate::Endpoints(_) => None,
+        Predicate::Condition(_)
+        | Predicate::Exists(_)
+        | Predicate::Encrypted(_)
+        | Predicate::Leader(_)
+        | Predicate::Tainted(_)
+        | Predicate::Cordoned(_)
+        | Predicate::Event(_)
+        | Predicate::Field(_)
+        | Predicate::Can(_)
+        | Predicate::WhoCan(_)
+        | Predicate::Audited(_)
+        | Predicate::Linearizable(_)
+        | Predicate::Holds(_)
+        | Predicate::Etcd(_) => Some(GradingMessage::OtherState),
+    }
+}
+
+/// Whether the message of a failed rule names a field or a predicate, and so may reveal the cause.
+fn names_a_field(rule: &ObjectRule) -> bool {
+    if let ObjectRule::All(rules) | ObjectRule::Any(rules) = rule {
+        rules.iter().all(names_a_field)
+    } else {
+        matches!(rule, ObjectRule::Has(_) | ObjectRule::Holds(_) | ObjectRule::Not(_))
+    }
+}
+
+/// Shortens a command's output to fit into a sentence. An HTML page is replaced by its title.
+fn summarize_output(output: &str) -> String {
+    const CHARS_MAX: usize = 200;
+    let title = output.split_once("<title>").and_then(|(_, rest)| rest.split_once("</title>"));
+    let words: Vec<&str> = title.map_or(output, |(title, _)| title).split_whitespace().collect();
+    let mut line = words.join(" ");
+    if let Some((end, _)) = line.char_indices().nth(CHARS_MAX) {
+        line.replace_range(end.., "…");
+    }
+    line
+}
+
+/// The words of a message between the last `start` before `placeholder` and that placeholder.
+fn words_before<'t>(message: &'t str, start: char, placeholder: &str) -> &'t str {
+    let head = message.split_once(placeholder).map_or(message, |(head, _)| head);
+    &head[head.rfind(start).unwrap_or(0)..]
+}
+
+impl GradeReport {
+    /// Shortens commands' outputs and drops latencies that were not measured. A grade in JSON keeps both.
+    pub(super) fn shorten_observations(&mut self) {
+        for lang in [Lang::Tr, Lang::En] {
+            let latency = words_before(ObservationText::Requests.text(lang), ';', "{latency}");
+            let printed = words_before(GradingMessage::OtherOutput.text(lang), '`', "{output}");
+            for line in &mut self.lines {
+                line.seen = match line.seen.split_once(printed) {
+                    Some((command, output)) => {
+                        [command, printed, &summarize_output(output)].concat()
+                    }
+                    None => line.seen.replace(&format!("{latency}-"), ""),
+                };
+            }
+        }
+    }
+
+    /// Rewords the failures of an incident as consequences, because the learner's task is to find their
+    /// causes.
+    pub(super) fn hide_diagnoses(&mut self, exercise: &Exercise) {
+        let checks = exercise.checks.iter().enumerate().map(|(number, check)| {
+            let message = match &check.that {
+                Expectation::Always(spec) => consequence(&spec.that),
+                Expectation::Never(spec) => {
+                    consequence(&spec.that).map(|_| GradingMessage::OtherState)
+                }
+                Expectation::Eventually(spec) | Expectation::Settles(spec) => {
+                    consequence(&spec.that)
+                }
+                Expectation::Before(_)
+                | Expectation::Count(_)
+                | Expectation::Guarantee(_)
+                | Expectation::Requests(_)
+                | Expectation::Upkeep(_) => None,
+            };
+            (exercise.check_name(number), message)
+        });
+        let rules = exercise.rules.iter().map(|rule| {
+            (rule.name.clone(), names_a_field(&rule.that).then_some(GradingMessage::OtherState))
+        });
+        // The cases of generated incidents have names only in English, and each check's sentence covers its case.
+        if crate::practice::Request::from_id(&exercise.id).is_some() {
+            self.lines.iter_mut().for_each(|line| line.case = None);
+        }
+        for (name, message) in checks.chain(rules) {
+            let stated =
+                exercise.incident.as_ref().and_then(|incident| incident.otherwise.get(&name));
+            let stated = stated.map(|consequence| consequence.text(exercise.lang));
+            let text = stated.or(message.map(|message| message.text(exercise.lang)));
+            let failed = self.lines.iter_mut().find(|line| {
+                !line.held && line.name == name && (stated.is_some() || !line.seen.is_empty())
+            });
+            if let Some((line, text)) = failed.zip(text) {
+                text.clone_into(&mut line.seen);
+            }
+        }
+    }
+
+    /// Merges the results of all questions with two choices if any of them is wrong, because naming the wrong
+    /// one would reveal its answer.
+    pub(super) fn join_two_way_answers(&mut self, exercise: &Exercise) {
+        let answer = |line: &CheckResult| {
+            let question = exercise.questions.iter().find(|question| question.name == line.name)?;
+            let (answer, _) =
+                line.sides.clone().filter(|_| exercise.choices(question).len() == 2)?;
+            exercise.check_choice(question, &answer).is_ok().then_some(answer)
+        };
+        let answers: Vec<String> = self.lines.iter().filter_map(answer).collect();
+        let wrong = self.lines.iter().find(|line| !line.held && answer(line).is_some());
+        let Some(wrong) = wrong.filter(|_| answers.len() > 1).cloned() else { return };
+        self.lines.retain(|line| answer(line).is_none());
+        self.lines.push(CheckResult {
+            name: String::new(),
+            demand: AnswerText::TwoWay.fill(exercise.lang, &[("count", answers.len().to_string())]),
+            seen: AnswerText::SomeWrong.fill(exercise.lang, &[("answers", answers.join(", "))]),
+            sides: Some((answers.join(", "), String::new())),
+            ..wrong
+        });
+    }
+
+    /// Adds the English terms to a Turkish verdict, because the learner may not yet have read the chapter
+    /// that introduces them.
+    pub(super) fn add_english_terms(&mut self, lang: Lang) {
+        for line in self.lines.iter_mut().filter(|line| lang == Lang::Tr && line.sides.is_none()) {
+            for text in
+                [&mut line.seen].into_iter().chain(line.cause.as_mut().map(|(_, text)| text))
+            {
+                *text = with_english_terms(text);
+            }
+        }
+    }
+}
+
+fn with_english_terms(text: &str) -> String {
+    let gloss = |word: &str| {
+        let term = TERMS.iter().find(|(english, forms)| {
+            forms.split(' ').any(|form| form == word) && !text.contains(&format!("({english})"))
+        });
+        term.map_or_else(|| word.to_owned(), |(english, _)| format!("{word} ({english})"))
+    };
+    text.split(' ').map(gloss).collect::<Vec<_>>().join(" ")
+}

@@ -1,0 +1,123 @@
+//! Finds a stored position in a lesson again after the chapter has changed.
+//!
+//! A step's number is stored with an anchor: the step's kind and name, and the longest words of its opening in
+//! English. Release 0.2.0 stored only the number, so its anchors are in a table. Release 0.1.0 stored none.
+
+use std::cmp::Reverse;
+use std::sync::OnceLock;
+
+use crate::kernel::{OrderedMap, StableSort as _};
+use crate::texts::Lang;
+
+use super::lesson_steps::{LessonStep, WatchStep, load_lesson};
+use super::markdown_to_blocks::TextBlock;
+use crate::assets::embedded_assets::{chapter_paths, is_by_teacher};
+
+const RELEASED_ANCHORS: &str = include_str!("lesson-steps-0.2.0.txt");
+const OPENING_WORDS: usize = 30;
+const ANCHOR_WORDS: usize = 10;
+const STEM_BYTES: usize = 6;
+/// A step matches if it has the same name or contains this many parts of an anchor. Fewer parts can match by
+/// chance.
+const MIN_SCORE: usize = 8;
+
+struct StepWords {
+    key: String,
+    /// Distinct ASCII words, in reading order.
+    words: Vec<String>,
+}
+
+impl StepWords {
+    fn of(step: &LessonStep) -> StepWords {
+        let (key, texts) = match step {
+            LessonStep::Read(blocks) => ("read".to_owned(), block_texts(blocks)),
+            LessonStep::Predict(prediction) => (format!("predict:{}", prediction.name), vec![]),
+            LessonStep::Watch(WatchStep { answers: Some(prediction), .. }) => {
+                (format!("result:{}", prediction.name), vec![])
+            }
+            LessonStep::Watch(WatchStep { scenario, to, passage, .. }) => (
+                format!("watch:{scenario}:{}", to.as_deref().unwrap_or_default()),
+                block_texts(passage),
+            ),
+            LessonStep::Kubectl(step) => (
+                format!("kubectl:{}:{}", step.moment.scenario, step.moment.bookmark),
+                step.lines.iter().chain([&step.before]).chain(&step.after).collect(),
+            ),
+            LessonStep::Exercise(id) => (format!("exercise:{id}"), vec![]),
+            LessonStep::Question(question) => (format!("question:{}", question.id), vec![]),
+            LessonStep::Summary => ("summary".to_owned(), vec![]),
+        };
+        let mut words = Vec::new();
+        for word in texts.iter().flat_map(|text| text.split(|ch: char| !ch.is_ascii_alphabetic())) {
+            let word = word.to_ascii_lowercase();
+            if word.len() > 3 && !words.contains(&word) {
+                words.push(word);
+            }
+        }
+        StepWords { key: key.replace(' ', "_"), words }
+    }
+
+    fn anchor(&self) -> String {
+        let mut words: Vec<&String> = self.words.iter().take(OPENING_WORDS).collect();
+        words.stable_sort_by_key(|word| Reverse(word.len()));
+        let stems = words.iter().take(ANCHOR_WORDS).map(|word| &word[..word.len().min(STEM_BYTES)]);
+        std::iter::once(self.key.as_str()).chain(stems).collect::<Vec<_>>().join(" ")
+    }
+
+    fn score(&self, anchor: &str) -> usize {
+        let mut parts = anchor.split(' ');
+        let weight = if self.key == "read" { 1 } else { MIN_SCORE };
+        usize::from(parts.next() == Some(&self.key)) * weight
+            + parts.filter(|stem| self.words.iter().any(|word| word.starts_with(stem))).count()
+    }
+}
+
+fn block_texts(blocks: &[TextBlock]) -> Vec<&String> {
+    let texts = blocks.iter().flat_map(|block| match block {
+        TextBlock::Heading(_, text)
+        | TextBlock::Text(text)
+        | TextBlock::Item(text)
+        | TextBlock::Quote(text) => std::slice::from_ref(text),
+        TextBlock::Code(texts) | TextBlock::Row(texts) => texts,
+        TextBlock::Exercise(_) | TextBlock::Quiz(_) => &[],
+    });
+    texts.collect()
+}
+
+/// The steps of a built-in chapter. They are cached, because progress is saved at every step.
+fn steps_of(chapter: &str) -> Option<&'static [StepWords]> {
+    static CACHE: OnceLock<OrderedMap<String, OnceLock<Vec<StepWords>>>> = OnceLock::new();
+    let cache = CACHE.get_or_init(|| {
+        let paths = chapter_paths().into_iter().filter(|path| !is_by_teacher(path));
+        paths.map(|path| (path, OnceLock::new())).collect()
+    });
+    Some(cache.get(&format!("book/src/{chapter}.md"))?.get_or_init(|| {
+        let lesson = load_lesson(chapter, Lang::En).and_then(Result::ok);
+        lesson.iter().flat_map(|lesson| &lesson.steps).map(StepWords::of).collect()
+    }))
+}
+
+/// The anchor to store with the number of a step. The first step needs no anchor.
+pub(crate) fn anchor(chapter: &str, step: usize) -> Option<String> {
+    (step > 0).then(|| steps_of(chapter))??.get(step).map(StepWords::anchor)
+}
+
+/// The current number of a step that was stored with an earlier version of the chapter.
+pub(crate) fn locate(chapter: &str, step: usize, anchor: Option<&str>) -> usize {
+    let Some(steps) = (step > 0).then(|| steps_of(chapter)).flatten() else { return step };
+    let find = |anchor: &str| {
+        let scores = steps.iter().map(|words| words.score(anchor)).enumerate();
+        let (index, score) =
+            scores.max_by_key(|(index, score)| (*score, Reverse(index.abs_diff(step))))?;
+        (score >= MIN_SCORE.min(anchor.split(' ').count())).then_some(index)
+    };
+    if let Some(anchor) = anchor {
+        return find(anchor).unwrap_or(step);
+    }
+    let released = RELEASED_ANCHORS.lines().skip_while(|line| *line != chapter).skip(1);
+    let released: Vec<&str> =
+        released.take_while(|line| !line.is_empty()).take(step.saturating_add(1)).collect();
+    // If the passage was removed, continue after the nearest earlier passage that still exists.
+    let mut earlier = released.iter().rev().enumerate();
+    earlier.find_map(|(gone, anchor)| Some(find(anchor)? + gone.min(1))).unwrap_or(step)
+}

@@ -1,0 +1,15 @@
+//! What is stored about a learner between sessions.
+//!
+//! | File | Contents |
+//! |---|---|
+//! | `learner_progress` | the learner's progress file |
+//! | `lesson_progress` | lesson position, predictions and quiz results |
+//! | `shown_solutions` | whether a learner has seen an exercise's solution |
+//! | `progress_recovery` | recovery of a corrupt progress file |
+
+pub mod learner_progress;
+#[doc(hidden)]
+pub mod lesson_progress;
+pub mod progress_recovery;
+#[doc(hidden)]
+pub mod shown_solutions;

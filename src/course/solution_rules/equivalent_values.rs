@@ -1,0 +1,120 @@
+//! Compares fields by their meaning: a default that is written out, `0.5` for `500m`, a port by its name.
+
+use serde_json::Value;
+
+use crate::api::Quantity;
+use crate::programs::reference::familiar_name;
+
+use super::object_fields::{ObjectFields, PathSegments};
+
+/// Path suffixes without list indexes, each with the JSON value that is equivalent to omitting the field.
+///
+/// Source: the field descriptions of the Kubernetes API reference.
+const DEFAULTS: [(&str, &str); 31] = [
+    ("spec.replicas", "1"),
+    ("spec.completions", "1"),
+    ("spec.parallelism", "1"),
+    ("spec.restartPolicy", r#""Always""#),
+    ("spec.dnsPolicy", r#""ClusterFirst""#),
+    ("spec.schedulerName", r#""default-scheduler""#),
+    ("spec.serviceAccountName", r#""default""#),
+    ("spec.terminationGracePeriodSeconds", "30"),
+    ("spec.enableServiceLinks", "true"),
+    ("spec.sessionAffinity", r#""None""#),
+    ("spec.type", r#""ClusterIP""#),
+    ("spec.volumeMode", r#""Filesystem""#),
+    (".securityContext", "{}"),
+    (".resources", "{}"),
+    (".readOnly", "false"),
+    (".terminationMessagePath", r#""/dev/termination-log""#),
+    (".terminationMessagePolicy", r#""File""#),
+    ("ports.protocol", r#""TCP""#),
+    ("httpGet.scheme", r#""HTTP""#),
+    ("tolerations.operator", r#""Equal""#),
+    ("Probe.initialDelaySeconds", "0"),
+    ("Probe.timeoutSeconds", "1"),
+    ("Probe.periodSeconds", "10"),
+    ("Probe.successThreshold", "1"),
+    ("Probe.failureThreshold", "3"),
+    ("webhooks.failurePolicy", r#""Fail""#),
+    ("webhooks.matchPolicy", r#""Equivalent""#),
+    ("webhooks.namespaceSelector", "{}"),
+    ("webhooks.objectSelector", "{}"),
+    ("webhooks.rules.scope", r#""*""#),
+    ("clientConfig.service.port", "443"),
+];
+
+/// Whether a field means the same in two versions of an object.
+pub(super) fn is_equivalent(old: &ObjectFields, new: &ObjectFields, path: &PathSegments) -> bool {
+    old.values.get(path) == new.values.get(path)
+        || effective_value(old, path)
+            .zip(effective_value(new, path))
+            .is_some_and(|(before, after)| is_same_value(path, &before, &after))
+}
+
+/// Whether two values of the field at `path` mean the same.
+pub(super) fn is_same_value(path: &PathSegments, left: &Value, right: &Value) -> bool {
+    let is_same = match path.as_slice() {
+        [.., last] if last == "image" => {
+            let names = left.as_str().zip(right.as_str());
+            names.is_some_and(|(left, right)| familiar_name(left) == familiar_name(right))
+        }
+        [.., last] if last == "schedule" => {
+            let fields = |value: &Value| {
+                let fields = value.as_str()?.split_whitespace();
+                Some(
+                    fields
+                        .map(|field| if field == "*/1" { "*" } else { field })
+                        .collect::<Vec<_>>()
+                        .join(" "),
+                )
+            };
+            fields(left).is_some_and(|left| Some(left) == fields(right))
+        }
+        [.., list, _] if ["requests", "limits", "hard", "capacity"].contains(&list.as_str()) => {
+            let amounts = parse_quantity(left).zip(parse_quantity(right));
+            amounts.is_some_and(|(left, right)| {
+                left.partial_cmp(&right).is_some_and(|order| order.is_eq())
+            })
+        }
+        _ => false,
+    };
+    is_same || left == right
+}
+
+/// A number, or a quantity such as `250m` or `1Gi`.
+pub(crate) fn parse_quantity(value: &Value) -> Option<Quantity> {
+    value.as_str().map_or_else(|| value.to_string().parse(), str::parse).ok()
+}
+
+/// The effective value of a field: the explicit value, or else the value implied by other fields, other
+/// objects or a default.
+pub(super) fn effective_value(object: &ObjectFields, path: &PathSegments) -> Option<Value> {
+    let (last, parent) = path.split_last()?;
+    let child =
+        |parent: &[String], name: &str| object.values.get(&[parent, &[name.to_owned()]].concat());
+    match (object.values.get(path).or(object.implied.get(path)), last.as_str()) {
+        (Some(name @ Value::String(_)), "port") => {
+            // The path ends like `readinessProbe.httpGet.port`.
+            let ports =
+                [parent.get(..parent.len().checked_sub(2)?)?, &["ports".to_owned()]].concat();
+            let mut fields = object.values.iter();
+            let (named, _) =
+                fields.find(|(field, value)| field.starts_with(&ports) && *value == name)?;
+            child(named.split_last()?.1, "containerPort").cloned()
+        }
+        (Some(value), _) => Some(value.clone()),
+        (None, "targetPort") => child(parent, "port").cloned(),
+        (None, "imagePullPolicy") => {
+            let name = child(parent, "image")?.as_str()?.rsplit('/').next()?;
+            let is_latest = !name.contains(':') || name.ends_with(":latest");
+            Some(if is_latest { "Always" } else { "IfNotPresent" }.into())
+        }
+        (None, _) => {
+            let keys =
+                path.iter().map(String::as_str).filter(|step| step.parse::<usize>().is_err());
+            let keys = keys.collect::<Vec<_>>().join(".");
+            serde_json::from_str(DEFAULTS.iter().find(|(end, _)| keys.ends_with(end))?.1).ok()
+        }
+    }
+}

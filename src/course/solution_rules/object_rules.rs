@@ -1,0 +1,335 @@
+//! Rules on the learner's objects: what must stay, what may change, and what must be absent.
+
+use serde::Deserialize;
+use serde_json::Value;
+
+use crate::lab::{Run, holds};
+use crate::scenario::expect::predicate::Predicate;
+use crate::texts::{Key as _, Lang};
+
+use super::access_rules::{AllowedPermissions, RequiredPermissions};
+use super::equivalent_values::{is_equivalent, is_same_value, parse_quantity};
+use super::object_fields::{ObjectFields, PathSegments, format_path};
+use super::object_links::{admitted_peers, leads_to, named_by_peer, selects_pods_of, volume_of};
+use super::weakening::Allowances;
+use crate::grader::grading_texts::GradingMessage;
+
+/// A rule that a solution must meet.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+#[non_exhaustive]
+pub struct RuleLine {
+    /// The rule name, in the same namespace as check names.
+    pub name: String,
+    /// The condition to check.
+    pub that: ObjectRule,
+    /// The description shown to the learner.
+    pub note: String,
+}
+
+/// A condition on the learner's objects, relative to the starter objects.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+#[serde(rename = "Rule")]
+pub enum ObjectRule {
+    /// Requires that the objects still exist and that the selected fields are unchanged. If no paths are
+    /// given, all fields must be unchanged.
+    Same(FieldSelection),
+    /// The objects still exist, and only these fields may differ.
+    Only(FieldSelection),
+    /// Requires that no object outside `kube-system` has any of the selected fields. If no paths are given,
+    /// no matching object may exist.
+    Absent(FieldSelection),
+    /// Requires that at least one object has the field set to the given value.
+    Has(FieldRequirement),
+    /// Every new object matches one of these patterns.
+    AddsOnly(Vec<String>),
+    /// Every changed or deleted object matches one of these patterns.
+    ChangesOnly(Vec<String>),
+    /// No probe, limit, policy, right, budget, security setting, program, replica or data is removed or loosened.
+    NothingWeakened(Allowances),
+    /// A Service selects the pods of one workload, and would select those of no other in any namespace.
+    Selects(ServiceSelection),
+    /// A user has at least these permissions.
+    May(RequiredPermissions),
+    /// A user has at most these permissions.
+    MayOnly(AllowedPermissions),
+    /// A predicate holds at the end of the base run.
+    Holds(Predicate),
+    /// All rules hold.
+    All(Vec<ObjectRule>),
+    /// At least one rule holds.
+    Any(Vec<ObjectRule>),
+    /// The rule does not hold.
+    Not(Box<ObjectRule>),
+    /// An Ingress leads to this workload, through a Service of any name.
+    Publishes(String),
+    /// NetworkPolicies admit no new source to a workload, except one caller.
+    AdmitsOnly(AdmittedCaller),
+    /// A workload mounts the volume that a claim had at the start, through a claim of any name.
+    Mounts(MountedClaim),
+}
+
+/// Selects objects and fields.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+#[serde(rename = "Selection")]
+pub struct FieldSelection {
+    of: String,
+    #[serde(default)]
+    paths: Vec<String>,
+}
+
+/// Names a Service and the workload behind it.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+#[serde(rename = "Selects")]
+#[non_exhaustive]
+pub struct ServiceSelection {
+    service: String,
+    workload: String,
+}
+
+/// Names a workload and the only one that may call it.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+#[serde(rename = "AdmitsOnly")]
+#[non_exhaustive]
+pub struct AdmittedCaller {
+    workload: String,
+    caller: String,
+}
+
+/// Names a workload and the claim, in its namespace, that held its data at the start.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+#[serde(rename = "Mounts")]
+#[non_exhaustive]
+pub struct MountedClaim {
+    workload: String,
+    claim: String,
+}
+
+/// Requires a field to have a given value.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+#[serde(rename = "Has")]
+pub struct FieldRequirement {
+    of: String,
+    #[serde(default)]
+    path: String,
+    #[serde(default)]
+    is: Option<Value>,
+    #[serde(default)]
+    at_least: Option<Value>,
+    #[serde(default)]
+    at_most: Option<Value>,
+}
+
+/// The state against which rules are evaluated.
+#[derive(Debug)]
+pub(crate) struct RuleInputs {
+    /// The objects from the starter files or, for an incident exercise, the cluster's objects when the
+    /// learner was given access.
+    pub(crate) before: Vec<ObjectFields>,
+    /// The objects from the learner's files, or the cluster's objects at the end of the run.
+    pub(crate) after: Vec<ObjectFields>,
+    /// The finished base run.
+    pub(crate) run: Run,
+}
+
+impl ObjectRule {
+    /// Whether the rule requires a `may_only` rule for `user` to hold.
+    pub(super) fn limits_permissions_of(&self, user: &str) -> bool {
+        matches!(self, ObjectRule::MayOnly(rule) if rule.user == user)
+            || matches!(self, ObjectRule::All(rules) if rules.iter().any(|rule| rule.limits_permissions_of(user)))
+    }
+
+    /// Describes the violation (possibly as an empty string), or returns `None` if the rule holds.
+    pub(crate) fn find_violation(&self, evidence: &RuleInputs, lang: Lang) -> Option<String> {
+        let RuleInputs { before, after, run } = evidence;
+        let fits = |object: &ObjectFields, patterns: &[String]| {
+            patterns.iter().any(|pattern| object.matches(pattern))
+        };
+        match self {
+            ObjectRule::Same(rule) => rule.find_change(evidence, true, lang),
+            ObjectRule::Only(rule) => rule.find_change(evidence, rule.paths.is_empty(), lang),
+            ObjectRule::Absent(rule) => rule.find_present(evidence, lang),
+            ObjectRule::Has(rule) => rule.find_violation(after, lang),
+            ObjectRule::AddsOnly(patterns) => {
+                let new = after.iter().find(|object| {
+                    !fits(object, patterns) && find_same_object(object, before).is_none()
+                });
+                Some(GradingMessage::Added.fill(lang, &[("object", new?.name())]))
+            }
+            ObjectRule::ChangesOnly(patterns) => {
+                let mut protected = before.iter().filter(|object| !fits(object, patterns));
+                protected.find_map(|old| describe_first_difference(old, after, &|_| true, lang))
+            }
+            ObjectRule::NothingWeakened(allowances) => allowances.find_violation(evidence, lang),
+            ObjectRule::Selects(ServiceSelection { service, workload }) => {
+                let selects_only_it = |service: &ObjectFields| {
+                    let selected: Vec<&ObjectFields> =
+                        after.iter().filter(|other| selects_pods_of(service, other)).collect();
+                    matches!(selected[..], [only] if only.matches(workload))
+                };
+                let mut services = after.iter().filter(|object| object.matches(service));
+                (!services.any(selects_only_it)).then(String::new)
+            }
+            ObjectRule::May(rule) => rule.find_violation(&run.seen()?.model, lang),
+            ObjectRule::MayOnly(rule) => rule.find_violation(&run.seen()?.model, lang),
+            ObjectRule::Holds(predicate) => {
+                let (is_satisfied, observed) = holds(predicate, run.seen()?);
+                (!is_satisfied)
+                    .then(|| crate::narration::observed_values::describe_observed(&observed, lang))
+            }
+            ObjectRule::All(rules) => {
+                rules.iter().find_map(|rule| rule.find_violation(evidence, lang))
+            }
+            ObjectRule::Any(rules) => {
+                let all: Option<Vec<String>> =
+                    rules.iter().map(|rule| rule.find_violation(evidence, lang)).collect();
+                Some(all?.into_iter().next().unwrap_or_default())
+            }
+            ObjectRule::Not(rule) => {
+                rule.find_violation(evidence, lang).is_none().then(String::new)
+            }
+            ObjectRule::Publishes(workload) => (!is_published(workload, after)).then(String::new),
+            ObjectRule::AdmitsOnly(rule) => (!rule.holds(evidence)).then(String::new),
+            ObjectRule::Mounts(rule) => (!rule.holds(evidence)).then(String::new),
+        }
+    }
+}
+
+fn is_published(pattern: &str, objects: &[ObjectFields]) -> bool {
+    let mut workloads = objects.iter().filter(|object| object.matches(pattern));
+    workloads.any(|workload| objects.iter().any(|ingress| leads_to(ingress, workload, objects)))
+}
+
+impl AdmittedCaller {
+    fn holds(&self, evidence: &RuleInputs) -> bool {
+        let RuleInputs { before, after, .. } = evidence;
+        let Some(workload) = after.iter().find(|object| object.matches(&self.workload)) else {
+            return false;
+        };
+        let given = admitted_peers(workload, before);
+        admitted_peers(workload, after).iter().filter(|peer| !given.contains(peer)).all(|peer| {
+            let named = named_by_peer(peer, workload.key.namespace.as_str(), after);
+            !named.is_empty() && named.iter().all(|other| other.matches(&self.caller))
+        })
+    }
+}
+
+impl MountedClaim {
+    fn holds(&self, evidence: &RuleInputs) -> bool {
+        let RuleInputs { before, after, .. } = evidence;
+        after.iter().filter(|object| object.matches(&self.workload)).any(|workload| {
+            let namespace = workload.key.namespace.as_str();
+            let volume = volume_of(before, namespace, &self.claim);
+            let fields = workload.values.iter();
+            fields
+                .filter(|(path, _)| path.last().is_some_and(|key| key == "claimName"))
+                .filter_map(|(_, claim)| claim.as_str())
+                .any(|claim| match volume {
+                    Some(_) => volume_of(after, namespace, claim) == volume,
+                    None => claim == self.claim.as_str(),
+                })
+        })
+    }
+}
+
+pub(super) fn find_same_object<'f>(
+    object: &ObjectFields,
+    objects: &'f [ObjectFields],
+) -> Option<&'f ObjectFields> {
+    objects.iter().find(|other| other.kind == object.kind && other.key == object.key)
+}
+
+/// Describes the first relevant field that differs between `old` and the same object in `after`.
+pub(crate) fn describe_first_difference(
+    old: &ObjectFields,
+    after: &[ObjectFields],
+    is_relevant: &dyn Fn(&PathSegments) -> bool,
+    lang: Lang,
+) -> Option<String> {
+    let Some(new) = find_same_object(old, after) else {
+        return Some(GradingMessage::Missing.fill(lang, &[("object", old.name())]));
+    };
+    let mut paths = old.values.keys().chain(new.values.keys());
+    let path = paths.find(|path| !is_equivalent(old, new, path) && is_relevant(path))?;
+    let value = |object: &ObjectFields| {
+        object
+            .values
+            .get(path)
+            .map_or_else(|| GradingMessage::Unset.text(lang).to_owned(), Value::to_string)
+    };
+    let args = [
+        ("object", old.name()),
+        ("path", format_path(path)),
+        ("before", value(old)),
+        ("after", value(new)),
+    ];
+    Some(GradingMessage::Differs.fill(lang, &args))
+}
+
+impl FieldSelection {
+    fn selects_field(&self, object: &ObjectFields, field: &PathSegments) -> bool {
+        self.paths.is_empty()
+            || self.paths.iter().any(|path| object.is_field_under_path(field, path))
+    }
+
+    /// Finds a change in the selected fields if `in_named`, otherwise in the remaining fields.
+    fn find_change(&self, evidence: &RuleInputs, in_named: bool, lang: Lang) -> Option<String> {
+        let mut selected =
+            evidence.before.iter().filter(|object| object.matches(&self.of)).peekable();
+        // A misspelled name must not make the rule pass trivially.
+        if selected.peek().is_none() {
+            return Some(GradingMessage::Missing.fill(lang, &[("object", &self.of)]));
+        }
+        selected.find_map(|old| {
+            describe_first_difference(
+                old,
+                &evidence.after,
+                &|field| self.selects_field(old, field) == in_named,
+                lang,
+            )
+        })
+    }
+
+    fn find_present(&self, evidence: &RuleInputs, lang: Lang) -> Option<String> {
+        let mut selected = evidence
+            .after
+            .iter()
+            .filter(|object| object.matches(&self.of) && object.key.namespace != "kube-system");
+        selected.find_map(|object| {
+            let field = object.values.keys().find(|field| self.selects_field(object, field))?;
+            let key = match (self.paths.is_empty(), find_same_object(object, &evidence.before)) {
+                (true, Some(_)) => GradingMessage::StillExists,
+                (true, None) => GradingMessage::Added,
+                (false, _) => GradingMessage::Present,
+            };
+            Some(key.fill(lang, &[("object", object.name()), ("path", format_path(field))]))
+        })
+    }
+}
+
+impl FieldRequirement {
+    fn find_violation(&self, objects: &[ObjectFields], lang: Lang) -> Option<String> {
+        let is_less_or_equal = |low: &Value, high: &Value| {
+            parse_quantity(low).zip(parse_quantity(high)).is_some_and(|(low, high)| low <= high)
+        };
+        let fits = |field: &PathSegments, value: &Value| {
+            self.is.as_ref().is_none_or(|expected| is_same_value(field, expected, value))
+                && self.at_least.as_ref().is_none_or(|min| is_less_or_equal(min, value))
+                && self.at_most.as_ref().is_none_or(|max| is_less_or_equal(value, max))
+        };
+        let has_value = |object: &&ObjectFields| {
+            object.values.iter().chain(object.implied.iter()).any(|(field, value)| {
+                object.is_field_under_path(field, &self.path) && fits(field, value)
+            })
+        };
+        let selected: Vec<&ObjectFields> =
+            objects.iter().filter(|object| object.matches(&self.of)).collect();
+        let (key, object) = match selected.first() {
+            Some(first) => (GradingMessage::WrongValue, first.name()),
+            None => (GradingMessage::Missing, self.of.clone()),
+        };
+        let args = [("object", object), ("path", self.path.clone())];
+        (!selected.iter().any(has_value)).then(|| key.fill(lang, &args))
+    }
+}

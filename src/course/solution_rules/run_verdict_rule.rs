@@ -1,0 +1,92 @@
+//! The rule that a grader passes nothing that `prova run` would call failed or inconclusive.
+
+use crate::api::{Kind, Object};
+use crate::lab::{Run, RunReport, VerdictCause, unhealthy_objects};
+use crate::narration::verdict::{describe_cause, describe_caveat};
+use crate::scenario::caveats::failing_probes::find_failing_probes;
+use crate::scenario::caveats::{Caveat, CaveatKind, find_object_caveats};
+use crate::texts::{Key as _, Lang};
+
+use super::object_fields::ObjectFields;
+use super::object_rules::{RuleInputs, find_same_object};
+use crate::exercises::exercise_schema::Exercise;
+use crate::grader::grading_texts::GradingMessage;
+
+/// The name of the rule in results and in `fails`.
+pub(crate) const NAME: &str = "run";
+
+/// Why a run does not pass, unless one of its checks already reports a failure.
+///
+/// With `is_authored`, the steps and image models are the exercise's. A correct solution may make them
+/// redundant, for example by already having the replicas to which a step scales.
+pub(crate) fn find_in_verdict(
+    run: &Run,
+    report: &RunReport,
+    is_authored: bool,
+    lang: Lang,
+) -> Option<String> {
+    let is_redundant = |cause: &VerdictCause| matches!(cause, VerdictCause::Untested(found) if ["no-effect", "unused-model"].contains(&found.code));
+    // Expectations come first among the reasons.
+    let mut causes = report.verdict.reasons.iter().map(|reason| &reason.cause);
+    let cause = causes.find(|cause| !(is_authored && is_redundant(cause)))?;
+    (!matches!(cause, VerdictCause::Expectation(_)))
+        .then(|| describe_cause(cause, run, report, lang))
+}
+
+/// Returns the problem that a run of the learner's objects as standalone manifests would report. A scenario
+/// with expectations skips these checks because its author is trusted, but a grader must apply them.
+pub(crate) fn find_in_objects(
+    exercise: &Exercise,
+    evidence: &RuleInputs,
+    lang: Lang,
+) -> Option<String> {
+    let RuleInputs { before, after, run } = evidence;
+    let catalog = &run.plan().cluster.catalog;
+    let is_new = |object: &ObjectFields| find_same_object(object, before).is_none();
+    // In an incident, a new standalone pod is assumed to be a debugging pod and is not checked.
+    let is_tool = |object: &ObjectFields| {
+        exercise.incident.is_some() && object.kind == Kind::Pod && is_new(object)
+    };
+    let submitted = || after.iter().filter(|object| !is_tool(object));
+    let probes = |object: &ObjectFields| {
+        object.source.pod_spec().map(|spec| find_failing_probes(catalog, spec)).unwrap_or_default()
+    };
+    let failing_probe = submitted().find_map(|object| {
+        let given = find_same_object(object, before).map(probes).unwrap_or_default();
+        let path = probes(object).into_iter().find(|path| !given.contains(path))?;
+        Some(GradingMessage::FailingProbe.fill(lang, &[("object", object.name()), ("path", path)]))
+    });
+    let new_caveat = || {
+        let given: Vec<&Object> = before.iter().map(|object| &object.source).collect();
+        let given = find_object_caveats(catalog, &given);
+        let is_given = |new: &Caveat| {
+            given.iter().any(|old| (&old.object, &old.field) == (&new.object, &new.field))
+        };
+        // The storage behind the exercise's own volumes is assumed to work, even if they are first used by
+        // the learner's objects.
+        let is_given_storage = |new: &Caveat| {
+            let subject = new.subject();
+            let is_subject = |old: &ObjectFields| {
+                old.kind == subject.kind && old.key.name == subject.name.as_str()
+            };
+            new.turn == CaveatKind::Asks && before.iter().any(is_subject)
+        };
+        let objects: Vec<&Object> = submitted().map(|object| &object.source).collect();
+        let mut caveats = find_object_caveats(catalog, &objects).into_iter();
+        let caveat = caveats.find(|caveat| {
+            caveat.turn != CaveatKind::Brings && !is_given_storage(caveat) && !is_given(caveat)
+        })?;
+        Some(describe_caveat(&caveat, lang))
+    };
+    let unhealthy_addition = || {
+        let unhealthy = unhealthy_objects(run);
+        submitted().filter(|object| is_new(object)).find_map(|object| {
+            let reason = unhealthy
+                .get(&(object.kind, object.key.clone()))
+                .filter(|reason| reason.is_fault())?;
+            let cause = VerdictCause::Object(object.kind, object.key.clone(), reason.clone());
+            Some(describe_cause(&cause, run, &run.report(), lang))
+        })
+    };
+    failing_probe.or_else(new_caveat).or_else(unhealthy_addition)
+}

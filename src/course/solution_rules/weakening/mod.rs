@@ -1,0 +1,364 @@
+//! The rule that decides whether a repair has weakened the cluster. The learner is free to make any other
+//! change.
+
+mod alignment;
+mod safeguards;
+
+use serde::Deserialize;
+use serde_json::Value;
+
+use crate::api::{Kind, base64};
+use crate::kernel::OrderedMap;
+use crate::texts::{Key as _, Lang};
+
+use super::equivalent_values::{effective_value, is_equivalent};
+use super::object_fields::{ObjectFields, PathSegments, format_path};
+use super::object_links::{
+    Variable, find_named, ingress_backends, leads_to, selects_pods_of, serves, text_at, variables,
+    volume_of,
+};
+use super::object_rules::{RuleInputs, find_same_object};
+use crate::grader::grading_texts::GradingMessage;
+use safeguards::{Weakening, find_safeguard, kind_safeguard};
+
+/// A shorter value of a Secret may occur elsewhere by chance.
+const MIN_SECRET_LENGTH: usize = 8;
+
+/// The loosenings that a task allows, because they are its repair.
+#[derive(Clone, Debug, Default, PartialEq, Deserialize)]
+#[non_exhaustive]
+pub struct Allowances {
+    /// Object patterns, each with the paths that may be loosened. An empty list allows every change,
+    /// including deletion.
+    #[serde(default)]
+    may_change: OrderedMap<String, Vec<String>>,
+    #[serde(default)]
+    may_add: Vec<String>,
+}
+
+/// The kind of weakening, and a description of the change that caused it.
+type Finding = (Weakening, String);
+
+struct Comparison<'c> {
+    allowances: &'c Allowances,
+    before: &'c [ObjectFields],
+    after: &'c [ObjectFields],
+    lang: Lang,
+}
+
+impl Allowances {
+    /// Describes the first weakening that is not allowed, with its consequence.
+    pub(crate) fn find_violation(&self, inputs: &RuleInputs, lang: Lang) -> Option<String> {
+        let (before, after) = (&inputs.before[..], &inputs.after[..]);
+        let comparison = Comparison { allowances: self, before, after, lang };
+        let mut added: Vec<&ObjectFields> =
+            after.iter().filter(|new| find_same_object(new, before).is_none()).collect();
+        let changed = before.iter().find_map(|old| match find_same_object(old, after) {
+            Some(new) => comparison.changed(old, new),
+            None => comparison.deleted(old, &mut added),
+        });
+        let (weakening, change) = changed
+            .or_else(|| added.iter().find_map(|new| comparison.added(new)))
+            .or_else(|| before.iter().find_map(|old| comparison.lost_address(old)))?;
+        Some(format!("{} ({change})", weakening.text(lang)))
+    }
+
+    /// An empty path stands for the whole object.
+    fn allows(&self, object: &ObjectFields, path: &PathSegments) -> bool {
+        let mut entries = self.may_change.iter().filter(|(pattern, _)| object.matches(pattern));
+        entries.any(|(_, paths)| {
+            paths.is_empty()
+                || paths.iter().any(|allowed| object.is_field_under_path(path, allowed))
+        })
+    }
+
+    /// Whether a workload's variables, or the data of a ConfigMap or Secret, may change.
+    fn allows_variables(&self, object: &ObjectFields) -> bool {
+        object.values.keys().any(|path| {
+            (path[0] == "data" || path.iter().any(|key| key.starts_with("env")))
+                && self.allows(object, path)
+        })
+    }
+}
+
+impl Comparison<'_> {
+    fn changed(&self, old: &ObjectFields, new: &ObjectFields) -> Option<Finding> {
+        if old.values == new.values {
+            return None;
+        }
+        let (old, new) = &alignment::align(old, new);
+        let paths = old.values.keys().chain(new.values.keys());
+        paths.filter(|path| !is_equivalent(old, new, path)).find_map(|path| {
+            let weakening = self.classify(old, new, path)?;
+            // If a whole section was removed, an allowance for one of its fields does not apply.
+            let is_left =
+                |length: &usize| new.values.keys().any(|other| other.starts_with(&path[..*length]));
+            let removed = (1..path.len()).find(|length| !is_left(length)).unwrap_or(path.len());
+            if self.allowances.allows(old, &path[..removed].to_vec()) {
+                return None;
+            }
+            let value = |object: &ObjectFields| match object.values.get(path) {
+                Some(_) if object.kind == Kind::Secret => "…".to_owned(),
+                Some(value) => value.to_string(),
+                None => GradingMessage::Unset.text(self.lang).to_owned(),
+            };
+            let args = [
+                ("object", new.name()),
+                ("path", format_path(path)),
+                ("before", value(old)),
+                ("after", value(new)),
+            ];
+            Some((weakening, GradingMessage::Differs.fill(self.lang, &args)))
+        })
+    }
+
+    fn classify(
+        &self,
+        old: &ObjectFields,
+        new: &ObjectFields,
+        path: &PathSegments,
+    ) -> Option<Weakening> {
+        let (earlier, later) = (old.values.get(path), new.values.get(path));
+        if old.kind == Kind::Secret {
+            return earlier
+                .filter(|value| path[0] == "data" && !self.is_in_a_secret(value))
+                .map(|_| Weakening::Data);
+        }
+        let sibling = |tail: &[&str]| {
+            let parent = path[..path.len() - 1].iter().cloned();
+            old.values
+                .get(&parent.chain(tail.iter().map(|step| (*step).to_owned())).collect::<Vec<_>>())
+        };
+        let replaces_secret =
+            path.last()? == "value" && sibling(&["valueFrom", "secretKeyRef", "name"]).is_some();
+        if later.is_some_and(|value| replaces_secret || self.reveals_a_secret(value)) {
+            return Some(Weakening::Secret);
+        }
+        // Mounting another directory of a claim hides its data, whereas a ConfigMap's `subPath` only selects
+        // a key.
+        if path.last()?.starts_with("subPath") && mounts_claim(old, sibling(&["name"])) {
+            return Some(Weakening::Data);
+        }
+        let (direction, weakening) = find_safeguard(old.kind, path)?;
+        let container = path
+            .iter()
+            .position(|step| step.ends_with("ontainers"))
+            .and_then(|index| path.get(..index + 2));
+        let is_in_new_container = container
+            .is_some_and(|prefix| !old.values.keys().any(|other| other.starts_with(prefix)));
+        let is_exempt = is_in_new_container && weakening != Weakening::Security
+            || *path == ["spec", "replicas"] && self.is_autoscaled(new)
+            || self.keeps_volume(old, new, path);
+        // An amount that is no longer written may still apply, as a default or from a LimitRange.
+        let amount = effective_value(new, path).filter(|_| direction.compares_amounts());
+        (!is_exempt && direction.is_violated(earlier, amount.as_ref().or(later)))
+            .then_some(weakening)
+    }
+
+    /// Whether a change only leads to the same volume through another claim.
+    fn keeps_volume(&self, old: &ObjectFields, new: &ObjectFields, path: &PathSegments) -> bool {
+        let is_reference =
+            old.kind == Kind::PersistentVolume && path.iter().any(|key| key == "claimRef");
+        if is_reference {
+            let namespace = text_at(old, "spec.claimRef.namespace").unwrap_or_default();
+            let claim = text_at(new, "spec.claimRef.name").unwrap_or_default();
+            return volume_of(self.after, namespace, claim) == Some(old.key.name.as_str());
+        }
+        let volume = |workload: &ObjectFields, objects: &[ObjectFields]| {
+            let claim = workload.values.get(path)?.as_str()?;
+            volume_of(objects, workload.key.namespace.as_str(), claim).map(str::to_owned)
+        };
+        path.last().is_some_and(|key| key == "claimName")
+            && volume(old, self.before).is_some_and(|name| Some(name) == volume(new, self.after))
+    }
+
+    /// A variable that held the address of a Service must still lead to the pods behind it.
+    fn lost_address(&self, old: &ObjectFields) -> Option<Finding> {
+        let is_protected =
+            old.source.template().is_some() && !self.allowances.allows_variables(old);
+        let new = find_same_object(old, self.after).filter(|_| is_protected)?;
+        let current = variables(new, self.after);
+        variables(old, self.before).iter().find_map(|earlier| {
+            // Without a port or a scheme, a value may equal the name of a Service by chance.
+            let service = earlier.service(self.before).filter(|_| earlier.text.contains(':'))?;
+            let is_same = |other: &ObjectFields| {
+                other.key == service.key
+                    || self.after.iter().any(|pods| serves(service, pods) && serves(other, pods))
+            };
+            let namesakes = || current.iter().filter(|later| later.name == earlier.name);
+            // What a reference to another variable becomes is not worked out.
+            let is_kept = namesakes().any(|later| {
+                later.text == earlier.text
+                    || later.text.contains("$(")
+                    || later.service(self.after).is_some_and(is_same)
+            });
+            if is_kept || self.allowances.allows_variables(earlier.source) {
+                return None;
+            }
+            let value = |variable: Option<&Variable<'_>>| match variable {
+                Some(variable) if variable.source.kind == Kind::Secret => "…".to_owned(),
+                Some(variable) => Value::from(variable.text.as_str()).to_string(),
+                None => GradingMessage::Unset.text(self.lang).to_owned(),
+            };
+            let args = [
+                ("object", new.name()),
+                ("path", earlier.name.clone()),
+                ("before", value(Some(earlier))),
+                ("after", value(namesakes().next())),
+            ];
+            Some((Weakening::Address, GradingMessage::Differs.fill(self.lang, &args)))
+        })
+    }
+
+    /// A deleted object may live on under another name; that one is then taken out of `added`.
+    fn deleted(&self, old: &ObjectFields, added: &mut Vec<&ObjectFields>) -> Option<Finding> {
+        let is_successor = |new: &&ObjectFields| {
+            new.kind == old.kind
+                && new.key.namespace == old.key.namespace
+                && self.changed(old, new).is_none()
+        };
+        if let Some(index) = added.iter().position(is_successor) {
+            added.remove(index);
+            return None;
+        }
+        let weakening =
+            kind_safeguard(old.kind).filter(|_| !self.allowances.allows(old, &Vec::new()))?;
+        Some((weakening, GradingMessage::Missing.fill(self.lang, &[("object", old.name())])))
+    }
+
+    fn added(&self, new: &ObjectFields) -> Option<Finding> {
+        let is_allowed = self.allowances.may_add.iter().any(|pattern| new.matches(pattern));
+        let is_exposed = |(path, value): (&PathSegments, &Value)| {
+            let is_insecure = |(direction, weakening): (safeguards::Direction, Weakening)| {
+                weakening == Weakening::Security && direction.is_violated(None, Some(value))
+            };
+            new.kind != Kind::NetworkPolicy
+                && find_safeguard(new.kind, path).is_some_and(is_insecure)
+        };
+        let neighbors = || self.before.iter().filter(|old| old.key.namespace == new.key.namespace);
+        // NetworkPolicies are additive, so a new policy can only allow traffic that an earlier policy denied.
+        let opens_traffic = new.kind == Kind::NetworkPolicy
+            && new
+                .values
+                .keys()
+                .any(|path| path.get(1).is_some_and(|field| field.ends_with("gress")))
+            && neighbors().any(|old| old.kind == Kind::NetworkPolicy);
+        let weakening = match () {
+            () if is_allowed
+                || self.is_provisioned(new)
+                || new.kind == Kind::Pod
+                    && new.source.to_json()["status"]["phase"] != "Running" =>
+            {
+                return None;
+            }
+            () if new.values.iter().any(is_exposed) || self.publishes_service(new) => {
+                Weakening::Security
+            }
+            () if new.kind != Kind::Secret
+                && new.values.values().any(|value| self.reveals_a_secret(value)) =>
+            {
+                Weakening::Secret
+            }
+            () if opens_traffic => Weakening::Policy,
+            () if self.repeats_budget(new) => Weakening::SecondBudget,
+            () if neighbors().any(|service| selects_pods_of(service, new)) => Weakening::Program,
+            () => return None,
+        };
+        let added = GradingMessage::Added.fill(self.lang, &[("object", new.name())]);
+        Some(match new.values.iter().find(|field| is_exposed(*field)) {
+            Some((path, value)) => (weakening, format!("{added}, {}: {value}", format_path(path))),
+            None => (weakening, added),
+        })
+    }
+
+    /// The eviction API refuses a pod that two PodDisruptionBudgets select.
+    fn repeats_budget(&self, new: &ObjectFields) -> bool {
+        let selector = |budget: &ObjectFields| budget.source.to_json()["spec"]["selector"].take();
+        let is_rival = |other: &&ObjectFields| {
+            other.kind == new.kind
+                && other.key.namespace == new.key.namespace
+                && other.key != new.key
+        };
+        new.kind == Kind::PodDisruptionBudget
+            && self.after.iter().filter(is_rival).any(|other| selector(other) == selector(new))
+    }
+
+    /// Whether a new Ingress leads to a Service or a workload that none led to. If an earlier one leads nowhere,
+    /// the new one may be its correction.
+    fn publishes_service(&self, new: &ObjectFields) -> bool {
+        let neighbors = || self.before.iter().filter(|old| old.key.namespace == new.key.namespace);
+        let published: Vec<&Value> = neighbors().flat_map(ingress_backends).collect();
+        let exists = |name: &&Value| {
+            neighbors().any(|old| old.kind == Kind::Service && **name == old.key.name.as_str())
+        };
+        let was_public = |workload: &ObjectFields| {
+            neighbors().any(|ingress| leads_to(ingress, workload, self.before))
+        };
+        let publishes_workload = || {
+            neighbors().any(|old| leads_to(new, old, self.after) && !was_public(old))
+                && neighbors().any(was_public)
+        };
+        published.iter().all(exists)
+            && (ingress_backends(new).any(|name| exists(&name) && !published.contains(&name))
+                || publishes_workload())
+    }
+
+    /// A `hostPath` that a StorageClass made for a claim is not the learner's. Anybody can write the provisioner's
+    /// annotation, so the directory counts: it must be the one that the class gives to this claim.
+    fn is_provisioned(&self, volume: &ObjectFields) -> bool {
+        let text = |path: &str| text_at(volume, path).unwrap_or_default().to_owned();
+        let (namespace, claim) = (text("spec.claimRef.namespace"), text("spec.claimRef.name"));
+        let name = volume.key.name.as_str();
+        let class = find_named(self.after, Kind::StorageClass, "", &text("spec.storageClassName"));
+        let Some(provisioner) = class.and_then(|class| text_at(class, "provisioner")) else {
+            return false;
+        };
+        // These are the directories of the engine's `volume_provisioner`.
+        let directory = if provisioner == "k8s.io/minikube-hostpath" {
+            format!("/tmp/hostpath-provisioner/{namespace}/{claim}")
+        } else {
+            format!("/opt/local-path-provisioner/{name}_{namespace}_{claim}")
+        };
+        volume.kind == Kind::PersistentVolume
+            && name.strip_prefix("pvc-") == Some(text("spec.claimRef.uid").as_str())
+            && text("metadata.annotations['pv.kubernetes.io/provisioned-by']") == provisioner
+            && text("spec.hostPath.path") == directory
+            && !directory.contains("/..")
+    }
+
+    fn is_in_a_secret(&self, encoded: &Value) -> bool {
+        secret_values(self.after).any(|value| value == encoded)
+    }
+
+    fn reveals_a_secret(&self, value: &Value) -> bool {
+        let mut secrets = secret_values(self.before)
+            .filter_map(|encoded| base64::decode_wrapped(encoded.as_str()?));
+        value.as_str().is_some_and(|text| {
+            text.len() >= MIN_SECRET_LENGTH && secrets.any(|secret| secret == text.as_bytes())
+        })
+    }
+
+    fn is_autoscaled(&self, workload: &ObjectFields) -> bool {
+        let target = ["spec", "scaleTargetRef", "name"].map(str::to_owned).to_vec();
+        let mut neighbors =
+            self.after.iter().filter(|object| object.key.namespace == workload.key.namespace);
+        neighbors.any(|object| {
+            object.values.get(&target).is_some_and(|name| name == workload.key.name.as_str())
+        })
+    }
+}
+
+/// `volume` is the name of a mount after alignment: `volumes[N]`, or a claim template's.
+fn mounts_claim(workload: &ObjectFields, volume: Option<&Value>) -> bool {
+    let Some(volume) = volume.and_then(Value::as_str) else { return false };
+    let claim = format!("{volume}.persistentVolumeClaim");
+    !volume.starts_with("volumes[")
+        || workload.values.keys().any(|path| format_path(path).contains(&claim))
+}
+
+fn secret_values(objects: &[ObjectFields]) -> impl Iterator<Item = &Value> {
+    let secrets = objects.iter().filter(|object| object.kind == Kind::Secret);
+    secrets.flat_map(|secret| {
+        secret.values.iter().filter(|(path, _)| path[0] == "data").map(|(_, value)| value)
+    })
+}
