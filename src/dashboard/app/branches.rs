@@ -16,11 +16,11 @@ use crate::texts::diagnostics::DiagnosticHeading;
 use crate::texts::{Key as _, Lang};
 
 use super::App;
-use super::goto_parser::mark_name;
-use super::incremental_seek::PendingSeek;
+use super::menus::prompt_actions::MenuAction;
+use super::menus::prompt_overlay::{MenuItem, PromptKind};
 use super::open_scenario_state::{Branch, ComparisonBase, OpenScenario};
-use super::prompt_actions::MenuAction;
-use super::prompt_overlay::{MenuItem, PromptKind};
+use super::playback::goto_parser::mark_name;
+use super::playback::incremental_seek::PendingSeek;
 use super::ui_state::UiState;
 
 /// Formats the message followed by the suggestions, or by the help text if there are none.
@@ -360,6 +360,6 @@ impl OpenScenario {
         self.comparison = Some(other);
         self.shows_field_diff = false;
         self.focus = super::Focus::Main;
-        self.comparison_pane = super::selection::PaneNavigation::default();
+        self.comparison_pane = super::input::selection::PaneNavigation::default();
     }
 }

@@ -17,8 +17,8 @@ use crate::texts::Key as _;
 use crate::texts::dashboard::general::DashboardText;
 
 use super::App;
+use super::menus::prompt_overlay::PromptKind;
 use super::open_scenario_state::{OpenScenario, find_lesson, short_name};
-use super::prompt_overlay::PromptKind;
 use super::ui_state::UiState;
 
 /// How long before the first timeline marker a lesson starts.

@@ -8,71 +8,35 @@
 //! [`App`] routes input to four parts and builds the screen from them. Each part may use only those
 //! before it: `ui_state`, `kubectl_prompt`, `exercises`, `lessons`. The last three have private fields.
 //!
-//! | File | Contents |
+//! | Module | Contents |
 //! |---|---|
-//! | `ui_state` | the shared state: display options, open scenario, overlay, effects |
+//! | `ui_state` `display_options` | the shared state: open scenario, overlay, effects; display options |
 //! | `kubectl_prompt` | the prompt of the student's shell |
 //! | `exercises` | exercises and incidents |
 //! | `lessons` | the guided path and the course overview |
-//! | `input_routing` `host_api` | routing of input, and of the host's calls, to these parts |
-//! | `open_scenario_state` | an open scenario: branches, panes, panels |
-//! | `command_dispatch` | execution of commands |
-//! | `playback_controls` | playback: playing, stepping |
-//! | `incremental_seek` `seek_to_fact` | incremental seeking; seeking to facts |
-//! | `selection` | navigation and selection within a page |
-//! | `prompt_overlay` | the prompt overlay: an input line and a list of choices |
-//! | `prompt_actions` | handling of submitted prompts |
-//! | `command_palette` | the command palette and the help; the effective keys |
-//! | `goto_parser` | parsing of a typed position in time |
-//! | `branches` | forks and comparisons |
-//! | `election_playback` | playback of a Raft election |
-//! | `traffic_animation` | animation of the picture during playback |
-//! | `display_options` | display options |
-//! | `lesson_reader` | the lesson panel |
-//! | `action_menu` | the action menu of the selected item |
-//! | `map_layer_choice` | cycling through the map's layers |
-//! | `menu_kubectl_equivalents` | the kubectl equivalents of menu actions |
-//! | `lend_timeline_to_clients` `serving` | timeline access for API clients; the state of `:serve` |
-//! | `side_panel_content` | previews shown in unused page space |
-//! | `browser_access` `workbench_access` | buttons and links of the browser; the run in its workbench |
-//! | `headline` | headline selection and overrides |
-//! | `build_screen` `screen_frame` `key_bar` | builds the screen; the header; the key bar |
+//! | `lesson_reader` `scene_view` | the lesson panel; the view that a lesson's scene names |
+//! | `open_scenario_state` `branches` | an open scenario with its panes and panels; forks and comparisons |
+//! | `input` | routing of input to the four parts; commands and selection |
+//! | `menus` | the prompt overlay, the command palette and the action menu |
+//! | `playback` | playing, stepping and seeking |
+//! | `screen` | builds the screen, with its header, headline and key bar |
+//! | `host` | the methods for the terminal, the browser and API clients |
 
-mod action_menu;
 mod branches;
-mod browser_access;
-mod build_screen;
-mod command_dispatch;
-mod command_palette;
 mod display_options;
-mod election_playback;
 mod exercises;
-mod goto_parser;
-mod headline;
-mod host_api;
-mod incremental_seek;
-mod input_routing;
-mod key_bar;
+mod host;
+mod input;
 mod kubectl_prompt;
-mod lend_timeline_to_clients;
 mod lesson_reader;
 mod lessons;
-mod map_layer_choice;
-mod menu_kubectl_equivalents;
+mod menus;
 mod open_scenario_state;
-mod playback_controls;
-mod prompt_actions;
-mod prompt_overlay;
+mod playback;
 #[doc(hidden)]
 pub mod scene_view;
-mod screen_frame;
-mod seek_to_fact;
-mod selection;
-mod serving;
-mod side_panel_content;
-mod traffic_animation;
+mod screen;
 mod ui_state;
-mod workbench_access;
 
 use crate::course::LearnerProgress;
 use crate::kernel::Span;
@@ -82,13 +46,14 @@ use exercises::Exercises;
 use kubectl_prompt::KubectlPrompt;
 use lessons::{LessonContext, LessonNavigator};
 use open_scenario_state::OpenScenario;
+use screen::build_screen::PageCache;
 use ui_state::UiState;
 
 pub use super::screen_model::Focus;
-#[doc(hidden)]
-pub use browser_access::CurrentBranch;
 pub use display_options::DisplayOptions;
 pub use exercises::GradingUpdate;
+#[doc(hidden)]
+pub use host::browser_access::CurrentBranch;
 pub use open_scenario_state::LoadedScenario;
 
 #[doc(hidden)]
@@ -199,7 +164,7 @@ impl App {
         self.ui.open_count += 1;
         self.ui.overlay = None;
         self.kubectl.close();
-        self.ui.cache = build_screen::PageCache::default();
+        self.ui.cache = PageCache::default();
         Ok(())
     }
 
@@ -294,7 +259,7 @@ impl App {
         self.exercises.close_exercise();
         self.lessons.close_lesson();
         self.kubectl.close();
-        self.ui.cache = build_screen::PageCache::default();
+        self.ui.cache = PageCache::default();
     }
 
     /// Selects a row without opening it.

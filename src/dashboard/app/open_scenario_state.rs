@@ -25,12 +25,12 @@ use crate::scenario::source::{ReadError, Sources as _};
 use crate::scenario::{Overrides, Plan, load, render_diagnostics};
 use crate::texts::Lang;
 
-use super::election_playback::ElectionPlayback;
-use super::incremental_seek::PendingSeek;
+use super::input::selection::PaneNavigation;
 use super::lesson_reader::PauseAction;
-use super::playback_controls::{FastForward, PlaybackSpeed};
-use super::selection::PaneNavigation;
-use super::traffic_animation::TrafficAnimation;
+use super::playback::election_playback::ElectionPlayback;
+use super::playback::incremental_seek::PendingSeek;
+use super::playback::playback_controls::{FastForward, PlaybackSpeed};
+use super::playback::traffic_animation::TrafficAnimation;
 
 /// A scenario that the host has loaded for the dashboard to open.
 #[derive(Clone, Debug)]

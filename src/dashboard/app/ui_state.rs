@@ -4,10 +4,12 @@ use crate::dashboard::effective_keymap::{Keymap, MessageFormatter};
 use crate::dashboard::page_model::{Role, Text};
 use crate::texts::dashboard::general::DashboardText;
 
+use super::host::serving;
+use super::input::selection::PaneNavigation;
+use super::menus::prompt_overlay::PromptOverlay;
 use super::open_scenario_state::OpenScenario;
-use super::prompt_overlay::PromptOverlay;
-use super::selection::PaneNavigation;
-use super::{DisplayOptions, HostEffect, build_screen, serving};
+use super::screen::build_screen;
+use super::{DisplayOptions, HostEffect};
 
 /// The open scenario, its overlays, and the pending effects for the host.
 ///

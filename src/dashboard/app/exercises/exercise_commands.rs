@@ -3,10 +3,10 @@
 use crate::course::exercise_schema::localized_exercise;
 use crate::course::{ExerciseState, embedded_assets};
 use crate::dashboard::app::HostEffect;
-use crate::dashboard::app::build_screen::PageCache;
 use crate::dashboard::app::kubectl_prompt::KubectlPrompt;
-use crate::dashboard::app::prompt_actions::MenuAction;
-use crate::dashboard::app::prompt_overlay::{MenuItem, PromptKind};
+use crate::dashboard::app::menus::prompt_actions::MenuAction;
+use crate::dashboard::app::menus::prompt_overlay::{MenuItem, PromptKind};
+use crate::dashboard::app::screen::build_screen::PageCache;
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::exercise_panel::{
     GradingStatus, exercise_title, format_revealed_hints, next_exercise, state_label,

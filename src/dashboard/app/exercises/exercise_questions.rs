@@ -4,7 +4,7 @@ use crate::course::exercise_schema::{ExerciseQuestion, ExpectedAnswer};
 use crate::course::prediction_checks::shuffled_options;
 use crate::course::typed_answers::parse_quantity;
 use crate::dashboard::app::HostEffect;
-use crate::dashboard::app::prompt_overlay::PromptKind;
+use crate::dashboard::app::menus::prompt_overlay::PromptKind;
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::exercise_panel::GradingStatus;
 use crate::dashboard::page_model::{Role, Text};

@@ -2,7 +2,7 @@
 
 use crate::course::review::{self, Effect, Review, ReviewText};
 use crate::course::{Exercise, ExerciseState};
-use crate::dashboard::app::build_screen::PageCache;
+use crate::dashboard::app::screen::build_screen::PageCache;
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::app::{App, HostEffect};
 use crate::dashboard::exercise_panel::{GradingStatus, TaskItem};

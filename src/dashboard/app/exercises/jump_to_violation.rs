@@ -4,8 +4,8 @@
 use crate::api::{Kind, ObjectKey};
 use crate::course::exercise_attempt::FIRST_SEED;
 use crate::course::grading::CheckResult;
+use crate::dashboard::app::input::selection::PaneNavigation;
 use crate::dashboard::app::open_scenario_state::Branch;
-use crate::dashboard::app::selection::PaneNavigation;
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::exercise_panel::{GradingStatus, TaskItem};
 use crate::dashboard::page_model::{Role, Target};

@@ -15,8 +15,8 @@ use crate::dashboard::screen_model::Focus;
 use crate::texts::dashboard::kubectl::KubectlPromptText;
 
 use super::HostEffect;
-use super::build_screen::PageCache;
-use super::selection::PaneNavigation;
+use super::input::selection::PaneNavigation;
+use super::screen::build_screen::PageCache;
 use super::ui_state::UiState;
 use open_exercise::ExerciseSession;
 

@@ -16,12 +16,12 @@ use crate::course::exercise_schema::{ExerciseKind, ScenarioPart, localized_exerc
 use crate::course::grading::{CheckResult, Submission};
 use crate::course::{Exercise, ExerciseAttempt, ExerciseState, embedded_assets};
 use crate::dashboard::app::HostEffect;
-use crate::dashboard::app::build_screen::PageCache;
+use crate::dashboard::app::input::selection::PaneNavigation;
 use crate::dashboard::app::kubectl_prompt::KubectlPrompt;
+use crate::dashboard::app::menus::prompt_actions::MenuAction;
+use crate::dashboard::app::menus::prompt_overlay::{MenuItem, PromptKind, PromptOverlay};
 use crate::dashboard::app::open_scenario_state::LoadedScenario;
-use crate::dashboard::app::prompt_actions::MenuAction;
-use crate::dashboard::app::prompt_overlay::{MenuItem, PromptKind, PromptOverlay};
-use crate::dashboard::app::selection::PaneNavigation;
+use crate::dashboard::app::screen::build_screen::PageCache;
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::exercise_panel::{
     GradingStatus, SeedResults, TaskItem, TaskPanel, is_diagnostic, next_exercise,

@@ -1,7 +1,7 @@
 //! The key bar of an exercise's task panel.
 
 use crate::dashboard::app::kubectl_prompt::KubectlPrompt;
-use crate::dashboard::app::playback_controls::PlaybackSpeed;
+use crate::dashboard::app::playback::playback_controls::PlaybackSpeed;
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::cells::paging;
 use crate::dashboard::default_key_bindings::Command;

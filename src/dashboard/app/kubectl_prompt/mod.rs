@@ -18,7 +18,7 @@ use crate::texts::dashboard::guided_path::GuidedPathText;
 use crate::texts::dashboard::kubectl::KubectlPromptText;
 use crate::texts::escaping::escape_unprintable;
 
-use super::lend_timeline_to_clients::ClientPosition;
+use super::host::lend_timeline_to_clients::ClientPosition;
 use super::ui_state::UiState;
 use scrollback::Scrollback;
 

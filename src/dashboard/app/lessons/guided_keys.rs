@@ -3,8 +3,8 @@
 use crate::course::lesson_steps::LessonStep;
 use crate::dashboard::app::exercises::Exercises;
 use crate::dashboard::app::kubectl_prompt::KubectlPrompt;
+use crate::dashboard::app::menus::prompt_overlay::PromptKind;
 use crate::dashboard::app::open_scenario_state::OpenScenario;
-use crate::dashboard::app::prompt_overlay::PromptKind;
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::key_press::{Key, KeyPress};

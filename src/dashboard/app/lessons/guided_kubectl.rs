@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::course::lesson_steps::{CommandsStep, LessonStep};
 use crate::dashboard::app::HostEffect;
 use crate::dashboard::app::kubectl_prompt::KubectlPrompt;
-use crate::dashboard::app::playback_controls::PlaybackSpeed;
+use crate::dashboard::app::playback::playback_controls::PlaybackSpeed;
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::cells::lesson_pages::paginate;
 use crate::dashboard::key_press::{Key, KeyPress};

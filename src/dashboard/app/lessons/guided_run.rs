@@ -2,11 +2,11 @@
 
 use crate::course::lesson_progress::AnswerOutcome;
 use crate::course::lesson_steps::{LessonStep, WatchStep};
+use crate::dashboard::app::input::selection::PaneNavigation;
 use crate::dashboard::app::open_scenario_state::{
     LoadedScenario, OpenScenario, load_builtin_scenario, short_name,
 };
-use crate::dashboard::app::playback_controls::PlaybackSpeed;
-use crate::dashboard::app::selection::PaneNavigation;
+use crate::dashboard::app::playback::playback_controls::PlaybackSpeed;
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::screen_model::Focus;
 use crate::kernel::{SimTime, Span};

@@ -1,7 +1,7 @@
 //! The answer box, which asks an exercise's questions in sequence. It also prevents text that is typed before
 //! the first question or after the last from acting as hot keys.
 
-use crate::dashboard::app::prompt_overlay::PromptKind;
+use crate::dashboard::app::menus::prompt_overlay::PromptKind;
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::exercise_panel::GradingStatus;
 use crate::dashboard::key_press::{Key, KeyPress};

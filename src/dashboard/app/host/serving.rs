@@ -1,0 +1,201 @@
+//! The dashboard's side of `:serve`. The host owns the socket and borrows the timeline.
+
+use std::sync::Arc;
+
+use crate::dashboard::page_model::Role;
+use crate::kernel::{SimTime, Span};
+use crate::lab::{RunOptions, SeekTarget, Timeline};
+use crate::scenario::Plan;
+use crate::scenario::insert_source_entry::with_field;
+use crate::scenario::steps::action_label;
+use crate::texts::Key as _;
+use crate::texts::dashboard::kubectl::KubectlPromptText;
+use crate::texts::serve::ServeCommandText;
+
+use super::lend_timeline_to_clients::ClientPosition;
+use crate::dashboard::app::menus::prompt_overlay::PromptKind;
+use crate::dashboard::app::open_scenario_state::OpenScenario;
+use crate::dashboard::app::playback::playback_controls::PlaybackSpeed;
+use crate::dashboard::app::ui_state::UiState;
+use crate::dashboard::app::{App, HostEffect};
+
+/// A served run is extended when it gets this close to its end, so that a write can still complete.
+const END_MARGIN: Span = Span::secs(1);
+const MIN_EXTENSION: Span = Span::mins(10);
+/// The latest end time of a served run. It is limited because the dashboard keeps all observations in memory.
+const MAX_END_TIME: SimTime = SimTime::from_secs(4 * 3600);
+
+#[derive(Debug)]
+pub(in crate::app) struct ServerSession {
+    /// The server's URL.
+    server: String,
+    /// The kubeconfig's file name in the working directory.
+    file: String,
+    /// The shell commands that select the kubeconfig.
+    lines: Vec<String>,
+    position: Option<ClientPosition>,
+}
+
+impl UiState {
+    pub(in crate::app) fn is_served(&self) -> bool {
+        self.server.is_some()
+    }
+
+    pub(in crate::app) fn set_speed(&mut self, factor: u32) {
+        if let Some(session) = &mut self.session {
+            (session.pace, session.fast_forward, session.pending_time) =
+                (PlaybackSpeed::from_multiplier(factor), None, Span::ZERO);
+        }
+    }
+
+    pub(in crate::app) fn set_playing(&mut self, is_playing: bool) {
+        let Some(session) = &mut self.session else { return };
+        if !is_playing {
+            session.stop();
+        } else if session.now() < session.timeline().end() {
+            session.play();
+        }
+    }
+}
+
+impl App {
+    /// The name of the open scenario, and the current timeline.
+    pub fn timeline(&self) -> Option<(&str, &Timeline)> {
+        self.ui.session.as_ref().map(|session| (session.name.as_str(), session.timeline()))
+    }
+
+    /// Called when the host has executed [`HostEffect::Serve`]. Switches to real-time speed, which clients
+    /// expect.
+    pub fn on_server_started(&mut self, server: &str, file: &str, lines: Vec<String>) {
+        let (server, file) = (server.to_owned(), file.to_owned());
+        self.ui.server = Some(ServerSession { server, file, lines, position: None });
+        self.set_speed(1);
+        self.show_server_details();
+    }
+
+    pub fn on_server_stopped(&mut self) {
+        self.ui.server = None;
+        if let Some(session) = &mut self.ui.session {
+            (session.is_served, session.snapshot) = (false, None);
+        }
+        self.tell(Role::Mark, KubectlPromptText::ServeEnded.text(self.ui.display.lang));
+    }
+
+    /// Calls `pump` with the timeline and a flag that indicates whether it was rewound or switched to another
+    /// branch since the last call. Does nothing during a seek. Returns true if the screen changed.
+    pub fn serve(&mut self, pump: impl FnOnce(&mut Timeline, bool)) -> bool {
+        if self.is_served() {
+            self.exercises.seek_to_journal_end(&mut self.ui);
+        }
+        let (Some(serving), Some(before)) = (&self.ui.server, self.ui.client_position()) else {
+            return false;
+        };
+        let is_rewound = serving.position.is_some_and(|last| self.ui.is_rewound_since(last));
+        let name = KubectlPromptText::ClientsBranch.text(self.ui.display.lang);
+        let Some(session) = &mut self.ui.session else { return false };
+        session.is_served = true;
+        let is_extended = session.extend_run(name);
+        let changes = session.with_timeline_mut(name, |timeline| {
+            pump(timeline, is_rewound);
+            None
+        });
+        let position = self.ui.client_position();
+        if let Some(serving) = &mut self.ui.server {
+            serving.position = position;
+        }
+        if changes.has_written {
+            self.notify_last_action();
+        }
+        self.poll_kubectl() || is_extended || changes.has_written || position != Some(before)
+    }
+
+    /// The playback speed as a multiple of real time, at least 1.
+    pub fn speed(&self) -> u32 {
+        let hundredths =
+            self.ui.session.as_ref().and_then(|session| session.pace.hundredths_per_second());
+        u32::try_from(hundredths.unwrap_or(0) / 100).unwrap_or(u32::MAX).max(1)
+    }
+
+    /// Starts the server, or shows its connection details if it is already running.
+    pub(in crate::app) fn request_server_start(&mut self) {
+        if self.is_served() {
+            self.show_server_details()
+        } else {
+            self.ui.effects.push(HostEffect::Serve)
+        }
+    }
+
+    pub(in crate::app) fn request_server_stop(&mut self) {
+        if self.is_served() {
+            self.ui.effects.push(HostEffect::StopServing);
+        } else {
+            self.tell(Role::Unknown, self.words().text(KubectlPromptText::NotServing));
+        }
+    }
+
+    /// Returns the server's status label, such as `serving 127.0.0.1:40123`.
+    pub(in crate::app) fn server_status_text(&self) -> Option<String> {
+        let address = self.ui.server.as_ref()?.server.trim_start_matches("https://");
+        Some(KubectlPromptText::Serving.fill(self.ui.display.lang, &[("address", address)]))
+    }
+
+    fn show_server_details(&mut self) {
+        let (lang, Some(serving)) = (self.ui.display.lang, &self.ui.server) else { return };
+        let ready = ServeCommandText::Ready.fill(lang, &[("server", &serving.server)]);
+        let help = self.words().fill(KubectlPromptText::ServeUsage, &[("file", &serving.file)]);
+        let text = format!("{ready}\n\n{}\n\n{help}", serving.lines.join("\n"));
+        self.ui.show_text(PromptKind::Text, KubectlPromptText::ServeTitle.text(lang), &text);
+    }
+
+    fn notify_last_action(&mut self) {
+        let lang = self.ui.display.lang;
+        let last =
+            self.ui.session.as_ref().and_then(|session| session.timeline().actions().iter().last());
+        let Some((_, last)) = last else { return };
+        let action = format!("{} {}", action_label(last.action.word(), lang), last.action.whom());
+        self.tell(Role::Act, KubectlPromptText::ClientAction.fill(lang, &[("what", action)]));
+    }
+}
+
+impl OpenScenario {
+    /// Whether the run is extended when it reaches its end.
+    pub(in crate::app) fn can_extend(&self) -> bool {
+        self.is_served && !self.is_large_cluster() && self.timeline().end() < MAX_END_TIME
+    }
+
+    /// Doubles the length of a run that is about to end, by replaying it with its user actions. An original
+    /// run keeps its end and verdict, and continues as a branch called `name`.
+    pub(in crate::app) fn extend_run(&mut self, name: &str) -> bool {
+        let end = self.timeline().end();
+        if !self.can_extend() || end.since(self.now()) >= END_MARGIN {
+            return false;
+        }
+        let until = (end + end.since(SimTime::ZERO).max(MIN_EXTENSION)).min(MAX_END_TIME);
+        let Some(extended) = replay_with_end(self.timeline(), until) else { return false };
+        let previous = std::mem::replace(self.timeline_mut(), extended);
+        if self.branches[self.current].origin.is_some() {
+            self.move_timeline_to_new_branch(previous, name);
+        }
+        self.snapshot = None;
+        let until = format!("\"{}\"", until.since(SimTime::ZERO));
+        let text = &mut self.branches[self.current].text;
+        *text = text.as_deref().and_then(|text| with_field(text, &["until"], &until));
+        true
+    }
+}
+
+/// Rebuilds the timeline with a new end time and the same cursor.
+fn replay_with_end(timeline: &Timeline, until: SimTime) -> Option<Timeline> {
+    let mut plan = Plan::clone(timeline.run().plan());
+    plan.until = until;
+    let options = RunOptions { seed: Some(timeline.run().sim().seed()), observe: true };
+    let mut extended = Timeline::new(Arc::new(plan), options).ok()?;
+    // Preserve the order, because an in-flight write is identified by its action's index.
+    for (at, action) in timeline.actions().iter() {
+        extended.seek(at.saturating_sub(Span::nanos(1)));
+        extended.act(action.clone());
+    }
+    while !extended.go_on(SeekTarget::Back(timeline.cursor()), u64::MAX) {}
+    extended.take_bookmarks_of(timeline);
+    Some(extended)
+}

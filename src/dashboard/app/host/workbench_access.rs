@@ -1,0 +1,195 @@
+//! The open run for a host that draws its own pictures and moves the clock itself.
+
+use std::sync::Arc;
+
+use crate::dashboard::page_model::{Role, Target};
+use crate::dashboard::screen_model::Focus;
+use crate::dashboard::view_context::ViewContext;
+use crate::dashboard::views::capitalize_sentence;
+use crate::kernel::{SimTime, Span};
+use crate::lab::{RunOptions, SeekTarget, Timeline, UserAction};
+use crate::scenario::insert_source_entry::with_field;
+use crate::scenario::{Plan, parse_action, parse_live_action};
+
+use crate::dashboard::app::App;
+use crate::dashboard::app::menus::action_menu::{action_command_line, menu_entries};
+use crate::dashboard::app::open_scenario_state::{LoadedScenario, load_builtin_scenario};
+
+/// How long a scratch run goes on after the end of its scenario.
+const RUN_EXTENSION: Span = Span::mins(30);
+
+#[doc(hidden)]
+impl App {
+    /// Opens a built-in scenario to experiment with, and returns the scenario's own end.
+    ///
+    /// Errors: there is no such scenario.
+    pub fn open_scratch_run(&mut self, scenario: &str) -> Result<SimTime, String> {
+        let mut opened = load_builtin_scenario(scenario, self.ui.display.lang)?;
+        let (end, until) = (opened.plan.until, opened.plan.until + RUN_EXTENSION);
+        Arc::make_mut(&mut opened.plan).until = until;
+        let field = format!("\"{}\"", until.since(SimTime::ZERO));
+        opened.text = opened.text.and_then(|text| with_field(&text, &["until"], &field));
+        // The scenes of a chapter often share a scenario, which need not be simulated again.
+        let previous = self.ui.session.take_if(|session| {
+            session.is_scratch && session.name == opened.name && !session.is_changed()
+        });
+        // The caller seeks to its scene. Open at time zero, because seeking back from a later time would
+        // simulate the start twice.
+        self.open_at_time_zero(LoadedScenario { lesson: Some(String::new()), ..opened })?;
+        self.kubectl.reset();
+        if let Some(session) = &mut self.ui.session {
+            session.enter_reading_mode();
+            (session.is_scratch, session.branches[0].origin) = (true, None);
+            if let Some(mut previous) = previous.filter(|old| old.timeline().end() == until) {
+                std::mem::swap(session.timeline_mut(), previous.timeline_mut());
+            }
+        }
+        Ok(end)
+    }
+
+    /// Changes whenever another run opens.
+    pub fn run_number(&self) -> usize {
+        self.ui.open_count
+    }
+
+    /// Resolves a time or a bookmark, simulating as far as needed.
+    pub fn find_time(&mut self, name: &str) -> Option<SimTime> {
+        let session = self.ui.session.as_mut()?;
+        loop {
+            if let Some(at) = session.resolve_time(Some(name)) {
+                return (at < session.timeline().end()).then_some(at);
+            }
+            let steps = session.batch_size();
+            session.timeline_mut().explore(steps);
+        }
+    }
+
+    /// Moves the clock toward `to` by one batch of steps, and lets the shell run.
+    pub fn advance_to(&mut self, to: SimTime) {
+        let Some(session) = &mut self.ui.session else { return };
+        let (to, steps) = (to.min(session.timeline().end()), session.batch_size());
+        session.timeline_mut().go_on(SeekTarget::Time(to), steps);
+        self.poll_kubectl();
+    }
+
+    /// Extends a run that is about to end. Returns whether it was extended.
+    pub fn extend_run(&mut self) -> bool {
+        let Some(session) = &mut self.ui.session else { return false };
+        let was_served = std::mem::replace(&mut session.is_served, true);
+        let is_extended = session.extend_run("");
+        session.is_served = was_served;
+        is_extended
+    }
+
+    /// Replaces the user's actions with steps that take effect at these nanoseconds.
+    ///
+    /// Errors: a step is malformed. The run is then unchanged.
+    pub fn replace_actions(&mut self, steps: &[(u64, String)], end: SimTime) -> Result<(), String> {
+        let Some(session) = &mut self.ui.session else { return Ok(()) };
+        let mut plan = Arc::clone(session.timeline().run().plan());
+        let is_longer = end > plan.until;
+        if is_longer {
+            Arc::make_mut(&mut plan).until = end;
+        }
+        let mut timeline = if is_longer || !session.timeline().actions().is_empty() {
+            Timeline::new(plan, RunOptions::default()).map_err(|error| error.to_string())?
+        } else {
+            session.timeline().clone()
+        };
+        for (nanos, step) in steps {
+            let action = parse_action(step, self.ui.display.lang)?;
+            timeline.seek(SimTime::from_nanos(nanos.saturating_sub(1)));
+            timeline.act(UserAction::new(action, step));
+        }
+        session.stop();
+        let branch = &mut session.branches[session.current];
+        if let Some(text) = branch.text.take_if(|_| is_longer) {
+            branch.text =
+                with_field(&text, &["until"], &format!("\"{}\"", end.since(SimTime::ZERO)));
+        }
+        (branch.timeline, branch.origin, session.snapshot) = (timeline, None, None);
+        self.kubectl.stop_command();
+        Ok(())
+    }
+
+    /// Removes the scenario's own steps and the expectations about them, and restarts the run.
+    pub fn remove_scripted_steps(&mut self) {
+        let Some(session) = &mut self.ui.session else { return };
+        let mut plan = Plan::clone(session.timeline().run().plan());
+        (plan.steps, plan.expect, plan.bookmarks) = Default::default();
+        // Cannot fail: this cluster has been built before.
+        let Ok(timeline) = Timeline::new(Arc::new(plan), RunOptions::default()) else { return };
+        session.stop();
+        let branch = &mut session.branches[session.current];
+        let clear = |text: String, field: &&str| with_field(&text, &[field], "[]");
+        branch.text = branch
+            .text
+            .take()
+            .and_then(|text| ["steps", "expect", "bookmarks"].iter().try_fold(text, clear));
+        // Clear `is_scratch`, so that no other scene reuses this modified run.
+        (branch.timeline, session.snapshot, session.is_scratch) = (timeline, None, false);
+        session.max_lookahead_step = Some(0);
+    }
+
+    /// Whether the cluster can be changed only through kubectl.
+    pub fn is_in_incident(&self) -> bool {
+        self.exercises.exercise().is_some_and(|exercise| exercise.incident.is_some())
+    }
+
+    /// Performs a scenario step at the cursor, except in an incident.
+    ///
+    /// Errors: the step is malformed, or its target does not exist.
+    pub fn perform_step(&mut self, step: &str) -> Result<(), String> {
+        let is_allowed = !self.is_in_incident();
+        let Some(session) = self.ui.session.as_mut().filter(|_| is_allowed) else { return Ok(()) };
+        let action =
+            parse_live_action(step, &session.current_cluster_state(), self.ui.display.lang)?;
+        session.with_timeline_mut(step, |timeline| {
+            timeline.act(UserAction::new(action, step));
+            None
+        });
+        Ok(())
+    }
+
+    /// The state at the cursor, unless an incident hides it.
+    pub fn visible_state(&self) -> Option<ViewContext<'_>> {
+        let session = self.ui.session.as_ref().filter(|_| !self.exercises.are_views_locked())?;
+        let cx = self.ui.view_context(session, Focus::Main);
+        Some(ViewContext { chosen: None, inside: None, known: cx.seen, ..cx })
+    }
+
+    /// Replays the run up to the current time in a new branch that has another value of a setting.
+    ///
+    /// Errors: the value is not valid for the setting.
+    pub fn fork_with_setting(&mut self, name: &str, value: &str) -> Result<(), String> {
+        self.ui.fork_with_setting(name, value)
+    }
+
+    /// Returns to the first branch, at the current time.
+    pub fn leave_fork(&mut self) {
+        self.ui.switch_to_branch(0);
+    }
+
+    /// Whether the picture's headline would give away the cause that the learner is to find.
+    pub fn hides_headline(&self) -> bool {
+        self.exercises.hidden_cause_headline(&self.ui).is_some()
+    }
+
+    /// The entries of the action menu that need no further input: label, step and kubectl line.
+    pub fn offered_actions(&self, target: &Target) -> Vec<(String, String, Option<String>)> {
+        let Some(session) = &self.ui.session else { return Vec::new() };
+        let offers = menu_entries(session, target).into_iter().filter(|offer| !offer.open);
+        let entries = offers.map(|offer| {
+            let line = action_command_line(session, &offer.words);
+            let lang = self.ui.display.lang;
+            (capitalize_sentence(offer.text.template(lang), lang), offer.words, line)
+        });
+        entries.collect()
+    }
+
+    /// Takes the current notice, without its icon.
+    pub fn take_notice(&mut self) -> Option<(Role, String)> {
+        let segment = self.ui.notice.take()?.0.into_iter().next()?;
+        Some((segment.role, segment.text.split_once(' ')?.1.to_owned()))
+    }
+}

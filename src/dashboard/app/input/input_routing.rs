@@ -1,0 +1,195 @@
+//! Routes key presses and command lines to the lesson, the prompt, the exercise or the panels.
+
+use crate::dashboard::cells::paging::task_pane_rows;
+use crate::dashboard::default_key_bindings::Command;
+use crate::dashboard::key_press::{Key, KeyPress};
+use crate::dashboard::page_model::Role;
+use crate::dashboard::screen_model::console_height_and_panel_fit;
+use crate::kernel::Span;
+use crate::texts::dashboard::general::DashboardText;
+
+use crate::dashboard::app::lessons::{KeyOutcome, LessonNavigator};
+use crate::dashboard::app::menus::prompt_overlay::{PromptKind, PromptOverlay};
+use crate::dashboard::app::{App, HostEffect};
+
+/// Maps an arrow key to its command in projector mode, where the arrow keys alone control the presentation.
+const fn projector_arrow_command(press: KeyPress) -> Option<Command> {
+    match press.key {
+        Key::Right => Some(Command::NextFact),
+        Key::Left => Some(Command::PreviousFact),
+        Key::Up => Some(Command::Why),
+        Key::Down => Some(Command::Out),
+        Key::Letter(_)
+        | Key::Enter
+        | Key::Esc
+        | Key::Tab
+        | Key::Backspace
+        | Key::Delete
+        | Key::PageUp
+        | Key::PageDown
+        | Key::Home
+        | Key::End => None,
+    }
+}
+
+impl App {
+    /// Handles a key press.
+    pub fn press(&mut self, press: KeyPress) {
+        self.ui.notice = None;
+        if self.exercises.buffer_type_ahead(&self.ui, press) {
+            return;
+        }
+        if !self.kubectl.has_keyboard_focus(&self.ui)
+            && self.exercises.handle_answer_key(&mut self.ui, press)
+        {
+            return;
+        }
+        if press.typed().is_some_and(|ch| ch != ' ') {
+            self.kubectl.dismiss_text_overlay(&mut self.ui);
+        }
+        match self.with_lessons(|lessons, cx| lessons.handle_guided_key(cx, press)) {
+            KeyOutcome::Handled => {}
+            KeyOutcome::Entered(line) => self.run_lesson_command(&line),
+            KeyOutcome::Ignored if self.kubectl.has_keyboard_focus(&self.ui) => {
+                self.handle_kubectl_key(press)
+            }
+            KeyOutcome::Ignored => self.handle_panel_key(press),
+        }
+        self.poll_kubectl();
+        self.with_lessons(LessonNavigator::update_guided_path);
+    }
+
+    fn handle_panel_key(&mut self, press: KeyPress) {
+        if press.ctrl && press.key == Key::Letter('c') {
+            self.ui.effects.push(HostEffect::Quit);
+            return;
+        }
+        if self.ui.overlay.is_some() {
+            self.handle_overlay_key(press);
+            return;
+        }
+        if self.exercises.is_task_focused(&self.ui)
+            && matches!(press.key, Key::PageUp | Key::PageDown)
+        {
+            return self.scroll_task_page(press.key == Key::PageDown);
+        }
+        let command = self.ui.keys.command_of(press);
+        let command = if self.ui.display.projector.is_some() {
+            projector_arrow_command(press).or(command)
+        } else {
+            command
+        };
+        let closes = [Some(Command::Out), Some(Command::Lessons), Some(Command::In)];
+        if let Some(session) = self.ui.session.as_mut().filter(|_| !closes.contains(&command)) {
+            session.leaving = false;
+            session.warned = false;
+        }
+        match command {
+            Some(command) => self.command(command),
+            None => self.tell(Role::Unknown, self.words().text(DashboardText::UnknownKey)),
+        }
+        self.on_playback_paused();
+    }
+
+    /// Inserts pasted text into the open input line, if there is one.
+    pub fn paste(&mut self, text: &str) {
+        self.kubectl.dismiss_text_overlay(&mut self.ui);
+        if self.kubectl.has_keyboard_focus(&self.ui) {
+            self.kubectl.paste_text(text);
+            self.poll_kubectl();
+            return;
+        }
+        for ch in text.chars().filter(|ch| !ch.is_control()) {
+            if self.ui.overlay.is_some() {
+                self.handle_overlay_key(KeyPress::letter(ch));
+            }
+        }
+    }
+
+    /// A key that cannot start a duration closes the prompt and gets its normal handling. Returns false if
+    /// the prompt should handle the key.
+    pub(in crate::app) fn dismiss_prediction_on_key(&mut self, press: KeyPress) -> bool {
+        let is_empty_prompt = |overlay: &PromptOverlay| {
+            matches!(overlay.kind, PromptKind::Prediction(_)) && overlay.typed.is_empty()
+        };
+        let is_digit = press.typed().is_some_and(|ch| ch.is_ascii_digit());
+        let is_cancel = matches!(press.key, Key::Esc | Key::Backspace);
+        if is_digit || is_cancel || !self.ui.overlay.as_ref().is_some_and(is_empty_prompt) {
+            return false;
+        }
+        self.ui.overlay = None;
+        // An empty answer skips the prediction and resumes playback.
+        if press.key == Key::Enter {
+            self.ui.toggle_playback()
+        } else {
+            self.press(press)
+        }
+        true
+    }
+
+    fn handle_kubectl_key(&mut self, press: KeyPress) {
+        let height = self.output_row_count();
+        self.kubectl.prepare_shell(&self.ui, self.exercises.exercise());
+        if let Some(command) = self.kubectl.handle_key(&mut self.ui, press, height) {
+            self.command(command);
+        }
+    }
+
+    fn run_lesson_command(&mut self, line: &str) {
+        // Finish seeking first, so that the command always runs at the step's time.
+        while self.is_chasing() {
+            self.tick(Span::ZERO);
+        }
+        self.kubectl.clear_line();
+        self.kubectl.queue_line(line);
+    }
+
+    /// Runs a command line, stopping any running command. The `kubectl` prefix is optional.
+    pub(in crate::app) fn run_kubectl(&mut self, line: &str) {
+        self.kubectl.stop_command();
+        self.poll_kubectl();
+        self.kubectl.queue_line(line);
+        self.poll_kubectl();
+    }
+
+    /// Passes the files requested by an effect to kubectl as `(name, contents)` pairs, or the read error.
+    pub fn provide(&mut self, files: Result<Vec<(String, Vec<u8>)>, String>) {
+        self.kubectl.provide_files(files);
+        self.poll_kubectl();
+    }
+
+    /// Polls the running command at the cursor's time. Returns true if the screen changed.
+    pub(in crate::app) fn poll_kubectl(&mut self) -> bool {
+        let App { ui, kubectl, exercises, .. } = self;
+        kubectl.prepare_shell(ui, exercises.exercise());
+        let mut has_changed = false;
+        loop {
+            has_changed |= kubectl.poll_command(ui);
+            let end = ui.session.as_ref().map(|session| session.timeline().end());
+            exercises.update_incident(ui, kubectl);
+            // If the run was extended, poll again, so that a `sleep` that had reached the end of the incident
+            // continues.
+            if end != ui.session.as_ref().map(|session| session.timeline().end()) {
+                continue;
+            }
+            let Some(line) = kubectl.next_line(ui) else { return has_changed };
+            if !exercises.run_incident_builtin(ui, kubectl, line.trim()) {
+                kubectl.enter_line(&line);
+            }
+            has_changed = true;
+        }
+    }
+
+    /// The rows between the prompt's title and its input line.
+    pub(in crate::app) fn output_row_count(&self) -> usize {
+        // Reserve one row for the lesson's step indicator.
+        let rows = self.ui.display.size.1.saturating_sub(u16::from(self.lessons.is_active()));
+        if !self.exercises.are_views_locked() {
+            return usize::from(console_height_and_panel_fit(rows).0.saturating_sub(2));
+        }
+        // The task pane or the top bar is above the prompt, and the key bar is below it.
+        let above =
+            task_pane_rows(&self.exercises.task_page(&self.ui), (self.ui.display.size.0, rows));
+        usize::from(rows.saturating_sub(above.unwrap_or(1) + 3))
+    }
+}

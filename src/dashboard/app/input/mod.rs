@@ -1,0 +1,13 @@
+//! Routes key presses and command lines, and executes the commands that they stand for.
+//!
+//! | File | Contents |
+//! |---|---|
+//! | `input_routing` | routing of input to the lesson, the prompt, the exercise or the panels |
+//! | `command_dispatch` | execution of commands |
+//! | `selection` | navigation and selection within a page |
+//! | `map_layer_choice` | cycling through the map's layers |
+
+mod command_dispatch;
+mod input_routing;
+mod map_layer_choice;
+pub(super) mod selection;

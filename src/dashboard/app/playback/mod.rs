@@ -1,0 +1,16 @@
+//! Moves through a run: playing, stepping and seeking.
+//!
+//! | File | Contents |
+//! |---|---|
+//! | `playback_controls` | playing, stepping and jumping in time |
+//! | `incremental_seek` `seek_to_fact` | incremental seeking; seeking to facts |
+//! | `goto_parser` | parsing of a typed position in time |
+//! | `election_playback` | playback of a Raft election |
+//! | `traffic_animation` | animation of the picture during playback |
+
+pub(super) mod election_playback;
+pub(super) mod goto_parser;
+pub(super) mod incremental_seek;
+pub(super) mod playback_controls;
+mod seek_to_fact;
+pub(super) mod traffic_animation;

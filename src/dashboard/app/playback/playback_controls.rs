@@ -1,0 +1,388 @@
+//! Playback controls: playing, stepping and jumping in time.
+//!
+//! Seeks run in batches (see `incremental_seek`), so the UI stays responsive while a large cluster is
+//! simulated. Between key presses a small scenario is simulated ahead, which speeds up later seeks.
+
+use crate::dashboard::notable_facts::notable_facts;
+use crate::dashboard::page_model::Role;
+use crate::kernel::{SimTime, Span};
+use crate::lab::{MarkKind, SeekTarget, TimeMarker};
+use crate::observe::FactId;
+use crate::texts::dashboard::general::DashboardText;
+
+use super::incremental_seek::{PendingSeek, PlaybackUpdate, SeekMessage};
+use crate::dashboard::app::lesson_reader::PauseAction;
+use crate::dashboard::app::open_scenario_state::OpenScenario;
+
+/// The number of simulation steps per batch. One batch takes a few milliseconds.
+pub(super) const BATCH_STEPS: u64 = 4_000;
+/// Steps cost several times more in a large cluster. This batch usually takes 1 to 6 ms at 5,000 nodes
+/// (`cargo bench --bench dashboard`), leaving the rest of the frame for rendering.
+const LARGE_CLUSTER_BATCH_STEPS: u64 = 500;
+/// The wall-clock delay between recorded facts when they are played back one at a time.
+const FACT_INTERVAL: Span = Span::millis(1_500);
+/// Idle periods longer than this are fast-forwarded during playback. Shorter ones are skipped.
+const IDLE_THRESHOLD: Span = Span::secs(3);
+/// The real time that playback spends on an idle period, whatever its length.
+const FAST_FORWARD_DURATION: Span = Span::millis(2_500);
+/// Playback speeds in simulated hundredths of a second per real second.
+const SPEEDS: &[u64] = &[10, 100, 500, 1_000, 3_000, 6_000, 30_000, MAX_SPEED];
+const MAX_SPEED: u64 = 60_000;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(in crate::app) enum PlaybackSpeed {
+    /// Steps from one notable fact to the next, compressing idle time.
+    Facts,
+    /// Plays at a constant speed, given in hundredths of a simulated second per real second.
+    Hundredths(u64),
+}
+
+/// An idle period being fast-forwarded. It ends at `fact`, or else at the start of a lesson.
+#[derive(Clone, Copy, Debug)]
+pub(in crate::app) struct FastForward {
+    from: SimTime,
+    to: SimTime,
+    fact: Option<FactId>,
+}
+
+impl Default for PlaybackSpeed {
+    fn default() -> Self {
+        PlaybackSpeed::Hundredths(500)
+    }
+}
+
+impl PlaybackSpeed {
+    /// Returns the speed in hundredths of a simulated second per real second, if the speed is constant.
+    pub(in crate::app) fn hundredths_per_second(self) -> Option<u64> {
+        match self {
+            PlaybackSpeed::Facts => None,
+            PlaybackSpeed::Hundredths(hundredths) => Some(hundredths),
+        }
+    }
+
+    /// A multiple of real time, capped at the maximum speed.
+    pub(in crate::app) fn from_multiplier(factor: u32) -> PlaybackSpeed {
+        PlaybackSpeed::Hundredths((u64::from(factor) * 100).min(MAX_SPEED))
+    }
+}
+
+impl OpenScenario {
+    pub(in crate::app) fn is_seeking(&self) -> bool {
+        self.seek.is_some() || self.lagging_branch().is_some() || self.unexplored_branch().is_some()
+    }
+
+    /// Whether the current seek is a search that may find nothing.
+    pub(super) fn is_searching(&self) -> bool {
+        matches!(self.seek, Some(PendingSeek::Condition(_) | PendingSeek::Bookmark(_)))
+    }
+
+    pub(in crate::app) fn is_busy(&self) -> bool {
+        self.playing || self.is_seeking() || self.should_simulate_ahead()
+    }
+
+    /// Whether to simulate ahead of the cursor. This is disabled while API clients are served, because each
+    /// write would discard the result.
+    fn should_simulate_ahead(&self) -> bool {
+        let is_wanted = !self.is_large_cluster() && !self.is_served && !self.is_scratch;
+        let is_allowed =
+            self.max_lookahead_step.is_none_or(|max| self.timeline().frontier().step < max);
+        is_wanted && is_allowed && !self.timeline().is_explored()
+    }
+
+    pub(in crate::app) fn batch_size(&self) -> u64 {
+        if self.is_large_cluster() { LARGE_CLUSTER_BATCH_STEPS } else { BATCH_STEPS }
+    }
+
+    /// Whether the last batch was too small to keep up with the playback speed.
+    pub(in crate::app) fn is_playback_lagging(&self) -> bool {
+        self.playing && self.behind
+    }
+
+    /// Advances seeking, playback or lookahead by `elapsed` real time.
+    pub(in crate::app) fn tick(&mut self, elapsed: Span) -> PlaybackUpdate {
+        if self.seek.is_some() {
+            return self.continue_seek(self.batch_size());
+        }
+        let needs_redraw = true;
+        if self.lagging_branch().is_some() {
+            // Keep the compared branch in sync.
+            self.advance_compared_branch(self.batch_size());
+        } else if let Some(number) = self.unexplored_branch() {
+            let steps = self.batch_size();
+            self.branches[number].timeline.explore(steps);
+        } else if self.playing {
+            return self.advance_playback(elapsed);
+        } else if self.should_simulate_ahead() {
+            let steps = self.batch_size();
+            self.timeline_mut().explore(steps);
+        } else {
+            return PlaybackUpdate::default();
+        }
+        PlaybackUpdate { needs_redraw, ..PlaybackUpdate::default() }
+    }
+
+    fn advance_playback(&mut self, elapsed: Span) -> PlaybackUpdate {
+        let moved = self.animation.advance_and_check_redraw(elapsed);
+        if let Some(election) = self.election {
+            return self.advance_election_playback(election, elapsed, moved);
+        }
+        let before = saturating_u32(self.observation().facts.len());
+        let update = self.advance_at_speed(elapsed, moved);
+        self.start_election_playback(before);
+        if self.election.is_some() {
+            PlaybackUpdate { needs_redraw: true, ..PlaybackUpdate::default() }
+        } else {
+            update
+        }
+    }
+
+    fn advance_at_speed(&mut self, elapsed: Span, moved: bool) -> PlaybackUpdate {
+        self.pending_time += elapsed;
+        self.behind = false;
+        let end = self.timeline().end();
+        let Some(hundredths) = self.pace.hundredths_per_second() else {
+            return PlaybackUpdate {
+                needs_redraw: self.advance_fact_playback() || moved,
+                ..PlaybackUpdate::default()
+            };
+        };
+        let virtual_nanos = self.pending_time.as_nanos().saturating_mul(hundredths) / 100;
+        self.pending_time = Span::ZERO;
+        let mut to = (self.now() + Span::nanos(virtual_nanos)).min(end);
+        if let Some(mark) = self.next_pause_time(to) {
+            to = mark;
+            self.playing = false;
+        }
+        let steps =
+            if self.is_large_cluster() { LARGE_CLUSTER_BATCH_STEPS } else { 4 * BATCH_STEPS };
+        let arrived = self.timeline_mut().go_on(SeekTarget::Time(to), steps);
+        self.behind = !arrived;
+        if !arrived && !self.playing {
+            // Stop exactly at the bookmark.
+            self.seek = Some(PendingSeek::To(SeekTarget::Time(to), None));
+        }
+        let mut update =
+            PlaybackUpdate { needs_redraw: moved || !self.playing, ..PlaybackUpdate::default() };
+        if arrived && self.now() >= end && !self.can_extend() {
+            update.needs_redraw = true;
+            self.playing = false;
+            update.message = Some(SeekMessage::Key(Role::Warning, DashboardText::AtTheEnd));
+        }
+        update
+    }
+
+    /// Advances fact-by-fact playback. Returns true if the run advanced.
+    fn advance_fact_playback(&mut self) -> bool {
+        if let Some(fast_forward) = self.fast_forward {
+            let part = self.pending_time.as_nanos().min(FAST_FORWARD_DURATION.as_nanos());
+            if part < FAST_FORWARD_DURATION.as_nanos() {
+                let distance = u128::from(fast_forward.to.since(fast_forward.from).as_nanos());
+                let distance =
+                    distance * u128::from(part) / u128::from(FAST_FORWARD_DURATION.as_nanos());
+                let to = fast_forward.from + Span::nanos(u64::try_from(distance).unwrap_or(0));
+                let steps = self.first_batch_size();
+                self.timeline_mut().go_on(SeekTarget::Time(to), steps);
+                return true;
+            }
+            (self.fast_forward, self.pending_time) = (None, Span::ZERO);
+            self.seek_to(
+                fast_forward.fact.map_or(SeekTarget::Time(fast_forward.to), SeekTarget::Fact),
+            );
+            self.pause_if_bookmark_passed(fast_forward.from);
+            return true;
+        }
+        if self.pending_time < FACT_INTERVAL {
+            return false;
+        }
+        if let Some(to) = self.prologue_end() {
+            // Fast-forward through cluster startup, which another lesson covers.
+            self.pending_time = Span::ZERO;
+            self.fast_forward = Some(FastForward { from: self.now(), to, fact: None });
+            return true;
+        }
+        let next = self.next_known_fact();
+        if next.is_none() && self.should_simulate_ahead() {
+            // Simulate ahead to find the end of the idle period.
+            let steps = self.batch_size();
+            self.timeline_mut().explore(steps);
+            return true;
+        }
+        self.pending_time = Span::ZERO;
+        let next =
+            next.and_then(|fact| Some((fact, self.frontier_observation().facts.get(fact)?.at)));
+        let from = self.now();
+        match next {
+            // Fast-forward a long idle period, so that the user notices time passing.
+            Some((fact, to)) if to.since(from) > IDLE_THRESHOLD => {
+                self.fast_forward = Some(FastForward { from, to, fact: Some(fact) });
+            }
+            Some(_) | None => self.seek_to_next_fact(),
+        }
+        true
+    }
+
+    /// Returns the next time at which playback pauses. Lessons pause at bookmarks, except while the cluster
+    /// is being served, because API clients expect the clock to keep running.
+    fn next_pause_time(&self, to: SimTime) -> Option<SimTime> {
+        if let Some(at) = self.stop_at {
+            return (at <= to).then_some(at);
+        }
+        self.lesson.as_ref().filter(|_| !self.is_served)?;
+        let now = self.now();
+        let marks = self.timeline().marks();
+        let bookmarks = marks.iter().filter(|mark| mark.kind == MarkKind::Bookmark);
+        bookmarks.map(|mark| mark.at).find(|at| *at > now && *at <= to)
+    }
+
+    /// Pauses fact-by-fact playback at a lesson's bookmark or at the end of the run.
+    pub(super) fn on_seek_finished(&mut self) {
+        self.pause_if_bookmark_passed(self.seek_start);
+    }
+
+    pub(super) fn pause_if_bookmark_passed(&mut self, before: SimTime) {
+        if !self.playing {
+            return;
+        }
+        let now = self.now();
+        let was_passed = |mark: &TimeMarker| {
+            mark.kind == MarkKind::Bookmark && mark.at > before && mark.at <= now
+        };
+        if self.lesson.is_some() && self.timeline().marks().iter().any(was_passed) {
+            self.playing = false;
+        }
+        if now >= self.timeline().end() {
+            self.playing = false;
+        }
+    }
+
+    pub(in crate::app) fn stop(&mut self) {
+        self.animation.stepped = false;
+        (self.election, self.on_pause) = (None, PauseAction::default());
+        self.playing = false;
+        self.fast_forward = None;
+        self.seek = None;
+        self.pending_time = Span::ZERO;
+    }
+
+    pub(in crate::app) fn play(&mut self) {
+        if self.now() >= self.timeline().end() {
+            self.timeline_mut().seek(SimTime::ZERO);
+        }
+        (self.playing, self.on_pause) = (true, PauseAction::AskPrediction);
+        // Show the first fact immediately, as feedback that playback has started.
+        self.pending_time =
+            if self.pace == PlaybackSpeed::Facts { FACT_INTERVAL } else { Span::ZERO };
+    }
+
+    pub(in crate::app) fn step_forward(&mut self) {
+        self.stop();
+        self.animation.stepped = self.timeline_mut().forward();
+    }
+
+    pub(in crate::app) fn step_back(&mut self) {
+        self.stop();
+        self.animation.stepped = true;
+        if let Some(step) = self.timeline().cursor().step.checked_sub(1) {
+            self.seek_to(SeekTarget::Step(step));
+        }
+    }
+
+    pub(in crate::app) fn step_to_next_fact(&mut self) {
+        self.stop();
+        (self.animation.stepped, self.on_pause) = (true, PauseAction::AskPrediction);
+        self.seek_to_next_fact();
+    }
+
+    /// Seeks to the next notable fact, simulating further if none is known yet.
+    fn seek_to_next_fact(&mut self) {
+        match self.next_known_fact() {
+            Some(fact) => self.seek_to(SeekTarget::Fact(fact)),
+            None if self.timeline().is_explored() => self.go_to_end(),
+            None => {
+                self.seek_start = self.now();
+                self.seek = Some(PendingSeek::Fact);
+            }
+        }
+    }
+
+    /// The next notable fact in the part of the run simulated so far.
+    fn next_known_fact(&self) -> Option<FactId> {
+        let observation = self.frontier_observation();
+        let (mut from, total) = (
+            saturating_u32(self.observation().facts.len()),
+            saturating_u32(observation.facts.len()),
+        );
+        let mut fact = None;
+        while fact.is_none() && from < total {
+            let to = from.saturating_add(self.fact_batch_size()).min(total);
+            fact = notable_facts(observation, from, to).into_iter().next();
+            from = to;
+        }
+        fact
+    }
+
+    pub(in crate::app) fn go_to_time(&mut self, at: SimTime) {
+        self.stop();
+        self.seek_to(SeekTarget::Time(at));
+    }
+
+    /// Seeks to just after a fact.
+    pub(in crate::app) fn go_to_fact(&mut self, fact: FactId) {
+        if self.frontier_observation().facts.get(fact).is_some() {
+            self.stop();
+            self.seek_to(SeekTarget::Fact(fact));
+        }
+    }
+
+    pub(in crate::app) fn skip_seconds(&mut self, seconds: i64) {
+        let span = Span::secs(seconds.unsigned_abs());
+        let now = self.now();
+        let at = if seconds < 0 {
+            SimTime::ZERO + Span::nanos(now.as_nanos().saturating_sub(span.as_nanos()))
+        } else {
+            now + span
+        };
+        self.go_to_time(at);
+        self.on_pause = if seconds > 0 { PauseAction::AskPrediction } else { PauseAction::Nothing };
+    }
+
+    pub(in crate::app) fn go_to_start(&mut self) {
+        self.stop();
+        self.seek_to(SeekTarget::Step(0));
+    }
+
+    pub(in crate::app) fn go_to_end(&mut self) {
+        let end = self.timeline().end();
+        self.go_to_time(end);
+    }
+
+    /// Seeks to a fraction of the timeline. `share` ranges from 0 (the start) to 10,000 (the end).
+    pub(in crate::app) fn go_to_fraction(&mut self, share: u64) {
+        let end = self.timeline().end().as_nanos();
+        let nanos = u128::from(end) * u128::from(share.min(10_000)) / 10_000;
+        self.go_to_time(SimTime::ZERO + Span::nanos(u64::try_from(nanos).unwrap_or(end)));
+    }
+
+    pub(in crate::app) fn change_speed(&mut self, delta: i64) {
+        self.pending_time = Span::ZERO;
+        self.fast_forward = None;
+        let (now, mut speeds) =
+            (self.pace.hundredths_per_second().unwrap_or(0), SPEEDS.iter().copied());
+        self.pace = if delta > 0 {
+            PlaybackSpeed::Hundredths(speeds.find(|speed| *speed > now).unwrap_or(MAX_SPEED))
+        } else {
+            speeds
+                .rfind(|speed| *speed < now)
+                .map_or(PlaybackSpeed::Facts, PlaybackSpeed::Hundredths)
+        };
+    }
+
+    /// Returns all timeline markers of the current branch.
+    pub(in crate::app) fn marks(&self) -> Vec<TimeMarker> {
+        self.timeline().marks()
+    }
+}
+
+pub(super) fn saturating_u32(value: usize) -> u32 {
+    u32::try_from(value).unwrap_or(u32::MAX)
+}

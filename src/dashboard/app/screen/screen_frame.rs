@@ -1,0 +1,131 @@
+//! The elements around the panels: run position, title, view tabs and timeline.
+
+use crate::dashboard::page_model::{Role, Text};
+use crate::dashboard::screen_model::{Tab, TimelineMark, TimelineStrip};
+use crate::dashboard::views::{VIEWS, View};
+use crate::narration::number_format;
+use crate::texts::dashboard::general::DashboardText;
+use crate::texts::{Key as _, Lang};
+
+use crate::dashboard::app::App;
+use crate::dashboard::app::open_scenario_state::OpenScenario;
+use crate::dashboard::app::playback::goto_parser::mark_name;
+
+impl App {
+    pub(super) fn top_bar_text(&self) -> Text {
+        let lang = self.ui.display.lang;
+        let Some(session) = &self.ui.session else {
+            let title = if self.exercises.is_open() {
+                self.exercises.no_run_message().text(lang)
+            } else {
+                DashboardText::HomeTop.text(lang)
+            };
+            return Text::new(Role::Title, title);
+        };
+        let run = session.timeline().run();
+        // The standard media player icons, also shown above the diagram.
+        let (key, role, icons) = if session.is_seeking() {
+            (DashboardText::StateChasing, Role::Warning, ["▶▶", ">>"])
+        } else if session.playing {
+            (DashboardText::StatePlays, Role::Good, ["▶", ">"])
+        } else {
+            (DashboardText::StateStands, Role::Waiting, ["❚❚", "||"])
+        };
+        let icon = icons[usize::from(self.ui.display.ascii)];
+        let pace = match session.pace.hundredths_per_second() {
+            None => DashboardText::PaceFacts.text(lang).to_owned(),
+            Some(hundredths) => format_speed(hundredths, lang),
+        };
+        let args = [
+            ("at", number_format::format_timestamp(lang, session.now())),
+            (
+                "end",
+                number_format::compact_duration(
+                    lang,
+                    session.timeline().end().since(crate::kernel::SimTime::ZERO),
+                ),
+            ),
+        ];
+        // Omit thousands separators: next to `64.501`, the comma in `60,000 s` would look like one too.
+        let step = run.steps().to_string();
+        let seed = run.sim().seed().to_string();
+        let mut top = Text::new(role, format!("{icon} {} {pace}", key.text(lang)))
+            .and(Role::Plain, "  ")
+            .and(Role::Strong, DashboardText::TopTime.fill(lang, &args))
+            .and(
+                Role::Faint,
+                format!("  {}  ", DashboardText::TopStep.fill(lang, &[("step", step)])),
+            )
+            .and(Role::Title, run.plan().title.as_str())
+            .and(
+                Role::Faint,
+                format!("  {}", DashboardText::TopSeed.fill(lang, &[("seed", seed)])),
+            );
+        if session.current > 0 || session.branches.len() > 1 && !self.exercises.is_open() {
+            top = top.and(Role::Mark, format!("  {}", self.ui.branch_name(session.current)));
+        }
+        if let Some(serving) = self.server_status_text() {
+            top = top.and(Role::Good, format!("  {serving}"));
+        }
+        top
+    }
+
+    /// The scenario's title, followed by the branch and the playback speed where relevant.
+    pub(in crate::app) fn title(&self) -> Text {
+        let Some(session) = &self.ui.session else { return Text::default() };
+        let mut title = Text::plain(session.timeline().run().plan().title.as_str());
+        if session.current > 0 || session.branches.len() > 1 && !self.exercises.is_open() {
+            title = title.and(Role::Mark, format!(" · {}", self.ui.branch_name(session.current)));
+        }
+        if session.is_seeking() {
+            let label =
+                DashboardText::StateChasing.text(self.ui.display.lang).trim_end_matches([' ', '·']);
+            title = title.and(Role::Faint, format!(" · {label}"));
+        } else if session.playing
+            && let Some(hundredths) = session.pace.hundredths_per_second()
+        {
+            title = title
+                .and(Role::Faint, format!(" · {}", format_speed(hundredths, self.ui.display.lang)));
+        }
+        title
+    }
+
+    pub(super) fn build_view_tabs(&self) -> Vec<Tab> {
+        let Some(session) = &self.ui.session else { return Vec::new() };
+        let tab = |(index, view): (usize, &View)| Tab {
+            key: view.key,
+            view: index,
+            name: view.name.template(self.ui.display.lang).to_owned(),
+            here: index == session.view,
+        };
+        // A view without a key binding gets a tab only while it is active.
+        VIEWS.iter().enumerate().map(tab).filter(|tab| tab.here || tab.key.is_some()).collect()
+    }
+}
+
+/// Formats a speed given in hundredths of real time: `0,10×`, `30×`.
+pub(in crate::app) fn format_speed(hundredths: u64, lang: Lang) -> String {
+    if hundredths < 100 {
+        format!("{}×", crate::texts::localize_decimal(lang, &format!("0.{hundredths:02}")))
+    } else {
+        format!("{}×", hundredths / 100)
+    }
+}
+
+pub(super) fn build_timeline_strip(session: &OpenScenario, lang: Lang) -> TimelineStrip {
+    let marks = session.visible_marks().into_iter().map(|mark| TimelineMark {
+        at: mark.at,
+        kind: mark.kind,
+        name: if mark.note.is_empty() || mark.kind != crate::lab::MarkKind::Step {
+            mark_name(&mark, lang).to_owned()
+        } else {
+            mark.note
+        },
+    });
+    TimelineStrip {
+        now: session.now(),
+        known: session.timeline().frontier().at,
+        end: session.timeline().end(),
+        marks: marks.collect(),
+    }
+}
