@@ -11,15 +11,7 @@ pub fn encode_request(request: &NetworkRequest) -> Request {
     Request::new("POST", super::WORKSTATION_PATH).with_body(JSON, &request_to_json(request))
 }
 
-/// Builds the request that sends `request` to its port of a pod, as `kubectl port-forward` does.
-pub fn encode_port_forward(namespace: &str, pod: &str, request: &NetworkRequest) -> Request {
-    let json = request_to_json(request);
-    let target =
-        format!("/api/v1/namespaces/{namespace}/pods/{pod}/portforward?port={}", json["port"]);
-    Request::new("POST", target).with_body(JSON, &json)
-}
-
-/// Reads the response to either request. An error of the API server counts as a refused connection.
+/// Reads the response to a network request. An error of the API server counts as a refused connection.
 pub fn decode_reply(response: &Response) -> NetworkReply {
     let json: Value = serde_json::from_slice(&response.body).unwrap_or_default();
     let address = text(&json["address"]);
