@@ -39,6 +39,14 @@ pub fn parse(rfc3339: &str) -> Option<(i64, u32)> {
         .then_some((days * DAY + hour * 3600 + minute * 60 + second - offset, nanos))
 }
 
+/// Returns whether a timestamp has exactly six fractional digits, as required in Leases and Events.
+///
+/// Source: kubernetes/apimachinery:pkg/apis/meta/v1/micro_time.go `RFC3339Micro`.
+pub fn has_microseconds(time: &str) -> bool {
+    let fraction = time.split_once(['.', ',']).map_or("", |(_, fraction)| fraction);
+    fraction.bytes().take_while(u8::is_ascii_digit).count() == 6
+}
+
 /// An age with two or three significant digits, as in the column `AGE`.
 ///
 /// Source: kubernetes/apimachinery:pkg/util/duration/duration.go `HumanDuration`.

@@ -124,9 +124,7 @@ fn check_base64(text: &str) -> Result<(), String> {
 }
 
 fn check_time(text: &str, is_micro: bool) -> Result<(), String> {
-    let fraction = text.split_once(['.', ',']).map_or("", |(_, fraction)| fraction);
-    let has_micros = fraction.bytes().take_while(u8::is_ascii_digit).count() == 6;
-    if time::parse(text).is_some() && (has_micros || !is_micro) {
+    if time::parse(text).is_some() && (!is_micro || time::has_microseconds(text)) {
         return Ok(());
     }
     let micros = if is_micro { ".000000" } else { "" };

@@ -2,10 +2,14 @@
 //!
 //! The schemas come from a table in `prova-protocol`. `k8s-openapi` would work, but generating deserializers
 //! for its 500 types took a third of this package's build time.
+//!
+//! `prova-protocol` has a type check too, but it reads JSON and returns the messages of Go's decoder. This one
+//! reads the syntax tree, so that a diagnostic can point at the value in the file.
 
 use std::fmt;
 
 pub(super) use prova_protocol::schema::builtin_type_table::BuiltinType;
+use prova_protocol::time::has_microseconds;
 use serde::Deserialize as _;
 use serde::de::{
     DeserializeSeed, Deserializer, Error, IgnoredAny, MapAccess, SeqAccess, Unexpected, Visitor,
@@ -157,14 +161,6 @@ fn is_rfc3339_timestamp(text: &str) -> bool {
             2001
         };
     Time::unix_nanos(&format!("{proxy_year}{rest}")).is_some()
-}
-
-/// Returns whether a timestamp has exactly six fractional digits, as required in Leases and Events.
-///
-/// Source: kubernetes/apimachinery:pkg/apis/meta/v1/micro_time.go `RFC3339Micro`.
-fn has_microseconds(time: &str) -> bool {
-    let fraction = time.split_once(['.', ',']).map_or("", |(_, fraction)| fraction);
-    fraction.bytes().take_while(u8::is_ascii_digit).count() == 6
 }
 
 #[cfg(test)]
