@@ -127,6 +127,10 @@ crate::texts! {
             en: "Part {part}: not passed. The fault remains, or the repair changed or\ninterrupted something else.",
         },
         Unmet { tr: "Sağlanmayan koşul: {requirement}", en: "Not met: {requirement}" },
+        OtherPartNotReset {
+            tr: "Hiçbir şey sıfırlanmadı: yalnızca açık olan soru sıfırlanabilir (baştan {part}). Başka bir soruyu önce açın: soru N",
+            en: "Nothing was reset: only the open part can start over (reset {part}). Open another one first: part N",
+        },
         WasReset { tr: "Soru {part} sıfırlandı.", en: "Part {part} has started over." },
         ClusterTimeUsed {
             tr: "Bu kümenin dört saatlik sanal süresi bitti. Yaptıklarınız geçerli; yeniden denemek için: baştan {part}",

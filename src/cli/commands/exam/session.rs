@@ -199,6 +199,7 @@ impl ExamSession {
             // The part number is required, so that typing `reset` to clear the terminal does not reset the
             // part.
             ["reset" | "bastan", number] if index(number) == Some(self.part) => self.reset()?,
+            ["reset" | "bastan", _] => self.fill(ExamText::OtherPartNotReset),
             ["reset" | "bastan" | "rewind", ..] | ["part" | "soru" | "help" | "yardim" | "?"] => {
                 self.fill(ExamText::Commands)
             }
