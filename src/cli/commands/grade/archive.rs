@@ -69,7 +69,7 @@ fn unpack(file: File, root: &Path) -> io::Result<Vec<String>> {
             .ok()
             .and_then(|entry| String::from_utf8(entry.name_raw().to_vec()).ok());
         let name = raw
-            .or_else(|| archive.name_for_index(index).map(str::to_owned))
+            .or_else(|| archive.name_for_index(index).map(from_turkish_code_page))
             .unwrap_or_default()
             .replace('\\', "/");
         let (bytes, files) =
@@ -100,6 +100,15 @@ fn unpack(file: File, root: &Path) -> io::Result<Vec<String>> {
     Ok(skipped)
 }
 
+/// The zip library reads a name that is not UTF-8 in code page 437, whereas Turkish Windows writes code page
+/// 857. Of the Turkish letters, these six differ.
+fn from_turkish_code_page(name: &str) -> String {
+    let pairs = [('ì', 'ı'), ('ÿ', 'İ'), ('₧', 'Ş'), ('ƒ', 'ş'), ('ª', 'Ğ'), ('º', 'ğ')];
+    name.chars()
+        .map(|ch| pairs.iter().find(|pair| pair.0 == ch).map_or(ch, |pair| pair.1))
+        .collect()
+}
+
 fn read_entry(
     archive: &mut zip::ZipArchive<io::BufReader<File>>,
     index: usize,
@@ -113,4 +122,25 @@ fn read_entry(
     // The declared size may be false.
     entry.take(max_bytes + 1).read_to_end(&mut content).ok()?;
     (content.len() as u64 <= max_bytes).then_some(content)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn names_from_turkish_windows_keep_their_letters() -> io::Result<()> {
+        let mut writer = zip::ZipWriter::new(io::Cursor::new(Vec::new()));
+        writer.start_file("1234/a.json", zip::write::SimpleFileOptions::default())?;
+        let mut bytes = writer.finish()?.into_inner();
+        // The writer takes only UTF-8, so the name is replaced in both of its headers.
+        while let Some(start) = bytes.windows(5).position(|window| window == b"1234/") {
+            bytes[start..start + 4].copy_from_slice(b"I\x9f\x8dk");
+        }
+        let folder = tempfile::tempdir()?;
+        std::fs::write(folder.path().join("all.zip"), bytes)?;
+        unpack(File::open(folder.path().join("all.zip"))?, folder.path())?;
+        assert!(folder.path().join("Işık/a.json").is_file());
+        Ok(())
+    }
 }
