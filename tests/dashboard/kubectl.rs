@@ -105,7 +105,7 @@ fn a_line_typed_while_a_command_waits_runs_after_it() {
     let mut app = open_prompt((80, 24));
     run(&mut app, "create configmap note --from-file=text=note.txt");
     assert_eq!(app.effects(), [HostEffect::ReadFile("note.txt".to_owned())]);
-    let line = "echo a-b.c,d:$((40+2))";
+    let line = ". /dev/null; echo a-b.c,d:$((40+2))";
     line.chars().for_each(|ch| app.press(KeyPress::letter(ch)));
     assert_contains(&screen_text(&mut app), line);
     assert!(!app.is_playing());

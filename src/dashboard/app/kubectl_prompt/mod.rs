@@ -27,8 +27,8 @@ mod terminal_access;
 
 /// The length of the command prefix used as a branch name.
 const BRANCH_NAME_CHARS: usize = 40;
-/// The dashboard commands that stay available on an empty line while a kubectl command is waiting. Other key
-/// presses type the next command.
+/// The dashboard commands that stay available on an empty line while a kubectl command is waiting, unless
+/// their key could begin a command, as `.` does. Other key presses type the next command.
 const COMMANDS_WHILE_WAITING: [Command; 8] = [
     Command::Play,
     Command::Faster,
@@ -296,8 +296,9 @@ impl KubectlPrompt {
         // No command starts with a space or a colon, so on an empty line these keys remain shortcuts.
         let is_shortcut = press.ctrl
             || is_empty && !self.is_reading() && matches!(press.typed(), Some(' ' | ':'));
-        let command =
-            ui.keys.command_of(press).filter(|command| COMMANDS_WHILE_WAITING.contains(command));
+        let may_begin_command = !press.ctrl && press.typed().is_some_and(|ch| !" :+-".contains(ch));
+        let command = ui.keys.command_of(press).filter(|_| !may_begin_command);
+        let command = command.filter(|command| COMMANDS_WHILE_WAITING.contains(command));
         let is_in_command = is_waiting || self.is_reading() && is_empty;
         if is_interrupt && is_in_command {
             if matches!(self.status(), Status::Sleeping(_)) {
