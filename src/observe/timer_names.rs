@@ -28,6 +28,7 @@ pub(super) fn timer_name(msg: &Msg) -> &'static str {
         | Msg::Proxy(ProxyIn::Client(timer))
         | Msg::Scheduler(SchedulerIn::Client(timer)) => client_timer_name(timer),
         Msg::ApiServer(ApiServerIn::Timer(timer)) => api_server_timer_name(timer),
+        Msg::ApiServer(ApiServerIn::WriteAddedEvents) => "write events",
         Msg::Autoscaler(AutoscalerIn::Scan(_)) => "look around",
         Msg::Autoscaler(AutoscalerIn::Removal(_)) => "remove nodes",
         Msg::Cloud(CloudIn::Timer(CloudTimer::Booted { .. })) => "boot",

@@ -170,6 +170,7 @@ const TIMER_SENTENCES: &[(&str, StepDescriptionText)] = &[
     ("check calls", StepDescriptionText::OnCalls),
     ("check watches", StepDescriptionText::OnWatches),
     ("ask etcd again", StepDescriptionText::OnEtcd),
+    ("write events", StepDescriptionText::OnWriteEvents),
     ("compact", StepDescriptionText::OnCompact),
     ("renew endpoint", StepDescriptionText::OnRenewEndpoint),
     ("tell watchers", StepDescriptionText::OnGathered),

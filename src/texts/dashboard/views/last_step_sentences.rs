@@ -171,6 +171,7 @@ crate::texts! {
         OnWatches { tr: "{from}, izleme akışlarını gözden geçirdi.", en: "{from} went through its open watches." },
         OnEtcd { tr: "{from}, isteğini etcd'ye yeniden gönderdi.", en: "{from} asked etcd again." },
         OnRenewEndpoint { tr: "{from} için etcd'deki adres kaydını yenileme zamanı geldi.", en: "{from} saw that its address in etcd is due to be renewed." },
+        OnWriteEvents { tr: "{from}, bekleyen olayları etcd'ye yazmaya başladı.", en: "{from} began to write its pending Events to etcd." },
         OnCompact { tr: "{from}, etcd'den eski sürümleri silmesini istedi.", en: "{from} asked etcd to compact its history." },
         OnGathered { tr: "{from}, biriken değişiklikleri izleyenlere gönderdi.", en: "{from} sent batched events to its watchers." },
         OnServers { tr: "{from}, API sunucularının ayakta olup olmadığına baktı.", en: "{from} checked that the API servers are up." },
