@@ -58,7 +58,8 @@ fn health_check_port(service: &Service) -> Option<i32> {
         .then(|| port.and_then(|port| i32::try_from(port).ok()).unwrap_or(0))
 }
 
-/// Errors: a newly requested port is outside the node port range.
+/// Errors: a newly requested port is outside the node port range, or the health check port is one of the
+/// Service's own node ports.
 pub(super) fn check_node_port_range(
     object: &Object,
     stored: Option<&Object>,
@@ -71,6 +72,11 @@ pub(super) fn check_node_port_range(
         !(i32::from(first)..=i32::from(last)).contains(port)
             && !held.contains(&etcd_keys::node_port_key(*port))
     };
+    if let Some(port) = health_check_port(service).filter(|port| *port != 0)
+        && service.spec.ports.iter().any(|other| other.node_port == port)
+    {
+        return Err(health_check_port_error(port, "provided port is already allocated"));
+    }
     let Some(port) = node_ports(service).into_iter().find(is_refused) else { return Ok(()) };
     let reason = format!(
         "provided port is not in the valid range. The range of valid ports is {first}-{last}"
@@ -84,14 +90,18 @@ pub(super) fn check_node_port_range(
 /// `allocHealthCheckNodePort`.
 pub(super) fn port_error(service: &Service, number: i32, reason: &str) -> Status {
     let Some(index) = service.spec.ports.iter().position(|port| port.node_port == number) else {
-        let message = format!(
-            "Internal error occurred: failed to allocate requested HealthCheck NodePort {number}: {reason}"
-        );
-        return status_errors::error_status(StatusReason::InternalError, message);
+        return health_check_port_error(number, reason);
     };
     let path = format!("spec.ports[{index}].nodePort");
     let error = FieldError::invalid(path, number.to_string(), reason);
     status_errors::invalid(Kind::Service, &service.metadata.name, &[error])
+}
+
+fn health_check_port_error(number: i32, reason: &str) -> Status {
+    let message = format!(
+        "Internal error occurred: failed to allocate requested HealthCheck NodePort {number}: {reason}"
+    );
+    status_errors::error_status(StatusReason::InternalError, message)
 }
 
 /// Returns an error if the requested cluster IP is outside the Service range.

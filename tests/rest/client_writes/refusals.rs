@@ -122,6 +122,10 @@ fn a_health_check_port_is_held_while_needed_and_shifts_no_later_service() {
     let mut rival = balancer("c", "Local");
     rival["spec"]["healthCheckNodePort"] = port.into();
     assert_refused(session.send("POST", SERVICES, &rival), 500, "already allocated");
+    let mut clash = balancer("d", "Local");
+    clash["spec"]["healthCheckNodePort"] = 31_000.into();
+    clash["spec"]["ports"][0]["nodePort"] = 31_000.into();
+    assert_refused(session.send("POST", SERVICES, &clash), 500, "NodePort 31000");
     let change = json!({"spec": {"externalTrafficPolicy": "Cluster"}});
     patch(&mut session, &format!("{SERVICES}/a"), &change);
     create(&mut session, SERVICES, &rival);
