@@ -292,8 +292,12 @@ impl LeaderElector {
         client: &mut ApiClient<T>,
     ) {
         self.retry_at = None;
-        let owned_lease =
-            self.observed.clone().filter(|_| self.is_leader && self.is_lease_valid(cx.now()));
+        // A leader that has read another holder's name must not renew, or it would take the Lease back.
+        let owned_lease = self.observed.clone().filter(|lease| {
+            self.is_leader
+                && lease.spec.holder_identity == self.identity
+                && self.is_lease_valid(cx.now())
+        });
         match owned_lease {
             Some(lease) => self.write_lease(cx, client, Some(&lease), ElectorPhase::Renewing),
             None => self.request_lease(cx, client),
