@@ -171,6 +171,7 @@ crate::texts! {
         Filtered { tr: "{names}: {message}", en: "{names}: {message}" },
         NoVictims { tr: "başka bir podun yerini de alamıyor: o düğümlerde önceliği {priority} değerinden düşük pod yok", en: "it cannot preempt: no pod there has a priority below its own, {priority}" },
         NoDevice { tr: "{names} üzerinde podun aygıt talebine ({classes}) uyan boş aygıt yok; kümedeki {all} aygıttan {used:possessive} başka podlara ayrılmış ({devices})", en: "no free device on {names} fits its claim ({classes}); {used} of the cluster's {all} devices are allocated to other pods ({devices})" },
+        NoFittingDevice { tr: "{names} üzerinde podun aygıt talebine ({classes}) uyan aygıt yok", en: "no device on {names} fits its claim ({classes})" },
         TaintedDevices { tr: "şu DeviceTaintRule kuralları, toleransı olmayan talepleri aygıtlardan uzak tutuyor: {rules}", en: "these DeviceTaintRules keep claims without a toleration off devices: {rules}" },
         NoCapacity { tr: "{claim} {wanted} istiyor; depolama sürücüsünün bildirdiği boş yer ise yalnızca {free} (CSIStorageCapacity)", en: "{claim} asks for {wanted}, and the storage driver reports only {free} free (CSIStorageCapacity)" },
         ExclusiveClaim { tr: "{claim} talebinin erişim kipi ReadWriteOncePod ve onu zaten {pod} kullanıyor", en: "the claim {claim} has the access mode ReadWriteOncePod, and {pod} already uses it" },

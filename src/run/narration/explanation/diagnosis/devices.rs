@@ -69,9 +69,12 @@ impl Explainer<'_> {
         }));
         let tainted = (!rules.is_empty())
             .then(|| self.remark(SchedulingDiagnosis::TaintedDevices, &[("rules", &rules)]));
-        self.problem(SchedulingDiagnosis::NoDevice, args)
-            .field("spec.resourceClaims")
-            .because(tainted)
+        let text = if allocated.is_empty() {
+            SchedulingDiagnosis::NoFittingDevice
+        } else {
+            SchedulingDiagnosis::NoDevice
+        };
+        self.problem(text, args).field("spec.resourceClaims").because(tainted)
     }
 
     /// Compares a pod's unbound claim with the capacity that the storage driver reports.
