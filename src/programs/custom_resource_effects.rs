@@ -84,14 +84,16 @@ pub struct ActiveCustomResource<'o> {
 
 impl Catalog {
     /// Whether `object` is a custom resource that is not simulated, that the catalogue has no rule for, and
-    /// whose effect cannot be guessed.
+    /// that is not guessed to create pods. Any other guess leaves open that it creates pods too.
     #[doc(hidden)]
     pub fn has_unknown_effect(&self, object: &Object) -> bool {
         let kind = object.kind();
         matches!(kind, Kind::Custom(_))
             && !gateway::KINDS.contains(&kind)
             && self.custom_resource_rule(kind).is_none()
-            && self.active_custom_resource(object).is_none()
+            && self
+                .active_custom_resource(object)
+                .is_none_or(|resource| resource.effect != CustomResourceEffect::CreatesPods)
     }
 
     /// Describes `object`, if it is a custom resource that probably creates or scales something.

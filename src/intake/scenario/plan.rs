@@ -8,7 +8,7 @@ mod external_entry_point;
 use std::sync::Arc;
 
 use crate::api::resource_claims::DriverDevices;
-use crate::api::{Object, ObjectMeta, Service, Taint};
+use crate::api::{CustomKind, Kind, Object, ObjectMeta, Service, Taint};
 use crate::cluster::{DEFAULT_ZONE, InitialSnapshot, KubernetesVersion, NodeSpec};
 use crate::hosts::ManualDeployment;
 use crate::kernel::{OrderedMap, SimTime, Span as TimeSpan, StableSort as _};
@@ -189,6 +189,37 @@ impl Plan {
         let dump = self.cluster.snapshot.iter().flat_map(|before| &before.objects);
         let later = self.steps.iter().flat_map(|step| &step.objects);
         self.objects.iter().chain(later).chain(dump)
+    }
+
+    /// The custom resources that `request` steps create, as those of a saved session do.
+    #[doc(hidden)]
+    pub fn requested_custom_resources(&self) -> Vec<Object> {
+        let created = |step: &PlannedStep| {
+            let Action::Request(request) = &step.action.value else { return None };
+            let (path, body) = (&request.path.value, request.body.as_ref()?);
+            let is_creation = request.method.value == "POST"
+                || request
+                    .content_type
+                    .as_deref()
+                    .is_some_and(|media_type| media_type.contains("apply-patch"));
+            if !is_creation || !path.starts_with("/apis/") || path.contains("dryRun=") {
+                return None;
+            }
+            let json: serde_json::Value = serde_json::from_str(&body.value).ok()?;
+            let (api_version, name) = (json["apiVersion"].as_str()?, json["kind"].as_str()?);
+            // The groups of Kubernetes itself have no dot, or end in `k8s.io`.
+            let (group, _) = api_version.split_once('/')?;
+            if !group.contains('.') || group.ends_with(".k8s.io") {
+                return None;
+            }
+            let kind = Kind::Custom(CustomKind::try_from_name(api_version, name)?);
+            let mut object = Object::from_json(kind, json).ok()?;
+            let namespace =
+                path.split_once("/namespaces/").and_then(|(_, rest)| rest.split_once('/'));
+            object.meta_mut().namespace = namespace.map_or("", |(name, _)| name).into();
+            Some(object)
+        };
+        self.steps.iter().filter_map(created).collect()
     }
 
     /// Returns the clients that run in pods because they do not specify `from` and their Service is not

@@ -109,8 +109,29 @@ fn custom_kind_of_unknown_effect_is_named_as_an_assumption() {
     let (test, args) = ("charts-unknown", "a.yaml --assume-crds");
     let (unknown, passive) = (custom("example.com", "Cup", ""), custom("kyverno.io", "Policy", ""));
     assert_run(test, &[MANIFEST, &unknown, &passive], args, (0, "create nothing: Cup\n"));
+    let guessed = custom("example.com", "SecretScanner", "");
+    assert_run(test, &[MANIFEST, &guessed], args, (0, "create nothing: SecretScanner\n"));
     let kibana = custom("kibana.k8s.elastic.co", "Kibana", "count: 1");
     assert_run(test, &[&kibana], args, (7, "Kibana/default/db"));
+}
+
+#[test]
+fn custom_workload_counts_in_a_saved_session_and_for_events() {
+    let definition = r#"{"apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition",
+        "metadata": {"name": "kibanas.kibana.k8s.elastic.co"}, "spec": {"group": "kibana.k8s.elastic.co",
+        "scope": "Namespaced", "names": {"kind": "Kibana", "plural": "kibanas"}, "versions": [{"name": "v1", "served": true,
+        "storage": true, "schema": {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": true}}}]}}"#;
+    let kibana = r#"{"apiVersion": "kibana.k8s.elastic.co/v1", "kind": "Kibana", "metadata": {"name": "k"}, "spec": {"count": 1}}"#;
+    let path = "/apis/kibana.k8s.elastic.co/v1/namespaces/default/kibanas";
+    for expect in ["", r#"never(that: event(reason: "FailedScheduling"))"#] {
+        let scenario = format!(
+            r##"(title: "a", until: "30s", apply: [inline(r#"{definition}"#)], expect: [{expect}],
+            steps: [(at: "20s", do: request(method: "POST", path: "{path}", body: r#"{kibana}"#))])"##
+        );
+        let output = prova(&["run", "a.ron"], &dir_with_file("charts-session", "a.ron", &scenario));
+        let text = stdout_text(&output);
+        assert!(process_exit_code(&output) == 7 && text.contains("Kibana/default/k"), "{text}");
+    }
 }
 
 #[test]

@@ -15,6 +15,8 @@ use crate::programs::{ActiveCustomResource, Catalog, CustomResourceEffect};
 use crate::scenario::check::split_namespace_and_name;
 use crate::scenario::default_scenario::should_have_pods;
 use crate::scenario::expect::Expectation;
+use crate::scenario::expect::count::Events;
+use crate::scenario::expect::event_filter::EventFilter;
 use crate::scenario::expect::predicate::Predicate;
 use crate::scenario::plan::Plan;
 use crate::scenario::scalar_types::ObjectRef;
@@ -37,7 +39,9 @@ struct PlanObjects<'p> {
 
 pub(in crate::scenario) fn custom_resource_caveats(plan: &Plan) -> Vec<Caveat> {
     let dumped = || plan.cluster.snapshot.iter().flat_map(|dump| &dump.objects);
-    let applied = || plan.objects.iter().chain(plan.steps.iter().flat_map(|step| &step.objects));
+    let requested = plan.requested_custom_resources();
+    let in_steps = || plan.steps.iter().flat_map(|step| &step.objects).chain(&requested);
+    let applied = || plan.objects.iter().chain(in_steps());
     let catalog = &plan.cluster.catalog;
     let all: Vec<&Object> = applied().chain(dumped()).collect();
     let mut caveats = scale_up_caveats(plan, &all);
@@ -369,6 +373,16 @@ impl Caveat {
         if matches!(expectation, Expectation::Requests(_)) {
             return Some(failed && subject.kind == Kind::Service);
         }
+        // More pods write more Events, but cannot undo an Event that was awaited and has come.
+        let has_come = !failed && matches!(expectation, Expectation::Eventually(_));
+        let is_event_affected = |filter: &EventFilter| match &filter.about {
+            Some(about) => self.field == DEVICES && about.value.kind == Kind::Node,
+            None => self.field == DEVICES || self.field == WORKLOAD && !has_come,
+        };
+        if let Expectation::Count(count) = expectation {
+            let Events::Event(filter) = &count.of;
+            return Some(is_event_affected(filter));
+        }
         let is_affected = |predicate: &Predicate| {
             if let Predicate::Endpoints(args) = predicate {
                 let (namespace, name) = split_namespace_and_name(&args.service.value);
@@ -386,6 +400,7 @@ impl Caveat {
                 && (matches!(predicate, Predicate::Ready(args) if args.of.value.kind == Kind::Node)
                     || matches!(predicate, Predicate::Exists(args) if args.of.value.kind == Kind::Node));
             counts_all_pods
+                || matches!(predicate, Predicate::Event(filter) if is_event_affected(filter))
                 || awaits_node
                 || names_its_pods
                 || !is_about_storage && self.affects_predicate(predicate, false)

@@ -85,7 +85,9 @@ fn sidecar_assumption(run: &Run) -> Option<Assumption> {
 fn custom_kind_assumption(run: &Run) -> Option<Assumption> {
     let plan = run.plan();
     let applied = plan.objects.iter().chain(plan.steps.iter().flat_map(|step| &step.objects));
-    let unknown = applied.filter(|object| plan.cluster.catalog.has_unknown_effect(object));
+    let requested = plan.requested_custom_resources();
+    let unknown =
+        applied.chain(&requested).filter(|object| plan.cluster.catalog.has_unknown_effect(object));
     let kinds: OrderedSet<&'static str> = unknown.map(|object| object.kind().name()).collect();
     let kinds: Vec<&'static str> = kinds.into_iter().collect();
     (!kinds.is_empty()).then_some(Assumption::CustomKindsHaveNoEffect { kinds })
