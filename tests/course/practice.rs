@@ -161,8 +161,8 @@ fn commands_continue_the_open_incident_until_it_is_solved() {
     assert_eq!(solved.map(|topic| &topic["name"]).collect::<Vec<_>>(), ["images"]);
 }
 
-#[cfg(unix)]
 #[test]
+#[cfg_attr(windows, ignore = "sends a Unix signal")]
 fn a_signal_keeps_the_writes_of_a_running_line() {
     use std::io::{BufRead as _, BufReader, Write as _};
     use std::process::{Command, Stdio};
