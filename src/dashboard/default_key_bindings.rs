@@ -167,6 +167,7 @@ pub const BINDINGS: &[KeyBinding] = &[
     make_binding(Command::Goto, &[char_key('g')], words::GOTO, Some(words::GOTO_BAR)),
     make_binding(Command::Why, &[char_key('w')], words::WHY, Some(words::WHY_BAR)),
     make_binding(Command::Fork, &[char_key('c')], words::FORK, Some(words::FORK_BAR)),
+    make_binding(Command::Quit, &[char_key('q')], words::QUIT, Some(words::QUIT_BAR)),
     make_binding(Command::Compare, &[char_key('f')], words::COMPARE, Some(words::COMPARE_BAR)),
     make_binding(Command::Menu, &[char_key('m')], words::MENU, Some(words::MENU_BAR)),
     make_binding(Command::Panel, &[unmodified_key(Key::Tab)], words::PANEL, Some(words::PANEL_BAR)),
@@ -210,7 +211,6 @@ pub const BINDINGS: &[KeyBinding] = &[
     make_binding(Command::Solution, &[char_key('s')], words::SOLUTION, None),
     make_binding(Command::Skip, &[char_key('x')], words::SKIP, None),
     make_binding(Command::Help, &[char_key('?')], words::HELP, None),
-    make_binding(Command::Quit, &[char_key('q')], words::QUIT, Some(words::QUIT_BAR)),
 ];
 
 /// Commands that got default keys after release 0.1.0. If a user's file binds such a key to another command,

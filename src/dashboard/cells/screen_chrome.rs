@@ -1,6 +1,6 @@
 //! Draws the elements around and over the panels: prompt, notice, timeline and key bar.
 
-use ratatui::layout::{Constraint, Layout, Rect};
+use ratatui::layout::{Constraint, Layout, Margin, Rect};
 use ratatui::widgets::{Block as Frame, BorderType, Clear, Widget as _};
 
 use crate::dashboard::page_model::{Role, Text};
@@ -12,10 +12,11 @@ use super::{ClickableRegion, HitTarget, ScreenRenderer, page_to_lines, timeline_
 impl ScreenRenderer<'_> {
     pub(super) fn draw_overlay(&mut self, overlay: &OverlayView, area: Rect) {
         let popup_width = if area.width >= 120 { area.width * 3 / 4 } else { area.width };
+        let padding = u16::from(overlay.low);
         let lines = {
             // Two columns for the border and one for the scroll indicator.
             let layout = self.layout_options(
-                usize::from(popup_width.saturating_sub(3)),
+                usize::from(popup_width.saturating_sub(3 + 2 * padding)),
                 tier_for_screen_size(self.screen.size),
             );
             page_to_lines::layout_page(&overlay.page, layout).len()
@@ -34,7 +35,7 @@ impl ScreenRenderer<'_> {
         let frame = Frame::bordered()
             .border_type(BorderType::Thick)
             .border_style(self.theme.style(Role::Title));
-        let inner = frame.inner(popup);
+        let inner = frame.inner(popup).inner(Margin::new(padding, 0));
         frame.render(popup, self.buffer);
         let title = Rect { x: popup.x + 2, width: popup.width.saturating_sub(4), ..popup };
         self.draw_text(title, &Text::new(Role::Title, format!(" {} ", overlay.title)));
