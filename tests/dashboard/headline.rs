@@ -173,3 +173,24 @@ fn configuration_is_stale_only_after_a_value_that_the_pod_reads_has_changed() {
         assert_eq!(text.contains("runs with stale configuration"), is_stale, "{text}");
     }
 }
+
+#[test]
+fn why_panel_explains_the_headline_and_names_its_keys() {
+    let rows = [
+        ("scale-up", "g 366s enter 9 w", "Neden?  horizontalpodautoscaler"),
+        ("node-failure", "g 409s enter 1 w", "Neden?  pod/database"),
+        ("leader-election", "g 62s enter 5 w", "Neden?  etcd-2"),
+        ("node-failure", "g 409s enter 1 w", "Esc kapat  ↑↓ kaydır  c çatalla"),
+        ("node-failure", "g 409s enter 1 w c", "değer (saniye): 150"),
+        ("node-failure", "g 409s enter 1 w c", "Enter çatalla"),
+        ("node-failure", "g 409s enter 1 w end", "409,0 s"),
+        ("node-failure", "1", "q çık"),
+    ];
+    for (scenario, presses, expected) in rows {
+        let mut app =
+            open(scenario, DisplayOptions { size: (120, 36), ..DisplayOptions::default() });
+        keys(&mut app, presses);
+        let text = screen_text(&mut app);
+        assert!(text.contains(expected), "{presses}: {text}");
+    }
+}

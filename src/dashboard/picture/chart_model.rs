@@ -176,9 +176,7 @@ impl MetricsChart {
 
     /// Returns the item that the "why?" command explains when nothing is selected.
     pub(super) fn default_target(&self) -> Option<&Target> {
-        let current =
-            || self.choices.iter().find(|choice| choice.shown).map(|choice| &choice.target);
-        self.new_pod.as_ref().map(|(pod, _)| pod).or_else(current)
+        self.choices.iter().find(|choice| choice.shown).map(|choice| &choice.target)
     }
 
     /// Describes the chart as sentences, each with its target.

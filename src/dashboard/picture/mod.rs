@@ -307,8 +307,9 @@ impl Picture {
             return chart.default_target();
         }
         let Picture::Cluster(cluster) = self else { return None };
-        let changed = cluster.news.iter().find_map(|(target, _)| target.as_ref());
+        let mut changed = cluster.news.iter().filter_map(|(target, _)| target.as_ref());
         changed
+            .find(|target| !cluster.is_bystander(target))
             .or_else(|| cluster.most_severe_problem())
             .or_else(|| cluster.news.first().map(|(_, event)| event))
     }
@@ -331,6 +332,15 @@ impl ClusterPicture {
     /// Whether there are too many machines to draw as cards.
     pub fn is_crowded(&self) -> bool {
         self.room() > MAX_NODE_CARDS
+    }
+
+    /// Whether the headline names a Service at which orders fail, and this is a pod of another workload.
+    fn is_bystander(&self, target: &Target) -> bool {
+        let mut routes = self.routes.iter();
+        let lost = routes.find(|route| route.hops.len() > 1 && route.state == ElementState::Lost);
+        let failing = lost.and_then(|route| route.hops.get(route.breaks_at?));
+        let mut pods = self.nodes().flat_map(|node| &node.pods);
+        failing.is_some_and(|(name, _)| pods.any(|pod| pod.target == *target && pod.name != *name))
     }
 
     fn most_severe_problem(&self) -> Option<&Target> {

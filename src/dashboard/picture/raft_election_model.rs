@@ -23,6 +23,16 @@ pub struct ElectionPicture {
     pub messages: Vec<ElectionMessage>,
 }
 
+impl ElectionPicture {
+    /// The member that the headline is about: a candidate, the leader, or else a member that is down.
+    pub(crate) fn headline_member(&self) -> Option<&ElectionMember> {
+        let find = |state: EtcdMemberState| self.seats.iter().find(|seat| seat.standing == state);
+        find(EtcdMemberState::Candidate)
+            .or_else(|| find(EtcdMemberState::Leader))
+            .or_else(|| self.seats.iter().find(|seat| seat.standing.is_down()))
+    }
+}
+
 /// An etcd member's election state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ElectionMember {

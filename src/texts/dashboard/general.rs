@@ -36,6 +36,8 @@ crate::texts! {
         Filtered { tr: "süzgeç: {text}", en: "filter: {text}" },
         BarTake { tr: "seç", en: "select" },
         BarDone { tr: "tamam", en: "done" },
+        BarFork { tr: "çatalla", en: "fork" },
+        BarScroll { tr: "kaydır", en: "scroll" },
         BarBack { tr: "vazgeç", en: "cancel" },
         BarRead { tr: "oku", en: "read" },
         BarClose { tr: "kapat", en: "close" },
@@ -119,6 +121,8 @@ crate::texts! {
         SettingTitle { tr: "Hangi ayar?", en: "Which flag?" },
         SettingHow { tr: "Gerçek bileşenlerin bayrakları ve şimdiki değerleri.", en: "The flags of the real components, with their present values." },
         ValueLabel { tr: "değer", en: "value" },
+        SecondsLabel { tr: "değer (saniye)", en: "value (seconds)" },
+        ValueHow { tr: "Enter, koşuyu bu değerle çatallar; asıl koşu da kalır.", en: "Enter forks the run with this value; the original run is kept." },
         NoSetting { tr: "Böyle bir ayar yok: {name}", en: "There is no such flag: {name}" },
         BadValue {
             tr: "{name} ayarı “{value}” değerini alamaz; beklenen: {expected}, öntanımlı: {default}",

@@ -71,7 +71,11 @@ impl App {
         if self.exercises.is_task_focused(&self.ui)
             && matches!(press.key, Key::PageUp | Key::PageDown)
         {
-            return self.scroll_task_page(press.key == Key::PageDown);
+            let page = self.exercises.task_page(&self.ui);
+            return self.scroll_page(&page, press.key == Key::PageDown);
+        }
+        if self.try_scroll_causes(press.key) {
+            return;
         }
         let command = self.ui.keys.command_of(press);
         let command = if self.ui.display.projector.is_some() {

@@ -2,9 +2,10 @@
 
 use crate::api::Kind;
 use crate::dashboard::cells::paging;
-use crate::dashboard::page_model::{Page, Role, Target};
+use crate::dashboard::key_press::Key;
+use crate::dashboard::page_model::{Page, Role, SizeTier, Target};
 use crate::dashboard::picture::{LayerKind, Picture};
-use crate::dashboard::screen_model::Focus;
+use crate::dashboard::screen_model::{Focus, tier_for_screen_size};
 use crate::dashboard::selectable_lines::{LineSelection, default_selection, selectable_lines};
 use crate::dashboard::view_context::TextFilter;
 use crate::dashboard::views::VIEWS;
@@ -105,16 +106,40 @@ impl App {
         pane.selected = rows.get(index).cloned();
     }
 
-    /// Scrolls the task by almost a full screen.
-    pub(super) fn scroll_task_page(&mut self, is_down: bool) {
-        let (page, size) = (self.exercises.task_page(&self.ui), self.ui.display.size);
+    /// Gives the paging keys to the focused causes panel if it is longer than its pane. Returns false if the
+    /// key keeps its usual meaning.
+    pub(super) fn try_scroll_causes(&mut self, key: Key) -> bool {
+        let Some(session) = self.ui.session.as_deref() else { return false };
+        let is_paging = matches!(key, Key::Home | Key::End | Key::PageUp | Key::PageDown);
+        if session.focus != Focus::Why || !is_paging {
+            return false;
+        }
+        let (columns, rows) = self.ui.display.size;
+        // On the largest screens the panel shares its column with the notes.
+        let is_shared =
+            tier_for_screen_size(self.ui.display.size) == SizeTier::Huge && session.has_notes();
+        let page = self.cached_page(Focus::Why);
+        if !paging::may_overflow_screen(&page, (columns, if is_shared { rows / 2 } else { rows })) {
+            return false;
+        }
+        if matches!(key, Key::Home | Key::End) {
+            self.move_selection(i64::from(if key == Key::End { i16::MAX } else { i16::MIN }));
+        } else {
+            self.scroll_page(&page, key == Key::PageDown);
+        }
+        true
+    }
+
+    /// Scrolls the focused panel, which shows `page`, by almost a full screen.
+    pub(super) fn scroll_page(&mut self, page: &Page, is_down: bool) {
+        let size = self.ui.display.size;
         let pane = match &mut self.ui.session {
             Some(session) => session.focused_pane_mut(),
             None => self.standalone_pane_mut(),
         };
         let stop = pane
-            .selection(&page)
-            .and_then(|from| paging::selection_after_paging(&page, size, &from, is_down));
+            .selection(page)
+            .and_then(|from| paging::selection_after_paging(page, size, &from, is_down));
         pane.selected = stop.or(pane.selected.take());
     }
 
@@ -257,6 +282,7 @@ impl App {
         let is_reading = self.exercises.is_task_focused(&self.ui)
             || self.ui.session.as_ref().is_some_and(|session| session.focus == Focus::Lesson);
         let target = if is_reading { self.main_selection() } else { self.selected_target() };
+        let target = self.unselected_election_subject().or(target);
         let lang = self.ui.display.lang;
         let Some(session) = &mut self.ui.session else { return };
         // On a detail page with no selected row, explain the page's subject.
@@ -269,6 +295,17 @@ impl App {
             }
             None => self.tell(Role::Unknown, DashboardText::NothingChosen.text(lang)),
         }
+    }
+
+    /// The member that the headline of an election names, unless the user has selected something.
+    fn unselected_election_subject(&mut self) -> Option<Target> {
+        let session = self.ui.session.as_deref()?;
+        if session.focus == Focus::Why || session.pane_for_focus(Focus::Main).selected.is_some() {
+            return None;
+        }
+        let page = self.cached_page(Focus::Main);
+        let Picture::Ballot(election) = page.picture()? else { return None };
+        election.headline_member().map(|member| member.target.clone())
     }
 
     /// Shows the selected object as YAML, defaulting to the object whose detail page is open.

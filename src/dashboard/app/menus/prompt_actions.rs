@@ -312,7 +312,14 @@ impl App {
         match kind {
             PromptKind::Settings => self.ui.open_settings_menu(),
             PromptKind::Setting(name) => {
-                let label = DashboardText::ValueLabel.text(self.ui.display.lang);
+                // A duration is typed with its unit, but a flag that is named in seconds takes a bare number.
+                let is_seconds = name.ends_with("-seconds") || name.ends_with("Seconds");
+                let label = if is_seconds {
+                    DashboardText::SecondsLabel
+                } else {
+                    DashboardText::ValueLabel
+                };
+                let label = label.text(self.ui.display.lang);
                 self.ui.open_prompt_with_title(
                     PromptKind::Setting(name.clone()),
                     &name,
@@ -326,7 +333,8 @@ impl App {
                         ("source", setting.source.to_owned()),
                     ];
                     let text = DashboardText::DefaultIs.fill(self.ui.display.lang, &args);
-                    overlay.text = vec![Text::new(Role::Faint, text)];
+                    let how = DashboardText::ValueHow.text(self.ui.display.lang);
+                    overlay.text = vec![Text::plain(how), Text::new(Role::Faint, text)];
                 }
                 self.ui.prefill_overlay_input(input);
             }

@@ -318,7 +318,7 @@ impl App {
     }
 
     /// Returns a panel's page, rebuilding it only if its cache key has changed.
-    pub(super) fn cached_page(&mut self, focus: Focus) -> Arc<Page> {
+    pub(in crate::app) fn cached_page(&mut self, focus: Focus) -> Arc<Page> {
         // The task page is short and its content comes from the host, so it is not cached.
         if focus == Focus::Task {
             return Arc::new(self.exercises.task_page(&self.ui));

@@ -9,6 +9,7 @@ use crate::texts::dashboard::views::compare::BranchOutcomeText;
 use crate::texts::{Key as TextKey, LocalizedText};
 
 use crate::dashboard::app::App;
+use crate::dashboard::app::menus::prompt_overlay::PromptKind;
 use crate::dashboard::app::ui_state::UiState;
 
 impl UiState {
@@ -74,7 +75,9 @@ impl App {
                 .task_key_hints(&self.ui, |command, label| self.command_hint(command, label));
         }
         if let Some(overlay) = &self.ui.overlay {
-            let confirm = if overlay.items.is_empty() {
+            let confirm = if matches!(overlay.kind, PromptKind::Setting(_) | PromptKind::Seed) {
+                DashboardText::BarFork
+            } else if overlay.items.is_empty() {
                 DashboardText::BarDone
             } else {
                 DashboardText::BarTake
@@ -135,6 +138,7 @@ impl App {
                     .filter_map(|(key, label)| self.command_hint(key, label))
                     .collect()
             }
+            Some(session) if session.focus == Focus::Why => self.causes_key_hints(),
             Some(session) if session.focus == Focus::Lesson => {
                 let first = [Command::Play, Command::Panel];
                 let rest = BINDINGS
@@ -172,6 +176,16 @@ impl App {
                 commands.filter_map(|(command, label)| self.command_hint(command, label)).collect()
             }
         }
+    }
+
+    /// The keys that act on the causes panel come first, so that they fit on a narrow bar.
+    fn causes_key_hints(&self) -> Vec<KeyHint> {
+        let first = [Command::Out, Command::Fork, Command::Panel];
+        let rest = BINDINGS.iter().map(|row| row.command).filter(|key| !first.contains(key));
+        let hints = first.into_iter().chain(rest).filter_map(|key| self.command_hint(key, None));
+        let mut hints: Vec<KeyHint> = hints.collect();
+        hints.insert(hints.len().min(1), self.ui.fixed_key_hint("↑↓", DashboardText::BarScroll));
+        hints
     }
 
     /// Returns the key hints for projector mode, which are only the arrow keys, play and exit.

@@ -196,7 +196,7 @@ fn draw_autoscaler_selector(
     (after, y): (usize, usize),
     chart: &MetricsChart,
 ) {
-    let keys = if chart.choices.len() > 1 { "↑↓" } else { "HPA" };
+    let keys = if chart.choices.len() > 1 && canvas.has_arrows { "↑↓" } else { "HPA" };
     let available_width = canvas.width().saturating_sub(after + 3 + display_width(keys));
     let total_width: usize =
         chart.choices.iter().map(|choice| display_width(&choice.name) + 2).sum();
