@@ -62,6 +62,7 @@ crate::texts! {
             tr: "journal.txt içindeki değişiklikler ve zamanları şu öğrencilerinkiyle aynı: {names}",
             en: "journal.txt has the same writes at the same times as that of: {names}",
         },
+        NotAttempted { tr: "denenmedi", en: "not attempted" },
     }
 }
 

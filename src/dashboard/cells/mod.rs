@@ -179,7 +179,10 @@ impl ScreenRenderer<'_> {
             ascii: screen.ascii,
             lang: screen.lang,
             large: screen.projector,
-            has_arrows: screen.panels.iter().all(|panel| !panel.active || panel.focus == Focus::Main),
+            has_arrows: screen
+                .panels
+                .iter()
+                .all(|panel| !panel.active || panel.focus == Focus::Main),
             selected,
             motion: &screen.motion,
             hits: &mut self.hits,

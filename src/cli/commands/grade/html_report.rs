@@ -103,10 +103,11 @@ fn ranking(
 
 fn task_html(task: &TaskReport, lang: Lang) -> String {
     let (grade, review) = (&task.grade, &task.grade["review"]);
-    let result = crate::cli::commands::table_file::translate(
-        grade["result"].as_str().unwrap_or_default(),
-        lang,
-    );
+    // A part is also `missing` if the student submitted a file but left that part unchanged.
+    let result = match grade["result"].as_str().unwrap_or_default() {
+        "missing" => GradeCommandText::NotAttempted.text(lang).to_owned(),
+        result => crate::cli::commands::table_file::translate(result, lang),
+    };
     let mut html = format!("<h4>{}: {}</h4>\n", escape(&task.title), escape(&result));
     html.extend(
         texts(&grade["unmet"]).map(|text| format!("<p class=\"harmful\">✖ {}</p>\n", escape(text))),
