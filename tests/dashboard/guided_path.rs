@@ -213,8 +213,8 @@ fn lesson_text_hides_the_answer_until_the_user_predicts() {
     };
     let prompt = text_after("g 301s enter esc tab");
     assert!(prompt.contains("sizce kaç saniye") && prompt.contains("artmaya başlar"), "{prompt}");
-    assert!(!prompt.contains("60 saniye sonra"), "{prompt}");
-    assert!(text_after("g 370s enter").contains("60 saniye sonra"));
+    assert!(!prompt.contains("65 saniye sonra"), "{prompt}");
+    assert!(text_after("g 370s enter").contains("65 saniye sonra"));
 }
 
 #[test]
