@@ -126,10 +126,13 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
 }
 
 fn print_frame(args: &FrameArgs, screen: &mut CliScreen) -> CliExit {
-    // An SVG is always colored, whatever the terminal supports.
+    // An SVG is always colored, whatever the terminal supports. Text never is, so it needs the theme that
+    // draws borders instead of backgrounds.
     let is_image = [FrameFormat::Svg, FrameFormat::Animation].contains(&args.format);
     if is_image && screen.options.colour == ColourMode::Auto {
         screen.options.colour = ColourMode::Always;
+    } else if args.format == FrameFormat::Text && screen.options.colour == ColourMode::Auto {
+        screen.options.colour = ColourMode::Never;
     }
     let mut app = match create_app(&args.dashboard, screen) {
         Ok(app) => app,

@@ -23,6 +23,14 @@ fn command_output(command: &str) -> String {
 }
 
 #[test]
+fn text_frame_has_borders_whatever_the_terminal_supports() {
+    let mut command = crate::program::command();
+    command.args(["frame", "node-failure", "--at", "40s"]).env("COLORTERM", "truecolor");
+    let text = stdout_text(&command.env_remove("NO_COLOR").output().unwrap());
+    assert!(text.contains("╭─ n1"), "{text}");
+}
+
+#[test]
 fn manual_samples_are_real_output() {
     let mut count = 0;
     for name in documentation_page_paths() {
