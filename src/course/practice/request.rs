@@ -8,7 +8,7 @@ use super::templates::{current_edition, is_valid_name};
 
 /// The levels of difficulty. The last has two causes.
 pub const LEVELS: RangeInclusive<u8> = 1..=3;
-/// The placeholder for the topic in the id of a request without a topic.
+/// Stands for the topic in an incident's id if the learner chose no topic.
 pub(super) const ANY_TOPIC: &str = "any";
 /// The prefix of a topic that consists of a single cause.
 const CAUSE_PREFIX: &str = "cause.";

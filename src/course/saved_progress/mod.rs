@@ -1,4 +1,4 @@
-//! What is stored about a learner between sessions.
+//! A learner's saved progress through the lessons and exercises.
 //!
 //! | File | Contents |
 //! |---|---|

@@ -45,7 +45,7 @@ pub(super) fn load_lines(plan: &Plan, lang: Lang) -> Vec<StoryLine> {
             segments.chunk_by(|one, next| direction(one) == direction(next) && !is_start(one))
         {
             let ((from, before), (to, after)) = (trend[0][0], trend[trend.len() - 1][1]);
-            // The initial start of the first clients is not reported.
+            // The rise from zero when traffic first begins is not a change of load, so it is not reported.
             if before != after && !(is_start(trend[0]) && Some(to) <= first_request) {
                 let message =
                     if after > before { StoryText::LoadRises } else { StoryText::LoadFalls };

@@ -211,7 +211,8 @@ impl Explainer<'_> {
     }
 
     fn is_direct_cause(&self, cause: FactId, effect: FactId) -> bool {
-        // The causal graph links these notes to the state that they observed, however old that state is.
+        // A note of these kinds, such as a lost request, reports the state of the cluster. Its recorded cause is
+        // the change that led to that state, which may have happened long before.
         let reports_state = matches!(
             self.note(effect),
             Some(

@@ -299,7 +299,7 @@ impl<'r> Explainer<'r> {
             .restarts((pod, container), status, exit)
             .at_level(FindingLevel::Remark)
             .caused_by(restart);
-        // If the restart is recorded as a fact, its causal chain already shows the reasons.
+        // If the run recorded the restart, its causal chain is printed too, and the reasons would appear twice.
         remark.reasons.retain(|_| restart.is_none());
         Some(remark.about(crate::api::Kind::Pod, &pod.metadata.key()))
     }
