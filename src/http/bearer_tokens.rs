@@ -7,7 +7,7 @@ use std::io;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::{STANDARD, URL_SAFE_NO_PAD};
-use prova_protocol::message::{Credential, JSON, Request, Response};
+use prova_apimachinery::message::{Credential, JSON, Request, Response};
 use ring::hmac;
 use ring::rand::{SecureRandom as _, SystemRandom};
 use serde_json::Value;
@@ -119,7 +119,7 @@ impl BearerTokenAuthority {
 
     fn strip_review_token(&self, request: &mut Request) -> Result<ResponseRewrite, Response> {
         let review = if request.content_type.contains("protobuf") {
-            prova_protocol::protobuf::decode(&request.body)
+            prova_apimachinery::protobuf::decode(&request.body)
         } else {
             serde_json::from_slice::<Value>(&request.body).map_err(|error| error.to_string())
         };
@@ -149,7 +149,9 @@ impl BearerTokenAuthority {
     fn sign_secrets(&self, response: &mut Response) {
         let Ok(mut body) = serde_json::from_slice::<Value>(&response.body) else { return };
         let sign = |secret: &mut Value| {
-            let Some(token) = prova_protocol::secret_tokens::unsigned_token(secret) else { return };
+            let Some(token) = prova_apimachinery::secret_tokens::unsigned_token(secret) else {
+                return;
+            };
             let signature = URL_SAFE_NO_PAD.encode(hmac::sign(&self.signing_key, token.as_bytes()));
             secret["data"]["token"] = STANDARD.encode(format!("{token}.{signature}")).into();
         };

@@ -13,7 +13,7 @@ use prova_api::certificate_signing_request::BACKDATE;
 use prova_api::certificate_signing_request::signers::{self, CertificatePlaceholder};
 use prova_api::certificate_signing_request::x509::{self, CertificateRequest, Der};
 use prova_api::meta::EPOCH_UNIX_SECS;
-use prova_protocol::message::{Request, Response};
+use prova_apimachinery::message::{Request, Response};
 use rcgen::{KeyPair, SigningKey as _};
 use rustls::pki_types::alg_id;
 use serde_json::{Value, json};
@@ -145,7 +145,7 @@ fn primitive(tag: Tag, content: &[u8]) -> Vec<u8> {
 
 /// Source: RFC 5280, section 4.1.2.5.
 fn encode_time(unix_seconds: i64) -> Vec<u8> {
-    let text = prova_protocol::time::format(unix_seconds, None).replace(['-', ':', 'T'], "");
+    let text = prova_apimachinery::time::format(unix_seconds, None).replace(['-', ':', 'T'], "");
     let (tag, start) =
         if text.as_str() < "2050" { (TAG_UTCTIME, 2) } else { (TAG_GENERALIZEDTIME, 0) };
     primitive(tag, &text.as_bytes()[start..])
@@ -199,7 +199,7 @@ fn encode_extensions(request: &CertificateRequest<'_>, usages: &[&str], key_id: 
 pub(crate) fn check_request_signature(request: &Request) -> Result<(), Response> {
     let object = serde_json::from_slice::<Value>(&request.body);
     let object =
-        object.or_else(|_| prova_protocol::protobuf::decode(&request.body)).unwrap_or_default();
+        object.or_else(|_| prova_apimachinery::protobuf::decode(&request.body)).unwrap_or_default();
     let Some(detail) = signature_error(&object["spec"]) else { return Ok(()) };
     let (kind, name) = ("CertificateSigningRequest", &object["metadata"]["name"]);
     let message = format!("Invalid value: {}: {detail}", object["spec"]["request"]);

@@ -7,7 +7,7 @@
 
 use prova_api::certificate_signing_request::signers;
 use prova_api::certificate_signing_request::x509::{Der, Subject};
-use prova_protocol::message::Credential;
+use prova_apimachinery::message::Credential;
 use ring::signature::{ECDSA_P256_SHA256_ASN1, UnparsedPublicKey};
 use rustls::client::danger::HandshakeSignatureValid;
 use rustls::crypto::{self, WebPkiSupportedAlgorithms};

@@ -11,7 +11,7 @@ use std::sync::mpsc::Sender;
 use hyper::body::{Body as _, Incoming};
 use hyper::header::{self, HeaderMap, HeaderValue};
 use hyper::{StatusCode, http};
-use prova_protocol::message::{Caller, Credential, Request, Response};
+use prova_apimachinery::message::{Caller, Credential, Request, Response};
 use tokio::sync::mpsc::UnboundedReceiver;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot};
 use tokio::time::timeout;

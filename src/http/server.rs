@@ -9,7 +9,7 @@ use std::sync::mpsc::{Receiver, channel};
 use std::thread::JoinHandle;
 use std::time::Duration;
 
-use prova_protocol::message::{Request, Response};
+use prova_apimachinery::message::{Request, Response};
 use tokio::sync::{Notify, oneshot};
 
 use crate::accept_connections::{Acceptor, CloseSignal};

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use prova_protocol::message::{Credential, JSON, Request, Response};
+use prova_apimachinery::message::{Credential, JSON, Request, Response};
 use serde_json::{Value, json};
 
 use crate::loopback_client::read_head;
@@ -112,9 +112,9 @@ fn the_token_of_a_secret_is_signed_only_for_a_reader() {
     let credential = credential_for_token(&mut server, &client, &String::from_utf8_lossy(&token));
     assert_eq!(
         Some(credential),
-        prova_protocol::secret_tokens::unsigned_token(&stored).map(Credential::Token)
+        prova_apimachinery::secret_tokens::unsigned_token(&stored).map(Credential::Token)
     );
-    prova_protocol::secret_tokens::restore_placeholder(&mut read);
+    prova_apimachinery::secret_tokens::restore_placeholder(&mut read);
     assert_eq!(read, stored);
 }
 

@@ -1,6 +1,6 @@
 //! Requests to the API server.
 
-use prova_protocol::message::{Caller, JSON, Request, Response};
+use prova_apimachinery::message::{Caller, JSON, Request, Response};
 use serde_json::{Value, json};
 
 use crate::argument_parser::DryRun;

@@ -1,7 +1,7 @@
 //! Completion of verbs, flags, resource types, names and field paths.
 
+use prova_apimachinery::schema::builtin_type_table::{self, BuiltinType, StructDefinition};
 use prova_kernel::StableSort as _;
-use prova_protocol::schema::builtin_type_table::{self, BuiltinType, StructDefinition};
 
 use crate::argument_parser::{Flag, find_verb};
 use crate::verbs::{self, Verb};

@@ -1,12 +1,12 @@
 //! Go-compatible formatting and parsing of strings, durations and times.
 
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
+use prova_apimachinery::time;
 use prova_kernel::{Span, go_duration};
-use prova_protocol::time;
 
 pub(crate) const SECOND_NANOS: i64 = 1_000_000_000;
 
-pub(crate) use prova_protocol::go_formatting::quote;
+pub(crate) use prova_apimachinery::go_formatting::quote;
 
 /// Escapes terminal control characters, so that object data cannot manipulate the terminal.
 pub(crate) fn escape_terminal(text: &str) -> String {

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use prova_protocol::message::{Request, Response};
+use prova_apimachinery::message::{Request, Response};
 use serde_json::Value;
 
 use crate::argument_parser::KubectlArgs;

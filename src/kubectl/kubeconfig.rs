@@ -1,7 +1,7 @@
 //! The kubeconfig, as JSON: its contexts decide a command's namespace and credential.
 
+use prova_apimachinery::message::Credential;
 use prova_kernel::StableSort as _;
-use prova_protocol::message::Credential;
 use serde_json::{Value, json};
 
 use crate::argument_parser::KubectlArgs;

@@ -39,7 +39,7 @@ mod tests;
 mod verbs;
 mod watch;
 
-use prova_protocol::json_field_access;
+use prova_apimachinery::json_field_access;
 
 pub use completion::{complete, is_verb};
 pub use invocation_state_machine::{Environment, Invocation, InvocationStep, IoReply, IoRequest};

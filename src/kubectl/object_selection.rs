@@ -4,8 +4,8 @@
 
 use std::sync::Arc;
 
-use prova_protocol::message::Request;
-use prova_protocol::schema::Schema;
+use prova_apimachinery::message::Request;
+use prova_apimachinery::schema::Schema;
 use serde_json::Value;
 
 use crate::api_client::{into_list_items, with_query};

@@ -1,7 +1,7 @@
 //! The output formats of `-o`.
 
+use prova_apimachinery::{jsonpath, yaml};
 use prova_kernel::StableSort as _;
-use prova_protocol::{jsonpath, yaml};
 use serde_json::{Value, json};
 
 use crate::argument_parser::{DryRun, KubectlArgs};

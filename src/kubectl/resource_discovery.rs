@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use prova_protocol::message::Request;
+use prova_apimachinery::message::Request;
 use serde_json::Value;
 
 use crate::context::Context;

@@ -2,8 +2,8 @@
 
 use std::cmp::Ordering;
 
+use prova_apimachinery::jsonpath;
 use prova_kernel::StableSort as _;
-use prova_protocol::jsonpath;
 use serde_json::{Value, json};
 
 use crate::api_client::into_list_items;

@@ -1,6 +1,6 @@
 //! Tests that run invocations against a scripted server.
 
-use prova_protocol::message::{Credential, Request, Response};
+use prova_apimachinery::message::{Credential, Request, Response};
 use serde_json::{Value, json};
 
 use crate::argument_parser::Flag;

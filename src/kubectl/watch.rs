@@ -1,6 +1,6 @@
 //! Reads streaming responses (logs and watch events), and waits for an object to reach a state.
 
-use prova_protocol::message::Request;
+use prova_apimachinery::message::Request;
 use serde_json::Value;
 
 use crate::api_client::{decode_json_body, into_list_items, with_query};

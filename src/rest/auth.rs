@@ -2,6 +2,8 @@
 
 use std::sync::Arc;
 
+use prova_apimachinery::message::{Caller, Credential, Response};
+use prova_apimachinery::secret_tokens;
 use prova_engine::api::certificate_signing_request::signers;
 use prova_engine::api::{Kind, ObjectKey, Str};
 use prova_engine::apiserver::ApiServer;
@@ -11,8 +13,6 @@ use prova_engine::wire::credentials::{self, ImpersonatedIdentity, Login};
 use prova_engine::wire::external_writes::{RequestAttributes, UserInfo};
 use prova_intake::scenario::plan::Plan;
 use prova_intake::scenario::steps::Action;
-use prova_protocol::message::{Caller, Credential, Response};
-use prova_protocol::secret_tokens;
 use serde_json::json;
 
 use crate::RestContext;

@@ -5,8 +5,8 @@
 
 use std::cmp::Reverse;
 
-use prova_protocol::message::{JSON, Response};
-use prova_protocol::yaml;
+use prova_apimachinery::message::{JSON, Response};
+use prova_apimachinery::yaml;
 use serde_json::Value;
 
 use crate::status_responses;

@@ -1,6 +1,6 @@
 //! The endpoints `/healthz`, `/livez` and `/readyz`.
 
-use prova_protocol::message::Response;
+use prova_apimachinery::message::Response;
 
 use crate::resource_routing::QueryParams;
 use crate::{RestContext, api_server_reachability, status_responses};

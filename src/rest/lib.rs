@@ -56,10 +56,10 @@ mod version;
 mod watch;
 mod write;
 
+use prova_apimachinery::message::{Request, Response};
 use prova_engine::cluster::Cluster;
 use prova_engine::kernel::Sim;
 use prova_intake::scenario::Plan;
-use prova_protocol::message::{Request, Response};
 
 pub use api_server_reachability::is_listening;
 pub use auth::kubeconfig_users;

@@ -2,8 +2,8 @@
 //!
 //! Source: kubernetes/apimachinery:pkg/apis/meta/internalversion/validation/validation.go.
 
+use prova_apimachinery::message::Response;
 use prova_engine::wire::etcd::Revision;
-use prova_protocol::message::Response;
 use serde_json::Value;
 
 use crate::resource_routing::QueryParams;

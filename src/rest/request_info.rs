@@ -2,7 +2,7 @@
 //!
 //! Source: kubernetes/apiserver:pkg/endpoints/request/requestinfo.go `NewRequestInfo`.
 
-use prova_protocol::message::Request;
+use prova_apimachinery::message::Request;
 
 use crate::auth::AccessAttributes;
 use crate::selectors;

@@ -2,7 +2,7 @@
 //!
 //! Invariant: a caller learns whether a path or an object exists only after being authorized.
 
-use prova_protocol::message::{Request, Response};
+use prova_apimachinery::message::{Request, Response};
 
 use crate::api_server_reachability::{self, ApiConnectivity};
 use crate::auth::{self, AuthenticatedUser};

@@ -5,9 +5,9 @@
 
 use std::borrow::Cow;
 
+use prova_apimachinery::message::Response;
 use prova_engine::api::label_selector_parser::Selector;
 use prova_engine::api::{Event, Kind, Object, Pod};
-use prova_protocol::message::Response;
 use serde_json::Value;
 
 use crate::resource_routing::QueryParams;

@@ -1,6 +1,6 @@
 //! The endpoint `/version`.
 
-use prova_protocol::message::Response;
+use prova_apimachinery::message::Response;
 use serde_json::json;
 
 use crate::{RestContext, served_resources};

@@ -7,8 +7,8 @@ use std::process::{Child, Stdio};
 use prova::scenario::diagnostic::Diagnostics;
 use prova::scenario::source::SourceFiles;
 use prova::scenario::yaml;
+use prova_apimachinery::message::{JSON, Request};
 use prova_http::{Kubeconfig, LoopbackClient};
-use prova_protocol::message::{JSON, Request};
 use serde_json::{Value, json};
 
 use crate::{

@@ -3,8 +3,8 @@
 use prova::lab::ClientOutput;
 use prova::scenario::source::InMemorySources;
 use prova::scenario::{Overrides, load};
-use prova_protocol::kubectl_rules::LAST_APPLIED;
-use prova_protocol::message::Request;
+use prova_apimachinery::kubectl_rules::LAST_APPLIED;
+use prova_apimachinery::message::Request;
 use serde_json::{Value, json};
 
 use crate::session::{EMPTY, MERGE, RestSession, make_deployment};

@@ -1,7 +1,7 @@
 //! The sessions of `exec` and `attach`: what is journaled, input, authorization, replay and rewind.
 
 use prova::lab::ClientOutput;
-use prova_protocol::message::{Caller, JSON, Request};
+use prova_apimachinery::message::{Caller, JSON, Request};
 use serde_json::{Value, json};
 
 use crate::session::{EMPTY, RestSession};

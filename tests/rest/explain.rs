@@ -5,8 +5,8 @@ use std::path::Path;
 
 use prova::lab::{KubectlProgress, KubectlSession};
 use prova::texts::Lang;
-use prova_protocol::field_docs::{self, ANY_KIND, FIELD_DESCRIPTIONS, FIELD_ENUMS, WHOLE_TYPE};
-use prova_protocol::schema::builtin_type_table::{BuiltinType, StructDefinition, kinds};
+use prova_apimachinery::field_docs::{self, ANY_KIND, FIELD_DESCRIPTIONS, FIELD_ENUMS, WHOLE_TYPE};
+use prova_apimachinery::schema::builtin_type_table::{BuiltinType, StructDefinition, kinds};
 use regex_lite::Regex;
 use serde_json::{Value, json};
 

@@ -2,7 +2,7 @@
 
 use prova::kernel::{Purpose, Slot, Stream};
 use prova::lab::ClientOutput;
-use prova_protocol::message::{Credential, JSON, Request};
+use prova_apimachinery::message::{Credential, JSON, Request};
 use serde_json::{Value, json};
 
 use crate::session::{APPLY, EMPTY, MERGE, RestSession, body, config_map, make_deployment};

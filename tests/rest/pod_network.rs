@@ -1,6 +1,6 @@
 //! Requests from pods and from outside: DNS, proxy rules, policies, and what servers answer and log.
 
-use prova_protocol::message::Request;
+use prova_apimachinery::message::Request;
 use serde_json::{Value, json};
 
 use crate::session::RestSession;

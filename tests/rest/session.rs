@@ -8,7 +8,7 @@ use prova::lab::{
 };
 use prova::scenario::source::InMemorySources;
 use prova::scenario::{Overrides, Plan, load};
-use prova_protocol::message::{JSON, Request, Response};
+use prova_apimachinery::message::{JSON, Request, Response};
 use serde_json::{Value, json};
 
 pub(crate) const EMPTY: &str =

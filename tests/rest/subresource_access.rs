@@ -1,6 +1,6 @@
 //! Tests which single RBAC verb opens each subresource.
 
-use prova_protocol::message::{Caller, JSON, Request};
+use prova_apimachinery::message::{Caller, JSON, Request};
 use serde_json::{Value, json};
 
 use crate::session::{EMPTY, MERGE, RestSession, body};

@@ -3,7 +3,7 @@
 
 use prova::kernel::{SimTime, Span};
 use prova::lab::{ClientOutput, Run, RunOptions, VerdictStatus};
-use prova_protocol::message::{JSON, Request};
+use prova_apimachinery::message::{JSON, Request};
 use serde_json::json;
 
 use crate::session::{CONFIG_MAPS, EMPTY, MERGE, RestSession, config_map, load_plan};

@@ -1,6 +1,6 @@
 //! Writes: verbs, patches, subresources, dry runs and identities.
 
-use prova_protocol::message::{Caller, Credential, JSON, Request};
+use prova_apimachinery::message::{Caller, Credential, JSON, Request};
 use serde_json::{Value, json};
 
 use crate::session::{

@@ -1,4 +1,4 @@
-//! Checks the table of Kubernetes types, `src/protocol/shapes.txt`, against `k8s-openapi`.
+//! Checks the table of Kubernetes types, `src/kubernetes/apimachinery/shapes.txt`, against `k8s-openapi`.
 //!
 //! `cargo test -p prova-shapes` runs the comparison, and `PROVA_REWRITE=1` regenerates the table. To support
 //! a new Kubernetes version, select the matching `k8s-openapi` feature and regenerate the table. The
@@ -35,7 +35,8 @@ use k8s_openapi::kube_aggregator::pkg::apis::apiregistration::v1 as aggregation;
 use k8s_openapi::schemars::{JsonSchema, SchemaGenerator};
 use serde_json::{Map, Value};
 
-const TABLE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../src/protocol/shapes.txt");
+const TABLE: &str =
+    concat!(env!("CARGO_MANIFEST_DIR"), "/../../src/kubernetes/apimachinery/shapes.txt");
 
 const HEADER: &str = "\
 # The types of Kubernetes 1.37. `PROVA_REWRITE=1 cargo test -p prova-shapes` writes them from k8s-openapi, which

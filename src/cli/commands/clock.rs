@@ -1,8 +1,8 @@
 //! `prova clock`: drives the clock of a running `prova serve`.
 
 use clap::ArgMatches;
+use prova_apimachinery::message::{JSON, Request};
 use prova_http::LoopbackClient;
-use prova_protocol::message::{JSON, Request};
 use serde::Deserialize as _;
 use serde_json::{Value, json};
 

@@ -1,6 +1,6 @@
 //! The endpoints under `/prova/v1/`, through which the administrator drives the clock.
 
-use prova_protocol::message::{Credential, Request, Response};
+use prova_apimachinery::message::{Credential, Request, Response};
 use serde_json::{Value, json};
 
 use crate::kernel::{SimTime, Span};

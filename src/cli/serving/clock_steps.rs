@@ -1,6 +1,6 @@
 //! Performs the steps of `prova clock do`, and reports whether the cluster accepted them.
 
-use prova_protocol::message::Response;
+use prova_apimachinery::message::Response;
 
 use crate::kernel::{SimTime, Span};
 use crate::lab::{KubectlProgress, KubectlSession, Timeline, UserAction};

@@ -3,8 +3,8 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use prova_apimachinery::message::Request;
 use prova_http::{Kubeconfig, LoopbackClient};
-use prova_protocol::message::Request;
 
 use crate::scenario::diagnostic::Diagnostics;
 use crate::scenario::source::SourceFiles;

@@ -31,8 +31,8 @@ pub(super) mod shutdown_signals;
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant, SystemTime};
 
+use prova_apimachinery::message::{Request, Response};
 use prova_http::{CONTROL_PREFIX, HttpServer, Kubeconfig, ServerEvent};
-use prova_protocol::message::{Request, Response};
 
 use crate::api::meta::EPOCH_UNIX_SECS;
 use crate::kernel::SimTime;

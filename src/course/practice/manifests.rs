@@ -1,7 +1,7 @@
 //! The objects that an incident applies first: those of all parts, changed by their `before` scripts.
 
-use prova_protocol::schema::Schema;
-use prova_protocol::{merge_patch, strategic_merge};
+use prova_apimachinery::schema::Schema;
+use prova_apimachinery::{merge_patch, strategic_merge};
 use serde_json::Value;
 
 use crate::api::Kind;

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::task::Poll;
 
+use prova_apimachinery::message::{Request, Response};
 use prova_kubectl::IoReply;
-use prova_protocol::message::{Request, Response};
 use prova_rest::network::{decode_reply, encode_request};
 use prova_shell::{NetworkReply, NetworkRequest, Pid};
 

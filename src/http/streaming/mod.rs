@@ -22,7 +22,7 @@ use std::sync::Arc;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use hyper::http;
-use prova_protocol::message::{Caller, JSON, Request, Response};
+use prova_apimachinery::message::{Caller, JSON, Request, Response};
 use serde_json::Value;
 
 use crate::bearer_tokens::decoded_path;

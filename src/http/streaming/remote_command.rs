@@ -4,7 +4,7 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use prova_protocol::message::Request;
+use prova_apimachinery::message::Request;
 use serde_json::{Value, json};
 
 use super::terminal::{Terminal, TerminalInput};

@@ -4,7 +4,7 @@ use std::io::{BufReader, Read, Write};
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use prova_protocol::message::Response;
+use prova_apimachinery::message::Response;
 use serde_json::{Value, json};
 
 use super::spdy::{self, Codec, Frame};

@@ -11,7 +11,7 @@ use futures_sink::Sink as _;
 use hyper::upgrade::{OnUpgrade, Upgraded};
 use hyper::{StatusCode, header, http};
 use hyper_util::rt::TokioIo;
-use prova_protocol::message::Response;
+use prova_apimachinery::message::Response;
 use ring::digest::{SHA1_FOR_LEGACY_USE_ONLY, digest};
 use tokio::io::{AsyncRead as _, AsyncWrite as _, ReadBuf};
 use tokio::sync::mpsc::UnboundedReceiver;

@@ -6,7 +6,7 @@ use std::cmp::Ordering;
 
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
-use prova_protocol::go_formatting::format_value;
+use prova_apimachinery::go_formatting::format_value;
 use serde_json::Value;
 
 use crate::error::not_built_in_message;

@@ -5,7 +5,7 @@
 mod functions;
 mod parser;
 
-use prova_protocol::go_formatting::format_value;
+use prova_apimachinery::go_formatting::format_value;
 use serde_json::Value;
 
 use crate::go_formatting::quote;

@@ -1,7 +1,7 @@
 //! Implements `kubectl apply`, both client-side and server-side.
 
-use prova_protocol::kubectl_rules::apply::create_patch;
-use prova_protocol::merge_patch;
+use prova_apimachinery::kubectl_rules::apply::create_patch;
+use prova_apimachinery::merge_patch;
 use serde_json::{Value, json};
 
 use crate::api_client::{JSON_PATCH, MERGE_PATCH, STRATEGIC_PATCH, decode_json_body, with_query};

@@ -2,7 +2,7 @@
 //!
 //! Source: kubernetes/kubectl:pkg/cmd/attach/attach.go, pkg/cmd/run/run.go `handleAttachPod`.
 
-use prova_protocol::message::Request;
+use prova_apimachinery::message::Request;
 use serde_json::Value;
 
 use crate::api_client::with_query;

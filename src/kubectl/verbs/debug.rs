@@ -2,8 +2,8 @@
 //!
 //! Source: kubernetes/kubectl:pkg/cmd/debug/{debug,profiles}.go.
 
-use prova_protocol::merge_patch;
-use prova_protocol::message::{JSON, Request};
+use prova_apimachinery::merge_patch;
+use prova_apimachinery::message::{JSON, Request};
 use serde_json::{Value, json};
 
 use crate::api_client::STRATEGIC_PATCH;

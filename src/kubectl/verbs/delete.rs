@@ -1,6 +1,6 @@
 //! `kubectl delete`.
 
-use prova_protocol::message::{JSON, Request};
+use prova_apimachinery::message::{JSON, Request};
 use serde_json::{Value, json};
 
 use crate::argument_parser::{DryRun, KubectlArgs};

@@ -2,8 +2,8 @@
 //!
 //! Source: kubernetes/kubectl:pkg/cmd/diff/diff.go.
 
+use prova_apimachinery::yaml;
 use prova_kernel::StableSort as _;
-use prova_protocol::yaml;
 use prova_shell::commands::unified_diff;
 use serde_json::Value;
 

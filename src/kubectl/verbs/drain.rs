@@ -2,11 +2,11 @@
 //!
 //! Source: kubernetes/kubectl:pkg/drain/drain.go.
 
-use prova_protocol::kubectl_rules::drain::{
+use prova_apimachinery::kubectl_rules::drain::{
     DaemonSetLookup, DrainFilter, DrainOverrideFlags, POLL_SECONDS, RETRY_SECONDS,
     owning_daemon_set_name,
 };
-use prova_protocol::message::{JSON, Request};
+use prova_apimachinery::message::{JSON, Request};
 use serde_json::{Value, json};
 
 use crate::argument_parser::DryRun;

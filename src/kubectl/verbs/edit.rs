@@ -2,7 +2,7 @@
 //!
 //! Simplified: kubectl opens the editor again after an invalid change; here the command fails.
 
-use prova_protocol::yaml;
+use prova_apimachinery::yaml;
 use serde_json::Value;
 
 use crate::api_client::into_list_items;

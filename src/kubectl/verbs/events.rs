@@ -1,8 +1,8 @@
 //! `kubectl events`.
 
+use prova_apimachinery::message::Request;
+use prova_apimachinery::time;
 use prova_kernel::StableSort as _;
-use prova_protocol::message::Request;
-use prova_protocol::time;
 use serde_json::{Value, json};
 
 use crate::api_client::{decode_json_body, with_query};

@@ -1,6 +1,6 @@
 //! `kubectl get`.
 
-use prova_protocol::message::Request;
+use prova_apimachinery::message::Request;
 use serde_json::{Value, json};
 
 use crate::api_client::{decode_json_body, into_list_items, with_query};

@@ -1,7 +1,7 @@
 //! `kubectl label`, and helpers shared with `kubectl annotate`.
 
-use prova_protocol::kubectl_rules::labels;
-use prova_protocol::merge_patch;
+use prova_apimachinery::kubectl_rules::labels;
+use prova_apimachinery::merge_patch;
 use serde_json::Value;
 
 use crate::api_client::MERGE_PATCH;

@@ -1,6 +1,6 @@
 //! `kubectl logs`.
 
-use prova_protocol::message::Request;
+use prova_apimachinery::message::Request;
 use serde_json::Value;
 
 use crate::api_client::with_query;

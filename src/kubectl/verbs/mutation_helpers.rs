@@ -1,6 +1,6 @@
 //! Helpers shared by the verbs that modify objects.
 
-use prova_protocol::{merge_patch, strategic_merge};
+use prova_apimachinery::{merge_patch, strategic_merge};
 use prova_syntax::diagnostic::{Diagnostics, Severity};
 use prova_syntax::source::{FileId, SourceFile};
 use prova_syntax::yaml::parse_yaml_documents;
@@ -15,7 +15,7 @@ use crate::object_selection::ResourceInfo;
 use crate::output_formats::Printer;
 use crate::verbs::rollout::CHANGE_CAUSE;
 
-pub(super) use prova_protocol::kubectl_rules::LAST_APPLIED;
+pub(super) use prova_apimachinery::kubectl_rules::LAST_APPLIED;
 
 /// Returns the manifest with its last-applied-configuration annotation set.
 pub(super) fn with_last_applied(manifest: &Value) -> Value {
@@ -165,7 +165,7 @@ pub(super) fn apply_overrides(args: &KubectlArgs, object: &mut Value) -> Result 
         return Ok(());
     }
     let patch = parse_json(args.get_str("overrides"))?;
-    let schema = prova_protocol::schema::Schema::built_in("v1", object.str_at("kind"));
+    let schema = prova_apimachinery::schema::Schema::built_in("v1", object.str_at("kind"));
     *object = super::patch::apply_locally(
         args.get("override-type").unwrap_or("merge"),
         schema.as_ref(),

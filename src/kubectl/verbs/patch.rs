@@ -1,7 +1,7 @@
 //! `kubectl patch`.
 
-use prova_protocol::schema::Schema;
-use prova_protocol::{merge_patch, strategic_merge};
+use prova_apimachinery::schema::Schema;
+use prova_apimachinery::{merge_patch, strategic_merge};
 use serde_json::Value;
 
 use crate::api_client::{JSON_PATCH, MERGE_PATCH, STRATEGIC_PATCH};

@@ -2,7 +2,7 @@
 //!
 //! Source: kubernetes/kubectl:pkg/cmd/portforward/portforward.go.
 
-use prova_protocol::message::Request;
+use prova_apimachinery::message::Request;
 use serde_json::Value;
 
 use crate::context::{Context, unexpected_reply_error};

@@ -2,7 +2,7 @@
 
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
-use prova_protocol::message::{EXEC_RESULT, JSON, Request};
+use prova_apimachinery::message::{EXEC_RESULT, JSON, Request};
 use serde_json::{Value, json};
 
 use crate::api_client::{decode_json_body, with_query};

@@ -1,6 +1,6 @@
 //! `kubectl run`.
 
-use prova_protocol::message::Request;
+use prova_apimachinery::message::Request;
 use serde_json::{Value, json};
 
 use crate::argument_parser::{DryRun, KubectlArgs};

@@ -1,6 +1,6 @@
 //! `kubectl taint`.
 
-use prova_protocol::kubectl_rules::taints::{self, matches_taint};
+use prova_apimachinery::kubectl_rules::taints::{self, matches_taint};
 use serde_json::{Value, json};
 
 use crate::context::Context;

@@ -2,10 +2,10 @@
 
 use std::cmp::Reverse;
 
-use prova_kernel::StableSort as _;
-pub(super) use prova_protocol::kubectl_rules::{
+pub(super) use prova_apimachinery::kubectl_rules::{
     controller_reference, is_controlled_by, is_finished,
 };
+use prova_kernel::StableSort as _;
 use serde_json::Value;
 
 use crate::context::Context;

@@ -200,8 +200,9 @@ fn run_top_pods(cx: &mut Context<'_>) -> Result {
 fn explain_missing_metrics(cx: &mut Context<'_>) -> Result {
     let pods = get_or_list(cx, "v1", "pods", cx.args.namespace())?;
     for pod in &pods {
-        let (created, _) = prova_protocol::time::parse(pod.str_at("metadata.creationTimestamp"))
-            .unwrap_or_default();
+        let (created, _) =
+            prova_apimachinery::time::parse(pod.str_at("metadata.creationTimestamp"))
+                .unwrap_or_default();
         let age_nanos = cx.now_nanos.saturating_sub(created.saturating_mul(SECOND_NANOS));
         if age_nanos > 120 * SECOND_NANOS {
             let (namespace, name, age) = (pod.namespace(), pod.name(), format_duration(age_nanos));

@@ -1,6 +1,6 @@
 //! `kubectl wait`.
 
-use prova_protocol::jsonpath;
+use prova_apimachinery::jsonpath;
 use serde_json::Value;
 
 use crate::context::Context;

@@ -1,8 +1,8 @@
 //! Serves objects in the normal form, and converts unchanged fields back to their stored form on writes; see
 //! [`normal_form`].
 
+use prova_apimachinery::normal_form;
 use prova_engine::api::{Kind, Object};
-use prova_protocol::normal_form;
 use serde_json::{Value, json};
 
 /// A Job has this default, but the same type in a CronJob does not, so `defaults.txt` cannot list it.

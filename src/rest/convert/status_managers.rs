@@ -5,7 +5,7 @@
 //! Simplified: only objects that clients manage get the entry, it covers only the status, and it causes no
 //! conflicts.
 
-use prova_protocol::managed_fields::{self, Manager};
+use prova_apimachinery::managed_fields::{self, Manager};
 use serde_json::{Value, json};
 
 use crate::served_resources::ServedResource;

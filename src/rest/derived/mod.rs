@@ -14,12 +14,12 @@ mod metrics_server;
 use std::borrow::Cow;
 use std::collections::BTreeSet;
 
+use prova_apimachinery::kubectl_rules::LAST_APPLIED;
+use prova_apimachinery::message::{JSON, Request, Response};
 use prova_engine::api::{Kind, Object, ObjectKey, Uid};
 use prova_engine::apiserver::etcd_keys;
 use prova_engine::kernel::fnv;
 use prova_engine::wire::etcd::{self, Key, KeyRange, KeyValue, Revision};
-use prova_protocol::kubectl_rules::LAST_APPLIED;
-use prova_protocol::message::{JSON, Request, Response};
 use serde_json::Value;
 
 use crate::etcd_reads::{EtcdReader, decode_object};
@@ -145,7 +145,7 @@ pub(crate) fn convert_write(route: &ResourceRoute, request: &Request) -> Result<
         && let Some((collection, _)) = path.rsplit_once('/')
     {
         let patch = serde_json::json!({"metadata": {"annotations": {LAST_APPLIED: annotation}}});
-        prova_protocol::merge_patch::apply(&mut manifest, &patch);
+        prova_apimachinery::merge_patch::apply(&mut manifest, &patch);
         let (method, target) = ("POST".to_owned(), format!("{collection}?{query}"));
         return Ok(Request { method, target, ..request.clone() }.with_body(JSON, &manifest));
     }

@@ -2,8 +2,8 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use prova_apimachinery::message::{JSON, Request, Response};
 use prova_engine::shell::network::{NameRecord, NetworkReply, NetworkRequest};
-use prova_protocol::message::{JSON, Request, Response};
 use serde_json::{Value, json};
 
 /// Builds the request with which the workstation reaches node ports, load balancers and Ingresses.

@@ -11,6 +11,7 @@
 mod encoding;
 mod proxy;
 
+use prova_apimachinery::message::{JSON, Request, Response};
 use prova_engine::api::{Kind, ObjectKey, Pod};
 use prova_engine::cluster::{ActorRole, Cluster};
 use prova_engine::kernel::{EventId, Sim, SimTime, Slot, Span};
@@ -19,7 +20,6 @@ use prova_engine::wire::network_messages::{
     Exchange, LOOPBACK, NetworkMessage, Requester, tcp_endpoint,
 };
 use prova_engine::wire::node_machine_messages::TargetEndpoint;
-use prova_protocol::message::{JSON, Request, Response};
 use serde_json::{Value, json};
 
 use crate::request_info::RequestInfo;

@@ -1,11 +1,11 @@
 //! Creates an object, and records its first field manager.
 
+use prova_apimachinery::managed_fields::{self, Manager};
+use prova_apimachinery::message::Response;
+use prova_apimachinery::time;
 use prova_engine::api::Object;
 use prova_engine::kernel::SimTime;
 use prova_engine::wire::api::{ApiCall, Status, StatusReason};
-use prova_protocol::managed_fields::{self, Manager};
-use prova_protocol::message::Response;
-use prova_protocol::time;
 use serde_json::{Map, Value};
 
 use super::{WriteCall, WriteRequest, request_body, response};

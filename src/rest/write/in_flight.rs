@@ -3,6 +3,7 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
+use prova_apimachinery::message::{Request, Response};
 use prova_engine::api::{Kind, Object, Str};
 use prova_engine::cluster::{ActorRole, Cluster};
 use prova_engine::kernel::{ActorState, Digest, EventId, Sim, SimTime, Slot, Span};
@@ -10,7 +11,6 @@ use prova_engine::wire::api::{ApiCall, ApiOk, ApiRequest, Status, StatusReason};
 use prova_engine::wire::apiserver_messages::ApiServerIn;
 use prova_engine::wire::credentials::Login;
 use prova_engine::wire::external_writes::{ExternalResult, ExternalWrite};
-use prova_protocol::message::{Request, Response};
 
 use super::response::{CompletedWrite, RestWriteOutcome, failure_response};
 use super::{WriteCall, WriteRequest, managed_endpoints};

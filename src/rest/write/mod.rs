@@ -39,9 +39,9 @@ mod update;
 
 use std::sync::Arc;
 
+use prova_apimachinery::message::{Request, Response};
 use prova_engine::wire::api::{ApiCall, VerbAndSubresource};
 use prova_engine::wire::external_writes::UpdatedObject;
-use prova_protocol::message::{Request, Response};
 use serde_json::Value;
 
 use crate::RestContext;
@@ -122,7 +122,7 @@ fn with_json_body(
         }
         client_times::shift_request(env, route, json, &mut target);
         if route.resource.kind == prova_engine::api::Kind::Secret {
-            prova_protocol::secret_tokens::restore_placeholder(json);
+            prova_apimachinery::secret_tokens::restore_placeholder(json);
         }
     }
     let names_manager = route.query.get("fieldManager").is_some_and(|name| !name.is_empty());

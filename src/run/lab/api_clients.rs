@@ -2,7 +2,7 @@
 
 mod generated_secrets;
 
-use prova_protocol::message::{Request, Response};
+use prova_apimachinery::message::{Request, Response};
 use prova_rest::{RequestOutcome, ResponseStream};
 
 use crate::kernel::{OrderedMap, Span};

@@ -2,8 +2,8 @@
 
 use std::collections::VecDeque;
 
+use prova_apimachinery::message::{Request, Response};
 use prova_kubectl::{Environment, Invocation, IoReply, IoRequest};
-use prova_protocol::message::{Request, Response};
 
 use crate::api::meta::EPOCH_UNIX_SECS;
 use crate::kernel::{SimTime, Span, StableSort as _};

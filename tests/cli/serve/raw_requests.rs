@@ -5,9 +5,9 @@ use std::io::{Read, Write};
 use std::time::Duration;
 
 use prova::kernel::{Purpose, Slot, Stream};
+use prova_apimachinery::message::Request;
 use prova_http::LoopbackClient;
 use prova_http::server_limits::{MAX_ANONYMOUS_REQUESTS, MAX_BODY_BYTES, MAX_HEAD_BYTES};
-use prova_protocol::message::Request;
 
 use super::{CONFIG_MAPS, ServerProcess, empty_dir};
 

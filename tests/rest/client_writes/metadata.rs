@@ -2,8 +2,8 @@
 
 use prova::kernel::SimTime;
 use prova::lab::ClientOutput;
-use prova_protocol::message::{Caller, Credential};
-use prova_protocol::secret_tokens;
+use prova_apimachinery::message::{Caller, Credential};
+use prova_apimachinery::secret_tokens;
 
 use super::*;
 use crate::session::{CONFIG_MAPS, DEPLOYMENTS, EMPTY, body, make_deployment};

@@ -6,7 +6,7 @@ mod refusals;
 mod times;
 mod warnings;
 
-use prova_protocol::message::{JSON, Request};
+use prova_apimachinery::message::{JSON, Request};
 use serde_json::{Value, json};
 
 use crate::session::{MERGE, RestSession};

@@ -1,6 +1,6 @@
 //! Tests of read authorization and the review APIs.
 
-use prova_protocol::message::{Caller, Credential, JSON, Request};
+use prova_apimachinery::message::{Caller, Credential, JSON, Request};
 use serde_json::{Value, json};
 
 use super::{CORE, GEARS, ReadCluster, body, items};

@@ -13,7 +13,7 @@ use prova::kernel::SimTime;
 use prova::lab::{Run, RunOptions};
 use prova::scenario::source::InMemorySources;
 use prova::scenario::{Overrides, load};
-use prova_protocol::message::{Request, Response};
+use prova_apimachinery::message::{Request, Response};
 use prova_rest::{RequestOutcome, ResponseStream, RestContext, handle};
 use serde_json::Value;
 

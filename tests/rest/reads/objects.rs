@@ -2,8 +2,8 @@
 //! subresource.
 
 use prova::api::Kind;
-use prova_protocol::schema::Schema;
-use prova_protocol::time;
+use prova_apimachinery::schema::Schema;
+use prova_apimachinery::time;
 use serde_json::{Value, json};
 
 use super::{CORE, GEARS, ReadCluster, TABLE, body, items, text};

@@ -2,7 +2,7 @@
 
 use std::sync::LazyLock;
 
-use prova_protocol::schema::builtin_type_table;
+use prova_apimachinery::schema::builtin_type_table;
 
 use super::schema_check::{BuiltinType, SchemaValidator};
 use crate::api::Kind;

@@ -1,6 +1,6 @@
 //! Converts Kubernetes JSON to Prova's API types and lists the ignored fields.
 
-use prova_protocol::normal_form::decode_object;
+use prova_apimachinery::normal_form::decode_object;
 use serde_json::{Value as Json, json};
 
 use super::accepted_kinds::AcceptedKind;

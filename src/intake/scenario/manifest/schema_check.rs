@@ -1,15 +1,15 @@
 //! Validates a document against the Kubernetes schemas.
 //!
-//! The schemas come from a table in `prova-protocol`. `k8s-openapi` would work, but generating deserializers
+//! The schemas come from a table in `prova-apimachinery`. `k8s-openapi` would work, but generating deserializers
 //! for its 500 types took a third of this package's build time.
 //!
-//! `prova-protocol` has a type check too, but it reads JSON and returns the messages of Go's decoder. This one
+//! `prova-apimachinery` has a type check too, but it reads JSON and returns the messages of Go's decoder. This one
 //! reads the syntax tree, so that a diagnostic can point at the value in the file.
 
 use std::fmt;
 
-pub(super) use prova_protocol::schema::builtin_type_table::BuiltinType;
-use prova_protocol::time::has_microseconds;
+pub(super) use prova_apimachinery::schema::builtin_type_table::BuiltinType;
+use prova_apimachinery::time::has_microseconds;
 use serde::Deserialize as _;
 use serde::de::{
     DeserializeSeed, Deserializer, Error, IgnoredAny, MapAccess, SeqAccess, Unexpected, Visitor,

@@ -3,7 +3,7 @@
 
 use std::fmt::Write as _;
 
-use prova_protocol::message::{Caller, Credential, JSON, Request};
+use prova_apimachinery::message::{Caller, Credential, JSON, Request};
 use serde::Deserialize;
 
 use crate::scenario::check::ScenarioChecker;

@@ -1,6 +1,6 @@
 //! Implements `kubectl create` for Deployments, Jobs and CronJobs.
 
-use prova_protocol::kubectl_rules::job;
+use prova_apimachinery::kubectl_rules::job;
 use serde_json::{Value, json};
 
 use crate::argument_parser::KubectlArgs;

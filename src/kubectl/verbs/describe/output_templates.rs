@@ -1,6 +1,6 @@
 //! The template language for `kubectl describe` output.
 
-use prova_protocol::time;
+use prova_apimachinery::time;
 use serde_json::Value;
 
 use crate::go_formatting::{format_age, join, non_empty_or};

@@ -1,7 +1,7 @@
 //! The descriptions of workloads, autoscalers and disruption budgets.
 
+use prova_apimachinery::time;
 use prova_kernel::StableSort as _;
-use prova_protocol::time;
 use serde_json::Value;
 
 use crate::context::Context;

@@ -2,8 +2,8 @@
 //!
 //! Source: kubernetes/kubectl:pkg/explain/v2/templates/plaintext.tmpl.
 
+use prova_apimachinery::field_docs::{self, SHOWN_VALUES_MAX};
 use prova_i18n::WordWrapper;
-use prova_protocol::field_docs::{self, SHOWN_VALUES_MAX};
 use serde_json::Value;
 
 use crate::go_formatting::{join, non_empty_or};

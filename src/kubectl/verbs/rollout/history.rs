@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use prova_protocol::kubectl_rules::rollout::{self, template_of};
+use prova_apimachinery::kubectl_rules::rollout::{self, template_of};
 use serde_json::Value;
 
 use crate::context::Context;

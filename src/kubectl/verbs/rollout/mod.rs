@@ -6,9 +6,9 @@ mod undo;
 
 use std::sync::Arc;
 
-pub(super) use prova_protocol::kubectl_rules::rollout::is_same_pod_template;
-use prova_protocol::kubectl_rules::rollout::{REVISION, RolloutChange, apply_change};
-use prova_protocol::time;
+pub(super) use prova_apimachinery::kubectl_rules::rollout::is_same_pod_template;
+use prova_apimachinery::kubectl_rules::rollout::{REVISION, RolloutChange, apply_change};
+use prova_apimachinery::time;
 
 use crate::context::Context;
 use crate::error::{Result, VerbResultExt, fail};

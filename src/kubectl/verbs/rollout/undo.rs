@@ -1,6 +1,6 @@
 //! `kubectl rollout undo`.
 
-use prova_protocol::kubectl_rules::rollout::{self, template_of};
+use prova_apimachinery::kubectl_rules::rollout::{self, template_of};
 use serde_json::json;
 
 use crate::api_client::{JSON_PATCH, STRATEGIC_PATCH};

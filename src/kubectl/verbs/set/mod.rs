@@ -3,7 +3,7 @@
 mod env;
 mod selector;
 
-use prova_protocol::kubectl_rules::pod_template::{set_image, update_matching_containers};
+use prova_apimachinery::kubectl_rules::pod_template::{set_image, update_matching_containers};
 use serde_json::Value;
 
 use crate::context::Context;

@@ -1,7 +1,7 @@
 //! Supplies the Secrets that programs installed by API clients would generate, as `prova run` does for
 //! manifests.
 
-use prova_protocol::message::Request;
+use prova_apimachinery::message::Request;
 
 use crate::api::{Kind, Object, ObjectKey};
 use crate::kernel::OrderedMap;

@@ -2,8 +2,8 @@
 //!
 //! Simplified: only `GET` without a watch is answered, and it takes no time.
 
+use prova_apimachinery::message::{Credential, Request};
 use prova_engine::shell::{NetworkReply, NetworkRequest};
-use prova_protocol::message::{Credential, Request};
 use prova_rest::RequestOutcome;
 
 use crate::api::Pod;

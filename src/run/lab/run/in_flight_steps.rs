@@ -6,7 +6,7 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use prova_protocol::message::Request;
+use prova_apimachinery::message::Request;
 use prova_rest::{CompletedWrite, InFlight, RestContext};
 
 use crate::api::{Object, Str};

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
+use prova_apimachinery::message::Request;
 use prova_kubectl::{Invocation, InvocationStep, IoReply, IoRequest};
-use prova_protocol::message::Request;
 use prova_rest::{CompletedWrite, InFlight, RequestOutcome, ResponseStream};
 use serde_json::Value;
 

@@ -6,7 +6,7 @@
 //! pods of one template keep sharing them.
 //!
 //! Defaults that the simulation does not read are added when an object is served; see `normal_form` in
-//! `prova-protocol`.
+//! `prova-apimachinery`.
 //!
 //! Source: kubernetes/kubernetes:pkg/apis/{core/v1,apps/v1,autoscaling/v2,discovery/v1}/defaults.go.
 

@@ -1,6 +1,6 @@
 //! Tests strategic and JSON merge patches against recorded results.
 
-use prova_protocol::{merge_patch, strategic_merge};
+use prova_apimachinery::{merge_patch, strategic_merge};
 use serde_json::{Value, json};
 
 use super::{Differences, parse_cases, schema_of};

@@ -2,8 +2,8 @@
 //!
 //! Prova itself takes merge keys from the table of types. Here they are named by the caller.
 
-use prova_protocol::kubectl_rules::apply;
-use prova_protocol::schema::Schema;
+use prova_apimachinery::kubectl_rules::apply;
+use prova_apimachinery::schema::Schema;
 use serde_json::{Value, json};
 
 #[doc(hidden)]

@@ -1,7 +1,7 @@
 //! Seeded property tests: patches round-trip, and mutated input never panics.
 
-use prova_protocol::managed_fields::{self, Manager};
-use prova_protocol::{jsonpath, merge_patch, openapi, protobuf, strategic_merge, time, yaml};
+use prova_apimachinery::managed_fields::{self, Manager};
+use prova_apimachinery::{jsonpath, merge_patch, openapi, protobuf, strategic_merge, time, yaml};
 use serde_json::{Value, json};
 
 use super::{decode_hex, parse_cases, schema_of, str_or_empty};

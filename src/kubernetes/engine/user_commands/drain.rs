@@ -7,7 +7,7 @@
 //! Simplified: a pod's DaemonSet is assumed to exist.
 //! Source: kubernetes/kubectl:pkg/drain/drain.go, pkg/cmd/drain/drain.go.
 
-use prova_protocol::kubectl_rules::drain::{
+use prova_apimachinery::kubectl_rules::drain::{
     DaemonSetLookup, DrainFilter, DrainOverrideFlags, POLL_SECONDS, RETRY_SECONDS,
     owning_daemon_set_name,
 };

@@ -1,7 +1,7 @@
 //! Tests the parts of the OpenAPI documents that clients rely on.
 
-use prova_protocol::openapi::{self, OpenApiResource};
-use prova_protocol::schema::builtin_type_table;
+use prova_apimachinery::openapi::{self, OpenApiResource};
+use prova_apimachinery::schema::builtin_type_table;
 use serde_json::{Value, json};
 
 fn make_resource(api_version: &str, kind: &str) -> OpenApiResource {

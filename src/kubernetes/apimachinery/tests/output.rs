@@ -1,6 +1,6 @@
 //! Tests that YAML, JSONPath and time output match kubectl.
 
-use prova_protocol::{jsonpath, time, yaml};
+use prova_apimachinery::{jsonpath, time, yaml};
 use serde_json::json;
 
 use super::{Differences, parse_cases, str_or_empty};

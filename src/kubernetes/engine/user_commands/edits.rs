@@ -1,7 +1,7 @@
 //! Read-modify-write commands, implemented with the built-in kubectl's logic.
 
-use prova_protocol::json_field_access::JsonFieldAccess as _;
-use prova_protocol::kubectl_rules::{job, labels, pod_template, rollout, taints};
+use prova_apimachinery::json_field_access::JsonFieldAccess as _;
+use prova_apimachinery::kubectl_rules::{job, labels, pod_template, rollout, taints};
 use serde_json::{Value, json};
 
 use crate::api::{Kind, Object, Str, Taint, Time};

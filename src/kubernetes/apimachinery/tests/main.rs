@@ -9,7 +9,7 @@ mod patches;
 mod properties;
 mod schema;
 
-use prova_protocol::schema::Schema;
+use prova_apimachinery::schema::Schema;
 use serde_json::Value;
 
 /// Parses the test cases recorded by `.ci/protocol-records`.

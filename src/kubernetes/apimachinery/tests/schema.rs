@@ -1,7 +1,7 @@
 //! Tests protobuf decoding, unknown fields and type errors against recorded results.
 
-use prova_protocol::protobuf;
-use prova_protocol::schema::Schema;
+use prova_apimachinery::protobuf;
+use prova_apimachinery::schema::Schema;
 use serde_json::{Value, json};
 
 use super::{Differences, decode_hex, parse_cases, schema_of, str_or_empty};

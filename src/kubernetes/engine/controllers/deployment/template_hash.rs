@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use prova_protocol::normal_form::is_same_revision_data;
+use prova_apimachinery::normal_form::is_same_revision_data;
 
 use crate::api::well_known_constants::LABEL_POD_TEMPLATE_HASH;
 use crate::api::{ControllerRevision, Deployment, PodTemplateSpec, ReplicaSet, Str};

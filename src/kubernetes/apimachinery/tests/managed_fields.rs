@@ -1,7 +1,7 @@
 //! Tests server-side apply and field tracking against recorded API server responses.
 
-use prova_protocol::managed_fields::{self, ApplyError, Manager};
-use prova_protocol::schema::Schema;
+use prova_apimachinery::managed_fields::{self, ApplyError, Manager};
+use prova_apimachinery::schema::Schema;
 use serde_json::{Value, json};
 
 use super::{Differences, parse_cases, schema_of, str_or_empty};

@@ -7,7 +7,7 @@
 
 use std::sync::Arc;
 
-use prova_protocol::normal_form::is_same_revision_data;
+use prova_apimachinery::normal_form::is_same_revision_data;
 use serde_json::Value;
 
 use crate::api::{

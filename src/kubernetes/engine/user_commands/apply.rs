@@ -10,9 +10,9 @@
 
 use std::collections::VecDeque;
 
-use prova_protocol::kubectl_rules::apply::merge;
-use prova_protocol::merge_patch;
-use prova_protocol::schema::Schema;
+use prova_apimachinery::kubectl_rules::apply::merge;
+use prova_apimachinery::merge_patch;
+use prova_apimachinery::schema::Schema;
 use serde_json::Value;
 
 use crate::api::custom_resources::is_same_version;

@@ -5,8 +5,8 @@
 
 use std::sync::Arc;
 
-use prova_protocol::merge_patch::apply as merge_json_values;
-use prova_protocol::normal_form;
+use prova_apimachinery::merge_patch::apply as merge_json_values;
+use prova_apimachinery::normal_form;
 use serde_json::Value;
 
 use crate::api::conditions::Conditions;
