@@ -51,8 +51,9 @@ pub use prova_storm as storm;
 pub use prova_run::{api, kernel, lab, observe, raft, scenario};
 #[doc(hidden)]
 pub use prova_run::{
-    apiserver, autoscaler, client, cluster, controllers, etcd, hosts, kubectl, kubelet, metrics,
-    narration, narration as tell, programs, proxy, runtime, scheduler, traffic, wire,
+    apiserver, autoscaler, client, cluster, controllers, etcd, hosts, images, images as programs,
+    kubectl, kubelet, metrics, narration, narration as tell, proxy, runtime, scheduler, traffic,
+    wire,
 };
 
 // `texts` is both a module and a macro.

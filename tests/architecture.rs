@@ -379,9 +379,9 @@ fn only_exempt_files_disable_lints() {
     assert!(violations.is_empty(), "\n{}", violations.join("\n"));
 }
 
-/// The contents of the files in `src/programs/catalog`, by name.
+/// The contents of the files in `src/containers/images/catalog`, by name.
 fn read_catalog_files() -> BTreeMap<String, String> {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("src/programs/catalog");
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("src/containers/images/catalog");
     let entry = |path: PathBuf| {
         let name = path.file_name().unwrap().to_string_lossy().into_owned();
         (name, std::fs::read_to_string(path).unwrap())
@@ -444,7 +444,11 @@ fn engine_and_caveats_do_not_hardcode_third_party_images() {
                 .extend(words.find(is_image).map(|image| format!("src/{path}:{number}: {image}")));
         }
     }
-    assert!(violations.is_empty(), "move these to src/programs:\n{}", violations.join("\n"));
+    assert!(
+        violations.is_empty(),
+        "move these to src/containers/images:\n{}",
+        violations.join("\n")
+    );
 }
 
 #[test]

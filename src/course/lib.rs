@@ -20,7 +20,7 @@
 
 // Modules have the same `crate::` path in every package.
 extern crate self as course;
-use prova_run::{api, kernel, lab, narration, observe, programs, scenario, texts, wire};
+use prova_run::{api, images, kernel, lab, narration, observe, scenario, texts, wire};
 
 mod aliases;
 mod assets;

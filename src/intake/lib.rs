@@ -11,6 +11,6 @@ pub use prova_i18n::{self as texts, texts};
 
 // Re-export the lower layers, so that a module has the same path in every crate.
 pub use prova_engine::{
-    api, apiserver, autoscaler, client, cluster, controllers, etcd, hosts, kernel, kubectl,
-    kubelet, metrics, programs, proxy, raft, runtime, scheduler, traffic, wire,
+    api, apiserver, autoscaler, client, cluster, controllers, etcd, hosts, images, kernel, kubectl,
+    kubelet, metrics, proxy, raft, runtime, scheduler, traffic, wire,
 };

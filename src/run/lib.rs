@@ -11,6 +11,6 @@ pub use prova_observe as observe;
 
 // Import the lower layers so that module paths are the same in every package.
 pub use prova_intake::{
-    api, apiserver, autoscaler, client, cluster, controllers, etcd, hosts, kernel, kubectl,
-    kubelet, metrics, programs, proxy, raft, runtime, scenario, scheduler, texts, traffic, wire,
+    api, apiserver, autoscaler, client, cluster, controllers, etcd, hosts, images, kernel, kubectl,
+    kubelet, metrics, proxy, raft, runtime, scenario, scheduler, texts, traffic, wire,
 };

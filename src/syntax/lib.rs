@@ -19,8 +19,8 @@
 
 use prova_api as api;
 use prova_i18n as texts;
+use prova_images as images;
 use prova_kernel as kernel;
-use prova_programs as programs;
 
 mod aliases;
 pub mod diagnostic;

@@ -4,7 +4,7 @@
 //! the memory. `book/manual/limits.md` lists them; a test compares it with [`ALL`]. Kubernetes' own limits
 //! are defined with its validation rules.
 
-use crate::programs::shell::limits as shell;
+use crate::images::commands::limits as shell;
 
 /// Declares the limits and [`ALL`], the list of them.
 macro_rules! limits {
@@ -37,7 +37,7 @@ limits! {
     RON_TOKENS: usize = 2_000_000;
     /// The maximum nesting depth of a container's shell script. Code that is nested more deeply is not
     /// interpreted.
-    SHELL_DEPTH: u32 = crate::programs::shell::NESTING_MAX;
+    SHELL_DEPTH: u32 = crate::images::commands::NESTING_MAX;
     // These are defined and documented in `prova-shell`.
     #[doc(hidden)] SHELL_FILE_BYTES: usize = shell::MAX_FILE_BYTES;
     #[doc(hidden)] SHELL_VOLUME_BYTES: usize = shell::MAX_VOLUME_BYTES;

@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 use crate::api::Quantity;
-use crate::programs::reference::familiar_name;
+use crate::images::reference::familiar_name;
 
 use super::object_fields::{ObjectFields, PathSegments};
 

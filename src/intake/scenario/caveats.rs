@@ -44,8 +44,8 @@ use crate::api::{
     Kind, Object, ObjectKey, ObjectMeta, PersistentVolumeClaim, Resource as _, StorageClass,
     Unstructured,
 };
+use crate::images::Catalog;
 use crate::kernel::{OrderedSet, StableSort as _};
-use crate::programs::Catalog;
 use crate::scenario::manifest::Manifest;
 use crate::scenario::syntax_tree::{SyntaxNode, Value};
 use object_index::ObjectIndex;

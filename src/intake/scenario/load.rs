@@ -14,8 +14,8 @@ mod redacted_diagnostics;
 mod rendered_charts;
 mod value_suggestions;
 
+use crate::images::Catalog;
 use crate::kernel::OrderedMap;
-use crate::programs::Catalog;
 use crate::scenario::caveats::{Caveat, CaveatKind};
 use crate::scenario::check::{NameInventory, ScenarioChecker};
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics, Severity};
@@ -364,7 +364,7 @@ impl<'s> ScenarioLoader<'s> {
     fn scenario_caveats(
         scenario: &Scenario,
         all: &[&Manifest],
-        catalog: &crate::programs::Catalog,
+        catalog: &crate::images::Catalog,
         is_bare: bool,
     ) -> Vec<caveats::Caveat> {
         let mut caveats = caveats::find_caveats(catalog, all);

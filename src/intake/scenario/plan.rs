@@ -101,7 +101,7 @@ pub struct ClusterPlan {
     /// The program behavior of each image.
     pub images: OrderedMap<String, Image>,
     /// The program catalog, including entries added by the scenario and on the command line.
-    pub catalog: crate::programs::Catalog,
+    pub catalog: crate::images::Catalog,
     /// The admission webhooks' responses, by name.
     pub webhooks: OrderedMap<String, Webhook>,
     /// Flags that differ from the newest version's defaults, by full name (`kube-scheduler.kube-api-qps`).
@@ -385,7 +385,7 @@ impl ClusterPlan {
                 .map(|(name, webhook)| (name.value, webhook))
                 .collect(),
             settings: changed,
-            catalog: crate::programs::Catalog::default(),
+            catalog: crate::images::Catalog::default(),
         }
     }
 }

@@ -35,8 +35,8 @@ pub(crate) mod scheduler {
 }
 
 pub(crate) mod wire {
-    pub use crate::programs::aliases::{image_facts, image_options, image_user};
-    pub use crate::programs::reference as image_name;
+    pub use crate::images::aliases::{image_facts, image_options, image_user};
+    pub use crate::images::reference as image_name;
     pub use crate::wire::admission_webhook_messages as webhook;
     pub use crate::wire::apiserver_balancer_messages as balancer;
     pub use crate::wire::apiserver_messages as apiserver;
@@ -69,7 +69,7 @@ pub(crate) mod wire {
 }
 
 pub(crate) mod runtime {
-    pub use crate::programs::aliases::{listens, shell};
+    pub use crate::images::aliases::{listens, shell};
     pub use crate::runtime::NodeResourceLimits as Stock;
     pub use crate::runtime::{DnsLookupMode as Lookups, PodNetworkRoutes as Routes};
     pub use crate::runtime::{

@@ -23,8 +23,8 @@ pub mod user_commands;
 pub mod wire;
 
 pub use prova_api as api;
+pub use prova_images as images;
 pub use prova_kernel as kernel;
-pub use prova_programs as programs;
 pub use prova_shell as shell;
 
 // Releases 0.1.0 and 0.2.0 exported the `user_commands` module under the name `kubectl`.

@@ -21,9 +21,9 @@ use crate::controllers::hpa::desired_replicas::{
     ABLE_TO_SCALE, AMBIGUOUS_SELECTOR, SCALING_ACTIVE,
 };
 use crate::controllers::prometheus_operator::{operator_container, set_of, stateful_set};
+use crate::images::{Catalog, shell};
 use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::observe::CommittedState;
-use crate::programs::{Catalog, shell};
 use crate::scenario::default_scenario::should_have_pods;
 use crate::scenario::steps::Action;
 use crate::wire::cri::ContainerIndex;

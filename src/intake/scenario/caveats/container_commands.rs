@@ -10,9 +10,9 @@ use super::{Caveat, CaveatKind};
 use crate::api::job::CompletionMode;
 use crate::api::pod_env::EnvVar;
 use crate::api::{Container, Kind, Object, ObjectMeta, PodSpec, Str};
+use crate::images::Catalog;
+use crate::images::commands::{self, CommandBehavior, ProcessEnd};
 use crate::kernel::OrderedSet;
-use crate::programs::Catalog;
-use crate::programs::shell::{self, CommandBehavior, ProcessEnd};
 use crate::wire::cri::ContainerIndex;
 
 /// The completion index of an Indexed Job's pods.

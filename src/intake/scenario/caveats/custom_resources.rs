@@ -11,7 +11,7 @@ use super::predict_generated_secrets::syntax_tree_of;
 use super::{Caveat, CaveatKind, collect_required_names};
 use crate::api::{HorizontalPodAutoscaler, Kind, Object, Service, prometheus_operator};
 use crate::controllers::prometheus_operator::operator_container;
-use crate::programs::{ActiveCustomResource, Catalog, CustomResourceEffect};
+use crate::images::{ActiveCustomResource, Catalog, CustomResourceEffect};
 use crate::scenario::check::split_namespace_and_name;
 use crate::scenario::default_scenario::should_have_pods;
 use crate::scenario::expect::Expectation;

@@ -7,8 +7,8 @@ use serde_json::Value;
 
 use super::{Caveat, CaveatKind};
 use crate::api::{Kind, Object, PodPhase, Service};
+use crate::images::CustomResourceEffect;
 use crate::kernel::Span;
-use crate::programs::CustomResourceEffect;
 use crate::scenario::check::split_namespace_and_name;
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::predicate::Predicate;

@@ -2,9 +2,9 @@
 
 use crate::api::pod_probes::Probe;
 use crate::api::{Container, PodSpec};
-use crate::programs::container_index::ContainerIndex;
-use crate::programs::rules::probe_port;
-use crate::programs::{Catalog, shell};
+use crate::images::container_index::ContainerIndex;
+use crate::images::rules::probe_port;
+use crate::images::{Catalog, shell};
 
 /// The field of each probe that asks for a closed port, an unknown path or the wrong protocol.
 pub fn find_failing_probes(catalog: &Catalog, spec: &PodSpec) -> Vec<String> {

@@ -12,8 +12,8 @@ use crate::api::{
     Container, Kind, Object, ObjectKey, PersistentVolume, PersistentVolumeClaim, PodSpec,
     Resource as _, Str,
 };
+use crate::images::Configuration;
 use crate::kernel::OrderedMap;
-use crate::programs::Configuration;
 
 /// The volume source fields for network storage and local disks.
 const EXTERNAL_SOURCES: [&str; 4] = ["fc", "iscsi", "local", "nfs"];

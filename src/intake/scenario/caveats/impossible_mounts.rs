@@ -13,7 +13,7 @@ use super::object_index::ObjectIndex;
 use super::predict_generated_secrets::is_placeholder_secret;
 use crate::api::pod_volumes::{KeyToPath, Volume, VolumeMount};
 use crate::api::{Container, Kind, Object, ObjectKey, PodSpec, Str};
-use crate::programs::Program;
+use crate::images::Program;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum FsEntryKind {

@@ -3,8 +3,8 @@
 use super::{Caveat, CaveatKind};
 use crate::api::network_policy::{PolicyDirection, PolicyRules};
 use crate::api::{Object, ObjectMeta, PodSpec, Service};
-use crate::programs::Catalog;
-use crate::programs::shell::{self, ServiceDependency};
+use crate::images::Catalog;
+use crate::images::commands::{self, ServiceDependency};
 use crate::scenario::check::split_namespace_and_name;
 use crate::scenario::manifest::is_selected_by_service;
 use crate::scenario::schema::Traffic;

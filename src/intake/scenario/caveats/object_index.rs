@@ -3,8 +3,8 @@
 use std::ops::Deref;
 
 use crate::api::{Kind, Labels, Object, Service};
+use crate::images::Catalog;
 use crate::kernel::OrderedMap;
-use crate::programs::Catalog;
 use crate::scenario::manifest::{Manifest, is_selected_by_service};
 
 /// A pod label, represented as a (namespace, key, value) tuple.

@@ -10,11 +10,11 @@ use crate::api::pod_volumes::Volume;
 use crate::api::rbac::{RbacPolicy, RbacUser, RequestTarget};
 use crate::api::service_account::DEFAULT_SERVICE_ACCOUNT;
 use crate::api::{Kind, Object, Str};
-use crate::kernel::{OrderedMap, OrderedSet};
-use crate::programs::models::secret_creating_commands::{
+use crate::images::models::secret_creating_commands::{
     SECRET_CREATING_COMMANDS, SECRET_NAME_VARIABLES,
 };
-use crate::programs::{Catalog, ProgramModel};
+use crate::images::{Catalog, ProgramModel};
+use crate::kernel::{OrderedMap, OrderedSet};
 use crate::scenario::manifest::{Manifest, ManifestObject};
 use crate::scenario::source::{SourceLocation, Span};
 use crate::scenario::syntax_tree::{MapEntry, SyntaxNode, Value};

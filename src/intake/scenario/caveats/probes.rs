@@ -11,9 +11,9 @@ use super::object_index::ObjectIndex;
 use super::{Caveat, CaveatKind};
 use crate::api::pod_probes::Probe;
 use crate::api::{Container, Object, PodSpec};
-use crate::programs::models::vault_seal_status;
-use crate::programs::rules::{is_listening_on, probe_port};
-use crate::programs::{Catalog, shell};
+use crate::images::models::vault_seal_status;
+use crate::images::rules::{is_listening_on, probe_port};
+use crate::images::{Catalog, shell};
 
 /// Caveats for probes that might never succeed.
 pub(super) fn probe_caveats(

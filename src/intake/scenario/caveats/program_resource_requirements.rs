@@ -4,11 +4,11 @@
 use super::{Caveat, CaveatKind};
 use crate::api::pod_volumes::EmptyDirVolumeSource;
 use crate::api::{Container, Object, PodSpec, Quantity};
+use crate::images::Catalog;
+use crate::images::commands::is_private_lookalike;
+use crate::images::reference::{is_suspicious_image_name, tag};
+use crate::images::rules::pretouched_heap_bytes;
 use crate::kernel::StableSort as _;
-use crate::programs::Catalog;
-use crate::programs::reference::{is_suspicious_image_name, tag};
-use crate::programs::rules::pretouched_heap_bytes;
-use crate::programs::shell::is_private_lookalike;
 
 pub(super) fn requirement_caveats(
     catalog: &Catalog,

@@ -5,8 +5,8 @@
 use super::object_index::ObjectIndex;
 use super::{Caveat, CaveatKind};
 use crate::api::{Container, IntOrString, Kind, Object, PodSpec, Str};
-use crate::programs::reference::repository;
-use crate::programs::{Catalog, ProgramModel, shell};
+use crate::images::reference::repository;
+use crate::images::{Catalog, ProgramModel, shell};
 
 /// The highest port that traditionally requires root.
 const PRIVILEGED_MAX: i32 = 1023;

@@ -5,8 +5,8 @@
 
 use super::{Caveat, CaveatKind};
 use crate::api::{Kind, Object, Str};
+use crate::images::reference::public_pull_error;
 use crate::kernel::OrderedSet;
-use crate::programs::reference::public_pull_error;
 use crate::scenario::default_scenario::PUBLIC_REGISTRY_SETTING;
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::predicate::Predicate;

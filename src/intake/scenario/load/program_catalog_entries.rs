@@ -1,7 +1,7 @@
 //! Reads the catalogue entries that a scenario and the command line add.
 
 use super::{ScenarioLoader, looks_like_scenario, read_error_diagnostic, verbatim_span};
-use crate::programs::{Catalog, CatalogEntry, EntryError, EntryErrorKind};
+use crate::images::{Catalog, CatalogEntry, EntryError, EntryErrorKind};
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::did_you_mean::find_similar_words;
 use crate::scenario::schema::ManifestSource;

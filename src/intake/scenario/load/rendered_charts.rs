@@ -5,8 +5,8 @@ use serde_json::{Value, json};
 
 use super::{Overrides, ScenarioLoader, looks_like_scenario};
 use crate::api::{Kind, Object};
+use crate::images::reference::public_pull_error;
 use crate::kernel::{OrderedMap, OrderedSet};
-use crate::programs::reference::public_pull_error;
 use crate::scenario::default_scenario::PUBLIC_REGISTRY_SETTING;
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::dump::format_name_list;

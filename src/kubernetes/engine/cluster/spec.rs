@@ -45,7 +45,7 @@ pub struct ClusterSpec {
     /// The properties of container images, by name.
     pub images: OrderedMap<Str, ImageSpec>,
     /// The catalog of program behaviors. Default: the built-in entries.
-    pub catalog: crate::programs::Catalog,
+    pub catalog: crate::images::Catalog,
     /// The simulated clients that send requests to Services.
     pub traffic: Vec<TrafficSpec>,
     /// Setting overrides, by upstream flag name.
@@ -245,7 +245,7 @@ impl Default for ClusterSpec {
             node_groups: Vec::new(),
             links: Vec::new(),
             images: OrderedMap::new(),
-            catalog: crate::programs::Catalog::default(),
+            catalog: crate::images::Catalog::default(),
             traffic: Vec::new(),
             settings: Vec::new(),
             by_hand: None,

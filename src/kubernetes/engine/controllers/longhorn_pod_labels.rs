@@ -10,7 +10,7 @@
 
 use crate::api::service_account::pod_user_name;
 use crate::api::{DaemonSet, Kind, Labels, Object, ObjectKey, Pod, Str};
-use crate::programs::reference::repository;
+use crate::images::reference::repository;
 use crate::wire::api::{ApiCall, Patch, VerbAndSubresource};
 
 use super::config::Config;

@@ -16,8 +16,8 @@ mod stateful_set;
 use crate::api::prometheus_operator::{self, ALERTMANAGER, PROMETHEUS};
 use crate::api::service_account::pod_user_name;
 use crate::api::{Container, Deployment, Kind, Object, ObjectKey, StatefulSet, Str};
+use crate::images::reference::repository;
 use crate::kernel::OrderedSet;
-use crate::programs::reference::repository;
 use crate::wire::api::{ApiCall, DeleteOptions, ObjectPart, StatusReason};
 
 use super::config::Config;

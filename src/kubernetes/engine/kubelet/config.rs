@@ -16,7 +16,7 @@ use super::kube_reserved_settings;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Config {
     /// Image metadata: each image's user, and whether it is a network agent.
-    pub catalog: crate::programs::Catalog,
+    pub catalog: crate::images::Catalog,
     /// How often the node status is computed. Default: 10 s.
     pub node_status_update_frequency: Span,
     /// How often an unchanged status is posted. Default: 5 min, with 50 % jitter.
@@ -93,7 +93,7 @@ pub struct Config {
 impl Default for Config {
     fn default() -> Self {
         Config {
-            catalog: crate::programs::Catalog::default(),
+            catalog: crate::images::Catalog::default(),
             node_status_update_frequency: Span::secs(10),
             node_status_report_frequency: Span::mins(5),
             node_lease_duration: Span::secs(40),

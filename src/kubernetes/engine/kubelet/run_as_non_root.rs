@@ -4,8 +4,8 @@
 //! `verifyRunAsNonRoot`.
 
 use crate::api::Pod;
-use crate::programs::rules::default_user;
-use crate::programs::{Catalog, ImageUserSpec};
+use crate::images::rules::default_user;
+use crate::images::{Catalog, ImageUserSpec};
 use crate::wire::cri::ContainerIndex;
 
 /// Checks the container's user against `runAsNonRoot`. Unknown images are assumed to be non-root.

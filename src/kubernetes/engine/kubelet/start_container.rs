@@ -16,7 +16,7 @@ use super::pod_worker_context::WorkerContext;
 use super::pod_worker_state::{PodWorker, SyncStep};
 use super::restart_policy::should_restart;
 use super::sync_pod::{container_name_at, restart_policy_of};
-use crate::programs::reference;
+use crate::images::reference;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum PullPolicy {

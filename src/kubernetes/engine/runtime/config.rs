@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use crate::api::{Str, Uid};
+use crate::images::Catalog;
+use crate::images::commands::TERMINATED;
 use crate::kernel::{OrderedMap, Span, fnv};
-use crate::programs::Catalog;
-use crate::programs::shell::TERMINATED;
 use crate::setting;
 use crate::wire::kube_proxy_messages::LoadBalancingConfig;
 use crate::wire::node_machine_messages::{AppModel, AppModelOverrides};
@@ -174,7 +174,7 @@ pub(super) fn lookup_by_image<'a, T>(
         if tag.contains('/') { None } else { overrides.get(name) }
     });
     found.or_else(|| {
-        let familiar = crate::programs::reference::familiar_name(image);
+        let familiar = crate::images::reference::familiar_name(image);
         (familiar != image).then(|| lookup_by_image(overrides, familiar))?
     })
 }

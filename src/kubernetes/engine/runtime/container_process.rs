@@ -15,8 +15,8 @@ use crate::wire::node_machine_messages::AppModel;
 use super::in_pod_informers::{InPodInformers, InformerSyncState};
 
 use super::watches_required_by_image::UnsyncedBehavior;
-use crate::programs::shell::CommandBehavior;
-use crate::programs::{Catalog, rules};
+use crate::images::commands::CommandBehavior;
+use crate::images::{Catalog, rules};
 
 #[derive(Clone, Debug)]
 pub(super) struct ContainerProcess {

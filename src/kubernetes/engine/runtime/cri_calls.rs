@@ -16,7 +16,7 @@ use crate::wire::traffic_client_messages::TrafficIn;
 use super::Runtime;
 use super::container_process::{CommandMode, ContainerProcess, PlannedExit};
 use super::processes::HandlerKind;
-use crate::programs::shell;
+use crate::images::commands;
 
 /// The exit code after SIGKILL: 128 + 9.
 pub(super) const SIGKILLED: i32 = 137;

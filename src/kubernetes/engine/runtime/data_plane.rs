@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use crate::api::ObjectKey;
+use crate::images::servers::HttpRequest;
 use crate::kernel::{Slot, TimerToken};
-use crate::programs::servers::HttpRequest;
 use crate::wire::cri::ContainerId;
 use crate::wire::dns::DnsLookupResult;
 use crate::wire::ingress_routing_table::{Url, controller_for_image};

@@ -22,8 +22,8 @@ use super::dns_resolver::{LAME_DUCK, is_cluster_dns};
 use super::endpoint_selection::EndpointSelection;
 use super::program_model_cache::{DerivedProgram, ServiceLookupLog};
 use super::sandbox::Sandbox;
-use crate::programs::rules::extra_startup_time;
-use crate::programs::shell::{self, CommandBehavior, ServiceDependency, SigtermResponse};
+use crate::images::commands::{self, CommandBehavior, ServiceDependency, SigtermResponse};
+use crate::images::rules::extra_startup_time;
 
 /// Applies a command's behavior to a model.
 fn apply_behavior(behavior: &CommandBehavior, base: &AppModel) -> AppModel {

@@ -2,8 +2,8 @@
 //! supports the operating system of the pod's node.
 
 use crate::api::{Labels, Node, Object, Pod, PodPhase, Resource as _, Str};
+use crate::images::reference::{nonexistent_image_error, permanent_pull_error};
 use crate::kernel::OrderedSet;
-use crate::programs::reference::{nonexistent_image_error, permanent_pull_error};
 
 const WRONG_PLATFORM: &str = "no match for platform in manifest: not found";
 

@@ -8,7 +8,7 @@ use crate::api::{Container, Kind, Pod, Str, Uid};
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::wire::cri::ContainerIndex;
 
-use crate::programs::{Catalog, shell};
+use crate::images::{Catalog, shell};
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct KnownHealthyContainers {

@@ -6,9 +6,9 @@ use prova_shell::GuessKind;
 
 use crate::api::PodSpec;
 use crate::api::pod_probes::HttpGetAction;
+use crate::images::commands::{self, FileChanges, ServiceDependency};
+use crate::images::servers::HttpRequest;
 use crate::kernel::Span;
-use crate::programs::servers::HttpRequest;
-use crate::programs::shell::{self, FileChanges, ServiceDependency};
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerId, HookKind, ProbeKind, ProbeOutcome, RuntimeReply};
 

@@ -3,10 +3,10 @@
 use crate::api::pod::Probe;
 use crate::api::pod_probes::{ExecAction, HttpGetAction, LifecycleHandler};
 use crate::api::{Container, PodSpec};
+use crate::images::Catalog;
+use crate::images::commands::{self, FileChanges};
+use crate::images::rules::probe_port;
 use crate::kernel::Span;
-use crate::programs::Catalog;
-use crate::programs::rules::probe_port;
-use crate::programs::shell::{self, FileChanges};
 use crate::wire::cri::{ContainerIndex, HookKind, ProbeKind};
 
 pub(super) fn probe_spec(container: &Container, kind: ProbeKind) -> Option<&Probe> {

@@ -5,9 +5,9 @@ use prova_shell::GuessKind;
 use prova_shell::network::{ASSUMED_HEADER, NetworkReply, NetworkRequest};
 
 use crate::api::{Container, Pod};
+use crate::images::models::nginx::{NginxAction, Upstream};
+use crate::images::servers::{HttpRequest, HttpResponse, ServerProcess, status_page};
 use crate::kernel::{OrderedMap, SimTime, Slot, Span};
-use crate::programs::models::nginx::{NginxAction, Upstream};
-use crate::programs::servers::{HttpRequest, HttpResponse, ServerProcess, status_page};
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerId, ProbeKind, ProbeOutcome};
 use crate::wire::network_messages::{Exchange, NetworkMessage, Requester};

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use crate::api::{Labels, Str, Uid};
+use crate::images::reference::public_pull_error;
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
-use crate::programs::reference::public_pull_error;
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerIndex, PulledImage, RuntimeReply};
 use crate::wire::node_machine_messages::{RuntimeIn, RuntimeTimer};
@@ -92,7 +92,7 @@ impl ImageStore {
     }
 
     fn should_fail_pull(&self, image: &str) -> bool {
-        let names = [image, crate::programs::reference::familiar_name(image)];
+        let names = [image, crate::images::reference::familiar_name(image)];
         let matches = |pattern: &Str| names.iter().any(|name| matches_image(pattern, name));
         self.all_failing || self.failing.iter().any(matches)
     }

@@ -11,8 +11,8 @@ use serde_json::Value;
 
 use crate::api::service_account::pod_user_name;
 use crate::api::{Container, Kind, ObjectKey, Pod, Str};
+use crate::images::reference::repository;
 use crate::kernel::{Purpose, Span, Timer, TimerToken};
-use crate::programs::reference::repository;
 use crate::wire::Cx;
 use crate::wire::api::{ApiCall, ListWatchScope};
 use crate::wire::cri::ContainerId;

@@ -8,8 +8,8 @@ use std::sync::Arc;
 use prova_shell::network::{ASSUMED_HEADER, NetworkReply, NetworkRequest};
 
 use crate::api::{Container, Pod};
+use crate::images::servers::{HttpRequest, HttpResponse, status_page};
 use crate::kernel::{SimTime, Span};
-use crate::programs::servers::{HttpRequest, HttpResponse, status_page};
 use crate::wire::Cx;
 use crate::wire::cri::ContainerId;
 use crate::wire::ingress_routing_table::Url;

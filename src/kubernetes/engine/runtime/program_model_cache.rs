@@ -11,7 +11,7 @@ use crate::kernel::Shared;
 use crate::wire::cri::ContainerIndex;
 use crate::wire::node_machine_messages::AppModel;
 
-use crate::programs::shell::CommandBehavior;
+use crate::images::commands::CommandBehavior;
 
 /// A container's application model and the behavior of its command.
 pub(super) type DerivedProgram = (Arc<AppModel>, Option<Box<CommandBehavior>>);

@@ -4,8 +4,8 @@
 //!
 //! Invariant: any change to pod state that `probe` reads must call `wake_probes`.
 
+use crate::images::commands;
 use crate::kernel::{SimTime, Span};
-use crate::programs::shell;
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerId, ProbeKind, ProbeOutcome, RuntimeReply, SandboxId};
 

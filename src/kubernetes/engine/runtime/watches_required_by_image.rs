@@ -9,7 +9,7 @@
 
 use crate::api::gateway::{GATEWAY, GATEWAY_CLASS, HTTP_ROUTE, REFERENCE_GRANT};
 use crate::api::{Container, Kind, Pod, Str};
-use crate::programs::reference::{parse_tag_version, repository, tag};
+use crate::images::reference::{parse_tag_version, repository, tag};
 use crate::wire::pod_api_calls::InformerGroup;
 
 use super::dns_resolver::is_cluster_dns;

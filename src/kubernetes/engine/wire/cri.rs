@@ -9,9 +9,9 @@ mod trace;
 use std::sync::Arc;
 
 use crate::api::{Container, Pod, PodSpec, Str, Uid};
+pub use crate::images::container_index::ContainerIndex;
+pub use crate::images::probe_outcome::ProbeOutcome;
 use crate::kernel::{Shared, SimTime, Span};
-pub use crate::programs::container_index::ContainerIndex;
-pub use crate::programs::probe_outcome::ProbeOutcome;
 
 use super::metrics_server_messages::PodSample;
 use super::stats_summary::NodeStats;

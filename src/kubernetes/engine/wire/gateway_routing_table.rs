@@ -11,7 +11,7 @@ use crate::api::{Kind, Labels, Namespace, ObjectKey, PodSpec, Service, Str, Time
 use crate::kernel::OrderedMap;
 
 use super::ingress_routing_table::{MatchedRoute, Url};
-use crate::programs::reference::repository;
+use crate::images::reference::repository;
 
 #[doc(hidden)]
 pub use crate::aliases::wire_gateway_routing_table::*;

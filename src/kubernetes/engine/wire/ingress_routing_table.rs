@@ -6,7 +6,7 @@ use crate::api::ingress::{IngressBackend, IngressRules, PathRule, find_best_rule
 use crate::api::{Kind, ObjectKey, Str, Time, Unstructured};
 use crate::kernel::OrderedMap;
 
-use crate::programs::reference::repository;
+use crate::images::reference::repository;
 
 use super::ingress_annotations::{self, PathOptions};
 

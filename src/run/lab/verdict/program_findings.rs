@@ -4,9 +4,9 @@
 use crate::api::ingress::IngressRules;
 use crate::api::pod::{PodPhase, RestartPolicy};
 use crate::api::{Kind, Object, ObjectKey, Pod};
+use crate::images::commands::{is_script, predict_behavior};
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::lab::run::Run;
-use crate::programs::shell::{is_script, predict_behavior};
 use crate::runtime::{ProgramFinding, WorkloadId};
 use crate::scenario::caveats::{Caveat, CaveatKind};
 use crate::scenario::expect::Expectation;

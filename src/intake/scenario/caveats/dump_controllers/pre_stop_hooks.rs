@@ -2,7 +2,7 @@
 //! lose requests that the real one does not.
 
 use crate::api::{Container, PodSpec};
-use crate::programs::shell::{self, FileChanges};
+use crate::images::commands::{self, FileChanges};
 use crate::scenario::plan::{APPLY_AT, Plan};
 use crate::scenario::steps::Action;
 use crate::wire::cri::ContainerIndex;

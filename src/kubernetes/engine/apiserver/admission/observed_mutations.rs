@@ -9,8 +9,8 @@ use serde::Deserialize as _;
 use serde_json::{Value as Json, json};
 
 use crate::api::{Kind, Labels, Namespace, Object, ObjectKey, Pod, Quantity, Str, Uid};
+use crate::images::sidecar_injectors::{MESHES, OPT_IN_INJECTORS, SIDECAR_REQUESTS};
 use crate::kernel::{OrderedMap, OrderedSet};
-use crate::programs::sidecar_injectors::{MESHES, OPT_IN_INJECTORS, SIDECAR_REQUESTS};
 use crate::wire::api::StatusReason;
 
 use super::super::status_errors::error_status;

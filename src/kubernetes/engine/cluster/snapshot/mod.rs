@@ -66,7 +66,7 @@ impl InitialSnapshot {
             let runtime = &mut cluster.nodes[*index].runtime;
             let images = node.status.images.iter().flat_map(|image| &image.names);
             images.for_each(|name| {
-                runtime.keep_image(crate::programs::reference::familiar_name(name).into())
+                runtime.keep_image(crate::images::reference::familiar_name(name).into())
             });
         }
         let mut objects = Vec::with_capacity(self.objects.len() + indexes.len());

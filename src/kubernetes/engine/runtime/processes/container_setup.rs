@@ -8,10 +8,10 @@ use serde_json::Value;
 
 use crate::api::service::dns_service_key;
 use crate::api::{Container, Kind, Pod, Service};
-use crate::kernel::{Shared, SimTime};
-use crate::programs::shell::{
+use crate::images::commands::{
     ContainerImage, MainProgram, ProgramHistory, ProgramRole, allow_unknown_files,
 };
+use crate::kernel::{Shared, SimTime};
 use crate::runtime::Runtime;
 use crate::runtime::sandbox::Sandbox;
 use crate::wire::Cx;

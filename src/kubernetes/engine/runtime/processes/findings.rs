@@ -3,7 +3,7 @@
 use prova_shell::{Event, Guess, GuessKind};
 
 use crate::api::{Kind, ObjectKey, Str};
-use crate::programs::shell::MainProgram;
+use crate::images::commands::MainProgram;
 use crate::runtime::Runtime;
 use crate::runtime::container_process::CommandMode;
 use crate::wire::cri::ContainerId;

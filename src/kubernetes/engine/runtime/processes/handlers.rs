@@ -3,8 +3,8 @@
 use prova_shell::{Event, Pid, Spawn, Stdin};
 
 use crate::api::{Container, Str};
+use crate::images::commands::{is_non_executable_mount, is_plain_sleep};
 use crate::kernel::{SimTime, Span};
-use crate::programs::shell::{is_non_executable_mount, is_plain_sleep};
 use crate::runtime::steady_probes::MAX_STEADY_LATENCY;
 use crate::runtime::{Runtime, handler_specs};
 use crate::wire::Cx;

@@ -3,8 +3,8 @@
 use prova_shell::{ProcessTable, signals};
 
 use crate::api::{ObjectKey, Pod, Str};
+use crate::images::commands::{self, ContainerImage, MainProgram, SigtermResponse};
 use crate::kernel::{SimTime, Span};
-use crate::programs::shell::{self, ContainerImage, MainProgram, SigtermResponse};
 use crate::runtime::Runtime;
 use crate::runtime::container_process::{CommandMode, ContainerProcess, PlannedExit};
 use crate::runtime::cri_calls::SIGKILLED;

@@ -4,9 +4,9 @@
 
 use prova_shell::{Event, GuessKind, NotSimulated};
 
+use crate::images::Catalog;
+use crate::images::commands::{ContainerImage, MainProgram, ProcessEnd};
 use crate::kernel::{OrderedSet, Shared, SimTime};
-use crate::programs::Catalog;
-use crate::programs::shell::{ContainerImage, MainProgram, ProcessEnd};
 use crate::runtime::Runtime;
 use crate::runtime::container_process::ContainerProcess;
 use crate::runtime::cri_calls::SIGKILLED;

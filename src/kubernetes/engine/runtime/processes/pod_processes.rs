@@ -10,9 +10,11 @@ use prova_shell::{
 
 use crate::api::meta::EPOCH_UNIX_SECS;
 use crate::api::{Object, Pod, Str};
+use crate::images::Catalog;
+use crate::images::commands::{
+    ContainerImage, Launch, ProgramHistory, ProgramRole, ScriptPrograms,
+};
 use crate::kernel::{OrderedMap, Shared, SimTime, Span, Timer};
-use crate::programs::Catalog;
-use crate::programs::shell::{ContainerImage, Launch, ProgramHistory, ProgramRole, ScriptPrograms};
 use crate::wire::cri::{ContainerId, ContainerIndex};
 
 use super::handlers::Handler;

@@ -5,9 +5,9 @@ use std::sync::Arc;
 use prova_shell::Pid;
 
 use crate::api::Container;
+use crate::images::commands::{MainProgram, StartedProgram, StressLoad};
+use crate::images::models::nginx::NginxConfig;
 use crate::kernel::SimTime;
-use crate::programs::models::nginx::NginxConfig;
-use crate::programs::shell::{MainProgram, StartedProgram, StressLoad};
 use crate::runtime::Runtime;
 use crate::runtime::container_process::PlannedExit;
 use crate::runtime::cri_calls::SIGKILLED;

@@ -12,9 +12,9 @@ use crate::api::persistent_volume::PROVISIONED_BY;
 use crate::api::{
     Object, PersistentVolume, PersistentVolumeClaim, Pod, PodSpec, Resource as _, Str,
 };
+use crate::images::commands::{MainProgram, allow_unknown_files};
+use crate::images::servers::Page;
 use crate::kernel::SimTime;
-use crate::programs::servers::Page;
-use crate::programs::shell::{MainProgram, allow_unknown_files};
 use crate::runtime::Runtime;
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerId, SandboxId};

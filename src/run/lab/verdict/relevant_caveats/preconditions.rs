@@ -2,8 +2,8 @@
 
 use crate::api::well_known_constants::POD_SCHEDULED;
 use crate::api::{Kind, ObjectKey, Pod, Resource as _};
+use crate::images::reference::public_pull_error;
 use crate::lab::run::Run;
-use crate::programs::reference::public_pull_error;
 use crate::scenario::caveats::Caveat;
 
 /// Whether the caveat applies to this run. A caveat about new nodes requires an unschedulable pod, and a

@@ -2,8 +2,8 @@
 
 use crate::api::pod::{ContainerStateTerminated, ContainerStatus, Probe};
 use crate::api::{Container, IntOrString, Pod};
+use crate::images::{rules, shell};
 use crate::kernel::{SimTime, Span};
-use crate::programs::{rules, shell};
 use crate::runtime::PodActivity;
 use crate::texts::diagnosis::ProbeDiagnosis;
 

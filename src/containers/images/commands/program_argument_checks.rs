@@ -195,9 +195,9 @@ impl ProgramInvocation<'_> {
 #[cfg(test)]
 mod tests {
     use crate::api::{ObjectMeta, PodSpec};
+    use crate::commands::tests::exit_code;
+    use crate::commands::{ProcessEnd, predict_behavior};
     use crate::container_index::ContainerIndex;
-    use crate::shell::tests::exit_code;
-    use crate::shell::{ProcessEnd, predict_behavior};
 
     #[test]
     fn programs_exit_without_required_settings() {

@@ -77,8 +77,8 @@ mod tests {
 
     use crate::aliases::shell::{ProcessEnd, course_among};
     use crate::api::{ObjectMeta, PodSpec, Service};
+    use crate::commands::tests::exit_code;
     use crate::container_index::ContainerIndex;
-    use crate::shell::tests::exit_code;
 
     fn exit_code_with_service(service: &str, image: &str, invocation: [&str; 3]) -> Option<i32> {
         let json = serde_json::json!({

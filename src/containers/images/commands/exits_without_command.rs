@@ -161,8 +161,8 @@ pub(super) fn behavior_with_end(end: ProcessEnd, is_certain: bool) -> CommandBeh
 #[cfg(test)]
 mod tests {
     use crate::api::{ObjectMeta, PodSpec};
+    use crate::commands::{ProcessEnd, predict_behavior};
     use crate::container_index::ContainerIndex;
-    use crate::shell::{ProcessEnd, predict_behavior};
 
     #[test]
     fn images_exit_without_required_configuration() {

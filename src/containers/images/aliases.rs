@@ -16,7 +16,7 @@ pub mod shell {
     use crate::kernel::Span;
     use crate::probe_outcome::ProbeOutcome;
 
-    pub use crate::shell::{
+    pub use crate::commands::{
         CommandBehavior, CommandBehavior as Course, FileChanges, LOCALHOST, NESTING_MAX,
         NOT_STARTED, ProcessEnd, ServiceDependency, ServiceLinks, ServiceLookup,
         ServiceLookup as Sight, SigtermResponse, StressLoad, TERMINATED,
@@ -28,7 +28,7 @@ pub mod shell {
     macro_rules! built_in {
         ($($name:ident = $function:ident($($argument:ident: $kind:ty),+) -> $result:ty;)+) => {$(
             pub fn $name($($argument: $kind),+) -> $result {
-                crate::shell::$function(Catalog::built_in(), $($argument),+)
+                crate::commands::$function(Catalog::built_in(), $($argument),+)
             }
         )+};
     }

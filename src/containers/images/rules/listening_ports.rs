@@ -3,7 +3,7 @@
 use crate::Catalog;
 use crate::api::pod_probes::Probe;
 use crate::api::{Container, Str};
-use crate::shell;
+use crate::commands;
 
 /// The target port of a probe. `None` if the probe uses no port, 0 if the named port does not exist.
 pub fn probe_port(container: &Container, probe: &Probe) -> Option<i32> {

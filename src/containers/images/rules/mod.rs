@@ -1,6 +1,6 @@
 //! Applies an entry's rules for memory, ports, users, options and settings to a container.
 //!
-//! The rules that determine how a command exits are applied in [`crate::shell`].
+//! The rules that determine how a command exits are applied in [`crate::commands`].
 
 mod default_image_user;
 mod listening_ports;

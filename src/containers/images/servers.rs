@@ -4,9 +4,9 @@ use serde::Deserialize;
 
 use crate::Catalog;
 use crate::api::{Container, Pod, Time};
+use crate::commands::is_private_lookalike;
 use crate::kernel::{SimTime, Span};
 use crate::reference;
-use crate::shell::is_private_lookalike;
 
 /// One server of an image. Its texts may have placeholders; see `ServerProcess::placeholder`.
 #[derive(Clone, Debug, Default, Deserialize)]

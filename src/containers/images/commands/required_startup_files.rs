@@ -107,8 +107,8 @@ pub(super) fn missing_file_failure(
 #[cfg(test)]
 mod tests {
     use crate::api::{ObjectMeta, PodSpec};
+    use crate::commands::{ProcessEnd, predict_behavior};
     use crate::container_index::ContainerIndex;
-    use crate::shell::{ProcessEnd, predict_behavior};
 
     #[test]
     fn programs_exit_when_a_required_file_is_missing() {

@@ -13,7 +13,7 @@
 //! | `rules` | rules for memory, ports, users, options and rejected settings |
 //! | `models` | behavior written in Rust, such as nginx's configuration; enabled by [`ProgramModel`] |
 //! | `servers` | what known servers answer and log |
-//! | `shell` | the behavior of a container's command, and of the programs that a script starts |
+//! | `commands` | the behavior of a container's command, and of the programs that a script starts |
 //! | `container_index` `probe_outcome` | a container's index in its pod; probe outcomes |
 //!
 //! Layer: 1
@@ -25,6 +25,7 @@ mod built_in_catalog_files;
 mod catalog_entry;
 mod catalog_lookup;
 mod catalog_rule_types;
+pub mod commands;
 pub mod container_index;
 mod custom_resource_effects;
 pub mod models;
@@ -34,7 +35,6 @@ pub mod reference;
 pub mod rules;
 #[doc(hidden)]
 pub mod servers;
-pub mod shell;
 #[doc(hidden)]
 pub mod sidecar_injectors;
 mod version_range;
@@ -48,3 +48,7 @@ pub use catalog_lookup::Catalog;
 pub use catalog_rule_types::{Configuration, ImageUserSpec};
 pub use custom_resource_effects::{ActiveCustomResource, CustomResourceEffect};
 pub use parse_catalog_entry::{CatalogEntry, EntryError, EntryErrorKind};
+
+/// The former name of [`commands`].
+#[doc(hidden)]
+pub use commands as shell;
