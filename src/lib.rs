@@ -58,7 +58,7 @@ pub use prova_run::{
 
 // `texts` is both a module and a macro.
 #[doc(hidden)]
-pub use prova_texts::{self as texts, texts};
+pub use prova_ui_texts::{self as texts, texts};
 
 /// The former name of [`kubectl`].
 #[doc(hidden)]

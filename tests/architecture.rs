@@ -303,7 +303,7 @@ fn every_folder_of_src_is_a_package() {
     assert!(paths.is_empty(), "no Cargo.toml in {paths:?}");
 }
 
-/// A change in `src/texts` recompiles only the front ends, whereas a change in `src/i18n` also recompiles
+/// A change in `src/localization/ui_texts` recompiles only the front ends, whereas a change in `src/localization/simulation_texts` also recompiles
 /// layers 5 and 6.
 #[test]
 fn i18n_crate_contains_no_frontend_only_messages() {
@@ -316,7 +316,10 @@ fn i18n_crate_contains_no_frontend_only_messages() {
                 .contains(&name);
         let path = format!("texts::{name}");
         let is_used = sources.iter().filter(is_below).any(|source| source.text.contains(&path));
-        assert!(is_mechanism || is_used, "src/i18n/{name} belongs in src/texts");
+        assert!(
+            is_mechanism || is_used,
+            "src/localization/simulation_texts/{name} belongs in src/localization/ui_texts"
+        );
     }
 }
 

@@ -1,8 +1,8 @@
 //! Runs an experiment with all its seeds, and searches for a small change that makes it pass.
 
 use crate::lab::{VerdictStatus, each};
-use crate::texts::Lang;
-use crate::texts::ask::{AnswerNoteText, RemedyText};
+use crate::ui_texts::Lang;
+use crate::ui_texts::ask::{AnswerNoteText, RemedyText};
 
 pub use super::assumptions::AnswerAssumption;
 use super::assumptions::mark_irrelevant_assumptions;

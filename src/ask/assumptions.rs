@@ -1,9 +1,9 @@
 //! The assumptions of an answer, and which of them could change it.
 
 use crate::lab::VerdictStatus;
-use crate::texts::Lang;
-use crate::texts::ask::AssumptionText;
-use crate::texts::ask::findings::FindingText;
+use crate::ui_texts::Lang;
+use crate::ui_texts::ask::AssumptionText;
+use crate::ui_texts::ask::findings::FindingText;
 
 use super::answer::QuestionAnswer;
 use super::localize;

@@ -5,7 +5,7 @@ pub(super) mod pod_groups;
 pub(super) mod roles;
 
 use crate::kernel::OrderedSet;
-use crate::texts::ask::findings::FindingText;
+use crate::ui_texts::ask::findings::FindingText;
 
 use super::localize;
 use super::study::{AskError, ClusterDumpStudy};

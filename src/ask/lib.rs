@@ -27,7 +27,7 @@
 // Modules have the same `crate::` path in every package.
 extern crate self as ask;
 use prova_run::{api, cluster, kernel, lab, narration, observe, scenario};
-use prova_texts as texts;
+use prova_ui_texts as ui_texts;
 
 mod answer;
 mod assumptions;
@@ -55,15 +55,15 @@ pub use study::{AskError, AskInputs, AskOptions, AskProgress, ClusterDumpStudy};
 
 use crate::kernel::Span;
 use crate::narration::number_format::approximate_duration;
-use crate::texts::Lang;
-use crate::texts::verdict::VerdictStatusText;
+use crate::ui_texts::Lang;
+use crate::ui_texts::verdict::VerdictStatusText;
 
 /// Formats a localized message with its placeholders filled in: `localize!(lang, Key, count = 3)`.
 #[macro_export]
 macro_rules! localize {
     ($lang:expr, $key:expr $(, $placeholder:ident = $value:expr)* $(,)?) => {{
         let args: &[(&str, String)] = &[$((stringify!($placeholder), $value.to_string())),*];
-        ::prova_texts::Key::fill($key, $lang, args)
+        ::prova_ui_texts::Key::fill($key, $lang, args)
     }};
 }
 

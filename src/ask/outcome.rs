@@ -6,8 +6,8 @@ use crate::lab::{Assumption, RunReport, VerdictStatus, control_plane_outage, hol
 use crate::narration::verdict as words;
 use crate::scenario::expect::predicate::Predicate;
 use crate::scenario::load::parse_predicate;
-use crate::texts::Lang;
-use crate::texts::ask::{AnswerNoteText, AnswerSummaryText, AssumptionText, ProblemText};
+use crate::ui_texts::Lang;
+use crate::ui_texts::ask::{AnswerNoteText, AnswerSummaryText, AssumptionText, ProblemText};
 
 use super::criteria::roles::is_single_add_on;
 use super::remedy::ProposedRemedy;

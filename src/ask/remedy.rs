@@ -14,7 +14,7 @@ use crate::api::{
 };
 use crate::kernel::StableSort as _;
 use crate::observe::CommittedState;
-use crate::texts::ask::findings::AdviceText;
+use crate::ui_texts::ask::findings::AdviceText;
 
 use super::capacity::{self, MilliResources};
 use super::script::{ScenarioScript, ScriptAction, format_node_group};

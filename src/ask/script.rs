@@ -11,7 +11,7 @@ use crate::api::well_known_constants::{
 use crate::api::{Kind, Node, ObjectKey, Quantity, Str};
 use crate::cluster::LABEL_RESOURCES_FROM;
 use crate::kernel::{OrderedMap, SimTime};
-use crate::texts::escaping::is_unprintable;
+use crate::ui_texts::escaping::is_unprintable;
 
 /// The first line of every saved scenario. Only files that start with it are overwritten.
 pub const SIGNATURE: &str = "// prova ask\n";

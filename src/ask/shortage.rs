@@ -8,8 +8,8 @@ use crate::kernel::{SimTime, StableSort as _};
 use crate::narration::object_state::explain_pod_not_ready;
 use crate::narration::shorten_messages::truncate_lines;
 use crate::observe::CommittedState;
-use crate::texts::Lang;
-use crate::texts::ask::ProblemText;
+use crate::ui_texts::Lang;
+use crate::ui_texts::ask::ProblemText;
 
 use super::localize;
 use super::survey::{SurveyedWorkload, WorkloadClass, WorkloadId};

@@ -20,9 +20,9 @@ use crate::scenario::load::{LoadOutcome, LoadedDump, parse_action_with_objects};
 use crate::scenario::plan::APPLY_AT;
 use crate::scenario::source::{ReadError, SourceFiles, SourceLocation, Sources};
 use crate::scenario::{Overrides, Plan};
-use crate::texts::Lang;
-use crate::texts::ask::{AskCommandText, AssumptionText, ProblemText};
-use crate::texts::cli::CliMessage;
+use crate::ui_texts::Lang;
+use crate::ui_texts::ask::{AskCommandText, AssumptionText, ProblemText};
+use crate::ui_texts::cli::CliMessage;
 
 use super::answer::AnswerAssumption;
 use super::script::{

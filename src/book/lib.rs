@@ -26,7 +26,7 @@ use prova_course as course;
 use prova_dashboard as dashboard;
 use prova_figures as figures;
 use prova_run::{api, cluster, kernel, lab, narration, observe, raft, scenario, wire};
-use prova_texts as texts;
+use prova_ui_texts as ui_texts;
 
 mod aliases;
 mod checks;

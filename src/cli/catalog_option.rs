@@ -4,10 +4,10 @@ use std::path::Path;
 
 use clap::{Arg, ArgAction, ArgMatches};
 
-use crate::texts::cli::CliMessage;
-use crate::texts::diagnostics::program_catalog::CatalogOptionText;
-use crate::texts::escaping::shell_quote;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::cli::CliMessage;
+use crate::ui_texts::diagnostics::program_catalog::CatalogOptionText;
+use crate::ui_texts::escaping::shell_quote;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::input_sources::{InputArgError, list_dir};
 use super::output::io_error_messages::describe_io_error;

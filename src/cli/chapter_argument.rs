@@ -1,9 +1,9 @@
 //! Resolves a chapter argument, which may be a number, an id or an id prefix.
 
 use crate::scenario::did_you_mean::find_similar_words;
-use crate::texts::cli::CliMessage;
-use crate::texts::dashboard::guided_path::GuidedPathText;
-use crate::texts::{Key, fold_case_and_diacritics};
+use crate::ui_texts::cli::CliMessage;
+use crate::ui_texts::dashboard::guided_path::GuidedPathText;
+use crate::ui_texts::{Key, fold_case_and_diacritics};
 
 use super::exit_codes::CliExit;
 use super::output::console::CliScreen;
@@ -81,7 +81,7 @@ pub(crate) fn chapter_of_scenario(scenario: &str) -> Option<(String, usize)> {
         format!(" {scenario} \""),
     ];
     let relevance = |id: String| {
-        let (_, text, _) = crate::course::chapter::chapter_source(&id, crate::texts::Lang::Tr)?;
+        let (_, text, _) = crate::course::chapter::chapter_source(&id, crate::ui_texts::Lang::Tr)?;
         let mentioned: usize = mentions.iter().map(|mention| text.matches(mention).count()).sum();
         (mentioned > 0).then(|| ((text.matches(&passage).count(), mentioned), id))
     };

@@ -4,8 +4,8 @@
 use clap::builder::{PossibleValue, PossibleValuesParser};
 use clap::{Arg, ArgAction, value_parser};
 
-use crate::texts::cli::HelpText;
-use crate::texts::{Key, Lang, wrap_words};
+use crate::ui_texts::cli::HelpText;
+use crate::ui_texts::{Key, Lang, wrap_words};
 
 /// The options that few users need. `--help` lists them, and `-h` does not.
 const RARE_OPTIONS: &str = "ascii assume-crds bug catalog cause class classes color course create-namespace \

@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use crate::cli::windows_support;
-use crate::texts::dashboard::exercise_panel::ExercisePanelText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::dashboard::exercise_panel::ExercisePanelText;
+use crate::ui_texts::{Key as _, Lang};
 
 /// Commonly installed editors, easiest first.
 pub(crate) const DEFAULT_EDITORS: &[&str] =

@@ -3,8 +3,8 @@
 use serde::Serialize;
 
 use crate::dashboard::hosting::engine_fingerprint;
-use crate::texts::version_compatibility::VersionCompatibilityMessage;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::version_compatibility::VersionCompatibilityMessage;
+use crate::ui_texts::{Key as _, Lang};
 
 /// The properties of a Prova build that affect a run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

@@ -1,6 +1,6 @@
 //! The arguments and environment variables of the process, and the language that they select.
 
-use crate::texts::Lang;
+use crate::ui_texts::Lang;
 
 /// The command-line arguments, with invalid UTF-8 replaced.
 pub(super) fn command_line_args() -> Vec<String> {

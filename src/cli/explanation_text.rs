@@ -4,10 +4,10 @@ use unicode_width::UnicodeWidthStr as _;
 
 use crate::narration::explanation::{Explanation, FindingLevel, Wait};
 use crate::narration::number_format;
-use crate::texts::Key as _;
-use crate::texts::diagnosis::ExplanationText;
-use crate::texts::verdict::ExplainText;
-use crate::texts::waits::ChainText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::diagnosis::ExplanationText;
+use crate::ui_texts::verdict::ExplainText;
+use crate::ui_texts::waits::ChainText;
 
 use crate::cli::output::console::{CliScreen, CliTextStyle};
 

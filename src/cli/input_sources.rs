@@ -19,9 +19,9 @@ use crate::scenario::load::{KUSTOMIZED, classify_manifest_name, looks_like_scena
 use crate::scenario::normalize_windows_paths::normalize_path;
 use crate::scenario::source::{ReadError, Sources};
 use crate::scenario::text_encoding::{DecodedFile, decode};
-use crate::texts::cli::CliMessage;
-use crate::texts::output_files::OutputFileText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::cli::CliMessage;
+use crate::ui_texts::output_files::OutputFileText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::output::io_error_messages::describe_io_error;
 use super::output::progress::ProgressLine;

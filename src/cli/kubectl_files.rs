@@ -67,7 +67,7 @@ pub(crate) fn read_file(name: &str) -> KubectlFileResult {
 }
 
 /// Opens `text` in the user's editor, which needs the terminal, and returns the result.
-pub(crate) fn edit_text(text: &str, lang: crate::texts::Lang) -> KubectlFileResult {
+pub(crate) fn edit_text(text: &str, lang: crate::ui_texts::Lang) -> KubectlFileResult {
     let program = ["KUBE_EDITOR", "EDITOR", "VISUAL"].into_iter().find_map(env_var).or_else(|| {
         editor_command::find_installed_program(editor_command::DEFAULT_EDITORS)
             .inspect(|editor| editor_command::introduce_fallback(editor, lang))

@@ -41,7 +41,7 @@ use prova_dashboard as dashboard;
 use prova_figures as figures;
 use prova_run::{api, etcd, kernel, lab, narration, observe, scenario, wire};
 use prova_storm as storm;
-use prova_texts as texts;
+use prova_ui_texts as ui_texts;
 
 mod bug_option;
 mod catalog_option;
@@ -75,7 +75,7 @@ mod windows_support;
 use std::process::ExitCode;
 
 use crate::narration::{expectations, number_format, object_state, observed_values};
-use crate::texts::Lang;
+use crate::ui_texts::Lang;
 
 use commands::argument_parsing::{self, ParsedCommandLine};
 use exit_codes::CliExit;

@@ -6,9 +6,9 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use crate::lab::running_seed;
 use crate::scenario::Overrides;
-use crate::texts::cli::CliMessage;
-use crate::texts::sweep_panics::SweepPanicText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::cli::CliMessage;
+use crate::ui_texts::sweep_panics::SweepPanicText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::exit_codes::CliExit;
 use super::output::console;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use crate::scenario::load::KUSTOMIZED;
 use crate::scenario::{Overrides, Plan};
-use crate::texts::escaping::shell_quote as quoted;
+use crate::ui_texts::escaping::shell_quote as quoted;
 
 use crate::cli::catalog_option;
 use crate::cli::input_sources::InputSources;

@@ -12,8 +12,8 @@ use std::sync::Mutex;
 use crate::dashboard::workstation::MAX_LINE_BYTES;
 use crate::scenario::limits::{FILE_BYTES, OBJECT_BYTES, format_mebibytes};
 use crate::scenario::text_encoding::{DecodedFile, decode};
-use crate::texts::diagnostics::input::InputLimitMessage;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::diagnostics::input::InputLimitMessage;
+use crate::ui_texts::{Key as _, Lang};
 
 /// Indicates that the input exceeded a size limit. It is wrapped in an [`Error`].
 #[derive(Debug)]

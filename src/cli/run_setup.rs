@@ -16,11 +16,11 @@ use crate::scenario::diagnostic::{Diagnostic, Severity};
 use crate::scenario::load::load;
 use crate::scenario::source::SourceFiles;
 use crate::scenario::{Overrides, Plan, render_diagnostics};
-use crate::texts::cli::CliMessage;
-use crate::texts::diagnostics::schema_mismatch::CUSTOM_KIND;
-use crate::texts::diagnostics::unreadable_files as file_texts;
-use crate::texts::minor_commands::MinorCommandText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::cli::CliMessage;
+use crate::ui_texts::diagnostics::schema_mismatch::CUSTOM_KIND;
+use crate::ui_texts::diagnostics::unreadable_files as file_texts;
+use crate::ui_texts::minor_commands::MinorCommandText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::catalog_option;
 use super::exit_codes::CliExit;

@@ -19,9 +19,9 @@ use clap::{Arg, ArgMatches};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use crate::texts::cli::CliMessage;
-use crate::texts::shards::ShardText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::cli::CliMessage;
+use crate::ui_texts::shards::ShardText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::clap_command_tree::option;
 use super::exit_codes::CliExit;

@@ -7,9 +7,9 @@ use clap::{Arg, ArgAction, ArgMatches};
 
 use crate::scenario::Overrides;
 use crate::scenario::load::KUSTOMIZED;
-use crate::texts::cli::HelpText;
-use crate::texts::diagnostics::charts::ChartText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::cli::HelpText;
+use crate::ui_texts::diagnostics::charts::ChartText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::clap_command_tree::{
     flag, number_option, option, option_help, possible_values, repeatable_option, value_name,

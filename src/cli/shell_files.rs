@@ -4,8 +4,8 @@ use std::io::ErrorKind;
 use std::path::Path;
 
 use crate::dashboard::workstation::HostFiles;
-use crate::texts::shell::ShellText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::shell::ShellText;
+use crate::ui_texts::{Key as _, Lang};
 
 use crate::cli::editor_command::{
     DEFAULT_EDITORS, configured_editor, find_installed_program, introduce_fallback,

@@ -3,8 +3,8 @@
 use std::path::Path;
 
 use crate::scenario::load::classify_manifest_name;
-use crate::texts::diagnostics::charts::ChartText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::diagnostics::charts::ChartText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::input_sources::list_dir;
 

@@ -20,7 +20,9 @@
 
 // Modules have the same `crate::` path in every package.
 extern crate self as course;
-use prova_run::{api, images, kernel, lab, narration, observe, scenario, texts, wire};
+use prova_run::{
+    api, images, kernel, lab, narration, observe, scenario, simulation_texts, texts, wire,
+};
 
 mod aliases;
 mod assets;

@@ -4,8 +4,8 @@
 //! On a Turkish keyboard `[ ] { } \ | ~ # @` need AltGr, so no command is bound only to those. A key has the
 //! same meaning in every view.
 
-use crate::texts::dashboard::command_labels as words;
-use crate::texts::{LocalizedText, fold_case_and_diacritics};
+use crate::ui_texts::dashboard::command_labels as words;
+use crate::ui_texts::{LocalizedText, fold_case_and_diacritics};
 
 use super::key_press::{Key, KeyPress};
 
@@ -286,9 +286,11 @@ mod tests {
         let mut names = BTreeSet::new();
         for row in BINDINGS {
             let label = format!("{:?}", row.command);
-            crate::texts::assert_translation_complete(&label, row.name);
-            crate::texts::assert_translation_complete(&label, row.help);
-            row.bar.iter().for_each(|bar| crate::texts::assert_translation_complete(&label, *bar));
+            crate::ui_texts::assert_translation_complete(&label, row.name);
+            crate::ui_texts::assert_translation_complete(&label, row.help);
+            row.bar
+                .iter()
+                .for_each(|bar| crate::ui_texts::assert_translation_complete(&label, *bar));
             assert!(names.insert(row.name.tr), "{}", row.name.tr);
             let bar = row.bar.map_or(0, |bar| bar.tr.chars().count().max(bar.en.chars().count()));
             assert!(bar <= 12, "{label}: too long for the bar");

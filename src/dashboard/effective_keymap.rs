@@ -4,7 +4,7 @@
 //! as `{key_why}`. Only [`MessageFormatter`] fills these placeholders.
 
 use crate::kernel::OrderedMap;
-use crate::texts::{
+use crate::ui_texts::{
     Key as TextKey, Lang, LocalizedText, extract_placeholder_names, fill_placeholders,
 };
 
@@ -149,9 +149,9 @@ fn command_for_placeholder(placeholder: &str) -> Option<Command> {
 mod tests {
     use super::*;
     use crate::dashboard::key_press::parse_key;
-    use crate::texts::cli::CliMessage;
-    use crate::texts::dashboard::exercise_panel::ExercisePanelText;
-    use crate::texts::dashboard::general::DashboardText;
+    use crate::ui_texts::cli::CliMessage;
+    use crate::ui_texts::dashboard::exercise_panel::ExercisePanelText;
+    use crate::ui_texts::dashboard::general::DashboardText;
 
     fn keymap_with_binding(command: Command, keys: &[&str]) -> Keymap {
         Keymap::default().with(command, keys.iter().filter_map(|key| parse_key(key)).collect())
@@ -219,8 +219,8 @@ mod tests {
         );
         check_placeholders::<DashboardText>();
         check_placeholders::<ExercisePanelText>();
-        check_placeholders::<crate::texts::dashboard::kubectl::KubectlPromptText>();
-        check_placeholders::<crate::texts::dashboard::guided_path::GuidedPathText>();
+        check_placeholders::<crate::ui_texts::dashboard::kubectl::KubectlPromptText>();
+        check_placeholders::<crate::ui_texts::dashboard::guided_path::GuidedPathText>();
         check_placeholders::<CliMessage>();
     }
 }

@@ -9,9 +9,9 @@ mod verdict;
 use crate::course::exercise_attempt::MORE_SEEDS;
 use crate::course::grading::CheckResult;
 use crate::course::{Exercise, ExerciseAttempt, ExerciseRecord, ExerciseState, embedded_assets};
-use crate::texts::dashboard::exercise_panel::ExercisePanelText;
-use crate::texts::incidents::IncidentText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::dashboard::exercise_panel::ExercisePanelText;
+use crate::ui_texts::incidents::IncidentText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::effective_keymap::MessageFormatter;
 use super::lesson_panel::prose_to_lines;

@@ -12,8 +12,8 @@ use crate::course::{
 };
 use crate::scenario::insert_source_entry::{is_valid_ron, with_field};
 use crate::scenario::source::Sources;
-use crate::texts::dashboard::exercise_panel::ExercisePanelText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::dashboard::exercise_panel::ExercisePanelText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::app::{App, GradingUpdate};
 use super::cells::{ClickableRegion, HitTarget};

@@ -16,8 +16,10 @@ use crate::scenario::syntax_tree::SyntaxNode;
 use crate::scenario::syntax_tree::deserializer::{self, DeserializeContext};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::{LoadOutcome, ron};
-use crate::texts::diagnostics::{SecondaryLabel, key_bindings as codes, ron_syntax as ron_codes};
-use crate::texts::{LocalizedText, fold_case_and_diacritics};
+use crate::ui_texts::diagnostics::{
+    SecondaryLabel, key_bindings as codes, ron_syntax as ron_codes,
+};
+use crate::ui_texts::{LocalizedText, fold_case_and_diacritics};
 
 use super::default_key_bindings::{
     BINDINGS, Command, OVERRIDABLE_DEFAULTS, binding_names, find_binding_by_name,
@@ -265,7 +267,7 @@ fn is_fixed_binding(command: Command, press: KeyPress) -> bool {
 mod tests {
     use super::*;
     use crate::scenario::render_diagnostics::render_all_with_summary;
-    use crate::texts::Lang;
+    use crate::ui_texts::Lang;
 
     fn parse_keys(keys: &str) -> LoadOutcome<Keymap> {
         parse_bindings_file("tuslar.ron", &format!("(version: 1, keys: {{{keys}}})"))

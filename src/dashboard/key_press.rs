@@ -7,7 +7,7 @@ use std::fmt;
 
 use prova_shell::line_editor::EditKey;
 
-use crate::texts::fold_case_and_diacritics;
+use crate::ui_texts::fold_case_and_diacritics;
 
 #[doc(hidden)]
 pub use crate::aliases::key_press::*;

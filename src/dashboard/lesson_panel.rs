@@ -7,9 +7,9 @@ use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::lab::TimeMarker;
 use crate::narration::number_format;
 use crate::scenario::schema::Bookmark;
-use crate::texts::dashboard::general::DashboardText;
-use crate::texts::dashboard::guided_path::GuidedPathText;
-use crate::texts::{Key as _, Lang, fold_case_and_diacritics};
+use crate::ui_texts::dashboard::general::DashboardText;
+use crate::ui_texts::dashboard::guided_path::GuidedPathText;
+use crate::ui_texts::{Key as _, Lang, fold_case_and_diacritics};
 
 use super::effective_keymap::MessageFormatter;
 use super::page_model::{Block, Page, PassageView, Role, Target, Text};

@@ -121,7 +121,7 @@ fn column_paragraphs(rows: &[Vec<String>], widths: &[usize]) -> Vec<Paragraph> {
         let cells: Vec<_> = row
             .iter()
             .zip(widths)
-            .map(|(cell, width)| crate::texts::wrap_words(cell, *width))
+            .map(|(cell, width)| crate::ui_texts::wrap_words(cell, *width))
             .collect();
         for line in 0..cells.iter().map(Vec::len).max().unwrap_or(0) {
             let parts = cells.iter().map(|cell| cell.get(line).map_or("", String::as_str));

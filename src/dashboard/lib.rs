@@ -43,7 +43,7 @@ use prova_run::{
     api, cluster, controllers, etcd, hosts, kernel, lab, narration, observe, raft, runtime,
     scenario, traffic, wire,
 };
-use prova_texts as texts;
+use prova_ui_texts as ui_texts;
 
 mod aliases;
 pub mod app;

@@ -4,7 +4,7 @@ use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::narration::LineSeverity;
 use crate::narration::fact_sentence::format_fact;
 use crate::observe::{FactFields, FactId, Observation, describe_fact};
-use crate::texts::Lang;
+use crate::ui_texts::Lang;
 
 #[doc(hidden)]
 pub use crate::aliases::notable_facts::*;

@@ -3,11 +3,11 @@
 //! Every visible page is described in full. Entering a sentence's number selects the item that it refers to.
 
 use crate::narration::number_format;
-use crate::texts::dashboard::general::DashboardText;
-use crate::texts::dashboard::guided_path::GuidedPathText;
-use crate::texts::dashboard::kubectl::KubectlPromptText;
-use crate::texts::escaping::escape_unprintable;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::dashboard::general::DashboardText;
+use crate::ui_texts::dashboard::guided_path::GuidedPathText;
+use crate::ui_texts::dashboard::kubectl::KubectlPromptText;
+use crate::ui_texts::escaping::escape_unprintable;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::lesson_card::{CardPlacement, LessonCard};
 use super::screen_model::{Console, Focus, Screen};

@@ -11,7 +11,7 @@ use super::plain_text_renderer;
 use super::screen_model::Screen;
 use super::theme::{Theme, palette_index_to_rgb};
 use crate::kernel::OrderedMap;
-use crate::texts::escaping::escape_xml;
+use crate::ui_texts::escaping::escape_xml;
 
 #[doc(hidden)]
 pub use crate::aliases::screen_export::*;

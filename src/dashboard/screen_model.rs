@@ -10,8 +10,8 @@ use crate::kernel::SimTime;
 use crate::lab::MarkKind;
 use crate::narration::number_format;
 use crate::observe::ResponseCounts;
-use crate::texts::dashboard::views::cluster_picture::PictureLabel;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::page_model::{Page, SizeTier, Text};
 use super::picture::Headline;

@@ -3,8 +3,8 @@
 //! The description covers everything on a page: all columns regardless of screen size, all bars and all
 //! arrows. State icons are omitted, since each has a text label.
 
-use crate::texts::dashboard::screen_reader::ScreenReaderText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::dashboard::screen_reader::ScreenReaderText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::page_model::{
     Block, ChainLink, LaneArrow, MachineBox, MachineGroup, Page, PassageView, SequenceDiagram,

@@ -11,7 +11,7 @@
 
 use ratatui::style::{Color, Modifier, Style};
 
-use crate::texts::LocalizedText;
+use crate::ui_texts::LocalizedText;
 
 use super::color_palette::{BLACK, DARK, LIGHT, Palette, SIXTEEN};
 use super::page_model::Role;
@@ -66,7 +66,7 @@ impl Theme {
     /// Finds a theme by name. Also accepts the ASCII spelling and the English name.
     pub fn named(name: &str) -> Option<&'static Theme> {
         let normalize =
-            |word: &str| crate::texts::fold_case_and_diacritics(word).replace(['-', ' '], "");
+            |word: &str| crate::ui_texts::fold_case_and_diacritics(word).replace(['-', ' '], "");
         let query = normalize(name);
         let matches =
             |theme: &&Theme| normalize(theme.id) == query || normalize(theme.name.en) == query;

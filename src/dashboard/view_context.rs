@@ -3,7 +3,7 @@
 use crate::lab::Run;
 use crate::narration::explanation::{Explanation, Subject, explain, explain_without_answers};
 use crate::observe::{Fact, FactKind, Observation};
-use crate::texts::{Lang, fold_case_and_diacritics};
+use crate::ui_texts::{Lang, fold_case_and_diacritics};
 use crate::wire::Note;
 
 use super::page_model::{SizeTier, Target};

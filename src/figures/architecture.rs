@@ -6,8 +6,8 @@ use crate::dashboard::picture::{
 };
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::figure_models;
-use crate::texts::Key as _;
-use crate::texts::figures::FigureLabel;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::figures::FigureLabel;
 
 use super::canvas::{Point, Rect, StatusColor, SvgCanvas};
 use super::parts::PROCESS_HEIGHT;

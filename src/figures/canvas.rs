@@ -3,8 +3,8 @@
 use std::fmt::Write as _;
 
 use crate::dashboard::picture::ElementState;
-use crate::texts::Lang;
-pub(super) use crate::texts::escaping::escape_xml as escape;
+use crate::ui_texts::Lang;
+pub(super) use crate::ui_texts::escaping::escape_xml as escape;
 
 use super::fault_controls::FaultToggle;
 use super::player::RenderOptions;

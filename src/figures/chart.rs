@@ -9,8 +9,8 @@ use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::figure_models;
 use crate::kernel::SimTime;
 use crate::narration::number_format;
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::PictureLabel;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
 
 use super::canvas::{Rect, StatusColor, SvgCanvas, scale_length, to_i32};
 use super::{DrawResult, FigureKind, FigureSpec, parts};

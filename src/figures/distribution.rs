@@ -15,9 +15,9 @@ pub use terminal::render_terminal;
 pub use terminal::render_terminal_curves;
 
 use crate::lab::{DistributionSummary, summarize_distribution};
-use crate::texts::sweep_plots::SweepPlotText;
-use crate::texts::verdict::SweepText;
-use crate::texts::{Key as _, Lang, localize_decimal};
+use crate::ui_texts::sweep_plots::SweepPlotText;
+use crate::ui_texts::verdict::SweepText;
+use crate::ui_texts::{Key as _, Lang, localize_decimal};
 
 use axis::Axis;
 

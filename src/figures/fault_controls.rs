@@ -5,8 +5,8 @@ use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{MachineFault, NodeView, ProcessView};
 use crate::dashboard::view_context::ViewContext;
 use crate::narration::fact_sentence;
-use crate::texts::Key as _;
-use crate::texts::figures::FigureControlLabel;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::figures::FigureControlLabel;
 
 use super::canvas::{StatusColor, SvgCanvas};
 use super::spec::Switch;

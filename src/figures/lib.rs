@@ -26,7 +26,7 @@
 extern crate self as figures;
 use prova_dashboard as dashboard;
 use prova_run::{api, cluster, kernel, lab, narration, observe, scenario};
-use prova_texts as texts;
+use prova_ui_texts as ui_texts;
 
 mod architecture;
 mod canvas;

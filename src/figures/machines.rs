@@ -3,9 +3,9 @@
 use crate::dashboard::picture::{ClusterPicture, MachineFault, NodeView, ReportedStatus};
 use crate::dashboard::view_context::ViewContext;
 use crate::scenario::plan::Plan;
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::PictureLabel;
-use crate::texts::figures::FigureLabel;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
+use crate::ui_texts::figures::FigureLabel;
 
 use super::canvas::{Rect, StatusColor, SvgCanvas, to_i32};
 use super::fault_controls;

@@ -7,10 +7,10 @@ use crate::dashboard::picture::{
 };
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::figure_models;
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::PictureLabel;
-use crate::texts::dashboard::views::map_layers::LayerLabel;
-use crate::texts::figures::FigureLabel;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
+use crate::ui_texts::dashboard::views::map_layers::LayerLabel;
+use crate::ui_texts::figures::FigureLabel;
 
 use super::canvas::{Rect, StatusColor, SvgCanvas, to_i32};
 use super::machines::{self, STATUS_HEIGHT, UPLINK_HEIGHT};

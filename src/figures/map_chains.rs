@@ -7,9 +7,9 @@ use crate::dashboard::picture::{
     PodOrClientTile, ProcessView, WireState,
 };
 use crate::dashboard::view_context::ViewContext;
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::map_layers::LayerLabel;
-use crate::texts::figures::FigureLabel;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::map_layers::LayerLabel;
+use crate::ui_texts::figures::FigureLabel;
 
 use super::canvas::{Point, Rect, StatusColor, SvgCanvas, to_i32};
 use super::text_fit::{LINE_HEIGHT, text_width, wrap_text};

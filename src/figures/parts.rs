@@ -9,10 +9,10 @@ use crate::dashboard::view_context::ViewContext;
 use crate::kernel::StableSort as _;
 use crate::narration::client_names::client_name;
 use crate::narration::number_format;
-use crate::texts::dashboard::views::cluster_picture::PictureLabel;
-use crate::texts::dashboard::views::map_layers::LayerLabel;
-use crate::texts::figures::FigureLabel;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
+use crate::ui_texts::dashboard::views::map_layers::LayerLabel;
+use crate::ui_texts::figures::FigureLabel;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::canvas::{Rect, StatusColor, SvgCanvas, scale_length, to_i32};
 use super::text_fit::{LINE_HEIGHT, condensable_width, text_width, wrap_text};

@@ -11,8 +11,8 @@ use crate::narration::number_format;
 use crate::scenario::check::LiveClusterState;
 use crate::scenario::parse_live_action;
 use crate::scenario::plan::Plan;
-use crate::texts::figures::FigureErrorText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::figures::FigureErrorText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::fault_controls::FaultToggle;
 use super::live::draw_frame;

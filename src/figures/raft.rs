@@ -7,9 +7,9 @@ use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::figure_models;
 use crate::kernel::{OrderedSet, SimTime, StableSort as _};
 use crate::scenario::plan::Plan;
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::PictureLabel;
-use crate::texts::figures::{FigureControlLabel, FigureLabel};
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
+use crate::ui_texts::figures::{FigureControlLabel, FigureLabel};
 
 use super::canvas::{Point, Rect, StatusColor, SvgCanvas, to_i32};
 use super::fault_controls::{self, FaultToggle};

@@ -4,10 +4,10 @@ use crate::dashboard::flow_diagram_model::{FlowStage, StageOutcome};
 use crate::dashboard::picture::Headline;
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::figure_models;
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::api_requests::RequestViewText;
-use crate::texts::dashboard::views::flow_diagrams::AccessControlFlowText;
-use crate::texts::figures::FigureLabel;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::api_requests::RequestViewText;
+use crate::ui_texts::dashboard::views::flow_diagrams::AccessControlFlowText;
+use crate::ui_texts::figures::FigureLabel;
 
 use super::canvas::{Point, Rect, StatusColor, SvgCanvas, to_i32};
 use super::text_fit::{LINE_HEIGHT, wrap_text};
@@ -134,7 +134,7 @@ fn draw_stage(canvas: &mut SvgCanvas, stage: &FlowStage, rect: Rect, (x, y): Poi
     let (left, max_width) = (rect.x + 7, rect.w - 14);
     let question = check.map_or("", |(.., label)| label.text(lang));
     let title = check.map_or(stage.name.as_str(), |(_, key, _)| {
-        if lang == crate::texts::Lang::En { key } else { stage.name.as_str() }
+        if lang == crate::ui_texts::Lang::En { key } else { stage.name.as_str() }
     });
     let class = if matches!(tone, StatusColor::Plain | StatusColor::Off) { "" } else { "s c" };
     let baseline = if canvas.narrow {

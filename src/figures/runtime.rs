@@ -4,9 +4,9 @@ use crate::cluster::ActorRole;
 use crate::dashboard::picture::{LayerKind, NodeView, Picture, ProcessView};
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::figure_models;
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::PictureLabel;
-use crate::texts::figures::FigureLabel;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
+use crate::ui_texts::figures::FigureLabel;
 
 use super::architecture::draw_connection;
 use super::canvas::{Rect, StatusColor, SvgCanvas};

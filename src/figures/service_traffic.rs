@@ -6,9 +6,9 @@ use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{ConnectionChain, ElementState, PodOrClientTile, WireState};
 use crate::dashboard::view_context::ViewContext;
 use crate::narration::number_format::format_count;
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::PictureLabel;
-use crate::texts::figures::FigureLabel;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
+use crate::ui_texts::figures::FigureLabel;
 
 /// Adds each client's total of lost requests, and the time at which a dead pod stopped being a ready endpoint.
 pub(super) fn with_history(cx: &ViewContext<'_>, chain: &ConnectionChain) -> ConnectionChain {

@@ -4,8 +4,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::dashboard::picture::LayerKind;
 use crate::kernel::Span;
-use crate::texts::figures::FigureErrorText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::figures::FigureErrorText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::{FigureKind, KINDS};
 

@@ -6,9 +6,9 @@ use crate::dashboard::picture::{
 };
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::figure_models;
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::PictureLabel;
-use crate::texts::figures::FigureLabel;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
+use crate::ui_texts::figures::FigureLabel;
 
 use super::canvas::{Rect, StatusColor, SvgCanvas};
 use super::{DrawResult, FigureKind, FigureSpec, fault_controls, parts, raft};

@@ -2,7 +2,7 @@
 //!
 //! The widths are those of the widest common system font, so text fits in every other font too.
 
-use crate::texts::WordWrapper;
+use crate::ui_texts::WordWrapper;
 
 /// The font size in pixels. It must match `figures.css`.
 const FONT_SIZE: i32 = 13;

@@ -7,7 +7,7 @@ mod aliases;
 pub mod scenario;
 
 // `texts` is both a module and a macro.
-pub use prova_i18n::{self as texts, texts};
+pub use prova_simulation_texts::{self as simulation_texts, texts};
 
 // Re-export the lower layers, so that a module has the same path in every crate.
 pub use prova_engine::{

@@ -81,6 +81,6 @@ impl FaultMix {
 
 /// Parses a fault step from scenario syntax.
 pub(super) fn parse_fault(at: Span, source: &str) -> Option<StormStep> {
-    let read = crate::scenario::parse_action(source, crate::texts::Lang::En);
+    let read = crate::scenario::parse_action(source, crate::ui_texts::Lang::En);
     StormStep::from_fault(at, read.unwrap_or_else(|error| panic!("{source}: {error}")))
 }

@@ -22,7 +22,7 @@
 // Modules have the same `crate::` path in every package.
 extern crate self as storm;
 use prova_run::{api, kernel, lab, observe, scenario, wire};
-use prova_texts as texts;
+use prova_ui_texts as ui_texts;
 
 mod cluster;
 mod draw;
@@ -34,7 +34,7 @@ mod shrink;
 
 use crate::kernel::{Purpose, Slot, Span, StableSort as _, Stream};
 use crate::lab::Run;
-use crate::texts::LocalizedText;
+use crate::ui_texts::LocalizedText;
 
 pub use plan::StormPlan;
 pub use runner::{StormSeedResult, StormViolation};

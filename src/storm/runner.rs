@@ -10,7 +10,7 @@ use crate::scenario::diagnostic::Severity;
 use crate::scenario::render_diagnostics::render_single_line;
 use crate::scenario::source::InMemorySources;
 use crate::scenario::{self, Overrides};
-use crate::texts::Lang;
+use crate::ui_texts::Lang;
 
 use super::RareSituation;
 use super::plan::{ConvergenceTimeout, StormPlan};

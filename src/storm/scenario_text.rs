@@ -2,8 +2,8 @@
 
 use crate::kernel::Span;
 use crate::lab::MAY_MISS;
-use crate::texts::storm::StormScenarioText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::storm::StormScenarioText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::plan::{PropertyCheck, StormPlan};
 

@@ -5,8 +5,8 @@
 //! Source: Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input" (2002).
 
 use crate::kernel::{Span, StableSort as _};
-use crate::texts::storm::StormScenarioText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::storm::StormScenarioText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::Storm;
 use super::plan::{ConvergenceTimeout, StormPlan, StormStep};

@@ -5,9 +5,9 @@
 
 use crate::kernel::{OrderedMap, OrderedSet, StableSort as _};
 use crate::limits;
+use crate::simulation_texts::Lang;
+use crate::simulation_texts::diagnostics::{CodeText, SecondaryLabel};
 use crate::source::SourceLocation;
-use crate::texts::Lang;
-use crate::texts::diagnostics::{CodeText, SecondaryLabel};
 
 /// The severity of a diagnostic.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -30,7 +30,7 @@ pub struct RelatedLocation {
 }
 
 #[doc(inline)]
-pub use crate::texts::argument::PlaceholderValue;
+pub use crate::simulation_texts::argument::PlaceholderValue;
 
 #[doc(hidden)]
 pub use crate::aliases::diagnostic::*;

@@ -3,7 +3,7 @@
 //! Words are compared after [`fold_case_and_diacritics`]ing, so case and diacritics are ignored (`dugum` equals `düğüm`). A
 //! transposition counts as one edit.
 
-use crate::texts::fold_case_and_diacritics;
+use crate::simulation_texts::fold_case_and_diacritics;
 
 #[doc(hidden)]
 pub use crate::aliases::did_you_mean::*;

@@ -2,7 +2,7 @@
 //!
 //! The version is read first, because the rest of a newer file may have an unknown structure.
 
-use crate::texts::diagnostics::CodeText;
+use crate::simulation_texts::diagnostics::CodeText;
 
 use super::diagnostic::{Diagnostic, Diagnostics};
 use super::ron;

@@ -18,9 +18,9 @@
 #![warn(missing_docs)]
 
 use prova_api as api;
-use prova_i18n as texts;
 use prova_images as images;
 use prova_kernel as kernel;
+use prova_simulation_texts as simulation_texts;
 
 mod aliases;
 pub mod diagnostic;

@@ -4,9 +4,9 @@
 //! processors.
 
 use crate::diagnostic::Diagnostic;
+use crate::simulation_texts::diagnostics::input::{self, CharacterName};
+use crate::simulation_texts::diagnostics::yaml_syntax;
 use crate::source::{FileId, SourceLocation, Span};
-use crate::texts::diagnostics::input::{self, CharacterName};
-use crate::texts::diagnostics::yaml_syntax;
 
 /// The category of a lookalike character.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

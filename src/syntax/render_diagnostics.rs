@@ -10,10 +10,10 @@ use unicode_width::UnicodeWidthChar as _;
 
 use crate::diagnostic::{Diagnostic, Severity};
 use crate::limits;
+use crate::simulation_texts::diagnostics::DiagnosticHeading;
+use crate::simulation_texts::diagnostics::input::InputLimitMessage;
+use crate::simulation_texts::{Key as _, Lang};
 use crate::source::{Position, SourceFile, SourceFiles, SourceLocation, Span};
-use crate::texts::diagnostics::DiagnosticHeading;
-use crate::texts::diagnostics::input::InputLimitMessage;
-use crate::texts::{Key as _, Lang};
 
 #[doc(hidden)]
 pub use crate::aliases::render_diagnostics::*;
@@ -274,7 +274,7 @@ fn to_single_line(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::texts::diagnostics::{SecondaryLabel, schema_mismatch};
+    use crate::simulation_texts::diagnostics::{SecondaryLabel, schema_mismatch};
 
     fn sample_diagnostic(text: &str, word: &str) -> (Diagnostic, SourceFiles) {
         let mut files = SourceFiles::new();

@@ -7,9 +7,9 @@ use prova_dashboard::page_model::Role;
 use prova_run::scenario::insert_source_entry::rebase_paths;
 use prova_run::scenario::load::classify_manifest_name;
 use prova_run::scenario::text_encoding::decode;
-use prova_texts::Key as _;
-use prova_texts::dashboard::exercise_panel::ExercisePanelText;
-use prova_texts::shell::ShellText;
+use prova_ui_texts::Key as _;
+use prova_ui_texts::dashboard::exercise_panel::ExercisePanelText;
+use prova_ui_texts::shell::ShellText;
 
 use crate::host::BrowserHost;
 use crate::moments::inline_files;

@@ -9,8 +9,8 @@ use prova_course::{Exercise, Submission};
 use prova_dashboard::app::{App, GradingUpdate};
 use prova_dashboard::hosting;
 use prova_dashboard::page_model::Role;
-use prova_texts::Key as _;
-use prova_texts::dashboard::exercise_panel::ExercisePanelText;
+use prova_ui_texts::Key as _;
+use prova_ui_texts::dashboard::exercise_panel::ExercisePanelText;
 use serde_json::{Value, json};
 
 use crate::store::BrowserStore;

@@ -10,7 +10,7 @@ use prova_dashboard::theme::{THEMES, Theme};
 use prova_dashboard::{hosting, plain_text_renderer};
 use prova_run::kernel::Span;
 use prova_run::scenario::limits::{FRAME_COLUMNS, FRAME_ROWS};
-use prova_texts::Lang;
+use prova_ui_texts::Lang;
 use serde_json::{Value, json};
 
 use crate::frame;

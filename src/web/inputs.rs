@@ -17,8 +17,8 @@ use prova_run::scenario::source::Sources;
 use prova_run::scenario::source_from_arguments::scenario_source;
 use prova_run::scenario::text_encoding::decode;
 use prova_run::scenario::{Overrides, load};
-use prova_texts::Key as _;
-use prova_texts::escaping::shell_quote;
+use prova_ui_texts::Key as _;
+use prova_ui_texts::escaping::shell_quote;
 
 use crate::effects::{KUBECTL_EDIT_FILE, SHELL_FILE_PREFIX};
 use crate::host::BrowserHost;

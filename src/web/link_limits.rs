@@ -7,7 +7,7 @@ use prova_run::kernel::{SimTime, Span};
 use prova_run::scenario::Plan;
 use prova_run::scenario::schema::Rate;
 use prova_run::scenario::steps::Action;
-use prova_texts::{Key as _, Lang};
+use prova_ui_texts::{Key as _, Lang};
 
 use crate::host::BrowserHost;
 use crate::texts::WebMessage;

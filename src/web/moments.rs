@@ -16,7 +16,7 @@ use prova_run::kernel::StableSort as _;
 use prova_run::scenario::insert_source_entry::{append_list_entries, rebase_paths, with_field};
 use prova_run::scenario::source::{ReadError, Sources};
 use prova_run::scenario::{Overrides, load};
-use prova_texts::{Key as _, Lang};
+use prova_ui_texts::{Key as _, Lang};
 
 use crate::host::BrowserHost;
 use crate::link::{self, LinkError, LinkTarget, RunLink};

@@ -1,6 +1,6 @@
 //! Browser host messages in Turkish and English.
 
-prova_texts::texts! {
+prova_ui_texts::texts! {
     pub(crate) enum WebMessage {
         Damaged {
             tr: "Bu bağlantı bozuk ya da eksik kopyalanmış (`{part}` okunamıyor). Bağlantıyı yeniden isteyin.",

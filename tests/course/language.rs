@@ -169,7 +169,7 @@ fn turkish_texts_follow_the_glossary_and_suffix_rules() {
         collect_text_files(&root.join(folder), &mut files);
     }
     // The file that checks the wording of diagnostics lists the forbidden words itself.
-    for folder in ["src/i18n", "src/texts"] {
+    for folder in ["src/localization/simulation_texts", "src/localization/ui_texts"] {
         collect_text_files(&root.join(folder), &mut files);
     }
     files.retain(|(name, _)| !name.ends_with("i18n/diagnostics/mod.rs"));

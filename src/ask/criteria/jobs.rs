@@ -10,9 +10,9 @@ use crate::ask::{format_names, localize, shortage};
 use crate::kernel::OrderedSet;
 use crate::lab::holds;
 use crate::scenario::load::parse_predicate;
-use crate::texts::Lang;
-use crate::texts::ask::findings::FindingText;
-use crate::texts::ask::{AnswerNoteText, ProblemText};
+use crate::ui_texts::Lang;
+use crate::ui_texts::ask::findings::FindingText;
+use crate::ui_texts::ask::{AnswerNoteText, ProblemText};
 
 use super::FailOn;
 

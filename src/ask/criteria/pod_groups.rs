@@ -10,8 +10,8 @@ use crate::ask::survey::{SurveyedWorkload, WorkloadId, is_serving, workload_name
 use crate::ask::trial::{AskTrial, ExpectationSubject, TrialExpectation};
 use crate::ask::{format_names, localize};
 use crate::kernel::{OrderedMap, OrderedSet, StableSort as _};
-use crate::texts::Lang;
-use crate::texts::ask::findings::FindingText;
+use crate::ui_texts::Lang;
+use crate::ui_texts::ask::findings::FindingText;
 
 use super::{FailOn, roles};
 

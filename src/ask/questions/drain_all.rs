@@ -16,8 +16,8 @@ use crate::ask::survey::{SurveyedWorkload, is_control_plane, is_ready, natural_s
 use crate::ask::trial::{AskTrial, TICK};
 use crate::ask::{format_duration, format_names, localize};
 use crate::kernel::{OrderedMap, Span, StableSort as _};
-use crate::texts::Lang;
-use crate::texts::ask::{
+use crate::ui_texts::Lang;
+use crate::ui_texts::ask::{
     AnswerNoteText, AnswerSummaryText, AskCommandText, AskQuestionText, AssumptionText,
 };
 

@@ -20,9 +20,9 @@ use crate::ask::{format_names, localize, shortage};
 use crate::kernel::{OrderedSet, SimTime, Span};
 use crate::lab::VerdictStatus;
 use crate::observe::CommittedState;
-use crate::texts::Lang;
-use crate::texts::ask::findings::{AdviceText, FindingText};
-use crate::texts::ask::{AnswerNoteText, AnswerSummaryText, AssumptionText, ProblemText};
+use crate::ui_texts::Lang;
+use crate::ui_texts::ask::findings::{AdviceText, FindingText};
+use crate::ui_texts::ask::{AnswerNoteText, AnswerSummaryText, AssumptionText, ProblemText};
 
 use blockers::{BlockerDiagnosis, diagnose_drain};
 

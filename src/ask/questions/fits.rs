@@ -23,11 +23,11 @@ use crate::kernel::{OrderedSet, Span, StableSort as _};
 use crate::lab::{VerdictStatus, each};
 use crate::narration::object_state::explain_pod_not_ready;
 use crate::narration::shorten_messages::truncate_lines;
-use crate::texts::Lang;
-use crate::texts::ask::{
+use crate::ui_texts::Lang;
+use crate::ui_texts::ask::{
     AnswerNoteText, AnswerSummaryText, AskQuestionText, AssumptionText, ProblemText,
 };
-use crate::texts::diagnostics::charts::ChartText;
+use crate::ui_texts::diagnostics::charts::ChartText;
 
 use super::QuestionSpec;
 use super::rollout::min_ready_duration;

@@ -18,7 +18,7 @@ use crate::ask::trial::AskTrial;
 use crate::ask::{format_names, localize};
 use crate::kernel::{OrderedMap, StableSort as _};
 use crate::lab::VerdictStatus;
-use crate::texts::ask::{AnswerNoteText, AskCommandText, AskQuestionText, AssumptionText};
+use crate::ui_texts::ask::{AnswerNoteText, AskCommandText, AskQuestionText, AssumptionText};
 
 use super::QuestionSpec;
 use super::losses::{NodeLoss, are_all_serving_pods_lost};

@@ -9,7 +9,7 @@ use crate::ask::localize;
 use crate::ask::study::{AskError, ClusterDumpStudy};
 use crate::ask::survey::zone_of;
 use crate::kernel::{OrderedMap, StableSort as _};
-use crate::texts::ask::{AskCommandText, AskQuestionText};
+use crate::ui_texts::ask::{AskCommandText, AskQuestionText};
 
 use super::QuestionSpec;
 use super::losses::NodeLoss;

@@ -20,9 +20,9 @@ use crate::ask::trial::{AskTrial, ExpectationSubject, QUIET_PERIOD, TICK, TrialE
 use crate::ask::{format_duration, format_names, localize, shortage};
 use crate::kernel::{OrderedSet, Span, StableSort as _};
 use crate::lab::{VerdictStatus, control_plane_outage};
-use crate::texts::Lang;
-use crate::texts::ask::findings::{AdviceText, FindingText};
-use crate::texts::ask::{
+use crate::ui_texts::Lang;
+use crate::ui_texts::ask::findings::{AdviceText, FindingText};
+use crate::ui_texts::ask::{
     AnswerNoteText, AnswerSummaryText, AskQuestionText, AssumptionText, ProblemText,
 };
 

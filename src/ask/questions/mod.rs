@@ -12,7 +12,7 @@ mod remove_nodes;
 mod rollout;
 mod spike;
 
-use crate::texts::ask::AskQuestionText;
+use crate::ui_texts::ask::AskQuestionText;
 
 use super::answer::QuestionAnswer;
 use super::study::{AskError, ClusterDumpStudy};

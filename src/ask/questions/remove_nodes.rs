@@ -21,9 +21,9 @@ use crate::ask::survey::{self, WorkloadClass, is_control_plane, is_ready, natura
 use crate::ask::trial::{AskTrial, ExpectationSubject, MAX_WAIT, QUIET_PERIOD, TICK};
 use crate::ask::{format_names, localize, shortage};
 use crate::kernel::{OrderedSet, StableSort as _};
-use crate::texts::Lang;
-use crate::texts::ask::findings::FindingText;
-use crate::texts::ask::{
+use crate::ui_texts::Lang;
+use crate::ui_texts::ask::findings::FindingText;
+use crate::ui_texts::ask::{
     AnswerNoteText, AnswerSummaryText, AskCommandText, AskQuestionText, AssumptionText, ProblemText,
 };
 

@@ -15,8 +15,8 @@ use crate::kernel::{SimTime, Span, StableSort as _};
 use crate::lab::holds;
 use crate::narration::shorten_messages::truncate_lines;
 use crate::scenario::load::parse_predicate;
-use crate::texts::Lang;
-use crate::texts::ask::{
+use crate::ui_texts::Lang;
+use crate::ui_texts::ask::{
     AnswerNoteText, AnswerSummaryText, AskQuestionText, AssumptionText, DumpText, ProblemText,
 };
 

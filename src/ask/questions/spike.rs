@@ -22,11 +22,11 @@ use crate::ask::{format_duration, localize, shortage};
 use crate::kernel::Span;
 use crate::scenario::caveats::find_unsimulated_scaler;
 use crate::scenario::scalar_types::Rps;
-use crate::texts::ask::{
+use crate::ui_texts::ask::{
     AnswerNoteText, AnswerSummaryText, AskCommandText, AskQuestionText, AssumptionText, ProblemText,
 };
-use crate::texts::diagnostics::charts::ChartText;
-use crate::texts::{Lang, localize_decimal};
+use crate::ui_texts::diagnostics::charts::ChartText;
+use crate::ui_texts::{Lang, localize_decimal};
 
 use super::QuestionSpec;
 

@@ -8,8 +8,8 @@ use crate::api::{Kind, Str};
 use crate::ask::script::quote_ron_string;
 use crate::ask::survey::{WorkloadId, workload_name, zone_of};
 use crate::ask::{format_names, localize};
-use crate::texts::Lang;
-use crate::texts::ask::RemedyText;
+use crate::ui_texts::Lang;
+use crate::ui_texts::ask::RemedyText;
 
 use super::{NodeBlueprint, ProposedRemedy};
 

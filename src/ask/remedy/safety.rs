@@ -11,8 +11,8 @@ use crate::ask::survey::{SurveyedWorkload, WorkloadClass, workload_name};
 use crate::ask::trial::AskTrial;
 use crate::ask::{format_names, localize};
 use crate::kernel::OrderedMap;
-use crate::texts::Lang;
-use crate::texts::ask::findings::AdviceText;
+use crate::ui_texts::Lang;
+use crate::ui_texts::ask::findings::AdviceText;
 
 use super::{ProposedRemedy, propose_scaling};
 

@@ -5,7 +5,7 @@ use crate::ask::localize;
 use crate::ask::outcome::{ExperimentOutcome, WorkloadImpact};
 use crate::ask::study::{AskError, AskProgress, ClusterDumpStudy};
 use crate::lab::{VerdictStatus, each};
-use crate::texts::ask::RemedyText;
+use crate::ui_texts::ask::RemedyText;
 
 use super::safety::describe_advice;
 use super::{ProposedRemedy, merge_changes};

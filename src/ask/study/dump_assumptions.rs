@@ -4,8 +4,8 @@ use crate::api::{Kind, Object, PodSpec};
 use crate::ask::{format_names, localize, survey};
 use crate::cluster::{InitialSnapshot, PodEdit, injection_requests};
 use crate::kernel::OrderedSet;
-use crate::texts::Lang;
-use crate::texts::ask::DumpText;
+use crate::ui_texts::Lang;
+use crate::ui_texts::ask::DumpText;
 
 /// The kinds that can change an answer about any cluster.
 const DECIDING_KINDS: [Kind; 9] = [

@@ -4,8 +4,8 @@
 use crate::course::chapter;
 use crate::course::embedded_assets::ORIGINAL_CHAPTERS;
 use crate::dashboard::app::scene_view::scene_views;
-use crate::texts::Key as _;
-use crate::texts::book_listings::ListingText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::book_listings::ListingText;
 
 use crate::loading::directive_parser::{
     ChapterPart, parse_all_directives, split_chapter, unmatched_tags,

@@ -7,7 +7,7 @@ use crate::narration::{number_format, observed_values, verdict};
 use crate::scenario::insert_source_entry::append_list_entries;
 use crate::scenario::source::{ReadError, Sources};
 use crate::scenario::{Overrides, load, render_diagnostics};
-use crate::texts::Lang;
+use crate::ui_texts::Lang;
 
 #[doc(hidden)]
 pub use crate::aliases::claim_verification::*;

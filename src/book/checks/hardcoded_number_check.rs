@@ -4,8 +4,8 @@
 //! A quantity is a number, in digits or words, before a unit of time or size, before a counted noun, or after
 //! `yüzde`. This excludes years, versions, ports and status codes.
 
-use crate::texts::book_pages::TranslationCheckText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::book_pages::TranslationCheckText;
+use crate::ui_texts::{Key as _, Lang};
 
 use crate::languages::english_numbers;
 use crate::languages::turkish_numbers::{is_ordinal, parse_number_word, to_lowercase, unit_factor};

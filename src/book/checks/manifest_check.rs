@@ -12,8 +12,8 @@ use crate::scenario::diagnostic::Diagnostics;
 use crate::scenario::source::{InMemorySources, SourceFiles};
 use crate::scenario::syntax_tree::{SyntaxNode, Value};
 use crate::scenario::yaml;
-use crate::texts::book_listings::ListingText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::book_listings::ListingText;
+use crate::ui_texts::{Key as _, Lang};
 
 use crate::BookError;
 use crate::loading::listings::{Listings, ManifestListing, PageProblem};

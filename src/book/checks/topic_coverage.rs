@@ -6,8 +6,8 @@ use crate::course::topic_to_run_table::TopicRow;
 use crate::scenario::expect::ExpectationSpec as _;
 use crate::scenario::source::Sources;
 use crate::scenario::{Overrides, load};
-use crate::texts::Key as _;
-use crate::texts::book_pages::TranslationCheckText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::book_pages::TranslationCheckText;
 
 use crate::loading::directive_parser::{parse_all_directives, split_args};
 use crate::loading::source_loader::{BookSources, scenario_file};

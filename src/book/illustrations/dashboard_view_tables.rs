@@ -16,7 +16,7 @@ use crate::kernel::Span;
 use crate::scenario::plan::Plan;
 use crate::scenario::source::Sources;
 use crate::scenario::{Overrides, load};
-use crate::texts::Lang;
+use crate::ui_texts::Lang;
 
 use crate::page_html::directive_expansion::escape;
 

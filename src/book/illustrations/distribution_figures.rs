@@ -9,8 +9,8 @@ use crate::figures::distribution::{
     DistributionChart, ReferenceCurve, SampleCurve, render_labelled_svg, render_quantile_table,
 };
 use crate::lab::{find_measure_by_name, sweep};
-use crate::texts::book_pages::BookThemeText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::book_pages::BookThemeText;
+use crate::ui_texts::{Key as _, Lang};
 
 use crate::BookError;
 use crate::loading::chapter_ron_schema::ChapterSpec;

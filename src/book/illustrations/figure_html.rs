@@ -4,8 +4,8 @@ use std::fmt::Write as _;
 
 use serde_json::json;
 
-use crate::texts::figures::FigureControlLabel;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::figures::FigureControlLabel;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::figure_stills::{FigureStill, LiveFigureSpec, StillsByLanguage};
 use crate::page_html::directive_expansion::escape;

@@ -4,8 +4,8 @@ use serde::Deserialize;
 
 use crate::figures::{FigureFrame, FigureSpec, Player, RenderOptions, Switch, TimedStep};
 use crate::scenario::scalar_types::Duration;
-use crate::texts::figures::FigureErrorText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::figures::FigureErrorText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::figure_html;
 use crate::BookError;

@@ -9,7 +9,7 @@ use crate::kernel::{SimTime, Span};
 use crate::lab::Run;
 use crate::observe::Delivery;
 use crate::scenario::scalar_types::Duration;
-use crate::texts::Lang;
+use crate::ui_texts::Lang;
 
 use crate::languages::turkish_numbers::{format_number, localize_number};
 use crate::page_html::directive_expansion::escape;

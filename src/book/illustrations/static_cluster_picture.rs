@@ -14,8 +14,8 @@ use crate::lab::{Run, host_containers};
 use crate::observe::is_system_pod;
 use crate::scenario::plan::Plan;
 use crate::scenario::scalar_types::Duration;
-use crate::texts::book_pages::BookPageText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::book_pages::BookPageText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::dashboard_view_tables::{ViewTableSpec, render_tables};
 use super::sequence_diagram::{SequenceDiagramSpec, find_message_times, render_diagram};

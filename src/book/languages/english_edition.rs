@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::texts::book_pages::{LaneLabel, TranslationCheckText};
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::book_pages::{LaneLabel, TranslationCheckText};
+use crate::ui_texts::{Key as _, Lang};
 
 use super::translation_overlay::{
     self, TranslationOverlay, correction_strings, number_names, translatable_strings,

@@ -161,7 +161,7 @@ fn quantity_length(phrase: &str) -> Option<usize> {
 mod tests {
     use super::*;
     use crate::book::languages::turkish_numbers::update_localized_phrase;
-    use crate::texts::Lang;
+    use crate::ui_texts::Lang;
 
     #[test]
     fn english_numbers_are_parsed_and_updated() {

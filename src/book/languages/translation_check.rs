@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use crate::course::chapter::FrontMatter;
 use crate::kernel::StableSort as _;
 use crate::scenario::syntax_tree::SyntaxNode;
-use crate::texts::book_pages::TranslationCheckText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::book_pages::TranslationCheckText;
+use crate::ui_texts::{Key as _, Lang};
 
 use crate::BookError;
 use crate::checks::manifest_check::parse_documents;

@@ -1,7 +1,7 @@
 //! Formats numbers for Turkish prose: `48,7`, `4.480`, `on beş saniye`.
 
-use crate::texts::book_pages::TranslationCheckText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::book_pages::TranslationCheckText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::english_numbers;
 use crate::scenario_runs::scenario_measurements::SCALE;

@@ -1,7 +1,7 @@
 //! Parses the listings of a page: its `manifest` and `kubectl` directives.
 
-use crate::texts::book_listings::ListingText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::book_listings::ListingText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::directive_parser::{Directive, parse_all_directives, split_args, subslice_line_number};
 

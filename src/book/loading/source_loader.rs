@@ -11,9 +11,9 @@ use crate::kernel::StableSort as _;
 use crate::scenario::diagnostic::Severity;
 use crate::scenario::source::{ReadError, Sources};
 use crate::scenario::{LoadOutcome, render_diagnostics};
-use crate::texts::book_pages::TranslationCheckText;
-use crate::texts::figures::FigureErrorText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::book_pages::TranslationCheckText;
+use crate::ui_texts::figures::FigureErrorText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::chapter_ron_schema::{self, ChapterSpec};
 use super::directive_parser::{Directive, parse_all_directives, split_args};

@@ -6,10 +6,10 @@ use crate::course::course_note_corrections::{ClaimAccuracy, Correction};
 use crate::course::exercise_schema::parse;
 use crate::dashboard::default_key_bindings::BINDINGS;
 use crate::dashboard::views::VIEWS;
-use crate::texts::book_listings::ListingText;
-use crate::texts::book_pages::BookPageText;
-pub use crate::texts::escaping::escape_xml as escape;
-use crate::texts::{Key as _, Lang, fold_case_and_diacritics};
+use crate::ui_texts::book_listings::ListingText;
+use crate::ui_texts::book_pages::BookPageText;
+pub use crate::ui_texts::escaping::escape_xml as escape;
+use crate::ui_texts::{Key as _, Lang, fold_case_and_diacritics};
 
 use super::glossary::{self, ENGLISH_TERM, GlossaryEntry};
 use super::quiz_html::render_localized_question;

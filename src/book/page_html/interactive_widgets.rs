@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
 use crate::kernel::StableSort as _;
-use crate::texts::book_pages::BookPageText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::book_pages::BookPageText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::directive_expansion::escape;
 use crate::languages::turkish_numbers::{format_rounded, localize_number};

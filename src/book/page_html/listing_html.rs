@@ -1,7 +1,7 @@
 //! Renders manifests with syntax highlighting, and kubectl blocks as terminals.
 
-use crate::texts::book_listings::ListingText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::book_listings::ListingText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::directive_expansion::escape;
 use crate::scenario_runs::kubectl_transcripts::KubectlTranscript;

@@ -3,8 +3,8 @@
 use std::fmt::Write as _;
 
 use crate::course::quiz::{Quiz, QuizKind, QuizOption};
-use crate::texts::book_pages::BookPageText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::book_pages::BookPageText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::directive_expansion::escape;
 use super::interactive_widgets::render_inline_markdown;

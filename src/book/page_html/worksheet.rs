@@ -4,8 +4,8 @@ use std::fmt::Write as _;
 
 use crate::course::option_order::displayed;
 use crate::course::quiz::{Quiz, QuizKind};
-use crate::texts::Key as _;
-use crate::texts::book_pages::BookPageText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::book_pages::BookPageText;
 
 use super::directive_expansion::{escape, to_plain_text};
 use super::interactive_widgets::{parse_prediction, render_inline_markdown};

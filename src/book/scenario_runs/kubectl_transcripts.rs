@@ -11,8 +11,8 @@ use crate::dashboard::workstation::{Output, Status, Workstation, screen_text};
 use crate::kernel::{SimTime, Span};
 use crate::lab::{KubectlProgress, KubectlSession, RunOptions, Timeline};
 use crate::scenario::plan::Plan;
-use crate::texts::book_listings::ListingText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::book_listings::ListingText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::scenario_measurements::{load_plan, to_sim_time};
 use crate::BookError;

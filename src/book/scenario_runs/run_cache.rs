@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::texts::Lang;
+use crate::ui_texts::Lang;
 
 use super::animation_model::{RecordedAnimation, record_animation};
 use super::kubectl_transcripts::Transcripts;

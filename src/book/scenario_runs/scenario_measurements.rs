@@ -16,7 +16,7 @@ use crate::scenario::scalar_types::Duration;
 use crate::scenario::source::Sources;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::{Overrides, load, render_diagnostics};
-use crate::texts::Lang;
+use crate::ui_texts::Lang;
 use crate::wire::Note;
 
 use super::animation_lane_state::{count_pods, field_value};

@@ -6,8 +6,8 @@ use std::path::PathBuf;
 
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 
-use crate::texts::book_pages::BookThemeText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::book_pages::BookThemeText;
+use crate::ui_texts::{Key as _, Lang};
 
 use crate::loading::directive_parser::split_args;
 use crate::loading::source_loader::{BookSources, scenario_file};

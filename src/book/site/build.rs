@@ -9,8 +9,8 @@ use mdbook_driver::MDBook;
 use mdbook_preprocessor::{Preprocessor, PreprocessorContext};
 
 use crate::cluster::KubernetesVersion;
-use crate::texts::book_pages::{BookPageText, BookThemeText};
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::book_pages::{BookPageText, BookThemeText};
+use crate::ui_texts::{Key as _, Lang};
 
 use super::browser_links::LinkTargets;
 use super::minify::minify_html;

@@ -2,7 +2,7 @@
 //!
 //! Its template has both languages side by side, as `{{Turkish|English}}`.
 
-use crate::texts::Lang;
+use crate::ui_texts::Lang;
 
 /// The theme files that the page loads.
 const ASSETS: [&str; 7] = [

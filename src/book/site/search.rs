@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::dashboard::default_key_bindings::BINDINGS;
 use crate::kernel::StableSort as _;
-use crate::texts::{Lang, fold_case_and_diacritics};
+use crate::ui_texts::{Lang, fold_case_and_diacritics};
 
 use crate::loading::directive_parser::{ChapterPart, Directive, split_chapter};
 use crate::loading::source_loader::{Appendix, BookSources, page_name};

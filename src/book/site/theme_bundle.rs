@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use std::io;
 use std::path::Path;
 
-use crate::texts::Lang;
+use crate::ui_texts::Lang;
 
 use super::dashboard_page::select_language;
 

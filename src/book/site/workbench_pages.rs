@@ -11,7 +11,7 @@ use serde_json::Value;
 use crate::course::embedded_assets::exercise_ids;
 use crate::course::exercise_schema::localized_exercise;
 use crate::dashboard::app::App;
-use crate::texts::Lang;
+use crate::ui_texts::Lang;
 
 use super::dashboard_page::select_language;
 use crate::loading::source_loader::BookSources;

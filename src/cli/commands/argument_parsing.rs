@@ -2,7 +2,7 @@
 
 use clap::ArgMatches;
 
-use crate::texts::Lang;
+use crate::ui_texts::Lang;
 
 use crate::cli::commands::usage_errors::report_clap_error;
 use crate::cli::commands::{SubcommandSpec, command_tree, subcommands};

@@ -22,9 +22,9 @@ use crate::ask::{
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::CliScreen;
 use crate::cli::run_setup::show_errors;
-use crate::texts::ask::AskCommandText;
-use crate::texts::cli::CliMessage;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::ask::AskCommandText;
+use crate::ui_texts::cli::CliMessage;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
 use arguments::{AskArgs, AskFormat};

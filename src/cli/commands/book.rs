@@ -12,9 +12,9 @@ use crate::book::embedded_sources::UnpackedBook;
 use crate::book::source_loader::{BookCheckReport, BookSources};
 use crate::book::topic_coverage::{ROWS, covered_topics};
 use crate::kernel::StableSort as _;
-use crate::texts::book_command::{BookMessage, SiteMessage};
-use crate::texts::exam_command::ExamText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::book_command::{BookMessage, SiteMessage};
+use crate::ui_texts::exam_command::ExamText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
 use crate::cli::clap_command_tree::{flag, possible_values, subcommand, value_name};

@@ -12,10 +12,10 @@ use crate::cli::exit_codes::CliExit;
 use crate::cli::output::atomic_write;
 use crate::cli::output::console::CliScreen;
 use crate::cli::output::temporary_dirs::uninterrupted;
-use crate::texts::book_command::{BookMessage, SiteMessage};
-use crate::texts::cli::CliMessage;
-use crate::texts::output_files::OutputFileText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::book_command::{BookMessage, SiteMessage};
+use crate::ui_texts::cli::CliMessage;
+use crate::ui_texts::output_files::OutputFileText;
+use crate::ui_texts::{Key as _, Lang};
 
 use crate::cli::output::file_error::write_error_mapper;
 

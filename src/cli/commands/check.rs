@@ -3,8 +3,8 @@
 use clap::ArgMatches;
 use serde_json::json;
 
-use crate::texts::cli::{CliMessage, HelpText};
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::cli::{CliMessage, HelpText};
+use crate::ui_texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
 use crate::cli::clap_command_tree::{flag, positional_arg, subcommand};

@@ -7,9 +7,9 @@ use serde::Deserialize as _;
 use serde_json::{Value, json};
 
 use crate::kernel::SimTime;
-use crate::texts::cli::{CliMessage, HelpText};
-use crate::texts::serve::ServeCommandText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::cli::{CliMessage, HelpText};
+use crate::ui_texts::serve::ServeCommandText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
 use super::serve::{kubeconfig_arg, speed_arg};

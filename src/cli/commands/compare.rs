@@ -10,9 +10,9 @@ use crate::lab::{OperatingCost, Run, Verdict};
 use crate::narration::verdict as words;
 use crate::scenario::plan::PlannedStep;
 use crate::scenario::{Overrides, Plan};
-use crate::texts::cli::{CliMessage, HelpText};
-use crate::texts::verdict::{ComparisonText, VerdictStatusText};
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::cli::{CliMessage, HelpText};
+use crate::ui_texts::verdict::{ComparisonText, VerdictStatusText};
+use crate::ui_texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
 use crate::cli::clap_command_tree::{flag, positional_arg, subcommand};

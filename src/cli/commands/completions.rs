@@ -3,8 +3,8 @@
 use clap::ArgMatches;
 use clap_complete::Shell;
 
-use crate::texts::Lang;
-use crate::texts::cli::HelpText;
+use crate::ui_texts::Lang;
+use crate::ui_texts::cli::HelpText;
 
 use super::{SubcommandSpec, command_tree};
 use crate::cli::clap_command_tree::{positional_arg, subcommand};

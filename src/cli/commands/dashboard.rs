@@ -2,8 +2,8 @@
 
 use clap::ArgMatches;
 
-use crate::texts::Lang;
-use crate::texts::cli::HelpText;
+use crate::ui_texts::Lang;
+use crate::ui_texts::cli::HelpText;
 
 use super::SubcommandSpec;
 use crate::cli::clap_command_tree::{positional_arg, subcommand};

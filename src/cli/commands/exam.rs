@@ -13,9 +13,9 @@ use clap::ArgMatches;
 
 use crate::course::exam::{ExamCode, ExamError, ExamSettings, MAX_PARTS};
 use crate::course::practice;
-use crate::texts::exam_command::ExamText;
-use crate::texts::incidents::IncidentText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::exam_command::ExamText;
+use crate::ui_texts::incidents::IncidentText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::grade::table::csv_line;
 use super::{SubcommandSpec, table_file};

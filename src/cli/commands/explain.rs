@@ -12,12 +12,12 @@ use crate::observe::Observation;
 use crate::scenario::did_you_mean::find_similar_words;
 use crate::scenario::scalar_types::{Duration, ObjectRef};
 use crate::scenario::{Overrides, settings};
-use crate::texts::cli::{CliMessage, HelpText};
-use crate::texts::diagnosis::ExplanationText;
-use crate::texts::escaping::shell_quote;
-use crate::texts::minor_commands::MinorCommandText;
-use crate::texts::verdict::ExplainText;
-use crate::texts::{Key as _, Lang, diagnostics};
+use crate::ui_texts::cli::{CliMessage, HelpText};
+use crate::ui_texts::diagnosis::ExplanationText;
+use crate::ui_texts::escaping::shell_quote;
+use crate::ui_texts::minor_commands::MinorCommandText;
+use crate::ui_texts::verdict::ExplainText;
+use crate::ui_texts::{Key as _, Lang, diagnostics};
 
 use super::SubcommandSpec;
 use crate::cli::clap_command_tree::{flag, option, positional_arg, subcommand};

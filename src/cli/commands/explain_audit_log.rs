@@ -6,8 +6,8 @@ use crate::api::Kind;
 use crate::kernel::SimTime;
 use crate::lab::Run;
 use crate::observe::audit_event_to_json;
-use crate::texts::Key as _;
-use crate::texts::cli::AuditLogText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::cli::AuditLogText;
 use crate::wire::audit_event::AuditEvent;
 
 use crate::cli::exit_codes::CliExit;

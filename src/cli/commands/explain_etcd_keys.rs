@@ -6,8 +6,8 @@ use serde_json::json;
 
 use crate::lab::Run;
 use crate::narration::etcd_key_tree::{self, KeyTreeNode};
-use crate::texts::Key as _;
-use crate::texts::cli::EtcdKeysText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::cli::EtcdKeysText;
 use crate::wire::etcd::{KeyValue, NO_LEASE, format_stored_value};
 
 use crate::cli::exit_codes::CliExit;

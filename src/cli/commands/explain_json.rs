@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use crate::kernel::SimTime;
 use crate::narration::explanation::{Explanation, Finding, Wait, flatten};
 use crate::narration::fact_sentence::object_name;
-use crate::texts::Lang;
+use crate::ui_texts::Lang;
 
 /// `NodeGracePeriod` becomes `node-grace-period`.
 fn kebab_case(variant: impl std::fmt::Debug) -> String {

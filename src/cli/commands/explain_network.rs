@@ -9,8 +9,8 @@ use crate::narration::client_names::client_name;
 use crate::narration::explanation::{Subject, explain};
 use crate::narration::request_network_path::{self, PathSection};
 use crate::observe::Observation;
-use crate::texts::network::RequestPathText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::network::RequestPathText;
+use crate::ui_texts::{Key as _, Lang};
 use crate::wire::dns;
 
 use crate::cli::commands::explain_json::with_explanation;

@@ -6,8 +6,8 @@ use serde_json::json;
 use crate::kernel::{SimTime, StableSort as _};
 use crate::lab::{Run, check_access, find_grants, find_unknown_permission};
 use crate::scenario::expect::predicate::{AccessCheck, WhoCan};
-use crate::texts::Key as _;
-use crate::texts::verdict::ExplainText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::verdict::ExplainText;
 
 use crate::cli::exit_codes::CliExit;
 use crate::cli::number_format;

@@ -12,8 +12,8 @@ use crate::dashboard::screen_export::{
 use crate::dashboard::views::{VIEWS, find_view};
 use crate::kernel::Span;
 use crate::scenario::limits::{FRAME_COLUMNS, FRAME_ROWS};
-use crate::texts::cli::{CliMessage, HelpText};
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::cli::{CliMessage, HelpText};
+use crate::ui_texts::{Key as _, Lang};
 
 use super::{SubcommandSpec, dashboard};
 use crate::cli::clap_command_tree::{option, positional_arg, possible_values, subcommand};

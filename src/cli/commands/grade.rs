@@ -13,10 +13,10 @@ use indicatif::ProgressBar;
 use serde_json::Value;
 
 use crate::course::embedded_assets;
-use crate::texts::cli::{CliMessage, HelpText};
-use crate::texts::exam_command::ExamText;
-use crate::texts::grade_command::GradeCommandText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::cli::{CliMessage, HelpText};
+use crate::ui_texts::exam_command::ExamText;
+use crate::ui_texts::grade_command::GradeCommandText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::{SubcommandSpec, table_file};
 use crate::cli::clap_command_tree::{flag, option, positional_arg, subcommand};

@@ -9,9 +9,9 @@ use prova_kubectl::Environment;
 
 use crate::kernel::{SimTime, Span};
 use crate::lab::KubectlSession;
-use crate::texts::cli::HelpText;
-use crate::texts::serve::ServeCommandText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::cli::HelpText;
+use crate::ui_texts::serve::ServeCommandText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
 use crate::cli::clap_command_tree::{option, positional_arg, subcommand};

@@ -10,10 +10,10 @@ use crate::course::review::ReviewText;
 use crate::course::{embedded_assets, exercise_author_checks};
 use crate::scenario::did_you_mean::find_similar_words;
 use crate::scenario::{Overrides, limits};
-use crate::texts::cli::{CliMessage, HelpText};
-use crate::texts::course::CourseMessage;
-use crate::texts::incidents::IncidentText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::cli::{CliMessage, HelpText};
+use crate::ui_texts::course::CourseMessage;
+use crate::ui_texts::incidents::IncidentText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::{SubcommandSpec, dashboard};
 use crate::cli::clap_command_tree::{flag, number_option, option, positional_arg, subcommand};

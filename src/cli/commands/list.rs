@@ -7,9 +7,9 @@ use crate::course::chapter::localized_chapter;
 use crate::course::embedded_assets;
 use crate::course::scenario_translations::ScenarioTranslations;
 use crate::kernel::{OrderedMap, StableSort as _};
-use crate::texts::cli::HelpText;
-use crate::texts::minor_commands::MinorCommandText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::cli::HelpText;
+use crate::ui_texts::minor_commands::MinorCommandText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
 use crate::cli::chapter_argument::chapter_of_scenario;

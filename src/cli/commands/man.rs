@@ -2,9 +2,9 @@
 
 use clap::ArgMatches;
 
-use crate::texts::cli::HelpText;
-use crate::texts::minor_commands::MinorCommandText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::cli::HelpText;
+use crate::ui_texts::minor_commands::MinorCommandText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::{SubcommandSpec, command_tree};
 use crate::cli::clap_command_tree::subcommand;

@@ -41,8 +41,8 @@ mod version;
 
 use clap::ArgMatches;
 
-use crate::texts::Lang;
-use crate::texts::cli::HelpText;
+use crate::ui_texts::Lang;
+use crate::ui_texts::cli::HelpText;
 
 use crate::cli::clap_command_tree::{hide_rare_options, root_command};
 use crate::cli::exit_codes::CliExit;

@@ -14,9 +14,9 @@ use crate::scenario::normalize_windows_paths::normalize_path;
 use crate::scenario::plan::ClusterPlan;
 use crate::scenario::source_from_arguments::scenario_source;
 use crate::scenario::{Overrides, template};
-use crate::texts::cli::{CliMessage, HelpText};
-use crate::texts::output_files::OutputFileText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::cli::{CliMessage, HelpText};
+use crate::ui_texts::output_files::OutputFileText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
 use crate::cli::clap_command_tree::{flag, option, positional_arg, subcommand};

@@ -7,9 +7,9 @@ use serde_json::json;
 
 use crate::course::practice::{self, LEVELS, PracticeText, Request};
 use crate::course::{Exercise, ExerciseState, LearnerProgress};
-use crate::texts::cli::HelpText;
-use crate::texts::incidents::IncidentText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::cli::HelpText;
+use crate::ui_texts::incidents::IncidentText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::{SubcommandSpec, learn, practice_verify};
 use crate::cli::clap_command_tree::{flag, number_option, option, positional_arg, subcommand};

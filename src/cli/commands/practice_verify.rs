@@ -6,8 +6,8 @@ use serde_json::json;
 use crate::course::practice::{self, PracticeText, Request};
 use crate::kernel::OrderedSet;
 use crate::lab::each;
-use crate::texts::cli::CliMessage;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::cli::CliMessage;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::practice::Choice;
 use super::sweep::parse_seeds;

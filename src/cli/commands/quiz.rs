@@ -10,10 +10,10 @@ use crate::course::chapter::localized_chapter;
 use crate::course::lesson_progress::{AnswerOutcome, LessonProgress};
 use crate::course::quiz::{Quiz, QuizKind, chapter_quiz, localized_quiz};
 use crate::course::{quiz_gift, ron_loader};
-use crate::texts::cli::HelpText;
-use crate::texts::course::CourseMessage;
-use crate::texts::exam_command::ExamText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::cli::HelpText;
+use crate::ui_texts::course::CourseMessage;
+use crate::ui_texts::exam_command::ExamText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::{SubcommandSpec, table_file};
 use crate::cli::chapter_argument::{chapter_ids, find_chapter, report_unknown_id};

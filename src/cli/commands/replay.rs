@@ -9,10 +9,10 @@ use serde_json::{Value, json};
 use crate::kernel::{SimTime, Span};
 use crate::lab::{Checkpoint, DigestDivergence, Run, first_difference};
 use crate::observe::{FactId, Observation, TRACE_SCHEMA, format_trace_lines};
-use crate::texts::cli::{CliMessage, HelpText};
-use crate::texts::verdict::ReplayText;
-use crate::texts::version_compatibility::VersionCompatibilityMessage;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::cli::{CliMessage, HelpText};
+use crate::ui_texts::verdict::ReplayText;
+use crate::ui_texts::version_compatibility::VersionCompatibilityMessage;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
 use crate::cli::clap_command_tree::{flag, positional_arg, subcommand};

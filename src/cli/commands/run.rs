@@ -9,9 +9,9 @@ use clap::{Arg, ArgMatches};
 
 use crate::kernel::{SimTime, Span};
 use crate::lab::Run;
-use crate::texts::cli::{CliMessage, HelpText};
-use crate::texts::minor_commands::MinorCommandText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::cli::{CliMessage, HelpText};
+use crate::ui_texts::minor_commands::MinorCommandText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
 use crate::cli::clap_command_tree::{flag, option, positional_arg, subcommand, value_name};

@@ -9,8 +9,8 @@ use serde_json::json;
 
 use crate::lab::Timeline;
 use crate::scenario::load::classify_manifest_name;
-use crate::texts::serve::ServeCommandText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::serve::ServeCommandText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
 use crate::cli::clap_command_tree::{flag, option, positional_arg, subcommand, value_name};

@@ -5,10 +5,10 @@ use serde_json::{Value, json};
 
 use crate::scenario::settings::printed_catalog::{self, UpstreamName};
 use crate::scenario::settings::{SettingInfo, SettingLookupError, find};
-use crate::texts::cli::{CliMessage, HelpText};
-use crate::texts::diagnostics::component_flags::SettingOrigin;
-use crate::texts::settings_command::SettingsCommandText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::cli::{CliMessage, HelpText};
+use crate::ui_texts::diagnostics::component_flags::SettingOrigin;
+use crate::ui_texts::settings_command::SettingsCommandText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
 use crate::cli::clap_command_tree::{flag, positional_arg, subcommand};

@@ -7,9 +7,9 @@ use clap::ArgMatches;
 
 use crate::dashboard::workstation::Workstation;
 use crate::kernel::Span;
-use crate::texts::serve::ServeCommandText;
-use crate::texts::shell::ShellText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::serve::ServeCommandText;
+use crate::ui_texts::shell::ShellText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
 use super::kubectl::{DEFAULT_TIMEOUT, span_arg};

@@ -12,9 +12,9 @@ use serde::{Deserialize, Serialize};
 use crate::kernel::Span;
 use crate::scenario::limits::SEEDS;
 use crate::storm::{self, KINDS, Storm, StormSeedResult};
-use crate::texts::cli::{CliMessage, HelpText};
-use crate::texts::storm::StormText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::cli::{CliMessage, HelpText};
+use crate::ui_texts::storm::StormText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
 use crate::cli::clap_command_tree::{flag, number_option, option, positional_arg, subcommand};

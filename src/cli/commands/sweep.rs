@@ -17,12 +17,12 @@ use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use crate::lab::{MEASURES, Sample, SweepMeasure, SweepResult, find_measure_by_name, shrink};
 use crate::scenario::Overrides;
 use crate::scenario::did_you_mean::find_similar_words;
-use crate::texts::cli::{CliMessage, HelpText};
-use crate::texts::escaping::shell_quote;
-use crate::texts::shards::ShardText;
-use crate::texts::sweep_plots::SweepPlotText;
-use crate::texts::verdict::SweepText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::cli::{CliMessage, HelpText};
+use crate::ui_texts::escaping::shell_quote;
+use crate::ui_texts::shards::ShardText;
+use crate::ui_texts::sweep_plots::SweepPlotText;
+use crate::ui_texts::verdict::SweepText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
 use crate::cli::clap_command_tree::{

@@ -5,8 +5,8 @@ use std::path::Path;
 
 use clap::{Arg, ArgMatches};
 
-use crate::texts::exam_command::ExamText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::exam_command::ExamText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::exam::class_list::split_rows;
 use super::grade::table::escape_csv_cell;

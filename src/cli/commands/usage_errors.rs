@@ -2,10 +2,10 @@
 
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 
-use crate::texts::cli::CliMessage;
-use crate::texts::escaping::shell_quote;
-use crate::texts::minor_commands::MinorCommandText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::cli::CliMessage;
+use crate::ui_texts::escaping::shell_quote;
+use crate::ui_texts::minor_commands::MinorCommandText;
+use crate::ui_texts::{Key as _, Lang};
 
 use crate::cli::exit_codes::CliExit;
 use crate::cli::input_sources::built_in_names;

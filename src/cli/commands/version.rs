@@ -2,8 +2,8 @@
 
 use clap::ArgMatches;
 
-use crate::texts::Lang;
-use crate::texts::minor_commands::MinorCommandText;
+use crate::ui_texts::Lang;
+use crate::ui_texts::minor_commands::MinorCommandText;
 
 use super::{SubcommandSpec, command_tree};
 use crate::cli::clap_command_tree::subcommand;

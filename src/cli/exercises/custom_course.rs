@@ -4,9 +4,9 @@ use std::path::Path;
 
 use crate::course::embedded_assets;
 use crate::kernel::OrderedMap;
-use crate::texts::Key as _;
-use crate::texts::cli::CliMessage;
-use crate::texts::course::CourseMessage;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::cli::CliMessage;
+use crate::ui_texts::course::CourseMessage;
 
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::CliScreen;

@@ -18,9 +18,9 @@ use crate::course::{
     ExerciseState, LearnerProgress, incident_journal, learner_progress, review, shown_solutions,
 };
 use crate::scenario::source::{ReadError, Sources};
-use crate::texts::grade_command::GradeCommandText;
-use crate::texts::version_compatibility::VersionCompatibilityMessage;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::grade_command::GradeCommandText;
+use crate::ui_texts::version_compatibility::VersionCompatibilityMessage;
+use crate::ui_texts::{Key as _, Lang};
 
 use crate::cli::exercises::learner_workspace::PROGRESS_FILE;
 use crate::cli::exercises::{learn_subcommands, learner_program_runner, started_revision};

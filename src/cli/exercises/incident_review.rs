@@ -3,7 +3,7 @@
 use crate::course::Exercise;
 use crate::course::learner_progress::{ExerciseState, LearnerProgress};
 use crate::course::review::{self, Effect, ReviewText};
-use crate::texts::Key as _;
+use crate::ui_texts::Key as _;
 
 use crate::cli::exercises::learner_workspace;
 use crate::cli::exit_codes::CliExit;

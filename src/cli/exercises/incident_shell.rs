@@ -15,9 +15,9 @@ use crate::course::{Exercise, Submission, load_submission, ron_loader};
 use crate::dashboard::workstation::{Status, Workstation, join_words};
 use crate::kernel::{SimTime, Span};
 use crate::lab::{RunOptions, Timeline};
-use crate::texts::Key as _;
-use crate::texts::dashboard::kubectl::KubectlPromptText;
-use crate::texts::incidents::IncidentText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::kubectl::KubectlPromptText;
+use crate::ui_texts::incidents::IncidentText;
 
 use crate::cli::exercises::learn_subcommands::report_invalid_exercise;
 use crate::cli::exercises::learner_workspace;

@@ -9,11 +9,11 @@ use crate::course::exercise_schema::{Exercise, localized_exercise};
 use crate::course::grading_seeds::find_failing_seed;
 use crate::course::learner_progress::{ExerciseState, LearnerProgress};
 use crate::course::{Submission, grade_submission, load_submission, ron_loader};
-use crate::texts::course::CourseMessage;
-use crate::texts::incidents::IncidentText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::course::CourseMessage;
+use crate::ui_texts::incidents::IncidentText;
+use crate::ui_texts::{Key as _, Lang};
 
-use crate::texts::learn_line_mode::LineModeText;
+use crate::ui_texts::learn_line_mode::LineModeText;
 
 use crate::cli::exercises::print_verdict::{
     print_debrief, print_exercise_verdict, print_failing_seed, print_pass,

@@ -11,9 +11,9 @@ use std::time::Duration;
 use crate::course::embedded_assets;
 use crate::course::exercise_schema::Exercise;
 use crate::course::learner_program::{ProgramRole, run_with_program};
-use crate::texts::cli::CliMessage;
-use crate::texts::learner_program::LearnerProgramMessage;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::cli::CliMessage;
+use crate::ui_texts::learner_program::LearnerProgramMessage;
+use crate::ui_texts::{Key as _, Lang};
 
 use crate::cli::exercises::grade_workspace::CLASS_ENV_VAR;
 use crate::cli::exercises::learner_workspace;

@@ -13,9 +13,9 @@ use crate::dashboard::hosting::{self, FileStore};
 use crate::dashboard::key_bindings_parser;
 use crate::scenario::render_diagnostics::render_single_line;
 use crate::scenario::source::Sources;
-use crate::texts::Key as _;
-use crate::texts::cli::CliMessage;
-use crate::texts::course::CourseMessage;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::cli::CliMessage;
+use crate::ui_texts::course::CourseMessage;
 
 use crate::cli::exercises::user_data;
 use crate::cli::exit_codes::CliExit;

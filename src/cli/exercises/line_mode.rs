@@ -10,12 +10,12 @@ use std::time::Duration;
 use crate::course::exercise_schema::Exercise;
 use crate::course::learner_progress::{ExerciseState, LearnerProgress};
 use crate::course::{embedded_assets, practice, review};
-use crate::texts::course::CourseMessage;
-use crate::texts::incidents::IncidentText;
-use crate::texts::learn_line_mode::LineModeText;
-use crate::texts::learner_program::LearnerProgramMessage;
-use crate::texts::shell::ShellText;
-use crate::texts::{Key as _, Lang, fold_case_and_diacritics};
+use crate::ui_texts::course::CourseMessage;
+use crate::ui_texts::incidents::IncidentText;
+use crate::ui_texts::learn_line_mode::LineModeText;
+use crate::ui_texts::learner_program::LearnerProgramMessage;
+use crate::ui_texts::shell::ShellText;
+use crate::ui_texts::{Key as _, Lang, fold_case_and_diacritics};
 
 use crate::cli::exercises::incident_shell::ExerciseCluster;
 use crate::cli::exercises::learn_subcommands::{self, GradingOptions};

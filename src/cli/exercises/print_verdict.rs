@@ -3,10 +3,10 @@
 use crate::course::exercise_attempt::MORE_SEEDS;
 use crate::course::grading_texts::GradingMessage;
 use crate::course::{CheckResult, Exercise, GradeReport};
-use crate::texts::Key as _;
-use crate::texts::course::CourseMessage;
-use crate::texts::dashboard::exercise_panel::ExercisePanelText;
-use crate::texts::incidents::IncidentText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::course::CourseMessage;
+use crate::ui_texts::dashboard::exercise_panel::ExercisePanelText;
+use crate::ui_texts::incidents::IncidentText;
 
 use crate::cli::number_format;
 use crate::cli::output::console::{CliScreen, CliTextStyle};

@@ -11,9 +11,9 @@ use crate::course::progress_recovery::recover_progress;
 use crate::course::{grade_extra_seeds, grade_submission, load_submission};
 use crate::kernel::OrderedMap;
 
-use crate::texts::course::CourseMessage;
-use crate::texts::learn_line_mode::LineModeText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::course::CourseMessage;
+use crate::ui_texts::learn_line_mode::LineModeText;
+use crate::ui_texts::{Key as _, Lang};
 
 use crate::cli::exercises::learn_subcommands::state_label;
 use crate::cli::exercises::learner_workspace::{self, PROGRESS_FILE};

@@ -3,8 +3,8 @@
 use crate::course::Exercise;
 use crate::course::exercise_revision::RevisionStatus;
 use crate::dashboard::hosting;
-use crate::texts::Key as _;
-use crate::texts::version_compatibility::VersionCompatibilityMessage;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::version_compatibility::VersionCompatibilityMessage;
 
 use crate::cli::exercises::learner_workspace::WorkspaceDir;
 use crate::cli::input_sources::InputSources;

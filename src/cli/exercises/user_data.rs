@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 
 use crate::course::learner_progress::{LearnerProgress, parse};
 use crate::course::progress_recovery::recover_progress;
-use crate::texts::Lang;
+use crate::ui_texts::Lang;
 
 use crate::cli::environment::env_var;
 use crate::cli::exercises::grade_workspace::CLASS_ENV_VAR;

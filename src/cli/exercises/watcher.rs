@@ -25,8 +25,8 @@ use crate::dashboard::app::{App, GradingUpdate};
 use crate::dashboard::hosting;
 use crate::dashboard::page_model::Role;
 
-use crate::texts::dashboard::exercise_panel::ExercisePanelText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::dashboard::exercise_panel::ExercisePanelText;
+use crate::ui_texts::{Key as _, Lang};
 
 use crate::cli::exercises::learner_workspace;
 use crate::cli::input_sources::InputSources;

@@ -15,11 +15,11 @@ use std::sync::LazyLock;
 
 use terminal_size::{Height, Width, terminal_size_of};
 
-use crate::texts::cli::CliMessage;
-use crate::texts::escaping::escape_unprintable;
-use crate::texts::output_files::OutputFileText;
-use crate::texts::verdict::VerdictText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::cli::CliMessage;
+use crate::ui_texts::escaping::escape_unprintable;
+use crate::ui_texts::output_files::OutputFileText;
+use crate::ui_texts::verdict::VerdictText;
+use crate::ui_texts::{Key as _, Lang};
 
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::io_error_messages::describe_io_error;
@@ -205,7 +205,7 @@ impl CliScreen {
         // Without a width, the line breaks of the text are left as they are.
         let lines = text
             .split(|ch| ch == '\n' && self.width.is_some())
-            .flat_map(|line| crate::texts::wrap_words(line, max_width));
+            .flat_map(|line| crate::ui_texts::wrap_words(line, max_width));
         for part in lines.collect::<Vec<_>>() {
             let painted = self.styled(&part, paint);
             let prefix = if first { head.to_owned() } else { " ".repeat(indent) };

@@ -1,7 +1,7 @@
 //! An I/O error with the name of its file.
 
-use crate::texts::cli::CliMessage;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::cli::CliMessage;
+use crate::ui_texts::{Key as _, Lang};
 
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::CliScreen;

@@ -5,10 +5,10 @@ use crate::narration::shorten_messages::truncate_lines;
 use crate::scenario::diagnostic::{Diagnostic, Severity};
 use crate::scenario::render_diagnostics;
 use crate::scenario::source::SourceFiles;
-use crate::texts::cli::CliMessage;
-use crate::texts::diagnostics::DiagnosticHeading;
-use crate::texts::narration::NarrationSummary;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::cli::CliMessage;
+use crate::ui_texts::diagnostics::DiagnosticHeading;
+use crate::ui_texts::narration::NarrationSummary;
+use crate::ui_texts::{Key as _, Lang};
 
 /// The number of warnings per code that get their own line.
 const MAX_LINES_PER_CODE: usize = 3;

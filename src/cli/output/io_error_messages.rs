@@ -4,8 +4,8 @@
 
 use std::io::{Error, ErrorKind};
 
-use crate::texts::cli::IoErrorText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::cli::IoErrorText;
+use crate::ui_texts::{Key as _, Lang};
 
 const MESSAGES: &[(ErrorKind, IoErrorText)] = &[
     (ErrorKind::NotFound, IoErrorText::NotFound),

@@ -6,8 +6,8 @@ use std::io::Error;
 use crate::course::learner_progress;
 use crate::scenario::format_version::NewerFormatVersion;
 use crate::scenario::schema::LANGUAGE_VERSION;
-use crate::texts::version_compatibility::VersionCompatibilityMessage;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::version_compatibility::VersionCompatibilityMessage;
+use crate::ui_texts::{Key as _, Lang};
 
 use crate::cli::output::file_error;
 use crate::cli::output::file_error::FileAccessError;

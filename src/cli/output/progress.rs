@@ -12,8 +12,8 @@ use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use super::console::CliScreen;
 use crate::cli::number_format;
 use crate::kernel::SimTime;
-use crate::texts::cli::CliMessage;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::cli::CliMessage;
+use crate::ui_texts::{Key as _, Lang};
 
 /// The delay before the progress line appears.
 const DELAY: Duration = Duration::from_millis(700);

@@ -9,10 +9,10 @@ use crate::narration::explanation::diagnose_object;
 use crate::narration::fact_sentence::workload_of;
 use crate::observe::{FactKind, Observation, is_system_pod};
 use crate::scenario::Plan;
-use crate::texts::Key as _;
-use crate::texts::etcd_properties::EtcdRunMessage;
-use crate::texts::story::StoryEnding;
-use crate::texts::verdict::{ComparisonText, VerdictText};
+use crate::ui_texts::Key as _;
+use crate::ui_texts::etcd_properties::EtcdRunMessage;
+use crate::ui_texts::story::StoryEnding;
+use crate::ui_texts::verdict::{ComparisonText, VerdictText};
 use crate::wire::{FaultEffect, Note};
 
 use crate::cli::output::console::{CliScreen, CliTextStyle};

@@ -5,12 +5,12 @@
 
 use crate::lab::{Run, RunReport, VerdictCause, VerdictStatus};
 use crate::narration::{expectations, verdict as words};
-use crate::texts::Lang;
+use crate::ui_texts::Lang;
 
 use crate::cli::exit_codes::CliExit;
 use crate::cli::prepared_run::PreparedPlan;
 use crate::cli::reports::untested::FindingLocator;
-use crate::texts::escaping::{escape_xml, escape_xml_content};
+use crate::ui_texts::escaping::{escape_xml, escape_xml_content};
 
 /// The start of every report. Only files that start with it are overwritten.
 pub(super) const SIGNATURE: &str =

@@ -5,10 +5,10 @@ use unicode_width::UnicodeWidthStr as _;
 use crate::course::chapter::localized_chapter;
 use crate::lab::{RunReport, VerdictStatus};
 use crate::narration::fact_sentence::object_name;
-use crate::texts::escaping::shell_quote;
-use crate::texts::story::StoryEnding;
-use crate::texts::verdict::VerdictText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::escaping::shell_quote;
+use crate::ui_texts::story::StoryEnding;
+use crate::ui_texts::verdict::VerdictText;
+use crate::ui_texts::{Key as _, Lang};
 
 use crate::cli::catalog_option;
 use crate::cli::chapter_argument::chapter_of_scenario;

@@ -11,11 +11,11 @@ use serde::Deserialize;
 
 use crate::figures::distribution::SVG_SIGNATURE;
 use crate::scenario::Overrides;
-use crate::texts::cli::CliMessage;
-use crate::texts::minor_commands::MinorCommandText;
-use crate::texts::output_files::OutputFileText;
-use crate::texts::sweep_plots::SweepPlotText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::cli::CliMessage;
+use crate::ui_texts::minor_commands::MinorCommandText;
+use crate::ui_texts::output_files::OutputFileText;
+use crate::ui_texts::sweep_plots::SweepPlotText;
+use crate::ui_texts::{Key as _, Lang};
 
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::atomic_write;

@@ -10,12 +10,12 @@ use crate::narration::explanation::{Explanation, Link, explain_failure};
 use crate::narration::verdict as words;
 use crate::observe::{FactKind, is_system_pod};
 use crate::scenario::expect::{Expectation, ExpectationSpec as _};
-use crate::texts::Key as _;
-use crate::texts::cli::CliMessage;
-use crate::texts::diagnosis::ExplanationText;
-use crate::texts::etcd_properties::EtcdRunMessage;
-use crate::texts::story::StoryEnding;
-use crate::texts::verdict::{VerdictStatusText, VerdictText};
+use crate::ui_texts::Key as _;
+use crate::ui_texts::cli::CliMessage;
+use crate::ui_texts::diagnosis::ExplanationText;
+use crate::ui_texts::etcd_properties::EtcdRunMessage;
+use crate::ui_texts::story::StoryEnding;
+use crate::ui_texts::verdict::{VerdictStatusText, VerdictText};
 use crate::wire::Note;
 
 use crate::cli::explanation_text::print_findings;

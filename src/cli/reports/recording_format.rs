@@ -18,9 +18,9 @@ use crate::kernel::OrderedMap;
 use crate::lab::{Checkpoint, Run};
 use crate::observe::{FactId, Observation, format_trace_lines};
 use crate::scenario::Overrides;
-use crate::texts::cli::CliMessage;
-use crate::texts::escaping::{escape_unprintable, unescape_printable_json};
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::cli::CliMessage;
+use crate::ui_texts::escaping::{escape_unprintable, unescape_printable_json};
+use crate::ui_texts::{Key as _, Lang};
 
 use crate::cli::engine_fingerprint::BuildIdentity;
 use crate::cli::prepared_run::PreparedPlan;

@@ -9,8 +9,8 @@ use crate::lab::{
 };
 use crate::observe::{Observation, is_system_pod};
 use crate::scenario::expect::{Expectation, ExpectationSpec as _};
-use crate::texts::verdict::VerdictText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::verdict::VerdictText;
+use crate::ui_texts::{Key as _, Lang};
 
 use crate::cli::exit_codes::CliExit;
 use crate::cli::expectations;

@@ -8,7 +8,7 @@ use crate::lab::{Run, RunReport, Untested, VerdictCause};
 use crate::narration::verdict as words;
 use crate::scenario::load::classify_manifest_name;
 use crate::scenario::source::{Position, SourceFile, Sources as _};
-use crate::texts::Lang;
+use crate::ui_texts::Lang;
 
 use crate::cli::prepared_run::PreparedPlan;
 

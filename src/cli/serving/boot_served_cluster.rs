@@ -8,8 +8,8 @@ use crate::api::Kind;
 use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::lab::{Run, RunOptions, Timeline};
 use crate::scenario::Plan;
-use crate::texts::cli::CliMessage;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::cli::CliMessage;
+use crate::ui_texts::{Key as _, Lang};
 
 use crate::cli::exit_codes::CliExit;
 use crate::cli::input_sources::InputSources;

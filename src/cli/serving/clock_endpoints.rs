@@ -5,9 +5,9 @@ use serde_json::{Value, json};
 
 use crate::kernel::{SimTime, Span};
 use crate::lab::Timeline;
-use crate::texts::cli::CliMessage;
-use crate::texts::serve::ServeCommandText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::cli::CliMessage;
+use crate::ui_texts::serve::ServeCommandText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::TimelineServer;
 use super::real_time_pacing::{Speed, advance_one_slice, time_after};

@@ -10,8 +10,8 @@ use crate::scenario::insert_source_entry::has_comment;
 use crate::scenario::load::{parse_action, parse_action_with_objects, parse_live_action};
 use crate::scenario::schema::ManifestSource;
 use crate::scenario::steps::Action;
-use crate::texts::serve::ServeCommandText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::serve::ServeCommandText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::TimelineServer;
 use super::clock_endpoints::bad_request;

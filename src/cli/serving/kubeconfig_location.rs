@@ -9,8 +9,8 @@ use prova_http::{Kubeconfig, LoopbackClient};
 use crate::scenario::diagnostic::Diagnostics;
 use crate::scenario::source::SourceFiles;
 use crate::scenario::yaml;
-use crate::texts::serve::ServeCommandText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::serve::ServeCommandText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::clock_endpoints::CLOCK_PATH;
 use crate::cli::environment::env_var;

@@ -7,9 +7,9 @@ use prova_kubectl::{IoReply, IoRequest};
 
 use crate::kernel::Span;
 use crate::lab::{KubectlProgress, KubectlSession, Timeline};
-use crate::texts::Key as _;
-use crate::texts::escaping::escape_unprintable;
-use crate::texts::serve::ServeCommandText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::escaping::escape_unprintable;
+use crate::ui_texts::serve::ServeCommandText;
 
 use crate::cli::exit_codes::CliExit;
 use crate::cli::kubectl_files::{KubectlFileResult, edit_text, read_file};

@@ -13,9 +13,9 @@ use crate::scenario::inline_manifests::inline_scenario;
 use crate::scenario::insert_source_entry::{rebase_paths, with_field};
 use crate::scenario::load::load;
 use crate::scenario::source_from_arguments::{ScenarioSource, scenario_source};
-use crate::texts::cli::CliMessage;
-use crate::texts::serve::ServeCommandText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::cli::CliMessage;
+use crate::ui_texts::serve::ServeCommandText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::growing_scenario::format_until;
 use crate::cli::input_sources::{InputSources, check_extension, list_dir};

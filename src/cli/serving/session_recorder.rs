@@ -6,8 +6,8 @@ use std::time::{Duration, Instant};
 
 use crate::kernel::SimTime;
 use crate::lab::Run;
-use crate::texts::serve::ServeCommandText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::serve::ServeCommandText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::growing_scenario::{GrowingScenario, WriteFile};
 use super::save_as_scenario::{SavedScenarioFile, ServedSession, branch_name};

@@ -7,9 +7,9 @@ use crate::dashboard::app::HostEffect;
 use crate::dashboard::workstation::{HostFiles, Output, Status, Workstation, screen_text};
 use crate::kernel::Span;
 use crate::lab::Timeline;
-use crate::texts::Key as _;
-use crate::texts::escaping::escape_unprintable;
-use crate::texts::shell::ShellText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::escaping::escape_unprintable;
+use crate::ui_texts::shell::ShellText;
 
 use super::boot_served_cluster::report_failure;
 use super::real_time_pacing::time_after;

@@ -11,9 +11,9 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::kernel::Digest;
-use crate::texts::shards::ShardText;
-use crate::texts::version_compatibility::VersionCompatibilityMessage;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::shards::ShardText;
+use crate::ui_texts::version_compatibility::VersionCompatibilityMessage;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::{JobShard, MAX_SHARDS, ShardedJob};
 use crate::cli::engine_fingerprint::BuildIdentity;

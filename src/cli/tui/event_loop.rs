@@ -24,8 +24,8 @@ use crate::dashboard::theme::{THEMES, Theme};
 use crate::kernel::Span;
 use crate::scenario::Overrides;
 use crate::scenario::source_from_arguments::scenario_source;
-use crate::texts::Key as _;
-use crate::texts::cli::CliMessage;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::cli::CliMessage;
 
 use crate::cli::chapter_argument::resolve_chapter;
 use crate::cli::environment::{command_line_args, explicit_language};

@@ -8,11 +8,11 @@ use std::path::Path;
 use crate::dashboard::app::{App, HostEffect};
 use crate::dashboard::hosting::file_text_with_answer;
 use crate::dashboard::page_model::Role;
-use crate::texts::Key as _;
-use crate::texts::cli::CliMessage;
-use crate::texts::dashboard::exercise_panel::ExercisePanelText;
-use crate::texts::output_files::OutputFileText;
-use crate::texts::version_compatibility::VersionCompatibilityMessage;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::cli::CliMessage;
+use crate::ui_texts::dashboard::exercise_panel::ExercisePanelText;
+use crate::ui_texts::output_files::OutputFileText;
+use crate::ui_texts::version_compatibility::VersionCompatibilityMessage;
 
 use crate::cli::exercises::watcher::ExerciseWatcher;
 use crate::cli::exercises::{learner_workspace, lesson_progress_file, user_data};

@@ -2,9 +2,9 @@
 
 use crate::dashboard::app::App;
 use crate::dashboard::page_model::Role;
-use crate::texts::Key as _;
-use crate::texts::cli::IoErrorText;
-use crate::texts::dashboard::exercise_panel::ExercisePanelText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::cli::IoErrorText;
+use crate::ui_texts::dashboard::exercise_panel::ExercisePanelText;
 
 use crate::cli::editor_command::{
     DEFAULT_EDITORS, build_editor_command, configured_editor, find_installed_program,

@@ -16,11 +16,11 @@ use crate::dashboard::plain_text_renderer::{
     describe_key_bindings, numbered_sentences, sentence_target,
 };
 use crate::kernel::Span;
-use crate::texts::cli::CliMessage;
-use crate::texts::dashboard::exercise_panel::ExercisePanelText;
-use crate::texts::dashboard::kubectl::KubectlPromptText;
-use crate::texts::shell::ShellText;
-use crate::texts::{Key as _, fold_case_and_diacritics};
+use crate::ui_texts::cli::CliMessage;
+use crate::ui_texts::dashboard::exercise_panel::ExercisePanelText;
+use crate::ui_texts::dashboard::kubectl::KubectlPromptText;
+use crate::ui_texts::shell::ShellText;
+use crate::ui_texts::{Key as _, fold_case_and_diacritics};
 
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::{CliScreen, CliTextStyle};

@@ -3,8 +3,8 @@
 use crate::course::incident_journal;
 use crate::dashboard::app::App;
 use crate::dashboard::page_model::Role;
-use crate::texts::Key as _;
-use crate::texts::dashboard::kubectl::KubectlPromptText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::kubectl::KubectlPromptText;
 
 use crate::cli::output::io_error_messages::describe_io_error;
 use crate::cli::serving::real_time_pacing::{PacingClock, Speed};

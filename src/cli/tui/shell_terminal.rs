@@ -15,9 +15,9 @@ use unicode_width::UnicodeWidthChar as _;
 use crate::dashboard::app::HostEffect;
 use crate::dashboard::key_press::{Key, KeyPress};
 use crate::dashboard::workstation::{LineEditor, Output, Status, screen_text};
-use crate::texts::Key as _;
-use crate::texts::escaping::escape_unprintable;
-use crate::texts::shell::ShellText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::escaping::escape_unprintable;
+use crate::ui_texts::shell::ShellText;
 
 use super::terminal_events::EventReader;
 use super::terminal_setup::convert_key;

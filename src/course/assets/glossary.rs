@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 
 use crate::kernel::OrderedSet;
-use crate::texts::{Lang, fold_case_and_diacritics};
+use crate::simulation_texts::{Lang, fold_case_and_diacritics};
 
 use super::embedded_assets;
 

@@ -7,8 +7,8 @@ use crate::scenario::source::{FileId, ReadError, SourceFiles, Sources};
 use crate::scenario::syntax_tree::SyntaxNode;
 use crate::scenario::syntax_tree::deserializer::{self, DeserializeContext};
 use crate::scenario::{LoadOutcome, ron};
-use crate::texts::Key as _;
-use crate::texts::diagnostics::unreadable_files as file_texts;
+use crate::simulation_texts::Key as _;
+use crate::simulation_texts::diagnostics::unreadable_files as file_texts;
 
 use crate::grader::grading_texts::GradingMessage;
 
@@ -92,7 +92,10 @@ pub(crate) fn from_str<T: DeserializeOwned>(name: &str, text: &str, root: &str) 
 }
 
 /// Renders the errors in `loaded` as human-readable text.
-pub fn render_load_errors<T>(loaded: &LoadOutcome<T>, lang: crate::texts::Lang) -> String {
+pub fn render_load_errors<T>(
+    loaded: &LoadOutcome<T>,
+    lang: crate::simulation_texts::Lang,
+) -> String {
     let failures: Vec<Diagnostic> = loaded
         .diagnostics
         .iter()

@@ -3,7 +3,7 @@
 
 use crate::kernel::OrderedMap;
 use crate::scenario::plan::Plan;
-use crate::texts::Lang;
+use crate::simulation_texts::Lang;
 
 use super::{embedded_assets, ron_loader};
 

@@ -7,7 +7,7 @@ use std::fmt;
 use crate::course::Exercise;
 use crate::course::practice::{self, Purpose, Request};
 use crate::kernel::StableSort as _;
-use crate::texts::{Lang, fold_case_and_diacritics};
+use crate::simulation_texts::{Lang, fold_case_and_diacritics};
 
 use super::{ExamError, hash_fields};
 

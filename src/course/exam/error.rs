@@ -1,6 +1,6 @@
 //! The errors of exam codes and files.
 
-use crate::texts::{Key as _, Lang};
+use crate::simulation_texts::{Key as _, Lang};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]

@@ -10,7 +10,7 @@ use crate::course::grader::exercise_attempt::first_seed;
 use crate::course::{
     Exercise, GradeReport, Submission, grade_submission, load_submission, practice,
 };
-use crate::texts::Lang;
+use crate::simulation_texts::Lang;
 
 use super::{ExamCode, ExamError, hash_fields};
 

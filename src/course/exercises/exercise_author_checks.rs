@@ -12,8 +12,8 @@ use crate::scenario::schema::Step;
 use crate::scenario::source::Sources;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::{LoadOutcome, ScenarioExtras, check_with_extras};
-use crate::texts::course::CourseMessage;
-use crate::texts::{Key as _, Lang};
+use crate::simulation_texts::course::CourseMessage;
+use crate::simulation_texts::{Key as _, Lang};
 
 use super::exercise_files::{ExerciseSources, HIDDEN_SCENARIO_FILE};
 use super::exercise_schema::{self, Exercise, ExerciseKind, ExpectedAnswer};

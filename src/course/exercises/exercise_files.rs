@@ -13,7 +13,7 @@ use crate::scenario::source::{
     FileId, InMemorySources, ReadError, SourceLocation, Sources, resolve_relative_path,
 };
 use crate::scenario::steps::Action;
-use crate::texts::{Key as _, Lang};
+use crate::simulation_texts::{Key as _, Lang};
 
 use super::exercise_revision::{strip_yaml_comments, workspace_path};
 use super::exercise_schema::{Exercise, ScenarioPart, localized_exercise};

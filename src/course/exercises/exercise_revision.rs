@@ -13,8 +13,8 @@ use crate::kernel::{OrderedMap, OrderedSet};
 use crate::scenario::schema::Scenario;
 use crate::scenario::source::{Sources, resolve_relative_path};
 use crate::scenario::syntax_tree::{Identifier, SyntaxNode, Value};
-use crate::texts::version_compatibility::VersionCompatibilityMessage;
-use crate::texts::{Key as _, Lang, fold_case_and_diacritics};
+use crate::simulation_texts::version_compatibility::VersionCompatibilityMessage;
+use crate::simulation_texts::{Key as _, Lang, fold_case_and_diacritics};
 
 use super::exercise_files::HIDDEN_SCENARIO_FILE;
 use super::exercise_schema::{Exercise, ExpectedAnswer};

@@ -9,7 +9,7 @@ use crate::scenario::expect::count::Events;
 use crate::scenario::expect::predicate::Predicate;
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::Lang;
+use crate::simulation_texts::Lang;
 
 use super::exercise_translation;
 pub use super::incident_journal::Incident;

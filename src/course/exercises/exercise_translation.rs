@@ -4,7 +4,7 @@ use serde::Deserialize;
 
 use crate::kernel::OrderedMap;
 use crate::scenario::LoadOutcome;
-use crate::texts::{Lang, fold_case_and_diacritics};
+use crate::simulation_texts::{Lang, fold_case_and_diacritics};
 
 use super::exercise_schema::{Exercise, ExpectedAnswer};
 use super::learner_answers::{LearnerAnswer, LearnerAnswers};

@@ -18,8 +18,8 @@ use crate::scenario::scalar_types::Duration;
 use crate::scenario::source::{self, ReadError, SourceLocation, Sources};
 use crate::scenario::steps::Action;
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::diagnostics::contradictions::BAD_KUBECTL;
-use crate::texts::{Key as _, Lang};
+use crate::simulation_texts::diagnostics::contradictions::BAD_KUBECTL;
+use crate::simulation_texts::{Key as _, Lang};
 use crate::wire::Note;
 
 use super::exercise_files;

@@ -6,7 +6,7 @@ use crate::scenario::LoadOutcome;
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::source::Sources;
 use crate::scenario::syntax_tree::{SyntaxNode, Value};
-use crate::texts::fold_case_and_diacritics;
+use crate::simulation_texts::fold_case_and_diacritics;
 
 use crate::assets::ron_loader::RonLoader;
 

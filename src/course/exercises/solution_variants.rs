@@ -3,8 +3,8 @@
 
 use serde::Deserialize;
 
-use crate::texts::course::CourseMessage;
-use crate::texts::{Key as _, Lang};
+use crate::simulation_texts::course::CourseMessage;
+use crate::simulation_texts::{Key as _, Lang};
 
 use super::exercise_schema::{Exercise, TextEdit};
 use super::incident_journal;

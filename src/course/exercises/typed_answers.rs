@@ -1,6 +1,6 @@
 //! Answers as people type them: durations in words, numbers with their unit, and one of several choices.
 
-use crate::texts::{Key as _, fold_case_and_diacritics};
+use crate::simulation_texts::{Key as _, fold_case_and_diacritics};
 
 use super::exercise_schema::{Exercise, ExerciseQuestion, ExpectedAnswer};
 

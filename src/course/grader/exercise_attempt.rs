@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use crate::kernel::fnv;
 use crate::scenario::plan::Plan;
-use crate::texts::Lang;
+use crate::simulation_texts::Lang;
 
 use super::grading::{self, CheckResult, GradeReport, Submission};
 use super::grading_cases::{GradingRun, list_grading_runs};

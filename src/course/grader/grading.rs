@@ -17,8 +17,8 @@ use crate::scenario::plan::Plan;
 use crate::scenario::schema::{Scenario, Step};
 use crate::scenario::source::Sources;
 use crate::scenario::{LoadOutcome, Overrides, load};
-use crate::texts::course::CourseMessage;
-use crate::texts::{Key as _, Lang};
+use crate::simulation_texts::course::CourseMessage;
+use crate::simulation_texts::{Key as _, Lang};
 
 use super::grading_runs::{Detail, run_checks_and_rules};
 use super::grading_seeds::check_seed;

@@ -8,7 +8,7 @@ use crate::scenario::load::parse_action_with_objects;
 use crate::scenario::plan::{Plan, PlannedStep};
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::schema::{Scenario, Step};
-use crate::texts::Key as _;
+use crate::simulation_texts::Key as _;
 
 use super::grading::{self, Submission};
 use super::grading_texts::GradingMessage;

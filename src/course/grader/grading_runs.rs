@@ -7,7 +7,7 @@ use crate::kernel::{OrderedMap, SimTime};
 use crate::lab::{Run, SharedPrefix};
 use crate::narration::verdict;
 use crate::scenario::plan::Plan;
-use crate::texts::{Key as _, Lang};
+use crate::simulation_texts::{Key as _, Lang};
 
 use super::exercise_attempt::FIRST_SEED;
 use super::grading::{CheckResult, start_run, to_check_result};

@@ -4,7 +4,7 @@ use std::ops::RangeInclusive;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use crate::lab::each;
-use crate::texts::Lang;
+use crate::simulation_texts::Lang;
 
 use super::grading::{CheckResult, Submission};
 use super::grading_runs::{Detail, run_checks_and_rules};

@@ -16,8 +16,8 @@ use crate::scenario::expect::field_path::FieldPath;
 use crate::scenario::parse_action_with_objects;
 use crate::scenario::scalar_types::{Duration, ObjectRef};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::learner_program::LearnerProgramMessage;
-use crate::texts::{Key as _, Lang};
+use crate::simulation_texts::learner_program::LearnerProgramMessage;
+use crate::simulation_texts::{Key as _, Lang};
 
 use super::grading::{self, Submission};
 use crate::assets::embedded_assets;

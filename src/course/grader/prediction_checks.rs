@@ -13,8 +13,8 @@ use crate::scenario::scalar_types::Ratio;
 use crate::scenario::source::Sources as _;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::{Overrides, load};
-use crate::texts::course::CourseMessage;
-use crate::texts::{Key as _, Lang, fold_case_and_diacritics, localize_decimal};
+use crate::simulation_texts::course::CourseMessage;
+use crate::simulation_texts::{Key as _, Lang, fold_case_and_diacritics, localize_decimal};
 
 use super::grading::{CheckResult, GradeReport, start_run};
 use crate::assets::scenario_translations::ScenarioTranslations;

@@ -2,8 +2,8 @@
 
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::predicate::Predicate;
-use crate::texts::verdict::ObservationText;
-use crate::texts::{Key as _, Lang};
+use crate::simulation_texts::verdict::ObservationText;
+use crate::simulation_texts::{Key as _, Lang};
 
 use super::grading::{CheckResult, GradeReport};
 use super::grading_texts::GradingMessage;

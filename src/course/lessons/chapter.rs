@@ -5,8 +5,8 @@ use serde::Deserialize;
 use crate::scenario::LoadOutcome;
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::source::{SourceLocation, Span};
-use crate::texts::Lang;
-use crate::texts::diagnostics::course as codes;
+use crate::simulation_texts::Lang;
+use crate::simulation_texts::diagnostics::course as codes;
 
 use super::chapter_pieces::{ChapterPiece, split_chapter, strip_checkbox};
 use super::markdown_to_blocks::{self, TextBlock};

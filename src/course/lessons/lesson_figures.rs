@@ -4,7 +4,7 @@
 
 use prova_book::STAGES;
 
-use crate::texts::{Key as _, Lang};
+use crate::simulation_texts::{Key as _, Lang};
 
 crate::texts! {
     pub enum LessonLabel {

@@ -7,7 +7,7 @@ use std::cmp::Reverse;
 use std::sync::OnceLock;
 
 use crate::kernel::{OrderedMap, StableSort as _};
-use crate::texts::Lang;
+use crate::simulation_texts::Lang;
 
 use super::lesson_steps::{LessonStep, WatchStep, load_lesson};
 use super::markdown_to_blocks::TextBlock;

@@ -2,7 +2,7 @@
 //! questions.
 
 use crate::kernel::{OrderedMap, SimTime};
-use crate::texts::Lang;
+use crate::simulation_texts::Lang;
 
 use super::chapter::{FrontMatter, ScenarioBookmark, chapter_source, parse, strip_front_matter};
 use super::chapter_pieces::{ChapterPiece, split_chapter, strip_checkbox};

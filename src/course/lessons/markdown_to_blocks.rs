@@ -36,7 +36,8 @@ pub(crate) fn parse_blocks_keeping_backticks(text: &str) -> Vec<TextBlock> {
 /// Wraps the blocks below the title. Code is indented, and keeps its lines.
 pub(crate) fn to_plain_text(blocks: &[TextBlock], columns: usize) -> String {
     let wrap = |lead: &str, text: &str| {
-        let lines = crate::texts::wrap_words(text, columns.saturating_sub(lead.len()).max(20));
+        let lines =
+            crate::simulation_texts::wrap_words(text, columns.saturating_sub(lead.len()).max(20));
         format!("{lead}{}\n", lines.join(&format!("\n{}", " ".repeat(lead.len()))))
     };
     let is_list = |block: &TextBlock| matches!(block, TextBlock::Item(_) | TextBlock::Row(_));

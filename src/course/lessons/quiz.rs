@@ -4,7 +4,7 @@ use serde::Deserialize;
 
 use crate::kernel::StableSort as _;
 use crate::scenario::LoadOutcome;
-use crate::texts::{Lang, fold_case_and_diacritics, localize_decimal};
+use crate::simulation_texts::{Lang, fold_case_and_diacritics, localize_decimal};
 
 use super::option_order::{display_order, displayed};
 use crate::assets::{embedded_assets, ron_loader};

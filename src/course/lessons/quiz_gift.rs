@@ -2,7 +2,7 @@
 //!
 //! Source: Moodle's importer, `question/format/gift/format.php`.
 
-use crate::texts::fold_case_and_diacritics;
+use crate::simulation_texts::fold_case_and_diacritics;
 
 use super::quiz::{Quiz, QuizKind, QuizOption};
 

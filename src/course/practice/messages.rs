@@ -4,7 +4,7 @@ use crate::assets::ron_loader::{RonLoader, render_load_errors};
 use crate::exercises::exercise_schema::BilingualText;
 use crate::scenario::did_you_mean::find_similar_words;
 use crate::scenario::source::SourceFile;
-use crate::texts::{Key as _, Lang};
+use crate::simulation_texts::{Key as _, Lang};
 
 crate::texts! {
     pub enum PracticeText {

@@ -36,7 +36,7 @@ use std::sync::{PoisonError, RwLock};
 use crate::assets::ron_loader::render_load_errors;
 use crate::exercises::exercise_schema::{Exercise, localized_exercise};
 use crate::kernel::OrderedMap;
-use crate::texts::{Key as _, Lang};
+use crate::simulation_texts::{Key as _, Lang};
 
 pub use history::{TopicResult, begin, current, next_id, next_request, topic_results};
 pub use messages::PracticeText;

@@ -3,7 +3,7 @@
 use crate::exercises::exercise_schema::BilingualText;
 use crate::kernel::{OrderedMap, Span};
 use crate::scenario::syntax_tree::SyntaxNode;
-use crate::texts::{Key as _, Lang, wrap_words};
+use crate::simulation_texts::{Key as _, Lang, wrap_words};
 
 use super::Files;
 use super::manifests::qualify;

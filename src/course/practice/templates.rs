@@ -12,7 +12,7 @@ use crate::kernel::OrderedMap;
 use crate::scenario::source::SourceFile;
 use crate::scenario::syntax_tree::deserializer::{DeserializeContext, deserialize_node};
 use crate::scenario::syntax_tree::{SyntaxNode, Value};
-use crate::texts::Lang;
+use crate::simulation_texts::Lang;
 
 use super::messages::{PracticeText, Problem};
 use super::part::BODY_FIELDS;

@@ -13,7 +13,7 @@ use crate::grader::grading_runs::{Detail, run_checks_and_rules};
 use crate::kernel::SimTime;
 use crate::lab::{ExpectationOutcome, Run};
 use crate::scenario::plan::Plan;
-use crate::texts::{Key as _, Lang};
+use crate::simulation_texts::{Key as _, Lang};
 
 use super::manifests::Manifests;
 use super::messages::{PracticeText, Problem};

@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use crate::exercises::incident_journal::{COMMAND_DURATION, split_heredoc};
 use crate::grader::grading_texts::GradingMessage;
-use crate::texts::{Key as _, Lang};
+use crate::simulation_texts::{Key as _, Lang};
 
 const READING_VERBS: [&str; 9] =
     ["auth", "describe", "events", "get", "history", "logs", "status", "top", "wait"];

@@ -19,7 +19,7 @@ use crate::kernel::{SimTime, Span};
 use crate::practice::{self, Request};
 use crate::saved_progress::learner_progress::fingerprint;
 use crate::scenario::plan::Plan;
-use crate::texts::Key as _;
+use crate::simulation_texts::Key as _;
 
 use commands::Journal;
 use effects::{Replay, Replays, Selection};

@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use crate::grader::grading::format_time;
-use crate::texts::{Key as _, Lang};
+use crate::simulation_texts::{Key as _, Lang};
 
 use super::{Review, ReviewedCommand};
 

@@ -9,7 +9,7 @@ use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::format_version::NewerFormatVersion;
 use crate::scenario::source::{SourceFile, SourceLocation};
 use crate::scenario::syntax_tree::{MapEntry, SyntaxNode, Value};
-use crate::texts::diagnostics::course as codes;
+use crate::simulation_texts::diagnostics::course as codes;
 
 use crate::assets::ron_loader::RonLoader;
 use crate::exercises::learner_answers::LearnerAnswer;

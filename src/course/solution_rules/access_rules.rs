@@ -11,7 +11,7 @@ use crate::api::{Kind, Object, Str};
 use crate::kernel::OrderedSet;
 use crate::lab::{build_rbac_policy, parse_rbac_target};
 use crate::observe::CommittedState;
-use crate::texts::{Key as _, Lang};
+use crate::simulation_texts::{Key as _, Lang};
 
 use crate::grader::grading_texts::GradingMessage;
 

@@ -7,7 +7,7 @@ use crate::api::rbac::RbacPolicy;
 use crate::api::{Kind, Object};
 use crate::lab::{Run, build_rbac_policy};
 use crate::scenario::plan::Plan;
-use crate::texts::Lang;
+use crate::simulation_texts::Lang;
 
 use super::access_rules::find_gained_permissions;
 use super::object_fields::{self, ObjectFields};

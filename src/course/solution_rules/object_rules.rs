@@ -5,7 +5,7 @@ use serde_json::Value;
 
 use crate::lab::{Run, holds};
 use crate::scenario::expect::predicate::Predicate;
-use crate::texts::{Key as _, Lang};
+use crate::simulation_texts::{Key as _, Lang};
 
 use super::access_rules::{AllowedPermissions, RequiredPermissions};
 use super::equivalent_values::{is_equivalent, is_same_value, parse_quantity};

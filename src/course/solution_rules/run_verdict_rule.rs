@@ -5,7 +5,7 @@ use crate::lab::{Run, RunReport, VerdictCause, unhealthy_objects};
 use crate::narration::verdict::{describe_cause, describe_caveat};
 use crate::scenario::caveats::failing_probes::find_failing_probes;
 use crate::scenario::caveats::{Caveat, CaveatKind, find_object_caveats};
-use crate::texts::{Key as _, Lang};
+use crate::simulation_texts::{Key as _, Lang};
 
 use super::object_fields::ObjectFields;
 use super::object_rules::{RuleInputs, find_same_object};

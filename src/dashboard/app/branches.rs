@@ -11,9 +11,9 @@ use crate::scenario::insert_source_entry::{with_field, with_setting};
 use crate::scenario::remove_source_entry::without_step;
 use crate::scenario::settings;
 use crate::scenario::steps::action_label;
-use crate::texts::dashboard::general::DashboardText;
-use crate::texts::diagnostics::DiagnosticHeading;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::dashboard::general::DashboardText;
+use crate::ui_texts::diagnostics::DiagnosticHeading;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::App;
 use super::menus::prompt_actions::MenuAction;

@@ -1,7 +1,7 @@
 //! The display options of the dashboard.
 
 use crate::dashboard::theme::{THEMES, Theme};
-use crate::texts::Lang;
+use crate::ui_texts::Lang;
 
 /// Display settings of the dashboard.
 #[derive(Clone, Copy, Debug)]

@@ -13,8 +13,8 @@ use crate::dashboard::screen_model::{Focus, Panel, tier_for_screen_size};
 use crate::kernel::{SimTime, Span};
 use crate::lab::{MarkKind, TimeMarker};
 use crate::scenario::scalar_types::Duration;
-use crate::texts::Key as _;
-use crate::texts::dashboard::general::DashboardText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::general::DashboardText;
 
 use super::App;
 use super::menus::prompt_overlay::PromptKind;

@@ -23,7 +23,7 @@ use crate::scenario::diagnostic::Severity;
 use crate::scenario::insert_source_entry::{is_valid_ron, rebase_paths};
 use crate::scenario::source::{ReadError, Sources as _};
 use crate::scenario::{Overrides, Plan, load, render_diagnostics};
-use crate::texts::Lang;
+use crate::ui_texts::Lang;
 
 use super::input::selection::PaneNavigation;
 use super::lesson_reader::PauseAction;

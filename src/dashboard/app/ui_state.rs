@@ -2,7 +2,7 @@
 
 use crate::dashboard::effective_keymap::{Keymap, MessageFormatter};
 use crate::dashboard::page_model::{Role, Text};
-use crate::texts::dashboard::general::DashboardText;
+use crate::ui_texts::dashboard::general::DashboardText;
 
 use super::host::serving;
 use super::input::selection::PaneNavigation;

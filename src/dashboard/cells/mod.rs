@@ -41,7 +41,7 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Layout, Position, Rect};
 use ratatui::widgets::{Block as Frame, BorderType, Clear, Widget as _};
 
-use crate::texts::escaping::is_unprintable;
+use crate::ui_texts::escaping::is_unprintable;
 
 use super::page_model::{Block, Page, Role, SizeTier, Text};
 use super::picture::Picture;

@@ -4,7 +4,7 @@ use unicode_width::UnicodeWidthStr as _;
 
 use crate::dashboard::page_model::{Role, Text};
 use crate::dashboard::selectable_lines::LineSelection;
-use crate::texts::WordWrapper;
+use crate::ui_texts::WordWrapper;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct StyledSpan {

@@ -9,7 +9,7 @@ use crate::dashboard::screen_model::{TimelineMark, TimelineStrip};
 use crate::kernel::{SimTime, StableSort as _};
 use crate::lab::MarkKind;
 use crate::narration::number_format;
-use crate::texts::Lang;
+use crate::ui_texts::Lang;
 
 use super::styled_line::{StyledLine, display_width};
 

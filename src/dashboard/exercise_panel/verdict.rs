@@ -5,8 +5,8 @@ use crate::course::grading::{CheckResult, Submission};
 use crate::course::learner_answers::LearnerAnswer;
 use crate::course::{ExerciseAttempt, ExerciseState};
 use crate::narration::number_format;
-use crate::texts::dashboard::exercise_panel::ExercisePanelText;
-use crate::texts::{Key as _, localize_decimal};
+use crate::ui_texts::dashboard::exercise_panel::ExercisePanelText;
+use crate::ui_texts::{Key as _, localize_decimal};
 
 use super::super::page_model::{Block, ChainLink, Role, Text};
 use super::{SeedResults, TaskItem, TaskPanel, fails_on_one_value};

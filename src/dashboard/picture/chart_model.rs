@@ -6,8 +6,8 @@
 use crate::dashboard::page_model::Target;
 use crate::kernel::{SimTime, Span};
 use crate::narration::number_format;
-use crate::texts::dashboard::views::chart::ChartLabel;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::dashboard::views::chart::ChartLabel;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::{Headline, ScalingFormula, ValueUnit};
 

@@ -2,7 +2,7 @@
 
 use crate::dashboard::page_model::Target;
 use crate::kernel::Span;
-use crate::texts::dashboard::views::map_layers::LayerLabel;
+use crate::ui_texts::dashboard::views::map_layers::LayerLabel;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TimeoutKind {

@@ -2,9 +2,9 @@
 
 use crate::dashboard::page_model::Target;
 use crate::narration::number_format;
-use crate::texts::dashboard::views::cluster_picture::PictureLabel;
-use crate::texts::dashboard::views::map_layers::{LayerHeadline, LayerLabel};
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
+use crate::ui_texts::dashboard::views::map_layers::{LayerHeadline, LayerLabel};
+use crate::ui_texts::{Key as _, Lang};
 
 use super::{
     ClientRoute, ClusterPicture, ComponentsLayer, Countdown, ElementState, Layer, LayerChains,

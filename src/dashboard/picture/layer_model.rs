@@ -2,7 +2,7 @@
 
 use crate::api::Str;
 use crate::dashboard::page_model::Target;
-use crate::texts::dashboard::views::map_layers::LayerLabel;
+use crate::ui_texts::dashboard::views::map_layers::LayerLabel;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum LayerKind {

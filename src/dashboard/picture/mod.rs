@@ -38,7 +38,7 @@ pub use crate::aliases::dashboard_picture::*;
 use crate::api::Str;
 use crate::kernel::Span;
 use crate::observe::ResponseCounts;
-use crate::texts::dashboard::views::cluster_picture::PictureLabel;
+use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
 
 use super::page_model::Target;
 

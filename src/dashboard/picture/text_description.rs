@@ -3,9 +3,9 @@
 use crate::dashboard::page_model::Target;
 use crate::kernel::OrderedMap;
 use crate::narration::number_format;
-use crate::texts::dashboard::views::cluster_picture::{PictureAltText, PictureLabel};
-use crate::texts::dashboard::views::compare::BranchOutcomeText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::dashboard::views::cluster_picture::{PictureAltText, PictureLabel};
+use crate::ui_texts::dashboard::views::compare::BranchOutcomeText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::{
     BranchComparison, BranchOutcome, ClusterPicture, ElectedComponent, ElectionMessageKind,

@@ -4,9 +4,9 @@
 use crate::dashboard::flow_diagram_model::{FlowDiagram, FlowStage, StageOutcome};
 use crate::dashboard::page_model::{Role, Text};
 use crate::dashboard::view_context::ViewContext;
-use crate::texts::dashboard::views::api_requests::RequestViewText as Words;
-use crate::texts::dashboard::views::flow_diagrams::AccessControlFlowText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::dashboard::views::api_requests::RequestViewText as Words;
+use crate::ui_texts::dashboard::views::flow_diagrams::AccessControlFlowText;
+use crate::ui_texts::{Key as _, Lang};
 use crate::wire::observer_notes::CallNote;
 
 use super::api_requests::{CallStage, find_rejection_stage, is_read_only};

@@ -10,10 +10,10 @@ use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{EventId, Span};
 use crate::narration::{fact_sentence, number_format};
 use crate::observe::LoggedCall;
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::api_requests as words;
-use crate::texts::dashboard::views::api_requests::RequestViewText;
-use crate::texts::dashboard::views::flow_diagrams::AccessControlFlowText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::api_requests as words;
+use crate::ui_texts::dashboard::views::api_requests::RequestViewText;
+use crate::ui_texts::dashboard::views::flow_diagrams::AccessControlFlowText;
 use crate::wire::api::StatusReason;
 use crate::wire::observer_notes::{AuthFailureDetails, CallNote};
 

@@ -10,9 +10,9 @@ use crate::kernel::{SimTime, Span, StableSort as _};
 use crate::narration::autoscaling::{
     ClientLoad, MetricReading, ScalingDecision, decision_history, scale_target,
 };
-use crate::texts::Key as _;
-use crate::texts::autoscaling::{FormulaText, ScalingDecisionText, ScalingHeadline};
-use crate::texts::dashboard::views::chart::ChartLabel;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::autoscaling::{FormulaText, ScalingDecisionText, ScalingHeadline};
+use crate::ui_texts::dashboard::views::chart::ChartLabel;
 
 use super::shared_helpers::display_key;
 use super::time_series::{SAMPLES, empty_chart, new_plot, pod_plots};

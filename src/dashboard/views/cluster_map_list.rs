@@ -11,9 +11,9 @@ use crate::dashboard::page_model::{
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{ActorState, OrderedMap, StableSort as _};
 use crate::observe::PodStateGroup;
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_map::ClusterMapText;
-use crate::texts::dashboard::views::headlines::CollapsedRowText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::cluster_map::ClusterMapText;
+use crate::ui_texts::dashboard::views::headlines::CollapsedRowText;
 
 use super::objects::ROWS_MAX;
 use super::shared_helpers::{

@@ -6,8 +6,8 @@ use crate::dashboard::page_model::{Block, Page, PageRow, Role, SizeTier, Table, 
 use crate::dashboard::view_context::ViewContext;
 use crate::lab::{FieldDifference as ObjectDiffKind, ObjectDifference};
 use crate::narration::{fact_sentence, number_format};
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::compare::CompareViewText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::compare::CompareViewText;
 
 use super::shared_helpers::{fact_summary, text_column};
 

@@ -11,10 +11,10 @@ use crate::dashboard::page_model::{Block, Page, PageRow, Role, SizeTier, Table, 
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::StableSort as _;
 use crate::narration::number_format;
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::controllers as words;
-use crate::texts::dashboard::views::controllers::ControllerViewText;
-use crate::texts::dashboard::views::flow_diagrams::ControllerFlowText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::controllers as words;
+use crate::ui_texts::dashboard::views::controllers::ControllerViewText;
+use crate::ui_texts::dashboard::views::flow_diagrams::ControllerFlowText;
 
 use super::View;
 use super::shared_helpers::{

@@ -9,10 +9,10 @@ use crate::dashboard::view_context::ViewContext;
 use crate::narration::etcd_key_tree::{self, KeyTreeLine, KeyTreeNode};
 use crate::narration::number_format;
 use crate::observe::{PrefixCounts, PrefixStats};
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::etcd as words;
-use crate::texts::dashboard::views::etcd::EtcdViewText;
-use crate::texts::dashboard::views::flow_diagrams::{AccessControlFlowText, StorageFlowText};
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::etcd as words;
+use crate::ui_texts::dashboard::views::etcd::EtcdViewText;
+use crate::ui_texts::dashboard::views::flow_diagrams::{AccessControlFlowText, StorageFlowText};
 use crate::wire::etcd::{KeyValue, NO_LEASE, format_stored_value};
 
 use super::View;

@@ -10,10 +10,10 @@ use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{SimTime, Slot, StableSort as _};
 use crate::narration::{fact_sentence, number_format};
 use crate::observe::{Fact, FactId, FactKind};
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::events as words;
-use crate::texts::dashboard::views::events::EventLogText;
-use crate::texts::dashboard::views::headlines::{CollapsedRowText, ViewHeadline};
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::events as words;
+use crate::ui_texts::dashboard::views::events::EventLogText;
+use crate::ui_texts::dashboard::views::headlines::{CollapsedRowText, ViewHeadline};
 use crate::wire::Note;
 use crate::wire::observer_notes::RequestNote;
 

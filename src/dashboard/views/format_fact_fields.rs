@@ -2,8 +2,8 @@
 
 use crate::narration::fact_sentence;
 use crate::observe::FactFields;
-use crate::texts::dashboard::views::fact_fields::FactFieldLabel;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::dashboard::views::fact_fields::FactFieldLabel;
+use crate::ui_texts::{Key as _, Lang};
 
 const FIELD_LABELS: &[(&str, FactFieldLabel)] = &[
     ("answer", FactFieldLabel::Answer),

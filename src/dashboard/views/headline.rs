@@ -13,9 +13,9 @@ use crate::narration::explanation::Relation;
 use crate::narration::verdict::describe_broken_property;
 use crate::narration::{fact_sentence, number_format, observed_values};
 use crate::scenario::expect::Expectation;
-use crate::texts::dashboard::views::headlines::ViewHeadline;
-use crate::texts::etcd_properties::EtcdRunMessage;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::dashboard::views::headlines::ViewHeadline;
+use crate::ui_texts::etcd_properties::EtcdRunMessage;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::View;
 use super::shared_helpers::{

@@ -10,10 +10,10 @@ use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{DropReason, EventId, OrderedMap, OrderedSet, SimTime, Slot, StableSort as _};
 use crate::narration::{fact_sentence, number_format};
 use crate::observe::Delivery;
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::messages as words;
-use crate::texts::dashboard::views::messages::MessageViewText;
-use crate::texts::dashboard::views::object_story::ObjectHistoryText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::messages as words;
+use crate::ui_texts::dashboard::views::messages::MessageViewText;
+use crate::ui_texts::dashboard::views::object_story::ObjectHistoryText;
 
 use super::shared_helpers::{numeric_column, process_name, text_column};
 use super::{View, object_story, why};

@@ -13,9 +13,9 @@ use crate::narration::{fact_sentence, number_format};
 use crate::observe::{LatencyHistogram, RequestCounts};
 use crate::scenario::Plan;
 use crate::scenario::steps::Action;
-use crate::texts::dashboard::views::metrics as words;
-use crate::texts::dashboard::views::metrics::MetricsViewText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::dashboard::views::metrics as words;
+use crate::ui_texts::dashboard::views::metrics::MetricsViewText;
+use crate::ui_texts::{Key as _, Lang};
 use crate::wire::api::StatusReason;
 
 use super::shared_helpers::{

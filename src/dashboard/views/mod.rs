@@ -1,7 +1,7 @@
 //! The dashboard's views, one per file, and their registry.
 //!
 //! To add a view, define a `VIEW` in a new file and add it to [`VIEWS`]. Put its strings in a file of the
-//! same name in [`crate::texts::dashboard::views`].
+//! same name in [`crate::ui_texts::dashboard::views`].
 //!
 //! | File | Contents |
 //! |---|---|
@@ -85,9 +85,9 @@ pub use why::{
     recent_activity_page, side_panel_blocks,
 };
 
-use crate::texts::dashboard::views::cluster_picture::PictureHeadline;
-use crate::texts::etcd_properties::EtcdRunMessage;
-use crate::texts::{Key as _, LocalizedText};
+use crate::ui_texts::dashboard::views::cluster_picture::PictureHeadline;
+use crate::ui_texts::etcd_properties::EtcdRunMessage;
+use crate::ui_texts::{Key as _, LocalizedText};
 
 use super::page_model::{Block, Page, Target, Text};
 use super::picture;
@@ -241,14 +241,14 @@ pub fn election_page(cx: &ViewContext<'_>) -> Option<Page> {
 
 /// Finds a view's index by shortcut key, ID or name in either language.
 pub fn find_view(query: &str) -> Option<usize> {
-    let folded = crate::texts::fold_case_and_diacritics(query);
+    let folded = crate::ui_texts::fold_case_and_diacritics(query);
     // Scripts written for 0.3.0 may use the view's earlier Turkish name.
     let folded = if folded == "metrik" { "metrics".to_owned() } else { folded };
     let is_match = |view: &View| {
         view.key.is_some_and(|key| folded == key.to_string())
             || [view.id, view.name.tr, view.name.en]
                 .iter()
-                .any(|name| crate::texts::fold_case_and_diacritics(name) == folded)
+                .any(|name| crate::ui_texts::fold_case_and_diacritics(name) == folded)
     };
     VIEWS.iter().position(is_match)
 }

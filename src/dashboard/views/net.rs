@@ -13,12 +13,12 @@ use crate::narration::client_names::client_name;
 use crate::narration::fact_sentence::loss_reason_text;
 use crate::narration::number_format;
 use crate::observe::{RequestCounts, loss_reason_name};
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::headlines::TrafficHeadline;
-use crate::texts::dashboard::views::net as words;
-use crate::texts::dashboard::views::net::NetworkViewText;
-use crate::texts::dashboard::views::objects::ObjectViewText;
-use crate::texts::verdict::VerdictText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::headlines::TrafficHeadline;
+use crate::ui_texts::dashboard::views::net as words;
+use crate::ui_texts::dashboard::views::net::NetworkViewText;
+use crate::ui_texts::dashboard::views::objects::ObjectViewText;
+use crate::ui_texts::verdict::VerdictText;
 use crate::wire::node_machine_messages::ServiceRules;
 
 use super::shared_helpers::{

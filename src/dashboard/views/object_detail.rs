@@ -5,8 +5,8 @@ use crate::dashboard::page_model::{Block, Page, Role, SizeTier, Table, Target, T
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{SimTime, StableSort as _};
 use crate::narration::{fact_sentence, number_format, object_state};
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::objects::ObjectViewText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::objects::ObjectViewText;
 
 use super::object_table;
 use super::objects::ROWS_MAX;

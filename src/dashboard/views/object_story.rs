@@ -15,8 +15,8 @@ use crate::kernel::StableSort as _;
 use crate::narration::fact_sentence::{field, object_name};
 use crate::narration::number_format;
 use crate::observe::{Fact, FactFields, FactId, FactKind, ObjectChange};
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::object_story::ObjectHistoryText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::object_story::ObjectHistoryText;
 use crate::wire::Note;
 
 use super::headline::text_without_icon;

@@ -7,8 +7,8 @@ use crate::dashboard::page_model::SizeTier::{Normal, Small, Wide};
 use crate::dashboard::page_model::{Column, PageRow, Role, SizeTier, Target, Text};
 use crate::dashboard::view_context::ViewContext;
 use crate::narration::fact_sentence;
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::objects::ObjectViewText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::objects::ObjectViewText;
 
 use super::shared_helpers::{
     display_key, format_age, format_ready_containers, linked_row, node_state, number_text,

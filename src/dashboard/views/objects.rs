@@ -9,10 +9,10 @@ use crate::dashboard::view_context::ViewContext;
 use crate::kernel::OrderedSet;
 use crate::narration::number_format;
 use crate::observe::{PodStateGroup, is_system_pod};
-use crate::texts::dashboard::views::headlines::CollapsedRowText;
-use crate::texts::dashboard::views::objects as words;
-use crate::texts::dashboard::views::objects::ObjectViewText;
-use crate::texts::{Key as _, fold_case_and_diacritics};
+use crate::ui_texts::dashboard::views::headlines::CollapsedRowText;
+use crate::ui_texts::dashboard::views::objects as words;
+use crate::ui_texts::dashboard::views::objects::ObjectViewText;
+use crate::ui_texts::{Key as _, fold_case_and_diacritics};
 
 use super::shared_helpers::{
     StateCounts, count_all_pod_states, linked_row, node_state, numeric_column, text_column,

@@ -6,8 +6,8 @@ use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{ActorState, Slot};
 use crate::narration::number_format;
 use crate::raft::Role as RaftRole;
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_map::ClusterMapText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::cluster_map::ClusterMapText;
 
 use super::shared_helpers::{fact_summary, is_process_running, process_name};
 

@@ -12,8 +12,8 @@ use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{OrderedSet, SimTime, Slot, Span, StableSort as _};
 use crate::observe::{Delivery, PropertyViolation};
 use crate::raft::{Index, NodeId, Role as RaftRole};
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::PictureHeadline;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::cluster_picture::PictureHeadline;
 use crate::wire::etcd::member_number;
 
 use super::map::{current_leader, is_partitioned, last_step_sentence, member_role, recent_events};

@@ -9,9 +9,9 @@ use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{ActorState, Slot, Span};
 use crate::narration::number_format;
 use crate::raft::{Index, NodeId, Position, Progress, ProgressState, Role as RaftRole, Term};
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::raft as words;
-use crate::texts::dashboard::views::raft::RaftViewText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::raft as words;
+use crate::ui_texts::dashboard::views::raft::RaftViewText;
 
 use super::map::member_role;
 use super::shared_helpers::{linked_row, number_text, numeric_column, text_column};

@@ -10,10 +10,10 @@ use crate::narration::client_names::client_name;
 use crate::narration::explanation::Subject;
 use crate::narration::request_network_path::{self, PathSection};
 use crate::observe::RequestPath;
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::api_requests::RequestViewText;
-use crate::texts::dashboard::views::flow_diagrams::RequestFlowText;
-use crate::texts::network::RequestPathText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::api_requests::RequestViewText;
+use crate::ui_texts::dashboard::views::flow_diagrams::RequestFlowText;
+use crate::ui_texts::network::RequestPathText;
 use crate::wire::observer_notes::CallNote;
 
 use super::client_request_diagram;

@@ -4,7 +4,7 @@ use crate::api::quantity::QuantityFormat;
 use crate::api::{Node, Quantity};
 use crate::dashboard::page_model::ResourceUsageBar;
 use crate::observe::RequestTotals;
-use crate::texts::{Lang, localize_decimal};
+use crate::ui_texts::{Lang, localize_decimal};
 
 /// Builds CPU, memory and pod count bars that compare requests with the nodes' total allocatable resources.
 pub(super) fn resource_bars(

@@ -12,10 +12,10 @@ use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{OrderedMap, StableSort as _};
 use crate::narration::number_format;
 use crate::observe::{Fact, FactId, FactKind};
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::headlines::SchedulerHeadline;
-use crate::texts::dashboard::views::scheduler as words;
-use crate::texts::dashboard::views::scheduler::SchedulerViewText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::headlines::SchedulerHeadline;
+use crate::ui_texts::dashboard::views::scheduler as words;
+use crate::ui_texts::dashboard::views::scheduler::SchedulerViewText;
 use crate::wire::Note;
 use crate::wire::observer_notes::{NodeScore, SchedulingDecisionNote};
 

@@ -14,9 +14,9 @@ use crate::narration::{LineSeverity, number_format};
 use crate::observe::{
     CommittedState, Fact, FactFields, PodHealth, PodState, PodStateGroup, describe_fact,
 };
-use crate::texts::dashboard::views::headlines::CollapsedRowText;
-use crate::texts::dashboard::views::objects::ObjectViewText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::dashboard::views::headlines::CollapsedRowText;
+use crate::ui_texts::dashboard::views::objects::ObjectViewText;
+use crate::ui_texts::{Key as _, Lang};
 
 /// A left-aligned text column.
 pub(super) fn text_column(head: &str, from: SizeTier, min: u16, share: u16) -> Column {

@@ -7,8 +7,8 @@ use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{SimTime, StableSort as _};
 use crate::narration::number_format;
 use crate::observe::{FactKind, ResponseCounts};
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::chart::{ChartHeadline, ChartLabel};
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::chart::{ChartHeadline, ChartLabel};
 
 use super::metrics::{WORKLOAD_KINDS, workload_progress};
 use super::shared_helpers::display_key;

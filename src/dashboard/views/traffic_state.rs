@@ -8,8 +8,8 @@ use crate::kernel::{Span, StableSort as _};
 use crate::narration::client_names::client_name;
 use crate::narration::number_format;
 use crate::observe::RequestPath;
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::headlines::TrafficHeadline;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::headlines::TrafficHeadline;
 
 use super::client_request_diagram;
 use super::headline::new;

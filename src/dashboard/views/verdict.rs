@@ -7,10 +7,10 @@ use crate::kernel::StableSort as _;
 use crate::lab::{Assumption, RunReport, VerdictCause, VerdictStatus, unconditional_caveat};
 use crate::narration::explanation::{Explanation, explain_failure};
 use crate::narration::{expectations, verdict};
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::PictureHeadline as Situation;
-use crate::texts::dashboard::views::headlines::ViewHeadline;
-use crate::texts::dashboard::views::verdict::{self as words, VerdictViewText};
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::cluster_picture::PictureHeadline as Situation;
+use crate::ui_texts::dashboard::views::headlines::ViewHeadline;
+use crate::ui_texts::dashboard::views::verdict::{self as words, VerdictViewText};
 
 use super::View;
 

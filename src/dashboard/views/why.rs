@@ -7,8 +7,8 @@ use crate::dashboard::view_context::ViewContext;
 use crate::narration::explanation::{Explanation, Relation, Subject, Wait};
 use crate::narration::{LineSeverity, fact_sentence, number_format, object_state};
 use crate::observe::FactId;
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::why::CauseViewText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::why::CauseViewText;
 
 use super::shared_helpers::{process_name, role_for_severity};
 

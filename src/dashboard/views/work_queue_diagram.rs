@@ -7,9 +7,9 @@ use crate::dashboard::flow_diagram_model::{FlowDiagram, FlowStage, StageOutcome}
 use crate::dashboard::page_model::Role;
 use crate::dashboard::view_context::ViewContext;
 use crate::narration::number_format;
-use crate::texts::dashboard::views::controllers::ControllerViewText;
-use crate::texts::dashboard::views::flow_diagrams::ControllerFlowText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::dashboard::views::controllers::ControllerViewText;
+use crate::ui_texts::dashboard::views::flow_diagrams::ControllerFlowText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::shared_helpers::{format_age, status_line};
 

@@ -7,8 +7,8 @@ use crate::dashboard::page_model::{MachineBox, MachineBoxCell, MachineGroup, Rol
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::OrderedMap;
 use crate::observe::{PodStateGroup, RequestTotals};
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_map::ClusterMapText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::cluster_map::ClusterMapText;
 
 use super::resource_request_bars;
 use super::shared_helpers::{StateCounts, add_pod_state_counts, node_state};

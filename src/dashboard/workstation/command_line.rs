@@ -7,8 +7,8 @@ use prova_shell::line_editor::strip_last_word;
 use crate::api::Kind;
 use crate::kernel::StableSort as _;
 use crate::lab::Run;
-use crate::texts::Key as _;
-use crate::texts::dashboard::kubectl::KubectlPromptText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::kubectl::KubectlPromptText;
 
 use super::programs::PROGRAMS;
 use super::{Status, Workstation};

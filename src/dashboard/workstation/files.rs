@@ -15,8 +15,8 @@ use crate::course::incident_journal;
 use crate::dashboard::app::HostEffect;
 use crate::kernel::SimTime;
 use crate::scenario::text_encoding::decode;
-use crate::texts::shell::ShellText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::shell::ShellText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::{HostFiles, Workstation};
 

@@ -36,8 +36,8 @@ use crate::course::exercise_revision::workspace_path;
 use crate::dashboard::app::HostEffect;
 use crate::kernel::{SimTime, Span};
 use crate::lab::Timeline;
-use crate::texts::shell::ShellText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::shell::ShellText;
+use crate::ui_texts::{Key as _, Lang};
 
 pub use command_line::{join_words, with_kubectl};
 use files::{HOME, SessionFiles};

@@ -12,8 +12,8 @@ use crate::dashboard::app::HostEffect;
 use crate::kernel::{SimTime, Span};
 use crate::lab::Timeline;
 use crate::narration::number_format::format_timestamp;
-use crate::texts::Key as _;
-use crate::texts::shell::ShellText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::shell::ShellText;
 
 use super::files::host_name;
 use super::kubectl::KubectlProcess;

@@ -2,8 +2,8 @@
 
 use prova_shell::NotSimulated;
 
-use crate::texts::shell::ShellText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::shell::ShellText;
+use crate::ui_texts::{Key as _, Lang};
 
 /// The suffix of the built-in kubectl's error for an unsupported command.
 const KUBECTL_REFUSAL: &str = " is not built in; use kubectl with `prova serve`";

@@ -3,8 +3,8 @@
 //! A backslash has other uses, so the hint is shown only when the name without backslashes appears in an
 //! error or as a new file.
 
-use crate::texts::Key as _;
-use crate::texts::shell::ShellText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::shell::ShellText;
 
 use super::Workstation;
 

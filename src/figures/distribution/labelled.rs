@@ -3,9 +3,9 @@
 use crate::figures::canvas::{Point, Rect, SvgCanvas, escape};
 use crate::figures::player::RenderOptions;
 use crate::figures::text_fit::{LINE_HEIGHT, text_width};
-use crate::texts::sweep_plots::SweepPlotText;
-use crate::texts::verdict::SweepText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::sweep_plots::SweepPlotText;
+use crate::ui_texts::verdict::SweepText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::axis::Axis;
 use super::{DistributionChart, SortedCurve, round_to_i32, svg};

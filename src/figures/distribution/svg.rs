@@ -2,8 +2,8 @@
 
 use std::fmt::Write as _;
 
-use crate::texts::sweep_plots::SweepPlotText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::sweep_plots::SweepPlotText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::axis::Axis;
 use super::{DistributionChart, ReferenceCurve, SortedCurve, round_to_i32};

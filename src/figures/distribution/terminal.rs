@@ -2,9 +2,9 @@
 
 use unicode_width::UnicodeWidthStr as _;
 
-use crate::texts::escaping::escape_unprintable;
-use crate::texts::sweep_plots::SweepPlotText;
-use crate::texts::{Key as _, Lang, WordWrapper};
+use crate::ui_texts::escaping::escape_unprintable;
+use crate::ui_texts::sweep_plots::SweepPlotText;
+use crate::ui_texts::{Key as _, Lang, WordWrapper};
 
 use super::axis::Axis;
 use super::{DistributionChart, SortedCurve, round_to_i32};

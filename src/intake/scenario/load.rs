@@ -31,7 +31,7 @@ use crate::scenario::syntax_tree::deserializer;
 use crate::scenario::syntax_tree::deserializer::DeserializeContext;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::{caveats, check, default_scenario, manifest, overrides, ron};
-use crate::texts::diagnostics::{unknown_names, unreadable_files as file_texts};
+use crate::simulation_texts::diagnostics::{unknown_names, unreadable_files as file_texts};
 
 pub use fragments::{parse_action, parse_action_with_objects, parse_live_action, parse_predicate};
 #[doc(hidden)]

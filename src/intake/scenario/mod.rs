@@ -67,13 +67,13 @@ pub use prova_syntax::{
 pub use prova_syntax::{format_version, limits, normalize_windows_paths, text_encoding};
 
 /// The commented starter scenario that `prova new` writes.
-pub const fn template(lang: crate::texts::Lang) -> &'static str {
+pub const fn template(lang: crate::simulation_texts::Lang) -> &'static str {
     match lang {
-        crate::texts::Lang::Tr => include_str!("template.ron"),
-        crate::texts::Lang::En => include_str!("template.en.ron"),
+        crate::simulation_texts::Lang::Tr => include_str!("template.ron"),
+        crate::simulation_texts::Lang::En => include_str!("template.en.ron"),
     }
 }
 
 /// The former name of the Turkish [`template`].
 #[doc(hidden)]
-pub const TEMPLATE: &str = template(crate::texts::Lang::Tr);
+pub const TEMPLATE: &str = template(crate::simulation_texts::Lang::Tr);

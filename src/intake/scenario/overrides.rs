@@ -7,7 +7,7 @@ use crate::scenario::scalar_types::Duration;
 use crate::scenario::schema::{Cluster, NodeGroup, Scenario};
 use crate::scenario::source::{FileId, SourceFiles, SourceLocation, Span};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::diagnostics::ron_syntax as ron_texts;
+use crate::simulation_texts::diagnostics::ron_syntax as ron_texts;
 
 /// Returns a node group name (`n`, `nn` and so on) whose node names do not conflict with those of other
 /// groups.

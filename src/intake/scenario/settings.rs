@@ -28,8 +28,10 @@ use crate::scenario::diagnostic::Diagnostics;
 use crate::scenario::did_you_mean::find_similar_words;
 use crate::scenario::source::SourceFiles;
 use crate::scenario::yaml;
-use crate::texts::diagnostics::component_flags::{FlagFormat, SettingTypeName as Expected};
-use crate::texts::{Key as _, Lang, LocalizedText};
+use crate::simulation_texts::diagnostics::component_flags::{
+    FlagFormat, SettingTypeName as Expected,
+};
+use crate::simulation_texts::{Key as _, Lang, LocalizedText};
 use crate::wire::setting_definition::AT_LEAST;
 
 pub(crate) use conflicts::{Conflict, find_conflicts};

@@ -153,7 +153,7 @@ pub(super) fn parse_patch(text: &str) -> Result<Value> {
             "unable to parse {}: yaml: line {}: {}",
             crate::go_formatting::quote(text),
             file.line_of(error.place.span.start),
-            error.message(prova_i18n::Lang::En)
+            error.message(prova_simulation_texts::Lang::En)
         )),
         None => Ok(documents.first().map_or(Value::Null, |document| document.root.json())),
     }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use prova_i18n::diagnostics::yaml_syntax::YAML_DUPLICATE_KEY;
+use prova_simulation_texts::diagnostics::yaml_syntax::YAML_DUPLICATE_KEY;
 use prova_syntax::diagnostic::{Diagnostic, Diagnostics};
 use prova_syntax::source::{FileId, SourceFile};
 use prova_syntax::yaml;

@@ -7,7 +7,7 @@ use prova_apimachinery::protobuf;
 use prova_engine::api::json_deserializer::remove_nulls;
 use prova_engine::api::{Kind, Object};
 use prova_engine::wire::api::{Status, StatusReason};
-use prova_i18n::Lang;
+use prova_simulation_texts::Lang;
 use prova_syntax::diagnostic::{Diagnostics, Severity};
 use prova_syntax::render_diagnostics::render_single_line;
 use prova_syntax::source::SourceFiles;

@@ -8,8 +8,8 @@ use crate::scenario::expect::Expectation;
 use crate::scenario::expect::predicate::{EtcdState, Holds, Predicate};
 use crate::scenario::plan::Plan;
 use crate::scenario::steps::Action;
-use crate::texts::etcd_properties::ViolationDetail;
-use crate::texts::{Key as _, Lang};
+use crate::simulation_texts::etcd_properties::ViolationDetail;
+use crate::simulation_texts::{Key as _, Lang};
 use crate::wire::etcd_properties::Property;
 
 use super::predicate_evaluation::{Evaluation, event_result};

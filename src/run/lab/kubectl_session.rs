@@ -7,7 +7,7 @@ use prova_kubectl::{Environment, Invocation, IoReply, IoRequest};
 
 use crate::api::meta::EPOCH_UNIX_SECS;
 use crate::kernel::{SimTime, Span, StableSort as _};
-use crate::texts::Lang;
+use crate::simulation_texts::Lang;
 
 use super::api_clients::{ClientOutput, OpenClientRequests};
 use super::run::Run;

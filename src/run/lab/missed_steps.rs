@@ -26,7 +26,7 @@ use crate::scenario::expect::Expectation;
 use crate::scenario::plan::{Plan, PlannedStep};
 use crate::scenario::source::Span;
 use crate::scenario::steps::Action;
-use crate::texts::Key as _;
+use crate::simulation_texts::Key as _;
 
 use super::run::Run;
 use super::verdict::Untested;
@@ -87,7 +87,11 @@ impl Miss {
 }
 
 /// Prefixes a message with the step's keyword and time.
-fn in_step(step: Option<&PlannedStep>, text: String, lang: crate::texts::Lang) -> String {
+fn in_step(
+    step: Option<&PlannedStep>,
+    text: String,
+    lang: crate::simulation_texts::Lang,
+) -> String {
     let Some(step) = step else { return text };
     let (word, at) =
         (step.action.value.word().to_owned(), step.at.since(SimTime::ZERO).to_string());

@@ -3,7 +3,7 @@
 //! A client's name seeds the random arrival times of its requests. The simulation therefore keeps the Turkish
 //! name, and translates it only for output.
 
-use crate::texts::Lang;
+use crate::simulation_texts::Lang;
 
 const NAMES: [(&str, &str); 9] = [
     ("müşteriler", "customers"),

@@ -2,8 +2,8 @@
 
 use crate::kernel::SimTime;
 use crate::observe::FactFields;
-use crate::texts::narration::RestoreMessage;
-use crate::texts::{Key as _, Lang};
+use crate::simulation_texts::narration::RestoreMessage;
+use crate::simulation_texts::{Key as _, Lang};
 
 use super::fact_sentence::field;
 use super::number_format;

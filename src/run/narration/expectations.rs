@@ -12,10 +12,10 @@ use crate::scenario::expect::requests::Requests;
 use crate::scenario::expect::upkeep::Upkeep;
 use crate::scenario::expect::{Expectation, ExpectationSpec as _};
 use crate::scenario::scalar_types::{Duration, Ratio};
-use crate::texts::etcd_properties::EtcdRunMessage;
-use crate::texts::narration::ExpectationClause;
-use crate::texts::verdict::{ExpectationText, VerdictText};
-use crate::texts::{Key, Lang, LocalizedText};
+use crate::simulation_texts::etcd_properties::EtcdRunMessage;
+use crate::simulation_texts::narration::ExpectationClause;
+use crate::simulation_texts::verdict::{ExpectationText, VerdictText};
+use crate::simulation_texts::{Key, Lang, LocalizedText};
 
 use super::client_names::client_name;
 use super::number_format;

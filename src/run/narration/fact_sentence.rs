@@ -2,8 +2,8 @@
 
 use crate::api::{Kind, ObjectKey};
 use crate::observe::{FactFields, Observation};
-use crate::texts::narration::NarrationMessage;
-use crate::texts::{Key as _, Lang};
+use crate::simulation_texts::narration::NarrationMessage;
+use crate::simulation_texts::{Key as _, Lang};
 
 use super::client_names::client_name;
 use super::severity_levels::LineSeverity;

@@ -5,7 +5,7 @@ use crate::kernel::SimTime;
 use crate::observe::{Fact, FactId, FactKind, Observation, describe_fact, explain};
 use crate::scenario::expect::Expectation;
 use crate::scenario::scalar_types::ObjectRef;
-use crate::texts::Lang;
+use crate::simulation_texts::Lang;
 use crate::wire::{FaultEffect, Note};
 
 use super::expectations;

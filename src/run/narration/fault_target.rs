@@ -2,8 +2,8 @@
 
 use crate::observe::ETCD_FULL;
 use crate::scenario::steps::fault_description;
-use crate::texts::narration::{FaultTargetText, NarrationSummary};
-use crate::texts::{Key as _, Lang};
+use crate::simulation_texts::narration::{FaultTargetText, NarrationSummary};
+use crate::simulation_texts::{Key as _, Lang};
 use crate::wire::FaultEffect;
 
 use super::severity_levels::LineSeverity;

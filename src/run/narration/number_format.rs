@@ -1,7 +1,7 @@
 //! Formats times and numbers for each language.
 
 use crate::kernel::{SimTime, Span};
-use crate::texts::{Lang, localize_decimal};
+use crate::simulation_texts::{Lang, localize_decimal};
 
 #[doc(hidden)]
 pub use crate::aliases::narration_number_format::*;

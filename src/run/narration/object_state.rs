@@ -8,9 +8,9 @@ use crate::api::{
 use crate::api::{PersistentVolumeClaim, Str};
 use crate::kernel::SimTime;
 use crate::observe::{CommittedState, format_quota_usage, status_columns};
-use crate::texts::verdict::ExplainText;
-use crate::texts::verdict::StorageStatusText;
-use crate::texts::{Key as _, Lang};
+use crate::simulation_texts::verdict::ExplainText;
+use crate::simulation_texts::verdict::StorageStatusText;
+use crate::simulation_texts::{Key as _, Lang};
 
 #[doc(hidden)]
 pub use crate::aliases::narration_object_state::*;

@@ -4,9 +4,9 @@
 //! Unrecognized strings are returned unchanged.
 
 use crate::kernel::Span;
-use crate::texts::etcd_properties::EtcdRunMessage;
-use crate::texts::verdict::ObservationText;
-use crate::texts::{Key as _, Lang};
+use crate::simulation_texts::etcd_properties::EtcdRunMessage;
+use crate::simulation_texts::verdict::ObservationText;
+use crate::simulation_texts::{Key as _, Lang};
 
 use super::number_format;
 
@@ -92,7 +92,7 @@ fn describe_count(observed: &str, lang: Lang) -> Option<String> {
 fn describe_order(observed: &str, lang: Lang) -> Option<String> {
     let (first, second) = observed.strip_prefix("first: ")?.split_once(", then: ")?;
     let moment = |text: &str| match text.strip_suffix('s') {
-        Some(seconds) => format!("{} s", crate::texts::localize_decimal(lang, seconds)),
+        Some(seconds) => format!("{} s", crate::simulation_texts::localize_decimal(lang, seconds)),
         None => ObservationText::NeverCame.text(lang).to_owned(),
     };
     Some(ObservationText::Order.fill(lang, &[("first", moment(first)), ("then", moment(second))]))

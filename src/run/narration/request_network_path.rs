@@ -2,8 +2,8 @@
 
 use crate::kernel::{Span, StableSort as _};
 use crate::observe::{ClientRequestPaths, Observation, RequestPath, loss_reason_name};
-use crate::texts::network::RequestPathText;
-use crate::texts::{Key as _, Lang};
+use crate::simulation_texts::network::RequestPathText;
+use crate::simulation_texts::{Key as _, Lang};
 use crate::wire::dns::{self, DnsAnswer, DnsLookupResult, DnsRecord};
 use crate::wire::kube_proxy_messages::IpvsScheduler;
 use crate::wire::node_machine_messages::EntryPoint;

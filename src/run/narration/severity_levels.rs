@@ -1,7 +1,7 @@
 //! The severity of a line, which determines its symbol, label and colour.
 
-use crate::texts::narration::SymbolLabel;
-use crate::texts::{Key as _, Lang};
+use crate::simulation_texts::narration::SymbolLabel;
+use crate::simulation_texts::{Key as _, Lang};
 
 /// The severity of a line, which determines its symbol and color.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

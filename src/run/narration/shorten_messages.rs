@@ -1,8 +1,8 @@
 //! Shortens messages by collapsing lines that differ only in names and truncating long lines.
 
 use crate::kernel::OrderedMap;
-use crate::texts::narration::NarrationSummary;
-use crate::texts::{Key as _, Lang};
+use crate::simulation_texts::narration::NarrationSummary;
+use crate::simulation_texts::{Key as _, Lang};
 
 /// The minimum number of similar lines to fold into one.
 const MIN_SIMILAR_LINES: usize = 3;

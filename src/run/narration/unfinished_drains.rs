@@ -1,7 +1,7 @@
 //! Describes pending and failed drains.
 
-use crate::texts::verdict::VerdictText;
-use crate::texts::{Key as _, Lang};
+use crate::simulation_texts::verdict::VerdictText;
+use crate::simulation_texts::{Key as _, Lang};
 
 pub use crate::lab::unfinished_drains::{DrainStatus, UnfinishedDrain, unfinished_drains};
 

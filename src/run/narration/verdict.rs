@@ -12,10 +12,10 @@ use crate::lab::{
 use crate::observe::PropertyViolation;
 use crate::scenario::caveats::{Caveat, CaveatKind};
 use crate::scenario::expect::Expectation;
-use crate::texts::diagnosis::ProgramAssumption;
-use crate::texts::etcd_properties::EtcdRunMessage;
-use crate::texts::verdict::{VerdictStatusText, VerdictText};
-use crate::texts::{Key as _, Lang};
+use crate::simulation_texts::diagnosis::ProgramAssumption;
+use crate::simulation_texts::etcd_properties::EtcdRunMessage;
+use crate::simulation_texts::verdict::{VerdictStatusText, VerdictText};
+use crate::simulation_texts::{Key as _, Lang};
 
 pub(super) use unhealthy_objects::describe_unhealthy;
 

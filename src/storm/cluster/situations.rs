@@ -7,7 +7,7 @@ use crate::kernel::OrderedSet;
 use crate::lab::Run;
 use crate::observe::{FactKind, ObjectChange};
 use crate::storm::RareSituation;
-use crate::texts::LocalizedText;
+use crate::ui_texts::LocalizedText;
 use crate::wire::Note;
 
 use super::workloads::FINALIZER;

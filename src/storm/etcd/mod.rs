@@ -24,7 +24,7 @@ use std::sync::Arc;
 use crate::kernel::{Span, Stream};
 use crate::lab::{Run, etcd_evidence};
 use crate::observe::PropertyViolation;
-use crate::texts::Lang;
+use crate::ui_texts::Lang;
 use crate::wire::etcd_properties::Property;
 
 use super::draw::sample_bool_with_percent;

@@ -3,7 +3,7 @@
 use crate::lab::Run;
 use crate::observe::{FactKind, Situation};
 use crate::storm::RareSituation;
-use crate::texts::LocalizedText;
+use crate::ui_texts::LocalizedText;
 use crate::wire::Note;
 
 macro_rules! situations {

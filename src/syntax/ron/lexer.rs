@@ -3,8 +3,8 @@
 use crate::diagnostic::{Diagnostic, Diagnostics};
 use crate::limits;
 use crate::lookalike_characters::{self, LookalikeKind};
+use crate::simulation_texts::diagnostics::{CodeText, input, ron_syntax, yaml_syntax};
 use crate::source::{FileId, SourceFile, SourceLocation, Span};
-use crate::texts::diagnostics::{CodeText, input, ron_syntax, yaml_syntax};
 
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum RonTokenKind {

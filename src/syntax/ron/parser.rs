@@ -5,11 +5,13 @@ mod bracketed_values;
 use super::lexer::{RonToken, RonTokenKind, tokenize};
 use crate::diagnostic::{Diagnostic, Diagnostics, PlaceholderValue};
 use crate::limits;
+use crate::simulation_texts::Key as _;
+use crate::simulation_texts::diagnostics::ron_syntax::{self, RonTokenName as Word};
+use crate::simulation_texts::diagnostics::{
+    CodeText, SecondaryLabel, unreadable_files as file_texts,
+};
 use crate::source::{FileId, SourceFile, SourceLocation, Span};
 use crate::syntax_tree::{Identifier, SyntaxNode, Value};
-use crate::texts::Key as _;
-use crate::texts::diagnostics::ron_syntax::{self, RonTokenName as Word};
-use crate::texts::diagnostics::{CodeText, SecondaryLabel, unreadable_files as file_texts};
 
 fn closing_bracket(open: char) -> char {
     match open {
@@ -291,8 +293,8 @@ impl RonParser<'_> {
 mod tests {
     use super::*;
     use crate::render_diagnostics::render_all_with_summary;
+    use crate::simulation_texts::Lang;
     use crate::source::SourceFiles;
-    use crate::texts::Lang;
 
     fn parse(text: &str) -> (Option<SyntaxNode>, String) {
         let mut files = SourceFiles::new();

@@ -22,8 +22,8 @@ use super::value_path::ValuePath;
 use super::{MapEntry, SyntaxNode, Value};
 use crate::diagnostic::{Diagnostic, PlaceholderValue};
 use crate::limits;
-use crate::texts::diagnostics::schema_mismatch::{self, ValueTypeName};
-use crate::texts::diagnostics::{api_validation, ron_syntax};
+use crate::simulation_texts::diagnostics::schema_mismatch::{self, ValueTypeName};
+use crate::simulation_texts::diagnostics::{api_validation, ron_syntax};
 
 #[doc(hidden)]
 pub use crate::aliases::syntax_tree_deserializer::*;

@@ -8,8 +8,8 @@ use super::value_path::ValuePath;
 use super::{Identifier, MapEntry, SyntaxNode, Value};
 use crate::diagnostic::Diagnostic;
 use crate::did_you_mean::find_similar_words;
+use crate::simulation_texts::diagnostics::schema_mismatch;
 use crate::source::Span;
-use crate::texts::diagnostics::schema_mismatch;
 
 pub(super) type NodeWithPath<'n, 'p> = (&'n SyntaxNode, &'p ValuePath<'p>);
 /// The field or variant names of a type.

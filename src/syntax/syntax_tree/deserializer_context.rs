@@ -7,8 +7,8 @@ use super::value_path::ValuePath;
 use crate::diagnostic::{Diagnostic, Diagnostics};
 use crate::did_you_mean::find_similar_words;
 use crate::kernel::OrderedSet;
+use crate::simulation_texts::diagnostics::schema_mismatch;
 use crate::source::{FileId, SourceFile, SourceLocation, Span};
-use crate::texts::diagnostics::schema_mismatch;
 
 /// The state for deserializing one source file.
 pub struct DeserializeContext<'t> {

@@ -10,9 +10,9 @@ use super::{SyntaxNode, Value};
 use crate::api::quantity::{Quantity, QuantityParts};
 use crate::diagnostic::{Diagnostic, PlaceholderValue};
 use crate::did_you_mean::find_similar_words;
+use crate::simulation_texts::diagnostics::schema_mismatch::{self, ValueTypeName};
+use crate::simulation_texts::diagnostics::{CodeText, api_validation, ron_syntax};
 use crate::source::Span;
-use crate::texts::diagnostics::schema_mismatch::{self, ValueTypeName};
-use crate::texts::diagnostics::{CodeText, api_validation, ron_syntax};
 
 #[derive(Debug)]
 pub(super) enum DeserializeError {

@@ -15,8 +15,8 @@ pub use crate::aliases::scenario_syntax_tree::*;
 
 use serde_json::{Map, Value as Json};
 
+use crate::simulation_texts::diagnostics::schema_mismatch::ValueTypeName;
 use crate::source::Span;
-use crate::texts::diagnostics::schema_mismatch::ValueTypeName;
 
 /// A parsed value and its source span.
 #[derive(Clone, Debug, PartialEq)]

@@ -18,9 +18,9 @@ use crate::diagnostic::{Diagnostic, Diagnostics, Severity};
 use crate::kernel::OrderedMap;
 use crate::limits;
 use crate::lookalike_characters;
+use crate::simulation_texts::diagnostics::{input, yaml_syntax};
 use crate::source::{FileId, SourceFile, SourceLocation, Span};
 use crate::syntax_tree::{MapEntry, SyntaxNode, Value};
-use crate::texts::diagnostics::{input, yaml_syntax};
 
 /// One document of a file.
 #[derive(Clone, Debug, PartialEq)]

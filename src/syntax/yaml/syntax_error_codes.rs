@@ -1,6 +1,6 @@
 //! Maps the YAML parser's English error messages to Prova's diagnostic codes.
 
-use crate::texts::diagnostics::{CodeText, yaml_syntax};
+use crate::simulation_texts::diagnostics::{CodeText, yaml_syntax};
 
 /// The diagnostic code for a YAML parser error.
 ///

@@ -5,8 +5,8 @@
 
 use crate::diagnostic::Diagnostic;
 use crate::limits::{self, DOCUMENTS, OBJECT_BYTES};
+use crate::simulation_texts::diagnostics::{input, yaml_syntax};
 use crate::source::{FileId, SourceLocation, Span};
-use crate::texts::diagnostics::{input, yaml_syntax};
 
 /// Splits `text[start..]` before every `---` line, as `kubectl` does.
 ///

@@ -7,7 +7,7 @@ use prova_figures::{FigureSpec, Player, RenderOptions};
 use prova_run::lab::{Run, RunOptions};
 use prova_run::scenario::source::Sources as _;
 use prova_run::scenario::{Overrides, load};
-use prova_texts::Lang;
+use prova_ui_texts::Lang;
 use serde_json::json;
 
 use crate::page::{MANIFEST, StoredFiles, TestPage, expect_string, upload_json};

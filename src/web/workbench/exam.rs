@@ -3,8 +3,8 @@
 //! Invariant: the cluster on the screen is that of the stored file, also after the time is up.
 
 use prova_course::exam::{ExamCode, ExamError, ExamFile};
-use prova_texts::Key as _;
-use prova_texts::exam_command::ExamText;
+use prova_ui_texts::Key as _;
+use prova_ui_texts::exam_command::ExamText;
 use serde_json::{Value, json};
 
 use super::Workbench;

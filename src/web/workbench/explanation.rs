@@ -3,8 +3,8 @@
 use prova_dashboard::page_model::{Block, ChainLink, Role};
 use prova_dashboard::views::{explain_target, explanation_blocks};
 use prova_run::narration::explanation::{Explanation, Wait};
-use prova_texts::Key as _;
-use prova_texts::dashboard::views::why::CauseViewText;
+use prova_ui_texts::Key as _;
+use prova_ui_texts::dashboard::views::why::CauseViewText;
 use serde_json::{Value, json};
 
 use super::objects::{find_target, tone_of};

@@ -27,8 +27,8 @@ mod terminal;
 use std::collections::BTreeMap;
 
 use prova_figures::{FaultToggle, FigureSpec};
-use prova_texts::Key as _;
-use prova_texts::exam_command::ExamText;
+use prova_ui_texts::Key as _;
+use prova_ui_texts::exam_command::ExamText;
 use serde::Deserialize as _;
 use serde_json::Value;
 

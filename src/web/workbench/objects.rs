@@ -6,8 +6,8 @@ use prova_dashboard::view_context::ViewContext;
 use prova_dashboard::views::{VIEWS, figure_models, find_view, pod_interior};
 use prova_run::api::{Kind, ObjectKey, rbac};
 use prova_run::kernel::StableSort as _;
-use prova_texts::Key as _;
-use prova_texts::escaping::shell_quote;
+use prova_ui_texts::Key as _;
+use prova_ui_texts::escaping::shell_quote;
 use serde_json::{Value, json};
 
 use super::Workbench;

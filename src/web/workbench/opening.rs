@@ -4,8 +4,8 @@ use prova_course::lesson_steps::{LessonStep, load_lesson};
 use prova_dashboard::page_model::Role;
 use prova_figures::FigureSpec;
 use prova_run::kernel::SimTime;
-use prova_texts::Key as _;
-use prova_texts::incidents::IncidentText;
+use prova_ui_texts::Key as _;
+use prova_ui_texts::incidents::IncidentText;
 
 use super::player::{millis_of, time_of};
 use super::request::{Moment, Scene, Script};

@@ -5,7 +5,7 @@ use prova_dashboard::view_context::ViewContext;
 use prova_figures::{FaultToggle, RenderOptions, draw_live, suitable_kind};
 use prova_run::api::Kind;
 use prova_run::kernel::StableSort as _;
-use prova_texts::Key as _;
+use prova_ui_texts::Key as _;
 use serde_json::{Value, json};
 
 use super::{Source, Workbench};

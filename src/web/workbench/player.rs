@@ -6,7 +6,7 @@ use prova_dashboard::page_model::Role;
 use prova_dashboard::workstation::Status;
 use prova_figures::format_clock;
 use prova_run::kernel::{SimTime, Span};
-use prova_texts::Key as _;
+use prova_ui_texts::Key as _;
 use serde_json::{Value, json};
 
 use super::request::Script;

@@ -14,9 +14,9 @@ use crate::ask::survey::{
 use crate::ask::trial::AskTrial;
 use crate::ask::{format_names, localize, shortage};
 use crate::narration::shorten_messages::truncate_lines;
-use crate::texts::Lang;
-use crate::texts::ask::ProblemText;
-use crate::texts::ask::findings::{AdviceText, FindingText};
+use crate::ui_texts::Lang;
+use crate::ui_texts::ask::ProblemText;
+use crate::ui_texts::ask::findings::{AdviceText, FindingText};
 
 /// A blocker, as it was when the drain got stuck.
 #[derive(Clone, Debug)]

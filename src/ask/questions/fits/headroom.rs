@@ -7,7 +7,7 @@ use crate::ask::study::{AskError, ClusterDumpStudy};
 use crate::ask::survey::SurveyedWorkload;
 use crate::ask::trial::{AskTrial, MAX_WAIT, QUIET_PERIOD, TICK};
 use crate::ask::{capacity, localize, shortage, survey};
-use crate::texts::ask::AnswerNoteText;
+use crate::ui_texts::ask::AnswerNoteText;
 
 use super::HEADROOM_LIMITS;
 

@@ -10,7 +10,7 @@ use crate::scenario::caveats::{Caveat, CaveatKind};
 use crate::scenario::load::{assumed_definitions, load_manifests};
 use crate::scenario::plan::APPLY_AT;
 use crate::scenario::source::ReadError;
-use crate::texts::diagnostics::charts::{self, ChartText};
+use crate::ui_texts::diagnostics::charts::{self, ChartText};
 
 use super::FitExperiment;
 

@@ -12,10 +12,10 @@ use crate::cli::clap_command_tree::{
 use crate::cli::shared_options::{integer_value, is_set, string_value, string_values};
 use crate::kernel::Span;
 use crate::scenario::did_you_mean::find_similar_words;
-use crate::texts::ask::AskCommandText;
-use crate::texts::cli::{CliMessage, HelpText};
-use crate::texts::minor_commands::MinorCommandText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::ask::AskCommandText;
+use crate::ui_texts::cli::{CliMessage, HelpText};
+use crate::ui_texts::minor_commands::MinorCommandText;
+use crate::ui_texts::{Key as _, Lang};
 
 /// The maximum number of threads per core. More would only use extra memory.
 const THREADS_PER_CORE_MAX: usize = 4;

@@ -11,10 +11,10 @@ use crate::cli::{catalog_option, windows_support};
 use crate::scenario::diagnostic::{Diagnostic, Severity};
 use crate::scenario::load::LoadedDump;
 use crate::scenario::source::{SourceFiles, Sources as _};
-use crate::texts::Lang;
-use crate::texts::ask::AskCommandText;
-use crate::texts::cli::CliMessage;
-use crate::texts::diagnostics::cluster_dump::VALUES_DROPPED;
+use crate::ui_texts::Lang;
+use crate::ui_texts::ask::AskCommandText;
+use crate::ui_texts::cli::CliMessage;
+use crate::ui_texts::diagnostics::cluster_dump::VALUES_DROPPED;
 
 use super::arguments::{AskArgs, AskFormat};
 use super::print_error;

@@ -17,7 +17,7 @@ use crate::kernel::{OrderedMap, OrderedSet};
 use crate::scenario::load::LoadedDump;
 use crate::scenario::normalize_windows_paths::normalize_path;
 use crate::scenario::source::{Sources as _, resolve_relative_path};
-use crate::texts::ask::AskCommandText;
+use crate::ui_texts::ask::AskCommandText;
 
 use super::print_error;
 use crate::cli::output::file_error::write_error_mapper;

@@ -1,9 +1,9 @@
 //! The report of `prova ask` as Markdown, for a pull request.
 
 use crate::ask::localize;
-use crate::texts::Key as _;
-use crate::texts::ask::AskReportLabel;
-use crate::texts::ask::findings::WorkloadSummaryText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::ask::AskReportLabel;
+use crate::ui_texts::ask::findings::WorkloadSummaryText;
 
 use super::report::{AnswerEntry, AskReport, LabeledLines};
 use super::summary::{MAX_SUMMARY_ROWS, WorkloadSummary};

@@ -8,10 +8,10 @@ use crate::ask::{
 use crate::cli::exit_codes::CliExit;
 use crate::kernel::{Span, StableSort as _};
 use crate::lab::VerdictStatus;
-use crate::texts::Lang;
-use crate::texts::ask::findings::{FindingText, WorkloadSummaryText};
-use crate::texts::ask::{AskReportLabel, RemedyText};
-use crate::texts::escaping::shell_quote;
+use crate::ui_texts::Lang;
+use crate::ui_texts::ask::findings::{FindingText, WorkloadSummaryText};
+use crate::ui_texts::ask::{AskReportLabel, RemedyText};
+use crate::ui_texts::escaping::shell_quote;
 
 use super::keep::SavedScenarios;
 use crate::cli::reports::junit;

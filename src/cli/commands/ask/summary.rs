@@ -5,9 +5,9 @@ use std::cmp::Reverse;
 use crate::ask::{ExperimentOutcome, WorkloadImpact, WorkloadResult, format_duration, localize};
 use crate::kernel::{OrderedMap, Span, StableSort as _};
 use crate::lab::VerdictStatus;
-use crate::texts::Lang;
-use crate::texts::ask::ProblemText;
-use crate::texts::ask::findings::WorkloadSummaryText as Text;
+use crate::ui_texts::Lang;
+use crate::ui_texts::ask::ProblemText;
+use crate::ui_texts::ask::findings::WorkloadSummaryText as Text;
 
 use super::report::AskReport;
 

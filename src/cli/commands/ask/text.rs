@@ -5,9 +5,9 @@ use unicode_width::UnicodeWidthStr as _;
 use crate::ask::{AnswerAssumption, localize};
 use crate::cli::output::console::{CliScreen, CliTextStyle};
 use crate::lab::VerdictStatus;
-use crate::texts::Key as _;
-use crate::texts::ask::AskReportLabel;
-use crate::texts::ask::findings::WorkloadSummaryText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::ask::AskReportLabel;
+use crate::ui_texts::ask::findings::WorkloadSummaryText;
 
 use super::report::{AnswerEntry, AskReport, LabeledLines};
 use super::summary::{MAX_SUMMARY_ROWS, WorkloadSummary};

@@ -2,8 +2,8 @@
 
 use csv_core::{ReadFieldResult, ReaderBuilder};
 
-use crate::texts::exam_command::ExamText;
-use crate::texts::{Key as _, Lang, fold_case_and_diacritics};
+use crate::ui_texts::exam_command::ExamText;
+use crate::ui_texts::{Key as _, Lang, fold_case_and_diacritics};
 
 use super::class_list_checks::{
     find_missed_column, find_unreadable, has_second_block, is_recipient_line,

@@ -1,6 +1,6 @@
 //! Recognizes a class list that would be read wrongly, so that it is refused with its cause.
 
-use crate::texts::exam_command::ExamText;
+use crate::ui_texts::exam_command::ExamText;
 
 use super::class_list::{ListedStudent, Row};
 

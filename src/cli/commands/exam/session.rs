@@ -10,8 +10,8 @@ use crate::course::{Exercise, Submission};
 use crate::dashboard::workstation::{Status, Workstation};
 use crate::kernel::SimTime;
 use crate::lab::{RunOptions, Timeline};
-use crate::texts::exam_command::ExamText;
-use crate::texts::{Key as _, Lang, fold_case_and_diacritics};
+use crate::ui_texts::exam_command::ExamText;
+use crate::ui_texts::{Key as _, Lang, fold_case_and_diacritics};
 
 use super::storage::{self, unix_now};
 use crate::cli::output::atomic_write;

@@ -8,8 +8,8 @@ use std::time::{SystemTime, UNIX_EPOCH};
 
 use crate::course::exam::{ExamCode, ExamError, ExamFile};
 use crate::course::incident_journal::strip_trailing_clock_line;
-use crate::texts::exam_command::ExamText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::exam_command::ExamText;
+use crate::ui_texts::{Key as _, Lang};
 
 use crate::cli::exercises::user_data;
 use crate::cli::output::atomic_write;

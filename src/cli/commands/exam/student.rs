@@ -8,8 +8,8 @@ use clap::ArgMatches;
 use crate::course::exam::{ExamCode, ExamFile};
 use crate::course::incident_journal::{COMMAND_DURATION, MAX_TIME};
 use crate::dashboard::workstation::{Status, Workstation, join_words};
-use crate::texts::Key as _;
-use crate::texts::exam_command::ExamText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::exam_command::ExamText;
 
 use super::session::{ExamSession, describe_status};
 use super::storage::{self, unix_now};

@@ -3,8 +3,8 @@
 use serde_json::{Value, json};
 
 use crate::course::Exercise;
-use crate::texts::grade_command::GradeCommandText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::grade_command::GradeCommandText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::StudentGrades;
 use crate::cli::read_text_file;

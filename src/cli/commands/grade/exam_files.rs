@@ -5,9 +5,9 @@ use std::path::{Path, PathBuf};
 
 use crate::course::exam::{ExamCode, ExamError, ExamFile};
 use crate::kernel::{OrderedSet, StableSort as _};
-use crate::texts::exam_command::ExamText;
-use crate::texts::grade_command::GradeCommandText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::exam_command::ExamText;
+use crate::ui_texts::grade_command::GradeCommandText;
+use crate::ui_texts::{Key as _, Lang};
 
 use crate::cli::commands::exam::class_list::{ListedStudent, folded_words};
 use crate::cli::output::io_error_messages::describe_io_error;

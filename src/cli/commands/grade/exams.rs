@@ -9,9 +9,9 @@ use unicode_width::UnicodeWidthStr as _;
 
 use crate::course::exam::{ExamCode, ExamFile};
 use crate::course::practice::{self, Request};
-use crate::texts::exam_command::ExamText;
-use crate::texts::grade_command::GradeCommandText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::exam_command::ExamText;
+use crate::ui_texts::grade_command::GradeCommandText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::archive::Submissions;
 use super::exam_files::{HandIn, assign_files, read_exam_file};

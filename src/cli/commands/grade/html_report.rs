@@ -6,8 +6,8 @@ use std::cmp::Reverse;
 use serde_json::Value;
 
 use crate::kernel::{OrderedMap, OrderedSet, StableSort as _};
-use crate::texts::grade_command::GradeCommandText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::grade_command::GradeCommandText;
+use crate::ui_texts::{Key as _, Lang};
 
 const MAX_RANKED: usize = 10;
 const STYLE: &str = "body{font:16px/1.5 system-ui,sans-serif;max-width:62rem;margin:2rem auto;padding:0 1rem;color-scheme:light dark}\

@@ -13,8 +13,8 @@ use serde_json::{Value, json};
 use crate::course::Exercise;
 use crate::course::embedded_assets::WORKSPACE_DIR;
 use crate::kernel::StableSort as _;
-use crate::texts::grade_command::GradeCommandText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::grade_command::GradeCommandText;
+use crate::ui_texts::{Key as _, Lang};
 
 use crate::cli::exercises::grade_workspace;
 use crate::cli::windows_support::display_path;

@@ -3,8 +3,8 @@
 use serde_json::{Value, json};
 use unicode_width::UnicodeWidthStr as _;
 
-use crate::texts::grade_command::GradeCommandText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::grade_command::GradeCommandText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::StudentGrades;
 use super::html_report::{self, StudentReport, TaskReport};

@@ -4,9 +4,9 @@ use serde_json::{Value, json};
 
 use crate::kernel::{SimTime, Span};
 use crate::storm::{Counterexample, RareSituation, Storm, StormSeedResult};
-use crate::texts::escaping::shell_quote;
-use crate::texts::storm::{StormScenarioText, StormText};
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::escaping::shell_quote;
+use crate::ui_texts::storm::{StormScenarioText, StormText};
+use crate::ui_texts::{Key as _, Lang};
 
 use super::StormParameters;
 use crate::cli::number_format;

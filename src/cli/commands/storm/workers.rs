@@ -11,9 +11,9 @@ use std::sync::{Mutex, PoisonError};
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 
 use crate::storm::{self, Counterexample, Storm, StormSeedResult};
-use crate::texts::storm::StormText;
-use crate::texts::sweep_panics::SweepPanicText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::storm::StormText;
+use crate::ui_texts::sweep_panics::SweepPanicText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::StormParameters;
 use crate::cli::output::console::CliScreen;

@@ -3,8 +3,8 @@
 use serde_json::{Value, json};
 
 use crate::lab::{DistributionSummary, SweepMeasure, summarize_distribution};
-use crate::texts::verdict::VerdictText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::verdict::VerdictText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::series::SweepSeries;
 use super::text_report::step_source;

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use crate::kernel::OrderedMap;
 use crate::lab::SweepMeasure;
 use crate::scenario::Overrides;
-use crate::texts::escaping::shell_quote;
+use crate::ui_texts::escaping::shell_quote;
 
 use super::series::SweepSeries;
 use super::{SweepArgs, VERB};

@@ -2,7 +2,7 @@
 
 use crate::figures::distribution::{DistributionChart, SampleCurve, render_svg, render_terminal};
 use crate::lab::SweepMeasure;
-use crate::texts::Lang;
+use crate::ui_texts::Lang;
 
 use super::series::SweepSeries;
 use super::{describe_measure, text_report};

@@ -10,7 +10,7 @@ use crate::lab::{
     Assumption, Run, RunOptions, RunReport, Sample, SweepResult, VerdictCause, VerdictStatus,
 };
 use crate::narration::verdict::describe_assumption;
-use crate::texts::Lang;
+use crate::ui_texts::Lang;
 
 use crate::cli::exit_codes::CliExit;
 use crate::cli::prepared_run::PreparedPlan;

@@ -2,8 +2,8 @@
 
 use crate::kernel::SimTime;
 use crate::lab::{DistributionSummary, SweepMeasure, summarize_distribution};
-use crate::texts::verdict::{SweepText, VerdictStatusText, VerdictText};
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::verdict::{SweepText, VerdictStatusText, VerdictText};
+use crate::ui_texts::{Key as _, Lang};
 
 use super::describe_measure;
 use super::series::{SeedResult, SweepSeries};

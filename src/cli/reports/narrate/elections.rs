@@ -4,9 +4,9 @@ use crate::kernel::{OrderedSet, SimTime, Span};
 use crate::lab::Run;
 use crate::narration::LineSeverity;
 use crate::narration::number_format::rounded_duration;
-use crate::texts::narration::NarrationMessage;
-use crate::texts::story::StoryText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::narration::NarrationMessage;
+use crate::ui_texts::story::StoryText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::story::StoryFact;
 use super::story_line::{StoryLine, list_names};

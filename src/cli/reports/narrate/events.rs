@@ -5,8 +5,8 @@ use crate::narration::LineSeverity;
 use crate::narration::fact_sentence::{format_fact, object_name, workload_of};
 use crate::observe::FactFields;
 
-use crate::texts::story::{ComponentMessage, StoryText};
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::story::{ComponentMessage, StoryText};
+use crate::ui_texts::{Key as _, Lang};
 
 use super::pods::{NarratedPod, cron_job_of};
 use super::story::{CONSEQUENCE_WINDOW, Story, StoryFact};

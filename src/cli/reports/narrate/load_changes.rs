@@ -6,8 +6,8 @@ use crate::narration::{LineSeverity, number_format};
 use crate::scenario::Plan;
 use crate::scenario::schema::Traffic;
 use crate::scenario::steps::Action;
-use crate::texts::Lang;
-use crate::texts::story::StoryText;
+use crate::ui_texts::Lang;
+use crate::ui_texts::story::StoryText;
 use crate::wire::traffic_client_messages::RateCurve;
 
 use super::story_line::{StoryLine, list_names};

@@ -3,9 +3,9 @@
 use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::narration::fact_sentence::describe_lost_request;
 use crate::narration::{LineSeverity, number_format};
-use crate::texts::narration::NarrationMessage;
-use crate::texts::story::StoryText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::narration::NarrationMessage;
+use crate::ui_texts::story::StoryText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::story::StoryFact;
 use super::story_line::{StoryLine, list_names};

@@ -3,9 +3,9 @@
 use crate::api::{Kind, Node, ObjectKey, Resource as _, well_known_constants};
 use crate::kernel::{SimTime, Span};
 use crate::narration::LineSeverity;
-use crate::texts::narration::NarrationMessage;
-use crate::texts::story::StoryText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::narration::NarrationMessage;
+use crate::ui_texts::story::StoryText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::story::{BOOT_END, CONSEQUENCE_WINDOW, Story, StoryFact};
 use super::story_line::{Folding, StoryLine};

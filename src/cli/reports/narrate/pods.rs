@@ -5,9 +5,9 @@ use crate::api::{Kind, ObjectKey, Pod, Resource as _};
 use crate::kernel::SimTime;
 use crate::narration::LineSeverity;
 use crate::observe::{ObjectChange, Observation};
-use crate::texts::Key;
-use crate::texts::narration::NarrationMessage;
-use crate::texts::story::StoryText;
+use crate::ui_texts::Key;
+use crate::ui_texts::narration::NarrationMessage;
+use crate::ui_texts::story::StoryText;
 
 use super::events::translate_message;
 use super::story::{Story, StoryFact};

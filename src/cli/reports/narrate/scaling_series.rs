@@ -12,8 +12,8 @@ use crate::narration::autoscaling::{
 };
 use crate::narration::fact_sentence::object_name;
 use crate::observe::{FactId, ObjectChange};
-use crate::texts::story::StoryText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::story::StoryText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::story::Story;
 use super::story_line::{Folding, StoryLine};

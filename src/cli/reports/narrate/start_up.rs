@@ -4,9 +4,9 @@ use crate::kernel::{SimTime, Span};
 use crate::narration::LineSeverity;
 use crate::narration::fact_sentence::format_fact;
 use crate::scenario::Plan;
-use crate::texts::narration::NarrationMessage;
-use crate::texts::story::StoryText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::narration::NarrationMessage;
+use crate::ui_texts::story::StoryText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::story::{Story, StoryFact};
 use super::story_line::{StoryLine, list_names};

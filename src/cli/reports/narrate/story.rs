@@ -8,10 +8,10 @@ use crate::narration::fact_sentence::{describe_target, field, format_fact};
 use crate::observe::{Fact, FactFields, FactId, FactKind, Observation, describe_fact};
 use crate::scenario::Plan;
 use crate::scenario::steps::Action;
-use crate::texts::narration::NarrationMessage;
-use crate::texts::story::ComponentMessage;
-use crate::texts::verdict::VerdictText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::narration::NarrationMessage;
+use crate::ui_texts::story::ComponentMessage;
+use crate::ui_texts::verdict::VerdictText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::elections::Elections;
 use super::events::translate_fact;

@@ -4,9 +4,9 @@ use crate::api::{Kind, ObjectKey};
 use crate::kernel::{OrderedMap, OrderedSet, SimTime};
 use crate::narration::{LineSeverity, number_format};
 use crate::observe::FactId;
-use crate::texts::narration::NarrationMessage;
-use crate::texts::story::StoryText;
-use crate::texts::{Key, Lang, LocalizedText};
+use crate::ui_texts::narration::NarrationMessage;
+use crate::ui_texts::story::StoryText;
+use crate::ui_texts::{Key, Lang, LocalizedText};
 
 use super::story::CONSEQUENCE_WINDOW;
 

@@ -156,7 +156,7 @@ impl Timeline {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::texts::Lang;
+    use crate::ui_texts::Lang;
 
     fn line(secs: u64, subject: &str, folding: Folding) -> StoryLine {
         let sentence = (LineSeverity::Warning, format!("{subject} fails"));

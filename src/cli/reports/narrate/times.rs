@@ -1,7 +1,7 @@
 //! The rounded times of the story. `--verbose` and `prova explain` have the exact ones.
 
 use crate::kernel::{SimTime, Span};
-use crate::texts::{Lang, localize_decimal};
+use crate::ui_texts::{Lang, localize_decimal};
 
 fn format_seconds(lang: Lang, span: Span) -> String {
     let tenths = (span.as_millis() + 50) / 100;

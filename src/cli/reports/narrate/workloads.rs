@@ -8,8 +8,8 @@ use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::narration::LineSeverity;
 use crate::narration::number_format::rounded_duration;
 use crate::observe::{FactId, ObjectChange};
-use crate::texts::Lang;
-use crate::texts::story::StoryText;
+use crate::ui_texts::Lang;
+use crate::ui_texts::story::StoryText;
 
 use super::story::{Story, StoryFact};
 use super::story_line::{Folding, StoryLine, list_nodes};

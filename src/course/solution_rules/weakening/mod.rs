@@ -9,7 +9,7 @@ use serde_json::Value;
 
 use crate::api::{Kind, base64};
 use crate::kernel::OrderedMap;
-use crate::texts::{Key as _, Lang};
+use crate::simulation_texts::{Key as _, Lang};
 
 use super::equivalent_values::{effective_value, is_equivalent};
 use super::object_fields::{ObjectFields, PathSegments, format_path};

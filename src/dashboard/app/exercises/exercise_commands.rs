@@ -12,10 +12,10 @@ use crate::dashboard::exercise_panel::{
     GradingStatus, exercise_title, format_revealed_hints, next_exercise, state_label,
 };
 use crate::dashboard::page_model::{Role, Text};
-use crate::texts::Key as _;
-use crate::texts::dashboard::exercise_panel::ExercisePanelText;
-use crate::texts::dashboard::general;
-use crate::texts::incidents::IncidentText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::exercise_panel::ExercisePanelText;
+use crate::ui_texts::dashboard::general;
+use crate::ui_texts::incidents::IncidentText;
 
 use super::Exercises;
 

@@ -16,8 +16,8 @@ use crate::dashboard::app::App;
 use crate::dashboard::exercise_panel::{
     GradingStatus, SeedResults, TaskItem, TaskPanel, next_exercise,
 };
-use crate::texts::Key as _;
-use crate::texts::dashboard::exercise_panel::ExercisePanelText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::exercise_panel::ExercisePanelText;
 
 #[doc(hidden)]
 impl App {

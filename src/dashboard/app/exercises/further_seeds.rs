@@ -9,8 +9,8 @@ use crate::dashboard::exercise_panel::{
 };
 use crate::dashboard::page_model::{Role, Text};
 use crate::dashboard::selectable_lines::LineSelection;
-use crate::texts::Key as _;
-use crate::texts::dashboard::exercise_panel::ExercisePanelText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::exercise_panel::ExercisePanelText;
 
 use super::Exercises;
 

@@ -7,7 +7,7 @@ use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::app::{App, HostEffect};
 use crate::dashboard::exercise_panel::{GradingStatus, TaskItem};
 use crate::dashboard::page_model::{Block, ChainLink, Role, Text};
-use crate::texts::Key as _;
+use crate::ui_texts::Key as _;
 
 use super::Exercises;
 

@@ -16,8 +16,8 @@ use crate::lab::{ForkChange, MarkKind};
 use crate::narration::number_format;
 use crate::observe::explain;
 use crate::scenario::scalar_types::ObjectRef;
-use crate::texts::Key as _;
-use crate::texts::dashboard::exercise_panel::ExercisePanelText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::exercise_panel::ExercisePanelText;
 
 use super::Exercises;
 

@@ -12,7 +12,7 @@ mod task_keys;
 
 use crate::course::{ExerciseState, LearnerProgress};
 use crate::dashboard::screen_model::Focus;
-use crate::texts::dashboard::kubectl::KubectlPromptText;
+use crate::ui_texts::dashboard::kubectl::KubectlPromptText;
 
 use super::HostEffect;
 use super::input::selection::PaneNavigation;

@@ -31,11 +31,11 @@ use crate::kernel::SimTime;
 use crate::lab::UserAction;
 use crate::scenario::insert_source_entry::{append_list_entries, is_valid_ron, with_field};
 use crate::scenario::steps::Action;
-use crate::texts::course::CourseMessage;
-use crate::texts::dashboard::exercise_panel::ExercisePanelText;
-use crate::texts::learner_program::LearnerProgramMessage;
-use crate::texts::version_compatibility::VersionCompatibilityMessage;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::course::CourseMessage;
+use crate::ui_texts::dashboard::exercise_panel::ExercisePanelText;
+use crate::ui_texts::learner_program::LearnerProgramMessage;
+use crate::ui_texts::version_compatibility::VersionCompatibilityMessage;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::Exercises;
 

@@ -18,10 +18,10 @@ use crate::dashboard::picture::Headline;
 use crate::dashboard::screen_model::Focus;
 use crate::dashboard::workstation::with_kubectl;
 use crate::kernel::{SimTime, Span};
-use crate::texts::dashboard::guided_path::GuidedPathText;
-use crate::texts::exam_command::ExamText;
-use crate::texts::incidents::IncidentText;
-use crate::texts::{Key as _, fold_case_and_diacritics};
+use crate::ui_texts::dashboard::guided_path::GuidedPathText;
+use crate::ui_texts::exam_command::ExamText;
+use crate::ui_texts::incidents::IncidentText;
+use crate::ui_texts::{Key as _, fold_case_and_diacritics};
 
 use super::Exercises;
 

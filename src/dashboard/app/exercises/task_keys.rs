@@ -8,10 +8,10 @@ use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::key_press::KeyPress;
 use crate::dashboard::screen_model::KeyHint;
 use crate::kernel::SimTime;
-use crate::texts::dashboard::command_labels;
-use crate::texts::dashboard::exercise_panel::ExercisePanelText;
-use crate::texts::dashboard::general::DashboardText;
-use crate::texts::{Key as _, LocalizedText};
+use crate::ui_texts::dashboard::command_labels;
+use crate::ui_texts::dashboard::exercise_panel::ExercisePanelText;
+use crate::ui_texts::dashboard::general::DashboardText;
+use crate::ui_texts::{Key as _, LocalizedText};
 
 use super::Exercises;
 
@@ -33,7 +33,7 @@ impl Exercises {
             (true, _) => command_labels::NEXT_BAR,
             (false, true) => command_labels::ANSWER_BAR,
             (false, false) if self.is_in_incident() => {
-                crate::texts::incidents::IncidentText::Bar.pair()
+                crate::ui_texts::incidents::IncidentText::Bar.pair()
             }
             (false, false) => command_labels::EDIT_BAR,
         };

@@ -3,8 +3,8 @@
 use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::views::VIEWS;
 use crate::lab::{SeekTarget, Timeline, TimelinePosition};
-use crate::texts::Key as _;
-use crate::texts::dashboard::general::DashboardText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::general::DashboardText;
 
 use crate::dashboard::app::lessons::LessonNavigator;
 use crate::dashboard::app::screen::screen_frame::format_speed;

@@ -5,7 +5,7 @@ use crate::course::exercise_revision::RevisionStatus;
 use crate::course::lesson_progress::LessonProgress;
 use crate::dashboard::effective_keymap::{Keymap, MessageFormatter};
 use crate::dashboard::page_model::Role;
-use crate::texts::Lang;
+use crate::ui_texts::Lang;
 
 use crate::dashboard::app::screen::build_screen::PageCache;
 use crate::dashboard::app::{App, GradingUpdate};

@@ -8,9 +8,9 @@ use crate::lab::{RunOptions, SeekTarget, Timeline};
 use crate::scenario::Plan;
 use crate::scenario::insert_source_entry::with_field;
 use crate::scenario::steps::action_label;
-use crate::texts::Key as _;
-use crate::texts::dashboard::kubectl::KubectlPromptText;
-use crate::texts::serve::ServeCommandText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::kubectl::KubectlPromptText;
+use crate::ui_texts::serve::ServeCommandText;
 
 use super::lend_timeline_to_clients::ClientPosition;
 use crate::dashboard::app::menus::prompt_overlay::PromptKind;

@@ -3,9 +3,9 @@
 use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::page_model::Role;
 use crate::dashboard::theme::Theme;
-use crate::texts::dashboard::exercise_panel::ExercisePanelText;
-use crate::texts::dashboard::general::DashboardText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::dashboard::exercise_panel::ExercisePanelText;
+use crate::ui_texts::dashboard::general::DashboardText;
+use crate::ui_texts::{Key as _, Lang};
 
 use crate::dashboard::app::lessons::LessonNavigator;
 use crate::dashboard::app::{App, HostEffect};

@@ -6,7 +6,7 @@ use crate::dashboard::key_press::{Key, KeyPress};
 use crate::dashboard::page_model::Role;
 use crate::dashboard::screen_model::console_height_and_panel_fit;
 use crate::kernel::Span;
-use crate::texts::dashboard::general::DashboardText;
+use crate::ui_texts::dashboard::general::DashboardText;
 
 use crate::dashboard::app::lessons::{KeyOutcome, LessonNavigator};
 use crate::dashboard::app::menus::prompt_overlay::{PromptKind, PromptOverlay};

@@ -4,8 +4,8 @@ use crate::dashboard::page_model::Role;
 use crate::dashboard::picture::{LayerKind, Picture};
 use crate::dashboard::screen_model::Focus;
 use crate::dashboard::views::VIEWS;
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::map_layers::LayerLabel;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::map_layers::LayerLabel;
 
 use crate::dashboard::app::ui_state::UiState;
 

@@ -11,8 +11,8 @@ use crate::dashboard::view_context::TextFilter;
 use crate::dashboard::views::VIEWS;
 use crate::dashboard::views::pod_interior;
 use crate::kernel::SimTime;
-use crate::texts::Key as _;
-use crate::texts::dashboard::general::DashboardText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::general::DashboardText;
 
 use crate::dashboard::app::App;
 use crate::dashboard::app::menus::prompt_overlay::PromptKind;

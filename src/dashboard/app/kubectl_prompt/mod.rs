@@ -12,11 +12,11 @@ use crate::dashboard::workstation::{
 };
 use crate::kernel::Span;
 use crate::narration::number_format::compact_duration;
-use crate::texts::Key as _;
-use crate::texts::dashboard::general::DashboardText;
-use crate::texts::dashboard::guided_path::GuidedPathText;
-use crate::texts::dashboard::kubectl::KubectlPromptText;
-use crate::texts::escaping::escape_unprintable;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::general::DashboardText;
+use crate::ui_texts::dashboard::guided_path::GuidedPathText;
+use crate::ui_texts::dashboard::kubectl::KubectlPromptText;
+use crate::ui_texts::escaping::escape_unprintable;
 
 use super::host::lend_timeline_to_clients::ClientPosition;
 use super::ui_state::UiState;

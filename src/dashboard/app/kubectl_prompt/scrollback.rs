@@ -5,8 +5,8 @@ use std::collections::VecDeque;
 use unicode_width::UnicodeWidthChar as _;
 
 use crate::dashboard::page_model::{Role, Text};
-use crate::texts::WordWrapper;
-use crate::texts::escaping::escape_unprintable;
+use crate::ui_texts::WordWrapper;
+use crate::ui_texts::escaping::escape_unprintable;
 
 const MAX_LINES: usize = 10_000;
 /// Longer lines are split to keep wrapping cheap.

@@ -4,7 +4,7 @@ use crate::dashboard::app::App;
 use crate::dashboard::key_press::KeyPress;
 use crate::dashboard::page_model::Role;
 use crate::dashboard::workstation::{Status, Workstation};
-use crate::texts::escaping::escape_unprintable;
+use crate::ui_texts::escaping::escape_unprintable;
 
 use super::scrollback::Scrollback;
 

@@ -14,8 +14,8 @@ use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::key_press::{Key, KeyPress};
 use crate::dashboard::page_model::Text;
-use crate::texts::Key as _;
-use crate::texts::dashboard::guided_path::GuidedPathText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::guided_path::GuidedPathText;
 
 use super::{KeyOutcome, LessonContext, LessonNavigator};
 

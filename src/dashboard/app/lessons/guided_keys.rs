@@ -10,10 +10,10 @@ use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::key_press::{Key, KeyPress};
 use crate::dashboard::page_model::Role;
 use crate::dashboard::screen_model::{Focus, KeyHint};
-use crate::texts::Key as _;
-use crate::texts::dashboard::general::DashboardText;
-use crate::texts::dashboard::guided_path::GuidedPathText;
-use crate::texts::dashboard::kubectl::KubectlPromptText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::general::DashboardText;
+use crate::ui_texts::dashboard::guided_path::GuidedPathText;
+use crate::ui_texts::dashboard::kubectl::KubectlPromptText;
 
 use super::guided_answers::AnswerInputKind;
 use super::{KeyOutcome, LessonContext, LessonNavigator};

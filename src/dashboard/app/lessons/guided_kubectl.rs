@@ -12,8 +12,8 @@ use crate::dashboard::key_press::{Key, KeyPress};
 use crate::dashboard::lesson_card::{CardPlacement, Paragraph};
 use crate::dashboard::page_model::{Role, Text};
 use crate::kernel::Span;
-use crate::texts::Key as _;
-use crate::texts::dashboard::guided_path::GuidedPathText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::guided_path::GuidedPathText;
 
 use super::guided_run::WatchPhase;
 use super::{KeyOutcome, LessonContext, LessonNavigator};

@@ -12,8 +12,8 @@ use crate::dashboard::exercise_panel::state_label;
 use crate::dashboard::lesson_card::{CardPlacement, LessonCard, LessonRow, Paragraph};
 use crate::dashboard::lesson_prose::blocks_to_paragraphs;
 use crate::dashboard::page_model::{Role, Text};
-use crate::texts::Key as _;
-use crate::texts::dashboard::guided_path::GuidedPathText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::guided_path::GuidedPathText;
 
 use super::LessonNavigator;
 use super::guided_answers::{AnswerForm, AnswerInputKind};
@@ -264,8 +264,10 @@ impl LessonNavigator {
             let state = Text::state(role, state.text(lang), ui.display.ascii);
             paragraphs.push(Paragraph::new(state.and(Role::Faint, details)).joined_to_previous());
             let help = match ui.is_in_browser {
-                true => crate::texts::dashboard::exercise_panel::ExercisePanelText::NeedsInstalled
-                    .pair(),
+                true => {
+                    crate::ui_texts::dashboard::exercise_panel::ExercisePanelText::NeedsInstalled
+                        .pair()
+                }
                 false => GuidedPathText::ExerciseInShell.pair(),
             };
             let shell = || Paragraph::new(Text::plain(help.fill(lang, &args)));

@@ -11,8 +11,8 @@ use crate::dashboard::app::open_scenario_state::OpenScenario;
 use crate::dashboard::app::screen::build_screen;
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::page_model::{Role, Text};
-use crate::texts::dashboard::guided_path::GuidedPathText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::dashboard::guided_path::GuidedPathText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::guided_answers::AnswerForm;
 use super::guided_kubectl::KubectlStepState;

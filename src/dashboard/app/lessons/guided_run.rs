@@ -11,8 +11,8 @@ use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::screen_model::Focus;
 use crate::kernel::{SimTime, Span};
 use crate::scenario::scalar_types::Duration;
-use crate::texts::Key as _;
-use crate::texts::dashboard::guided_path::GuidedPathText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::guided_path::GuidedPathText;
 
 use super::LessonNavigator;
 use super::guided_path::EntryDirection;

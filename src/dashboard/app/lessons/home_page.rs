@@ -13,9 +13,9 @@ use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::page_model::{
     Block, Column, Page, PageRow, Role, SizeTier, Table, Target, Text,
 };
-use crate::texts::dashboard::general::DashboardText;
-use crate::texts::dashboard::guided_path::GuidedPathText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::dashboard::general::DashboardText;
+use crate::ui_texts::dashboard::guided_path::GuidedPathText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::LessonNavigator;
 

@@ -8,9 +8,9 @@ use crate::kernel::Slot;
 use crate::narration::fact_sentence;
 use crate::scenario::parse_live_action;
 use crate::scenario::steps::{Action, OfferedAction, SelectedTarget};
-use crate::texts::dashboard::general::DashboardText;
-use crate::texts::dashboard::kubectl::KubectlPromptText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::dashboard::general::DashboardText;
+use crate::ui_texts::dashboard::kubectl::KubectlPromptText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::menu_kubectl_equivalents::kubectl_equivalent;
 use super::prompt_actions::MenuAction;
@@ -162,7 +162,7 @@ mod tests {
     use crate::dashboard::app::open_scenario_state::LoadedScenario;
     use crate::kernel::SimTime;
     use crate::scenario::{Overrides, load};
-    use crate::texts::assert_translation_complete;
+    use crate::ui_texts::assert_translation_complete;
 
     /// Runs a scenario to 65 s and collects the menu entries of all objects and processes.
     fn collect_menu_entries(scenario: &str) -> (OpenScenario, Vec<OfferedAction>) {

@@ -4,8 +4,8 @@ use crate::dashboard::default_key_bindings::{BINDINGS, Command};
 use crate::dashboard::effective_keymap::MessageFormatter;
 use crate::dashboard::page_model::{Role, Text};
 use crate::dashboard::views::{VIEWS, find_view};
-use crate::texts::dashboard::general::DashboardText;
-use crate::texts::{Lang, fold_case_and_diacritics};
+use crate::ui_texts::dashboard::general::DashboardText;
+use crate::ui_texts::{Lang, fold_case_and_diacritics};
 
 use super::prompt_actions::MenuAction;
 use super::prompt_overlay::{MenuItem, PromptKind};
@@ -60,7 +60,7 @@ impl UiState {
 /// Finds a command by its English or Turkish name.
 pub(super) fn find_command_by_name(line: &str) -> Option<Command> {
     let query = fold_case_and_diacritics(line.trim());
-    let matches = |name: &crate::texts::LocalizedText| {
+    let matches = |name: &crate::ui_texts::LocalizedText| {
         fold_case_and_diacritics(name.tr) == query || fold_case_and_diacritics(name.en) == query
     };
     let view = find_view(line.trim()).map(Command::View);

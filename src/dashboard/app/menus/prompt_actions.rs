@@ -11,8 +11,8 @@ use crate::scenario::normalize_windows_paths::normalize_path;
 use crate::scenario::source::Sources;
 use crate::scenario::steps::Action;
 use crate::scenario::{parse_action_with_objects, parse_live_action, settings};
-use crate::texts::dashboard::general::DashboardText;
-use crate::texts::{Key as _, fold_case_and_diacritics};
+use crate::ui_texts::dashboard::general::DashboardText;
+use crate::ui_texts::{Key as _, fold_case_and_diacritics};
 
 use super::command_palette;
 use super::prompt_overlay::{MenuItem, PromptKind};

@@ -12,8 +12,8 @@ use crate::dashboard::page_model::{
 use crate::dashboard::selectable_lines::LineSelection;
 use crate::kernel::SimTime;
 use crate::narration::number_format;
-use crate::texts::dashboard::general::DashboardText;
-use crate::texts::{Key as _, fold_case_and_diacritics};
+use crate::ui_texts::dashboard::general::DashboardText;
+use crate::ui_texts::{Key as _, fold_case_and_diacritics};
 
 use super::prompt_actions::MenuAction;
 use crate::dashboard::app::App;

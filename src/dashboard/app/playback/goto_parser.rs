@@ -8,8 +8,8 @@ use crate::narration::fact_sentence;
 use crate::scenario::expect::predicate::Predicate;
 use crate::scenario::load::parse_predicate as read_predicate;
 use crate::scenario::steps::action_label;
-use crate::texts::dashboard::general::DashboardText;
-use crate::texts::{Key as _, Lang, fold_case_and_diacritics};
+use crate::ui_texts::dashboard::general::DashboardText;
+use crate::ui_texts::{Key as _, Lang, fold_case_and_diacritics};
 
 use crate::dashboard::app::open_scenario_state::OpenScenario;
 

@@ -10,8 +10,8 @@ use crate::lab::{
     TimeMarker, TimelinePosition, TimelinePreview,
 };
 use crate::observe::Observation;
-use crate::texts::dashboard::general::DashboardText;
-use crate::texts::{Lang, fold_case_and_diacritics};
+use crate::ui_texts::dashboard::general::DashboardText;
+use crate::ui_texts::{Lang, fold_case_and_diacritics};
 
 use super::goto_parser::{self, GotoTarget};
 use super::playback_controls::BATCH_STEPS;

@@ -8,7 +8,7 @@ use crate::dashboard::page_model::Role;
 use crate::kernel::{SimTime, Span};
 use crate::lab::{MarkKind, SeekTarget, TimeMarker};
 use crate::observe::FactId;
-use crate::texts::dashboard::general::DashboardText;
+use crate::ui_texts::dashboard::general::DashboardText;
 
 use super::incremental_seek::{PendingSeek, PlaybackUpdate, SeekMessage};
 use crate::dashboard::app::lesson_reader::PauseAction;

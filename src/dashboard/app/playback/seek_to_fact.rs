@@ -7,8 +7,8 @@ use crate::dashboard::view_context::TextFilter;
 use crate::lab::{SeekTarget, TimelinePosition};
 use crate::narration::fact_sentence::format_fact;
 use crate::observe::{FactId, Observation, describe_fact};
-use crate::texts::Lang;
-use crate::texts::dashboard::general::DashboardText;
+use crate::ui_texts::Lang;
+use crate::ui_texts::dashboard::general::DashboardText;
 
 use super::incremental_seek::{PendingSeek, SeekMessage, SeekProgress};
 use super::playback_controls::saturating_u32;

@@ -18,10 +18,10 @@ use crate::dashboard::views::{
 use crate::kernel::{SimTime, StableSort as _};
 use crate::lab::compare;
 use crate::narration::number_format;
-use crate::texts::Key as _;
-use crate::texts::dashboard::exercise_panel::ExercisePanelText as Exercise;
-use crate::texts::dashboard::general::DashboardText;
-use crate::texts::dashboard::views;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::exercise_panel::ExercisePanelText as Exercise;
+use crate::ui_texts::dashboard::general::DashboardText;
+use crate::ui_texts::dashboard::views;
 
 use super::screen_frame::build_timeline_strip;
 use crate::dashboard::app::App;
@@ -59,7 +59,7 @@ struct PageKey {
     selection: Option<Target>,
     /// The name and step of the comparison target.
     comparing: Option<(String, u64)>,
-    options: (crate::texts::Lang, bool, (u16, u16)),
+    options: (crate::ui_texts::Lang, bool, (u16, u16)),
 }
 
 impl App {

@@ -7,7 +7,7 @@ use crate::dashboard::page_model::{Block, Role, Text};
 use crate::dashboard::picture::{Headline, Picture};
 use crate::dashboard::screen_model::{Focus, Panel};
 use crate::dashboard::views::{VIEWS, headline};
-use crate::texts::dashboard::views::headlines::ViewHeadline;
+use crate::ui_texts::dashboard::views::headlines::ViewHeadline;
 
 use crate::dashboard::app::App;
 use crate::dashboard::app::open_scenario_state::OpenScenario;

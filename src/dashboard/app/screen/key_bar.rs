@@ -2,11 +2,11 @@
 
 use crate::dashboard::default_key_bindings::{BINDINGS, Command, find_default_binding};
 use crate::dashboard::screen_model::{Focus, KeyHint};
-use crate::texts::dashboard::command_labels;
-use crate::texts::dashboard::general::DashboardText;
-use crate::texts::dashboard::guided_path::GuidedPathText;
-use crate::texts::dashboard::views::compare::BranchOutcomeText;
-use crate::texts::{Key as TextKey, LocalizedText};
+use crate::ui_texts::dashboard::command_labels;
+use crate::ui_texts::dashboard::general::DashboardText;
+use crate::ui_texts::dashboard::guided_path::GuidedPathText;
+use crate::ui_texts::dashboard::views::compare::BranchOutcomeText;
+use crate::ui_texts::{Key as TextKey, LocalizedText};
 
 use crate::dashboard::app::App;
 use crate::dashboard::app::menus::prompt_overlay::PromptKind;

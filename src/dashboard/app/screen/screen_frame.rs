@@ -4,8 +4,8 @@ use crate::dashboard::page_model::{Role, Text};
 use crate::dashboard::screen_model::{Tab, TimelineMark, TimelineStrip};
 use crate::dashboard::views::{VIEWS, View};
 use crate::narration::number_format;
-use crate::texts::dashboard::general::DashboardText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::dashboard::general::DashboardText;
+use crate::ui_texts::{Key as _, Lang};
 
 use crate::dashboard::app::App;
 use crate::dashboard::app::open_scenario_state::OpenScenario;
@@ -106,7 +106,7 @@ impl App {
 /// Formats a speed given in hundredths of real time: `0,10×`, `30×`.
 pub(in crate::app) fn format_speed(hundredths: u64, lang: Lang) -> String {
     if hundredths < 100 {
-        format!("{}×", crate::texts::localize_decimal(lang, &format!("0.{hundredths:02}")))
+        format!("{}×", crate::ui_texts::localize_decimal(lang, &format!("0.{hundredths:02}")))
     } else {
         format!("{}×", hundredths / 100)
     }

@@ -6,8 +6,8 @@ use crate::dashboard::page_model::{Block, Page, Role, SizeTier, Target, Text};
 use crate::dashboard::screen_model::{Focus, Panel, tier_for_screen_size};
 use crate::dashboard::view_context::{TextFilter, ViewContext};
 use crate::dashboard::views::{VIEWS, latest_events_page, recent_activity_page};
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::why::CauseViewText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::why::CauseViewText;
 
 use crate::dashboard::app::open_scenario_state::OpenScenario;
 use crate::dashboard::app::ui_state::UiState;

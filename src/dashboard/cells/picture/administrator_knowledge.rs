@@ -5,8 +5,8 @@ use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::{
     AdministratorView, ClusterPicture, LastKnownMachineState, NodeView,
 };
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::PictureLabel;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
 
 use super::canvas::PictureCanvas;
 use super::machine_with_pods::CellRect;

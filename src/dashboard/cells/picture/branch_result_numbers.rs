@@ -5,8 +5,8 @@ use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::{BranchComparison, WorkloadAvailability};
 use crate::kernel::SimTime;
 use crate::narration::number_format;
-use crate::texts::dashboard::views::compare::BranchOutcomeText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::dashboard::views::compare::BranchOutcomeText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::canvas::PictureCanvas;
 

@@ -10,9 +10,9 @@ use crate::dashboard::picture::{AvailabilityGap, BranchComparison, BranchOutcome
 use crate::dashboard::screen_model::TimelineStrip;
 use crate::kernel::{SimTime, Span};
 use crate::narration::number_format;
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::PictureLabel;
-use crate::texts::dashboard::views::compare::BranchOutcomeText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
+use crate::ui_texts::dashboard::views::compare::BranchOutcomeText;
 
 use super::branch_result_numbers::{draw_result_table, result_rows};
 use super::canvas::PictureCanvas;

@@ -10,7 +10,7 @@ use crate::dashboard::color_palette::{Palette, Tint};
 use crate::dashboard::page_model::Target;
 use crate::dashboard::screen_model::{AnimationState, Focus};
 use crate::dashboard::selectable_lines::LineSelection;
-use crate::texts::Lang;
+use crate::ui_texts::Lang;
 
 /// A screen region with cell-level drawing operations.
 pub(in crate::dashboard::cells) struct PictureCanvas<'a> {

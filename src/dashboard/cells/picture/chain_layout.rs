@@ -8,8 +8,8 @@ use crate::dashboard::picture::{
     PodOrClientTile, WireState,
 };
 use crate::kernel::StableSort as _;
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::PictureLabel;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
 
 use super::MAX_DETAILED_MACHINES;
 use super::canvas::PictureCanvas;

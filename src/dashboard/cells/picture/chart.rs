@@ -4,8 +4,8 @@ use crate::dashboard::cells::styled_line::{display_width, truncate};
 use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::{FormulaTerm, MetricsChart, Plot, PlotKind, ScalingFormula};
 use crate::dashboard::screen_model::TimelineStrip;
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::chart::ChartLabel;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::chart::ChartLabel;
 
 use super::canvas::PictureCanvas;
 use super::chart_plot::{self, TimeScale};

@@ -4,8 +4,8 @@ use crate::dashboard::cells::styled_line::{display_width, truncate};
 use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::{Plot, PlotKind};
 use crate::kernel::SimTime;
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::chart::ChartLabel;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::chart::ChartLabel;
 
 use super::canvas::PictureCanvas;
 

@@ -7,9 +7,9 @@ use crate::dashboard::picture::{
     ClusterPicture, ComponentsLayer, ElectedComponent, ElementState, MachineFault, NodeView,
     ObjectCard, PendingReason, PodStartup, StartupStep, WriteOutage,
 };
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::PictureLabel;
-use crate::texts::dashboard::views::map_layers::LayerLabel;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
+use crate::ui_texts::dashboard::views::map_layers::LayerLabel;
 
 use super::MAX_DETAILED_MACHINES;
 use super::api_server_connections::{draw_connection, fault_icon};

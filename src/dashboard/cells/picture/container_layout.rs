@@ -3,8 +3,8 @@
 use crate::dashboard::cells::styled_line::truncate;
 use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::{ConnectionChain, LayerChains, ObjectCard};
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::PictureLabel;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
 
 use super::canvas::PictureCanvas;
 use super::layer_shapes::{BorderChars, draw_card, state_tint, tile_style};

@@ -5,8 +5,8 @@ use crate::dashboard::cells::styled_line::display_width;
 use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::{ClusterPicture, MachineFault, NodeView, ReportedStatus, ZoneView};
 use crate::narration::number_format;
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::PictureLabel;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
 
 use super::canvas::PictureCanvas;
 use super::medium_cluster_layout::draw_pending_count;

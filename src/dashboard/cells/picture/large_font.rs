@@ -2,8 +2,8 @@
 
 use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::{MachineFault, NodeView, PodDisplayState, ReportedStatus};
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::LargeStatusLabel;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::cluster_picture::LargeStatusLabel;
 
 use super::canvas::PictureCanvas;
 use super::machine_with_pods::CellRect;

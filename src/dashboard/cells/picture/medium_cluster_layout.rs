@@ -9,8 +9,8 @@ use crate::dashboard::picture::{
 };
 use crate::kernel::StableSort as _;
 use crate::narration::number_format;
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::PictureLabel;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
 
 use super::administrator_knowledge;
 use super::api_server_connections::fault_icon;

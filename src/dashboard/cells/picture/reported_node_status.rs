@@ -6,8 +6,8 @@ use crate::dashboard::picture::{
     ClusterPicture, ElectedComponent, EtcdMemberState, EtcdMemberView, MachineFault, NodeView,
     ReportedStatus,
 };
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::PictureLabel;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
 
 use super::canvas::PictureCanvas;
 

@@ -5,9 +5,9 @@ use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::{ClientRoute, ClusterPicture, ElementState};
 use crate::kernel::StableSort as _;
 use crate::narration::number_format;
-use crate::texts::dashboard::views::cluster_picture::PictureLabel;
-use crate::texts::dashboard::views::map_layers::LayerLabel;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
+use crate::ui_texts::dashboard::views::map_layers::LayerLabel;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::canvas::PictureCanvas;
 use super::view_frame::draw_client_summary;

@@ -4,8 +4,8 @@ use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::{
     ClusterPicture, EtcdMemberState, EtcdMemberView, MachineFault, PendingReason, WriteOutage,
 };
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::PictureLabel;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
 
 use super::administrator_knowledge;
 use super::api_server_connections::draw_connections;

@@ -3,7 +3,7 @@
 use crate::dashboard::cells::styled_line::display_width;
 use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::{ClusterPicture, MachineFault};
-use crate::texts::Key as _;
+use crate::ui_texts::Key as _;
 
 use super::administrator_knowledge;
 use super::canvas::PictureCanvas;

@@ -8,8 +8,8 @@ use crate::dashboard::page_model::{Block, Text};
 use crate::dashboard::picture::{ClusterPicture, RecentEvent};
 use crate::dashboard::screen_model::{Screen, TimelineStrip};
 use crate::kernel::{SimTime, Span};
-use crate::texts::dashboard::views::cluster_picture::PictureLabel;
-use crate::texts::{Key as _, Lang, wrap_words};
+use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
+use crate::ui_texts::{Key as _, Lang, wrap_words};
 
 use super::canvas::PictureCanvas;
 use super::time_axis::{self, draw_timeline};

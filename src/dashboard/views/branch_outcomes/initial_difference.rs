@@ -7,8 +7,8 @@ use crate::scenario::plan::PlannedStep;
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::settings;
 use crate::scenario::steps::action_label;
-use crate::texts::dashboard::views::compare::BranchChangeText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::dashboard::views::compare::BranchChangeText;
+use crate::ui_texts::{Key as _, Lang};
 
 /// One difference in the inputs, with a summary and a short note for each branch.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -18,8 +18,8 @@ use crate::dashboard::picture::{
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span, StableSort as _};
 use crate::lab::{MarkKind, Timeline};
 use crate::observe::{Observation, ResponseCounts};
-use crate::texts::dashboard::views::compare::BranchOutcomeText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::dashboard::views::compare::BranchOutcomeText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::shared_helpers::display_key;
 use workload_availability::AvailabilityHistory;

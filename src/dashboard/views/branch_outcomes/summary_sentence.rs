@@ -5,8 +5,8 @@ use crate::dashboard::picture::{BranchComparison, TimeDifference, WorkloadAvaila
 use crate::kernel::{SimTime, Span};
 use crate::narration::number_format;
 use crate::observe::{FactKind, Observation};
-use crate::texts::dashboard::views::compare::{BranchChangeText, BranchOutcomeText};
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::dashboard::views::compare::{BranchChangeText, BranchOutcomeText};
+use crate::ui_texts::{Key as _, Lang};
 
 const NOISE_THRESHOLD: Span = Span::millis(100);
 /// Times closer than this count as equal.

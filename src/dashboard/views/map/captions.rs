@@ -11,10 +11,10 @@ use crate::dashboard::views::shared_helpers::display_key;
 use crate::narration::explanation::{Condition, Finding};
 use crate::narration::number_format::{format_cores, format_count};
 use crate::observe::PodState;
-use crate::texts::dashboard::views::cluster_picture::PictureHeadline;
-use crate::texts::dashboard::views::map_layers::LayerHeadline;
-use crate::texts::dashboard::views::why::CauseViewText;
-use crate::texts::{Key, Lang};
+use crate::ui_texts::dashboard::views::cluster_picture::PictureHeadline;
+use crate::ui_texts::dashboard::views::map_layers::LayerHeadline;
+use crate::ui_texts::dashboard::views::why::CauseViewText;
+use crate::ui_texts::{Key, Lang};
 
 use super::control_plane_degradation::degradation;
 use super::layers::target_pod;

@@ -6,8 +6,8 @@ use crate::dashboard::picture::{
 };
 use crate::dashboard::view_context::ViewContext;
 use crate::narration::explanation::{Condition, Finding};
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::{PictureHeadline, PictureLabel};
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::cluster_picture::{PictureHeadline, PictureLabel};
 
 #[expect(
     clippy::wildcard_enum_match_arm,

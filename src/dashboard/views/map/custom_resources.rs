@@ -5,8 +5,8 @@ use crate::controllers::prometheus_operator::{operator_container, set_of};
 use crate::dashboard::picture::{ElementState, ObjectCard};
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::shared_helpers::display_key;
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::map_layers::{LayerHeadline, LayerLabel};
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::map_layers::{LayerHeadline, LayerLabel};
 
 use super::pod_states::display_name;
 

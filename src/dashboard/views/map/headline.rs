@@ -7,9 +7,9 @@ use crate::dashboard::picture::{
 };
 use crate::dashboard::view_context::ViewContext;
 use crate::narration::explanation::{Condition, Finding, MachineFault};
-use crate::texts::dashboard::views::cluster_picture::PictureHeadline;
-use crate::texts::dashboard::views::map_layers::LayerHeadline;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::dashboard::views::cluster_picture::PictureHeadline;
+use crate::ui_texts::dashboard::views::map_layers::LayerHeadline;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::captions::{HeadlineText, describe_finding};
 use super::custom_resources::describe_missing_operator;

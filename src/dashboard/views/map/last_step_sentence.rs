@@ -6,8 +6,8 @@ use crate::dashboard::view_context::ViewContext;
 use crate::kernel::Slot;
 use crate::narration::fact_sentence::{format_fact, object_name};
 use crate::observe::{Delivery, Fact, FactFields, FactId, FactKind, describe_fact};
-use crate::texts::dashboard::views::last_step_sentences::{ActorNameText, StepDescriptionText};
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::dashboard::views::last_step_sentences::{ActorNameText, StepDescriptionText};
+use crate::ui_texts::{Key as _, Lang};
 use crate::wire::Note;
 
 use super::{message_sentences, recent_events};

@@ -4,9 +4,9 @@ use crate::dashboard::picture::{
     ClusterPicture, Countdown, MachineFault, NodeView, PodDisplayState, ReportedStatus, TimeoutKind,
 };
 use crate::kernel::Span;
-use crate::texts::dashboard::views::cluster_picture::PictureHeadline;
-use crate::texts::dashboard::views::map_layers::LayerHeadline;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::dashboard::views::cluster_picture::PictureHeadline;
+use crate::ui_texts::dashboard::views::map_layers::LayerHeadline;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::captions::HeadlineText;
 

@@ -4,7 +4,7 @@ use crate::api::Kind;
 use crate::cluster::{ActorRole, Directory};
 use crate::kernel::Slot;
 use crate::observe::Delivery;
-use crate::texts::dashboard::views::last_step_sentences::StepDescriptionText;
+use crate::ui_texts::dashboard::views::last_step_sentences::StepDescriptionText;
 
 pub(super) fn description_for_delivery(
     directory: &Directory,

@@ -47,7 +47,7 @@ use crate::dashboard::picture::{
 };
 use crate::dashboard::view_context::ViewContext;
 use crate::narration::explanation::leading_findings;
-use crate::texts::dashboard::views::cluster_map as words;
+use crate::ui_texts::dashboard::views::cluster_map as words;
 
 pub(super) use etcd_member_state::{current_leader, is_partitioned, member_role};
 pub(super) use tables_without_kubernetes::explanation_page as why_by_hand;

@@ -9,8 +9,8 @@ use crate::narration::explanation::{machine_fault, waits_before};
 use crate::narration::fact_sentence::{format_fact, workload_of};
 use crate::narration::number_format;
 use crate::observe::{Fact, FactFields, FactId, FactKind, describe_fact};
-use crate::texts::dashboard::views::cluster_picture::PictureLogText;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::dashboard::views::cluster_picture::PictureLogText;
+use crate::ui_texts::{Key as _, Lang};
 use crate::wire::Note;
 
 const ENTRIES_MAX: usize = 3;

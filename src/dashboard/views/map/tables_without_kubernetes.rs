@@ -11,10 +11,10 @@ use crate::hosts::{AddressTableRow, ManualDeployment};
 use crate::lab::{HostContainers, host_containers};
 use crate::narration::number_format;
 use crate::observe::{Fact, FactId, FactKind};
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_map::ManualHostsText;
-use crate::texts::dashboard::views::cluster_picture::ManualOperationText;
-use crate::texts::dashboard::views::flow_diagrams::AddressTableText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::cluster_map::ManualHostsText;
+use crate::ui_texts::dashboard::views::cluster_picture::ManualOperationText;
+use crate::ui_texts::dashboard::views::flow_diagrams::AddressTableText;
 use crate::wire::Note;
 use crate::wire::manual_deployment_messages::ManualAction;
 

@@ -14,9 +14,9 @@ use crate::lab::host_containers;
 use crate::narration::number_format;
 use crate::observe::ResponseCounts;
 use crate::runtime::PodActivity;
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::{ManualOperationText, PictureHeadline};
-use crate::texts::dashboard::views::objects::ObjectViewText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::cluster_picture::{ManualOperationText, PictureHeadline};
+use crate::ui_texts::dashboard::views::objects::ObjectViewText;
 
 use super::{
     client_totals, last_step_sentence, node_states, recent_events, tables_without_kubernetes,

@@ -20,9 +20,9 @@ use crate::scenario::expect::event_filter::EventFilter;
 use crate::scenario::expect::predicate::Predicate;
 use crate::scenario::plan::Plan;
 use crate::scenario::scalar_types::ObjectRef;
-use crate::texts::diagnostics::charts::ChartText;
-use crate::texts::diagnostics::cluster_dump::DumpCaveat;
-use crate::texts::{Key as _, Lang};
+use crate::simulation_texts::diagnostics::charts::ChartText;
+use crate::simulation_texts::diagnostics::cluster_dump::DumpCaveat;
+use crate::simulation_texts::{Key as _, Lang};
 
 const WORKLOAD: &str = "custom workload";
 const DEPENDENCY: &str = "custom workload dependency";

@@ -14,8 +14,8 @@ use crate::scenario::expect::Expectation;
 use crate::scenario::expect::predicate::Predicate;
 use crate::scenario::manifest::is_selected_by_service;
 use crate::scenario::plan::Plan;
-use crate::texts::diagnostics::cluster_dump::DumpCaveat as Text;
-use crate::texts::{Key as _, Lang};
+use crate::simulation_texts::diagnostics::cluster_dump::DumpCaveat as Text;
+use crate::simulation_texts::{Key as _, Lang};
 
 const OPERATOR: &str = "metadata.ownerReferences";
 const SCHEDULER: &str = "spec.schedulerName";

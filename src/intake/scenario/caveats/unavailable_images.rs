@@ -11,8 +11,8 @@ use crate::scenario::default_scenario::PUBLIC_REGISTRY_SETTING;
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::predicate::Predicate;
 use crate::scenario::plan::Plan;
-use crate::texts::diagnostics::charts::ChartText;
-use crate::texts::{Key as _, Lang};
+use crate::simulation_texts::diagnostics::charts::ChartText;
+use crate::simulation_texts::{Key as _, Lang};
 
 const IMAGE: &str = "unavailable image";
 

@@ -7,8 +7,8 @@ use crate::api::Kind;
 use crate::kernel::OrderedMap;
 use crate::scenario::diagnostic::Diagnostics;
 use crate::scenario::scalar_types::ObjectRef;
-use crate::texts::diagnostics::cluster_dump::{self, OBJECT_LEFT_OUT};
-use crate::texts::{Key as _, Lang};
+use crate::simulation_texts::diagnostics::cluster_dump::{self, OBJECT_LEFT_OUT};
+use crate::simulation_texts::{Key as _, Lang};
 
 /// One caveat per kind with skipped objects. Events and custom resources are ignored, since no controller
 /// acts on them.

@@ -18,7 +18,9 @@ use crate::scenario::schema::{
 use crate::scenario::source::Span;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::FaultTarget;
-use crate::texts::diagnostics::{SecondaryLabel, api_validation, contradictions, unknown_names};
+use crate::simulation_texts::diagnostics::{
+    SecondaryLabel, api_validation, contradictions, unknown_names,
+};
 use crate::wire::ingress_routing_table::Url;
 
 const NODES_MAX: usize = crate::scenario::limits::NODES_WARNING;

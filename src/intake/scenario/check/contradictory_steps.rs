@@ -7,7 +7,7 @@ use crate::scenario::diagnostic::{Diagnostic, PlaceholderValue};
 use crate::scenario::schema::Step;
 use crate::scenario::source::Span;
 use crate::scenario::steps::{Action, StepEffect};
-use crate::texts::diagnostics::{SecondaryLabel, contradictions};
+use crate::simulation_texts::diagnostics::{SecondaryLabel, contradictions};
 use crate::wire::etcd::{EtcdRequest, MemberChange};
 use crate::wire::etcdctl_commands::{EtcdctlCommandLine, EtcdctlRequest};
 

@@ -12,7 +12,7 @@ use crate::scenario::source::Span;
 use crate::scenario::steps::Action;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::{Election, FaultTarget};
-use crate::texts::diagnostics::etcd_alone as codes;
+use crate::simulation_texts::diagnostics::etcd_alone as codes;
 use crate::wire::etcd_properties::Property;
 
 const MEMBERS_MAX: u32 = 9;

@@ -5,7 +5,7 @@ use crate::api::Kind;
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::{Election, FaultTarget};
-use crate::texts::diagnostics::{contradictions, unknown_names};
+use crate::simulation_texts::diagnostics::{contradictions, unknown_names};
 use crate::wire::etcdctl_commands::{Endpoints, EtcdctlCommandLine, OUTPUT_FORMAT_ERROR};
 
 impl ScenarioChecker<'_> {

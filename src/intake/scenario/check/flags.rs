@@ -5,7 +5,7 @@ use crate::kernel::OrderedMap;
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::settings::{self, Conflict, EffectiveSetting, ScenarioSettings};
 use crate::scenario::source::Span;
-use crate::texts::diagnostics::{SecondaryLabel, component_flags as texts};
+use crate::simulation_texts::diagnostics::{SecondaryLabel, component_flags as texts};
 
 /// A unitless `systemReserved.cpu` up to this value probably means cores, not millicores.
 const CORES_MAX: u32 = 32;

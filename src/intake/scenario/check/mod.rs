@@ -38,7 +38,7 @@ use crate::scenario::diagnostic::{Diagnostic, Diagnostics, Severity};
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::source::{FileId, SourceLocation, Span};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::diagnostics::{CodeText, component_flags, contradictions};
+use crate::simulation_texts::diagnostics::{CodeText, component_flags, contradictions};
 
 #[doc(hidden)]
 pub use crate::aliases::scenario_check::*;
@@ -101,9 +101,10 @@ impl ScenarioChecker<'_> {
                 .after_end_diagnostic(&contradictions::WINDOW_AFTER_END, from.span)
                 .arg("from", from.value.to_string())
                 .arg("until", until.to_string());
-            return self.push_diagnostic(
-                late.also_if(end_of_run, crate::texts::diagnostics::SecondaryLabel::UntilHere),
-            );
+            return self.push_diagnostic(late.also_if(
+                end_of_run,
+                crate::simulation_texts::diagnostics::SecondaryLabel::UntilHere,
+            ));
         }
         let Some((end, relative)) = end else { return };
         let base = if relative { from.value.0.as_nanos() } else { 0 };
@@ -117,10 +118,10 @@ impl ScenarioChecker<'_> {
             let diagnostic =
                 Diagnostic::warning(&contradictions::WINDOW_PAST_END, self.location(end.span))
                     .arg("until", until.to_string());
-            self.push_diagnostic(
-                diagnostic
-                    .also_if(end_of_run, crate::texts::diagnostics::SecondaryLabel::UntilHere),
-            );
+            self.push_diagnostic(diagnostic.also_if(
+                end_of_run,
+                crate::simulation_texts::diagnostics::SecondaryLabel::UntilHere,
+            ));
         }
     }
 

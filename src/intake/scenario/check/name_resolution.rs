@@ -15,7 +15,9 @@ use crate::scenario::schema::{Rate, RatePoint};
 use crate::scenario::source::Span;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::FaultTarget;
-use crate::texts::diagnostics::{CodeText, SecondaryLabel, contradictions, unknown_names};
+use crate::simulation_texts::diagnostics::{
+    CodeText, SecondaryLabel, contradictions, unknown_names,
+};
 
 /// Pods and the workload kinds that own them.
 pub(super) const POD_OWNERS: &[Kind] = &[
@@ -382,7 +384,7 @@ impl ScenarioChecker<'_> {
     pub fn label_key(&mut self, key: &Spanned<String>) {
         if !is_label_key(&key.value) {
             let diagnostic = Diagnostic::error(
-                &crate::texts::diagnostics::api_validation::BAD_LABEL_KEY,
+                &crate::simulation_texts::diagnostics::api_validation::BAD_LABEL_KEY,
                 self.location(key.span),
             );
             self.push_diagnostic(diagnostic.arg("path", "key").arg("found", key.value.as_str()));

@@ -8,7 +8,7 @@ use crate::scenario::limits;
 use crate::scenario::manifest::Manifest;
 use crate::scenario::schema::{Rate, Scenario};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::diagnostics::{contradictions, input};
+use crate::simulation_texts::diagnostics::{contradictions, input};
 
 /// Checks the run length, the total node count and Job parallelism.
 pub(crate) fn check_limits(

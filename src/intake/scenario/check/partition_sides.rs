@@ -6,7 +6,7 @@ use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::source::Span;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::FaultTarget;
-use crate::texts::diagnostics::{SecondaryLabel, contradictions};
+use crate::simulation_texts::diagnostics::{SecondaryLabel, contradictions};
 
 impl ScenarioChecker<'_> {
     /// Maps a process target to its machine. Other targets are unchanged.

@@ -9,7 +9,7 @@ use crate::scenario::did_you_mean::find_similar_words;
 use crate::scenario::manifest::Manifest;
 use crate::scenario::schema::Cluster;
 use crate::scenario::source::SourceLocation;
-use crate::texts::diagnostics::webhooks as texts;
+use crate::simulation_texts::diagnostics::webhooks as texts;
 
 /// The variables available in a webhook expression.
 const VARIABLES: [&str; 3] = ["object", "oldObject", "request"];

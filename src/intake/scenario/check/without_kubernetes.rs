@@ -9,7 +9,7 @@ use crate::scenario::expect::Expectation;
 use crate::scenario::schema::{BeforeKubernetes, Scenario};
 use crate::scenario::source::Span;
 use crate::scenario::steps::Action;
-use crate::texts::diagnostics::{SecondaryLabel, contradictions, unknown_names};
+use crate::simulation_texts::diagnostics::{SecondaryLabel, contradictions, unknown_names};
 
 const CONTAINERS_MAX: usize = crate::scenario::limits::MANUAL_CONTAINERS;
 

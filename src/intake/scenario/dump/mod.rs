@@ -53,7 +53,7 @@ use crate::scenario::settings;
 use crate::scenario::source::{FileId, SourceFiles, SourceLocation, Span};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::syntax_tree::{SyntaxNode, Value};
-use crate::texts::diagnostics::cluster_dump as texts;
+use crate::simulation_texts::diagnostics::cluster_dump as texts;
 
 use fill_missing_fields::FieldFiller;
 use inferred_container_behavior::BehaviorCollector;

@@ -6,8 +6,8 @@ use super::ExpectationSpec;
 use crate::scenario::check::ScenarioChecker;
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::LocalizedText;
-use crate::texts::diagnostics::unknown_names::UNKNOWN_GUARANTEE;
+use crate::simulation_texts::LocalizedText;
+use crate::simulation_texts::diagnostics::unknown_names::UNKNOWN_GUARANTEE;
 
 /// Expects a Kubernetes guarantee to hold, for example `guarantee("finalizers-honored")` or
 /// `guarantee("replicas-converged", from: "5m")`.

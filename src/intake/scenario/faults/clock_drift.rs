@@ -16,7 +16,7 @@ use crate::scenario::steps::{
 };
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::FaultTarget;
-use crate::texts::LocalizedText;
+use crate::simulation_texts::LocalizedText;
 use crate::wire::FaultEffect;
 
 /// `clock_drift(target: etcd(1), slower: 0.5, for: "1m")`: affects the member's ticks, timeouts and, on a

@@ -13,7 +13,7 @@ use crate::scenario::scalar_types::Duration;
 use crate::scenario::steps::{FaultDescription, OfferedAction, SelectedTarget, StepAction};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::FaultTarget;
-use crate::texts::LocalizedText;
+use crate::simulation_texts::LocalizedText;
 use crate::wire::FaultEffect;
 
 /// `clock_jump(target: etcd(1), by: "1h")`: changes the wall clock. etcd uses Go's monotonic clock, so it

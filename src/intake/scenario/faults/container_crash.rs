@@ -10,7 +10,7 @@ use crate::scenario::faults::{Fault, FaultTargets, format_arg, format_call, form
 use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::steps::{Action, FaultDescription, OfferedAction, SelectedTarget, StepAction};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::LocalizedText;
+use crate::simulation_texts::LocalizedText;
 use crate::wire::FaultEffect;
 use crate::wire::node_machine_messages::RuntimeFault;
 

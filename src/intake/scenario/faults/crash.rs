@@ -12,7 +12,7 @@ use crate::scenario::steps::{
 };
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::FaultTarget;
-use crate::texts::LocalizedText;
+use crate::simulation_texts::LocalizedText;
 use crate::wire::FaultEffect;
 use crate::wire::node_machine_messages::RuntimeFault;
 

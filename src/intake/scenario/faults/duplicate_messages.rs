@@ -4,7 +4,7 @@ use crate::etcd::MemberFault;
 use crate::kernel::Span;
 use crate::scenario::faults::message_fault::{MessageFault, MessageFaultKind};
 use crate::scenario::steps::FaultDescription;
-use crate::texts::LocalizedText;
+use crate::simulation_texts::LocalizedText;
 use crate::wire::FaultEffect;
 
 /// Duplicates Raft messages, for example `duplicate_messages(target: etcd(1), share: 0.3, for: "1m")`. Each

@@ -8,7 +8,7 @@ use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::{Duration, ObjectRef, Size};
 use crate::scenario::steps::{FaultDescription, OfferedAction, SelectedTarget, StepAction};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::LocalizedText;
+use crate::simulation_texts::LocalizedText;
 use crate::wire::FaultEffect;
 use crate::wire::node_machine_messages::RuntimeFault;
 

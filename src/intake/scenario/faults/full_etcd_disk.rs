@@ -11,7 +11,7 @@ use crate::scenario::steps::{
 };
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::FaultTarget;
-use crate::texts::LocalizedText;
+use crate::simulation_texts::LocalizedText;
 use crate::wire::FaultEffect;
 
 /// `full_etcd_disk(target: etcd(1), for: "1m")`: the member exits at its next write. This differs from

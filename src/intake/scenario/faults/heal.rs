@@ -9,7 +9,7 @@ use crate::scenario::steps::{
     FaultDescription, OfferedAction, SelectedTarget, StepAction, StepEffect,
 };
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::LocalizedText;
+use crate::simulation_texts::LocalizedText;
 use crate::wire::FaultEffect;
 
 /// `heal` ends all partitions, slow links, clock drifts and Raft message faults; `heal("name")` ends only the

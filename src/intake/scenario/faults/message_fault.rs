@@ -18,7 +18,7 @@ use crate::scenario::steps::{
 };
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::FaultTarget;
-use crate::texts::LocalizedText;
+use crate::simulation_texts::LocalizedText;
 
 const DEFAULT_DELAY: Span = Span::millis(500);
 

@@ -9,7 +9,7 @@ use crate::scenario::steps::{
     FaultDescription, OfferedAction, SelectedTarget, StepAction, StepEffect,
 };
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::LocalizedText;
+use crate::simulation_texts::LocalizedText;
 use crate::wire::FaultEffect;
 use crate::wire::node_machine_messages::BehaviorChange;
 

@@ -12,7 +12,7 @@ use crate::scenario::scalar_types::Duration;
 use crate::scenario::steps::{FaultDescription, OfferedAction, SelectedTarget, StepAction};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::FaultTarget;
-use crate::texts::LocalizedText;
+use crate::simulation_texts::LocalizedText;
 use crate::wire::FaultEffect;
 
 /// `old_disk(target: etcd(2), after: "20s")`: copies the disk now and later restarts the member from the

@@ -12,7 +12,7 @@ use crate::scenario::steps::{
 };
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::FaultTarget;
-use crate::texts::LocalizedText;
+use crate::simulation_texts::LocalizedText;
 use crate::wire::FaultEffect;
 
 /// `pause(etcd(1), …)`: like SIGSTOP or a VM migration. Messages queue up and leases expire; on resuming, the

@@ -14,7 +14,7 @@ use crate::scenario::steps::{
 };
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::FaultTarget;
-use crate::texts::LocalizedText;
+use crate::simulation_texts::LocalizedText;
 use crate::wire::FaultEffect;
 
 /// `shut_down(node: "n2", for: "5m")`: powers the machine off. With `kubelet.shutdownGracePeriod` the kubelet

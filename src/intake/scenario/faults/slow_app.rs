@@ -12,7 +12,7 @@ use crate::scenario::faults::{
 use crate::scenario::scalar_types::{Duration, ObjectRef};
 use crate::scenario::steps::{FaultDescription, StepAction, StepEffect};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::LocalizedText;
+use crate::simulation_texts::LocalizedText;
 use crate::wire::FaultEffect;
 use crate::wire::node_machine_messages::BehaviorChange;
 

@@ -15,7 +15,7 @@ use crate::scenario::steps::{
 };
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::FaultTarget;
-use crate::texts::LocalizedText;
+use crate::simulation_texts::LocalizedText;
 use crate::wire::FaultEffect;
 
 /// `slow_link(a: zone("a"), b: zone("b"), latency: "80ms", loss: 0.01)`: adds to the link's normal latency

@@ -11,7 +11,7 @@ use crate::scenario::steps::{
 };
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::FaultTarget;
-use crate::texts::LocalizedText;
+use crate::simulation_texts::LocalizedText;
 use crate::wire::FaultEffect;
 
 /// `stop_member(target: leader(etcd), for: "30s")`: sends SIGTERM. A leader first transfers leadership, which

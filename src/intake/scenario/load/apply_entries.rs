@@ -6,7 +6,7 @@ use crate::scenario::schema::ManifestSource;
 use crate::scenario::source::{FileId, SourceLocation, Span, resolve_relative_path};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::{limits, manifest};
-use crate::texts::diagnostics::{contradictions, input};
+use crate::simulation_texts::diagnostics::{contradictions, input};
 
 use super::{ScenarioLoader, read_error_diagnostic, verbatim_span};
 

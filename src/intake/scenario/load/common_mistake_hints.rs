@@ -10,7 +10,9 @@ use crate::scenario::diagnostic::{Diagnostic, Diagnostics, PlaceholderValue};
 use crate::scenario::dump;
 use crate::scenario::manifest::{Manifest, ManifestObject, find_apply_start_indexes};
 use crate::scenario::source::SourceLocation;
-use crate::texts::diagnostics::{prerequisite_command_hints, schema_mismatch, unknown_names};
+use crate::simulation_texts::diagnostics::{
+    prerequisite_command_hints, schema_mismatch, unknown_names,
+};
 
 /// Pairs of a wrong field name and the one probably intended.
 const FIELD_CORRECTIONS: [(&str, &str); 3] =
@@ -99,7 +101,7 @@ pub(super) fn warn_dump_without_nodes(manifests: &[Manifest], diagnostics: &mut 
     };
     if let Some(pod) = manifests.iter().flat_map(|manifest| &manifest.objects).find(is_exported) {
         diagnostics.push(Diagnostic::warning(
-            &crate::texts::diagnostics::cluster_dump::NO_NODES,
+            &crate::simulation_texts::diagnostics::cluster_dump::NO_NODES,
             pod.place,
         ));
     }

@@ -6,8 +6,10 @@
 use super::common_mistake_hints::text_argument;
 use crate::scenario::diagnostic::{Diagnostic, Severity};
 use crate::scenario::source::SourceFiles;
-use crate::texts::Lang;
-use crate::texts::diagnostics::{api_validation, ron_syntax, schema_mismatch, unknown_names};
+use crate::simulation_texts::Lang;
+use crate::simulation_texts::diagnostics::{
+    api_validation, ron_syntax, schema_mismatch, unknown_names,
+};
 
 /// Only this many errors are compared with each other, because that takes quadratic time.
 const MAX_CAUSES: usize = 50;

@@ -12,8 +12,8 @@ use crate::scenario::source::{SourceFiles, Sources, Span};
 use crate::scenario::steps::Action;
 use crate::scenario::syntax_tree::deserializer::{self, DeserializeContext};
 use crate::scenario::{manifest, ron};
-use crate::texts::diagnostics::DiagnosticHeading;
-use crate::texts::{Key as _, Lang};
+use crate::simulation_texts::diagnostics::DiagnosticHeading;
+use crate::simulation_texts::{Key as _, Lang};
 
 /// The file name that messages show for typed input.
 const INPUT_NAME: &str = "eylem";

@@ -10,7 +10,7 @@ use crate::scenario::schema::Cluster;
 use crate::scenario::source::{FileId, SourceLocation};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::yaml::text_prescan;
-use crate::texts::diagnostics::cluster_dump as dump_texts;
+use crate::simulation_texts::diagnostics::cluster_dump as dump_texts;
 
 impl ScenarioLoader<'_> {
     /// Checks the manifests against each other and against the dump.

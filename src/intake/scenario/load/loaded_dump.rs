@@ -8,7 +8,7 @@ use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::dump::{self, ClusterDump, placeholder_objects};
 use crate::scenario::plan::Plan;
 use crate::scenario::source::{SourceLocation, Sources};
-use crate::texts::diagnostics::cluster_dump::NOT_A_DUMP;
+use crate::simulation_texts::diagnostics::cluster_dump::NOT_A_DUMP;
 
 /// A parsed cluster dump whose secrets have been redacted.
 #[doc(hidden)]

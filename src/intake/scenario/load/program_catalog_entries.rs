@@ -7,7 +7,7 @@ use crate::scenario::did_you_mean::find_similar_words;
 use crate::scenario::schema::ManifestSource;
 use crate::scenario::source::{FileId, SourceLocation, Span, resolve_relative_path};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::diagnostics::program_catalog as texts;
+use crate::simulation_texts::diagnostics::program_catalog as texts;
 
 type ScenarioFile<'a> = (&'a str, FileId);
 

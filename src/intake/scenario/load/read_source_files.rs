@@ -10,7 +10,7 @@ use crate::scenario::manifest::Manifest;
 use crate::scenario::source::{FileId, ReadError, SourceLocation, Span};
 use crate::scenario::yaml::text_prescan;
 use crate::scenario::{limits, load};
-use crate::texts::diagnostics::{input, unreadable_files as file_texts};
+use crate::simulation_texts::diagnostics::{input, unreadable_files as file_texts};
 
 impl ScenarioLoader<'_> {
     /// Reads a file, using the cached text if there is one.

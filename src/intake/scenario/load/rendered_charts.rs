@@ -14,7 +14,7 @@ use crate::scenario::generated_names::{ADAPT_CHARTS, find_generated_names};
 use crate::scenario::manifest::{Manifest, ManifestObject};
 use crate::scenario::schema::{Cluster, Scenario};
 use crate::scenario::settings;
-use crate::texts::diagnostics::charts;
+use crate::simulation_texts::diagnostics::charts;
 
 const HOOK_ANNOTATION: &str = "helm.sh/hook";
 /// The hooks that neither an installation nor an upgrade runs. `test-failure` is from Helm 2.

@@ -3,10 +3,10 @@
 use super::common_mistake_hints::text_argument;
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::source::{SourceFiles, SourceLocation, Span};
-use crate::texts::Key as _;
-use crate::texts::Lang;
-use crate::texts::diagnostics::ron_syntax;
-use crate::texts::diagnostics::schema_mismatch::{self, ValueTypeName};
+use crate::simulation_texts::Key as _;
+use crate::simulation_texts::Lang;
+use crate::simulation_texts::diagnostics::ron_syntax;
+use crate::simulation_texts::diagnostics::schema_mismatch::{self, ValueTypeName};
 
 pub(super) fn add_suggestion(error: Diagnostic, files: &SourceFiles) -> Diagnostic {
     let file = files

@@ -12,7 +12,7 @@ use crate::scenario::source::SourceFiles;
 use crate::scenario::syntax_tree::SyntaxNode;
 use crate::scenario::syntax_tree::deserializer::{self, DeserializeContext};
 use crate::scenario::yaml;
-use crate::texts::diagnostics::schema_mismatch::{self, ValueTypeName};
+use crate::simulation_texts::diagnostics::schema_mismatch::{self, ValueTypeName};
 
 /// A Kubernetes kind and API version.
 pub(super) struct AcceptedKind {

@@ -8,8 +8,8 @@ use crate::scenario::limits;
 use crate::scenario::lookalike_characters::{self, LookalikeKind};
 use crate::scenario::source::{FileId, SourceFile, SourceLocation, Span};
 use crate::scenario::syntax_tree::SyntaxNode;
-use crate::texts::diagnostics::input::{self, CharacterName};
-use crate::texts::diagnostics::yaml_syntax;
+use crate::simulation_texts::diagnostics::input::{self, CharacterName};
+use crate::simulation_texts::diagnostics::yaml_syntax;
 
 const HELM_LINE_PREFIXES: [&str; 9] = [
     "Pulled: ",

@@ -9,7 +9,7 @@ use crate::scenario::caveats::simulated_operator_outputs;
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics};
 use crate::scenario::did_you_mean::find_similar_words;
 use crate::scenario::source::SourceLocation;
-use crate::texts::diagnostics::{SecondaryLabel, api_validation};
+use crate::simulation_texts::diagnostics::{SecondaryLabel, api_validation};
 
 /// Namespaces that every cluster has.
 pub(crate) const SYSTEM_NAMESPACES: &[&str] =

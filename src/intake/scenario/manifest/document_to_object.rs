@@ -12,7 +12,7 @@ use crate::scenario::source::{FileId, SourceFile, SourceFiles, SourceLocation, S
 use crate::scenario::syntax_tree::deserializer::{self, DeserializeContext};
 use crate::scenario::syntax_tree::{SyntaxNode, Value};
 use crate::scenario::yaml;
-use crate::texts::diagnostics::{
+use crate::simulation_texts::diagnostics::{
     CodeText, api_validation, schema_mismatch, yaml_syntax as yaml_texts,
 };
 

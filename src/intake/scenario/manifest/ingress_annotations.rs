@@ -4,7 +4,7 @@ use super::document_to_object::Manifest;
 use crate::api::Kind;
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics};
 use crate::scenario::source::SourceLocation;
-use crate::texts::diagnostics::api_validation::INGRESS_ANNOTATION;
+use crate::simulation_texts::diagnostics::api_validation::INGRESS_ANNOTATION;
 use crate::wire::ingress_annotations::unsimulated_annotation;
 
 pub(super) fn warn_of_annotations(manifests: &[&Manifest], diagnostics: &mut Diagnostics) {

@@ -11,7 +11,7 @@ use crate::api::{Kind, Object, well_known_constants};
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::source::{FileId, SourceLocation, Span};
 use crate::scenario::syntax_tree::SyntaxNode;
-use crate::texts::diagnostics::schema_mismatch;
+use crate::simulation_texts::diagnostics::schema_mismatch;
 
 const MAX_LISTED_PATHS: usize = 12;
 

@@ -4,7 +4,7 @@ use super::document_to_object::Manifest;
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics};
 use crate::scenario::source::SourceLocation;
 use crate::scenario::syntax_tree::SyntaxNode;
-use crate::texts::diagnostics::api_validation::MILLIBYTES;
+use crate::simulation_texts::diagnostics::api_validation::MILLIBYTES;
 
 /// The largest number that is reported as a mistake. Larger numbers are intentional, because the API server
 /// itself prints `1.2Gi` as `1288490188800m`.

@@ -6,7 +6,7 @@ use serde_json::Value;
 use crate::api::custom_resources::is_same_version;
 use crate::api::{Kind, Object};
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics};
-use crate::texts::diagnostics::schema_mismatch;
+use crate::simulation_texts::diagnostics::schema_mismatch;
 
 use super::document_to_object::Manifest;
 

@@ -4,7 +4,7 @@ use super::document_to_object::Manifest;
 use crate::api::{Object, Pod, Resource as _};
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics};
 use crate::scenario::source::SourceLocation;
-use crate::texts::diagnostics::api_validation;
+use crate::simulation_texts::diagnostics::api_validation;
 
 /// Warns about objects that the kubelet would skip with only a log message.
 ///

@@ -7,7 +7,7 @@ use crate::api::{Kind, gateway, prometheus_operator};
 use crate::controllers::prometheus_operator::operator_container;
 use crate::kernel::OrderedMap;
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics};
-use crate::texts::diagnostics::schema_mismatch;
+use crate::simulation_texts::diagnostics::schema_mismatch;
 
 /// Kinds that have no controller in a real cluster either. Admission only looks up a pod's RuntimeClass.
 const PASSIVE_KINDS: [Kind; 2] = [Kind::PodTemplate, Kind::RuntimeClass];

@@ -3,8 +3,8 @@
 use crate::kernel::OrderedMap;
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::source::SourceLocation;
-use crate::texts::diagnostics::component_flags::{self as texts, StartupRule};
-use crate::texts::diagnostics::unknown_names::ELECTION_TIMEOUT_TOO_SHORT;
+use crate::simulation_texts::diagnostics::component_flags::{self as texts, StartupRule};
+use crate::simulation_texts::diagnostics::unknown_names::ELECTION_TIMEOUT_TOO_SHORT;
 
 use super::resolve_assignments::error_without_location;
 use super::value_conversion::parse_amount;

@@ -3,7 +3,9 @@
 use crate::api::Quantity;
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::did_you_mean::find_similar_words;
-use crate::texts::diagnostics::component_flags::{self as texts, FlagFormat, SettingOrigin};
+use crate::simulation_texts::diagnostics::component_flags::{
+    self as texts, FlagFormat, SettingOrigin,
+};
 
 use super::resolve_assignments::{
     Assignment, SettingPrecedence, error_without_location, not_simulated_error, resolve_single,

@@ -1,7 +1,7 @@
 //! The catalog that `prova settings` prints: defaults, aliases and upstream names.
 
 use crate::api::{Quantity, quantity};
-use crate::texts::diagnostics::component_flags::SettingOrigin;
+use crate::simulation_texts::diagnostics::component_flags::SettingOrigin;
 
 use super::list_valued_flags::{FEATURE_GATES_FLAG, MAP_FLAGS};
 use super::upstream_flag_list::UPSTREAM_NAMES;

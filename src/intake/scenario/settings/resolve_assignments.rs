@@ -8,8 +8,8 @@ use crate::scenario::did_you_mean::find_similar_words;
 use crate::scenario::schema::Scalar;
 use crate::scenario::source::SourceLocation;
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::diagnostics::CodeText;
-use crate::texts::diagnostics::component_flags::{self as texts, SettingOrigin};
+use crate::simulation_texts::diagnostics::CodeText;
+use crate::simulation_texts::diagnostics::component_flags::{self as texts, SettingOrigin};
 use crate::wire::setting_definition::AT_LEAST;
 
 use super::upstream_flag_list::{self, UPSTREAM_NAMES};

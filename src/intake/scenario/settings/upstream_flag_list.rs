@@ -3,7 +3,7 @@
 use std::sync::LazyLock;
 
 use crate::kernel::StableSort as _;
-use crate::texts::diagnostics::component_flags::SettingOrigin;
+use crate::simulation_texts::diagnostics::component_flags::SettingOrigin;
 
 use super::{list_valued_flags, names_match, settings_named, split_component};
 

@@ -2,8 +2,8 @@
 
 use crate::api::Quantity;
 use crate::kernel::Span;
-use crate::texts::diagnostics::component_flags::FlagFormat;
-use crate::texts::{Key as _, Lang};
+use crate::simulation_texts::diagnostics::component_flags::FlagFormat;
+use crate::simulation_texts::{Key as _, Lang};
 use crate::wire::setting_definition::AT_LEAST;
 
 use super::SettingInfo;

@@ -7,7 +7,7 @@ use crate::scenario::context::StepContext;
 use crate::scenario::schema::ManifestSource;
 use crate::scenario::steps::StepAction;
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::LocalizedText;
+use crate::simulation_texts::LocalizedText;
 use crate::wire::kubectl_messages::KubectlCommand;
 
 /// Applies a manifest from a file or inline text, for example `apply("manifests/hpa.yaml")` or

@@ -6,7 +6,7 @@ use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::steps::{FaultDescription, StepAction};
-use crate::texts::LocalizedText;
+use crate::simulation_texts::LocalizedText;
 use crate::wire::FaultEffect;
 
 /// `authorization_webhook(latency: "2s")`: sets the webhook's latency. Without `latency` the webhook is down.

@@ -6,7 +6,7 @@ use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::StepContext;
 use crate::scenario::steps::{OfferedAction, SelectedTarget, StepAction, StepEffect};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::LocalizedText;
+use crate::simulation_texts::LocalizedText;
 use crate::wire::kubectl_messages::KubectlCommand;
 
 /// `cordon("n2")`: marks the node unschedulable. Running pods are not affected.

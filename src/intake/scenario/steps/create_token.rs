@@ -8,7 +8,7 @@ use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::{Duration, ObjectRef};
 use crate::scenario::steps::StepAction;
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::LocalizedText;
+use crate::simulation_texts::LocalizedText;
 use crate::wire::credentials::TokenRequest;
 use crate::wire::kubectl_messages::KubectlCommand;
 

@@ -1,7 +1,7 @@
 //! The actions that steps offer for the item selected in the dashboard.
 
 use crate::kernel::ActorState;
-use crate::texts::LocalizedText;
+use crate::simulation_texts::LocalizedText;
 
 /// The selected item, identified in scenario syntax.
 #[derive(Clone, Debug)]

@@ -7,7 +7,7 @@ use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::{Duration, ObjectRef};
 use crate::scenario::steps::{OfferedAction, SelectedTarget, StepAction};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::LocalizedText;
+use crate::simulation_texts::LocalizedText;
 use crate::wire::kubectl_messages::KubectlCommand;
 
 /// Deletes the matching objects, for example `delete("pod/web-*")` or `delete(of: "deployment/frontend",

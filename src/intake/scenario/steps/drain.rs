@@ -7,7 +7,7 @@ use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::steps::{OfferedAction, SelectedTarget, StepAction, StepEffect};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::LocalizedText;
+use crate::simulation_texts::LocalizedText;
 use crate::wire::kubectl_messages::{DrainFlags, KubectlCommand};
 
 #[doc(hidden)]

@@ -6,7 +6,7 @@ use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::steps::{FaultDescription, StepAction};
-use crate::texts::LocalizedText;
+use crate::simulation_texts::LocalizedText;
 use crate::wire::FaultEffect;
 
 /// `election_trial(uneven_logs: true, freeze: true)`: as soon as there is a leader, it broadcasts a last

@@ -10,7 +10,7 @@ use crate::scenario::limits;
 use crate::scenario::scalar_types::{Duration, Rps};
 use crate::scenario::steps::{FaultDescription, OfferedAction, SelectedTarget, StepAction};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::LocalizedText;
+use crate::simulation_texts::LocalizedText;
 use crate::wire::FaultEffect;
 use crate::wire::etcd_load_messages::{EtcdLoadOperation, EtcdLoadSpec};
 

@@ -10,7 +10,7 @@ use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::StepContext;
 use crate::scenario::steps::{FaultDescription, OfferedAction, SelectedTarget, StepAction};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::LocalizedText;
+use crate::simulation_texts::LocalizedText;
 use crate::wire::FaultEffect;
 use crate::wire::etcd::{CompactRequest, EtcdRequest};
 use crate::wire::etcdctl_commands::{self, Endpoints, EtcdctlRequest};

@@ -9,8 +9,8 @@ use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::schema::ManifestSource;
 use crate::scenario::steps::StepAction;
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::LocalizedText;
-use crate::texts::diagnostics::contradictions::{BAD_KUBECTL, KUBECTL_INPUT};
+use crate::simulation_texts::LocalizedText;
+use crate::simulation_texts::diagnostics::contradictions::{BAD_KUBECTL, KUBECTL_INPUT};
 
 /// Runs a kubectl command, for example `kubectl("label node n1 disk=ssd")`, `kubectl("apply -f web.yaml")` or
 /// `kubectl("create -f -", stdin: inline(r#"…"#))`.

@@ -7,7 +7,7 @@ use crate::scenario::context::StepContext;
 use crate::scenario::schema::Rate;
 use crate::scenario::steps::{FaultDescription, StepAction};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::LocalizedText;
+use crate::simulation_texts::LocalizedText;
 use crate::wire::FaultEffect;
 
 /// `load_change("customers", constant(200))`: the new rate curve starts at the time of the step.

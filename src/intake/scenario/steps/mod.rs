@@ -45,7 +45,7 @@ use crate::kernel::Stream;
 use crate::scenario::check::{DeclaredNames, ScenarioChecker};
 use crate::scenario::context::StepContext;
 use crate::scenario::faults::{self, Fault, FaultTargets};
-use crate::texts::{Lang, LocalizedText};
+use crate::simulation_texts::{Lang, LocalizedText};
 
 pub use dashboard_menu_actions::{OfferedAction, SelectedTarget};
 pub use step_trait::{FaultDescription, StepAction, StepEffect};
@@ -266,7 +266,7 @@ mod tests {
     use crate::scenario::load::{load, parse_action};
     use crate::scenario::source::InMemorySources;
     use crate::scenario::{Overrides, template};
-    use crate::texts::assert_translation_complete;
+    use crate::simulation_texts::assert_translation_complete;
 
     #[test]
     fn every_step_has_texts_in_both_languages() {
@@ -276,7 +276,7 @@ mod tests {
         for description in Action::EVENTS.iter().copied().flatten() {
             assert_translation_complete(description.name, description.text);
             assert_eq!(
-                crate::texts::extract_placeholder_names(description.text.en),
+                crate::simulation_texts::extract_placeholder_names(description.text.en),
                 ["target"],
                 "{}",
                 description.name

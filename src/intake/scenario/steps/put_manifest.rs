@@ -8,7 +8,7 @@ use crate::scenario::context::StepContext;
 use crate::scenario::schema::ManifestSource;
 use crate::scenario::steps::{FaultDescription, StepAction};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::LocalizedText;
+use crate::simulation_texts::LocalizedText;
 use crate::wire::FaultEffect;
 
 /// `put_manifest(node: "n1", manifest: inline(r#"…"#))`: writes the pods to the node's

@@ -9,7 +9,7 @@ use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::steps::{FaultDescription, StepAction};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::LocalizedText;
+use crate::simulation_texts::LocalizedText;
 use crate::wire::FaultEffect;
 
 /// `remove_manifest(node: "n1", pod: "pod/web")`: deletes a file written by `put_manifest`, which stops the

@@ -5,7 +5,7 @@ use serde::Deserialize;
 use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::StepContext;
 use crate::scenario::steps::{FaultDescription, StepAction};
-use crate::texts::LocalizedText;
+use crate::simulation_texts::LocalizedText;
 use crate::wire::FaultEffect;
 use crate::wire::apiserver_messages::ExternalChange;
 

@@ -7,7 +7,7 @@ use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::steps::StepAction;
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::LocalizedText;
+use crate::simulation_texts::LocalizedText;
 use crate::wire::kubectl_messages::KubectlCommand;
 
 /// `replace("secret/*")`: `kubectl get … -o json | kubectl replace -f -`. The only effect is that the objects

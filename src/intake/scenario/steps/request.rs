@@ -11,8 +11,8 @@ use crate::scenario::context::StepContext;
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::steps::StepAction;
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::LocalizedText;
-use crate::texts::diagnostics::contradictions::BAD_REQUEST;
+use crate::simulation_texts::LocalizedText;
+use crate::simulation_texts::diagnostics::contradictions::BAD_REQUEST;
 
 /// Sends a write request to the Kubernetes API, for example `request("DELETE",
 /// "/api/v1/namespaces/default/pods/web")`.

@@ -7,7 +7,7 @@ use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::steps::{OfferedAction, SelectedTarget, StepAction};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::LocalizedText;
+use crate::simulation_texts::LocalizedText;
 use crate::wire::kubectl_messages::KubectlCommand;
 
 /// `rollback("deployment/frontend")`: rolls back to the previous revision, or to `revision`.

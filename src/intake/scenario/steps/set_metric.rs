@@ -6,7 +6,7 @@ use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::StepContext;
 use crate::scenario::steps::{FaultDescription, StepAction};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::LocalizedText;
+use crate::simulation_texts::LocalizedText;
 use crate::wire::FaultEffect;
 
 /// `set_metric("queue_length", 120)`: sets the value that the custom and external metrics adapters return for

@@ -3,7 +3,7 @@
 use crate::scenario::check::{DeclaredNames, ScenarioChecker};
 use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::Duration;
-use crate::texts::LocalizedText;
+use crate::simulation_texts::LocalizedText;
 use crate::wire::FaultEffect;
 
 use super::{OfferedAction, SelectedTarget};

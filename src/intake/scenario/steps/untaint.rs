@@ -7,7 +7,7 @@ use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::StepContext;
 use crate::scenario::steps::StepAction;
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::LocalizedText;
+use crate::simulation_texts::LocalizedText;
 use crate::wire::kubectl_messages::KubectlCommand;
 
 /// Removes a taint from a node: `untaint("n2", "disk")`.

@@ -10,7 +10,7 @@ use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::steps::{StepAction, StepEffect};
-use crate::texts::LocalizedText;
+use crate::simulation_texts::LocalizedText;
 use crate::wire::credentials::{
     CLUSTER_CA, Certificate, Credential, ImpersonatedIdentity, Login, TokenClaims,
 };

@@ -10,7 +10,7 @@ use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::schema::Scalar;
 use crate::scenario::steps::{Action, FaultDescription, OfferedAction, SelectedTarget, StepAction};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::LocalizedText;
+use crate::simulation_texts::LocalizedText;
 use crate::wire::FaultEffect;
 use crate::wire::node_machine_messages::RuntimeFault;
 

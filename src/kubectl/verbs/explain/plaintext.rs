@@ -3,7 +3,7 @@
 //! Source: kubernetes/kubectl:pkg/explain/v2/templates/plaintext.tmpl.
 
 use prova_apimachinery::field_docs::{self, SHOWN_VALUES_MAX};
-use prova_i18n::WordWrapper;
+use prova_simulation_texts::WordWrapper;
 use serde_json::Value;
 
 use crate::go_formatting::{join, non_empty_or};

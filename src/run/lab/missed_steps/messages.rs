@@ -1,13 +1,13 @@
 //! The messages about steps that had no effect.
 
-crate::texts::texts! {
+crate::simulation_texts::texts! {
     /// The text that surrounds a reason in a message.
     pub(super) enum StepText {
         InStep { tr: "{at} anındaki `{step}` adımı: {text}", en: "step `{step}` at {at}: {text}" },
     }
 }
 
-crate::texts::texts! {
+crate::simulation_texts::texts! {
     /// Why a step had no effect.
     pub(super) enum MissReason {
         NoTarget { tr: "o anda {name} ile eşleşen bir şey yoktu", en: "nothing matched {name} at that time" },
@@ -120,7 +120,7 @@ impl MissReason {
 
 #[cfg(test)]
 mod tests {
-    use crate::texts::assert_all_keys_translated;
+    use crate::simulation_texts::assert_all_keys_translated;
 
     #[test]
     fn every_message_has_turkish_and_english_text() {

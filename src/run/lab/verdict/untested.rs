@@ -3,7 +3,7 @@
 use crate::lab::judge::ExpectationOutcome;
 use crate::lab::run::Run;
 use crate::scenario::source::Span;
-use crate::texts::{Lang, LocalizedText};
+use crate::simulation_texts::{Lang, LocalizedText};
 
 type Finder = fn(&Run, &[ExpectationOutcome]) -> Vec<Untested>;
 

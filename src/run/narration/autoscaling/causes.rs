@@ -6,8 +6,8 @@ use crate::lab::Run;
 use crate::narration::client_names::client_name;
 use crate::narration::{fact_sentence, number_format};
 use crate::observe::{Fact, FactId, FactKind};
-use crate::texts::autoscaling::ScalingCauseText;
-use crate::texts::{Key as _, Lang};
+use crate::simulation_texts::autoscaling::ScalingCauseText;
+use crate::simulation_texts::{Key as _, Lang};
 
 use super::decision::{ScalingDecision, decision_history, replica_change};
 use super::formula::ValueUnit;

@@ -1,8 +1,8 @@
 //! An autoscaler's formula as terms, and the units of its values.
 
 use crate::narration::number_format;
-use crate::texts::autoscaling::FormulaText;
-use crate::texts::{Key as _, Lang};
+use crate::simulation_texts::autoscaling::FormulaText;
+use crate::simulation_texts::{Key as _, Lang};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ValueUnit {

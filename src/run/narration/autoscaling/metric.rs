@@ -3,8 +3,8 @@
 use serde_json::Value;
 
 use crate::api::{Object, Quantity};
-use crate::texts::autoscaling::FormulaText;
-use crate::texts::{Key as _, Lang};
+use crate::simulation_texts::autoscaling::FormulaText;
+use crate::simulation_texts::{Key as _, Lang};
 
 use super::formula::ValueUnit;
 

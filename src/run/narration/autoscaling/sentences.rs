@@ -2,8 +2,8 @@
 
 use crate::kernel::Span;
 use crate::narration::number_format;
-use crate::texts::autoscaling::{FormulaText, ScalingDecisionText, ScalingHeadline};
-use crate::texts::{Key as _, Lang};
+use crate::simulation_texts::autoscaling::{FormulaText, ScalingDecisionText, ScalingHeadline};
+use crate::simulation_texts::{Key as _, Lang};
 
 use super::decision::{ScalingDecision, ScalingLimit};
 use super::formula::{FormulaTerm, ScalingFormula, ValueUnit};

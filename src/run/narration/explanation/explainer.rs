@@ -9,7 +9,7 @@ use crate::kernel::{SimTime, Slot, Span};
 use crate::lab::Run;
 use crate::narration::number_format;
 use crate::observe::{CommittedState, Fact, FactId, FactKind, ObjectChange, Observation};
-use crate::texts::{Key, Lang};
+use crate::simulation_texts::{Key, Lang};
 use crate::wire::{FaultEffect, Note};
 
 use super::finding::{Finding, FindingLevel};

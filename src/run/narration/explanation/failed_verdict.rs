@@ -6,7 +6,7 @@ use crate::lab::{ExpectationOutcome, Run, RunReport, VerdictCause, VerdictStatus
 use crate::narration::expectations;
 use crate::observe::FactKind;
 use crate::scenario::expect::Expectation;
-use crate::texts::Lang;
+use crate::simulation_texts::Lang;
 use crate::wire::Note;
 
 use super::{Explanation, Subject, explain};

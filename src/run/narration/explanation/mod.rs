@@ -27,7 +27,7 @@ use crate::cluster::ElectionGroup;
 use crate::kernel::{SimTime, Slot, Span};
 use crate::lab::Run;
 use crate::observe::FactId;
-use crate::texts::{Lang, fold_case_and_diacritics};
+use crate::simulation_texts::{Lang, fold_case_and_diacritics};
 
 use super::client_names::client_name;
 use explainer::Explainer;

@@ -17,8 +17,8 @@ use crate::lab::Run;
 use crate::narration::number_format::rounded_duration;
 use crate::observe::{FactId, is_system_pod};
 use crate::scenario::settings;
-use crate::texts::waits::WaitText;
-use crate::texts::{Key as _, Lang};
+use crate::simulation_texts::waits::WaitText;
+use crate::simulation_texts::{Key as _, Lang};
 use crate::wire::Note;
 use crate::wire::setting_definition::SettingValue;
 

@@ -4,8 +4,8 @@
 use crate::kernel::OrderedMap;
 use crate::lab::Verdict;
 use crate::scenario::caveats::Caveat;
-use crate::texts::verdict::VerdictStatusText;
-use crate::texts::{Key as _, Lang};
+use crate::simulation_texts::verdict::VerdictStatusText;
+use crate::simulation_texts::{Key as _, Lang};
 
 const MAX_LISTED_NAMES: usize = 3;
 const MAX_ERROR_CHARS: usize = 600;

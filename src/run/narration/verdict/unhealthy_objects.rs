@@ -5,8 +5,8 @@ use crate::lab::{HostFailure, MissingReference, UnhealthyReason};
 use crate::narration::client_names::client_name;
 use crate::narration::{object_state, observed_values};
 use crate::observe::CommittedState;
-use crate::texts::verdict::VerdictText;
-use crate::texts::{Key as _, Lang};
+use crate::simulation_texts::verdict::VerdictText;
+use crate::simulation_texts::{Key as _, Lang};
 
 /// The maximum number of containers listed per machine.
 const MAX_LISTED_CONTAINERS: usize = 4;

@@ -4,10 +4,10 @@ use super::super::lexer::RonTokenKind;
 use super::RonParser;
 use crate::diagnostic::Diagnostic;
 use crate::kernel::OrderedMap;
+use crate::simulation_texts::diagnostics::SecondaryLabel;
+use crate::simulation_texts::diagnostics::ron_syntax::{self, RonTokenName as Word};
 use crate::source::{SourceLocation, Span};
 use crate::syntax_tree::{Identifier, MapEntry, SyntaxNode, Value};
-use crate::texts::diagnostics::SecondaryLabel;
-use crate::texts::diagnostics::ron_syntax::{self, RonTokenName as Word};
 
 impl RonParser<'_> {
     pub(super) fn parse_list(&mut self) -> Option<SyntaxNode> {

@@ -2,9 +2,9 @@
 
 use super::{PartialCollection, TreeBuilder, YamlDocument};
 use crate::diagnostic::Diagnostic;
+use crate::simulation_texts::diagnostics::{SecondaryLabel, input, yaml_syntax};
 use crate::source::{SourceLocation, Span};
 use crate::syntax_tree::{MapEntry, SyntaxNode, Value};
-use crate::texts::diagnostics::{SecondaryLabel, input, yaml_syntax};
 use crate::yaml::{merge_keys, plain_scalars};
 
 /// Up to this many keys, comparing a new one with each is faster than keeping an index.

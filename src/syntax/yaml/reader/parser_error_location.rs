@@ -4,8 +4,8 @@ use saphyr_parser::ScanError;
 
 use super::{CollectionFrame, ParseOutcome, TreeBuilder};
 use crate::diagnostic::Diagnostic;
+use crate::simulation_texts::diagnostics::{SecondaryLabel, yaml_syntax};
 use crate::source::Span;
-use crate::texts::diagnostics::{SecondaryLabel, yaml_syntax};
 use crate::yaml::rewrite_lenient_syntax::SyntaxFixups;
 use crate::yaml::{syntax_error_codes, text_prescan};
 

@@ -7,9 +7,9 @@ use saphyr_parser::{ScalarStyle, Tag};
 use super::TreeBuilder;
 use crate::api::base64;
 use crate::diagnostic::Diagnostic;
+use crate::simulation_texts::diagnostics::{input, yaml_syntax};
 use crate::source::Span;
 use crate::syntax_tree::Value;
-use crate::texts::diagnostics::{input, yaml_syntax};
 use crate::yaml::plain_scalars;
 
 /// The expansion of `!!`.

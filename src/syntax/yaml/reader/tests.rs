@@ -2,8 +2,8 @@
 
 use super::*;
 use crate::render_diagnostics::render_all_with_summary;
+use crate::simulation_texts::Lang;
 use crate::source::SourceFiles;
-use crate::texts::Lang;
 
 fn parse(text: &str) -> (Vec<YamlDocument>, String, SourceFiles) {
     let mut files = SourceFiles::new();

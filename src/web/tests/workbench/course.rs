@@ -3,7 +3,7 @@
 use prova_course::lesson_progress::{AnswerOutcome, LessonProgress};
 use prova_course::quiz::localized_quiz;
 use prova_dashboard::hosting::LESSONS_FILE;
-use prova_texts::Lang;
+use prova_ui_texts::Lang;
 use serde_json::{Value, json};
 
 use super::{Bench, assert_has, items};

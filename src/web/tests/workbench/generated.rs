@@ -2,7 +2,7 @@
 
 use prova_course::exam::{ExamCode, ExamFile, ExamSettings};
 use prova_course::practice::{Request, generate, repair_script};
-use prova_texts::Lang;
+use prova_ui_texts::Lang;
 use serde_json::{Value, json};
 
 use super::{Bench, assert_has};

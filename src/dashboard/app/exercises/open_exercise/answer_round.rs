@@ -6,8 +6,8 @@ use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::exercise_panel::GradingStatus;
 use crate::dashboard::key_press::{Key, KeyPress};
 use crate::dashboard::page_model::{Role, Text};
-use crate::texts::Key as _;
-use crate::texts::dashboard::exercise_panel::ExercisePanelText;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::exercise_panel::ExercisePanelText;
 
 use super::super::Exercises;
 

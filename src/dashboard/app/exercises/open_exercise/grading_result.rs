@@ -13,7 +13,7 @@ use crate::dashboard::page_model::Role;
 use crate::dashboard::screen_model::Focus;
 use crate::dashboard::selectable_lines::LineSelection;
 use crate::lab::{RunOptions, Timeline};
-use crate::texts::dashboard::exercise_panel::ExercisePanelText;
+use crate::ui_texts::dashboard::exercise_panel::ExercisePanelText;
 
 use super::super::Exercises;
 use super::{close_stale_overlay, save_notice, scenario_for_attempt};

@@ -4,7 +4,7 @@ use crate::dashboard::page_model::{Role, Text};
 use crate::lab::MarkKind;
 use crate::narration::fact_sentence::describe_target;
 use crate::narration::number_format;
-use crate::texts::dashboard::general::DashboardText;
+use crate::ui_texts::dashboard::general::DashboardText;
 
 use super::super::prompt_actions::MenuAction;
 use super::{MenuItem, PromptKind};

@@ -9,8 +9,8 @@ use crate::dashboard::picture::{
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::shared_helpers::is_process_running;
 use crate::kernel::StableSort as _;
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::map_layers::LayerLabel;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::map_layers::LayerLabel;
 
 use super::super::missing_pods::workloads_with_replica_counts;
 use super::{MACHINES_MAX, pod_startup};

@@ -13,8 +13,8 @@ use crate::dashboard::views::shared_helpers::display_key;
 use crate::kernel::{OrderedMap, SimTime};
 use crate::narration::written_data::first_line;
 use crate::observe::FactKind;
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::map_layers::LayerLabel;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::map_layers::LayerLabel;
 use crate::wire::Note;
 
 use super::{OBJECTS_MAX, application_pods, pod_tile};

@@ -5,8 +5,8 @@ use crate::api::{Container, Pod};
 use crate::dashboard::picture::{ClusterPicture, ConnectionChain, ElementState, ObjectCard};
 use crate::dashboard::view_context::ViewContext;
 use crate::observe::{PodState, is_system_pod};
-use crate::texts::dashboard::views::map_layers::LayerLabel;
-use crate::texts::{Key as _, Lang};
+use crate::ui_texts::dashboard::views::map_layers::LayerLabel;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::super::opened_pod;
 use super::{OBJECTS_MAX, pod_tile, target_pod};

@@ -8,8 +8,8 @@ use crate::dashboard::picture::{
 };
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::shared_helpers::display_key;
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::map_layers::LayerLabel;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::map_layers::LayerLabel;
 use crate::wire::ingress_routing_table::{IngressTable, controller_for_image};
 
 use super::{CHAINS_MAX, pod_tile};

@@ -10,8 +10,8 @@ use crate::dashboard::views::shared_helpers::{display_key, restart_count};
 use crate::kernel::StableSort as _;
 use crate::observe::{Fact, FactKind};
 use crate::runtime::PodActivity;
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::map_layers::{LayerHeadline, LayerLabel};
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::map_layers::{LayerHeadline, LayerLabel};
 use crate::wire::Note;
 
 use super::super::missing_pods::workloads_with_replica_counts;

@@ -13,10 +13,10 @@ use crate::dashboard::views::shared_helpers::display_key;
 use crate::kernel::{OrderedSet, StableSort as _};
 use crate::narration::client_names::client_name;
 use crate::narration::number_format;
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::PictureLabel;
-use crate::texts::dashboard::views::map_layers::LayerLabel;
 use crate::traffic::TrafficGenerator;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
+use crate::ui_texts::dashboard::views::map_layers::LayerLabel;
 
 use super::super::request_routes;
 use super::{MACHINES_MAX, application_pods, pod_tile, target_pod};

@@ -18,8 +18,8 @@ use crate::narration::written_data::{
     BackingStore, FileOutcome, WrittenFile, backing_store_for_path, database_pods,
     database_with_lost_orders, first_line, volume_stores,
 };
-use crate::texts::Key as _;
-use crate::texts::dashboard::views::map_layers::LayerLabel;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::map_layers::LayerLabel;
 
 use super::{OBJECTS_MAX, application_pods, pod_tile};
 

@@ -6,7 +6,7 @@
 use super::{DeserializeContext, push_diagnostic};
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::syntax_tree::{SyntaxNode, Value};
-use crate::texts::diagnostics::api_validation;
+use crate::simulation_texts::diagnostics::api_validation;
 
 /// The fields that must not be empty, as (kind, path suffix) pairs. An empty kind matches all kinds, and
 /// paths omit list indexes.

@@ -3,7 +3,7 @@
 use super::{DeserializeContext, push_diagnostic};
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::syntax_tree::SyntaxNode;
-use crate::texts::diagnostics::schema_mismatch;
+use crate::simulation_texts::diagnostics::schema_mismatch;
 
 /// Requires `name` or `generateName`.
 pub(in super::super) fn check_name(root: &SyntaxNode, cx: &mut DeserializeContext<'_>) {

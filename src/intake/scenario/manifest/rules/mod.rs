@@ -22,7 +22,7 @@ use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::syntax_tree::SyntaxNode;
 use crate::scenario::syntax_tree::deserializer::DeserializeContext;
 use crate::scenario::syntax_tree::value_path::ValuePath;
-use crate::texts::diagnostics::schema_mismatch;
+use crate::simulation_texts::diagnostics::schema_mismatch;
 
 /// Checks a syntax node against all rules for the Kubernetes struct named by `owner`.
 pub fn check(

@@ -3,7 +3,7 @@
 use super::{DeserializeContext, push_diagnostic};
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::syntax_tree::SyntaxNode;
-use crate::texts::diagnostics::api_validation;
+use crate::simulation_texts::diagnostics::api_validation;
 
 /// The range of node ports (`--service-node-port-range`).
 /// Source: kubernetes/kubernetes:pkg/kubeapiserver/options/options.go

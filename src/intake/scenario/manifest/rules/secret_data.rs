@@ -4,7 +4,7 @@ use super::{DeserializeContext, push_diagnostic};
 use crate::api::base64;
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::syntax_tree::SyntaxNode;
-use crate::texts::diagnostics::api_validation;
+use crate::simulation_texts::diagnostics::api_validation;
 
 /// Values under `data` are base64; plain text belongs under `stringData`.
 pub(super) fn check_secret_data(secret: &SyntaxNode, cx: &mut DeserializeContext<'_>) {

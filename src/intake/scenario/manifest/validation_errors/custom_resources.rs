@@ -15,7 +15,7 @@ use crate::scenario::did_you_mean::find_similar_words;
 use crate::scenario::manifest::{Manifest, ManifestObject};
 use crate::scenario::source::SourceFiles;
 use crate::scenario::syntax_tree::deserializer::DeserializeContext;
-use crate::texts::diagnostics::schema_mismatch;
+use crate::simulation_texts::diagnostics::schema_mismatch;
 
 /// Upstream's field path for the object itself.
 const ROOT_PATH: &str = "<nil>";

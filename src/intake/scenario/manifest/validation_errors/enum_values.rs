@@ -11,7 +11,7 @@ use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::did_you_mean::find_similar_words;
 use crate::scenario::syntax_tree::SyntaxNode;
 use crate::scenario::syntax_tree::deserializer::DeserializeContext;
-use crate::texts::diagnostics::schema_mismatch;
+use crate::simulation_texts::diagnostics::schema_mismatch;
 
 /// A sentinel that temporarily replaces the value being tested. It is not a valid variant of any enum.
 const SENTINEL: &str = "\u{1}";

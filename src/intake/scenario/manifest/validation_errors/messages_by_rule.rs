@@ -16,7 +16,9 @@ use crate::scenario::did_you_mean::find_similar_words;
 use crate::scenario::source::Span;
 use crate::scenario::syntax_tree::deserializer::DeserializeContext;
 use crate::scenario::syntax_tree::{MapEntry, SyntaxNode, Value};
-use crate::texts::diagnostics::{CodeText, SecondaryLabel, api_validation, schema_mismatch};
+use crate::simulation_texts::diagnostics::{
+    CodeText, SecondaryLabel, api_validation, schema_mismatch,
+};
 use names::{
     diagnose_invalid_data_key, diagnose_invalid_label_key, diagnose_invalid_label_value,
     diagnose_invalid_name, diagnose_invalid_port_name,
@@ -112,7 +114,7 @@ pub(super) fn rule_diagnostics(
 
 /// Suggests a valid name to replace an invalid one. For example, `Web_Front` becomes `web-front`.
 fn suggest_valid_name(text: &str) -> Option<String> {
-    let folded = crate::texts::fold_case_and_diacritics(text);
+    let folded = crate::simulation_texts::fold_case_and_diacritics(text);
     let mut out = String::new();
     for ch in folded.chars() {
         let fits = ch.is_ascii_lowercase() || ch.is_ascii_digit() || ch == '.';

@@ -28,7 +28,7 @@ use crate::scenario::did_you_mean::find_similar_words;
 use crate::scenario::source::SourceLocation;
 use crate::scenario::syntax_tree::deserializer::{self, DeserializeContext};
 use crate::scenario::syntax_tree::{MapEntry, SyntaxNode, Value};
-use crate::texts::diagnostics::{api_validation, schema_mismatch};
+use crate::simulation_texts::diagnostics::{api_validation, schema_mismatch};
 pub(crate) use custom_resources::check_custom_resources;
 use locate_field_path::FieldLocation;
 

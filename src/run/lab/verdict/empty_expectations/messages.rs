@@ -4,7 +4,7 @@ use std::fmt::Display;
 
 use crate::lab::verdict::Untested;
 use crate::scenario::did_you_mean::find_similar_words;
-use crate::texts::LocalizedText;
+use crate::simulation_texts::LocalizedText;
 
 pub(super) struct Message(&'static str, LocalizedText);
 

@@ -5,7 +5,7 @@ use crate::api::{
 };
 use crate::narration::autoscaling::{decision_behind, decision_history, describe_decision};
 use crate::observe::{FactId, build_causal_chain};
-use crate::texts::waits::{ChainText, WaitText};
+use crate::simulation_texts::waits::{ChainText, WaitText};
 use crate::wire::Note;
 
 use super::super::explainer::name;

@@ -3,7 +3,7 @@
 use crate::api::Lease;
 use crate::cluster::ElectionGroup;
 use crate::observe::{FactId, FactKind};
-use crate::texts::waits::ChainText;
+use crate::simulation_texts::waits::ChainText;
 use crate::wire::observer_notes::{RaftNote, RaftRole};
 use crate::wire::{FaultEffect, Note};
 

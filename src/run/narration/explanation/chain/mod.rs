@@ -23,8 +23,8 @@ use crate::kernel::{SimTime, Span};
 use crate::narration::LineSeverity;
 use crate::narration::fact_sentence::format_fact;
 use crate::observe::{FactFields, FactId, describe_fact};
-use crate::texts::waits::ChainText;
-use crate::texts::{Key as _, Lang};
+use crate::simulation_texts::waits::ChainText;
+use crate::simulation_texts::{Key as _, Lang};
 use crate::wire::Note;
 
 use super::diagnosis;

@@ -6,7 +6,7 @@ use crate::cluster::ElectionGroup;
 use crate::controllers::taint_eviction::no_execute_taints;
 use crate::kernel::Span;
 use crate::observe::FactId;
-use crate::texts::waits::{ChainText, WaitText};
+use crate::simulation_texts::waits::{ChainText, WaitText};
 use crate::wire::api::StatusReason;
 use crate::wire::cloud_provider_messages::MachineEventKind;
 use crate::wire::setting_definition::SettingValue as _;

@@ -6,7 +6,7 @@ use crate::api::{Container, Event, Kind, Node, ObjectKey, Pod, PodPhase, Str};
 use crate::controllers::attach_detach::MAX_WAIT_FOR_UNMOUNT;
 use crate::kernel::{SimTime, Span, StableSort as _};
 use crate::observe::FactId;
-use crate::texts::waits::{ChainText, WaitText};
+use crate::simulation_texts::waits::{ChainText, WaitText};
 use crate::wire::{FaultEffect, Note};
 
 use super::diagnosis::{containers_of, probes_of};

@@ -5,7 +5,7 @@ use crate::api::{Kind, Node, Pod, Str};
 use crate::cluster::ElectionGroup;
 use crate::kernel::StableSort as _;
 use crate::observe::{FactId, FactKind};
-use crate::texts::waits::{ChainText, WaitText};
+use crate::simulation_texts::waits::{ChainText, WaitText};
 use crate::wire::Note;
 use crate::wire::observer_notes::SchedulingDecisionNote;
 

@@ -4,8 +4,8 @@ use crate::api::{ConditionStatus, HorizontalPodAutoscaler, Kind};
 use crate::narration::autoscaling::{
     ScalingDecision, ScalingLimit, decision_history, scale_target,
 };
-use crate::texts::diagnosis::AutoscalerDiagnosis;
-use crate::texts::waits::WaitText;
+use crate::simulation_texts::diagnosis::AutoscalerDiagnosis;
+use crate::simulation_texts::waits::WaitText;
 
 use super::waits::{Wait, WaitKind, seconds};
 use super::{Args, Explainer, Finding, name};

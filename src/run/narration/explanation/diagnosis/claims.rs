@@ -3,7 +3,7 @@
 use crate::api::persistent_volume_claim::SELECTED_NODE;
 use crate::api::{Kind, ObjectKey, PersistentVolume, PersistentVolumeClaim, Pod, ResourceList};
 use crate::api::{StorageClass, Str, VolumeAttachment};
-use crate::texts::diagnosis::ClaimDiagnosis;
+use crate::simulation_texts::diagnosis::ClaimDiagnosis;
 
 use super::explainer::format_requirement;
 use super::{Args, Explainer, Finding, list, name};

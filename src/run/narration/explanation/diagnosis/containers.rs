@@ -5,9 +5,9 @@ use crate::api::{Container, Pod};
 use crate::kernel::{SimTime, Span};
 use crate::observe::FactId;
 use crate::runtime::{ContainerRun, LogCursor, PodActivity};
-use crate::texts::Key as _;
-use crate::texts::diagnosis::ContainerDiagnosis;
-use crate::texts::waits::WaitText;
+use crate::simulation_texts::Key as _;
+use crate::simulation_texts::diagnosis::ContainerDiagnosis;
+use crate::simulation_texts::waits::WaitText;
 use crate::wire::Note;
 use crate::wire::cri::RunState;
 

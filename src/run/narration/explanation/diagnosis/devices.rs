@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 use crate::api::{Kind, Object, ObjectKey, Pod};
-use crate::texts::diagnosis::SchedulingDiagnosis;
+use crate::simulation_texts::diagnosis::SchedulingDiagnosis;
 
 use super::{Args, Explainer, Finding, list, name};
 

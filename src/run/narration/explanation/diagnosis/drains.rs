@@ -2,7 +2,7 @@
 
 use crate::api::{Kind, ObjectKey, Pod, PodDisruptionBudget, Str};
 use crate::narration::unfinished_drains::{DrainStatus, unfinished_drains};
-use crate::texts::diagnosis::NodeDiagnosis;
+use crate::simulation_texts::diagnosis::NodeDiagnosis;
 use crate::wire::Note;
 
 use super::explainer::format_selector;

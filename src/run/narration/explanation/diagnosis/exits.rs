@@ -5,7 +5,7 @@ use crate::api::{Kind, Pod, well_known_constants as names};
 use crate::kernel::{SimTime, Span};
 use crate::observe::{FactId, is_system_pod};
 use crate::runtime::FileContent;
-use crate::texts::diagnosis::ContainerDiagnosis;
+use crate::simulation_texts::diagnosis::ContainerDiagnosis;
 use crate::wire::{FaultEffect, Note};
 
 use super::containers::{PodContainer, quote};

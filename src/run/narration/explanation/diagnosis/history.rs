@@ -2,7 +2,7 @@
 
 use crate::api::well_known_constants::DISRUPTION_TARGET;
 use crate::api::{Kind, Object, ObjectKey, Pod};
-use crate::texts::diagnosis::{ObjectDiagnosis, PodDiagnosis};
+use crate::simulation_texts::diagnosis::{ObjectDiagnosis, PodDiagnosis};
 use crate::wire::Note;
 
 use super::explainer::versions;

@@ -8,7 +8,7 @@ use crate::controllers::job::pod_failure_backoff::{
     BackoffRecord, INITIAL_BACKOFF, MAX_BACKOFF, pod_finish_time,
 };
 use crate::kernel::{SimTime, StableSort as _};
-use crate::texts::diagnosis::JobDiagnosis;
+use crate::simulation_texts::diagnosis::JobDiagnosis;
 use crate::wire::setting_definition::SettingValue as _;
 
 use super::waits::seconds;

@@ -2,7 +2,7 @@
 
 use crate::api::{Kind, Object, ObjectKey, ObjectMeta, Pod, Str};
 use crate::scenario::did_you_mean::find_similar_words;
-use crate::texts::diagnosis::ObjectDiagnosis;
+use crate::simulation_texts::diagnosis::ObjectDiagnosis;
 use crate::wire::Note;
 
 use super::{Args, Explainer, Finding, list, name, worst};

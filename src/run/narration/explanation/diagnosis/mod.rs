@@ -42,7 +42,7 @@ use crate::api::well_known_constants::READY;
 use crate::api::{Kind, Node, Object, ObjectKey, Pod, gateway};
 use crate::kernel::{SimTime, StableSort as _};
 use crate::narration::verdict::describe_unhealthy;
-use crate::texts::diagnosis::ObjectDiagnosis;
+use crate::simulation_texts::diagnosis::ObjectDiagnosis;
 
 use super::explainer::{self, Args, Explainer, list, name};
 use super::finding::{Finding, FindingLevel, worst};

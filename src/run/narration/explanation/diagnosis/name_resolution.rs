@@ -4,7 +4,7 @@ use serde_json::Value;
 
 use crate::api::service::dns_service_key;
 use crate::api::{ConfigMap, Kind, ObjectKey};
-use crate::texts::diagnosis::ReferenceDiagnosis;
+use crate::simulation_texts::diagnosis::ReferenceDiagnosis;
 
 use super::containers::PodContainer;
 use super::{Explainer, Finding, list, name};

@@ -7,8 +7,8 @@ use crate::kernel::{ActorState, Slot};
 use crate::lab::Run;
 use crate::observe::{FactId, PodStateGroup};
 use crate::runtime::Runtime;
-use crate::texts::diagnosis::NodeDiagnosis;
-use crate::texts::waits::WaitText;
+use crate::simulation_texts::diagnosis::NodeDiagnosis;
+use crate::simulation_texts::waits::WaitText;
 use crate::wire::Note;
 use crate::wire::cloud_provider_messages::{MachineEventKind, MachineNote};
 

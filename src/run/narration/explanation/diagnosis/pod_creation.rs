@@ -5,7 +5,7 @@ use crate::api::stateful_set::PodManagementPolicy;
 use crate::api::well_known_constants::REPLICA_FAILURE;
 use crate::api::{EndpointSlice, Event, Kind, LimitRange, Object, ObjectKey, Str};
 use crate::observe::FactId;
-use crate::texts::diagnosis::CreationDiagnosis;
+use crate::simulation_texts::diagnosis::CreationDiagnosis;
 
 use super::explainer::versions;
 use super::{Args, Condition, Explainer, Finding, list, name};

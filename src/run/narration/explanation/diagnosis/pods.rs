@@ -7,7 +7,7 @@ use crate::api::{ConditionStatus, EventType, Kind, Node, ObjectKey, Pod, PodPhas
 use crate::controllers::taint_eviction::no_execute_taints;
 use crate::kernel::{SimTime, Span};
 use crate::runtime::PodActivity;
-use crate::texts::diagnosis::PodDiagnosis;
+use crate::simulation_texts::diagnosis::PodDiagnosis;
 use crate::wire::Note;
 
 use super::list;

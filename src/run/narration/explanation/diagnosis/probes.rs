@@ -5,7 +5,7 @@ use crate::api::{Container, IntOrString, Pod};
 use crate::images::{rules, shell};
 use crate::kernel::{SimTime, Span};
 use crate::runtime::PodActivity;
-use crate::texts::diagnosis::ProbeDiagnosis;
+use crate::simulation_texts::diagnosis::ProbeDiagnosis;
 
 use super::containers::{PodContainer, quote};
 use super::waits::seconds;

@@ -3,7 +3,7 @@
 use crate::api::pod_volumes::Volume;
 use crate::api::{Container, Kind, Object, ObjectKey, Pod, Str};
 use crate::kernel::SimTime;
-use crate::texts::diagnosis::ReferenceDiagnosis;
+use crate::simulation_texts::diagnosis::ReferenceDiagnosis;
 
 use super::containers::PodContainer;
 use super::{Args, Condition, Explainer, Finding, FindingLevel, containers_of, list, name};

@@ -11,7 +11,7 @@ use crate::narration::client_names::client_name;
 use crate::narration::fact_sentence::loss_reason_text;
 use crate::narration::number_format::format_count;
 use crate::observe::{FactId, loss_reason_name};
-use crate::texts::diagnosis::RequestDiagnosis;
+use crate::simulation_texts::diagnosis::RequestDiagnosis;
 use crate::traffic::TrafficClient;
 use crate::wire::Note;
 use crate::wire::network_policy_table::PolicyDenial;

@@ -7,7 +7,7 @@ use crate::cluster::ElectionGroup;
 use crate::kernel::StableSort as _;
 use crate::observe::is_system_pod;
 use crate::scenario::did_you_mean::find_similar_words;
-use crate::texts::diagnosis::SchedulingDiagnosis;
+use crate::simulation_texts::diagnosis::SchedulingDiagnosis;
 use crate::wire::Note;
 use crate::wire::cloud_provider_messages::{MachineEventKind, MachineNote};
 use crate::wire::observer_notes::SchedulingDecisionNote;

@@ -6,7 +6,7 @@ use crate::api::ingress::IngressRules;
 use crate::api::service::ServiceType;
 use crate::api::{IntOrString, Kind, Labels, Object, ObjectKey, Pod, Service, Str};
 use crate::scenario::did_you_mean::find_similar_words;
-use crate::texts::diagnosis::ServiceDiagnosis;
+use crate::simulation_texts::diagnosis::ServiceDiagnosis;
 use crate::wire::ingress_routing_table::{IngressTable, controller_for_image};
 
 use super::explainer::format_labels;

@@ -5,7 +5,7 @@ use crate::kernel::OrderedSet;
 use crate::narration::written_data::{
     FileOutcome, database_with_lost_orders, first_line, writer_name, written_files,
 };
-use crate::texts::diagnosis::DataDiagnosis;
+use crate::simulation_texts::diagnosis::DataDiagnosis;
 
 use super::{Args, Condition, Explainer, Finding, list};
 

@@ -9,7 +9,7 @@ use crate::kernel::StableSort as _;
 use crate::lab::differing_fields;
 use crate::narration::autoscaling::scale_target;
 use crate::observe::is_system_pod;
-use crate::texts::diagnosis::WorkloadDiagnosis;
+use crate::simulation_texts::diagnosis::WorkloadDiagnosis;
 
 use super::containers::quote;
 use super::explainer::format_labels;

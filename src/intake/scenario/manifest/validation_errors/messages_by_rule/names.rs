@@ -6,7 +6,7 @@ use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::source::Span;
 use crate::scenario::syntax_tree::SyntaxNode;
 use crate::scenario::syntax_tree::deserializer::DeserializeContext;
-use crate::texts::diagnostics::api_validation;
+use crate::simulation_texts::diagnostics::api_validation;
 
 use super::super::LocatedFieldError;
 use super::{error_at_value, suggest_valid_name};

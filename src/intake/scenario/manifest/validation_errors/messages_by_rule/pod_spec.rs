@@ -5,7 +5,7 @@ use crate::scenario::did_you_mean::find_similar_words;
 use crate::scenario::source::Span;
 use crate::scenario::syntax_tree::deserializer::DeserializeContext;
 use crate::scenario::syntax_tree::{MapEntry, SyntaxNode};
-use crate::texts::diagnostics::{SecondaryLabel, api_validation};
+use crate::simulation_texts::diagnostics::{SecondaryLabel, api_validation};
 
 use super::super::LocatedFieldError;
 use super::super::locate_field_path::{FieldLocation, first_key_span};

@@ -3,7 +3,7 @@
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::syntax_tree::SyntaxNode;
 use crate::scenario::syntax_tree::deserializer::DeserializeContext;
-use crate::texts::diagnostics::api_validation;
+use crate::simulation_texts::diagnostics::api_validation;
 
 use super::super::LocatedFieldError;
 use super::super::locate_field_path::first_key_span;

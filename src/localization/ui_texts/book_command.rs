@@ -1,0 +1,121 @@
+//! Messages of `prova book`.
+
+#[doc(hidden)]
+pub use crate::aliases::book_command::*;
+
+crate::texts! {
+    /// Help and status messages of `prova book`.
+    pub enum BookMessage {
+        NoBook {
+            tr: "bu klasörde book/src/SUMMARY.md yok; programla birlikte gelen kitap kullanılıyor",
+            en: "there is no book/src/SUMMARY.md here; using the built-in book",
+        },
+        Checked {
+            tr: "{chapters} bölüm okundu, {claims} iddia kanıtlandı, {faults} hata bulundu",
+            en: "{chapters} chapter(s) read, {claims} claim(s) proven, {faults} fault(s) found",
+        },
+        Taught {
+            tr: "biten bölüm: {finished} · notlardan anlatılan konu: {named} · düzeltilen: {wrong}",
+            en: "chapters finished {finished} · topics of the notes taught {named} · corrected {wrong}",
+        },
+        Shown {
+            tr: "notlardaki {shown} konu bir koşuyla gösteriliyor; yalnızca anlatılanlar: {told}",
+            en: "{shown} topic(s) of the notes (is|are) shown by a run; covered in prose only: {told}",
+        },
+        Uncovered {
+            tr: "henüz hiçbir bölümün ele almadığı satırlar: {rows}",
+            en: "rows that no chapter covers yet: {rows}",
+        },
+        Built { tr: "kitap hazır: {folder}/index.html", en: "the book is ready: {folder}/index.html" },
+        Serving {
+            tr: "kitap http://127.0.0.1:{port}{path} adresinde; durdurmak için Ctrl-C",
+            en: "the book is at http://127.0.0.1:{port}{path}; Ctrl-C ends",
+        },
+        NeedsFeature {
+            tr: "sayfaları üretmek için: cargo run --release --features book -- book build",
+            en: "to build the pages: cargo run --release --features book -- book build",
+        },
+        Help {
+            tr: "Kitabın iddialarını kanıtlar, sayfalarını üretir ya da bu makinede sunar",
+            en: "Verify the claims of the book, build its pages or serve them locally",
+        },
+        Task { tr: "check (denetle), build (kur) ya da serve (sun)", en: "check, build or serve" },
+        Only {
+            tr: "Yalnızca bu sayfalar: bölüm numaraları ya da dosya adları (1,14,ek-kubectl)",
+            en: "Only these pages: chapter numbers or file names (1,14,ek-kubectl)",
+        },
+        Outputs {
+            tr: "kubectl bloklarının çıktılarını da yazar",
+            en: "Also print the output of the kubectl blocks",
+        },
+        NoPage {
+            tr: "kitapta `{name}` diye bir sayfa yok; bir bölüm numarası ya da book/src içindeki bir dosyanın adını yazın",
+            en: "the book has no page `{name}`; give a chapter number or the name of a file in book/src",
+        },
+        Partial {
+            tr: "yalnızca şu sayfalar oynatıldı ve denetlendi: {pages}",
+            en: "only these pages were run and checked: {pages}",
+        },
+        Runs { tr: "koşu {ended}/{planned}", en: "run {ended}/{planned}" },
+        Edition {
+            tr: "Yalnızca bu baskıyı denetler (öntanımlı: ikisini de)",
+            en: "Check only this edition; default: both",
+        },
+        EditionNeedsCheck {
+            tr: "--edition yalnızca `book check` ile kullanılır; kitap her zaman iki baskısıyla üretilir",
+            en: "--edition goes with `book check` only; a build always has both editions",
+        },
+        English {
+            tr: "İngilizce baskı: {pages} sayfa okundu, {faults} hata bulundu",
+            en: "English edition: {pages} page(s) read, {faults} fault(s) found",
+        },
+        Port { tr: "Sunucunun portu (öntanımlı: 3000)", en: "Port of the server; default: 3000" },
+    }
+}
+
+crate::texts! {
+    /// Messages about the site's output directory and simulator engine.
+    pub enum SiteMessage {
+        Out {
+            tr: "Sitenin yazılacağı klasör (öntanımlı: target/book)",
+            en: "Folder to write the site to; default: target/book",
+        },
+        Engine {
+            tr: "Tarayıcıda çalışan motorun klasörü (öntanımlı: target/web-engine ya da programa gömülü olan)",
+            en: "Folder with the engine for the browser; default: target/web-engine, or the embedded one",
+        },
+        NeedsBuild {
+            tr: "--{option} yalnızca `book build` ve `book serve` ile kullanılır",
+            en: "--{option} goes with `book build` and `book serve` only",
+        },
+        ForeignFile {
+            tr: "`{folder}` klasöründe kitaba ait olmayan bir şey var (`{file}`); üstüne yazılmaz, --out ile yeni bir klasör seçin",
+            en: "`{folder}` holds something other than a built book (`{file}`) and is not overwritten; name a new folder with --out",
+        },
+        CurrentFolder {
+            tr: "şu an içinde bulunduğunuz `{folder}` klasörünün üstüne yazılamaz; yeni bir klasör seçin: --out site",
+            en: "you are inside `{folder}`, so it cannot be replaced; name a new folder: --out site",
+        },
+        NotAnEngine {
+            tr: "`{folder}` bir motor klasörü değil: {file} okunamadı ({why}); klasörü Prova'nın kaynak kodundaki .ci/web-engine betiğiyle oluşturun",
+            en: "`{folder}` is not an engine folder: cannot read {file} ({why}); make one with .ci/web-engine in Prova's sources",
+        },
+        OtherEngine {
+            tr: "`{folder}` içindeki motor başka bir Prova sürümüne ait (motor: {found}, bu program: {wanted}); onu bu sürümün kaynak kodunda .ci/web-engine ile yeniden derleyin ya da kitabı bu klasör olmadan üretin",
+            en: "the engine in `{folder}` belongs to another Prova (engine: {found}, this program: {wanted}); build it again with .ci/web-engine in this version's sources, or build the book without that folder",
+        },
+        NoEngine {
+            tr: "bu sitede motor yok: şekiller hareketsiz, panel tarayıcıda açılmaz. Motor, sürüm arşivindeki programla birlikte gelir; kaynak koddan derlemek için .ci/web-engine betiğini çalıştırıp yazdığı klasörü --engine ile verin",
+            en: "this site has no engine: its figures are stills, and the dashboard does not open in the browser. The program of a release archive carries the engine; to build it from the sources, run .ci/web-engine and pass its folder with --engine",
+        },
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn all_messages_have_english_and_turkish_text() {
+        crate::assert_all_keys_translated::<super::BookMessage>();
+        crate::assert_all_keys_translated::<super::SiteMessage>();
+    }
+}

@@ -1,0 +1,33 @@
+//! Screen reader descriptions of visual content.
+
+#[doc(hidden)]
+pub use crate::aliases::dashboard_screen_reader::*;
+
+crate::texts! {
+    /// Text alternatives for visual elements.
+    pub enum ScreenReaderText {
+        Sent { tr: "{at}: {from} → {to}, {label} ({took})", en: "{at}: {from} → {to}, {label} ({took})" },
+        Local { tr: "{at}: {from}: {label}", en: "{at}: {from}: {label}" },
+        Lost {
+            tr: "{at}: {from} → {to}, {label}: yolda kayboldu",
+            en: "{at}: {from} → {to}, {label}: lost in transit",
+        },
+        Series {
+            tr: "{name}: şimdi {last}, en az {least}, en çok {most} ({about})",
+            en: "{name}: now {last}, min {least}, max {most} ({about})",
+        },
+        Fact { tr: "{at}: {text}", en: "{at}: {text}" },
+        Because { tr: "nedeni, {at}: {text}", en: "because, {at}: {text}" },
+        Passage { tr: "Ders, {at}:", en: "Lesson, {at}:" },
+        PassageNow { tr: "Ders, şu an burada, {at}:", en: "Lesson, here now, {at}:" },
+        NothingHere { tr: "üzerinde bir şey çalışmıyor", en: "nothing runs there" },
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn all_messages_have_english_and_turkish_text() {
+        crate::assert_all_keys_translated::<super::ScreenReaderText>();
+    }
+}

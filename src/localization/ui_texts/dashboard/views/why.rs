@@ -1,0 +1,39 @@
+//! Texts of the causal chain view.
+
+use crate::LocalizedText;
+
+#[doc(hidden)]
+pub use crate::aliases::dashboard_views_why::*;
+
+/// The page's name.
+pub const NAME: LocalizedText = LocalizedText { tr: "Neden?", en: "Why?" };
+
+crate::texts! {
+    /// Labels of the causal chain view.
+    pub enum CauseViewText {
+        Nothing {
+            tr: "Bununla ilgili bir olay görülmedi. Bir pod, düğüm ya da olay satırı seçip yeniden sorun.",
+            en: "Nothing is recorded for it. Choose a pod, a node or a line of the log and ask again.",
+        },
+        Recent { tr: "Kümedeki son Event kayıtları", en: "Latest Events" },
+        Chosen { tr: "Seçili satır", en: "Selected" },
+        Machines { tr: "Makineler", en: "Machines" },
+        Happened { tr: "Son olanlar, en yenisi üstte", en: "Recent activity, newest first" },
+        Events { tr: "Event kayıtları", en: "Events" },
+        Diagnosis { tr: "Tanı", en: "Diagnosis" },
+        Causes { tr: "Buraya nasıl gelindi?", en: "What led to it" },
+        Remarks { tr: "Notlar", en: "Remarks" },
+        Fork { tr: "{key}: aynı koşuyu başka bir değerle deneyin ({assignment})", en: "{key}: fork the run with another value ({assignment})" },
+        Back { tr: "Bu koşuda {assignment}. Asıl koşuya dön", en: "This run has {assignment}. Back to the original run" },
+        Try { tr: "Başka bir değerle dene: {assignment}", en: "Try another value: {assignment}" },
+        NotAsWanted { tr: "Kümede bir şey istenen durumda değil.", en: "Something in the cluster is not as wanted." },
+        Alone {
+            tr: "Bunun bilinen bir nedeni yok: hikâye burada başlıyor.",
+            en: "No cause of this is known: the story begins here.",
+        },
+        HowToRead {
+            tr: "Her satırın nedeni, bir altındaki satırdır.",
+            en: "Each line is caused by the line below it.",
+        },
+    }
+}

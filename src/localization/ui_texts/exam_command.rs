@@ -1,0 +1,223 @@
+//! The texts of `prova exam`, and of the exports for teachers.
+
+crate::texts! {
+    pub enum ExamText {
+        About {
+            tr: "Ödev ve sınav: sınıfın kodlarını üretir ya da bir kodun vakalarını açar",
+            en: "Homework and exams: issue a class's codes, or open the incidents of a code",
+        },
+        Examples {
+            tr: "Öğretmen:\n  prova exam sinif.csv --secret SÖZCÜK --minutes 60 --out kodlar.csv\n  prova grade teslimler --exam kodlar.csv\nÖğrenci:\n  prova exam KOD",
+            en: "Teacher:\n  prova exam class.csv --secret WORD --minutes 60 --out codes.csv\n  prova grade handed-in --exam codes.csv\nStudent:\n  prova exam CODE",
+        },
+        InputHelp {
+            tr: "öğrencinin kodu; --secret ile birlikte sınıf listesi (CSV ya da her satırda bir ad)",
+            en: "The student's code; with --secret, the class list (CSV, or one name on each line)",
+        },
+        PartHelp {
+            tr: "açılacak soru; verilmezse değişiklik yapılmamış ilk soru",
+            en: "The part to open; default: the first without changes",
+        },
+        CheckHelp { tr: "sorudaki arızanın giderilip giderilmediğini söyler", en: "Say whether the part is repaired" },
+        ResetHelp {
+            tr: "sorudaki değişikliklerinizi siler; süre işlemeye devam eder",
+            en: "Discard your changes to the part; the time runs on",
+        },
+        SecretHelp {
+            tr: "kodların türetildiği gizli sözcük; her sınavda yenisini seçin",
+            en: "The secret word that the codes are derived from; choose a new one for each exam",
+        },
+        TopicsHelp { tr: "`prova practice` konuları; verilmezse hepsi", en: "Topics of `prova practice`; default: any" },
+        LevelHelp { tr: "zorluk düzeyi, 1-3; verilmezse 1", en: "The difficulty, 1-3; default: 1" },
+        PartsHelp {
+            tr: "öğrenci başına vaka sayısı; verilmezse her konudan bir tane, konu da yoksa 3",
+            en: "Incidents for each student; default: one for each topic, or 3 without topics",
+        },
+        MinutesHelp {
+            tr: "süre sınırı; kod ilk açıldığında başlar; verilmezse sınırsız",
+            en: "The time limit, from when the code is first opened; default: none",
+        },
+        ExamHelp {
+            tr: "sınav dosyalarını, `prova exam` komutunun yazdığı bu kod listesine göre notlandırır",
+            en: "Grade exam files against this list of codes, which `prova exam` wrote",
+        },
+        PointsHelp {
+            tr: "her sınav sorusunun puanı: 10 ya da 20,30,50; verilmezse 100 puan eşit bölünür",
+            en: "Points for each part of an exam: 10, or 20,30,50; default: equal shares of 100",
+        },
+        NeedsSecret {
+            tr: "kod üretmek için gizli bir sözcük gerekir: prova exam LİSTE --secret SÖZCÜK\n  sınava girmek için kodunuzu yazın: prova exam KOD",
+            en: "issuing codes needs a secret word: prova exam LIST --secret WORD\n  to take an exam, give your code: prova exam CODE",
+        },
+        Issued {
+            tr: "{count} kod üretildi; her birinde {parts} soru var. Her öğrenciye yalnızca kendi kodunu verin.\nListeyi saklayın: `prova grade KLASÖR --exam LİSTE` için gerekir.",
+            en: "Issued {count} code(s) of {parts} part(s). Give each student only their own.\nKeep the list: `prova grade FOLDER --exam LIST` needs it.",
+        },
+        NotText {
+            tr: "bu dosya düz metin tablosu değil; hesap tablosunu CSV olarak kaydedin",
+            en: "this is not a text file with a plain table; save the spreadsheet as CSV",
+        },
+        Garbled {
+            tr: "bu satırdaki harfler bozulmuş; listeyi “CSV UTF-8” olarak kaydedin; Prova'nın çıktısını kaydederken > yerine --out kullanın",
+            en: "the letters in this row are garbled; save the list as “CSV UTF-8”, and for Prova's own output use --out in place of >",
+        },
+        RecipientLine {
+            tr: "bu satırda birden çok adres ya da ada bitişik bir adres var; her satıra bir öğrenciyi ad,adres biçiminde yazın",
+            en: "this row has several addresses, or one that is joined with a name; write one student on each line, as name,address",
+        },
+        RepeatedHeading {
+            tr: "aynı başlık iki kez geçiyor; yan yana duran listeleri alt alta getirin",
+            en: "a heading occurs twice; put lists that stand side by side below each other",
+        },
+        UnknownColumn {
+            tr: "“{column}” sütunu ad ya da numara içeriyor gibi, ama başlığı tanınmadı; başlığı “Ad Soyad” ya da “Öğrenci No” yapın",
+            en: "the column “{column}” seems to hold names or IDs, but its heading is not known; call it “Full name” or “ID number”",
+        },
+        OutHelp { tr: "çıktıyı bu dosyaya yazar; tablolar Türkçe Excel'de sütunlara ayrılmış açılır", en: "Write to this file; a table opens in columns in Turkish Excel" },
+        MoodleHelp { tr: "--out dosyasını Moodle'ın okuduğu biçimde, virgülle ayırarak yazar", en: "Write the file of --out as Moodle imports it, with commas" },
+        OutIsInput { tr: "{file} bu komutta zaten kullanılıyor; üzerine yazılmaması için başka bir ad verin", en: "this command already uses {file}; give another name, so that it is not overwritten" },
+        Written { tr: "{file} yazıldı.", en: "Wrote {file}." },
+        BlankIdentifier {
+            tr: "uyarı: şu sütunlarda boş hücre var ve Moodle bu yüzden aktarımın tamamını iptal eder: {gaps}. Kullanıcıları şu sütunla eşleştirin: {complete}",
+            en: "warning: these columns have blank cells, for which Moodle cancels the whole import: {gaps}. Identify users by: {complete}",
+        },
+        NoCompleteColumn {
+            tr: "uyarı: şu sütunlarda boş hücre var ve Moodle bu yüzden aktarımın tamamını iptal eder: {gaps}. Aktarmadan önce birini tamamlayın",
+            en: "warning: these columns have blank cells, for which Moodle cancels the whole import: {gaps}. Complete one before you import",
+        },
+        AmbiguousName { tr: "bu ad birden çok öğrenciye uyuyor ({students}); dosyayı kimin teslim ettiğini kontrol edin", en: "this name fits several students ({students}); check who handed in the file" },
+        TooLarge { tr: "dosya 8 MiB'den büyük olduğu için okunmadı", en: "the file was not read, because it is larger than 8 MiB" },
+        NotUnpacked {
+            tr: "arşivden çıkarılamadı: bozuk, şifreli, çok büyük ya da bir bağlantı",
+            en: "not unpacked: it is damaged, encrypted, too large or a link",
+        },
+        EmptyList {
+            tr: "listede öğrenci yok; her satıra bir öğrenci yazın",
+            en: "the list has no student; write one on each line",
+        },
+        TooManyCells {
+            tr: "bu satırda başlık satırındakinden fazla hücre var; ayırıcı içeren adları tırnak içine alın",
+            en: "this row has more cells than there are headings; put quotes around a name that holds the separator",
+        },
+        OpenQuote {
+            tr: "bir hücre birkaç satıra yayılıyor; tırnağı kapatın ya da satır sonunu silin",
+            en: "a cell spans several lines; close its quote, or remove the line break",
+        },
+        RoundedId {
+            tr: "hesap tablosu bu numarayı üslü sayıya çevirmiş; sütunu metin olarak biçimlendirip yeniden kaydedin",
+            en: "the spreadsheet wrote this ID with an exponent; format the column as text and save again",
+        },
+        Duplicate {
+            tr: "{student}, {line}. satırdaki öğrenciden ayırt edilemiyor; satırlardan birini silin ya da her birine ayrı bir numara ya da e-posta adresi yazın",
+            en: "{student} cannot be told apart from the student on line {line}; remove one row, or give each an ID number or email address of their own",
+        },
+        ConfirmStart {
+            tr: "Süreniz {minutes} dakika; Prova'yı kapatsanız da süre işler.\nBaşlamak için Enter'a, vazgeçmek için Ctrl-C'ye basın.",
+            en: "You have {minutes} minute(s), which run on even if you close Prova.\nPress Enter to begin, or Ctrl-C to leave.",
+        },
+        PartHeading { tr: "Soru {part}/{count}", en: "Part {part} of {count}" },
+        Commands {
+            tr: "kubectl ve kabuk komutlarını yazın; her değişiklik anında kaydedilir. Ayrıca:\ngörev · denetle · sonraki · soru N · durum · baştan {part} (soruyu sıfırlar) · exit",
+            en: "Type kubectl and shell commands; each change is saved at once. Also:\ntask · check · next · part N · status · reset {part} (starts this part over) · exit",
+        },
+        NoHints { tr: "Sınavda ipucu ve çözüm yoktur.", en: "An exam has no hints or solutions." },
+        Repaired { tr: "Soru {part}: arıza giderildi.", en: "Part {part}: repaired." },
+        NotRepaired {
+            tr: "Soru {part}: geçmedi. Arıza sürüyor ya da onarımınız başka bir şeyi\ndeğiştirmiş veya kesintiye uğratmış.",
+            en: "Part {part}: not passed. The fault remains, or the repair changed or\ninterrupted something else.",
+        },
+        Unmet { tr: "Sağlanmayan koşul: {requirement}", en: "Not met: {requirement}" },
+        OtherPartNotReset {
+            tr: "Hiçbir şey sıfırlanmadı: yalnızca açık olan soru sıfırlanabilir (baştan {part}). Başka bir soruyu önce açın: soru N",
+            en: "Nothing was reset: only the open part can start over (reset {part}). Open another one first: part N",
+        },
+        WasReset { tr: "Soru {part} sıfırlandı.", en: "Part {part} has started over." },
+        ClusterTimeUsed {
+            tr: "Bu kümenin dört saatlik sanal süresi bitti. Yaptıklarınız geçerli; yeniden denemek için: baştan {part}",
+            en: "This cluster's four virtual hours are over. Your work counts; to try again: reset {part}",
+        },
+        TimeLeft { tr: "{minutes} dakikanız kaldı.", en: "{minutes} minute(s) left." },
+        Untouched { tr: "Değişiklik yapmadığınız sorular: {parts}", en: "Parts without changes: {parts}" },
+        HandIn { tr: "Teslim edeceğiniz dosya: {file}", en: "The file to hand in: {file}" },
+        Served {
+            tr: "Yukarıdaki satırı başka bir terminalde çalıştırıp kubectl kullanın. Bitirmek için: Ctrl-C.",
+            en: "Run the line above in another terminal, and use kubectl there. Ctrl-C ends this.",
+        },
+        OtherWindow {
+            tr: "bu soru başka bir pencerede değişti, bu yüzden son komutunuz kaydedilmedi; sınavı yeniden açıp komutu yineleyin",
+            en: "another window has changed this part, so your last command was not saved; open the exam again and repeat it",
+        },
+        NotSaved {
+            tr: "Çalışmanız henüz kaydedilemedi: {error}\nDosyayı açık tutan bir program varsa kapatın. Prova yeniden deneyecek; bu soruda çalışmayı sürdürebilirsiniz, ama kaydedilene kadar sınavdan çıkmayın.",
+            en: "Your work is not saved yet: {error}\nClose any program that has the file open. Prova will try again; you can go on with this part, but do not exit until it is saved.",
+        },
+        SavedAgain { tr: "Çalışmanız kaydedildi.", en: "Your work is saved now." },
+        UnusableFile {
+            tr: "{file}: {why}\n  dosyayı başka bir yere taşıyın; bu bilgisayarda yedeği varsa Prova oradan devam eder",
+            en: "{file}: {why}\n  move it elsewhere; Prova then continues from its own copy, if this computer has one",
+        },
+        NoCode {
+            tr: "bu satırda kod yok; --exam seçeneğine `prova exam LİSTE --secret SÖZCÜK` çıktısını verin",
+            en: "this row has no code; give --exam the output of `prova exam LIST --secret WORD`",
+        },
+        ConflictingCode {
+            tr: "bu kod listede iki kez geçiyor ya da soru sayısı ötekilerden farklı; bu öğrenciye yeni bir kod üretin",
+            en: "this code is listed twice, or has another number of parts than the rest; issue a new one for this student",
+        },
+        PointsCount {
+            tr: "sınavda {count} soru var; --points ile tek bir sayı ya da her soru için bir sayı verin",
+            en: "the exam has {count} part(s); give --points one number, or one for each part",
+        },
+        NeedsCodes {
+            tr: "sınav dosyalarını notlandırmak için kod listesini ekleyin: --exam kodlar.csv",
+            en: "to grade exam files, add the list of codes: --exam codes.csv",
+        },
+        ReviewWithheld {
+            tr: "bu sınav bu bilgisayarda hâlâ açık olduğu için komutların değerlendirmesi gösterilmiyor",
+            en: "the review is not shown, because this exam is still open on this computer",
+        },
+        OwnerUnchecked {
+            tr: "kodun kime ait olduğu denetlenmedi; bunun için --exam ile kod listesini verin",
+            en: "whose code this is was not checked; give --exam the list of codes for that",
+        },
+        OtherCode {
+            tr: "başka bir öğrencinin koduyla hazırlanmış: {student}",
+            en: "made for the code of another student: {student}",
+        },
+        HandedInByOther {
+            tr: "bu öğrencinin kodunu taşıyor, ama başkası teslim etmiş: {student}",
+            en: "has this student's code, but was handed in by {student}",
+        },
+        UnlistedCode { tr: "listede olmayan bir kodla hazırlanmış", en: "made for a code that is not in the list" },
+        Superseded {
+            tr: "notlandırılmadı; daha sonra kaydedilmiş bir dosya var",
+            en: "not graded, because another file was saved later",
+        },
+        Archive {
+            tr: "bu bir arşiv; açtıktan sonra yeniden notlandırın",
+            en: "this is an archive; unpack it and grade again",
+        },
+        NoFile { tr: "dosya teslim edilmedi", en: "no file was handed in" },
+        Total { tr: "TOPLAM", en: "TOTAL" },
+        Maximum { tr: "(tam puan)", en: "(maximum)" },
+        GiftHelp {
+            tr: "soruları sormak yerine Moodle'ın GIFT biçiminde yazar; bölüm verilmezse hepsini yazar",
+            en: "Write the questions in Moodle's GIFT format instead of asking; all of them if no chapter is given",
+        },
+        StudentsHelp {
+            tr: "çözümleri ve öğretmen kılavuzunu siteye koymaz",
+            en: "Leave the solutions and the teacher's guide out of the site",
+        },
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::assert_all_keys_translated;
+
+    #[test]
+    fn all_messages_have_english_and_turkish_text() {
+        assert_all_keys_translated::<ExamText>();
+    }
+}

@@ -1,0 +1,78 @@
+//! The texts of `prova grade`.
+
+crate::texts! {
+    #[non_exhaustive]
+    pub enum GradeCommandText {
+        About {
+            tr: "Bir klasördeki bütün öğrencileri notlandırıp tek tabloda gösterir",
+            en: "Grade every student in a folder into one table",
+        },
+        Folder {
+            tr: "öğrenci klasörlerini içeren klasör; her birinde `alistirmalar` bulunmalı",
+            en: "A folder with one subfolder for each student, which holds `alistirmalar`",
+        },
+        Exercises {
+            tr: "kimliklerin ilk karakterleri: 04 14-b; verilmezse en az bir öğrencinin başladığı alıştırmalar",
+            en: "Prefixes of exercise IDs: 04 14-b; default: those that any student has begun",
+        },
+        Csv { tr: "hesap tabloları için CSV yazar", en: "Write CSV for spreadsheets" },
+        RunPrograms {
+            tr: "öğrencilerin Rust programlarını da derleyip bu makinede çalıştırır",
+            en: "Also compile the students' Rust programs and run them on this machine",
+        },
+        Student { tr: "ÖĞRENCİ", en: "STUDENT" },
+        Passed { tr: "GEÇEN", en: "PASSED" },
+        Legend {
+            tr: "{passed} geçti  {failed} geçmedi  ! okunamadı  - teslim edilmedi  ? notlandırılmadı",
+            en: "{passed} passed  {failed} failed  ! unreadable  - not handed in  ? not graded",
+        },
+        NoWork { tr: "`alistirmalar` klasörü yok", en: "has no folder `alistirmalar`" },
+        SeveralWorkspaces {
+            tr: "{graded} klasörü notlandırıldı; şunlarda da `alistirmalar` var, ama notlandırılmadı: {others}",
+            en: "the folder {graded} was graded; these also hold `alistirmalar` and were not: {others}",
+        },
+        NotRun {
+            tr: "öğrencinin programını çalıştırmak için --run-programs ekleyin",
+            en: "add --run-programs to run the student's program",
+        },
+        OutsideLink { tr: "öğrencinin klasörünün dışını gösterebilecek bir bağlantı var; izlenmedi", en: "a link may lead out of the student's folder, and was not followed" },
+        HtmlHelp { tr: "notları ve her onarımın değerlendirmesini tek bir HTML dosyasına da yazar", en: "Also write the marks and a review of each repair to one HTML file" },
+        ReportTitle { tr: "Sınıf raporu", en: "Class report" },
+        FailedCauses { tr: "En çok zorlanılan arızalar", en: "The causes that the class failed most" },
+        HarmfulCommands { tr: "En sık görülen zararlı komutlar", en: "The commonest harmful commands" },
+        Cause { tr: "Arıza ya da alıştırma", en: "Cause or exercise" },
+        Command { tr: "Komut", en: "Command" },
+        StudentCount { tr: "Öğrenci sayısı / deneyen sayısı", en: "Students / of those who tried" },
+        Nobody { tr: "Yok.", en: "None." },
+        TooSlow { tr: "notlandırma {seconds} saniyede bitmedi", en: "grading did not end within {seconds} seconds" },
+        NoStudents {
+            tr: "{folder} içinde öğrenci yok; her öğrencinin dosyaları {folder}/AD/alistirmalar altında olmalı",
+            en: "{folder} holds no student; each student's files belong in {folder}/NAME/alistirmalar",
+        },
+        NoExercise {
+            tr: "kimliği `{prefix}` ile başlayan bir alıştırma yok; `prova learn --list` hepsini gösterir",
+            en: "no exercise ID starts with `{prefix}`; `prova learn --list` shows them all",
+        },
+        SolutionShown {
+            tr: "çözüm, alıştırma çözülmeden önce görüntülenmiş",
+            en: "the solution was shown before the exercise was solved",
+        },
+        SolutionPasted { tr: "yanıt, örnek çözümün birebir kopyası", en: "the answer is a verbatim copy of the reference solution" },
+        SameJournal {
+            tr: "journal.txt içindeki değişiklikler ve zamanları şu öğrencilerinkiyle aynı: {names}",
+            en: "journal.txt has the same writes at the same times as that of: {names}",
+        },
+        NotAttempted { tr: "denenmedi", en: "not attempted" },
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::assert_all_keys_translated;
+
+    #[test]
+    fn all_messages_have_english_and_turkish_text() {
+        assert_all_keys_translated::<GradeCommandText>();
+    }
+}

@@ -1,0 +1,39 @@
+//! Texts of the front ends in Turkish and English: the command line, the dashboard and the book.
+//!
+//! They have their own package so that editing a label recompiles only the front ends. The localization
+//! mechanism and the diagnostic, narration and verdict texts are re-exported from `prova-simulation-texts`.
+//!
+//! Layer: 0
+//! Imports: nothing
+
+mod aliases;
+pub mod ask;
+pub mod book_command;
+pub mod book_listings;
+pub mod book_pages;
+pub mod cli;
+pub mod dashboard;
+#[doc(hidden)]
+pub mod exam_command;
+pub mod figures;
+pub mod grade_command;
+#[doc(hidden)]
+pub mod incidents;
+pub mod learn_line_mode;
+pub mod minor_commands;
+pub mod output_files;
+pub mod serve;
+pub mod settings_command;
+pub mod shards;
+#[doc(hidden)]
+pub mod shell;
+pub mod storm;
+#[doc(hidden)]
+pub mod story;
+pub mod sweep_panics;
+pub mod sweep_plots;
+
+#[doc(hidden)]
+pub use crate::aliases::texts::*;
+
+pub use prova_simulation_texts::*;

@@ -1,0 +1,57 @@
+//! Texts of `help`, `version`, `list`, `man` and `--junit`, and hints for common usage mistakes.
+
+crate::texts! {
+    #[non_exhaustive]
+    pub enum MinorCommandText {
+        Help { tr: "Genel yardımı ya da bir komutun yardımını gösterir", en: "Print help for Prova or for a command" },
+        HelpTopic { tr: "yardımı gösterilecek komut", en: "Command to describe" },
+        Version { tr: "Sürümü gösterir", en: "Print the version" },
+        List { tr: "Hazır senaryoları başlıklarıyla listeler", en: "List the built-in scenarios with their titles" },
+        ListHint { tr: "notlarıyla izlemek için: prova dashboard AD · yalnızca oynatmak için: prova run AD", en: "to watch one beside its notes: prova dashboard NAME · to run it: prova run NAME" },
+        ListMain { tr: "Buradan başlayın", en: "Start here" },
+        ListOther { tr: "Öteki senaryolar", en: "Other scenarios" },
+        Man { tr: "Kılavuz (man) sayfasını roff biçiminde yazar", en: "Print the man page in roff format" },
+        ManName { tr: "AD", en: "NAME" },
+        ManSummary { tr: "belirlenimci Kubernetes benzeticisi", en: "deterministic Kubernetes simulator" },
+        ManSynopsis { tr: "KULLANIM", en: "SYNOPSIS" },
+        ManDescription { tr: "AÇIKLAMA", en: "DESCRIPTION" },
+        ManCommands { tr: "KOMUTLAR", en: "COMMANDS" },
+        Junit { tr: "sonucu CI için JUnit XML raporu olarak yazar", en: "Write the verdict as a JUnit XML report" },
+        NoJunit {
+            tr: "`{file}` Prova'nın yazdığı bir JUnit raporu olmadığı için üstüne yazılmaz; --junit için başka bir ad verin",
+            en: "`{file}` is not a JUnit report written by Prova and is not overwritten; give --junit another name",
+        },
+        JunitCollides {
+            tr: "--junit ile {option} aynı yere yazamaz (`{file}`)",
+            en: "--junit and {option} cannot write to the same place (`{file}`)",
+        },
+        ApplyHint {
+            tr: "bildirim dosyalarını benzetilen bir kümeye uygulamak için: prova run {files}",
+            en: "to apply manifests to a simulated cluster: prova run {files}",
+        },
+        OutputHint {
+            tr: "sonucu JSON olarak almak için: --json; nesneler için: prova kubectl DOSYA -- get pods -o yaml",
+            en: "for the result as JSON: --json; for objects: prova kubectl FILE -- get pods -o yaml",
+        },
+        ExplainHint {
+            tr: "kubectl explain alanları açıklar; bu komut ise bir koşudaki nesneyi açıklar: prova explain node-failure --at 2m node/n2",
+            en: "Unlike kubectl explain, this explains an object of a run, not a field: prova explain node-failure --at 2m node/n2",
+        },
+        CompareNeedsTwo {
+            tr: "compare için iki senaryo gerekir: prova compare once.yaml sonra.yaml",
+            en: "compare needs exactly two scenarios: prova compare before.yaml after.yaml",
+        },
+        ReplayHint {
+            tr: "`{file}` bir kayıt; yeniden oynatmak için: prova replay {shell_file}",
+            en: "`{file}` is a recording; to replay it: prova replay {shell_file}",
+        },
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn all_messages_have_english_and_turkish_text() {
+        crate::assert_all_keys_translated::<super::MinorCommandText>();
+    }
+}

@@ -1,0 +1,100 @@
+//! Messages of the student's shell and of `prova shell`.
+
+crate::texts! {
+    /// Help, refusals and notes of the workstation.
+    #[non_exhaustive]
+    pub enum ShellText {
+        About { tr: "Benzetilen bir kümeye bağlı bir kabuk açar", en: "Open a shell beside a simulated cluster" },
+        LimitHelp { tr: "betikteki bir satırın bekleyebileceği en uzun sanal süre", en: "How long one line of a script may wait, in virtual time" },
+        SaveHelp { tr: "oturumu bu senaryo dosyasına kaydeder", en: "Save the session as this scenario file" },
+        AtHelp { tr: "başlanacak sanal an; verilmezse kümenin hazır olduğu an", en: "Virtual time to start at; default: when the cluster is ready" },
+        ResumeHelp { tr: "kaydedilmiş oturumu kaldığı yerden sürdürür", en: "Continue a saved session where it ended" },
+        Welcome {
+            tr: "Küme hazır. Deneyin: kubectl get nodes · komutlar: help · çıkış: exit",
+            en: "The cluster is ready. Try: kubectl get nodes · commands: help · quit: exit",
+        },
+        Help {
+            tr: "Bu kabuk kümenin dışındaki bir iş istasyonunda çalışır.\n  kubectl, k      yerleşik kubectl; komutları için: kubectl --help\n  sleep 30        saati ilerletir\n  rewind 30       saati geri alır (yalnızca prova shell içinde)\n  watch KOMUT     komutu Ctrl-C'ye basılana kadar yineler\n  vi, nano DOSYA  dosyayı düzenleyicide açar\n  save DOSYA      oturumdaki dosyayı diske yazar\n  curl, wget, nc  NodePort, LoadBalancer, Ingress ve port-forward'a ulaşır\nAyrıca: awk base64 basename cat cd chmod clear cp cut date diff echo env exit\n  export grep head kill ls mkdir mv printf ps pwd read rm sed seq sh sort tail\n  tar tee test touch tr uniq wc which xargs\nDeğişkenler, döngüler, |, >, <<EOF, $(…) ve & kullanılabilir.",
+            en: "This shell runs on a workstation outside the cluster.\n  kubectl, k      the built-in kubectl; for its commands: kubectl --help\n  sleep 30        moves the clock on\n  rewind 30       moves the clock back (only in prova shell)\n  watch COMMAND   repeats the command until Ctrl-C\n  vi, nano FILE   opens the file in the editor\n  save FILE       writes a file of the session to the disk\n  curl, wget, nc  reach node ports, load balancers, Ingresses and port-forward\nAlso: awk base64 basename cat cd chmod clear cp cut date diff echo env exit\n  export grep head kill ls mkdir mv printf ps pwd read rm sed seq sh sort tail\n  tar tee test touch tr uniq wc which xargs\nVariables, loops, |, >, <<EOF, $(…) and & work.",
+        },
+        Usage { tr: "kullanım: {example}", en: "usage: {example}" },
+        NotSimulated { tr: "`{what}` benzetilmiyor. {advice}", en: "`{what}` is not simulated. {advice}" },
+        UseHelp { tr: "Buradaki komutlar için: help", en: "For the commands here, type: help" },
+        UseCommonOptions { tr: "Yalnızca yaygın seçenekler var; bunu çıkarıp deneyin.", en: "Only the common options are; try without it." },
+        UseWorkingFolder { tr: "Dosyalarınız ~ ve /tmp altındadır.", en: "Your files are in ~ and /tmp." },
+        UseClusterAddress {
+            tr: "Yalnızca kümedeki bilinen sunucular yanıt verir; adresler için: kubectl get nodes,svc,ing -o wide",
+            en: "Only known servers in the cluster answer; for addresses: kubectl get nodes,svc,ing -o wide",
+        },
+        UseJsonPath { tr: "kubectl'in -o jsonpath seçeneğini ya da grep kullanın.", en: "Use kubectl's -o jsonpath, or grep." },
+        UsePods { tr: "Konteynerler için: kubectl get pods, kubectl run", en: "For containers: kubectl get pods, kubectl run" },
+        UseRenderedManifests {
+            tr: "YAML'ı kendi terminalinizde üretip burada kubectl apply -f ile uygulayın.",
+            en: "Render the YAML in your own terminal, then use kubectl apply -f here.",
+        },
+        UseNodeObjects {
+            tr: "Düğümler ve adresleri için: kubectl get nodes -o wide, kubectl describe node",
+            en: "For nodes and their addresses: kubectl get nodes -o wide, kubectl describe node",
+        },
+        UseMinikubeEquivalents {
+            tr: "Burada minikube ip ve minikube service AD --url çalışır. Ingress için: prova shell ingress --at 2m; tunnel yerine: --set cloud-provider=true. Küme ve kubectl top zaten hazır.",
+            en: "Only minikube ip and minikube service NAME --url work. For an Ingress: prova shell ingress --at 2m; for tunnel: --set cloud-provider=true. The cluster and kubectl top already work.",
+        },
+        UseSlashes {
+            tr: "Bu bir Linux kabuğu; yollar / ile yazılır. {path} yerine şunu yazın: {fixed}",
+            en: "This is a Linux shell, where paths use /. Instead of {path}, write: {fixed}",
+        },
+        UseKubectl { tr: "Başına kubectl yazın.", en: "Write kubectl before it." },
+        NoUrl {
+            tr: "İnternet erişimi yok; dosyayı indirip adını -f ile verin.",
+            en: "There is no internet here; download the file and give -f its name.",
+        },
+        UseHead { tr: "cat, head, tail ya da grep kullanın.", en: "Use cat, head, tail or grep." },
+        NotBuiltIn {
+            tr: "{what} yerleşik kubectl'de yok.\nGerçek kubectl'i bağlamak için: prova serve (panelde :serve)",
+            en: "{what} is not built in.\nTo connect a real kubectl: prova serve (in the dashboard, :serve)",
+        },
+        NotBuiltInIncident {
+            tr: "{what} yerleşik kubectl'de yok.\nGerçek kubectl için prova learn komutuna --serve ekleyin (panelde :serve)",
+            en: "{what} is not built in.\nFor a real kubectl, add --serve to prova learn (in the dashboard, :serve)",
+        },
+        NoEditor { tr: "burada düzenleyici açılamaz; şöyle yazın: cat > DOSYA <<EOF", en: "no editor can open here; write it with: cat > FILE <<EOF" },
+        NotText { tr: "UTF-8 metin dosyası değil", en: "not a UTF-8 text file" },
+        NoRewind { tr: "Panelde zaman şöyle geri alınır: :goto 30s", en: "In the dashboard, go back in time with :goto 30s" },
+        NoRewindInIncident {
+            tr: "Vakada zaman geri alınamaz.\nBaştan başlamak için prova learn komutuna --reset ekleyin.",
+            en: "An incident cannot be rewound; to start again, add --reset to prova learn.",
+        },
+        NoSession {
+            tr: "Panelde oturum :save ile kaydedilir; vakalar kendiliğinden kaydedilir.",
+            en: "In the dashboard, :save saves the session; an incident saves itself.",
+        },
+        StillWaits {
+            tr: "{limit} sanal süre geçti, komut hâlâ bekliyordu; süresini şöyle sınırlayın: timeout 30 KOMUT (prova shell'de --limit ile daha uzun beklenebilir)",
+            en: "the command was still waiting after {limit} of virtual time; bound it with: timeout 30 COMMAND (in prova shell, --limit allows longer)",
+        },
+        Rewound { tr: "Saat geri alındı: {at}", en: "The clock is back at {at}" },
+        Saved { tr: "{file} kaydedildi.", en: "{file} is saved." },
+        Exists { tr: "diskte bu adla bir dosya var; üzerine yazmak için: save -f", en: "the file exists on the disk; to replace it: save -f" },
+        LeavesFolder { tr: "yol klasörün dışına çıkıyor ya da sembolik bağlantı içeriyor", en: "the path leaves the folder or contains a symbolic link" },
+        Unreadable { tr: "{file} okunamıyor: {why}", en: "{file} cannot be read: {why}" },
+        FileLimit { tr: "burada bir dosya en çok {size} MiB olabilir", en: "a file here may have at most {size} MiB" },
+        LoadLimit {
+            tr: "bir satır diskten en çok {size} MiB ve {count} dosya adı okuyabilir",
+            en: "one line may read at most {size} MiB and {count} names from the disk",
+        },
+        NotWritten { tr: "{file} yalnızca bu oturumda kalıyor: {why}", en: "{file} stays in this session only: {why}" },
+        Unsaved {
+            tr: "Kaydedilmemiş dosyalar: {files}\nSaklamak için: save DOSYA · yine de çıkmak için: exit",
+            en: "Unsaved files: {files}\nTo keep one: save FILE · to quit anyway: exit",
+        },
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn all_keys_are_translated() {
+        crate::assert_all_keys_translated::<super::ShellText>();
+    }
+}
