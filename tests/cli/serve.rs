@@ -8,7 +8,7 @@ use prova::scenario::diagnostic::Diagnostics;
 use prova::scenario::source::SourceFiles;
 use prova::scenario::yaml;
 use prova_apimachinery::message::{JSON, Request};
-use prova_http::{Kubeconfig, LoopbackClient};
+use prova_http_server::{Kubeconfig, LoopbackClient};
 use serde_json::{Value, json};
 
 use crate::{

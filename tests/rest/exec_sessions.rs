@@ -134,7 +134,7 @@ fn session_belongs_to_its_pod_and_ends_with_its_node() {
         caller,
         ..Request::new("POST", &target).with_body(JSON, &json!({"stdin": "\n"}))
     };
-    let as_step = prova_rest::prepare(session.timeline.run().rest_context(0), &input);
+    let as_step = prova_rest_api::prepare(session.timeline.run().rest_context(0), &input);
     assert!(as_step.unwrap_err().error().unwrap().contains("cannot create resource \"pods/exec\""));
     assert_eq!(session.send_and_await_response(input.clone()).status, 403);
     session.run_kubectl("create role enter --verb create --resource pods/exec");

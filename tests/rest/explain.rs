@@ -56,7 +56,7 @@ fn course_fields() -> UsedFields {
     let mut used = UsedFields::new();
     for text in texts.iter().flat_map(|text| text.split("---\n")) {
         // Some exercises start from invalid YAML.
-        for object in prova_rest::parse_documents("a.yaml", text.into()).unwrap_or_default() {
+        for object in prova_rest_api::parse_documents("a.yaml", text.into()).unwrap_or_default() {
             let mut rows = kinds().iter();
             let row = rows
                 .find(|row| object["kind"] == row.kind && object["apiVersion"] == row.api_version);

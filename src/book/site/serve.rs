@@ -4,7 +4,7 @@ use std::path::{Component, Path, PathBuf};
 use std::time::Duration;
 
 use prova_apimachinery::message::Response;
-use prova_http::{HttpServer, ServerEvent};
+use prova_http_server::{HttpServer, ServerEvent};
 
 /// Serves `folder` on 127.0.0.1 until the process ends.
 ///

@@ -2,7 +2,7 @@
 
 use clap::ArgMatches;
 use prova_apimachinery::message::{JSON, Request};
-use prova_http::LoopbackClient;
+use prova_http_server::LoopbackClient;
 use serde::Deserialize as _;
 use serde_json::{Value, json};
 

@@ -4,7 +4,7 @@ use std::path::Path;
 use std::sync::atomic::Ordering;
 
 use clap::{Arg, ArgMatches, value_parser};
-use prova_http::Kubeconfig;
+use prova_http_server::Kubeconfig;
 use serde_json::json;
 
 use crate::lab::Timeline;

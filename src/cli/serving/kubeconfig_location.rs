@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use prova_apimachinery::message::Request;
-use prova_http::{Kubeconfig, LoopbackClient};
+use prova_http_server::{Kubeconfig, LoopbackClient};
 
 use crate::scenario::diagnostic::Diagnostics;
 use crate::scenario::source::SourceFiles;

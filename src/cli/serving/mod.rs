@@ -32,7 +32,7 @@ use std::collections::BTreeMap;
 use std::time::{Duration, Instant, SystemTime};
 
 use prova_apimachinery::message::{Request, Response};
-use prova_http::{CONTROL_PREFIX, HttpServer, Kubeconfig, ServerEvent};
+use prova_http_server::{CONTROL_PREFIX, HttpServer, Kubeconfig, ServerEvent};
 
 use crate::api::meta::EPOCH_UNIX_SECS;
 use crate::kernel::SimTime;
@@ -94,7 +94,7 @@ impl TimelineServer {
         clock: PacingClock,
         session: ServedSession,
     ) -> std::io::Result<(TimelineServer, Kubeconfig)> {
-        let users = prova_rest::kubeconfig_users(timeline.run().plan());
+        let users = prova_rest_api::kubeconfig_users(timeline.run().plan());
         let (server, kubeconfig) = HttpServer::start_https(port, &users)?;
         let mut started = TimelineServer {
             clock,
@@ -228,7 +228,7 @@ impl TimelineServer {
 
     /// Closes the port while no API server is running, so that clients get a real "connection refused".
     fn sync_listening_state(&mut self, timeline: &Timeline) {
-        self.server.set_listening(prova_rest::is_listening(timeline.run().rest_context(0)));
+        self.server.set_listening(prova_rest_api::is_listening(timeline.run().rest_context(0)));
     }
 
     /// Keeps served timestamps near the wall clock, from which clients compute ages.

@@ -5,7 +5,7 @@ use std::task::Poll;
 
 use prova_apimachinery::message::{Request, Response};
 use prova_kubectl::IoReply;
-use prova_rest::network::{decode_reply, encode_request};
+use prova_rest_api::network::{decode_reply, encode_request};
 use prova_shell::{NetworkReply, NetworkRequest, Pid};
 
 use crate::lab::{ClientOutput, OpenClientRequests, Timeline};

@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use prova::kernel::{Purpose, Slot, Stream};
 use prova_apimachinery::message::Request;
-use prova_http::LoopbackClient;
-use prova_http::server_limits::{MAX_ANONYMOUS_REQUESTS, MAX_BODY_BYTES, MAX_HEAD_BYTES};
+use prova_http_server::LoopbackClient;
+use prova_http_server::server_limits::{MAX_ANONYMOUS_REQUESTS, MAX_BODY_BYTES, MAX_HEAD_BYTES};
 
 use super::{CONFIG_MAPS, ServerProcess, empty_dir};
 

@@ -1,6 +1,6 @@
 //! Tests reads from a control plane that is down, paused, partitioned or has lost quorum.
 
-use prova_rest::RequestOutcome;
+use prova_rest_api::RequestOutcome;
 
 use super::ReadCluster;
 

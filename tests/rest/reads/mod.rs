@@ -14,7 +14,7 @@ use prova::lab::{Run, RunOptions};
 use prova::scenario::source::InMemorySources;
 use prova::scenario::{Overrides, load};
 use prova_apimachinery::message::{Request, Response};
-use prova_rest::{RequestOutcome, ResponseStream, RestContext, handle};
+use prova_rest_api::{RequestOutcome, ResponseStream, RestContext, handle};
 use serde_json::Value;
 
 const CORE: &str = "/api/v1/namespaces/default";

@@ -3,7 +3,7 @@
 mod generated_secrets;
 
 use prova_apimachinery::message::{Request, Response};
-use prova_rest::{RequestOutcome, ResponseStream};
+use prova_rest_api::{RequestOutcome, ResponseStream};
 
 use crate::kernel::{OrderedMap, Span};
 use crate::scenario::steps::Action;
@@ -87,7 +87,7 @@ impl OpenClientRequests {
             self.secrets.on_rewind();
         }
         for (id, request) in std::mem::take(&mut self.queued) {
-            match prova_rest::handle(timeline.run().rest_context(self.time_offset), &request) {
+            match prova_rest_api::handle(timeline.run().rest_context(self.time_offset), &request) {
                 RequestOutcome::Response(response) => {
                     outputs.push((id, ClientOutput::Response(response)))
                 }

@@ -238,7 +238,7 @@ impl KubectlSession {
 /// The users of the initial kubeconfig, with the scenario's current one first.
 pub(super) fn kubeconfig_users(run: &Run) -> Vec<String> {
     let (subject, _) = run.rest_context(0).sim.world().kubectl_credentials();
-    let mut users = prova_rest::kubeconfig_users(run.plan());
+    let mut users = prova_rest_api::kubeconfig_users(run.plan());
     users.stable_sort_by_key(|user| subject.rsplit("/CN=").next() != Some(user));
     users
 }
@@ -246,7 +246,7 @@ pub(super) fn kubeconfig_users(run: &Run) -> Vec<String> {
 pub(super) fn parse_documents(files: Vec<(String, Vec<u8>)>) -> Result<IoReply, String> {
     let mut all = Vec::new();
     for (name, bytes) in files {
-        let documents = prova_rest::parse_documents(&name, bytes);
+        let documents = prova_rest_api::parse_documents(&name, bytes);
         let documents = documents.map_err(|error| format!("error parsing {name}: {error}"))?;
         all.extend(documents.into_iter().map(|document| (name.clone(), document)));
     }

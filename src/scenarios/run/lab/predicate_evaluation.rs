@@ -197,7 +197,7 @@ pub(super) fn derived_endpoints(target: &ObjectRef, model: &CommittedState) -> V
         let (service, key) = (object.as_kind::<Service>()?, object.key());
         let slices: Vec<&EndpointSlice> =
             model.slices_of(&key).into_iter().map(|slice| &**slice).collect();
-        prova_rest::derive_endpoints(service, &slices, model.get(Kind::Endpoints, &key))
+        prova_rest_api::derive_endpoints(service, &slices, model.get(Kind::Endpoints, &key))
     };
     matching_objects(&services, model).filter_map(derive).collect()
 }

@@ -4,7 +4,7 @@
 
 use prova_apimachinery::message::{Credential, Request};
 use prova_engine::shell::{NetworkReply, NetworkRequest};
-use prova_rest::RequestOutcome;
+use prova_rest_api::RequestOutcome;
 
 use crate::api::Pod;
 use crate::runtime::placeholder_token;
@@ -47,7 +47,7 @@ impl Run {
             Some(_) => Credential::Token(String::new()),
             None => Credential::Anonymous,
         };
-        match prova_rest::handle(self.rest_context(0), &request) {
+        match prova_rest_api::handle(self.rest_context(0), &request) {
             RequestOutcome::Response(response) => {
                 let headers = vec![("Content-Type".to_owned(), response.content_type)];
                 NetworkReply::Http {

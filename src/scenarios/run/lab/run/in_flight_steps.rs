@@ -7,7 +7,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use prova_apimachinery::message::Request;
-use prova_rest::{CompletedWrite, InFlight, RestContext};
+use prova_rest_api::{CompletedWrite, InFlight, RestContext};
 
 use crate::api::{Object, Str};
 use crate::kernel::{EventId, Slot};
@@ -87,7 +87,7 @@ impl Run {
         request: &Request,
         cause: EventId,
     ) -> Result<InFlight, CompletedWrite> {
-        let prepared = prova_rest::prepare(self.rest_context(0), request)?;
+        let prepared = prova_rest_api::prepare(self.rest_context(0), request)?;
         self.start_watchers_of(prepared.object().map(std::slice::from_ref).unwrap_or_default());
         Ok(prepared.submit(&mut self.sim, cause))
     }

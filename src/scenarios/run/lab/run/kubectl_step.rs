@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use prova_apimachinery::message::Request;
 use prova_kubectl::{Invocation, InvocationStep, IoReply, IoRequest};
-use prova_rest::{CompletedWrite, InFlight, RequestOutcome, ResponseStream};
+use prova_rest_api::{CompletedWrite, InFlight, RequestOutcome, ResponseStream};
 use serde_json::Value;
 
 use crate::api::well_known_constants::ANNOTATION_LAST_APPLIED;
@@ -217,7 +217,7 @@ impl KubectlStep {
                 IoReply::Failed(error.to_owned()),
             );
         }
-        match prova_rest::handle(run.rest_context(0), &request) {
+        match prova_rest_api::handle(run.rest_context(0), &request) {
             RequestOutcome::Response(response) => StepWaitState::Ready(IoReply::Response(response)),
             RequestOutcome::Refused => StepWaitState::Ready(IoReply::Refused),
             RequestOutcome::Hangs => {

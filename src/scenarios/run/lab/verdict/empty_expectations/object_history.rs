@@ -80,7 +80,7 @@ impl<'r> ObjectHistory<'r> {
             });
             for slice in slices.map(Object::as_kind::<EndpointSlice>).chain([None]) {
                 let slice: Option<&EndpointSlice> = slice.map(|slice| &**slice);
-                let derived = prova_rest::derive_endpoints(service, slice.as_slice(), None);
+                let derived = prova_rest_api::derive_endpoints(service, slice.as_slice(), None);
                 versions.extend(derived.map(|object| (object, at)));
             }
         }
