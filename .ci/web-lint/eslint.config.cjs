@@ -2,7 +2,7 @@
 const { recommended } = require("@eslint/js").configs;
 
 const MARKUP = "Users' text must stay text: build elements with dom.js.";
-const LINKER = "src/book/site/theme_bundle.rs links only one-line named imports, `export function` and `export const NAME`.";
+const LINKER = "src/teaching/book_builder/site/theme_bundle.rs links only one-line named imports, `export function` and `export const NAME`.";
 const forbidden = [
   ["Identifier[name=/^(innerHTML|outerHTML|insertAdjacentHTML|srcdoc)$/]", MARKUP],
   ["ExportDefaultDeclaration, ExportAllDeclaration, ExportSpecifier, ExportNamedDeclaration > [kind=let]", LINKER],

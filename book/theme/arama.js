@@ -1,4 +1,4 @@
-// Arama: src/book/site/search.rs ile aynı kurallar; orada değişen burada da değişir.
+// Arama: src/teaching/book_builder/site/search.rs ile aynı kurallar; orada değişen burada da değişir.
 "use strict";
 (() => {
   const DUZ = { ı: "i", i: "i", î: "i", ç: "c", ğ: "g", ö: "o", ş: "s", ü: "u", û: "u", â: "a" };

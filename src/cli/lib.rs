@@ -35,7 +35,7 @@
 // Modules have the same `crate::` path in every package.
 extern crate self as cli;
 use prova_ask as ask;
-use prova_book_builder as book;
+use prova_book_builder as book_builder;
 use prova_course as course;
 use prova_dashboard as dashboard;
 use prova_figures as figures;

@@ -167,7 +167,7 @@ fn file_from_an_older_exercise_revision_is_detected_by_content() {
 
 #[test]
 fn detects_changes_to_built_in_exercise_started_in_older_release() {
-    let released = include_str!("../../src/course/exercises/revisions-0.1.0.txt");
+    let released = include_str!("../../src/teaching/course/exercises/revisions-0.1.0.txt");
     assert_eq!(released.lines().count(), 69);
     let folder = TestDir::empty("built-in");
     let mut unchanged = 0;

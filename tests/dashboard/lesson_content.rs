@@ -112,7 +112,8 @@ fn stored_step(id: &str, fields: &str) -> usize {
 
 #[test]
 fn position_of_release_0_2_0_leads_to_the_same_step() {
-    let (table, mut moved) = (include_str!("../../src/course/lessons/lesson-steps-0.2.0.txt"), 0);
+    let (table, mut moved) =
+        (include_str!("../../src/teaching/course/lessons/lesson-steps-0.2.0.txt"), 0);
     for (id, anchors) in table.split("\n\n").filter_map(|chapter| chapter.split_once('\n')) {
         let today: Vec<String> =
             steps(id, Lang::Tr).iter().map(|step| format!("{step:?}")).collect();

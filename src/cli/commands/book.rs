@@ -8,9 +8,9 @@ use std::time::Duration;
 use clap::{Arg, ArgAction, ArgMatches};
 use indicatif::{ProgressBar, ProgressState, ProgressStyle};
 
-use crate::book::embedded_sources::UnpackedBook;
-use crate::book::source_loader::{BookCheckReport, BookSources};
-use crate::book::topic_coverage::{ROWS, covered_topics};
+use crate::book_builder::embedded_sources::UnpackedBook;
+use crate::book_builder::source_loader::{BookCheckReport, BookSources};
+use crate::book_builder::topic_coverage::{ROWS, covered_topics};
 use crate::kernel::StableSort as _;
 use crate::ui_texts::book_command::{BookMessage, SiteMessage};
 use crate::ui_texts::exam_command::ExamText;

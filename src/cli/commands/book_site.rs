@@ -3,10 +3,10 @@
 use std::io;
 use std::path::{Component, Path, PathBuf};
 
-use crate::book::build::build_edition;
-use crate::book::site_inventory;
-use crate::book::source_loader::BookSources;
-use crate::book::web_engine::WebEngine;
+use crate::book_builder::build::build_edition;
+use crate::book_builder::site_inventory;
+use crate::book_builder::source_loader::BookSources;
+use crate::book_builder::web_engine::WebEngine;
 use crate::cli::engine_fingerprint::BuildIdentity;
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::atomic_write;
@@ -129,7 +129,7 @@ impl BookSiteTarget {
         let args = [("port", &*port.to_string()), ("path", self.edition_path(screen.lang))];
         screen.write_line(&BookMessage::Serving.fill(screen.lang, &args));
         screen.flush();
-        match crate::book::serve::serve(&self.folder, port) {
+        match crate::book_builder::serve::serve(&self.folder, port) {
             Ok(()) => CliExit::Success,
             Err(error) => {
                 screen.error(&error);

@@ -1,4 +1,4 @@
-// What the bundler and the site's build provide to terminal.js, unpacker.js and src/book/site/offline.js.
+// What the bundler and the site's build provide to terminal.js, unpacker.js and src/teaching/book_builder/site/offline.js.
 declare const Prova: { terminalTools: unknown };
 declare const SITE: { id: string; files: string[] };
 

@@ -162,7 +162,7 @@ fn node_to_number(node: &SyntaxNode) -> Option<u64> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::book::loading::chapter_ron_schema;
+    use crate::loading::chapter_ron_schema;
     use crate::scenario::source::InMemorySources;
 
     #[test]

@@ -97,7 +97,7 @@ mod tests {
     fn unpacked_book_contains_all_source_files() {
         let unpacked = UnpackedBook::unpack_in(&std::env::temp_dir()).unwrap();
         let embedded = read_sources(unpacked.root());
-        let checkout = read_sources(Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../..")));
+        let checkout = read_sources(Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../../..")));
         assert!(checkout.contains_key(Path::new("book/src/SUMMARY.md")));
         for (name, bytes) in &checkout {
             // Cargo does not notice a new file in an embedded folder.

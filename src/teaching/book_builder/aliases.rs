@@ -4,28 +4,28 @@
 
 pub(crate) mod book {
     pub use crate::BookError as Fault;
-    pub use crate::book::checks::chapter_structure_check as model;
-    pub use crate::book::checks::claim_verification as claim;
-    pub use crate::book::checks::hardcoded_number_check as typed;
-    pub use crate::book::checks::topic_coverage as coverage;
-    pub use crate::book::illustrations::dashboard_view_tables as figure;
-    pub use crate::book::illustrations::sequence_diagram as talk;
-    pub use crate::book::illustrations::static_cluster_picture as drawing;
-    pub use crate::book::languages::turkish_numbers as number;
-    pub use crate::book::loading::chapter_ron_schema as stage;
-    pub use crate::book::loading::directive_parser as directive;
-    pub use crate::book::loading::source_loader as sources;
-    pub use crate::book::loading::source_loader as shelf;
-    pub use crate::book::page_html::directive_expansion as page;
-    pub use crate::book::page_html::interactive_widgets as show;
-    pub use crate::book::page_html::quiz_html as question;
-    pub use crate::book::page_html::worksheet as sheet;
-    pub use crate::book::scenario_runs::animation_model as scene;
-    pub use crate::book::scenario_runs::run_cache as playbill;
-    pub use crate::book::scenario_runs::scenario_input_values as input;
-    pub use crate::book::scenario_runs::scenario_measurements as play;
-    pub use crate::book::site::html_postprocess as finish;
-    pub use crate::book::site::minify as lean;
+    pub use crate::checks::chapter_structure_check as model;
+    pub use crate::checks::claim_verification as claim;
+    pub use crate::checks::hardcoded_number_check as typed;
+    pub use crate::checks::topic_coverage as coverage;
+    pub use crate::illustrations::dashboard_view_tables as figure;
+    pub use crate::illustrations::sequence_diagram as talk;
+    pub use crate::illustrations::static_cluster_picture as drawing;
+    pub use crate::languages::turkish_numbers as number;
+    pub use crate::loading::chapter_ron_schema as stage;
+    pub use crate::loading::directive_parser as directive;
+    pub use crate::loading::source_loader as sources;
+    pub use crate::loading::source_loader as shelf;
+    pub use crate::page_html::directive_expansion as page;
+    pub use crate::page_html::interactive_widgets as show;
+    pub use crate::page_html::quiz_html as question;
+    pub use crate::page_html::worksheet as sheet;
+    pub use crate::scenario_runs::animation_model as scene;
+    pub use crate::scenario_runs::run_cache as playbill;
+    pub use crate::scenario_runs::scenario_input_values as input;
+    pub use crate::scenario_runs::scenario_measurements as play;
+    pub use crate::site::html_postprocess as finish;
+    pub use crate::site::minify as lean;
 }
 
 pub(crate) mod animation_model {

@@ -100,7 +100,7 @@ pub fn find_uncovered_topics(book: &BookSources) -> Vec<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::book::loading::source_loader::Appendix;
+    use crate::loading::source_loader::Appendix;
 
     fn make_topic_row(id: &str, scenario: &str, shows: &str) -> TopicRow {
         TopicRow {

@@ -103,7 +103,7 @@ mod tests {
 
     impl Sources for RepoSources {
         fn read(&self, name: &str) -> Result<String, ReadError> {
-            let root = std::path::Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../.."));
+            let root = std::path::Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../../.."));
             std::fs::read_to_string(root.join(name)).map_err(|_| ReadError::NotFound)
         }
     }

@@ -160,7 +160,7 @@ fn quantity_length(phrase: &str) -> Option<usize> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::book::languages::turkish_numbers::update_localized_phrase;
+    use crate::languages::turkish_numbers::update_localized_phrase;
     use crate::ui_texts::Lang;
 
     #[test]

@@ -235,8 +235,8 @@ fn met_expectations(run: &Run) -> Vec<ExpectationOutcome> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::book::loading::chapter_ron_schema;
-    use crate::book::loading::source_loader::ProjectDirectory;
+    use crate::loading::chapter_ron_schema;
+    use crate::loading::source_loader::ProjectDirectory;
 
     #[test]
     fn measurement_returns_event_time_or_count_and_none_for_a_missing_event() {
@@ -252,8 +252,10 @@ mod tests {
         let stages =
             chapter_ron_schema::parse_chapter_specs("x.ron", text).value.expect("readable");
         let numbers: Vec<&MeasuredNumber> = stages[0].numbers.iter().collect();
-        let disk =
-            ProjectDirectory(std::path::Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../..")));
+        let disk = ProjectDirectory(std::path::Path::new(concat!(
+            env!("CARGO_MANIFEST_DIR"),
+            "/../../.."
+        )));
         let plan = load_plan("scenarios/first-pod.ron", (None, &[]), &disk).expect("a plan");
         let values = measure_numbers_in_run(plan, &numbers).expect("a run");
         assert!(values[0].is_some_and(|after| after < SCALE), "{values:?}");

@@ -20,8 +20,6 @@
 //! Layer: 7
 //! Imports: api, cluster, course, dashboard, figures, kernel, lab, observe, raft, scenario, narration, texts, wire
 
-// Modules have the same `crate::` path in every package.
-extern crate self as book;
 use prova_course as course;
 use prova_dashboard as dashboard;
 use prova_figures as figures;
