@@ -274,7 +274,7 @@ fn cli_imports_are_found_in_groups_and_relative_paths() {
 
 #[test]
 fn cli_module_imports_follow_declared_dependency_order() {
-    let header = include_str!("../src/cli/lib.rs").lines();
+    let header = include_str!("../src/ui/cli/lib.rs").lines();
     let cells = header.filter_map(|line| line.strip_prefix("//! |")?.split('|').next());
     let order: Vec<&str> = cells.flat_map(|cell| cell.split('`').skip(1).step_by(2)).collect();
     let mut violations = Vec::new();
@@ -284,7 +284,7 @@ fn cli_module_imports_follow_declared_dependency_order() {
         };
         let module = file.split(['/', '.']).next().unwrap();
         let Some(index) = order.iter().position(|name| *name == module) else {
-            panic!("the table in src/cli/lib.rs does not list {module}");
+            panic!("the table in src/ui/cli/lib.rs does not list {module}");
         };
         for import in cli_imports(file, &text) {
             if order[..index].contains(&import.as_str()) {

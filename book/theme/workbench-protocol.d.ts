@@ -1,4 +1,4 @@
-// The messages between a page and the workbench in src/web/workbench, and the APIs of the loader and the bundle.
+// The messages between a page and the workbench in src/ui/web/workbench, and the APIs of the loader and the bundle.
 //
 // Times are whole milliseconds of virtual time. Every string is plain text in the page's language, except `Picture.svg`
 // and `Response.terminal`. In `Prose`, backticks enclose code.

@@ -1,7 +1,7 @@
 //! A sample of every format that 0.2.0 stored opens with its content intact.
 //!
 //! No test compares a stored digest, because digests change with the engine. Links and browser
-//! storage are tested in `src/web/tests/compatibility.rs`.
+//! storage are tested in `src/ui/web/tests/compatibility.rs`.
 
 use prova::course::lesson_progress::{AnswerOutcome, LessonProgress};
 use prova::course::{State, answer, progress};

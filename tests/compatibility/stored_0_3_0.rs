@@ -1,7 +1,7 @@
 //! A sample of every format that 0.3.0 added still has its effect.
 //!
 //! The exam, the journal and the session each name a pod. Browser storage is tested in
-//! `src/web/tests/workbench/stored_0_3_0.rs`.
+//! `src/ui/web/tests/workbench/stored_0_3_0.rs`.
 
 use crate::folder::TestDir;
 use crate::stored_0_2_0::run_ok;

@@ -106,7 +106,7 @@ fn assert_matches_pinned(actual: &BTreeMap<String, String>) {
     // A package can embed only files inside its folder.
     let words = text.split_whitespace().collect::<Vec<_>>().join(" ");
     let fingerprint = prova::course::learner_progress::fingerprint(&words);
-    compare_with_file("src/dashboard/engine_fingerprint.txt", &format!("{fingerprint}\n"));
+    compare_with_file("src/ui/dashboard/engine_fingerprint.txt", &format!("{fingerprint}\n"));
 }
 
 fn compare_with_file(path: &str, text: &str) {

@@ -10,7 +10,7 @@ const KEY_PREFIX: &str = "prova:file:";
 const SESSION: &str = ".prova/oturum.ron";
 
 pub(crate) fn repository_file(path: &str) -> String {
-    std::fs::read_to_string(format!("{}/../../{path}", env!("CARGO_MANIFEST_DIR"))).expect(path)
+    std::fs::read_to_string(format!("{}/../../../{path}", env!("CARGO_MANIFEST_DIR"))).expect(path)
 }
 
 pub(crate) fn load_fixture(name: &str) -> StoredFiles {
