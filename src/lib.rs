@@ -34,9 +34,6 @@
 
 #[cfg(feature = "terminal")]
 #[doc(hidden)]
-pub use prova_book_builder as book;
-#[cfg(feature = "terminal")]
-#[doc(hidden)]
 pub use prova_cli as cli;
 #[doc(hidden)]
 pub use prova_course as course;
@@ -48,20 +45,33 @@ pub use prova_figures as figures;
 #[doc(hidden)]
 pub use prova_storm as storm;
 
-pub use prova_run::{api, kernel, lab, observe, raft, scenario};
+#[doc(inline)]
+pub use {
+    prova_api as api, prova_kernel as kernel, prova_lab as lab, prova_observe as observe,
+    prova_raft as raft, prova_scenario as scenario,
+};
 #[doc(hidden)]
-pub use prova_run::{
-    apiserver, autoscaler, client, cluster, controllers, etcd, hosts, images, images as programs,
-    kubectl, kubelet, metrics, narration, narration as tell, proxy, runtime, scheduler, traffic,
-    wire,
+pub use {
+    prova_apiserver as apiserver, prova_autoscaler as autoscaler, prova_client as client,
+    prova_cluster as cluster, prova_controllers as controllers, prova_etcd as etcd,
+    prova_hosts as hosts, prova_narration as narration,
+    prova_node::{kubelet, proxy, runtime},
+    prova_scheduler as scheduler, prova_traffic as traffic, prova_wire as wire,
 };
 
-// `texts` is both a module and a macro.
+// These packages are exported under their names in earlier releases. `texts` is both a module and a macro.
+#[cfg(feature = "terminal")]
 #[doc(hidden)]
-pub use prova_ui_texts::{self as texts, texts};
+pub use prova_book_builder as book;
+#[doc(hidden)]
+pub use {
+    prova_images as programs, prova_metrics_server as metrics, prova_narration as tell,
+    prova_ui_texts::{self as texts, texts},
+    prova_user_commands as kubectl,
+};
 
 /// The former name of [`kubectl`].
 #[doc(hidden)]
 pub mod operator {
-    pub use prova_run::kubectl::UserCommands as Operator;
+    pub use prova_user_commands::UserCommands as Operator;
 }

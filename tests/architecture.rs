@@ -478,7 +478,7 @@ fn engine_writes_every_event_reason_that_expectations_accept() {
             |prefix: &str| reason.starts_with(prefix) && code.contains(&format!("\"{prefix}{{"));
         code.contains(&format!("\"{reason}\"")) || is_built("OutOf") || is_built("FailedGet")
     };
-    let list = include_str!("../src/scenarios/intake/scenario/check/known_event_reasons.rs");
+    let list = include_str!("../src/scenarios/scenario/check/known_event_reasons.rs");
     let reasons: Vec<&str> = list.split('"').skip(1).step_by(2).collect();
     let missing: Vec<_> = reasons.iter().filter(|reason| !is_written(reason)).collect();
     assert!(reasons.len() > 100 && missing.is_empty(), "no component writes {missing:?}");

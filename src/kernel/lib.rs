@@ -26,9 +26,6 @@
 //! | `copy_on_write` `shared_short_list` | a copy-on-write value; a shared short list |
 //! | `cow_hash_map` `cow_sorted_map` `chunked_list` | a look-up table, a sorted map and a list, cheap to clone |
 //! | `distribution_tables` | the tables of the distributions |
-//!
-//! Layer: 0
-//! Imports: nothing
 
 #![warn(missing_docs)]
 

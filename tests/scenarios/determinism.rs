@@ -97,7 +97,7 @@ fn every_scenario_ends_with_the_pod_names_of_release_0_3_0() {
         format!("{:016x}", prova::kernel::fnv::hash_64(&names.join(" "))) != hash
     };
     let renamed: Vec<&str> = pinned.lines().filter(is_renamed).collect();
-    assert!(renamed.is_empty(), "see src/kubernetes/engine/wire/additions.rs: {renamed:#?}");
+    assert!(renamed.is_empty(), "see src/kubernetes/wire/additions.rs: {renamed:#?}");
 }
 
 fn assert_matches_pinned(actual: &BTreeMap<String, String>) {

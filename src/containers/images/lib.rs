@@ -15,9 +15,6 @@
 //! | `servers` | what known servers answer and log |
 //! | `commands` | the behavior of a container's command, and of the programs that a script starts |
 //! | `container_index` `probe_outcome` | a container's index in its pod; probe outcomes |
-//!
-//! Layer: 1
-//! Imports: kernel, api, shell
 
 #[doc(hidden)]
 pub mod aliases;

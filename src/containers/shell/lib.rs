@@ -20,9 +20,6 @@
 //! | `files` | volumes, mounts and permissions |
 //! | `network` | requests and replies |
 //! | `line_editor` | editing and history, for the terminals in front of a shell |
-//!
-//! Layer: 0
-//! Imports: kernel
 
 // Modules have the same `crate::` path in every package.
 use prova_kernel as kernel;

@@ -35,9 +35,6 @@
 //! | `horizontal_pod_autoscaler` `certificate_signing_request` `small_core_kinds` | the other kinds |
 //! | `prometheus_operator` | the Prometheus operator's workload kinds |
 //! | `well_known_constants` | well-known reasons, conditions, taints and labels |
-//!
-//! Layer: 1
-//! Imports: kernel
 
 #![warn(missing_docs)]
 

@@ -6,9 +6,6 @@
 //! arguments are never inflected.
 //!
 //! Each step or fault defines its messages in its own file (`scenario::steps`). The same tests cover them.
-//!
-//! Imports: nothing
-//! Layer: 0
 
 mod aliases;
 pub mod argument;

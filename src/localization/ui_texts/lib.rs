@@ -2,9 +2,6 @@
 //!
 //! They have their own package so that editing a label recompiles only the front ends. The localization
 //! mechanism and the diagnostic, narration and verdict texts are re-exported from `prova-simulation-texts`.
-//!
-//! Layer: 0
-//! Imports: nothing
 
 mod aliases;
 pub mod ask;

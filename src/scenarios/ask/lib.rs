@@ -20,13 +20,16 @@
 //! | `remedy` `capacity` | candidate fixes; free node capacity |
 //! | `manifest_values` | redaction of manifest values in messages |
 //! | `answer` | runs an experiment with all seeds, and searches for a change that makes it pass |
-//!
-//! Layer: 7
-//! Imports: kernel, api, cluster, scenario, observe, lab, narration, texts
 
 // Modules have the same `crate::` path in every package.
 extern crate self as ask;
-use prova_run::{api, cluster, kernel, lab, narration, observe, scenario};
+use prova_api as api;
+use prova_cluster as cluster;
+use prova_kernel as kernel;
+use prova_lab as lab;
+use prova_narration as narration;
+use prova_observe as observe;
+use prova_scenario as scenario;
 use prova_ui_texts as ui_texts;
 
 mod answer;

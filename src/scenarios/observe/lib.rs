@@ -34,16 +34,18 @@
 //! A watch event takes the fact of its revision, because etcd batches writes. A response takes the cause of
 //! its request, so that the effects of one command do not form a chain. Queued work takes the cause that
 //! enqueued it ([`Note::Because`]), not the one that set the timer.
-//!
-//! Layer: 5
-//! Imports: kernel, api, wire, cluster, raft, etcd
 
 #![warn(missing_docs)]
 
 // This code is a separate package because it runs for every event. The alias lets it use the same module
 // paths as the other packages.
 extern crate self as observe;
-use prova_engine::{api, cluster, etcd, kernel, raft, wire};
+use prova_api as api;
+use prova_cluster as cluster;
+use prova_etcd as etcd;
+use prova_kernel as kernel;
+use prova_raft as raft;
+use prova_wire as wire;
 
 mod active_faults;
 mod aliases;

@@ -15,14 +15,16 @@
 //! | `shrink` | minimizes a failing plan |
 //! | `cluster` | the storm that checks Kubernetes guarantees |
 //! | `etcd` | the storm that checks Raft and etcd |
-//!
-//! Layer: 7
-//! Imports: kernel, api, wire, scenario, observe, lab, texts
 
 // Modules have the same `crate::` path in every package.
 extern crate self as storm;
-use prova_run::{api, kernel, lab, observe, scenario, wire};
+use prova_api as api;
+use prova_kernel as kernel;
+use prova_lab as lab;
+use prova_observe as observe;
+use prova_scenario as scenario;
 use prova_ui_texts as ui_texts;
+use prova_wire as wire;
 
 mod cluster;
 mod draw;

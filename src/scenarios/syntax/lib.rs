@@ -11,9 +11,6 @@
 //! | `diagnostic` `did_you_mean` `render_diagnostics` | errors and warnings, suggestions, rendering |
 //! | `format_version` | detection of files in a newer format |
 //! | `limits` | all limits on input |
-//!
-//! Layer: 2
-//! Imports: kernel, api, programs, texts
 
 #![warn(missing_docs)]
 

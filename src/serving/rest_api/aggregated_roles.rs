@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use prova_engine::api::{Kind, LabelSelector, Object, json_deserializer};
+use prova_api::{Kind, LabelSelector, Object, json_deserializer};
 use serde_json::Value;
 
 use crate::RestContext;

@@ -5,10 +5,10 @@
 //! Simplified: a read takes no virtual time, so it does not wait for the load balancer's health
 //! checks or for an election that a connected majority of etcd is about to finish.
 
-use prova_engine::apiserver::ApiServer;
-use prova_engine::cluster::ActorRole;
-use prova_engine::kernel::{ActorState, Slot};
-use prova_engine::raft::NodeId;
+use prova_apiserver::ApiServer;
+use prova_cluster::ActorRole;
+use prova_kernel::{ActorState, Slot};
+use prova_raft::NodeId;
 
 use crate::RestContext;
 

@@ -2,17 +2,17 @@
 
 use std::sync::Arc;
 
+use prova_api::certificate_signing_request::signers;
+use prova_api::{Kind, ObjectKey, Str};
 use prova_apimachinery::message::{Caller, Credential, Response};
 use prova_apimachinery::secret_tokens;
-use prova_engine::api::certificate_signing_request::signers;
-use prova_engine::api::{Kind, ObjectKey, Str};
-use prova_engine::apiserver::ApiServer;
-use prova_engine::kernel::{ActorState, SimTime};
-use prova_engine::wire::api::{Status, StatusReason};
-use prova_engine::wire::credentials::{self, ImpersonatedIdentity, Login};
-use prova_engine::wire::external_writes::{RequestAttributes, UserInfo};
-use prova_intake::scenario::plan::Plan;
-use prova_intake::scenario::steps::Action;
+use prova_apiserver::ApiServer;
+use prova_kernel::{ActorState, SimTime};
+use prova_scenario::plan::Plan;
+use prova_scenario::steps::Action;
+use prova_wire::api::{Status, StatusReason};
+use prova_wire::credentials::{self, ImpersonatedIdentity, Login};
+use prova_wire::external_writes::{RequestAttributes, UserInfo};
 use serde_json::json;
 
 use crate::RestContext;

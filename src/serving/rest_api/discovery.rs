@@ -5,10 +5,10 @@
 
 use std::cmp::Reverse;
 
+use prova_api::Kind;
 use prova_apimachinery::message::{JSON, Response};
 use prova_apimachinery::{openapi, openapi_v2};
-use prova_engine::api::Kind;
-use prova_engine::kernel::StableSort as _;
+use prova_kernel::StableSort as _;
 use serde_json::{Value, json};
 
 use crate::served_resources::{self, ServedResource};

@@ -3,10 +3,10 @@
 //! Simplified: reads use the most up-to-date member, whereas a real API server uses one member or its watch
 //! cache. A read with `resourceVersion=0` is therefore never stale.
 
-use prova_engine::api::{Kind, Object, ObjectKey};
-use prova_engine::apiserver::etcd_keys;
-use prova_engine::etcd::store::KeyVersions;
-use prova_engine::wire::etcd::{KeyRange, KeyValue, Revision};
+use prova_api::{Kind, Object, ObjectKey};
+use prova_apiserver::etcd_keys;
+use prova_etcd::store::KeyVersions;
+use prova_wire::etcd::{KeyRange, KeyValue, Revision};
 
 use crate::RestContext;
 use crate::resource_routing::ResourceRoute;

@@ -1,9 +1,9 @@
 //! Sends a journaled request into the simulation and waits for its result, both live and in replays.
 
+use prova_api::Object;
 use prova_apimachinery::message::Request;
-use prova_engine::api::Object;
-use prova_engine::cluster::Cluster;
-use prova_engine::kernel::{EventId, Sim};
+use prova_cluster::Cluster;
+use prova_kernel::{EventId, Sim};
 
 use crate::network::{self, OutsideRequest, PendingReply};
 use crate::pods::{self, SessionCall};

@@ -57,9 +57,9 @@ mod watch;
 mod write;
 
 use prova_apimachinery::message::{Request, Response};
-use prova_engine::cluster::Cluster;
-use prova_engine::kernel::Sim;
-use prova_intake::scenario::Plan;
+use prova_cluster::Cluster;
+use prova_kernel::Sim;
+use prova_scenario::Plan;
 
 pub use api_server_reachability::is_listening;
 pub use auth::kubeconfig_users;

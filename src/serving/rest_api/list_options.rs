@@ -3,7 +3,7 @@
 //! Source: kubernetes/apimachinery:pkg/apis/meta/internalversion/validation/validation.go.
 
 use prova_apimachinery::message::Response;
-use prova_engine::wire::etcd::Revision;
+use prova_wire::etcd::Revision;
 use serde_json::Value;
 
 use crate::resource_routing::QueryParams;

@@ -2,10 +2,10 @@
 //!
 //! Source: kubernetes.io/docs/reference/using-api/api-concepts, "Semantics for get and list".
 
+use prova_api::Object;
 use prova_apimachinery::message::{Request, Response};
-use prova_engine::api::Object;
-use prova_engine::apiserver::etcd_keys;
-use prova_engine::wire::etcd::{KeyValue, Revision};
+use prova_apiserver::etcd_keys;
+use prova_wire::etcd::{KeyValue, Revision};
 use serde_json::{Value, json};
 
 use crate::derived::Collection;

@@ -2,8 +2,8 @@
 //!
 //! Source: kubernetes/apiserver:pkg/endpoints/handlers/response.go `transformResponseObject`.
 
+use prova_api::{Kind, Object};
 use prova_apimachinery::message::{Request, Response};
-use prova_engine::api::{Kind, Object};
 use serde_json::{Value, json};
 
 use crate::resource_routing::QueryParams;

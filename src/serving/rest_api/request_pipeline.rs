@@ -150,7 +150,7 @@ fn handle_legacy_binding(
     }
     let binding = reviews::decode(request)?;
     let (namespace, name) = (&target.namespace, binding["metadata"]["name"].as_str().unwrap_or(""));
-    if ![namespace, name].into_iter().all(prova_engine::api::name_syntax::is_dns1123_subdomain) {
+    if ![namespace, name].into_iter().all(prova_api::name_syntax::is_dns1123_subdomain) {
         return Err(status_responses::bad_request("metadata.name must be the name of a pod"));
     }
     let query = request.target.split_once('?').map_or("", |(_, query)| query);

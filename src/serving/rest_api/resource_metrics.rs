@@ -5,13 +5,13 @@
 
 use std::collections::BTreeMap;
 
+use prova_api::meta::EPOCH_UNIX_SECS;
+use prova_api::{Kind, Object, ObjectKey, Pod};
 use prova_apimachinery::message::{Request, Response};
 use prova_apimachinery::time;
-use prova_engine::api::meta::EPOCH_UNIX_SECS;
-use prova_engine::api::{Kind, Object, ObjectKey, Pod};
-use prova_engine::kernel::{SimTime, Span};
-use prova_engine::metrics::MetricsServer;
-use prova_engine::wire::metrics_server_messages::{PodLocation, TimestampedSample};
+use prova_kernel::{SimTime, Span};
+use prova_metrics_server::MetricsServer;
+use prova_wire::metrics_server_messages::{PodLocation, TimestampedSample};
 use serde_json::{Value, json};
 
 use crate::render_response::ResponseFormat;

@@ -1,7 +1,7 @@
 //! Resolves a request to a served resource and rejects unsupported methods.
 
+use prova_api::{Kind, ObjectKey};
 use prova_apimachinery::message::{Request, Response};
-use prova_engine::api::{Kind, ObjectKey};
 
 use crate::request_info::RequestInfo;
 use crate::served_resources::{self, ServedResource};

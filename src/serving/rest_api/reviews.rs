@@ -3,11 +3,11 @@
 //! Source: kubernetes/kubernetes:pkg/registry/authorization/*/rest.go,
 //! pkg/registry/authentication/*/{rest,storage}.go.
 
+use prova_api::rbac::{RbacPolicy, RbacUser};
+use prova_api::{Kind, Object, ObjectKey, Str};
 use prova_apimachinery::message::{JSON, Request, Response};
 use prova_apimachinery::protobuf;
 use prova_apimachinery::schema::Schema;
-use prova_engine::api::rbac::{RbacPolicy, RbacUser};
-use prova_engine::api::{Kind, Object, ObjectKey, Str};
 use serde_json::{Value, json};
 
 use crate::auth::{self, AccessAttributes, AuthenticatedUser};

@@ -5,9 +5,9 @@
 
 use std::borrow::Cow;
 
+use prova_api::label_selector_parser::Selector;
+use prova_api::{Event, Kind, Object, Pod};
 use prova_apimachinery::message::Response;
-use prova_engine::api::label_selector_parser::Selector;
-use prova_engine::api::{Event, Kind, Object, Pod};
 use serde_json::Value;
 
 use crate::resource_routing::QueryParams;

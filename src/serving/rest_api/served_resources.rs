@@ -2,8 +2,8 @@
 //!
 //! Source: the discovery documents of kube-apiserver.
 
+use prova_api::{CustomKind, Kind, Object, ObjectKey, Unstructured, gateway};
 use prova_apimachinery::schema::Schema;
-use prova_engine::api::{CustomKind, Kind, Object, ObjectKey, Unstructured, gateway};
 use serde_json::Value;
 
 use crate::RestContext;

@@ -2,10 +2,10 @@
 //!
 //! Source: kubernetes/apimachinery:pkg/api/errors/errors.go.
 
+use prova_api::Kind;
+use prova_api::validation::FieldError;
 use prova_apimachinery::message::Response;
-use prova_engine::api::Kind;
-use prova_engine::api::validation::FieldError;
-use prova_engine::wire::api::{Status, StatusReason};
+use prova_wire::api::{Status, StatusReason};
 use serde_json::{Value, json};
 
 use crate::resource_routing::ResourceRoute;

@@ -6,9 +6,9 @@
 //! Source: kubernetes/kubernetes:pkg/printers/internalversion/printers.go;
 //! kubernetes/apiextensions-apiserver:pkg/registry/customresource/tableconvertor/tableconvertor.go.
 
+use prova_api::meta::EPOCH_UNIX_SECS;
+use prova_api::{Kind, Object, Time};
 use prova_apimachinery::{jsonpath, time};
-use prova_engine::api::meta::EPOCH_UNIX_SECS;
-use prova_engine::api::{Kind, Object, Time};
 use serde_json::{Value, json};
 
 use crate::served_resources::ServedResource;

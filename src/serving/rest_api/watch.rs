@@ -2,11 +2,11 @@
 //!
 //! Source: kubernetes/apiserver:pkg/storage/cacher/cache_watcher.go `convertToWatchEvent`.
 
+use prova_api::{Kind, Object, ObjectKey};
 use prova_apimachinery::message::{JSON, Request, Response};
-use prova_engine::api::{Kind, Object, ObjectKey};
-use prova_engine::apiserver::etcd_keys;
-use prova_engine::kernel::{SimTime, Span};
-use prova_engine::wire::etcd::{Key, KeyValue, Revision};
+use prova_apiserver::etcd_keys;
+use prova_kernel::{SimTime, Span};
+use prova_wire::etcd::{Key, KeyValue, Revision};
 use serde_json::{Value, json};
 
 use crate::api_server_reachability::{self, ApiConnectivity};

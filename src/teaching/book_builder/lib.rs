@@ -16,14 +16,21 @@
 //! | `site` | the mdBook build, the search, the workbench and a localhost server |
 //!
 //! Verification does not need mdBook: `tests/course/book.rs` and `prova book check` work in any build.
-//!
-//! Layer: 7
-//! Imports: api, cluster, course, dashboard, figures, kernel, lab, observe, raft, scenario, narration, texts, wire
+
+use prova_api as api;
+use prova_cluster as cluster;
+use prova_kernel as kernel;
+use prova_lab as lab;
+use prova_narration as narration;
+use prova_observe as observe;
+use prova_prompt_shell as prompt_shell;
+use prova_raft as raft;
+use prova_scenario as scenario;
+use prova_wire as wire;
 
 use prova_course as course;
 use prova_dashboard as dashboard;
 use prova_figures as figures;
-use prova_run::{api, cluster, kernel, lab, narration, observe, raft, scenario, wire};
 use prova_ui_texts as ui_texts;
 
 mod aliases;

@@ -14,15 +14,18 @@
 //!
 //! This module does not open files. It reads the learner's files through
 //! [`Sources`](crate::scenario::source::Sources).
-//!
-//! Layer: 6
-//! Imports: api, kernel, programs, observe, scenario, lab, narration, texts, wire
 
 // Modules have the same `crate::` path in every package.
 extern crate self as course;
-use prova_run::{
-    api, images, kernel, lab, narration, observe, scenario, simulation_texts, texts, wire,
-};
+use prova_api as api;
+use prova_images as images;
+use prova_kernel as kernel;
+use prova_lab as lab;
+use prova_narration as narration;
+use prova_observe as observe;
+use prova_scenario as scenario;
+use prova_simulation_texts::{self as simulation_texts, texts};
+use prova_wire as wire;
 
 mod aliases;
 mod assets;

@@ -18,14 +18,17 @@
 //! | `architecture` `runtime` `store` | the components; a node's runtime stack; etcd's keys |
 //! | `raft` `chart` `request` | an election and the logs; an autoscaler; a request's three checks |
 //! | `distribution` | cumulative curves and histograms, for `prova sweep --plot` |
-//!
-//! Layer: 7
-//! Imports: api, cluster, dashboard, kernel, lab, observe, scenario, narration, texts
 
 // Modules have the same `crate::` path in every package.
 extern crate self as figures;
+use prova_api as api;
+use prova_cluster as cluster;
 use prova_dashboard as dashboard;
-use prova_run::{api, cluster, kernel, lab, narration, observe, scenario};
+use prova_kernel as kernel;
+use prova_lab as lab;
+use prova_narration as narration;
+use prova_observe as observe;
+use prova_scenario as scenario;
 use prova_ui_texts as ui_texts;
 
 mod architecture;

@@ -28,20 +28,25 @@
 //! | `read_text_file` `environment` | text encodings; process arguments and environment variables |
 //! | `engine_fingerprint` `exit_codes` | the build that wrote a recording; the exit codes |
 //! | `windows_support` | wildcards, consoles and commands on Windows |
-//!
-//! Layer: 7
-//! Imports: kernel, ask, book, api, wire, scenario, observe, lab, narration, course, texts, dashboard, figures, storm, etcd
 
 // Modules have the same `crate::` path in every package.
 extern crate self as cli;
+use prova_api as api;
 use prova_ask as ask;
 use prova_book_builder as book_builder;
 use prova_course as course;
 use prova_dashboard as dashboard;
+use prova_etcd as etcd;
 use prova_figures as figures;
-use prova_run::{api, etcd, kernel, lab, narration, observe, scenario, wire};
+use prova_kernel as kernel;
+use prova_lab as lab;
+use prova_narration as narration;
+use prova_observe as observe;
+use prova_prompt_shell as prompt_shell;
+use prova_scenario as scenario;
 use prova_storm as storm;
 use prova_ui_texts as ui_texts;
+use prova_wire as wire;
 
 mod bug_option;
 mod catalog_option;

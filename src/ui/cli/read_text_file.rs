@@ -9,7 +9,7 @@ use std::io::{BufRead as _, Error, ErrorKind, Read, Result};
 use std::path::Path;
 use std::sync::Mutex;
 
-use crate::dashboard::workstation::MAX_LINE_BYTES;
+use crate::prompt_shell::MAX_LINE_BYTES;
 use crate::scenario::limits::{FILE_BYTES, OBJECT_BYTES, format_mebibytes};
 use crate::scenario::text_encoding::{DecodedFile, decode};
 use crate::ui_texts::diagnostics::input::InputLimitMessage;

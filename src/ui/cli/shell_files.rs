@@ -3,7 +3,7 @@
 use std::io::ErrorKind;
 use std::path::Path;
 
-use crate::dashboard::workstation::HostFiles;
+use crate::prompt_shell::HostFiles;
 use crate::ui_texts::shell::ShellText;
 use crate::ui_texts::{Key as _, Lang};
 

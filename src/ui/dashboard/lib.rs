@@ -25,25 +25,32 @@
 //! | `key_press` `default_key_bindings` | terminal-independent key presses; the table of default bindings |
 //! | `effective_keymap` `key_bindings_parser` | the effective keymap; the user's key bindings file |
 //! | `app` | application state and event handling |
-//! | `workstation` | the student's shell, which `prova shell` shares |
 //! | `hosting` | effect handling shared by the terminal and the browser |
 //! | `screen_model` | the semantic model of a whole screen |
 //! | `theme` `color_palette` | the styles of text roles; the colours of the picture |
 //! | `cells` | renders a screen into terminal cells |
 //! | `screen_reader` `plain_text_renderer` | plain-text descriptions of pages and screens |
 //! | `screen_export` | export to text, ANSI and SVG |
-//!
-//! Layer: 7
-//! Imports: hosts, controllers, kernel, api, lab, observe, texts, narration, cluster, raft, wire, course, scenario, runtime, traffic, etcd
 
 // Modules have the same `crate::` path in every package.
 extern crate self as dashboard;
+use prova_api as api;
+use prova_cluster as cluster;
+use prova_controllers as controllers;
 use prova_course as course;
-use prova_run::{
-    api, cluster, controllers, etcd, hosts, kernel, lab, narration, observe, raft, runtime,
-    scenario, traffic, wire,
-};
+use prova_etcd as etcd;
+use prova_hosts as hosts;
+use prova_kernel as kernel;
+use prova_lab as lab;
+use prova_narration as narration;
+use prova_node::runtime;
+use prova_observe as observe;
+use prova_prompt_shell as prompt_shell;
+use prova_raft as raft;
+use prova_scenario as scenario;
+use prova_traffic as traffic;
 use prova_ui_texts as ui_texts;
+use prova_wire as wire;
 
 mod aliases;
 pub mod app;
@@ -72,8 +79,10 @@ pub mod selectable_lines;
 pub mod theme;
 pub mod view_context;
 pub mod views;
+
+/// The former path of `prova-prompt-shell`.
 #[doc(hidden)]
-pub mod workstation;
+pub use prova_prompt_shell as workstation;
 
 #[doc(hidden)]
 pub use crate::aliases::dashboard::*;

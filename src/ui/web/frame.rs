@@ -7,7 +7,7 @@ use prova_dashboard::plain_text_renderer;
 use prova_dashboard::screen_model::{KeyHint, Screen};
 use prova_dashboard::screen_reader::describe_page_with_targets;
 use prova_dashboard::theme::palette_index_to_rgb;
-use prova_run::narration::number_format;
+use prova_narration::number_format;
 use ratatui::buffer::{Buffer, Cell};
 use ratatui::layout::Rect;
 use ratatui::style::{Color, Modifier};

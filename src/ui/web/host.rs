@@ -8,8 +8,8 @@ use prova_dashboard::default_key_bindings::{Command, find_binding_by_name};
 use prova_dashboard::key_press::{KeyPress, parse_key};
 use prova_dashboard::theme::{THEMES, Theme};
 use prova_dashboard::{hosting, plain_text_renderer};
-use prova_run::kernel::Span;
-use prova_run::scenario::limits::{FRAME_COLUMNS, FRAME_ROWS};
+use prova_kernel::Span;
+use prova_scenario::limits::{FRAME_COLUMNS, FRAME_ROWS};
 use prova_ui_texts::Lang;
 use serde_json::{Value, json};
 

@@ -30,8 +30,8 @@ mod texts;
 mod workbench;
 
 use prova_course::embedded_assets::EmbeddedSources;
-use prova_run::lab::{Run, RunOptions};
-use prova_run::scenario::{Overrides, load};
+use prova_lab::{Run, RunOptions};
+use prova_scenario::{Overrides, load};
 use serde::Deserialize as _;
 use serde_json::{Value, json};
 #[cfg(target_arch = "wasm32")]

@@ -6,7 +6,7 @@ use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use miniz_oxide::deflate::compress_to_vec_zlib;
 use miniz_oxide::inflate::{TINFLStatus, decompress_to_vec_zlib_with_limit};
-use prova_run::kernel::SimTime;
+use prova_kernel::SimTime;
 
 pub(crate) const MAX_FRAGMENT_CHARS: usize = 32_000;
 /// The maximum decompressed size of a value.

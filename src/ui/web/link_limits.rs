@@ -3,10 +3,10 @@
 //! Runs that are obviously too large are rejected up front. A run can also grow through an autoscaler or a
 //! raw request, so its steps are counted too.
 
-use prova_run::kernel::{SimTime, Span};
-use prova_run::scenario::Plan;
-use prova_run::scenario::schema::Rate;
-use prova_run::scenario::steps::Action;
+use prova_kernel::{SimTime, Span};
+use prova_scenario::Plan;
+use prova_scenario::schema::Rate;
+use prova_scenario::steps::Action;
 use prova_ui_texts::{Key as _, Lang};
 
 use crate::host::BrowserHost;

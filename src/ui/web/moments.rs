@@ -12,10 +12,10 @@ use prova_dashboard::default_key_bindings::Command;
 use prova_dashboard::hosting::{build_id_for_links, chapter_ids, find_chapter};
 use prova_dashboard::page_model::Role;
 use prova_dashboard::views::find_view;
-use prova_run::kernel::StableSort as _;
-use prova_run::scenario::insert_source_entry::{append_list_entries, rebase_paths, with_field};
-use prova_run::scenario::source::{ReadError, Sources};
-use prova_run::scenario::{Overrides, load};
+use prova_kernel::StableSort as _;
+use prova_scenario::insert_source_entry::{append_list_entries, rebase_paths, with_field};
+use prova_scenario::source::{ReadError, Sources};
+use prova_scenario::{Overrides, load};
 use prova_ui_texts::{Key as _, Lang};
 
 use crate::host::BrowserHost;

@@ -8,7 +8,7 @@ use prova_course::lesson_progress::LessonProgress;
 use prova_course::progress_recovery::recover_progress;
 use prova_course::{LearnerProgress, practice};
 use prova_dashboard::hosting::{self, LESSONS_FILE, PROGRESS_FILE};
-use prova_run::scenario::format_version::NewerFormatVersion;
+use prova_scenario::format_version::NewerFormatVersion;
 use prova_ui_texts::Key as _;
 
 use crate::host::BrowserHost;

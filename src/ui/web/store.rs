@@ -8,8 +8,8 @@ use std::convert::Infallible;
 
 use prova_course::embedded_assets::{self, WorkspaceSources};
 use prova_dashboard::hosting::FileStore;
-use prova_run::scenario::source::{ReadError, Sources};
-use prova_run::scenario::text_encoding::decode;
+use prova_scenario::source::{ReadError, Sources};
+use prova_scenario::text_encoding::decode;
 
 #[derive(Debug, Default)]
 pub(crate) struct BrowserStore {

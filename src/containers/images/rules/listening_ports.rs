@@ -19,14 +19,14 @@ pub fn probe_port(container: &Container, probe: &Probe) -> Option<i32> {
 /// Simplified: a declared port is open unless the options of a known program show otherwise. In reality,
 /// declared ports can be incomplete or wrong.
 pub fn is_listening_on(catalog: &Catalog, container: &Container, port: i32) -> Option<bool> {
-    if let Some(is_open) = shell::is_serving_health_checks(catalog, container, port) {
+    if let Some(is_open) = commands::is_serving_health_checks(catalog, container, port) {
         return Some(is_open);
     }
-    if shell::is_bound_only_to_localhost(container) {
+    if commands::is_bound_only_to_localhost(container) {
         return Some(false);
     }
     // Any argument or variable that mentions the number may still open the port.
-    let by_options = shell::is_port_opened_by_options(catalog, container, port);
+    let by_options = commands::is_port_opened_by_options(catalog, container, port);
     if let Some(opens) = by_options.filter(|opens| *opens || !is_port_mentioned(container, port)) {
         return Some(opens);
     }
@@ -64,7 +64,7 @@ fn is_image_listening_on(catalog: &Catalog, container: &Container, port: i32) ->
         return has_port_option(container, &["--bind", "--port", "-b"]).then_some(false);
     }
     let image = Container { image: container.image.clone(), ..Container::default() };
-    let default_ports = shell::known_ports(catalog, &image).unwrap_or_default();
+    let default_ports = commands::known_ports(catalog, &image).unwrap_or_default();
     let listed = &container.ports;
     // Declaring non-default ports implies that the program is configured to use them.
     let is_overridden = listed.is_empty()
@@ -72,7 +72,7 @@ fn is_image_listening_on(catalog: &Catalog, container: &Container, port: i32) ->
     if container.command.is_empty() && default_ports.contains(&port) && !is_overridden {
         return Some(true);
     }
-    shell::known_ports(catalog, container).is_some().then_some(false)
+    commands::known_ports(catalog, container).is_some().then_some(false)
 }
 
 /// Whether the port number appears in the container's command, arguments or environment.

@@ -1,8 +1,8 @@
 //! The service account token of a program in a pod.
 
-use prova_engine::api::{Kind, ObjectKey, Pod, Str};
-use prova_engine::kernel::SimTime;
-use prova_engine::wire::credentials::TokenClaims;
+use prova_api::{Kind, ObjectKey, Pod, Str};
+use prova_kernel::SimTime;
+use prova_wire::credentials::TokenClaims;
 
 use super::service_account_jwt;
 use crate::RestContext;

@@ -4,10 +4,10 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use prova_engine::api::meta::EPOCH_UNIX_SECS;
-use prova_engine::api::{ObjectKey, Str, Uid};
-use prova_engine::kernel::SimTime;
-use prova_engine::wire::credentials::TokenClaims;
+use prova_api::meta::EPOCH_UNIX_SECS;
+use prova_api::{ObjectKey, Str, Uid};
+use prova_kernel::SimTime;
+use prova_wire::credentials::TokenClaims;
 use serde_json::{Value, json};
 
 /// The private claim with the expiry on the virtual clock, in nanoseconds. `exp` is for clients,

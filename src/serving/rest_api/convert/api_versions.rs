@@ -1,6 +1,6 @@
 //! Converts between the stored versions and `autoscaling/v1` and `events.k8s.io/v1`.
 
-use prova_engine::api::Kind;
+use prova_api::Kind;
 use serde_json::{Map, Value, json};
 
 use crate::served_resources::ServedResource;

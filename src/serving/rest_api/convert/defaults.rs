@@ -1,8 +1,8 @@
 //! Serves objects in the normal form, and converts unchanged fields back to their stored form on writes; see
 //! [`normal_form`].
 
+use prova_api::{Kind, Object};
 use prova_apimachinery::normal_form;
-use prova_engine::api::{Kind, Object};
 use serde_json::{Value, json};
 
 /// A Job has this default, but the same type in a CronJob does not, so `defaults.txt` cannot list it.
@@ -72,7 +72,7 @@ fn pod_spec_of(object: &Object) -> Option<Value> {
 /// Returns the pod spec with all defaults filled in, or `None` if the spec is malformed.
 fn normalize_pod_spec(spec: &Value) -> Option<Value> {
     let mut json = json!({"spec": spec});
-    prova_engine::api::json_deserializer::remove_nulls(&mut json);
+    prova_api::json_deserializer::remove_nulls(&mut json);
     let mut pod = Object::from_json(Kind::Pod, json).ok()?;
     pod.complete();
     let mut json = pod.to_json();

@@ -3,7 +3,7 @@
 //! The same rule is used to add a field and to remove it, because the field's value is derived only from
 //! stored fields.
 
-use prova_engine::api::{Kind, Object};
+use prova_api::{Kind, Object};
 use serde_json::{Value, json};
 
 /// The `osImage` of simulated nodes. Also marks the rest of `nodeInfo` as generated.

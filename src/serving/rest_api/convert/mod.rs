@@ -17,12 +17,12 @@ mod derived_fields;
 pub(crate) mod status_managers;
 pub(crate) mod written_values;
 
+use prova_api::{
+    CustomKind, Kind, LabelSelector, Object, custom_resources, json_deserializer, printer_columns,
+};
 use prova_apimachinery::normal_form;
 use prova_apimachinery::schema::Schema;
 use prova_apimachinery::time;
-use prova_engine::api::{
-    CustomKind, Kind, LabelSelector, Object, custom_resources, json_deserializer, printer_columns,
-};
 use serde_json::{Value, json};
 
 use self::derived_fields::ConversionDirection;

@@ -11,9 +11,9 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
+use prova_api::meta::EPOCH_UNIX_SECS;
+use prova_api::{Kind, Object, ObjectMeta, Time, Uid, custom_resources};
 use prova_apimachinery::time;
-use prova_engine::api::meta::EPOCH_UNIX_SECS;
-use prova_engine::api::{Kind, Object, ObjectMeta, Time, Uid, custom_resources};
 use serde_json::{Map, Value, json};
 
 use crate::served_resources::ServedResource;

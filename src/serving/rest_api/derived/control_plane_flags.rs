@@ -5,11 +5,11 @@
 //! Simplified: the files that the flags name do not exist.
 //! Source: kubernetes/kubernetes:cmd/kubeadm/app/phases/{controlplane/manifests.go,etcd/local.go}.
 
-use prova_engine::api::{Object, Pod};
-use prova_engine::cluster::{self, ClusterSpec, Configs};
-use prova_engine::kernel::{Span, StableSort as _};
-use prova_intake::scenario::settings::SettingInfo;
-use prova_intake::scenario::settings::printed_catalog::{origin_id, setting_origin};
+use prova_api::{Object, Pod};
+use prova_cluster::{ClusterSpec, Configs};
+use prova_kernel::{Span, StableSort as _};
+use prova_scenario::settings::SettingInfo;
+use prova_scenario::settings::printed_catalog::{origin_id, setting_origin};
 use serde_json::Value;
 
 use crate::RestContext;
@@ -72,7 +72,10 @@ fn full_command(env: RestContext<'_>, pod: &Pod) -> Option<Vec<String>> {
     }
     let directory = env.sim.world().directory();
     let member = |number| {
-        format!("https://{}:2379", directory.name(directory.slot(cluster::ActorRole::Etcd(number))))
+        format!(
+            "https://{}:2379",
+            directory.name(directory.slot(prova_cluster::ActorRole::Etcd(number)))
+        )
     };
     let etcd = if cluster.external_etcd {
         (0..cluster.etcd).map(member).collect::<Vec<_>>().join(",")
@@ -93,7 +96,7 @@ pub(super) fn setting_flags(env: RestContext<'_>, component: &str) -> Vec<String
     let plan = &env.plan.cluster;
     let values = |settings| {
         let spec = ClusterSpec { kubernetes: plan.kubernetes, settings, ..ClusterSpec::default() };
-        cluster::settings(&Configs::of(&spec).unwrap_or_default())
+        prova_cluster::settings(&Configs::of(&spec).unwrap_or_default())
     };
     let changes =
         plan.settings.iter().map(|(name, value)| (name.as_str().into(), value.as_str().into()));

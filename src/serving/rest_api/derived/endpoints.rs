@@ -6,11 +6,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use prova_engine::api::service::{Endpoint, EndpointPort, SERVICE_NAME_LABEL, ServiceType};
-use prova_engine::api::{EndpointSlice, Kind, Labels, Object, ObjectKey, Service};
-use prova_engine::apiserver::etcd_keys::{self, key_prefix_for_kind};
-use prova_engine::kernel::StableSort as _;
-use prova_engine::wire::etcd::{Key, KeyRange, KeyValue, Revision};
+use prova_api::service::{Endpoint, EndpointPort, SERVICE_NAME_LABEL, ServiceType};
+use prova_api::{EndpointSlice, Kind, Labels, Object, ObjectKey, Service};
+use prova_apiserver::etcd_keys::{self, key_prefix_for_kind};
+use prova_kernel::StableSort as _;
+use prova_wire::etcd::{Key, KeyRange, KeyValue, Revision};
 use serde_json::{Value, json};
 
 use crate::etcd_reads::EtcdReader;

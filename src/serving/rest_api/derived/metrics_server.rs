@@ -4,9 +4,9 @@
 //! fault reaches that machine, so both objects are always available.
 //! Source: kubernetes-sigs/metrics-server:manifests/base/{deployment,apiservice}.yaml.
 
-use prova_engine::api::{Kind, Object, ObjectKey, Time};
-use prova_engine::apiserver::etcd_keys;
-use prova_engine::wire::etcd::{Key, KeyValue};
+use prova_api::{Kind, Object, ObjectKey, Time};
+use prova_apiserver::etcd_keys;
+use prova_wire::etcd::{Key, KeyValue};
 use serde_json::{Value, json};
 
 use super::control_plane_flags::setting_flags;

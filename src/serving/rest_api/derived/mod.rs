@@ -14,12 +14,12 @@ mod metrics_server;
 use std::borrow::Cow;
 use std::collections::BTreeSet;
 
+use prova_api::{Kind, Object, ObjectKey, Uid};
 use prova_apimachinery::kubectl_rules::LAST_APPLIED;
 use prova_apimachinery::message::{JSON, Request, Response};
-use prova_engine::api::{Kind, Object, ObjectKey, Uid};
-use prova_engine::apiserver::etcd_keys;
-use prova_engine::kernel::fnv;
-use prova_engine::wire::etcd::{self, Key, KeyRange, KeyValue, Revision};
+use prova_apiserver::etcd_keys;
+use prova_kernel::fnv;
+use prova_wire::etcd::{self, Key, KeyRange, KeyValue, Revision};
 use serde_json::Value;
 
 use crate::etcd_reads::{EtcdReader, decode_object};

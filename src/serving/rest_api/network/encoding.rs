@@ -3,7 +3,7 @@
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use prova_apimachinery::message::{JSON, Request, Response};
-use prova_engine::shell::network::{NameRecord, NetworkReply, NetworkRequest};
+use prova_shell::network::{NameRecord, NetworkReply, NetworkRequest};
 use serde_json::{Value, json};
 
 /// Builds the request with which the workstation reaches node ports, load balancers and Ingresses.

@@ -11,15 +11,13 @@
 mod encoding;
 mod proxy;
 
+use prova_api::{Kind, ObjectKey, Pod};
 use prova_apimachinery::message::{JSON, Request, Response};
-use prova_engine::api::{Kind, ObjectKey, Pod};
-use prova_engine::cluster::{ActorRole, Cluster};
-use prova_engine::kernel::{EventId, Sim, SimTime, Slot, Span};
-use prova_engine::shell::network::{NetworkReply, NetworkRequest};
-use prova_engine::wire::network_messages::{
-    Exchange, LOOPBACK, NetworkMessage, Requester, tcp_endpoint,
-};
-use prova_engine::wire::node_machine_messages::TargetEndpoint;
+use prova_cluster::{ActorRole, Cluster};
+use prova_kernel::{EventId, Sim, SimTime, Slot, Span};
+use prova_shell::network::{NetworkReply, NetworkRequest};
+use prova_wire::network_messages::{Exchange, LOOPBACK, NetworkMessage, Requester, tcp_endpoint};
+use prova_wire::node_machine_messages::TargetEndpoint;
 use serde_json::{Value, json};
 
 use crate::request_info::RequestInfo;

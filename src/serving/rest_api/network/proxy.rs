@@ -2,11 +2,11 @@
 //!
 //! Simplified: links in a page are not rewritten, and a path without its final slash is not redirected.
 
+use prova_api::{EndpointSlice, Kind, ObjectKey, Service};
 use prova_apimachinery::message::{Request, Response};
-use prova_engine::api::{EndpointSlice, Kind, ObjectKey, Service};
-use prova_engine::kernel::{Slot, fnv};
-use prova_engine::shell::network::NetworkRequest;
-use prova_engine::wire::node_machine_messages::TargetEndpoint;
+use prova_kernel::{Slot, fnv};
+use prova_shell::network::NetworkRequest;
+use prova_wire::node_machine_messages::TargetEndpoint;
 
 use super::{find_pod, unavailable};
 use crate::RestContext;

@@ -1,11 +1,11 @@
 //! Finds the container that a request names, and connects to the kubelet of its node.
 
+use prova_api::{Kind, ObjectKey, Pod};
 use prova_apimachinery::message::Response;
-use prova_engine::api::{Kind, ObjectKey, Pod};
-use prova_engine::cluster::ActorRole;
-use prova_engine::kernel::ActorState;
-use prova_engine::runtime::{ContainerRun, Runtime};
-use prova_engine::wire::cri::ContainerIndex;
+use prova_cluster::ActorRole;
+use prova_kernel::ActorState;
+use prova_node::runtime::{ContainerRun, Runtime};
+use prova_wire::cri::ContainerIndex;
 use serde_json::Value;
 
 use crate::etcd_reads::EtcdReader;

@@ -6,13 +6,13 @@ use std::sync::Arc;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use prova_api::Pod;
 use prova_apimachinery::message::{JSON, Request, Response};
-use prova_engine::api::Pod;
-use prova_engine::kernel::fnv;
-use prova_engine::runtime::Runtime;
-use prova_engine::shell::Stdin;
-use prova_engine::wire::cri::RunState;
-use prova_engine::wire::process_messages::{ProcessMessage, SessionId};
+use prova_kernel::fnv;
+use prova_node::runtime::Runtime;
+use prova_shell::Stdin;
+use prova_wire::cri::RunState;
+use prova_wire::process_messages::{ProcessMessage, SessionId};
 use serde_json::Value;
 
 use super::container;

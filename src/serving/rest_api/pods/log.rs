@@ -2,13 +2,13 @@
 
 use std::sync::Arc;
 
+use prova_api::Pod;
+use prova_api::pod_status::ContainerState;
 use prova_apimachinery::message::Response;
 use prova_apimachinery::time;
-use prova_engine::api::Pod;
-use prova_engine::api::pod_status::ContainerState;
-use prova_engine::kernel::{SimTime, Span};
-use prova_engine::runtime::{LogCursor, LogLine};
-use prova_engine::wire::cri::{ContainerId, RunState};
+use prova_kernel::{SimTime, Span};
+use prova_node::runtime::{LogCursor, LogLine};
+use prova_wire::cri::{ContainerId, RunState};
 
 use super::container::{self, KubeletUnreachableReason};
 use crate::auth::service_account_jwt::unix_seconds;

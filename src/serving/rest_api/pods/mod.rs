@@ -17,8 +17,8 @@ mod session_output;
 
 use std::sync::Arc;
 
+use prova_api::{Kind, Pod};
 use prova_apimachinery::message::Response;
-use prova_engine::api::{Kind, Pod};
 
 use crate::etcd_reads::EtcdReader;
 use crate::resource_routing::ResourceRoute;

@@ -1,12 +1,12 @@
 //! Delivers one request of a session to a node's container runtime, either in the simulation or in a trial
 //! run on a clone of it.
 
+use prova_api::{Kind, Str};
 use prova_apimachinery::message::{EXEC_RESULT, Response};
-use prova_engine::api::{Kind, Str};
-use prova_engine::cluster::Cluster;
-use prova_engine::kernel::{EventId, NoopObserver, NoteDetailLevel, Sim, SimTime, Span};
-use prova_engine::runtime::{Runtime, Session};
-use prova_engine::wire::process_messages::{ProcessMessage, SessionId};
+use prova_cluster::Cluster;
+use prova_kernel::{EventId, NoopObserver, NoteDetailLevel, Sim, SimTime, Span};
+use prova_node::runtime::{Runtime, Session};
+use prova_wire::process_messages::{ProcessMessage, SessionId};
 use serde_json::{Value, json};
 
 use super::container::backend_error;

@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use prova_engine::api::Pod;
-use prova_engine::runtime::{Session, SessionOutput};
-use prova_engine::wire::process_messages::SessionId;
+use prova_api::Pod;
+use prova_node::runtime::{Session, SessionOutput};
+use prova_wire::process_messages::SessionId;
 use serde_json::{Value, json};
 
 use super::container::{KubeletUnreachableReason, connect_to_kubelet};

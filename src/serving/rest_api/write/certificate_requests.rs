@@ -3,15 +3,15 @@
 //! Source: kubernetes/kubernetes:pkg/registry/certificates/certificates/strategy.go,
 //! pkg/apis/certificates/validation/validation.go.
 
-use prova_engine::api::certificate_signing_request::signers::{
+use prova_api::certificate_signing_request::signers::{
     CertificatePlaceholder, usages, virtual_expiry,
 };
-use prova_engine::api::certificate_signing_request::x509::{
+use prova_api::certificate_signing_request::x509::{
     CertificateRequest, decode_pem_field, decode_request,
 };
-use prova_engine::api::validation::FieldError;
-use prova_engine::api::{Kind, Object};
-use prova_engine::wire::api::Status;
+use prova_api::validation::FieldError;
+use prova_api::{Kind, Object};
+use prova_wire::api::Status;
 use serde_json::{Value, json};
 
 use crate::resource_routing::ResourceRoute;

@@ -1,7 +1,7 @@
 //! Converts the timestamps of a write to virtual times, and records what the client wrote.
 
-use prova_engine::api::Object;
-use prova_engine::wire::api::Status;
+use prova_api::Object;
+use prova_wire::api::Status;
 use serde_json::Value;
 
 use super::json_patches::MAX_DEPTH;

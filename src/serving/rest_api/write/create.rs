@@ -1,11 +1,11 @@
 //! Creates an object, and records its first field manager.
 
+use prova_api::Object;
 use prova_apimachinery::managed_fields::{self, Manager};
 use prova_apimachinery::message::Response;
 use prova_apimachinery::time;
-use prova_engine::api::Object;
-use prova_engine::kernel::SimTime;
-use prova_engine::wire::api::{ApiCall, Status, StatusReason};
+use prova_kernel::SimTime;
+use prova_wire::api::{ApiCall, Status, StatusReason};
 use serde_json::{Map, Value};
 
 use super::{WriteCall, WriteRequest, request_body, response};

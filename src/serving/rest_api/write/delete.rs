@@ -4,11 +4,11 @@
 
 use std::sync::Arc;
 
+use prova_api::{Kind, Object, ObjectKey};
 use prova_apimachinery::message::{Request, Response};
-use prova_engine::api::{Kind, Object, ObjectKey};
-use prova_engine::kernel::SimTime;
-use prova_engine::wire::api::{ApiCall, DeleteOptions, DeletionPropagation, Status, StatusReason};
-use prova_engine::wire::external_writes::UpdatedObject;
+use prova_kernel::SimTime;
+use prova_wire::api::{ApiCall, DeleteOptions, DeletionPropagation, Status, StatusReason};
+use prova_wire::external_writes::UpdatedObject;
 use serde_json::Value;
 
 use super::{WriteCall, WriteRequest, bad_request};

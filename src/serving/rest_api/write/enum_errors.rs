@@ -5,7 +5,7 @@
 //! Simplified: the object's other errors are omitted, and a strategy's type is reported like any other field.
 //! Source: kubernetes/kubernetes:pkg/apis/{core,apps,batch}/validation/validation.go.
 
-use prova_engine::wire::api::Status;
+use prova_wire::api::Status;
 use serde_json::Value;
 
 use crate::served_resources::ServedResource;

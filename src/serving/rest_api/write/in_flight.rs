@@ -3,14 +3,14 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
+use prova_api::{Kind, Object, Str};
 use prova_apimachinery::message::{Request, Response};
-use prova_engine::api::{Kind, Object, Str};
-use prova_engine::cluster::{ActorRole, Cluster};
-use prova_engine::kernel::{ActorState, Digest, EventId, Sim, SimTime, Slot, Span};
-use prova_engine::wire::api::{ApiCall, ApiOk, ApiRequest, Status, StatusReason};
-use prova_engine::wire::apiserver_messages::ApiServerIn;
-use prova_engine::wire::credentials::Login;
-use prova_engine::wire::external_writes::{ExternalResult, ExternalWrite};
+use prova_cluster::{ActorRole, Cluster};
+use prova_kernel::{ActorState, Digest, EventId, Sim, SimTime, Slot, Span};
+use prova_wire::api::{ApiCall, ApiOk, ApiRequest, Status, StatusReason};
+use prova_wire::apiserver_messages::ApiServerIn;
+use prova_wire::credentials::Login;
+use prova_wire::external_writes::{ExternalResult, ExternalWrite};
 
 use super::response::{CompletedWrite, RestWriteOutcome, failure_response};
 use super::{WriteCall, WriteRequest, managed_endpoints};

@@ -6,10 +6,10 @@
 
 use std::sync::Arc;
 
-use prova_engine::api::{Kind, Object};
-use prova_engine::kernel::SimTime;
-use prova_engine::wire::api::{ApiCall, Status, StatusReason};
-use prova_engine::wire::external_writes::UpdatedObject;
+use prova_api::{Kind, Object};
+use prova_kernel::SimTime;
+use prova_wire::api::{ApiCall, Status, StatusReason};
+use prova_wire::external_writes::UpdatedObject;
 
 use super::response::{RestWriteOutcome, already_exists_status};
 use super::{WriteCall, WriteRequest};

@@ -40,8 +40,8 @@ mod update;
 use std::sync::Arc;
 
 use prova_apimachinery::message::{Request, Response};
-use prova_engine::wire::api::{ApiCall, VerbAndSubresource};
-use prova_engine::wire::external_writes::UpdatedObject;
+use prova_wire::api::{ApiCall, VerbAndSubresource};
+use prova_wire::external_writes::UpdatedObject;
 use serde_json::Value;
 
 use crate::RestContext;
@@ -121,7 +121,7 @@ fn with_json_body(
                 .map_err(|status| response::failure_response(&status, route))?;
         }
         client_times::shift_request(env, route, json, &mut target);
-        if route.resource.kind == prova_engine::api::Kind::Secret {
+        if route.resource.kind == prova_api::Kind::Secret {
             prova_apimachinery::secret_tokens::restore_placeholder(json);
         }
     }

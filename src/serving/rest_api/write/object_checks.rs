@@ -1,9 +1,9 @@
 //! Validation rules that are checked only for external clients, because simulated components never violate
 //! them.
 
-use prova_engine::api::validation::{self, FieldError};
-use prova_engine::api::{Kind, Object};
-use prova_engine::wire::api::{Status, StatusReason};
+use prova_api::validation::{self, FieldError};
+use prova_api::{Kind, Object};
+use prova_wire::api::{Status, StatusReason};
 use serde_json::Value;
 
 use super::status_updates;

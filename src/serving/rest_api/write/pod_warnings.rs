@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use prova_engine::api::{Kind, Object, Quantity};
+use prova_api::{Kind, Object, Quantity};
 use serde_json::Value;
 
 /// The maximum number of warnings. Each is sent as a header, and clients limit the number of headers.

@@ -2,17 +2,17 @@
 //!
 //! Source: kubernetes/apiserver:pkg/endpoints/handlers/{create,update,patch,rest}.go.
 
+use prova_api::json_deserializer::remove_nulls;
+use prova_api::{Kind, Object};
 use prova_apimachinery::message::{JSON, Request, Response};
 use prova_apimachinery::protobuf;
-use prova_engine::api::json_deserializer::remove_nulls;
-use prova_engine::api::{Kind, Object};
-use prova_engine::wire::api::{Status, StatusReason};
 use prova_simulation_texts::Lang;
 use prova_syntax::diagnostic::{Diagnostics, Severity};
 use prova_syntax::render_diagnostics::render_single_line;
 use prova_syntax::source::SourceFiles;
 use prova_syntax::syntax_tree::{self, SyntaxNode};
 use prova_syntax::{text_encoding, yaml};
+use prova_wire::api::{Status, StatusReason};
 use serde_json::Value;
 
 use super::{bad_request, enum_errors};

@@ -2,9 +2,9 @@
 //!
 //! Source: kubernetes/apimachinery:pkg/apis/meta/v1/validation/validation.go `ValidateCreateOptions`.
 
+use prova_api::Kind;
+use prova_api::validation::FieldError;
 use prova_apimachinery::message::{Request, Response};
-use prova_engine::api::Kind;
-use prova_engine::api::validation::FieldError;
 use serde_json::Value;
 
 use super::{bad_request, duplicate_fields, request_body};

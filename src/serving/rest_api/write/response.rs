@@ -2,13 +2,13 @@
 
 use std::sync::Arc;
 
+use prova_api::{Kind, Object};
 use prova_apimachinery::message::{Request, Response};
 use prova_apimachinery::time;
-use prova_engine::api::{Kind, Object};
-use prova_engine::cluster::Cluster;
-use prova_engine::kernel::SimTime;
-use prova_engine::wire::api::{ApiCall, ApiOk, Status, StatusReason};
-use prova_engine::wire::credentials::TokenClaims;
+use prova_cluster::Cluster;
+use prova_kernel::SimTime;
+use prova_wire::api::{ApiCall, ApiOk, Status, StatusReason};
+use prova_wire::credentials::TokenClaims;
 use serde_json::{Value, json};
 
 use crate::auth::service_account_jwt;

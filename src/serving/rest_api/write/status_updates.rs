@@ -3,8 +3,8 @@
 //! Simplified: a Job's indexes and uncounted pods are not validated.
 //! Source: kubernetes/kubernetes:pkg/apis/{apps,batch}/validation/validation.go, pkg/registry/*/*/strategy.go.
 
-use prova_engine::api::Kind;
-use prova_engine::api::validation::FieldError;
+use prova_api::Kind;
+use prova_api::validation::FieldError;
 use serde_json::Value;
 
 /// The metadata fields that a status update changes. Newer API groups reset all of them.

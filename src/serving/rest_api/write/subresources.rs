@@ -4,12 +4,12 @@
 
 use std::sync::Arc;
 
+use prova_api::{Labels, Object, Str};
 use prova_apimachinery::message::Response;
-use prova_engine::api::{Labels, Object, Str};
-use prova_engine::kernel::{SimTime, Span};
-use prova_engine::wire::api::{ApiCall, Status};
-use prova_engine::wire::credentials::TokenRequest;
-use prova_engine::wire::external_writes::UpdatedObject;
+use prova_kernel::{SimTime, Span};
+use prova_wire::api::{ApiCall, Status};
+use prova_wire::credentials::TokenRequest;
+use prova_wire::external_writes::UpdatedObject;
 use serde_json::Value;
 
 use super::delete::{ParsedDeleteOptions, parse_delete_options};

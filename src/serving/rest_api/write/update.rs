@@ -4,14 +4,14 @@
 
 use std::sync::Arc;
 
+use prova_api::{Kind, Object};
 use prova_apimachinery::managed_fields::{self, ApplyError};
 use prova_apimachinery::message::{JSON, Request, Response};
 use prova_apimachinery::schema::Schema;
 use prova_apimachinery::{merge_patch, strategic_merge};
-use prova_engine::api::{Kind, Object};
-use prova_engine::kernel::SimTime;
-use prova_engine::wire::api::{ApiCall, ObjectPart, Status, StatusReason};
-use prova_engine::wire::external_writes::UpdatedObject;
+use prova_kernel::SimTime;
+use prova_wire::api::{ApiCall, ObjectPart, Status, StatusReason};
+use prova_wire::external_writes::UpdatedObject;
 use serde_json::{Value, json};
 
 use super::client_times::to_recorded_object;

@@ -5,8 +5,8 @@ use std::sync::atomic::AtomicBool;
 
 use clap::ArgMatches;
 
-use crate::dashboard::workstation::Workstation;
 use crate::kernel::Span;
+use crate::prompt_shell::Workstation;
 use crate::ui_texts::serve::ServeCommandText;
 use crate::ui_texts::shell::ShellText;
 use crate::ui_texts::{Key as _, Lang};

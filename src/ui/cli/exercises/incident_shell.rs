@@ -12,9 +12,9 @@ use crate::course::incident_journal::{
     self, COMMAND_DURATION, MAX_TIME, strip_trailing_clock_line,
 };
 use crate::course::{Exercise, Submission, load_submission, ron_loader};
-use crate::dashboard::workstation::{Status, Workstation, join_words};
 use crate::kernel::{SimTime, Span};
 use crate::lab::{RunOptions, Timeline};
+use crate::prompt_shell::{Status, Workstation, join_words};
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::kubectl::KubectlPromptText;
 use crate::ui_texts::incidents::IncidentText;

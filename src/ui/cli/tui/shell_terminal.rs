@@ -14,7 +14,7 @@ use unicode_width::UnicodeWidthChar as _;
 
 use crate::dashboard::app::HostEffect;
 use crate::dashboard::key_press::{Key, KeyPress};
-use crate::dashboard::workstation::{LineEditor, Output, Status, screen_text};
+use crate::prompt_shell::{LineEditor, Output, Status, screen_text};
 use crate::ui_texts::Key as _;
 use crate::ui_texts::escaping::escape_unprintable;
 use crate::ui_texts::shell::ShellText;

@@ -2,7 +2,7 @@
 
 use prova_dashboard::page_model::{Block, ChainLink, Role};
 use prova_dashboard::views::{explain_target, explanation_blocks};
-use prova_run::narration::explanation::{Explanation, Wait};
+use prova_narration::explanation::{Explanation, Wait};
 use prova_ui_texts::Key as _;
 use prova_ui_texts::dashboard::views::why::CauseViewText;
 use serde_json::{Value, json};

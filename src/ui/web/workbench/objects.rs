@@ -1,11 +1,11 @@
 //! The tables of objects, and the selected node, pod, process or object with its actions.
 
+use prova_api::{Kind, ObjectKey, rbac};
 use prova_dashboard::page_model::{Block, Page, PageRow, Role, Target, Text};
 use prova_dashboard::picture::{LayerKind, PodDisplayState};
 use prova_dashboard::view_context::ViewContext;
 use prova_dashboard::views::{VIEWS, figure_models, find_view, pod_interior};
-use prova_run::api::{Kind, ObjectKey, rbac};
-use prova_run::kernel::StableSort as _;
+use prova_kernel::StableSort as _;
 use prova_ui_texts::Key as _;
 use prova_ui_texts::escaping::shell_quote;
 use serde_json::{Value, json};

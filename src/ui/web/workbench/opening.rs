@@ -3,7 +3,7 @@
 use prova_course::lesson_steps::{LessonStep, load_lesson};
 use prova_dashboard::page_model::Role;
 use prova_figures::FigureSpec;
-use prova_run::kernel::SimTime;
+use prova_kernel::SimTime;
 use prova_ui_texts::Key as _;
 use prova_ui_texts::incidents::IncidentText;
 

@@ -1,10 +1,10 @@
 //! The figure of the open run, its buttons, and the other figures that suit the run.
 
+use prova_api::Kind;
 use prova_dashboard::picture::LayerKind;
 use prova_dashboard::view_context::ViewContext;
 use prova_figures::{FaultToggle, RenderOptions, draw_live, suitable_kind};
-use prova_run::api::Kind;
-use prova_run::kernel::StableSort as _;
+use prova_kernel::StableSort as _;
 use prova_ui_texts::Key as _;
 use serde_json::{Value, json};
 

@@ -3,9 +3,9 @@
 //! An incident keeps the dashboard's own clock, because its journal records the time.
 
 use prova_dashboard::page_model::Role;
-use prova_dashboard::workstation::Status;
 use prova_figures::format_clock;
-use prova_run::kernel::{SimTime, Span};
+use prova_kernel::{SimTime, Span};
+use prova_prompt_shell::Status;
 use prova_ui_texts::Key as _;
 use serde_json::{Value, json};
 

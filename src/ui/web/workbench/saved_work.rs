@@ -2,7 +2,7 @@
 //!
 //! An exercise stores only its shell here: its cluster comes from its files or its journal.
 
-use prova_run::kernel::{SimTime, StableSort as _};
+use prova_kernel::{SimTime, StableSort as _};
 use prova_ui_texts::Key as _;
 use serde::{Deserialize, Serialize};
 use serde_json::json;

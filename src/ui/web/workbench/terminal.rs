@@ -6,7 +6,7 @@
 use prova_dashboard::app::App;
 use prova_dashboard::key_press::{Key, KeyPress};
 use prova_dashboard::page_model::Role;
-use prova_dashboard::workstation::Status;
+use prova_prompt_shell::Status;
 use prova_ui_texts::Key as _;
 
 use super::Workbench;

@@ -7,7 +7,7 @@ use clap::ArgMatches;
 
 use crate::course::exam::{ExamCode, ExamFile};
 use crate::course::incident_journal::{COMMAND_DURATION, MAX_TIME};
-use crate::dashboard::workstation::{Status, Workstation, join_words};
+use crate::prompt_shell::{Status, Workstation, join_words};
 use crate::ui_texts::Key as _;
 use crate::ui_texts::exam_command::ExamText;
 

@@ -7,11 +7,9 @@ use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::key_press::{Key, KeyPress};
 use crate::dashboard::page_model::Role;
 use crate::dashboard::screen_model::{Console, KeyHint};
-use crate::dashboard::workstation::{
-    HostFiles, LineEditor, Output, Status, Workstation, screen_text,
-};
 use crate::kernel::Span;
 use crate::narration::number_format::compact_duration;
+use crate::prompt_shell::{HostFiles, LineEditor, Output, Status, Workstation, screen_text};
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::general::DashboardText;
 use crate::ui_texts::dashboard::guided_path::GuidedPathText;

@@ -3,7 +3,7 @@
 use crate::dashboard::app::App;
 use crate::dashboard::key_press::KeyPress;
 use crate::dashboard::page_model::Role;
-use crate::dashboard::workstation::{Status, Workstation};
+use crate::prompt_shell::{Status, Workstation};
 use crate::ui_texts::escaping::escape_unprintable;
 
 use super::scrollback::Scrollback;

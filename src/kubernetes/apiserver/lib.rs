@@ -1,0 +1,103 @@
+//! The API server: the only access path to the cluster's state.
+//!
+//! Every request passes through the same steps: authentication → authorization → mutating admission →
+//! defaulting → validation → storage. Defaulting and validation are in `api`, because manifests are checked
+//! by the same rules. Reads and watches are served from a cache fed by an etcd watch. No other component
+//! talks to etcd. Multiple servers share only etcd, whose transactions resolve all races.
+//!
+//! | File | Contents |
+//! |---|---|
+//! | `actor` | the actor: state and message dispatch |
+//! | `client_connections` | client connections |
+//! | `in_flight_requests` | in-flight requests, queues, notes for observers |
+//! | `request_handler` `reads` `prepare_writes` `write_txn_result` | request handling |
+//! | `auth_flags` `authenticate` `authorize` `rbac_policy` | authentication, authorization, RBAC |
+//! | `flow_control` | API Priority and Fairness |
+//! | `auth_filter` | authentication, then authorization |
+//! | `awaiting_authorization_webhook` `admission_webhook_calls` | requests that wait for an authorization or admission webhook |
+//! | `external_writes` `external_auth_queries` | writes and read-only access checks for clients outside the simulation |
+//! | `audit` | audit logging |
+//! | `admission` | mutating and validating admission plugins |
+//! | `eviction_api` | the Eviction API and PodDisruptionBudgets |
+//! | `registry` | the effect of each verb on an object |
+//! | `custom_resource_validation` | defaulting and validation of custom resources |
+//! | `pod_spec_interning` | interning of equal pod specs |
+//! | `service_allocator` | allocation of cluster IPs and node ports |
+//! | `write_txn` `etcd_keys` | etcd transactions and keys |
+//! | `encryption_at_rest` | encryption at rest |
+//! | `etcd_client` `watch_cache_sync` | the etcd client; keeping the caches in sync |
+//! | `watchcache` `watches` | current state, history, watchers |
+//! | `event_ttl_leases` `etcd_compaction` `bootstrap_objects` | TTL of Events, etcd compaction, bootstrap objects |
+//! | `added_events` | writing the Events that must not rename pods |
+//! | `endpoint_leases` | the endpoints of the Service `kubernetes` |
+//! | `status_errors` | `Status` errors with Kubernetes' messages |
+//! | `load_balancer` | the layer-4 load balancer in front of the servers, a separate actor |
+//! | `config` | the flags and their defaults |
+//! | `flag_types` | value types of flags |
+
+use prova_api as api;
+use prova_images as images;
+use prova_kernel as kernel;
+use prova_wire as wire;
+use prova_wire::setting;
+
+mod actor;
+mod added_events;
+mod admission;
+mod admission_webhook_calls;
+mod aliases;
+mod audit;
+mod auth_filter;
+mod auth_flags;
+mod authenticate;
+mod authorize;
+mod awaiting_authorization_webhook;
+mod bootstrap_objects;
+mod client_connections;
+mod config;
+mod custom_resource_validation;
+mod encryption_at_rest;
+mod endpoint_leases;
+mod etcd_client;
+mod etcd_compaction;
+pub mod etcd_keys;
+mod event_ttl_leases;
+mod eviction_api;
+mod external_auth_queries;
+mod external_writes;
+mod flag_types;
+mod flow_control;
+mod in_flight_requests;
+mod load_balancer;
+mod pod_spec_interning;
+mod prepare_writes;
+mod rbac_policy;
+mod reads;
+mod registry;
+mod request_handler;
+mod service_allocator;
+mod status_errors;
+mod watch_cache_sync;
+mod watchcache;
+mod watches;
+mod write_txn;
+mod write_txn_result;
+
+#[doc(hidden)]
+pub use crate::aliases::apiserver::*;
+
+pub use actor::ApiServer;
+pub use admission::{ObservedMutations, PodEdit, injection_requests};
+pub use admission_webhook_calls::WebhookNetwork;
+pub use authorize::WebhookService;
+pub use bootstrap_objects::bootstrap_objects as first_objects;
+pub use config::{Config, SETTINGS};
+pub use encryption_at_rest::{EncryptionConfiguration, EncryptionRule};
+pub use flag_types::{Cidr, NodePortRange, PluginNames};
+pub use load_balancer::{ApiLoadBalancer, BALANCER_SETTINGS, BalancerConfig};
+
+/// The former path of these types, kept for compatibility.
+#[doc(hidden)]
+pub mod validation {
+    pub use crate::api::validation::{ErrorType, FieldError};
+}

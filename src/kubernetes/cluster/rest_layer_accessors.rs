@@ -1,0 +1,26 @@
+//! Read-only access for the REST layer: etcd's revisions, API servers and metrics.
+
+use crate::apiserver::ApiServer;
+use crate::etcd::store::KeyVersions;
+use crate::metrics_server::MetricsServer;
+
+use super::message_dispatch::Cluster;
+
+impl Cluster {
+    /// The version history of all keys, from the most up-to-date member.
+    #[doc(hidden)]
+    pub fn etcd_versions(&self) -> &KeyVersions {
+        self.etcd.newest()
+    }
+
+    /// The API server with this zero-based index.
+    #[doc(hidden)]
+    pub fn api_server_at(&self, number: u32) -> Option<&ApiServer> {
+        self.api_servers.get(number as usize).map(|server| &**server)
+    }
+
+    #[doc(hidden)]
+    pub fn metrics_server(&self) -> Option<&MetricsServer> {
+        self.metrics.as_ref()
+    }
+}

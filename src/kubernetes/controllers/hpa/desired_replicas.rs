@@ -1,0 +1,331 @@
+//! Implements one HorizontalPodAutoscaler sync as a pure function that computes the replica count, status and
+//! Events from the spec, the target and the metrics.
+//!
+//! Source: kubernetes/kubernetes:pkg/controller/podautoscaler/horizontal.go
+//! `reconcileAutoscaler` `computeReplicasForMetrics`.
+
+use serde_json::{Value, json};
+
+use crate::api::conditions::{Condition, ConditionStatus};
+use crate::api::{HorizontalPodAutoscaler, Kind, ObjectKey, ObjectReference, Str, Time};
+use crate::wire::metrics_server_messages::MetricsResponse;
+
+use super::super::controller_trait::PendingEvent;
+use super::custom_metrics;
+use super::replica_calculator::CalculatorContext;
+use super::replicas_from_resource_metrics::{MetricError, ResourceMetricSource};
+use super::scaling_behavior::{
+    BehaviorRules, LimitedReplicas, ReplicaRange, ScaleEvents, apply_default_limits, apply_limits,
+};
+use super::stabilization::{Recommendation, stabilize_recommendation, stabilize_scale_down};
+
+#[doc(hidden)]
+pub use crate::aliases::hpa_desired_replicas::*;
+
+/// Condition: the target's scale can be read and written.
+pub const ABLE_TO_SCALE: Str = arcstr::literal!("AbleToScale");
+/// Condition: the HPA can compute a replica count.
+pub const SCALING_ACTIVE: Str = arcstr::literal!("ScalingActive");
+/// Condition: the replica count was limited by a bound.
+pub const SCALING_LIMITED: Str = arcstr::literal!("ScalingLimited");
+
+/// Reason of the ScalingActive condition: several HPAs select the same pods.
+pub const AMBIGUOUS_SELECTOR: Str = arcstr::literal!("AmbiguousSelector");
+
+/// Condition: the HPA scaled the target to zero.
+const SCALED_TO_ZERO: Str = arcstr::literal!("ScaledToZero");
+
+const READY_FOR_NEW_SCALE: Str = arcstr::literal!("ReadyForNewScale");
+const SIZE_MATCHES_MESSAGE: Str = arcstr::literal!("recommended size matches current size");
+const BELOW_MIN: Str = arcstr::literal!("Current number of replicas below Spec.MinReplicas");
+const FAILED_COMPUTE: Str = arcstr::literal!("FailedComputeMetricsReplicas");
+
+/// The intermediate result of one sync.
+#[derive(Clone, Debug)]
+pub struct ScaleDecision {
+    /// The autoscaler with its new status.
+    pub scaler: HorizontalPodAutoscaler,
+    /// The Events to record.
+    pub events: Vec<PendingEvent>,
+    /// The target's current `spec.replicas`.
+    pub current: i32,
+    /// The desired replica count.
+    pub desired: i32,
+    /// The rescale reason for the Event, or `None` if there is no rescale.
+    pub rescale: Option<Str>,
+}
+
+/// The state of one HPA that is kept between syncs.
+#[derive(Clone, Debug, Default)]
+pub struct ScalingHistory {
+    /// Recent recommendations.
+    pub recommendations: Vec<Recommendation>,
+    /// Recent scale events.
+    pub events: ScaleEvents,
+}
+
+/// The observed state of the scale target.
+#[derive(Clone, Copy, Debug)]
+pub struct TargetState<'a> {
+    /// The target's pods and replica count.
+    pub scene: CalculatorContext<'a>,
+    /// The target's `status.replicas`.
+    pub existing: i32,
+    /// The pod metrics, or the error from fetching them.
+    pub usage: Result<&'a MetricsResponse, &'a str>,
+}
+
+impl ScaleDecision {
+    /// Starts a decision for a target with `current` replicas.
+    pub fn new(scaler: &HorizontalPodAutoscaler, current: i32) -> Self {
+        let scaler = scaler.clone();
+        ScaleDecision { scaler, events: Vec::new(), current, desired: current, rescale: None }
+    }
+
+    fn namespace(&self) -> &Str {
+        &self.scaler.metadata.namespace
+    }
+
+    /// Sets a condition of the autoscaler.
+    pub fn set(
+        &mut self,
+        kind: Str,
+        status: ConditionStatus,
+        (reason, message): (Str, Str),
+        now: Time,
+    ) {
+        self.scaler.status.conditions.set(Condition::new(kind, status, reason, message), now);
+    }
+
+    /// Sets the ScaledToZero condition after a rescale. Scaling up from zero requires it.
+    pub fn note_zero(&mut self, now: Time) {
+        let spec = &self.scaler.spec;
+        let is_zero = self.desired == 0 && spec.min_replicas == 0 && spec.measures_without_pods();
+        let (reason, verb) =
+            if is_zero { ("ScaledToZero", "scaled") } else { ("NotScaledToZero", "did not scale") };
+        let message = format!("the HPA controller {verb} the workload to zero");
+        self.set(SCALED_TO_ZERO, is_zero.into(), (reason.into(), message.into()), now);
+    }
+
+    /// Records a `Normal` Event.
+    pub fn tell(&mut self, reason: Str, message: impl Into<Str>) {
+        let involved = ObjectReference::to(Kind::HorizontalPodAutoscaler, &self.scaler.metadata);
+        self.events.push(PendingEvent::normal(involved, reason, message));
+    }
+
+    /// Records a `Warning` Event.
+    pub fn warn(&mut self, reason: Str, message: impl Into<Str>) {
+        let involved = ObjectReference::to(Kind::HorizontalPodAutoscaler, &self.scaler.metadata);
+        self.events.push(PendingEvent::warning(involved, reason, message));
+    }
+}
+
+/// Handles the cases that need no metrics. Returns `None` if metrics are needed.
+///
+/// A target with zero replicas is evaluated only if the HPA itself scaled it to zero. If a user scales it to
+/// zero, autoscaling is disabled.
+///
+/// Source: as above, `shouldComputeMetricsForZeroReplicas`.
+#[must_use]
+pub fn decide_without_metrics(decision: &mut ScaleDecision, now: Time) -> Option<()> {
+    let (min, max) = (decision.scaler.spec.min_replicas, decision.scaler.spec.max_replicas);
+    let scaled_to_zero = decision.scaler.status.conditions.get(&SCALED_TO_ZERO);
+    let scaled_to_zero =
+        scaled_to_zero.is_some_and(|condition| condition.status == ConditionStatus::True);
+    if decision.current == 0
+        && scaled_to_zero
+        && (min != 0 || decision.scaler.spec.measures_without_pods())
+    {
+        return None;
+    }
+    if decision.current == 0 {
+        decision.desired = 0;
+        let reason = arcstr::literal!("ScalingDisabled");
+        let message = "scaling is disabled since the replica count of the target is zero";
+        decision.set(SCALING_ACTIVE, ConditionStatus::False, (reason, message.into()), now);
+    } else if decision.current > max {
+        decision.desired = max;
+        decision.rescale = Some("Current number of replicas above Spec.MaxReplicas".into());
+    } else if decision.current < min {
+        decision.desired = min;
+        decision.rescale = Some(BELOW_MIN);
+    } else {
+        return None;
+    }
+    Some(())
+}
+
+/// Reports that scaling is disabled because several HPAs select the same pods. `conflicting` lists some of
+/// those HPAs.
+///
+/// Source: as above, `validateAndParseSelector`.
+pub fn report_ambiguous_selector(
+    decision: &mut ScaleDecision,
+    (selector, conflicting): (&str, &[ObjectKey]),
+    now: Time,
+) {
+    let conflicting: Vec<String> = conflicting.iter().map(ToString::to_string).collect();
+    let conflicting = conflicting.join(" ");
+    let error = format!(
+        "pods by selector {selector} are controlled by more than one HPA (e.g. [{conflicting}])"
+    );
+    let error = Str::from(error);
+    decision.warn(AMBIGUOUS_SELECTOR, error.clone());
+    decision.set(SCALING_ACTIVE, ConditionStatus::False, (AMBIGUOUS_SELECTOR, error.clone()), now);
+    decision.warn(FAILED_COMPUTE, error);
+    decision.desired = decision.scaler.status.desired_replicas;
+}
+
+/// Computes the replica count from metrics. If no metrics are available, `status.desiredReplicas` is left
+/// unchanged.
+///
+/// Source: as above, `setCurrentReplicasAndMetricsInStatus`.
+pub fn decide_from_metrics(
+    decision: &mut ScaleDecision,
+    history: &mut ScalingHistory,
+    target: &TargetState<'_>,
+) {
+    let Some((proposed, metric)) = max_proposal(decision, target) else {
+        decision.desired = decision.scaler.status.desired_replicas;
+        return;
+    };
+    let desired = proposed.max(0);
+    let mut limited = normalize_replicas(decision, history, desired, &target.scene);
+    if decision.current == 0 {
+        // `minReplicas` may have been raised while there were no pods.
+        limited = limited.max(decision.scaler.spec.min_replicas);
+    }
+    decision.desired = limited;
+    if limited != decision.current {
+        // The rescale reason is based on the replica count proposed before stabilization and limits were
+        // applied.
+        decision.rescale = Some(match desired.cmp(&decision.current) {
+            std::cmp::Ordering::Greater => format!("{metric} above target").into(),
+            std::cmp::Ordering::Less => "All metrics below target".into(),
+            std::cmp::Ordering::Equal if decision.current == 0 => BELOW_MIN,
+            std::cmp::Ordering::Equal => Str::new(),
+        });
+    }
+}
+
+/// Returns the highest replica count proposed by any metric, along with that metric's name. Returns `None` if
+/// too few metrics are valid.
+fn max_proposal(decision: &mut ScaleDecision, target: &TargetState<'_>) -> Option<(i32, Str)> {
+    let metrics = decision.scaler.spec.metrics.clone();
+    let mut best: Option<(i32, Str)> = None;
+    let mut first: Option<MetricError> = None;
+    let mut invalid = 0;
+    decision.scaler.status.current_metrics.clear();
+    for (index, spec) in metrics.iter().enumerate() {
+        let reading = match ResourceMetricSource::from_spec(spec) {
+            Some(source) => source.propose_replicas(target),
+            None => custom_metrics::propose_replicas(
+                &raw_metric_spec(&decision.scaler, index),
+                decision.namespace(),
+                target,
+            ),
+        };
+        let status =
+            reading.as_ref().map_or_else(|_| json!({"type": ""}), |reading| reading.status.clone());
+        decision.scaler.status.current_metrics.push(status);
+        match reading {
+            Ok(reading) => {
+                if best.as_ref().is_none_or(|(replicas, _)| reading.replicas > *replicas) {
+                    best = Some((reading.replicas, reading.name));
+                }
+            }
+            Err(failure) => {
+                invalid += 1;
+                decision.warn(failure.reason.clone(), failure.message.clone());
+                first.get_or_insert(failure);
+            }
+        }
+    }
+    let now = target.scene.now;
+    let shrinks = best.as_ref().is_none_or(|(replicas, _)| *replicas < decision.current);
+    let Some((replicas, name)) = best.filter(|_| invalid == 0 || !shrinks) else {
+        let MetricError { reason, message: error, full_message } = first?;
+        let message = format!("the HPA was unable to compute the replica count: {error}");
+        decision.set(SCALING_ACTIVE, ConditionStatus::False, (reason, message.into()), now);
+        let count = metrics.len();
+        let message = format!(
+            "invalid metrics ({invalid} invalid out of {count}), first error is: {full_message}"
+        );
+        decision.warn(FAILED_COMPUTE, message);
+        return None;
+    };
+    let reason = arcstr::literal!("ValidMetricFound");
+    let message = format!("the HPA was able to successfully calculate a replica count from {name}");
+    decision.set(SCALING_ACTIVE, ConditionStatus::True, (reason, message.into()), now);
+    Some((replicas, name))
+}
+
+/// The JSON of one metric spec, including untyped fields.
+fn raw_metric_spec(scaler: &HorizontalPodAutoscaler, index: usize) -> Value {
+    let mut manifest = json!({"spec": {"metrics": scaler.spec.metrics}});
+    scaler.metadata.rest.put_back(&mut manifest);
+    manifest["spec"]["metrics"][index].take()
+}
+
+/// Applies the stabilization window, rate limits and replica bounds.
+fn normalize_replicas(
+    decision: &mut ScaleDecision,
+    history: &mut ScalingHistory,
+    desired: i32,
+    cx: &CalculatorContext<'_>,
+) -> i32 {
+    let (now, current) = (cx.now, decision.current);
+    let range = ReplicaRange {
+        min: decision.scaler.spec.min_replicas,
+        max: decision.scaler.spec.max_replicas,
+    };
+    let down = cx.config.downscale_stabilization;
+    let rules = decision.scaler.spec.behavior.as_ref().map(BehaviorRules::of);
+    let past = &mut history.recommendations;
+    let (stable, reason, message) = match &rules {
+        Some(rules) => stabilize_recommendation(past, (current, desired), rules.windows(down), now),
+        None => stabilize_scale_down(past, desired, down, now),
+    };
+    let reason_and_message = if stable == desired {
+        (READY_FOR_NEW_SCALE, SIZE_MATCHES_MESSAGE)
+    } else {
+        (reason, message)
+    };
+    decision.set(ABLE_TO_SCALE, ConditionStatus::True, reason_and_message, now);
+    let LimitedReplicas { replicas, reason, message } = match &rules {
+        Some(rules) => apply_limits((current, stable), range, (rules, &history.events), now),
+        None => apply_default_limits(current, stable, range),
+    };
+    let status = ConditionStatus::from(replicas != stable);
+    decision.set(SCALING_LIMITED, status, (reason, message), now);
+    replicas
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::config::Config;
+    use super::super::replica_calculator::Tolerances;
+    use super::*;
+
+    #[test]
+    fn desired_replicas_is_unchanged_without_metrics() {
+        let json = json!({"metadata": {"name": "web", "namespace": "default"}, "spec": {
+            "scaleTargetRef": {"apiVersion": "apps/v1", "kind": "Deployment", "name": "web"},
+            "maxReplicas": 10, "metrics": [{"type": "Resource", "resource": {
+                "name": "cpu", "target": {"type": "Utilization", "averageUtilization": 50}}}]}});
+        let mut scaler: HorizontalPodAutoscaler = serde_json::from_value(json).expect("a scaler");
+        scaler.status.desired_replicas = 4;
+        let config = Config::default();
+        let (now, tolerances) = (Time::default(), Tolerances::of(None, &config));
+        let cx = CalculatorContext { now, config: &config, pods: &[], current: 3, tolerances };
+        let mut decision = ScaleDecision::new(&scaler, 3);
+        let target = TargetState { scene: cx, existing: 3, usage: Err("nobody answers") };
+        decide_from_metrics(&mut decision, &mut ScalingHistory::default(), &target);
+        assert_eq!((decision.desired, decision.rescale), (4, None));
+        assert!(!decision.events.is_empty());
+
+        let mut decision = ScaleDecision::new(&scaler, 3);
+        report_ambiguous_selector(&mut decision, ("app=web", &[]), now);
+        assert_eq!(decision.desired, 4);
+    }
+}

@@ -1,0 +1,384 @@
+//! HorizontalPodAutoscaler controller: adjusts a workload's replica count to match its load.
+//!
+//! | File | Contents |
+//! |---|---|
+//! | `scale_target` | the target's replicas and pods |
+//! | `replicas_from_resource_metrics` `custom_metrics` | replica proposals from resource, custom and external metrics |
+//! | `replica_calculator` `resource_requests` | the replica calculator; the pods' resource requests |
+//! | `stabilization` | the stabilization window |
+//! | `scaling_behavior` | scaling rate policies |
+//! | `desired_replicas` | one sync as a pure function |
+//! | `config` | the flags |
+//!
+//! Each HPA is synced every 15 s. The controller fetches the pod metrics, takes the largest replica proposal
+//! of all metrics, applies stabilization and limits, and writes the result to the target's `scale`. Three
+//! conditions report the outcome.
+//!
+//! Soft state: recent recommendations and scale events are kept only in memory. After a restart the current
+//! replica count is the only recommendation, which blocks scale-down for one stabilization window.
+//!
+//! Simplified: the target's scale is read from the cache; the condition ScaledToZero is written in all
+//! versions.
+//!
+//! Source: kubernetes/kubernetes:pkg/controller/podautoscaler/horizontal.go.
+
+mod config;
+mod custom_metrics;
+pub mod desired_replicas;
+pub mod replica_calculator;
+mod replicas_from_resource_metrics;
+mod resource_requests;
+mod scale_target;
+pub mod scaling_behavior;
+pub mod stabilization;
+
+#[doc(hidden)]
+pub use crate::aliases::hpa::*;
+
+use std::sync::Arc;
+
+use crate::api::conditions::ConditionStatus;
+use crate::api::{
+    HorizontalPodAutoscaler, Kind, LabelSelector, Labels, ObjectKey, Pod, Resource, Str, Time,
+    printer_columns,
+};
+use crate::client::SelectorIndex;
+use crate::kernel::{OrderedMap, OrderedSet, Span};
+use crate::wire::api::{ApiCall, ObjectPart, Patch, VerbAndSubresource};
+use crate::wire::metrics_server_messages::{MetricsResponse, PodLocation};
+
+use super::controller_trait::{
+    CallResult, Controller, ControllerView, MetricsQuery, QueueHandle, ReconcilePlan,
+};
+use super::informers::InformerEvent;
+pub use config::Config;
+use desired_replicas::{ABLE_TO_SCALE, ScaleDecision, ScalingHistory, TargetState};
+use replica_calculator::{CalculatorContext, Tolerances};
+use scale_target::{TargetScale, get_scale};
+use scaling_behavior::BehaviorRules;
+use stabilization::Recommendation;
+
+const NO_METRICS_SERVER: &str = "unable to fetch metrics from resource metrics API: the server could not \
+                         find the requested resource (get pods.metrics.k8s.io)";
+const METRICS_TIMEOUT: &str = "unable to fetch metrics from resource metrics API: the server is \
+                         currently unable to handle the request (get pods.metrics.k8s.io)";
+
+#[derive(Clone, Debug, Default)]
+pub struct HorizontalPodAutoscalerController {
+    states: OrderedMap<ObjectKey, HpaState>,
+    /// The pod selector that each HPA last used.
+    selectors: SelectorIndex<Str>,
+    unsent_queries: Vec<MetricsQuery>,
+    /// Maps the ID of each pending metrics query to the HPA that is waiting for it.
+    waiting: OrderedMap<u64, ObjectKey>,
+    last_query_id: u64,
+}
+
+#[derive(Clone, Debug, Default)]
+struct HpaState {
+    history: ScalingHistory,
+    query: MetricsQueryState,
+}
+
+#[derive(Clone, Debug, Default)]
+enum MetricsQueryState {
+    #[default]
+    Idle,
+    /// The query is waiting for a response. Holds the time at which it was sent and its ID.
+    Pending(Time, u64),
+    /// The query has completed. The response is `None` if there is no metrics server.
+    Completed(Option<Arc<MetricsResponse>>),
+}
+
+/// The step of the sync that is waiting for an API response.
+#[derive(Clone, Debug)]
+pub enum HpaPhase {
+    /// Scaling the target.
+    Scale(Box<ScaleDecision>),
+    /// Writing the status.
+    Report,
+}
+
+impl Controller for HorizontalPodAutoscalerController {
+    type Key = ObjectKey;
+    type Progress = HpaPhase;
+
+    const NAME: &'static str = "horizontal-pod-autoscaler-controller";
+    const ACCOUNT: &'static str = "horizontal-pod-autoscaler";
+    const EVENT_SOURCE: &'static str = "horizontal-pod-autoscaler";
+    const KINDS: &'static [Kind] = &[Kind::HorizontalPodAutoscaler];
+
+    fn new(_config: &super::Config) -> Self {
+        HorizontalPodAutoscalerController::default()
+    }
+
+    fn workers(config: &super::Config) -> u32 {
+        config.hpa.concurrent_syncs
+    }
+
+    fn spelled(call: &ApiCall) -> Option<VerbAndSubresource> {
+        super::update_spelling_for_patch(call)
+    }
+
+    fn observe(
+        &mut self,
+        view: &ControllerView<'_>,
+        change: &InformerEvent,
+        queue: &mut QueueHandle<'_, ObjectKey>,
+    ) {
+        if change.new.is_some() {
+            queue.add_after(change.key(), view.config.hpa.sync_period);
+        } else {
+            let key = change.key();
+            self.states.remove(&key);
+            self.selectors.set_selector(&key.namespace, key.name, None);
+        }
+    }
+
+    fn looks_through(&self, view: &ControllerView<'_>, key: &ObjectKey) -> usize {
+        let scaler = view.caches.get::<HorizontalPodAutoscaler>(key);
+        let target = scaler.map(|scaler| &scaler.spec.scale_target_ref);
+        let scale = target.and_then(|target| get_scale(view.caches, &key.namespace, target).ok());
+        let count =
+            |scale: TargetScale<'_>| view.caches.count_pods_with(&key.namespace, &*scale.selector);
+        scale.map_or(0, count)
+    }
+
+    fn reconcile(&mut self, view: &ControllerView<'_>, key: &ObjectKey) -> ReconcilePlan<HpaPhase> {
+        let Some(scaler) = view.caches.get::<HorizontalPodAutoscaler>(key) else {
+            return ReconcilePlan::done();
+        };
+        let scale = match get_scale(view.caches, &key.namespace, &scaler.spec.scale_target_ref) {
+            Ok(scale) => scale,
+            Err(error) => return on_get_scale_failed(view, scaler, &error),
+        };
+        let mut decision = ScaleDecision::new(scaler, scale.replicas);
+        let reason = arcstr::literal!("SucceededGetScale");
+        let message = "the HPA controller was able to get the target's current scale";
+        decision.set(ABLE_TO_SCALE, ConditionStatus::True, (reason, message.into()), view.now);
+        let state = self.states.entry(key.clone()).or_default();
+        if state.history.recommendations.is_empty() {
+            let first = Recommendation { replicas: scale.replicas, at: view.now };
+            state.history.recommendations.push(first);
+        }
+        if desired_replicas::decide_without_metrics(&mut decision, view.now).is_some() {
+            state.query = MetricsQueryState::Idle;
+            return apply_decision(view, key, scaler, decision);
+        }
+        let selector: &LabelSelector = &scale.selector;
+        if selector.is_empty() {
+            return on_selector_missing(view, scaler, decision);
+        }
+        let pods: Vec<Arc<Pod>> =
+            view.caches.pods_with(&key.namespace, selector).cloned().collect();
+        self.selectors.set_selector(&key.namespace, key.name.clone(), Some(selector));
+        let conflicting = self.find_hpas_selecting_pods(&key.namespace, &pods);
+        let Some(state) = self.states.get_mut(key) else { return ReconcilePlan::done() };
+        if conflicting.len() > 1 {
+            state.query = MetricsQueryState::Idle;
+            desired_replicas::report_ambiguous_selector(
+                &mut decision,
+                (&printer_columns::selector(selector), &conflicting),
+                view.now,
+            );
+            return apply_decision(view, key, scaler, decision);
+        }
+        let usage = match std::mem::take(&mut state.query) {
+            MetricsQueryState::Idle => return self.request_metrics(view, key, &pods),
+            MetricsQueryState::Pending(at, id) => {
+                let remaining = (at.0 + view.config.hpa.sync_period).since(view.now.0);
+                if !remaining.is_zero() {
+                    state.query = MetricsQueryState::Pending(at, id);
+                    return ReconcilePlan::done_until(remaining);
+                }
+                self.waiting.remove(&id);
+                Err(METRICS_TIMEOUT)
+            }
+            MetricsQueryState::Completed(usage) => usage.ok_or(NO_METRICS_SERVER),
+        };
+        let config = &view.config.hpa;
+        let tolerances = Tolerances::of(scaler.spec.behavior.as_ref(), config);
+        let (now, current) = (view.now, scale.replicas);
+        let cx = CalculatorContext { now, config, pods: &pods, current, tolerances };
+        let target = TargetState {
+            scene: cx,
+            existing: scale.existing,
+            usage: usage.as_deref().map_err(|error| *error),
+        };
+        desired_replicas::decide_from_metrics(&mut decision, &mut state.history, &target);
+        apply_decision(view, key, scaler, decision)
+    }
+
+    fn resume(
+        &mut self,
+        view: &ControllerView<'_>,
+        key: &ObjectKey,
+        progress: HpaPhase,
+        answers: Vec<CallResult>,
+    ) -> ReconcilePlan<HpaPhase> {
+        let HpaPhase::Scale(mut decision) = progress else {
+            return ReconcilePlan::done_until(view.config.hpa.sync_period);
+        };
+        let reason = decision.rescale.clone().unwrap_or_default();
+        let (desired, now) = (decision.desired, view.now);
+        match answers.into_iter().find_map(Result::err) {
+            None => {
+                let message =
+                    format!("the HPA controller was able to update the target scale to {desired}");
+                let reason_and_message = (arcstr::literal!("SucceededRescale"), message.into());
+                decision.set(ABLE_TO_SCALE, ConditionStatus::True, reason_and_message, now);
+                let rescaled = arcstr::literal!("SuccessfulRescale");
+                decision.tell(rescaled, format!("New size: {desired}; reason: {reason}"));
+                if let Some(state) = self.states.get_mut(key) {
+                    let rules = decision.scaler.spec.behavior.as_ref().map(BehaviorRules::of);
+                    let change = (decision.current, desired);
+                    state.history.events.store(rules.as_ref(), change, now);
+                }
+                decision.note_zero(now);
+                decision.scaler.status.last_scale_time = Some(now);
+            }
+            Some(status) => {
+                let error = &status.message;
+                let message = format!("New size: {desired}; reason: {reason}; error: {error}");
+                decision.warn(arcstr::literal!("FailedRescale"), message);
+                let message =
+                    format!("the HPA controller was unable to update the target scale: {error}");
+                let reason_and_message = (arcstr::literal!("FailedUpdateScale"), message.into());
+                decision.set(ABLE_TO_SCALE, ConditionStatus::False, reason_and_message, now);
+                decision.desired = decision.scaler.status.desired_replicas;
+            }
+        }
+        match view.caches.get::<HorizontalPodAutoscaler>(key) {
+            Some(scaler) => update_status(view, scaler, *decision),
+            None => ReconcilePlan::done(),
+        }
+    }
+
+    fn questions(&mut self) -> Vec<MetricsQuery> {
+        std::mem::take(&mut self.unsent_queries)
+    }
+
+    fn told(
+        &mut self,
+        id: u64,
+        usage: Option<&Arc<MetricsResponse>>,
+        queue: &mut QueueHandle<'_, ObjectKey>,
+    ) {
+        let Some(key) = self.waiting.remove(&id) else { return };
+        let Some(state) = self.states.get_mut(&key) else { return };
+        if matches!(state.query, MetricsQueryState::Pending(_, pending_id) if pending_id == id) {
+            state.query = MetricsQueryState::Completed(usage.cloned());
+            queue.add(key);
+        }
+    }
+}
+
+impl HorizontalPodAutoscalerController {
+    /// Requests the pod metrics. The HPA is requeued when the response arrives, or after one sync period.
+    fn request_metrics(
+        &mut self,
+        view: &ControllerView<'_>,
+        key: &ObjectKey,
+        pods: &[Arc<Pod>],
+    ) -> ReconcilePlan<HpaPhase> {
+        self.last_query_id += 1;
+        let locate =
+            |pod: &Arc<Pod>| PodLocation { pod: pod.key(), node: pod.spec.node_name.clone() };
+        let scheduled = pods.iter().filter(|pod| !pod.spec.node_name.is_empty());
+        let query = MetricsQuery { id: self.last_query_id, pods: scheduled.map(locate).collect() };
+        self.unsent_queries.push(query);
+        self.waiting.insert(self.last_query_id, key.clone());
+        if let Some(state) = self.states.get_mut(key) {
+            state.query = MetricsQueryState::Pending(view.now, self.last_query_id);
+        }
+        ReconcilePlan::done_until(view.config.hpa.sync_period)
+    }
+
+    /// Up to two HPAs that select any of these pods.
+    ///
+    /// Source: kubernetes/kubernetes:pkg/controller/util/selectors/bimultimap.go.
+    fn find_hpas_selecting_pods(&self, namespace: &Str, pods: &[Arc<Pod>]) -> Vec<ObjectKey> {
+        // Most pods of a target have the same labels.
+        let mut labels: Vec<&Labels> = pods.iter().map(|pod| &pod.metadata.labels).collect();
+        labels.dedup();
+        let names = labels
+            .into_iter()
+            .flat_map(|labels| self.selectors.matching_selectors(namespace, labels));
+        let names: OrderedSet<&Str> = names.collect();
+        let key = |name: &Str| ObjectKey::new(namespace.clone(), name.clone());
+        names.into_iter().take(2).map(key).collect()
+    }
+}
+
+fn on_get_scale_failed(
+    view: &ControllerView<'_>,
+    scaler: &Arc<HorizontalPodAutoscaler>,
+    error: &str,
+) -> ReconcilePlan<HpaPhase> {
+    let mut decision = ScaleDecision::new(scaler, scaler.status.current_replicas);
+    decision.desired = scaler.status.desired_replicas;
+    let reason = arcstr::literal!("FailedGetScale");
+    decision.warn(reason.clone(), error);
+    let message =
+        format!("the HPA controller was unable to get the target's current scale: {error}");
+    decision.set(ABLE_TO_SCALE, ConditionStatus::False, (reason, message.into()), view.now);
+    update_status(view, scaler, decision)
+}
+
+/// Reports that the target's scale has no selector. A custom resource has none until its operator writes one.
+///
+/// Source: as above, `validateAndParseSelector`.
+fn on_selector_missing(
+    view: &ControllerView<'_>,
+    scaler: &Arc<HorizontalPodAutoscaler>,
+    mut decision: ScaleDecision,
+) -> ReconcilePlan<HpaPhase> {
+    decision.desired = scaler.status.desired_replicas;
+    decision.warn(arcstr::literal!("SelectorRequired"), "selector is required");
+    let cause = ("InvalidSelector".into(), "the HPA target's scale is missing a selector".into());
+    decision.set("ScalingActive".into(), ConditionStatus::False, cause, view.now);
+    update_status(view, scaler, decision)
+}
+
+/// Scales the target if needed, otherwise only updates the status.
+fn apply_decision(
+    view: &ControllerView<'_>,
+    key: &ObjectKey,
+    scaler: &Arc<HorizontalPodAutoscaler>,
+    mut decision: ScaleDecision,
+) -> ReconcilePlan<HpaPhase> {
+    if decision.rescale.is_none() || decision.desired == decision.current {
+        return update_status(view, scaler, decision);
+    }
+    let target = &scaler.spec.scale_target_ref;
+    let target_key = ObjectKey { namespace: key.namespace.clone(), name: target.name.clone() };
+    let patch = Box::new(Patch::Scale(decision.desired));
+    // Look up the served kind, because `scaleTargetRef` does not contain the plural name that the CRD
+    // declares.
+    let kind = view.caches.served(target.kind).unwrap_or(target.kind);
+    let call = ApiCall::Patch { kind, key: target_key, patch };
+    let events = std::mem::take(&mut decision.events);
+    ReconcilePlan::then(vec![call], HpaPhase::Scale(Box::new(decision))).saying(events)
+}
+
+/// Writes the status if it changed, and requeues after one sync period.
+fn update_status(
+    view: &ControllerView<'_>,
+    scaler: &Arc<HorizontalPodAutoscaler>,
+    mut decision: ScaleDecision,
+) -> ReconcilePlan<HpaPhase> {
+    let events = std::mem::take(&mut decision.events);
+    decision.scaler.status.current_replicas = decision.current;
+    decision.scaler.status.desired_replicas = decision.desired;
+    if decision.scaler.status == scaler.status {
+        let period: Span = view.config.hpa.sync_period;
+        return ReconcilePlan::done_until(period).saying(events);
+    }
+    // The resource version prevents a stale sync from overwriting newer state.
+    let object = Arc::new(decision.scaler).into_object();
+    let call = ApiCall::Update { object, part: ObjectPart::Status };
+    ReconcilePlan::then(vec![call], HpaPhase::Report).saying(events)
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,113 @@
+//! The controller manager: the control loops that reconcile actual state with desired state.
+//!
+//! One process runs many independent controllers, each in its own module. They interact only through API
+//! objects: the Deployment controller writes a ReplicaSet, and the ReplicaSet controller then creates pods.
+//! Only the holder of the Lease `kube-system/kube-controller-manager` is active. A manager that loses the
+//! Lease exits and restarts with empty state.
+//!
+//! | File | Contents |
+//! |---|---|
+//! | `manager` | the process: leader election, caches and controller credentials |
+//! | `controller_trait` | the controller interface and the list of controllers |
+//! | `work_queue_runner` | runs one controller: work queue, workers, rate limit |
+//! | `informers` `metadata_cache` `pod_counts_by_owner` `pods_by_pvc` `cache_event` | shared caches and indexes |
+//! | `enqueue_causes` | the events that enqueued keys, for the observers |
+//! | `config` | the flags |
+//! | `queue_key_display` | formatting of work queue keys |
+//! | `controller_ref_manager` `pod_control` `expectations` `controller_revisions` | helpers shared by several controllers |
+//! | `deployment` `replicaset` `statefulset` `daemonset` `job` `cronjob` `garbage_collector` `pod_gc` `namespace` `node_lifecycle` `taint_eviction` `endpoint_slice` `endpoint_slice_mirroring` `api_service_availability` `hpa` `service_account` `service_account_token` `root_ca_publisher` `disruption` `resource_quota` `service_lb` `ingress` `gateway` `certificates` `volume_binder` `volume_provisioner` `attach_detach` `pvc_protection` `pv_protection` `ephemeral_volume` `resource_claim` `device_taint_eviction` | controllers |
+//! | `prometheus_operator` `longhorn_pod_labels` | third-party add-ons whose pods cannot be derived from their manifests alone |
+//! | `test_harness` | controllers against an in-memory API server, for tests |
+
+use prova_api as api;
+use prova_client as client;
+use prova_images as images;
+use prova_kernel as kernel;
+use prova_wire as wire;
+use prova_wire::setting;
+
+mod aliases;
+mod api_service_availability;
+pub mod attach_detach;
+mod cache_event;
+pub mod certificates;
+mod config;
+pub mod controller_ref_manager;
+pub mod controller_revisions;
+pub mod controller_trait;
+pub mod cronjob;
+pub mod daemonset;
+pub mod deployment;
+pub mod device_taint_eviction;
+pub mod disruption;
+pub mod endpoint_slice;
+mod endpoint_slice_mirroring;
+pub mod enqueue_causes;
+pub mod ephemeral_volume;
+pub mod expectations;
+pub mod garbage_collector;
+pub mod gateway;
+pub mod hpa;
+pub mod informers;
+pub mod ingress;
+pub mod job;
+pub mod longhorn_pod_labels;
+mod manager;
+mod metadata_cache;
+pub mod namespace;
+pub mod node_lifecycle;
+pub mod pod_control;
+pub mod pod_counts_by_owner;
+pub mod pod_gc;
+pub mod pods_by_pvc;
+pub mod prometheus_operator;
+pub mod pv_protection;
+pub mod pvc_protection;
+mod queue_key_display;
+pub mod replicaset;
+pub mod resource_claim;
+pub mod resource_quota;
+pub mod root_ca_publisher;
+pub mod service_account;
+mod service_account_token;
+pub mod service_lb;
+pub mod statefulset;
+pub mod taint_eviction;
+#[cfg(test)]
+mod test_harness;
+pub mod volume_binder;
+pub mod volume_provisioner;
+pub mod work_queue_runner;
+
+#[doc(hidden)]
+pub use crate::aliases::root::*;
+
+use crate::wire::api::{ApiCall, Status, StatusReason, VerbAndSubresource};
+
+pub use config::{Config, SETTINGS, SIGNING_DURATION, WallClock};
+use controller_trait::CallResult;
+pub use manager::ControllerManager;
+pub use work_queue_runner::QueueStatus;
+
+/// Finishes a sync once its create requests have returned. Retries on errors other than `AlreadyExists`,
+/// `NotFound` or a terminating namespace.
+fn finish_after_create<P>(answers: &[CallResult]) -> controller_trait::ReconcilePlan<P> {
+    let is_benign = |status: &Status| {
+        status.reason == StatusReason::AlreadyExists
+            || replicaset::is_namespace_terminating(status)
+            || status.reason == StatusReason::NotFound
+    };
+    let failed =
+        answers.iter().filter_map(|answer| answer.as_ref().err()).any(|status| !is_benign(status));
+    if failed {
+        controller_trait::ReconcilePlan::retry()
+    } else {
+        controller_trait::ReconcilePlan::done()
+    }
+}
+
+/// Reports a patch request as an update request. This is used where the upstream controller writes the whole
+/// object.
+fn update_spelling_for_patch(call: &ApiCall) -> Option<VerbAndSubresource> {
+    matches!(call, ApiCall::Patch { .. }).then(|| ("update", call.subresource()))
+}

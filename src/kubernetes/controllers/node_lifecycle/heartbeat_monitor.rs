@@ -1,0 +1,215 @@
+//! Node health monitoring: detects missing heartbeats and computes the resulting conditions.
+//!
+//! The controller never compares its clock with the kubelet's. It measures the timeout from when it last
+//! observed a change to the Lease or the Ready condition.
+//!
+//! Source: kubernetes/kubernetes:pkg/controller/nodelifecycle/node_lifecycle_controller.go
+//! `tryUpdateNodeHealth`.
+
+use crate::api::conditions::{Condition, ConditionStatus, Conditions};
+use crate::api::well_known_constants::{DISK_PRESSURE, MEMORY_PRESSURE, PID_PRESSURE, READY};
+use crate::api::{Lease, Node, Pod, Str, Time};
+use crate::kernel::Span;
+
+use super::config::Config;
+
+#[doc(hidden)]
+pub use crate::aliases::node_lifecycle_heartbeat_monitor::*;
+
+/// The reason of a condition that the kubelet never reported.
+pub const NODE_STATUS_NEVER_UPDATED: Str = arcstr::literal!("NodeStatusNeverUpdated");
+/// The reason of a condition that the kubelet stopped reporting.
+pub const NODE_STATUS_UNKNOWN: Str = arcstr::literal!("NodeStatusUnknown");
+
+const NEVER_POSTED: Str = arcstr::literal!("Kubelet never posted node status.");
+const STOPPED_POSTING: Str = arcstr::literal!("Kubelet stopped posting node status.");
+
+/// The conditions that become Unknown when heartbeats stop.
+const KUBELET_CONDITIONS: [Str; 4] = [READY, MEMORY_PRESSURE, DISK_PRESSURE, PID_PRESSURE];
+
+/// The controller's last observation of a node's health.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct NodeHealthData {
+    /// The Ready condition as it was last seen.
+    ready: Option<ReadyTimestamps>,
+    /// When the last heartbeat was observed, by this controller's clock.
+    pub probe: Time,
+    /// When the last Ready status transition was observed, by this controller's clock.
+    pub ready_transition: Time,
+    lease_renewed: Option<Time>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct ReadyTimestamps {
+    heartbeat: Option<Time>,
+    transition: Option<Time>,
+}
+
+impl NodeHealthData {
+    /// Updates the health data from `node` and its Lease.
+    pub fn look(
+        previous: Option<NodeHealthData>,
+        node: &Node,
+        lease: Option<&Lease>,
+        now: Time,
+    ) -> NodeHealthData {
+        let current = node.status.conditions.get(&READY).map(|condition| ReadyTimestamps {
+            heartbeat: condition.last_heartbeat_time,
+            transition: condition.last_transition_time,
+        });
+        let created = node.metadata.creation_timestamp.unwrap_or_default();
+        let fresh = |at| NodeHealthData {
+            ready: current,
+            probe: at,
+            ready_transition: at,
+            lease_renewed: None,
+        };
+        let mut health = match previous {
+            None if current.is_none() => fresh(created),
+            None => fresh(now),
+            Some(previous) => match (previous.ready, current) {
+                (None, None) => previous,
+                (None, Some(_)) | (Some(_), None) => fresh(now),
+                (Some(old), Some(new)) if old.heartbeat != new.heartbeat => NodeHealthData {
+                    ready: current,
+                    probe: now,
+                    ready_transition: if old.transition == new.transition {
+                        previous.ready_transition
+                    } else {
+                        now
+                    },
+                    lease_renewed: previous.lease_renewed,
+                },
+                (Some(_), Some(_)) => previous,
+            },
+        };
+        let renewed = lease.and_then(|lease| lease.spec.renew_time);
+        if renewed.is_some() && renewed > health.lease_renewed {
+            health.lease_renewed = renewed;
+            health.probe = now;
+        }
+        health
+    }
+
+    /// Whether the grace period has passed since the last heartbeat.
+    pub fn is_silent(&self, config: &Config, now: Time) -> bool {
+        now.0 > self.probe.0 + self.grace_period(config)
+    }
+
+    fn grace_period(&self, config: &Config) -> Span {
+        if self.ready.is_some() { config.monitor_grace_period } else { config.startup_grace_period }
+    }
+
+    /// Restarts the node's grace period, because heartbeats may have been missed while the controller itself
+    /// was cut off from the network.
+    pub fn restart(&mut self, now: Time) {
+        self.probe = now;
+        self.ready_transition = now;
+    }
+}
+
+/// The conditions for an unresponsive node, or `None` if Ready is already Unknown.
+pub fn unknown_conditions(node: &Node, now: Time) -> Option<Conditions> {
+    if node.status.conditions.status(&READY) == Some(ConditionStatus::Unknown) {
+        return None;
+    }
+    let mut conditions = node.status.conditions.clone();
+    for kind in KUBELET_CONDITIONS {
+        let existing = conditions.0.iter_mut().find(|condition| condition.kind == kind);
+        let Some(existing) = existing else {
+            let status = ConditionStatus::Unknown;
+            let mut never = Condition::new(kind, status, NODE_STATUS_NEVER_UPDATED, NEVER_POSTED);
+            never.last_heartbeat_time = node.metadata.creation_timestamp;
+            never.last_transition_time = Some(now);
+            conditions.0.push(never);
+            continue;
+        };
+        if existing.status != ConditionStatus::Unknown {
+            existing.status = ConditionStatus::Unknown;
+            existing.reason = NODE_STATUS_UNKNOWN;
+            existing.message = STOPPED_POSTING;
+            existing.last_transition_time = Some(now);
+        }
+    }
+    Some(conditions)
+}
+
+/// The pod's Ready condition set to False, or `None` if no change is needed.
+///
+/// Source: kubernetes/kubernetes:pkg/controller/util/node/controller_utils.go `MarkPodsNotReady`.
+pub fn pod_not_ready_condition(pod: &Pod, now: Time) -> Option<Condition> {
+    let mut condition = pod.status.conditions.get(&READY)?.clone();
+    if condition.status == ConditionStatus::False {
+        return None;
+    }
+    condition.status = ConditionStatus::False;
+    condition.last_transition_time = Some(now);
+    Some(condition)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::kernel::SimTime;
+
+    fn time_at_secs(secs: u64) -> Time {
+        Time(SimTime::from_secs(secs))
+    }
+
+    fn node_with_heartbeat(heartbeat: u64) -> Node {
+        let mut node = Node::default();
+        let (reason, message) = ("KubeletReady".into(), Str::new());
+        let mut ready = Condition::new(READY, true, reason, message);
+        ready.last_heartbeat_time = Some(time_at_secs(heartbeat));
+        ready.last_transition_time = Some(time_at_secs(0));
+        node.status.conditions.0.push(ready);
+        node
+    }
+
+    fn lease_renewed_at(renewed: u64) -> Lease {
+        let mut lease = Lease::default();
+        lease.spec.renew_time = Some(time_at_secs(renewed));
+        lease
+    }
+
+    #[test]
+    fn heartbeat_timeout_uses_the_controller_clock() {
+        // The kubelet's clock is far behind; only changes to its timestamps matter.
+        let config = Config::default();
+        let first = NodeHealthData::look(
+            None,
+            &node_with_heartbeat(0),
+            Some(&lease_renewed_at(3)),
+            time_at_secs(1000),
+        );
+        assert!(!first.is_silent(&config, time_at_secs(1050)));
+        assert!(first.is_silent(&config, time_at_secs(1051)));
+        let second = NodeHealthData::look(
+            Some(first),
+            &node_with_heartbeat(0),
+            Some(&lease_renewed_at(13)),
+            time_at_secs(1045),
+        );
+        assert!(!second.is_silent(&config, time_at_secs(1095)));
+        assert!(second.is_silent(&config, time_at_secs(1096)));
+    }
+
+    #[test]
+    fn status_update_counts_as_a_heartbeat() {
+        let config = Config::default();
+        let first = NodeHealthData::look(None, &node_with_heartbeat(0), None, time_at_secs(0));
+        let second =
+            NodeHealthData::look(Some(first), &node_with_heartbeat(40), None, time_at_secs(40));
+        assert!(!second.is_silent(&config, time_at_secs(90)));
+        assert_eq!(second.ready_transition, time_at_secs(0), "the status is the same as before");
+    }
+
+    #[test]
+    fn conditions_are_set_to_unknown_only_once() {
+        let mut silent = node_with_heartbeat(0);
+        let conditions = unknown_conditions(&silent, time_at_secs(60));
+        silent.status.conditions = conditions.unwrap_or_default();
+        assert_eq!(silent.status.conditions.status(&READY), Some(ConditionStatus::Unknown));
+        assert_eq!(unknown_conditions(&silent, time_at_secs(65)), None);
+    }
+}

@@ -1,0 +1,71 @@
+//! Facts about images that follow from the running pods of a cluster dump: the registry exists, and the image
+//! supports the operating system of the pod's node.
+
+use crate::api::{Labels, Node, Object, Pod, PodPhase, Resource as _, Str};
+use crate::images::reference::{nonexistent_image_error, permanent_pull_error};
+use crate::kernel::OrderedSet;
+
+const WRONG_PLATFORM: &str = "no match for platform in manifest: not found";
+
+#[derive(Debug, Default)]
+pub struct DumpedImages {
+    registries: OrderedSet<String>,
+    /// Each image, and whether it ran on Windows.
+    platforms: OrderedSet<(Str, bool)>,
+    /// Whether the scenario says that its nodes can pull images that no public registry has.
+    has_private_mirror: bool,
+}
+
+pub(super) fn is_windows(node_labels: &Labels) -> bool {
+    node_labels.get("kubernetes.io/os").is_some_and(|name| name == "windows")
+}
+
+fn registry(image: &str) -> &str {
+    image.split('/').next().unwrap_or(image)
+}
+
+impl DumpedImages {
+    pub fn from_objects(objects: &[Object], has_private_mirror: bool) -> DumpedImages {
+        let nodes = objects.iter().filter_map(Node::of).map(|node| &node.metadata);
+        let windows: OrderedSet<&Str> =
+            nodes.filter(|meta| is_windows(&meta.labels)).map(|meta| &meta.name).collect();
+        let mut images = DumpedImages { has_private_mirror, ..DumpedImages::default() };
+        let pods = objects.iter().filter_map(Pod::of);
+        for pod in
+            pods.filter(|pod| matches!(pod.status.phase, PodPhase::Running | PodPhase::Succeeded))
+        {
+            let is_on_windows = windows.contains(&&pod.spec.node_name);
+            for container in pod.spec.init_containers.iter().chain(&*pod.spec.containers) {
+                if images.platforms.insert((container.image.clone(), is_on_windows)) {
+                    images.registries.insert(registry(&container.image).to_owned());
+                }
+            }
+        }
+        images
+    }
+
+    /// The reason why a node can never pull an image.
+    ///
+    /// Simplified: an image that ran on only one operating system is assumed to be unavailable for the other.
+    pub(super) fn pull_error(&self, image: &str, is_on_windows: bool) -> Option<String> {
+        if self.platforms.contains(&(Str::from(image), is_on_windows)) {
+            return None;
+        }
+        if self.platforms.contains(&(Str::from(image), !is_on_windows)) {
+            return Some(WRONG_PLATFORM.to_owned());
+        }
+        if let Some(error) = nonexistent_image_error(image).filter(|_| !self.has_private_mirror) {
+            return Some(format!(
+                "{error} [prova] If this image exists, declare it in the scenario's cluster with \
+                 images: {{\"{image}\": ()}}, or pass --set image-registry-public=false"
+            ));
+        }
+        permanent_pull_error(image).filter(|error| {
+            if error == WRONG_PLATFORM {
+                !is_on_windows
+            } else {
+                !self.registries.contains(registry(image))
+            }
+        })
+    }
+}

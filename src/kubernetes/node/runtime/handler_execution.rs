@@ -1,0 +1,248 @@
+//! Answers the kubelet's probes and lifecycle hooks from a container's model and from its server's responses.
+
+use std::cell::Cell;
+
+use prova_shell::GuessKind;
+
+use crate::api::PodSpec;
+use crate::api::pod_probes::HttpGetAction;
+use crate::images::commands::{self, FileChanges, ServiceDependency};
+use crate::images::servers::HttpRequest;
+use crate::kernel::Span;
+use crate::wire::Cx;
+use crate::wire::cri::{ContainerId, HookKind, ProbeKind, ProbeOutcome, RuntimeReply};
+
+use super::Runtime;
+use super::container_process::ContainerProcess;
+use super::handler_specs::{self, HookAction};
+use super::http_responses::{ProxyClient, Served};
+use super::sandbox::Sandbox;
+use super::steady_probes::MAX_STEADY_LATENCY;
+
+/// Source: kubernetes/kubernetes:pkg/probe/http/http.go `RedirectChecker`.
+const MAX_REDIRECTS: usize = 10;
+
+/// A probe's outcome, or the HTTP status code if no `ProbeOutcome` represents it.
+pub(super) type ProbeResult = Result<ProbeOutcome, u16>;
+
+/// Source: kubernetes/kubernetes:pkg/probe/http/http.go `DoHTTPProbe`.
+pub(super) const fn outcome_of(status: u16) -> ProbeResult {
+    match status {
+        ..400 => Ok(ProbeOutcome::Success),
+        404 => Ok(ProbeOutcome::NotFound),
+        _ => Err(status),
+    }
+}
+
+impl Runtime {
+    pub(super) fn process_and_sandbox(
+        &self,
+        id: ContainerId,
+    ) -> Option<(&ContainerProcess, &Sandbox)> {
+        let process = self.containers.get(&id)?;
+        Some((process, self.sandboxes.get(&process.sandbox)?))
+    }
+
+    /// Determines the result of a probe that the simulated shell does not evaluate. `is_volatile` means that
+    /// the result may change, so later probes must not be skipped.
+    pub(super) fn run_probe(
+        &mut self,
+        cx: &mut Cx<'_>,
+        id: ContainerId,
+        request: (ProbeKind, Span),
+        mut is_volatile: bool,
+    ) -> Option<()> {
+        let ((process, sandbox), kind) = (self.process_and_sandbox(id)?, request.0);
+        let (pod, known_healthy) = (sandbox.pod.clone(), process.known_healthy);
+        let container = process.index.of(&pod.spec)?;
+        let port = handler_specs::probed_port(container, kind).filter(|_| !known_healthy);
+        let (delay, outcome) =
+            if port.is_some_and(|port| !self.is_port_open((process, sandbox), port)) {
+                (Span::ZERO, ProbeOutcome::Refused)
+            } else {
+                process.probe(cx.now(), request, (sandbox.extra_latency, sandbox.not_ready))
+            };
+        let mut result = Ok(outcome);
+        if let Some((probe, port)) = handler_specs::probe_spec(container, kind)
+            .zip(port)
+            .filter(|_| outcome == ProbeOutcome::Success)
+        {
+            let get = probe.http_get.as_ref().filter(|get| get.host.is_empty());
+            match get.and_then(|get| self.serve_probe(cx, (id, kind), (get, port))) {
+                Some(Served::Response((status, ..))) => result = outcome_of(status),
+                Some(Served::WrongProtocol) if self.nginx_of(id).is_some() => {
+                    result = Ok(ProbeOutcome::Misunderstood)
+                }
+                Some(Served::Proxy(upstream)) => {
+                    self.call_upstream(cx, id, (ProxyClient::Probe(kind), request.1), upstream);
+                    return Some(());
+                }
+                Some(Served::Unknown | Served::WrongProtocol) | None => {
+                    let (process, asks_service) = (self.containers.get(&id)?, Cell::new(false));
+                    let lookup = |need: &ServiceDependency| {
+                        asks_service.set(true);
+                        self.can_reach(need, &pod)
+                    };
+                    let (catalog, age) =
+                        (&self.config.catalog, cx.now().since(process.running_since()?));
+                    let failure =
+                        commands::known_probe_failure(catalog, (&pod.spec, process.index), probe)
+                            .or_else(|| {
+                                commands::runtime_probe_failure(
+                                    catalog,
+                                    (container, age),
+                                    probe,
+                                    &lookup,
+                                )
+                            });
+                    (result, is_volatile) =
+                        (Ok(failure.unwrap_or(outcome)), is_volatile || asks_service.get());
+                }
+            }
+        }
+        self.report_probe(cx, (id, kind), delay, result);
+        if result == Ok(ProbeOutcome::Success)
+            && delay <= MAX_STEADY_LATENCY
+            && !is_volatile
+            && self.is_probe_success_stable(cx.now(), self.process_and_sandbox(id)?, request)
+        {
+            self.report_steady_probe(cx, id, kind);
+        }
+        Some(())
+    }
+
+    /// Sends an HTTP probe to the container that listens on the port. Returns `None` if the server's response
+    /// status is unknown.
+    fn serve_probe(
+        &mut self,
+        cx: &mut Cx<'_>,
+        (id, kind): (ContainerId, ProbeKind),
+        (get, port): (&HttpGetAction, i32),
+    ) -> Option<Served> {
+        let (process, sandbox) = self.process_and_sandbox(id)?;
+        let listener = if sandbox.containers.len() == 1 {
+            id
+        } else {
+            self.find_listener(sandbox, port).unwrap_or(id)
+        };
+        let is_new = !process.has_probed[kind as usize];
+        if !is_new && !self.containers.get(&listener)?.has_error_statuses {
+            return None;
+        }
+        let address = sandbox.ip.clone();
+        self.catch_up(cx, listener);
+        let given = get
+            .http_headers
+            .iter()
+            .map(|header| (header.name.to_string(), header.value.to_string()));
+        let headers: Vec<(String, String)> =
+            [("Host".to_owned(), format!("{address}:{port}"))].into_iter().chain(given).collect();
+        let mut target = format!("/{}", get.path.trim_start_matches('/'));
+        let mut served = Served::Unknown;
+        for _ in 0..MAX_REDIRECTS {
+            let request = HttpRequest {
+                method: "GET",
+                target: &target,
+                headers: &headers,
+                ..HttpRequest::default()
+            };
+            served = self.serve(cx.now(), listener, (&request, port), get.scheme == "HTTPS");
+            let Served::Response((300..400, headers, _)) = &served else { break };
+            let Some((_, location)) = headers.iter().find(|(name, _)| name == "Location") else {
+                break;
+            };
+            let path =
+                location.strip_prefix(&format!("http://{address}:{port}")).unwrap_or(location);
+            if !path.starts_with('/') {
+                break;
+            }
+            target = path.to_owned();
+        }
+        let is_stock =
+            self.containers.get(&listener)?.has_error_statuses && !self.is_entered(listener);
+        if is_new && matches!(served, Served::Unknown) && !is_stock {
+            self.record_guess(id, GuessKind::Response, &format!("GET {target}"));
+        }
+        self.containers.get_mut(&id)?.has_probed[kind as usize] = true;
+        Some(served)
+    }
+
+    pub(super) fn report_probe(
+        &mut self,
+        cx: &mut Cx<'_>,
+        (container, probe): (ContainerId, ProbeKind),
+        delay: Span,
+        result: ProbeResult,
+    ) {
+        let Some(pod) = self.containers.get(&container).map(|process| process.pod) else { return };
+        let reply = match result {
+            Ok(outcome) => RuntimeReply::Probed { pod, container, probe, outcome },
+            Err(status) => RuntimeReply::ProbeFailed {
+                pod,
+                container,
+                probe,
+                output: arcstr::format!("{status}"),
+            },
+        };
+        self.reply(cx, self.config.call + delay, reply);
+        if result != Ok(ProbeOutcome::Success)
+            && let Some(process) = self.containers.get_mut(&container)
+        {
+            process.record_probe_failure(probe, cx.now() + self.config.call + delay);
+        }
+    }
+
+    /// Whether any container of the pod listens on `port`, since they share one address.
+    fn is_port_open(&self, (process, sandbox): (&ContainerProcess, &Sandbox), port: i32) -> bool {
+        let spec = &sandbox.pod.spec;
+        let opens = |other: &ContainerProcess| {
+            other.index.of(spec).is_some_and(|container| {
+                other.is_listening_on_port(&self.config.catalog, container, port)
+            })
+        };
+        let all = sandbox.containers.iter().filter_map(|id| self.containers.get(id));
+        let mut running = all.filter(|other| other.is_running());
+        opens(process) || running.any(|other| opens(other))
+    }
+
+    /// Answers a hook that the container's shell does not run.
+    pub(super) fn run_hook(
+        &self,
+        cx: &mut Cx<'_>,
+        container: ContainerId,
+        (hook, timeout): (HookKind, Span),
+    ) {
+        let Some((process, sandbox)) = self.process_and_sandbox(container) else { return };
+        let spec: &PodSpec = &sandbox.pod.spec;
+        let files = FileChanges::default().and_others(true);
+        let (duration, outcome) = match handler_specs::hook_action(
+            &self.config.catalog,
+            (spec, process.index),
+            hook,
+            files,
+        ) {
+            None => (Span::ZERO, ProbeOutcome::Success),
+            Some(HookAction::Sleep(span)) => (span, ProbeOutcome::Success),
+            Some(HookAction::Exec(span, true)) if process.is_running() => {
+                (span, ProbeOutcome::Success)
+            }
+            Some(HookAction::Exec(span, false)) if process.is_running() => {
+                (span, ProbeOutcome::Unhealthy)
+            }
+            Some(HookAction::Exec(..)) => (Span::ZERO, ProbeOutcome::Unhealthy),
+            Some(HookAction::HttpGet(port)) => {
+                let opens = process.index.of(spec).is_some_and(|container| {
+                    process.is_listening_on_port(&self.config.catalog, container, port)
+                });
+                let request = (ProbeKind::Liveness, timeout);
+                let result = process.probe(cx.now(), request, (sandbox.extra_latency, false));
+                if opens { result } else { (Span::ZERO, ProbeOutcome::Refused) }
+            }
+        };
+        let late = duration > timeout;
+        let (duration, outcome) =
+            if late { (timeout, ProbeOutcome::TimedOut) } else { (duration, outcome) };
+        let reply = RuntimeReply::HookEnded { pod: process.pod, container, hook, outcome };
+        self.reply(cx, self.config.call + duration, reply);
+    }
+}

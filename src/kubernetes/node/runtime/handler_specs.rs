@@ -1,0 +1,69 @@
+//! Reads a container's probes and lifecycle hooks from its spec.
+
+use crate::api::pod::Probe;
+use crate::api::pod_probes::{ExecAction, HttpGetAction, LifecycleHandler};
+use crate::api::{Container, PodSpec};
+use crate::images::Catalog;
+use crate::images::commands::{self, FileChanges};
+use crate::images::rules::probe_port;
+use crate::kernel::Span;
+use crate::wire::cri::{ContainerIndex, HookKind, ProbeKind};
+
+pub(super) fn probe_spec(container: &Container, kind: ProbeKind) -> Option<&Probe> {
+    match kind {
+        ProbeKind::Startup => container.startup_probe.as_ref(),
+        ProbeKind::Readiness => container.readiness_probe.as_ref(),
+        ProbeKind::Liveness => container.liveness_probe.as_ref(),
+    }
+}
+
+/// The port that a probe targets: `None` if it has no port, 0 if the named port does not exist.
+pub(super) fn probed_port(container: &Container, kind: ProbeKind) -> Option<i32> {
+    probe_port(container, probe_spec(container, kind)?)
+}
+
+/// Whether no container declares a port, so that the open ports are unknown.
+pub(super) fn has_no_declared_ports(spec: &PodSpec) -> bool {
+    spec.containers.iter().chain(&*spec.init_containers).all(|container| container.ports.is_empty())
+}
+
+/// The simulated effect of a lifecycle hook.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum HookAction {
+    /// A command, with its duration and whether it succeeds.
+    Exec(Span, bool),
+    /// An HTTP request to this container port.
+    HttpGet(i32),
+    /// The hook sleeps for the given duration, without interacting with the container's program.
+    Sleep(Span),
+}
+
+pub(super) fn hook_action(
+    catalog: &Catalog,
+    (spec, index): (&PodSpec, ContainerIndex),
+    kind: HookKind,
+    files: FileChanges,
+) -> Option<HookAction> {
+    let container = index.of(spec)?;
+    let handler = match kind {
+        HookKind::PostStart => container.post_start(),
+        HookKind::PreStop => container.pre_stop(),
+    };
+    Some(match handler? {
+        LifecycleHandler { exec: Some(ExecAction { command }), .. } => {
+            let (duration, code) =
+                commands::predict_exec(catalog, (spec, index), command, files, &|_| None);
+            HookAction::Exec(duration.unwrap_or(Span::MAX), code.is_none_or(|code| code == 0))
+        }
+        // Simplified: requests to other hosts always succeed.
+        LifecycleHandler { http_get: Some(HttpGetAction { port, host, .. }), .. }
+            if host.is_empty() =>
+        {
+            HookAction::HttpGet(container.resolve_port(port).unwrap_or_default())
+        }
+        LifecycleHandler { sleep, .. } => {
+            let seconds = sleep.as_ref().map_or(0, |sleep| sleep.seconds);
+            HookAction::Sleep(Span::secs(u64::try_from(seconds).unwrap_or(0)))
+        }
+    })
+}

@@ -1,0 +1,296 @@
+//! Simulates the parts of a node that Kubernetes components run on top of: containerd, the container
+//! processes, and the kernel's packet rules.
+//!
+//! Only shell scripts are executed. Each program is described by an `AppModel`: its startup time, shutdown time and
+//! cost per request. CPU usage is derived from the requests served, which queue at the CPU limit.
+//!
+//! A crash of this actor is a crash of the machine: containers and rules are lost, and images stay on disk.
+//! The `Daemon` fault stops only containerd: containers and rules keep working while CRI calls fail, as with
+//! containerd's shims.
+//!
+//! | File | Contents |
+//! |---|---|
+//! | `actual_container_state` | the machine's actual state, for observers |
+//! | `pod_inspection` | containers and the network, for `logs` and `exec` |
+//! | `processes` | the shell, files and logs inside containers |
+//! | `pod_requests` | network requests of the shell's commands |
+//! | `http_responses` | a server's response to a command, a probe or a client; proxies |
+//! | `config` | latencies, images, behaviour of applications |
+//! | `image_store` | the image store and pulls |
+//! | `container_process` | one container: lifecycle, work, CPU, queue |
+//! | `handler_specs` | probes and hooks from the container spec |
+//! | `derive_program_model` | program behavior derived from the command, catalog entry and role |
+//! | `sandbox` `sandbox_stats` | pod sandboxes and IP allocation; their CPU and memory usage |
+//! | `running_pods_from_dump` `dump_readiness` `dump_images` | pods, container readiness and images restored from a cluster dump |
+//! | `node_usage` `oom_score` `tmpfs_size` | memory and disk pressure |
+//! | `cri_calls` `handler_execution` | CRI call handlers; probes and hooks |
+//! | `steady_probes` | detecting probes that cannot fail and can be skipped |
+//! | `data_plane` | rules, connections, requests |
+//! | `resize` | changing the limits of running containers |
+//! | `dns_resolver` | DNS: the resolver's cache, queries to the cluster's DNS |
+//! | `service_routing` `endpoint_selection` | connection routing: entry points, policies, proxy modes |
+//! | `in_pod_informers` `watches_required_by_image` | informers of in-pod controllers and the resources they watch |
+//! | `ingress_forwarding` | request routing in an ingress controller |
+//! | `admission_webhook_serving` | serving admission webhook calls |
+//! | `kube_proxy_lifetime` | starting and stopping the proxy with its container |
+//! | `network_policy_enforcement` | NetworkPolicy enforcement |
+//! | `in_machine_faults` | fault injection |
+//! | `program_model_cache` | cached program models |
+
+mod actual_container_state;
+mod admission_webhook_serving;
+mod config;
+mod container_process;
+mod cri_calls;
+mod data_plane;
+mod derive_program_model;
+mod dns_resolver;
+mod dump_images;
+mod dump_readiness;
+mod endpoint_selection;
+mod handler_execution;
+mod handler_specs;
+mod http_responses;
+mod image_store;
+mod in_machine_faults;
+mod in_pod_informers;
+mod ingress_forwarding;
+mod kube_proxy_lifetime;
+mod network_policy_enforcement;
+mod node_usage;
+mod oom_score;
+mod pod_inspection;
+mod pod_requests;
+mod processes;
+mod program_model_cache;
+mod resize;
+mod running_pods_from_dump;
+mod sandbox;
+mod sandbox_stats;
+mod service_routing;
+mod steady_probes;
+mod tmpfs_size;
+mod watches_required_by_image;
+
+use std::sync::Arc;
+
+use crate::api::{ObjectKey, Str, Uid};
+use crate::kernel::{OrderedMap, Shared, Slot, StartReason};
+use crate::wire::Cx;
+use crate::wire::cri::{ContainerId, RuntimeReply, SandboxId};
+use crate::wire::kubelet_messages::KubeletIn;
+use crate::wire::node_machine_messages::{
+    AppModel, ProxyRules, RuntimeIn, RuntimeTimer, ServiceRules,
+};
+
+pub use crate::wire::pod_network_routes::PodNetworkRoutes;
+pub use actual_container_state::PodActivity;
+pub use config::{AppModels, Config, ImageModel, ImageOverrides, SETTINGS};
+use container_process::ContainerProcess;
+pub use dns_resolver::DnsLookupMode;
+pub use dump_images::DumpedImages;
+pub use dump_readiness::KnownHealthyContainers;
+use image_store::ImageStore;
+#[doc(hidden)]
+pub use image_store::matches_image;
+pub use kube_proxy_lifetime::is_kube_proxy;
+pub use node_usage::NodeResourceLimits;
+#[doc(hidden)]
+pub use pod_inspection::ContainerRun;
+#[doc(hidden)]
+pub use processes::{
+    ExternalProgram, FileContent, LogCursor, LogLine, MAX_CATCH_UP_ROUNDS, MAX_LOG_BYTES,
+    ProgramFinding, Session, SessionOutput, WorkloadId, placeholder_token,
+};
+use sandbox::Sandbox;
+
+#[doc(hidden)]
+pub use crate::aliases::runtime::*;
+
+/// The properties of one machine.
+#[derive(Clone, Debug)]
+pub struct MachineSpec {
+    pub node: Str,
+    /// The node's label `topology.kubernetes.io/zone`; empty when it has none.
+    ///
+    /// Simplified: later changes to the label are ignored.
+    pub zone: Str,
+    pub kubelet: Slot,
+    pub proxy: Slot,
+    /// Whether kube-proxy runs in a pod.
+    pub proxy_is_pod: bool,
+    /// The node's IP address, which `hostNetwork` pods share.
+    pub address: Str,
+    /// The first three octets of the pod addresses, with the dot: `10.244.3.`
+    pub pod_prefix: Str,
+    /// CPU capacity \[millicores\].
+    pub cpu_milli: u64,
+    /// Memory and disk capacity.
+    pub stock: NodeResourceLimits,
+    /// The routes to the other machines.
+    pub routes: Arc<PodNetworkRoutes>,
+}
+
+/// The container runtime actor of one machine.
+#[derive(Clone, Debug)]
+pub struct Runtime {
+    config: Arc<Config>,
+    machine: MachineSpec,
+    /// The pulled images, which are persisted on disk.
+    images: ImageStore,
+    /// The last allocated ID. It survives restarts, so IDs are never reused.
+    last_id: u32,
+    /// The application models set by injected faults. They override the configured models.
+    models: OrderedMap<Str, Arc<AppModel>>,
+    program_cache: program_model_cache::ProgramModelCache,
+    known_healthy: KnownHealthyContainers,
+    sandboxes: OrderedMap<SandboxId, Shared<Sandbox>>,
+    containers: OrderedMap<ContainerId, Shared<ContainerProcess>>,
+    processes: processes::NodeProcesses,
+    upstream_calls: http_responses::UpstreamCalls,
+    /// The sandboxes that have a probe that is expected to keep succeeding, with their pod UIDs.
+    steady: OrderedMap<SandboxId, Uid>,
+    lets_probes_sleep: bool,
+    last_host: u8,
+    rules: Arc<ProxyRules>,
+    balancer_state: service_routing::LoadBalancingState,
+    dns_cache: dns_resolver::DnsCache,
+    /// The last two replies to a scrape, newest first.
+    stats_replies: [sandbox_stats::StatsReply; 2],
+    daemon_up: bool,
+    /// Whether the kubelet was notified of low resources and has not checked since.
+    pressure_reported: bool,
+    /// Notifications queued while containerd is down.
+    undelivered: Vec<RuntimeReply>,
+}
+
+impl Runtime {
+    /// Creates a powered-on machine with an empty disk.
+    pub fn new(config: Arc<Config>, machine: MachineSpec) -> Self {
+        Runtime {
+            config,
+            machine,
+            images: ImageStore::default(),
+            last_id: 0,
+            models: OrderedMap::new(),
+            program_cache: program_model_cache::ProgramModelCache::default(),
+            known_healthy: KnownHealthyContainers::default(),
+            sandboxes: OrderedMap::new(),
+            containers: OrderedMap::new(),
+            processes: processes::NodeProcesses::default(),
+            upstream_calls: http_responses::UpstreamCalls::default(),
+            steady: OrderedMap::new(),
+            lets_probes_sleep: true,
+            last_host: 1,
+            rules: Arc::default(),
+            balancer_state: service_routing::LoadBalancingState::default(),
+            dns_cache: dns_resolver::DnsCache::default(),
+            stats_replies: Default::default(),
+            daemon_up: true,
+            pressure_reported: false,
+            undelivered: Vec::new(),
+        }
+    }
+
+    /// Boots the machine. After a crash it notifies the kubelet, which may still be waiting for replies.
+    pub fn start(&mut self, cx: &mut Cx<'_>, start: StartReason) {
+        let is_clean = start == StartReason::Boot || self.containers.is_empty();
+        assert!(is_clean, "a machine boots with nothing running");
+        self.resume_restored_containers(cx);
+        self.init_proxy_state(cx);
+        if start == StartReason::Restart {
+            self.reply(cx, self.config.call, RuntimeReply::Available);
+        }
+    }
+
+    pub fn handle(&mut self, cx: &mut Cx<'_>, from: Slot, msg: RuntimeIn) {
+        match msg {
+            RuntimeIn::Cri(call) => self.handle_cri_call(cx, call),
+            RuntimeIn::Process(message) => self.handle_process_message(cx, *message),
+            // The rules are in the kernel (`iptables-restore`), where they outlive the proxy.
+            RuntimeIn::Rules(rules) => self.rules = rules,
+            RuntimeIn::Dial(dial) => self.dial(cx, &dial, DnsLookupMode::Travel),
+            RuntimeIn::Query(query) => self.serve_dns_query(cx, query),
+            RuntimeIn::Resolved(query) => self.on_dns_response(cx, *query),
+            RuntimeIn::Review(review) => self.serve_webhook_call(cx, review),
+            RuntimeIn::Serve(serve) => self.serve_pod_request(cx, &serve),
+            RuntimeIn::CheckHealth(service) => self.answer_health_check(cx, from, &service),
+            RuntimeIn::Listed(container, role, listing) => {
+                self.on_list_result(cx, (container, role), listing)
+            }
+            RuntimeIn::Fault(fault) => self.inject_fault(cx, *fault),
+            RuntimeIn::Timer(RuntimeTimer::Exit(container, ticket)) => {
+                self.on_exit_timer(cx, container, ticket);
+            }
+            RuntimeIn::Timer(RuntimeTimer::Done(container, ticket)) => {
+                self.complete_due_requests(cx, container, ticket);
+            }
+            RuntimeIn::Timer(RuntimeTimer::Pulled(pull)) => self.finish_pull(cx, pull),
+            RuntimeIn::Timer(RuntimeTimer::Relist(container, role, ticket)) => {
+                self.relist(cx, (container, role), ticket)
+            }
+        }
+    }
+
+    /// Simulates a power loss. Only on-disk state survives.
+    pub fn crash(&mut self) {
+        self.crash_processes();
+        self.sandboxes.clear();
+        self.containers.clear();
+        self.upstream_calls = http_responses::UpstreamCalls::default();
+        self.steady.clear();
+        self.rules = Arc::default();
+        self.balancer_state = service_routing::LoadBalancingState::default();
+        self.dns_cache = dns_resolver::DnsCache::default();
+        self.undelivered.clear();
+        self.images.discard_incomplete_pulls();
+        self.daemon_up = true;
+        self.pressure_reported = false;
+    }
+
+    /// Erases the disk. IDs are still never reused.
+    pub fn wipe(&mut self) {
+        self.images.clear();
+        self.processes = processes::NodeProcesses::default();
+    }
+
+    /// Whether containerd is running. While it is down, containers keep running but cannot be started or
+    /// stopped.
+    pub fn daemon_up(&self) -> bool {
+        self.daemon_up
+    }
+
+    /// The number of running containers.
+    pub fn running(&self) -> usize {
+        self.containers.values().filter(|process| process.is_running()).count()
+    }
+
+    /// The rules of a Service in the machine's kernel.
+    pub fn rules(&self, service: &ObjectKey) -> Option<&ServiceRules> {
+        self.rules.get(service)
+    }
+
+    /// The TTL of cluster DNS records.
+    pub fn dns_ttl(&self) -> crate::kernel::Span {
+        self.config.dns_ttl
+    }
+
+    /// Replies to the kubelet after `span`.
+    fn reply(&self, cx: &mut Cx<'_>, span: crate::kernel::Span, reply: RuntimeReply) {
+        cx.hand_over(self.machine.kubelet, span, KubeletIn::Runtime(reply));
+    }
+
+    /// Sends a notification, or queues it while containerd is down.
+    fn notify_kubelet(&mut self, cx: &mut Cx<'_>, reply: RuntimeReply) {
+        if self.daemon_up {
+            self.reply(cx, self.config.call, reply);
+        } else {
+            self.undelivered.push(reply);
+        }
+    }
+
+    fn allocate_id(&mut self) -> u32 {
+        self.last_id += 1;
+        self.last_id
+    }
+}

@@ -1,0 +1,465 @@
+//! Finds unhealthy objects at the end of a run. They decide the verdict if there are no expectations.
+//!
+//! Every object must be healthy and stable. A crash-looping container is unhealthy even while it briefly
+//! runs; work that is still in progress at the end is not a failure.
+
+mod broken_routes;
+mod dump_baseline;
+mod failed_commands;
+mod jobs;
+mod object_index;
+mod stale_status;
+mod unbound_claims;
+
+use crate::api::gateway::HTTP_ROUTE;
+use crate::api::pod_status::{ContainerState, ContainerStatus};
+use crate::api::{
+    ConditionStatus, Container, HorizontalPodAutoscaler, Kind, Object, ObjectKey, Pod, PodPhase,
+    Resource as _, Service, Str, prometheus_operator, well_known_constants,
+};
+use crate::controllers::hpa::desired_replicas::{
+    ABLE_TO_SCALE, AMBIGUOUS_SELECTOR, SCALING_ACTIVE,
+};
+use crate::controllers::prometheus_operator::{operator_container, set_of, stateful_set};
+use crate::images::{Catalog, shell};
+use crate::kernel::{OrderedMap, SimTime, Span};
+use crate::observe::CommittedState;
+use crate::scenario::default_scenario::should_have_pods;
+use crate::scenario::steps::Action;
+use crate::wire::cri::ContainerIndex;
+
+use super::Run;
+pub use broken_routes::check_http_route;
+pub use failed_commands::{CommandFailure, failed_commands};
+use jobs::{check_cron_job, check_job};
+use object_index::FinalStateIndex;
+pub use stale_status::{ControlPlaneOutage, control_plane_outage};
+
+type ObjectId = (Kind, ObjectKey);
+
+/// An object counts as stuck this long after its deletion timestamp.
+const DELETION_TIMEOUT: Span = Span::secs(30);
+
+/// The time by which a Job's pod should run, allowing for the image pull and initial backoff.
+const JOB_START_TIMEOUT: Span = Span::secs(60);
+
+/// The reason an object is unhealthy.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum UnhealthyReason {
+    /// This pod is unhealthy; its status has the reason.
+    Pod(ObjectKey),
+    /// A container of this pod has restarted and has not yet run for longer than it did before the restart.
+    Again(ObjectKey),
+    /// This pod is reported ready, but its node or process is down.
+    Unnoticed(ObjectKey),
+    /// No controller has reconciled the object's latest change.
+    Unheeded,
+    /// The workload has fewer ready, updated pods than desired.
+    TooFew {
+        /// The number of ready pods.
+        ready: i32,
+        /// The desired number of pods.
+        wanted: i32,
+    },
+    /// A Job failed for this reason.
+    GaveUp(Str),
+    /// A Service has no ready endpoints.
+    Nobody,
+    /// A Service's pods are ready, but none listens on this port.
+    Closed(i32),
+    /// A DaemonSet has no eligible node.
+    NoNode,
+    /// The scale target does not exist.
+    NoTarget(MissingReference),
+    /// The autoscaler is inactive. Holds its status message.
+    NotScaling(Str),
+    /// The autoscaler cannot scale, regardless of metrics.
+    NeverScaling(Str),
+    /// The backend Service does not exist.
+    NoBackend {
+        /// The missing Service.
+        service: ObjectKey,
+        /// Whether the namespace has no user-defined Services or pods, which suggests that they are deployed
+        /// separately.
+        alone: bool,
+    },
+    /// The backend Service does not have this port.
+    NoPort(ObjectKey, Str),
+    /// The controller rejects the route or returns errors for it. Holds the status message.
+    NotServed(Str),
+    /// An unused claim is not bound to a volume.
+    Unbound {
+        /// The latest event message for the claim.
+        why: Str,
+        /// No storage class or volume was supplied, so they may be deployed separately.
+        alone: bool,
+    },
+    /// Deletion is overdue, possibly blocked by these finalizers.
+    Stuck(Vec<Str>),
+}
+
+/// A referenced object that does not exist.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct MissingReference {
+    /// The referenced kind.
+    pub kind: Kind,
+    /// The referenced name.
+    pub name: Str,
+    /// Whether no object of this kind exists, which suggests that the target is deployed separately.
+    /// Otherwise, the name is probably misspelled.
+    pub alone: bool,
+}
+
+impl MissingReference {
+    /// Returns the reference if its target is missing from the namespace of `object`.
+    fn find(
+        object: &Object,
+        kind: Kind,
+        name: &Str,
+        model: &CommittedState,
+    ) -> Option<MissingReference> {
+        let namespace = &object.meta().namespace;
+        let key = ObjectKey::new(namespace.clone(), name.clone());
+        if model.get(kind, &key).is_some() {
+            return None;
+        }
+        let alone = model.in_namespace(kind, namespace).next().is_none();
+        Some(MissingReference { kind, name: name.clone(), alone })
+    }
+}
+
+impl UnhealthyReason {
+    /// Whether this is a failure, rather than a warning about something that may be intentional.
+    pub fn is_fault(&self) -> bool {
+        match self {
+            UnhealthyReason::NoNode | UnhealthyReason::NotScaling(_) => false,
+            UnhealthyReason::NoTarget(missing) => !missing.alone,
+            UnhealthyReason::Unbound { alone, .. } | UnhealthyReason::NoBackend { alone, .. } => {
+                !alone
+            }
+            UnhealthyReason::Pod(_)
+            | UnhealthyReason::Again(_)
+            | UnhealthyReason::Unnoticed(_)
+            | UnhealthyReason::Unheeded
+            | UnhealthyReason::TooFew { .. }
+            | UnhealthyReason::GaveUp(_)
+            | UnhealthyReason::Nobody
+            | UnhealthyReason::Closed(_)
+            | UnhealthyReason::NoPort(..)
+            | UnhealthyReason::NotServed(_)
+            | UnhealthyReason::NeverScaling(_)
+            | UnhealthyReason::Stuck(_) => true,
+        }
+    }
+}
+
+/// The unhealthy objects at the end of a run, keyed by top-level owner.
+///
+/// In a plan with steps, a container may have been killed once on purpose, so only a second restart counts.
+pub fn unhealthy_objects(run: &Run) -> OrderedMap<(Kind, ObjectKey), UnhealthyReason> {
+    find_unhealthy_and_exempt(run).0
+}
+
+/// Returns the unhealthy objects, and separately those that are exempt because they were already unhealthy in
+/// the initial cluster dump.
+pub(super) fn find_unhealthy_and_exempt(
+    run: &Run,
+) -> (OrderedMap<ObjectId, UnhealthyReason>, Vec<ObjectId>) {
+    let Some(observation) = run.seen() else { return Default::default() };
+    let (plan, model, now) = (run.plan(), &observation.model, run.now());
+    let is_harmless = |step: &Action| matches!(step, Action::CreateJob(_) | Action::Apply(_));
+    let manual = run.actions().iter().map(|(_, entry)| &entry.action);
+    let mut steps = plan.steps.iter().map(|step| &step.action.value).chain(manual);
+    let has_faults = steps.any(|step| !is_harmless(step));
+    let index = FinalStateIndex::new(model);
+    let min_restarts = if has_faults { 2 } else { 1 };
+    let mut found = OrderedMap::new();
+    for pod in model.of::<Pod>() {
+        let root = root_owner(pod, model);
+        if let Some(reason) = check_pod(pod, &root, (now, min_restarts)) {
+            found.entry(root).or_insert(reason);
+        }
+    }
+    let is_unattended =
+        control_plane_outage(run).is_some_and(|outage| outage != ControlPlaneOutage::Scheduler);
+    for object in model.everything() {
+        let id = (object.kind(), object.key());
+        let counted = || {
+            is_unattended
+                .then(|| stale_status::check_unreconciled_workload(object, model))
+                .flatten()
+        };
+        if let Some(reason) = check_stuck_deletion(object, now)
+            .or_else(|| check_object(&plan.cluster.catalog, object, &index, now))
+            .or_else(counted)
+        {
+            found.entry(id).or_insert(reason);
+        }
+    }
+    let unresponsive = stale_status::unresponsive_pods(run, model);
+    for pod in &unresponsive {
+        found
+            .entry(root_owner(pod, model))
+            .or_insert(UnhealthyReason::Unnoticed(pod.metadata.key()));
+    }
+    let exempt =
+        dump_baseline::remove_preexisting_failures(&mut found, plan, (model, &unresponsive));
+    (found, exempt)
+}
+
+/// Follows controller references to the pod's top-level owner.
+fn root_owner(pod: &Pod, model: &CommittedState) -> (Kind, ObjectKey) {
+    let mut id = (Kind::Pod, pod.metadata.key());
+    let mut owner = pod.metadata.controller();
+    while let Some(next) = owner {
+        let key = ObjectKey::new(pod.metadata.namespace.clone(), next.name.clone());
+        let Some(object) = model.get(next.kind, &key) else { break };
+        id = (next.kind, key);
+        owner = object.meta().controller();
+    }
+    id
+}
+
+/// Finds pod problems that the workload's status does not show. Job pods are checked with their Job.
+fn check_pod(
+    pod: &Pod,
+    root: &(Kind, ObjectKey),
+    (now, min_restarts): (SimTime, i32),
+) -> Option<UnhealthyReason> {
+    let key = pod.metadata.key();
+    if matches!(root.0, Kind::Job | Kind::CronJob) {
+        return None;
+    }
+    let alone = root.0 == Kind::Pod;
+    let ended = pod.status.phase == PodPhase::Failed;
+    if alone && (ended || !pod.is_well()) || !ended && is_blocked(pod) {
+        // Ignore terminating pods; stuck deletions are checked separately.
+        return (!pod.metadata.is_terminating()).then_some(UnhealthyReason::Pod(key));
+    }
+    let all = &pod.status.container_statuses;
+    let restarted = all.iter().any(|container| {
+        container.restart_count >= min_restarts && has_restarted_recently(container, now)
+    });
+    (restarted || ended && is_replacement_too_young(pod, now))
+        .then_some(UnhealthyReason::Again(key))
+}
+
+/// Whether a pod is blocked by a non-transient problem.
+fn is_blocked(pod: &Pod) -> bool {
+    let transient = ["", "ContainerCreating", "PodInitializing"];
+    let is_failing = |container: &ContainerStatus| {
+        let waits = container.state.waiting.as_ref();
+        let ended = container.state.terminated.as_ref();
+        waits.is_some_and(|waits| !transient.contains(&waits.reason.as_str()))
+            || ended.is_some_and(|end| end.exit_code != 0)
+    };
+    let scheduled = pod.status.conditions.get(&well_known_constants::POD_SCHEDULED);
+    let status = &pod.status;
+    status.init_container_statuses.iter().chain(&status.container_statuses).any(is_failing)
+        || scheduled.is_some_and(|condition| condition.reason == "Unschedulable")
+}
+
+/// Whether a container has restarted and has not yet run for longer than it did before the restart.
+fn has_restarted_recently(container: &ContainerStatus, now: SimTime) -> bool {
+    let ContainerState { running: Some(runs), .. } = &container.state else { return false };
+    let Some(end) = &container.last_state.terminated else { return false };
+    let before = end.finished_at.0.since(end.started_at.0);
+    now.since(runs.started_at.0) <= add_run_time_margin(before)
+}
+
+/// Whether the replacement for a terminated pod has not yet run for longer than the terminated pod did.
+fn is_replacement_too_young(pod: &Pod, now: SimTime) -> bool {
+    let ends = pod
+        .status
+        .container_statuses
+        .iter()
+        .filter_map(|container| container.state.terminated.as_ref());
+    let Some(end) = ends.map(|end| end.finished_at.0).max() else { return false };
+    let lived = pod.status.start_time.map_or(Span::ZERO, |start| end.since(start.0));
+    now.since(end) <= add_run_time_margin(lived)
+}
+
+/// Adds a margin, since run times vary.
+fn add_run_time_margin(before: Span) -> Span {
+    before + before / 8 + Span::secs(1)
+}
+
+fn check_stuck_deletion(object: &Object, now: SimTime) -> Option<UnhealthyReason> {
+    let meta = object.meta();
+    // A pod lost with its node is either replaced or reported as a missing replica.
+    let lost = object.kind() == Kind::Pod && meta.controller().is_some();
+    let late = now.since(meta.deletion_timestamp?.0) > DELETION_TIMEOUT;
+    (late && !(lost && meta.finalizers.is_empty()))
+        .then(|| UnhealthyReason::Stuck(meta.finalizers.to_vec()))
+}
+
+/// Checks the overall health of a workload, Service or similar object.
+fn check_object<'m>(
+    catalog: &Catalog,
+    object: &'m Object,
+    index: &FinalStateIndex<'m>,
+    now: SimTime,
+) -> Option<UnhealthyReason> {
+    let model = index.model;
+    // The health of a custom resource is unknown, so check the objects that its operator created.
+    let is_part =
+        object.meta().controller().is_some_and(|owner| !matches!(owner.kind, Kind::Custom(_)));
+    if object.meta().is_terminating() || is_part {
+        return None;
+    }
+    if let Object::Service(service) = object {
+        let no_endpoints = has_no_endpoints(service, index).then_some(UnhealthyReason::Nobody);
+        return no_endpoints
+            .or_else(|| find_closed_port(catalog, service, index).map(UnhealthyReason::Closed));
+    }
+    if let Object::Job(job) = object {
+        return check_job(job, model, now)?.err();
+    }
+    if let Object::PersistentVolumeClaim(claim) = object {
+        return unbound_claims::check_claim(claim, index, now);
+    }
+    if object.kind() == Kind::CronJob {
+        return check_cron_job(object, index, now);
+    }
+    if let Object::HorizontalPodAutoscaler(scaler) = object {
+        return check_autoscaler(scaler, object, model);
+    }
+    if prometheus_operator::KINDS.contains(&object.kind()) {
+        return check_operator_workload(object, index);
+    }
+    if object.kind() == Kind::Ingress {
+        return broken_routes::check_ingress(object, model);
+    }
+    if object.kind() == HTTP_ROUTE {
+        return broken_routes::check_http_route(object, model);
+    }
+    // A DaemonSet is presumably meant to run on at least one node.
+    if object.kind() == Kind::DaemonSet
+        && object.progress().is_some_and(|progress| progress.wanted == 0)
+    {
+        return Some(UnhealthyReason::NoNode);
+    }
+    let (ready, desired) = if let Object::Deployment(deployment) = object {
+        let updated = if deployment.spec.paused {
+            deployment.spec.replicas
+        } else {
+            deployment.status.updated_replicas
+        };
+        (deployment.status.ready_replicas.min(updated), deployment.spec.replicas)
+    } else if let Object::ReplicaSet(set) = object {
+        (set.status.ready_replicas, set.spec.replicas)
+    } else {
+        object.progress().map(|progress| (progress.ready, progress.wanted))?
+    };
+    if ready >= desired {
+        return None;
+    }
+    let pods = model.pods_of(object.kind(), &object.key());
+    let unhealthy = pods.into_iter().find(|pod| !pod.is_well() && !pod.is_terminal());
+    Some(unhealthy.map_or(UnhealthyReason::TooFew { ready, wanted: desired }, |pod| {
+        UnhealthyReason::Pod(pod.metadata.key())
+    }))
+}
+
+/// Reports a Prometheus or Alertmanager whose installed operator has not created a StatefulSet of the desired
+/// size.
+fn check_operator_workload(
+    object: &Object,
+    index: &FinalStateIndex<'_>,
+) -> Option<UnhealthyReason> {
+    let (model, operator) = (index.model, operator_container(index.operator?)?);
+    let desired = stateful_set(object, operator)?.spec.replicas;
+    let set = model.get(Kind::StatefulSet, &set_of(object));
+    let replicas = set.and_then(Object::replicas).unwrap_or(0);
+    let ready = set.and_then(Object::progress).map_or(0, |progress| progress.ready);
+    (replicas < desired).then_some(UnhealthyReason::TooFew { ready, wanted: desired })
+}
+
+/// Finds why an autoscaler does not scale. Missing metrics or requests may be temporary; an unscalable or
+/// shared target is permanent.
+fn check_autoscaler(
+    scaler: &HorizontalPodAutoscaler,
+    object: &Object,
+    model: &CommittedState,
+) -> Option<UnhealthyReason> {
+    let target = &scaler.spec.scale_target_ref;
+    let missing = || MissingReference::find(object, target.kind, &target.name, model);
+    if let Some(mut missing) = (!target.is_of_no_kind()).then(missing).flatten() {
+        // If a workload of another kind has that name, the reference has the wrong kind.
+        let key = ObjectKey::new(object.meta().namespace.clone(), target.name.clone());
+        let workloads =
+            [Kind::DaemonSet, Kind::Deployment, Kind::ReplicationController, Kind::StatefulSet];
+        missing.alone &= !workloads.contains(&target.kind)
+            || workloads.into_iter().all(|kind| model.get(kind, &key).is_none());
+        return Some(UnhealthyReason::NoTarget(missing));
+    }
+    let conditions = &scaler.status.conditions;
+    let fails = |kind: &Str| {
+        conditions.get(kind).filter(|condition| condition.status == ConditionStatus::False)
+    };
+    if let Some(able) = fails(&ABLE_TO_SCALE) {
+        return Some(UnhealthyReason::NeverScaling(able.message.clone()));
+    }
+    let active =
+        fails(&SCALING_ACTIVE).filter(|condition| condition.reason != "ScalingDisabled")?;
+    let reason = active.message.clone();
+    let is_shared = active.reason == AMBIGUOUS_SELECTOR;
+    Some(if is_shared {
+        UnhealthyReason::NeverScaling(reason)
+    } else {
+        UnhealthyReason::NotScaling(reason)
+    })
+}
+
+/// Whether a Service that should have pods has no ready endpoints. Scaling to zero is not a failure.
+fn has_no_endpoints<'m>(service: &'m Service, index: &FinalStateIndex<'m>) -> bool {
+    let model = index.model;
+    let selects = !service.spec.selector.is_empty()
+        && service.spec.kind != crate::api::service::ServiceType::ExternalName;
+    if !selects || model.ready_endpoints(&service.metadata.key()) > 0 {
+        return false;
+    }
+    let mut backends = index.objects_selected_by(service).peekable();
+    backends.peek().is_none() || backends.any(should_have_pods)
+}
+
+/// Finds a target port on which no pod listens, judging by image and command.
+fn find_closed_port<'m>(
+    catalog: &Catalog,
+    service: &'m Service,
+    index: &FinalStateIndex<'m>,
+) -> Option<i32> {
+    let pods = index.objects_selected_by(service).filter_map(Pod::of).map(AsRef::as_ref);
+    let mut pods = pods.filter(|pod: &&Pod| pod.is_ready());
+    let first = pods.next()?;
+    let pods: Vec<&Pod> = std::iter::once(first).chain(pods).collect();
+    let targets = service.spec.ports.iter().filter(|port| port.protocol != "UDP");
+    // An unresolved port name is already reported as missing endpoints.
+    let numbers = targets.map(|port| match &port.target_port {
+        Some(target) => first.spec.resolve_port(target, &port.protocol),
+        None => Some(port.port),
+    });
+    let opens = |port| {
+        pods.iter()
+            .any(|pod| listening_ports(catalog, pod).is_none_or(|ports| ports.contains(&port)))
+    };
+    numbers.flatten().find(|port| !opens(*port))
+}
+
+/// The ports that a pod listens on, or `None` if unknown for any container.
+fn listening_ports(catalog: &Catalog, pod: &Pod) -> Option<Vec<i32>> {
+    let spec = &pod.spec;
+    let first = spec.init_containers.len();
+    let ports_of = |(container, position): (&Container, usize)| {
+        let index = ContainerIndex(u16::try_from(position).ok()?);
+        let behavior =
+            shell::predict_behavior(catalog, (spec, index), &pod.metadata, &|_| Some(true));
+        behavior
+            .and_then(|behavior| behavior.ports)
+            .or_else(|| shell::known_ports(catalog, container))
+    };
+    let has_sidecars =
+        spec.init_containers.iter().any(|container| container.restart_policy.is_some());
+    let ports: Option<Vec<Vec<i32>>> = spec.containers.iter().zip(first..).map(ports_of).collect();
+    ports.filter(|_| !has_sidecars).map(|ports| ports.concat())
+}

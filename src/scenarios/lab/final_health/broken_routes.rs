@@ -1,0 +1,92 @@
+//! Finds Ingresses and Gateway API routes that have no backend.
+//!
+//! Such a route returns errors with any controller, so it is a failure, like a Service without pods. A file
+//! with only routes gets a warning, since the backends may be in another file.
+
+use crate::api::gateway::{GATEWAY, HttpRouteRule, RouteRules};
+use crate::api::ingress::IngressRules;
+use crate::api::service::ServiceType;
+use crate::api::{IntOrString, Kind, Object, ObjectKey, Resource as _, Service, Str, Unstructured};
+use crate::observe::CommittedState;
+
+use super::{MissingReference, UnhealthyReason};
+
+/// This port name refers to an action defined in an annotation, not to a Service.
+/// Source: kubernetes-sigs/aws-load-balancer-controller:docs/guide/ingress/annotations.md, `actions`.
+const ANNOTATION_PORT: &str = "use-annotation";
+
+pub(super) fn check_ingress(ingress: &Object, model: &CommittedState) -> Option<UnhealthyReason> {
+    let Object::Stored(stored) = ingress else { return None };
+    let rules = IngressRules::of(stored)?;
+    rules.backends().find_map(|backend| {
+        let port = match &backend.port {
+            IntOrString::String(name) if name == ANNOTATION_PORT => return None,
+            IntOrString::String(name) => name.clone(),
+            IntOrString::Int(number) => number.to_string().into(),
+        };
+        check_backend((&backend.service, port), model, &|service| {
+            backend.port_of(service).is_some()
+        })
+    })
+}
+
+/// Finds why an HTTPRoute returns errors. Services and Gateways in other namespaces may be deployed
+/// separately.
+pub fn check_http_route(route: &Object, model: &CommittedState) -> Option<UnhealthyReason> {
+    let Object::Stored(stored) = route else { return None };
+    let (rules, namespace) = (RouteRules::of(stored)?, &route.meta().namespace);
+    let is_local = |key: &ObjectKey| key.namespace == *namespace;
+    let mut gateways =
+        rules.parents.iter().filter_map(|parent| parent.gateway(namespace)).filter(is_local);
+    let gateway = gateways.find_map(|key| MissingReference::find(route, GATEWAY, &key.name, model));
+    if let Some(gateway) = gateway.filter(|missing| !missing.alone) {
+        return Some(UnhealthyReason::NotServed(
+            format!("Gateway {} not found", gateway.name).into(),
+        ));
+    }
+    let mut all_services_exist = true;
+    for backend in
+        rules.rules.iter().flat_map(HttpRouteRule::leads_to).filter(|backend| backend.is_service())
+    {
+        let (key, port) = (backend.service(namespace), backend.port());
+        let has_port =
+            |service: &Service| service.spec.ports.iter().any(|exposed| exposed.port == port);
+        match check_backend((&key, port.to_string().into()), model, &has_port) {
+            Some(UnhealthyReason::NoBackend { .. }) if !is_local(&key) => {
+                all_services_exist = false
+            }
+            Some(reason) => return Some(reason),
+            None => {}
+        }
+    }
+    rejection_message(stored, all_services_exist).map(UnhealthyReason::NotServed)
+}
+
+/// Checks that the backend Service and port exist. An ExternalName Service need not list ports.
+fn check_backend(
+    (key, port): (&ObjectKey, Str),
+    model: &CommittedState,
+    has_port: &dyn Fn(&Service) -> bool,
+) -> Option<UnhealthyReason> {
+    let Some(service) = model.get(Kind::Service, key).and_then(Service::of) else {
+        let objects_of = |kind| model.in_namespace(kind, &key.namespace);
+        // Ignore the built-in `kubernetes` Service.
+        let mut services =
+            objects_of(Kind::Service).filter(|service| service.meta().name != "kubernetes");
+        let alone = services.next().is_none() && objects_of(Kind::Pod).next().is_none();
+        return Some(UnhealthyReason::NoBackend { service: key.clone(), alone });
+    };
+    let fits = service.spec.kind == ServiceType::ExternalName || has_port(service);
+    (!fits).then(|| UnhealthyReason::NoPort(key.clone(), port))
+}
+
+/// The first false condition of a route. `BackendNotFound` counts only if all Services exist.
+fn rejection_message(route: &Unstructured, all_services_exist: bool) -> Option<Str> {
+    let parents = route.at("/status/parents")?.as_array()?;
+    let mut all = parents.iter().filter_map(|parent| parent["conditions"].as_array()).flatten();
+    let failed = all.find(|condition| {
+        condition["status"] == "False"
+            && (all_services_exist || condition["reason"] != "BackendNotFound")
+    })?;
+    Some(format!("{}: {}", failed["reason"].as_str()?, failed["message"].as_str()?).into())
+}

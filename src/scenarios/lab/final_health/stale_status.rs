@@ -1,0 +1,106 @@
+//! Finds failures that object statuses do not show, because they are not yet detected or cannot be recorded.
+
+use crate::Run;
+use crate::api::pod::RestartPolicy;
+use crate::api::well_known_constants::NS_KUBE_SYSTEM;
+use crate::api::{Kind, Object, Pod};
+use crate::cluster::{ActorRole, ElectionGroup};
+use crate::kernel::{ActorState, OrderedMap, OrderedSet, Slot};
+use crate::observe::{CommittedState, is_system_pod};
+use crate::runtime::PodActivity;
+use crate::wire::etcd::AlarmType;
+
+use super::UnhealthyReason;
+
+/// A control plane failure that can leave statuses stale.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ControlPlaneOutage {
+    /// Writes fail because no API server can reach an etcd leader, or etcd is full.
+    Writes,
+    /// The controller manager has no leader.
+    Controllers,
+    /// The scheduler has no leader.
+    Scheduler,
+}
+
+/// The most severe current outage. Always `None` without Kubernetes.
+pub fn control_plane_outage(run: &Run) -> Option<ControlPlaneOutage> {
+    let (sim, world) = (run.sim(), run.sim().world());
+    let (directory, counts) = (world.directory(), world.directory().counts());
+    let runs = |slot: Slot| sim.state(slot) == ActorState::Running;
+    let reaches = |from: Slot, to: Slot| runs(from) && !sim.links().severs(from, to);
+    let serves = |leader: Slot| {
+        let members = (0..counts.etcd_members).map(|index| directory.slot(ActorRole::Etcd(index)));
+        let servers =
+            (0..counts.control_planes).map(|index| directory.slot(ActorRole::ApiServer(index)));
+        members
+            .filter(|member| reaches(*member, leader))
+            .any(|member| servers.clone().any(|server| reaches(server, member)))
+    };
+    let is_full = world.etcd().any(|member| member.store().has_alarm(AlarmType::NoSpace));
+    let all = [
+        (
+            ControlPlaneOutage::Writes,
+            !is_full && world.leader(ElectionGroup::Etcd, runs).is_some_and(serves),
+        ),
+        (ControlPlaneOutage::Controllers, world.leader(ElectionGroup::Controllers, runs).is_some()),
+        (ControlPlaneOutage::Scheduler, world.leader(ElectionGroup::Scheduler, runs).is_some()),
+    ];
+    all.into_iter().find(|(_, works)| counts.control_planes > 0 && !works).map(|(halt, _)| halt)
+}
+
+/// Pods that are reported ready but do not respond.
+pub(super) fn unresponsive_pods<'m>(run: &Run, model: &'m CommittedState) -> Vec<&'m Pod> {
+    let (sim, world) = (run.sim(), run.sim().world());
+    let mut by_node: OrderedMap<&str, Vec<&Pod>> = OrderedMap::new();
+    for pod in model.of::<Pod>() {
+        if pod.is_ready() && !pod.metadata.is_terminating() && !is_system_pod(pod) {
+            by_node.entry(&pod.spec.node_name).or_default().push(pod);
+        }
+    }
+    let unresponsive = by_node.into_iter().flat_map(|(node, mut pods)| {
+        let Some(machine) = world.runtime_of(node) else { return Vec::new() };
+        if sim.state(machine) == ActorState::Running {
+            // A run-to-completion pod may be starting or already finished.
+            let is_healthy = |pod: &Pod, state: PodActivity| match state {
+                PodActivity::Hangs => false,
+                PodActivity::Works(_) | PodActivity::Lags => true,
+                PodActivity::Fetches(_)
+                | PodActivity::Starts(_)
+                | PodActivity::Ends
+                | PodActivity::Rests => pod.spec.restart_policy != RestartPolicy::Always,
+            };
+            let hosted = world.aboard(node, run.now()).into_iter();
+            let healthy: OrderedSet<_> = hosted
+                .filter(|(pod, state)| is_healthy(pod, *state))
+                .map(|(pod, _)| pod.metadata.uid)
+                .collect();
+            pods.retain(|pod| !healthy.contains(&pod.metadata.uid));
+        }
+        pods
+    });
+    unresponsive.collect()
+}
+
+/// Checks a workload by counting its pods, for when no controller updates its status.
+pub(super) fn check_unreconciled_workload(
+    object: &Object,
+    model: &CommittedState,
+) -> Option<UnhealthyReason> {
+    let (kind, meta) = (object.kind(), object.meta());
+    let is_workload =
+        matches!(kind, Kind::Deployment | Kind::ReplicaSet | Kind::StatefulSet | Kind::DaemonSet);
+    if !is_workload || meta.controller().is_some() || meta.namespace == NS_KUBE_SYSTEM {
+        return None;
+    }
+    let json = object.to_json();
+    if json["status"]["observedGeneration"].as_i64() < json["metadata"]["generation"].as_i64() {
+        return Some(UnhealthyReason::Unheeded);
+    }
+    let desired =
+        object.progress().map(|progress| progress.wanted).or_else(|| object.replicas())?;
+    let pods = model.pods_of(kind, &object.key());
+    let ready = pods.iter().filter(|pod| pod.is_ready() && !pod.metadata.is_terminating()).count();
+    let ready = i32::try_from(ready).unwrap_or(i32::MAX);
+    (ready < desired).then_some(UnhealthyReason::TooFew { ready, wanted: desired })
+}

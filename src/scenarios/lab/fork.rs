@@ -1,0 +1,127 @@
+//! Forks a run: the same run with one change.
+
+use std::sync::Arc;
+
+use crate::cluster::BuildError;
+use crate::kernel::SimTime;
+use crate::scenario::plan::Plan;
+
+use super::action_journal::UserAction;
+use super::incremental_seek::SeekTarget;
+use super::run::{Run, RunOptions};
+use super::timeline::Timeline;
+
+/// The change that a fork applies.
+#[derive(Clone, Debug, PartialEq)]
+pub enum ForkChange {
+    /// No change: the fork is identical until the user acts.
+    Nothing,
+    /// Overrides a component flag from the start of the run.
+    Setting(String, String),
+    /// Uses another seed from the start of the run.
+    Seed(u64),
+    /// Omits the plan step at this index.
+    WithoutStep(usize),
+    /// Omits the user action at this index.
+    WithoutAction(usize),
+    /// Performs an action at the cursor.
+    Act(Box<UserAction>),
+}
+
+impl ForkChange {
+    /// Whether the fork must be replayed from the start, as a flag or seed cannot change mid-run.
+    pub fn begins_anew(&self) -> bool {
+        match self {
+            ForkChange::Setting(..)
+            | ForkChange::Seed(_)
+            | ForkChange::WithoutStep(_)
+            | ForkChange::WithoutAction(_) => true,
+            ForkChange::Nothing | ForkChange::Act(_) => false,
+        }
+    }
+}
+
+impl Run {
+    /// Runs the same plan, seed and user actions again, up to an earlier time.
+    #[doc(hidden)]
+    pub fn replay_until(&self, at: SimTime) -> Option<Run> {
+        let options = RunOptions { seed: Some(self.sim().seed()), observe: true };
+        let mut replay = Run::new(self.plan().clone(), options).ok()?;
+        replay.sync_actions(self.actions());
+        replay.play_until(at);
+        Some(replay)
+    }
+}
+
+impl Timeline {
+    /// Drops the user actions after the cursor. Returns the previous timeline if any were dropped.
+    #[doc(hidden)]
+    pub fn drop_later_actions(&mut self) -> Option<Timeline> {
+        let cursor = self.cursor();
+        let first_later = self.actions().iter().position(|(at, _)| at > cursor.at)?;
+        let (previous, earlier) = (self.clone(), self.actions().actions_until(cursor.at));
+        let is_before =
+            |run: &Run| run.steps() <= cursor.step && run.actions().len() <= first_later;
+        let mut start = self.checkpoints.last_matching(is_before).clone();
+        if is_before(&start) {
+            self.checkpoints.truncate_after(start.steps());
+            start.sync_actions(&earlier);
+            (self.cursor, self.frontier) = (start, None);
+        } else {
+            // A fork that was replayed from the start already includes its user actions in its first
+            // checkpoint.
+            *self = self.restart_with(start.plan().clone(), &earlier, start.sim().seed()).ok()?;
+        }
+        while !self.go_on(SeekTarget::Back(cursor), u64::MAX) {}
+        Some(previous)
+    }
+
+    /// Creates an independent timeline with one change and the cursor at the same time.
+    ///
+    /// Errors: the changed cluster cannot be built.
+    pub fn fork(&self, change: ForkChange) -> Result<Timeline, BuildError> {
+        let restarts = change.begins_anew();
+        let mut forked = self.fork_off(change)?;
+        if restarts {
+            forked.seek(self.cursor().at);
+        }
+        Ok(forked)
+    }
+
+    /// Like `fork`, but if the fork must be replayed from the start, leaves it at time zero so that the front
+    /// end can advance it incrementally.
+    ///
+    /// Errors: the changed cluster cannot be built.
+    pub fn fork_off(&self, change: ForkChange) -> Result<Timeline, BuildError> {
+        let (plan, seed) = (self.run().plan(), self.run().sim().seed());
+        let actions = self.run().actions();
+        match change {
+            ForkChange::Nothing => Ok(self.clone()),
+            ForkChange::Setting(name, value) => {
+                let mut changed = Plan::clone(plan);
+                crate::scenario::settings::assign_setting(
+                    &mut changed.cluster.settings,
+                    &name,
+                    &value,
+                );
+                self.restart_with(Arc::new(changed), actions, seed)
+            }
+            ForkChange::Seed(seed) => self.restart_with(plan.clone(), actions, seed),
+            ForkChange::WithoutStep(number) => {
+                let mut changed = Plan::clone(plan);
+                if number < changed.steps.len() {
+                    changed.steps.remove(number);
+                }
+                self.restart_with(Arc::new(changed), actions, seed)
+            }
+            ForkChange::WithoutAction(number) => {
+                self.restart_with(plan.clone(), &actions.without_action(number), seed)
+            }
+            ForkChange::Act(action) => {
+                let mut forked = self.clone();
+                forked.act(*action);
+                Ok(forked)
+            }
+        }
+    }
+}

@@ -1,0 +1,158 @@
+//! Caches the results of a predicate's leaves and re-evaluates only stale ones.
+
+use std::sync::Arc;
+
+use crate::api::{Object, Str};
+use crate::observe::invalidation_journal::JournalEntry;
+use crate::observe::{CommittedState, ObjectChange, Observation};
+use crate::predicate_evaluation::incremental_counts::MatchCount;
+use crate::predicate_evaluation::{
+    Evaluation, evaluate_audit_event, evaluate_composite, event_matches, event_result, holds,
+    signed_leaves,
+};
+use crate::scenario::expect::predicate::Predicate;
+
+use super::partial_match::FittingMatches;
+use super::predicate_dependencies::pattern_of;
+
+#[derive(Clone, Debug)]
+pub(super) struct CachedPredicate {
+    predicate: Arc<Predicate>,
+    /// The leaves, in left-to-right order.
+    pub(super) leaves: Vec<CachedLeaf>,
+}
+
+/// A predicate other than `all`, `any` and `not`.
+#[derive(Clone, Debug)]
+pub(super) struct CachedLeaf {
+    pub(super) predicate: Arc<Predicate>,
+    /// `None` when the cached result is stale.
+    result: Option<Evaluation>,
+    tally: Option<MatchCount>,
+    fitting: Option<Box<FittingMatches>>,
+}
+
+impl CachedPredicate {
+    pub(super) fn new(predicate: &Predicate) -> CachedPredicate {
+        let predicate = Arc::new(predicate.clone());
+        let mut leaves = Vec::new();
+        evaluate_composite(&predicate, &mut |leaf| {
+            let is_root = std::ptr::eq(leaf, predicate.as_ref());
+            let predicate = if is_root { predicate.clone() } else { Arc::new(leaf.clone()) };
+            leaves.push(CachedLeaf { predicate, result: None, tally: None, fitting: None });
+            Evaluation::default()
+        });
+        CachedPredicate { predicate, leaves }
+    }
+
+    pub(super) fn evaluate(&mut self, observation: &Observation) -> Evaluation {
+        let mut leaves = self.leaves.iter_mut();
+        evaluate_composite(&self.predicate, &mut |_| {
+            leaves.next().map(|leaf| leaf.evaluate(observation)).unwrap_or_default()
+        })
+    }
+
+    /// Starts tracking individual objects for each leaf that has a name pattern and must be false for the
+    /// predicate to equal `wanted`.
+    pub(super) fn track_partial_matches(&mut self, wanted: bool) {
+        for (leaf, (predicate, wanted)) in
+            self.leaves.iter_mut().zip(signed_leaves(&self.predicate, wanted))
+        {
+            leaf.fitting = if wanted { None } else { FittingMatches::new(predicate) };
+        }
+    }
+
+    /// Returns an object that satisfies a leaf on its own, if the predicate would differ from `wanted` when
+    /// one matching object were enough to satisfy each pattern.
+    pub(super) fn find_partial_match(
+        &mut self,
+        wanted: bool,
+        observation: &Observation,
+    ) -> Option<Str> {
+        let first = |leaf: &mut CachedLeaf| leaf.fitting.as_mut()?.first(observation);
+        let name = self.leaves.iter_mut().find_map(first)?;
+        let mut results = self
+            .leaves
+            .iter_mut()
+            .map(|leaf| first(leaf).is_some() || leaf.evaluate(observation).0);
+        let (holds, _) = evaluate_composite(&self.predicate, &mut |_| {
+            (results.next() == Some(true), String::new())
+        });
+        (holds != wanted).then_some(name)
+    }
+
+    /// Drops every cached result.
+    pub(super) fn invalidate(&mut self) {
+        for leaf in &mut self.leaves {
+            leaf.invalidate();
+            leaf.fitting.iter_mut().for_each(|fitting| fitting.invalidate());
+        }
+    }
+}
+
+impl CachedLeaf {
+    fn evaluate(&mut self, observation: &Observation) -> Evaluation {
+        if let Some(result) = &self.result {
+            return result.clone();
+        }
+        self.tally = self
+            .tally
+            .or_else(|| MatchCount::count_from_scratch(&self.predicate, &observation.model));
+        let counted = self.tally.and_then(|tally| tally.evaluate_from_counts(&self.predicate));
+        self.result.insert(counted.unwrap_or_else(|| holds(&self.predicate, observation))).clone()
+    }
+
+    fn invalidate(&mut self) {
+        (self.result, self.tally) = (None, None);
+    }
+
+    /// Applies a relevant journal entry. Returns whether the result may have changed.
+    pub(super) fn apply_journal_entry(
+        &mut self,
+        entry: &JournalEntry,
+        model: &CommittedState,
+    ) -> bool {
+        self.fitting.iter_mut().for_each(|fitting| fitting.apply_journal_entry(entry));
+        if let (Predicate::Audited(spec), JournalEntry::Audit(event)) = (&*self.predicate, entry) {
+            return evaluate_audit_event(spec, event)
+                .is_some_and(|result| self.latch_result(result));
+        }
+        if let JournalEntry::Object(change) = entry {
+            return self.apply_object_change(change, model);
+        }
+        self.invalidate();
+        true
+    }
+
+    fn apply_object_change(&mut self, change: &ObjectChange, model: &CommittedState) -> bool {
+        if let Predicate::Event(filter) = &*self.predicate {
+            let fits =
+                matches!(&change.new, Some(Object::Event(new)) if event_matches(filter, new));
+            return fits && self.latch_result(event_result(true));
+        }
+        if let Some(tally) = &mut self.tally
+            && MatchCount::counted_kind(&self.predicate) == Some(change.kind)
+        {
+            let altered = tally.apply_change(&self.predicate, change, model);
+            self.result.take_if(|_| altered);
+            return altered;
+        }
+        let key = &change.key;
+        let is_read = pattern_of(&self.predicate)
+            .is_none_or(|pattern| pattern.matches(change.kind, &key.namespace, &key.name));
+        if is_read {
+            self.invalidate();
+        }
+        is_read
+    }
+
+    /// Stores the result of a predicate that can never become false again after it is true. Returns `true`
+    /// the first time the result is stored.
+    fn latch_result(&mut self, result: Evaluation) -> bool {
+        let is_new = self.result.as_ref().is_none_or(|(holds, _)| !holds);
+        if is_new {
+            self.result = Some(result);
+        }
+        is_new
+    }
+}

@@ -1,0 +1,135 @@
+//! Simulation runs: stepping, verdicts, recording, replay and seed sweeps.
+//!
+//! | File | Contents |
+//! |---|---|
+//! | `cluster_spec` | builds a cluster specification from a validated plan |
+//! | `run` | interleaves scheduled actions with the kernel's events |
+//! | `judge` | evaluates expectations over time |
+//! | `guarantees` | the checkers of Kubernetes' own guarantees |
+//! | `verdict` | passed, failed or inconclusive, with reasons and assumptions |
+//! | `missed_steps` | steps that reached no target or could have no effect |
+//! | `unfinished_drains` | drains that have not finished |
+//! | `final_health` `final_health_without_kubernetes` | final health checks for runs without expectations |
+//! | `predicate_evaluation` `linearizability_check` | predicate evaluation; linearizability of etcd histories |
+//! | `etcd_properties` | etcd's safety properties and their effect on the verdict |
+//! | `digest_recording` | digest recordings and divergence detection |
+//! | `sweep_measurements` | named measurements of a finished run |
+//! | `timeline` `checkpoints` | seekable runs and their checkpoints |
+//! | `incremental_seek` | incremental seeking, searching, and inspection of another point in time |
+//! | `fork` `branch_on_past_action` `action_journal` | forks; user actions outside the plan |
+//! | `state_diff` `predicate_across_seeds` | comparison of two states; one predicate over many seeds |
+//! | `sweep` `parallel_map` | many seeds on all cores, same result for any number of threads |
+//! | `legacy_wrappers` | names from before 0.1.0 |
+//! | `api_clients` `kubectl_session` | API clients of a timeline; the built-in kubectl as one of them |
+//! | `shrink` | minimizes the steps of a failing run |
+//! | `operating_cost` | downtime and manual work, for expectations and comparisons |
+//!
+//! Cloning a [`Run`] creates a checkpoint that can be stepped independently.
+
+#![warn(missing_docs)]
+
+use prova_api as api;
+use prova_cluster as cluster;
+use prova_controllers as controllers;
+use prova_images as images;
+use prova_kernel as kernel;
+use prova_node::runtime;
+use prova_observe as observe;
+use prova_scenario as scenario;
+use prova_simulation_texts as simulation_texts;
+use prova_wire as wire;
+
+mod action_journal;
+mod aliases;
+mod api_clients;
+mod branch_on_past_action;
+mod checkpoints;
+mod cluster_spec;
+mod digest_recording;
+mod etcd_properties;
+mod final_health;
+mod final_health_without_kubernetes;
+mod fork;
+mod guarantees;
+mod incremental_seek;
+mod judge;
+mod kubectl_session;
+mod legacy_wrappers;
+mod linearizability_check;
+mod missed_steps;
+mod operating_cost;
+mod parallel_map;
+mod predicate_across_seeds;
+mod predicate_evaluation;
+mod run;
+#[cfg(test)]
+mod saturation_livelock_tests;
+mod shrink;
+mod state_diff;
+mod sweep;
+mod sweep_measurements;
+mod timeline;
+mod unfinished_drains;
+mod verdict;
+
+pub use action_journal::{UserAction, UserActions};
+#[doc(hidden)]
+pub use api_clients::{ClientOutput, OpenClientRequests};
+pub use cluster_spec::build_cluster_spec;
+pub use digest_recording::{
+    CHECKPOINT_EVERY, Checkpoint, DigestDivergence, DigestRecording, checkpoint, first_difference,
+    record,
+};
+pub use etcd_properties::LeaderStability;
+#[doc(hidden)]
+pub use etcd_properties::describe_violation as etcd_evidence;
+#[doc(hidden)]
+pub use final_health::check_http_route;
+pub use final_health::{
+    CommandFailure, ControlPlaneOutage, MissingReference, UnhealthyReason, control_plane_outage,
+    failed_commands, unhealthy_objects,
+};
+pub use final_health_without_kubernetes::{
+    HostContainers, HostFailure, failing_clients, host_containers, host_failures,
+};
+pub use fork::ForkChange;
+pub use incremental_seek::{PredicateSearch, SearchStatus, SeekTarget, TimelinePreview};
+pub use judge::{ExpectationEvaluator, ExpectationFailure, ExpectationOutcome};
+#[doc(hidden)]
+pub use kubectl_session::{KubectlProgress, KubectlSession};
+#[doc(hidden)]
+pub use legacy_wrappers::{Journal, UserActionEntry, evaluate_across_seeds};
+#[doc(hidden)]
+pub use missed_steps::MAY_MISS;
+pub use operating_cost::OperatingCost;
+pub use parallel_map::each;
+#[doc(hidden)]
+pub use parallel_map::running_seed;
+pub use predicate_across_seeds::{MultiSeedEvaluation, SeedPredicateIntervals};
+#[doc(hidden)]
+pub use predicate_evaluation::access::find_grants;
+pub use predicate_evaluation::{
+    build_rbac_policy, check_access, event_matches, holds, parse_rbac_target,
+};
+#[doc(hidden)]
+pub use run::shared_prefix::SharedPrefix;
+pub use run::{Run, RunOptions, RunReport};
+pub use shrink::shrink;
+pub use state_diff::{
+    ObjectDiffKind as FieldDifference, ObjectDifference, compare, differing_fields,
+};
+pub use sweep::{DistributionSummary, Sample, SweepResult, summarize_distribution, sweep};
+pub use sweep_measurements::{MEASURES, SweepMeasure, find_measure_by_name};
+pub use timeline::{MarkKind, TimeMarker, Timeline, TimelinePosition};
+#[doc(hidden)]
+pub use unfinished_drains::{DrainStatus, UnfinishedDrain, unfinished_drains};
+#[doc(hidden)]
+pub use verdict::empty_expectations::find_unknown_permission;
+#[doc(hidden)]
+pub use verdict::expectation_subject::{narrow_to_deciding_part, object_of, service_of};
+pub use verdict::{
+    Assumption, Untested, Verdict, VerdictCause, VerdictReason, VerdictStatus, unconditional_caveat,
+};
+
+#[doc(hidden)]
+pub use crate::aliases::lab::*;

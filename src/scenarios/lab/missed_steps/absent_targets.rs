@@ -1,0 +1,102 @@
+//! Distinguishes a command's target that was deleted from a target that never existed. kubectl gives the same
+//! response for both.
+
+use crate::api::label_selector_parser::Selector;
+use crate::api::{Kind, Object};
+use crate::observe::Observation;
+use crate::run::Run;
+
+use super::commands::FLAGS_WITH_VALUE;
+use super::unused_names::all_objects;
+
+/// The words of a kubectl command line.
+pub(super) struct Arguments(Vec<String>);
+
+impl Arguments {
+    pub(super) fn parse(line: &str) -> Arguments {
+        let words = prova_kubectl::split_shell_words(line).unwrap_or_default();
+        // Splitting removes the program name. Add it back, because `targets` reads the word before each
+        // argument.
+        Arguments(std::iter::once("kubectl".to_owned()).chain(words).collect())
+    }
+
+    fn value(&self, flags: &[&str]) -> Option<&str> {
+        self.0.iter().enumerate().find_map(|(index, word)| {
+            let rest = flags.iter().find_map(|flag| word.strip_prefix(*flag))?;
+            if rest.is_empty() {
+                return self.0.get(index + 1).map(String::as_str);
+            }
+            Some(rest.trim_start_matches('='))
+        })
+    }
+
+    /// The resource types and names that follow a verb of `verb_words` words. A type alone has no name.
+    fn targets(&self, verb_words: usize) -> Vec<(&str, Option<&str>)> {
+        let plain = self.0.windows(2).filter(|pair| {
+            !pair[1].starts_with('-') && !FLAGS_WITH_VALUE.contains(&pair[0].as_str())
+        });
+        let words: Vec<&str> = plain.map(|pair| pair[1].as_str()).skip(verb_words).collect();
+        let mut targets = Vec::new();
+        for (index, word) in words.iter().copied().enumerate() {
+            if let Some((resource, name)) = word.split_once('/') {
+                targets.push((resource, Some(name)));
+            } else if index > 0 || words.len() == 1 {
+                targets.push((words[0], (index > 0).then_some(word)));
+            }
+        }
+        targets
+    }
+
+    fn covers_namespace_of(&self, object: &Object) -> bool {
+        let namespace = object.meta().namespace.as_str();
+        namespace.is_empty()
+            || self.0.iter().any(|word| word == "-A" || word.starts_with("--all-namespaces"))
+            || namespace == self.value(&["-n", "--namespace"]).unwrap_or("default")
+    }
+
+    /// Whether `wait --for=delete` has a name or selector that matched nothing in the whole run.
+    pub(super) fn awaits_unknown_deletion(&self, run: &Run, observation: &Observation) -> bool {
+        let is_deletion =
+            self.value(&["--for"]).is_some_and(|value| value.eq_ignore_ascii_case("delete"));
+        if !is_deletion || run.is_large() || observation.facts.is_incomplete() {
+            return false;
+        }
+        let selector =
+            self.value(&["-l", "--selector"]).and_then(|text| text.parse::<Selector>().ok());
+        let objects = || all_objects(run.plan(), observation);
+        self.targets(1).into_iter().any(|(resource, name)| {
+            // Simplified: other spellings of a type, and custom resources, are matched by name alone.
+            let kind = objects().map(Object::kind).find(|kind| {
+                let facts = kind.facts();
+                facts.plural.trim_end_matches('s') == resource.trim_end_matches('s')
+                    || facts.short.contains(&resource)
+            });
+            !objects().any(|object| {
+                kind.is_none_or(|kind| object.kind() == kind)
+                    && name.is_none_or(|name| object.meta().name.as_str() == name)
+                    && selector
+                        .as_ref()
+                        .is_none_or(|selector| selector.matches(&object.meta().labels))
+                    && self.covers_namespace_of(object)
+            })
+        })
+    }
+
+    /// Whether `rollout undo` names a revision that its workload never reached, as opposed to a pruned one.
+    pub(super) fn names_unknown_revision(&self, run: &Run, observation: &Observation) -> bool {
+        let wanted = self.value(&["--to-revision"]).and_then(|text| text.parse::<i64>().ok());
+        let targets = self.targets(2);
+        let mut history = all_objects(run.plan(), observation).filter(|object| {
+            let owner = object.meta().name.as_str().rsplit_once('-').map(|(owner, _)| owner);
+            matches!(object.kind(), Kind::ReplicaSet | Kind::ControllerRevision)
+                && targets.iter().any(|(_, name)| name.is_none() || *name == owner)
+        });
+        !history.any(|object| revision_of(object) >= wanted)
+    }
+}
+
+fn revision_of(object: &Object) -> Option<i64> {
+    let json = object.to_json();
+    let annotation = &json["metadata"]["annotations"]["deployment.kubernetes.io/revision"];
+    json["revision"].as_i64().or_else(|| annotation.as_str()?.parse().ok())
+}

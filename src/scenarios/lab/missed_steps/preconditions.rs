@@ -1,0 +1,391 @@
+//! What each kind of step needs in order to have an effect, checked just before it runs.
+//!
+//! Invariant: [`Preconditions::check`] matches every action by name, so a new step does not compile until it
+//! states its precondition here.
+
+use std::sync::Arc;
+
+use crate::api::{Kind, Object, ObjectKey, Pod};
+use crate::cluster::ActorRole;
+use crate::kernel::{ActorState, OrderedSet, SimTime};
+use crate::observe::CommittedState;
+use crate::runtime::PodActivity;
+use crate::scenario::context::StepContext;
+use crate::scenario::did_you_mean::find_similar_words;
+use crate::scenario::faults::crash::Crash;
+use crate::scenario::faults::fill_disk::FillDisk;
+use crate::scenario::faults::not_ready::NotReady;
+use crate::scenario::faults::partition::Partition;
+use crate::scenario::faults::slow_disk::SlowDisk;
+use crate::scenario::faults::slow_link::SlowLink;
+use crate::scenario::plan::{Plan, PlannedStep};
+use crate::scenario::scalar_types::ObjectRef;
+use crate::scenario::steps::remove_manifest::RemoveManifest;
+use crate::scenario::steps::untaint::Untaint;
+use crate::scenario::steps::{Action, StepEffect};
+use crate::scenario::syntax_tree::spanned::Spanned;
+use crate::scenario::target::FaultTarget;
+
+use super::{Miss, MissReason, spelling};
+
+type Checked<T = ()> = Result<T, Miss>;
+
+/// The state against which a step is checked.
+pub(crate) struct Preconditions<'r> {
+    pub(crate) cx: &'r StepContext<'r>,
+    pub(crate) model: &'r CommittedState,
+    pub(crate) plan: &'r Plan,
+    /// The steps that have already run.
+    pub(crate) earlier: &'r [PlannedStep],
+}
+
+fn require(holds: bool, reason: MissReason, name: impl ToString) -> Checked {
+    if holds { Ok(()) } else { Err(Miss::new(reason, name)) }
+}
+
+fn nonzero(field: &str, amount: impl Into<u64>) -> Checked {
+    require(amount.into() > 0, MissReason::Zero, field)
+}
+
+fn one_of<'a>(name: &str, known: impl Iterator<Item = &'a str>, reason: MissReason) -> Checked {
+    let known: OrderedSet<&str> = known.collect();
+    require(known.contains(name), reason, name)
+        .map_err(|miss| miss.suggest(find_similar_words(name, known)))
+}
+
+impl Preconditions<'_> {
+    pub(crate) fn find_miss(&self, action: &Action) -> Option<Miss> {
+        // A crash without downtime still restarts the process.
+        if let StepEffect::Begins { what, lasting: Some(duration), .. } = action.effect()
+            && what != "crash"
+            && duration.0.is_zero()
+        {
+            return Some(Miss::new(MissReason::Zero, "for"));
+        }
+        self.check(action).err()
+    }
+
+    fn check(&self, action: &Action) -> Checked {
+        match action {
+            Action::Crash(step) => self.crash(step),
+            Action::StopMember(step) => self.not_crashed(&step.target.value),
+            Action::ShutDown(step) => self.not_crashed(&FaultTarget::Node(step.node.clone())),
+            Action::Pause(step) => self.in_state(&step.target.value, &[ActorState::Running]),
+            Action::Recover(step) => self.has_fault(action, &step.target, ActorState::Crashed),
+            Action::Resume(step) => self.has_fault(action, &step.target, ActorState::Paused),
+            Action::Heal(_) => self.follows_its_fault(action),
+            Action::Partition(step) => self.partition(step),
+            Action::SlowLink(step) => self.slow_link(step),
+            Action::SlowDisk(step) => self.slow_disk(step),
+            Action::TornWrite(step) => self.exist([&step.target]),
+            Action::CorruptDisk(step) => self.exist([&step.target]),
+            Action::FullEtcdDisk(step) => self.exist([&step.target]),
+            Action::OldDisk(step) => self.exist([&step.target]),
+            Action::LoseDisk(step) => self.exist(&step.target),
+            Action::ClockDrift(step) => nonzero("faster - slower", step.faster != step.slower)
+                .and(self.exist([&step.target])),
+            Action::ClockJump(step) => {
+                nonzero("by", step.by.0.as_nanos()).and(self.exist([&step.target]))
+            }
+            Action::DuplicateMessages(step) => self.messages(step.target.as_ref(), step.share.0),
+            Action::ReorderMessages(step) => self.messages(step.target.as_ref(), step.share.0),
+            Action::ContainerCrash(step) => self.awaited(&step.of, step.container.as_deref()),
+            Action::Write(step) => self.awaited(&step.of, step.container.as_deref()),
+            Action::Hang(step) => self.running_pods(&step.of, step.pods).map(drop),
+            Action::NotReady(step) => self.not_ready(step),
+            Action::SlowApp(step) => self.slow_app(&step.of, step.pods, step.by.0.as_nanos()),
+            Action::MemoryLeak(step) => self.growth(&step.of, step.pods, step.by.0),
+            Action::ProcessLeak(step) => self.growth(&step.of, step.pods, step.by.into()),
+            Action::FillInodes(step) => self.growth(&step.of, step.pods, step.by.into()),
+            Action::FillDisk(step) => self.fill_disk(step),
+            Action::Delete(step) => self.pattern_matches(&step.of),
+            Action::CreateJob(step) => self.pattern_matches(&step.from),
+            Action::Scale(step) => self.pattern_matches(&step.of),
+            Action::SetImage(step) => self.pattern_matches(&step.of),
+            Action::Rollback(step) => self.pattern_matches(&step.of),
+            Action::Restart(step) => self.pattern_matches(&step.of),
+            Action::PauseRollout(step) => self.pattern_matches(&step.of),
+            Action::ResumeRollout(step) => self.pattern_matches(&step.of),
+            Action::Replace(step) => self.pattern_matches(&step.object),
+            Action::Resize(step) => self.pods(&step.of, None).map(drop),
+            Action::Untaint(step) => self.untaint(step),
+            Action::LoadChange(step) => self.client_runs(&step.traffic.value),
+            Action::AuthorizationWebhook(_) => self.has_authorizer(),
+            Action::SnapshotRestore(step) => self.has_snapshot(&step.name.value),
+            Action::PutManifest(step) => self.has_kubelet(&step.node.value),
+            Action::RemoveManifest(step) => self.has_static_pod(step),
+            Action::Flood(step) => nonzero("at_once", step.at_once)
+                .and(nonzero("duration", step.duration.0.as_nanos())),
+            Action::EtcdLoad(step) => nonzero("duration", step.duration.0.as_nanos()),
+            // The module `commands` checks these steps by their results.
+            Action::Apply(_) | Action::Kubectl(_) | Action::Request(_) => Ok(()),
+            Action::Cordon(_) | Action::Uncordon(_) | Action::Drain(_) | Action::Taint(_) => Ok(()),
+            Action::CreateToken(_) | Action::Etcdctl(_) => Ok(()),
+            Action::SnapshotSave(_) | Action::EncryptionConfig(_) => Ok(()),
+            // The module `unused_names` checks these steps at the end of the run, since their targets may
+            // appear later.
+            Action::ImagePullFailure(_) | Action::SetMetric(_) | Action::ElectionTrial(_) => Ok(()),
+            // These steps have no target.
+            Action::UseContext(_) | Action::RenewCertificates(_) => Ok(()),
+        }
+    }
+
+    fn exist<'t>(&self, targets: impl IntoIterator<Item = &'t Spanned<FaultTarget>>) -> Checked {
+        let missing =
+            targets.into_iter().find(|target| self.cx.processes(&target.value).is_empty());
+        missing.map_or(Ok(()), |target| Err(self.no_target(&target.value)))
+    }
+
+    fn no_target(&self, target: &FaultTarget) -> Miss {
+        let FaultTarget::HostOf(reference) = target else {
+            return Miss::new(MissReason::NoTarget, target);
+        };
+        self.pods(reference, None).err().unwrap_or_else(|| Miss::new(MissReason::NoTarget, target))
+    }
+
+    fn in_state(&self, target: &FaultTarget, states: &[ActorState]) -> Checked {
+        let slots = self.cx.processes(target);
+        if slots.is_empty() {
+            return Err(self.no_target(target));
+        }
+        require(
+            slots.iter().any(|slot| states.contains(&self.cx.state(*slot))),
+            MissReason::AlreadyDown,
+            target,
+        )
+    }
+
+    fn not_crashed(&self, target: &FaultTarget) -> Checked {
+        self.in_state(target, &[ActorState::Running, ActorState::Paused])
+    }
+
+    fn crash(&self, step: &Crash) -> Checked {
+        // A crash that ends within the run restarts the target, so it has an effect even if the target was
+        // already down.
+        if step.lasting.is_some_and(|duration| self.cx.now() + duration.0 < self.plan.until) {
+            return self.exist([&step.target]);
+        }
+        self.not_crashed(&step.target.value)
+    }
+
+    fn slow_disk(&self, step: &SlowDisk) -> Checked {
+        self.exist([&step.target])?;
+        let mut slots = self.cx.processes(&step.target.value).into_iter();
+        let has_member = slots
+            .any(|slot| matches!(self.cx.world().directory().role(slot), Some(ActorRole::Etcd(_))));
+        require(has_member, MissReason::NoEtcdDisk, &step.target)?;
+        // A sync time of zero ends an earlier delay.
+        let ends_delay =
+            self.earlier.iter().any(|step| matches!(step.action.value, Action::SlowDisk(_)));
+        nonzero("fsync", !step.fsync.0.is_zero() || ends_delay)
+    }
+
+    fn messages(&self, target: Option<&Spanned<FaultTarget>>, share: u32) -> Checked {
+        nonzero("share", share).and(self.exist(target))
+    }
+
+    fn has_fault(
+        &self,
+        action: &Action,
+        target: &Spanned<FaultTarget>,
+        state: ActorState,
+    ) -> Checked {
+        self.exist([target])?;
+        // A removed etcd member counts as running, yet `recover` makes it try to join again.
+        let slots = self.cx.processes(&target.value);
+        if state == ActorState::Crashed
+            && slots.iter().any(|slot| self.cx.world().is_shut_out(*slot))
+        {
+            return Ok(());
+        }
+        let checked = self.in_state(&target.value, &[state]);
+        if target.value.is_late() {
+            // The target may now resolve to a different process than the one that the fault affected.
+            return require(checked.is_ok(), MissReason::NothingToEnd, target);
+        }
+        checked.or_else(|_| self.follows_its_fault(action))
+    }
+
+    /// Checks that an earlier step started the fault that this step ends. After a fault on `leader(…)` or
+    /// `host_of(…)`, any target is accepted, because the scenario has to recover every candidate.
+    fn follows_its_fault(&self, action: &Action) -> Checked {
+        let StepEffect::Ends { what: ended, whom: target } = action.effect() else { return Ok(()) };
+        let begins = |step: &PlannedStep| {
+            let StepEffect::Begins { what, whom: affected, .. } = step.action.value.effect() else {
+                return matches!(step.action.value, Action::ElectionTrial(_));
+            };
+            let is_dynamic = affected.starts_with("leader(") || affected.starts_with("host_of(");
+            what == ended && (target.is_empty() || affected == target || is_dynamic)
+        };
+        let name = if target.is_empty() { "*" } else { target.as_str() };
+        require(self.earlier.iter().any(begins), MissReason::NothingToEnd, name)
+    }
+
+    fn have_sites<'t>(
+        &self,
+        targets: impl IntoIterator<Item = &'t Spanned<FaultTarget>>,
+    ) -> Checked {
+        let missing = targets.into_iter().find(|target| self.cx.sites(&target.value).is_empty());
+        missing.map_or(Ok(()), |target| Err(self.no_target(&target.value)))
+    }
+
+    fn partition(&self, step: &Partition) -> Checked {
+        let targets = || step.a.iter().chain(&step.b);
+        self.have_sites(targets())?;
+        let sites: OrderedSet<_> =
+            targets().flat_map(|target| self.cx.sites(&target.value)).collect();
+        require(sites.len() > 1, MissReason::SameSides, "")
+    }
+
+    fn slow_link(&self, step: &SlowLink) -> Checked {
+        let delays = !step.latency.0.is_zero() || !step.jitter.0.is_zero();
+        let disturbs = [step.loss, step.duplicate, step.reorder].iter().any(|share| share.0 > 0);
+        nonzero("latency", delays || disturbs).and(self.have_sites([&step.a, &step.b]))
+    }
+
+    fn matches(&self, reference: &ObjectRef) -> Checked {
+        require(!self.cx.objects(reference).is_empty(), MissReason::NoTarget, reference)
+            .map_err(|miss| miss.suggest(spelling::suggest_reference(reference, self.model)))
+    }
+
+    /// Checks that a name pattern matches an object. A plain name is sent to the API server, and the response
+    /// is checked instead.
+    fn pattern_matches(&self, reference: &Spanned<ObjectRef>) -> Checked {
+        if reference.value.is_pattern() { self.matches(&reference.value) } else { Ok(()) }
+    }
+
+    fn pods(&self, reference: &Spanned<ObjectRef>, max: Option<u32>) -> Checked<Vec<Arc<Pod>>> {
+        nonzero("pods", max != Some(0)).and(self.matches(&reference.value))?;
+        let pods = self.cx.pods(&reference.value, max);
+        require(!pods.is_empty(), MissReason::NotRunning, reference).map(|()| pods)
+    }
+
+    /// The true state of a pod, which its status may not show. `None` if it has no sandbox.
+    fn activity(&self, pod: &Pod) -> Option<PodActivity> {
+        let node = &pod.spec.node_name;
+        self.cx.runtime_of(node).filter(|slot| self.cx.state(*slot) != ActorState::Crashed)?;
+        let mut all = self.cx.world().runtime(node)?.aboard(self.cx.now());
+        all.find(|(other, _)| other.metadata.key() == pod.metadata.key())
+            .map(|(_, activity)| activity)
+    }
+
+    /// Returns the matching pods that have a sandbox. That is enough for faults that are stored in the
+    /// sandbox, because they also affect containers that start later.
+    fn started_pods(
+        &self,
+        reference: &Spanned<ObjectRef>,
+        max: Option<u32>,
+    ) -> Checked<Vec<Arc<Pod>>> {
+        let mut pods = self.pods(reference, max)?;
+        pods.retain(|pod| self.activity(pod).is_some());
+        require(!pods.is_empty(), MissReason::NotRunning, reference).map(|()| pods)
+    }
+
+    fn running_pods(
+        &self,
+        reference: &Spanned<ObjectRef>,
+        max: Option<u32>,
+    ) -> Checked<Vec<Arc<Pod>>> {
+        let mut pods = self.pods(reference, max)?;
+        pods.retain(|pod| {
+            let Some(activity) = self.activity(pod) else { return false };
+            // The activity does not show whether a regular container runs, so pods with init containers or an
+            // image pull are checked by their container statuses.
+            let is_clear =
+                pod.spec.init_containers.is_empty() && !matches!(activity, PodActivity::Fetches(_));
+            let mut statuses = pod.status.container_statuses.iter();
+            activity != PodActivity::Rests
+                && (is_clear || statuses.any(|status| status.state.running.is_some()))
+        });
+        require(!pods.is_empty(), MissReason::NotRunning, reference).map(|()| pods)
+    }
+
+    /// Returns the reason to report if a step that waits for its containers is still waiting at the end of
+    /// the run.
+    fn awaited(&self, reference: &Spanned<ObjectRef>, container: Option<&str>) -> Checked {
+        let pods = self.pods(reference, None)?;
+        if let Some(name) = container {
+            let all = pods
+                .iter()
+                .flat_map(|pod| pod.spec.init_containers.iter().chain(&*pod.spec.containers));
+            one_of(name, all.map(|container| container.name.as_str()), MissReason::NoContainer)?;
+        }
+        Err(Miss::new(MissReason::StillWaiting, reference))
+    }
+
+    fn not_ready(&self, step: &NotReady) -> Checked {
+        let pods = self.started_pods(&step.of, step.pods)?;
+        let mut containers = pods
+            .iter()
+            .flat_map(|pod| pod.spec.init_containers.iter().chain(&*pod.spec.containers));
+        require(
+            containers.any(|container| container.readiness_probe.is_some()),
+            MissReason::NoProbe,
+            &step.of,
+        )
+    }
+
+    fn slow_app(&self, reference: &Spanned<ObjectRef>, max: Option<u32>, nanos: u64) -> Checked {
+        // A delay of zero ends an earlier one.
+        let ends_delay =
+            self.earlier.iter().any(|step| matches!(step.action.value, Action::SlowApp(_)));
+        nonzero("by", nanos > 0 || ends_delay).and(self.started_pods(reference, max).map(drop))
+    }
+
+    fn growth(&self, reference: &Spanned<ObjectRef>, max: Option<u32>, amount: u64) -> Checked {
+        nonzero("by", amount).and(self.running_pods(reference, max).map(drop))
+    }
+
+    fn fill_disk(&self, step: &FillDisk) -> Checked {
+        let pods = nonzero("by", step.by.0).and(self.running_pods(&step.of, step.pods))?;
+        let Some(name) = &step.volume else { return Ok(()) };
+        let volumes = pods.iter().flat_map(|pod| pod.spec.volumes.iter());
+        one_of(name, volumes.map(|volume| volume.name.as_str()), MissReason::NoVolume)
+    }
+
+    fn untaint(&self, step: &Untaint) -> Checked {
+        let key = ObjectKey::new("", step.node.value.as_str());
+        let Some(Object::Node(node)) = self.cx.world().find(Kind::Node, &key) else {
+            return Err(Miss::new(MissReason::NoTarget, &step.node));
+        };
+        one_of(
+            &step.key.value,
+            node.spec.taints.iter().map(|taint| taint.key.as_str()),
+            MissReason::NoTaint,
+        )
+    }
+
+    fn client_runs(&self, name: &str) -> Checked {
+        let client = self.plan.traffic.iter().find(|client| client.name.value == name);
+        let end = client.and_then(|client| client.until.as_ref());
+        require(
+            end.is_none_or(|end| SimTime::ZERO + end.value.0 > self.cx.now()),
+            MissReason::ClientStopped,
+            name,
+        )
+    }
+
+    fn has_authorizer(&self) -> Checked {
+        require(self.cx.world().directory().counts().authorizers > 0, MissReason::NoAuthorizer, "")
+    }
+
+    fn has_snapshot(&self, name: &str) -> Checked {
+        require(self.cx.lacks_keys_of(name).is_some(), MissReason::NoTarget, name)
+    }
+
+    fn has_kubelet(&self, node: &str) -> Checked {
+        require(self.cx.runtime_of(node).is_some(), MissReason::NoTarget, node)
+    }
+
+    fn has_static_pod(&self, step: &RemoveManifest) -> Checked {
+        let (pod, node) = (&step.pod.value, &step.node.value);
+        let mirror = ObjectKey::new(pod.namespace.as_str(), format!("{}-{node}", pod.name));
+        if self.model.get(Kind::Pod, &mirror).is_some() {
+            return Ok(());
+        }
+        let is_on_node = |earlier: &&PlannedStep| matches!(&earlier.action.value, Action::PutManifest(put) if put.node == step.node);
+        let put = self.earlier.iter().filter(is_on_node).flat_map(|earlier| &earlier.objects);
+        let put = put.map(Object::meta).filter(|meta| meta.namespace == pod.namespace.as_str());
+        one_of(&pod.name, put.map(|meta| meta.name.as_str()), MissReason::NoTarget)
+    }
+}

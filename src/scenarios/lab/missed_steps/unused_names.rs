@@ -1,0 +1,169 @@
+//! Finds the images, metrics and webhooks that a scenario names but that nothing in its run uses.
+
+use serde_json::Value;
+
+use crate::api::{Kind, Object};
+use crate::kernel::{OrderedSet, SimTime};
+use crate::observe::{Fact, FactKind, Observation};
+use crate::run::Run;
+use crate::runtime::matches_image;
+use crate::scenario::did_you_mean::find_similar_words;
+use crate::scenario::faults::image_pull_failure::ImagePullFailure;
+use crate::scenario::plan::{Plan, PlannedStep};
+use crate::scenario::steps::Action;
+use crate::verdict::Untested;
+use crate::wire::Note;
+
+use super::{Miss, MissReason};
+
+/// The entries of `cluster.images` and `cluster.webhooks` that apply to nothing.
+pub(super) fn find_unused_models(plan: &Plan, observation: &Observation) -> Vec<Untested> {
+    let mut misses = Vec::new();
+    let declared = image_names(plan.objects.iter().flat_map(images_of));
+    // The whole history is searched only for names that the manifests do not account for.
+    if plan.cluster.images.keys().any(|name| !declared.contains(name.as_str())) {
+        let used = used_images(plan, observation);
+        let unused = plan.cluster.images.keys().filter(|name| !used.contains(name.as_str()));
+        misses.extend(unused.map(|name| unused_image(MissReason::UnusedImageModel, name, &used)));
+    }
+    if !plan.cluster.webhooks.is_empty() {
+        let kinds = [Kind::MutatingWebhookConfiguration, Kind::ValidatingWebhookConfiguration];
+        let objects =
+            all_objects(plan, observation).filter(|object| kinds.contains(&object.kind()));
+        let used = names_in(objects, "/webhooks", &["/name"]);
+        let names = plan.cluster.webhooks.keys();
+        misses.extend(
+            names.filter_map(|name| find_unused(MissReason::UnusedWebhookModel, name, &used)),
+        );
+    }
+    misses.into_iter().map(|miss| miss.to_finding(None).at_key(miss.name)).collect()
+}
+
+/// Returns why a step had no effect, for the steps whose target may appear at any later time.
+pub(super) fn find_unused_in_step(
+    step: &PlannedStep,
+    run: &Run,
+    observation: &Observation,
+) -> Option<Miss> {
+    let action = &step.action.value;
+    if let Action::ImagePullFailure(fault) = action {
+        return find_unused_pull_failure(fault, step.at, run, observation);
+    }
+    if let Action::SetMetric(metric) = action {
+        let objects = all_objects(run.plan(), observation);
+        let autoscalers = objects.filter(|object| object.kind() == Kind::HorizontalPodAutoscaler);
+        let names = ["/pods/metric/name", "/object/metric/name", "/external/metric/name"];
+        let used = names_in(autoscalers, "/spec/metrics", &names);
+        return find_unused(MissReason::UnusedMetric, &metric.name.value, &used);
+    }
+    let has_begun = |(_, fact): (_, &Fact)| {
+        fact.at >= step.at
+            && matches!(&fact.what, FactKind::Noted(Note::Fault { name, .. }) if *name == action.word())
+    };
+    let has_missed =
+        matches!(action, Action::ElectionTrial(_)) && !observation.facts.iter().any(has_begun);
+    has_missed.then(|| Miss::new(MissReason::NoLeader, ""))
+}
+
+/// Finds a pull failure for an image that no pod uses. Any change to a pod with the image counts as a use,
+/// since a scenario may test that a cached image needs no pull.
+fn find_unused_pull_failure(
+    fault: &ImagePullFailure,
+    start: SimTime,
+    run: &Run,
+    observation: &Observation,
+) -> Option<Miss> {
+    let (pattern, used) = (&fault.image.value, used_images(run.plan(), observation));
+    if !used.iter().any(|image| matches_image(pattern, image)) {
+        return Some(unused_image(MissReason::UnusedImage, pattern, &used));
+    }
+    if run.is_large() || observation.facts.is_incomplete() || run.plan().by_hand.is_some() {
+        return None;
+    }
+    let window = start..=fault.lasting.map_or(SimTime::MAX, |duration| start + duration.0);
+    let is_affected = |object: &Object| {
+        let Object::Pod(pod) = object else { return false };
+        fault.node.as_ref().is_none_or(|node| pod.spec.node_name == node.value.as_str())
+            && images_of(object).any(|image| matches_image(pattern, image))
+    };
+    let facts = observation.facts.iter().filter(|(_, fact)| window.contains(&fact.at));
+    let is_used = facts.filter_map(|(_, fact)| changed_object(fact)).any(|object| {
+        is_affected(object)
+            || object.kind() == Kind::Event && object.to_json()["message"] == "Error: ErrImagePull"
+    });
+    (!is_used).then(|| Miss::new(MissReason::NoPull, pattern))
+}
+
+fn find_unused(reason: MissReason, name: &str, used: &OrderedSet<String>) -> Option<Miss> {
+    let similar = || find_similar_words(name, used.iter().map(String::as_str));
+    (!used.contains(name)).then(|| Miss::new(reason, name).suggest(similar()))
+}
+
+fn unused_image(reason: MissReason, name: &str, used: &OrderedSet<&str>) -> Miss {
+    let with_registry = used.iter().filter(|image| image.ends_with(&format!("/{name}")));
+    let similar = find_similar_words(name, used.iter().copied());
+    Miss::new(reason, name).suggest(with_registry.map(|image| (*image).to_owned()).chain(similar))
+}
+
+/// The names of every image of the run.
+fn used_images<'r>(plan: &'r Plan, observation: &'r Observation) -> OrderedSet<&'r str> {
+    let manual = plan.by_hand.iter().flat_map(|deployment| &deployment.containers);
+    let in_steps = plan.steps.iter().filter_map(|step| {
+        let Action::SetImage(change) = &step.action.value else { return None };
+        Some(change.image.as_str())
+    });
+    let all = all_objects(plan, observation).flat_map(images_of).chain(in_steps);
+    image_names(all.chain(manual.map(|container| container.image.as_str())))
+}
+
+/// The image names, each also without its digest and without its tag, because `cluster.images` may use any of
+/// these forms.
+fn image_names<'r>(all: impl Iterator<Item = &'r str>) -> OrderedSet<&'r str> {
+    let mut images = OrderedSet::new();
+    for image in all.collect::<OrderedSet<_>>() {
+        let tagged = image.split('@').next().unwrap_or(image);
+        let untagged = tagged.rsplit_once(':').filter(|(_, tag)| !tag.contains('/'));
+        images.extend([image, tagged, untagged.map_or(tagged, |(name, _)| name)]);
+    }
+    images
+}
+
+fn images_of(object: &Object) -> impl Iterator<Item = &str> {
+    let specs = object.pod_spec().into_iter();
+    specs
+        .flat_map(|spec| spec.init_containers.iter().chain(&*spec.containers))
+        .map(|container| container.image.as_str())
+}
+
+/// The strings at the JSON pointers `names` in the entries of each object's `list`.
+fn names_in<'r>(
+    objects: impl Iterator<Item = &'r Object>,
+    list: &str,
+    names: &[&str],
+) -> OrderedSet<String> {
+    let mut found = OrderedSet::new();
+    for json in objects.map(Object::to_json) {
+        for entry in json.pointer(list).and_then(Value::as_array).into_iter().flatten() {
+            found.extend(
+                names.iter().filter_map(|name| entry.pointer(name)?.as_str()).map(str::to_owned),
+            );
+        }
+    }
+    found
+}
+
+/// Every object that the plan declares or that existed during the run, with repeats.
+pub(super) fn all_objects<'r>(
+    plan: &'r Plan,
+    observation: &'r Observation,
+) -> impl Iterator<Item = &'r Object> {
+    let dump = plan.cluster.snapshot.iter().flat_map(|snapshot| &snapshot.objects);
+    let declared = plan.objects.iter().chain(plan.steps.iter().flat_map(|step| &step.objects));
+    let past = observation.facts.iter().filter_map(|(_, fact)| changed_object(fact));
+    declared.chain(dump).chain(observation.model.everything()).chain(past)
+}
+
+fn changed_object(fact: &Fact) -> Option<&Object> {
+    let FactKind::Changed(change) = &fact.what else { return None };
+    change.either()
+}

@@ -1,0 +1,97 @@
+//! The outcomes of a run's expectations, including the requests that are still in flight at its end.
+
+use crate::judge::{ExpectationEvaluator, ExpectationOutcome};
+use crate::kernel::{SimTime, Span};
+use crate::scenario::expect::{Expectation, ExpectationSpec as _};
+
+use super::Run;
+
+/// How long a copy of a finished run waits for the requests in flight.
+const GRACE_PERIOD: Span = Span::secs(10);
+
+/// The number of simulation steps between two checks for a failure that is already certain. Counting Events
+/// costs more than one step.
+const FAILURE_POLL_STEPS: usize = 2_048;
+
+impl Run {
+    /// Runs until an expectation is certain to fail, and returns its index. `None` does not mean a pass: that is
+    /// known only from the report of [`Run::finish`].
+    #[doc(hidden)]
+    pub fn play_until_failure(&mut self) -> Option<usize> {
+        loop {
+            let failure = self.evaluator.find_certain_failure(self.now(), self.seen()?);
+            if failure.is_some() || !(0..FAILURE_POLL_STEPS).all(|_| self.step()) {
+                return failure;
+            }
+        }
+    }
+
+    /// The outcome of each expectation if the run ended now. Cheaper than a full report.
+    #[doc(hidden)]
+    pub fn outcomes(&self) -> Vec<ExpectationOutcome> {
+        let Some(observation) = self.seen() else { return Vec::new() };
+        if let Some(report) = self.final_report.get() {
+            return report.outcomes.clone();
+        }
+        let mut evaluator = self.evaluator.clone();
+        if let Some(later) = self.finish_client_requests() {
+            evaluator.copy_request_counters(&later.evaluator);
+        }
+        let mut outcomes = evaluator.verdict(self.now(), observation);
+        self.guarantees.iter().for_each(|guarantees| {
+            guarantees.write_outcomes(&self.sim, observation, &mut outcomes)
+        });
+        for (expectation, outcome) in self.plan.expect.iter().zip(&mut outcomes) {
+            if self.ends_before_window(&expectation.value) {
+                // The run ended before the window opened, so nothing violated the expectation. The verdict
+                // reports it as untested.
+                *outcome = ExpectationOutcome::Held(None);
+            }
+        }
+        outcomes
+    }
+
+    pub(crate) fn evaluator(&self) -> &ExpectationEvaluator {
+        &self.evaluator
+    }
+
+    pub(crate) fn ends_before_window(&self, expectation: &Expectation) -> bool {
+        let start = SimTime::ZERO + expectation.begins().0;
+        start > SimTime::ZERO && start >= self.plan.until.max(self.now())
+    }
+
+    /// The number of unfinished requests that began in the expectation's window and before `end`.
+    pub(crate) fn requests_in_flight(&self, expectation: &Expectation, end: SimTime) -> usize {
+        let Expectation::Requests(spec) = expectation else { return 0 };
+        let until = spec.until.as_ref().map_or(end, |until| end.min(SimTime::ZERO + until.value.0));
+        let window = SimTime::ZERO + spec.from.value.0..until;
+        let clients = self.sim.world().clients().iter().filter(|traffic| {
+            spec.traffic.as_ref().is_none_or(|name| name.value == traffic.client().name.as_str())
+        });
+        clients
+            .flat_map(|traffic| traffic.under_way())
+            .filter(|(_, _, sent)| window.contains(sent))
+            .count()
+    }
+
+    /// The number of requests from the expectation's window that are still unfinished after the grace period.
+    pub(crate) fn requests_without_result(&self, expectation: &Expectation) -> usize {
+        let may_outlast = self.plan.traffic.iter().any(|traffic| traffic.timeout.0 > GRACE_PERIOD)
+            && self.requests_in_flight(expectation, self.now()) > 0;
+        let later = may_outlast.then(|| self.finish_client_requests()).flatten();
+        later.map_or(0, |later| later.requests_in_flight(expectation, self.now()))
+    }
+
+    /// Continues a copy of a finished run until the counted requests have ended. Using a copy leaves the run
+    /// and its digest unchanged. Returns `None` if there are no such requests.
+    fn finish_client_requests(&self) -> Option<Run> {
+        let end = self.now();
+        let is_waiting = |run: &Run| {
+            self.plan.expect.iter().any(|expected| run.requests_in_flight(&expected.value, end) > 0)
+        };
+        let mut later = (end >= self.plan.until && is_waiting(self)).then(|| self.clone())?;
+        later.evaluator.end_request_windows(end);
+        while is_waiting(&later) && later.step_until(end + GRACE_PERIOD) {}
+        Some(later)
+    }
+}

@@ -1,0 +1,130 @@
+//! The `request` and `kubectl` steps of a run that are still in flight.
+//!
+//! Invariant: in-flight requests and commands advance only right after a simulation step, so that a replay
+//! sends each API call at the same time as the live session did.
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+use prova_apimachinery::message::Request;
+use prova_rest_api::{CompletedWrite, InFlight, RestContext};
+
+use crate::api::{Object, Str};
+use crate::kernel::{EventId, Slot};
+use crate::scenario::steps::Action;
+use crate::wire::Note;
+
+use super::Run;
+use super::kubectl_step::KubectlStep;
+
+/// The maximum number of responses retained for waiting clients.
+const MAX_RESPONSES: usize = 1_024;
+
+/// The intervention code recorded when a request or command starts or finishes.
+const INTERVENTION: u64 = 30;
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct InFlightSteps {
+    writes: Vec<PendingWrite>,
+    commands: Vec<KubectlStep>,
+    /// Responses with their user action index, oldest first.
+    responses: VecDeque<(usize, Arc<CompletedWrite>)>,
+}
+
+/// A `request` step that is waiting for its response.
+#[derive(Clone, Debug)]
+struct PendingWrite {
+    text: Str,
+    /// The index of the user action, or `None` for a plan step.
+    action: Option<usize>,
+    in_flight: InFlight,
+}
+
+impl InFlightSteps {
+    #[inline]
+    pub(super) fn is_idle(&self) -> bool {
+        self.writes.is_empty() && self.commands.is_empty()
+    }
+}
+
+impl Run {
+    /// The environment for the REST layer, which adds `time_offset` seconds to every timestamp.
+    #[doc(hidden)]
+    pub fn rest_context(&self, time_offset: i64) -> RestContext<'_> {
+        RestContext { sim: &self.sim, plan: &self.plan, time_offset }
+    }
+
+    /// The response to the `request` user action at this index.
+    pub(crate) fn response_for(&self, action: usize) -> Option<&CompletedWrite> {
+        let mut responses = self.requests.responses.iter().rev();
+        responses.find(|(number, _)| *number == action).map(|(_, answer)| answer.as_ref())
+    }
+
+    /// Starts a `request` or `kubectl` step. Ignores other steps.
+    pub(super) fn begin_request(&mut self, step: (&Action, &[Object]), action: Option<usize>) {
+        if let (Action::Kubectl(kubectl), manifest) = step {
+            let text = Str::from(kubectl.line());
+            let cause = self.record_command(&text, None);
+            match KubectlStep::new(kubectl, manifest, (text.clone(), cause)) {
+                Ok(command) => self.requests.commands.push(command),
+                Err(usage) => drop(self.record_command(&text, Some(Err(usage.into())))),
+            }
+        } else if let (Action::Request(request), _) = step {
+            let text = Str::from(step.0.whom());
+            let cause = self.record_command(&text, None);
+            match self.submit_write(&request.request(), cause) {
+                Ok(in_flight) => {
+                    self.requests.writes.push(PendingWrite { text, action, in_flight })
+                }
+                Err(answer) => self.finish_request(&text, action, answer),
+            }
+        }
+    }
+
+    /// Sends a write to an API server.
+    pub(super) fn submit_write(
+        &mut self,
+        request: &Request,
+        cause: EventId,
+    ) -> Result<InFlight, CompletedWrite> {
+        let prepared = prova_rest_api::prepare(self.rest_context(0), request)?;
+        self.start_watchers_of(prepared.object().map(std::slice::from_ref).unwrap_or_default());
+        Ok(prepared.submit(&mut self.sim, cause))
+    }
+
+    /// Polls every in-flight request and command.
+    pub(super) fn advance_requests(&mut self) {
+        let before = self.sim.last_event();
+        for mut write in std::mem::take(&mut self.requests.writes) {
+            match write.in_flight.poll(&mut self.sim) {
+                Some(answer) => self.finish_request(&write.text, write.action, answer),
+                None => self.requests.writes.push(write),
+            }
+        }
+        for mut command in std::mem::take(&mut self.requests.commands) {
+            match command.advance(self) {
+                Some(outcome) => drop(self.record_command(command.text(), Some(outcome))),
+                None => self.requests.commands.push(command),
+            }
+        }
+        if self.sim.last_event() != before {
+            self.flush();
+        }
+    }
+
+    fn finish_request(&mut self, text: &Str, action: Option<usize>, answer: CompletedWrite) {
+        let outcome = answer.error().map_or(Ok("ok".into()), |message| Err(message.into()));
+        self.record_command(text, Some(outcome));
+        let responses = &mut self.requests.responses;
+        responses.extend(action.map(|number| (number, Arc::new(answer))));
+        if responses.len() > MAX_RESPONSES {
+            responses.pop_front();
+        }
+    }
+
+    fn record_command(&mut self, command: &Str, outcome: Option<Result<Str, Str>>) -> EventId {
+        let event = self.sim.intervene(Slot::OUTSIDE, INTERVENTION);
+        self.sim.note(event, Note::Kubectl { command: command.clone(), outcome });
+        event
+    }
+}

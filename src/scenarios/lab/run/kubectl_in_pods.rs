@@ -1,0 +1,209 @@
+//! Runs the `kubectl` processes of containers, each as its pod's service account.
+//!
+//! Simplified: a network policy or a partition blocks a request, but not a stream that is already open, and
+//! reads take no time.
+
+use prova_kubectl::{Environment, Invocation, IoReply, IoRequest, in_cluster_kubeconfig};
+use prova_shell::Stream;
+use prova_shell::files::absolute_path;
+
+use crate::api::Pod;
+use crate::kernel::Slot;
+use crate::kubectl_session::parse_documents;
+use crate::runtime::{ExternalProgram, FileContent};
+use crate::wire::process_messages::{ProcessId, ProcessMessage};
+
+use super::Run;
+use super::kubectl_step::KubectlStep;
+
+/// Substrings of the errors about features that only a real kubectl or a real container has.
+const NOT_SIMULATED: [&str; 3] = [" is not built in;", " is not simulated", "[prova]"];
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct KubectlProcesses {
+    /// The revision of the cluster's list that `processes` reflects.
+    revision: u64,
+    processes: Vec<KubectlProcess>,
+}
+
+#[derive(Clone, Debug)]
+struct KubectlProcess {
+    runtime: Slot,
+    program: ExternalProgram,
+    /// `None` once the command has exited, until the container runtime has processed the exit.
+    command: Option<KubectlStep>,
+    /// A request that waits for the end of standard input.
+    blocked: Option<IoRequest>,
+}
+
+impl Run {
+    #[inline]
+    pub(super) fn has_kubectl_processes(&self) -> bool {
+        let KubectlProcesses { revision, processes } = &self.kubectl_processes;
+        !processes.is_empty() || *revision != self.sim.world().external_programs_revision()
+    }
+
+    /// Whether network policies or a partition prevent the pod from reaching any API server.
+    pub(super) fn is_cut_off_from_api(&self, pod: &Pod) -> bool {
+        let (world, node) = (self.sim.world(), &pod.spec.node_name);
+        let Some((runtime, slot)) = world.runtime(node).zip(world.runtime_of(node)) else {
+            return true;
+        };
+        let mut servers = world.api_servers_by_health().into_iter();
+        runtime.is_blocked_from_api_servers(pod)
+            || servers.all(|(server, _)| self.sim.links().severs(slot, server))
+    }
+
+    pub(super) fn advance_kubectl_processes(&mut self) {
+        let (before, revision) =
+            (self.sim.last_event(), self.sim.world().external_programs_revision());
+        let mut processes = std::mem::take(&mut self.kubectl_processes.processes);
+        if revision != self.kubectl_processes.revision {
+            self.answer_api_requests_from_pods();
+            let mut known = std::mem::take(&mut processes);
+            for (runtime, program) in self.sim.world().external_programs() {
+                let index = known.iter().position(|process| process.key() == (runtime, program.id));
+                processes.push(match index {
+                    Some(index) => KubectlProcess { program, ..known.swap_remove(index) },
+                    None => KubectlProcess::start(self, runtime, program),
+                });
+            }
+        }
+        for process in &mut processes {
+            while process.advance(self).is_some() {}
+        }
+        self.kubectl_processes = KubectlProcesses { revision, processes };
+        if self.sim.last_event() != before {
+            self.flush();
+        }
+    }
+}
+
+impl KubectlProcess {
+    fn key(&self) -> (Slot, ProcessId) {
+        (self.runtime, self.program.id)
+    }
+
+    fn start(run: &mut Run, runtime: Slot, program: ExternalProgram) -> KubectlProcess {
+        let token = run.rest_context(0).pod_token(&program.pod).filter(|_| program.has_token);
+        let kubeconfig =
+            Some(in_cluster_kubeconfig(&program.pod.metadata.namespace, token.as_deref()));
+        let parsed = Invocation::new(program.argv.get(1..).unwrap_or_default());
+        let mut variables =
+            program.pod.spec.containers.iter().flat_map(|container| container.env.iter());
+        let has_own_config = variables.any(|variable| variable.name == "KUBECONFIG");
+        let mut process = KubectlProcess { runtime, program, command: None, blocked: None };
+        match parsed {
+            Ok(_) if has_own_config => process.report_not_simulated(run),
+            Ok(invocation) => {
+                let invocation =
+                    invocation.with_environment(Environment { kubeconfig, is_terminal: false });
+                process.command =
+                    Some(KubectlStep::in_pod(invocation, process.program.pod.clone(), run));
+            }
+            Err(usage) => process.exit(run, 1, usage + "\n"),
+        }
+        process
+    }
+
+    /// Takes one step. Returns `None` if the process has to wait or has ended.
+    fn advance(&mut self, run: &mut Run) -> Option<()> {
+        if let Some(request) = self.blocked.take() {
+            return self.answer(run, request);
+        }
+        let step = self.command.as_mut()?.resume(run)?;
+        self.write(run, Stream::Stdout, step.stdout.into());
+        if let IoRequest::Exit(code) = step.need {
+            self.exit(run, code, step.stderr);
+            return None;
+        }
+        self.write(run, Stream::Stderr, step.stderr.into());
+        self.answer(run, step.need)
+    }
+
+    /// Answers the requests that concern the container's files and streams.
+    fn answer(&mut self, run: &mut Run, request: IoRequest) -> Option<()> {
+        let reads_stdin =
+            matches!(&request, IoRequest::Manifests(path) | IoRequest::File(path) if path == "-");
+        if reads_stdin && !self.program.is_stdin_closed {
+            self.blocked = Some(request);
+            return None;
+        }
+        let reply = match request {
+            IoRequest::Manifests(path) => {
+                self.read(run, &path)?.and_then(|bytes| parse_documents(vec![(path, bytes)]))
+            }
+            IoRequest::File(path) => self.read(run, &path)?.map(IoReply::Bytes),
+            IoRequest::ReadTree(path) => {
+                self.read(run, &path)?.map(|bytes| IoReply::Files(vec![(String::new(), bytes)]))
+            }
+            IoRequest::WriteStdout(bytes) => {
+                self.write(run, Stream::Stdout, bytes);
+                Ok(IoReply::Done)
+            }
+            IoRequest::Interact { wants_input: false }
+            | IoRequest::Send(_)
+            | IoRequest::Open(_)
+            | IoRequest::Read { .. }
+            | IoRequest::Sleep { .. }
+            | IoRequest::Exit(_) => return Some(()),
+            IoRequest::Interact { wants_input: true }
+            | IoRequest::Edit(_)
+            | IoRequest::WriteFile { .. }
+            | IoRequest::SaveConfig(_)
+            | IoRequest::Listen { .. }
+            | IoRequest::Accept => {
+                self.report_not_simulated(run);
+                return None;
+            }
+        };
+        self.command.as_mut()?.reply(reply.unwrap_or_else(IoReply::Failed));
+        Some(())
+    }
+
+    /// Returns `None`, and ends the process, if the contents are unknown.
+    fn read(&mut self, run: &mut Run, path: &str) -> Option<Result<Vec<u8>, String>> {
+        if path == "-" {
+            return Some(Ok(self.program.stdin.clone()));
+        }
+        let runtime = run.sim.world().runtime(&self.program.pod.spec.node_name)?;
+        match runtime.read_file(
+            run.now(),
+            self.program.id.container,
+            &absolute_path(&self.program.cwd, path),
+        ) {
+            FileContent::Bytes(bytes) => Some(Ok(bytes)),
+            FileContent::Missing => Some(Err(format!("the path {path:?} does not exist"))),
+            FileContent::Directory | FileContent::Unknown => {
+                self.report_not_simulated(run);
+                None
+            }
+        }
+    }
+
+    fn write(&self, run: &mut Run, stream: Stream, bytes: Vec<u8>) {
+        if !bytes.is_empty() {
+            run.sim.inject(
+                self.runtime,
+                ProcessMessage::ExternalOutput(self.program.id, stream, bytes),
+            );
+        }
+    }
+
+    fn exit(&mut self, run: &mut Run, code: i32, stderr: String) {
+        if code != 0 && NOT_SIMULATED.iter().any(|mark| stderr.contains(mark)) {
+            return self.report_not_simulated(run);
+        }
+        self.write(run, Stream::Stderr, stderr.into());
+        run.sim.inject(self.runtime, ProcessMessage::ExternalExit(self.program.id, code));
+        self.command = None;
+    }
+
+    /// Reports that the command is not simulated. Unlike a failure, this does not let the script branch on an
+    /// exit code.
+    fn report_not_simulated(&mut self, run: &mut Run) {
+        let line = self.program.argv.join(" ");
+        run.sim.inject(self.runtime, ProcessMessage::ExternalNotSimulated(self.program.id, line));
+        self.command = None;
+    }
+}

@@ -1,0 +1,156 @@
+//! Schedules a run's actions: applying manifests, running steps, setting bookmarks and ending faults.
+
+use crate::etcd_properties;
+use crate::kernel::{ChunkedList, EventId, SimTime, Span};
+use crate::missed_steps::{ExecutedStep, Preconditions};
+use crate::scenario::context::{DeferredAction, StepContext};
+use crate::scenario::plan::APPLY_AT;
+use crate::scenario::steps::Action;
+
+use super::Run;
+
+#[derive(Clone, Debug)]
+pub(super) enum AgendaEntry {
+    /// Runs one of the plan's `kubectl apply` commands. Holds the command's index and the start time of the
+    /// previous command.
+    Apply(usize, SimTime),
+    /// A plan step, by index.
+    Step(usize),
+    /// A user action, by index.
+    Action(usize),
+    /// A timed bookmark, by index.
+    Bookmark(usize),
+    /// A deferred action that ends or continues an earlier step.
+    Later(DeferredAction),
+    /// Wakes a waiting `kubectl` step.
+    Wake,
+}
+
+/// The priority of actions that are scheduled for the same time. It is independent of insertion order, so a
+/// user action runs in the same order as an equivalent scenario step.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum AgendaPriority {
+    /// The priority for applying the plan's manifests.
+    Apply,
+    /// The priority for steps. The plan's steps run in order, followed by user actions.
+    Step,
+    Bookmark,
+    /// The priority for deferred actions that end or continue earlier steps.
+    Later,
+}
+
+/// The parts of the plan that have been executed.
+#[derive(Clone, Debug, Default)]
+pub(super) struct ExecutionLog {
+    steps: ChunkedList<ExecutedStep>,
+    /// The events that started the initial `kubectl apply` commands.
+    pub(super) applies: Vec<EventId>,
+}
+
+impl AgendaEntry {
+    fn priority(&self) -> AgendaPriority {
+        match self {
+            AgendaEntry::Apply(..) => AgendaPriority::Apply,
+            AgendaEntry::Step(_) | AgendaEntry::Action(_) => AgendaPriority::Step,
+            AgendaEntry::Bookmark(_) => AgendaPriority::Bookmark,
+            AgendaEntry::Later(_) | AgendaEntry::Wake => AgendaPriority::Later,
+        }
+    }
+}
+
+impl Run {
+    pub(super) fn fill_agenda(&mut self) {
+        let plan = self.plan.clone();
+        if !plan.objects.is_empty() {
+            self.schedule(APPLY_AT, AgendaEntry::Apply(0, APPLY_AT));
+        }
+        for (number, step) in plan.steps.iter().enumerate() {
+            self.schedule(step.at, AgendaEntry::Step(number));
+        }
+        for (number, bookmark) in plan.bookmarks.iter().enumerate() {
+            if let Some(at) = &bookmark.at {
+                self.schedule(SimTime::ZERO + at.value.0, AgendaEntry::Bookmark(number));
+            }
+        }
+    }
+
+    /// Enables all etcd property checks from now on, even if the plan does not need them.
+    pub fn check_etcd(&mut self) {
+        if let Some(observation) = &mut self.observation {
+            observation.enable_etcd_checks(self.sim.world());
+        }
+    }
+
+    fn check_etcd_for(&mut self, action: &Action) {
+        if etcd_properties::needs_checks(action) {
+            self.check_etcd();
+        }
+    }
+
+    pub(super) fn schedule(&mut self, at: SimTime, due: AgendaEntry) {
+        self.entries += 1;
+        self.agenda.insert((at, due.priority(), self.entries), due);
+    }
+
+    pub(crate) fn executed_steps(&self) -> impl Iterator<Item = &ExecutedStep> {
+        self.executed.steps.iter()
+    }
+
+    pub(crate) fn initial_applies(&self) -> &[EventId] {
+        &self.executed.applies
+    }
+
+    /// Whether a step has postponed itself and has still not acted.
+    pub(crate) fn is_retrying(&self, action: &Action) -> bool {
+        self.agenda.values().any(|entry| {
+            matches!(entry, AgendaEntry::Later(DeferredAction::Act(retry)) if **retry == *action)
+        })
+    }
+
+    /// Executes a step of the plan, and records whether it could have an effect.
+    fn execute_step(&mut self, number: usize) -> Vec<(Span, DeferredAction)> {
+        let plan = self.plan.clone();
+        let (step, earlier) = (&plan.steps[number], &plan.steps[..number]);
+        let miss = self.observation.as_ref().and_then(|observation| {
+            let cx = StepContext::new(&mut self.sim, &mut self.active, &[]);
+            Preconditions { cx: &cx, model: &observation.model, plan: &plan, earlier }
+                .find_miss(&step.action.value)
+        });
+        let first = EventId(self.sim.last_event().0 + 1);
+        self.begin_request((&step.action.value, &step.objects), None);
+        let follow_ups = self.step_context(&step.objects).act(&step.action.value);
+        self.executed.steps.push(ExecutedStep {
+            number,
+            events: first..=self.sim.last_event(),
+            miss,
+        });
+        follow_ups
+    }
+
+    pub(super) fn execute_next(&mut self) {
+        let Some(((at, _, _), due)) = self.agenda.pop_first() else { return };
+        let follow_ups = match due {
+            AgendaEntry::Apply(number, before) => {
+                self.run_initial_apply(at, (number, before));
+                Vec::new()
+            }
+            AgendaEntry::Step(number) => self.execute_step(number),
+            AgendaEntry::Action(number) => {
+                let entry = self.actions.get(number).expect("a scheduled action exists");
+                self.check_etcd_for(&entry.action);
+                self.begin_request((&entry.action, &entry.objects), Some(number));
+                self.step_context(&entry.objects).act(&entry.action)
+            }
+            AgendaEntry::Bookmark(number) => {
+                self.mark_bookmark_reached(number);
+                Vec::new()
+            }
+            AgendaEntry::Wake => Vec::new(),
+            AgendaEntry::Later(follow_up) => self.step_context(&[]).go_on(follow_up),
+        };
+        for (span, follow_up) in follow_ups {
+            self.schedule(at + span, AgendaEntry::Later(follow_up));
+        }
+        self.flush();
+    }
+}

@@ -1,0 +1,140 @@
+//! The assumptions that a verdict depends on.
+
+use serde_json::Value;
+
+use crate::api::pod_status::ContainerStatus;
+use crate::api::{Kind, Object, Pod, PodSpec, Str};
+use crate::cluster::injection_requests;
+use crate::kernel::OrderedSet;
+use crate::observe::is_system_pod;
+use crate::run::Run;
+
+const MAX_LISTED_IMAGES: usize = 3;
+
+/// The container waiting reasons that indicate an image pull failure.
+/// Source: kubernetes/kubernetes:pkg/kubelet/images/types.go.
+const PULL_ERRORS: [&str; 4] =
+    ["ErrImagePull", "ImagePullBackOff", "ErrImageNeverPull", "InvalidImageName"];
+
+/// A condition that the result depends on but the simulation cannot verify.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Assumption {
+    /// The images exist and the nodes can pull them. No registry is contacted.
+    ImagesCanBePulled {
+        /// The first few image names, sorted.
+        named: Vec<Str>,
+        /// The total number of images.
+        count: usize,
+    },
+    /// DNS kept working while the control plane, which may host CoreDNS, was unreachable.
+    DnsResolves,
+    /// The servers and disks referenced by volumes exist and can be mounted.
+    ExternalStorageExists,
+    /// No sidecar is injected, although a namespace or a pod asks for it.
+    NoSidecarIsInjected {
+        /// The labels and annotations that request injection, as `key=value`.
+        requests: Vec<String>,
+    },
+    /// The setting `legacy-templates`, which keeps the pod names of 0.2.0, does not change the result.
+    LegacyTemplates,
+    /// The assumptions made about the files, responses and results of a workload's programs.
+    #[doc(hidden)]
+    ProgramsBehave { kind: Kind, key: crate::api::ObjectKey, guesses: Vec<prova_shell::Guess> },
+    /// The controllers of these unknown custom kinds are assumed to create and change nothing.
+    #[doc(hidden)]
+    CustomKindsHaveNoEffect { kinds: Vec<&'static str> },
+}
+
+pub(super) fn collect_assumptions(run: &Run) -> Vec<Assumption> {
+    let dns = run.sim().world().assumes_dns().then_some(Assumption::DnsResolves);
+    let storage = has_external_storage(run).then_some(Assumption::ExternalStorageExists);
+    dns.into_iter()
+        .chain(run.plan().has_legacy_templates().then_some(Assumption::LegacyTemplates))
+        .chain(storage)
+        .chain(sidecar_assumption(run))
+        .chain(custom_kind_assumption(run))
+        .chain(super::program_findings::assumptions(run))
+        .chain(image_assumption(run))
+        .collect()
+}
+
+/// Names the injection requests of the applied objects, except those whose effect a cluster dump shows.
+fn sidecar_assumption(run: &Run) -> Option<Assumption> {
+    let plan = run.plan();
+    let observed = plan.cluster.snapshot.as_ref().and_then(|snapshot| snapshot.mutations.as_ref());
+    let applied = plan.objects.iter().chain(plan.steps.iter().flat_map(|step| &step.objects));
+    let requests = applied.filter_map(|object| match object.template() {
+        Some(template) => {
+            injection_requests(&template.metadata.labels, &template.metadata.annotations)
+        }
+        None => injection_requests(&object.meta().labels, &object.meta().annotations),
+    });
+    let mut requests: OrderedSet<String> = requests.flatten().collect();
+    requests.retain(|request| observed.is_none_or(|all| !all.by_request.contains_key(request)));
+    let requests: Vec<String> = requests.into_iter().collect();
+    (!requests.is_empty()).then_some(Assumption::NoSidecarIsInjected { requests })
+}
+
+/// Lists the applied custom kinds whose effect is unknown. Custom resources from a dump are left out, because
+/// the dump already contains the objects that their controllers created.
+fn custom_kind_assumption(run: &Run) -> Option<Assumption> {
+    let plan = run.plan();
+    let applied = plan.objects.iter().chain(plan.steps.iter().flat_map(|step| &step.objects));
+    let requested = plan.requested_custom_resources();
+    let unknown =
+        applied.chain(&requested).filter(|object| plan.cluster.catalog.has_unknown_effect(object));
+    let kinds: OrderedSet<&'static str> = unknown.map(|object| object.kind().name()).collect();
+    let kinds: Vec<&'static str> = kinds.into_iter().collect();
+    (!kinds.is_empty()).then_some(Assumption::CustomKindsHaveNoEffect { kinds })
+}
+
+/// Returns whether the run has a volume that uses external storage and is not already reported by a caveat.
+fn has_external_storage(run: &Run) -> bool {
+    const SOURCES: [&str; 3] = ["nfs", "iscsi", "fc"];
+    let is_external = |volume: &Value| SOURCES.iter().any(|source| volume.get(source).is_some());
+    let Some(observation) = run.seen().filter(|_| !run.plan().is_bare) else { return false };
+    let inline =
+        observation.model.of::<Pod>().filter_map(|pod| pod.spec.rest.get("volumes")?.as_array());
+    inline.flatten().any(is_external)
+        || observation
+            .model
+            .all(Kind::PersistentVolume)
+            .any(|volume| is_external(&volume.to_json()["spec"]))
+}
+
+/// Builds the assumption that the images of all manifests and pods can be pulled. Images with pull errors are
+/// excluded.
+fn image_assumption(run: &Run) -> Option<Assumption> {
+    let plan = run.plan();
+    let applied = plan.objects.iter().chain(plan.steps.iter().flat_map(|step| &step.objects));
+    let mut all: OrderedSet<&Str> =
+        applied.filter_map(Object::pod_spec).flat_map(images_of).collect();
+    let mut failing = OrderedSet::new();
+    for pod in run.seen()?.model.of::<Pod>().filter(|pod| !is_system_pod(pod)) {
+        all.extend(images_of(&pod.spec));
+        let statuses = pod.status.init_container_statuses.iter();
+        let waiting = statuses
+            .chain(&pod.status.container_statuses)
+            .filter(|status| has_image_pull_error(status));
+        let containers = || pod.spec.init_containers.iter().chain(&*pod.spec.containers);
+        let container =
+            |status: &ContainerStatus| containers().find(|spec| spec.name == status.name);
+        failing.extend(waiting.filter_map(container).map(|spec| &spec.image));
+    }
+    all.retain(|image| !failing.contains(image));
+    let named = all.iter().take(MAX_LISTED_IMAGES).map(|image| Str::clone(image)).collect();
+    (!all.is_empty()).then_some(Assumption::ImagesCanBePulled { named, count: all.len() })
+}
+
+fn images_of(spec: &PodSpec) -> impl Iterator<Item = &Str> {
+    spec.init_containers.iter().chain(&*spec.containers).map(|container| &container.image)
+}
+
+fn has_image_pull_error(status: &ContainerStatus) -> bool {
+    status
+        .state
+        .waiting
+        .as_ref()
+        .is_some_and(|waiting| PULL_ERRORS.contains(&waiting.reason.as_str()))
+}

@@ -1,0 +1,189 @@
+//! Finds the expectations that held only because they had nothing to evaluate, and those that waited for an
+//! Event that is not simulated.
+//!
+//! Invariant: expectations and predicates are matched exhaustively here and in `predicates`, so a new one
+//! does not compile until it states what it needs to see.
+
+mod known_names;
+mod messages;
+mod object_history;
+mod permissions;
+mod predicates;
+
+use crate::api::Kind;
+use crate::judge::ExpectationOutcome;
+use crate::kernel::SimTime;
+use crate::predicate_evaluation::signed_leaves;
+use crate::run::Run;
+use crate::scenario::expect::count::Events;
+use crate::scenario::expect::guarantee::Property;
+use crate::scenario::expect::predicate::Predicate;
+use crate::scenario::expect::requests::Requests;
+use crate::scenario::expect::{Expectation, ExpectationSpec as _};
+use crate::scenario::scalar_types::Duration;
+use crate::scenario::syntax_tree::spanned::Spanned;
+
+use super::{Untested, pending_requests, unknown_objects};
+use object_history::ObjectHistory;
+pub use permissions::find_unknown_permission;
+use predicates::{Period, PredicateInputs, check_reason};
+
+/// Returns the first finding for each expectation.
+pub(super) fn find(run: &Run, outcomes: &[ExpectationOutcome]) -> Vec<Untested> {
+    // The implicit expectations of plain manifests are derived from their objects.
+    let Some(history) = ObjectHistory::new(run).filter(|_| !run.plan().is_bare) else {
+        return Vec::new();
+    };
+    let all = run.plan().expect.iter().zip(outcomes).enumerate();
+    all.filter_map(|(number, (Spanned { value: expectation, .. }, outcome))| {
+        let ExpectationOutcome::Held(met_at) = outcome else {
+            return Some(check_awaited_events(expectation, &history)?.of_expectation(number));
+        };
+        let found = check_window(expectation, run)
+            .or_else(|| check_inputs((number, expectation), *met_at, &history))?;
+        // Unknown objects and overdue clients are already reported with their own verdict causes, which are
+        // part of the released API.
+        let is_reported = unknown_objects::find_in_expectation(expectation, run).is_some()
+            || pending_requests::find_overdue_client(expectation, run).is_some();
+        (!is_reported).then(|| found.of_expectation(number))
+    })
+    .collect()
+}
+
+/// Reports an expectation that cannot hold because it needs an Event that no simulated component writes.
+fn check_awaited_events(
+    expectation: &Expectation,
+    history: &ObjectHistory<'_>,
+) -> Option<Untested> {
+    let leaves = match expectation {
+        Expectation::Always(spec) => signed_leaves(&spec.that, true),
+        Expectation::Never(spec) => signed_leaves(&spec.that, false),
+        Expectation::Eventually(spec) | Expectation::Settles(spec) => {
+            signed_leaves(&spec.that, true)
+        }
+        Expectation::Before(spec) => {
+            [signed_leaves(&spec.first, true), signed_leaves(&spec.then, true)].concat()
+        }
+        Expectation::Count(spec) => {
+            let Events::Event(filter) = &spec.of;
+            return check_reason(filter, history);
+        }
+        Expectation::Guarantee(_) | Expectation::Requests(_) | Expectation::Upkeep(_) => {
+            return None;
+        }
+    };
+    leaves.into_iter().find_map(|leaf| {
+        let (Predicate::Event(filter), true) = leaf else { return None };
+        check_reason(filter, history)
+    })
+}
+
+/// The explicit end of the expectation's window, if the run must reach that end for the result to count.
+fn required_end(expectation: &Expectation) -> Option<&Spanned<Duration>> {
+    match expectation {
+        Expectation::Always(spec) | Expectation::Never(spec) => spec.until.as_ref(),
+        // More Events cannot violate a lower bound.
+        Expectation::Count(spec) => spec.at_most.or(spec.exactly).and(spec.until.as_ref()),
+        Expectation::Guarantee(spec) => spec.until.as_ref(),
+        Expectation::Requests(spec) => spec.until.as_ref(),
+        Expectation::Upkeep(spec) => spec.until.as_ref(),
+        Expectation::Eventually(_) | Expectation::Settles(_) | Expectation::Before(_) => None,
+    }
+}
+
+fn check_window(expectation: &Expectation, run: &Run) -> Option<Untested> {
+    let end = run.plan().until.max(run.now()).since(SimTime::ZERO);
+    if run.ends_before_window(expectation) {
+        return Some(
+            messages::WINDOW_AFTER_END.with(&[("from", &expectation.begins()), ("end", &end)]),
+        );
+    }
+    let until = required_end(expectation).filter(|until| until.value.0 > end)?;
+    Some(messages::WINDOW_CUT.with(&[("until", &until.value), ("end", &end)]).at(until.span))
+}
+
+fn check_inputs(
+    (number, expectation): (usize, &Expectation),
+    met_at: Option<SimTime>,
+    history: &ObjectHistory<'_>,
+) -> Option<Untested> {
+    let (run, start) = (history.run, SimTime::ZERO + expectation.begins().0);
+    let end = required_end(expectation).map_or(run.now(), |until| SimTime::ZERO + until.value.0);
+    let check = |predicate: &Predicate, wanted: bool, period: Period| {
+        PredicateInputs { history, period, leaves: signed_leaves(predicate, wanted) }.check()
+    };
+    let (window, at) = (Period::Throughout(start, end), met_at.unwrap_or(end));
+    let by = |at| Period::By { at, deadline: end };
+    let partial_match = || {
+        let (at, name) = run.evaluator().partial_match(number)?;
+        Some(messages::PARTIAL_MATCH.with(&[("at", at), ("name", name)]))
+    };
+    match expectation {
+        Expectation::Always(spec) | Expectation::Never(spec) => {
+            check(&spec.that, matches!(expectation, Expectation::Always(_)), window)
+                .or_else(partial_match)
+        }
+        Expectation::Eventually(spec) => {
+            let deadline = spec.within.as_ref().map_or(end, |within| start + within.value.0);
+            check(&spec.that, true, Period::By { at, deadline }).or_else(|| {
+                let command = run.evaluator().unconfirmed_update(number, history.observation)?;
+                Some(messages::OLD_SPEC.with(&[("at", &at), ("name", command)]))
+            })
+        }
+        Expectation::Settles(spec) => check(&spec.that, true, by(end)).or_else(partial_match),
+        Expectation::Before(spec) => {
+            check(&spec.first, true, by(at)).or_else(|| check(&spec.then, true, by(end)))
+        }
+        Expectation::Count(spec) => {
+            let Events::Event(filter) = &spec.of;
+            check(
+                &Predicate::Event(filter.clone()),
+                spec.at_least.max(spec.exactly) > Some(0),
+                window,
+            )
+        }
+        Expectation::Requests(spec) => match run.requests_without_result(expectation) {
+            0 if run.evaluator().has_requests(number) => check_latencies(number, spec, run),
+            0 => (run.requests_in_flight(expectation, end) == 0)
+                .then(|| messages::NO_REQUEST.with(&[])),
+            count => Some(messages::REQUESTS_WAITING.with(&[("count", &count)])),
+        },
+        Expectation::Upkeep(spec) => (spec.downtime_at_most.is_some()
+            && history.observation.metrics.all_requests() == (0, 0))
+            .then(|| messages::NO_REQUEST.with(&[])),
+        Expectation::Guarantee(spec) => {
+            let kind = missing_subject(spec.property()?, history)?;
+            // A storm (a generated scenario) lists all guarantees whatever its workloads are, so one
+            // applicable guarantee is enough.
+            let applies = |other: &Spanned<Expectation>| {
+                matches!(&other.value, Expectation::Guarantee(other)
+                    if other.property().and_then(|property| missing_subject(property, history)).is_none())
+            };
+            (!run.plan().expect.iter().any(applies))
+                .then(|| messages::NO_SUBJECT.with(&[("kind", &kind)]))
+        }
+    }
+}
+
+/// Reports a latency bound if many requests were refused. A percentile ignores refused requests, so they need
+/// a separate bound.
+fn check_latencies(number: usize, spec: &Requests, run: &Run) -> Option<Untested> {
+    if spec.lost_at_most.or(spec.lost_at_least).is_some() || spec.availability_at_least.is_some() {
+        return None;
+    }
+    let (name, lost, total) = run.evaluator().unmeasured_client(number)?;
+    Some(messages::REQUESTS_LOST.with(&[("name", name), ("lost", &lost), ("total", &total)]))
+}
+
+/// The kind that a guarantee is about, if the run had no such object.
+fn missing_subject(property: Property, history: &ObjectHistory<'_>) -> Option<Kind> {
+    let kind = match property {
+        Property::OnePodPerOrdinal => Kind::StatefulSet,
+        Property::BudgetsHonored => Kind::PodDisruptionBudget,
+        Property::NoSurplusPods => Kind::ReplicaSet,
+        Property::EndpointsConverged => Kind::Service,
+        Property::NodeNotOvercommitted => Kind::Node,
+        Property::FinalizersHonored | Property::ReplicasConverged => return None,
+    };
+    history.of_kind(kind).next().is_none().then_some(kind)
+}

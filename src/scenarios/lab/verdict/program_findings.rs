@@ -1,0 +1,246 @@
+//! Turns what the run did not know about programs into the verdict's assumptions and its reasons for being
+//! inconclusive.
+
+use crate::api::ingress::IngressRules;
+use crate::api::pod::{PodPhase, RestartPolicy};
+use crate::api::{Kind, Object, ObjectKey, Pod};
+use crate::images::commands::{is_script, predict_behavior};
+use crate::kernel::{OrderedMap, OrderedSet};
+use crate::run::Run;
+use crate::runtime::{ProgramFinding, WorkloadId};
+use crate::scenario::caveats::{Caveat, CaveatKind};
+use crate::scenario::expect::Expectation;
+use crate::scenario::target::FaultTarget;
+use crate::wire::cri::ContainerIndex;
+use crate::wire::ingress_annotations::unsimulated_annotation;
+
+use super::expectation_subject::{build_ready_expectation, subject_of};
+use super::{Assumption, Verdict, VerdictCause, VerdictStatus};
+
+const WORKLOAD_KINDS: [Kind; 7] = [
+    Kind::Pod,
+    Kind::ReplicaSet,
+    Kind::Deployment,
+    Kind::StatefulSet,
+    Kind::DaemonSet,
+    Kind::Job,
+    Kind::CronJob,
+];
+
+fn declared(run: &Run) -> impl Iterator<Item = &Object> {
+    run.plan().objects.iter().chain(run.plan().steps.iter().flat_map(|step| &step.objects))
+}
+
+/// The Deployment of a ReplicaSet or the CronJob of a Job, which may have been deleted since.
+fn top_owner(run: &Run, (kind, key): &WorkloadId) -> WorkloadId {
+    let find = |kind: Kind, key: &ObjectKey| run.seen()?.model.get(kind, key);
+    let named = |name: &str| ObjectKey::new(key.namespace.clone(), name);
+    let owner = match find(*kind, key) {
+        Some(object) => object.meta().controller().map(|owner| (owner.kind, named(&owner.name))),
+        None => key.name.rsplit_once('-').and_then(|(name, _)| {
+            let owner = if *kind == Kind::Job { Kind::CronJob } else { Kind::Deployment };
+            find(owner, &named(name)).filter(|_| *kind != Kind::Pod).map(|_| (owner, named(name)))
+        }),
+    };
+    owner.filter(|(kind, _)| WORKLOAD_KINDS.contains(kind)).unwrap_or_else(|| (*kind, key.clone()))
+}
+
+/// The findings of each workload, without those of the cluster's own components.
+fn findings(run: &Run) -> OrderedMap<WorkloadId, OrderedSet<&ProgramFinding>> {
+    let mut all: OrderedMap<WorkloadId, OrderedSet<&ProgramFinding>> = OrderedMap::new();
+    for (workload, findings) in run.sim().world().program_findings() {
+        let (kind, key) = top_owner(run, workload);
+        let is_declared =
+            || declared(run).any(|object| object.kind() == kind && object.key() == key);
+        if key.namespace != "kube-system" || is_declared() {
+            all.entry((kind, key)).or_default().extend(findings);
+        }
+    }
+    all
+}
+
+pub(super) fn assumptions(run: &Run) -> impl Iterator<Item = Assumption> {
+    findings(run).into_iter().filter_map(|((kind, key), findings)| {
+        let guesses = findings.into_iter().filter_map(|finding| match finding {
+            ProgramFinding::Assumed(guess) | ProgramFinding::ReliedOn(_, guess) => {
+                Some(guess.clone())
+            }
+            ProgramFinding::NotSimulated(..) => None,
+        });
+        let guesses: Vec<_> = guesses.collect::<OrderedSet<_>>().into_iter().collect();
+        (!guesses.is_empty()).then_some(Assumption::ProgramsBehave { kind, key, guesses })
+    })
+}
+
+/// Makes the verdict inconclusive where its result depends on something that the run did not know.
+pub(super) fn add_caveats(verdict: &mut Verdict, run: &Run) {
+    let declared: OrderedSet<WorkloadId> =
+        declared(run).map(|object| (object.kind(), object.key())).collect();
+    for (workload, findings) in findings(run) {
+        let caveat = |name: &str, subject: &str| {
+            Caveat::about(
+                &workload,
+                &format!("spec.containers[{name}] ({subject})"),
+                CaveatKind::Fails,
+            )
+        };
+        let skipped = findings.iter().find_map(|finding| {
+            let ProgramFinding::NotSimulated(name, what) = finding else { return None };
+            Some(caveat(name, what))
+        });
+        let guessed = findings.iter().find_map(|finding| {
+            let ProgramFinding::ReliedOn(name, guess) = finding else { return None };
+            Some(caveat(name, &guess.subject))
+        });
+        let is_skipped = skipped.is_some();
+        let Some(caveat) = skipped.or(guessed) else { continue };
+        let is_expected =
+            run.plan().expect.iter().any(|expected| caveat.turns(&expected.value, false));
+        let is_relevant = is_expected || declared.contains(&workload);
+        if is_relevant && (verdict.doubt_failures(run, &caveat) || is_skipped) {
+            verdict.add_reason(VerdictStatus::Inconclusive, VerdictCause::Caveat(caveat));
+        }
+    }
+    for caveat in routing_caveats(run) {
+        verdict.doubt(|cause| is_about_requests(run, cause));
+        verdict.add_reason(VerdictStatus::Inconclusive, VerdictCause::Caveat(caveat));
+    }
+    for caveat in waiting_jobs(run)
+        .into_iter()
+        .filter(|_| run.plan().is_bare && verdict.status == VerdictStatus::Passed)
+        .collect::<Vec<_>>()
+    {
+        verdict.add_reason(VerdictStatus::Inconclusive, VerdictCause::Caveat(caveat));
+    }
+}
+
+fn expectation_of(run: &Run, cause: &VerdictCause) -> Option<Expectation> {
+    if let VerdictCause::Object(kind, key, _) = cause {
+        return Some(build_ready_expectation(&(*kind, key.clone())));
+    }
+    let VerdictCause::Expectation(number) = cause else { return None };
+    Some(run.plan().expect.get(*number)?.value.clone())
+}
+
+fn is_about_requests(run: &Run, cause: &VerdictCause) -> bool {
+    matches!(expectation_of(run, cause), Some(Expectation::Requests(_)))
+}
+
+impl Verdict {
+    /// Makes the failures that may result from a workload's caveat inconclusive. Returns whether there are
+    /// any.
+    fn doubt_failures(&mut self, run: &Run, caveat: &Caveat) -> bool {
+        let is_own = |cause: &VerdictCause| {
+            expectation_of(run, cause).is_some_and(|expected| caveat.turns(&expected, false))
+        };
+        let has_own = self.reasons.iter().any(|reason| is_own(&reason.cause));
+        // The failure of another workload is independent of this workload, but a Service or a client may
+        // depend on it.
+        let is_dependent = |cause: &VerdictCause| {
+            expectation_of(run, cause).is_some_and(|expected| {
+                caveat.turns(&expected, true)
+                    && subject_of(&expected).is_none_or(|(kind, _)| !WORKLOAD_KINDS.contains(&kind))
+            })
+        };
+        self.doubt(|cause| is_own(cause) || (has_own || !run.plan().is_bare) && is_dependent(cause))
+    }
+
+    fn doubt(&mut self, is_affected: impl Fn(&VerdictCause) -> bool) -> bool {
+        let mut has_changed = false;
+        for reason in self
+            .reasons
+            .iter_mut()
+            .filter(|reason| reason.status == VerdictStatus::Failed && is_affected(&reason.cause))
+        {
+            (reason.status, has_changed) = (VerdictStatus::Inconclusive, true);
+        }
+        self.status =
+            self.reasons.iter().map(|reason| reason.status).fold(VerdictStatus::Passed, Ord::max);
+        has_changed
+    }
+}
+
+/// The annotations that change how a client's requests are routed, and that are not simulated.
+fn routing_caveats(run: &Run) -> Vec<Caveat> {
+    let urls = run.plan().traffic.iter().filter_map(|client| client.url.as_ref());
+    let urls: Vec<&str> = urls.map(|url| url.value.as_str()).collect();
+    let ingresses =
+        run.seen().into_iter().flat_map(|observation| observation.model.all(Kind::Ingress));
+    // A client without a URL gets one from an Ingress that leads to its Service.
+    let leads_to_client = |ingress: &Object| {
+        let Object::Stored(stored) = ingress else { return false };
+        let mut outside = run.plan().traffic.iter().filter(|client| {
+            client.from.as_ref().is_some_and(|from| from.value == FaultTarget::Outside)
+        });
+        IngressRules::of(stored).is_some_and(|rules| {
+            outside.any(|client| {
+                rules.backends().any(|backend| {
+                    client.service.value.rsplit('/').next() == Some(&backend.service.name)
+                })
+            })
+        })
+    };
+    let caveat = |ingress: &Object| {
+        let rules = ingress.meta().rest.at("/spec/rules").and_then(|rules| rules.as_array());
+        let hosts: Vec<&str> = rules
+            .into_iter()
+            .flatten()
+            .map(|rule| rule["host"].as_str().unwrap_or_default())
+            .collect();
+        let is_called = urls.iter().any(|url| {
+            hosts.is_empty() || hosts.iter().any(|host| url.contains(host.trim_start_matches('*')))
+        });
+        let name = unsimulated_annotation(ingress.meta())
+            .filter(|_| is_called || leads_to_client(ingress))?;
+        Some(Caveat::about(
+            &(Kind::Ingress, ingress.key()),
+            &format!("metadata.annotations[{name}]"),
+            CaveatKind::Blocks,
+        ))
+    };
+    ingresses.filter_map(caveat).collect()
+}
+
+/// Caveats for the Jobs that are still running, and whose scripts wait for a condition that the simulation
+/// cannot predict.
+fn waiting_jobs(run: &Run) -> Vec<Caveat> {
+    let pods = run.seen().into_iter().flat_map(|observation| observation.model.of::<Pod>());
+    let pods = pods.filter(|pod| {
+        pod.spec.restart_policy != RestartPolicy::Always && pod.status.phase == PodPhase::Running
+    });
+    let mut caveats = OrderedSet::new();
+    for pod in pods {
+        let Some(owner) = pod.metadata.controller().filter(|owner| owner.kind == Kind::Job) else {
+            continue;
+        };
+        let job = (Kind::Job, ObjectKey::new(pod.metadata.namespace.clone(), owner.name.clone()));
+        let is_running = |name: &str| {
+            pod.status
+                .container_statuses
+                .iter()
+                .any(|status| status.name == name && status.state.running.is_some())
+        };
+        let (catalog, spec) = (&run.plan().cluster.catalog, &*pod.spec);
+        for (container, index) in
+            spec.init_containers.iter().chain(&*spec.containers).zip((0..).map(ContainerIndex))
+        {
+            let may_wait = container
+                .args
+                .iter()
+                .chain(&container.command)
+                .any(|word| word.contains("until ") || word.contains("while "));
+            let behavior = (may_wait
+                && is_running(&container.name)
+                && is_script(catalog, spec, index))
+            .then(|| predict_behavior(catalog, (spec, index), &pod.metadata, &|_| Some(true)));
+            if let Some(subject) = behavior.flatten().and_then(|behavior| behavior.hangs_on) {
+                caveats.insert(Caveat::about(
+                    &top_owner(run, &job),
+                    &format!("spec.containers[{}].command ({subject})", container.name),
+                    CaveatKind::Fails,
+                ));
+            }
+        }
+    }
+    caveats.into_iter().collect()
+}

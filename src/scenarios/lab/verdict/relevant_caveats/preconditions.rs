@@ -1,0 +1,58 @@
+//! Checks whether the situation that a caveat is about arose in the run.
+
+use crate::api::well_known_constants::POD_SCHEDULED;
+use crate::api::{Kind, ObjectKey, Pod, Resource as _};
+use crate::images::reference::public_pull_error;
+use crate::run::Run;
+use crate::scenario::caveats::Caveat;
+
+/// Whether the caveat applies to this run. A caveat about new nodes requires an unschedulable pod, and a
+/// caveat about an unavailable image requires a node that must pull the image.
+pub(super) fn is_met(caveat: &Caveat, run: &Run) -> bool {
+    let has_precondition = caveat.is_about_new_nodes() || caveat.is_about_image_pull();
+    let Some(observation) = run.seen().filter(|_| has_precondition) else { return true };
+    let (model, subject) = (&observation.model, caveat.subject());
+    let key = ObjectKey::new(subject.namespace.as_str(), subject.name.as_str());
+    let is_affected = |pod: &Pod| {
+        if caveat.is_about_new_nodes() {
+            needs_node(pod)
+        } else {
+            needs_unavailable_image(pod, run)
+        }
+    };
+    if [Kind::CronJob, Kind::Service].contains(&subject.kind) {
+        return model
+            .in_namespace(Kind::Pod, &key.namespace)
+            .filter_map(Pod::of)
+            .any(|pod| is_affected(pod));
+    }
+    let pods = model.pods_of(subject.kind, &key);
+    // A finished Job may be gone, together with its pods.
+    pods.is_empty() && subject.kind == Kind::Job || pods.into_iter().any(is_affected)
+}
+
+fn needs_node(pod: &Pod) -> bool {
+    pod.status.conditions.get(&POD_SCHEDULED).is_some_and(|condition| {
+        condition.reason == "Unschedulable"
+            && !condition.message.to_ascii_lowercase().contains("persistentvolumeclaim")
+    })
+}
+
+/// Whether a new pod has an unavailable image that it always pulls, or that no dumped pod on its node has.
+fn needs_unavailable_image(pod: &Pod, run: &Run) -> bool {
+    let dumped =
+        run.plan().cluster.snapshot.iter().flat_map(|dump| &dump.objects).filter_map(Pod::of);
+    let neighbors: Vec<_> =
+        dumped.filter(|other| other.spec.node_name == pod.spec.node_name).collect();
+    if neighbors.iter().any(|other| other.metadata.uid == pod.metadata.uid) {
+        return false;
+    }
+    pod.spec.init_containers.iter().chain(&*pod.spec.containers).any(|container| {
+        let mut present = neighbors
+            .iter()
+            .flat_map(|other| other.spec.init_containers.iter().chain(&*other.spec.containers));
+        public_pull_error(&container.image).is_some()
+            && (container.image_pull_policy == "Always"
+                || present.all(|other| other.image != container.image))
+    })
+}

@@ -1,0 +1,62 @@
+//! Makes a verdict inconclusive if the run needed a webhook with a URL, which Prova never calls.
+//!
+//! Webhooks from a cluster dump are left out: they already admit the workloads that run there.
+
+use crate::api::{Kind, Object};
+use crate::kernel::OrderedMap;
+use crate::run::Run;
+use crate::scenario::caveats::{Caveat, CaveatKind};
+
+use super::{Verdict, VerdictCause, VerdictStatus};
+
+/// Adds the caveats. A failed expectation becomes inconclusive too, since it might have held if the webhook
+/// had been called.
+pub(super) fn add_caveats(verdict: &mut Verdict, run: &Run) {
+    let caveats: Vec<Caveat> =
+        admission_caveats(run).into_iter().chain(conversion_caveats(run)).collect();
+    // Standalone manifests already have a caveat for each object that a webhook matches.
+    if caveats.is_empty() || verdict.caveats().any(|caveat| caveat.turn == CaveatKind::Answers) {
+        return;
+    }
+    for reason in verdict.reasons.iter_mut().filter(|_| !run.plan().is_bare) {
+        if let VerdictCause::Expectation(_) = reason.cause {
+            reason.status = VerdictStatus::Inconclusive;
+        }
+    }
+    verdict.status =
+        verdict.reasons.iter().map(|reason| reason.status).fold(VerdictStatus::Passed, Ord::max);
+    for caveat in caveats {
+        verdict.add_reason(VerdictStatus::Inconclusive, VerdictCause::Caveat(caveat));
+    }
+}
+
+fn is_in_dump(run: &Run, kinds: &[Kind], name: &str) -> bool {
+    let mut objects = run.plan().cluster.snapshot.iter().flat_map(|snapshot| &snapshot.objects);
+    objects.any(|object| kinds.contains(&object.kind()) && object.meta().name == name)
+}
+
+fn admission_caveats(run: &Run) -> Vec<Caveat> {
+    let servers = run.sim().world().api_servers_by_health().into_iter();
+    let uncalled: OrderedMap<_, _> =
+        servers.flat_map(|(_, server)| server.uncalled_webhooks()).collect();
+    let kinds = [Kind::MutatingWebhookConfiguration, Kind::ValidatingWebhookConfiguration];
+    uncalled
+        .iter()
+        .filter(|(id, _)| !is_in_dump(run, &kinds, id.split('/').next().unwrap_or_default()))
+        .map(|(id, (kind, key))| Caveat::uncalled_webhook(&format!("webhook {id}"), *kind, key))
+        .collect()
+}
+
+/// Simplified: reads are not recorded, so any object of a kind with several versions may have been converted.
+fn conversion_caveats(run: &Run) -> Vec<Caveat> {
+    let Some(observation) = run.seen() else { return Vec::new() };
+    let caveat = |definition: &Object| {
+        let Object::Stored(crd) = definition else { return None };
+        crd.at("/spec/conversion/webhook/clientConfig/url").and(crd.at("/spec/versions/1"))?;
+        let object = run.sim().world().stored(crd.definition()?.kind()).into_iter().next()?;
+        let caveat =
+            Caveat::uncalled_webhook("spec.conversion.webhook", object.kind(), &object.key());
+        (!is_in_dump(run, &[crd.kind], &crd.metadata.name)).then_some(caveat)
+    };
+    observation.model.all(Kind::CustomResourceDefinition).filter_map(caveat).collect()
+}

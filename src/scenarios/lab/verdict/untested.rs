@@ -1,0 +1,102 @@
+//! The parts of a scenario that tested nothing. Each makes a run that would pass inconclusive.
+
+use crate::judge::ExpectationOutcome;
+use crate::run::Run;
+use crate::scenario::source::Span;
+use crate::simulation_texts::{Lang, LocalizedText};
+
+type Finder = fn(&Run, &[ExpectationOutcome]) -> Vec<Untested>;
+
+/// Every source of findings, in the order in which they are reported.
+const FINDERS: &[Finder] = &[super::empty_expectations::find];
+
+const WITH_SUGGESTION: LocalizedText = LocalizedText {
+    tr: "{text}. Şunu mu demek istediniz: `{name}`?",
+    en: "{text}. Did you mean `{name}`?",
+};
+
+/// A step that had no effect, or an expectation that had nothing to evaluate.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Untested {
+    /// A stable name for the kind of finding, such as `no-target`.
+    pub code: &'static str,
+    /// The index of the affected expectation in the plan.
+    pub expectation: Option<usize>,
+    /// The location in the scenario file.
+    pub span: Option<Span>,
+    /// A likely spelling of the name that matched nothing.
+    pub suggestion: Option<String>,
+    /// The map key that the finding is about. It is stored because a plan has no source locations for keys.
+    key: Option<String>,
+    turkish: String,
+    english: String,
+}
+
+impl Untested {
+    /// Creates a finding. `text` returns a sentence without a final period.
+    #[doc(hidden)]
+    pub fn new(code: &'static str, text: impl Fn(Lang) -> String) -> Untested {
+        let (turkish, english) = (text(Lang::Tr), text(Lang::En));
+        Untested {
+            code,
+            expectation: None,
+            span: None,
+            suggestion: None,
+            key: None,
+            turkish,
+            english,
+        }
+    }
+
+    #[doc(hidden)]
+    #[must_use]
+    pub fn of_expectation(self, number: usize) -> Untested {
+        Untested { expectation: Some(number), ..self }
+    }
+
+    /// Sets the source location, unless it is the empty span of a generated value.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn at(self, span: Span) -> Untested {
+        Untested { span: Some(span).filter(|span| *span != Span::default()), ..self }
+    }
+
+    pub(crate) fn at_key(self, key: String) -> Untested {
+        Untested { key: Some(key), ..self }
+    }
+
+    /// The byte offset of the source location in the scenario's text.
+    pub fn offset_in(&self, scenario: &str) -> Option<usize> {
+        let key = || scenario.find(&format!("\"{}\":", self.key.as_ref()?));
+        self.span.map(|span| span.start).or_else(key)
+    }
+
+    /// Keeps the first of the likely spellings.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn suggest(self, names: impl IntoIterator<Item = String>) -> Untested {
+        Untested { suggestion: names.into_iter().next(), ..self }
+    }
+
+    /// The message, including the likely spelling.
+    pub fn text(&self, lang: Lang) -> String {
+        let text = match lang {
+            Lang::Tr => &self.turkish,
+            Lang::En => &self.english,
+        };
+        let Some(name) = &self.suggestion else { return text.clone() };
+        WITH_SUGGESTION.fill(lang, &[("text", text), ("name", name)])
+    }
+}
+
+/// Collects all findings. A finding without a source location gets the location of its expectation.
+pub(super) fn find_all(run: &Run, outcomes: &[ExpectationOutcome]) -> Vec<Untested> {
+    let all = FINDERS.iter().flat_map(|find| find(run, outcomes));
+    all.map(|found| {
+        let Some(number) = found.expectation else { return found };
+        let span = found.span.or(run.plan().expect.get(number).map(|expected| expected.span));
+        found.at(span.unwrap_or_default())
+    })
+    .collect()
+}

@@ -1,0 +1,146 @@
+//! Explains the timer-driven actions of controllers: autoscalers, Jobs, CronJobs and load balancers.
+
+use crate::api::{
+    CronJob, HorizontalPodAutoscaler, Job, Kind, ObjectKey, OwnerReference, Pod, PodPhase, Service,
+};
+use crate::autoscaling::{decision_behind, decision_history, describe_decision};
+use crate::observe::{FactId, build_causal_chain};
+use crate::simulation_texts::waits::{ChainText, WaitText};
+use crate::wire::Note;
+
+use super::super::explainer::name;
+use super::{Explainer, MAX_UNEXPLAINED_DELAY, Step, WaitKind, seconds, versions};
+
+impl<'r> Explainer<'r> {
+    /// Explains a rescale by the autoscaler's calculation, its metric and the load. An autoscaler syncs on a
+    /// timer, so the causal graph alone leads only to its creation.
+    pub(super) fn rescale(&self, id: FactId) -> Option<Step> {
+        self.model.of::<HorizontalPodAutoscaler>().next()?;
+        let (scaler, decision) = decision_behind(self.run, id)?;
+        let (sentences, load_change) = describe_decision(self.run, scaler, &decision, self.lang);
+        let mut history = decision_history(self.run, scaler);
+        history.retain(|earlier| earlier.fact < decision.fact);
+        let wait = self.stabilization_wait(scaler, (&decision, &history), decision.current);
+        let wait = wait.filter(|wait| {
+            decision.rescaled
+                && wait.until.is_some_and(|due| due <= decision.at + MAX_UNEXPLAINED_DELAY)
+        });
+        // If the scenario supplies the metric, the causal graph contains the step that set it.
+        let mut causes =
+            build_causal_chain(&self.observation.facts, id).into_iter().map(|entry| entry.fact);
+        let metric_step = causes.find(|cause| {
+            matches!(self.note(*cause), Some(Note::Fault { name: "set_metric", .. }))
+        });
+        let reasons = sentences.into_iter().map(|text| (decision.at, text, None)).collect();
+        Some(
+            Step { reasons, ..Step::to(load_change.or(metric_step)) }
+                .after(wait.map(|wait| wait.ended(decision.at))),
+        )
+    }
+
+    /// The controller owner of the object whose creation the fact records, with the owner's key.
+    fn creator(&self, id: FactId) -> Option<(&'r OwnerReference, ObjectKey)> {
+        let change = self.change(id).filter(|change| change.old.is_none())?;
+        let owner = change.new.as_ref()?.meta().controller()?;
+        Some((owner, ObjectKey::new(change.key.namespace.clone(), owner.name.clone())))
+    }
+
+    /// Explains a Job that a CronJob created on its schedule.
+    pub(super) fn scheduled_job(&self, id: FactId) -> Option<Step> {
+        let (owner, key) = self.creator(id).filter(|(owner, _)| owner.kind == Kind::CronJob)?;
+        let annotations = &self.change(id)?.new.as_ref()?.meta().annotations;
+        let cron_job = self
+            .get::<CronJob>(&key.namespace, &key.name)
+            .filter(|_| annotations.get("cronjob.kubernetes.io/instantiate").is_none())?;
+        let created = self.creation(id, (Kind::CronJob, &key))?;
+        let previous = self
+            .changes(id)
+            .find(|(other, _)| self.creator(*other).is_some_and(|(other, _)| other == owner));
+        let since = self.time_of(previous.map_or(created, |(id, _)| id));
+        let wait = self.wait(
+            WaitKind::Schedule,
+            since,
+            WaitText::Schedule,
+            &[("value", &cron_job.spec.schedule)],
+        );
+        Some(Step::to(created).after([
+            wait.set_by_field("spec.schedule", &cron_job.spec.schedule).ended(self.time_of(id)),
+        ]))
+    }
+
+    /// Explains a pod that a Job created to replace a failed pod after a back-off.
+    pub(super) fn job_retry(&self, id: FactId) -> Option<Step> {
+        let (owner, _) = self.creator(id).filter(|(owner, _)| owner.kind == Kind::Job)?;
+        let (ended, pod) = self.changes(id).find_map(|(other, change)| {
+            let (old, new) = versions::<Pod>(change);
+            let pod =
+                new.filter(|pod| pod.metadata.controller() == Some(owner) && pod.is_terminal())?;
+            (!old?.is_terminal()).then_some((other, pod))
+        })?;
+        let wait = self.job_back_off_wait(self.time_of(ended)).ended(self.time_of(id));
+        (pod.status.phase == PodPhase::Failed).then(|| Step::to(ended).after([wait]))
+    }
+
+    /// Explains the deletion of a surplus pod: a controller adopted a pod that has its labels, and then had
+    /// too many.
+    pub(super) fn surplus_pod(&self, id: FactId) -> Option<Step> {
+        let (_, pod) = self
+            .updated::<Pod>(id)
+            .filter(|(old, new)| !old.metadata.is_terminating() && new.metadata.is_terminating())?;
+        let owner = pod.metadata.controller()?;
+        let created = self
+            .creation(id, (Kind::Pod, &pod.metadata.key()))
+            .filter(|created| self.creator(*created).is_none())?;
+        let owner =
+            name(owner.kind, &ObjectKey::new(pod.metadata.namespace.clone(), owner.name.clone()));
+        let text = self.text(ChainText::Adopted, &[("owner", &owner)]);
+        (self.graph_step(id).cause == Some(created))
+            .then(|| Step::to(created).reason(self.time_of(id), text, None))
+    }
+
+    /// Explains the deletion of a finished Job by the TTL controller.
+    pub(super) fn job_expiry(&self, id: FactId) -> Option<Step> {
+        let (old, new) = versions::<Job>(self.change(id)?);
+        let job = old.filter(|old| {
+            !old.metadata.is_terminating() && new.is_none_or(|new| new.metadata.is_terminating())
+        })?;
+        let ttl = job.spec.ttl_seconds_after_finished?;
+        let finished = self.transition(id, &job.metadata.key(), Job::is_finished)?;
+        let (since, at) = (self.time_of(finished), self.time_of(id));
+        let wait = self.wait(
+            WaitKind::TimeToLive,
+            since,
+            WaitText::TimeToLive,
+            &[("value", &self.span(seconds(ttl)))],
+        );
+        let wait = wait.set_by_field("spec.ttlSecondsAfterFinished", ttl).ended(at);
+        (since + seconds(ttl) <= at + MAX_UNEXPLAINED_DELAY)
+            .then(|| Step::to(finished).after([wait]))
+    }
+
+    pub(super) fn load_balancer_address(&self, id: FactId) -> Option<Step> {
+        let has_address = |service: &Service| service.ingress().next().is_some();
+        let (_, service) = self
+            .updated::<Service>(id)
+            .filter(|(old, new)| has_address(new) && !has_address(old))?;
+        let requested = self.transition(id, &service.metadata.key(), |other: &Service| {
+            other.spec.kind == service.spec.kind
+        })?;
+        Some(
+            Step::to(requested)
+                .after([self.load_balancer_wait(self.time_of(requested)).ended(self.time_of(id))]),
+        )
+    }
+
+    /// Explains an object that a controller created right after its first election. The cause is the object's
+    /// owner, and not the election.
+    pub(super) fn controlled_creation(&self, id: FactId) -> Option<Step> {
+        let (owner, key) = self.creator(id)?;
+        let is_first_election = |cause: FactId| {
+            matches!(self.note(cause), Some(Note::Leading { .. }))
+                && self.lease_election(cause).is_none()
+        };
+        self.graph_step(id).cause.filter(|cause| is_first_election(*cause))?;
+        self.creation(id, (owner.kind, &key)).map(Step::to)
+    }
+}

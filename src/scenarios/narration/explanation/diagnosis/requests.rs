@@ -1,0 +1,357 @@
+//! Diagnoses a client's lost requests, and the NetworkPolicies that drop them.
+
+use serde_json::Value;
+
+use crate::api::ingress::IngressRules;
+use crate::api::network_policy::PolicyDirection;
+use crate::api::service::dns_service_key;
+use crate::api::{Kind, LabelSelector, Object, ObjectKey, Pod, Service, Str};
+use crate::client_names::client_name;
+use crate::fact_sentence::loss_reason_text;
+use crate::kernel::Span;
+use crate::number_format::format_count;
+use crate::observe::{FactId, loss_reason_name};
+use crate::simulation_texts::diagnosis::RequestDiagnosis;
+use crate::traffic::TrafficClient;
+use crate::wire::Note;
+use crate::wire::network_policy_table::PolicyDenial;
+use crate::wire::observer_notes::{RequestLossReason, RequestNote};
+
+use super::explainer::format_selector;
+use super::services::{ingress_rules, own_labels};
+use super::{Args, Condition, Explainer, Finding, FindingLevel, list, name};
+
+/// A client counts as losing requests for this long after its last loss.
+const RECENT_LOSS: Span = Span::secs(5);
+/// A client with a low request rate counts as losing requests for this long, if one of its last ten requests
+/// was lost.
+const RECENT_LOSS_OF_SLOW_CLIENT: Span = Span::secs(30);
+
+fn parse_selector(json: &Value) -> Option<LabelSelector> {
+    serde_json::from_value(json.clone()).ok().filter(|_| json.is_object())
+}
+
+/// Formats the ingress or egress rules of a NetworkPolicy with the field names of the manifest.
+fn format_rules(policy: &Value, (field, peers): (&str, &str)) -> String {
+    let items = |json: &Value| json.as_array().cloned().unwrap_or_default();
+    let peer = |peer: Value| {
+        let fields = ["namespaceSelector", "podSelector"].into_iter();
+        let selectors = fields.filter_map(|field| {
+            Some(format!("{field} {}", format_selector(&parse_selector(&peer[field])?)))
+        });
+        let block = peer["ipBlock"]["cidr"].as_str().map(|cidr| format!("ipBlock {cidr}"));
+        selectors.chain(block).collect::<Vec<_>>().join(" + ")
+    };
+    let rule = |rule: Value| {
+        let ports = items(&rule["ports"])
+            .into_iter()
+            .map(|port| format!("port {}", port["port"]).replace('"', ""));
+        list(items(&rule[peers]).into_iter().map(peer).chain(ports))
+    };
+    items(&policy["spec"][field]).into_iter().map(rule).collect::<Vec<_>>().join("; ")
+}
+
+impl<'r> Explainer<'r> {
+    pub(crate) fn last_loss(&self, client: &str) -> Option<(FactId, &'r RequestNote)> {
+        self.observation.metrics.clients.get(client)?.lost_between?;
+        self.notes(self.end()).find_map(|(id, note)| {
+            let Note::Request(request) = note else { return None };
+            (request.client == client).then_some((id, &**request))
+        })
+    }
+
+    /// States how many requests a client has lost, and when.
+    fn loss_count(&self, client: &Str, key: RequestDiagnosis) -> Finding {
+        let counts = self.observation.metrics.clients.get(client).cloned().unwrap_or_default();
+        let (first, last) = counts.lost_between.unwrap_or_default();
+        let reason = self.last_loss(client).and_then(|(_, request)| request.lost);
+        let args: Args<'_> = &[
+            ("client", &client_name(self.lang, client)),
+            ("lost", &format_count(self.lang, counts.lost())),
+            ("all", &format_count(self.lang, counts.lost() + counts.served)),
+            ("first", &self.time(first)),
+            ("last", &self.time(last)),
+            (
+                "why",
+                &reason.map_or("", |reason| loss_reason_text(loss_reason_name(reason), self.lang)),
+            ),
+        ];
+        self.remark(if counts.lost() == 0 { RequestDiagnosis::NoneLost } else { key }, args)
+    }
+
+    pub(super) fn client_problem(&self, client: &Str) -> Option<Finding> {
+        let counts = self.observation.metrics.clients.get(client)?;
+        let age = self.now.since(counts.lost_between?.1);
+        if age > RECENT_LOSS && (age > RECENT_LOSS_OF_SLOW_CLIENT || counts.lately().0 == 0) {
+            return None;
+        }
+        let (id, request) = self.last_loss(client)?;
+        let reason = self.loss_reason(request).or_else(|| self.stopping_pod(id, request));
+        let finding = self
+            .loss_count(client, RequestDiagnosis::Losing)
+            .at_level(FindingLevel::Problem)
+            .classified(Condition::RequestsLost);
+        Some(finding.caused_by(reason.is_none().then_some(id)).because(reason))
+    }
+
+    /// Finds a request that a node's proxy rules sent to a pod that had just begun to terminate.
+    fn stopping_pod(&self, loss: FactId, request: &RequestNote) -> Option<Finding> {
+        let service =
+            Some(request.told_of()).filter(|_| request.lost == Some(RequestLossReason::Refused))?;
+        let selector = &self.get::<Service>(&service.namespace, &service.name)?.spec.selector;
+        // A refused connection does not identify the pod, so use the Service's most recently deleted pod.
+        let mut recent = self
+            .changes(loss)
+            .take_while(|(id, _)| self.time_of(loss).since(self.time_of(*id)) <= RECENT_LOSS);
+        let (marked, key, pod) = recent.find_map(|(id, change)| {
+            let (old, pod) =
+                self.updated::<Pod>(id).filter(|_| change.key.namespace == service.namespace)?;
+            let is_deletion =
+                old.is_ready() && !old.metadata.is_terminating() && pod.metadata.is_terminating();
+            (is_deletion && pod.metadata.labels.contains_all(selector)).then_some((
+                id,
+                &change.key,
+                pod,
+            ))
+        })?;
+        let lacks_hook = pod.spec.containers.iter().all(|container| container.pre_stop().is_none());
+        let hook = lacks_hook
+            .then(|| self.remark(RequestDiagnosis::NoPreStop, &[]).field("lifecycle.preStop"));
+        let finding = self
+            .problem(RequestDiagnosis::StoppingPod, &[("pod", &name(Kind::Pod, key))])
+            .about(Kind::Pod, key);
+        Some(finding.caused_by(Some(marked)).because(hook))
+    }
+
+    fn loss_reason(&self, request: &RequestNote) -> Option<Finding> {
+        let mut clients = self.run.sim().world().clients().iter().map(|traffic| traffic.client());
+        let client = clients
+            .find(|client| client.name == request.client && self.run.plan().by_hand.is_none())?;
+        let service = request.told_of();
+        if let Some(denial) = &request.barred {
+            let hops: Vec<&ObjectKey> =
+                [&client.service].into_iter().chain(client.through.iter()).collect();
+            let caller = hops.windows(2).find(|pair| pair[1] == service).map(|pair| pair[0]);
+            let caller = caller
+                .and_then(|caller| self.model.pods_of(Kind::Service, caller).into_iter().next());
+            return Some(self.policy_denial(denial, caller, service));
+        }
+        let entry_node = || {
+            let machine = self.observation.directory.machine_of(request.asked?)?;
+            Some(
+                self.problem(RequestDiagnosis::EntryNode, &[("node", &machine.name)])
+                    .because([self.node_problem(&machine.name)?]),
+            )
+        };
+        let pod = || self.object_problem(Kind::Pod, request.pod.as_ref()?);
+        match request.lost? {
+            RequestLossReason::NoRule => self.unmatched_url(client),
+            RequestLossReason::NoDns => {
+                self.service_problem(&dns_service_key()).or_else(entry_node)
+            }
+            RequestLossReason::Closed => {
+                let finding = self.problem(
+                    RequestDiagnosis::NotExposed,
+                    &[("service", &name(Kind::Service, service))],
+                );
+                Some(finding.about(Kind::Service, service).field("spec.type"))
+            }
+            RequestLossReason::Pending => {
+                self.object_finding(self.model.get(Kind::Service, service)?)
+            }
+            RequestLossReason::Leaves => None,
+            RequestLossReason::ErrorStatus(status) => {
+                let pod = request.pod.as_ref()?;
+                Some(
+                    self.problem(
+                        RequestDiagnosis::ErrorStatus,
+                        &[("pod", &name(Kind::Pod, pod)), ("status", &status)],
+                    )
+                    .about(Kind::Pod, pod),
+                )
+            }
+            RequestLossReason::Unavailable | RequestLossReason::BadBackend => {
+                let route = request
+                    .led
+                    .as_ref()
+                    .and_then(|route| self.object_problem(route.kind, &route.by));
+                route.or_else(|| self.service_problem(service))
+            }
+            RequestLossReason::NoEndpoint
+            | RequestLossReason::NoName
+            | RequestLossReason::Refused
+            | RequestLossReason::TimedOut => {
+                let local = || self.local_policy(service).filter(|_| request.pod.is_none());
+                self.service_problem(service)
+                    .or_else(pod)
+                    .or_else(entry_node)
+                    .or_else(local)
+                    .or_else(|| self.stale_rules(request))
+            }
+        }
+    }
+
+    /// A request that the rules of a node sent to a pod that no longer exists.
+    fn stale_rules(&self, request: &RequestNote) -> Option<Finding> {
+        let key = request.pod.as_ref().filter(|key| self.model.get(Kind::Pod, key).is_none())?;
+        let proxy = ObjectKey::new("kube-system", "kube-proxy");
+        let reason = match self.model.get(Kind::DaemonSet, &proxy) {
+            Some(_) => self.object_problem(Kind::DaemonSet, &proxy).or_else(|| self.write_outage()),
+            None => Some(self.missing(Kind::DaemonSet, &proxy))
+                .filter(|missing| missing.cause.is_some()),
+        };
+        Some(
+            self.problem(RequestDiagnosis::StaleRules, &[("pod", &name(Kind::Pod, key))])
+                .because(reason),
+        )
+    }
+
+    fn local_policy(&self, key: &ObjectKey) -> Option<Finding> {
+        let service = self.get::<Service>(&key.namespace, &key.name)?;
+        let policies = [
+            ("spec.externalTrafficPolicy", service.keeps_outside_local()),
+            ("spec.internalTrafficPolicy", service.keeps_inside_local()),
+        ];
+        let (field, _) = policies.into_iter().find(|(_, is_local)| *is_local)?;
+        let finding = self.problem(
+            RequestDiagnosis::LocalOnly,
+            &[("service", &name(Kind::Service, key)), ("field", &field)],
+        );
+        Some(finding.about(Kind::Service, key).field(field))
+    }
+
+    /// Compares a client's URL with the rules of the Ingresses.
+    fn unmatched_url(&self, client: &TrafficClient) -> Option<Finding> {
+        let url = client.url.as_ref()?;
+        let ingresses: Vec<IngressRules> =
+            self.model.all(Kind::Ingress).filter_map(ingress_rules).collect();
+        let matches = |rules: &&IngressRules| {
+            rules.default.is_some()
+                || rules.paths.iter().any(|rule| rule.fits(&url.host, &url.path).is_some())
+        };
+        if let Some(rules) = ingresses.iter().find(matches) {
+            return self
+                .class_problem(rules)
+                .map(|finding| finding.at_level(FindingLevel::Problem));
+        }
+        let nearest = ingresses
+            .iter()
+            .rev()
+            .max_by_key(|rules| rules.paths.iter().any(|rule| rule.host == url.host))?;
+        let rules = list(
+            nearest
+                .paths
+                .iter()
+                .map(|rule| format!("{}{} ({:?})", rule.host, rule.path, rule.kind)),
+        );
+        let args: Args<'_> = &[
+            ("url", &format!("{}{}", url.host, url.path)),
+            ("ingress", &name(Kind::Ingress, &nearest.key)),
+            ("rules", &rules),
+        ];
+        Some(
+            self.problem(RequestDiagnosis::NoRule, args)
+                .about(Kind::Ingress, &nearest.key)
+                .field("spec.rules"),
+        )
+    }
+
+    /// Compares what a policy allows with the connection that it dropped.
+    pub(super) fn policy_denial(
+        &self,
+        denial: &PolicyDenial,
+        caller: Option<&Pod>,
+        service: &ObjectKey,
+    ) -> Finding {
+        let policy = self
+            .model
+            .get(Kind::NetworkPolicy, &denial.policy)
+            .map(Object::to_json)
+            .unwrap_or_default();
+        let (field, direction) = match denial.direction {
+            PolicyDirection::Ingress => ("spec.ingress", ("ingress", "from")),
+            PolicyDirection::Egress => ("spec.egress", ("egress", "to")),
+        };
+        let service = if denial.by_name { dns_service_key() } else { service.clone() };
+        let (slices, rules) = (self.model.slices_of(&service), format_rules(&policy, direction));
+        let args: Args<'_> = &[
+            ("policy", &name(Kind::NetworkPolicy, &denial.policy)),
+            ("field", &field),
+            ("rules", &rules),
+            ("service", &name(Kind::Service, &service)),
+            ("ports", &list(slices.iter().flat_map(|slice| &slice.ports).map(|port| port.port))),
+        ];
+        let caller =
+            caller.filter(|_| !rules.is_empty() && denial.direction == PolicyDirection::Ingress);
+        let caller = caller.map(|pod| {
+            self.remark(
+                RequestDiagnosis::Caller,
+                &[
+                    ("labels", &own_labels(&pod.metadata.labels)),
+                    ("namespace", &pod.metadata.namespace),
+                ],
+            )
+        });
+        let finding = self.problem(
+            if rules.is_empty() { RequestDiagnosis::DeniesAll } else { RequestDiagnosis::Denies },
+            args,
+        );
+        let cause = self.observation.facts.newest(Kind::NetworkPolicy, &denial.policy);
+        finding
+            .about(Kind::NetworkPolicy, &denial.policy)
+            .field(field)
+            .caused_by(cause)
+            .because(caller)
+    }
+
+    pub(super) fn policy_remark(&self, policy: &Object) -> Option<Finding> {
+        let selector = parse_selector(&policy.to_json()["spec"]["podSelector"]).unwrap_or_default();
+        let pods = self
+            .all::<Pod>(&policy.meta().namespace)
+            .filter(|pod| selector.matches(&pod.metadata.labels));
+        let mut clients = self
+            .observation
+            .metrics
+            .clients
+            .keys()
+            .filter_map(|client| self.client_problem(client));
+        let blocked = clients
+            .find(|finding| finding.deepest().object == Some((Kind::NetworkPolicy, policy.key())));
+        let args: Args<'_> = &[("selector", &format_selector(&selector)), ("count", &pods.count())];
+        Some(blocked.unwrap_or_else(|| {
+            self.remark(RequestDiagnosis::Isolates, args).field("spec.podSelector")
+        }))
+    }
+
+    pub(super) fn client_findings(&self, client: &Str) -> Vec<Finding> {
+        if let Some(problem) = self.client_problem(client) {
+            return vec![problem];
+        }
+        let stopping =
+            self.last_loss(client).and_then(|(id, request)| self.stopping_pod(id, request));
+        let mut remarks =
+            vec![self.loss_count(client, RequestDiagnosis::LostEarlier).because(stopping)];
+        // Requests to a failed node are lost until the node controller marks the node as not ready.
+        let detection = self.last_loss(client).and_then(|(loss, _)| {
+            let (fault, end) =
+                (self.observation.facts.causes(loss).next()?, self.time_of(loss) + RECENT_LOSS);
+            let marks = self
+                .changes(self.end())
+                .take_while(|(id, _)| *id > fault)
+                .filter(|(id, _)| self.time_of(*id) <= end);
+            marks
+                .filter_map(|(id, _)| self.node_detection(id))
+                .find(|step| step.cause == Some(fault))?
+                .waits
+                .pop()
+        });
+        remarks.extend(
+            detection
+                .map(|wait| self.remark(RequestDiagnosis::UntilDetected, &[]).waiting(Some(wait))),
+        );
+        if !self.control_plane_problems().is_empty() {
+            remarks.push(self.remark(RequestDiagnosis::NoControlPlaneNeeded, &[]));
+        }
+        remarks
+    }
+}

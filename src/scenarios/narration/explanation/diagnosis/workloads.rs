@@ -1,0 +1,321 @@
+//! Diagnoses Deployments, StatefulSets, DaemonSets and ReplicaSets: missing pods and unfinished rollouts.
+
+use crate::api::deployment::StrategyType;
+use crate::api::stateful_set::{PodManagementPolicy, UpdateStrategyType};
+use crate::api::{Deployment, HorizontalPodAutoscaler, Kind, Node, Object, Pod, StatefulSet};
+use crate::autoscaling::scale_target;
+use crate::controllers::controller_revisions::LABEL_REVISION;
+use crate::controllers::deployment::replica_counts::resolve_surge_and_unavailable;
+use crate::kernel::StableSort as _;
+use crate::lab::differing_fields;
+use crate::observe::is_system_pod;
+use crate::simulation_texts::diagnosis::WorkloadDiagnosis;
+
+use super::containers::quote;
+use super::explainer::format_labels;
+use super::nodes::format_taint;
+use super::{Args, Condition, Explainer, Finding, FindingLevel, list, machine_fault, name, worst};
+
+/// The number of pods of one workload that are examined for each finding.
+const MAX_PODS_PER_WORKLOAD: usize = 200;
+const MAX_PODS_IF_LARGE: usize = 16;
+
+fn is_outdated(pod: &Pod, set: &StatefulSet) -> bool {
+    pod.metadata
+        .labels
+        .get(&LABEL_REVISION)
+        .is_some_and(|revision| *revision != set.status.update_revision)
+}
+
+impl Explainer<'_> {
+    /// The most severe finding about any of these pods. Unready pods are examined first.
+    pub(super) fn worst_pod(&self, mut pods: Vec<&Pod>) -> Option<Finding> {
+        pods.stable_sort_by_key(|pod| (pod.metadata.is_terminating(), pod.is_ready()));
+        let limit = if self.run.is_large() { MAX_PODS_IF_LARGE } else { MAX_PODS_PER_WORKLOAD };
+        let pods = pods.into_iter().take(limit);
+        worst(pods.filter_map(|pod| self.object_problem(Kind::Pod, &pod.metadata.key())))
+    }
+
+    /// The numbers of pods with the current and with an earlier template.
+    fn count_updated_and_old(&self, object: &Object) -> (i32, i32) {
+        match (object, object.progress()) {
+            (Object::Deployment(deployment), _) => {
+                let status = &deployment.status;
+                (status.updated_replicas, status.replicas - status.updated_replicas)
+            }
+            // The status does not count a terminating pod as updated.
+            (Object::StatefulSet(set), _) => {
+                let pods = self.model.pods_of(Kind::StatefulSet, &object.key());
+                let old = pods.iter().filter(|pod| is_outdated(pod, set)).count();
+                (set.status.updated_replicas, i32::try_from(old).unwrap_or(i32::MAX))
+            }
+            (Object::DaemonSet(_), Some(progress)) => {
+                (progress.updated, progress.have - progress.updated)
+            }
+            _ => (0, 0),
+        }
+    }
+
+    /// Why a StatefulSet does not replace a pod that is broken or terminating.
+    fn identity_limit(&self, object: &Object, pods: &[&Pod]) -> Option<Finding> {
+        let Object::StatefulSet(set) = object else { return None };
+        let is_rolling = set.spec.update_strategy.kind == UpdateStrategyType::RollingUpdate
+            && set.spec.pod_management_policy == PodManagementPolicy::OrderedReady;
+        pods.iter().find_map(|pod| {
+            let args: Args<'_> = &[
+                ("pod", &name(Kind::Pod, &pod.metadata.key())),
+                (
+                    "images",
+                    &list(
+                        set.spec.template.spec.containers.iter().map(|container| &container.image),
+                    ),
+                ),
+            ];
+            if pod.metadata.is_terminating() {
+                return Some(self.remark(WorkloadDiagnosis::SameName, args));
+            }
+            // Source: kubernetes.io/docs/concepts/workloads/controllers/statefulset, "Forced rollback".
+            (is_rolling && is_outdated(pod, set) && !pod.is_ready())
+                .then(|| self.remark(WorkloadDiagnosis::ForcedRollback, args))
+        })
+    }
+
+    pub(super) fn workload_finding(&self, object: &Object) -> Option<Finding> {
+        let (kind, key, progress) = (object.kind(), object.key(), object.progress());
+        let wanted = object.replicas().or(progress.map(|progress| progress.wanted))?;
+        let (updated, old_pods) = self.count_updated_and_old(object);
+        let ready = self.model.count_pods_of(object, |_, is_ready| is_ready)?;
+        if self.is_crowded()
+            && old_pods <= 0
+            && i64::try_from(ready).is_ok_and(|ready| ready >= wanted.into())
+        {
+            return None;
+        }
+        let mut pods = self.model.pods_of(kind, &key);
+        // The system DaemonSet pods on a failed node are already covered by the finding about that node.
+        let is_down_with_node = |pod: &Pod| {
+            kind == Kind::DaemonSet
+                && is_system_pod(pod)
+                && machine_fault(self.run, &pod.spec.node_name).is_some()
+        };
+        let excused = pods.iter().filter(|pod| is_down_with_node(pod)).count();
+        // A StatefulSet replaces a pod only after it has been removed. The other controllers do not wait for
+        // the removal.
+        let is_old = |pod: &&Pod| {
+            self.controller_of(&pod.metadata).is_some_and(|set| set.pod_spec() != object.pod_spec())
+        };
+        let is_recreating = matches!(object, Object::Deployment(deployment) if deployment.spec.strategy.kind == StrategyType::Recreate)
+            && pods.iter().any(is_old);
+        let is_replaced = |pod: &Pod| {
+            pod.metadata.is_terminating() && kind != Kind::StatefulSet && !is_recreating
+        };
+        pods.retain(|pod| !pod.is_terminal() && !is_replaced(pod) && !is_down_with_node(pod));
+        let wanted = usize::try_from(wanted).unwrap_or(0).saturating_sub(excused);
+        let ready =
+            pods.iter().filter(|pod| pod.is_ready() && !pod.metadata.is_terminating()).count();
+        let count = pods.len();
+        let args: Args<'_> = &[
+            ("object", &name(kind, &key)),
+            ("ready", &ready),
+            ("wanted", &wanted),
+            ("count", &count),
+            ("updated", &updated),
+        ];
+        let limit = self.rollout_limit(object).filter(|_| {
+            let is_paused =
+                matches!(object, Object::Deployment(deployment) if deployment.spec.paused);
+            old_pods > 0
+                || is_paused && count < wanted
+                || is_recreating && pods.iter().any(|pod| pod.metadata.is_terminating())
+        });
+        let identity = self.identity_limit(object, &pods);
+        let pod = self.worst_pod(pods);
+        let creation = (count < wanted || limit.is_some())
+            .then(|| self.creation_problem(object, pod.is_some() && count < wanted))
+            .flatten();
+        let text = match &limit {
+            Some(_) => WorkloadDiagnosis::RollingOut,
+            None if count < wanted => WorkloadDiagnosis::TooFewPods,
+            None if ready < wanted => WorkloadDiagnosis::TooFewReady,
+            None if pod.is_some() => WorkloadDiagnosis::SomePodFails,
+            None if wanted + excused == 0 => return self.daemon_set_remark(object),
+            None => return self.availability_delay(object),
+        };
+        let change = limit.as_ref().and_then(|_| self.template_change(object));
+        let mut reasons: Vec<Finding> =
+            creation.into_iter().chain(pod).chain(change).chain(identity.or(limit)).collect();
+        reasons.stable_sort_by_key(|reason| std::cmp::Reverse(reason.level));
+        let condition = if text == WorkloadDiagnosis::RollingOut {
+            Condition::RollingOut
+        } else {
+            Condition::Other
+        };
+        let finding = self.in_progress(text, args).because(reasons);
+        Some(finding.classified_at(FindingLevel::InProgress, condition))
+    }
+
+    /// Ready pods that do not count as available yet.
+    fn availability_delay(&self, object: &Object) -> Option<Finding> {
+        let Object::Deployment(deployment) = object else { return None };
+        let (status, delay) = (&deployment.status, deployment.spec.min_ready_seconds);
+        let args: Args<'_> = &[
+            ("object", &name(object.kind(), &object.key())),
+            ("count", &status.available_replicas),
+            ("delay", &delay),
+        ];
+        (delay > 0 && status.available_replicas < status.ready_replicas).then(|| {
+            self.in_progress(WorkloadDiagnosis::NotAvailableYet, args).field("spec.minReadySeconds")
+        })
+    }
+
+    /// The fields in which a Deployment's template differs from that of the ReplicaSet that it replaces.
+    fn template_change(&self, deployment: &Object) -> Option<Finding> {
+        let meta = deployment.meta();
+        let sets = self.model.in_namespace(Kind::ReplicaSet, &meta.namespace);
+        let sets =
+            sets.filter(|set| set.meta().controller().is_some_and(|owner| owner.uid == meta.uid));
+        let old =
+            sets.filter(|set| set.pod_spec() != deployment.pod_spec() && set.replicas() > Some(0));
+        let fields = differing_fields(old.max_by_key(|set| set.replicas())?, deployment);
+        let changes = list(fields.iter().filter_map(|(path, old, new)| {
+            Some(quote(&format!("{}: {old} → {new}", path.strip_prefix("spec.template.spec.")?)))
+        }));
+        (!changes.is_empty())
+            .then(|| self.remark(WorkloadDiagnosis::TemplateChange, &[("changes", &changes)]))
+    }
+
+    /// The rule of the update strategy that holds a rollout back.
+    #[expect(clippy::wildcard_enum_match_arm, reason = "other kinds have no rollouts")]
+    fn rollout_limit(&self, object: &Object) -> Option<Finding> {
+        let finding = match object {
+            Object::Deployment(deployment) => return self.deployment_limit(deployment),
+            Object::StatefulSet(set) => {
+                let strategy = &set.spec.update_strategy;
+                let partition =
+                    strategy.rolling_update.as_ref().map_or(0, |rolling| rolling.partition);
+                match strategy.kind {
+                    UpdateStrategyType::OnDelete => self.problem(WorkloadDiagnosis::OnDelete, &[]),
+                    UpdateStrategyType::RollingUpdate if partition > 0 => {
+                        self.problem(WorkloadDiagnosis::Partition, &[("partition", &partition)])
+                    }
+                    UpdateStrategyType::RollingUpdate => {
+                        self.remark(WorkloadDiagnosis::OneAtATime, &[])
+                    }
+                }
+            }
+            Object::DaemonSet(_)
+                if object.to_json()["spec"]["updateStrategy"]["type"] == "OnDelete" =>
+            {
+                self.problem(WorkloadDiagnosis::OnDelete, &[])
+            }
+            Object::DaemonSet(_) => self.remark(WorkloadDiagnosis::OneAtATime, &[]),
+            _ => return None,
+        };
+        Some(finding.field("spec.updateStrategy"))
+    }
+
+    fn deployment_limit(&self, deployment: &Deployment) -> Option<Finding> {
+        let spec = &deployment.spec;
+        if spec.paused {
+            let paused = self.transition(
+                self.end(),
+                &deployment.metadata.key(),
+                |deployment: &Deployment| deployment.spec.paused,
+            );
+            return Some(
+                self.problem(WorkloadDiagnosis::Paused, &[]).field("spec.paused").caused_by(paused),
+            );
+        } else if spec.strategy.kind == StrategyType::Recreate {
+            return Some(self.remark(WorkloadDiagnosis::Recreate, &[]).field("spec.strategy"));
+        }
+        let rolling = spec.strategy.rolling_update.as_ref()?;
+        let (surge, unavailable) = resolve_surge_and_unavailable(
+            Some(&rolling.max_surge),
+            Some(&rolling.max_unavailable),
+            spec.replicas,
+        )
+        .ok()?;
+        let key = if spec.min_ready_seconds > 0 {
+            WorkloadDiagnosis::RollingLimitsWithDelay
+        } else {
+            WorkloadDiagnosis::RollingLimits
+        };
+        let args: Args<'_> =
+            &[("surge", &surge), ("unavailable", &unavailable), ("delay", &spec.min_ready_seconds)];
+        Some(self.remark(key, args).field("spec.strategy"))
+    }
+
+    /// Names the nodes that a DaemonSet leaves out.
+    fn daemon_set_remark(&self, object: &Object) -> Option<Finding> {
+        let spec =
+            object.pod_spec().filter(|_| object.kind() == Kind::DaemonSet && !self.is_crowded())?;
+        let pods = self.model.pods_of(object.kind(), &object.key());
+        let nodes = || {
+            self.model
+                .of::<Node>()
+                .filter(|node| pods.iter().all(|pod| pod.spec.node_name != node.metadata.name))
+        };
+        let reason = |node: &Node| {
+            let mut taints = node.spec.taints.iter().filter(|taint| taint.effect.forbids_placing());
+            match taints.find(|taint| {
+                !spec.tolerations.iter().any(|toleration| toleration.tolerates(taint, true))
+            }) {
+                _ if !node.metadata.labels.contains_all(&spec.node_selector) => self.text(
+                    WorkloadDiagnosis::LacksLabels,
+                    &[("labels", &format_labels(&spec.node_selector))],
+                ),
+                Some(taint) => self
+                    .text(WorkloadDiagnosis::UntoleratedTaint, &[("taint", &format_taint(taint))]),
+                None => "nodeAffinity".to_owned(),
+            }
+        };
+        nodes().next()?;
+        let args: Args<'_> = &[
+            ("object", &name(object.kind(), &object.key())),
+            ("names", &list(nodes().map(|node| &node.metadata.name))),
+            ("reasons", &list(nodes().map(reason))),
+        ];
+        Some(self.remark(WorkloadDiagnosis::SkipsNodes, args))
+    }
+
+    /// Reports what determines the number of replicas, and past disruptions of a healthy workload's pods.
+    pub(super) fn workload_remarks(&self, object: &Object, is_well: bool) -> Vec<Finding> {
+        let (kind, key) = (object.kind(), object.key());
+        let mut scalers = self.all::<HorizontalPodAutoscaler>(&key.namespace);
+        let scaler = scalers.find(|scaler| scale_target(scaler) == (kind, key.clone()));
+        let mut pods = self.model.pods_of(kind, &key);
+        pods.truncate(MAX_PODS_PER_WORKLOAD);
+        let is_overloaded = || {
+            pods.iter()
+                .filter_map(|pod| self.serving_problem(pod))
+                .any(|problem| problem.field == "resources.limits.cpu")
+        };
+        let mut remarks: Vec<Finding> = self.last_disruption(object).into_iter().collect();
+        remarks.extend(self.unrolled_template(object, &pods));
+        if is_well {
+            remarks.extend(self.daemon_set_remark(object));
+            remarks.extend(pods.iter().find_map(|pod| self.stale_configuration(pod)));
+            remarks.extend(pods.iter().find_map(|pod| self.replaced_claim_of(pod)));
+            remarks.extend(pods.iter().find_map(|pod| self.past_restart(pod)));
+            remarks.extend(pods.first().and_then(|pod| self.connection_remark(pod)));
+        }
+        if let Some(scaler) = scaler {
+            remarks.extend(self.autoscaler_finding(scaler));
+            if remarks.iter().all(|finding| finding.level == FindingLevel::Remark) {
+                remarks.extend(self.scaling_remark(scaler));
+            }
+        } else if let Some(replicas) =
+            object.replicas().filter(|_| is_well && remarks.is_empty() || is_overloaded())
+        {
+            let finding = match self.controller_of(object.meta()) {
+                Some(owner) => self.remark(
+                    WorkloadDiagnosis::ScaledByOwner,
+                    &[("owner", &name(owner.kind(), &owner.key())), ("count", &replicas)],
+                ),
+                None => self.remark(WorkloadDiagnosis::NoAutoscaler, &[("count", &replicas)]),
+            };
+            remarks.push(finding.field("spec.replicas"));
+        }
+        remarks
+    }
+}

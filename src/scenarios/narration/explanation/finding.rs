@@ -1,0 +1,155 @@
+//! One statement of a diagnosis, with the findings that explain it.
+
+use crate::LineSeverity;
+use crate::api::{Kind, ObjectKey};
+use crate::kernel::SimTime;
+use crate::observe::FactId;
+
+use super::condition::Condition;
+use super::waits::Wait;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum FindingLevel {
+    /// The state is as configured.
+    Remark,
+    /// The desired state has not been reached yet, and nothing is known to block it.
+    InProgress,
+    Problem,
+}
+
+impl FindingLevel {
+    pub const fn severity(self) -> LineSeverity {
+        match self {
+            FindingLevel::Remark => LineSeverity::Neutral,
+            FindingLevel::InProgress => LineSeverity::Warning,
+            FindingLevel::Problem => LineSeverity::Bad,
+        }
+    }
+}
+
+#[derive(Clone, Debug)]
+pub struct Finding {
+    pub level: FindingLevel,
+    pub condition: Condition,
+    /// A clause without a final period, with the values that were compared.
+    pub text: String,
+    pub object: Option<(Kind, ObjectKey)>,
+    /// The field of `object` that causes this state, or an empty string.
+    pub field: &'static str,
+    /// The fact that brought this state about.
+    pub cause: Option<FactId>,
+    pub wait: Option<Wait>,
+    pub reasons: Vec<Finding>,
+}
+
+impl Finding {
+    pub(super) const fn new(level: FindingLevel, text: String) -> Finding {
+        Finding {
+            level,
+            condition: Condition::Other,
+            text,
+            object: None,
+            field: "",
+            cause: None,
+            wait: None,
+            reasons: Vec::new(),
+        }
+    }
+
+    /// Sets the object of this finding, and of its reasons that have no object.
+    pub(super) fn about(mut self, kind: Kind, key: &ObjectKey) -> Finding {
+        if self.object.is_none() {
+            self.object = Some((kind, key.clone()));
+            self.reasons = self.reasons.into_iter().map(|reason| reason.about(kind, key)).collect();
+        }
+        self
+    }
+
+    pub(super) fn field(self, field: &'static str) -> Finding {
+        Finding { field, ..self }
+    }
+
+    pub(super) fn caused_by(self, cause: Option<FactId>) -> Finding {
+        Finding { cause, ..self }
+    }
+
+    pub(super) fn waiting(self, wait: Option<Wait>) -> Finding {
+        Finding { wait, ..self }
+    }
+
+    pub(super) fn at_level(self, level: FindingLevel) -> Finding {
+        Finding { level, ..self }
+    }
+
+    /// Adds reasons. An in-progress finding becomes a problem if one of its reasons is a problem.
+    pub(super) fn because(mut self, reasons: impl IntoIterator<Item = Finding>) -> Finding {
+        for reason in reasons {
+            if self.level == FindingLevel::InProgress {
+                self.level = self.level.max(reason.level);
+            }
+            self.reasons.push(match &self.object {
+                Some((kind, key)) => reason.about(*kind, key),
+                None => reason,
+            });
+        }
+        self
+    }
+
+    /// Removes the deadlines that have passed. A wait can outlast its deadline, because a component checks
+    /// only periodically or has restarted its timer.
+    pub(super) fn drop_missed_deadlines(&mut self, now: SimTime) {
+        if let Some(wait) = self.wait.as_mut().filter(|wait| wait.is_open) {
+            wait.until = wait.until.filter(|until| now <= *until);
+        }
+        self.reasons.iter_mut().for_each(|reason| reason.drop_missed_deadlines(now));
+    }
+
+    /// The reason to show if only one fits: the first reason that names a field, followed by the value that
+    /// the field was compared with.
+    pub fn main_reason(&self) -> Option<String> {
+        let first = self.reasons.first()?;
+        match first.reasons.first() {
+            Some(_) if first.field.is_empty() => first.main_reason(),
+            // A probe's description is long, so put the reason first, where a narrow line does not truncate
+            // it.
+            Some(next) if first.field.ends_with("Probe") => {
+                Some(format!("{} ({})", next.text, first.field))
+            }
+            Some(next) => Some(format!("{}: {}", first.text, next.text)),
+            None => Some(first.text.clone()),
+        }
+    }
+
+    /// The most specific finding, which is reached by following each finding's first reason.
+    pub fn deepest(&self) -> &Finding {
+        self.reasons.first().map_or(self, Finding::deepest)
+    }
+}
+
+/// The first of the most severe findings.
+pub(super) fn worst(findings: impl IntoIterator<Item = Finding>) -> Option<Finding> {
+    let mut worst: Option<Finding> = None;
+    for finding in findings {
+        if finding.level == FindingLevel::Problem {
+            return Some(finding);
+        } else if worst.as_ref().is_none_or(|worst| worst.level < finding.level) {
+            worst = Some(finding);
+        }
+    }
+    worst
+}
+
+/// Lists findings and their reasons with their depths. A statement that several findings share is listed once.
+pub fn flatten<'f>(findings: impl IntoIterator<Item = &'f Finding>) -> Vec<(usize, &'f Finding)> {
+    fn visit<'f>(finding: &'f Finding, depth: usize, lines: &mut Vec<(usize, &'f Finding)>) {
+        let is_same =
+            |other: &Finding| other.text == finding.text && other.object == finding.object;
+        if !lines.iter().any(|(_, listed)| is_same(listed)) {
+            lines.push((depth, finding));
+            finding.reasons.iter().for_each(|reason| visit(reason, depth + 1, lines));
+        }
+    }
+    let mut lines = Vec::new();
+    findings.into_iter().for_each(|finding| visit(finding, 0, &mut lines));
+    lines
+}

@@ -1,0 +1,68 @@
+//! Describes facts, states, expectations and outcomes in sentences.
+//!
+//! All front ends (command line, dashboard, lessons, book) use this module, so they describe facts
+//! identically. The message templates are in [`texts`](mod@crate::texts).
+//!
+//! | File | Contents |
+//! |---|---|
+//! | `severity_levels` | the severity of a line: symbol and label |
+//! | `fact_sentence` | one fact as one sentence |
+//! | `client_names` | English names of the built-in clients |
+//! | `fault_target` | the target of a fault |
+//! | `etcd_restore_losses` | the data lost by an etcd restore |
+//! | `object_state` | the state of an object |
+//! | `autoscaling` | the calculations of a HorizontalPodAutoscaler, and the load behind them |
+//! | `expectations` | an expectation as a sentence |
+//! | `verdict` | a verdict, its reasons and assumptions |
+//! | `unfinished_drains` | pending and failed drains |
+//! | `written_data` | whether the files and orders that pods wrote are still available |
+//! | `explanation` | the diagnosis, the waits and the causal chain |
+//! | `failure_cause` | the most likely cause of a failed expectation |
+//! | `observed_values` | the observed values of a failed expectation |
+//! | `etcd_key_tree` | etcd's keys as a tree |
+//! | `request_network_path` | a request's path: DNS name, proxy rule, pod, response |
+//! | `shorten_messages` | collapses similar lines and truncates long ones |
+//! | `number_format` | localized time and number formatting |
+
+use prova_api as api;
+use prova_cluster as cluster;
+use prova_controllers as controllers;
+use prova_etcd as etcd;
+use prova_images as images;
+use prova_kernel as kernel;
+use prova_lab as lab;
+use prova_node::runtime;
+use prova_observe as observe;
+use prova_scenario as scenario;
+use prova_simulation_texts as simulation_texts;
+use prova_traffic as traffic;
+use prova_wire as wire;
+
+mod aliases;
+pub mod autoscaling;
+#[doc(hidden)]
+pub mod client_names;
+pub mod etcd_key_tree;
+mod etcd_restore_losses;
+pub mod expectations;
+pub mod explanation;
+pub mod fact_sentence;
+pub mod failure_cause;
+mod fault_target;
+pub mod number_format;
+pub mod object_state;
+pub mod observed_values;
+pub mod request_network_path;
+mod severity_levels;
+#[doc(hidden)]
+pub mod shorten_messages;
+pub mod unfinished_drains;
+#[doc(hidden)]
+pub mod verdict;
+#[doc(hidden)]
+pub mod written_data;
+
+#[doc(hidden)]
+pub use crate::aliases::narration::*;
+
+pub use severity_levels::LineSeverity;

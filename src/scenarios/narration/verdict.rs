@@ -1,0 +1,366 @@
+//! Formats verdicts for all front ends.
+//!
+//! The enums of a verdict are non-exhaustive, so each `match` needs a wildcard arm. No variant reaches it,
+//! because Clippy rejects a wildcard that covers a known variant.
+
+mod fold_repeats;
+mod unhealthy_objects;
+
+use prova_shell::{Guess, GuessKind};
+
+use crate::lab::{
+    Assumption, CommandFailure, ControlPlaneOutage, ExpectationOutcome, Run, RunReport, Untested,
+    Verdict, VerdictCause, VerdictReason, VerdictStatus,
+};
+use crate::observe::PropertyViolation;
+use crate::scenario::caveats::{Caveat, CaveatKind};
+use crate::scenario::expect::Expectation;
+use crate::simulation_texts::diagnosis::ProgramAssumption;
+use crate::simulation_texts::etcd_properties::EtcdRunMessage;
+use crate::simulation_texts::verdict::{VerdictStatusText, VerdictText};
+use crate::simulation_texts::{Key as _, Lang};
+
+pub(super) use unhealthy_objects::describe_unhealthy;
+
+use super::client_names::client_name;
+use super::{expectations, failure_cause, number_format, object_state, observed_values};
+
+/// The first line of a verdict.
+pub fn headline(run: &Run, report: &RunReport, lang: Lang) -> String {
+    let verdict = &report.verdict;
+    let is_unnamed = |cause: &VerdictCause| {
+        matches!(
+            cause,
+            VerdictCause::Command(_)
+                | VerdictCause::Drain(_)
+                | VerdictCause::Object(..)
+                | VerdictCause::Host(_)
+        )
+    };
+    // Failed commands and unhealthy objects count as implicit expectations.
+    let unnamed = verdict.reasons.iter().filter(|reason| is_unnamed(&reason.cause)).count();
+    let passed = report.outcomes.iter().filter(|outcome| !outcome.is_broken()).count();
+    let all = report.outcomes.len() + unnamed;
+    let by_hand = run.plan().by_hand.is_some();
+    if verdict.status == VerdictStatus::Inconclusive && verdict.caveats().next().is_none() {
+        return format!(
+            "{}: {}",
+            VerdictStatusText::Verdict.text(lang),
+            status_label(verdict.status, lang)
+        );
+    }
+    let properties =
+        verdict.reasons.iter().filter(|reason| matches!(reason.cause, VerdictCause::Property(_)));
+    if let count @ 1.. = properties.count() {
+        return EtcdRunMessage::Failed.fill(lang, &[("count", count.to_string())]);
+    }
+    if run.plan().is_etcd_alone() && report.outcomes.is_empty() && !verdict.found_a_bug() {
+        let has_leader =
+            run.seen().is_none_or(|observation| observation.metrics.raft_leader.is_some());
+        if verdict.status == VerdictStatus::Failed {
+            return EtcdRunMessage::CommandsFailed.fill(lang, &[("count", unnamed.to_string())]);
+        } else if verdict.status == VerdictStatus::Passed && all == 0 {
+            let key = if has_leader { EtcdRunMessage::Passed } else { EtcdRunMessage::Leaderless };
+            return key.text(lang).to_owned();
+        }
+    }
+    let (key, count) = match verdict.status {
+        _ if verdict.found_a_bug() => (VerdictText::Broken, report.violations.len()),
+        VerdictStatus::Inconclusive => (VerdictText::Untold, verdict.caveats().count()),
+        VerdictStatus::Passed if all > 0 => (VerdictText::Passed, 0),
+        VerdictStatus::Passed => {
+            (if by_hand { VerdictText::NothingByHand } else { VerdictText::Nothing }, 0)
+        }
+        VerdictStatus::Failed if !report.outcomes.is_empty() => (VerdictText::Failed, 0),
+        VerdictStatus::Failed => {
+            (if by_hand { VerdictText::DownByHand } else { VerdictText::Down }, 0)
+        }
+        _ => (VerdictText::Untold, 0),
+    };
+    let args = [
+        ("held", passed),
+        ("all", all),
+        ("broken", all - passed),
+        ("count", count),
+        ("down", unnamed),
+    ];
+    key.fill(lang, &args.map(|(name, number)| (name, number.to_string())))
+}
+
+pub fn status_label(status: VerdictStatus, lang: Lang) -> &'static str {
+    match status {
+        VerdictStatus::Passed => VerdictStatusText::Passed,
+        VerdictStatus::Inconclusive => VerdictStatusText::Inconclusive,
+        VerdictStatus::Failed => VerdictStatusText::Failed,
+        _ => VerdictStatusText::Inconclusive,
+    }
+    .text(lang)
+}
+
+/// Formats one line for each verdict reason that is not an expectation. Repeated lines are collapsed unless
+/// `in_full` is set.
+pub fn reason_lines(
+    run: &Run,
+    report: &RunReport,
+    lang: Lang,
+    in_full: bool,
+) -> Vec<(VerdictStatus, String)> {
+    located_reason_lines(run, report, lang, in_full, &|untested| untested.text(lang))
+}
+
+/// Like [`reason_lines`], for a front end that can add a finding's location in the scenario file.
+pub fn located_reason_lines(
+    run: &Run,
+    report: &RunReport,
+    lang: Lang,
+    in_full: bool,
+    locate: &dyn Fn(&Untested) -> String,
+) -> Vec<(VerdictStatus, String)> {
+    let mut lines = Vec::new();
+    for reason in &report.verdict.reasons {
+        match &reason.cause {
+            VerdictCause::Command(CommandFailure::Answer(errors)) if !in_full => {
+                let refused = |detail: String| {
+                    (reason.status, VerdictText::Refused.fill(lang, &[("why", detail)]))
+                };
+                lines.extend(fold_repeats::fold_errors(errors, lang).into_iter().map(refused));
+            }
+            VerdictCause::Untested(untested) => lines.push((reason.status, locate(untested))),
+            VerdictCause::Expectation(_) => {}
+            VerdictCause::Caveat(_) if !in_full => {}
+            other @ (VerdictCause::Invariant(_)
+            | VerdictCause::Property(_)
+            | VerdictCause::Command(_)
+            | VerdictCause::Drain(_)
+            | VerdictCause::Object(..)
+            | VerdictCause::DownInDump(_)
+            | VerdictCause::RequestsWaiting(..)
+            | VerdictCause::NeverExisted(..)
+            | VerdictCause::Host(_)
+            | VerdictCause::ControlPlane(_)
+            | VerdictCause::Caveat(_)
+            | VerdictCause::NotObserved) => {
+                lines.push((reason.status, describe_cause(other, run, report, lang)))
+            }
+            other => lines.push((reason.status, describe_cause(other, run, report, lang))),
+        }
+    }
+    if !in_full {
+        let caveats = fold_repeats::fold_caveats(&report.verdict, lang);
+        lines.extend(caveats.into_iter().map(|text| (VerdictStatus::Inconclusive, text)));
+    }
+    lines
+}
+
+/// Describes the most informative reason, which is the first one that has the same status as the verdict.
+pub fn main_reason(run: &Run, report: &RunReport, lang: Lang) -> Option<String> {
+    let verdict = &report.verdict;
+    // Skip inconclusive expectations, because a later reason in the list explains why they are inconclusive.
+    let is_informative = |reason: &&VerdictReason| {
+        reason.status == VerdictStatus::Failed
+            || !matches!(reason.cause, VerdictCause::Expectation(_))
+    };
+    let mut all = verdict.reasons.iter().filter(|reason| reason.status == verdict.status);
+    let first = all.clone().find(is_informative).or_else(|| all.next())?;
+    Some(describe_cause(&first.cause, run, report, lang))
+}
+
+pub fn describe_cause(cause: &VerdictCause, run: &Run, report: &RunReport, lang: Lang) -> String {
+    match cause {
+        VerdictCause::Expectation(number) => {
+            let title = run
+                .plan()
+                .expect
+                .get(*number)
+                .map(|expected| expectations::title(&expected.value, lang));
+            let title = title.unwrap_or_default();
+            let Some(ExpectationOutcome::Broken(failure)) = report.outcomes.get(*number) else {
+                return title;
+            };
+            let args = [
+                ("what", title),
+                ("seen", observed_values::describe_observed(&failure.seen, lang)),
+            ];
+            VerdictStatusText::NotMet.fill(lang, &args)
+        }
+        VerdictCause::Invariant(violation) => {
+            let mut all = run.broken_properties().iter();
+            all.find(|broken| (broken.property.name(), broken.at) == (violation.law, violation.at))
+                .map_or_else(
+                    || format!("{}: {}", violation.law, violation.seen),
+                    |broken| describe_broken_property(broken, lang),
+                )
+        }
+        VerdictCause::Property(broken) => describe_broken_property(broken, lang),
+        VerdictCause::Command(failed) => {
+            VerdictText::Refused.fill(lang, &[("why", describe_failure(failed, run, lang))])
+        }
+        VerdictCause::Drain(drain) => drain.text(lang),
+        VerdictCause::Object(kind, key, detail) => {
+            let text = run.seen().map(|observation| {
+                unhealthy_objects::describe_unhealthy(
+                    (*kind, key),
+                    detail,
+                    &observation.model,
+                    lang,
+                )
+            });
+            text.unwrap_or_default()
+        }
+        VerdictCause::DownInDump(objects) => {
+            let names: Vec<String> =
+                objects.iter().map(|(kind, key)| object_state::name(*kind, key)).collect();
+            let names =
+                fold_repeats::format_name_list(names.iter().map(String::as_str), names.len(), lang);
+            VerdictStatusText::DownInDump.fill(lang, &[("names", names)])
+        }
+        VerdictCause::RequestsWaiting(client, count) => VerdictStatusText::RequestsWaiting.fill(
+            lang,
+            &[("client", client_name(lang, client).to_owned()), ("count", count.to_string())],
+        ),
+        VerdictCause::NeverExisted(kind, key) => VerdictStatusText::NeverExisted
+            .fill(lang, &[("object", object_state::name(*kind, key))]),
+        VerdictCause::Host(host) => unhealthy_objects::describe_host_failure(host, lang),
+        VerdictCause::ControlPlane(halt) => match halt {
+            ControlPlaneOutage::Writes => VerdictText::Stale,
+            ControlPlaneOutage::Controllers => VerdictText::NoControllers,
+            ControlPlaneOutage::Scheduler => VerdictText::NoScheduler,
+        }
+        .text(lang)
+        .to_owned(),
+        VerdictCause::Caveat(caveat) => describe_caveat(caveat, lang),
+        VerdictCause::Untested(untested) => untested.text(lang),
+        VerdictCause::NotObserved => VerdictStatusText::NotObserved.text(lang).to_owned(),
+        other => format!("{other:?}"),
+    }
+}
+
+/// Describes a violated etcd property with its time and evidence.
+pub fn describe_broken_property(broken: &PropertyViolation, lang: Lang) -> String {
+    let args = [
+        ("property", broken.property.name().to_owned()),
+        ("at", number_format::format_timestamp(lang, broken.at)),
+        ("seen", crate::lab::etcd_evidence(broken, lang)),
+    ];
+    let text = EtcdRunMessage::Violated.fill(lang, &args);
+    let Some(exemption) = broken.excuse else { return text };
+    EtcdRunMessage::Excused.fill(lang, &[("broken", text.as_str()), ("excuse", exemption)])
+}
+
+pub fn describe_failure(failure: &CommandFailure, run: &Run, lang: Lang) -> String {
+    match failure {
+        CommandFailure::Answer(detail) => detail.clone(),
+        CommandFailure::Step(fact) => {
+            let description = run
+                .seen()
+                .and_then(|observation| failure_cause::describe_cause(*fact, observation, lang));
+            description.map(|(_, text)| text).unwrap_or_default()
+        }
+    }
+}
+
+pub fn describe_assumption(assumption: &Assumption, lang: Lang) -> String {
+    match assumption {
+        Assumption::ExternalStorageExists => {
+            VerdictStatusText::StorageAssumed.text(lang).to_owned()
+        }
+        Assumption::NoSidecarIsInjected { requests } => {
+            VerdictStatusText::NoSidecarAssumed.fill(lang, &[("requests", requests.join(", "))])
+        }
+        Assumption::CustomKindsHaveNoEffect { kinds } => {
+            VerdictStatusText::CustomKindsAssumed.fill(lang, &[("kinds", kinds.join(", "))])
+        }
+        Assumption::LegacyTemplates => {
+            VerdictStatusText::LegacyTemplatesAssumed.text(lang).to_owned()
+        }
+        Assumption::ProgramsBehave { kind, key, guesses } => {
+            let texts: Vec<String> =
+                guesses.iter().map(|guess| describe_guess(guess, lang)).collect();
+            ProgramAssumption::Workload.fill(
+                lang,
+                &[("object", object_state::name(*kind, key)), ("guesses", texts.join("; "))],
+            )
+        }
+        Assumption::DnsResolves => VerdictText::DnsAssumed.text(lang).to_owned(),
+        Assumption::ImagesCanBePulled { named, count } => {
+            let names = fold_repeats::format_name_list(
+                named.iter().map(|name| name.as_str()),
+                *count,
+                lang,
+            );
+            VerdictStatusText::ImagesAssumed.fill(lang, &[("names", names)])
+        }
+        other => format!("{other:?}"),
+    }
+}
+
+fn describe_guess(guess: &Guess, lang: Lang) -> String {
+    let text = match guess.kind {
+        GuessKind::File => ProgramAssumption::File,
+        GuessKind::Response => ProgramAssumption::Response,
+        GuessKind::Exit => ProgramAssumption::Exit,
+        GuessKind::Output => ProgramAssumption::Output,
+        GuessKind::Server => ProgramAssumption::Server,
+        GuessKind::Variable => ProgramAssumption::Variable,
+        GuessKind::ShellOption => ProgramAssumption::ShellOption,
+    };
+    text.fill(lang, &[("subject", guess.subject.as_str())])
+}
+
+pub fn describe_caveat(caveat: &Caveat, lang: Lang) -> String {
+    describe_caveat_for(&caveat.object, caveat, lang)
+}
+
+/// Why the expectation at index `number` is inconclusive, if it is.
+pub fn inconclusive_reason(
+    number: usize,
+    run: &Run,
+    report: &RunReport,
+    lang: Lang,
+) -> Option<String> {
+    let verdict: &Verdict = &report.verdict;
+    let expected = run.plan().expect.get(number);
+    let expected =
+        expected.filter(|_| verdict.expectation(number) == VerdictStatus::Inconclusive)?;
+    let is_broken = report.outcomes.get(number).is_some_and(ExpectationOutcome::is_broken);
+    let found = run
+        .plan()
+        .doubts
+        .iter()
+        .chain(verdict.caveats())
+        .find(|caveat| caveat.turns(&expected.value, is_broken));
+    let is_about_requests = matches!(expected.value, Expectation::Requests(_));
+    let other = verdict.reasons.iter().find(|reason| match is_about_requests {
+        true => matches!(reason.cause, VerdictCause::RequestsWaiting(..)),
+        false => matches!(reason.cause, VerdictCause::NeverExisted(..)),
+    });
+    let other = || other.map(|reason| describe_cause(&reason.cause, run, report, lang));
+    let untested = verdict.untested().find(|untested| untested.expectation == Some(number));
+    let detail = found.map(|caveat| describe_caveat(caveat, lang));
+    let detail =
+        detail.or(untested.map(|untested| untested.text(lang))).or_else(other).unwrap_or_default();
+    Some(VerdictStatusText::Open.fill(lang, &[("why", detail)]))
+}
+
+fn describe_caveat_for(objects: &str, caveat: &Caveat, lang: Lang) -> String {
+    if let Some(text) =
+        caveat.skipped_objects_text(lang).or(caveat.dump_controller_text(objects, lang))
+    {
+        return text;
+    }
+    let key = match caveat.turn {
+        CaveatKind::Waits => VerdictText::Waits,
+        CaveatKind::Ends => VerdictText::Ends,
+        CaveatKind::Fails => VerdictText::Fails,
+        CaveatKind::Forbidden => VerdictText::Forbidden,
+        CaveatKind::Unready => VerdictText::Unready,
+        CaveatKind::Evicts => VerdictText::Evicts,
+        CaveatKind::Closed => VerdictText::Closed,
+        CaveatKind::Blocks => VerdictText::Blocks,
+        CaveatKind::Opens => VerdictText::Opens,
+        CaveatKind::Brings => VerdictText::Brings,
+        CaveatKind::Vetoes | CaveatKind::Answers => VerdictText::Vetoes,
+        CaveatKind::Asks => VerdictText::Asks,
+    };
+    key.fill(lang, &[("object", objects), ("field", caveat.field.as_str())])
+}

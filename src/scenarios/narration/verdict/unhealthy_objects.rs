@@ -1,0 +1,117 @@
+//! Describes the objects and hosts that are unhealthy at the end of a run.
+
+use crate::api::{Kind, ObjectKey, Pod, Resource as _};
+use crate::client_names::client_name;
+use crate::lab::{HostFailure, MissingReference, UnhealthyReason};
+use crate::observe::CommittedState;
+use crate::simulation_texts::verdict::VerdictText;
+use crate::simulation_texts::{Key as _, Lang};
+use crate::{object_state, observed_values};
+
+/// The maximum number of containers listed per machine.
+const MAX_LISTED_CONTAINERS: usize = 4;
+
+/// Describes a host failure, for example `n1: machine is off; 4 of its containers do not run: cache-n1, …`.
+pub(super) fn describe_host_failure(failure: &HostFailure, lang: Lang) -> String {
+    match failure {
+        HostFailure::Containers { machine, is_off, down } => {
+            let key = if *is_off { VerdictText::MachineOff } else { VerdictText::NotRunning };
+            let more = if down.len() > MAX_LISTED_CONTAINERS { ", …" } else { "" };
+            let named: Vec<&str> =
+                down.iter().take(MAX_LISTED_CONTAINERS).map(|name| name.as_str()).collect();
+            let (count, names) = (down.len().to_string(), format!("{}{more}", named.join(", ")));
+            key.fill(lang, &[("machine", machine.to_string()), ("count", count), ("names", names)])
+        }
+        HostFailure::Client { name, lost, of } => {
+            let (lost, all) = (lost.to_string(), of.to_string());
+            let args = [("client", client_name(lang, name)), ("lost", &lost), ("all", &all)];
+            VerdictText::Unanswered.fill(lang, &args)
+        }
+    }
+}
+
+/// Describes an unhealthy object, for example `deployment/web: pod/web-…: Pending, ImagePullBackOff`.
+pub(crate) fn describe_unhealthy(
+    (kind, key): (Kind, &ObjectKey),
+    reason: &UnhealthyReason,
+    model: &CommittedState,
+    lang: Lang,
+) -> String {
+    let object = object_state::name(kind, key);
+    let of_pod = |pod: &ObjectKey, reason: String| {
+        if kind == Kind::Pod {
+            reason
+        } else {
+            format!("{}: {reason}", object_state::name(Kind::Pod, pod))
+        }
+    };
+    let pod = |key| model.get(Kind::Pod, key).and_then(Pod::of);
+    let missing = |target: &MissingReference| {
+        object_state::name(target.kind, &ObjectKey::new(key.namespace.clone(), target.name.clone()))
+    };
+    let reason = match reason {
+        UnhealthyReason::Pod(key) => {
+            let reason = pod(key).map(|pod| object_state::explain_pod_not_ready(pod, model));
+            of_pod(key, reason.unwrap_or_default())
+        }
+        UnhealthyReason::Again(key) => {
+            of_pod(key, pod(key).map(|pod| describe_restarts(pod, model, lang)).unwrap_or_default())
+        }
+        UnhealthyReason::Unnoticed(key) => {
+            let node = pod(key).map(|pod| pod.spec.node_name.as_str()).unwrap_or_default();
+            of_pod(key, VerdictText::Unnoticed.fill(lang, &[("node", node)]))
+        }
+        UnhealthyReason::Unheeded => VerdictText::Unheeded.text(lang).to_owned(),
+        UnhealthyReason::TooFew { ready, wanted } => {
+            observed_values::describe_observed(&format!("ready {ready}/{wanted}"), lang)
+        }
+        UnhealthyReason::GaveUp(reason) => {
+            VerdictText::GaveUp.fill(lang, &[("why", reason.as_str())])
+        }
+        UnhealthyReason::Closed(port) => {
+            VerdictText::NobodyListens.fill(lang, &[("port", port.to_string().as_str())])
+        }
+        UnhealthyReason::Nobody => observed_values::describe_observed("0 ready endpoints", lang),
+        UnhealthyReason::NoNode => {
+            let count = model.count(Kind::Node).to_string();
+            VerdictText::NoNode.fill(lang, &[("count", count)])
+        }
+        UnhealthyReason::NoTarget(target) => {
+            VerdictText::NoTarget.fill(lang, &[("object", missing(target))])
+        }
+        UnhealthyReason::NotServed(reason) => VerdictText::NotServed.fill(lang, &[("why", reason)]),
+        UnhealthyReason::NotScaling(reason) | UnhealthyReason::NeverScaling(reason) => {
+            VerdictText::NotScaling.fill(lang, &[("why", reason)])
+        }
+        UnhealthyReason::Unbound { why: reason, .. } => {
+            let volume = object_state::awaited_volume(key, model);
+            let reason =
+                volume.map_or_else(|| reason.to_string(), |volume| format!("{reason} ({volume})"));
+            VerdictText::Unbound.fill(lang, &[("why", reason)])
+        }
+        UnhealthyReason::NoBackend { service, .. } => VerdictText::NoBackend
+            .fill(lang, &[("object", object_state::name(Kind::Service, service))]),
+        UnhealthyReason::NoPort(service, port) => {
+            let args = [
+                ("object", object_state::name(Kind::Service, service)),
+                ("port", port.to_string()),
+            ];
+            VerdictText::NoPort.fill(lang, &args)
+        }
+        UnhealthyReason::Stuck(finalizers) => {
+            let names = finalizers.join(", ");
+            VerdictText::Stuck.fill(lang, &[("names", if names.is_empty() { "-" } else { &names })])
+        }
+    };
+    format!("{object}: {reason}")
+}
+
+fn describe_restarts(pod: &Pod, model: &CommittedState, lang: Lang) -> String {
+    let status = pod.status.container_statuses.iter().max_by_key(|status| status.restart_count);
+    let end = status.and_then(|status| status.last_state.terminated.as_ref());
+    let mut reason =
+        end.map(|end| format!("{}, {}", end.reason, end.exit_code)).unwrap_or_default();
+    reason.extend(object_state::failed_probe(pod, model).map(|message| format!("; {message}")));
+    let count = status.map_or(0, |status| status.restart_count).to_string();
+    VerdictText::StartsAgain.fill(lang, &[("count", count), ("why", reason)])
+}

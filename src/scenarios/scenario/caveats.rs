@@ -1,0 +1,475 @@
+//! Caveats: behavior that Prova does not simulate and that could change a verdict.
+//!
+//! If an unsimulated field or object would decide the outcome on a real cluster, the verdict is inconclusive.
+//! Standalone manifests are checked only for whether everything starts and stays up. In a scenario, each
+//! expectation is checked separately.
+//!
+//! When a behavior becomes simulated, remove its caveat.
+
+mod admission;
+pub(super) mod client_requests;
+pub(super) mod container_commands;
+pub(super) mod custom_resources;
+pub(super) mod dump_controllers;
+#[doc(hidden)]
+pub mod failing_probes;
+mod host_volumes;
+mod impossible_mounts;
+mod missing_files;
+pub(super) mod missing_ingress_controller;
+mod missing_rbac_permissions;
+pub(super) mod missing_service_account_tokens;
+pub(super) mod network_policy_unspecified_caller;
+pub(super) mod object_index;
+mod pod_node_prerequisites;
+pub(super) mod predict_generated_secrets;
+mod probes;
+mod program_resource_requirements;
+mod service_selectors;
+mod service_target_ports;
+pub(super) mod simulated_operator_outputs;
+mod stateful_set_peer_dns;
+mod unavailable_images;
+pub(super) mod unreadable_dump_objects;
+
+use super::expect::Expectation;
+use super::expect::event_filter::EventFilter;
+use super::expect::predicate::Predicate;
+use super::scalar_types::ObjectRef;
+use super::schema::Traffic;
+use crate::api::persistent_volume_claim::template_storage_class;
+use crate::api::service::ServiceType;
+use crate::api::storage_capacity::{CsiStorageCapacity, is_capacity_tracking_enabled};
+use crate::api::{
+    Kind, Object, ObjectKey, ObjectMeta, PersistentVolumeClaim, Resource as _, StorageClass,
+    Unstructured,
+};
+use crate::images::Catalog;
+use crate::kernel::{OrderedSet, StableSort as _};
+use crate::manifest::Manifest;
+use crate::syntax_tree::{SyntaxNode, Value};
+use object_index::ObjectIndex;
+
+#[doc(hidden)]
+pub use crate::aliases::scenario_caveats::*;
+#[doc(hidden)]
+pub use custom_resources::find_unsimulated_scaler;
+#[doc(hidden)]
+pub use predict_generated_secrets::missing_generated_secrets;
+
+/// How unsimulated behavior could change a verdict.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum CaveatKind {
+    /// Containers might not start.
+    Waits,
+    /// A long-running container might exit.
+    Ends,
+    /// A container that should complete might fail or never exit.
+    Fails,
+    /// The ServiceAccount lacks a permission, so a denied request might make the program fail.
+    Forbidden,
+    /// Containers might not become ready.
+    Unready,
+    /// No process might be listening on the target port.
+    Closed,
+    /// The pod might exceed its storage limit and be evicted.
+    Evicts,
+    /// Requests might be blocked.
+    Blocks,
+    /// A program in the manifests might create something that a pod is waiting for.
+    Brings,
+    /// Admission might reject the object.
+    Vetoes,
+    /// A webhook might reject the object; a scenario can specify its response.
+    Answers,
+    /// External clients might get access.
+    Opens,
+    /// An external driver or server is required.
+    Asks,
+}
+
+/// Unsimulated behavior that could change a verdict.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Caveat {
+    /// The object: `StatefulSet/default/db`.
+    pub object: String,
+    /// The field or kind that causes the caveat.
+    pub field: String,
+    /// How the verdict could change.
+    pub turn: CaveatKind,
+    /// The affected object, as referenced in expectations.
+    subject: ObjectRef,
+    /// The affected client; `None` means all clients.
+    client: Option<String>,
+    /// The number of unreadable objects in a cluster dump; this caveat identifies the first one. The count is
+    /// 0 for other kinds of caveat.
+    skipped_count: usize,
+}
+
+const EXTERNAL_NAME: &str = "spec.externalName";
+
+pub(super) fn find_caveats(catalog: &Catalog, manifests: &[&Manifest]) -> Vec<Caveat> {
+    let entries = manifests.iter().flat_map(|manifest| &manifest.objects);
+    collect_caveats(catalog, &entries.map(|entry| &entry.object).collect::<Vec<_>>(), manifests)
+}
+
+/// The caveats that these objects have as standalone manifests, except those that need their source text.
+#[doc(hidden)]
+pub fn find_object_caveats(catalog: &Catalog, objects: &[&Object]) -> Vec<Caveat> {
+    collect_caveats(catalog, objects, &[])
+}
+
+fn collect_caveats(catalog: &Catalog, given: &[&Object], manifests: &[&Manifest]) -> Vec<Caveat> {
+    let declared = || given.iter().copied();
+    let generated =
+        simulated_operator_outputs::generated_workloads(&declared().collect::<Vec<_>>());
+    let objects = || declared().chain(&generated);
+    let all = ObjectIndex::new(objects().collect()).with_catalog(catalog);
+    let bound = host_volumes::bind_volumes(&all);
+    let mut caveats = Vec::new();
+    for object in objects() {
+        let mut add_caveat =
+            |field: &str, turn: CaveatKind| caveats.push(Caveat::new(object, field, turn));
+        if let Some(spec) = object.pod_spec() {
+            for (field, turn) in pod_node_prerequisites::node_dependent_fields(spec, &all) {
+                add_caveat(field, turn);
+            }
+            if pod_node_prerequisites::has_unknown_user(catalog, spec) {
+                add_caveat("spec.containers[].securityContext.runAsNonRoot", CaveatKind::Waits);
+            }
+        }
+        caveats.extend(storage_driver_caveats(object, (&all, &bound)));
+        if let Some(spec) = object.pod_spec() {
+            caveats.extend(host_volumes::volume_caveats(object, spec, (&all, &bound)));
+            caveats.extend(container_commands::command_caveats(object, spec, &all));
+            caveats
+                .extend(program_resource_requirements::requirement_caveats(catalog, object, spec));
+            caveats.extend(service_target_ports::target_port_caveats(object, spec, &all));
+            caveats.extend(probes::probe_caveats(object, spec, &all));
+            caveats.extend(stateful_set_peer_dns::peer_dns_caveat(object, spec, &all));
+        }
+        if let Object::Service(service) = object
+            && service.spec.kind == ServiceType::ExternalName
+            && service.alias_inside().is_none()
+        {
+            caveats.push(Caveat::new(object, EXTERNAL_NAME, CaveatKind::Blocks));
+        }
+    }
+    caveats.extend(admission::admission_caveats(&all));
+    caveats.extend(missing_rbac_permissions::missing_permission_caveats(&all));
+    caveats.extend(missing_rbac_permissions::wrong_namespace_caveats(&all));
+    caveats.extend(missing_service_account_tokens::missing_token_caveats(&all));
+    caveats.extend(pod_node_prerequisites::prerequisite_caveats(manifests));
+    caveats.extend(runtime_created_config_caveats(manifests, &all));
+    caveats.extend(simulated_operator_outputs::operator_caveats(&all));
+    caveats.extend(service_selectors::unmatched_selector_caveats(manifests, &all));
+    caveats.stable_sort();
+    caveats.dedup();
+    caveats
+}
+
+/// Caveats for missing ConfigMaps and Secrets that a program in the manifests is allowed to create. For
+/// example, Argo CD creates its own Redis password.
+fn runtime_created_config_caveats(manifests: &[&Manifest], all: &ObjectIndex<'_>) -> Vec<Caveat> {
+    let items = || manifests.iter().flat_map(|manifest| &manifest.objects);
+    let exists = |kind: Kind, namespace: &str, name: &str| {
+        all.find_by_name(kind, (namespace, name)).is_some()
+    };
+    let mut caveats = Vec::new();
+    for kind in [Kind::ConfigMap, Kind::Secret] {
+        let roles = items().filter(|entry| role_allows(&entry.node, "create", kind));
+        let namespaces: OrderedSet<&str> =
+            roles.map(|entry| entry.object.meta().namespace.as_str()).collect();
+        for item in
+            items().filter(|entry| !namespaces.is_empty() && entry.object.pod_spec().is_some())
+        {
+            let namespace = item.object.meta().namespace.as_str();
+            let mut needed = Vec::new();
+            collect_required_names(&item.node, kind, &mut needed);
+            needed.retain(|name| *name != "kube-root-ca.crt" && !exists(kind, namespace, name));
+            // A ClusterRole can apply to any namespace.
+            let in_scope = namespaces.contains("") || namespaces.contains(namespace);
+            if in_scope && !needed.is_empty() {
+                // The pods' Services are affected too.
+                let mut affected = all.services_selecting(&item.object);
+                affected.push(&item.object);
+                for name in needed {
+                    let field = format!("{}/{name}", kind.name());
+                    let caveat = |subject| {
+                        Caveat::with_source(subject, &item.object, &field, CaveatKind::Brings)
+                    };
+                    caveats.extend(affected.iter().copied().map(caveat));
+                }
+            }
+        }
+    }
+    caveats
+}
+
+fn role_allows(role: &SyntaxNode, verb: &str, kind: Kind) -> bool {
+    let rules = role.get("rules").map(SyntaxNode::items).unwrap_or_default();
+    let includes = |rule: &SyntaxNode, field: &str, word: &str| {
+        let words = rule.get(field).map(SyntaxNode::items).unwrap_or_default();
+        words.iter().any(|node| node.text().is_some_and(|text| text == word || text == "*"))
+    };
+    rules.iter().any(|rule| {
+        includes(rule, "resources", kind.facts().plural) && includes(rule, "verbs", verb)
+    })
+}
+
+/// The names of all objects of a kind that a pod cannot start without.
+fn collect_required_names<'a>(node: &'a SyntaxNode, kind: Kind, found: &mut Vec<&'a str>) {
+    let (keys, name): (&[&str], &str) = if kind == Kind::Secret {
+        (&["secret", "secretRef", "secretKeyRef"], "secretName")
+    } else {
+        (&["configMap", "configMapRef", "configMapKeyRef"], "name")
+    };
+    for entry in node.entries() {
+        let optional =
+            entry.value.get("optional").is_some_and(|node| node.value == Value::Bool(true));
+        if keys.contains(&entry.key.as_str()) && !optional {
+            let named = entry.value.get(name).or_else(|| entry.value.get("name"));
+            found.extend(named.and_then(SyntaxNode::text));
+        }
+        collect_required_names(&entry.value, kind, found);
+    }
+    node.items().iter().for_each(|item| collect_required_names(item, kind, found));
+}
+
+/// Caveats for provisioners that a pod or claim needs and that might not be installed.
+///
+/// The provisioners of local development clusters are simulated. A missing StorageClass is a failure, not a
+/// caveat.
+fn storage_driver_caveats(
+    object: &Object,
+    (objects, bound): (&ObjectIndex<'_>, &host_volumes::VolumeBindings<'_>),
+) -> Vec<Caveat> {
+    let mut classes: Vec<&str> = Vec::new();
+    let volumes = object.pod_spec().into_iter().flat_map(|spec| spec.volumes.iter());
+    let claims = volumes.filter_map(|volume| {
+        let name = &volume.persistent_volume_claim.as_ref()?.claim_name;
+        objects.find_by_name(Kind::PersistentVolumeClaim, (&object.meta().namespace, name))
+    });
+    classes.extend(claims.filter_map(PersistentVolumeClaim::of).map(|claim| claim.class()));
+    let volumes = object.pod_spec().into_iter().flat_map(|spec| spec.volumes.iter());
+    let ephemeral = volumes.filter_map(|volume| {
+        template_storage_class(&volume.ephemeral.get()?.volume_claim_template)
+    });
+    classes.extend(ephemeral);
+    if let Object::StatefulSet(set) = object {
+        let templates = set.spec.volume_claim_templates.iter();
+        classes.extend(templates.filter_map(|template| template_storage_class(template)));
+    }
+    // An unused claim is provisioned immediately, unless its class waits for a consumer or the manifests
+    // have a matching volume.
+    let standalone = PersistentVolumeClaim::of(object);
+    let standalone = standalone
+        .filter(|claim| !bound.contains_key(&claim.metadata.key()))
+        .map(|claim| claim.class());
+    let needs_driver = |class: &StorageClass| {
+        let name = class.metadata.name.as_str();
+        class.provisions() && !class.is_on_machines() && (classes.contains(&name) || !class.waits())
+    };
+    let names = classes.iter().copied().chain(standalone);
+    let found = names.filter_map(|name| objects.find_by_name(Kind::StorageClass, ("", name)));
+    let found =
+        found.filter(|class| StorageClass::of(class).is_some_and(|class| needs_driver(class)));
+    let mut caveats = Vec::new();
+    for class in found {
+        caveats.push(Caveat::with_source(object, class, "provisioner", CaveatKind::Asks));
+        if StorageClass::of(class).is_some_and(|class| needs_published_capacity(class, objects)) {
+            // The pods' Services are affected too.
+            let affected = objects.services_selecting(object).into_iter().chain([object]);
+            let caveat = |subject| {
+                Caveat::with_source(subject, class, "CSIStorageCapacity", CaveatKind::Brings)
+            };
+            caveats.extend(affected.map(caveat));
+        }
+    }
+    caveats
+}
+
+/// Whether pods of this class must wait for the driver to publish its CSIStorageCapacity.
+fn needs_published_capacity(class: &StorageClass, objects: &ObjectIndex<'_>) -> bool {
+    let mut published = objects.objects_of_kind(Kind::CSIStorageCapacity);
+    class.waits()
+        && objects
+            .find_by_name(Kind::CSIDriver, ("", &class.driver()))
+            .is_some_and(is_capacity_tracking_enabled)
+        && published.all(|object| CsiStorageCapacity::of(object, &class.metadata.name).is_none())
+}
+
+impl Caveat {
+    /// A caveat about `object` that is caused by a field of `source`.
+    fn with_source(object: &Object, source: &Object, field: &str, turn: CaveatKind) -> Caveat {
+        let name = format!("{}/{}", source.kind().name(), source.key());
+        Caveat { object: name, ..Caveat::new(object, field, turn) }
+    }
+
+    fn new(object: &Object, field: &str, turn: CaveatKind) -> Caveat {
+        let (kind, meta) = (object.kind(), object.meta());
+        let (namespace, name) = (meta.namespace.to_string(), meta.name.to_string());
+        Caveat {
+            object: format!("{}/{}", kind.name(), object.key()),
+            field: field.to_owned(),
+            turn,
+            subject: ObjectRef { kind, namespace, name },
+            client: None,
+            skipped_count: 0,
+        }
+    }
+
+    /// Builds a caveat for an object from something that was discovered while the simulation ran.
+    #[doc(hidden)]
+    pub fn about((kind, key): &(Kind, ObjectKey), field: &str, turn: CaveatKind) -> Caveat {
+        let metadata = ObjectMeta::named(key.namespace.clone(), key.name.clone());
+        Caveat::new(&Object::Stored(Unstructured { kind: *kind, metadata }.into()), field, turn)
+    }
+
+    /// The affected object.
+    #[doc(hidden)]
+    pub fn subject(&self) -> &ObjectRef {
+        &self.subject
+    }
+
+    pub(super) fn can_block_pods(&self) -> bool {
+        self.turn != CaveatKind::Blocks
+    }
+
+    /// An ExternalName caveat applies only if a client calls the Service.
+    pub(super) fn applies_to_traffic(&self, traffic: &[Traffic]) -> bool {
+        let key = (self.subject.namespace.as_str(), self.subject.name.as_str());
+        self.field != EXTERNAL_NAME
+            || traffic
+                .iter()
+                .any(|client| super::check::split_namespace_and_name(&client.service.value) == key)
+    }
+
+    /// Scenarios specify program behavior and assume that external dependencies exist, so those caveats do
+    /// not apply.
+    pub(super) fn applies_to_scenarios(&self) -> bool {
+        let excluded = [
+            CaveatKind::Ends,
+            CaveatKind::Fails,
+            CaveatKind::Unready,
+            CaveatKind::Evicts,
+            CaveatKind::Closed,
+            CaveatKind::Asks,
+            CaveatKind::Answers,
+        ];
+        !excluded.contains(&self.turn)
+    }
+
+    /// Whether this caveat could change the result of `expectation`. `failed` says whether the expectation
+    /// failed.
+    ///
+    /// A failed expectation is affected if it refers to anything in the object's namespace or to no object at
+    /// all. A passed expectation is affected only if it refers to the object, its pods, or an object that it
+    /// controls.
+    pub fn turns(&self, expectation: &Expectation, failed: bool) -> bool {
+        if self.is_left_out() {
+            return true;
+        }
+        let rules = [
+            Self::custom_resource_affects,
+            Self::unavailable_image_affects,
+            Self::dump_caveat_affects,
+        ];
+        if let Some(turns) = rules.iter().find_map(|rule| rule(self, expectation, failed)) {
+            return turns;
+        }
+        if self.turn == CaveatKind::Brings && !failed {
+            return false;
+        }
+        if self.turn == CaveatKind::Forbidden && self.subject.kind == Kind::ServiceAccount {
+            return !failed;
+        }
+        if let Some(client) = &self.client {
+            let Expectation::Requests(check) = expectation else { return false };
+            return check.traffic.as_ref().is_none_or(|name| name.value == *client);
+        }
+        let parts = match expectation {
+            Expectation::Always(check) => vec![&check.that],
+            Expectation::Never(check) => vec![&check.that],
+            Expectation::Eventually(check) => vec![&check.that],
+            Expectation::Settles(check) => vec![&check.that],
+            Expectation::Before(check) => vec![&check.first, &check.then],
+            Expectation::Count(check) => {
+                let super::expect::count::Events::Event(filter) = &check.of;
+                return self.affects_event_filter(filter, failed);
+            }
+            Expectation::Guarantee(_) => return failed,
+            Expectation::Requests(_) | Expectation::Upkeep(_) => {
+                return failed || self.turn == CaveatKind::Blocks;
+            }
+        };
+        parts.into_iter().any(|part| self.affects_predicate(part, failed))
+    }
+
+    fn affects_predicate(&self, predicate: &Predicate, failed: bool) -> bool {
+        match predicate {
+            Predicate::Ready(args) | Predicate::Available(args) => {
+                self.is_referenced_by(&args.of.value, failed)
+            }
+            Predicate::RolledOut(args) | Predicate::Exists(args) | Predicate::Encrypted(args) => {
+                self.is_referenced_by(&args.of.value, failed)
+            }
+            Predicate::Condition(args) => self.is_referenced_by(&args.of.value, failed),
+            Predicate::Field(args) => self.is_referenced_by(&args.of.value, failed),
+            Predicate::Data(args) => self.is_referenced_by(&args.of.value, failed),
+            Predicate::Pods(args) => match &args.of {
+                Some(owner) => self.is_referenced_by(&owner.value, failed),
+                None => failed && self.turn != CaveatKind::Blocks,
+            },
+            Predicate::Endpoints(args) => {
+                let (namespace, _) = super::check::split_namespace_and_name(&args.service.value);
+                failed && namespace == self.subject.namespace && self.turn != CaveatKind::Blocks
+            }
+            Predicate::Event(filter) => self.affects_event_filter(filter, failed),
+            Predicate::Leader(_)
+            | Predicate::Tainted(_)
+            | Predicate::Cordoned(_)
+            | Predicate::Can(_)
+            | Predicate::WhoCan(_)
+            | Predicate::Answer(_)
+            | Predicate::Holds(_)
+            | Predicate::Etcd(_)
+            | Predicate::Linearizable(_)
+            | Predicate::Audited(_) => false,
+            Predicate::All(parts) | Predicate::Any(parts) => {
+                parts.iter().any(|part| self.affects_predicate(part, failed))
+            }
+            Predicate::Not(part) => self.affects_predicate(part, failed),
+        }
+    }
+
+    fn affects_event_filter(&self, filter: &EventFilter, failed: bool) -> bool {
+        let unfiltered = failed && self.turn != CaveatKind::Blocks;
+        filter
+            .about
+            .as_ref()
+            .map_or(unfiltered, |object| self.is_referenced_by(&object.value, failed))
+    }
+
+    /// Whether `other` refers to this object, its pods or, if `namespace_is_enough`, its namespace.
+    fn is_referenced_by(&self, other: &ObjectRef, namespace_is_enough: bool) -> bool {
+        let Caveat { subject, .. } = self;
+        if other.kind == Kind::Namespace {
+            return other.name == subject.namespace && self.turn != CaveatKind::Blocks;
+        }
+        if other.namespace != subject.namespace {
+            return false;
+        }
+        let namespace_is_enough = namespace_is_enough && self.turn != CaveatKind::Brings;
+        let start = other.name.trim_end_matches('*');
+        let pods = format!("{}-", subject.name);
+        let named = start.starts_with(&pods) || other.is_pattern() && pods.starts_with(start);
+        let is_referenced = other.kind == Kind::Pod && named
+            || other.matches(subject.kind, &subject.namespace, &subject.name)
+            || namespace_is_enough;
+        is_referenced && self.turn != CaveatKind::Blocks
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,53 @@
+//! The caveat reported when some objects in a cluster dump could not be read.
+//!
+//! A missing node, pod or policy can change any result, so every expectation becomes inconclusive.
+
+use super::{Caveat, CaveatKind};
+use crate::api::Kind;
+use crate::diagnostic::Diagnostics;
+use crate::kernel::OrderedMap;
+use crate::scalar_types::ObjectRef;
+use crate::simulation_texts::diagnostics::cluster_dump::{self, OBJECT_LEFT_OUT};
+use crate::simulation_texts::{Key as _, Lang};
+
+/// One caveat per kind with skipped objects. Events and custom resources are ignored, since no controller
+/// acts on them.
+pub(crate) fn skipped_object_caveats(diagnostics: &Diagnostics) -> Vec<Caveat> {
+    let mut by_kind: OrderedMap<Kind, Caveat> = OrderedMap::new();
+    for diagnostic in
+        diagnostics.iter().filter(|diagnostic| diagnostic.code.code == OBJECT_LEFT_OUT.code)
+    {
+        let args: OrderedMap<&str, String> = diagnostic.words(Lang::En).into_iter().collect();
+        let (Some(kind), Some(key)) = (args.get("kind"), args.get("name")) else { continue };
+        let Some(kind) = kind.parse::<Kind>().ok().filter(|kind| *kind != Kind::Event) else {
+            continue;
+        };
+        let (namespace, name) = key.split_once('/').unwrap_or(("", key));
+        let first = || Caveat {
+            object: format!("{kind}/{key}"),
+            field: kind.to_string(),
+            turn: CaveatKind::Waits,
+            subject: ObjectRef { kind, namespace: namespace.to_owned(), name: name.to_owned() },
+            client: None,
+            skipped_count: 0,
+        };
+        by_kind.entry(kind).or_insert_with(first).skipped_count += 1;
+    }
+    by_kind.into_values().collect()
+}
+
+impl Caveat {
+    /// Whether this caveat is about unreadable dump objects.
+    #[doc(hidden)]
+    pub fn is_left_out(&self) -> bool {
+        self.skipped_count > 0
+    }
+
+    /// The message for an unreadable-objects caveat; `None` for other caveats.
+    #[doc(hidden)]
+    pub fn skipped_objects_text(&self, lang: Lang) -> Option<String> {
+        let count = self.skipped_count.to_string();
+        let args = [("count", &count), ("kind", &self.field), ("object", &self.object)];
+        self.is_left_out().then(|| cluster_dump::DumpCaveat::Skipped.fill(lang, &args))
+    }
+}

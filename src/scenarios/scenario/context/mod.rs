@@ -1,0 +1,476 @@
+//! The execution context of a step: the operations that it can perform on a running cluster.
+//!
+//! A fault changes the kernel's processes or links, or is injected into a machine. Every other step is a
+//! kubectl command. Both are timestamped and included in the run digest. A fault with a duration schedules
+//! its own end.
+
+mod deferred_actions;
+mod election_trial;
+mod etcd_load;
+mod etcd_member_faults;
+mod etcd_operations;
+mod overlapping_faults;
+mod resolve_targets;
+
+use std::sync::Arc;
+
+use crate::api::{Kind, Object, ObjectKey, Pod, Str};
+use crate::cluster::{ActorRole, Backup, Cluster};
+use crate::faults::{crash, lose_disk};
+use crate::kernel::{
+    ActorState, DurationDistribution, EventId, LinkFaultId, LinkSpec, OrderedMap, Sim, SimTime,
+    SiteId, Slot, Span,
+};
+use crate::scalar_types::{Duration, ObjectRef};
+use crate::steps::etcdctl::STAYS_REMOVED;
+use crate::steps::{Action, FaultDescription};
+use crate::target::FaultTarget;
+use crate::wire::Note;
+use crate::wire::apiserver_messages::{ApiServerIn, ExternalChange};
+use crate::wire::authorization_webhook_messages::AuthorizerIn;
+use crate::wire::kubectl_messages::{KubectlCommand, KubectlIn};
+use crate::wire::kubelet_messages::KubeletIn;
+use crate::wire::metrics_server_messages::MetricsIn;
+use crate::wire::node_machine_messages::{BehaviorChange, RuntimeFault, RuntimeIn};
+use crate::wire::traffic_client_messages::{RateCurve, TrafficIn};
+
+use deferred_actions::PendingShutdown;
+pub use deferred_actions::{DeferredAction, FaultEnding};
+#[doc(hidden)]
+pub use etcd_member_faults::MemberFaultEnding;
+
+#[doc(hidden)]
+pub use crate::aliases::scenario_context::*;
+
+/// The interval between increments of a gradual fault.
+const GROWTH_INTERVAL: Span = Span::secs(5);
+
+/// An active partition or slow link.
+#[derive(Clone, Debug)]
+struct NetworkFault {
+    /// The name that a `heal` step can refer to.
+    name: Option<String>,
+    /// A description of the two sides.
+    between: String,
+}
+
+/// State shared between steps: active network and etcd member faults, and saved etcd snapshots.
+#[derive(Clone, Debug, Default)]
+pub struct ActiveFaults {
+    cuts: OrderedMap<LinkFaultId, NetworkFault>,
+    members: Vec<etcd_member_faults::ActiveMemberFault>,
+    last_member_fault: u64,
+    backups: OrderedMap<String, Backup>,
+}
+
+/// The operations available to a step while it executes.
+#[derive(Debug)]
+pub struct StepContext<'r> {
+    sim: &'r mut Sim<Cluster>,
+    active: &'r mut ActiveFaults,
+    /// The objects to apply, if the current step is an `apply` step.
+    objects: &'r [Object],
+    deferred: Vec<(Span, DeferredAction)>,
+}
+
+impl<'r> StepContext<'r> {
+    /// Creates a context. `objects` are the objects of an `apply` step.
+    pub fn new(
+        sim: &'r mut Sim<Cluster>,
+        active: &'r mut ActiveFaults,
+        objects: &'r [Object],
+    ) -> StepContext<'r> {
+        StepContext { sim, active, objects, deferred: Vec::new() }
+    }
+
+    /// Executes a step and returns its deferred actions.
+    pub fn act(mut self, action: &Action) -> Vec<(Span, DeferredAction)> {
+        action.execute(&mut self);
+        self.deferred
+    }
+
+    /// Executes a deferred action and returns any further ones.
+    pub fn go_on(mut self, deferred: DeferredAction) -> Vec<(Span, DeferredAction)> {
+        match deferred {
+            DeferredAction::End(description, ending) => ending.execute(description, &mut self),
+            DeferredAction::Act(action) => action.execute(&mut self),
+        }
+        self.deferred
+    }
+
+    /// The current cluster state.
+    pub fn world(&self) -> &Cluster {
+        self.sim.world()
+    }
+
+    /// Resolves a target to processes. Empty if a dynamic target, such as a leader, does not exist now.
+    pub fn processes(&self, target: &FaultTarget) -> Vec<Slot> {
+        resolve_targets::resolve_slots(self.sim, target)
+    }
+
+    /// Whether a process is running, paused or crashed.
+    #[doc(hidden)]
+    pub fn state(&self, slot: Slot) -> ActorState {
+        self.sim.state(slot)
+    }
+
+    /// Resolves a target to network sites.
+    pub fn sites(&self, target: &FaultTarget) -> Vec<SiteId> {
+        resolve_targets::resolve_sites(self.sim, target)
+    }
+
+    /// The first `max` pods of a pod reference or workload.
+    pub fn pods(&self, reference: &ObjectRef, max: Option<u32>) -> Vec<Arc<Pod>> {
+        let max = max.map_or(usize::MAX, |count| count as usize);
+        resolve_targets::resolve_pods(self.sim, reference).into_iter().take(max).collect()
+    }
+
+    /// The stored objects that match a reference, sorted by name.
+    pub fn objects(&self, reference: &ObjectRef) -> Vec<Object> {
+        resolve_targets::resolve_objects(self.sim, reference)
+    }
+
+    /// The objects of the current `apply` step.
+    pub fn brought(&self) -> Vec<Object> {
+        self.objects.to_vec()
+    }
+
+    /// If every target is dynamic (such as a leader) and none currently exists, reports the missing targets
+    /// and returns `true`.
+    pub(crate) fn report_if_unresolved<'t>(
+        &mut self,
+        targets: impl IntoIterator<Item = &'t FaultTarget>,
+    ) -> bool {
+        let mut missing = None;
+        for target in targets {
+            if !target.is_late() || !self.processes(target).is_empty() {
+                return false;
+            }
+            missing = Some(target.to_string());
+        }
+        missing.map(|text| self.tell(&crash::NO_TARGET, text, &[])).is_some()
+    }
+
+    /// Reports a fault on a target and returns the affected processes.
+    pub fn strike(&mut self, description: &FaultDescription, target: &FaultTarget) -> Vec<Slot> {
+        let slots = self.processes(target);
+        let mut text = target.to_string();
+        if target.is_late() && slots.is_empty() {
+            self.tell(&crash::NO_TARGET, text, &[]);
+            return slots;
+        }
+        if target.is_late() {
+            text = format!("{text} = {}", self.describe_slots(&slots));
+        }
+        self.tell(description, text, &slots);
+        slots
+    }
+
+    /// Reports a fault, with its target's description and the affected processes.
+    pub fn tell(
+        &mut self,
+        description: &FaultDescription,
+        target: String,
+        slots: &[Slot],
+    ) -> EventId {
+        let machines = resolve_targets::machine_names(self.sim, slots);
+        self.record_fault(description, target, (slots, machines), Vec::new())
+    }
+
+    /// Reports a fault that affects pods.
+    pub fn tell_of_pods(
+        &mut self,
+        description: &FaultDescription,
+        target: String,
+        pods: Vec<ObjectKey>,
+    ) -> EventId {
+        let description = if pods.is_empty() { &crash::NO_TARGET } else { description };
+        self.record_fault(description, target, (&[], Vec::new()), pods)
+    }
+
+    fn record_fault(
+        &mut self,
+        description: &FaultDescription,
+        target: String,
+        (actors, machines): (&[Slot], Vec<Str>),
+        pods: Vec<ObjectKey>,
+    ) -> EventId {
+        let event = self.sim.intervene(Slot::OUTSIDE, 10);
+        let note = Note::Fault {
+            name: description.name,
+            effect: description.effect,
+            target: target.into(),
+            actors: actors.into(),
+            machines: machines.into(),
+            pods: pods.into(),
+        };
+        self.sim.note(event, note);
+        event
+    }
+
+    fn describe_slots(&self, slots: &[Slot]) -> String {
+        let directory = self.sim.world().directory();
+        let machines = resolve_targets::machine_names(self.sim, slots);
+        match (slots, machines.as_slice()) {
+            ([only], _) => directory.name(*only).to_string(),
+            (_, [machine]) => machine.to_string(),
+            (_, several) => several.iter().map(Str::as_str).collect::<Vec<_>>().join(", "),
+        }
+    }
+
+    /// Crashes a process, discarding its in-memory state.
+    pub fn crash(&mut self, slot: Slot) {
+        self.sim.crash(slot);
+    }
+
+    /// Restarts a crashed process, unless it is an etcd member without a data directory or its machine is not
+    /// provisioned.
+    pub fn start(&mut self, slot: Slot) {
+        if self.world().has_no_machine(slot) {
+            return;
+        }
+        if self.world().is_shut_out(slot) {
+            self.sim.crash(slot);
+            if !self.sim.world_mut().join_etcd(slot) {
+                let name = self.describe_slots(&[slot]);
+                let is_removed = self.member(slot).is_some_and(|member| member.is_removed());
+                let reason = if is_removed { &STAYS_REMOVED } else { &lose_disk::NO_DATA };
+                self.tell(reason, name, &[slot]);
+                return;
+            }
+        }
+        self.sim.restart(slot);
+    }
+
+    /// Pauses a process. Messages to it are queued.
+    pub fn pause(&mut self, slot: Slot) {
+        Cluster::pause(self.sim, slot);
+    }
+
+    /// Resumes a paused process.
+    pub fn resume(&mut self, slot: Slot) {
+        self.sim.resume(slot);
+    }
+
+    /// Partitions two groups of sites in one or both directions. `name` is used by `heal`; `between` is for
+    /// display.
+    pub fn cut(
+        &mut self,
+        (a, b): (&[SiteId], &[SiteId]),
+        both_ways: bool,
+        (name, between): (Option<&str>, String),
+    ) -> LinkFaultId {
+        let cut = self.sim.links_mut().cut(a, b, both_ways);
+        self.active.cuts.insert(cut, NetworkFault { name: name.map(str::to_owned), between });
+        cut
+    }
+
+    /// Degrades the link between two groups of sites.
+    pub fn slow(
+        &mut self,
+        (a, b): (&[SiteId], &[SiteId]),
+        extra: LinkSpec,
+        (name, between): (Option<&str>, String),
+    ) -> LinkFaultId {
+        let cut = self.sim.links_mut().slow(a, b, extra);
+        self.active.cuts.insert(cut, NetworkFault { name: name.map(str::to_owned), between });
+        cut
+    }
+
+    /// Clears the network and etcd member faults with the given name, or all of them if `name` is `None`.
+    pub fn heal(&mut self, name: Option<&str>) {
+        self.heal_members(name);
+        let named = |cut: &NetworkFault| name.is_none() || cut.name.as_deref() == name;
+        let all = self.active.cuts.iter();
+        let matching: Vec<LinkFaultId> =
+            all.filter(|(_, cut)| named(cut)).map(|(id, _)| *id).collect();
+        for cut in matching {
+            self.active.cuts.remove(&cut);
+            self.sim.heal(cut);
+        }
+    }
+
+    /// Sets an etcd member's fsync latency and returns the previous value.
+    pub fn set_fsync(
+        &mut self,
+        member: u32,
+        fsync: DurationDistribution,
+    ) -> Option<DurationDistribution> {
+        let slot = self.sim.world().directory().slot(ActorRole::Etcd(member));
+        self.sim.intervene(slot, 21);
+        let etcd = self.sim.world_mut().etcd_member_mut(member as usize)?;
+        let before = etcd.config().fsync;
+        etcd.disk_mut().set_fsync(fsync);
+        Some(before)
+    }
+
+    /// Changes a node's static pod manifests. The kubelet notices immediately, or when it next starts.
+    pub fn change_manifests(
+        &mut self,
+        description: &FaultDescription,
+        node: &str,
+        change: impl FnOnce(&mut Cluster) -> Option<Slot>,
+    ) {
+        let Some(slot) = change(self.sim.world_mut()) else { return };
+        let event = self.tell(description, node.to_owned(), &[slot]);
+        self.sim.inject_because(event, slot, KubeletIn::Manifests);
+    }
+
+    /// The container runtime of a machine.
+    pub fn runtime_of(&self, node: &str) -> Option<Slot> {
+        self.sim.world().runtime_of(node)
+    }
+
+    /// Injects a fault into a machine's runtime, attributed to the event `cause`.
+    pub fn misbehave(&mut self, cause: EventId, runtime: Slot, fault: RuntimeFault) {
+        self.sim.inject_because(cause, runtime, RuntimeIn::Fault(Box::new(fault)));
+    }
+
+    /// Changes the behavior of some pods' programs, temporarily or permanently.
+    pub fn behave(
+        &mut self,
+        description: &FaultDescription,
+        (reference, pods): (&ObjectRef, Option<u32>),
+        duration: Option<Duration>,
+        (apply, revert): (BehaviorChange, BehaviorChange),
+    ) {
+        let pods = self.pods(reference, pods);
+        let keys = pods.iter().map(|pod| pod.metadata.key()).collect();
+        let event = self.tell_of_pods(description, reference.to_string(), keys);
+        for pod in pods {
+            let Some(slot) = self.runtime_of(&pod.spec.node_name) else { continue };
+            let fault = |change| RuntimeFault::Behave { pod: pod.metadata.key(), change };
+            self.misbehave(event, slot, fault(apply));
+            self.ends(
+                duration,
+                &super::faults::heal::FAULT_ENDED,
+                FaultEnding::Runtime(slot, fault(revert)),
+            );
+        }
+    }
+
+    /// Increases the resource usage of the selected pods by `bytes`, adding an increment every few seconds.
+    pub fn grows(
+        &mut self,
+        description: &'static FaultDescription,
+        (reference, pods): (&ObjectRef, Option<u32>),
+        (bytes, duration): (u64, Span),
+        fault: impl Fn(ObjectKey, u64) -> RuntimeFault,
+    ) {
+        let pods = self.pods(reference, pods);
+        let keys = pods.iter().map(|pod| pod.metadata.key()).collect();
+        let event = self.tell_of_pods(description, reference.to_string(), keys);
+        let steps = duration.as_nanos().div_ceil(GROWTH_INTERVAL.as_nanos()).max(1);
+        for pod in pods {
+            let Some(slot) = self.runtime_of(&pod.spec.node_name) else { continue };
+            for step in 0..steps {
+                let part = bytes * (step + 1) / steps - bytes * step / steps;
+                let more = FaultEnding::More(event, slot, fault(pod.metadata.key(), part));
+                self.deferred
+                    .push((GROWTH_INTERVAL * step, DeferredAction::End(description, more)));
+            }
+        }
+    }
+
+    /// Starts a graceful shutdown. The machine powers off when its kubelet is done.
+    pub fn shut_down(
+        &mut self,
+        description: &'static FaultDescription,
+        (node, slots): (&str, Vec<Slot>),
+        duration: Option<Duration>,
+        cause: EventId,
+    ) {
+        let directory = self.world().directory();
+        let role = self.world().runtime_of(node).and_then(|slot| directory.role(slot));
+        let kubelet = match role {
+            Some(ActorRole::Runtime(number)) => Some(directory.slot(ActorRole::Kubelet(number))),
+            _ => None,
+        };
+        let grace = self.world().shutdown_grace_period();
+        if let Some(kubelet) = kubelet {
+            self.sim.inject_because(cause, kubelet, KubeletIn::ShutDown);
+        }
+        if !grace.is_zero() {
+            slots.iter().for_each(|slot| self.stop_member(*slot));
+        }
+        let deadline = self.sim.now() + grace;
+        let revert = PendingShutdown { node: node.to_owned(), slots, deadline, duration };
+        let wait = if grace.is_zero() { Span::ZERO } else { Span::millis(100) };
+        self.deferred.push((wait, DeferredAction::End(description, FaultEnding::PowerOff(revert))));
+    }
+
+    /// Sets a client's request rate.
+    pub fn set_rate(&mut self, cause: EventId, client: &str, curve: RateCurve) {
+        if let Some(slot) = self.sim.world().directory().find(&format!("client:{client}")) {
+            self.sim.inject_because(cause, slot, TrafficIn::SetRate(Box::new(curve)));
+        }
+    }
+
+    /// Sets a custom or external metric, in milli-units.
+    pub fn set_metric(&mut self, cause: EventId, name: &str, milli: i64) {
+        let slot = self.sim.world().directory().slot(ActorRole::Metrics);
+        self.sim.inject_because(cause, slot, MetricsIn::Set { name: name.into(), milli });
+    }
+
+    /// Notifies every API server of a change in an external dependency.
+    pub fn tell_api_servers(&mut self, change: ExternalChange) {
+        let directory = self.sim.world().directory();
+        let servers = 0..directory.counts().control_planes;
+        let servers: Vec<Slot> =
+            servers.map(|index| directory.slot(ActorRole::ApiServer(index))).collect();
+        for server in servers {
+            self.sim.inject(server, ApiServerIn::Outside(change));
+        }
+    }
+
+    /// Sets the authorization webhook's latency; `None` takes it down. A no-op if there is no webhook.
+    pub fn set_authorizer(&mut self, latency: Option<Span>) {
+        let counts = self.sim.world().directory().counts();
+        if counts.authorizers > 0 {
+            self.sim.inject(counts.slot(ActorRole::Authorizer), AuthorizerIn::SetLatency(latency));
+        }
+    }
+
+    /// The current virtual time.
+    pub fn now(&self) -> SimTime {
+        self.sim.now()
+    }
+
+    /// Runs a kubectl command.
+    pub fn types(&mut self, command: KubectlCommand) {
+        let kubectl = self.sim.world().directory().slot(ActorRole::Kubectl);
+        self.sim.inject(kubectl, KubectlIn::Do(Box::new(command)));
+    }
+
+    /// Runs a kubectl command for each object that matches a reference.
+    pub fn type_for_each(
+        &mut self,
+        reference: &ObjectRef,
+        make: impl Fn(Kind, ObjectKey) -> KubectlCommand,
+    ) {
+        let objects = self.objects(reference);
+        if objects.is_empty() && !reference.is_pattern() {
+            // Let the API server return NotFound.
+            let key = ObjectKey::new(reference.namespace.as_str(), reference.name.as_str());
+            return self.types(make(reference.kind, key));
+        }
+        objects.iter().for_each(|object| self.types(make(object.kind(), object.key())));
+    }
+
+    /// Schedules the end of a fault. Without a duration, it lasts until a step ends it.
+    pub fn ends(
+        &mut self,
+        duration: Option<Duration>,
+        description: &'static FaultDescription,
+        ending: FaultEnding,
+    ) {
+        self.deferred.extend(
+            duration.map(|duration| (duration.0, DeferredAction::End(description, ending))),
+        );
+    }
+
+    /// Schedules another step after a delay.
+    pub fn later(&mut self, after: Span, action: Action) {
+        self.deferred.push((after, DeferredAction::Act(Box::new(action))));
+    }
+}

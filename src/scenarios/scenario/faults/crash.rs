@@ -1,0 +1,111 @@
+//! The fault in which a machine or process crashes and loses all state that is not on disk.
+
+use serde::Deserialize;
+
+use crate::check::ScenarioChecker;
+use crate::context::{FaultEnding, StepContext};
+use crate::faults::{heal, recover};
+use crate::kernel::{ActorState, EventId};
+use crate::scalar_types::Duration;
+use crate::simulation_texts::LocalizedText;
+use crate::steps::{FaultDescription, OfferedAction, SelectedTarget, StepAction, StepEffect};
+use crate::syntax_tree::spanned::Spanned;
+use crate::target::FaultTarget;
+use crate::wire::FaultEffect;
+use crate::wire::node_machine_messages::RuntimeFault;
+
+/// `crash(node("n2"))`: a power failure. Every process on the target stops and loses its in-memory state; an
+/// etcd member also loses unsynced writes. `recover` restarts it.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+pub struct Crash {
+    /// The machine or process to crash.
+    pub target: Spanned<FaultTarget>,
+    /// The duration. Default: until a step ends the fault.
+    #[serde(default, rename = "for")]
+    pub lasting: Option<Duration>,
+}
+
+impl StepAction for Crash {
+    const NAME: LocalizedText = LocalizedText { tr: "çökme", en: "crash" };
+    const TOLD: &'static [FaultDescription] = &[
+        FaultDescription {
+            name: "crash",
+            effect: FaultEffect::Silences,
+            text: LocalizedText { tr: "arıza: {target} çöktü", en: "fault: {target} crashed" },
+        },
+        NO_TARGET,
+    ];
+
+    const ON_PLAIN_MACHINES: bool = true;
+
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
+        check.target(&self.target);
+        check.is_a_program(&self.target);
+    }
+
+    fn effect(&self) -> StepEffect {
+        StepEffect::Begins {
+            what: "crash",
+            whom: self.target.value.to_string(),
+            lasting: self.lasting,
+        }
+    }
+
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
+        let slots = cx.strike(&Self::TOLD[0], &self.target.value);
+        if !matches!(self.target.value, FaultTarget::Runtime(_)) {
+            slots.iter().for_each(|slot| cx.crash(*slot));
+            return cx.ends(self.lasting, &recover::RECOVERED, FaultEnding::Start(slots));
+        }
+        // Only containerd stops. The runtime actor also models the containers and packet rules, which keep
+        // working.
+        for slot in slots {
+            cx.misbehave(EventId::NONE, slot, RuntimeFault::Daemon { up: false });
+            let back = FaultEnding::Runtime(slot, RuntimeFault::Daemon { up: true });
+            cx.ends(self.lasting, &heal::FAULT_ENDED, back);
+        }
+    }
+
+    fn offers(selection: &SelectedTarget) -> Vec<OfferedAction> {
+        let mut offers = Vec::new();
+        if let Some(target) = selection.target_in(ActorState::Running) {
+            let step = format!("crash(target: {target}, for: \"30s\")");
+            let now = format!("crash({target})");
+            offers.push(OfferedAction::new("çökert (elektriği kes)", "crash (power off)", now));
+            offers.push(OfferedAction::new("30 s çökert", "crash for 30 s", step));
+        }
+        if let SelectedTarget::Node { name, .. } = selection {
+            let (kubelet, proxy) =
+                (format!("crash(kubelet(\"{name}\"))"), format!("crash(proxy(\"{name}\"))"));
+            offers.push(OfferedAction::new(
+                "yalnızca kubelet'i çökert",
+                "crash only the kubelet",
+                kubelet,
+            ));
+            offers.push(OfferedAction::new(
+                "yalnızca kube-proxy'yi çökert",
+                "crash only kube-proxy",
+                proxy,
+            ));
+        }
+        if let SelectedTarget::Pod { node: Some(node), .. } = selection {
+            let step = format!("crash(node(\"{node}\"))");
+            offers.push(OfferedAction::new(
+                "düğümünün elektriğini kes",
+                "power off its node",
+                step,
+            ));
+        }
+        offers
+    }
+}
+
+/// Reported when a step targets a leader or a pod's host that does not currently exist.
+pub(crate) const NO_TARGET: FaultDescription = FaultDescription {
+    name: "no_target",
+    effect: FaultEffect::Changes,
+    text: LocalizedText {
+        tr: "adım etkisiz kaldı: {target} şu anda yok",
+        en: "the step did nothing: {target} does not exist at the moment",
+    },
+};

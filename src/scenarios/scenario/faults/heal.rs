@@ -1,0 +1,81 @@
+//! The step that clears network partitions, slow links, and clock and message faults on etcd members.
+
+use serde::Deserialize;
+
+use crate::check::ScenarioChecker;
+use crate::context::StepContext;
+use crate::scalar_types::Duration;
+use crate::simulation_texts::LocalizedText;
+use crate::steps::{FaultDescription, OfferedAction, SelectedTarget, StepAction, StepEffect};
+use crate::syntax_tree::spanned::Spanned;
+use crate::wire::FaultEffect;
+
+/// `heal` ends all partitions, slow links, clock drifts and Raft message faults; `heal("name")` ends only the
+/// named one.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+pub struct Heal {
+    /// The name of the fault. Default: all faults.
+    #[serde(default)]
+    pub name: Option<Spanned<String>>,
+}
+
+impl StepAction for Heal {
+    const NAME: LocalizedText = LocalizedText { tr: "ağ onarımı", en: "heal" };
+    const TOLD: &'static [FaultDescription] = &[HEALED];
+
+    const ON_PLAIN_MACHINES: bool = true;
+
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
+        if let Some(name) = &self.name {
+            check.fault_name(name);
+        }
+    }
+
+    fn effect(&self) -> StepEffect {
+        StepEffect::Ends { what: NETWORK_FAULT_KIND, whom: fault_name(self.name.as_ref()) }
+    }
+
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
+        let name = self.name.as_ref().map(|name| name.value.as_str());
+        cx.tell(&HEALED, name.unwrap_or("*").to_owned(), &[]);
+        cx.heal(name);
+    }
+
+    fn offers(selection: &SelectedTarget) -> Vec<OfferedAction> {
+        let in_a_network = matches!(
+            selection,
+            SelectedTarget::Node { .. } | SelectedTarget::Member { of: 2.., .. }
+        );
+        let all = || {
+            let step = "heal()".to_owned();
+            OfferedAction::new("bütün ağ arızalarını gider", "heal all network faults", step)
+        };
+        in_a_network.then(all).into_iter().collect()
+    }
+}
+
+/// The key that pairs network faults with `heal` when the step order is checked.
+const NETWORK_FAULT_KIND: &str = "partition";
+
+fn fault_name(name: Option<&Spanned<String>>) -> String {
+    name.map_or(String::new(), |name| name.value.clone())
+}
+
+/// The effect of a fault that lasts for `duration` or until a `heal` step.
+pub(super) fn effect_until_healed(
+    name: Option<&Spanned<String>>,
+    duration: Option<Duration>,
+) -> StepEffect {
+    StepEffect::Begins { what: NETWORK_FAULT_KIND, whom: fault_name(name), lasting: duration }
+}
+
+/// Reported when a network fault ends.
+pub(super) const HEALED: FaultDescription = FaultDescription {
+    name: "heal",
+    effect: FaultEffect::Heals,
+    text: LocalizedText { tr: "arıza bitti: {target}", en: "healed: {target}" },
+};
+
+/// Reported when a machine or program recovers.
+pub(crate) const FAULT_ENDED: FaultDescription =
+    FaultDescription { effect: FaultEffect::Mends, ..HEALED };

@@ -1,0 +1,98 @@
+//! A fault that makes image pulls fail, as when the image name is misspelled, the image was deleted, or the
+//! registry is down.
+
+use serde::Deserialize;
+
+use crate::api::Str;
+use crate::check::ScenarioChecker;
+use crate::context::{FaultEnding, StepContext};
+use crate::faults::{
+    Fault, FaultTargets, format_call, format_quoted_arg, halve_duration, heal, random_duration,
+};
+use crate::kernel::{EventId, Stream};
+use crate::scalar_types::Duration;
+use crate::simulation_texts::LocalizedText;
+use crate::steps::{FaultDescription, StepAction, StepEffect};
+use crate::syntax_tree::spanned::Spanned;
+use crate::wire::FaultEffect;
+use crate::wire::node_machine_messages::RuntimeFault;
+
+/// `image_pull_failure(image: "shop/frontend:v2", for: "2m")`: pulls end with ErrImagePull, then
+/// ImagePullBackOff.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+pub struct ImagePullFailure {
+    /// The image. A name without a tag matches every tag, and a trailing `*` matches any suffix.
+    pub image: Spanned<String>,
+    /// The affected node. Default: all nodes.
+    #[serde(default)]
+    pub node: Option<Spanned<String>>,
+    /// The duration. Default: until a step ends the fault.
+    #[serde(default, rename = "for")]
+    pub lasting: Option<Duration>,
+}
+
+impl StepAction for ImagePullFailure {
+    const NAME: LocalizedText = LocalizedText { tr: "çekilemeyen imaj", en: "image pull failure" };
+    const TOLD: &'static [FaultDescription] = &[FaultDescription {
+        name: "image_pull_failure",
+        effect: FaultEffect::Harms,
+        text: LocalizedText {
+            tr: "arıza: {target} imajı çekilemiyor",
+            en: "fault: image {target} cannot be pulled",
+        },
+    }];
+
+    const ON_PLAIN_MACHINES: bool = true;
+
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
+        check.image(&self.image);
+        if let Some(node) = &self.node {
+            check.node(node);
+        }
+    }
+
+    fn effect(&self) -> StepEffect {
+        let target = self.image.value.clone();
+        StepEffect::Begins { what: "image_pull_failure", whom: target, lasting: self.lasting }
+    }
+
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
+        let image = (self.image.value != "*").then(|| Str::from(self.image.value.as_str()));
+        let slots: Vec<_> = match &self.node {
+            Some(node) => cx.runtime_of(&node.value).into_iter().collect(),
+            None => {
+                let world = cx.world();
+                world.node_names().filter_map(|name| world.runtime_of(name)).collect()
+            }
+        };
+        cx.tell(&Self::TOLD[0], self.image.value.clone(), &[]);
+        for slot in slots {
+            let fault = |fails| RuntimeFault::PullFails { image: image.clone(), fails };
+            cx.misbehave(EventId::NONE, slot, fault(true));
+            cx.ends(self.lasting, &heal::FAULT_ENDED, FaultEnding::Runtime(slot, fault(false)));
+        }
+    }
+}
+
+impl Fault for ImagePullFailure {
+    fn draw(rng: &mut Stream, targets: &FaultTargets) -> Option<Self> {
+        let image = targets.image(rng)?;
+        Some(ImagePullFailure { image, node: None, lasting: random_duration(rng) })
+    }
+
+    fn simpler(&self) -> Vec<Self> {
+        let shorter = halve_duration(self.lasting);
+        shorter
+            .map(|duration| Self { lasting: Some(duration), ..self.clone() })
+            .into_iter()
+            .collect()
+    }
+
+    fn written(&self) -> String {
+        let (image, node) = (
+            format_quoted_arg("image", Some(&self.image)),
+            format_quoted_arg("node", self.node.as_ref()),
+        );
+        format_call("image_pull_failure", [image, node, format_quoted_arg("for", self.lasting)])
+    }
+}

@@ -1,0 +1,98 @@
+//! The fault in which an etcd member loses its data directory.
+
+use serde::Deserialize;
+
+use crate::check::ScenarioChecker;
+use crate::cluster::ActorRole;
+use crate::context::StepContext;
+use crate::faults::{Fault, FaultTargets, format_call};
+use crate::kernel::Stream;
+use crate::simulation_texts::LocalizedText;
+use crate::steps::{FaultDescription, OfferedAction, SelectedTarget, StepAction, StepEffect};
+use crate::syntax_tree::spanned::Spanned;
+use crate::target::FaultTarget;
+use crate::wire::FaultEffect;
+
+/// `lose_disk(etcd(1))`: the member crashes and loses its data directory, so `recover` cannot restart it.
+/// Without a target all members are affected, and only `snapshot_restore` helps.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+pub struct LoseDisk {
+    /// The etcd member. Default: all members.
+    #[serde(default)]
+    pub target: Option<Spanned<FaultTarget>>,
+}
+
+/// The target name that traces show for all members.
+const ALL_MEMBERS: &str = "etcd";
+
+impl StepAction for LoseDisk {
+    const NAME: LocalizedText = LocalizedText { tr: "disk kaybı", en: "disk loss" };
+    const TOLD: &'static [FaultDescription] = &[
+        FaultDescription {
+            name: "lose_disk",
+            effect: FaultEffect::Silences,
+            text: LocalizedText {
+                tr: "arıza: etcd verisi diskiyle birlikte yok oldu: {target}",
+                en: "fault: etcd's data is gone with its disk: {target}",
+            },
+        },
+        NO_DATA,
+    ];
+
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
+        if let Some(target) = &self.target {
+            check.target(target);
+            check.is_a_member(target);
+        }
+    }
+
+    fn effect(&self) -> StepEffect {
+        let target = self.target.as_ref().map(|target| target.value.to_string());
+        StepEffect::Begins { what: "crash", whom: target.unwrap_or_default(), lasting: None }
+    }
+
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
+        let slots = if let Some(target) = &self.target {
+            cx.strike(&Self::TOLD[0], &target.value)
+        } else {
+            let slots = cx.of_role(|role| matches!(role, ActorRole::Etcd(_)));
+            cx.tell(&Self::TOLD[0], ALL_MEMBERS.to_owned(), &slots);
+            slots
+        };
+        slots.into_iter().for_each(|slot| cx.lose_disk(slot));
+    }
+
+    fn offers(selection: &SelectedTarget) -> Vec<OfferedAction> {
+        let SelectedTarget::Member { number, .. } = selection else { return Vec::new() };
+        let step = format!("lose_disk(etcd({number}))");
+        vec![OfferedAction::new("diskini yok et", "destroy its disk", step)]
+    }
+}
+
+impl Fault for LoseDisk {
+    fn draw(rng: &mut Stream, targets: &FaultTargets) -> Option<Self> {
+        Some(LoseDisk { target: Some(targets.member(rng)) })
+    }
+
+    fn simpler(&self) -> Vec<Self> {
+        let first = LoseDisk { target: Some(Spanned::bare(FaultTarget::Etcd(Spanned::bare(1)))) };
+        self.target.is_none().then_some(first).into_iter().collect()
+    }
+
+    fn written(&self) -> String {
+        format_call(
+            "lose_disk",
+            [self.target.as_ref().map(|target| format!("target: {}", target.value))],
+        )
+    }
+}
+
+/// Reported when a member without data cannot start.
+pub(crate) const NO_DATA: FaultDescription = FaultDescription {
+    name: "no_data",
+    effect: FaultEffect::Harms,
+    text: LocalizedText {
+        tr: "{target} başlayamadı: diski boş bir üye, kümeye ancak `etcdctl member remove` ve `member add` ile geri dönebilir",
+        en: "{target} cannot start: its cluster takes a member with an empty disk back only after `etcdctl member remove` and `member add`",
+    },
+};

@@ -1,0 +1,64 @@
+//! The fault that pauses a process: it keeps its memory but does not run.
+
+use serde::Deserialize;
+
+use crate::check::ScenarioChecker;
+use crate::context::{FaultEnding, StepContext};
+use crate::faults::resume;
+use crate::kernel::ActorState;
+use crate::scalar_types::Duration;
+use crate::simulation_texts::LocalizedText;
+use crate::steps::{FaultDescription, OfferedAction, SelectedTarget, StepAction, StepEffect};
+use crate::syntax_tree::spanned::Spanned;
+use crate::target::FaultTarget;
+use crate::wire::FaultEffect;
+
+/// `pause(etcd(1), …)`: like SIGSTOP or a VM migration. Messages queue up and leases expire; on resuming, the
+/// process is unaware that time has passed.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+pub struct Pause {
+    /// The machine or process to pause.
+    pub target: Spanned<FaultTarget>,
+    /// The duration. Default: until a step ends the fault.
+    #[serde(default, rename = "for")]
+    pub lasting: Option<Duration>,
+}
+
+impl StepAction for Pause {
+    const NAME: LocalizedText = LocalizedText { tr: "dondurma", en: "freeze" };
+    const TOLD: &'static [FaultDescription] = &[FaultDescription {
+        name: "pause",
+        effect: FaultEffect::Silences,
+        text: LocalizedText { tr: "arıza: {target} donduruldu", en: "fault: frozen: {target}" },
+    }];
+
+    const ON_PLAIN_MACHINES: bool = true;
+
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
+        check.target(&self.target);
+        check.is_a_program(&self.target);
+    }
+
+    fn effect(&self) -> StepEffect {
+        StepEffect::Begins {
+            what: "pause",
+            whom: self.target.value.to_string(),
+            lasting: self.lasting,
+        }
+    }
+
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
+        let slots = cx.strike(&Self::TOLD[0], &self.target.value);
+        slots.iter().for_each(|slot| cx.pause(*slot));
+        cx.ends(self.lasting, &resume::RESUMED, FaultEnding::Resume(slots));
+    }
+
+    fn offers(selection: &SelectedTarget) -> Vec<OfferedAction> {
+        let Some(target) = selection.target_in(ActorState::Running) else { return Vec::new() };
+        let timed = format!("pause(target: {target}, for: \"30s\")");
+        vec![
+            OfferedAction::new("dondur", "freeze", format!("pause({target})")),
+            OfferedAction::new("30 s dondur", "freeze for 30 s", timed),
+        ]
+    }
+}

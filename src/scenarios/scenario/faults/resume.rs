@@ -1,0 +1,54 @@
+//! The step that resumes a paused target and delivers its pending messages.
+
+use serde::Deserialize;
+
+use crate::check::ScenarioChecker;
+use crate::context::StepContext;
+use crate::kernel::ActorState;
+use crate::simulation_texts::LocalizedText;
+use crate::steps::{FaultDescription, OfferedAction, SelectedTarget, StepAction, StepEffect};
+use crate::syntax_tree::spanned::Spanned;
+use crate::target::FaultTarget;
+use crate::wire::FaultEffect;
+
+/// Resumes a paused target, as SIGCONT does. For example, `resume(etcd(1))`.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+pub struct Resume {
+    /// The machine or process to resume.
+    pub target: Spanned<FaultTarget>,
+}
+
+impl StepAction for Resume {
+    const NAME: LocalizedText = LocalizedText { tr: "donmanın sonu", en: "thaw" };
+    const TOLD: &'static [FaultDescription] = &[RESUMED];
+
+    const ON_PLAIN_MACHINES: bool = true;
+
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
+        check.target(&self.target);
+        check.is_a_program(&self.target);
+    }
+
+    fn effect(&self) -> StepEffect {
+        StepEffect::Ends { what: "pause", whom: self.target.value.to_string() }
+    }
+
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
+        for slot in cx.strike(&RESUMED, &self.target.value) {
+            cx.resume(slot);
+        }
+    }
+
+    fn offers(selection: &SelectedTarget) -> Vec<OfferedAction> {
+        let frozen = selection.target_in(ActorState::Paused);
+        let step = frozen.map(|target| format!("resume({target})"));
+        step.map(|step| OfferedAction::new("donmayı bitir", "wake up", step)).into_iter().collect()
+    }
+}
+
+/// Reported when a paused target resumes.
+pub(super) const RESUMED: FaultDescription = FaultDescription {
+    name: "resume",
+    effect: FaultEffect::Mends,
+    text: LocalizedText { tr: "{target} yeniden çalışıyor", en: "running again: {target}" },
+};

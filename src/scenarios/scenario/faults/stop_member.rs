@@ -1,0 +1,90 @@
+//! The fault that stops an etcd member gracefully: `systemctl stop etcd`.
+
+use serde::Deserialize;
+
+use crate::check::ScenarioChecker;
+use crate::context::{FaultEnding, MemberFaultEnding, StepContext};
+use crate::faults::recover;
+use crate::scalar_types::Duration;
+use crate::simulation_texts::LocalizedText;
+use crate::steps::{FaultDescription, OfferedAction, SelectedTarget, StepAction, StepEffect};
+use crate::syntax_tree::spanned::Spanned;
+use crate::target::FaultTarget;
+use crate::wire::FaultEffect;
+
+/// `stop_member(target: leader(etcd), for: "30s")`: sends SIGTERM. A leader first transfers leadership, which
+/// avoids an election timeout.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+#[non_exhaustive]
+pub struct StopMember {
+    /// The etcd member.
+    pub target: Spanned<FaultTarget>,
+    /// The time until the member restarts. Default: until `recover`.
+    #[serde(default, rename = "for")]
+    pub lasting: Option<Duration>,
+}
+
+impl StepAction for StopMember {
+    const NAME: LocalizedText = LocalizedText { tr: "üyeyi durdurma", en: "member stop" };
+    const TOLD: &'static [FaultDescription] = &[
+        FaultDescription {
+            name: "stop_member",
+            effect: FaultEffect::Changes,
+            text: LocalizedText { tr: "{target} durduruluyor", en: "{target} is being stopped" },
+        },
+        FaultDescription {
+            name: "member_stopped",
+            effect: FaultEffect::Silences,
+            text: LocalizedText {
+                tr: "{target} düzgünce durdu",
+                en: "{target} stopped gracefully",
+            },
+        },
+        FaultDescription {
+            name: "member_exited",
+            effect: FaultEffect::Silences,
+            text: LocalizedText {
+                tr: "etcd süreci bir hatayla sona erdi: {target}",
+                en: "an etcd process has exited with an error: {target}",
+            },
+        },
+        FaultDescription {
+            name: "member_panicked",
+            effect: FaultEffect::Silences,
+            text: LocalizedText {
+                tr: "etcd süreci, bir Raft kuralının çiğnendiğini saptayıp durdu: {target}",
+                en: "an etcd process exited on a failed Raft assertion: {target}",
+            },
+        },
+    ];
+
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
+        check.target(&self.target);
+        check.is_a_member(&self.target);
+    }
+
+    fn effect(&self) -> StepEffect {
+        StepEffect::Begins {
+            what: "crash",
+            whom: self.target.value.to_string(),
+            lasting: self.lasting,
+        }
+    }
+
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
+        for slot in cx.strike(&Self::TOLD[0], &self.target.value) {
+            cx.stop_member(slot);
+            cx.ends(
+                self.lasting,
+                &recover::RECOVERED,
+                FaultEnding::Member(MemberFaultEnding::Start(slot)),
+            );
+        }
+    }
+
+    fn offers(selection: &SelectedTarget) -> Vec<OfferedAction> {
+        let SelectedTarget::Member { number, .. } = selection else { return Vec::new() };
+        let step = format!("stop_member(target: etcd({number}))");
+        vec![OfferedAction::new("düzgünce durdur", "stop in order", step)]
+    }
+}

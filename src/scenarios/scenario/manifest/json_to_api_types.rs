@@ -1,0 +1,388 @@
+//! Converts Kubernetes JSON to Prova's API types and lists the ignored fields.
+
+use prova_apimachinery::normal_form::decode_object;
+use serde_json::{Value as Json, json};
+
+use super::accepted_kinds::AcceptedKind;
+use super::explicit_nulls::ExplicitNullFields;
+use crate::api::custom_resources::is_defined_by_crd;
+use crate::api::json_deserializer::remove_nulls;
+use crate::api::{Kind, Object, well_known_constants};
+use crate::diagnostic::Diagnostic;
+use crate::simulation_texts::diagnostics::schema_mismatch;
+use crate::source::{FileId, SourceLocation, Span};
+use crate::syntax_tree::SyntaxNode;
+
+const MAX_LISTED_PATHS: usize = 12;
+
+/// The metadata fields that the API server sets, regardless of their values in the manifest.
+const SERVER_METADATA: &[&str] = &[
+    "uid",
+    "resourceVersion",
+    "generation",
+    "creationTimestamp",
+    "deletionTimestamp",
+    "deletionGracePeriodSeconds",
+    "managedFields",
+    "selfLink",
+];
+
+/// Fields that the API types have no typed field for, but that are simulated or have no effect in a real
+/// cluster either.
+const SIMULATED_UNTYPED_FIELDS: &[&str] = &[
+    "volumes[].hostPath",
+    "volumes[].nfs",
+    "[].resizePolicy",
+    "[].resources.claims",
+    "[].restartPolicyRules",
+    "[].terminationMessagePath",
+    "[].terminationMessagePolicy",
+    "spec.metrics[].external",
+    "spec.metrics[].object",
+    "spec.metrics[].pods",
+    "spec.resourceClaims",
+    "spec.resources",
+    "spec.externalTrafficPolicy",
+    "spec.internalTrafficPolicy",
+    "spec.loadBalancerClass",
+    "spec.sessionAffinityConfig",
+    "spec.trafficDistribution",
+    ".securityContext",
+    "[].appProtocol",
+    "[].stdin",
+    "[].tty",
+    "[].workingDir",
+    "automountServiceAccountToken",
+    "description",
+    "immutable",
+    "spec.enableServiceLinks",
+    "spec.hostIPC",
+    "spec.hostPID",
+    "spec.hostUsers",
+    "spec.os",
+    "spec.preemptionPolicy",
+    "spec.runtimeClassName",
+    "spec.serviceAccount",
+    "spec.shareProcessNamespace",
+    "template.metadata.creationTimestamp",
+    "template.metadata.name",
+    "template.metadata.namespace",
+];
+
+/// A file's valid but unsimulated fields.
+#[derive(Default)]
+pub(super) struct IgnoredFields {
+    paths: Vec<String>,
+    first: Option<Span>,
+}
+
+impl IgnoredFields {
+    fn add(&mut self, kind: Kind, path: &str, root: &SyntaxNode) {
+        if SIMULATED_UNTYPED_FIELDS.iter().any(|suffix| path.ends_with(suffix)) {
+            return;
+        }
+        let keys: Vec<&str> = path.split('.').collect();
+        // Charts often spell out the default DNS policy, which is the one that is simulated.
+        if root.at(&keys).and_then(SyntaxNode::text) == Some("ClusterFirst") {
+            return;
+        }
+        let full_path = format!("{}.{}", kind.name(), path);
+        if self.paths.contains(&full_path) {
+            return;
+        }
+        if self.first.is_none() {
+            self.first = root.entry(keys[0]).map(|entry| key_span_at(entry, &keys[1..]));
+        }
+        self.paths.push(full_path);
+    }
+
+    /// Builds a single diagnostic note that lists each ignored field once.
+    pub(super) fn into_note(self, file: FileId) -> Option<Diagnostic> {
+        let span = self.first.filter(|_| !self.paths.is_empty())?;
+        let count = self.paths.len();
+        let mut fields = self.paths[..count.min(MAX_LISTED_PATHS)].join(", ");
+        if count > MAX_LISTED_PATHS {
+            fields.push_str(&format!(" … (+{})", count - MAX_LISTED_PATHS));
+        }
+        let note =
+            Diagnostic::note(&schema_mismatch::FIELDS_NOT_SIMULATED, SourceLocation { file, span });
+        Some(note.arg("count", count.to_string()).arg("fields", fields))
+    }
+}
+
+/// The span of the last key in a path. A list segment (`containers[]`) uses the first matching item.
+fn key_span_at(entry: &crate::syntax_tree::MapEntry, rest: &[&str]) -> Span {
+    let Some((next, rest)) = rest.split_first() else { return entry.key_span };
+    let key = next.trim_end_matches("[]");
+    let items = entry.value.items();
+    let owner = items.iter().find(|item| item.entry(key).is_some()).unwrap_or(&entry.value);
+    owner.entry(key).map_or(entry.key_span, |entry| key_span_at(entry, rest))
+}
+
+/// The maximum total size of an object's annotations, in bytes.
+/// Source: kubernetes/apimachinery:pkg/api/validation/objectmeta.go, `TotalAnnotationSizeLimitB`.
+const ANNOTATIONS_MAX: usize = 256 * 1024;
+
+/// Converts JSON to an API object. Also returns whether the last-applied annotation fits within the size
+/// limit. Unknown fields are added to `ignored`.
+///
+/// Errors: the JSON does not deserialize into the API type.
+pub(super) fn to_object(
+    (row, mut json): (&AcceptedKind, Json),
+    (root, nulls): (&SyntaxNode, &ExplicitNullFields),
+    ignored: &mut IgnoredFields,
+) -> Result<(Object, bool), String> {
+    let kind = row.storage_kind();
+    convert_to_storage_version(kind, row, &mut json);
+    let mut note = |path: &str| {
+        ignored.add(kind, &strip_path_indexes(path), root);
+    };
+    let mut applied = json.clone();
+    nulls.restore(&mut applied);
+    let mut object = decode_object(kind, json, &mut note).map_err(|error| error.to_string())?;
+    // Admission distinguishes an explicit 0 from unset, but the typed field cannot.
+    if let Object::Pod(pod) = &mut object
+        && applied["spec"]["priority"] == 0
+    {
+        std::sync::Arc::make_mut(pod).spec.rest.set("priority", Some(0.into()));
+    }
+    Ok(with_last_applied(object, applied))
+}
+
+/// Converts the object without the last-applied annotation.
+///
+/// Errors: the JSON does not deserialize into the API type.
+pub(super) fn object_for_validation(row: &AcceptedKind, mut json: Json) -> Result<Object, String> {
+    let kind = row.storage_kind();
+    convert_to_storage_version(kind, row, &mut json);
+    decode_object(kind, json, &mut |_| {}).map_err(|error| error.to_string())
+}
+
+/// Adds the last-applied annotation and returns whether it fits. If not, it is omitted, as with `kubectl
+/// apply --server-side`.
+///
+/// Source: kubernetes/kubectl:pkg/util/apply.go, `GetModifiedConfiguration`.
+fn with_last_applied(mut object: Object, mut applied: Json) -> (Object, bool) {
+    if let Some(meta) = applied.get_mut("metadata").and_then(Json::as_object_mut) {
+        meta.entry("annotations").or_insert_with(|| json!({}));
+    }
+    if let Some(fields) = applied.as_object_mut() {
+        fields.insert("apiVersion".to_owned(), object.kind().api_version().into());
+        fields.insert("kind".to_owned(), object.kind().name().into());
+    }
+    let annotations = &object.meta().annotations;
+    let annotated =
+        annotations.with(well_known_constants::ANNOTATION_LAST_APPLIED, applied.to_string());
+    let size: usize = annotated.iter().map(|(key, value)| key.len() + value.len()).sum();
+    let fits = size <= ANNOTATIONS_MAX;
+    if fits {
+        object.meta_mut().annotations = annotated;
+    }
+    (object, fits)
+}
+
+/// Converts JSON to a custom resource.
+///
+/// Errors: the metadata is malformed.
+pub(super) fn to_custom_resource(
+    kind: Kind,
+    mut json: Json,
+    nulls: &ExplicitNullFields,
+) -> Result<Object, String> {
+    remove_server_fields(kind, &mut json);
+    let object = Object::from_json(kind, json.clone()).map_err(|error| error.to_string())?;
+    nulls.restore(&mut json);
+    Ok(with_last_applied(object, json).0)
+}
+
+/// Maps Event field names in `events.k8s.io/v1` to their equivalents in core `v1`.
+const EVENT_FIELDS: [(&str, &str); 7] = [
+    ("regarding", "involvedObject"),
+    ("note", "message"),
+    ("reportingController", "reportingComponent"),
+    ("deprecatedSource", "source"),
+    ("deprecatedFirstTimestamp", "firstTimestamp"),
+    ("deprecatedLastTimestamp", "lastTimestamp"),
+    ("deprecatedCount", "count"),
+];
+
+/// CRD field paths, as (internal, v1). Internally, fields that all versions share are stored once; they map
+/// to the first version.
+///
+/// Source: kubernetes/apiextensions-apiserver:pkg/apis/apiextensions/v1/conversion.go
+const CRD_FIELD_PATHS: [(&str, &str); 6] = [
+    ("spec.validation.", "spec.versions[0].schema."),
+    ("spec.subresources", "spec.versions[0].subresources"),
+    ("spec.additionalPrinterColumns", "spec.versions[0].additionalPrinterColumns"),
+    ("spec.selectableFields", "spec.versions[0].selectableFields"),
+    ("spec.conversion.webhookClientConfig", "spec.conversion.webhook.clientConfig"),
+    (
+        "spec.conversion.conversionReviewVersions",
+        "spec.conversion.webhook.conversionReviewVersions",
+    ),
+];
+
+/// Converts a field path from the storage version, which validation uses, to the manifest's `apiVersion`.
+pub(super) fn versioned_field_path(version: &str, path: &str) -> String {
+    if version == "autoscaling/v1" && path.starts_with("spec.metrics") {
+        // An error on `spec.metrics` itself can only be caused by `minReplicas: 0`, which requires a metric
+        // type that `autoscaling/v1` cannot express.
+        let is_item = path.starts_with("spec.metrics[");
+        let field = if is_item { "targetCPUUtilizationPercentage" } else { "minReplicas" };
+        return format!("spec.{field}");
+    }
+    if version == "apiextensions.k8s.io/v1" {
+        let part = CRD_FIELD_PATHS.iter().find(|(internal, _)| path.starts_with(internal));
+        let path =
+            part.map_or(path.into(), |(internal, versioned)| path.replacen(internal, versioned, 1));
+        return path.replace(".JSONPath", ".jsonPath");
+    }
+    let first = path.split(['.', '[']).next().unwrap_or_default();
+    let renamed = EVENT_FIELDS.iter().find(|(_, old)| *old == first);
+    match renamed.filter(|_| version == "events.k8s.io/v1") {
+        Some((new, old)) => path.replacen(old, new, 1),
+        None => path.to_owned(),
+    }
+}
+
+/// Converts the JSON to the storage version.
+fn convert_to_storage_version(kind: Kind, row: &AcceptedKind, json: &mut Json) {
+    remove_server_fields(kind, json);
+    remove_nulls(json);
+    if row.api_version == "autoscaling/v1" {
+        convert_autoscaling_v1(json);
+    }
+    if row.api_version == "events.k8s.io/v1" {
+        convert_events_v1(json);
+    }
+}
+
+/// Renames the fields of an `events.k8s.io/v1` Event to their core `v1` equivalents.
+///
+/// Source: kubernetes/kubernetes:pkg/apis/events/v1/conversion.go
+fn convert_events_v1(json: &mut Json) {
+    let Some(event) = json.as_object_mut() else { return };
+    for (new, old) in EVENT_FIELDS {
+        if let Some(value) = event.remove(new) {
+            event.insert(old.to_owned(), value);
+        }
+    }
+}
+
+fn remove_server_fields(kind: Kind, json: &mut Json) {
+    if let Some(meta) = json.get_mut("metadata").and_then(Json::as_object_mut) {
+        for field in SERVER_METADATA {
+            meta.remove(*field);
+        }
+        if kind.is_namespaced() && !meta.contains_key("namespace") {
+            meta.insert("namespace".to_owned(), json!("default"));
+        }
+    }
+    // For a custom resource, the CRD decides whether `status` is a subresource.
+    if kind != Kind::Node
+        && !is_defined_by_crd(kind)
+        && let Some(object) = json.as_object_mut()
+    {
+        object.remove("status");
+    }
+}
+
+/// Converts the `targetCPUUtilizationPercentage` of `autoscaling/v1` to a v2 metrics list.
+///
+/// Source: kubernetes/kubernetes:pkg/apis/autoscaling/v1/conversion.go
+pub(crate) fn convert_autoscaling_v1(json: &mut Json) {
+    let Some(spec) = json.get_mut("spec").and_then(Json::as_object_mut) else { return };
+    if let Some(percent) = spec.remove("targetCPUUtilizationPercentage") {
+        let target = json!({"type": "Utilization", "averageUtilization": percent});
+        let metric = json!({"type": "Resource", "resource": {"name": "cpu", "target": target}});
+        spec.insert("metrics".to_owned(), json!([metric]));
+    }
+}
+
+/// Removes list indexes from a field path. For example, `spec.containers.0.image` becomes
+/// `spec.containers[].image`.
+fn strip_path_indexes(path: &str) -> String {
+    let mut out = String::new();
+    for part in path.split('.') {
+        if part.bytes().all(|byte| byte.is_ascii_digit()) {
+            out.push_str("[]");
+            continue;
+        }
+        if !out.is_empty() {
+            out.push('.');
+        }
+        out.push_str(part);
+    }
+    out
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::syntax_tree::Value;
+
+    #[test]
+    fn last_applied_annotation_is_set_only_if_it_fits() {
+        let applied = |size: usize| {
+            let json =
+                json!({"metadata": {"name": "a"}, "data": {"a": "x".repeat(size), "b": null}});
+            let row = super::super::accepted_kinds::find_kind("ConfigMap", None).unwrap();
+            let root = SyntaxNode { id: 0, span: Span::default(), value: Value::Null };
+            let (object, fits) = to_object(
+                (row, json),
+                (&root, &ExplicitNullFields::default()),
+                &mut IgnoredFields::default(),
+            )
+            .unwrap();
+            (
+                object
+                    .meta()
+                    .annotations
+                    .get(&well_known_constants::ANNOTATION_LAST_APPLIED)
+                    .is_some(),
+                fits,
+            )
+        };
+        assert_eq!(applied(1_000), (true, true));
+        assert_eq!(applied(300_000), (false, false));
+    }
+
+    #[test]
+    fn field_paths_use_the_manifests_api_version() {
+        for (version, internal, versioned) in [
+            ("autoscaling/v1", "spec.metrics", "spec.minReplicas"),
+            (
+                "autoscaling/v1",
+                "spec.metrics[0].resource.target.averageUtilization",
+                "spec.targetCPUUtilizationPercentage",
+            ),
+            ("autoscaling/v1", "spec.maxReplicas", "spec.maxReplicas"),
+            ("autoscaling/v2", "spec.metrics", "spec.metrics"),
+            ("events.k8s.io/v1", "involvedObject.namespace", "regarding.namespace"),
+            (
+                "apiextensions.k8s.io/v1",
+                "spec.validation.openAPIV3Schema.properties[spec]",
+                "spec.versions[0].schema.openAPIV3Schema.properties[spec]",
+            ),
+            (
+                "apiextensions.k8s.io/v1",
+                "spec.subresources.scale.specReplicasPath",
+                "spec.versions[0].subresources.scale.specReplicasPath",
+            ),
+            (
+                "apiextensions.k8s.io/v1",
+                "spec.additionalPrinterColumns[1].JSONPath",
+                "spec.versions[0].additionalPrinterColumns[1].jsonPath",
+            ),
+            ("apiextensions.k8s.io/v1", "spec.versions[1].schema", "spec.versions[1].schema"),
+            ("v1", "involvedObject.namespace", "involvedObject.namespace"),
+        ] {
+            assert_eq!(versioned_field_path(version, internal), versioned, "{version}");
+        }
+    }
+
+    #[test]
+    fn list_indexes_are_removed_from_paths() {
+        assert_eq!(strip_path_indexes("spec.containers.0.image"), "spec.containers[].image");
+    }
+}

@@ -1,0 +1,139 @@
+//! The step that runs `etcdctl` directly against etcd.
+
+use serde::Deserialize;
+
+use crate::api::Str;
+use crate::check::ScenarioChecker;
+use crate::cluster::{ActorRole, ElectionGroup};
+use crate::context::StepContext;
+use crate::etcd::Member;
+use crate::kernel::Slot;
+use crate::simulation_texts::LocalizedText;
+use crate::steps::{FaultDescription, OfferedAction, SelectedTarget, StepAction};
+use crate::syntax_tree::spanned::Spanned;
+use crate::wire::FaultEffect;
+use crate::wire::etcd::{CompactRequest, EtcdRequest};
+use crate::wire::etcdctl_commands::{self, Endpoints, EtcdctlRequest};
+use crate::wire::kubectl_messages::KubectlCommand;
+
+#[doc(hidden)]
+pub use crate::aliases::scenario_steps_etcdctl::*;
+
+/// `etcdctl("alarm list")`, `etcdctl("get /registry/pods --prefix --keys-only --consistency=s
+/// --endpoints=etcd-2")`: runs an etcdctl command line. Supports `get`, `put`, `del`, `txn`, `watch`,
+/// `lease`, `compact` (`compact $rev` up to the newest revision), `defrag`, `alarm list`, `alarm disarm`,
+/// `endpoint status`, `member list`, `member add etcd-2 --learner`, `member promote`, `member remove` and
+/// `move-leader`. Members are named `etcd-1`, `etcd-2`, ….
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+#[serde(rename = "Etcdctl")]
+pub struct RunEtcdctl {
+    /// The arguments to `etcdctl`.
+    pub command: Spanned<String>,
+}
+
+/// Reports that a removed member cannot be started.
+pub(crate) const STAYS_REMOVED: FaultDescription = FaultDescription {
+    name: "stays_removed",
+    effect: FaultEffect::Harms,
+    text: LocalizedText {
+        tr: "{target} başlayamadı: kümeden çıkarılan üye ancak `etcdctl member add` ile geri döner",
+        en: "{target} cannot start: a removed member returns only after `etcdctl member add`",
+    },
+};
+
+impl StepAction for RunEtcdctl {
+    const NAME: LocalizedText = LocalizedText { tr: "etcdctl", en: "etcdctl" };
+    const TOLD: &'static [FaultDescription] = &[
+        // The etcd member reports this event itself when it learns that `member remove` has removed it.
+        FaultDescription {
+            name: "member_removed",
+            effect: FaultEffect::Silences,
+            text: LocalizedText {
+                tr: "{target} etcd kümesinden çıkarıldığını öğrendi ve durdu",
+                en: "{target} learned that it was removed from the etcd cluster and stopped",
+            },
+        },
+        STAYS_REMOVED,
+    ];
+
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
+        check.etcdctl(&self.command);
+    }
+
+    fn whom(&self) -> String {
+        self.command.value.clone()
+    }
+
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
+        let Ok(etcdctl_commands::EtcdctlCommandLine { text, endpoints, request }) =
+            self.command.value.parse()
+        else {
+            // Without endpoints no request is sent, and the command prints its parse error.
+            return cx.types(KubectlCommand::EtcdctlAt {
+                text: self.command.value.trim().trim_start_matches("etcdctl ").into(),
+                endpoints: Vec::new(),
+                request: Box::new(EtcdctlRequest::Plain(EtcdRequest::Status)),
+            });
+        };
+        let members = cx.of_role(|role| matches!(role, ActorRole::Etcd(_)));
+        let targets = match endpoints {
+            Endpoints::All => members,
+            Endpoints::Members(numbers) => {
+                let index = |number: u32| usize::try_from(number).ok()?.checked_sub(1);
+                let slot = |number: u32| members.get(index(number)?).copied();
+                numbers.into_iter().filter_map(slot).collect()
+            }
+            Endpoints::First => {
+                let alive = |slot: Slot| cx.serves(slot);
+                let needs_leader = matches!(
+                    &request,
+                    EtcdctlRequest::Plain(EtcdRequest::Member(_) | EtcdRequest::MoveLeader(_))
+                );
+                let leader = cx.world().leader(ElectionGroup::Etcd, alive).filter(|_| needs_leader);
+                let running = members.iter().copied().filter(|slot| alive(*slot));
+                let not_serving = |slot: &Slot| !cx.member(*slot).is_some_and(Member::is_serving);
+                leader
+                    .or(running.min_by_key(not_serving))
+                    .or(members.first().copied())
+                    .into_iter()
+                    .collect()
+            }
+        };
+        let request = if request == EtcdctlRequest::CompactAll {
+            let revision = cx.world().etcd_revision();
+            EtcdctlRequest::Plain(EtcdRequest::Compact(CompactRequest {
+                revision,
+                physical: false,
+            }))
+        } else {
+            request
+        };
+        // These requests apply to a single member, so they are sent to each endpoint.
+        let per_endpoint =
+            matches!(request, EtcdctlRequest::Plain(EtcdRequest::Status | EtcdRequest::Defragment));
+        let with_name = |slot: Slot| (slot, cx.world().directory().name(slot).to_string().into());
+        let targets: Vec<(Slot, Str)> = targets.into_iter().map(with_name).collect();
+        let request = Box::new(request);
+        if !per_endpoint || targets.len() == 1 {
+            return cx.types(KubectlCommand::EtcdctlAt {
+                text: text.into(),
+                endpoints: targets,
+                request,
+            });
+        }
+        let is_endpoint_flag = |arg: &&str| *arg == "--cluster" || arg.starts_with("--endpoints=");
+        let args: Vec<&str> =
+            text.split_whitespace().filter(|arg| !is_endpoint_flag(arg)).collect();
+        for endpoint in targets {
+            let text = format!("{} --endpoints={}", args.join(" "), endpoint.1).into();
+            let (endpoints, request) = (vec![endpoint], request.clone());
+            cx.types(KubectlCommand::EtcdctlAt { text, endpoints, request });
+        }
+    }
+
+    fn offers(selection: &SelectedTarget) -> Vec<OfferedAction> {
+        let SelectedTarget::Member { number, .. } = selection else { return Vec::new() };
+        let source = format!("etcdctl(\"endpoint status --endpoints=etcd-{number}\")");
+        vec![OfferedAction::open("etcdctl …", "etcdctl …", source)]
+    }
+}

@@ -1,0 +1,55 @@
+//! The step that writes a static pod manifest into a kubelet's manifest directory.
+
+use serde::Deserialize;
+
+use crate::api::{Pod, Resource as _};
+use crate::check::{DeclaredNames, ScenarioChecker};
+use crate::context::StepContext;
+use crate::schema::ManifestSource;
+use crate::simulation_texts::LocalizedText;
+use crate::steps::{FaultDescription, StepAction};
+use crate::syntax_tree::spanned::Spanned;
+use crate::wire::FaultEffect;
+
+/// `put_manifest(node: "n1", manifest: inline(r#"…"#))`: writes the pods to the node's
+/// `/etc/kubernetes/manifests`, and its kubelet runs them as static pods. The mirror pod of `web` is
+/// `web-n1`. Other kinds are ignored.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+pub struct PutManifest {
+    /// The name of the node.
+    pub node: Spanned<String>,
+    /// The manifest.
+    pub manifest: Spanned<ManifestSource>,
+}
+
+impl StepAction for PutManifest {
+    const NAME: LocalizedText = LocalizedText { tr: "statik pod", en: "static pod" };
+    const TOLD: &'static [FaultDescription] = &[FaultDescription {
+        name: "put_manifest",
+        effect: FaultEffect::Changes,
+        text: LocalizedText {
+            tr: "kubelet'in klasörüne bildirim dosyası konuyor: {target}",
+            en: "a manifest is put into the kubelet's folder: {target}",
+        },
+    }];
+
+    fn whom(&self) -> String {
+        self.node.value.clone()
+    }
+
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
+        check.node(&self.node);
+    }
+
+    fn names(&self, names: &mut DeclaredNames) {
+        names.folders.insert(self.node.value.clone());
+    }
+
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
+        let (node, objects) = (&self.node.value, cx.brought());
+        cx.change_manifests(&Self::TOLD[0], node, |cluster| {
+            let pods = objects.iter().filter_map(Pod::of);
+            pods.filter_map(|pod| cluster.put_manifest(node, pod)).last()
+        });
+    }
+}

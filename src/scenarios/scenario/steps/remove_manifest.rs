@@ -1,0 +1,52 @@
+//! The step that removes a manifest from a kubelet's manifest directory, which stops its static
+//! pod.
+
+use serde::Deserialize;
+
+use crate::api::ObjectKey;
+use crate::check::ScenarioChecker;
+use crate::context::StepContext;
+use crate::scalar_types::ObjectRef;
+use crate::simulation_texts::LocalizedText;
+use crate::steps::{FaultDescription, StepAction};
+use crate::syntax_tree::spanned::Spanned;
+use crate::wire::FaultEffect;
+
+/// `remove_manifest(node: "n1", pod: "pod/web")`: deletes a file written by `put_manifest`, which stops the
+/// pod. Use the name in the manifest, without the node suffix.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+pub struct RemoveManifest {
+    /// The name of the node.
+    pub node: Spanned<String>,
+    /// The pod's name in the manifest.
+    pub pod: Spanned<ObjectRef>,
+}
+
+impl StepAction for RemoveManifest {
+    const NAME: LocalizedText =
+        LocalizedText { tr: "statik podu kaldırma", en: "static pod removed" };
+    const TOLD: &'static [FaultDescription] = &[FaultDescription {
+        name: "remove_manifest",
+        effect: FaultEffect::Changes,
+        text: LocalizedText {
+            tr: "kubelet'in klasöründen bildirim dosyası siliniyor: {target}",
+            en: "a manifest is removed from the kubelet's folder: {target}",
+        },
+    }];
+
+    fn whom(&self) -> String {
+        self.node.value.clone()
+    }
+
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
+        check.node(&self.node);
+        check.object(&self.pod);
+    }
+
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
+        let ObjectRef { namespace, name, .. } = &self.pod.value;
+        let pod = ObjectKey::new(namespace.as_str(), name.as_str());
+        let node = &self.node.value;
+        cx.change_manifests(&Self::TOLD[0], node, |cluster| cluster.remove_manifest(node, &pod));
+    }
+}

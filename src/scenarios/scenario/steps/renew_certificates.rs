@@ -1,0 +1,35 @@
+//! The step that renews the certificates of the control plane.
+
+use serde::Deserialize;
+
+use crate::check::ScenarioChecker;
+use crate::context::StepContext;
+use crate::simulation_texts::LocalizedText;
+use crate::steps::{FaultDescription, StepAction};
+use crate::wire::FaultEffect;
+use crate::wire::apiserver_messages::ExternalChange;
+
+/// `renew_certificates()`: runs `kubeadm certs renew all` and restarts the control plane. The new
+/// certificates are valid for `certificateValidityPeriod` (default: one year).
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+pub struct RenewCertificates {}
+
+impl StepAction for RenewCertificates {
+    const NAME: LocalizedText =
+        LocalizedText { tr: "sertifika yenileme", en: "renew certificates" };
+    const TOLD: &'static [FaultDescription] = &[FaultDescription {
+        name: "renew_certificates",
+        effect: FaultEffect::Changes,
+        text: LocalizedText {
+            tr: "kubeadm certs renew {target}: sertifikalar yenilendi",
+            en: "kubeadm certs renew {target}: the certificates are new",
+        },
+    }];
+
+    fn check(&self, _check: &mut ScenarioChecker<'_>) {}
+
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
+        cx.tell(&Self::TOLD[0], "all".to_owned(), &[]);
+        cx.tell_api_servers(ExternalChange::CertificatesRenewed);
+    }
+}

@@ -1,0 +1,50 @@
+//! The step that runs `kubectl taint`.
+
+use serde::Deserialize;
+
+use crate::api::{Taint, TaintEffect};
+use crate::check::ScenarioChecker;
+use crate::context::StepContext;
+use crate::simulation_texts::LocalizedText;
+use crate::steps::StepAction;
+use crate::syntax_tree::spanned::Spanned;
+use crate::wire::kubectl_messages::KubectlCommand;
+
+/// Adds a taint to a node, for example `taint(node: "n2", key: "disk", value: "bad", effect: NoExecute)`.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+pub struct TaintNode {
+    /// The name of the node.
+    pub node: Spanned<String>,
+    /// The key of the taint.
+    pub key: Spanned<String>,
+    /// The value of the taint. Default: empty.
+    #[serde(default)]
+    pub value: String,
+    /// The effect on pods that do not tolerate the taint.
+    pub effect: TaintEffect,
+}
+
+impl StepAction for TaintNode {
+    const NAME: LocalizedText = LocalizedText { tr: "leke ekleme", en: "taint" };
+    const OF_OBJECTS: bool = true;
+
+    fn whom(&self) -> String {
+        self.node.value.clone()
+    }
+
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
+        check.node(&self.node);
+        check.label_key(&self.key);
+    }
+
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
+        let taint = Taint {
+            key: self.key.value.as_str().into(),
+            value: self.value.as_str().into(),
+            effect: self.effect,
+            time_added: None,
+        };
+        let node = self.node.value.as_str().into();
+        cx.types(KubectlCommand::Taint { node, taint, on: true });
+    }
+}

@@ -1,0 +1,128 @@
+//! Fault targets and locations: machines, zones and components.
+
+use std::fmt;
+
+use serde::Deserialize;
+
+use crate::scalar_types::ObjectRef;
+use crate::syntax_tree::spanned::Spanned;
+
+#[doc(hidden)]
+pub use crate::aliases::scenario_target::*;
+
+/// A machine, zone or component of the cluster.
+///
+/// Worker machines have the names that the scenario gives them. Control plane machines and etcd
+/// members are numbered from 1.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[serde(rename = "Target")]
+pub enum FaultTarget {
+    /// A worker machine and all its processes: `node("n2")`.
+    Node(Spanned<String>),
+    /// Every worker machine of a zone: `zone("a")`.
+    Zone(Spanned<String>),
+    /// The world outside the cluster: `outside`.
+    Outside,
+    /// The machine with the n-th API server, scheduler and controller manager: `control_plane(1)`.
+    ControlPlane(Spanned<u32>),
+    /// The n-th etcd member: `etcd(1)`.
+    Etcd(Spanned<u32>),
+    /// The n-th API server: `apiserver(1)`.
+    Apiserver(Spanned<u32>),
+    /// The n-th scheduler: `scheduler(1)`.
+    Scheduler(Spanned<u32>),
+    /// The n-th controller manager: `controller_manager(1)`.
+    ControllerManager(Spanned<u32>),
+    /// The kubelet of a worker machine: `kubelet("n2")`.
+    Kubelet(Spanned<String>),
+    /// The container runtime of a worker machine: `runtime("n2")`.
+    Runtime(Spanned<String>),
+    /// kube-proxy on a worker machine: `proxy("n2")`.
+    Proxy(Spanned<String>),
+    /// The leader at the time of the step: `leader(etcd)`.
+    Leader(Election),
+    /// The machine that runs the object's first pod (by name) when the step runs:
+    /// `host_of("deployment/database")`.
+    HostOf(Spanned<ObjectRef>),
+}
+
+/// Groups that elect a leader.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Election {
+    /// The etcd members, which elect a leader with Raft.
+    Etcd,
+    /// The schedulers, which elect a leader with a Lease.
+    Scheduler,
+    /// The controller managers, which elect a leader with a Lease.
+    ControllerManager,
+}
+
+impl fmt::Display for Election {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Election::Etcd => "etcd",
+            Election::Scheduler => "kube-scheduler",
+            Election::ControllerManager => "kube-controller-manager",
+        })
+    }
+}
+
+impl FaultTarget {
+    /// Returns a narrower target, a single component of the machine, for use when shrinking a scenario.
+    /// Returns `None` if there is no narrower target.
+    #[must_use]
+    pub fn simpler(&self) -> Option<FaultTarget> {
+        match self {
+            FaultTarget::Node(name) => Some(FaultTarget::Kubelet(name.clone())),
+            FaultTarget::ControlPlane(number) => Some(FaultTarget::Apiserver(number.clone())),
+            FaultTarget::Zone(_)
+            | FaultTarget::Outside
+            | FaultTarget::Etcd(_)
+            | FaultTarget::Apiserver(_) => None,
+            FaultTarget::Scheduler(_)
+            | FaultTarget::ControllerManager(_)
+            | FaultTarget::Kubelet(_) => None,
+            FaultTarget::Runtime(_)
+            | FaultTarget::Proxy(_)
+            | FaultTarget::Leader(_)
+            | FaultTarget::HostOf(_) => None,
+        }
+    }
+
+    /// Whether this target is also valid in a scenario that does not use Kubernetes.
+    pub fn is_of_machines(&self) -> bool {
+        matches!(self, FaultTarget::Node(_) | FaultTarget::Zone(_) | FaultTarget::Outside)
+    }
+
+    /// Whether the target can only be resolved when the step runs.
+    pub fn is_late(&self) -> bool {
+        matches!(self, FaultTarget::Leader(_) | FaultTarget::HostOf(_))
+    }
+}
+
+impl fmt::Display for FaultTarget {
+    /// Formats the target in scenario syntax.
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            FaultTarget::Node(name) => write!(f, "node(\"{name}\")"),
+            FaultTarget::Zone(name) => write!(f, "zone(\"{name}\")"),
+            FaultTarget::Outside => f.write_str("outside"),
+            FaultTarget::ControlPlane(number) => write!(f, "control_plane({number})"),
+            FaultTarget::Etcd(number) => write!(f, "etcd({number})"),
+            FaultTarget::Apiserver(number) => write!(f, "apiserver({number})"),
+            FaultTarget::Scheduler(number) => write!(f, "scheduler({number})"),
+            FaultTarget::ControllerManager(number) => write!(f, "controller_manager({number})"),
+            FaultTarget::Kubelet(name) => write!(f, "kubelet(\"{name}\")"),
+            FaultTarget::Runtime(name) => write!(f, "runtime(\"{name}\")"),
+            FaultTarget::Proxy(name) => write!(f, "proxy(\"{name}\")"),
+            FaultTarget::Leader(Election::Etcd) => f.write_str("leader(etcd)"),
+            FaultTarget::Leader(Election::Scheduler) => f.write_str("leader(scheduler)"),
+            FaultTarget::Leader(Election::ControllerManager) => {
+                f.write_str("leader(controller_manager)")
+            }
+            FaultTarget::HostOf(object) => write!(f, "host_of(\"{object}\")"),
+        }
+    }
+}

@@ -1,0 +1,345 @@
+//! The session's files, as an overlay on the working folder.
+//!
+//! The working folder is loaded on demand, and again for each command line. The shell treats a path that has
+//! not been loaded like a file of an image whose content is unknown.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use prova_shell::files::{Content, FileError, Inode};
+use prova_shell::limits::{MAX_FILE_BYTES, MAX_VOLUME_BYTES, MAX_VOLUME_FILES};
+use prova_shell::{Event, Files, Mount, NotSimulated, User, Volume};
+
+use crate::HostEffect;
+use crate::api::meta::EPOCH_UNIX_SECS;
+use crate::course::exercise_revision::FINGERPRINT_FILE;
+use crate::course::incident_journal;
+use crate::kernel::SimTime;
+use crate::scenario::text_encoding::decode;
+use crate::ui_texts::shell::ShellText;
+use crate::ui_texts::{Key as _, Lang};
+
+use super::{HostFiles, Workstation};
+
+/// Where the working folder appears.
+pub(super) const HOME: &str = "/home/student";
+/// The path of the simulated kubeconfig. It is outside the working folder, which may contain a real
+/// kubeconfig.
+pub(super) const KUBECONFIG: &str = "/run/kubeconfig";
+const USER_ID: u32 = 1000;
+/// The number of earlier states that a rewind can return to.
+const MAX_HISTORY: usize = 64;
+
+/// What the session wrote, by absolute path. `None` is a deletion.
+type Changes = BTreeMap<String, Option<Inode>>;
+
+#[derive(Debug)]
+pub(super) struct SessionFiles {
+    /// The exercise's folder, with a trailing slash.
+    exercise_folder: Option<String>,
+    /// The files without the session's changes.
+    base: Volume,
+    pub(super) volume: Volume,
+    /// The changes as of each time, oldest first. The first entry is at time zero.
+    history: Vec<(SimTime, Changes)>,
+    current: usize,
+    /// The changed files that are yet to be written to the exercise's folder.
+    unwritten: BTreeSet<String>,
+    has_reported_error: bool,
+}
+
+/// The name of a path relative to the working folder, if it is inside.
+pub(super) fn host_name(path: &str) -> Option<&str> {
+    if path == HOME { Some(".") } else { path.strip_prefix(HOME)?.strip_prefix('/') }
+}
+
+/// Decodes a script as a manifest is decoded, because the same editor wrote both.
+pub(super) fn script_text(bytes: &[u8]) -> String {
+    decode(bytes.to_vec()).text.replace("\r\n", "\n")
+}
+
+fn is_within(path: &str, directory: &str) -> bool {
+    path.strip_prefix(directory).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+}
+
+/// Creates an inode that the user owns. Its modification time precedes the run, so that every write changes
+/// it.
+fn user_inode(content: Content, mode: u32) -> Inode {
+    Inode {
+        uid: USER_ID,
+        gid: USER_ID,
+        mtime: EPOCH_UNIX_SECS.cast_signed() - 1,
+        ..Inode::new(content, mode)
+    }
+}
+
+impl Workstation {
+    /// Returns the session's text files in the working folder. After this call, a rewind no longer reverts
+    /// them.
+    pub fn keep_files(&mut self) -> BTreeMap<String, String> {
+        self.files.forget_history();
+        let read = |path| {
+            Some((
+                host_name(path)?.to_owned(),
+                String::from_utf8(self.files.read(path).ok()?).ok()?,
+            ))
+        };
+        self.files.written().filter_map(read).collect()
+    }
+}
+
+impl SessionFiles {
+    pub(super) fn new(exercise_folder: Option<String>) -> SessionFiles {
+        let mut files = SessionFiles {
+            exercise_folder,
+            base: Volume::default(),
+            volume: Volume::default(),
+            history: vec![(SimTime::ZERO, Changes::new())],
+            current: 0,
+            unwritten: BTreeSet::new(),
+            has_reported_error: false,
+        };
+        files.forget_working_folder();
+        files
+    }
+
+    pub(super) fn start_directory(&self) -> &str {
+        self.exercise_folder.as_deref().unwrap_or(HOME).trim_end_matches('/')
+    }
+
+    fn changes(&self) -> &Changes {
+        &self.history[self.current].1
+    }
+
+    /// The regular files that the session has written.
+    pub(super) fn written(&self) -> impl Iterator<Item = &str> {
+        let files =
+            self.changes().iter().filter(|(_, inode)| inode.as_ref().is_some_and(Inode::is_file));
+        files.map(|(path, _)| path.as_str())
+    }
+
+    /// Whether the session has changed this path, something in it, or a directory above it.
+    pub(super) fn is_changed(&self, path: &str) -> bool {
+        self.changes().keys().any(|changed| is_within(changed, path) || is_within(path, changed))
+    }
+
+    pub(super) fn forget_working_folder(&mut self) {
+        let mut base = Volume::image(true, EPOCH_UNIX_SECS.cast_signed());
+        // Exercises of other courses write their answers to such directories.
+        for path in ["/", "/opt", "/root", "/run"] {
+            base.insert(path, user_inode(Content::Directory, 0o755));
+        }
+        base.insert(
+            "/etc/passwd",
+            Inode::file(b"root:x:0:0::/root:/bin/sh\nstudent:x:1000:1000::/home/student:/bin/sh\n"),
+        );
+        base.insert("/etc/group", Inode::file(b"root:x:0:\nstudent:x:1000:\n"));
+        for path in [HOME, self.start_directory()] {
+            base.insert(path, user_inode(Content::ImageDirectory, 0o755));
+        }
+        (self.base, self.has_reported_error) = (base, false);
+        self.rebuild();
+    }
+
+    pub(super) fn forget_history(&mut self) {
+        (self.history, self.current) = (vec![(SimTime::ZERO, self.changes().clone())], 0);
+    }
+
+    /// Shows the files as they were at `now`.
+    pub(super) fn seek(&mut self, now: SimTime) {
+        let index = self.history.partition_point(|(at, _)| *at <= now).saturating_sub(1);
+        if std::mem::replace(&mut self.current, index) != index {
+            self.rebuild();
+        }
+    }
+
+    pub(super) fn forget_future(&mut self) {
+        self.history.truncate(self.current + 1);
+    }
+
+    fn rebuild(&mut self) {
+        let mut volume = self.base.clone();
+        for (path, change) in self.changes() {
+            for (end, _) in path.match_indices('/') {
+                if change.is_some() && volume.get(&path[..end]) == Err(FileError::Unknown) {
+                    volume.insert(&path[..end], user_inode(Content::ImageDirectory, 0o755));
+                }
+            }
+            volume.remove(path);
+            change.iter().for_each(|inode| volume.insert(path, inode.clone()));
+        }
+        self.volume = volume;
+    }
+
+    /// Lets `access` change a copy of the files.
+    pub(super) fn with_copy<T>(&self, access: impl FnOnce(Files<'_>) -> T) -> (T, Volume) {
+        let mut volume = self.volume.clone();
+        let result = access(Files {
+            volumes: std::slice::from_mut(&mut volume),
+            mounts: &[Mount { path: "/".to_owned(), ..Mount::default() }],
+            user: &User { uid: USER_ID, gid: USER_ID, groups: Vec::new(), lacks_chown: false },
+        });
+        (result, volume)
+    }
+
+    fn difference(&self, copy: &Volume) -> Changes {
+        if copy.version() == self.volume.version() {
+            return Changes::new();
+        }
+        let is_same = |path: &str, new: &Inode| {
+            self.volume
+                .get(path)
+                .is_ok_and(|old| old == new || old.is_directory() && old.content == new.content)
+        };
+        let written = copy.descendants("").into_iter().filter(|(path, new)| !is_same(path, new));
+        let written = written.map(|(path, inode)| (format!("/{path}"), Some(inode.clone())));
+        let removed =
+            self.volume.descendants("").into_iter().filter(|(path, _)| copy.get(path).is_err());
+        removed.map(|(path, _)| (format!("/{path}"), None)).chain(written).collect()
+    }
+
+    /// The paths that the processes used but that are not loaded. They must be loaded for the results to be
+    /// correct.
+    pub(super) fn needed_paths(&self, copy: &Volume, events: &[Event]) -> Vec<String> {
+        let mut paths = Vec::new();
+        for event in events {
+            if let Event::NotSimulated { what: NotSimulated::File(path), .. }
+            | Event::Skipped { what: NotSimulated::File(path), .. } = event
+            {
+                paths.push(path.clone());
+            } else if let Event::NotSimulated { what: NotSimulated::Program(argv), .. } = event {
+                paths.extend(argv.first().cloned());
+            }
+        }
+        // `>>`, `touch`, `mv` and `mkdir` succeed on paths that are not loaded, so check the changed paths
+        // too.
+        let changes = self.difference(copy);
+        if changes.values().flatten().any(|inode| !matches!(inode.content, Content::File(_))) {
+            paths.extend(changes.into_keys());
+        }
+        paths
+    }
+
+    pub(super) fn commit(&mut self, copy: Volume, now: SimTime) {
+        let changes = self.difference(&copy);
+        self.volume = copy;
+        if changes.is_empty() {
+            return;
+        }
+        self.forget_future();
+        if self.history[self.current].0 < now {
+            self.history.push((now, self.changes().clone()));
+        }
+        if self.history.len() > MAX_HISTORY {
+            self.history.remove(1);
+        }
+        self.current = self.history.len() - 1;
+        let is_learner_file = |path: &&String| {
+            let name = self.exercise_folder.as_ref().and_then(|folder| path.strip_prefix(folder));
+            // The journal and the fingerprint file determine the verdict, so only Prova may write them.
+            name.is_some_and(|name| {
+                ![incident_journal::FILE, FINGERPRINT_FILE].contains(&name.to_lowercase().as_str())
+            })
+        };
+        self.unwritten.extend(changes.keys().filter(is_learner_file).cloned());
+        self.history[self.current].1.extend(changes);
+    }
+
+    /// Writes a file and creates its parent directories.
+    pub(super) fn write(
+        &mut self,
+        path: &str,
+        bytes: &[u8],
+        now: SimTime,
+    ) -> Result<(), FileError> {
+        let seconds = (EPOCH_UNIX_SECS + now.as_secs()).cast_signed();
+        let (result, copy) = self.with_copy(|mut files| {
+            files.create_directories(
+                &path[..path.rfind('/').map_or(0, |end| end.max(1))],
+                seconds,
+            )?;
+            files.write(path, bytes, seconds)
+        });
+        self.commit(copy, now);
+        result
+    }
+
+    pub(super) fn read(&self, path: &str) -> Result<Vec<u8>, FileError> {
+        self.with_copy(|files| files.read(path)).0.map(|bytes| bytes.to_vec())
+    }
+
+    /// The first part of `path` that has not been loaded, and the effect that requests it from the host.
+    pub(super) fn next_load(&self, path: &str) -> Option<(String, HostEffect)> {
+        let mut ends = path.match_indices('/').map(|(end, _)| end).chain([path.len()]);
+        ends.find_map(|end| {
+            let part = &path[..end];
+            let name = host_name(part).filter(|_| !self.changes().contains_key(part))?.to_owned();
+            match self.volume.get(part).ok()?.content {
+                Content::ImageDirectory => Some((part.to_owned(), HostEffect::ListFolder(name))),
+                Content::ImageFile => Some((part.to_owned(), HostEffect::ReadFile(name))),
+                Content::File(_) | Content::Directory | Content::Device => None,
+            }
+        })
+    }
+
+    /// Stores the answer to [`Self::next_load`]. A path that cannot be loaded is marked as unreadable.
+    /// Returns an error only for the first failure of a command line.
+    pub(super) fn load(&mut self, path: &str, mut answer: HostFiles, lang: Lang) -> Option<String> {
+        if self.base.size_bytes() > MAX_VOLUME_BYTES / 2
+            || self.base.descendants("").len() > MAX_VOLUME_FILES
+        {
+            let limits = [("size", MAX_VOLUME_BYTES >> 21), ("count", MAX_VOLUME_FILES)];
+            let limits = limits.map(|(name, value)| (name, value.to_string()));
+            answer = Err(ShellText::LoadLimit.fill(lang, &limits));
+        }
+        let is_too_large = match &answer {
+            Ok(files) => files.iter().any(|(_, bytes)| bytes.len() > MAX_FILE_BYTES),
+            // The host does not read a file beyond its own, higher limit.
+            Err(error) => error.ends_with("file too large"),
+        };
+        if is_too_large {
+            let size = (MAX_FILE_BYTES >> 20).to_string();
+            answer = Err(ShellText::FileLimit.fill(lang, &[("size", size)]));
+        }
+        let error = answer.as_ref().err().cloned();
+        let mut entries = answer.unwrap_or_default();
+        let (content, mode) = if self.volume.get(path).is_ok_and(Inode::is_directory) {
+            for (name, _) in entries {
+                let content =
+                    if name.ends_with('/') { Content::ImageDirectory } else { Content::ImageFile };
+                self.base.insert(&format!("{path}/{name}"), user_inode(content, 0o755));
+            }
+            (Content::Directory, 0o755)
+        } else {
+            let bytes = entries.pop().unwrap_or_default().1;
+            // Six bytes hold a byte order mark and two characters.
+            let is_script = script_text(&bytes[..bytes.len().min(6)]).starts_with("#!");
+            let mode = if is_script { 0o755 } else { 0o644 };
+            (Content::File(bytes.into()), mode)
+        };
+        self.base.insert(path, user_inode(content, if error.is_some() { 0 } else { mode }));
+        self.rebuild();
+        error.filter(|_| !std::mem::replace(&mut self.has_reported_error, true))
+    }
+
+    /// The next file to write to the exercise's folder.
+    pub(super) fn next_write_back(&mut self) -> Option<(String, HostEffect)> {
+        loop {
+            let path = self.unwritten.pop_first()?;
+            if let Ok(bytes) = self.read(&path) {
+                let name = host_name(&path)?.to_owned();
+                return Some((path, HostEffect::WriteFile { name, bytes, replace: true }));
+            }
+        }
+    }
+
+    /// Handles the result of a save. A saved file is read from the disk from then on, because the user may
+    /// edit it there.
+    pub(super) fn on_saved(&mut self, path: &str, is_saved: bool) {
+        if is_saved && host_name(path).is_some() {
+            for (_, changes) in &mut self.history {
+                changes.retain(|changed, _| !is_within(path, changed));
+            }
+            self.forget_working_folder();
+        }
+    }
+}

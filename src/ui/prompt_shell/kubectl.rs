@@ -1,0 +1,255 @@
+//! The built-in kubectl as a process of the workstation.
+
+use std::task::{Poll, ready};
+
+use prova_kubectl::{Environment, IoReply, IoRequest};
+use prova_shell::files::{FileError, absolute_path};
+use prova_shell::{Pid, Stream};
+
+use crate::HostEffect;
+use crate::kernel::Span;
+use crate::lab::{KubectlProgress, KubectlSession, Timeline};
+use crate::scenario::load::classify_manifest_name;
+use crate::scenario::text_encoding::decode;
+
+use super::files::{HOME, KUBECONFIG, host_name};
+use super::programs::{Job, Program, Turn};
+use super::{HostFiles, Recipient, Workstation, refusals};
+
+/// After this many commands, a command line starts only one kubectl per second, so that an endless loop
+/// advances virtual time.
+const BURST_COMMANDS: u32 = 200;
+
+#[derive(Debug)]
+pub(super) struct KubectlProcess {
+    pid: Pid,
+    cwd: String,
+    session: KubectlSession,
+    /// Standard input so far, if it is read as a file.
+    input: Vec<u8>,
+    is_reading: bool,
+    /// Whether the pod has not read input since the last Ctrl-C, so that the next Ctrl-C ends kubectl.
+    is_interrupted: bool,
+}
+
+impl KubectlProcess {
+    pub(super) fn is_listening(&self) -> bool {
+        self.session.shell_request() == Some(&IoRequest::Accept)
+    }
+}
+
+/// Source: kubernetes/cli-runtime:pkg/resource/builder.go `Path`.
+fn path_error(name: &str, error: FileError) -> String {
+    if error == FileError::NotFound {
+        format!("the path {name:?} does not exist")
+    } else {
+        format!("the path {name:?} cannot be accessed: {error}{}", error.limit_note())
+    }
+}
+
+impl Workstation {
+    pub(super) fn start_kubectl(&mut self, job: &mut Job) -> Turn {
+        let (count, last) = self.kubectl_starts;
+        if count >= BURST_COMMANDS && (last..last + Span::secs(1)).contains(&self.now) {
+            return Turn::Blocked;
+        }
+        self.kubectl_starts = (count.saturating_add(1), self.now);
+        let mut session = match KubectlSession::new(job.args()) {
+            Ok(session) => session,
+            Err(error) => return Turn::Fail(1, self.translate(&error)),
+        };
+        session.set_lang(self.lang);
+        let kubeconfig = self.files.read(KUBECONFIG).ok().map(|bytes| decode(bytes).text);
+        let is_terminal = self.table.is_terminal(job.pid, 0);
+        job.program = Program::Kubectl(Box::new(KubectlProcess {
+            pid: job.pid,
+            cwd: job.command.cwd.clone(),
+            session: session.in_shell(Environment { kubeconfig, is_terminal }),
+            input: Vec::new(),
+            is_reading: false,
+            is_interrupted: false,
+        }));
+        Turn::Active
+    }
+
+    fn translate(&self, stderr: &str) -> String {
+        refusals::translate_kubectl(stderr, self.is_incident, self.lang)
+    }
+
+    /// Passes Ctrl-C to the pod that the terminal is attached to. Returns false if there is none.
+    pub(super) fn interrupt_pod(&mut self) -> bool {
+        self.jobs.values_mut().any(|job| {
+            let Program::Kubectl(process) = &mut job.program else { return false };
+            let is_attached =
+                matches!(process.session.shell_request(), Some(IoRequest::Interact { .. }))
+                    && self.table.is_terminal(job.pid, 0)
+                    && !self.table.is_background(job.pid)
+                    && !std::mem::replace(&mut process.is_interrupted, true);
+            if is_attached {
+                process.session.reply(IoReply::Interrupt);
+            }
+            is_attached
+        })
+    }
+
+    /// Whether kubectl is attached to the user's input but is not reading it now. A pasted line is then
+    /// queued.
+    pub(super) fn is_pod_busy(&self) -> bool {
+        let has_input = |job: &&Job| {
+            self.table.is_session_stream(job.pid, 0) && !self.table.is_background(job.pid)
+        };
+        self.jobs
+            .values()
+            .filter(has_input)
+            .any(|job| matches!(&job.program, Program::Kubectl(process) if !process.is_reading))
+    }
+
+    pub(super) fn run_kubectl(
+        &mut self,
+        process: &mut KubectlProcess,
+        answer: Option<HostFiles>,
+        timeline: &mut Timeline,
+    ) -> Turn {
+        answer.into_iter().for_each(|files| process.session.provide_files(files));
+        let (pid, progress) = (process.pid, process.session.poll(timeline));
+        self.branches.extend(process.session.take_branches());
+        let (stdout, stderr) = process.session.take_raw_output();
+        let (mut is_active, input_bytes) = (false, process.input.len());
+        // Print warnings before the result and errors after it, but keep a prompt as the last output.
+        let lines = stdout.iter().rposition(|byte| *byte == b'\n').map_or(0, |end| end + 1);
+        let (first, last) =
+            stdout.split_at(if progress == KubectlProgress::Exited(0) { 0 } else { lines });
+        let stderr = self.translate(&stderr);
+        let outputs =
+            [(Stream::Stdout, first), (Stream::Stderr, stderr.as_bytes()), (Stream::Stdout, last)];
+        for (stream, bytes) in outputs.iter().filter(|(_, bytes)| !bytes.is_empty()) {
+            self.table.external_output(pid, *stream, bytes);
+            is_active = true;
+        }
+        process.is_reading = false;
+        let files = match progress {
+            KubectlProgress::Exited(code) => return Turn::Exit(code),
+            KubectlProgress::NeedsManifests(name) => self.read_argument(process, name, true),
+            KubectlProgress::NeedsFile(name) => self.read_argument(process, name, false),
+            KubectlProgress::NeedsEdit(text) => {
+                self.ask_host(Recipient::Job(pid), HostEffect::EditText(text));
+                Poll::Pending
+            }
+            KubectlProgress::Waiting => {
+                is_active |= self
+                    .answer_kubectl(process)
+                    .map(|reply| process.session.reply(reply))
+                    .is_ready();
+                Poll::Pending
+            }
+        };
+        is_active |= files.map(|files| process.session.provide_files(files)).is_ready();
+        if is_active || process.input.len() != input_bytes { Turn::Active } else { Turn::Blocked }
+    }
+
+    fn answer_kubectl(&mut self, process: &mut KubectlProcess) -> Poll<IoReply> {
+        let done = |name: &str, result: Result<(), FileError>| {
+            result.map_or_else(|error| IoReply::Failed(path_error(name, error)), |()| IoReply::Done)
+        };
+        Poll::Ready(match process.session.shell_request() {
+            Some(IoRequest::Interact { wants_input: true }) => {
+                (process.is_reading, process.is_interrupted) = (true, false);
+                match self.table.external_stdin(process.pid) {
+                    (bytes, _) if !bytes.is_empty() => IoReply::Input(bytes),
+                    (_, true) => IoReply::InputEnd,
+                    (_, false) => return Poll::Pending,
+                }
+            }
+            Some(IoRequest::ReadTree(name)) => {
+                let files = ready!(self.read_tree(&absolute_path(&process.cwd, name), &|_| true));
+                files.map_or_else(|error| done(name, Err(error)), IoReply::Files)
+            }
+            Some(IoRequest::WriteFile { path: name, bytes }) => {
+                let path = absolute_path(&process.cwd, name);
+                if !self.ensure_loaded(&path) {
+                    return Poll::Pending;
+                }
+                done(name, self.files.write(&path, bytes, self.now))
+            }
+            Some(IoRequest::SaveConfig(text)) => {
+                done(KUBECONFIG, self.files.write(KUBECONFIG, text.as_bytes(), self.now))
+            }
+            Some(IoRequest::Listen { port, forward }) => {
+                self.network.listen(process.pid, *port, forward.clone())
+            }
+            Some(IoRequest::Accept) => ready!(self.network.accept(process.pid)),
+            Some(_) | None => return Poll::Pending,
+        })
+    }
+
+    /// Reads a file, or those in a directory whose relative paths are wanted.
+    fn read_tree(
+        &mut self,
+        path: &str,
+        is_wanted: &dyn Fn(&str) -> bool,
+    ) -> Poll<Result<NamedFiles, FileError>> {
+        match ready!(self.read_file(path)) {
+            Err(FileError::IsDirectory) if self.ensure_loaded(path) => {}
+            Err(FileError::IsDirectory) => return Poll::Pending,
+            file => return Poll::Ready(file.map(|bytes| vec![(String::new(), bytes)])),
+        }
+        let (volume, mut files) = (self.files.volume.clone(), Vec::new());
+        for (name, inode) in
+            volume.descendants(path).into_iter().filter(|(name, _)| is_wanted(name))
+        {
+            let path = format!("{path}/{name}");
+            if !self.ensure_loaded(&path) {
+                return Poll::Pending;
+            } else if inode.is_file() {
+                files.push((name.to_owned(), self.files.read(&path)?));
+            }
+        }
+        Poll::Ready(Ok(files))
+    }
+
+    /// Reads the file of a flag such as `-f`. A file that the session does not have is requested from the
+    /// host, which can also read files outside the working folder.
+    fn read_argument(
+        &mut self,
+        process: &mut KubectlProcess,
+        name: String,
+        is_manifest: bool,
+    ) -> Poll<HostFiles> {
+        if name == "-" || name == "/dev/stdin" {
+            let (bytes, has_ended) = self.table.external_stdin(process.pid);
+            process.input.extend(bytes);
+            process.is_reading = true;
+            let input =
+                has_ended.then(|| vec![("STDIN".to_owned(), std::mem::take(&mut process.input))]);
+            return input.map_or(Poll::Pending, |input| Poll::Ready(Ok(input)));
+        }
+        let path = absolute_path(&process.cwd, &name);
+        let is_changed = self.files.is_changed(&path);
+        let is_host_name = process.cwd == HOME && !name.starts_with(HOME) || name.contains("://");
+        if is_changed || !is_host_name && host_name(&path).is_some() {
+            let is_wanted = |file: &str| {
+                is_manifest && !file.contains('/') && classify_manifest_name(file) == Some(true)
+            };
+            let named = |(file, bytes): (String, Vec<u8>)| {
+                let file = format!("{}/{file}", name.trim_end_matches('/'));
+                let bytes = if is_manifest { decode(bytes).text.into_bytes() } else { bytes };
+                (file.trim_end_matches('/').to_owned(), bytes)
+            };
+            match ready!(self.read_tree(&path, &is_wanted)) {
+                Ok(files) if files.is_empty() && !is_manifest => {
+                    return Poll::Ready(Err(path_error(&name, FileError::IsDirectory)));
+                }
+                Ok(files) => return Poll::Ready(Ok(files.into_iter().map(named).collect())),
+                Err(_) if !is_changed && process.cwd == self.files.start_directory() => {}
+                Err(error) => return Poll::Ready(Err(path_error(&name, error))),
+            }
+        } else if !is_host_name && !name.starts_with('/') {
+            return Poll::Ready(Err(path_error(&name, FileError::NotFound)));
+        }
+        let effect = if is_manifest { HostEffect::ReadManifests } else { HostEffect::ReadFile };
+        self.ask_host(Recipient::Job(process.pid), effect(name));
+        Poll::Pending
+    }
+}
+
+type NamedFiles = Vec<(String, Vec<u8>)>;

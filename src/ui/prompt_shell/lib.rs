@@ -1,0 +1,462 @@
+//! The student's shell, on a workstation outside the cluster. The dashboard, incidents and `prova shell` are
+//! front ends of it.
+//!
+//! A front end calls [`Workstation::poll`], prints the output, and does what the [`Status`] asks for.
+//!
+//! Invariant: the workstation reaches the cluster only through API requests, so a session replays without it.
+//!
+//! | File | Contents |
+//! |---|---|
+//! | `files` | the session's files, laid over the working folder |
+//! | `programs` | `sleep`, `watch`, the editor, `save` and `rewind` |
+//! | `minikube` | `minikube ip` and `minikube service --url` |
+//! | `kubectl` | the built-in kubectl as a process |
+//! | `network` | requests to the cluster and to forwarded ports |
+//! | `refusals` | messages about what is not simulated |
+//! | `windows_paths` | the hint for a path with backslashes |
+//! | `host_effect` | what the terminal or the browser is asked to do |
+//! | `command_line` | the optional `kubectl`, and completion |
+
+use prova_api as api;
+use prova_course as course;
+use prova_kernel as kernel;
+use prova_lab as lab;
+use prova_narration as narration;
+use prova_scenario as scenario;
+use prova_ui_texts as ui_texts;
+
+mod command_line;
+mod files;
+mod host_effect;
+mod kubectl;
+mod minikube;
+mod network;
+mod programs;
+mod refusals;
+mod settings;
+mod windows_paths;
+
+use std::collections::BTreeMap;
+
+use prova_shell::{Event, Flavour, Host, Lookup, Pid, ProcessTable, Spawn, Stdin, Stream, signals};
+
+use crate::api::meta::EPOCH_UNIX_SECS;
+use crate::course::Exercise;
+use crate::course::exercise_revision::workspace_path;
+use crate::kernel::{SimTime, Span};
+use crate::lab::Timeline;
+use crate::ui_texts::shell::ShellText;
+use crate::ui_texts::{Key as _, Lang};
+
+pub use command_line::{join_words, with_kubectl};
+use files::{HOME, SessionFiles};
+pub use host_effect::HostEffect;
+use programs::{Job, PROGRAMS, Program};
+pub use prova_shell::limits::MAX_BUFFER_BYTES as MAX_LINE_BYTES;
+pub use prova_shell::line_editor::LineEditor;
+
+/// The virtual time between two polls of a command that waits for the cluster.
+const POLL_INTERVAL: Span = Span::millis(50);
+/// The number of sleeps per command line that skip time. Later sleeps wait for the clock, so that an endless
+/// loop can be watched.
+const MAX_SKIPPED_SLEEPS: u32 = 30;
+/// A longer sleep, such as `sleep infinity`, also waits for the clock instead of skipping time.
+const MAX_SKIPPED_SPAN: Span = Span::hours(31 * 24);
+/// The maximum number of rounds in one poll, so that a front end can read Ctrl-C during an endless loop.
+const MAX_ROUNDS: u32 = 200;
+
+/// The host's answer to an effect: names with contents, or an error message.
+pub type HostFiles = Result<Vec<(String, Vec<u8>)>, String>;
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Output {
+    Stdout(Vec<u8>),
+    Stderr(Vec<u8>),
+    /// A line from Prova itself, which no redirection hides.
+    Note(String),
+    /// Erase the screen.
+    Clear,
+    /// Erase the output of the running command.
+    Redraw,
+}
+
+/// Output as text, without the carriage returns of HTTP headers and what `clear` prints in a pod.
+pub fn screen_text(bytes: &[u8]) -> String {
+    String::from_utf8_lossy(bytes).replace("\r\n", "\n").replace("\x1b[H\x1b[J", "")
+}
+
+/// What the workstation needs next.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Status {
+    /// A new command.
+    Ready,
+    /// The rest of a command, or a line for a program.
+    Reading,
+    /// Another poll.
+    Busy,
+    /// Move the clock to this time.
+    Sleeping(SimTime),
+    /// Let the clock run, and poll again by this time.
+    Waiting(SimTime),
+    /// Execute [`Workstation::take_effect`] and call [`Workstation::provide`].
+    NeedsHost,
+    Exited(i32),
+}
+
+/// The recipient of the host's answer.
+#[derive(Debug)]
+enum Recipient {
+    /// This path of the working folder is being loaded.
+    Load(String),
+    /// This file is being written to the exercise's folder.
+    WriteBack(String),
+    Job(Pid),
+}
+
+#[derive(Debug)]
+pub struct Workstation {
+    pub lang: Lang,
+    /// How far back `rewind` may go, if the front end allows it.
+    pub earliest_time: Option<SimTime>,
+    is_interactive: bool,
+    is_incident: bool,
+    table: ProcessTable,
+    shell: Pid,
+    files: SessionFiles,
+    jobs: BTreeMap<Pid, Job>,
+    network: network::Network,
+    status: Status,
+    label: String,
+    output: Vec<Output>,
+    effect: Option<HostEffect>,
+    recipient: Option<Recipient>,
+    branches: Vec<Timeline>,
+    now: SimTime,
+    /// The offset of the processes' clock from virtual time. A rewind increases it, because that clock must
+    /// not go back.
+    rewound_seconds: u64,
+    wake_at: Option<SimTime>,
+    exit_code: Option<i32>,
+    /// The sleeps since the last line of input.
+    sleep_count: u32,
+    /// The number of kubectl commands since the last line of input, and when the last one started.
+    kubectl_starts: (u32, SimTime),
+    /// The words of the current command that look like paths with backslashes.
+    windows_paths: Vec<String>,
+}
+
+impl Workstation {
+    /// Starts a shell in the exercise's folder, or else in the working folder. An interactive shell does not
+    /// exit on errors, and lets the user omit `kubectl`.
+    pub fn new(lang: Lang, exercise: Option<&Exercise>, is_interactive: bool) -> Workstation {
+        let folder = exercise.map(|exercise| format!("{HOME}/{}", workspace_path(exercise, "")));
+        let mut workstation = Workstation {
+            lang,
+            earliest_time: None,
+            is_interactive,
+            is_incident: exercise.is_some_and(|exercise| exercise.incident.is_some()),
+            table: ProcessTable::default(),
+            shell: 0,
+            files: SessionFiles::new(folder),
+            jobs: BTreeMap::new(),
+            network: network::Network::default(),
+            status: Status::Ready,
+            label: String::new(),
+            output: Vec::new(),
+            effect: None,
+            recipient: None,
+            branches: Vec::new(),
+            now: SimTime::ZERO,
+            rewound_seconds: 0,
+            wake_at: None,
+            exit_code: None,
+            sleep_count: 0,
+            kubectl_starts: (0, SimTime::ZERO),
+            windows_paths: Vec::new(),
+        };
+        workstation.restart_shell();
+        workstation
+    }
+
+    /// Ends all processes and starts a new shell. The files stay.
+    pub fn restart_shell(&mut self) {
+        let env = [("HOME", HOME), ("PATH", "/usr/local/bin:/usr/bin:/bin"), ("USER", "student")];
+        self.table = ProcessTable::for_workstation(files::script_text);
+        self.shell = self.table.spawn(Spawn {
+            argv: vec!["bash".to_owned()],
+            env: env.map(|(name, value)| (name.to_owned(), value.to_owned())).into(),
+            cwd: self.files.start_directory().to_owned(),
+            stdin: if self.is_interactive { Stdin::Terminal } else { Stdin::Open },
+        });
+        (self.jobs, self.network, self.recipient, self.effect) = Default::default();
+        (self.exit_code, self.status) = (None, Status::Ready);
+        self.run_processes();
+    }
+
+    pub fn status(&self) -> Status {
+        self.status
+    }
+
+    /// Whether nothing runs, not even in the background.
+    pub fn is_idle(&self) -> bool {
+        self.status == Status::Ready && self.table.process_count() == 1
+    }
+
+    /// The prompt text before the input line, if the shell is waiting for a line.
+    pub fn prompt(&self) -> Option<&str> {
+        let reading = (self.status == Status::Reading).then_some(self.label.as_str());
+        reading.or((self.status == Status::Ready).then_some("$ "))
+    }
+
+    /// Sends a line of input. Returns it as the shell received it.
+    pub fn enter_line(&mut self, line: &str) -> String {
+        let is_command = self.status == Status::Ready;
+        if is_command {
+            self.files.forget_working_folder();
+            self.windows_paths.clear();
+        }
+        self.remember_windows_paths(line);
+        let line =
+            if is_command && self.is_interactive { with_kubectl(line) } else { line.to_owned() };
+        self.table.write_stdin(self.shell, format!("{line}\n").as_bytes());
+        self.on_input();
+        line
+    }
+
+    /// Ctrl-D, or the end of a script.
+    pub fn end_input(&mut self) {
+        // An empty write makes the shell run even if background jobs have used up its budget.
+        self.table.write_stdin(self.shell, &[]);
+        self.table.close_stdin(self.shell);
+        self.on_input();
+    }
+
+    /// Ctrl-C. It goes to the pod if a terminal is attached to one.
+    pub fn interrupt(&mut self) {
+        if !self.interrupt_pod() {
+            self.table.interrupt(self.shell);
+        }
+        self.on_input();
+    }
+
+    /// Ends the foreground command, even one that ignores Ctrl-C.
+    pub fn stop_command(&mut self) {
+        if self.status == Status::Ready {
+            return;
+        }
+        (self.recipient, self.effect) = (None, None);
+        self.table.interrupt(self.shell);
+        self.run_processes();
+        self.status = Status::Ready;
+        if !self.table.is_waiting_for_command(self.shell) {
+            self.restart_shell();
+        }
+    }
+
+    /// Ends the running commands, because they have observed state that the rewind discarded. If another run
+    /// was opened, its times are unrelated, so the files are not rewound.
+    pub fn on_rewind(&mut self, is_other_run: bool) {
+        self.stop_command();
+        self.jobs.keys().for_each(|pid| self.table.signal(*pid, signals::KILL));
+        if is_other_run {
+            self.files.forget_history();
+        }
+    }
+
+    fn on_input(&mut self) {
+        self.kubectl_starts.0 = 0;
+        (self.status, self.sleep_count, self.label) = (Status::Busy, 0, String::new());
+    }
+
+    /// Adds a file to the session's working folder.
+    pub fn add_file(&mut self, name: &str, text: &str) {
+        let _ = self.files.write(&format!("{HOME}/{name}"), text.as_bytes(), SimTime::ZERO);
+    }
+
+    /// The files of the working folder that exist only in this session.
+    pub fn unsaved_files(&self) -> Vec<&str> {
+        self.files.written().filter_map(files::host_name).collect()
+    }
+
+    pub fn take_output(&mut self) -> Vec<Output> {
+        std::mem::take(&mut self.output)
+    }
+
+    /// The timelines that were abandoned by a write in the past, or by `rewind`.
+    pub fn take_branches(&mut self) -> Vec<Timeline> {
+        std::mem::take(&mut self.branches)
+    }
+
+    pub fn take_effect(&mut self) -> Option<HostEffect> {
+        self.effect.take()
+    }
+
+    /// Passes on the host's answer to the last effect.
+    pub fn provide(&mut self, answer: HostFiles) {
+        let (text, path, error) = match self.recipient.take() {
+            None => return,
+            Some(Recipient::Job(pid)) => {
+                self.jobs.entry(pid).and_modify(|job| job.answer = Some(answer));
+                return;
+            }
+            Some(Recipient::Load(path)) => {
+                let error = self.files.load(&path, answer, self.lang);
+                (ShellText::Unreadable, path, error)
+            }
+            Some(Recipient::WriteBack(path)) => {
+                self.files.on_saved(&path, answer.is_ok());
+                (ShellText::NotWritten, path, answer.err())
+            }
+        };
+        if let Some(error) = error {
+            let file = files::host_name(&path).unwrap_or(&path);
+            self.note(&text.fill(self.lang, &[("file", file), ("why", &error)]));
+        }
+    }
+
+    fn ask_host(&mut self, recipient: Recipient, effect: HostEffect) {
+        (self.recipient, self.effect) = (Some(recipient), Some(effect));
+    }
+
+    /// Whether `path` is known. If not, asks the host for the next missing part of it.
+    fn ensure_loaded(&mut self, path: &str) -> bool {
+        let Some((path, effect)) = self.files.next_load(path) else { return true };
+        self.ask_host(Recipient::Load(path), effect);
+        false
+    }
+
+    fn note(&mut self, text: &str) {
+        self.output.push(Output::Note(format!("[prova] {text}")));
+    }
+
+    /// Runs until everything blocks. Only writes and `rewind` move the clock.
+    pub fn poll(&mut self, timeline: &mut Timeline) -> Status {
+        let is_blocked =
+            (0..MAX_ROUNDS).any(|_| self.recipient.is_some() || !self.run_round(timeline));
+        self.status = if is_blocked { self.blocked_status() } else { Status::Busy };
+        if self.status == Status::Reading
+            && self.is_interactive
+            && let Some(Output::Stdout(bytes) | Output::Stderr(bytes)) = self.output.last_mut()
+        {
+            // An unterminated last line, such as the prompt of a shell in a pod, becomes the label of the
+            // input line.
+            let start = bytes.iter().rposition(|byte| *byte == b'\n').map_or(0, |end| end + 1);
+            self.label += &screen_text(&bytes.split_off(start));
+        }
+        self.status
+    }
+
+    /// Polls each process, job and request once. Returns whether anything happened.
+    fn run_round(&mut self, timeline: &mut Timeline) -> bool {
+        let now = timeline.run().now();
+        if now < self.now {
+            self.rewound_seconds += self.now.as_secs() - now.as_secs() + 1;
+        }
+        self.now = now;
+        self.files.seek(now);
+        let mut is_active = self.run_processes();
+        for pid in self.jobs.keys().copied().collect::<Vec<_>>() {
+            is_active |= self.recipient.is_none() && self.run_job(pid, timeline);
+        }
+        // Requests go last, so that kubectl reports a forwarded connection before its client ends.
+        is_active || self.poll_network(timeline) || timeline.run().now() != now
+    }
+
+    fn blocked_status(&mut self) -> Status {
+        let is_ready = self.table.is_waiting_for_command(self.shell);
+        if self.recipient.is_none()
+            && (is_ready || self.exit_code.is_some())
+            && let Some((path, effect)) = self.files.next_write_back()
+        {
+            self.ask_host(Recipient::WriteBack(path), effect);
+        }
+        let mut foreground = self.jobs.values().filter(|job| !self.table.is_background(job.pid));
+        let is_sleeping = foreground.any(|job| matches!(job.program, Program::Sleep(until) if until < self.now + MAX_SKIPPED_SPAN));
+        let soon = self.now + POLL_INTERVAL;
+        let times = self.jobs.values().filter_map(|job| job.wake_at(soon));
+        let times = times.chain(self.wake_at).chain(self.network.is_waiting().then_some(soon));
+        let next = times.min().unwrap_or(soon).max(self.now + Span::nanos(1));
+        match self.exit_code {
+            _ if self.recipient.is_some() => Status::NeedsHost,
+            Some(code) => Status::Exited(code),
+            None if is_ready => Status::Ready,
+            None if self.table.is_reading_stdin(self.shell) && !self.is_pod_busy() => {
+                Status::Reading
+            }
+            None if is_sleeping && self.sleep_count <= MAX_SKIPPED_SLEEPS => Status::Sleeping(next),
+            None => Status::Waiting(next),
+        }
+    }
+
+    /// Runs the processes on a copy of the files, which is discarded if they access a file that has not been
+    /// loaded.
+    fn run_processes(&mut self) -> bool {
+        let (mut table, offset) = (self.table.clone(), self.rewound_seconds * 1_000_000_000);
+        let (progress, volume) = self.files.with_copy(|files| {
+            table.run(&mut Host {
+                now: self.now.as_nanos().saturating_add(offset),
+                epoch_seconds: EPOCH_UNIX_SECS.cast_signed() - self.rewound_seconds.cast_signed(),
+                files,
+                hostname: "workstation",
+                flavour: Flavour::Gnu,
+                dialect: prova_shell::Dialect::Unknown,
+                models: None,
+                lookup: &|name| {
+                    if PROGRAMS.contains(&name) { Lookup::External } else { Lookup::Simulated }
+                },
+            })
+        });
+        let needed = self.files.needed_paths(&volume, &progress.events);
+        if !needed.iter().all(|path| self.ensure_loaded(path)) {
+            return true;
+        }
+        self.table = table;
+        self.files.commit(volume, self.now);
+        if !self.windows_paths.is_empty() {
+            let names = self.unsaved_files().join(" ");
+            self.hint_at_windows_path(&names);
+        }
+        self.wake_at = progress.wake_at.map(|at| SimTime::from_nanos(at.saturating_sub(offset)));
+        let is_active = !progress.events.is_empty();
+        progress.events.into_iter().for_each(|event| self.handle_event(event));
+        is_active
+    }
+
+    fn handle_event(&mut self, event: Event) {
+        match event {
+            Event::Output { session, stream, bytes } => match (self.watch_of(session), stream) {
+                (Some(watch), _) => watch.append(&bytes),
+                (None, Stream::Stdout) => self.output.push(Output::Stdout(bytes)),
+                (None, Stream::Stderr) => {
+                    let text = screen_text(&bytes);
+                    self.output.push(Output::Stderr(bytes));
+                    self.hint_at_windows_path(&text);
+                }
+            },
+            Event::Prompt { continuation: true, .. } => "> ".clone_into(&mut self.label),
+            Event::Exited { session, code } if session == self.shell => self.exit_code = Some(code),
+            Event::Network { id, request, .. } => self.send_request(id, &request),
+            Event::External { pid, argv, env, cwd, .. } => {
+                let command = Spawn { argv, env, cwd, stdin: Stdin::Closed };
+                self.jobs.insert(pid, Job { pid, command, program: Program::New, answer: None });
+            }
+            Event::Cancelled { pid } => {
+                self.network.close_ports(pid);
+                if let Some(Job { program: Program::Watch(watch), .. }) = self.jobs.remove(&pid) {
+                    watch.session.into_iter().for_each(|session| self.table.kill_session(session));
+                }
+            }
+            Event::NotSimulated { session, what } => {
+                self.note(&refusals::describe(&what, self.lang));
+                self.hint_at_windows_path(&what.to_string());
+                self.watch_of(session).into_iter().for_each(|watch| watch.is_refused = true);
+            }
+            Event::Prompt { .. }
+            | Event::Exited { .. }
+            | Event::Signalled { .. }
+            | Event::Assumed { .. }
+            | Event::Skipped { .. }
+            | Event::ProgramStarted { .. } => {}
+        }
+    }
+}
