@@ -9,7 +9,7 @@ use crate::api::pod::{Affinity, NodeSelectorTerm};
 use crate::api::toleration::find_untolerated_taint;
 use crate::api::{Node, Pod, PodSpec, ResourceList, Str, Taint, TaintEffect, well_known_constants};
 
-use super::compute_pod_phase::is_sidecar;
+use super::status::compute_pod_phase::is_sidecar;
 
 /// The total resource requests of a pod.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -16,73 +16,36 @@
 //! | `initial_state_from_dump` `dump_evidence` | kubelet state restored from a cluster dump |
 //! | `admission` `unsupported_features` | pod admission; features that a plain Linux node lacks |
 //! | `sync_pod` | computing the next action for a pod |
-//! | `volume_mounts` `config_volume_refresh` | mounting and refreshing ConfigMap and Secret volumes; FailedMount |
-//! | `start_container` | the steps of starting a container |
-//! | `image_puller` | serial image pulls |
-//! | `container_env_vars` `run_as_non_root` | environment variables, `runAsNonRoot`: CreateContainerConfigError |
-//! | `config_data_cache` | the ConfigMaps and Secrets that pods refer to |
-//! | `post_start` | the postStart hook |
+//! | `volumes/` | mounting and refreshing volumes |
+//! | `containers/` | starting, changing and restarting containers |
 //! | `static_pods` | static pods |
-//! | `network_readiness` | pod network readiness |
+//! | `node_management/` | the Node object and its Lease, the certificate, eviction and shutdown |
 //! | `pod_termination` | graceful pod termination, with preStop |
-//! | `eviction_policy` `eviction_manager` | node-pressure eviction |
-//! | `container_changes` | changed images; ephemeral containers |
-//! | `resize` | in-place pod resize |
-//! | `restart_all_containers` | `RestartAllContainers`, triggered by a container's restart rule |
-//! | `node_shutdown` | graceful node shutdown |
 //! | `pleg` | the pod lifecycle event generator (PLEG) |
-//! | `probes` `probe_thresholds` | startup, readiness and liveness probes |
-//! | `sleeping_probes` `probe_schedule` | skipping probes that cannot fail; probe ordering |
-//! | `status_manager` | the status manager |
-//! | `compute_pod_phase` `restart_policy` `container_status` `pod_status` | status computation, as pure functions |
-//! | `go_list_format` | Go's formatting of lists |
-//! | `client_certificate_rotation` | the client certificate and its expiry |
-//! | `node_registration` `node_lease` `node_status` | the Node object and its Lease; node status updates |
-//! | `pvc_mount_checks` | whether a pod's claims are bound, reachable and attached |
+//! | `prober/` | startup, readiness and liveness probes |
+//! | `status/` | computing and reporting the status of pods |
 
 mod admission;
-mod client_certificate_rotation;
-mod compute_pod_phase;
 mod config;
-mod config_data_cache;
-mod config_volume_refresh;
-mod container_changes;
-mod container_env_vars;
-mod container_status;
+mod containers;
 mod dump_evidence;
-mod eviction_manager;
-pub mod eviction_policy;
-mod go_list_format;
-mod image_puller;
 mod initial_state_from_dump;
 mod kube_reserved_settings;
-mod network_readiness;
-mod node_lease;
-mod node_registration;
-mod node_shutdown;
-mod node_status;
+mod node_management;
 mod pleg;
-mod pod_status;
 mod pod_termination;
 mod pod_updates;
 mod pod_worker_context;
 mod pod_worker_state;
-mod post_start;
-mod probe_schedule;
-mod probe_thresholds;
-mod probes;
-mod pvc_mount_checks;
-mod resize;
-mod restart_all_containers;
-mod restart_policy;
-mod run_as_non_root;
-mod sleeping_probes;
-mod start_container;
+mod prober;
 mod static_pods;
-mod status_manager;
+mod status;
 mod sync_pod;
 mod unsupported_features;
-mod volume_mounts;
+mod volumes;
+
+use node_management::client_certificate_rotation;
+pub use node_management::eviction_policy;
 
 #[doc(hidden)]
 pub use crate::aliases::kubelet::*;
@@ -98,15 +61,15 @@ use crate::wire::cri::{ContainerId, CriCall, ProbeKind, ProbeOutcome, RuntimeRep
 use crate::wire::kubelet_messages::{KubeletIn, KubeletTimer};
 
 pub use admission::{AdmissionRejection, AdmissionRequests, check_pod_admission};
-pub use compute_pod_phase::{has_any_container_started, is_sidecar, pod_phase};
 pub use config::{Config, NodeProperties, SETTINGS};
-pub use container_status::{ObservedContainer, PodStatusContext, container_status};
+pub use containers::start_container::container_name;
 pub use dump_evidence::DumpEvidence;
 use pod_worker_context::{KubeletRequestTag, WorkerContext};
 use pod_worker_state::PodWorker;
-pub use probe_thresholds::ProbeOutcomeCounter;
-pub use restart_policy::{LastRun, should_restart};
-pub use start_container::container_name;
+pub use prober::probe_thresholds::ProbeOutcomeCounter;
+pub use status::compute_pod_phase::{has_any_container_started, is_sidecar, pod_phase};
+pub use status::container_status::{ObservedContainer, PodStatusContext, container_status};
+pub use status::restart_policy::{LastRun, should_restart};
 
 const PODS: InformerId = InformerId(0);
 const NODE: InformerId = InformerId(1);

@@ -14,7 +14,7 @@ use crate::wire::{Cx, Note};
 use super::Kubelet;
 use super::pod_worker_context::WorkerContext;
 use super::pod_worker_state::{PodStage, PodWorker};
-use super::restart_policy::LastRun;
+use super::status::restart_policy::LastRun;
 
 /// The state changes that wait for the next relist.
 #[derive(Clone, Debug, Default)]

@@ -12,8 +12,8 @@ use super::Kubelet;
 use super::admission::{AdmissionRequests, check_host_port_conflicts, check_pod_admission};
 use super::pod_worker_context::WorkerContext;
 use super::pod_worker_state::{PodStage, PodWorker, StatusWriteState, SyncStep};
-use super::restart_policy::LastRun;
 use super::static_pods::is_mirror;
+use super::status::restart_policy::LastRun;
 use super::unsupported_features::{check_os, check_sysctls};
 
 impl Kubelet {
@@ -94,7 +94,7 @@ impl Kubelet {
                 let foreign = matches!(worker.patch, StatusWriteState::None)
                     && worker.pod.status != pod.status;
                 let is_relabeled =
-                    super::config_volume_refresh::changes_downward_api(&worker.pod, &pod);
+                    super::volumes::config_volume_refresh::changes_downward_api(&worker.pod, &pod);
                 if worker.update_pod(pod) {
                     self.worker_cx.resizes.insert(uid);
                 }

@@ -11,15 +11,15 @@ use crate::wire::kubelet_messages::KubeletIn;
 use crate::wire::metrics_server_messages::{MetricsIn, PodSample};
 use crate::wire::node_machine_messages::RuntimeIn;
 
-use super::client_certificate_rotation::ClientCertificate;
 use super::config::{Config, NodeProperties};
-use super::config_data_cache::ConfigCache;
+use super::containers::image_puller::PullQueue;
 use super::eviction_policy::EvictionManagerState;
-use super::image_puller::PullQueue;
-use super::node_registration::{NodeReporter, NodeRequestTag};
-use super::node_shutdown::NodeShutdownState;
+use super::node_management::client_certificate_rotation::ClientCertificate;
+use super::node_management::node_registration::{NodeReporter, NodeRequestTag};
+use super::node_management::node_shutdown::NodeShutdownState;
 use super::pleg::RelistState;
-use super::probe_schedule::ProbeSchedule;
+use super::prober::probe_schedule::ProbeSchedule;
+use super::volumes::config_data_cache::ConfigCache;
 
 /// Identifies the purpose of a kubelet API request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

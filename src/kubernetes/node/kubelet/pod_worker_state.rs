@@ -9,15 +9,15 @@ use crate::kernel::{SimTime, Span, Timer};
 use crate::wire::cri::{ContainerId, ContainerIndex, ProbeKind, RunState, SandboxId};
 
 use super::admission::AdmissionRequests;
-use super::compute_pod_phase::is_sidecar;
-use super::config_volume_refresh::MountedFiles;
-use super::container_status::ObservedContainer;
+use super::containers::resize::ResizeState;
 use super::pod_termination::PendingStop;
-use super::probe_thresholds::ProbeOutcomeCounter;
-use super::resize::ResizeState;
-use super::restart_policy::LastRun;
+use super::prober::probe_thresholds::ProbeOutcomeCounter;
 use super::static_pods::MirrorPodState;
-use super::volume_mounts::PendingMount;
+use super::status::compute_pod_phase::is_sidecar;
+use super::status::container_status::ObservedContainer;
+use super::status::restart_policy::LastRun;
+use super::volumes::config_volume_refresh::MountedFiles;
+use super::volumes::volume_mounts::PendingMount;
 
 #[derive(Clone, Debug)]
 pub(super) struct PodWorker {

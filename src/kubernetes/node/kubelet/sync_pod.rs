@@ -11,11 +11,11 @@ use crate::wire::Cx;
 use crate::wire::cri::{ContainerIndex, CriCall};
 use crate::wire::kubelet_messages::{KubeletIn, KubeletTimer};
 
+use super::containers::resize::ResizeState;
 use super::pod_updates::is_terminal_phase;
 use super::pod_worker_context::WorkerContext;
 use super::pod_worker_state::{PodStage, PodWorker, SyncStep};
-use super::resize::ResizeState;
-use super::restart_policy::{effective_restart_policy, should_restart};
+use super::status::restart_policy::{effective_restart_policy, should_restart};
 
 impl WorkerContext {
     /// Reports a pod's status and starts its next action.

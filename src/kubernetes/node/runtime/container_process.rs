@@ -19,7 +19,7 @@ use crate::images::commands::CommandBehavior;
 use crate::images::{Catalog, rules};
 
 #[derive(Clone, Debug)]
-pub(super) struct ContainerProcess {
+pub(crate) struct ContainerProcess {
     pub(super) pod: Uid,
     pub(super) sandbox: SandboxId,
     pub(super) index: ContainerIndex,

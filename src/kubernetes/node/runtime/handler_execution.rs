@@ -15,7 +15,7 @@ use crate::wire::cri::{ContainerId, HookKind, ProbeKind, ProbeOutcome, RuntimeRe
 use super::Runtime;
 use super::container_process::ContainerProcess;
 use super::handler_specs::{self, HookAction};
-use super::http_responses::{ProxyClient, Served};
+use super::network::http_responses::{ProxyClient, Served};
 use super::sandbox::Sandbox;
 use super::steady_probes::MAX_STEADY_LATENCY;
 

@@ -9,7 +9,7 @@ use crate::wire::{Cx, Note};
 use super::Runtime;
 use super::container_process::PlannedExit;
 use super::cri_calls::SIGKILLED;
-use super::node_usage::DataWrite;
+use super::resource_usage::node_usage::DataWrite;
 
 impl Runtime {
     pub(super) fn inject_fault(&mut self, cx: &mut Cx<'_>, fault: RuntimeFault) {

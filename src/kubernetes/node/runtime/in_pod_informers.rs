@@ -22,7 +22,7 @@ use crate::wire::pod_api_calls::{InformerGroup, ListOutcome, PodApiCallSequence}
 
 use super::Runtime;
 use super::container_process::PlannedExit;
-use super::endpoint_selection::EndpointSelection;
+use super::network::endpoint_selection::EndpointSelection;
 use super::watches_required_by_image::{NGINX, WatchSpec, required_watches};
 
 /// The random stream for watch timeouts.

@@ -13,8 +13,7 @@
 //! | `actual_container_state` | the machine's actual state, for observers |
 //! | `pod_inspection` | containers and the network, for `logs` and `exec` |
 //! | `processes` | the shell, files and logs inside containers |
-//! | `pod_requests` | network requests of the shell's commands |
-//! | `http_responses` | a server's response to a command, a probe or a client; proxies |
+//! | `network/` | name resolution, routing, policies and responses |
 //! | `config` | latencies, images, behaviour of applications |
 //! | `image_store` | the image store and pulls |
 //! | `container_process` | one container: lifecycle, work, CPU, queue |
@@ -22,55 +21,39 @@
 //! | `derive_program_model` | program behavior derived from the command, catalog entry and role |
 //! | `sandbox` `sandbox_stats` | pod sandboxes and IP allocation; their CPU and memory usage |
 //! | `running_pods_from_dump` `dump_readiness` `dump_images` | pods, container readiness and images restored from a cluster dump |
-//! | `node_usage` `oom_score` `tmpfs_size` | memory and disk pressure |
+//! | `resource_usage/` | memory and disk pressure |
 //! | `cri_calls` `handler_execution` | CRI call handlers; probes and hooks |
 //! | `steady_probes` | detecting probes that cannot fail and can be skipped |
-//! | `data_plane` | rules, connections, requests |
 //! | `resize` | changing the limits of running containers |
-//! | `dns_resolver` | DNS: the resolver's cache, queries to the cluster's DNS |
-//! | `service_routing` `endpoint_selection` | connection routing: entry points, policies, proxy modes |
 //! | `in_pod_informers` `watches_required_by_image` | informers of in-pod controllers and the resources they watch |
-//! | `ingress_forwarding` | request routing in an ingress controller |
-//! | `admission_webhook_serving` | serving admission webhook calls |
-//! | `kube_proxy_lifetime` | starting and stopping the proxy with its container |
-//! | `network_policy_enforcement` | NetworkPolicy enforcement |
 //! | `in_machine_faults` | fault injection |
 //! | `program_model_cache` | cached program models |
 
 mod actual_container_state;
-mod admission_webhook_serving;
 mod config;
 mod container_process;
 mod cri_calls;
-mod data_plane;
 mod derive_program_model;
-mod dns_resolver;
 mod dump_images;
 mod dump_readiness;
-mod endpoint_selection;
 mod handler_execution;
 mod handler_specs;
-mod http_responses;
 mod image_store;
 mod in_machine_faults;
 mod in_pod_informers;
-mod ingress_forwarding;
-mod kube_proxy_lifetime;
-mod network_policy_enforcement;
-mod node_usage;
-mod oom_score;
+mod network;
 mod pod_inspection;
-mod pod_requests;
 mod processes;
 mod program_model_cache;
 mod resize;
+mod resource_usage;
 mod running_pods_from_dump;
 mod sandbox;
 mod sandbox_stats;
-mod service_routing;
 mod steady_probes;
-mod tmpfs_size;
 mod watches_required_by_image;
+
+use network::{dns_resolver, http_responses, service_routing};
 
 use std::sync::Arc;
 
@@ -87,14 +70,13 @@ pub use crate::wire::pod_network_routes::PodNetworkRoutes;
 pub use actual_container_state::PodActivity;
 pub use config::{AppModels, Config, ImageModel, ImageOverrides, SETTINGS};
 use container_process::ContainerProcess;
-pub use dns_resolver::DnsLookupMode;
 pub use dump_images::DumpedImages;
 pub use dump_readiness::KnownHealthyContainers;
 use image_store::ImageStore;
 #[doc(hidden)]
 pub use image_store::matches_image;
-pub use kube_proxy_lifetime::is_kube_proxy;
-pub use node_usage::NodeResourceLimits;
+pub use network::dns_resolver::DnsLookupMode;
+pub use network::kube_proxy_lifetime::is_kube_proxy;
 #[doc(hidden)]
 pub use pod_inspection::ContainerRun;
 #[doc(hidden)]
@@ -102,6 +84,7 @@ pub use processes::{
     ExternalProgram, FileContent, LogCursor, LogLine, MAX_CATCH_UP_ROUNDS, MAX_LOG_BYTES,
     ProgramFinding, Session, SessionOutput, WorkloadId, placeholder_token,
 };
+pub use resource_usage::node_usage::NodeResourceLimits;
 use sandbox::Sandbox;
 
 #[doc(hidden)]

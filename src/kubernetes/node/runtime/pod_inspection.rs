@@ -8,7 +8,7 @@ use crate::wire::cri::{ContainerId, ContainerIndex, RunState};
 use crate::wire::node_machine_messages::{AppModel, ProxyRules, ServiceRules, TargetEndpoint};
 
 use super::Runtime;
-use super::endpoint_selection::{EndpointSelection, NodeTopology};
+use super::network::endpoint_selection::{EndpointSelection, NodeTopology};
 
 /// One run of a container.
 #[doc(hidden)]

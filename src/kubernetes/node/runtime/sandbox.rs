@@ -10,7 +10,7 @@ use super::Runtime;
 
 /// The network namespace that a pod's containers share.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Sandbox {
+pub(crate) struct Sandbox {
     pub(super) pod: Arc<Pod>,
     pub(super) ip: Str,
     /// The last octet of `ip`; 0 on the host network.

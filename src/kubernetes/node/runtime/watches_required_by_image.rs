@@ -12,7 +12,7 @@ use crate::api::{Container, Kind, Pod, Str};
 use crate::images::reference::{parse_tag_version, repository, tag};
 use crate::wire::pod_api_calls::InformerGroup;
 
-use super::dns_resolver::is_cluster_dns;
+use super::network::dns_resolver::is_cluster_dns;
 
 /// The image of ingress-nginx.
 pub(super) const NGINX: &str = "ingress-nginx/controller";

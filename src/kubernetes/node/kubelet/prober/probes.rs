@@ -1,0 +1,369 @@
+//! Runs probes periodically, counts their results, and acts on them.
+//!
+//! Source: kubernetes/kubernetes:pkg/kubelet/prober/{worker,prober_manager}.go.
+
+use crate::api::pod::Probe;
+use crate::api::{Container, IntOrString, Str};
+use crate::client::EventDetails;
+use crate::kernel::{SimTime, Span};
+use crate::wire::Cx;
+use crate::wire::cri::{ContainerId, ContainerIndex, CriCall, ProbeKind, ProbeOutcome, RunState};
+use crate::wire::kubelet_messages::{KubeletIn, KubeletTimer};
+
+use super::probe_schedule::{ProbeTick, Prober};
+use crate::kubelet::pod_termination::effective_grace_period;
+use crate::kubelet::pod_worker_context::WorkerContext;
+use crate::kubelet::pod_worker_state::{ContainerRecord, PodStage, PodWorker, ProbeCounters};
+use crate::kubelet::status::restart_policy::LastRun;
+use crate::kubelet::sync_pod::container_name_at;
+
+fn container_probe(container: &Container, kind: ProbeKind) -> Option<&Probe> {
+    match kind {
+        ProbeKind::Startup => container.startup_probe.as_ref(),
+        ProbeKind::Readiness => container.readiness_probe.as_ref(),
+        ProbeKind::Liveness => container.liveness_probe.as_ref(),
+    }
+}
+
+fn span_from_seconds(count: i32) -> Span {
+    Span::secs(u64::try_from(count).unwrap_or(0))
+}
+
+impl WorkerContext {
+    /// Starts the probes of a running container. A startup probe delays the other two.
+    pub(crate) fn begin_probes(
+        &mut self,
+        cx: &mut Cx<'_>,
+        worker: &mut PodWorker,
+        index: ContainerIndex,
+    ) {
+        let Some(container) = index.of(&worker.pod.spec) else { return };
+        let [startup, readiness, liveness] =
+            [ProbeKind::Startup, ProbeKind::Readiness, ProbeKind::Liveness]
+                .map(|kind| container_probe(container, kind).is_some());
+        let on_probe_result = startup || readiness || liveness;
+        if !on_probe_result || index.is_init(&worker.pod.spec) && !worker.is_sidecar(index) {
+            return;
+        }
+        self.wake_probes(cx, Some(worker.uid()));
+        worker.container_record_mut(index).probes = Some(Box::<ProbeCounters>::default());
+        if worker.container_record(index).started {
+            self.begin_readiness_and_liveness_probes(cx, worker, index);
+        } else {
+            self.schedule_first_probe(cx, worker, (index, ProbeKind::Startup));
+        }
+    }
+
+    fn begin_readiness_and_liveness_probes(
+        &mut self,
+        cx: &mut Cx<'_>,
+        worker: &mut PodWorker,
+        index: ContainerIndex,
+    ) {
+        let record = worker.container_record(index);
+        let Some(container) = record.container else { return };
+        // Also run the readiness probe immediately, so that traffic is not delayed.
+        if let (Some(probe), Some(since)) =
+            (self.probe_spec(worker, index, ProbeKind::Readiness), running_since(record))
+            && cx.now() >= since + span_from_seconds(probe.initial_delay_seconds)
+        {
+            self.run_probe(cx, container, (ProbeKind::Readiness, probe));
+        }
+        self.schedule_first_probe(cx, worker, (index, ProbeKind::Readiness));
+        self.schedule_first_probe(cx, worker, (index, ProbeKind::Liveness));
+    }
+
+    fn probe_spec<'w>(
+        &self,
+        worker: &'w PodWorker,
+        index: ContainerIndex,
+        kind: ProbeKind,
+    ) -> Option<&'w Probe> {
+        container_probe(index.of(&worker.pod.spec)?, kind)
+    }
+
+    fn run_probe(
+        &self,
+        cx: &mut Cx<'_>,
+        container: ContainerId,
+        (probe, spec): (ProbeKind, &Probe),
+    ) {
+        let timeout = span_from_seconds(spec.timeout_seconds.max(1));
+        self.call_runtime(cx, CriCall::Probe { container, probe, timeout });
+    }
+
+    /// Returns the time from which a probe's period is measured, which is normally when the kubelet first saw
+    /// the pod. If the kubelet started less than one period ago, a random time in the next period is used to
+    /// spread out the probes. Container restarts do not change this time.
+    ///
+    /// Source: kubernetes/kubernetes:pkg/kubelet/prober/worker.go `run`.
+    fn probe_epoch(
+        &self,
+        cx: &mut Cx<'_>,
+        worker: &mut PodWorker,
+        (index, kind, period): (ContainerIndex, ProbeKind, Span),
+    ) -> SimTime {
+        let mut epochs = worker.extra.iter().flat_map(|extra| &extra.probe_epochs);
+        if let Some((.., base)) = epochs.find(|entry| (entry.0, entry.1) == (index, kind)) {
+            return *base;
+        }
+        if cx.now().since(self.started_at) >= period {
+            return worker.seen_at;
+        }
+        let base = cx.now() + self.random_delay(cx, period);
+        worker.extra_mut().probe_epochs.push((index, kind, base));
+        base
+    }
+
+    fn schedule_first_probe(
+        &mut self,
+        cx: &mut Cx<'_>,
+        worker: &mut PodWorker,
+        (index, kind): (ContainerIndex, ProbeKind),
+    ) {
+        let Some(probe) = self.probe_spec(worker, index, kind) else { return };
+        let record = worker.container_record(index);
+        let (Some(container), Some(since)) = (record.container, running_since(record)) else {
+            return;
+        };
+        let period = span_from_seconds(probe.period_seconds.max(1));
+        let timeout = span_from_seconds(probe.timeout_seconds.max(1));
+        let now = cx.now();
+        // Find the probe's next scheduled execution after the initial delay has passed.
+        let earliest = now.max(since + span_from_seconds(probe.initial_delay_seconds));
+        let base = self.probe_epoch(cx, worker, (index, kind, period));
+        let elapsed = earliest.since(base).as_nanos();
+        let ticks = elapsed.div_ceil(period.as_nanos());
+        let at = base + period.saturating_mul(ticks);
+        if self.lets_probes_sleep {
+            let key = (worker.uid(), container, kind);
+            self.probes.add(Prober { key, period, timeout, cause: cx.event() }, now, at);
+        }
+        self.schedule_probe(cx, worker, (container, kind), at.since(now));
+    }
+
+    fn schedule_probe(
+        &self,
+        cx: &mut Cx<'_>,
+        worker: &PodWorker,
+        (container, kind): (ContainerId, ProbeKind),
+        wait: Span,
+    ) {
+        cx.after(wait, KubeletIn::Timer(KubeletTimer::Probe(worker.uid(), container, kind)));
+    }
+
+    pub(crate) fn on_probe_due(
+        &mut self,
+        cx: &mut Cx<'_>,
+        worker: &mut PodWorker,
+        (container, kind): (ContainerId, ProbeKind),
+        tick: Option<ProbeTick>,
+    ) {
+        let Some(index) = worker.find_container_index(container) else { return };
+        let Some(probe) = self.probe_spec(worker, index, kind) else { return };
+        let record = worker.container_record(index);
+        let finished = kind == ProbeKind::Startup && record.started;
+        // Only the readiness probe runs during termination.
+        let stopping = record.stopping || worker.stage != PodStage::Active;
+        if !record.is_running() || finished || stopping && kind != ProbeKind::Readiness {
+            return;
+        }
+        if tick.is_some_and(|tick| self.try_skip_tick(cx, (&*worker, index), tick)) {
+            return;
+        }
+        self.run_probe(cx, container, (kind, probe));
+        self.schedule_probe(
+            cx,
+            worker,
+            (container, kind),
+            span_from_seconds(probe.period_seconds.max(1)),
+        );
+    }
+
+    pub(crate) fn on_probe_result(
+        &mut self,
+        cx: &mut Cx<'_>,
+        worker: &mut PodWorker,
+        (container, kind, outcome, output): (ContainerId, ProbeKind, ProbeOutcome, Str),
+    ) {
+        let Some(index) = worker.find_container_index(container) else { return };
+        let Some(probe) = self.probe_spec(worker, index, kind).cloned() else { return };
+        let record = worker.container_record_mut(index);
+        let finished = kind == ProbeKind::Startup && record.started;
+        if !record.is_running() || finished || record.stopping && kind != ProbeKind::Readiness {
+            return;
+        }
+        let Some(counters) = &mut record.probes else { return };
+        if outcome == ProbeOutcome::Errored {
+            // A probe error counts as neither success nor failure.
+            let message = probe_failure_message(worker, index, kind, outcome);
+            return self.record_event(cx, &worker.pod, EventDetails::warning("Unhealthy", message));
+        }
+        let success = outcome == ProbeOutcome::Success;
+        let result = counters.get_mut(kind).observe(kind, &probe, success);
+        if !success {
+            let mut message = probe_failure_message(worker, index, kind, outcome);
+            // The output of an HTTP probe is the actual status code, so remove the default code from the end
+            // of the message.
+            if probe.http_get.is_some() && !output.is_empty() {
+                message.truncate(message.trim_end_matches(|ch: char| ch.is_ascii_digit()).len());
+            }
+            message += output.trim_end();
+            self.record_event(cx, &worker.pod, EventDetails::warning("Unhealthy", message));
+        }
+        match (kind, result) {
+            (_, None) | (ProbeKind::Liveness, Some(true)) => {}
+            (ProbeKind::Readiness, Some(ready)) => {
+                let record = worker.container_record_mut(index);
+                if record.ready != ready {
+                    record.ready = ready;
+                    self.report_status(cx, worker, worker.stage == PodStage::Stopped);
+                }
+            }
+            (ProbeKind::Startup, Some(true)) => {
+                worker.container_record_mut(index).started = true;
+                self.begin_readiness_and_liveness_probes(cx, worker, index);
+                self.sync(cx, worker);
+            }
+            (ProbeKind::Startup | ProbeKind::Liveness, Some(false)) => {
+                self.kill_unhealthy_container(cx, worker, index, kind);
+            }
+        }
+    }
+
+    fn kill_unhealthy_container(
+        &mut self,
+        cx: &mut Cx<'_>,
+        worker: &mut PodWorker,
+        index: ContainerIndex,
+        kind: ProbeKind,
+    ) {
+        if worker.stage != PodStage::Active {
+            return;
+        }
+        let spec = self.probe_spec(worker, index, kind);
+        let period = spec.and_then(|probe| probe.termination_grace_period_seconds);
+        let period = period.and_then(|seconds| u64::try_from(seconds).ok()).map(Span::secs);
+        // The deletion grace period takes precedence for a pod that is being deleted.
+        let grace = period
+            .filter(|_| !worker.is_deleting())
+            .unwrap_or_else(|| effective_grace_period(worker));
+        let (name, probe) = (container_name_at(worker, index), probe_name(kind).to_lowercase());
+        let message = format!("Container {name} failed {probe} probe, will be restarted");
+        self.kill_container(cx, worker, index, (grace, message));
+    }
+}
+
+/// The start time of the newest run, if the last relist saw it running.
+fn running_since(record: &ContainerRecord) -> Option<SimTime> {
+    if let LastRun::Known(RunState::Running { since }) = record.observed.newest {
+        Some(since)
+    } else {
+        None
+    }
+}
+
+const fn probe_name(kind: ProbeKind) -> &'static str {
+    match kind {
+        ProbeKind::Startup => "Startup",
+        ProbeKind::Readiness => "Readiness",
+        ProbeKind::Liveness => "Liveness",
+    }
+}
+
+/// The Event message for a failed probe.
+/// Simplified: a probe without a handler is treated as HTTP.
+fn probe_failure_message(
+    worker: &PodWorker,
+    index: ContainerIndex,
+    kind: ProbeKind,
+    outcome: ProbeOutcome,
+) -> String {
+    let container = index.of(&worker.pod.spec);
+    let probe = container.and_then(|container| container_probe(container, kind));
+    let ip = worker.sandbox.as_ref().map(|(_, ip)| ip.clone()).unwrap_or_default();
+    let address = |port: &IntOrString| {
+        let port = container.and_then(|container| container.resolve_port(port)).unwrap_or_default();
+        format!("{ip}:{port}")
+    };
+    let detail = match probe {
+        Some(Probe { exec: Some(exec), .. }) => exec_probe_error(&exec.command, outcome),
+        Some(Probe { tcp_socket: Some(tcp), .. }) => tcp_probe_error(&address(&tcp.port), outcome),
+        Some(Probe { grpc: Some(grpc), .. }) => {
+            tcp_probe_error(&address(&IntOrString::Int(grpc.port)), outcome)
+        }
+        Some(Probe { http_get: Some(get), .. }) => {
+            http_probe_error((&get.scheme, &address(&get.port), &get.path), outcome)
+        }
+        Some(_) | None => http_probe_error(("HTTP", &ip, "/"), outcome),
+    };
+    let verb = if outcome == ProbeOutcome::Errored {
+        "errored and resulted in unknown state"
+    } else {
+        "failed"
+    };
+    format!("{} probe {verb}: {detail}", probe_name(kind))
+}
+
+fn http_probe_error((scheme, address, path): (&str, &str, &str), outcome: ProbeOutcome) -> String {
+    let slash = if path.starts_with('/') { "" } else { "/" };
+    let is_https = scheme == "HTTPS";
+    let get = format!("Get \"http{}://{address}{slash}{path}\"", if is_https { "s" } else { "" });
+    match outcome {
+        ProbeOutcome::Success => String::new(),
+        ProbeOutcome::Refused => format!("{get}: dial tcp {address}: connect: connection refused"),
+        ProbeOutcome::Misunderstood if is_https => {
+            format!("{get}: http: server gave HTTP response to HTTPS client")
+        }
+        ProbeOutcome::Misunderstood => {
+            format!(
+                "{get}: net/http: HTTP/1.x transport connection broken: malformed HTTP response"
+            )
+        }
+        ProbeOutcome::Unhealthy => "HTTP probe failed with statuscode: 503".to_owned(),
+        ProbeOutcome::NotFound | ProbeOutcome::Errored => {
+            "HTTP probe failed with statuscode: 404".to_owned()
+        }
+        ProbeOutcome::TimedOut => format!(
+            "{get}: context deadline exceeded (Client.Timeout exceeded while awaiting headers)"
+        ),
+    }
+}
+
+fn tcp_probe_error(address: &str, outcome: ProbeOutcome) -> String {
+    match outcome {
+        ProbeOutcome::Success => String::new(),
+        ProbeOutcome::Refused
+        | ProbeOutcome::Unhealthy
+        | ProbeOutcome::NotFound
+        | ProbeOutcome::Errored => {
+            format!("dial tcp {address}: connect: connection refused")
+        }
+        ProbeOutcome::Misunderstood => {
+            format!(
+                "timeout: failed to connect service \"{address}\" within 1s: context deadline exceeded"
+            )
+        }
+        ProbeOutcome::TimedOut => format!("dial tcp {address}: i/o timeout"),
+    }
+}
+
+fn exec_probe_error(command: &[Str], outcome: ProbeOutcome) -> String {
+    match outcome {
+        ProbeOutcome::Success
+        | ProbeOutcome::Refused
+        | ProbeOutcome::Unhealthy
+        | ProbeOutcome::Misunderstood
+        | ProbeOutcome::NotFound => String::new(),
+        ProbeOutcome::Errored => {
+            let program = command.first().map_or("", Str::as_str);
+            format!(
+                "rpc error: code = Unknown desc = failed to exec in container: exec: \"{program}\": executable file not found in $PATH"
+            )
+        }
+        ProbeOutcome::TimedOut => {
+            let command: Vec<&str> = command.iter().map(Str::as_str).collect();
+            format!("command timed out: \"{}\"", command.join(" "))
+        }
+    }
+}

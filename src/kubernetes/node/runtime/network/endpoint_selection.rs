@@ -1,0 +1,270 @@
+//! Selects the endpoints that a connection to a Service may reach from this node.
+
+use crate::api::service::{Endpoint, EndpointConditions, EndpointPort, ServicePort};
+use crate::api::service_traffic::OptionalEndpointHints;
+use crate::api::{ObjectKey, Str};
+use crate::wire::node_machine_messages::{ServiceRules, TargetEndpoint};
+use crate::wire::request_hop::{EndpointChoice, EndpointScope, SelectionMethod};
+
+/// The eligible endpoints for one Service port.
+#[derive(Clone, Copy)]
+pub(crate) struct EndpointSelection<'r> {
+    rules: &'r ServiceRules,
+    port: Option<&'r ServicePort>,
+    scope: TopologyScope<'r>,
+    /// No endpoint is ready, so terminating endpoints that still serve are used.
+    terminating_only: bool,
+    pub(crate) count: usize,
+}
+
+/// The node and zone where a connection originates.
+#[derive(Clone, Copy)]
+pub(crate) struct NodeTopology<'r> {
+    pub(crate) node: &'r str,
+    /// The `topology.kubernetes.io/zone` label, or empty.
+    pub(crate) zone: &'r str,
+}
+
+/// Restricts the eligible endpoints by topology.
+#[derive(Clone, Copy)]
+enum TopologyScope<'r> {
+    Everywhere,
+    /// Traffic policy `Local`: only pods on this node, even if there are none.
+    Local(&'r str),
+    /// Use only the endpoints whose topology hints include this node.
+    Node(&'r str),
+    /// Use only the endpoints whose topology hints include this zone.
+    Zone(&'r str),
+}
+
+impl<'r> EndpointSelection<'r> {
+    /// All endpoints for a port number; 0 means the first port.
+    pub(crate) fn for_port(rules: &'r ServiceRules, number: i32) -> Self {
+        EndpointSelection::in_scope(rules, number, TopologyScope::Everywhere)
+    }
+
+    /// The endpoints reachable from `origin`. `external` marks traffic from outside the cluster.
+    ///
+    /// Source: kubernetes/kubernetes:pkg/proxy/topology.go `CategorizeEndpoints`.
+    pub(crate) fn reachable_from(
+        rules: &'r ServiceRules,
+        number: i32,
+        (origin, external): (NodeTopology<'r>, bool),
+    ) -> Self {
+        let service = &rules.service;
+        let is_local =
+            if external { service.keeps_outside_local() } else { service.keeps_inside_local() };
+        if is_local {
+            return EndpointSelection::in_scope(rules, number, TopologyScope::Local(origin.node));
+        }
+        let all = EndpointSelection::for_port(rules, number);
+        let scope = all.scope_from_hints(origin);
+        let is_all = matches!(scope, TopologyScope::Everywhere);
+        if is_all { all } else { EndpointSelection::in_scope(rules, number, scope) }
+    }
+
+    /// Selects ready endpoints, falling back to terminating ones that are still serving.
+    fn in_scope(rules: &'r ServiceRules, number: i32, scope: TopologyScope<'r>) -> Self {
+        let mut ports = rules.service.spec.ports.iter();
+        let port = ports.find(|port| number == 0 || port.port == number);
+        let mut endpoints =
+            EndpointSelection { rules, port, scope, terminating_only: false, count: 0 };
+        endpoints.count = endpoints.iter().count();
+        if endpoints.count == 0 {
+            endpoints.terminating_only = true;
+            endpoints.count = endpoints.iter().count();
+        }
+        endpoints
+    }
+
+    /// Hints apply only if every ready endpoint has one and at least one matches `origin`.
+    ///
+    /// Source: kubernetes/kubernetes:pkg/proxy/topology.go `topologyModeFromHints`.
+    fn scope_from_hints(&self, origin: NodeTopology<'r>) -> TopologyScope<'r> {
+        let is_hinted = |is_for: &dyn Fn(&OptionalEndpointHints) -> Option<bool>| {
+            let mut found = false;
+            for (endpoint, _) in self.iter() {
+                let Some(matches) = is_for(&endpoint.hints) else { return false };
+                found |= matches;
+            }
+            found
+        };
+        if self.terminating_only {
+            TopologyScope::Everywhere
+        } else if is_hinted(&|hints| hints.is_for_node(origin.node)) {
+            TopologyScope::Node(origin.node)
+        } else if is_hinted(&|hints| hints.is_for_zone(origin.zone)) {
+            TopologyScope::Zone(origin.zone)
+        } else {
+            TopologyScope::Everywhere
+        }
+    }
+
+    fn is_eligible(&self, endpoint: &Endpoint) -> bool {
+        let EndpointConditions { ready, serving, terminating } = endpoint.conditions;
+        let in_scope = match self.scope {
+            TopologyScope::Everywhere => true,
+            TopologyScope::Local(node) => endpoint.node_name == node,
+            TopologyScope::Node(node) => endpoint.hints.is_for_node(node) == Some(true),
+            TopologyScope::Zone(zone) => endpoint.hints.is_for_zone(zone) == Some(true),
+        };
+        in_scope && if self.terminating_only { serving && terminating } else { ready }
+    }
+
+    /// Written as a loop, because every request calls it several times and nested adapters are costly to set up.
+    fn iter(&self) -> impl Iterator<Item = (&'r Endpoint, &'r EndpointPort)> + use<'r> {
+        let (selection, mut slices) = (*self, self.rules.slices.iter());
+        let (mut endpoints, mut port) = (std::slice::Iter::<Endpoint>::default(), None);
+        std::iter::from_fn(move || {
+            loop {
+                if let Some(port) = port
+                    && let Some(endpoint) =
+                        endpoints.find(|endpoint| selection.is_eligible(endpoint))
+                {
+                    return Some((endpoint, port));
+                }
+                let (slice, name) = (slices.next()?, &selection.port?.name);
+                port = slice.ports.iter().find(|port| port.name == *name);
+                endpoints = slice.endpoints.iter();
+            }
+        })
+    }
+
+    pub(crate) fn targets(&self) -> impl Iterator<Item = TargetEndpoint> {
+        self.iter().filter_map(to_target_endpoint).map(|(target, _)| target)
+    }
+
+    pub(crate) fn targets_with_nodes(self) -> impl Iterator<Item = (TargetEndpoint, &'r Str)> {
+        self.iter().filter_map(to_target_endpoint)
+    }
+
+    /// The endpoint at `index` and its node name.
+    pub(crate) fn endpoint_at(&self, index: usize) -> Option<(TargetEndpoint, &'r Str)> {
+        self.iter().nth(index).and_then(to_target_endpoint)
+    }
+
+    pub(crate) fn find_by_address(&self, address: &str) -> Option<(TargetEndpoint, &'r Str)> {
+        let has_address =
+            |endpoint: &Endpoint| endpoint.addresses.first().is_some_and(|first| first == address);
+        self.iter().find(|(endpoint, _)| has_address(endpoint)).and_then(to_target_endpoint)
+    }
+
+    /// Describes a selected endpoint and the component that selected it.
+    pub(crate) fn describe_choice(
+        &self,
+        method: SelectionMethod,
+        found: Option<(TargetEndpoint, &Str)>,
+    ) -> Option<EndpointChoice> {
+        let scope = match self.scope {
+            TopologyScope::Everywhere => EndpointScope::Everywhere,
+            TopologyScope::Local(_) => EndpointScope::Local,
+            TopologyScope::Node(_) => EndpointScope::Node,
+            TopologyScope::Zone(_) => EndpointScope::Zone,
+        };
+        let (target, node) = found?;
+        Some(EndpointChoice {
+            by: method,
+            among: self.count,
+            reach: scope,
+            target,
+            node: node.clone(),
+        })
+    }
+
+    /// The Service port, before translation to the target port.
+    pub(crate) fn service_port(&self) -> Option<i32> {
+        self.port.map(|port| port.port)
+    }
+
+    pub(crate) fn is_terminating_only(&self) -> bool {
+        self.terminating_only
+    }
+}
+
+fn to_target_endpoint<'r>(
+    (endpoint, port): (&'r Endpoint, &EndpointPort),
+) -> Option<(TargetEndpoint, &'r Str)> {
+    let pod = endpoint.target_ref.as_ref().map_or_else(ObjectKey::default, |pod| pod.key());
+    let address = endpoint.addresses.first()?.clone();
+    let (port, protocol) = (port.port, port.protocol.clone());
+    Some((TargetEndpoint { address, port, protocol, pod }, &endpoint.node_name))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::api::{Kind, Object};
+    use serde_json::{Value, json};
+    use std::sync::Arc;
+
+    const ORIGIN: NodeTopology<'static> = NodeTopology { node: "n1", zone: "a" };
+
+    /// Builds the rules of a Service whose ready pods have these nodes and zones.
+    fn make_service_rules(spec: Value, pods: &[(&str, &str)]) -> ServiceRules {
+        let mut json = json!({"spec": spec});
+        json["spec"]["ports"] = json!([{"port": 80}]);
+        let service = Object::from_json(Kind::Service, json).expect("a Service");
+        let service = service.as_kind::<crate::api::Service>().expect("a Service").clone();
+        let mut slice = crate::api::EndpointSlice::default();
+        slice.ports.push(crate::api::service::EndpointPort { port: 8080, ..Default::default() });
+        for (number, (node, zone)) in pods.iter().enumerate() {
+            let conditions = EndpointConditions { ready: true, serving: true, terminating: false };
+            let addresses = vec![format!("10.244.0.{number}").into()];
+            let mut endpoint = Endpoint { addresses, conditions, ..Endpoint::default() };
+            (endpoint.node_name, endpoint.zone) = ((*node).into(), (*zone).into());
+            endpoint.hints = service.hints_for(&endpoint);
+            slice.endpoints.push(endpoint);
+        }
+        ServiceRules::new(service, vec![Arc::new(slice)])
+    }
+
+    fn selected_node_names(rules: &ServiceRules, external: bool) -> Vec<String> {
+        let endpoints = EndpointSelection::reachable_from(rules, 0, (ORIGIN, external));
+        (0..endpoints.count)
+            .filter_map(|index| Some(endpoints.endpoint_at(index)?.1.to_string()))
+            .collect()
+    }
+
+    #[test]
+    fn local_traffic_policy_selects_only_pods_on_the_node() {
+        let pods = [("n1", "a"), ("n2", "a")];
+        let external = json!({"type": "NodePort", "externalTrafficPolicy": "Local"});
+        let external = make_service_rules(external, &pods);
+        assert_eq!(
+            (
+                selected_node_names(&external, true).len(),
+                selected_node_names(&external, false).len()
+            ),
+            (1, 2)
+        );
+        let internal_local = make_service_rules(json!({"internalTrafficPolicy": "Local"}), &pods);
+        assert_eq!(selected_node_names(&internal_local, false), ["n1"]);
+        assert!(
+            selected_node_names(
+                &make_service_rules(json!({"internalTrafficPolicy": "Local"}), &pods[1..]),
+                false
+            )
+            .is_empty()
+        );
+    }
+
+    #[test]
+    fn traffic_distribution_falls_back_from_node_to_zone_to_all_endpoints() {
+        let nodes_for = |distribution: &str, pods: &[(&str, &str)]| {
+            selected_node_names(
+                &make_service_rules(json!({"trafficDistribution": distribution}), pods),
+                false,
+            )
+        };
+        let all = [("n1", "a"), ("n2", "a"), ("n3", "b")];
+        assert_eq!(nodes_for("PreferSameNode", &all), ["n1"]);
+        assert_eq!(
+            nodes_for("PreferSameNode", &all[1..]),
+            ["n2"],
+            "no pod here, but one in the zone"
+        );
+        assert_eq!(nodes_for("PreferClose", &all), ["n1", "n2"]);
+        assert_eq!(nodes_for("PreferSameZone", &all[2..]), ["n3"], "none in the zone");
+        assert_eq!(nodes_for("", &all).len(), 3);
+    }
+}
