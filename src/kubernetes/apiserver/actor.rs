@@ -15,21 +15,21 @@ use crate::wire::{Cx, Msg};
 use super::added_events::AddedEvents;
 use super::admission::{AdmissionRegistrations, REGISTRATIONS, Tolerations};
 use super::admission_webhook_calls::WebhookNetwork;
-use super::authorize::AuthzWebhookCache;
+use super::auth::authorize::AuthzWebhookCache;
 use super::awaiting_authorization_webhook::PendingAccessReview;
-use super::bootstrap_objects::BootstrapProgress;
 use super::client_connections::ClientConnections;
 use super::config::Config;
-use super::encryption_at_rest::EncryptionConfiguration;
-use super::etcd_client::{EtcdClient, EtcdRequester};
-use super::etcd_compaction::Compactor;
-use super::event_ttl_leases::EventLeases;
 use super::flow_control::KINDS as FLOW_CONTROL;
 use super::in_flight_requests::InFlightRequests;
 use super::pod_spec_interning::PodSpecInterner;
-use super::watchcache::{CacheSyncState, KindCache};
-use super::watches::ClientWatches;
-use super::write_txn::read_request;
+use super::storage::bootstrap_objects::BootstrapProgress;
+use super::storage::encryption_at_rest::EncryptionConfiguration;
+use super::storage::etcd_client::{EtcdClient, EtcdRequester};
+use super::storage::etcd_compaction::Compactor;
+use super::storage::event_ttl_leases::EventLeases;
+use super::storage::watchcache::{CacheSyncState, KindCache};
+use super::storage::watches::ClientWatches;
+use super::storage::write_txn::read_request;
 
 /// The random stream for UIDs and name suffixes.
 pub(super) const UID: Purpose = Purpose::named("uid");
@@ -92,7 +92,7 @@ pub struct ApiServer {
     /// The registered admission webhooks and policies.
     pub(super) registrations: Arc<AdmissionRegistrations>,
     /// The purpose of each etcd watch, by watch ID.
-    pub(super) etcd_watches: FixedMap<i64, super::watches::EtcdWatchConsumer>,
+    pub(super) etcd_watches: FixedMap<i64, super::storage::watches::EtcdWatchConsumer>,
     pub(super) next_etcd_watch: i64,
     /// Responses waiting to be collected by external clients, by request number.
     pub(super) external_results: OrderedMap<u64, ExternalResult>,

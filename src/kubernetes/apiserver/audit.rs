@@ -22,7 +22,7 @@ use crate::wire::setting_definition::SettingValue;
 use crate::wire::{Cx, Note};
 
 use super::actor::ApiServer;
-use super::authenticate::{AuthContext, UserIdentity, authenticate_login};
+use super::auth::authenticate::{AuthContext, UserIdentity, authenticate_login};
 use super::in_flight_requests::InFlightRequest;
 
 /// The supported API version of audit policies.
@@ -311,7 +311,7 @@ fn new_audit_event(
 
 #[cfg(test)]
 mod tests {
-    use super::super::authenticate::authenticate;
+    use super::super::auth::authenticate::authenticate;
     use super::*;
 
     #[test]

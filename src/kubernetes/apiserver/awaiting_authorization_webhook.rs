@@ -11,7 +11,7 @@ use crate::wire::apiserver_messages::ApiServerTimer;
 use crate::wire::authorization_webhook_messages::{AccessReview, AuthorizerIn};
 
 use super::actor::{ApiServer, timer_message};
-use super::authorize::AccessReviewResult;
+use super::auth::authorize::AccessReviewResult;
 use super::in_flight_requests::InFlightRequest;
 
 /// The timeout of a webhook call.

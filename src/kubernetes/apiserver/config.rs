@@ -10,9 +10,9 @@ use crate::wire::admission_webhook_messages::WebhookResponseSpec;
 use crate::wire::setting_definition::{Setting, read};
 
 use super::audit::AuditPolicy;
-use super::auth_flags::AuthFlags;
-use super::encryption_at_rest::EncryptionConfiguration;
+use super::auth::auth_flags::AuthFlags;
 use super::flag_types::{Cidr, NodePortRange, PluginNames};
+use super::storage::encryption_at_rest::EncryptionConfiguration;
 
 /// The configuration of an API server.
 #[derive(Clone, Debug, PartialEq, Eq)]

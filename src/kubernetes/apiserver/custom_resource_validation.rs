@@ -17,7 +17,7 @@ use crate::api::{Kind, Object, ObjectKey, Str, Unstructured, custom_resources};
 use crate::wire::api::{ApiCall, Patch};
 
 use super::admission::{AdmissionStop, Attributes, Operation};
-use super::authenticate::UserClass;
+use super::auth::authenticate::UserClass;
 use super::registry::WriteOutcome;
 use super::status_errors;
 

@@ -24,8 +24,8 @@ use crate::wire::etcd::{
 };
 
 use super::actor::{ApiServer, timer_message};
-use super::bootstrap_objects::SERVICE;
-use super::etcd_client::EtcdRequester;
+use super::storage::bootstrap_objects::SERVICE;
+use super::storage::etcd_client::EtcdRequester;
 
 /// The prefix of the lease keys. Each key ends with a server's address.
 const PREFIX: &str = "/registry/masterleases/";

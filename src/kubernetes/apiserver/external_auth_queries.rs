@@ -9,9 +9,11 @@ use crate::wire::api::{Status, StatusReason};
 use crate::wire::external_writes::{Credentials, RequestAttributes, UserInfo};
 
 use super::actor::ApiServer;
-use super::auth_filter::impersonation_attributes;
-use super::authenticate::{AuthContext, UserIdentity, authenticate_login};
-use super::authorize::{AuthzAttributes, AuthzContext, AuthzResource, MASTERS_GROUP, authorize};
+use super::auth::auth_filter::impersonation_attributes;
+use super::auth::authenticate::{AuthContext, UserIdentity, authenticate_login};
+use super::auth::authorize::{
+    AuthzAttributes, AuthzContext, AuthzResource, MASTERS_GROUP, authorize,
+};
 
 impl ApiServer {
     /// The issuer, and the default audience, of service account tokens.

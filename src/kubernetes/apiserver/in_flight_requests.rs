@@ -9,11 +9,11 @@ use crate::wire::external_writes::ExternalWrite;
 use crate::wire::observer_notes::{AdmissionNotice, AuthFailureDetails, CallNote};
 use crate::wire::{Cx, Note};
 
-use super::authenticate::{UserClass, UserIdentity};
-use super::authorize::MASTERS_GROUP;
+use super::auth::authenticate::{UserClass, UserIdentity};
+use super::auth::authorize::MASTERS_GROUP;
 use super::config::Config;
 use super::flow_control::{FlowController, RequestDigest, SeatAssignment};
-use super::write_txn::GuardedWrite;
+use super::storage::write_txn::GuardedWrite;
 
 #[derive(Clone, Debug)]
 pub(super) struct InFlightRequest {

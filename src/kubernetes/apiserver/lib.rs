@@ -11,9 +11,8 @@
 //! | `client_connections` | client connections |
 //! | `in_flight_requests` | in-flight requests, queues, notes for observers |
 //! | `request_handler` `reads` `prepare_writes` `write_txn_result` | request handling |
-//! | `auth_flags` `authenticate` `authorize` `rbac_policy` | authentication, authorization, RBAC |
+//! | `auth/` | authentication and authorization |
 //! | `flow_control` | API Priority and Fairness |
-//! | `auth_filter` | authentication, then authorization |
 //! | `awaiting_authorization_webhook` `admission_webhook_calls` | requests that wait for an authorization or admission webhook |
 //! | `external_writes` `external_auth_queries` | writes and read-only access checks for clients outside the simulation |
 //! | `audit` | audit logging |
@@ -23,11 +22,7 @@
 //! | `custom_resource_validation` | defaulting and validation of custom resources |
 //! | `pod_spec_interning` | interning of equal pod specs |
 //! | `service_allocator` | allocation of cluster IPs and node ports |
-//! | `write_txn` `etcd_keys` | etcd transactions and keys |
-//! | `encryption_at_rest` | encryption at rest |
-//! | `etcd_client` `watch_cache_sync` | the etcd client; keeping the caches in sync |
-//! | `watchcache` `watches` | current state, history, watchers |
-//! | `event_ttl_leases` `etcd_compaction` `bootstrap_objects` | TTL of Events, etcd compaction, bootstrap objects |
+//! | `storage/` | etcd keys and transactions, encryption and the watch cache |
 //! | `added_events` | writing the Events that must not rename pods |
 //! | `endpoint_leases` | the endpoints of the Service `kubernetes` |
 //! | `status_errors` | `Status` errors with Kubernetes' messages |
@@ -47,21 +42,12 @@ mod admission;
 mod admission_webhook_calls;
 mod aliases;
 mod audit;
-mod auth_filter;
-mod auth_flags;
-mod authenticate;
-mod authorize;
+mod auth;
 mod awaiting_authorization_webhook;
-mod bootstrap_objects;
 mod client_connections;
 mod config;
 mod custom_resource_validation;
-mod encryption_at_rest;
 mod endpoint_leases;
-mod etcd_client;
-mod etcd_compaction;
-pub mod etcd_keys;
-mod event_ttl_leases;
 mod eviction_api;
 mod external_auth_queries;
 mod external_writes;
@@ -71,17 +57,15 @@ mod in_flight_requests;
 mod load_balancer;
 mod pod_spec_interning;
 mod prepare_writes;
-mod rbac_policy;
 mod reads;
 mod registry;
 mod request_handler;
 mod service_allocator;
 mod status_errors;
-mod watch_cache_sync;
-mod watchcache;
-mod watches;
-mod write_txn;
+mod storage;
 mod write_txn_result;
+
+pub use storage::etcd_keys;
 
 #[doc(hidden)]
 pub use crate::aliases::apiserver::*;
@@ -89,12 +73,12 @@ pub use crate::aliases::apiserver::*;
 pub use actor::ApiServer;
 pub use admission::{ObservedMutations, PodEdit, injection_requests};
 pub use admission_webhook_calls::WebhookNetwork;
-pub use authorize::WebhookService;
-pub use bootstrap_objects::bootstrap_objects as first_objects;
+pub use auth::authorize::WebhookService;
 pub use config::{Config, SETTINGS};
-pub use encryption_at_rest::{EncryptionConfiguration, EncryptionRule};
 pub use flag_types::{Cidr, NodePortRange, PluginNames};
 pub use load_balancer::{ApiLoadBalancer, BALANCER_SETTINGS, BalancerConfig};
+pub use storage::bootstrap_objects::bootstrap_objects as first_objects;
+pub use storage::encryption_at_rest::{EncryptionConfiguration, EncryptionRule};
 
 /// The former path of these types, kept for compatibility.
 #[doc(hidden)]

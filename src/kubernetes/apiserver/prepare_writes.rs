@@ -9,13 +9,13 @@ use crate::wire::{Cx, additions};
 
 use super::actor::{ADDITION_UID, ApiServer, UID};
 use super::admission::{AdmissionStop, Attributes, Operation, PluginTrace};
-use super::authorize::AuthzContext;
-use super::etcd_client::EtcdRequester;
-use super::event_ttl_leases::EventLeases;
+use super::auth::authorize::AuthzContext;
 use super::in_flight_requests::{InFlightRequest, PendingTxn, RequestStage, RequestState};
 use super::registry::{self, RegistryEnv, WriteOutcome};
 use super::request_handler::RequestPoll;
-use super::write_txn::{GuardedWrite, current_key_value, decode_object};
+use super::storage::etcd_client::EtcdRequester;
+use super::storage::event_ttl_leases::EventLeases;
+use super::storage::write_txn::{GuardedWrite, current_key_value, decode_object};
 use super::{
     admission, custom_resource_validation, etcd_keys, eviction_api, service_allocator,
     status_errors,

@@ -8,8 +8,8 @@ use crate::wire::etcd::{EtcdRequest, KeyRange, RangeRequest, RangeResponse};
 use super::actor::{ApiServer, HEALTH_KEY, has_watch_cache};
 use super::in_flight_requests::{InFlightRequest, RequestState};
 use super::request_handler::RequestPoll;
-use super::watchcache::matches_scope;
-use super::write_txn::{decode_object, read_request, resource_version};
+use super::storage::watchcache::matches_scope;
+use super::storage::write_txn::{decode_object, read_request, resource_version};
 use super::{etcd_keys, status_errors};
 
 impl ApiServer {

@@ -14,9 +14,9 @@ use crate::wire::{Cx, Note};
 
 use super::actor::{ApiServer, timer_message};
 use super::awaiting_authorization_webhook::AuthzWaiter;
-use super::etcd_client::EtcdRequester;
 use super::in_flight_requests::{FlowDecision, InFlightRequest, RequestStage, RequestState};
-use super::write_txn::read_request;
+use super::storage::etcd_client::EtcdRequester;
+use super::storage::write_txn::read_request;
 use super::{etcd_keys, status_errors};
 use crate::api::{Kind, ObjectKey};
 

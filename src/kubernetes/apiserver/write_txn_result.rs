@@ -9,8 +9,8 @@ use super::actor::{ApiServer, has_watch_cache};
 use super::in_flight_requests::{InFlightRequest, PendingTxn, RequestState};
 use super::prepare_writes::ATTEMPTS_MAX;
 use super::request_handler::RequestPoll;
-use super::watchcache::with_resource_version;
-use super::write_txn::{
+use super::storage::watchcache::with_resource_version;
+use super::storage::write_txn::{
     GuardedWrite, current_key_value, first_conflicting_claim, resource_version,
 };
 use super::{service_allocator, status_errors};

@@ -9,12 +9,10 @@
 //! |---|---|
 //! | `manager` | the process: leader election, caches and controller credentials |
 //! | `controller_trait` | the controller interface and the list of controllers |
-//! | `work_queue_runner` | runs one controller: work queue, workers, rate limit |
-//! | `informers` `metadata_cache` `pod_counts_by_owner` `pods_by_pvc` `cache_event` | shared caches and indexes |
-//! | `enqueue_causes` | the events that enqueued keys, for the observers |
+//! | `work_queues/` | running a controller from its work queue |
+//! | `shared_caches/` | shared caches and indexes |
 //! | `config` | the flags |
-//! | `queue_key_display` | formatting of work queue keys |
-//! | `controller_ref_manager` `pod_control` `expectations` `controller_revisions` | helpers shared by several controllers |
+//! | `ownership/` | adopting, creating and deleting pods; revisions |
 //! | `deployment` `replicaset` `statefulset` `daemonset` `job` `cronjob` `garbage_collector` `pod_gc` `namespace` `node_lifecycle` `taint_eviction` `endpoint_slice` `endpoint_slice_mirroring` `api_service_availability` `hpa` `service_account` `service_account_token` `root_ca_publisher` `disruption` `resource_quota` `service_lb` `ingress` `gateway` `certificates` `volume_binder` `volume_provisioner` `attach_detach` `pvc_protection` `pv_protection` `ephemeral_volume` `resource_claim` `device_taint_eviction` | controllers |
 //! | `prometheus_operator` `longhorn_pod_labels` | third-party add-ons whose pods cannot be derived from their manifests alone |
 //! | `test_harness` | controllers against an in-memory API server, for tests |
@@ -29,11 +27,8 @@ use prova_wire::setting;
 mod aliases;
 mod api_service_availability;
 pub mod attach_detach;
-mod cache_event;
 pub mod certificates;
 mod config;
-pub mod controller_ref_manager;
-pub mod controller_revisions;
 pub mod controller_trait;
 pub mod cronjob;
 pub mod daemonset;
@@ -42,28 +37,21 @@ pub mod device_taint_eviction;
 pub mod disruption;
 pub mod endpoint_slice;
 mod endpoint_slice_mirroring;
-pub mod enqueue_causes;
 pub mod ephemeral_volume;
-pub mod expectations;
 pub mod garbage_collector;
 pub mod gateway;
 pub mod hpa;
-pub mod informers;
 pub mod ingress;
 pub mod job;
 pub mod longhorn_pod_labels;
 mod manager;
-mod metadata_cache;
 pub mod namespace;
 pub mod node_lifecycle;
-pub mod pod_control;
-pub mod pod_counts_by_owner;
+mod ownership;
 pub mod pod_gc;
-pub mod pods_by_pvc;
 pub mod prometheus_operator;
 pub mod pv_protection;
 pub mod pvc_protection;
-mod queue_key_display;
 pub mod replicaset;
 pub mod resource_claim;
 pub mod resource_quota;
@@ -71,13 +59,20 @@ pub mod root_ca_publisher;
 pub mod service_account;
 mod service_account_token;
 pub mod service_lb;
+mod shared_caches;
 pub mod statefulset;
 pub mod taint_eviction;
 #[cfg(test)]
 mod test_harness;
 pub mod volume_binder;
 pub mod volume_provisioner;
-pub mod work_queue_runner;
+mod work_queues;
+
+pub use work_queues::{enqueue_causes, work_queue_runner};
+
+pub use ownership::{controller_ref_manager, controller_revisions, expectations, pod_control};
+
+pub use shared_caches::{informers, pod_counts_by_owner, pods_by_pvc};
 
 #[doc(hidden)]
 pub use crate::aliases::root::*;

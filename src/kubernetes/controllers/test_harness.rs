@@ -21,7 +21,7 @@ use crate::wire::metrics_server_messages::{
 use super::config::Config;
 use super::controller_trait::{Controller, ControllerView, MetricsQuery, PendingEvent};
 use super::informers::Caches;
-use super::metadata_cache::builtin_informer_id;
+use super::shared_caches::metadata_cache::builtin_informer_id;
 use super::work_queue_runner::{ControllerEntry, DynRunner, Runner, WorkerCallId};
 
 use fake_api_server::FakeApiServer;

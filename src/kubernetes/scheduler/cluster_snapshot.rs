@@ -12,10 +12,10 @@ use std::sync::Arc;
 use crate::api::{Labels, Node, Pod, Str, Uid};
 use crate::kernel::{FixedMap, OrderedMap, OrderedSet, Shared};
 
-use super::affinity_index::{AffinityClass, AffinityIndex};
 use super::default_spread_selectors::SpreadSelectors;
 use super::devices::DeviceCache;
 use super::image_index::ImageIndex;
+use super::indexes::affinity_index::{AffinityClass, AffinityIndex};
 use super::node_info::{NodeId, NodeInfo, PodInfo};
 use super::plugins::inter_pod_affinity::{
     all_terms, has_required_anti_affinity, has_scored_affinity,

@@ -4,7 +4,7 @@
 //! |---|---|
 //! | `resource_amounts` | pod requests and node resources |
 //! | `cluster_snapshot` `node_info` `zone_round_robin` | the cluster snapshot |
-//! | `topology_interning` `spread_count_index` `affinity_index` `image_index` `default_spread_selectors` `owner_informers` `volume_binder` `volumes_by_node` | indexes for plugins |
+//! | `indexes/` | indexes for plugins |
 //! | `framework` `plugin_list` | extension points and the plugin registry |
 //! | `plugins/` | one file per plugin |
 //! | `fit_error` | filter failure reasons, with Kubernetes' messages |
@@ -29,22 +29,19 @@ use prova_wire::setting;
 mod actor;
 #[cfg(test)]
 mod actor_tests;
-mod affinity_index;
 mod aliases;
 mod binding_cycle;
 pub mod cluster_events;
 pub mod cluster_snapshot;
 pub mod config;
-pub mod default_spread_selectors;
 pub mod devices;
 mod event_handlers;
 pub mod fit_error;
 pub mod framework;
-pub mod image_index;
+mod indexes;
 pub mod lazy_watch_cache;
 pub mod node_info;
 pub mod nominator;
-mod owner_informers;
 pub mod plugin_list;
 mod plugin_result_cache;
 pub mod plugins;
@@ -57,11 +54,11 @@ mod profiles;
 pub mod queue;
 pub mod resource_amounts;
 pub mod scheduling_cycle;
-pub mod spread_count_index;
-pub mod topology_interning;
-pub mod volume_binder;
-mod volumes_by_node;
 pub mod zone_round_robin;
+
+pub use indexes::{
+    default_spread_selectors, image_index, spread_count_index, topology_interning, volume_binder,
+};
 
 #[doc(hidden)]
 pub use crate::aliases::scheduler::*;

@@ -12,8 +12,8 @@ use crate::api::certificate_signing_request::x509::{CertificateRequest, decode_r
 use crate::api::rbac::RbacPolicy;
 use crate::api::{Kind, Object, Unstructured};
 
-use super::super::authenticate::UserClass;
-use super::super::authorize::{AuthzAttributes, AuthzContext, AuthzResource, authorize};
+use super::super::auth::authenticate::UserClass;
+use super::super::auth::authorize::{AuthzAttributes, AuthzContext, AuthzResource, authorize};
 use super::super::status_errors::forbidden;
 use super::{AdmissionStop, Attributes, Plugin};
 

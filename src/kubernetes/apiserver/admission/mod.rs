@@ -40,10 +40,10 @@ use crate::kernel::Span;
 use crate::wire::api::{ApiCall, Status};
 use crate::wire::observer_notes::{AdmissionNotice, AdmissionPluginResult};
 
-use super::authenticate::UserIdentity;
-use super::authorize::AuthzContext;
+use super::auth::authenticate::UserIdentity;
+use super::auth::authorize::AuthzContext;
 use super::flag_types::PluginNames;
-use super::watchcache::KindCache;
+use super::storage::watchcache::KindCache;
 use enabled_plugins::enabled_plugins;
 
 pub(super) use admission_webhooks::WebhookCall;

@@ -160,7 +160,7 @@ fn changed_restricted_labels(old: &Labels, new: &Labels) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::super::super::authenticate::authenticate;
+    use super::super::super::auth::authenticate::authenticate;
     use super::*;
     use crate::api::Pod;
 

@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 
 use crate::api::{Kind, Object};
 
-use super::super::authorize::MASTERS_GROUP;
+use super::super::auth::authorize::MASTERS_GROUP;
 
 /// Name, concurrency shares, lendable percent, queue count and hand size.
 type PriorityLevelDefaults = (&'static str, u32, u32, u32, u32);

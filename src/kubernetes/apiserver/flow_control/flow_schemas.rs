@@ -9,8 +9,8 @@ use serde::de::DeserializeOwned;
 use crate::api::{Kind, Object, Str, json_deserializer};
 use crate::kernel::Digest;
 
-use super::super::authenticate::UserIdentity;
-use super::super::authorize::MASTERS_GROUP;
+use super::super::auth::authenticate::UserIdentity;
+use super::super::auth::authorize::MASTERS_GROUP;
 
 /// The request attributes that FlowSchemas match on.
 #[derive(Clone, Copy, Debug)]

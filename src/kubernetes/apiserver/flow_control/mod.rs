@@ -31,7 +31,7 @@ use crate::api::{Kind, Object, Str};
 use crate::kernel::{SimTime, Span, StableSort as _};
 
 use super::in_flight_requests::FlowDecision;
-use super::watchcache::KindCache;
+use super::storage::watchcache::KindCache;
 
 use flow_schemas::{FlowSchema, LevelSpec};
 use priority_level::PriorityLevel;

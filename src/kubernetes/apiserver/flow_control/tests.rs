@@ -1,6 +1,6 @@
 //! Tests for dispatching, queuing and rejecting requests.
 
-use super::super::authenticate::authenticate;
+use super::super::auth::authenticate::authenticate;
 use super::*;
 
 /// Submits a request and returns its priority level, seat and admission result.

@@ -6,8 +6,8 @@
 use crate::api::cel::{AuthorizerCheck, AuthorizerDecision};
 use crate::api::rbac::{RbacPolicy, RequestTarget};
 
-use super::super::super::authenticate::{UserClass, UserIdentity};
-use super::super::super::authorize::{AuthzAttributes, AuthzResource, authorize};
+use super::super::super::auth::authenticate::{UserClass, UserIdentity};
+use super::super::super::auth::authorize::{AuthzAttributes, AuthzResource, authorize};
 use super::super::Attributes;
 
 /// The standard resource verbs. Policies may also check custom verbs, which only a role can grant.

@@ -197,7 +197,7 @@ fn add_token_volume(spec: &mut Json) {
 fn admission_request(call: &Attributes<'_>) -> Value {
     let Attributes { kind, key, subresource, .. } = *call;
     let version = kind.api_version().rsplit('/').next().unwrap_or_default();
-    let user = call.user.map(super::super::super::authenticate::UserIdentity::as_rbac_user);
+    let user = call.user.map(super::super::super::auth::authenticate::UserIdentity::as_rbac_user);
     let mut groups: Vec<&str> =
         user.iter().flat_map(|user| user.groups.iter().map(Str::as_str)).collect();
     // Component identities omit their groups, so fill them in here.

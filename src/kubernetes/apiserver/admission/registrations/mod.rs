@@ -25,7 +25,7 @@ use crate::api::{Kind, Object, Str, Unstructured};
 use crate::kernel::OrderedMap;
 use crate::wire::admission_webhook_messages::WebhookResponseSpec;
 
-use super::super::watchcache::KindCache;
+use super::super::storage::watchcache::KindCache;
 
 pub(super) use cel_variables::AdmissionCelInput;
 use cel_variables::PolicyActivation;

@@ -1,6 +1,5 @@
 //! Filters nodes by required pod affinity and anti-affinity.
 
-use crate::affinity_index::AffinityClass;
 use crate::api::node_selector::try_convert_requirement;
 use crate::api::pod_affinity::PodAffinityTerm;
 use crate::api::{LabelRequirement, LabelSelector, Operator, Pod};
@@ -8,6 +7,7 @@ use crate::cluster_events::{ClusterEvent, node_labels};
 use crate::cluster_snapshot::Snapshot;
 use crate::fit_error::{FilterReason, FilterRejection};
 use crate::framework::{FilterPlugin, PluginId, PreFiltered};
+use crate::indexes::affinity_index::AffinityClass;
 use crate::node_info::{NodeInfo, PodInfo};
 use crate::topology_interning::{TopologyKeyId, TopologyValueId};
 

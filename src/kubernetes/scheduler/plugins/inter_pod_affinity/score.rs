@@ -1,10 +1,10 @@
 //! Scores nodes by the affinity preferences of the incoming pod and of the existing pods.
 
-use crate::affinity_index::AffinityClass;
 use crate::api::Pod;
 use crate::api::pod_affinity::PodAffinityTerm;
 use crate::cluster_snapshot::Snapshot;
 use crate::framework::{MAX_NODE_SCORE, ScorePlugin};
+use crate::indexes::affinity_index::AffinityClass;
 use crate::node_info::{NodeId, NodeInfo, PodInfo};
 use crate::plugins::{to_f64, truncate_to_i64};
 use crate::topology_interning::{TopologyKeyId, TopologyValueId};
