@@ -172,7 +172,7 @@ const fn immediate_exit_model(code: i32) -> CommandModel {
 
 /// Returns the behavior of `name` with `arguments`. `stdin` is true if standard input is open.
 pub(super) fn model_command(name: &str, arguments: &[Argument], stdin: bool) -> CommandModel {
-    let is_own_program = super::image_contents::is_named_like_utility(name);
+    let is_own_program = super::filesystem::image_contents::is_named_like_utility(name);
     let name = name.rsplit('/').next().unwrap_or(name);
     let args = || arguments.iter().flatten().map(String::as_str);
     let has_option = |options: &[&str]| args().any(|argument| options.contains(&argument));

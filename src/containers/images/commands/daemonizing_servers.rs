@@ -5,7 +5,7 @@
 //! dnsmasq(8), redis.conf (`daemonize`), mongod(1), memcached(1), haproxy(1), php-fpm(8).
 
 use super::command_duration_models::{Argument, can_listen, option_value};
-use super::container_filesystem::ContainerFs;
+use super::filesystem::container_filesystem::ContainerFs;
 
 /// Servers that daemonize by default, with the flags that keep them in the foreground.
 const FOREGROUND_FLAGS: &[(&str, &[&str])] = &[

@@ -3,19 +3,22 @@
 use crate::kernel::Span;
 
 use super::command_duration_models::Argument;
-use super::container_filesystem::ContainerFs;
 use super::environment::Environment;
 use super::exits_without_command::{
     behavior_with_end, default_command_exit, invalid_settings_failure,
 };
+use super::failures::{
+    failures_after_startup, new_volume_failures, required_privileges, required_startup_files,
+    skipped_entrypoint_failures,
+};
+use super::filesystem::container_filesystem::ContainerFs;
 use super::image_defaults::{
     effective_command, has_entrypoint_script, has_stdin, is_always_restarted, is_server,
 };
 use super::process_model::{Lifetime, Process};
 use super::{
     CommandBehavior, NOT_STARTED, ProcessEnd, ServiceLookup, SigtermResponse, TERMINATED,
-    failures_after_startup, has_shared_pid_namespace, new_volume_failures, required_privileges,
-    required_startup_files, skipped_entrypoint_failures,
+    has_shared_pid_namespace,
 };
 
 /// The shell's exit code for a command that it does not find.

@@ -15,9 +15,9 @@ use crate::api::Str;
 use crate::kernel::{SimTime, Span};
 
 use super::contacted_hosts::classify_host;
-use super::container_image::{ContainerImage, Launch};
 use super::direct_start::response_without_handler;
 use super::exits_without_command::behavior_with_end;
+use super::filesystem::container_image::{ContainerImage, Launch};
 use super::image_defaults::is_always_restarted;
 use super::script_programs::{MAIN, ProgramHistory, ProgramRole, ScriptPrograms, StartedProgram};
 use super::{CommandBehavior, FileChanges, ProcessEnd, ServiceLookup, SigtermResponse};

@@ -10,7 +10,7 @@ use crate::api::{Container, ObjectMeta, PodSpec, Str};
 use crate::kernel::OrderedMap;
 
 use super::command_duration_models::Argument;
-use super::service_env_conflicts;
+use super::failures::service_env_conflicts;
 use super::service_env_vars::{self, ServiceLinks};
 
 /// A longer value is treated as unknown, so that references cannot multiply its size without bound.

@@ -7,11 +7,11 @@ use crate::kernel::Span;
 use crate::reference::{official_name, tag};
 
 use super::command_duration_models::{Argument, contains_word};
-use super::container_filesystem::ContainerFs;
 use super::environment::Environment;
-use super::image_contents::ENTRYPOINT_SCRIPT;
+use super::failures::program_argument_checks::{ProgramInvocation, argument_failure};
+use super::filesystem::container_filesystem::ContainerFs;
+use super::filesystem::image_contents::ENTRYPOINT_SCRIPT;
 use super::image_defaults::is_server;
-use super::program_argument_checks::{ProgramInvocation, argument_failure};
 use super::{CommandBehavior, FileChanges, ProcessEnd, SigtermResponse, StressLoad};
 
 /// Source: docker-library/postgres:docker-entrypoint.sh `docker_error_old_databases`.

@@ -10,7 +10,7 @@ use crate::container_index::ContainerIndex;
 use crate::reference::{may_be_private, parse_tag_version, repository, tag};
 
 use super::command_duration_models::contains_word;
-use super::container_filesystem::{PATH, is_invalid_program_name, is_within_dir};
+use super::filesystem::container_filesystem::{PATH, is_invalid_program_name, is_within_dir};
 
 /// Whether this is a base image with no program to run.
 ///

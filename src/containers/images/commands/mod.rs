@@ -13,45 +13,29 @@
 //! | `stress_resource_usage` | resource usage of load generators |
 //! | `contacted_hosts` | commands that wait for a Service |
 //! | `image_defaults` `exits_without_command` | the default commands of images |
-//! | `required_privileges` `new_volume_failures` | required privileges; new volumes owned by root |
-//! | `required_startup_files` | required files |
-//! | `program_argument_checks` `service_env_conflicts` | invalid, required and conflicting settings |
-//! | `container_filesystem` `image_contents` | a container's executables and files |
-//! | `container_image` | the command, environment, user and root file system for the simulated shell |
-//! | `failures_after_startup` | programs that fail after startup |
-//! | `probe_responses` `known_health_ports` | probe responses and health ports of well-known servers |
+//! | `failures/` | why well-known programs fail |
+//! | `filesystem/` | the executables and files of an image |
+//! | `listeners/` | where well-known servers listen, and their answers to probes |
 //! | `python_exit_codes` | exit codes of small Python programs |
 //! | `daemonizing_servers` | servers that daemonize |
-//! | `skipped_entrypoint_failures` | servers started without their image's entrypoint |
-//! | `localhost_bound_servers` | servers that bind to `127.0.0.1` |
 
 mod command_duration_models;
 mod contacted_hosts;
-mod container_filesystem;
-mod container_image;
 mod daemonizing_servers;
 mod direct_start;
 mod dry_run;
 mod environment;
 mod exits_without_command;
-mod failures_after_startup;
+mod failures;
 mod file_effects;
-mod image_contents;
+mod filesystem;
 mod image_defaults;
-mod known_health_ports;
-mod localhost_bound_servers;
-mod new_volume_failures;
+mod listeners;
 mod nginx_process;
-mod probe_responses;
 mod process_model;
-mod program_argument_checks;
 mod python_exit_codes;
-mod required_privileges;
-mod required_startup_files;
 mod script_programs;
-mod service_env_conflicts;
 mod service_env_vars;
-mod skipped_entrypoint_failures;
 mod stress_resource_usage;
 #[cfg(test)]
 mod tests;
@@ -63,20 +47,20 @@ use crate::kernel::Span;
 
 #[doc(hidden)]
 pub use contacted_hosts::classify_host;
-use container_filesystem::ContainerFs;
-#[doc(hidden)]
-pub use container_image::{ContainerImage, Launch, MainProgram, is_plain_sleep};
 use environment::Environment;
-pub use failures_after_startup::runtime_probe_failure;
+pub use failures::failures_after_startup::runtime_probe_failure;
 #[doc(hidden)]
 pub use file_effects::allow_unknown_files;
+use filesystem::container_filesystem::ContainerFs;
+#[doc(hidden)]
+pub use filesystem::container_image::{ContainerImage, Launch, MainProgram, is_plain_sleep};
 pub use image_defaults::{
     first_arg_is_operand, is_long_running, is_private_lookalike, is_server, known_ports,
     may_override_ports,
 };
-pub use known_health_ports::{is_port_opened_by_options, is_serving_health_checks};
-pub use localhost_bound_servers::is_bound_only_to_localhost;
-pub use probe_responses::known_probe_failure;
+pub use listeners::known_health_ports::{is_port_opened_by_options, is_serving_health_checks};
+pub use listeners::localhost_bound_servers::is_bound_only_to_localhost;
+pub use listeners::probe_responses::known_probe_failure;
 #[doc(hidden)]
 pub use prova_shell::limits::{self, MAX_SYNTAX_DEPTH as NESTING_MAX};
 #[doc(hidden)]

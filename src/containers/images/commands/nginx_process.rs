@@ -10,8 +10,8 @@ use crate::kernel::Span;
 use crate::models::nginx::startup;
 use crate::servers::version_suffix;
 
-use super::container_filesystem::ContainerFs;
-use super::required_privileges::lacks_capability;
+use super::failures::required_privileges::lacks_capability;
+use super::filesystem::container_filesystem::ContainerFs;
 use super::script_programs::{MAIN, ScriptPrograms, StartedProgram};
 
 /// How long a container's nginx takes to fail.

@@ -3,11 +3,11 @@
 use crate::kernel::{OrderedMap, Span};
 
 use super::command_duration_models::{Argument, CommandModel, contains_word, model_command};
-use super::container_filesystem::ContainerFs;
 use super::daemonizing_servers::{Daemonizes, daemon_behavior, listen_port};
-use super::program_argument_checks::{ProgramInvocation, argument_failure};
+use super::failures::program_argument_checks::{ProgramInvocation, argument_failure};
+use super::failures::required_startup_files::find_missing_file;
+use super::filesystem::container_filesystem::ContainerFs;
 use super::python_exit_codes::python_exit_code;
-use super::required_startup_files::find_missing_file;
 use super::stress_resource_usage::StressLoad;
 
 /// Package managers, which require root.

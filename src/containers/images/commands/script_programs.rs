@@ -23,17 +23,16 @@ use super::command_duration_models::{
     Argument, contains_word, is_check, may_create_files, wrapper,
 };
 use super::contacted_hosts::{DefaultServer, is_client, ping_output, required_request};
-use super::container_filesystem::ContainerFs;
-use super::container_image::ContainerImage;
 use super::direct_start::catalog_failure;
 use super::environment::Environment;
+use super::failures::service_env_conflicts;
 use super::file_effects::{expose_mounts, forget_edited_files};
-use super::image_contents::ENTRYPOINT_SCRIPT;
+use super::filesystem::container_filesystem::ContainerFs;
+use super::filesystem::container_image::ContainerImage;
+use super::filesystem::image_contents::ENTRYPOINT_SCRIPT;
 use super::image_defaults::{has_entrypoint_script, is_always_restarted, is_server};
 use super::process_model::{Lifetime, Process};
-use super::{
-    ProcessEnd, StressLoad, has_shared_pid_namespace, service_env_conflicts, service_env_vars,
-};
+use super::{ProcessEnd, StressLoad, has_shared_pid_namespace, service_env_vars};
 
 /// The session of a container's command.
 pub(super) const MAIN: Pid = 1;

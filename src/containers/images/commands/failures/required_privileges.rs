@@ -12,8 +12,8 @@ use crate::container_index::ContainerIndex;
 use crate::kernel::Span;
 use crate::reference::{parse_tag_version, tag};
 
-use super::container_filesystem::ContainerFs;
-use super::{CommandBehavior, ProcessEnd, exits_without_command, image_defaults};
+use crate::commands::filesystem::container_filesystem::ContainerFs;
+use crate::commands::{CommandBehavior, ProcessEnd, exits_without_command, image_defaults};
 
 const TIME_TO_EXIT: Span = Span::millis(500);
 
@@ -38,7 +38,7 @@ fn is_capability_dropped(capabilities: Option<&Value>, capability: &str) -> bool
 }
 
 /// The behavior of a container that is known to lack a required privilege.
-pub(super) fn privilege_failure(
+pub(crate) fn privilege_failure(
     catalog: &Catalog,
     spec: &PodSpec,
     index: ContainerIndex,
@@ -114,7 +114,7 @@ fn is_pgdata_root_owned(container: &Container, fs: ContainerFs<'_>) -> bool {
 }
 
 /// Whether the container runs as root without a capability that its program needs.
-pub(super) fn lacks_capability(fs: ContainerFs<'_>) -> bool {
+pub(crate) fn lacks_capability(fs: ContainerFs<'_>) -> bool {
     let (container, capabilities) = (fs.container, fs.security_context_field("capabilities"));
     fs.program_or_mirror().capabilities.as_ref().is_some_and(|rule| {
         fs.security_context_field("runAsUser").and_then(Value::as_i64).unwrap_or(0) == 0
@@ -125,7 +125,7 @@ pub(super) fn lacks_capability(fs: ContainerFs<'_>) -> bool {
 }
 
 /// Whether the container lacks the `CHOWN` capability, so that even root cannot change a file's owner.
-pub(super) fn lacks_chown(fs: ContainerFs<'_>) -> bool {
+pub(crate) fn lacks_chown(fs: ContainerFs<'_>) -> bool {
     fs.security_context_field("privileged").and_then(Value::as_bool) != Some(true)
         && is_capability_dropped(fs.security_context_field("capabilities"), "CHOWN")
 }

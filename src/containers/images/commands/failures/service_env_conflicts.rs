@@ -8,9 +8,9 @@ use crate::Program;
 use crate::catalog_rule_types::ServiceConflict;
 use crate::word_list::ContainsName as _;
 
-use super::container_filesystem::ContainerFs;
 use super::program_argument_checks::ProgramInvocation;
-use super::service_env_vars;
+use crate::commands::filesystem::container_filesystem::ContainerFs;
+use crate::commands::service_env_vars;
 
 /// Applies to every image, because `celery flower` often runs in custom images.
 /// Source: mher/flower issues 738, 948.
@@ -28,7 +28,7 @@ fn service_conflicts(program: &Program) -> impl Iterator<Item = &ServiceConflict
 }
 
 /// The Service environment variables that can make a program exit.
-pub(super) fn conflicting_variables(program: &Program) -> impl Iterator<Item = &str> {
+pub(crate) fn conflicting_variables(program: &Program) -> impl Iterator<Item = &str> {
     let conditions = program.requires.iter().flat_map(|rule| &rule.when);
     let conditions = conditions.filter(|name| service_env_vars::may_be_service_variable(name));
     service_conflicts(program)
@@ -38,7 +38,7 @@ pub(super) fn conflicting_variables(program: &Program) -> impl Iterator<Item = &
 }
 
 /// The exit code if the program misreads a Service variable as one of its settings.
-pub(super) fn conflict_exit_code(
+pub(crate) fn conflict_exit_code(
     fs: ContainerFs<'_>,
     invocation: &ProgramInvocation<'_>,
 ) -> Option<i32> {

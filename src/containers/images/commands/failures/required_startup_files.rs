@@ -6,10 +6,10 @@ use crate::catalog_rule_types::ConfigFile;
 use crate::kernel::Span;
 use crate::reference::official_name;
 
-use super::command_duration_models::{Argument, contains_word};
-use super::container_filesystem::ContainerFs;
-use super::image_defaults::first_arg_is_operand;
-use super::{CommandBehavior, ProcessEnd, exits_without_command};
+use crate::commands::command_duration_models::{Argument, contains_word};
+use crate::commands::filesystem::container_filesystem::ContainerFs;
+use crate::commands::image_defaults::first_arg_is_operand;
+use crate::commands::{CommandBehavior, ProcessEnd, exits_without_command};
 
 /// Server modules that are not in Python's standard library.
 const PYTHON_SERVER_MODULES: &str =
@@ -50,7 +50,7 @@ fn is_from_private_registry(image: &str) -> bool {
 }
 
 /// Returns a required file that is known to be missing, and the resulting exit code.
-pub(super) fn find_missing_file<'w>(
+pub(crate) fn find_missing_file<'w>(
     fs: ContainerFs<'w>,
     program: &str,
     words: &[Option<&'w str>],
@@ -82,7 +82,7 @@ pub(super) fn find_missing_file<'w>(
 }
 
 /// The behavior of an image's main program when its `args` refer to a missing file.
-pub(super) fn missing_file_failure(
+pub(crate) fn missing_file_failure(
     fs: ContainerFs<'_>,
     words: &[Argument],
 ) -> Option<CommandBehavior> {

@@ -4,11 +4,11 @@
 //! busybox.net/downloads/BusyBox.html, and the lists of Debian's essential packages
 //! (packages.debian.org).
 
-use super::command_duration_models::contains_word;
 use crate::catalog_rule_types::{BaseImage, ImageContents};
+use crate::commands::command_duration_models::contains_word;
 
 /// The entry point of official images.
-pub(super) const ENTRYPOINT_SCRIPT: &str = "docker-entrypoint.sh";
+pub(crate) const ENTRYPOINT_SCRIPT: &str = "docker-entrypoint.sh";
 
 /// Programs that an image's packages may or may not have installed.
 const OPTIONAL_PROGRAMS: &str = "c_rehash curl file gosu gpg gpgv less openssl pgrep pkill ps setpriv su-exec tini top \
@@ -120,7 +120,7 @@ const RELOCATED_UTILITIES: &str = "ash bash dash false perl sh sleep true wget";
 
 /// Whether a path such as `/app/sync` is an image's own program that only shares its name with a standard
 /// utility.
-pub(super) fn is_named_like_utility(path: &str) -> bool {
+pub(crate) fn is_named_like_utility(path: &str) -> bool {
     path.rsplit_once('/').is_some_and(|(directory, name)| {
         !UTILITY_DIRECTORIES.split(' ').any(|standard| standard == directory)
             && ImageContents::is_standard_utility(name)
@@ -129,18 +129,18 @@ pub(super) fn is_named_like_utility(path: &str) -> bool {
 }
 
 impl ImageContents {
-    pub(super) fn is_standard_utility(program: &str) -> bool {
+    pub(crate) fn is_standard_utility(program: &str) -> bool {
         program == "bash" || contains_word(BUSYBOX, program) || contains_word(DEBIAN, program)
     }
 
     /// Whether `/etc/<name>` can exist, if known.
-    pub(super) fn has_etc_entry(&self, name: &str) -> Option<bool> {
+    pub(crate) fn has_etc_entry(&self, name: &str) -> Option<bool> {
         let is_plain = self.base != BaseImage::BuildpackDeps;
         is_plain.then(|| name.is_empty() || contains_word(ETC_ENTRIES, name))
     }
 
     /// Whether the image contains a program, if known.
-    pub(super) fn has_executable(&self, tag: &str, program: &str) -> Option<bool> {
+    pub(crate) fn has_executable(&self, tag: &str, program: &str) -> Option<bool> {
         // Strip the version suffix from names such as `python3.12` and `pip3`.
         let unversioned = program.trim_end_matches(|ch: char| ch.is_ascii_digit() || ch == '.');
         if self.executables.contains_name(program)

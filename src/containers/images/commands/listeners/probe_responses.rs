@@ -8,9 +8,9 @@ use crate::probe_outcome::ProbeOutcome;
 use crate::rules::probe_port;
 use crate::word_list::ContainsName as _;
 
-use super::container_filesystem::ContainerFs;
-use super::image_defaults::{is_server, may_override_ports};
 use super::known_health_ports;
+use crate::commands::filesystem::container_filesystem::ContainerFs;
+use crate::commands::image_defaults::{is_server, may_override_ports};
 
 /// Returns the outcome if the probe is certain to fail.
 pub fn known_probe_failure(

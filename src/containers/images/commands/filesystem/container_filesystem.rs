@@ -14,23 +14,23 @@ use crate::reference::{repository, tag};
 use crate::rules::default_user;
 use crate::word_list::ContainsName as _;
 
-use super::command_duration_models::contains_word;
+use crate::commands::command_duration_models::contains_word;
 
 /// The file system of the container in which a command runs.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct ContainerFs<'s> {
-    pub(super) catalog: &'s Catalog,
-    pub(super) spec: &'s PodSpec,
-    pub(super) index: ContainerIndex,
-    pub(super) container: &'s Container,
+pub(crate) struct ContainerFs<'s> {
+    pub(crate) catalog: &'s Catalog,
+    pub(crate) spec: &'s PodSpec,
+    pub(crate) index: ContainerIndex,
+    pub(crate) container: &'s Container,
 }
 
 /// The default search path for executables.
-pub(super) const PATH: [&str; 6] =
+pub(crate) const PATH: [&str; 6] =
     ["/bin", "/sbin", "/usr/bin", "/usr/sbin", "/usr/local/bin", "/usr/local/sbin"];
 /// The standard top-level directories.
 /// Source: refspecs.linuxfoundation.org/FHS_3.0.
-pub(super) const ROOT_DIRS: &str =
+pub(crate) const ROOT_DIRS: &str =
     "bin boot dev etc home lib lib64 media mnt opt proc root run sbin srv sys tmp usr var";
 /// Top-level directories that are empty in every image.
 const EMPTY_ROOT_DIRS: &str = "boot media mnt srv tmp";
@@ -48,18 +48,18 @@ fn has_no_shell(program: &Program, image: &str) -> bool {
 }
 
 /// Whether `path` is `folder` or is under it.
-pub(super) fn is_within_dir(path: &str, folder: &str) -> bool {
+pub(crate) fn is_within_dir(path: &str, folder: &str) -> bool {
     let folder = folder.trim_end_matches('/');
     path.strip_prefix(folder).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
 }
 
 /// Detects mistakes such as `command: ["sleep 3600"]`, where the executable name contains a space.
-pub(super) fn is_invalid_program_name(name: &str) -> bool {
+pub(crate) fn is_invalid_program_name(name: &str) -> bool {
     name.is_empty() || name.contains(char::is_whitespace) && !name.contains('\\')
 }
 
 impl<'s> ContainerFs<'s> {
-    pub(super) fn new(
+    pub(crate) fn new(
         catalog: &'s Catalog,
         spec: &'s PodSpec,
         index: ContainerIndex,
@@ -68,32 +68,33 @@ impl<'s> ContainerFs<'s> {
     }
 
     /// The catalogue entry of the container's image.
-    pub(super) fn program(&self) -> &'s Program {
+    pub(crate) fn program(&self) -> &'s Program {
         self.catalog.program(&self.container.image)
     }
 
     /// The catalogue entry, treating a mirror as the official image.
-    pub(super) fn program_or_mirror(&self) -> &'s Program {
+    pub(crate) fn program_or_mirror(&self) -> &'s Program {
         self.catalog.mirrored(&self.container.image)
     }
 
-    pub(super) fn image_contents(&self) -> Option<&'s ImageContents> {
+    pub(crate) fn image_contents(&self) -> Option<&'s ImageContents> {
         let contents = self.program_or_mirror().contents.as_ref();
-        contents
-            .filter(|_| !super::image_defaults::is_private_lookalike(self.catalog, self.container))
+        contents.filter(|_| {
+            !crate::commands::image_defaults::is_private_lookalike(self.catalog, self.container)
+        })
     }
 
-    pub(super) fn has_known_contents(&self) -> bool {
+    pub(crate) fn has_known_contents(&self) -> bool {
         self.image_contents().is_some()
     }
 
     /// Whether the image sets no relevant environment variables other than `PATH`.
-    pub(super) fn has_no_variables(&self) -> bool {
+    pub(crate) fn has_no_variables(&self) -> bool {
         self.program_or_mirror().no_variables
     }
 
     /// Reads a container field that `Container` does not model.
-    pub(super) fn untyped_field(&self, field: &str) -> Option<&'s str> {
+    pub(crate) fn untyped_field(&self, field: &str) -> Option<&'s str> {
         let mut containers = self.spec.init_containers.iter().chain(&*self.spec.containers);
         let index = containers.position(|container| std::ptr::eq(container, self.container))?;
         let (list, index) = match index.checked_sub(self.spec.init_containers.len()) {
@@ -103,7 +104,7 @@ impl<'s> ContainerFs<'s> {
         self.spec.rest.at(&format!("/{list}/{index}/{field}"))?.as_str()
     }
 
-    pub(super) fn working_dir(&self) -> Option<String> {
+    pub(crate) fn working_dir(&self) -> Option<String> {
         let configured = self.untyped_field("workingDir").map(str::to_owned);
         configured.or_else(|| self.program_or_mirror().working_directory.clone())
     }
@@ -111,7 +112,7 @@ impl<'s> ContainerFs<'s> {
     /// Whether a file is mounted from a ConfigMap or Secret without execute permission.
     ///
     /// Source: kubernetes/kubernetes:pkg/apis/core/v1/defaults.go `SetDefaults_ConfigMapVolumeSource`.
-    pub(super) fn is_not_executable(&self, path: &str) -> bool {
+    pub(crate) fn is_not_executable(&self, path: &str) -> bool {
         let Some(mount) = self.find_mount(path).filter(|_| path.starts_with('/')) else {
             return false;
         };
@@ -135,7 +136,7 @@ impl<'s> ContainerFs<'s> {
     }
 
     /// Whether a volume is mounted at, below or above `path`.
-    pub(super) fn is_mounted(&self, path: &str) -> bool {
+    pub(crate) fn is_mounted(&self, path: &str) -> bool {
         let mounts = &self.container.volume_mounts;
         mounts.iter().any(|mount| {
             is_within_dir(path, &mount.mount_path) || is_within_dir(&mount.mount_path, path)
@@ -143,7 +144,7 @@ impl<'s> ContainerFs<'s> {
     }
 
     /// Whether a volume that may contain files is mounted at, below or above `path`.
-    pub(super) fn has_files_at(&self, path: &str) -> bool {
+    pub(crate) fn has_files_at(&self, path: &str) -> bool {
         let is_empty = |mount: &VolumeMount| {
             let volume = self.spec.volumes.iter().find(|volume| volume.name == mount.name);
             let has_objects = volume.is_some_and(|volume| {
@@ -158,11 +159,11 @@ impl<'s> ContainerFs<'s> {
     }
 
     /// A field of the container's `securityContext`, falling back to the pod's.
-    pub(super) fn security_context_field(&self, field: &str) -> Option<&'s serde_json::Value> {
+    pub(crate) fn security_context_field(&self, field: &str) -> Option<&'s serde_json::Value> {
         self.index.secured(self.spec, field)
     }
 
-    pub(super) fn is_mount_point(&self, path: &str) -> bool {
+    pub(crate) fn is_mount_point(&self, path: &str) -> bool {
         let path = path.trim_end_matches('/');
         self.container
             .volume_mounts
@@ -171,7 +172,7 @@ impl<'s> ContainerFs<'s> {
     }
 
     /// Whether the container is known to run as a non-root user.
-    pub(super) fn is_not_root(&self) -> bool {
+    pub(crate) fn is_not_root(&self) -> bool {
         let run_as_user =
             self.index.secured(self.spec, "runAsUser").and_then(serde_json::Value::as_i64);
         let is_non_root_image = default_user(self.catalog, &self.container.image)
@@ -180,7 +181,7 @@ impl<'s> ContainerFs<'s> {
     }
 
     /// Whether a mount is read-only, as the files of API objects always are.
-    pub(super) fn is_read_only(&self, mount: &VolumeMount) -> bool {
+    pub(crate) fn is_read_only(&self, mount: &VolumeMount) -> bool {
         let volume = self.spec.volumes.iter().find(|volume| volume.name == mount.name);
         let has_objects = |volume: &Volume| {
             volume.config_map.is_some() || volume.secret.is_some() || volume.projected.is_some()
@@ -188,19 +189,19 @@ impl<'s> ContainerFs<'s> {
         mount.read_only || volume.is_some_and(has_objects)
     }
 
-    pub(super) fn reads_message_from_log(&self) -> bool {
+    pub(crate) fn reads_message_from_log(&self) -> bool {
         self.untyped_field("terminationMessagePolicy") == Some("FallbackToLogsOnError")
     }
 
     /// Whether this is the official nginx, whose configuration is simulated.
-    pub(super) fn is_nginx(&self) -> bool {
+    pub(crate) fn is_nginx(&self) -> bool {
         self.program_or_mirror().is(ProgramModel::Nginx)
-            && !super::is_private_lookalike(self.catalog, self.container)
+            && !crate::commands::is_private_lookalike(self.catalog, self.container)
     }
 
     /// Whether the runtime cannot start a program, because it is missing or is a shell keyword rather than an
     /// executable.
-    pub(super) fn lacks_executable(&self, path: &str) -> bool {
+    pub(crate) fn lacks_executable(&self, path: &str) -> bool {
         contains_word(SHELL_KEYWORDS, path) || self.has_program(path) == Some(false)
     }
 
@@ -209,7 +210,7 @@ impl<'s> ContainerFs<'s> {
     ///
     /// Source: kubernetes/kubernetes:pkg/volume/hostpath/host_path.go `makeDir` (`0755`);
     /// pkg/volume/csi/csi_mounter.go `supportsFSGroup`: with `fsGroup` a disk is given to that group.
-    pub(super) fn is_root_only_volume(&self, path: &str) -> bool {
+    pub(crate) fn is_root_only_volume(&self, path: &str) -> bool {
         let Some(mount) = self.find_mount(path).filter(|mount| self.is_exclusive_mount(mount))
         else {
             return false;
@@ -226,7 +227,7 @@ impl<'s> ContainerFs<'s> {
 
     /// Whether `path` is the mount point of a volume still owned by root: it is new or projected from API
     /// objects, and no earlier container mounts it.
-    pub(super) fn is_fresh_mount_point(&self, path: &str) -> bool {
+    pub(crate) fn is_fresh_mount_point(&self, path: &str) -> bool {
         let Some(mount) = self.find_mount(path).filter(|_| self.is_mount_point(path)) else {
             return false;
         };
@@ -248,7 +249,7 @@ impl<'s> ContainerFs<'s> {
     }
 
     /// Whether `path` is the root of a new disk, which contains `lost+found`.
-    pub(super) fn is_new_disk(&self, path: &str) -> bool {
+    pub(crate) fn is_new_disk(&self, path: &str) -> bool {
         self.find_mount(path).is_some_and(|mount| {
             let is_top = mount.mount_path.trim_end_matches('/') == path.trim_end_matches('/');
             is_top
@@ -263,7 +264,7 @@ impl<'s> ContainerFs<'s> {
     ///
     /// Source: kubernetes/kubernetes:pkg/volume/util/subpath/subpath_linux.go `doSafeMakeDir`;
     /// rancher/local-path-provisioner:deploy/local-path-storage.yaml (`mkdir -m 0777`).
-    pub(super) fn is_in_provisioned_dir(&self, path: &str) -> bool {
+    pub(crate) fn is_in_provisioned_dir(&self, path: &str) -> bool {
         self.find_mount(path).filter(|mount| self.is_exclusive_mount(mount)).is_some_and(|mount| {
             let is_sub_path = !mount.sub_path.is_empty() && self.is_disk(mount);
             is_sub_path || self.volume_source_field(mount, "local/path").is_some()
@@ -291,7 +292,7 @@ impl<'s> ContainerFs<'s> {
         !others.any(|other| other.volume_mounts.iter().any(|other| other.name == mount.name))
     }
 
-    pub(super) fn is_in_empty_volume(&self, path: &str) -> bool {
+    pub(crate) fn is_in_empty_volume(&self, path: &str) -> bool {
         self.find_mount(path).is_some_and(|mount| self.is_private_empty_dir(mount))
     }
 
@@ -302,7 +303,7 @@ impl<'s> ContainerFs<'s> {
     }
 
     /// Whether a file or directory exists at container start, if known.
-    pub(super) fn has_file(&self, path: &str) -> Option<bool> {
+    pub(crate) fn has_file(&self, path: &str) -> Option<bool> {
         let path = path.trim_end_matches('/');
         if path.contains(['*', '?', '[', '$']) || !path.is_empty() && !path.starts_with('/') {
             return None;
@@ -335,14 +336,14 @@ impl<'s> ContainerFs<'s> {
     }
 
     /// Whether the image lacks a program and has no way to install it.
-    pub(super) fn can_never_have_program(&self, program: &str) -> bool {
+    pub(crate) fn can_never_have_program(&self, program: &str) -> bool {
         let (entry, image) = (self.program(), &self.container.image);
         has_no_shell(entry, image) && ImageContents::is_standard_utility(program)
             || entry.is_executable_removed(image, program)
     }
 
     /// Whether a program exists, if known.
-    pub(super) fn has_program(&self, name: &str) -> Option<bool> {
+    pub(crate) fn has_program(&self, name: &str) -> Option<bool> {
         let (folder, program) = name.rsplit_once('/').unwrap_or(("", name));
         let by_path = name.contains('/');
         if is_invalid_program_name(name) || self.is_not_executable(name) {

@@ -139,7 +139,7 @@ fn is_traefik_ping_disabled(container: &Container, get: &HttpGetAction) -> bool 
 }
 
 /// Whether a health check targets a Keycloak or Traefik port that does not serve it.
-pub(super) fn health_check_returns_404(
+pub(crate) fn health_check_returns_404(
     catalog: &Catalog,
     container: &Container,
     get: &HttpGetAction,
@@ -176,7 +176,7 @@ fn may_have_external_config(container: &Container, folder: &str) -> bool {
 
 /// The value of an option (`--name=value` or `--name value`) or environment variable. Empty if the value is
 /// unknown.
-pub(super) fn setting_value<'a>(container: &'a Container, name: &str) -> Option<&'a str> {
+pub(crate) fn setting_value<'a>(container: &'a Container, name: &str) -> Option<&'a str> {
     if !name.starts_with('-') {
         // If an environment variable is defined more than once, the last definition is used.
         let var = container.env.iter().rev().find(|var| var.name == name)?;

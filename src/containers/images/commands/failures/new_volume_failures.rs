@@ -9,9 +9,9 @@ use crate::api::{Container, Str};
 use crate::kernel::Span;
 use crate::reference::{parse_tag_version, tag};
 
-use super::container_filesystem::ContainerFs;
-use super::known_health_ports::setting_value;
-use super::{CommandBehavior, ProcessEnd, exits_without_command};
+use crate::commands::filesystem::container_filesystem::ContainerFs;
+use crate::commands::listeners::known_health_ports::setting_value;
+use crate::commands::{CommandBehavior, ProcessEnd, exits_without_command};
 
 /// The option that makes MySQL ignore `lost+found`.
 const MYSQL_IGNORE_OPTION: &str = "ignore-db-dir";
@@ -21,7 +21,7 @@ const ENTRYPOINT_SCRIPT: &str = "docker-entrypoint.sh";
 const TIME_TO_EXIT: Span = Span::secs(1);
 
 /// The behavior of a program whose new volume is not writable or not empty.
-pub(super) fn new_volume_failure(fs: ContainerFs<'_>) -> Option<CommandBehavior> {
+pub(crate) fn new_volume_failure(fs: ContainerFs<'_>) -> Option<CommandBehavior> {
     let container = fs.container;
     let data_dir = fs.program().data_directory.as_ref();
     let unwritable = data_dir.filter(|dir| {

@@ -8,26 +8,26 @@ use crate::kernel::OrderedMap;
 use crate::rules::unknown_options;
 use crate::word_list::ContainsName as _;
 
-use super::command_duration_models::{Argument, contains_word};
-use super::container_filesystem::ContainerFs;
 use super::service_env_conflicts;
+use crate::commands::command_duration_models::{Argument, contains_word};
+use crate::commands::filesystem::container_filesystem::ContainerFs;
 
 /// The arguments and environment of a program.
 #[derive(Clone, Copy)]
-pub(super) struct ProgramInvocation<'t> {
+pub(crate) struct ProgramInvocation<'t> {
     /// The program name, or `None` if the image's entrypoint starts it.
-    pub(super) name: Option<&'t str>,
-    pub(super) words: &'t [Argument],
-    pub(super) variables: &'t OrderedMap<String, Argument>,
+    pub(crate) name: Option<&'t str>,
+    pub(crate) words: &'t [Argument],
+    pub(crate) variables: &'t OrderedMap<String, Argument>,
     /// Whether environment variables other than the known ones may be set.
-    pub(super) has_more: bool,
+    pub(crate) has_more: bool,
 }
 
 /// Options that take no value, for programs that require an operand.
 const BOOLEAN_FLAGS: &str = "--anonymous --json --quiet";
 
 /// Returns the exit code caused by bad settings and whether it is certain, or `None` if the program starts.
-pub(super) fn argument_failure(
+pub(crate) fn argument_failure(
     fs: ContainerFs<'_>,
     invocation: ProgramInvocation<'_>,
 ) -> Option<(i32, bool)> {
@@ -86,7 +86,7 @@ impl ProgramInvocation<'_> {
     }
 
     /// Whether all of `when` are known to be true and all of `unless` are known to be false.
-    pub(super) fn meets_conditions(&self, (when, unless): (&[String], &[String])) -> bool {
+    pub(crate) fn meets_conditions(&self, (when, unless): (&[String], &[String])) -> bool {
         when.iter().all(|setting| self.has_setting(setting) == Some(true))
             && unless.iter().all(|setting| self.has_setting(setting) == Some(false))
     }

@@ -17,14 +17,14 @@ use crate::reference::{contains_word, parse_tag_version, tag};
 use crate::rules::default_user;
 use crate::servers::{ServerProcess, document_root};
 
-use super::command_duration_models::wrapper;
-use super::contacted_hosts::is_client;
 use super::container_filesystem::{ContainerFs, ROOT_DIRS, is_within_dir};
-use super::environment::{Environment, host_name};
 use super::image_contents::is_named_like_utility;
-use super::image_defaults::{effective_command, is_old_busybox, is_server};
-use super::service_env_vars::service_env_variables;
-use super::{ProgramHistory, ServiceLinks};
+use crate::commands::command_duration_models::wrapper;
+use crate::commands::contacted_hosts::is_client;
+use crate::commands::environment::{Environment, host_name};
+use crate::commands::image_defaults::{effective_command, is_old_busybox, is_server};
+use crate::commands::service_env_vars::service_env_variables;
+use crate::commands::{ProgramHistory, ServiceLinks};
 
 /// Source: containerd/containerd:pkg/oci/spec.go `defaultUnixEnv`.
 const DEFAULT_PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
@@ -69,7 +69,7 @@ impl Launch {
 }
 
 impl ContainerFs<'_> {
-    pub(super) fn main_program(&self) -> MainProgram {
+    pub(crate) fn main_program(&self) -> MainProgram {
         let container = self.container;
         // The default command of a language image is its interpreter. The catalogue's `sh` is only a
         // placeholder for it, and must not be run.
@@ -114,8 +114,8 @@ impl ContainerFs<'_> {
 /// A container together with the catalogue's knowledge of its image.
 #[derive(Clone, Copy, Debug)]
 pub struct ContainerImage<'p> {
-    pub(super) fs: ContainerFs<'p>,
-    pub(super) pod: &'p Pod,
+    pub(crate) fs: ContainerFs<'p>,
+    pub(crate) pod: &'p Pod,
     index: ContainerIndex,
 }
 
@@ -158,7 +158,7 @@ impl<'p> ContainerImage<'p> {
         match name {
             _ if self.lacks(name, history) => Lookup::Missing,
             "kubectl" => Lookup::External,
-            "ps" if super::has_shared_pid_namespace(&self.pod.spec) => Lookup::Unknown,
+            "ps" if crate::commands::has_shared_pid_namespace(&self.pod.spec) => Lookup::Unknown,
             _ => Lookup::Simulated,
         }
     }
@@ -257,7 +257,7 @@ impl<'p> ContainerImage<'p> {
             uid: field("runAsUser").and_then(id).unwrap_or(default),
             gid: field("runAsGroup").and_then(id).unwrap_or(0),
             groups: field("fsGroup").into_iter().chain(more).filter_map(id).collect(),
-            lacks_chown: super::required_privileges::lacks_chown(self.fs),
+            lacks_chown: crate::commands::failures::required_privileges::lacks_chown(self.fs),
         }
     }
 
@@ -281,7 +281,7 @@ impl<'p> ContainerImage<'p> {
 
     /// Like `launch`, but sets only the Service variables that the container mentions. `links` is `None` if
     /// the Services are unknown.
-    pub(super) fn launch_with_links(
+    pub(crate) fn launch_with_links(
         &self,
         resolved: &Container,
         links: Option<ServiceLinks<'_>>,
@@ -333,7 +333,8 @@ impl<'p> ContainerImage<'p> {
                     && name.starts_with(char::is_uppercase)
                     && env.iter().all(|(set, _)| set != name)
             });
-            let names = super::service_env_vars::referenced_variables(resolved).chain(imported);
+            let names =
+                crate::commands::service_env_vars::referenced_variables(resolved).chain(imported);
             unknown_variables.extend(
                 names.filter(|name| !environment.variables.contains_key(*name)).map(str::to_owned),
             );
@@ -426,14 +427,14 @@ impl<'p> ContainerImage<'p> {
     pub fn startup_log(&self, catalog: &Catalog, now: SimTime) -> Option<String> {
         let lines = ServerProcess { catalog, pod: self.pod, container: self.container(), now }
             .startup_log()?;
-        let behavior = super::predict_behavior(
+        let behavior = crate::commands::predict_behavior(
             catalog,
             (&self.pod.spec, self.index),
             &self.pod.metadata,
             &|_| None,
         );
         behavior
-            .is_none_or(|behavior| !matches!(behavior.end, super::ProcessEnd::Exits(..)))
+            .is_none_or(|behavior| !matches!(behavior.end, crate::commands::ProcessEnd::Exits(..)))
             .then_some(lines)
     }
 
@@ -468,7 +469,7 @@ impl<'p> ContainerImage<'p> {
         fields.insert("terminationMessagePolicy".to_owned(), json!("FallbackToLogsOnError"));
         containers[index] = fields.into();
         spec.rest.set(list, Some(containers.into()));
-        let again = super::predict_behavior(
+        let again = crate::commands::predict_behavior(
             self.fs.catalog,
             (&spec, self.index),
             &self.pod.metadata,

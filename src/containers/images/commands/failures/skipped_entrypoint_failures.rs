@@ -4,8 +4,8 @@
 use crate::kernel::Span;
 use crate::word_list::ContainsName as _;
 
-use super::container_filesystem::ContainerFs;
-use super::{CommandBehavior, ProcessEnd, exits_without_command};
+use crate::commands::filesystem::container_filesystem::ContainerFs;
+use crate::commands::{CommandBehavior, ProcessEnd, exits_without_command};
 
 /// Command-line options that let the server start even if its default data directory has not been
 /// initialized.
@@ -13,7 +13,7 @@ const EXEMPT_OPTIONS: [&str; 5] = ["--initialize", "--datadir", "--help", "--ver
 const TIME_TO_EXIT: Span = Span::millis(500);
 
 /// The behavior of a server that fails without its entrypoint, or `None` if it starts.
-pub(super) fn direct_start_failure(fs: ContainerFs<'_>) -> Option<CommandBehavior> {
+pub(crate) fn direct_start_failure(fs: ContainerFs<'_>) -> Option<CommandBehavior> {
     let container = fs.container;
     let (rule, command) = (fs.program().direct_start.as_ref()?, &container.command);
     let program = command.first().map(|path| path.rsplit('/').next().unwrap_or(path));

@@ -10,8 +10,10 @@ use crate::kernel::Span;
 use crate::probe_outcome::ProbeOutcome;
 use crate::word_list::ContainsName as _;
 
-use super::contacted_hosts::classify_url;
-use super::{CommandBehavior, ProcessEnd, ServiceDependency, ServiceLookup, exits_without_command};
+use crate::commands::contacted_hosts::classify_url;
+use crate::commands::{
+    CommandBehavior, ProcessEnd, ServiceDependency, ServiceLookup, exits_without_command,
+};
 
 /// How long a program keeps trying to connect to its database before it exits.
 const CONNECT_TIMEOUT: Span = Span::secs(20);
@@ -65,7 +67,7 @@ fn is_dependency_unreachable(
 }
 
 /// The behavior of a program that exits when its database is unreachable.
-pub(super) fn dependency_failure(
+pub(crate) fn dependency_failure(
     catalog: &Catalog,
     container: &Container,
     lookup: ServiceLookup<'_>,

@@ -1,0 +1,10 @@
+//! The executables, files and user of a container, as its image provides them.
+//!
+//! | File | Contents |
+//! |---|---|
+//! | `container_filesystem` `image_contents` | a container's executables and files |
+//! | `container_image` | the command, environment, user and root file system for the simulated shell |
+
+pub(super) mod container_filesystem;
+pub(super) mod container_image;
+pub(super) mod image_contents;
