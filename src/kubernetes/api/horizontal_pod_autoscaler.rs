@@ -6,14 +6,15 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::conditions::Conditions;
+use super::defaulting;
 use super::kind::Kind;
 use super::kind_behavior::{Describe, status_with_conditions};
 use super::kind_metadata::{KindMetadata, facts};
+use super::long_tables::hpa_columns;
 use super::meta::{ObjectMeta, Str, Time};
 use super::printer_columns::Column;
 use super::quantity::Quantity;
 use super::validation::{self, FieldError};
-use super::{defaulting, hpa_columns};
 
 #[doc(hidden)]
 pub use crate::aliases::horizontal_pod_autoscaler::*;

@@ -15,9 +15,10 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use super::kind_behavior::Describe;
 use super::kind_metadata::{KindMetadata, facts};
+use super::long_tables::unstructured_columns;
 use super::meta::Str;
 use super::printer_columns::{self, ColumnHeading};
-use super::{gateway, interned_custom_kinds, unstructured_columns};
+use super::{gateway, interned_custom_kinds};
 
 /// Invokes `$macro` with the given arguments and the `typed` and `stored` lists of kinds.
 macro_rules! each_kind {

@@ -9,7 +9,7 @@
 //! | `kind` | [`Kind`]: the list of all kinds |
 //! | `interned_custom_kinds` | interned metadata of custom kinds |
 //! | `kind_metadata` `kind_behavior` `printer_columns` | per-kind names, defaults, validation and table columns |
-//! | `hpa_columns` `unstructured_columns` | the longer `kubectl get` tables |
+//! | `long_tables/` | the longer `kubectl get` tables |
 //! | `object` | [`Object`], [`Resource`]: any object, and the common interface |
 //! | `cel` | CEL expressions |
 //! | `json_deserializer` `omitempty_numbers` | JSON deserialization · `omitempty` numeric fields |
@@ -55,7 +55,6 @@ pub mod conditions;
 pub mod custom_resources;
 mod defaulting;
 pub mod horizontal_pod_autoscaler;
-mod hpa_columns;
 mod interned_custom_kinds;
 pub mod intstr;
 pub mod json_deserializer;
@@ -65,6 +64,7 @@ pub mod kind_metadata;
 pub mod label_selector_parser;
 pub mod labels;
 mod limits;
+mod long_tables;
 pub mod meta;
 pub mod name_syntax;
 mod networking;
@@ -84,7 +84,6 @@ pub mod small_core_kinds;
 mod storage;
 mod unsimulated_fields;
 mod unstructured;
-mod unstructured_columns;
 pub mod validation;
 pub mod well_known_constants;
 

@@ -11,12 +11,13 @@ use serde_json::{Map, Value};
 use super::conditions::Conditions;
 use super::kind::{Kind, each_kind};
 use super::kind_behavior::{Describe, WorkloadProgress};
+use super::long_tables::unstructured_columns;
 use super::meta::{ObjectKey, ObjectMeta, Time};
 use super::pod::{PodSpec, PodTemplateSpec};
+use super::printer_columns;
 use super::unsimulated_fields::{self, RawFields};
 use super::unstructured::Unstructured;
 use super::validation::FieldError;
-use super::{printer_columns, unstructured_columns};
 
 /// The common interface of all typed kinds.
 pub trait Resource:

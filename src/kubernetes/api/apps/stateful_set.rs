@@ -19,7 +19,7 @@ use crate::api::pod::{PodSpec, PodTemplateSpec};
 use crate::api::pod_volumes::{PersistentVolumeClaimVolumeSource, Volume};
 use crate::api::printer_columns::Column;
 use crate::api::validation::object_meta::check_dns_label;
-use crate::api::validation::pod_volumes::check_claim_template_spec;
+use crate::api::validation::pods::pod_volumes::check_claim_template_spec;
 use crate::api::validation::{FieldError, check_non_negative, workloads};
 
 /// Manages pods `NAME-0`, `NAME-1`, …, each with its own volume claims.

@@ -4,7 +4,7 @@
 
 use core::net::IpAddr;
 
-use crate::api::validation::ip_addresses::is_ipv4_mapped;
+use crate::api::validation::networking::ip_addresses::is_ipv4_mapped;
 
 /// Parses an IP address. IPv4-mapped IPv6 addresses are rejected.
 pub(super) fn parse_ip(text: &str) -> Result<IpAddr, String> {

@@ -291,12 +291,12 @@ impl Describe for Service {
     }
 
     fn check(&self, errors: &mut Vec<FieldError>) {
-        validation::service::check_service(self, errors);
+        validation::networking::service::check_service(self, errors);
     }
 
     fn check_update(&self, stored: &Self, errors: &mut Vec<FieldError>) {
         self.check(errors);
-        validation::service::check_update(self, stored, errors);
+        validation::networking::service::check_update(self, stored, errors);
     }
 }
 
@@ -347,7 +347,7 @@ impl Describe for EndpointSlice {
     }
 
     fn check(&self, errors: &mut Vec<FieldError>) {
-        validation::service::check_endpoint_slice(self, errors);
+        validation::networking::service::check_endpoint_slice(self, errors);
     }
 }
 

@@ -174,7 +174,7 @@ impl Describe for Node {
     }
 
     fn check(&self, errors: &mut Vec<FieldError>) {
-        validation::pod::check_taints(&self.spec.taints, errors);
+        validation::pods::pod::check_taints(&self.spec.taints, errors);
         for (field, list) in
             [("capacity", &self.status.capacity), ("allocatable", &self.status.allocatable)]
         {
@@ -186,12 +186,12 @@ impl Describe for Node {
         }
         let range = &self.spec.pod_cidr;
         if !range.is_empty() {
-            validation::network_policy::check_cidr(range, "spec.podCIDRs[0]", errors);
+            validation::networking::network_policy::check_cidr(range, "spec.podCIDRs[0]", errors);
         }
         let cidrs = self.metadata.rest.at("/spec/podCIDRs").filter(|cidrs| cidrs.get(1).is_some());
         if let Some(cidrs) = cidrs {
             let [first, second] = [0, 1].map(|index| cidrs[index].as_str().unwrap_or_default());
-            validation::network_policy::check_cidr(second, "spec.podCIDRs[1]", errors);
+            validation::networking::network_policy::check_cidr(second, "spec.podCIDRs[1]", errors);
             if first.contains(':') == second.contains(':') || cidrs.get(2).is_some() {
                 let detail = "may specify no more than one CIDR for each IP family";
                 errors.push(FieldError::invalid_json("spec.podCIDRs", cidrs, detail));

@@ -4,7 +4,9 @@
 
 use serde_json::Value;
 
-use crate::api::validation::security_annotations::{APP_ARMOR, SECCOMP_CONTAINER, SECCOMP_POD};
+use crate::api::validation::pods::security_annotations::{
+    APP_ARMOR, SECCOMP_CONTAINER, SECCOMP_POD,
+};
 use crate::kernel::OrderedSet;
 
 use super::check_helpers::{

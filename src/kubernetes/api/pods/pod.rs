@@ -358,11 +358,11 @@ impl Describe for Pod {
     }
 
     fn check(&self, errors: &mut Vec<FieldError>) {
-        validation::pod::check_pod(self, errors);
+        validation::pods::pod::check_pod(self, errors);
     }
 
     fn check_update(&self, stored: &Self, errors: &mut Vec<FieldError>) {
-        validation::pod_update::check_update(self, stored, errors);
+        validation::pods::pod_update::check_update(self, stored, errors);
     }
 }
 

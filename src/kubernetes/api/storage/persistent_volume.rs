@@ -414,7 +414,7 @@ impl Describe for PersistentVolume {
         if let Some(required) =
             self.spec.node_affinity.as_ref().and_then(|affinity| affinity.required.as_ref())
         {
-            validation::affinity::check_node_selector(
+            validation::pods::affinity::check_node_selector(
                 required,
                 "spec.nodeAffinity.required",
                 errors,

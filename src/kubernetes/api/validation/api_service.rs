@@ -6,7 +6,7 @@ use crate::api::Unstructured;
 use crate::api::name_syntax::{is_dns1035_label, is_dns1123_subdomain, is_port_number};
 
 use super::object_meta::{DNS1035_ERROR, check_dns_subdomain};
-use super::pod::PORT_RANGE;
+use super::pods::pod::PORT_RANGE;
 use super::{FieldError, str_field};
 
 /// Source: kubernetes/kube-aggregator:pkg/apis/apiregistration/validation/validation.go

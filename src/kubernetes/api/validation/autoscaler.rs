@@ -8,8 +8,8 @@ use crate::api::horizontal_pod_autoscaler::{CrossVersionObjectReference, Horizon
 use crate::api::name_syntax::is_dns1123_label;
 use crate::api::{Kind, Quantity};
 
-use super::container_resources::check_resource_name;
 use super::object_meta::{check_dns_label, check_path_segment};
+use super::pods::container_resources::check_resource_name;
 use super::{FieldError, check_non_negative, indexed_items, str_field};
 
 /// The maximum stabilization window and policy period.

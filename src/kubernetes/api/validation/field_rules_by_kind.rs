@@ -8,14 +8,14 @@ use crate::api::{
     Kind, Labels, Object, ResourceList, Toleration, json_deserializer, resource_quota,
 };
 
-use super::container_resources::{NOT_STANDARD_ERROR, check_overhead, check_resource_name};
 use super::field_rule_engine::FieldRule::{
     AtMost, Between, Custom, DnsLabel, DriverName, Fields, LabelKey, OneOf, Optional, Subdomain,
     Unique,
 };
 use super::field_rule_engine::{FieldPathRules, REQUIRED, check_against_rule_table, is_zero};
 use super::object_meta::{check_annotations, check_label_key, check_labels};
-use super::pod::{PROTOCOLS, check_toleration};
+use super::pods::container_resources::{NOT_STANDARD_ERROR, check_overhead, check_resource_name};
+use super::pods::pod::{PROTOCOLS, check_toleration};
 use super::selector::check_json_selector;
 use super::{
     FieldError, dra_objects, flow_control, indexed_items, str_field, webhook_configurations,

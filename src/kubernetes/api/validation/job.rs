@@ -8,7 +8,7 @@ use crate::api::pod::RestartPolicy;
 use crate::api::{Job, Labels, Str};
 
 use super::object_meta::check_domain_path;
-use super::pod::check_spec as check_pod_spec;
+use super::pods::pod::check_spec as check_pod_spec;
 use super::{FieldError, check_non_negative, job_policy};
 
 /// The maximum `parallelism` and `maxFailedIndexes` of an indexed Job.

@@ -10,7 +10,7 @@ use crate::api::{Container, Job};
 
 use super::FieldError;
 use super::job_policy::{format_failure_policy, format_success_policy};
-use super::pod_update::has_same_pod_affinity;
+use super::pods::pod_update::has_same_pod_affinity;
 use super::workloads::check_immutable;
 
 const IMMUTABLE: &str = "field is immutable";

@@ -11,19 +11,10 @@
 //! | `field_rule_engine` `field_rules_by_kind` | table-driven rules for single fields; the tables of each kind |
 //! | `object_meta` | names, labels, annotations, finalizers |
 //! | `selector` | label selectors and node selectors |
-//! | `pod` | pod specs, containers, probes, tolerations |
-//! | `affinity` `container_resources` `security_context` | parts of a pod |
-//! | `container_fields` `container_handlers` `probe_targets` `host_ports` `env` `volume_mounts` | container fields |
-//! | `pod_host` `pod_dns` `pod_level_fields` `security_annotations` `pod_volumes` `vendor_volume_sources` | pod fields |
-//! | `pod_update` `ephemeral_containers` | pod updates |
-//! | `windows_pods` | Windows pods |
-//! | `pod_resize` | in-place pod resize |
-//! | `pod_cross_field` | consistency across a pod's fields |
+//! | `pods/` | pods and pod templates |
 //! | `workloads` `autoscaler` | Deployment, ReplicaSet and common workload fields; HorizontalPodAutoscaler |
 //! | `job` `job_policy` `job_update` | Jobs and Job templates; Job policies; Job updates |
-//! | `service` `service_traffic_policy` | Service, EndpointSlice; traffic policies |
-//! | `endpoints` `ingress` `network_policy` | Endpoints; Ingress, NetworkPolicy |
-//! | `ip_addresses` | IP addresses and CIDRs |
+//! | `networking/` | Services, Ingresses, Gateways and network policies |
 //! | `persistent_storage` | PersistentVolume, PersistentVolumeClaim |
 //! | `config_data` | ConfigMap, Secret |
 //! | `unstructured` `rbac` | unstructured kinds; roles and bindings |
@@ -32,7 +23,6 @@
 //! | `dra_objects` | DeviceClass, ResourceClaim, ResourceSlice |
 //! | `cluster_trust_bundle` `pod_certificate_request` `driver_objects` | trust bundles; the objects of storage and device drivers |
 //! | `event` | Event |
-//! | `gateway_api` | the Gateway API |
 //! | `flow_control` | API Priority and Fairness |
 //! | `ratcheting` | validation ratcheting |
 //! | `older_version_rules` | rules and dropped fields of older versions |
@@ -42,71 +32,45 @@
 //! Source: kubernetes/kubernetes:pkg/apis/*/validation/validation.go.
 
 mod admission_policies;
-pub(crate) mod affinity;
 mod api_service;
 pub(super) mod autoscaler;
 mod certificate_signing_request;
 mod cluster_trust_bundle;
 pub(super) mod config_data;
-mod container_fields;
-mod container_handlers;
-mod container_resources;
 mod dra_objects;
 mod driver_objects;
-mod endpoints;
-mod env;
-mod ephemeral_containers;
 pub(super) mod event;
 mod field_error;
 mod field_rule_engine;
 mod field_rules_by_kind;
 mod flow_control;
-mod gateway_api;
-mod host_ports;
-pub(super) mod ingress;
-pub(super) mod ip_addresses;
 pub(super) mod job;
 mod job_policy;
 pub(super) mod job_update;
-pub(super) mod network_policy;
+pub(crate) mod networking;
 pub(super) mod object_meta;
 mod older_version_rules;
 mod persistent_storage;
-pub(super) mod pod;
 mod pod_certificate_request;
-mod pod_cross_field;
-mod pod_dns;
-mod pod_host;
-mod pod_level_fields;
-mod pod_resize;
-pub(super) mod pod_update;
-pub(super) mod pod_volumes;
-mod probe_targets;
+pub(crate) mod pods;
 mod ratcheting;
 pub(super) mod rbac;
 mod runtime_class;
-pub(super) mod security_annotations;
-mod security_context;
 mod selector;
-pub(super) mod service;
-mod service_traffic_policy;
 pub(super) mod unstructured;
-mod vendor_volume_sources;
-mod volume_mounts;
 pub(super) mod webhook_configurations;
-mod windows_pods;
 pub(super) mod workloads;
 
 use serde_json::Value;
 
 use super::Object;
 
-#[doc(hidden)]
-pub use ephemeral_containers::validate_ephemeral_containers;
 pub use field_error::{ErrorType, FieldError};
 pub use older_version_rules::{ValidationGates, validate_for_older_version};
-pub use pod_resize::validate_resize;
-pub use security_annotations::APP_ARMOR;
+#[doc(hidden)]
+pub use pods::ephemeral_containers::validate_ephemeral_containers;
+pub use pods::pod_resize::validate_resize;
+pub use pods::security_annotations::APP_ARMOR;
 
 #[doc(hidden)]
 pub use crate::aliases::validation::*;

@@ -9,7 +9,7 @@ use crate::api::name_syntax::{
 use crate::api::{Kind, Labels, Object, ObjectMeta, OwnerReference};
 
 use super::FieldError;
-use super::ip_addresses::ip_name_errors;
+use super::networking::ip_addresses::ip_name_errors;
 
 pub(crate) const DNS1035_ERROR: &str = "a DNS-1035 label must consist of lower case alphanumeric characters or '-', start with an alphabetic character, and end with an alphanumeric character (e.g. 'my-name',  or 'abc-123', regex used for validation is '[a-z]([-a-z0-9]*[a-z0-9])?')";
 pub(crate) const LABEL_VALUE_ERROR: &str = "a valid label must be an empty string or consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character (e.g. 'MyValue',  or 'my_value',  or '12345', regex used for validation is '(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?')";

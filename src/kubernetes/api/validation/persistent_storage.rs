@@ -12,8 +12,8 @@ use crate::api::{
 use super::field_rule_engine::FieldRule::{Optional, Subdomain};
 use super::field_rule_engine::{FieldPathRules, REQUIRED, check_against_rule_table};
 use super::object_meta::check_dns_subdomain;
+use super::pods::vendor_volume_sources::check_vendor_source;
 use super::selector::check_selector;
-use super::vendor_volume_sources::check_vendor_source;
 use super::{FieldError, str_field};
 
 const MODES: [&str; 4] = ["ReadOnlyMany", "ReadWriteMany", "ReadWriteOnce", "ReadWriteOncePod"];

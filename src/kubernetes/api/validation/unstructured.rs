@@ -18,17 +18,17 @@ use super::driver_objects::{
     check_attributes_class, check_capacity, check_csi_driver, check_device_class,
     check_device_slice, check_migration,
 };
-use super::endpoints::check_endpoints;
 use super::flow_control::{check_flow_schema, check_priority_level};
-use super::gateway_api::check_gateway;
-use super::ingress::{check_ingress, check_ingress_class, ratchet_ingress_errors};
-use super::ip_addresses::{
+use super::networking::endpoints::check_endpoints;
+use super::networking::gateway_api::check_gateway;
+use super::networking::ingress::{check_ingress, check_ingress_class, ratchet_ingress_errors};
+use super::networking::ip_addresses::{
     check_immutable_field, check_parent_ref, check_service_cidr, check_service_cidr_update,
 };
-use super::network_policy::{check_network_policy, ratchet_network_policy_errors};
+use super::networking::network_policy::{check_network_policy, ratchet_network_policy_errors};
 use super::object_meta::check_dns_subdomain;
-use super::pod::check_spec;
 use super::pod_certificate_request::check_pod_certificate_request;
+use super::pods::pod::check_spec;
 use super::rbac::{RBAC_GROUP, check_role, check_role_binding, check_selectors};
 use super::runtime_class::check_runtime_class;
 use super::webhook_configurations::check_webhooks;

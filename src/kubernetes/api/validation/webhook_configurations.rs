@@ -14,7 +14,7 @@ use super::admission_policies::{PolicyEnvironment, check_match_conditions};
 use super::field_rule_engine::FieldPathRules;
 use super::field_rule_engine::FieldRule::{Custom, Fields, Optional, Unique};
 use super::object_meta::{check_dns_subdomain, check_path_segment};
-use super::pod::PORT_RANGE;
+use super::pods::pod::PORT_RANGE;
 use super::{FieldError, indexed_items, str_field};
 
 pub(super) const FAILURE_POLICIES: [&str; 2] = ["Fail", "Ignore"];

@@ -11,7 +11,7 @@ use crate::api::pod::RestartPolicy;
 use crate::api::{Deployment, IntOrString, LabelSelector, ObjectMeta, PodTemplateSpec, ReplicaSet};
 
 use super::object_meta::{check_annotations, check_labels};
-pub(crate) use super::pod::check_spec;
+pub(crate) use super::pods::pod::check_spec;
 use super::{FieldError, check_non_negative, selector};
 
 pub(crate) fn check_deployment(deployment: &Deployment, errors: &mut Vec<FieldError>) {

@@ -17,8 +17,9 @@ use crate::ui_texts::dashboard::views::flow_diagrams::AccessControlFlowText;
 use crate::wire::api::StatusReason;
 use crate::wire::observer_notes::{AuthFailureDetails, CallNote};
 
+use super::View;
+use super::diagrams::api_call_diagram;
 use super::shared_helpers::{display_key, linked_row, numeric_column, text_column};
-use super::{View, api_call_diagram};
 
 const MAX_ROWS: usize = 200;
 /// How long a user's call stays highlighted despite later calls from components.
@@ -167,7 +168,7 @@ pub(super) fn call_detail_page(cx: &ViewContext<'_>, id: EventId) -> Page {
     let diagram =
         FlowDiagram { target: Some(Target::Call(id)), ..api_call_diagram::call_diagram(cx, note) };
     let mut blocks = vec![Block::Diagram(diagram), Block::Pairs(call_properties(cx, call))];
-    blocks.extend(super::request_details::changed_field_blocks(cx, note));
+    blocks.extend(super::details::request_details::changed_field_blocks(cx, note));
     blocks.extend([heading(RequestViewText::Stages), stage_table(cx, note)]);
     if !note.admitted.is_empty() {
         blocks.extend([heading(RequestViewText::Plugins), admission_plugin_table(cx, note)]);

@@ -15,13 +15,14 @@ use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::cluster_map::ClusterMapText;
 use crate::ui_texts::dashboard::views::headlines::CollapsedRowText;
 
+use super::details::process_detail;
 use super::objects::ROWS_MAX;
 use super::shared_helpers::{
     StateCounts, add_pod_state_counts, count_all_pod_states, display_key, natural_sort_key,
     node_state, pod_state,
 };
 use super::system_objects::{EXPANDED_SUFFIX, SystemObjectFilter, collapsed_row};
-use super::{process_detail, resource_request_bars, zone_summary};
+use super::{resource_request_bars, zone_summary};
 
 /// Above this node count, each zone is collapsed into one box.
 const MAX_NODE_BOXES: usize = 30;

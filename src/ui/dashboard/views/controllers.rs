@@ -17,10 +17,10 @@ use crate::ui_texts::dashboard::views::controllers::ControllerViewText;
 use crate::ui_texts::dashboard::views::flow_diagrams::ControllerFlowText;
 
 use super::View;
+use super::diagrams::work_queue_diagram::{self, ControllerSnapshot};
 use super::shared_helpers::{
     format_age, is_process_running, linked_row, numeric_column, text_column,
 };
-use super::work_queue_diagram::{self, ControllerSnapshot};
 
 pub(super) const VIEW: View =
     View::new("controllers", None, (words::NAME, words::HINT), build_page)

@@ -12,7 +12,8 @@ use crate::kernel::{ActorState, SimTime, Slot, Span};
 use crate::observe::{Delivery, LoggedCall};
 use crate::runtime::Runtime;
 
-use super::{api_call_diagram, autoscaler_chart, map, raft_election, time_series};
+use super::diagrams::{api_call_diagram, autoscaler_chart, time_series};
+use super::{map, raft_election};
 
 /// Builds the cluster map model. Returns `None` if a scenario without Kubernetes has too many machines to
 /// draw.

@@ -15,8 +15,9 @@ use crate::ui_texts::dashboard::views::messages as words;
 use crate::ui_texts::dashboard::views::messages::MessageViewText;
 use crate::ui_texts::dashboard::views::object_story::ObjectHistoryText;
 
+use super::diagrams::object_story;
 use super::shared_helpers::{numeric_column, process_name, text_column};
-use super::{View, object_story, why};
+use super::{View, why};
 
 /// The maximum number of messages in the diagram.
 const MESSAGES_MAX: usize = 60;

@@ -18,11 +18,12 @@ use crate::ui_texts::dashboard::views::metrics::MetricsViewText;
 use crate::ui_texts::{Key as _, Lang};
 use crate::wire::api::StatusReason;
 
+use super::View;
+use super::diagrams::{autoscaler_chart, time_series};
 use super::shared_helpers::{
     display_key, format_percent, is_process_running, linked_row, number_text, numeric_column,
     text_column,
 };
-use super::{View, autoscaler_chart, time_series};
 
 pub(super) const WORKLOAD_KINDS: [Kind; 3] = [Kind::Deployment, Kind::StatefulSet, Kind::DaemonSet];
 const ROWS_MAX: usize = 200;

@@ -9,27 +9,22 @@
 //! | `cluster_map_list` | the cluster map as a list of machines |
 //! | `zone_summary` | per-zone summaries for large clusters |
 //! | `resource_request_bars` | resource request and capacity bars |
-//! | `process_detail` | process cells and detail pages |
+//! | `details/` | the detail pages of objects, processes and requests |
 //! | `objects` | the objects view (Nesne) |
 //! | `system_objects` | collapsing of system objects |
 //! | `object_table` | the layout and styling of object tables |
-//! | `object_detail` | the object detail page |
 //! | `events` | the event log view (Olay) |
 //! | `messages` | the messages view (İleti) |
-//! | `object_story` | a sequence diagram of the messages about one object |
+//! | `diagrams/` | flow diagrams and charts |
 //! | `raft_election` `raft_tables` | the Raft view's diagram and tables |
 //! | `scheduler` | the scheduler view (Zamanlayıcı) |
 //! | `net` | the network view (Ağ) |
 //! | `traffic_state` | whether each client's requests arrive, and where they fail |
 //! | `api_requests` | the API requests view (İstek) |
-//! | `api_call_diagram` `client_request_diagram` `work_queue_diagram` | flow diagrams of API calls, client requests and work queues |
-//! | `request_details` | a client's request paths; DNS records; an object before and after a call |
 //! | `etcd` | the etcd key tree and stored values |
 //! | `controllers` | the controllers view (Denetleyici) |
 //! | `verdict` | the verdict view (Sonuç) |
 //! | `metrics` | the metrics view (Ölçüm) |
-//! | `autoscaler_chart` | an autoscaler's load, metrics, pods and formula |
-//! | `time_series` | plots of requests and pods |
 //! | `why` | the causal chain view (Neden?) |
 //! | `compare` | the comparison view (Fark) |
 //! | `branch_outcomes` | the outcomes of two branches |
@@ -38,14 +33,13 @@
 //! | `shared_helpers` | helpers shared by views |
 //! | `format_fact_fields` | formats the named fields of a fact |
 
-mod api_call_diagram;
 mod api_requests;
-mod autoscaler_chart;
 mod branch_outcomes;
-mod client_request_diagram;
 mod cluster_map_list;
 mod compare;
 mod controllers;
+mod details;
+mod diagrams;
 mod etcd;
 mod events;
 pub mod figure_models;
@@ -55,24 +49,20 @@ mod map;
 mod messages;
 mod metrics;
 mod net;
-mod object_detail;
-mod object_story;
 mod object_table;
 mod objects;
-mod process_detail;
 mod raft_election;
 mod raft_tables;
-mod request_details;
 mod resource_request_bars;
 mod scheduler;
 mod shared_helpers;
 mod system_objects;
-mod time_series;
 mod traffic_state;
 mod verdict;
 mod why;
-mod work_queue_diagram;
 mod zone_summary;
+
+use details::{object_detail, process_detail};
 
 pub use branch_outcomes::branch_comparison_page;
 pub use compare::build_comparison_page;

@@ -44,12 +44,12 @@ pub(super) const VIEW: View = View::new("net", Some('7'), (words::NAME, words::H
 /// Shows a Service's endpoints, rules and DNS records, or the path of a client's requests.
 fn detail_page(cx: &ViewContext<'_>, target: &Target) -> Option<Page> {
     if let Target::Named(client) = target {
-        return super::request_details::client_page(cx, client);
+        return super::details::request_details::client_page(cx, client);
     }
     let Target::Object(Kind::Service, key) = target else { return None };
     let mut blocks = vec![service_table(cx, Some(key))];
     blocks.extend(service_blocks(cx, key));
-    blocks.extend(super::request_details::dns_record_blocks(cx, key));
+    blocks.extend(super::details::request_details::dns_record_blocks(cx, key));
     let title = Text::new(Role::Strong, format!("service/{}", display_key(key)));
     Some(Page { title, blocks })
 }
@@ -62,7 +62,7 @@ fn build_page(cx: &ViewContext<'_>) -> Page {
         .filter(|service| !is_system_service(service))
         .map(|service| service.metadata.key())
         .collect();
-    let mut blocks: Vec<Block> = super::request_details::current_request_diagram(cx)
+    let mut blocks: Vec<Block> = super::details::request_details::current_request_diagram(cx)
         .map(Block::Diagram)
         .into_iter()
         .collect();

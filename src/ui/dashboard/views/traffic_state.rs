@@ -11,7 +11,7 @@ use crate::observe::RequestPath;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::headlines::TrafficHeadline;
 
-use super::client_request_diagram;
+use super::diagrams::client_request_diagram;
 use super::headline::new;
 use super::shared_helpers::display_key;
 use super::system_objects::is_in_system_namespace;

@@ -21,10 +21,11 @@ pub fn explain_target(cx: &ViewContext<'_>, target: &Target) -> Explanation {
         Target::Message(event) | Target::Call(event) => {
             cx.seen.facts.behind(*event).map(Subject::Fact)
         }
-        Target::Named(name) => {
-            Subject::client(cx.run, name.trim_start_matches(super::request_details::TARGET_PREFIX))
-                .map(Subject::Client)
-        }
+        Target::Named(name) => Subject::client(
+            cx.run,
+            name.trim_start_matches(super::details::request_details::TARGET_PREFIX),
+        )
+        .map(Subject::Client),
         Target::Moment(_) => None,
     };
     subject.map(|subject| cx.explain(&subject)).unwrap_or_default()
@@ -61,7 +62,7 @@ pub fn causes_page_with_fork(cx: &ViewContext<'_>, target: &Target, fork_key: &s
     let title = match target {
         Target::Object(kind, key) => {
             // Show the cluster's Events next to the simulator's explanation.
-            blocks.extend(super::object_detail::latest_event_blocks(cx, *kind, key));
+            blocks.extend(super::details::object_detail::latest_event_blocks(cx, *kind, key));
             fact_sentence::object_name(*kind, key)
         }
         Target::Process(slot) => process_name(cx, *slot),
@@ -156,7 +157,7 @@ fn view_specific_page(cx: &ViewContext<'_>, target: &Target) -> Option<Page> {
             let explainers = [
                 super::etcd::etcd_key_explanation_page,
                 super::controllers::explain_controller,
-                super::request_details::explain_client,
+                super::details::request_details::explain_client,
             ];
             explainers.iter().find_map(|explain| explain(cx, name))
         }
@@ -190,7 +191,7 @@ pub fn side_panel_blocks(cx: &ViewContext<'_>, target: Option<&Target>) -> Vec<B
         blocks.push(Block::Heading(Text::new(Role::Title, fact_sentence::object_name(*kind, key))));
         blocks.push(Block::Pairs(rows.collect()));
     }
-    let events = super::object_detail::recent_events(cx, EVENTS_MAX);
+    let events = super::details::object_detail::recent_events(cx, EVENTS_MAX);
     if !events.is_empty() {
         // Without a target, the panel's title serves as the heading.
         let title = Text::new(Role::Title, CauseViewText::Recent.text(cx.lang));
@@ -205,7 +206,7 @@ const LINES_MAX: usize = 40;
 
 /// A page of the cluster's latest Events, or `None` if there are none.
 pub fn latest_events_page(cx: &ViewContext<'_>) -> Option<Page> {
-    let events = super::object_detail::recent_events(cx, LINES_MAX);
+    let events = super::details::object_detail::recent_events(cx, LINES_MAX);
     let title = Text::new(Role::Faint, CauseViewText::Recent.text(cx.lang));
     (!events.is_empty()).then(|| Page { title, blocks: vec![Block::Prose(events)] })
 }

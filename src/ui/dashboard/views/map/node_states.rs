@@ -9,7 +9,7 @@ use crate::dashboard::picture::{
     MAX_NODE_CARDS, MachineFault, NodeView, PodDisplayState, ReportedStatus, ZoneView,
 };
 use crate::dashboard::view_context::ViewContext;
-use crate::dashboard::views::process_detail::is_control_plane;
+use crate::dashboard::views::details::process_detail::is_control_plane;
 use crate::dashboard::views::shared_helpers::{last_heartbeat, natural_sort_key};
 use crate::kernel::{ActorState, OrderedMap, OrderedSet, Span, StableSort as _};
 use crate::narration::explanation::{self, machine_fault};
