@@ -7,6 +7,8 @@ mod external_entry_point;
 
 use std::sync::Arc;
 
+use prova_apimachinery::schema::Schema;
+
 use crate::api::resource_claims::DriverDevices;
 use crate::api::{CustomKind, Kind, Object, ObjectMeta, Service, Taint};
 use crate::caveats::{Caveat, CaveatKind};
@@ -207,12 +209,12 @@ impl Plan {
             }
             let json: serde_json::Value = serde_json::from_str(&body.value).ok()?;
             let (api_version, name) = (json["apiVersion"].as_str()?, json["kind"].as_str()?);
-            // The groups of Kubernetes itself have no dot, or end in `k8s.io`.
-            let (group, _) = api_version.split_once('/')?;
-            if !group.contains('.') || group.ends_with(".k8s.io") {
+            // The table of types also has the request bodies that are not stored, such as access reviews.
+            if Schema::built_in(api_version, name).is_some() {
                 return None;
             }
-            let kind = Kind::Custom(CustomKind::try_from_name(api_version, name)?);
+            CustomKind::try_from_name(api_version, name)?;
+            let kind @ Kind::Custom(_) = Kind::in_version(api_version, name) else { return None };
             let mut object = Object::from_json(kind, json).ok()?;
             let namespace =
                 path.split_once("/namespaces/").and_then(|(_, rest)| rest.split_once('/'));

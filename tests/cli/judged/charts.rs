@@ -135,6 +135,25 @@ fn custom_workload_counts_in_a_saved_session_and_for_events() {
 }
 
 #[test]
+fn requested_custom_kind_in_a_group_of_k8s_io_is_named_as_an_assumption() {
+    let definition = r#"{"apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition",
+        "metadata": {"name": "cups.tea.k8s.io", "annotations": {"api-approved.kubernetes.io": "unapproved, experimental"}},
+        "spec": {"group": "tea.k8s.io", "scope": "Namespaced", "names": {"kind": "Cup", "plural": "cups"},
+        "versions": [{"name": "v1", "served": true, "storage": true,
+        "schema": {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": true}}}]}}"#;
+    let cup = r#"{"apiVersion": "tea.k8s.io/v1", "kind": "Cup", "metadata": {"name": "c"}}"#;
+    let role = r#"{"apiVersion": "rbac.authorization.k8s.io/v1", "kind": "Role", "metadata": {"name": "r"}}"#;
+    let scenario = format!(
+        r##"(title: "a", until: "30s", apply: [inline(r#"{definition}"#)], steps: [
+        (at: "20s", do: request(method: "POST", path: "/apis/tea.k8s.io/v1/namespaces/default/cups", body: r#"{cup}"#)),
+        (at: "21s", do: request(method: "POST", path: "/apis/rbac.authorization.k8s.io/v1/namespaces/default/roles", body: r#"{role}"#))])"##
+    );
+    let dir = dir_with_file("charts-k8s-io-group", "a.ron", &scenario);
+    let text = stdout_text(&prova(&["run", "a.ron", "--lang", "en"], &dir));
+    assert!(text.contains("create nothing: Cup\n"), "{text}");
+}
+
+#[test]
 fn pod_that_waits_for_the_device_of_an_autoscaled_group_is_inconclusive() {
     let test = "charts-devices";
     let scenario = r#"(title: "a", apply: ["a.yaml"], cluster: (addons: [cluster_autoscaler], nodes: [(name: "n"),
