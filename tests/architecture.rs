@@ -1,71 +1,73 @@
-//! Checks the source code against the architecture rules: layers, headers, banned APIs and file sizes.
+//! Checks the packages and their source code against the architecture rules: layers, headers, banned APIs and
+//! file sizes.
 //!
-//! Each module's `mod.rs` declares its layer and its imports, and this test checks them against the code. The
-//! test scans source text, so imports must be written as `use crate::module::…` (or inline as
-//! `crate::module::…`), with one module per line.
+//! The compiler lets a package import only what its manifest lists, so the layers are checked on the manifests.
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-/// Every module and its layer. A module may import lower layers only.
-const LAYERS: &[(&str, u32)] = &[
-    ("kernel", 0),
-    ("raft", 0),
-    ("shell", 0),
-    ("texts", 0),
-    ("api", 1),
-    ("programs", 1),
-    ("wire", 1),
-    ("client", 2),
-    ("syntax", 2),
-    ("apiserver", 3),
-    ("etcd", 3),
-    ("scheduler", 3),
-    ("controllers", 3),
-    ("metrics", 3),
-    ("kubelet", 3),
-    ("runtime", 3),
-    ("proxy", 3),
-    ("traffic", 3),
-    ("user_commands", 3),
-    ("hosts", 3),
-    ("autoscaler", 3),
-    ("cluster", 4),
-    ("scenario", 5),
-    ("observe", 5),
-    ("lab", 6),
-    ("narration", 6),
-    ("course", 6),
-    ("cli", 7),
-    ("ask", 7),
-    ("dashboard", 7),
-    ("figures", 7),
-    ("book", 7),
-    ("storm", 7),
+/// The packages of each layer, lowest first. A package may import lower layers only.
+const LAYERS: &[&[&str]] = &[
+    &["kernel", "raft", "shell", "simulation_texts", "ui_texts"],
+    &["api", "apimachinery", "images", "wire"],
+    &["client", "syntax", "kubectl"],
+    COMPONENTS,
+    &["cluster"],
+    &["scenario", "observe", "rest_api"],
+    &["lab", "narration", "course"],
+    &[
+        "ask",
+        "book_builder",
+        "cli",
+        "dashboard",
+        "figures",
+        "http_server",
+        "prompt_shell",
+        "storm",
+        "web",
+    ],
 ];
 
-/// Allowed imports within one layer: (importer, imported module).
-const SAME_LAYER_IMPORTS: &[(&str, &str)] = &[
-    ("shell", "kernel"),
-    ("programs", "api"),
-    ("wire", "api"),
-    ("wire", "programs"),
-    // Like upstream, the autoscaler calls the scheduler's code to find where pods would fit.
-    ("autoscaler", "scheduler"),
-    ("narration", "lab"),
-    ("course", "lab"),
-    ("course", "narration"),
-    ("cli", "dashboard"),
-    ("cli", "book"),
-    ("cli", "storm"),
-    ("cli", "figures"),
-    ("cli", "ask"),
-    ("book", "dashboard"),
-    ("book", "figures"),
-    ("figures", "dashboard"),
+const COMPONENTS: &[&str] = &[
+    "apiserver",
+    "autoscaler",
+    "controllers",
+    "etcd",
+    "hosts",
+    "metrics_server",
+    "node",
+    "scheduler",
+    "traffic",
+    "user_commands",
 ];
+
+/// The imports that are allowed within one layer: (importer, imported packages).
+const SAME_LAYER_IMPORTS: &[(&str, &[&str])] = &[
+    ("shell", &["kernel"]),
+    ("ui_texts", &["simulation_texts"]),
+    ("apimachinery", &["api"]),
+    ("images", &["api"]),
+    ("wire", &["api", "images"]),
+    ("kubectl", &["syntax"]),
+    // Like upstream, the autoscaler calls the scheduler's code to find where pods would fit.
+    ("autoscaler", &["scheduler"]),
+    ("rest_api", &["scenario"]),
+    ("narration", &["lab"]),
+    ("course", &["lab", "narration"]),
+    ("dashboard", &["prompt_shell"]),
+    ("figures", &["dashboard"]),
+    ("book_builder", &["dashboard", "figures", "http_server", "prompt_shell"]),
+    ("web", &["dashboard", "figures", "prompt_shell"]),
+    (
+        "cli",
+        &["ask", "book_builder", "dashboard", "figures", "http_server", "prompt_shell", "storm"],
+    ),
+];
+
+/// The actors of the package `node`.
+const NODE_ACTORS: &[&str] = &["kubelet", "proxy", "runtime"];
 
 /// APIs that are banned below layer 5.
 const BANNED_BELOW_5: &[&str] = &[
@@ -86,44 +88,60 @@ const BANNED_BELOW_5: &[&str] = &[
 const LINT_EXEMPTIONS: &[(&str, &str)] =
     &[("kernel/deterministic_hash_map.rs", "clippy::disallowed_types")];
 
-/// Packages whose modules are one folder deeper. Every other package is a single module.
-const PACKAGES: &[&str] = &["engine", "intake", "run"];
-
-/// Packages outside the layer table, whose manifests declare their imports. The flag allows sockets, threads
-/// and clocks.
-const API_PACKAGES: &[(&str, bool)] =
-    &[("protocol", false), ("kubectl", false), ("rest", false), ("http", true), ("web", false)];
+/// The packages that implement or use the Kubernetes API without sockets, threads and clocks. Only their tests
+/// read files.
+const PURE_API_PACKAGES: &[&str] = &["apimachinery", "kubectl", "rest_api", "web"];
 
 const MAX_FILE_LINES: usize = 500;
 
 struct SourceFile {
-    module: String,
+    /// The name of the package's folder, or `prova` for the two files directly in `src`.
+    package: String,
+    /// The path from the package's folder on, such as `cli/lib.rs`.
     path: String,
     text: String,
 }
 
+fn subfolders(folder: &Path) -> Vec<PathBuf> {
+    let paths = std::fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path());
+    paths.filter(|path| path.is_dir()).collect()
+}
+
+fn source_root() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("src")
+}
+
+/// The folders of the packages, by name. A folder of `src` is a package or a group of packages.
+fn package_folders() -> BTreeMap<String, PathBuf> {
+    let expand = |folder: PathBuf| {
+        if folder.join("Cargo.toml").is_file() { vec![folder] } else { subfolders(&folder) }
+    };
+    let folders = subfolders(&source_root()).into_iter().flat_map(expand);
+    folders.map(|path| (path.file_name().unwrap().to_string_lossy().into_owned(), path)).collect()
+}
+
+fn read_manifest(folder: &Path) -> toml::Table {
+    let text = std::fs::read_to_string(folder.join("Cargo.toml"));
+    text.unwrap_or_else(|_| panic!("no Cargo.toml in {}", folder.display())).parse().unwrap()
+}
+
 fn read_source_files() -> Vec<SourceFile> {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("src");
-    let mut files = Vec::new();
-    collect_rust_files(&root, &mut files);
-    files.sort();
-    files
-        .into_iter()
-        .map(|file| {
-            let path = file.strip_prefix(&root).unwrap().to_string_lossy().replace('\\', "/");
-            let contains_file = |(name, _): &&(&str, bool)| path.starts_with(&format!("{name}/"));
-            if let Some((name, _)) = API_PACKAGES.iter().find(contains_file) {
-                let text = std::fs::read_to_string(&file).unwrap();
-                return SourceFile { module: format!("prova-{name}"), path, text };
-            }
-            let inner = path.split_once('/').filter(|(first, _)| PACKAGES.contains(first));
-            let path = inner.map_or(path.clone(), |(_, rest)| rest.to_owned());
-            let module = path.split('/').next().unwrap().trim_end_matches(".rs");
-            // Two packages make up the module `texts`.
-            let module = if module == "i18n" { "texts" } else { module }.to_owned();
-            SourceFile { module, path, text: std::fs::read_to_string(&file).unwrap() }
-        })
-        .collect()
+    let read = |package: &str, parent: &Path, file: PathBuf| SourceFile {
+        package: package.to_owned(),
+        path: file.strip_prefix(parent).unwrap().to_string_lossy().replace('\\', "/"),
+        text: std::fs::read_to_string(&file).unwrap(),
+    };
+    let root = source_root();
+    let mut sources =
+        Vec::from(["lib.rs", "main.rs"].map(|name| read("prova", &root, root.join(name))));
+    for (package, folder) in package_folders() {
+        let mut files = Vec::new();
+        collect_rust_files(&folder, &mut files);
+        files.sort();
+        sources
+            .extend(files.into_iter().map(|file| read(&package, folder.parent().unwrap(), file)));
+    }
+    sources
 }
 
 fn collect_rust_files(folder: &Path, files: &mut Vec<PathBuf>) {
@@ -137,14 +155,16 @@ fn collect_rust_files(folder: &Path, files: &mut Vec<PathBuf>) {
     }
 }
 
-/// Whether a module is one of the `API_PACKAGES`, and may use sockets, threads and clocks.
-fn is_io_allowed(module: &str) -> Option<bool> {
-    let name = module.strip_prefix("prova-")?;
-    API_PACKAGES.iter().find(|(package, _)| *package == name).map(|(_, does_io)| *does_io)
+fn layer_of(package: &str) -> Option<usize> {
+    LAYERS.iter().position(|packages| packages.contains(&package))
 }
 
-fn layer_of(module: &str) -> Option<u32> {
-    LAYERS.iter().find(|(name, _)| *name == module).map(|(_, layer)| *layer)
+/// Whether a package is one of the components or of the layers below them, and not in `except`.
+fn is_engine(package: &str, except: &[&str]) -> bool {
+    let is_excluded = ["api", "images", "simulation_texts", "ui_texts"].contains(&package)
+        || PURE_API_PACKAGES.contains(&package)
+        || except.contains(&package);
+    layer_of(package).is_some_and(|layer| layer < 5) && !is_excluded
 }
 
 /// The lines of production code: without comments, and without the items behind `#[cfg(test)]`.
@@ -173,27 +193,24 @@ fn source_scanner_skips_only_cfg_test_items() {
     assert_eq!(code_lines(text).collect::<Vec<_>>(), [(3, "use a;"), (8, "use c;")]);
 }
 
-/// The modules named by `crate::module` in a line.
-fn referenced_modules(line: &str) -> impl Iterator<Item = &str> {
-    line.split("crate::").skip(1).map(|rest| {
-        let end = rest.find(|c: char| !c.is_alphanumeric() && c != '_').unwrap_or(rest.len());
-        &rest[..end]
-    })
-}
-
 #[test]
-fn modules_import_lower_layers_only() {
+fn packages_import_lower_layers_only() {
     let mut violations = Vec::new();
-    for source in read_source_files() {
-        let Some(source_layer) = layer_of(&source.module) else { continue };
-        for (number, line) in code_lines(&source.text) {
-            for module in referenced_modules(line) {
-                let Some(layer) = layer_of(module) else { continue };
-                let neighbour = SAME_LAYER_IMPORTS.contains(&(source.module.as_str(), module));
-                if module != source.module && layer >= source_layer && !neighbour {
-                    let SourceFile { path, module: from, .. } = &source;
-                    violations.push(format!("src/{path}:{number}: {from} may not import {module}"));
-                }
+    for (package, folder) in package_folders() {
+        let layer = layer_of(&package).unwrap_or_else(|| panic!("{package} is not in LAYERS"));
+        let manifest = read_manifest(&folder);
+        let names = manifest["dependencies"].as_table().unwrap().keys();
+        for import in names.filter_map(|name| Some(name.strip_prefix("prova-")?.replace('-', "_")))
+        {
+            let mut neighbours =
+                SAME_LAYER_IMPORTS.iter().filter(|(importer, _)| *importer == package);
+            let is_allowed = layer_of(&import).is_none_or(|imported| imported < layer)
+                || neighbours.any(|(_, allowed)| allowed.contains(&import.as_str()));
+            // Raft is in the lowest layer, but of the components only etcd runs it.
+            let is_foreign_raft =
+                import == "raft" && package != "etcd" && COMPONENTS.contains(&package.as_str());
+            if !is_allowed || is_foreign_raft {
+                violations.push(format!("{package} may not import {import}"));
             }
         }
     }
@@ -201,53 +218,26 @@ fn modules_import_lower_layers_only() {
 }
 
 #[test]
-fn every_module_declares_its_layer_and_imports() {
-    let mut violations = Vec::new();
-    let sources = read_source_files();
-    let mut used: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
-    for source in &sources {
-        let modules = used.entry(&source.module).or_default();
-        for (_, line) in code_lines(&source.text) {
-            modules.extend(referenced_modules(line).filter(|module| layer_of(module).is_some()));
-        }
-        modules.remove(source.module.as_str());
-    }
-    for (module, uses) in used {
-        if ["lib", "main", "aliases", "unit-tests"].contains(&module)
-            || is_io_allowed(module).is_some()
-        {
-            continue;
-        }
-        let Some(layer) = layer_of(module) else {
-            violations.push(format!("src/{module}: not in the list of layers"));
-            continue;
-        };
-        let roots = ["mod", "lib"].map(|name| format!("{module}/{name}.rs"));
-        let header = sources.iter().find(|source| roots.contains(&source.path));
-        let Some(header) = header else {
-            violations.push(format!("src/{module}/mod.rs is missing"));
-            continue;
-        };
-        let line = |name: &str| {
-            let found = header.text.lines().find_map(|line| line.strip_prefix(name));
-            found.map(|rest| rest.trim().to_owned())
-        };
-        if line("//! Layer:").as_deref() != Some(layer.to_string().as_str()) {
-            violations.push(format!("src/{module}/mod.rs: `//! Layer: {layer}` is missing"));
-        }
-        let declared = line("//! Imports:").unwrap_or_default();
-        let declared: BTreeSet<&str> = declared
-            .split(',')
-            .map(str::trim)
-            .filter(|name| !name.is_empty() && *name != "nothing")
-            .collect();
-        if declared != uses {
-            violations.push(format!(
-                "src/{module}/mod.rs says Imports {declared:?}, the code has {uses:?}"
-            ));
+fn actors_of_a_node_do_not_import_each_other() {
+    let (mut violations, mut count) = (Vec::new(), 0);
+    for SourceFile { path, text, .. } in read_source_files() {
+        let is_own = |actor: &&&str| path.starts_with(&format!("node/{actor}/"));
+        let Some(own) = NODE_ACTORS.iter().find(is_own) else { continue };
+        count += 1;
+        for (number, line) in code_lines(&text) {
+            let is_imported = |actor: &&&str| {
+                ["crate", "super"].iter().any(|start| {
+                    [':', ';'].iter().any(|end| line.contains(&format!("{start}::{actor}{end}")))
+                })
+            };
+            let other = NODE_ACTORS.iter().filter(|actor| *actor != own).find(is_imported);
+            violations.extend(other.map(|other| format!("{path}:{number}: imports {other}")));
+            if line.contains("use crate::{") {
+                violations.push(format!("{path}:{number}: write one module on each line"));
+            }
         }
     }
-    assert!(violations.is_empty(), "\n{}", violations.join("\n"));
+    assert!(count > 50 && violations.is_empty(), "\n{}", violations.join("\n"));
 }
 
 /// Returns the top-level `cli` modules that a file references through `crate::`, `crate::cli::` or `super::`.
@@ -288,7 +278,7 @@ fn cli_module_imports_follow_declared_dependency_order() {
         };
         for import in cli_imports(file, &text) {
             if order[..index].contains(&import.as_str()) {
-                violations.push(format!("src/{path}: {module} may not import {import}"));
+                violations.push(format!("{path}: {module} may not import {import}"));
             }
         }
     }
@@ -296,20 +286,39 @@ fn cli_module_imports_follow_declared_dependency_order() {
 }
 
 #[test]
-fn every_folder_of_src_is_a_package() {
-    let entries = std::fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("src")).unwrap();
-    let mut paths: Vec<PathBuf> = entries.map(|entry| entry.unwrap().path()).collect();
-    paths.retain(|path| path.is_dir() && !path.join("Cargo.toml").is_file());
-    assert!(paths.is_empty(), "no Cargo.toml in {paths:?}");
+fn src_has_at_most_eight_folders_and_packages_are_named_after_their_folders() {
+    assert!(subfolders(&source_root()).len() <= 8);
+    for (package, folder) in package_folders() {
+        let expected = format!("prova-{}", package.replace('_', "-"));
+        assert_eq!(read_manifest(&folder)["package"]["name"].as_str(), Some(expected.as_str()));
+    }
 }
 
-/// A change in `src/localization/ui_texts` recompiles only the front ends, whereas a change in `src/localization/simulation_texts` also recompiles
-/// layers 5 and 6.
 #[test]
-fn i18n_crate_contains_no_frontend_only_messages() {
+fn cargo_test_runs_the_unit_tests_of_every_package_once() {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
+    let (workspace, unit) = (read_manifest(root), read_manifest(&root.join("tests/unit")));
+    let members = workspace["workspace"]["default-members"].as_array().unwrap();
+    for (package, folder) in package_folders() {
+        let path = folder.strip_prefix(root).unwrap().to_string_lossy().replace('\\', "/");
+        let group = format!("{}/*", path.rsplit_once('/').unwrap().0);
+        let is_member = members.contains(&path.as_str().into()) || members.contains(&group.into());
+        let source = toml::Value::from(format!("../../{path}/lib.rs"));
+        let is_in_unit = unit["test"].as_array().unwrap().iter().any(|test| test["path"] == source);
+        assert!(
+            is_member != is_in_unit,
+            "list {package} either in `default-members` or in tests/unit"
+        );
+    }
+}
+
+/// A change in `ui_texts` recompiles only the front ends, whereas a change in `simulation_texts` also
+/// recompiles layers 5 and 6.
+#[test]
+fn simulation_texts_contain_no_frontend_only_messages() {
     let sources = read_source_files();
-    let is_below = |source: &&SourceFile| matches!(layer_of(&source.module), Some(5 | 6));
-    for file in sources.iter().filter_map(|source| source.path.strip_prefix("i18n/")) {
+    let is_below = |source: &&SourceFile| matches!(layer_of(&source.package), Some(5 | 6));
+    for file in sources.iter().filter_map(|source| source.path.strip_prefix("simulation_texts/")) {
         let name = file.split(['/', '.']).next().unwrap();
         let is_mechanism =
             ["lib", "aliases", "argument", "escaping", "english_plurals", "word_wrap"]
@@ -326,18 +335,17 @@ fn i18n_crate_contains_no_frontend_only_messages() {
 #[test]
 fn every_file_has_a_module_doc_and_is_within_the_line_limit() {
     let mut violations = Vec::new();
-    for SourceFile { module, path, text } in read_source_files() {
+    for SourceFile { path, text, .. } in read_source_files() {
         if !text.starts_with("//!") {
-            violations.push(format!("src/{path}: no header"));
+            violations.push(format!("{path}: no header"));
         }
         let lines = text.lines().count();
         if lines > MAX_FILE_LINES {
-            violations.push(format!("src/{path}: {lines} lines, at most {MAX_FILE_LINES}"));
+            violations.push(format!("{path}: {lines} lines, at most {MAX_FILE_LINES}"));
         }
         for (number, line) in text.lines().enumerate() {
-            let hides_imports = line.contains("use crate::{") && is_io_allowed(&module).is_none();
-            if line.contains("FIXME") || line.contains("XXX") || hides_imports {
-                violations.push(format!("src/{path}:{}: {}", number + 1, line.trim()));
+            if line.contains("FIXME") || line.contains("XXX") {
+                violations.push(format!("{path}:{}: {}", number + 1, line.trim()));
             }
         }
     }
@@ -348,14 +356,17 @@ fn every_file_has_a_module_doc_and_is_within_the_line_limit() {
 fn core_layers_do_not_use_io_threads_or_system_clock() {
     let mut violations = Vec::new();
     for source in read_source_files() {
-        let is_pure =
-            is_io_allowed(&source.module) == Some(false) && !source.path.contains("tests");
-        if !is_pure && layer_of(&source.module).is_none_or(|layer| layer >= 5) {
+        let is_pure = if PURE_API_PACKAGES.contains(&source.package.as_str()) {
+            !source.path.contains("tests")
+        } else {
+            layer_of(&source.package).is_some_and(|layer| layer < 5)
+        };
+        if !is_pure {
             continue;
         }
         for (number, line) in code_lines(&source.text) {
             if let Some(ban) = BANNED_BELOW_5.iter().find(|ban| line.contains(**ban)) {
-                violations.push(format!("src/{}:{number}: {ban}", source.path));
+                violations.push(format!("{}:{number}: {ban}", source.path));
             }
         }
     }
@@ -366,16 +377,16 @@ fn core_layers_do_not_use_io_threads_or_system_clock() {
 fn only_exempt_files_disable_lints() {
     let mut violations = Vec::new();
     for source in read_source_files() {
-        let is_front_end = layer_of(&source.module).is_some_and(|layer| layer >= 7)
-            || source.module == "main"
-            || is_io_allowed(&source.module) == Some(true);
+        let is_front_end = layer_of(&source.package).is_some_and(|layer| layer >= 7)
+            && source.package != "web"
+            || source.path == "main.rs";
         for ban in
             ["clippy::disallowed_types", "clippy::disallowed_methods", "clippy::print_stdout"]
         {
             let lifted = code_lines(&source.text).any(|(_, line)| line.contains(ban));
             let allowed = LINT_EXEMPTIONS.contains(&(source.path.as_str(), ban));
             if lifted && !is_front_end && !allowed {
-                violations.push(format!("src/{}: lifts {ban}", source.path));
+                violations.push(format!("{}: lifts {ban}", source.path));
             }
         }
     }
@@ -396,7 +407,7 @@ fn read_catalog_files() -> BTreeMap<String, String> {
 fn built_in_catalog_list_matches_the_directory() {
     let list = read_source_files()
         .into_iter()
-        .find(|source| source.path == "programs/built_in_catalog_files.rs")
+        .find(|source| source.path == "images/built_in_catalog_files.rs")
         .unwrap();
     let names =
         list.text.lines().filter_map(|line| line.trim().strip_prefix('"')?.strip_suffix('"'));
@@ -409,9 +420,9 @@ fn built_in_catalog_list_matches_the_directory() {
 const ADD_ONS: &[&str] = &[
     "cluster/kubeadm/objects.rs",
     "controllers/prometheus_operator/stateful_set.rs",
-    "runtime/watches_required_by_image.rs",
-    "wire/gateway_routing_table.rs",
-    "wire/ingress_routing_table.rs",
+    "node/runtime/watches_required_by_image.rs",
+    "wire/networking/gateway_routing_table.rs",
+    "wire/networking/ingress_routing_table.rs",
 ];
 
 /// Image repository names that are also the names of Kubernetes components or of a shell.
@@ -431,11 +442,9 @@ fn engine_and_caveats_do_not_hardcode_third_party_images() {
         names.contains(word) || paths.any(|rest| names.contains(rest))
     };
     let mut violations = Vec::new();
-    for SourceFile { module, path, text } in read_source_files() {
-        let is_engine = layer_of(&module).is_some_and(|layer| layer < 5)
-            && !["api", "programs", "texts"].contains(&module.as_str());
+    for SourceFile { package, path, text } in read_source_files() {
         let is_exempt = path.contains("tests") || ADD_ONS.contains(&path.as_str());
-        if is_exempt || !is_engine && !path.starts_with("scenario/caveats") {
+        if is_exempt || !is_engine(&package, &[]) && !path.starts_with("scenario/caveats") {
             continue;
         }
         // Manifests in raw strings would end the test module early for `code_lines`.
@@ -444,7 +453,7 @@ fn engine_and_caveats_do_not_hardcode_third_party_images() {
             let mut words =
                 line.split('"').skip(1).step_by(2).flat_map(|text| text.split(|c| !is_name(c)));
             violations
-                .extend(words.find(is_image).map(|image| format!("src/{path}:{number}: {image}")));
+                .extend(words.find(is_image).map(|image| format!("{path}:{number}: {image}")));
         }
     }
     assert!(
@@ -466,10 +475,8 @@ fn tests_spawn_the_binary_only_through_the_shared_command_helper() {
 #[test]
 fn engine_writes_every_event_reason_that_expectations_accept() {
     let mut code = String::new();
-    for SourceFile { module, path, text } in read_source_files() {
-        let is_engine = layer_of(&module).is_some_and(|layer| layer < 5)
-            && !["api", "programs", "texts", "wire"].contains(&module.as_str());
-        if is_engine && !path.contains("tests") {
+    for SourceFile { package, path, text } in read_source_files() {
+        if is_engine(&package, &["wire"]) && !path.contains("tests") && !path.contains("testing") {
             code.extend(code_lines(&text).map(|(_, line)| line));
         }
     }

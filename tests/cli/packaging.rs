@@ -27,10 +27,14 @@ fn publishable_packages() -> Vec<(PathBuf, Value)> {
     // Cargo treats a path dependency as a workspace member even if it is not listed as one.
     let dependencies = workspace["dependencies"].as_table().unwrap().values();
     let paths = members.chain(dependencies.filter_map(|dependency| dependency.get("path")));
-    let mut folders: Vec<PathBuf> = paths.map(|path| root().join(path.as_str().unwrap())).collect();
-    folders.retain(|folder| !folder.ends_with("src/*"));
-    let entries = std::fs::read_dir(root().join("src")).unwrap().map(|entry| entry.unwrap().path());
-    folders.extend(entries.filter(|path| path.is_dir()));
+    let expand = |path: &Value| match path.as_str().unwrap().strip_suffix("/*") {
+        Some(group) => {
+            let entries = std::fs::read_dir(root().join(group)).unwrap();
+            entries.map(|entry| entry.unwrap().path()).collect()
+        }
+        None => vec![root().join(path.as_str().unwrap())],
+    };
+    let mut folders: Vec<PathBuf> = paths.flat_map(expand).collect();
     folders.push(root());
     folders.sort();
     folders.dedup();

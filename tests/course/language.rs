@@ -172,7 +172,7 @@ fn turkish_texts_follow_the_glossary_and_suffix_rules() {
     for folder in ["src/localization/simulation_texts", "src/localization/ui_texts"] {
         collect_text_files(&root.join(folder), &mut files);
     }
-    files.retain(|(name, _)| !name.ends_with("i18n/diagnostics/mod.rs"));
+    files.retain(|(name, _)| !name.ends_with("simulation_texts/diagnostics/mod.rs"));
     // Exclude the English quizzes.
     files.retain(|(name, _)| !name.contains("/en/"));
     assert!(files.len() > 100, "{}", files.len());
