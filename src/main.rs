@@ -1,4 +1,4 @@
-//! The `prova` binary; all its logic is in the library's `cli` module.
+//! The `prova` binary; all its logic is in the package `prova-cli`.
 
 use std::process::ExitCode;
 

@@ -1,7 +1,7 @@
 //! Models of the programs in containers: a catalogue of images and of commands.
 //!
-//! Programs are never executed. The engine and the caveats query this package for their behavior, and
-//! hard-code no third-party images. `book/manual/catalog.md` describes the entries.
+//! Programs are never executed. The simulated components and the caveats query this package for their
+//! behavior, and hard-code no third-party images. `book/manual/catalog.md` describes the entries.
 //!
 //! | File | Contents |
 //! |---|---|
@@ -14,6 +14,7 @@
 //! | `models` | behavior written in Rust, such as nginx's configuration; enabled by [`ProgramModel`] |
 //! | `servers` | what known servers answer and log |
 //! | `commands` | the behavior of a container's command, and of the programs that a script starts |
+//! | `sidecar_injectors` | the conventions of common sidecar injectors |
 //! | `container_index` `probe_outcome` | a container's index in its pod; probe outcomes |
 
 #[doc(hidden)]

@@ -21,7 +21,6 @@
 //! | `network` | requests and replies |
 //! | `line_editor` | editing and history, for the terminals in front of a shell |
 
-// Modules have the same `crate::` path in every package.
 use prova_kernel as kernel;
 
 pub mod arithmetic;

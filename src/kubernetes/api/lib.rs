@@ -38,7 +38,6 @@
 
 #![warn(missing_docs)]
 
-// Lets this package use the same `api::` paths as the other packages.
 extern crate self as api;
 use prova_kernel as kernel;
 

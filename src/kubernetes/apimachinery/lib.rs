@@ -16,6 +16,7 @@
 //! | `managed_fields` | server-side apply and field owners |
 //! | `jsonpath` | JSONPath in client-go's dialect |
 //! | `kubectl_rules` | the mutations and checks of kubectl commands |
+//! | `secret_tokens` | the long-lived ServiceAccount tokens in Secrets |
 //! | `json_field_access` | field access by dotted path |
 //! | `yaml` | YAML as kubectl prints it |
 //! | `time` | RFC 3339 and ages |

@@ -1,9 +1,9 @@
 //! The API server: the only access path to the cluster's state.
 //!
 //! Every request passes through the same steps: authentication → authorization → mutating admission →
-//! defaulting → validation → storage. Defaulting and validation are in `api`, because manifests are checked
-//! by the same rules. Reads and watches are served from a cache fed by an etcd watch. No other component
-//! talks to etcd. Multiple servers share only etcd, whose transactions resolve all races.
+//! defaulting → validation → storage. Defaulting and validation are in `prova-api`, because manifests are
+//! checked by the same rules. Reads and watches are served from a cache fed by an etcd watch. No other
+//! component talks to etcd. Multiple servers share only etcd, whose transactions resolve all races.
 //!
 //! | File | Contents |
 //! |---|---|

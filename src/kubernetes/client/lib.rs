@@ -24,7 +24,7 @@
 //! use prova_kernel::Slot;
 //! use prova_wire::Cx;
 //! use prova_wire::api::ApiCall;
-//! use prova_wire::scheduler::SchedulerIn;
+//! use prova_wire::scheduler_messages::SchedulerIn;
 //!
 //! const PODS: InformerId = InformerId(0);
 //! const NODES: InformerId = InformerId(1);

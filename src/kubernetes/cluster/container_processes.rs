@@ -1,4 +1,4 @@
-//! Connects the processes of all machines: network storage, and the programs that run outside the engine.
+//! Connects the processes of all machines: network storage, and the programs that run outside the simulation.
 
 use prova_shell::{NetworkReply, Volume};
 

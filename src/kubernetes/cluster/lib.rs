@@ -1,4 +1,4 @@
-//! Builds the cluster and dispatches messages. This is the only module that depends on every component.
+//! Builds the cluster and dispatches messages. This is the only package that depends on every component.
 //!
 //! [`Cluster`] owns all actors and implements [`kernel::World`](crate::kernel::World) by passing each message
 //! to the actor in its slot. It contains no Kubernetes logic. If a process is down but its machine is up, it
@@ -12,7 +12,7 @@
 //! | `actor_directory` | the component and machine of each slot |
 //! | `actor_builder` | builds the actors from a specification |
 //! | `message_dispatch` | exhaustive message dispatch |
-//! | `container_processes` | network storage; programs in containers that a higher layer runs |
+//! | `container_processes` | network storage; programs in containers that run outside the simulation |
 //! | `dns_lookup_shortcut` | the choice between simulated and direct DNS lookups |
 //! | `sleeping_probes` | waking sleeping probes before a pause |
 //! | `added_events` | the moment at which an added Event disturbs nothing |

@@ -5,7 +5,7 @@
 //!                  │  reads ──▶ ReadIndex ─────────────┘                       │
 //!                  ◀──────────────────────── responses ────────────────────────┘
 //! ```
-//! Only the [`Disk`] and the store's file survive a crash; everything else is lost, including
+//! Only the disk and the store's file survive a crash; everything else is lost, including
 //! pending client requests.
 //!
 //! Simplified: applying entries takes no time. The initial members' Raft IDs are 1, 2, 3 and so on, not

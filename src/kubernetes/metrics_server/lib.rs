@@ -89,7 +89,7 @@ impl MetricsServer {
 
     pub fn handle(&mut self, cx: &mut Cx<'_>, from: Slot, msg: MetricsIn) {
         match msg {
-            // The metrics server has no API client; see the module documentation.
+            // The metrics server has no API client; see the package documentation.
             MetricsIn::Api(_) | MetricsIn::Client(_) => {}
             MetricsIn::Samples { node, samples } => {
                 self.windows.insert(node, NodeSamples { at: cx.now(), samples });

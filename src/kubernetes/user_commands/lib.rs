@@ -6,7 +6,7 @@
 //!
 //! | File | Contents |
 //! |---|---|
-//! | `mod` | the actor: running commands, responses, retries and output |
+//! | `lib` | the actor: running commands, responses, retries and output |
 //! | `command_state_machines` | the state machine of each command |
 //! | `apply` `drain` | `kubectl apply` and `kubectl drain` |
 //! | `edits` | `set image`, `rollout`, `create job`, `taint` and `label`, using the built-in kubectl's logic |

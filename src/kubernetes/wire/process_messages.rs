@@ -39,10 +39,10 @@ pub enum ProcessMessage {
     Interrupt(SessionId),
     /// The client has disconnected.
     HangUp(SessionId),
-    /// Output of a program that runs outside the engine, such as `kubectl`.
+    /// Output of a program that runs outside the simulation, such as `kubectl`.
     ExternalOutput(ProcessId, Stream, Vec<u8>),
     ExternalExit(ProcessId, i32),
-    /// A program outside the engine needed a feature that is not simulated. The text names the feature.
+    /// A program outside the simulation needed a feature that is not simulated. The text names the feature.
     ExternalNotSimulated(ProcessId, String),
     /// The scheduler or controller manager in this static pod has lost its Lease. It prints `log` and exits.
     LeaseLost {

@@ -1,11 +1,12 @@
-//! Turkish and English localization, and the messages of the lower layers. Front-end messages are in
+//! Turkish and English localization, and the messages of the simulation. Front-end messages are in
 //! `prova-ui-texts`.
 //!
 //! Code refers to texts by key, so that a native speaker can review a language in one place and no message is
 //! concatenated from fragments. A message is a template with named placeholders (`{pod} adlı pod silindi`);
 //! arguments are never inflected.
 //!
-//! Each step or fault defines its messages in its own file (`scenario::steps`). The same tests cover them.
+//! Each step or fault defines its messages in its own file (`prova_scenario::steps`). The same tests cover
+//! them.
 
 mod aliases;
 pub mod argument;

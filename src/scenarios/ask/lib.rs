@@ -2,9 +2,9 @@
 //! result includes an explanation.
 //!
 //! The cluster dump is loaded once and simulated until it reaches a steady state. Each experiment runs on a
-//! clone of that simulation and records its steps as a scenario. The `lab` module determines the verdict.
+//! clone of that simulation and records its steps as a scenario. The `lab` package determines the verdict.
 //!
-//! Invariant: this module never decides whether an experiment passes. Its observations are used only to
+//! Invariant: this package never decides whether an experiment passes. Its observations are used only to
 //! explain the verdict.
 //!
 //! | File | Contents |
@@ -21,7 +21,6 @@
 //! | `manifest_values` | redaction of manifest values in messages |
 //! | `answer` | runs an experiment with all seeds, and searches for a change that makes it pass |
 
-// Modules have the same `crate::` path in every package.
 extern crate self as ask;
 use prova_api as api;
 use prova_cluster as cluster;

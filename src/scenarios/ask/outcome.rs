@@ -109,7 +109,7 @@ impl OutcomeMetric {
 
 #[derive(Clone, Debug)]
 pub struct ExperimentOutcome {
-    /// The status of the verdict that the `lab` module returned for this run.
+    /// The status of the verdict that the `lab` package returned for this run.
     pub status: VerdictStatus,
     pub found_a_bug: bool,
     /// The text that follows "Yes" or "No".

@@ -1,7 +1,7 @@
 //! Describes facts, states, expectations and outcomes in sentences.
 //!
-//! All front ends (command line, dashboard, lessons, book) use this module, so they describe facts
-//! identically. The message templates are in [`texts`](mod@crate::texts).
+//! All front ends (command line, dashboard, lessons, book) use this package, so they describe facts
+//! identically. The message templates are in `prova-simulation-texts`.
 //!
 //! | File | Contents |
 //! |---|---|

@@ -37,8 +37,7 @@
 
 #![warn(missing_docs)]
 
-// This code is a separate package because it runs for every event. The alias lets it use the same module
-// paths as the other packages.
+// This code is a separate package because it runs for every event.
 extern crate self as observe;
 use prova_api as api;
 use prova_cluster as cluster;

@@ -4,7 +4,7 @@
 //! deserialized, and cross-checked. The result is a plan for `lab` to execute, or all errors with their
 //! locations.
 //!
-//! This module does no file I/O; it reads through [`source::Sources`].
+//! This package does no file I/O; it reads through [`source::Sources`].
 //!
 //! | File | Contents |
 //! |---|---|

@@ -16,7 +16,6 @@
 //! | `cluster` | the storm that checks Kubernetes guarantees |
 //! | `etcd` | the storm that checks Raft and etcd |
 
-// Modules have the same `crate::` path in every package.
 extern crate self as storm;
 use prova_api as api;
 use prova_kernel as kernel;

@@ -12,10 +12,9 @@
 //! | `review` | what each command of a repair was worth |
 //! | `saved_progress` | the learner's progress in exercises and lessons |
 //!
-//! This module does not open files. It reads the learner's files through
+//! This package does not open files. It reads the learner's files through
 //! [`Sources`](crate::scenario::source::Sources).
 
-// Modules have the same `crate::` path in every package.
 extern crate self as course;
 use prova_api as api;
 use prova_images as images;

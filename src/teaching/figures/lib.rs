@@ -19,7 +19,6 @@
 //! | `raft` `chart` `request` | an election and the logs; an autoscaler; a request's three checks |
 //! | `distribution` | cumulative curves and histograms, for `prova sweep --plot` |
 
-// Modules have the same `crate::` path in every package.
 extern crate self as figures;
 use prova_api as api;
 use prova_cluster as cluster;

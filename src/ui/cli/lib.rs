@@ -1,7 +1,7 @@
 //! The command-line interface: takes arguments and produces a narration, a verdict and an exit
 //! code.
 //!
-//! This is the only module that accesses the terminal, files and the environment. Results go to stdout and
+//! This is the only package that accesses the terminal, files and the environment. Results go to stdout and
 //! messages to stderr. Nothing here affects the outcome of a run.
 //!
 //! A module imports only modules that come after it in this table. `tests/architecture.rs` checks this.
@@ -29,7 +29,6 @@
 //! | `engine_fingerprint` `exit_codes` | the build that wrote a recording; the exit codes |
 //! | `windows_support` | wildcards, consoles and commands on Windows |
 
-// Modules have the same `crate::` path in every package.
 extern crate self as cli;
 use prova_api as api;
 use prova_ask as ask;

@@ -7,7 +7,7 @@
 //! that model: [`cells`] draws it for a terminal, [`screen_reader`] and [`plain_text_renderer`] produce
 //! sentences, and [`screen_export`] produces images.
 //!
-//! This module uses no terminal, thread, clock or file. Keys are passed in as [`key_press::KeyPress`], time
+//! This package uses no terminal, thread, clock or file. Keys are passed in as [`key_press::KeyPress`], time
 //! as spans, and writes are returned as effects. The same dashboard therefore runs in a terminal, in tests,
 //! for the book's figures and in a browser.
 //!
@@ -32,7 +32,6 @@
 //! | `screen_reader` `plain_text_renderer` | plain-text descriptions of pages and screens |
 //! | `screen_export` | export to text, ANSI and SVG |
 
-// Modules have the same `crate::` path in every package.
 extern crate self as dashboard;
 use prova_api as api;
 use prova_cluster as cluster;

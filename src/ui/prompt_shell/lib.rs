@@ -14,6 +14,7 @@
 //! | `network` | requests to the cluster and to forwarded ports |
 //! | `refusals` | messages about what is not simulated |
 //! | `windows_paths` | the hint for a path with backslashes |
+//! | `settings` | saving and restoring what a user has set in the shell |
 //! | `host_effect` | what the terminal or the browser is asked to do |
 //! | `command_line` | the optional `kubectl`, and completion |
 

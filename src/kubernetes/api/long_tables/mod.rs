@@ -2,7 +2,8 @@
 //!
 //! | File | Contents |
 //! |---|---|
-//! | `hpa_columns` `unstructured_columns` | the longer `kubectl get` tables |
+//! | `hpa_columns` | the TARGETS column of `kubectl get hpa` |
+//! | `unstructured_columns` | the columns of unstructured kinds |
 
 pub(super) mod hpa_columns;
 pub(super) mod unstructured_columns;

@@ -2,7 +2,9 @@
 //!
 //! | File | Contents |
 //! |---|---|
-//! | `auth_flags` `authenticate` `authorize` `rbac_policy` | authentication, authorization, RBAC |
+//! | `auth_flags` | the flags |
+//! | `authenticate` | the user behind a credential |
+//! | `authorize` `rbac_policy` | whether a user may make a request; RBAC |
 //! | `auth_filter` | authentication, then authorization |
 
 pub(super) mod auth_filter;

@@ -2,7 +2,7 @@
 //! pod.
 //!
 //! An `AppModel` represents a program. The container's role gives the default (long-running or terminating),
-//! the command refines it (`shell`), and the scenario's image overrides take precedence
+//! the command refines it (`images::commands`), and the scenario's image overrides take precedence
 //! over both.
 
 use std::sync::Arc;

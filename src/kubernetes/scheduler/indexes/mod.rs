@@ -2,7 +2,12 @@
 //!
 //! | File | Contents |
 //! |---|---|
-//! | `topology_interning` `spread_count_index` `affinity_index` `image_index` `default_spread_selectors` `owner_informers` `volume_binder` `volumes_by_node` | indexes for plugins |
+//! | `topology_interning` | topology keys and values as small integers |
+//! | `spread_count_index` | matching pods per node and topology value |
+//! | `affinity_index` | the pods that an inter-pod affinity term matches |
+//! | `image_index` | the images on each node |
+//! | `default_spread_selectors` `owner_informers` | the selectors of the default spread constraints |
+//! | `volume_binder` `volumes_by_node` | matching claims to volumes; volumes by node label |
 
 pub(super) mod affinity_index;
 pub mod default_spread_selectors;

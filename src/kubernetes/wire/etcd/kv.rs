@@ -35,7 +35,7 @@ pub enum Value {
 /// An encrypted object.
 ///
 /// Simplified: nothing is really encrypted. [`Value::as_object`] returns the plaintext, and
-/// [`format_stored_value`](super::stored_bytes) the bytes on disk.
+/// `format_stored_value` the bytes on disk.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct EncryptedObject {
     /// The prefix that names the provider and key: `k8s:enc:aescbc:v1:key1:`.

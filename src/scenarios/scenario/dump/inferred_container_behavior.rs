@@ -205,8 +205,8 @@ fn parse_quantity(json: Option<&Json>) -> Option<Quantity> {
     serde_json::from_value(json?.clone()).ok()
 }
 
-/// Looks up a nested value by a sequence of keys. This avoids [`JsonFieldAccess::pointer`], which would copy each key
-/// twice.
+/// Looks up a nested value by a sequence of keys. This avoids `JsonFieldAccess::pointer`, which would copy
+/// each key twice.
 fn value_at<'a>(json: &'a Json, path: &[&str]) -> Option<&'a Json> {
     path.iter().try_fold(json, |json, key| json.get(key))
 }

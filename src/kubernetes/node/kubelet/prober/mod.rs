@@ -2,7 +2,7 @@
 //!
 //! | File | Contents |
 //! |---|---|
-//! | `probes` `probe_thresholds` | startup, readiness and liveness probes |
+//! | `probes` `probe_thresholds` | startup, readiness and liveness probes; their thresholds |
 //! | `sleeping_probes` `probe_schedule` | skipping probes that cannot fail; probe ordering |
 
 pub(super) mod probe_schedule;

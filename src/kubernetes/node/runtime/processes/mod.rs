@@ -1,7 +1,7 @@
 //! The processes, files and logs inside containers.
 //!
 //! The simulated shell runs a container's script and determines how the container exits. A program that the
-//! shell does not simulate runs as a process that follows a model from `programs`. A container without a
+//! shell does not simulate runs as a process that follows a model from `prova-images`. A container without a
 //! script has no state here until a session, probe, hook or request needs it.
 //!
 //! | File | Contents |
@@ -12,7 +12,7 @@
 //! | `running_servers` | the ports and resources of the programs that a script starts |
 //! | `findings` | what was assumed or not simulated, for the verdict |
 //! | `handlers` | exec probes and hooks |
-//! | `sessions` | `exec` and `attach`; programs that run outside the engine |
+//! | `sessions` | `exec` and `attach`; programs that run outside the simulation |
 //! | `container_setup` | a new container's environment, mounts and files in `/etc` |
 //! | `projected_volumes` | the files of ConfigMaps, Secrets, the downward API and tokens |
 //! | `storage` | writable volumes, and those that outlive a pod |

@@ -1,4 +1,4 @@
-//! `exec` and `attach` sessions, and the programs in containers that run outside the engine.
+//! `exec` and `attach` sessions, and the programs in containers that run outside the simulation.
 
 use std::collections::VecDeque;
 use std::sync::Arc;

@@ -2,7 +2,9 @@
 //!
 //! | File | Contents |
 //! |---|---|
-//! | `node_usage` `oom_score` `tmpfs_size` | memory and disk pressure |
+//! | `node_usage` | memory pressure, disk usage and the OOM killer |
+//! | `oom_score` | a process's OOM score adjustment |
+//! | `tmpfs_size` | the size of a memory-backed emptyDir |
 
 pub(super) mod node_usage;
 pub(super) mod oom_score;

@@ -1,4 +1,4 @@
-//! Texts of the dashboard's views, one file each, parallel to `dashboard::views`.
+//! Texts of the dashboard's views, one file each, parallel to `prova_dashboard::views`.
 
 pub mod api_requests;
 #[doc(hidden)]

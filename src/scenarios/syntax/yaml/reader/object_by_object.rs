@@ -23,7 +23,7 @@ pub enum DocumentPart<'a> {
 
 /// Passes every part of a file to `sink`, which can return `None` to stop.
 ///
-/// Skips empty documents. Returns `None` if the text must be parsed with [`super::read`].
+/// Skips empty documents. Returns `None` if the text must be parsed with `read`.
 #[doc(hidden)]
 pub fn read_streaming(
     file: &SourceFile,
