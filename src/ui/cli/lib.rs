@@ -1,8 +1,8 @@
 //! The command-line interface: takes arguments and produces a narration, a verdict and an exit
 //! code.
 //!
-//! This is the only package that accesses the terminal, files and the environment. Results go to stdout and
-//! messages to stderr. Nothing here affects the outcome of a run.
+//! Apart from the book builder, only this package accesses the terminal, files and the environment. Results
+//! go to stdout and messages to stderr. Nothing here affects the outcome of a run.
 //!
 //! A module imports only modules that come after it in this table. `tests/architecture.rs` checks this.
 //!
