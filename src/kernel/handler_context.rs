@@ -191,7 +191,8 @@ impl<M: Message, N: From<KernelNote>> Cx<'_, M, N> {
         link.is_some_and(|link| link.loss_ppm == 0 && link.latency + link.jitter <= span)
     }
 
-    /// The latency of a link without its jitter, which needs no random draw. `None` across a partition.
+    /// Returns the latency of a link without jitter, so no random number is consumed. Returns `None` if a
+    /// network partition separates the two actors.
     #[doc(hidden)]
     pub fn base_latency(&mut self, (from, to): (Slot, Slot)) -> Option<Span> {
         if from == to {
@@ -208,14 +209,15 @@ impl<M: Message, N: From<KernelNote>> Cx<'_, M, N> {
         self.core.latency_suspended_at = Some(self.core.now);
     }
 
-    /// Whether [`Self::suspend_latency`] was called in this instant.
+    /// Whether [`Self::suspend_latency`] was called at the current virtual time.
     #[doc(hidden)]
     #[inline]
     pub fn is_latency_suspended(&self) -> bool {
         self.core.latency_suspended_at == Some(self.core.now)
     }
 
-    /// Whether every message on a stream has arrived before now. Only the routing module may call this.
+    /// Whether all messages on a stream arrived before the current time. Only the routing module may call
+    /// this.
     #[doc(hidden)]
     pub fn is_stream_idle(&self, pair: (Slot, Slot)) -> bool {
         self.core.links.last_arrival(pair) < self.core.now

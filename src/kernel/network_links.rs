@@ -325,7 +325,7 @@ impl Links {
         state.transmit(route, stream, now)
     }
 
-    /// When the last message on a stream arrives.
+    /// The arrival time of the last message sent on a stream.
     pub(super) fn last_arrival(&self, pair: (Slot, Slot)) -> SimTime {
         self.streams.get(&pair).map_or(SimTime::ZERO, |state| state.last_arrival)
     }

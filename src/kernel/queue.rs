@@ -180,7 +180,7 @@ impl<T> Queue<T> {
         Some(self.buckets[0][self.front - 1])
     }
 
-    /// Moves the entries of `bucket` into lower buckets, the earliest ones into bucket 0.
+    /// Redistributes the entries of `bucket` into lower buckets. The earliest entries go into bucket 0.
     #[inline(never)]
     fn redistribute(&mut self, bucket: usize) {
         let mut entries = std::mem::take(&mut self.buckets[bucket]);

@@ -39,7 +39,7 @@ impl<T> StableSort<T> for [T] {
 }
 
 fn indices_by_key<K: Ord>(len: usize, key: &mut dyn FnMut(usize) -> K) -> Vec<usize> {
-    // A loop generates less code than `collect`.
+    // Use a loop, because it compiles to less machine code than `collect`.
     let mut keys = Vec::with_capacity(len);
     for index in 0..len {
         keys.push(key(index));

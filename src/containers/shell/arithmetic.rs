@@ -7,9 +7,10 @@ use crate::limits::MAX_SYNTAX_DEPTH;
 
 /// The variables that an expression reads and assigns.
 pub trait Variables {
-    /// An unset variable is empty. `None` makes the evaluation fail.
+    /// Returns the variable's value, which is empty if it is unset. Returning `None` makes the evaluation
+    /// fail.
     fn get(&mut self, name: &str) -> Option<String>;
-    /// `None` makes the evaluation fail.
+    /// Assigns a value to the variable. Returning `None` makes the evaluation fail.
     fn set(&mut self, name: &str, value: i64) -> Option<()>;
 }
 
@@ -20,7 +21,7 @@ const TOO_DEEP: &str = "expression recursion loop detected";
 /// The maximum number of bytes evaluated from variables whose value is itself an expression. Without a limit,
 /// nested references could take exponential time.
 const MAX_INDIRECT_BYTES: usize = 1024;
-/// The binary operators with their precedence, longer ones first.
+/// The binary operators with their precedence. Longer operators are listed first.
 #[rustfmt::skip]
 const OPERATORS: [(&str, u8); 21] = [
     ("**", 13), ("<<", 10), (">>", 10), ("<=", 9), (">=", 9), ("==", 8), ("!=", 8), ("&&", 4), ("||", 3),
@@ -28,7 +29,8 @@ const OPERATORS: [(&str, u8); 21] = [
     ("?", 2), (",", 1),
 ];
 
-/// Evaluates an expression whose `$` expansions have been replaced. The error is the shell's message.
+/// Evaluates an expression whose `$` expansions have already been replaced. On failure, returns the error
+/// message that the shell prints.
 pub fn evaluate(text: &str, variables: &mut dyn Variables) -> Result<i64, &'static str> {
     Evaluator { rest: text, variables, depth: 0, indirect_bytes: &mut 0, is_skipping: false }
         .whole()

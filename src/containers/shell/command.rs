@@ -1,7 +1,8 @@
 //! The interface that commands implement.
 //!
-//! A command is a [`Start`] function. Most finish there and return [`Step::Exit`]. One that has to wait returns
-//! [`resume`] with a closure, whose captured variables are its state.
+//! A command is a [`Start`] function. Most commands finish within that function and return [`Step::Exit`]. A
+//! command that has to wait calls [`resume`] with a closure, and keeps its state in the variables that the
+//! closure captures.
 
 use std::fmt;
 
@@ -77,7 +78,7 @@ pub(crate) fn resume(
     Ok(Step::Become(Box::new(step)))
 }
 
-/// Calls `finish` with the whole standard input.
+/// Reads standard input to its end, then calls `finish` with the data.
 pub(crate) fn with_stdin(
     mut finish: impl FnMut(&mut Context, Vec<u8>) -> Outcome + Clone + Send + Sync + 'static,
 ) -> Outcome {
@@ -95,10 +96,10 @@ pub(crate) fn with_stdin(
     })
 }
 
-/// The result of reading.
+/// The result of reading from an input stream.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Input {
-    /// The bytes that were read. There is at least one.
+    /// The bytes that were read. Never empty.
     Data(Vec<u8>),
     /// No input is available yet, so the command should return [`Step::Wait`].
     Pending,

@@ -56,7 +56,7 @@ pub struct Host<'a> {
 /// The shell implementation that `sh` refers to.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Dialect {
-    /// The shell is unknown. It accepts everything that BusyBox's shell accepts.
+    /// The image's shell is unknown, so all syntax that BusyBox's shell accepts is accepted.
     #[default]
     Unknown,
     /// BusyBox's shell, ash.
@@ -75,7 +75,7 @@ pub enum Flavour {
     Gnu,
 }
 
-/// Whether a program exists, and who runs it.
+/// Whether a program exists in the image, and whether this package or the table's owner runs it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Lookup {
     /// This package simulates the program if it implements it. Otherwise this is treated as `Unknown`.
@@ -98,13 +98,13 @@ pub enum Stdin {
     Terminal,
 }
 
-/// How a session starts.
+/// The parameters for starting a session.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Spawn {
     pub argv: Vec<String>,
     /// The whole environment, including `PATH`, `HOME` and `HOSTNAME`.
     pub env: Vec<(String, String)>,
-    /// Empty means `/`.
+    /// The working directory. If it is empty, `/` is used.
     pub cwd: String,
     pub stdin: Stdin,
 }
@@ -115,7 +115,8 @@ pub enum Stream {
     Stderr,
 }
 
-/// Something whose result Prova does not know. `Display` gives the bare subject, such as `grep -P`.
+/// A program, feature, file, host or output that is not simulated. `Display` prints only its name, such as
+/// `grep -P`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum NotSimulated {
     /// A program, with its arguments.
@@ -124,9 +125,9 @@ pub enum NotSimulated {
     Feature { command: String, feature: String },
     /// A file or directory of the image.
     File(String),
-    /// A host outside the cluster, or a server whose answer is unknown.
+    /// A host outside the cluster, or a server whose response is unknown.
     Host(String),
-    /// The output of this program, or this variable, on which a script branches.
+    /// The name of a program or variable whose unknown output or value a script branches on.
     Output(String),
 }
 
@@ -142,7 +143,8 @@ impl fmt::Display for NotSimulated {
 
 #[derive(Clone, Debug, PartialEq)]
 pub enum Event {
-    /// Background processes may write after their session has exited. `/proc/1/fd/1` is session 1's output.
+    /// Output of a session. Background processes may still write after their session has exited. Writes to
+    /// `/proc/1/fd/1` are reported as output of session 1.
     Output { session: Pid, stream: Stream, bytes: Vec<u8> },
     /// A shell on a terminal waits for a line.
     Prompt { session: Pid, continuation: bool, cwd: String },
@@ -151,7 +153,7 @@ pub enum Event {
     /// A network request. The owner may reply with `ProcessTable::answer`, or let it time out. `id` is unique
     /// in the table.
     Network { session: Pid, id: u64, request: NetworkRequest },
-    /// The owner runs this program and ends it with `ProcessTable::external_exit`.
+    /// Asks the owner to run this program, and to call `ProcessTable::external_exit` when it has finished.
     External { session: Pid, pid: Pid, argv: Vec<String>, env: Vec<(String, String)>, cwd: String },
     /// An external program was killed.
     Cancelled { pid: Pid },
@@ -165,9 +167,9 @@ pub enum Event {
     /// The session continues with an assumed result. `is_decisive` is true if the script's control flow
     /// depends on it.
     Assumed { session: Pid, guess: Guess, is_decisive: bool },
-    /// The session goes on without a feature that is not simulated.
+    /// The session skipped a feature that is not simulated, and continues.
     Skipped { session: Pid, what: NotSimulated },
-    /// The model that was given for the process `program` has begun to run.
+    /// The process `program` has started to run according to the model that the owner provided.
     ProgramStarted { session: Pid, program: Pid },
 }
 
@@ -175,7 +177,8 @@ pub enum Event {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Progress {
     pub events: Vec<Event>,
-    /// The latest time at which to call `run` again. A loop whose iterations have no effect does not set it.
+    /// The latest time at which `run` must be called again. A loop whose iterations have no effect is
+    /// suspended and does not request a wake-up.
     pub wake_at: Option<u64>,
     /// Whether a process is in a busy loop, which uses one CPU core.
     pub is_busy: bool,

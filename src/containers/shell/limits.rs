@@ -1,18 +1,19 @@
 //! The limits on memory and work. `book/manual/limits.md` lists them.
 
-/// The size of one file.
+/// The maximum size of one file.
 pub const MAX_FILE_BYTES: usize = 4 << 20;
-/// The size of all files of a volume.
+/// The maximum total size of the files in a volume.
 pub const MAX_VOLUME_BYTES: usize = 16 << 20;
-/// The number of files and directories of a volume.
+/// The maximum number of files and directories in a volume.
 pub const MAX_VOLUME_FILES: usize = 4096;
-/// The length of a path.
+/// The maximum length of a path.
 pub const MAX_PATH_BYTES: usize = 1024;
 /// The capacity of a pipe. A writer blocks while the pipe is full.
 pub const PIPE_BYTES: usize = 64 << 10;
 /// The maximum input that a command such as `sort` buffers, and the maximum unread input of a session.
 pub const MAX_BUFFER_BYTES: usize = 8 << 20;
-/// The size of a command's expanded words, and of all variables of a shell.
+/// The maximum size of a command's expanded words. The same limit applies to the total size of a shell's
+/// variables.
 pub const MAX_VARIABLE_BYTES: usize = 1 << 20;
 /// The maximum output that one process may write to a session without virtual time passing. A process that
 /// exceeds it is terminated.
@@ -23,16 +24,17 @@ pub const MAX_PROCESSES: usize = 128;
 pub const MAX_SYNTAX_DEPTH: u32 = 60;
 /// The maximum nesting depth of commands at run time, which stops infinite recursion.
 pub const MAX_STACK_FRAMES: usize = 1_000;
-/// The steps that a session may take without virtual time passing. A simple command takes about three.
+/// The maximum number of steps that a session may run without virtual time passing. A simple command takes
+/// about three steps.
 pub const BURST_STEPS: i64 = 200_000;
 /// The number of steps added to a session's budget in each virtual second.
 pub const STEPS_PER_SECOND: i64 = 1_000;
-/// Reading, writing or expanding this many bytes counts as one step.
+/// Reading, writing or expanding this many bytes is charged as one step.
 pub const BYTES_PER_STEP: usize = 128;
 /// The number of steps charged for a network request or an external program, because each causes many events
 /// in the cluster.
 pub const STEPS_PER_REQUEST: usize = 100;
-/// The bytes that the expansions and patterns of one command may process.
+/// The maximum number of bytes that one command may process in expansions and pattern matching.
 pub const MAX_STEP_WORK_BYTES: usize = 32 << 20;
 /// The maximum number of functions in a shell. The same limit applies to aliases.
 pub const MAX_DEFINITIONS: usize = 1_000;

@@ -1,13 +1,14 @@
-//! An input line with a cursor and a history. Each terminal decodes its own keys and draws the line itself.
+//! A line editor with a cursor and a history. Each terminal front end decodes keys and renders the line
+//! itself.
 
 const MAX_HISTORY_LINES: usize = 500;
 
-/// What a key does to the line.
+/// A key press that the line editor handles.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum EditKey {
     Insert(char),
-    /// A letter with Ctrl, which has its meaning in readline.
+    /// Ctrl and a letter. The key bindings are those of readline.
     Ctrl(char),
     Backspace,
     Delete,
@@ -19,7 +20,7 @@ pub enum EditKey {
     End,
     Up,
     Down,
-    /// A key that edits nothing.
+    /// Any other key, which leaves the line unchanged.
     Other,
 }
 
@@ -56,7 +57,7 @@ impl LineEditor {
         }
     }
 
-    /// Inserts text at the cursor, and takes the lines that it completes.
+    /// Inserts text at the cursor. Removes and returns the lines that are completed by newlines in the text.
     pub fn paste(&mut self, text: &str) -> Vec<String> {
         let mut lines = Vec::new();
         for ch in text.replace("\r\n", "\n").chars() {

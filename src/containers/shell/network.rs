@@ -1,4 +1,4 @@
-//! The requests that network commands send, and the replies that the shell's owner gives.
+//! The requests that network commands send, and the replies that the process table's owner returns.
 //!
 //! Each command enforces its own timeout, so the owner may leave a request unanswered.
 
@@ -44,7 +44,7 @@ pub enum NetworkRequest {
 }
 
 impl NetworkRequest {
-    /// The host, and the port unless it is 0.
+    /// Returns the destination host and port. The port is 0 if the request has no port.
     pub fn destination(&self) -> (&str, u16) {
         match self {
             Self::Resolve { name: host } | Self::Ping { host } => (host, 0),
@@ -96,7 +96,7 @@ pub enum NetworkReply {
     },
     /// The name does not exist (NXDOMAIN).
     NoName,
-    /// No DNS server answers.
+    /// No DNS server responds.
     NoServer,
     /// The connection was refused.
     Refused {
@@ -115,7 +115,8 @@ pub enum NetworkReply {
 }
 
 impl NetworkReply {
-    /// The address of `host`, or `host` itself if the reply has none. `None` if it did not resolve.
+    /// Returns the resolved IP address, or `host` itself if the reply contains no address. Returns `None` if
+    /// name resolution failed.
     pub(crate) fn address<'a>(&'a self, host: &'a str) -> Option<&'a str> {
         match self {
             Self::Connected { address }

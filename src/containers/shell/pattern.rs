@@ -20,7 +20,8 @@ enum Token<'a> {
 
 pub(crate) struct Pattern<'a>(Vec<Token<'a>>);
 
-/// A longer bracket expression is taken literally, which keeps parsing linear.
+/// The maximum length of a bracket expression. A longer expression is treated as literal text, so that
+/// parsing takes linear time.
 const MAX_SET_BYTES: usize = 256;
 
 impl<'a> Pattern<'a> {
@@ -43,7 +44,7 @@ impl<'a> Pattern<'a> {
         Self(tokens)
     }
 
-    /// The only text that matches, if the pattern has no wildcard.
+    /// Returns the pattern as literal text, or `None` if it contains a wildcard.
     pub(crate) fn as_literal(&self) -> Option<String> {
         self.0
             .iter()

@@ -1,4 +1,4 @@
-//! The types with which a process table asks its owner how a program that is not simulated behaves.
+//! The interface through which a process table asks its owner for a model of a program that is not simulated.
 
 use crate::files::Files;
 use crate::host::{NotSimulated, Pid};
@@ -12,14 +12,15 @@ pub type ProgramModels<'a> =
 /// The position of a program in its script, classified by the commands that run after it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Position {
-    /// It is followed by another program that is not simulated, or by a command that needs its output.
+    /// The program is followed by another program that is not simulated, or by a command that needs its
+    /// output.
     Earlier,
-    /// It is followed only by simulated commands, or by a loop.
+    /// The program is followed only by simulated commands, or by a loop.
     BeforeSimulated,
-    /// It is followed only by commands such as `echo` and `exit`.
+    /// The program is followed only by commands such as `echo` and `exit`.
     BeforeHarmless,
     Last,
-    /// The script does not wait for it.
+    /// The program runs in the background, so the script does not wait for it.
     Background,
 }
 
@@ -35,22 +36,23 @@ pub struct ProgramCall<'a> {
     pub position: Position,
     /// Whether the program's standard input is the session's input, and is still open.
     pub has_stdin: bool,
-    /// Whether a command such as `gosu` has started it as another user.
+    /// Whether a command such as `gosu` has started the program as another user.
     pub is_user_changed: bool,
-    /// Whether its session may go on with a result that is only assumed.
+    /// Whether the program's session may continue with an assumed result.
     pub assumes: bool,
     /// Why the program is not simulated. For a simulated command, this is the unsupported feature or the
     /// unknown file.
     pub reason: &'a NotSimulated,
 }
 
-/// How well a program's result is known.
+/// How certain the modeled result of a program is.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum Certainty {
     #[default]
     Known,
     Assumed(Guess),
-    /// The program is a check, so success and failure are equally plausible.
+    /// The program tests a condition, so its exit status is a guess: success and failure are equally
+    /// plausible.
     Guessed(Guess),
     /// The program's result depends on input that is unknown.
     UnknownInput,
@@ -58,12 +60,12 @@ pub enum Certainty {
     Skipped(NotSimulated),
 }
 
-/// A command that runs another one.
+/// A wrapper command, which runs the command given in its arguments.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Wrapper {
-    /// The index in `argv` of the command that it runs.
+    /// The index in `argv` at which the wrapped command starts.
     pub first: usize,
-    /// Whether it stays as the command's parent and passes signals on.
+    /// Whether the wrapper keeps running as the command's parent and forwards signals to it.
     pub is_init: bool,
     pub changes_user: bool,
 }
@@ -87,15 +89,16 @@ pub struct ProgramBehavior {
     pub duration: Option<u64>,
     pub exit_code: i32,
     pub certainty: Certainty,
-    /// Its standard output, if that is known.
+    /// The program's standard output, if it is known.
     pub output: Option<String>,
     pub error: String,
-    /// Whether it leaves a daemon behind.
+    /// Whether the program starts a daemon that keeps running after the program exits.
     pub detaches: bool,
-    /// The nanoseconds from SIGTERM to its exit, and its exit code then. `None` if it has no handler.
+    /// The shutdown delay in nanoseconds and the exit code after SIGTERM. `None` if the program has no
+    /// SIGTERM handler.
     pub on_termination: Option<(u64, i32)>,
-    /// The name of the processes that it signals, and the signal.
+    /// A signal that the program sends, as the name of the target processes and the signal number.
     pub signal: Option<(String, u8)>,
-    /// Whether the owner wants [`Event::ProgramStarted`](crate::Event::ProgramStarted).
+    /// Whether to emit [`Event::ProgramStarted`](crate::Event::ProgramStarted) when the program starts.
     pub is_announced: bool,
 }

@@ -8,17 +8,17 @@ use crate::limits::{MAX_BUFFER_BYTES, PIPE_BYTES};
 
 pub(crate) type BufferId = u64;
 
-/// What a file descriptor refers to.
+/// The target of a file descriptor.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Descriptor {
     Null,
     Zero,
-    /// Simplified: a file is read as it was when it was opened.
+    /// Reads from a buffer. Simplified: a reader sees a file's contents as they were when it was opened.
     Reader(BufferId),
     Writer(BufferId),
     /// The output of a session.
     Output(Pid, Stream),
-    /// Simplified: every write appends to the file that has this path at the time.
+    /// Writes to a file. Simplified: every write appends to whichever file is at this path at that moment.
     File(Arc<str>),
 }
 
@@ -26,14 +26,14 @@ pub(crate) enum Descriptor {
 pub(crate) struct Buffer {
     bytes: Arc<Vec<u8>>,
     offset: usize,
-    /// This many unread bytes are known to hold no line end.
+    /// The number of unread bytes that have already been searched and contain no newline.
     scanned: usize,
     pub(crate) has_reader: bool,
     pub(crate) has_writer: bool,
     pub(crate) is_terminal: bool,
-    /// Ctrl-D was typed, which ends the input of one reader.
+    /// Whether Ctrl-D was typed. Only one reader then sees the end of the file.
     pub(crate) has_end_mark: bool,
-    /// Counts reads and writes.
+    /// The number of reads and writes so far.
     pub(crate) transfers: u64,
 }
 

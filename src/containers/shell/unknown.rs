@@ -1,4 +1,4 @@
-//! Results that Prova does not know, and how a script goes on without them.
+//! Represents results that are unknown because they are not simulated, so that a script can continue.
 //!
 //! Unknown text is represented by a marker character, which passes through variables, pipes and arguments
 //! like any other character. An uncertain exit status has a flag above its low byte. A session that assumes
@@ -8,22 +8,23 @@
 use crate::command::Context;
 use crate::host::{Event, NotSimulated};
 
-/// Stands for the output of a program. The markers are Unicode noncharacters, which no text contains.
+/// The marker for the unknown output of a program. The markers are Unicode noncharacters, so they do not
+/// occur in ordinary text.
 pub(crate) const OUTPUT: char = '\u{fdd0}';
-/// Stands for the value of a variable that is set.
+/// The marker for the unknown value of a variable that is set.
 pub(crate) const VALUE: char = '\u{fdd1}';
-/// Stands for a variable that only the image could have set.
+/// The marker for a variable that the manifest does not set but the image might.
 pub(crate) const IMAGE_VALUE: char = '\u{fdd2}';
 pub(crate) const MARKERS: [char; 3] = [OUTPUT, VALUE, IMAGE_VALUE];
 
 /// The marker with which the owner of a process table represents an unknown word or text.
 pub const UNKNOWN_WORD: &str = "\u{fdd1}";
 
-/// The status depends on unknown output.
+/// Flags an exit status that depends on unknown output.
 pub(crate) const STATUS_UNKNOWN: i32 = 1 << 8;
-/// The status is that of a program which is assumed to succeed.
+/// Flags the exit status of a program that is assumed to succeed.
 pub(crate) const STATUS_ASSUMED: i32 = 1 << 9;
-/// The status is a guess for a check that could equally well have succeeded or failed.
+/// Flags a guessed exit status of a check that could equally well have succeeded or failed.
 pub(crate) const STATUS_GUESSED: i32 = 1 << 10;
 pub(crate) const STATUS_FLAGS: i32 = STATUS_UNKNOWN | STATUS_ASSUMED | STATUS_GUESSED;
 
@@ -40,13 +41,13 @@ pub enum GuessKind {
     Response,
     /// The program exits with 0.
     Exit,
-    /// The output of the program, or the value of the variable, is the one that is expected.
+    /// The program's output, or the variable's value, is assumed to be the one that the script expects.
     Output,
     /// The program keeps running.
     Server,
     /// The image does not set the variable.
     Variable,
-    /// The image's shell has the option.
+    /// The image's shell supports the option.
     ShellOption,
 }
 
@@ -64,7 +65,7 @@ impl Guess {
     }
 }
 
-/// Whether a word has a part that is unknown.
+/// Whether the text contains a marker for an unknown value.
 pub fn is_unknown(text: &str) -> bool {
     text.contains(MARKERS)
 }
@@ -85,7 +86,7 @@ pub(crate) fn to_printable(bytes: &[u8]) -> Vec<u8> {
 }
 
 impl Context<'_> {
-    /// Whether this session goes on where a result is unknown.
+    /// Whether this session continues with an assumption when a result is unknown.
     pub(crate) fn assumes(&self) -> bool {
         self.table.sessions.get(&self.current().session).is_some_and(|session| session.assumes)
     }
@@ -116,7 +117,8 @@ impl Context<'_> {
         }
     }
 
-    /// Reports a feature that is skipped, after which neither a success nor a failure is certain.
+    /// Reports that a feature was skipped because it is not simulated. After that, both a success and a
+    /// failure of the script are inconclusive.
     pub(crate) fn skip_feature(&mut self, what: NotSimulated) {
         let session = self.current().session;
         let skipped = &mut self.table.sessions.entry(session).or_default().skipped;
@@ -133,7 +135,8 @@ impl Context<'_> {
         NotSimulated::Output(source)
     }
 
-    /// Remembers where unknown text has come from, for the message about a branch on it.
+    /// Records the program or variable that produced unknown text, so that the error message can name it if
+    /// the script branches on that text.
     pub(crate) fn set_unknown_source(&mut self, source: &str) {
         let session = self.current().session;
         self.table.sessions.entry(session).or_default().unknown_source =

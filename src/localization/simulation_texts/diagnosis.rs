@@ -372,7 +372,7 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// What a verdict assumes about the programs of a workload.
+    /// The assumptions that a verdict makes about the programs of a workload.
     pub enum ProgramAssumption {
         Workload { tr: "{object} için varsayımlar: {guesses}.", en: "Assumed for {object}: {guesses}." },
         File { tr: "{subject} var ve içeriği beklendiği gibi", en: "{subject} exists with the expected content" },

@@ -137,7 +137,8 @@ pub fn fill_placeholders<V: AsRef<str>>(template: &str, args: &[(&str, V)]) -> S
     out
 }
 
-/// The Turkish suffix in "14'ü" (14 of them), which follows the last word of the spoken number.
+/// Returns the Turkish possessive suffix of a number, as in "14'ü" (14 of them). The suffix depends on the
+/// last word of the number when it is read aloud.
 fn possessive_suffix(number: &str) -> &'static str {
     const ONES: [&str; 10] = ["'ı", "'i", "'si", "'ü", "'ü", "'i", "'sı", "'si", "'i", "'u"];
     const TENS: [&str; 10] = ["", "'u", "'si", "'u", "'ı", "'si", "'ı", "'i", "'i", "'ı"];

@@ -1,4 +1,5 @@
-//! The word wrapper of every front end. Its callers decide what a word is and how wide it is.
+//! Word wrapping, shared by all front ends. The caller splits the text into words and provides the function
+//! that measures their width.
 
 use unicode_width::UnicodeWidthStr as _;
 
@@ -13,12 +14,12 @@ pub struct WordWrapper {
 }
 
 impl WordWrapper {
-    /// A wrapper for lines of at most `max_width`, in the unit of `measure`.
+    /// Creates a wrapper for lines no wider than `max_width`, as measured by `measure`.
     pub fn new(max_width: usize, measure: fn(&str) -> usize) -> WordWrapper {
         WordWrapper { max_width, measure, lines: Vec::new(), used: None }
     }
 
-    /// The line on which the next word is tried.
+    /// The current line, to which the next word is appended if it fits.
     pub fn current_line(&self) -> &str {
         self.used.and(self.lines.last()).map_or("", String::as_str)
     }
@@ -28,7 +29,7 @@ impl WordWrapper {
         self.used.unwrap_or(0)
     }
 
-    /// Ends the current line if `gap` and `word` do not fit on it. Returns whether it did.
+    /// Ends the current line if `gap` and `word` do not fit on it. Returns whether the line was ended.
     pub fn make_room(&mut self, gap: &str, word: &str) -> bool {
         let needed = (self.measure)(gap) + (self.measure)(word);
         let is_full = self.used.is_some_and(|used| used + needed > self.max_width);
@@ -38,7 +39,7 @@ impl WordWrapper {
         is_full
     }
 
-    /// Adds a word, which is never split. Returns whether a line break took the place of `gap`.
+    /// Adds a word, which is never split. Returns whether `gap` was replaced by a line break.
     pub fn push(&mut self, gap: &str, word: &str) -> bool {
         let is_break = self.make_room(gap, word);
         let gap = if is_break { "" } else { gap };
@@ -50,12 +51,12 @@ impl WordWrapper {
         is_break
     }
 
-    /// The lines, of which there are none if no word was added.
+    /// Returns the wrapped lines. The result is empty if no word was added.
     pub fn into_lines(self) -> Vec<String> {
         self.lines
     }
 
-    /// Wraps words that all have the same gap between them.
+    /// Wraps `words` into lines, with the same `gap` between adjacent words.
     pub fn join(
         mut self,
         words: impl IntoIterator<Item = impl AsRef<str>>,
@@ -68,8 +69,8 @@ impl WordWrapper {
     }
 }
 
-/// Wraps text at spaces so that no line is wider than `max_width` columns. A command that ends the text stays
-/// whole, and so does a number with its unit.
+/// Wraps text at spaces so that no line is wider than `max_width` columns. A suggested command at the end of
+/// the text is never split, and a number is never separated from its unit.
 pub fn wrap_words(text: &str, max_width: usize) -> Vec<String> {
     const PROPOSED_COMMANDS: [&str; 3] = [": prova ", ": kubectl create role ", ": --set "];
     if text.width() <= max_width {

@@ -1,7 +1,7 @@
 //! Messages of the student's shell and of `prova shell`.
 
 crate::texts! {
-    /// Help, refusals and notes of the workstation.
+    /// Help texts, error messages and notices of the simulated workstation.
     #[non_exhaustive]
     pub enum ShellText {
         About { tr: "Benzetilen bir kümeye bağlı bir kabuk açar", en: "Open a shell beside a simulated cluster" },

@@ -46,7 +46,7 @@ impl Value {
 #[derive(Clone, Default)]
 struct Awk {
     variables: BTreeMap<String, Value>,
-    /// The line, then its fields.
+    /// The current line (`$0`), followed by its fields (`$1`, `$2` and so on).
     fields: Vec<String>,
 }
 

@@ -9,7 +9,7 @@ use super::support::*;
 /// The maximum number of operands in one statement or pattern. This bounds the recursion depth.
 const MAX_OPERANDS: usize = 64;
 
-/// Binary operators by rising precedence. The empty one is concatenation.
+/// The binary operators, from lowest to highest precedence. The empty string is the concatenation operator.
 const OPERATORS: [&[&str]; 7] = [
     &["||"],
     &["&&"],
@@ -59,7 +59,7 @@ pub(super) struct Rule {
     pub(super) statements: Vec<Statement>,
 }
 
-/// `None` if the program is outside the subset.
+/// Parses an awk program. Returns `None` if it uses syntax outside the supported subset.
 pub(super) fn parse(cx: &Context, program: &str) -> Option<Vec<Rule>> {
     let (mut parser, mut rules) = (Parser { cx, rest: program, operands: 0 }, Vec::new());
     while !parser.next_statement().is_empty() {

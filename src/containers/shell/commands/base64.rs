@@ -51,7 +51,8 @@ fn decode(ignores_garbage: bool, names: Vec<String>) -> Outcome {
             is_valid = groups.len() * 4 == ready.len();
             cx.print(groups.concat());
         } else if !is_valid && is_gnu(cx) {
-            // GNU prints what it can of unpadded input, such as a part of a JWT.
+            // GNU `base64` still decodes the last bytes of unpadded input, such as a part of a JWT, so add
+            // the padding and print them.
             pending.resize(4, b'=');
             cx.print(CODEC.decode(&pending).unwrap_or_default());
         }

@@ -26,7 +26,7 @@ pub(super) fn change_mode(cx: &mut Context, name: &str, text: &str) -> Result<()
     cx.files.set_mode(&cx.absolute(name), mode).map_err(|error| open_error(cx, name, error))
 }
 
-/// Evaluates an octal or a symbolic mode.
+/// Returns the permission bits that result from applying an octal or symbolic mode to the inode.
 fn apply(text: &str, inode: &Inode, umask: u32) -> Option<u32> {
     if let Ok(mode) = u32::from_str_radix(text, 8) {
         return (mode <= 0o7777).then_some(mode);

@@ -33,7 +33,7 @@ pub(super) fn start(cx: &mut Context, args: &[String]) -> Outcome {
     })
 }
 
-/// Calls `action` with each source of `cp` or `mv` and its new name.
+/// Calls `action` with each source operand of `cp` or `mv` and its destination path.
 pub(super) fn for_each_source(
     cx: &mut Context,
     options: &Options,

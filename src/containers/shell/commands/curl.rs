@@ -15,7 +15,7 @@ const SPEC: &str = "s|silent S|show-error f|fail i|include I|head L|location v|v
     A|user-agent= u|user= d|data|data-raw|data-binary= resolve= retry= retry-delay= \
     retry-connrefused k|insecure cacert= 4|ipv4 g|globoff N|no-buffer no-progress-meter http1.1";
 
-/// The transfer of one operand.
+/// The state of the transfer of one URL.
 #[derive(Clone, Default)]
 struct Transfer {
     options: Options,
@@ -211,7 +211,7 @@ impl Transfer {
     }
 }
 
-/// Returns whether the file could be written.
+/// Writes the bytes to a file. Returns whether the write succeeded.
 fn save(cx: &mut Context, name: &str, bytes: &[u8]) -> Result<bool, Stop> {
     match write_file(cx, if name == "-" { "/dev/stdout" } else { name }, bytes, false) {
         Err(error @ FileError::Unknown) => Err(open_error(cx, name, error)),

@@ -4,7 +4,7 @@ use super::support::*;
 use crate::kernel::calendar::{date_from_days, days_since_epoch};
 
 const DAY_SECONDS: i64 = 86_400;
-/// The end of the year 9999.
+/// The Unix time of the last second of the year 9999.
 const MAX_SECONDS: i64 = 253_402_300_799;
 const WEEKDAYS: &str = "Sunday Monday Tuesday Wednesday Thursday Friday Saturday";
 const MONTHS: &str =
@@ -19,7 +19,8 @@ pub(super) fn start(cx: &mut Context, args: &[String]) -> Outcome {
     }
     let format = match (&options.operands[..], options.value("I")) {
         ([format], None) if format.starts_with('+') => &format[1..],
-        // An operand that is not a format sets the clock, so a word of only letters is an invalid date.
+        // Real `date` parses an operand without a leading `+` as the date to set. A word of only letters is
+        // therefore rejected as an invalid date.
         ([word], None) if word.bytes().all(|byte| byte.is_ascii_alphabetic()) => {
             return Err(failure(format!("invalid date '{word}'")));
         }
@@ -37,7 +38,7 @@ pub(super) fn start(cx: &mut Context, args: &[String]) -> Outcome {
     exit(true)
 }
 
-/// The time of the option `-d`, or else the current one.
+/// Returns the time given with `-d`, or the current time if the option is absent.
 pub(super) fn chosen_time(cx: &mut Context, options: &Options) -> Result<(i64, u32), Stop> {
     let Some(text) = options.value("d") else { return Ok(cx.unix_time()) };
     let seconds = parse_time(text).filter(|seconds| (0..=MAX_SECONDS).contains(seconds));
@@ -58,7 +59,7 @@ fn parse_time(text: &str) -> Option<i64> {
     format_time("%F %T", seconds, 0)?.starts_with(&text).then_some(seconds)
 }
 
-/// `strftime` in the C locale, or `None` for an unknown conversion.
+/// Formats a time like `strftime` in the C locale. Returns `None` for an unknown conversion specifier.
 pub(super) fn format_time(format: &str, seconds: i64, nanos: u32) -> Option<String> {
     let seconds = seconds.clamp(0, MAX_SECONDS);
     let (days, hour) = (seconds / DAY_SECONDS, seconds / 3600 % 24);

@@ -7,8 +7,9 @@ use similar::algorithms::{Capture, myers};
 
 use super::support::*;
 
-/// If both texts together have more lines between their common start and end, these are one change. The
-/// search takes quadratic time, and a deadline would not be deterministic.
+/// The maximum number of lines to compare, in both texts together, after their common prefix and suffix are
+/// removed. A larger range is reported as a single change, because the comparison takes quadratic time and a
+/// timeout would not be deterministic.
 const MAX_COMPARED_LINES: usize = 4096;
 
 /// A range of old lines, and the range of new lines that replaces it.

@@ -1,4 +1,4 @@
-//! `getent hosts`: resolves a name as programs do, with the search list.
+//! `getent hosts`: resolves a host name with the DNS search list, as applications do.
 
 use super::support::*;
 

@@ -42,7 +42,8 @@ pub(super) fn start(cx: &mut Context, args: &[String]) -> Outcome {
     exit(true)
 }
 
-/// Simplified: if the image's database is unknown, only `root` and `nobody` have names.
+/// Looks up the name of a user or group ID. Simplified: if the image's `/etc/passwd` or `/etc/group` is
+/// unknown, only `root` and `nobody` have names.
 pub(crate) fn name_of(cx: &Context, database: &str, id: u32) -> Option<String> {
     let bytes = cx.files.read(database);
     let text = bytes
@@ -52,7 +53,7 @@ pub(crate) fn name_of(cx: &Context, database: &str, id: u32) -> Option<String> {
     line.split(':').next().map(str::to_owned)
 }
 
-/// The names of a file's owner and group, or else their numbers.
+/// Returns the names of a file's owner and group. An ID without a name is returned as a number.
 pub(super) fn owner_names(cx: &Context, inode: &Inode) -> [String; 2] {
     [(USERS, inode.uid), (GROUPS, inode.gid)]
         .map(|(database, id)| name_of(cx, database, id).unwrap_or(id.to_string()))

@@ -6,7 +6,7 @@ use super::support::*;
 
 const BLOCK_BYTES: usize = 4096;
 const TERMINAL_COLUMNS: usize = 80;
-/// An older file is shown with its year instead of its time of day.
+/// A file older than this is listed with its year instead of its time of day.
 const RECENT_SECONDS: i64 = 365 * 86_400 / 2;
 
 struct Entry {

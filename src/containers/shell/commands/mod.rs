@@ -48,7 +48,7 @@ pub use support::archive::{pack_archive, unpack_archive};
 
 use crate::command::Start;
 
-/// The command with this name.
+/// Returns the start function of the command with this name.
 pub(crate) fn find(name: &str) -> Option<Start> {
     Some(match name {
         "awk" => awk::start,

@@ -1,5 +1,5 @@
-//! `ping`: sends ICMP echo requests. Simplified: a reply counts only within one interval, and
-//! Ctrl-C prints no statistics.
+//! `ping`: sends ICMP echo requests. Simplified: a reply that takes longer than one interval is treated as
+//! lost, and Ctrl-C prints no statistics.
 
 use super::support::*;
 
@@ -10,7 +10,7 @@ struct Ping {
     is_quiet: bool,
     count: u64,
     interval_nanos: u64,
-    /// How long to wait after the last request if none was answered.
+    /// How long to wait after the last request if no reply has been received (`-W`).
     linger_nanos: u64,
     deadline: u64,
     sent: u64,

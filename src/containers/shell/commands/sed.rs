@@ -9,7 +9,7 @@ enum Address {
     Line(u64),
     Last,
     Match(Regex),
-    /// `+N` at the end of a range.
+    /// The address `+N`, which ends a range N lines after its start.
     Following(u64),
 }
 
@@ -96,7 +96,8 @@ pub(super) fn start(cx: &mut Context, args: &[String]) -> Outcome {
     })
 }
 
-/// `-i` renames a new file over the old one, which needs a writable directory and fails on a mount point.
+/// Replaces a file for `-i` by renaming a temporary file over it. As in real `sed`, this needs a writable
+/// directory and fails on a mount point.
 fn replace_file(
     cx: &mut Context,
     name: &str,
@@ -114,7 +115,7 @@ fn replace_file(
 }
 
 impl Editor {
-    /// Runs the script on the held line.
+    /// Runs the script on the buffered line.
     fn run(&mut self, is_last: bool) -> Result<(), Stop> {
         let Some(mut line) = self.held.take().filter(|_| !self.has_quit) else { return Ok(()) };
         let end = line.split_off(without_newline(line.as_bytes()).len());
@@ -167,7 +168,7 @@ impl Rule {
 }
 
 impl Substitution {
-    /// Returns whether anything was replaced.
+    /// Applies the substitution to the line. Returns whether anything was replaced.
     fn apply(&self, line: &mut String) -> Result<bool, Stop> {
         let first: u16 = self.flags.trim_matches(char::is_alphabetic).parse().unwrap_or(1);
         let count = if self.flags.contains('g') { usize::MAX } else { 1 };

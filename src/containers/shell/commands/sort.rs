@@ -6,7 +6,7 @@ use super::support::*;
 
 const FLAGS: [&str; 5] = ["n", "h", "r", "f", "b"];
 
-/// A range of fields, counted from 1, and how to compare it.
+/// A sort key: a range of fields, numbered from 1, and the options for comparing it.
 #[derive(Clone)]
 struct Key {
     first: u32,

@@ -1,6 +1,7 @@
 //! `tail`: prints the end of files, and follows them.
 //!
-//! Simplified: `-f` follows the name as `-F` does, and new data appears at once, not at the next poll.
+//! Simplified: `-f` follows a file by name, as `-F` does. New data is printed immediately instead of at the
+//! next poll.
 
 use super::head::{Amount, Titles};
 use super::support::*;
@@ -13,7 +14,7 @@ pub(super) fn start(cx: &mut Context, args: &[String]) -> Outcome {
     let options = Options::parse(cx, &args, "n|lines|#= c|bytes= f|follow F q|quiet v|verbose")?;
     let (amount, mut titles) = (Amount::new(&options)?, Titles::new(&options));
     let (mut skipped, mut kept) = (amount, Vec::new());
-    // How much of each file has been read, if it could be opened.
+    // The number of bytes read from each file, or `None` if the file could not be opened.
     let mut offsets: Vec<_> = options.operands.iter().map(|name| (name.clone(), None)).collect();
     let mut offset = 0_usize;
     filter(options.operands.clone(), Unit::Chunk, move |cx, item| {
@@ -73,7 +74,7 @@ fn follow(mut offsets: Vec<(String, Option<usize>)>, mut titles: Titles) -> Outc
             if offset.is_none() {
                 cx.warn(format!("{name} has appeared; following end of new file"));
             }
-            // A file that has shrunk was truncated, and is read from its start.
+            // If the file has shrunk, it was truncated, so read it again from the start.
             let added = bytes.get(offset.replace(bytes.len()).unwrap_or(0)..).unwrap_or(&bytes);
             if !added.is_empty() {
                 if titles.current.as_ref() != Some(name) {

@@ -3,7 +3,7 @@
 use super::support::*;
 
 pub(super) fn start(cx: &mut Context, args: &[String]) -> Outcome {
-    // Options end at the first set, so that the second may begin with `-`.
+    // Stop parsing options at the first character set, because the second set may begin with `-`.
     let end = args.iter().position(|arg| !arg.starts_with('-')).unwrap_or(args.len());
     let mut options =
         Options::parse(cx, &args[..end], "d|delete s|squeeze-repeats c|C|complement")?;

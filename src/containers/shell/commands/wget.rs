@@ -1,4 +1,5 @@
-//! `wget`: downloads a URL. Simplified: it is always BusyBox's, which accepts `-t` and never retries.
+//! `wget`: downloads a URL. Simplified: it always behaves like BusyBox's `wget`, which accepts `-t` but never
+//! retries.
 
 use super::support::http::{
     CONNECT_TIMEOUT_NANOS, Url, format_head, header, status_line, warn_if_assumed,

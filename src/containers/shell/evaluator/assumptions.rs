@@ -6,7 +6,7 @@ use crate::command::{Context, Stop};
 use crate::host::NotSimulated;
 use crate::unknown::{self, GuessKind, STATUS_ASSUMED, STATUS_GUESSED, STATUS_UNKNOWN};
 
-/// Builtins whose effects no simulated command depends on.
+/// Builtins that can be skipped, because no simulated command depends on their effects.
 const HARMLESS_BUILTINS: &str = "complete disown history shopt times ulimit";
 
 impl Shell {
@@ -14,8 +14,8 @@ impl Shell {
     /// script if the status cannot be assumed.
     pub(super) fn check_status(&self, cx: &mut Context, frame: &Frame) -> Result<(), Stop> {
         let status = self.scope.status;
-        // `&&` and `set -e` do not count as branches: if the program failed instead, the script would fail
-        // too.
+        // `&&` and `set -e` are not treated as branches: if the program failed, contrary to the assumption,
+        // the whole script would fail too.
         let is_choice = match frame {
             Frame::Chain(rest, next) => rest[*next..].iter().any(|(is_and, _)| !is_and),
             Frame::Check if self.has_option('e') && !self.is_tested => false,
@@ -71,7 +71,8 @@ impl Shell {
     pub(super) fn assume_builtin(cx: &mut Context, name: &str, what: NotSimulated) -> i32 {
         match &what {
             NotSimulated::File(path) => {
-                // An unknown file that is sourced could set any variable.
+                // Sourcing an unknown file could set any variable, so mark the set of variables as
+                // incomplete.
                 cx.variables().is_incomplete |= is_listed(". source", name);
                 cx.guess(GuessKind::File, path);
                 STATUS_ASSUMED

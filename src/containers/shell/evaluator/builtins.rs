@@ -1,4 +1,4 @@
-//! The commands that run inside the shell.
+//! The builtins: commands that run inside the shell process.
 
 use std::str::FromStr;
 use std::sync::Arc;
@@ -14,8 +14,8 @@ use crate::limits::MAX_DEFINITIONS;
 use crate::unknown::{self, GuessKind, STATUS_UNKNOWN};
 use crate::utilities::{self, Options};
 
-/// The POSIX special builtins. An error in one ends the script, and variable assignments that precede one
-/// persist.
+/// The POSIX special builtins. An error in a special builtin ends the script, and variable assignments that
+/// prefix it stay in effect afterwards.
 pub(super) const SPECIAL_BUILTINS: &str =
     ": . break continue eval exec exit export local readonly return set shift source trap unset";
 const REGULAR_BUILTINS: &str = "echo [ true test printf false alias cd command declare hash jobs kill let pwd read type typeset umask unalias wait";
@@ -29,7 +29,8 @@ pub(super) fn is_listed(list: &str, name: &str) -> bool {
 }
 
 pub(super) fn is_builtin(name: &str) -> bool {
-    // `]=` marks an assignment to an element of an array, which is not simulated either.
+    // A word that contains `]=` assigns to an array element. Arrays are not simulated, so treat the word as
+    // an unsupported builtin.
     [REGULAR_BUILTINS, SPECIAL_BUILTINS, UNSUPPORTED_BUILTINS]
         .iter()
         .any(|list| is_listed(list, name))

@@ -19,7 +19,7 @@ pub(super) struct RunningLoop {
     /// The status of the last iteration.
     status: i32,
     iterations: u64,
-    /// The state at the end of the last iteration, and its time.
+    /// The state at the end of the last iteration, and the virtual time at which that iteration ended.
     previous: Option<(LoopState, u64)>,
 }
 

@@ -1,6 +1,6 @@
-//! The differences of dash, which is `sh` in Debian and Ubuntu.
+//! The behavior that is specific to dash, which is `sh` in Debian and Ubuntu.
 //!
-//! Source: dash 0.5.12-2 of Debian 12, run on each case.
+//! Source: the output of dash 0.5.12-2 on Debian 12 for each of these cases.
 //! Simplified: `&>` redirects both streams, and most error messages are worded as in BusyBox.
 
 use super::builtins::is_listed;
@@ -10,7 +10,7 @@ use crate::host::Dialect;
 use crate::unknown::GuessKind;
 use crate::utilities::printf::unescape;
 
-/// The builtins of other shells, which dash looks up as programs.
+/// Builtins that other shells have but dash lacks. Dash looks these names up as programs.
 const MISSING_BUILTINS: &str =
     "builtin declare disown let mapfile popd pushd readarray shopt source typeset";
 

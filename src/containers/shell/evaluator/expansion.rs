@@ -11,7 +11,8 @@ use crate::host::NotSimulated;
 use crate::pattern::Pattern;
 use crate::unknown::{self, STATUS_UNKNOWN};
 
-/// Variables that a real shell maintains and this one does not, besides those that start with `BASH`.
+/// Variables that a real shell sets automatically but that are not simulated. Variables that start with
+/// `BASH` are not simulated either.
 const UNSUPPORTED_VARIABLES: &str =
     "_ EPOCHREALTIME FUNCNAME GROUPS HOSTTYPE LINENO MACHTYPE OSTYPE PIPESTATUS SHELLOPTS SRANDOM";
 
@@ -271,7 +272,7 @@ impl Shell {
             "RANDOM" | "EPOCHSECONDS" if scope.is_dash => return Ok(None),
             "RANDOM" => {
                 cx.has_effect = true;
-                // The constants of SplitMix64.
+                // Generate the next random number with SplitMix64.
                 self.random = self.random.wrapping_add(0x9e37_79b9_7f4a_7c15);
                 let mixed = (self.random ^ (self.random >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
                 ((mixed ^ (mixed >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb) >> 49).to_string()
@@ -305,7 +306,8 @@ fn unknown_value(cx: &mut Context, name: &str, marker: char) -> Result<Option<St
     Ok(Some(marker.into()))
 }
 
-/// The value of a variable that the manifest does not set. `None` if the image does not set it either.
+/// Looks up a variable that the manifest does not set. Returns the marker for an unknown value if the image
+/// may set the variable, and `None` otherwise.
 fn image_value(cx: &mut Context, name: &str) -> Result<Option<String>, Stop> {
     let variables = &cx.current().env.variables;
     let may_be_set = variables.is_incomplete && variables.entry(name).is_none() && is_name(name);

@@ -1,4 +1,4 @@
-//! Turns an expanded word into fields: splitting, globs, and bash's braces.
+//! Turns a word into fields by field splitting, glob expansion and bash's brace expansion.
 
 use super::variables::check_size;
 use crate::command::{Context, Stop};
@@ -17,7 +17,7 @@ pub(super) enum Origin {
     Quoted,
     /// The result of an unquoted expansion, which may contain wildcards and is split into fields.
     Expansion,
-    /// The space between two arguments in `$@`.
+    /// The boundary between two arguments in `$@`.
     Separator,
 }
 

@@ -1,4 +1,4 @@
-//! The options of `sh` and `set`, and the reading of scripts and typed lines.
+//! Parses the options of `sh` and `set`, and reads commands from scripts and standard input.
 
 use std::sync::Arc;
 
@@ -47,7 +47,7 @@ pub(super) struct LineReader {
 }
 
 impl LineReader {
-    /// Returns the text of the command once it needs no more lines.
+    /// Appends a line to the pending command. Returns the command's text if it is now complete.
     fn add_line(&mut self, cx: &mut Context, line: &str) -> Option<String> {
         match self.chunks.last_mut() {
             Some(chunk) if chunk.len() < CHUNK_BYTES => Arc::make_mut(chunk).push_str(line),
@@ -216,7 +216,8 @@ impl Shell {
         if cx.current().is_interactive && !std::mem::replace(&mut reader.has_prompted, true) {
             cx.prompt(reader.size_bytes > 0);
         }
-        // The lines of a workstation's first shell come from its front end, which has decoded them.
+        // On a workstation, only child shells need to decode their input. The session's first shell gets its
+        // lines from the front end, which has already decoded them.
         let is_encoded = cx.is_workstation() && cx.current().pid != cx.current().session;
         let line = match cx.read_line() {
             Input::Data(line)

@@ -22,13 +22,13 @@ pub(super) struct Job {
     text: Arc<str>,
 }
 
-/// A running `wait`.
+/// The state of a running `wait` builtin.
 #[derive(Clone, Debug)]
 pub(super) struct Waiting {
     pids: Vec<Pid>,
     /// Whether `-n` was given, so that the exit of any one job ends the wait.
     is_for_any: bool,
-    /// Whether any job was named. If none was, `wait` exits with 0.
+    /// Whether `wait` was given any job or process ID. Without operands, it exits with 0.
     has_operands: bool,
 }
 
@@ -166,7 +166,7 @@ impl Shell {
         job.ok_or_else(|| error(format!("%{name}: no such job")))
     }
 
-    /// Replaces each `%1` with the job's process IDs, for `kill`.
+    /// Replaces each job ID such as `%1` with the job's process IDs, for `kill`.
     pub(super) fn resolve_jobs(
         &self,
         cx: &Context,

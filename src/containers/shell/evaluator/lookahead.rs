@@ -9,7 +9,8 @@ use crate::utilities::{is_simulated, parse_duration};
 
 /// Commands that scripts typically run after their main program has exited, to report the result or clean up.
 const HARMLESS_COMMANDS: &str = ": [ date echo exit false kill printf return rm test true wait";
-/// The longest `sleep` that counts as cleanup. A longer one is assumed to keep the container running.
+/// The longest `sleep` that is treated as cleanup. A longer `sleep` is assumed to be there to keep the
+/// container running.
 const MAX_HARMLESS_SLEEP_NANOS: u64 = 600_000_000_000;
 
 fn earliest<'n>(nodes: impl IntoIterator<Item = &'n Node>) -> Position {
@@ -84,7 +85,7 @@ impl Shell {
         positions.min().unwrap_or(Position::Last)
     }
 
-    /// Whether the shell is in a loop that only a signal ends.
+    /// Whether the shell is in an infinite loop, which only a signal can end.
     pub(crate) fn is_in_endless_loop(&self) -> bool {
         !self.has_option('e')
             && self.stack.iter().any(|(frame, _)| {

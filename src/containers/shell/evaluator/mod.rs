@@ -57,7 +57,7 @@ pub(crate) struct Shell {
     undo: SavedVariables,
 }
 
-/// What a subshell inherits besides the process's environment.
+/// The shell state that a subshell inherits in addition to the process's environment.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 struct Scope {
     /// `$0`
@@ -79,7 +79,7 @@ struct Scope {
 
 type SavedVariables = Vec<(String, Option<Variable>)>;
 
-/// Work that remains to be done.
+/// An entry on the shell's stack, which describes work that remains to be done.
 #[derive(Clone, Debug)]
 enum Frame {
     Run(Node),
@@ -100,11 +100,11 @@ enum Frame {
     /// Marks the end of a trap's action, and holds the exit status to restore.
     EndTrap(i32),
     Exit(i32),
-    /// A script's text from an offset on.
+    /// The text of a script, and the offset of the next command to parse.
     Script(Arc<str>, usize),
-    /// Commands from standard input.
+    /// Reads and runs commands from standard input.
     Lines(invocation::LineReader),
-    /// Foreground processes. Traps wait until they have ended.
+    /// Waits for foreground processes. Traps are deferred until these processes have exited.
     Children(Vec<Pid>),
     /// A command substitution and its output so far.
     Capture(Pid, Vec<u8>),
@@ -118,9 +118,9 @@ enum Cleanup {
     /// Restores file descriptors until this many saved ones remain, and undoes the assignments that prefixed
     /// the command.
     Restore(usize, SavedVariables),
-    /// The end of a function, with the caller's arguments and the variables that `local` hides.
+    /// Restores the caller's arguments and the variables shadowed by `local` when a function returns.
     Function(Arc<[String]>, SavedVariables),
-    /// The end of `.`, with the caller's arguments if others were given.
+    /// Ends a script run with `.`, and restores the caller's arguments if the script was given its own.
     Source(Option<Arc<[String]>>),
     Alias,
 }
@@ -289,7 +289,7 @@ impl Shell {
         self.scope.status = status;
     }
 
-    /// Drops frames until this many are left.
+    /// Pops frames until only `depth` frames remain on the stack.
     fn unwind(&mut self, cx: &mut Context, depth: usize) {
         self.substitutions.clear();
         while self.stack.len() > depth {

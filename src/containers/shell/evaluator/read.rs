@@ -21,7 +21,7 @@ pub(super) struct Reading {
 }
 
 impl Reading {
-    /// Returns whether the line is complete.
+    /// Adds one byte of input to the line. Returns whether the line is complete.
     fn accept(&mut self, byte: u8) -> bool {
         if std::mem::take(&mut self.follows_backslash) {
             self.line.extend((byte != b'\n').then_some((byte, true)));

@@ -72,7 +72,8 @@ impl Shell {
         Ok(Step::Continue)
     }
 
-    /// Whether the shell has nothing more to do, so that the current command can take over its process.
+    /// Whether the current command is the shell's last, so that it can replace the shell process as with
+    /// `exec`.
     pub(super) fn is_last_command(&self, cx: &Context) -> bool {
         self.stack.is_empty() && cx.current().env.traps.values().all(|action| action.is_empty())
     }

@@ -22,7 +22,7 @@ pub(super) fn check_size(bytes: usize) -> Result<(), Stop> {
     Ok(())
 }
 
-/// The variable's entry, if it may be changed.
+/// Returns the variable's entry, or fails if the variable is read-only.
 fn writable(cx: &Context, name: &str) -> Result<Variable, Stop> {
     let variable = declared(cx, name)?;
     if variable.is_read_only { Err(error(format!("{name}: is read only"))) } else { Ok(variable) }

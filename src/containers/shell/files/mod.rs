@@ -42,7 +42,7 @@ pub enum FileError {
     TooLarge,
     /// `ENOSPC`: the simulator's limit for one volume.
     NoSpace,
-    /// The result depends on the image's files. Callers report it as not simulated.
+    /// The result depends on files of the image that are unknown. Callers report this as not simulated.
     Unknown,
 }
 
@@ -80,8 +80,8 @@ impl fmt::Display for FileError {
     }
 }
 
-/// A device file. [`Files`] only knows that it exists; reads and writes are handled by the code that owns the
-/// process's streams.
+/// A device file. [`Files`] only reports that it exists; reads and writes are handled by the code that owns
+/// the process's streams.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Device {
     /// `/dev/null`.
@@ -110,7 +110,7 @@ impl Device {
     }
 }
 
-/// Places a volume, or one file or directory of it, in the file system.
+/// A mount of a volume, or of one file or directory in it, at a path in the file system.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Mount {
     /// The absolute mount point; `/` for the root file system.
@@ -123,7 +123,7 @@ pub struct Mount {
     pub read_only: bool,
 }
 
-/// The absolute, normalized form of a path. An empty path stays empty, and names no file.
+/// Returns the absolute, normalized form of a path. An empty path stays empty and refers to no file.
 pub fn absolute_path(cwd: &str, path: &str) -> String {
     if path.is_empty() {
         return String::new();
@@ -144,14 +144,14 @@ fn parent(path: &str) -> &str {
     path.rfind('/').map_or("", |end| &path[..end.max(1)])
 }
 
-/// The rest of `path` if it is `directory` or below it.
+/// Returns `path` relative to `directory`, or `None` if it is outside that directory.
 pub(crate) fn relative_to<'p>(path: &'p str, directory: &str) -> Option<&'p str> {
     let rest = path.strip_prefix(directory.trim_end_matches('/'))?;
     if rest.is_empty() { Some(rest) } else { rest.strip_prefix('/') }
 }
 
-/// One user's view of the mounted volumes. Every path is a result of [`absolute_path`], and `now`
-/// is in Unix seconds.
+/// The mounted volumes, accessed with one user's permissions. Methods expect paths normalized by
+/// [`absolute_path`], and `now` in Unix seconds.
 #[derive(Debug)]
 pub struct Files<'a> {
     /// The volumes that the mounts refer to.
@@ -163,7 +163,7 @@ pub struct Files<'a> {
 }
 
 impl<'a> Files<'a> {
-    /// A number that changes whenever a mounted volume does.
+    /// A version number that changes whenever a mounted volume is modified.
     pub fn version(&self) -> u64 {
         let mounted = self.mounts.iter().filter_map(|mount| self.volumes.get(mount.volume));
         mounted.map(Volume::version).sum()
@@ -247,13 +247,13 @@ impl<'a> Files<'a> {
         }
     }
 
-    /// Whether a file holds the output of a program that is not simulated.
+    /// Whether a file contains the output of a program that is not simulated.
     pub fn holds_output(&self, path: &str) -> bool {
         self.stat(path).is_ok_and(|inode| inode.is_output)
     }
 
-    /// Appends to a regular file, creating it if necessary. If the image may have the file, the
-    /// write succeeds and its bytes stay unknown.
+    /// Appends to a regular file, creating it if necessary. If the file may already exist in the image, the
+    /// write succeeds but the file's contents stay unknown.
     pub fn append(&mut self, path: &str, bytes: &[u8], now: i64) -> Result<(), FileError> {
         let size_bytes = match self.access(path, Access::Write).map(|inode| inode.content) {
             Ok(Content::File(_)) if has_marker(bytes) => return self.write(path, bytes, now),
@@ -348,7 +348,7 @@ impl<'a> Files<'a> {
                 && is_member
                 && !(is_named && user.uid == 0);
         if !is_allowed {
-            // The owners of an image's files are not known.
+            // The real owners of an image's files are unknown, so for such a file the result is unknown too.
             let is_in_image =
                 self.mount_point(path) == Some("/") && user.uid != 0 && inode.uid != user.uid;
             return Err(if is_in_image { FileError::Unknown } else { FileError::NotPermitted });
@@ -358,7 +358,7 @@ impl<'a> Files<'a> {
         self.store(path, Inode { uid, gid, mode, ..inode })
     }
 
-    /// The mount point of the file system that holds a path.
+    /// The mount point of the file system that contains a path.
     pub fn mount_point(&self, path: &str) -> Option<&'a str> {
         self.locate(path).ok().map(|(mount, _)| mount.path.as_str())
     }
@@ -406,7 +406,7 @@ impl<'a> Files<'a> {
         Ok(())
     }
 
-    /// The innermost mount that holds a path, and the path within its volume.
+    /// Returns the innermost mount that contains a path, and the path relative to the mount's volume.
     fn locate(&self, path: &str) -> Result<(&'a Mount, String), FileError> {
         let usable = self.mounts.iter().filter(|mount| mount.volume < self.volumes.len());
         usable

@@ -1,4 +1,4 @@
-//! The credentials of a process, and what they allow.
+//! The credentials of a process, and file permission checks.
 
 use super::{FileError, Inode};
 

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use super::{FileError, parent};
 use crate::limits::{MAX_FILE_BYTES, MAX_PATH_BYTES, MAX_VOLUME_BYTES, MAX_VOLUME_FILES};
 
-/// What a path holds. Simplified: there are no links, sockets or named pipes.
+/// The type and contents of a file. Simplified: there are no links, sockets or named pipes.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Content {
     /// A regular file.
@@ -34,7 +34,7 @@ pub struct Inode {
     pub mode: u32,
     /// The modification time in Unix seconds.
     pub mtime: i64,
-    /// Whether its unknown bytes are the output of a program that is not simulated.
+    /// Whether the file's unknown contents are the output of a program that is not simulated.
     pub is_output: bool,
 }
 
@@ -88,8 +88,8 @@ impl Volume {
         Self { inodes, size_bytes: 0, version: 0 }
     }
 
-    /// The root file system of a Linux image. If `is_base_image`, there is nothing else in `/`, and
-    /// the directories for users' data are empty; otherwise only `/tmp` is known to be empty.
+    /// Creates the root file system of a Linux image. If `is_base_image` is true, `/` has only the standard
+    /// entries and the directories for user data are empty. Otherwise only `/tmp` is known to be empty.
     pub fn image(is_base_image: bool, mtime: i64) -> Self {
         let inode = |content, mode| Inode { mtime, ..Inode::new(content, mode) };
         let data = if is_base_image { Content::Directory } else { Content::ImageDirectory };
@@ -142,7 +142,7 @@ impl Volume {
             .collect()
     }
 
-    /// Sets a path and creates its missing parents, without regard to limits.
+    /// Stores an inode at a path and creates its missing parent directories. Size limits are not checked.
     pub fn insert(&mut self, path: &str, inode: Inode) {
         let path = path.trim_matches('/');
         if self.get(path) == Ok(&inode) {
@@ -189,7 +189,7 @@ impl Volume {
         }
     }
 
-    /// Checks that the limits allow `path` to have this size.
+    /// Checks that a file of this size at `path` would not exceed the file and volume limits.
     pub(super) fn check_space(&self, path: &str, size_bytes: usize) -> Result<(), FileError> {
         let old_bytes = self.get(path).ok().map(|inode| inode.bytes().len());
         let growth = size_bytes.saturating_sub(old_bytes.unwrap_or(0));

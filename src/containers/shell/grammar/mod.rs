@@ -138,7 +138,7 @@ pub struct Expression {
 pub enum Modifier {
     /// `${#NAME}`
     Length,
-    /// `${NAME:-word}`. The operator is one of `-=?+`; `for_empty` is the colon.
+    /// `${NAME:-word}`. The operator is one of `-=?+`. `for_empty` is true if a colon precedes the operator.
     Fallback { operator: char, for_empty: bool, word: Word },
     /// `${NAME#pattern}`, and `##`, `%`, `%%`.
     Trim { pattern: Word, at_end: bool, longest: bool },
@@ -188,7 +188,7 @@ impl Word {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum SyntaxError {
-    /// The text ends too early, so more lines may complete it.
+    /// The text ends in the middle of a command, which further lines may complete.
     Incomplete(String),
     /// The text ends inside a here-document that has this delimiter.
     OpenHereDocument(String),

@@ -40,7 +40,7 @@ pub(crate) fn check_line(text: &str) -> (Option<SyntaxError>, Option<Repetition>
     (error, parser.repetition.map(|(length, kind)| (text.len() - length, kind)))
 }
 
-/// Whether the first command line of the text has neither `function` nor a here-string.
+/// Whether the first command line of the text avoids the non-POSIX `function` keyword and here-strings.
 pub(crate) fn is_posix_line(text: &str) -> bool {
     let mut parser = Parser::new(text, 0);
     while parser.eat("\n") {}
@@ -100,7 +100,8 @@ impl<'a> Parser<'a> {
         result
     }
 
-    /// The next operator, or the text up to the next metacharacter. Empty at the end.
+    /// Returns the next operator, or the text up to the next metacharacter, without consuming it. Returns an
+    /// empty string at the end of the input.
     fn peek(&mut self) -> &'a str {
         while self.strip(" ") || self.strip("\t") || self.strip("\\\n") {}
         if self.rest.starts_with('#') {

@@ -14,7 +14,7 @@ const SPECIAL_PARAMETERS: &str = "?#@*$!-0123456789";
 pub(super) enum Quoting {
     None,
     Double,
-    /// As in double quotes, but `"` is an ordinary character.
+    /// Text is parsed as if in double quotes, except that `"` is an ordinary character.
     HereDocument,
 }
 
@@ -211,7 +211,7 @@ impl<'a> Parser<'a> {
         Ok(Expression { source: text.into(), word })
     }
 
-    /// Reads the here-documents of the line that has just ended.
+    /// Reads the bodies of the here-documents that were opened on the line that has just ended.
     pub(super) fn here_documents(&mut self) -> Parsed<()> {
         for document in std::mem::take(&mut self.pending) {
             let mut text = String::new();

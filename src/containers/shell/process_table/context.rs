@@ -26,7 +26,7 @@ pub(crate) struct Context<'a> {
     pub(crate) table: &'a mut ProcessTable,
     /// The name of the builtin that the shell is running.
     pub(crate) builtin: Option<String>,
-    /// Replaces the body of the process after this step.
+    /// If set, this body replaces the process's current body after this step.
     pub(crate) next_body: Option<Body>,
     pub(crate) write_error: Option<Stop>,
     /// Whether the process has had a side effect, which prevents an enclosing loop from being suspended as
@@ -34,7 +34,7 @@ pub(crate) struct Context<'a> {
     pub(crate) has_effect: bool,
     pub(crate) has_broken_pipe: bool,
     pub(super) lookup: &'a dyn Fn(&str) -> Lookup,
-    /// Whether the current step is that of a shell.
+    /// Whether the process that runs the current step is a shell.
     pub(super) is_shell: bool,
     pub(super) index: usize,
     pub(super) work_bytes: usize,
@@ -110,7 +110,7 @@ impl<'a> Context<'a> {
             .as_deref()
     }
 
-    /// Virtual nanoseconds, for deadlines only.
+    /// The virtual time in nanoseconds. Use it only to compute deadlines.
     pub(crate) fn now(&self) -> u64 {
         self.now
     }
@@ -123,7 +123,7 @@ impl<'a> Context<'a> {
         (self.epoch_seconds.saturating_add_unsigned(self.now / NANOS_PER_SECOND), nanos)
     }
 
-    /// A seed that differs between hosts, instants and calls.
+    /// Returns a random seed that depends on the host and the current time, and differs for each call.
     pub(crate) fn random_seed(&mut self) -> u64 {
         self.table.random_count += 1;
         let mix = |seed: u64, byte: u8| (seed ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3);
@@ -332,7 +332,7 @@ impl<'a> Context<'a> {
         self.table.events.push(Event::Prompt { session, continuation, cwd });
     }
 
-    /// Sets or closes a descriptor, and returns what it was.
+    /// Sets or closes a file descriptor, and returns its previous value.
     pub(crate) fn set_descriptor(
         &mut self,
         fd: u16,

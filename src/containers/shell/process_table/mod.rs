@@ -37,11 +37,11 @@ const MAX_PID: Pid = 1 << 22;
 /// The processes of one container or workstation. After any method that changes it, call [`Self::run`].
 #[derive(Clone, Debug, Default)]
 pub struct ProcessTable {
-    /// Oldest first.
+    /// The processes in order of creation, oldest first.
     pub(crate) processes: Vec<Process>,
     pub(crate) sessions: BTreeMap<Pid, Session>,
     buffers: BTreeMap<BufferId, Buffer>,
-    /// A descriptor has been closed since the buffers' readers and writers were last counted.
+    /// Whether a descriptor has been closed since the buffers' readers and writers were last counted.
     needs_sweep: bool,
     pub(crate) events: Vec<Event>,
     last_pid: Pid,
@@ -50,7 +50,7 @@ pub struct ProcessTable {
     last_id: u64,
     signal_count: u64,
     random_count: u64,
-    /// Set on a workstation only.
+    /// The function that decodes a script's bytes into text. It is set only on a workstation.
     pub(crate) script_decoder: Option<ScriptDecoder>,
 }
 
@@ -77,12 +77,14 @@ pub(crate) struct Session {
 }
 
 impl ProcessTable {
-    /// A container's table. Its first process is PID 1, which ignores the signals that it does not trap.
+    /// Creates the process table of a container. Its first process is PID 1, which ignores the signals that
+    /// it does not trap.
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// A workstation's table. No process is PID 1, and `decode` turns the bytes of a script into text.
+    /// Creates the process table of a workstation. No process is PID 1. `decode` converts the bytes of a
+    /// script to text.
     pub fn for_workstation(decode: fn(&[u8]) -> String) -> Self {
         Self { last_pid: 1, script_decoder: Some(decode), ..Self::default() }
     }
@@ -150,12 +152,12 @@ impl ProcessTable {
         }
     }
 
-    /// Lets a session go on where a result is unknown, and report what it assumes.
+    /// Lets a session continue with an assumption when a result is unknown. Each assumption is reported.
     pub fn assume_unknown_results(&mut self, session: Pid) {
         self.sessions.entry(session).and_modify(|session| session.assumes = true);
     }
 
-    /// Whether a session's first process is a shell in a loop that only a signal ends.
+    /// Whether a session's first process is a shell in an infinite loop, which only a signal can end.
     pub fn is_in_endless_loop(&self, session: Pid) -> bool {
         self.shell(session).is_some_and(Shell::is_in_endless_loop)
     }
@@ -175,7 +177,8 @@ impl ProcessTable {
 
     /// Appends to a session's standard input. The session ends if its unread input exceeds the limit.
     pub fn write_stdin(&mut self, session: Pid, bytes: &[u8]) {
-        // A typed line runs even if a background job has used up the budget and the clock is paused.
+        // Grant extra steps, so that a typed line runs even if a background job has used up the step budget
+        // and the clock is paused.
         self.grant_steps(session, BURST_STEPS);
         let Some(input) = self.input_mut(session).filter(|input| input.has_writer) else { return };
         if input.unread().len() + bytes.len() > MAX_BUFFER_BYTES {
@@ -199,7 +202,8 @@ impl ProcessTable {
         self.input_mut(session).into_iter().for_each(Buffer::clear);
         let group = self.foreground(session);
         self.signal_all(|process| process.group == group, signals::INT);
-        // A shell catches this signal and exits, so being PID 1 does not protect it.
+        // PID 1 ignores signals that it does not handle, but a real shell handles `SIGINT` by exiting. End a
+        // script that runs as PID 1 explicitly.
         let is_script = self.process(session).is_some_and(|process| {
             !process.is_interactive && !process.env.traps.contains_key(&signals::INT)
         });
@@ -224,12 +228,13 @@ impl ProcessTable {
         self.signal_all(|process| process.session == session, signals::KILL);
     }
 
-    /// Sends a signal from outside the container, so `KILL` ends PID 1 too.
+    /// Sends a signal from outside the container. Unlike a signal from inside, `KILL` then also ends PID 1.
     pub fn signal(&mut self, pid: Pid, signal: u8) {
         self.signal_all(|process| process.pid == pid, signal);
     }
 
-    /// Answers [`Event::Network`]. A late answer is dropped.
+    /// Delivers the reply to an [`Event::Network`] request. The reply is dropped if the command no longer
+    /// waits for it.
     pub fn answer(&mut self, id: u64, reply: NetworkReply) {
         if let Some(process) = self.processes.iter_mut().find(|process| process.request == Some(id))
         {
@@ -247,7 +252,7 @@ impl ProcessTable {
         self.live().any(|process| process.wait.input == Some(session.input))
     }
 
-    /// Whether the session's shell waits for a new command, as opposed to the rest of one.
+    /// Whether the session's shell is waiting for a new command, rather than for a continuation line.
     pub fn is_waiting_for_command(&self, session: Pid) -> bool {
         self.is_reading_stdin(session)
             && self.shell(session).is_some_and(Shell::is_between_commands)
@@ -258,7 +263,7 @@ impl ProcessTable {
         self.shell(session).map(Shell::status)
     }
 
-    /// The commands that give a new shell the directory, variables and aliases of this one.
+    /// Returns commands that recreate this shell's working directory, variables and aliases in a new shell.
     pub fn settings_script(&self, shell: Pid) -> Vec<String> {
         let Some(process) = self.process(shell) else { return Vec::new() };
         let quote = crate::grammar::quote;
@@ -395,7 +400,7 @@ impl ProcessTable {
         self.processes.iter_mut().find(|process| process.pid == pid && !process.has_exited)
     }
 
-    /// The innermost interactive shell, or else the session's first process.
+    /// Returns the innermost interactive shell, or the session's first process if there is no such shell.
     fn foreground(&self, session: Pid) -> Pid {
         let shells =
             self.live().filter(|process| process.session == session && process.is_interactive);

@@ -17,7 +17,7 @@ const STEPS_PER_MODEL: usize = 20;
 const CLIENT_TIMEOUT_NANOS: u64 = 3_000_000_000;
 
 impl ProcessTable {
-    /// Whether the program that [`Event::ProgramStarted`] announced, or its daemon, still runs.
+    /// Whether the program reported by [`Event::ProgramStarted`], or a daemon it started, is still running.
     pub fn is_program_running(&self, program: Pid) -> bool {
         self.live().any(|process| process.program == Some(program))
     }
@@ -124,7 +124,7 @@ impl Context<'_> {
     }
 }
 
-/// Runs a command as the child of an init process, which passes signals on to it.
+/// Runs a command as the child of an init process, which forwards signals to it.
 fn supervise(cx: &mut Context, argv: Vec<String>) -> Outcome {
     let child = cx.spawn(argv)?.pid;
     cx.process().env.traps.extend(STOP_SIGNALS.map(|signal| (signal, ":".into())));
@@ -202,7 +202,8 @@ fn run(cx: &mut Context, behavior: &ProgramBehavior) -> Outcome {
     wait(end, behavior.exit_code | flag, behavior.on_termination)
 }
 
-/// Exits with `code` at `end`, or as `on_termination` says after a signal.
+/// Waits until the time `end`, then exits with `code`. After a stop signal, uses the shutdown delay and exit
+/// code in `on_termination` instead, unless `end` comes first.
 fn wait(mut end: Option<u64>, mut code: i32, mut on_termination: Option<(u64, i32)>) -> Outcome {
     resume(move |cx| {
         if let Some((nanos, stop_code)) = on_termination {

@@ -15,11 +15,12 @@ pub(crate) struct Process {
     pub(crate) pid: Pid,
     pub(crate) parent: Pid,
     pub(crate) session: Pid,
-    /// The process group: that of the session, of an interactive shell, or of one of its background jobs.
+    /// The process group ID. The group leader is the session's first process, an interactive shell, or one of
+    /// that shell's background jobs.
     pub(crate) group: Pid,
     pub(crate) argv: Arc<[String]>,
     pub(crate) env: Environment,
-    /// The descriptors that running redirections have replaced, innermost last.
+    /// The original descriptors that active redirections have replaced, with the innermost redirection last.
     pub(crate) saved_descriptors: Vec<(u16, Option<Descriptor>)>,
     pub(crate) body: Body,
     pub(crate) is_interactive: bool,
@@ -27,7 +28,7 @@ pub(crate) struct Process {
     /// Whether the process has exited. It is removed from the table after the current step.
     pub(crate) has_exited: bool,
     pub(crate) pending_signals: BTreeSet<u8>,
-    /// Makes an interactive shell drop the current line with this status.
+    /// If set, an interactive shell aborts the current command line and uses this value as its exit status.
     pub(crate) abandon: Option<i32>,
     /// The exit codes of children that have not been waited for.
     pub(crate) exit_codes: BTreeMap<Pid, i32>,
@@ -45,7 +46,7 @@ pub(crate) struct Process {
     pub(super) written: (u64, usize),
     /// The modeled program that this process runs, or that started it as a daemon.
     pub(super) program: Option<Pid>,
-    /// Whether it has read text that is unknown.
+    /// Whether the process has read unknown text, such as the output of a program that is not simulated.
     pub(crate) has_unknown_input: bool,
 }
 
@@ -53,7 +54,7 @@ pub(crate) struct Process {
 /// because it may then behave differently.
 pub(crate) type Revision = (u64, u64);
 
-/// What a child inherits.
+/// The process state that a child process inherits.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Environment {
     pub(crate) variables: Variables,
@@ -68,7 +69,7 @@ pub(crate) struct Environment {
 
 #[derive(Clone, Debug, Default)]
 pub(crate) enum Body {
-    /// About to start the program that `argv` names.
+    /// The process is about to start the program given in `argv`.
     #[default]
     Starting,
     Shell(Box<Shell>),
@@ -85,7 +86,8 @@ pub(crate) struct External {
     pub(super) read_bytes: usize,
 }
 
-/// What a process waits for. A child's exit, a reply and a trapped signal end every wait.
+/// The conditions that a blocked process waits for. A child's exit, a network reply or a trapped signal
+/// always wakes the process.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Wait {
     pub(super) is_blocked: bool,
@@ -107,14 +109,14 @@ pub(crate) struct Variable {
     pub(crate) value: Option<Arc<str>>,
     pub(crate) is_exported: bool,
     pub(crate) is_read_only: bool,
-    /// Whether the variable is set to a value that Prova does not know.
+    /// Whether the variable is set but its value is unknown.
     pub(crate) is_unknown: bool,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Variables {
     pub(crate) size_bytes: usize,
-    /// The image may set further variables with names in upper case.
+    /// Whether the image may set additional upper-case variables that are not listed here.
     pub(crate) is_incomplete: bool,
     map: Arc<BTreeMap<Arc<str>, Variable>>,
 }
@@ -137,7 +139,7 @@ impl Variables {
         exported.filter_map(|(name, variable)| Some((name, variable.value.as_deref()?)))
     }
 
-    /// Returns the previous entry.
+    /// Sets or removes a variable, and returns its previous entry.
     pub(crate) fn replace(&mut self, name: &str, new: Option<Variable>) -> Option<Variable> {
         const ENTRY_BYTES: usize = 64;
         let size = |variable: &Variable| {

@@ -8,10 +8,10 @@ use crate::host::{Event, Flavour, Lookup, NotSimulated};
 use crate::unknown::is_unknown;
 use crate::utilities::find;
 
-/// Where the image's programs are.
+/// The directories that contain the image's programs.
 const PROGRAM_DIRECTORIES: [&str; 6] =
     ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"];
-/// The commands that can take an argument that is unknown.
+/// The commands that can still run when one of their arguments has an unknown value.
 const WRAPPING_COMMANDS: [&str; 10] =
     ["[", "ash", "bash", "dash", "echo", "env", "nohup", "sh", "test", "timeout"];
 
@@ -126,7 +126,8 @@ impl Context<'_> {
             self.eprint(format!("exec {name}: exec format error\n"));
             return Ok(Step::Exit(255));
         }
-        // With Windows line endings, the carriage return becomes part of the interpreter's name.
+        // With Windows line endings, the carriage return becomes part of the interpreter's name, so the
+        // interpreter is not found.
         if interpreter.is_some_and(|line| line.ends_with('\r') && !line.contains(" -")) {
             return self.fail_to_start(name, FileError::NotFound);
         }

@@ -1,4 +1,4 @@
-//! Signals and the end of processes.
+//! Signal delivery and process termination.
 
 use super::process::{External, Wait};
 use super::{Body, Process, ProcessTable};
@@ -7,9 +7,10 @@ use crate::host::{Event, NotSimulated, Pid};
 use crate::limits::MAX_PROCESSES;
 use crate::streams::Descriptor;
 
-/// The null signal, `CHLD`, `CONT`, `URG` and `WINCH`. Source: signal(7).
+/// The signals that do not terminate or stop a process by default: the null signal, `CHLD`, `CONT`, `URG` and
+/// `WINCH`. Source: signal(7).
 const HARMLESS_SIGNALS: [u8; 5] = [0, 17, CONT, 23, 28];
-/// The status of a command that is not simulated: the shell's "cannot execute".
+/// The exit status of a command that is not simulated. Shells use 126 for "cannot execute".
 const NOT_SIMULATED_STATUS: i32 = 126;
 const KILLED_STATUS: i32 = 137;
 
@@ -80,7 +81,8 @@ impl ProcessTable {
         pids.into_iter().for_each(|pid| self.exit(pid, code));
     }
 
-    /// Ends every process that could act on the unknown result of this one.
+    /// Terminates the process group of the process at `index`, whose result is unknown, so that no other
+    /// process acts on that result.
     pub(super) fn stop_not_simulated(&mut self, index: usize, what: NotSimulated) {
         let Process { session, group, .. } = self.processes[index];
         self.events.push(Event::NotSimulated { session, what });

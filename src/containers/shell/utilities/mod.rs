@@ -65,7 +65,8 @@ fn yes(_: &mut Context, arguments: &[String]) -> Outcome {
     })
 }
 
-/// Short options, which end at the first operand, because what follows may belong to another command.
+/// Parsed short options. Parsing stops at the first operand, because the remaining arguments may belong to
+/// another command.
 pub(crate) struct Options<'a> {
     given: Vec<(char, &'a str)>,
     pub(crate) operands: &'a [String],

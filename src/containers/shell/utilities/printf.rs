@@ -40,7 +40,8 @@ pub(super) fn printf(cx: &mut Context, arguments: &[String]) -> Outcome {
     Ok(Step::Exit((!errors.is_empty()).into()))
 }
 
-/// Replaces backslash escapes, and tells whether `\c` has ended the text. In `echo`, a 0 may precede an octal number.
+/// Replaces backslash escapes. Also returns whether a `\c` escape cut the text short. For `echo`, an octal
+/// escape may have an extra leading 0.
 pub(crate) fn unescape(text: &str, is_echo: bool) -> (Vec<u8>, bool) {
     let (mut output, mut rest) = (Vec::new(), text);
     while let Some((before, after)) = rest.split_once('\\') {
@@ -67,7 +68,7 @@ pub(crate) fn unescape(text: &str, is_echo: bool) -> (Vec<u8>, bool) {
     (output, false)
 }
 
-/// Applies the template until all values are used. Returns the output and the errors.
+/// Applies the format string repeatedly until all values are consumed. Returns the output and the errors.
 pub(crate) fn format(template: &str, values: &[String]) -> (Vec<u8>, Vec<String>) {
     let mut formatter = Formatter { values: values.iter(), output: Vec::new(), errors: Vec::new() };
     while formatter.apply(template).is_some() && (1..values.len()).contains(&formatter.values.len())
@@ -83,7 +84,7 @@ struct Formatter<'a> {
 }
 
 impl<'a> Formatter<'a> {
-    /// Returns `None` if the output ends here.
+    /// Applies the format string once. Returns `None` if formatting must stop, for example after `\c`.
     fn apply(&mut self, mut rest: &str) -> Option<()> {
         while !rest.is_empty() {
             let (text, conversion) = rest.split_at(rest.find('%').unwrap_or(rest.len()));

@@ -64,7 +64,7 @@ pub(super) fn timeout(cx: &mut Context, arguments: &[String]) -> Outcome {
         vec![(last, signals::KILL), (first, options.value('s').map_or(Ok(signals::TERM), signal)?)];
     let child = cx.spawn(command.to_vec())?.pid;
     cx.has_effect = true;
-    // These signals are passed on to the command.
+    // Trap these signals so that they can be forwarded to the command.
     for signal in [signals::HUP, signals::TERM] {
         cx.process().env.traps.insert(signal, ":".into());
     }
@@ -132,7 +132,7 @@ pub(super) fn kill(cx: &mut Context, arguments: &[String]) -> Outcome {
     Ok(Step::Exit(status))
 }
 
-/// Simplified: always in BusyBox's format, which ignores `aux` and `-ef`.
+/// Lists processes. Simplified: the output is always in BusyBox's format, and `aux` and `-ef` are ignored.
 pub(super) fn ps(cx: &mut Context, arguments: &[String]) -> Outcome {
     let options = Options::parse(cx, arguments, "Aaefuwxo:")?;
     if let Some(operand) =
@@ -213,7 +213,7 @@ pub(super) fn which(cx: &mut Context, arguments: &[String]) -> Outcome {
     Ok(Step::Exit(status))
 }
 
-/// Simplified: there is no `nohup.out`.
+/// Implements `nohup`. Simplified: output is not redirected to `nohup.out`.
 pub(super) fn nohup(cx: &mut Context, arguments: &[String]) -> Outcome {
     let command = Options::parse(cx, arguments, "")?.operands;
     if command.is_empty() {

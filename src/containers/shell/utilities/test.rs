@@ -21,7 +21,8 @@ pub(super) fn test(cx: &mut Context, arguments: &[String]) -> Outcome {
     evaluate(cx, words.ok_or_else(|| invalid("missing ]"))?, false).map(Step::Exit)
 }
 
-/// Returns the exit code. In an extended test, `[[`, the right side of a comparison is a pattern.
+/// Evaluates a conditional expression and returns its exit code. In an extended test (`[[`), the right side
+/// of a comparison is a pattern.
 pub(crate) fn evaluate(cx: &mut Context, words: &[String], is_extended: bool) -> Result<i32, Stop> {
     let is_image_variable = |word: &String| word.chars().eq([unknown::IMAGE_VALUE]);
     let flags = if words.iter().any(is_image_variable) {
@@ -118,7 +119,8 @@ impl Test<'_, '_> {
         }
         let number = |text: &str| match text.trim().parse::<i64>() {
             Ok(number) => Ok(number),
-            // Bash evaluates the text as an expression, and BusyBox fails.
+            // For an operand that is not a number, bash evaluates it as an expression whereas BusyBox fails,
+            // so report it as not simulated.
             Err(_) if self.is_extended => {
                 Err(cx.unsupported(format!("[[ '{text}' {operator} … ]]")))
             }
@@ -205,13 +207,13 @@ impl Test<'_, '_> {
             "-k" => inode.mode & 0o1000 != 0,
             "-O" => inode.uid == cx.files.user.uid,
             "-G" => inode.gid == cx.files.user.gid,
-            // There are no links, sockets, named pipes or block devices.
+            // Links, sockets, named pipes and block devices are not simulated, so tests for them are false.
             _ => ["-e", "-r", "-w", "-x"].contains(&operator),
         })
     }
 }
 
-/// `expr` with integers.
+/// Implements `expr` for integer operands.
 pub(super) fn expr(cx: &mut Context, arguments: &[String]) -> Outcome {
     struct NoVariables;
     impl crate::arithmetic::Variables for NoVariables {

@@ -55,7 +55,7 @@ codes! {
 }
 
 crate::texts! {
-    /// Messages about what a chart needs beyond plain Kubernetes.
+    /// Messages about a chart's requirements that go beyond plain Kubernetes.
     pub enum ChartText {
         ScalesPods {
             tr: "{object}: iş yükünün kopya sayısını artırabilecek denetleyici benzetilmiyor",

@@ -1,7 +1,7 @@
-//! Messages of `prova ask` about Services, budgets, Jobs and blocked drains, and its summary.
+//! Messages of `prova ask` about Services, PodDisruptionBudgets, Jobs and blocked drains, and its summary.
 
 crate::texts! {
-    /// Findings, their causes, and the notes of their expectations.
+    /// Messages for findings, their causes, and the notes attached to their expectations.
     pub enum FindingText {
         NothingToIgnore {
             tr: "`--ignore {name}` dökümdeki hiçbir iş yüküne, servise ya da bütçeye uymuyor",
@@ -145,7 +145,7 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// The summary by workload.
+    /// Messages of the per-workload summary.
     pub enum WorkloadSummaryText {
         Heading { tr: "İş yüklerine göre özet", en: "Summary by workload" },
         NothingAffected { tr: "Hiçbir iş yükü etkilenmiyor.", en: "No workload is affected." },

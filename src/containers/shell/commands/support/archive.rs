@@ -5,7 +5,7 @@ use crate::files::{Content, Inode};
 const BLOCK_BYTES: usize = 512;
 const NAME_BYTES: usize = 100;
 
-/// A tar archive of files and directories.
+/// Packs files and directories into a tar archive.
 pub fn pack_archive(members: &[(String, Inode)]) -> Vec<u8> {
     let mut archive = Vec::new();
     for (name, inode) in members {

@@ -1,4 +1,4 @@
-//! File operations on the names that users type, and their error messages.
+//! File operations on the paths given as command operands, and their error messages.
 
 use super::{
     Context, Device, FileError, Inode, NotSimulated, Outcome, Step, Stop, failure, is_gnu,
@@ -33,14 +33,14 @@ pub(crate) fn open_error(cx: &Context, name: &str, error: FileError) -> Stop {
     Stop::Failed(code, format!("{subject}: {error}"))
 }
 
-/// Prints a failure and returns its exit code, so that the command can go on.
+/// Prints an error and returns its exit code, so that the command can continue.
 pub(crate) fn warn(cx: &mut Context, stop: Stop) -> Result<i32, Stop> {
     let Stop::Failed(code, message) = stop else { return Err(stop) };
     cx.warn(message);
     Ok(code)
 }
 
-/// Applies `action` to every name, also after one has failed.
+/// Applies `action` to every name, even if it fails for an earlier name.
 pub(crate) fn for_each(
     cx: &mut Context,
     names: &[String],

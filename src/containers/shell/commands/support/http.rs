@@ -1,4 +1,4 @@
-//! The URLs, requests and response heads of `curl` and `wget`.
+//! URL parsing, requests and header formatting for `curl` and `wget`.
 
 use super::{Context, NetworkRequest, SECOND_NANOS, Stop};
 
@@ -18,7 +18,7 @@ pub(crate) struct Url {
 }
 
 impl Url {
-    /// `None` if the URL is malformed.
+    /// Parses a URL. Returns `None` if it is malformed.
     pub(crate) fn parse(cx: &Context, text: &str) -> Result<Option<Self>, Stop> {
         let text = text.split('#').next().unwrap_or(text);
         let (scheme, rest) = text
@@ -102,7 +102,8 @@ pub(crate) fn status_line(status: u16) -> String {
     format!("HTTP/1.1 {}", KNOWN.split(',').find(|known| known.starts_with(&code)).unwrap_or(&code))
 }
 
-/// The first line, the headers and an empty line, each between `prefix` and `end`.
+/// Formats a request or status line, the headers and an empty line. Each line starts with `prefix` and ends
+/// with `end`.
 pub(crate) fn format_head(first: &str, headers: &Headers, prefix: &str, end: &str) -> String {
     let lines: String =
         headers.iter().map(|(name, value)| format!("{prefix}{name}: {value}{end}")).collect();

@@ -9,10 +9,10 @@ use crate::limits::PIPE_BYTES;
 /// The maximum number of lines processed in one step, which keeps the output of a step small.
 const LINES_PER_STEP: usize = 16;
 
-/// How much one [`Item::Data`] holds.
+/// The amount of input that is passed in one [`Item::Data`].
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Unit {
-    /// One line with its newline, which the last may lack.
+    /// One line, including its newline. The last line of the input may have no newline.
     Line,
     /// All input that is currently available.
     Chunk,
@@ -148,7 +148,7 @@ impl Reader {
     }
 }
 
-/// The lines with their newlines.
+/// Splits bytes into lines, keeping the newlines.
 pub(crate) fn lines(bytes: &[u8]) -> impl DoubleEndedIterator<Item = &[u8]> {
     bytes.split_inclusive(|byte| *byte == b'\n')
 }

@@ -59,12 +59,12 @@ pub(super) fn leading_number(text: &str) -> Option<f64> {
     (1..=size).rev().find_map(|end| text[..end].parse().ok())
 }
 
-/// The character that a backslash and `ch` stand for.
+/// Returns the character for the escape sequence that consists of a backslash and `ch`.
 pub(super) fn escaped(ch: char) -> char {
     "abtnvfr".chars().zip('\x07'..).find(|(name, _)| *name == ch).map_or(ch, |(_, control)| control)
 }
 
-/// Sends a request and continues with its reply, or with `TimedOut` at the deadline.
+/// Sends a network request and calls `finish` with the reply, or with `TimedOut` if the timeout expires.
 pub(crate) fn exchange(
     cx: &mut Context,
     request: NetworkRequest,

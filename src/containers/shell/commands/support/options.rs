@@ -4,7 +4,7 @@ use core::time::Duration;
 
 use super::{Context, Stop, failure};
 
-/// A parsed command line. Options are looked up by their first name.
+/// A parsed command line. An option with several names is looked up by its first name in the `spec`.
 #[derive(Clone, Default)]
 pub(crate) struct Options {
     given: Vec<(&'static str, String)>,
@@ -12,8 +12,9 @@ pub(crate) struct Options {
 }
 
 impl Options {
-    /// `spec` lists options such as `q|quiet n|lines|#= color?`: `=` requires a value, `?` allows an
-    /// attached one, and `#` stands for `-NUMBER`. Any other option is not simulated.
+    /// Parses `args` according to `spec`, which lists options such as `q|quiet n|lines|#= color?`. `=` marks
+    /// a required value, `?` an optional attached value, and `#` accepts the form `-NUMBER`. Any other option
+    /// is reported as not simulated.
     pub(crate) fn parse(cx: &Context, args: &[String], spec: &'static str) -> Result<Self, Stop> {
         let find = |name: &str| {
             spec.split_whitespace().find_map(|entry| {
@@ -83,7 +84,7 @@ impl Options {
         self.given.iter().rfind(|(name, _)| *name == key).map(|(_, value)| value.as_str())
     }
 
-    /// A count without its sign. It may end in `k`, `m` or `g`.
+    /// Parses an option's value as a count, ignoring its sign. The value may end in `k`, `m` or `g`.
     pub(crate) fn count(&self, key: &str) -> Result<Option<u64>, Stop> {
         let Some(text) = self.value(key) else { return Ok(None) };
         let lower = text.strip_prefix('-').unwrap_or(text).to_ascii_lowercase();
@@ -94,7 +95,7 @@ impl Options {
         count.map(Some).ok_or_else(|| failure(format!("invalid number '{text}'")))
     }
 
-    /// A value in seconds, as nanoseconds. Zero counts as absent.
+    /// Parses an option's value as seconds and returns nanoseconds. Returns `None` if it is absent or zero.
     pub(crate) fn nanos(&self, key: &str) -> Result<Option<u64>, Stop> {
         let Some(text) = self.value(key) else { return Ok(None) };
         let duration =

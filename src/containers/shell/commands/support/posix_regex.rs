@@ -9,7 +9,7 @@ use super::{Context, Stop};
 /// The size limit of a compiled expression, which bounds the matching time per input byte.
 const MAX_COMPILED_BYTES: usize = 256 << 10;
 
-/// Rewrites a basic or an extended expression, with GNU's escapes.
+/// Translates a basic or extended POSIX expression, including GNU's escapes, to `regex_lite` syntax.
 pub(crate) fn translate(cx: &Context, pattern: &str, is_extended: bool) -> Result<String, Stop> {
     let (mut result, mut chars, mut is_start) = (String::new(), pattern.chars(), true);
     while let Some(first) = chars.next() {
@@ -49,7 +49,8 @@ pub(crate) fn translate(cx: &Context, pattern: &str, is_extended: bool) -> Resul
     Ok(result)
 }
 
-/// Appends the bracket expression whose `[` precedes `text`, and returns what follows it.
+/// Translates a bracket expression and appends it to `result`. `text` starts after the opening `[`. Returns
+/// the text after the closing `]`.
 pub(crate) fn translate_bracket<'t>(text: &'t str, result: &mut String) -> &'t str {
     let body = text.strip_prefix('^').unwrap_or(text);
     result.push_str(if body.len() < text.len() { "[^" } else { "[" });

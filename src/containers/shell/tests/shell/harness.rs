@@ -25,7 +25,7 @@ pub(crate) struct Container {
     pub(crate) flavour: Flavour,
     pub(crate) now: u64,
     pub(crate) events: Vec<Event>,
-    /// The last result, without its events.
+    /// The result of the last `ProcessTable::run` call, without its events.
     pub(crate) progress: Progress,
 }
 
@@ -60,7 +60,7 @@ impl Container {
         session
     }
 
-    /// Runs the processes without moving the clock.
+    /// Runs the processes without advancing the clock.
     pub(crate) fn settle(&mut self) {
         self.progress = self.table.run(&mut Host {
             now: self.now,
@@ -79,7 +79,7 @@ impl Container {
         self.events.append(&mut self.progress.events);
     }
 
-    /// Moves the clock, and returns how often the table asked to be run.
+    /// Advances the clock, and returns the number of wake-ups that the process table requested in that time.
     pub(crate) fn forward(&mut self, seconds: u64) -> u32 {
         let (end, mut runs) = (self.now + seconds * SECOND, 0);
         self.settle();

@@ -1,4 +1,4 @@
-//! The shell's language.
+//! Tests of the shell language.
 
 use prova_shell::grammar::quote;
 use prova_shell::{NotSimulated, Stdin};

@@ -1,4 +1,4 @@
-//! The network commands' timeouts and formats, against scripted replies.
+//! Tests the timeouts and output formats of the network commands, using scripted replies.
 
 use prova_shell::files::Inode;
 use prova_shell::network::NameRecord;
@@ -8,7 +8,7 @@ use crate::harness::{Container, Ran, SECOND};
 
 type Server<'a> = &'a dyn Fn(&NetworkRequest) -> NetworkReply;
 
-/// Answers requests and moves the clock until the session ends, for at most five virtual minutes.
+/// Answers requests and advances the clock until the session ends, for at most five virtual minutes.
 pub(crate) fn serve(container: &mut Container, session: Pid, server: Server) -> Ran {
     let mut seen = 0;
     loop {
@@ -29,7 +29,7 @@ pub(crate) fn serve(container: &mut Container, session: Pid, server: Server) -> 
     }
 }
 
-/// The result and the virtual seconds that it took.
+/// Runs a script against `server`. Returns the result and the elapsed virtual seconds.
 fn run(flavour: Flavour, script: &str, server: Server) -> (Ran, u64) {
     let mut container = Container { flavour, ..Container::serving() };
     container.volumes[0].insert("etc/resolv.conf", Inode::file(b"nameserver 10.96.0.10\n"));

@@ -1,4 +1,4 @@
-//! Time, signals, terminals and external programs.
+//! Tests of virtual time, signals, terminals and external programs.
 
 use prova_shell::signals::{KILL, TERM};
 use prova_shell::{Event, Pid, Stdin, Stream};

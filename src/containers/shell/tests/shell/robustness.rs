@@ -1,4 +1,4 @@
-//! Limits, and arbitrary input.
+//! Tests that the shell enforces its resource limits and handles arbitrary input.
 
 use proptest::prelude::*;
 use prova_shell::Stdin;

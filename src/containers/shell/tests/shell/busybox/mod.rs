@@ -1,14 +1,15 @@
-//! Compares the shell with the answers that `.ci/record-busybox` recorded from Debian's `busybox sh`.
+//! Compares the shell's output with the output that `.ci/record-busybox` recorded from Debian's `busybox sh`.
 
 use prova_shell::{NetworkReply, NetworkRequest, Stdin};
 
 use crate::harness::Container;
 use crate::network_commands::serve;
 
-/// Two descriptors write to one file. Each has its own offset in BusyBox; in Prova both append.
+/// Identifies a script whose result is known to differ from BusyBox: it writes to one file through two
+/// descriptors. In BusyBox each descriptor has its own offset, whereas in Prova both append.
 const KNOWN_DIFFERENCE: &str = "cat out\n} >out";
 
-/// The loopback server of `.ci/record-busybox`.
+/// Simulates the loopback server that `.ci/record-busybox` runs during recording.
 pub(crate) fn loopback(request: &NetworkRequest) -> NetworkReply {
     let address = "127.0.0.1".to_owned();
     if let NetworkRequest::Connect { port: 80, .. } = request {
@@ -30,7 +31,8 @@ pub(crate) fn loopback(request: &NetworkRequest) -> NetworkReply {
 fn generated_scripts_give_the_output_and_exit_code_of_busybox() {
     let cases: Vec<_> =
         include_str!("answers.txt").trim_end().split("\n#### script\n").skip(1).collect();
-    // Prova's builtins name no line in their error messages.
+    // Prova's builtins print no line number in their error messages, so remove the line numbers before
+    // comparing.
     let line_number = regex_lite::Regex::new(r"(?m)^(sh: \w+: )line \d+: ").unwrap();
     let mut differences = Vec::new();
     for case in &cases {
