@@ -57,8 +57,8 @@ pub struct ApiServer {
     pub(super) calls: InFlightRequests,
     pub(super) connections: ClientConnections,
     pub(super) watching: ClientWatches,
-    /// The etcd leases that expire Events: one pool for ordinary Events, and one for added Events (see
-    /// `wire::additions`).
+    /// The etcd leases that expire Events: one pool for ordinary Events, and one for the Events that were
+    /// added after release 0.3.0 (see `wire::additions`).
     pub(super) leases: [EventLeases; 2],
     pub(super) added: AddedEvents,
     pub(super) specs: PodSpecInterner,

@@ -1,5 +1,5 @@
-//! Writes the Events that are [additions] one at a time, with network and disk latency suspended, so that
-//! they do not delay other writes.
+//! Writes the Events that were added after release 0.3.0 (see [additions]). They are written one at a time,
+//! with network and disk latency suspended, so that they do not delay other writes.
 //!
 //! Simplified: such an Event waits for as long as etcd is busy or has no leader.
 
@@ -25,7 +25,7 @@ pub(super) struct AddedEvents {
     /// written or the timer is set.
     waiting: VecDeque<(Slot, AddedEvent)>,
     wait: Span,
-    /// The failed attempts to write the first Event.
+    /// The number of failed attempts to write the first queued Event.
     failures: u32,
 }
 

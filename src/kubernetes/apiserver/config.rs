@@ -31,7 +31,8 @@ pub struct Config {
     pub event_ttl: Span,
     /// The default toleration for a not-ready node, in seconds. Default: 300.
     pub default_not_ready_toleration_seconds: i64,
-    /// Whether pod templates are defaulted and compared as in Prova 0.2.0, which decides the names of pods.
+    /// Whether pod templates are defaulted and compared as in Prova 0.2.0. This affects template hashes, and
+    /// therefore pod names.
     pub legacy_templates: bool,
     /// The default toleration for an unreachable node, in seconds. Default: 300.
     pub default_unreachable_toleration_seconds: i64,
@@ -94,7 +95,7 @@ pub struct Config {
     pub servers: Arc<[Str]>,
     /// The simulated responses of admission webhooks, by name. Default: all webhooks allow everything.
     pub webhooks: Arc<OrderedMap<Str, WebhookResponseSpec>>,
-    /// What admission did to the pods of the cluster dump. Default: nothing.
+    /// The admission mutations that were inferred from the pods of the cluster dump. Default: none.
     pub observed_mutations: Option<Arc<super::ObservedMutations>>,
 }
 

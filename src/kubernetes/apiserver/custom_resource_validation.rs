@@ -1,7 +1,8 @@
 //! Defaults and validates custom resources according to their CustomResourceDefinition.
 //!
-//! Unknown fields are pruned. A human user gets an error instead, because `kubectl apply` requests strict
-//! validation. `kubectl label` does not.
+//! Unknown fields are pruned. A request from a human user is rejected instead, because `kubectl apply`
+//! requests strict validation. A label-only change is not rejected, because `kubectl label` does not request
+//! strict validation.
 //!
 //! Simplified: each write reads the CRD from etcd, whereas upstream caches all CRDs. Without a CRD, anything
 //! is accepted. `spec.conversion` is ignored, so fields are the same in all versions. Only an external

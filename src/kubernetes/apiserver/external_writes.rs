@@ -58,7 +58,8 @@ impl InFlightRequest {
         self.external.as_ref().is_some_and(|write| write.dry_run)
     }
 
-    /// The subresource that admission sees. Ephemeral containers arrive as an update of the whole pod.
+    /// The subresource name that is passed to admission. `ephemeralcontainers` is a special case, because
+    /// such a write is represented internally as an update of the whole pod.
     pub(super) fn admission_subresource(&self) -> &'static str {
         match self.request.spelled {
             Some((_, registry::EPHEMERAL_CONTAINERS)) => registry::EPHEMERAL_CONTAINERS,

@@ -442,8 +442,8 @@ impl ApiServer {
         let PendingTxn { write, response } = pending;
         let mut write = self.with_encryption(write);
         if call.request.call.kind() == Kind::Event && write.object.is_some() {
-            // An added Event reuses the lease of ordinary Events if possible, because the expiry of another
-            // lease would cause an extra etcd write.
+            // An Event that is an addition (see `wire::additions`) reuses the etcd lease of ordinary Events
+            // if possible, because the expiry of a second lease would cause an extra etcd write.
             let is_added = call.is_added_event();
             let (pool, shared) = (usize::from(is_added), self.leases[0].fresh(cx.now()));
             match shared.filter(|_| is_added).or_else(|| self.leases[pool].try_reuse(cx.now())) {

@@ -58,6 +58,8 @@ fn health_check_port(service: &Service) -> Option<i32> {
         .then(|| port.and_then(|port| i32::try_from(port).ok()).unwrap_or(0))
 }
 
+/// Validates the node ports that a Service requests.
+///
 /// Errors: a newly requested port is outside the node port range, or the health check port is one of the
 /// Service's own node ports.
 pub(super) fn check_node_port_range(
@@ -84,7 +86,8 @@ pub(super) fn check_node_port_range(
     Err(port_error(service, port, &reason))
 }
 
-/// The error for a requested port that cannot be allocated. For a health check port, it is an internal error.
+/// The error for a requested port that cannot be allocated. For a health check port, the status is
+/// `InternalError`.
 ///
 /// Source: kubernetes/kubernetes:pkg/registry/core/service/storage/alloc.go `initNodePorts`
 /// `allocHealthCheckNodePort`.

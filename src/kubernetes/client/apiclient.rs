@@ -102,7 +102,7 @@ pub struct ApiClient<T> {
     /// Whether this client acts for a user. An object that a user creates is never marked as an
     /// [addition](additions).
     is_for_user: bool,
-    /// The added Events that wait until an API server can be reached.
+    /// The Events that are [additions] and are queued until an API server is reachable.
     added_events: Vec<additions::AddedEvent>,
 }
 

@@ -266,7 +266,7 @@ impl ServerConnection {
         ConnectionEvent::None
     }
 
-    /// Sends a ping, unless the last one is unanswered.
+    /// Sends a ping, unless the previous ping is still unanswered.
     pub(super) fn ping(&mut self, cx: &mut Cx<'_>) {
         if let (DialState::Open(server), None) = (self.state, self.pinged) {
             self.pinged = Some(cx.now());

@@ -72,7 +72,8 @@ impl EventDetails {
         EventDetails { kind: EventType::Warning, reason, message, is_addition: false }
     }
 
-    /// Marks an Event that release 0.3.0 did not record in this situation. See [`additions`].
+    /// Marks the Event as an [addition](additions). Use this if release 0.3.0 did not record it in this
+    /// situation.
     #[must_use]
     pub fn added(self) -> Self {
         EventDetails { is_addition: true, ..self }

@@ -73,7 +73,7 @@ impl LeaderConfig {
 pub struct CandidateHost {
     pub api_server: Slot,
     pub runtime: Slot,
-    /// The kubelet's first and longest delay before it restarts a container again.
+    /// The initial and maximum delay of the kubelet's container restart back-off.
     pub crash_back_off: (Span, Span),
 }
 
@@ -129,7 +129,7 @@ pub struct LeaderElector {
     observed_at: SimTime,
     /// The candidate's machine, and the line that the process logs when it exits.
     host: Option<(CandidateHost, &'static str)>,
-    /// The crash back-off of the candidate's container, which outlives the process.
+    /// The crash back-off state of the candidate's container. It is kept when the process restarts.
     exits: BackOffEntry,
     /// When the back-off after the last exit ends.
     back_off_until: Option<SimTime>,
@@ -240,7 +240,7 @@ impl LeaderElector {
         LeadershipChange::Unchanged
     }
 
-    /// The API server of the candidate's machine, if the client uses another one.
+    /// Returns the API server on the candidate's machine, unless the client already uses that server.
     fn unused_local_server<T: Clone + std::fmt::Debug>(
         &self,
         client: &ApiClient<T>,
@@ -292,7 +292,7 @@ impl LeaderElector {
         client: &mut ApiClient<T>,
     ) {
         self.retry_at = None;
-        // A leader that has read another holder's name must not renew, or it would take the Lease back.
+        // Do not renew if the Lease names another holder: that would take it from the new leader.
         let owned_lease = self.observed.clone().filter(|lease| {
             self.is_leader
                 && lease.spec.holder_identity == self.identity

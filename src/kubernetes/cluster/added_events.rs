@@ -1,5 +1,5 @@
-//! Finds the moment at which an [added](crate::wire::additions) Event can be written without delaying
-//! another write.
+//! Detects when etcd is idle, so that an Event that is an [addition](crate::wire::additions) can be written
+//! without delaying another write.
 
 use crate::kernel::Slot;
 use crate::wire::Cx;
@@ -21,7 +21,8 @@ impl Cluster {
         }
     }
 
-    /// Whether the API server's etcd member follows a running leader, and no disk or link has work to do.
+    /// Whether the API server's etcd member has a running leader, and the disks and network links of all
+    /// running members are idle.
     #[cold]
     fn is_etcd_idle(&self, cx: &Cx<'_>, server: u32) -> bool {
         let preferred = self.api_servers[server as usize].preferred_etcd_member();

@@ -1,4 +1,5 @@
-//! Connects the processes of all machines: network storage, and the programs that run outside the simulation.
+//! Cluster-wide state of container processes: network storage, and programs such as `kubectl` that are
+//! executed outside the simulation engine.
 
 use prova_shell::{NetworkReply, Volume};
 
@@ -20,21 +21,22 @@ pub(super) struct SharedProcessState {
     pub(super) external_programs_revision: u64,
     /// The replies that clients outside the cluster have not read yet.
     pub(super) outside_replies: OrderedMap<u64, NetworkReply>,
-    /// The requests of pods to the API server, which a higher layer answers.
+    /// The pending requests from pods to the API server. They are answered outside the simulation engine.
     pub(super) api_requests: Vec<Exchange>,
     findings: Shared<OrderedMap<WorkloadId, OrderedSet<ProgramFinding>>>,
 }
 
-/// The maximum number of findings per workload. Further guesses are dropped, but the first finding of each
-/// type is always kept.
+/// The maximum number of findings per workload. Further assumptions are dropped, but the first finding of
+/// each type is always kept.
 const MAX_FINDINGS: usize = 24;
 
-/// A PersistentVolume. Simplified: every machine sees a write at once, even across a partition.
+/// The contents of a PersistentVolume.
+/// Simplified: a write is visible on every machine immediately, even across a network partition.
 #[derive(Clone, Debug, Default)]
 struct NetworkStorage {
-    /// `None` until the first write.
+    /// The volume's files, or `None` until the first write.
     files: Option<Volume>,
-    /// The nodes that have mounted it.
+    /// The nodes that have mounted the volume.
     nodes: OrderedSet<u32>,
 }
 
@@ -121,7 +123,7 @@ impl Cluster {
         }
     }
 
-    /// What the run has assumed about the programs of each workload, and what it could not simulate.
+    /// The assumptions made about each workload's programs, and the features that could not be simulated.
     #[doc(hidden)]
     pub fn program_findings(
         &self,
@@ -140,7 +142,8 @@ impl Cluster {
         std::mem::take(&mut self.processes.api_requests)
     }
 
-    /// The running programs that a higher layer executes, with the address of each one's container runtime.
+    /// The running programs that are executed outside the simulation engine, such as `kubectl`, each with the
+    /// address of its container runtime.
     #[doc(hidden)]
     pub fn external_programs(&self) -> Vec<(Slot, ExternalProgram)> {
         let on_nodes = (0..).zip(&self.nodes).flat_map(|(number, node)| {
@@ -150,7 +153,7 @@ impl Cluster {
         on_nodes.collect()
     }
 
-    /// A number that changes whenever [`Cluster::external_programs`] does, or a pod calls the API server.
+    /// A counter that changes whenever [`Cluster::external_programs`] changes or a pod calls the API server.
     #[doc(hidden)]
     pub const fn external_programs_revision(&self) -> u64 {
         self.processes.external_programs_revision

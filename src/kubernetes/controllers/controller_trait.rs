@@ -317,7 +317,8 @@ impl PendingEvent {
         PendingEvent { kind: EventType::Warning, ..PendingEvent::normal(involved, reason, message) }
     }
 
-    /// Marks an Event that release 0.3.0 did not record in this situation.
+    /// Marks the Event as an addition (see `wire::additions`). Use this if release 0.3.0 did not record it in
+    /// this situation.
     #[must_use]
     pub fn added(self) -> Self {
         PendingEvent { is_addition: true, ..self }

@@ -111,7 +111,7 @@ impl ControllerManager {
         self
     }
 
-    /// Sets the manager's machine.
+    /// Sets the machine on which the controller manager runs as a static pod.
     ///
     /// Source: kubernetes/kubernetes:cmd/kube-controller-manager/app/controllermanager.go `OnStoppedLeading`.
     #[must_use]
@@ -155,7 +155,7 @@ impl ControllerManager {
         self.process_client_input(cx);
     }
 
-    /// Whether this manager holds the Lease, or needs none because leader election is disabled.
+    /// Whether this manager holds the Lease. Also true if leader election is disabled.
     pub const fn is_leader(&self) -> bool {
         !self.config.leader_elect || self.elector.is_leader()
     }

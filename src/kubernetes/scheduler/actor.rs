@@ -174,7 +174,7 @@ impl Scheduler {
         self
     }
 
-    /// Sets the scheduler's machine.
+    /// Sets the machine on which the scheduler runs as a static pod.
     ///
     /// Source: kubernetes/kubernetes:cmd/kube-scheduler/app/server.go `OnStoppedLeading`.
     #[must_use]

@@ -217,8 +217,9 @@ fn three_way_patch(current: &Object, desired: &Object) -> Result<Option<Value>, 
     Ok(compute_merge_patch(&live, &next))
 }
 
-/// Removes the ports and finalizers that `desired` states. Without a last-applied configuration, removed
-/// items cannot be distinguished from those of other clients, so these lists are replaced.
+/// Removes the `ports` and `finalizers` lists from `live` wherever `desired` sets them, so that they are
+/// replaced instead of merged. Without a last-applied configuration, items that the user removed cannot be
+/// distinguished from items that other clients added.
 fn remove_replaced_lists(live: &mut Value, desired: &Value) {
     if let Some(fields) = live.as_object_mut() {
         fields.retain(|name, value| {

@@ -1,6 +1,6 @@
-//! The public entry point of 0.1.0 to the merge of `kubectl apply`, for JSON of no known kind.
+//! The three-way merge of `kubectl apply` for arbitrary JSON. This is public API from release 0.1.0.
 //!
-//! Prova itself takes merge keys from the table of types. Here they are named by the caller.
+//! The caller specifies the merge keys, whereas the rest of Prova looks them up in the API schema.
 
 use prova_apimachinery::kubectl_rules::apply;
 use prova_apimachinery::schema::Schema;
@@ -74,7 +74,7 @@ impl MergeStrategy<'_> {
             .map_or_else(|_| desired.clone(), |mut merged| merged["root"].take())
     }
 
-    /// Declares the field `name` and everything in its value, with their patch strategies.
+    /// Adds the field `name` and all of its nested fields to the schema, with their patch strategies.
     fn extend_schema(&self, schema: &mut Value, name: &str, value: &Value) {
         for (name, value) in value.as_object().into_iter().flatten() {
             self.extend_schema(&mut schema["properties"][name], name, value);

@@ -1,8 +1,8 @@
 //! Additions: the objects and Events that a component creates now, but did not create in release 0.3.0.
 //!
-//! An API server draws the name suffixes and UIDs of new objects from one random stream, so one more object
-//! would rename every later pod. Stored sessions, journals and exams name pods. An addition therefore draws
-//! from a second stream.
+//! An API server generates the name suffixes and UIDs of new objects from one random stream, so creating one
+//! more object would change the name of every later pod. Stored sessions, journals and exams refer to pods by
+//! name. Additions therefore use a second random stream.
 //!
 //! | Addition | What marks it |
 //! |---|---|

@@ -204,7 +204,7 @@ pub enum RuntimeReply {
         words: Str,
     },
     /// The container of this static pod exits because its process has lost a Lease. A real runtime does not
-    /// know that; the kubelet only uses it to mark the Events of the restart as [additions](super::additions).
+    /// report this. The kubelet uses it only to mark the restart's Events as [additions](super::additions).
     LeaseLost { pod: Uid },
     /// The result of a resource update.
     Resized {

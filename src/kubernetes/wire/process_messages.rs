@@ -51,9 +51,9 @@ pub enum ProcessMessage {
     },
     /// The kubelet has rewritten a pod's volumes.
     SetUpVolumes(Arc<VolumeSources>),
-    /// A container's command begins.
+    /// The timer that starts a container's command.
     RunCommand(ContainerId),
-    /// A process of the pod is due.
+    /// The timer that resumes the pod's processes when one of them is due to run.
     Wake(SandboxId, TimerToken),
     /// Another pod has written to the storage with this name.
     StorageChanged(Str),
@@ -142,7 +142,7 @@ impl ProcessMessage {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RequestOrigin {
     pub container: ContainerId,
-    /// Unique in the container.
+    /// The request ID, which is unique within the container.
     pub id: u64,
     /// Whether the request comes from a user's `exec` session, rather than from a script, probe or hook.
     pub is_client: bool,

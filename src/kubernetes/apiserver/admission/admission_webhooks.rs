@@ -24,7 +24,8 @@ pub(super) struct ValidatingAdmissionWebhook;
 pub(in super::super) struct WebhookCall {
     /// The names of the configuration and the webhook.
     pub(in super::super) webhook: Str,
-    /// Whether the webhook has a URL and the scenario does not define its response.
+    /// Whether calls to the webhook are skipped, because it has a URL and the scenario does not define its
+    /// response.
     pub(in super::super) is_uncalled: bool,
     is_reinvocation: bool,
     error_prefix: Str,
@@ -143,7 +144,7 @@ impl Plugin for ValidatingAdmissionWebhook {
 }
 
 impl WebhookCall {
-    /// Tells the client that the write was admitted without this webhook.
+    /// Returns a warning for the client that the write was admitted without calling this webhook.
     pub(in super::super) fn uncalled_warning(&self) -> Option<Str> {
         let name = self.webhook.as_str();
         (self.is_uncalled && !self.is_reinvocation).then(|| {

@@ -1,7 +1,7 @@
-//! `CertificateApproval`, `CertificateSigning` and `CertificateSubjectRestriction`.
+//! The `CertificateApproval`, `CertificateSigning` and `CertificateSubjectRestriction` admission plugins.
 //!
-//! Simplified: a change of the `Approved` or `Denied` condition counts as approving and any other change of
-//! the status as signing, whichever subresource is written.
+//! Simplified: a change to the `Approved` or `Denied` condition is treated as approval, and any other status
+//! change as signing, regardless of which subresource is written.
 //! Source: kubernetes/kubernetes:plugin/pkg/admission/certificates/*/admission.go.
 
 use serde_json::Value;
@@ -17,7 +17,7 @@ use super::super::auth::authorize::{AuthzAttributes, AuthzContext, AuthzResource
 use super::super::status_errors::forbidden;
 use super::{AdmissionStop, Attributes, Plugin};
 
-/// Requires this verb, `approve` or `sign`, on the request's signer.
+/// A plugin that requires the user to be authorized for this verb (`approve` or `sign`) on the CSR's signer.
 pub(super) struct SignerPermission(pub(super) &'static str);
 
 /// Refuses client certificates for the group `system:masters`.
@@ -64,7 +64,8 @@ impl Plugin for SignerPermission {
 fn is_permitted(call: &Attributes<'_>, verb: &str, signer: &str) -> bool {
     let user = call.user.filter(|user| user.class != UserClass::Component);
     let Some((user, authorizer)) = user.zip(call.context.authorizer) else { return true };
-    // The cached policy is dropped if a role changes while the request waits for etcd.
+    // Rebuild the RBAC policy if it is not cached. The cache is cleared if a role changes while the request
+    // waits for etcd.
     let rebuilt = authorizer.policy.is_none().then(|| {
         let kinds = [Kind::ClusterRole, Kind::ClusterRoleBinding].into_iter();
         RbacPolicy::of(kinds.flat_map(|kind| authorizer.caches[kind.index()].all()))

@@ -1,9 +1,9 @@
 //! Applies to new pods the same changes that admission made to the pods of a cluster dump.
 //!
-//! The webhooks of a real cluster are not simulated, but their effect is the difference between a pod and its
-//! template.
+//! The webhooks of a real cluster are not simulated. Their effect is inferred from the difference between
+//! each dumped pod and its template.
 //!
-//! Simplified: the changes are also made while the webhook is down and its failure is ignored.
+//! Simplified: the changes are applied even if the webhook is down and its failure policy is `Ignore`.
 
 use serde::Deserialize as _;
 use serde_json::{Value as Json, json};
@@ -27,20 +27,22 @@ pub enum PodEdit {
     Set { container: Option<Str>, path: Vec<String>, from: Json, to: Json },
 }
 
-/// What admission did to the pods of a cluster dump.
+/// The admission mutations and rejections that were inferred from the pods of a cluster dump.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ObservedMutations {
-    /// For each workload that has pods, the changes and the sidecar injection requests whose effect they
-    /// already include.
+    /// For each workload that has pods: the mutations of its pods, and the sidecar injection labels and
+    /// annotations that these mutations already account for.
     pub by_workload: OrderedMap<(Kind, ObjectKey), (Vec<PodEdit>, OrderedSet<String>)>,
-    /// The changes that all workloads of a namespace share. They apply to its other pods.
+    /// The mutations that all workloads of a namespace have in common. They are applied to the other pods in
+    /// that namespace.
     pub by_namespace: OrderedMap<Str, Vec<PodEdit>>,
-    /// The containers that each injection request, such as `istio-injection=enabled`, adds.
+    /// The containers that are injected for each sidecar injection label or annotation, such as
+    /// `istio-injection=enabled`.
     pub by_request: OrderedMap<String, Vec<PodEdit>>,
     /// The controllers whose pods are rejected by an admission check that is not in the dump, with the
     /// rejection message.
     pub rejections: OrderedMap<Uid, Str>,
-    /// The name and image of each injected container that works in a ready pod.
+    /// The name and image of each injected container that runs in a ready pod of the dump.
     pub working_containers: OrderedSet<(Str, Str)>,
 }
 
@@ -69,7 +71,7 @@ fn is_for_another_mesh(request: &str, pod: &Pod) -> bool {
     mesh.is_some_and(|mesh| !entries.any(|(key, _)| key.contains(*mesh) && key.contains("inject")))
 }
 
-/// Raises the requests of injected sidecars to what the pod's annotations ask for.
+/// Raises the resource requests of injected sidecars to the values in the pod's annotations.
 fn resize_sidecars(annotations: &Labels, pod: &mut Json) {
     for (name, keys) in SIDECAR_REQUESTS {
         let Some(sidecar) = find_container(pod, name) else { continue };
@@ -82,7 +84,8 @@ fn resize_sidecars(annotations: &Labels, pod: &mut Json) {
 }
 
 impl ObservedMutations {
-    /// The workload of a pod's controller: its Deployment or CronJob, or else the controller itself.
+    /// Returns the Deployment or CronJob that owns a pod's controller, or the controller itself if it has no
+    /// such owner.
     pub fn workload_of(controller: &Object) -> (Kind, ObjectKey) {
         let meta = controller.meta();
         let parent = meta
@@ -142,9 +145,11 @@ impl ObservedMutations {
         Ok(edits)
     }
 
-    /// Changes a new pod after the plugins have run. Returns whether it changed.
+    /// Applies the inferred mutations to a new pod after the admission plugins have run. Returns whether any
+    /// were applied.
     ///
-    /// Errors: the dump shows that such pods are rejected, or the controller must be read first.
+    /// Errors: the dump shows that pods of this controller are rejected, or the controller must be read from
+    /// etcd first.
     pub(super) fn admit(
         &self,
         call: &Attributes<'_>,
@@ -203,7 +208,8 @@ impl PodEdit {
                 let mut items = pod["spec"][*list].as_array().cloned().unwrap_or_default();
                 let declared = submitted["spec"][*list].as_array().cloned().unwrap_or_default();
                 if !declared.iter().any(|other| is_same_item(other, item)) {
-                    // This replaces a default toleration whose duration differs in the dumped cluster.
+                    // Remove any equivalent item first, such as a default toleration whose duration differs
+                    // from that in the dumped cluster.
                     items.retain(|other| !is_same_item(other, item));
                     items.push(item.clone());
                     pod["spec"][*list] = items.into();

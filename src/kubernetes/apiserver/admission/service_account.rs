@@ -1,7 +1,7 @@
 //! `ServiceAccount`: gives every pod a ServiceAccount, requires it to exist, and copies its pull secrets.
 //!
-//! Simplified: no token is mounted. A pod created before a new namespace's `default` account is admitted,
-//! whereas upstream waits up to a second or two for the account.
+//! Simplified: no token is mounted. A pod is admitted even if its new namespace has no `default`
+//! ServiceAccount yet, whereas upstream waits up to a second or two for the account.
 //! Source: kubernetes/kubernetes:plugin/pkg/admission/serviceaccount/admission.go.
 
 use std::sync::Arc;

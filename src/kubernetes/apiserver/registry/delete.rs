@@ -60,7 +60,8 @@ pub(super) fn delete(
     if next == *current { Ok(WriteOutcome::Unchanged) } else { Ok(WriteOutcome::Put(next)) }
 }
 
-/// Makes a CRD wait for the deletion of its objects. Its generation does not change.
+/// Marks a CRD as terminating and adds the cleanup finalizer, so that the CRD remains until its custom
+/// resources are deleted. Its generation does not change.
 ///
 /// Source: kubernetes/apiextensions-apiserver:pkg/registry/customresourcedefinition/etcd.go `Delete`.
 fn begin_definition_cleanup(meta: &mut ObjectMeta, now: Time) {

@@ -203,7 +203,8 @@ fn merge_patch(current: &Object, patch: &Value) -> Result<WriteOutcome, Status> 
     update(current, &next, ObjectPart::Main)
 }
 
-/// The result of a workload's merge patch under `legacy-templates`. `None` for any other call.
+/// Applies a merge patch to a workload, with the template defaults of the `legacy-templates` setting. Returns
+/// `None` for any other call.
 pub(crate) fn legacy_patch(
     current: &Object,
     call: &ApiCall,

@@ -139,7 +139,8 @@ pub(crate) fn update_ephemeral_containers(
     Ok(if next == *current { WriteOutcome::Unchanged } else { WriteOutcome::Put(next) })
 }
 
-/// Copies the metadata of a status update. The REST layer has reset the fields that the kind does not allow.
+/// Copies the metadata from a client's status update to the object. The REST layer has already reset the
+/// fields that a status update may not change for this kind.
 fn copy_client_metadata(object: &mut Object, desired: &Object) -> Result<(), Status> {
     let before = object.clone();
     let (meta, desired) = (object.meta_mut(), desired.meta());

@@ -41,7 +41,7 @@ pub(crate) enum EtcdRequester {
     Call(u64),
     /// The initial list of a watch cache.
     List(Kind),
-    /// A lease grant for Events, with the index in `ApiServer::leases`.
+    /// A request to grant an etcd lease for Events. The value is an index into `ApiServer::leases`.
     Lease(usize),
     /// The renewal of this server's endpoint lease.
     EndpointLease,

@@ -1,5 +1,5 @@
-//! Marks the objects that are [additions], and sends added Events without affecting the client's connection
-//! or its timers.
+//! Marks the objects that components did not create in release 0.3.0 as [additions]. Sends the Events among
+//! them without affecting the client's connection or its timers.
 
 use std::sync::Arc;
 
@@ -13,7 +13,7 @@ use super::super::config::Signer;
 use super::ApiClient;
 
 impl<T: Clone + std::fmt::Debug> ApiClient<T> {
-    /// Makes this the client of a user instead of a component.
+    /// Marks this client as acting for a user instead of a component.
     #[must_use]
     pub fn for_user(self) -> Self {
         ApiClient { is_for_user: true, ..self }
@@ -28,7 +28,7 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
         }
     }
 
-    /// Creates an added Event, or patches a repeated one.
+    /// Creates an Event that is an [addition](additions), or patches the existing Event if this is a repeat.
     ///
     /// Simplified: no rate limit applies, and the Event is lost if the API server fails before writing it.
     pub(in super::super) fn add_event(

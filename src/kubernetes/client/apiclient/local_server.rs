@@ -1,4 +1,4 @@
-//! Lets the leader elector move the connection to the API server of its own machine.
+//! Client methods that let the leader elector switch to the API server on its own machine.
 
 use crate::kernel::Slot;
 use crate::wire::Cx;
@@ -21,8 +21,8 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
         self.incoming.retain(|input| !matches!(input, Incoming::Leader(LeaderInput::Answer(_))));
     }
 
-    /// Pings the server if the connection is idle, because no watch would then detect its failure. Returns
-    /// whether it was idle.
+    /// Pings the server if the connection is idle, because without a watch or request a server failure would
+    /// go undetected. Returns whether the connection was idle.
     pub(in super::super) fn ping_if_idle(&mut self, cx: &mut Cx<'_>) -> bool {
         let is_idle = !self.is_expecting_traffic();
         if is_idle {

@@ -1,7 +1,7 @@
 //! The `LeaderElection` Event of a candidate that takes over a Lease.
 //!
-//! Simplified: the first leader of a run writes none, because that would shift the etcd revisions of
-//! every run. A leader that loses its Lease exits before it writes "stopped leading".
+//! Simplified: the first leader of a run records no Event, because that would shift the etcd revisions of
+//! every run. A leader that loses its Lease exits before it records "stopped leading".
 //! Source: kubernetes/client-go:tools/leaderelection/resourcelock/leaselock.go `RecordEvent`.
 
 use crate::api::{Kind, ObjectReference, Str};
@@ -11,7 +11,7 @@ use crate::{ApiClient, EventDetails, EventRecorder, EventsConfig};
 use super::LeaderElector;
 
 impl LeaderElector {
-    /// Records that this candidate has just become the leader, if another one led before.
+    /// Records a `LeaderElection` Event for this candidate, unless it is the first holder of the Lease.
     pub fn record_takeover<T: Clone + std::fmt::Debug>(
         &self,
         cx: &mut Cx<'_>,
@@ -23,8 +23,8 @@ impl LeaderElector {
         {
             let involved = ObjectReference::to(Kind::Lease, &lease.metadata);
             let message = format!("{} became leader", self.identity);
-            // The recorder need not be kept: it hands an addition to the client at once, and no identity
-            // wins twice.
+            // A temporary recorder is enough: it passes this Event to the client immediately, and there are
+            // no repeats to aggregate, because each identity becomes leader at most once.
             let mut recorder = EventRecorder::new(EventsConfig::new(component, Str::new()));
             recorder.record(cx, client, &involved, EventDetails::normal("LeaderElection", message));
         }

@@ -43,9 +43,10 @@ pub struct Config {
     /// Whether to create the `kube-system` pods. Default: [`SYSTEM_PODS`]. Ignored for a cluster loaded from
     /// a snapshot.
     pub system_pods: bool,
-    /// Whether the definitions of custom kinds are installed before the manifests. The loader adds them.
+    /// Whether the loader adds CRDs for custom kinds, as if they were installed before the manifests.
     pub assume_crds: bool,
-    /// Whether the loader leaves out Helm's test hooks and numbers objects that have only `generateName`.
+    /// Whether the loader skips Helm test hooks, and gives numbered names to objects that have only
+    /// `generateName`.
     pub adapt_charts: bool,
 }
 

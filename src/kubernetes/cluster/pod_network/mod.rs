@@ -28,7 +28,7 @@ const MAX_OUTSIDE_REPLIES: usize = 256;
 /// The target pod's endpoint and node, or the reply to return if the request reaches no pod.
 type Route = Result<(TargetEndpoint, Str), NetworkReply>;
 
-/// The routing of one request.
+/// The state for routing one request.
 struct Router<'a, 'c> {
     cluster: &'a Cluster,
     cx: &'a mut Cx<'c>,
@@ -219,12 +219,14 @@ impl<'a> Router<'a, '_> {
                     local.is_some_and(|local| local.denies_egress(&self.exchange, &target));
                 Err(if is_dropped { self.exchange.timed_out() } else { self.not_simulated() })
             }
-            // No pod has the address, or the client has no route into the cluster.
+            // Time out if no pod has the address, or if the client has no route into the cluster.
             (None, ..) | (_, None, None) => Err(self.exchange.timed_out()),
         }
     }
 
-    /// Simplified: the load balancer knows at once which nodes pass its health check.
+    /// Routes a request through a Service's load balancer to a healthy, reachable node.
+    ///
+    /// Simplified: health check results take effect immediately.
     fn route_load_balancer(&mut self, service: &ObjectKey, port: Option<i32>) -> Route {
         let healthy =
             self.machines().filter(|machine| machine.health_check_result(service).is_some());

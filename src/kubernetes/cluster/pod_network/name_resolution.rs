@@ -70,7 +70,7 @@ fn uses_cluster_dns(pod: &Pod) -> bool {
     }
 }
 
-/// Whether the pod's servers and search list are only those of its `dnsConfig`.
+/// Whether the pod has `dnsPolicy: None` and sets its own nameservers in `dnsConfig`.
 fn has_own_resolver(pod: &Pod) -> bool {
     pod.spec.rest.get("dnsPolicy").and_then(Value::as_str) == Some("None")
         && pod.spec.rest.at("/dnsConfig/nameservers/0").is_some()
@@ -115,8 +115,10 @@ impl<'a> Router<'a, '_> {
         aliases.find(|alias| items(alias.get("hostnames")).any(|name| name == host))?["ip"].as_str()
     }
 
-    /// Simplified: the workstation's hosts file lists the nodes, and the hosts of Ingresses and HTTPRoutes with
-    /// the address of the first exposed controller.
+    /// Resolves a host name for a client outside the cluster.
+    ///
+    /// Simplified: the client's hosts file is assumed to list the nodes, and to map the hosts of Ingresses
+    /// and HTTPRoutes to the address of the first exposed controller.
     fn resolve_outside(&self, host: &str) -> Resolved {
         if let Some(machine) = self.cluster.runtime(host) {
             return Ok((machine.machine().address.to_string(), None));
@@ -163,7 +165,7 @@ impl<'a> Router<'a, '_> {
         })
     }
 
-    /// Asks the client's DNS server.
+    /// Sends a query to the client's DNS server.
     pub(super) fn query(&mut self, name: &str) -> Result<Vec<NameRecord>, NetworkReply> {
         let (Some(pod), Some(local)) = (self.exchange.pod.clone(), self.local) else {
             let (data, _) = self.resolve_outside(name)?;
@@ -175,7 +177,8 @@ impl<'a> Router<'a, '_> {
             servers.iter().all(|server| rules.service.spec.cluster_ip.as_str() == *server)
         });
         let asks_cluster_dns = uses_cluster_dns(&pod) || has_own_resolver(&pod);
-        // What other servers answer is not known, nor whether the nodes' own server knows their names.
+        // Queries to other nameservers are not simulated. Neither are queries for `localhost` or a node name,
+        // because it is unknown whether the nodes' upstream DNS server resolves them.
         if !(servers.is_empty() || names_cluster_dns && asks_cluster_dns)
             || name == "localhost"
             || self.cluster.runtime(name).is_some()
@@ -199,7 +202,9 @@ impl<'a> Router<'a, '_> {
         })
     }
 
-    /// The address of an external host is unknown. It does not matter if the policies allow no external address.
+    /// The reply to a request for an external host. The request times out if NetworkPolicies deny all
+    /// external egress on its port. Otherwise it is reported as not simulated, because the host's address is
+    /// unknown.
     fn external_host_reply(&self) -> NetworkReply {
         let (host, port) = self.exchange.destination();
         let is_lookup = matches!(self.exchange.request, NetworkRequest::Resolve { .. });
@@ -238,7 +243,7 @@ impl<'a> Router<'a, '_> {
             };
             records.extend(more);
         }
-        // Only `nslookup` shows the name of each address.
+        // Add PTR records only if the request has no port, because only `nslookup` prints them.
         if self.exchange.destination().1.is_none() {
             let addresses = records.iter().filter(|record| record.kind == "A");
             let names: Vec<_> = addresses

@@ -38,9 +38,9 @@ pub struct InitialSnapshot {
     pub lost_images: OrderedSet<Str>,
     /// The pods that had been failing to start for a long time when the dump was taken.
     pub stuck_pods: OrderedSet<Uid>,
-    /// What admission did to the pods, if anything.
+    /// The admission mutations that were inferred from the dumped pods, if any.
     pub mutations: Option<Arc<ObservedMutations>>,
-    /// The kinds that the dump contains, without those that have only placeholders.
+    /// The kinds that the dump contains, excluding kinds for which only placeholder objects exist.
     pub dumped_kinds: OrderedSet<Kind>,
     /// The admission webhooks and policies that were left out, because they depend on something outside the dump.
     pub external_checks: Vec<String>,

@@ -37,7 +37,8 @@ pub struct DeploymentSync {
     pub(super) deployment: Arc<Deployment>,
     /// The latest versions of the Deployment's ReplicaSets.
     pub(super) sets: Vec<Arc<ReplicaSet>>,
-    /// The ReplicaSet that matches the template. Only an API response can change it.
+    /// The ReplicaSet that matches the Deployment's template. During a sync, this field is updated only from
+    /// API responses.
     new_rs: Option<Arc<ReplicaSet>>,
     pub(super) steps: VecDeque<DeploymentStep>,
     /// The sync step that is waiting for an API response.

@@ -24,7 +24,8 @@ pub fn safe_encode(text: &str) -> String {
 
 /// The template hash used in names and in the `pod-template-hash` label.
 ///
-/// The collision count `collisions` is included in the hash, so that a collision leads to a different hash.
+/// The collision count `collisions` is included in the hash, so that a retry after a collision produces a
+/// different hash.
 ///
 /// Simplified: upstream hashes the printed Go value; this hashes the JSON form (fields in declaration order,
 /// maps sorted) with the same FNV-32a. The hashes therefore differ from a real cluster's, but are equally

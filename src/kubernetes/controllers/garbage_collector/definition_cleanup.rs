@@ -13,10 +13,11 @@ use super::{
     GcPhase, ObjectIdentity, build_delete_call, is_awaiting_finalizer, remove_finalizer_call,
 };
 
-/// How often to check whether the remaining objects have lost their finalizers.
+/// How often to check whether the finalizers of the remaining objects have been removed.
 const POLL_PERIOD: Span = Span::secs(5);
 
-/// Lists from the API server, because the cache of a custom kind may not have synced yet.
+/// Lists a terminating CRD's custom resources directly from the API server, because the cache for that kind
+/// may not have synced yet.
 pub(super) fn list_instances(
     view: &ControllerView<'_>,
     id: &ObjectIdentity,

@@ -164,7 +164,8 @@ impl Kubelet {
         self.is_synced = false;
     }
 
-    /// Notes that the runtime starts. If the kubelet has stopped too, the whole machine has restarted.
+    /// Handles a start of the container runtime. If the runtime restarts while the kubelet is also down, this
+    /// is recorded as a reboot of the machine.
     pub fn on_runtime_start(&mut self, start: StartReason) {
         self.worker_cx.has_rebooted |=
             start == StartReason::Restart && !self.worker_cx.node.started;

@@ -82,7 +82,8 @@ pub(super) struct WorkerContext {
     pub(super) scrapers: Vec<Slot>,
     /// Whether this kubelet process was already running when the simulation started.
     pub(super) is_preexisting: bool,
-    /// Whether the machine has restarted since a kubelet last registered. It outlives the process.
+    /// Whether the machine has rebooted since the kubelet last registered. It is kept across kubelet
+    /// restarts.
     pub(super) has_rebooted: bool,
     /// Whether a network agent has run on this node. Persisted on disk.
     pub(super) network_is_set_up: bool,

@@ -59,7 +59,7 @@ const UNSUPPORTED_VOLUME_TYPES: [&str; 9] = [
     "storageos",
 ];
 
-/// Rejects a pod that needs another operating system than the node's.
+/// Rejects a pod that requires a different operating system from the node's.
 /// Source: kubernetes/kubernetes:pkg/kubelet/lifecycle/predicate.go.
 pub(super) fn check_os(spec: &PodSpec, node_labels: &Labels) -> Option<AdmissionRejection> {
     let system = spec.rest.at("/os/name").and_then(Value::as_str)?;

@@ -59,7 +59,8 @@ impl Runtime {
         if let Some(slowest) = starts.min() {
             return PodActivity::Starts(slowest);
         }
-        // Only a readiness probe can tell that a program is not ready; it still serves requests.
+        // A program that is marked as not ready still serves requests, so report it as hanging only if the
+        // pod has a readiness probe to detect that.
         let spec = &sandbox.pod.spec;
         let mut containers = spec.init_containers.iter().chain(&*spec.containers);
         let is_unready =

@@ -182,8 +182,8 @@ impl ContainerProcess {
 
     /// Whether runc's own init process exceeds the memory limit, as with `400m` in place of `400Mi`.
     ///
-    /// Simplified: the threshold is 1 MiB, and the container fails. The real one depends on runc and the
-    /// kernel, and the sandbox already fails if the limit applies to the whole pod.
+    /// Simplified: the container fails below 1 MiB. The real threshold depends on runc and the kernel, and if
+    /// the limit applies to the whole pod, the real failure occurs earlier, at sandbox creation.
     pub(super) const fn is_memory_limit_too_low(&self) -> bool {
         self.memory_limit < 1 << 20 && !self.known_healthy
     }
@@ -277,7 +277,7 @@ impl ContainerProcess {
         self.work.background = milli + self.base_cpu_milli();
     }
 
-    /// The CPU usage without requests, in millicores. A busy loop uses one core.
+    /// The CPU usage in millicores while no requests are being served. A busy loop uses one core.
     fn base_cpu_milli(&self) -> u64 {
         self.model.idle_cpu_milli.max(if self.is_busy { 1000 } else { 0 })
     }

@@ -191,7 +191,7 @@ impl Runtime {
             .chain(self.owner_overrides(pod, &container.name))
     }
 
-    /// Whether the scenario says when or how a container exits.
+    /// Whether the scenario overrides when or how a container exits.
     pub(super) fn is_exit_overridden(&self, pod: &Pod, container: &Container) -> bool {
         self.overrides(pod, container)
             .any(|model| model.runs_for.is_some() || model.exit_code.is_some())
@@ -352,7 +352,8 @@ impl Runtime {
         }
     }
 
-    /// Notes that a container's script has failed to reach a host, if that is a Service.
+    /// Tells the observers that a container's script is waiting for a Service that it failed to reach. Does
+    /// nothing if the host is not a Service.
     pub(super) fn record_awaited_service(
         &self,
         cx: &mut Cx<'_>,
@@ -394,7 +395,7 @@ impl Runtime {
                 PlannedExit { at: since + full, code: super::cri_calls::SIGKILLED, oom: true };
             self.schedule_exit(cx, id, end);
         } else if process.mode == CommandMode::Evaluated {
-            // The shell reports the exit.
+            // Do not schedule an exit, because the simulated shell reports when the script exits.
         } else if let Some(runs_for) = runs_for {
             let at = since + runs_for;
             let at = if process.mode == CommandMode::Overridden { at.max(cx.now()) } else { at };

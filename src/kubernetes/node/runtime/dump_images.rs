@@ -12,7 +12,8 @@ pub struct DumpedImages {
     registries: OrderedSet<String>,
     /// Each image, and whether it ran on Windows.
     platforms: OrderedSet<(Str, bool)>,
-    /// Whether the scenario says that its nodes can pull images that no public registry has.
+    /// Whether the scenario declares a private mirror, from which nodes can pull images that no public
+    /// registry has.
     has_private_mirror: bool,
 }
 
@@ -44,7 +45,7 @@ impl DumpedImages {
         images
     }
 
-    /// The reason why a node can never pull an image.
+    /// Returns the error if pulling this image always fails on the node.
     ///
     /// Simplified: an image that ran on only one operating system is assumed to be unavailable for the other.
     pub(super) fn pull_error(&self, image: &str, is_on_windows: bool) -> Option<String> {

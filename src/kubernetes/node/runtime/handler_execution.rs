@@ -1,4 +1,5 @@
-//! Answers the kubelet's probes and lifecycle hooks from a container's model and from its server's responses.
+//! Determines the results of probes and lifecycle hooks from a container's `AppModel` and from its server's
+//! responses.
 
 use std::cell::Cell;
 
@@ -205,7 +206,7 @@ impl Runtime {
         opens(process) || running.any(|other| opens(other))
     }
 
-    /// Answers a hook that the container's shell does not run.
+    /// Determines the result of a lifecycle hook that the simulated shell does not run.
     pub(super) fn run_hook(
         &self,
         cx: &mut Cx<'_>,

@@ -27,7 +27,8 @@ pub(crate) struct Sandbox {
 }
 
 impl Sandbox {
-    /// Takes a container's new image from the pod's current spec, or adds the new ephemeral containers.
+    /// Updates the sandbox's copy of the pod spec with a container's new image, or with newly added ephemeral
+    /// containers.
     pub(super) fn update_container(&mut self, index: ContainerIndex, current: &PodSpec) {
         let old = &self.pod.spec;
         let spec = match (index.of(old), index.of(current)) {

@@ -90,7 +90,7 @@ impl<D: LogCommand, S: Clone> Node<D, S> {
         ready
     }
 
-    /// Takes back the lists of a processed `Ready`, so that the next one needs no allocation.
+    /// Reuses the buffers of a processed `Ready`, so that the next `Ready` does not have to allocate.
     #[doc(hidden)]
     pub fn reuse_buffers(&mut self, ready: &mut Ready<D, S>) {
         fn reuse<T>(list: &mut Vec<T>, processed: &mut Vec<T>) {

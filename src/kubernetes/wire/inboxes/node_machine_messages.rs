@@ -49,7 +49,7 @@ pub enum RuntimeIn {
     CheckHealth(ObjectKey),
     /// The result of a container's API requests.
     Listed(ContainerId, InformerGroup, ListOutcome),
-    /// Concerns the processes or files inside a container.
+    /// A message about the processes or files inside a container.
     #[doc(hidden)]
     Process(Box<crate::process_messages::ProcessMessage>),
     /// Injects or clears a fault.

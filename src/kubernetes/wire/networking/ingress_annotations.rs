@@ -41,14 +41,14 @@ pub fn unsimulated_annotation(meta: &ObjectMeta) -> Option<&Str> {
     })
 }
 
-/// What the annotations of one Ingress do to its paths.
+/// The path matching and rewrite settings from the annotations of one Ingress.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct PathOptions {
     /// Whether all paths of this Ingress's hosts are treated as regular expressions, including the paths of
     /// other Ingresses.
     pub(crate) uses_regex: bool,
     rewrite_target: Option<Str>,
-    /// The pattern of each path that has special characters.
+    /// The compiled regular expression of each path, or `None` if the path has no special characters.
     patterns: Vec<Option<Regex>>,
 }
 
@@ -68,7 +68,8 @@ impl PathOptions {
         PathOptions { uses_regex, rewrite_target, patterns: paths.map(pattern).collect() }
     }
 
-    /// The path for the backend, if the rule at this index matches as a regular expression.
+    /// Matches `path` against the rule at this index as a regular expression. Returns the path to send to the
+    /// backend, or `None` if the rule does not match.
     pub(crate) fn forwarded_path(&self, (index, rule): (usize, &str), path: &Str) -> Option<Str> {
         let groups = match self.patterns.get(index)? {
             Some(pattern) => Some(pattern.captures(path)?),

@@ -43,7 +43,7 @@ pub struct Exchange {
     pub is_forwarded: bool,
     /// Whether its first packet was dropped and sent again.
     pub is_retransmitted: bool,
-    /// How many proxies have passed it on.
+    /// The number of proxies that have forwarded the request.
     pub proxy_hops: u8,
 }
 

@@ -34,7 +34,8 @@ pub(in super::super) struct RegisteredWebhook {
     pub(in super::super) ignores_failures: bool,
     /// Whether `reinvocationPolicy` is `IfNeeded`.
     pub(in super::super) is_reinvoked: bool,
-    /// Whether it has a URL and the scenario does not define its response.
+    /// Whether calls to the webhook are skipped, because it has a URL and the scenario does not define its
+    /// response.
     pub(in super::super) is_uncalled: bool,
     constraints: Constraints,
     conditions: Vec<(Str, Expression)>,

@@ -18,8 +18,8 @@ use crate::kubelet::status::restart_policy::LastRun;
 use crate::kubelet::sync_pod::container_name_at;
 
 impl WorkerContext {
-    /// Stops each running container whose image has changed. It then starts again under any restart policy.
-    /// An init container that is not a sidecar runs to its end.
+    /// Stops each running container whose image has changed, so that it restarts regardless of the restart
+    /// policy. An init container that is not a sidecar is left to run to completion.
     pub(crate) fn restart_changed_containers(&mut self, cx: &mut Cx<'_>, worker: &mut PodWorker) {
         for index in worker.regular_and_init_indexes() {
             worker.track_desired_image(index);
@@ -58,7 +58,8 @@ impl PodWorker {
         self.records = records.into();
     }
 
-    /// Records the image in the pod's spec, and returns whether it has changed. A new image has no backoff.
+    /// Records the image that the pod spec specifies for a container, and returns whether it has changed. A
+    /// change resets the container's crash and image pull backoffs.
     ///
     /// Source: kubernetes/kubernetes:pkg/kubelet/kuberuntime/helpers.go `GetBackoffKey`.
     pub(crate) fn track_desired_image(&mut self, index: ContainerIndex) -> bool {
@@ -127,7 +128,8 @@ impl PodWorker {
     }
 }
 
-/// Moves the statuses of an expanded pod's ephemeral containers to their own list.
+/// Moves the statuses of ephemeral containers from `containerStatuses` to `ephemeralContainerStatuses`. The
+/// pod must have its ephemeral containers appended to `containers`.
 pub(crate) fn separate_ephemeral_statuses(pod: &mut Pod) {
     let ephemeral = &pod.spec.containers[pod.spec.regular_containers().len()..];
     if ephemeral.is_empty() {

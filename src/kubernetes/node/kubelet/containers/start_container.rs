@@ -209,7 +209,8 @@ impl WorkerContext {
     ) {
         let policy = restart_policy_of(worker, index);
         let record = worker.container_record_mut(index);
-        // A new image overrides the restart policy for one attempt only.
+        // Clear a forced restart that is due to an image change, because a new image overrides the restart
+        // policy for one attempt only.
         record.force_restart &= record.reset || !record.is_outdated();
         let is_retried =
             record.force_restart || should_restart(record.observed.newest, policy, false);

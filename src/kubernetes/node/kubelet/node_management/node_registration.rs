@@ -57,7 +57,7 @@ pub(crate) struct NodeReporter {
     slices_published: bool,
     /// Whether the API server shows the node as ready; `None` before this process first reports.
     pub(crate) was_ready: Option<bool>,
-    /// Whether the node was cordoned when this process last looked.
+    /// Whether the node was cordoned when this kubelet process last checked.
     pub(crate) was_unschedulable: bool,
 }
 
@@ -105,8 +105,9 @@ impl WorkerContext {
                 self.node.was_unschedulable =
                     self.facts.known.as_ref().is_some_and(|node| node.spec.unschedulable);
             } else {
-                // Simplified: the kubelets that run from the start leave this out, which saves a write for
-                // each node. Source: kubernetes/kubernetes:pkg/kubelet/cm/node_container_manager_linux.go.
+                // Simplified: kubelets that are already running when the simulation starts skip this Event,
+                // which saves one write per node.
+                // Source: kubernetes/kubernetes:pkg/kubelet/cm/node_container_manager_linux.go.
                 let message = "Updated Node Allocatable limit across pods";
                 self.record_node_event(
                     cx,
@@ -140,7 +141,9 @@ impl WorkerContext {
         self.recorder.record(cx, &mut self.client, &reference, event);
     }
 
-    /// Simplified: the boot ID is the Node's UID, here as in `status.nodeInfo`, so it does not change.
+    /// Records the `Rebooted` Event.
+    ///
+    /// Simplified: the Node's UID is used as the boot ID, as in `status.nodeInfo`, so the ID never changes.
     /// Source: kubernetes/kubernetes:pkg/kubelet/nodestatus/setters.go `MachineInfo`.
     fn record_reboot(&mut self, cx: &mut Cx<'_>, node: &Node) {
         let ObjectMeta { name, uid, .. } = &node.metadata;
@@ -236,7 +239,8 @@ impl WorkerContext {
         match result {
             Ok(ApiOk::Object(Object::Node(node))) => {
                 let complete = node.status.conditions.is_true(&well_known_constants::READY);
-                // Only a Node that existed before has an older boot ID.
+                // Record the reboot only if the Node already existed, because a new Node has no previous boot
+                // ID.
                 if std::mem::take(&mut self.has_rebooted) && tag == NodeRequestTag::Fetch {
                     self.record_reboot(cx, &node);
                 }

@@ -162,7 +162,7 @@ impl WorkerContext {
             return;
         }
         self.node.node = Some(node.clone());
-        // Simplified: upstream notices a cordon at its next check, up to ten seconds later.
+        // Simplified: a cordon is detected immediately. Upstream detects it up to ten seconds later.
         // Source: pkg/kubelet/kubelet_node_status.go `recordNodeSchedulableEvent`.
         let is_cordoned = node.spec.unschedulable;
         if std::mem::replace(&mut self.node.was_unschedulable, is_cordoned) != is_cordoned {

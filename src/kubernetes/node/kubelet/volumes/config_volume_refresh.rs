@@ -90,14 +90,14 @@ impl MountedFiles {
 }
 
 impl WorkerContext {
-    /// Makes the machine rewrite a pod's projected files.
+    /// Tells the container runtime to rewrite a pod's projected files.
     pub(crate) fn write_volumes(&self, cx: &mut Cx<'_>, worker: &PodWorker) {
         if let Some(sources) = self.volume_sources(&worker.pod) {
             cx.hand_over(self.facts.runtime, CRI_LATENCY, ProcessMessage::SetUpVolumes(sources));
         }
     }
 
-    /// The objects that a pod's volumes are made from, if they need any.
+    /// The API objects from which a pod's volumes are built, or `None` if no volume needs any.
     pub(crate) fn volume_sources(&self, pod: &Arc<Pod>) -> Option<Arc<VolumeSources>> {
         if pod.spec.volumes.is_empty()
             || !pod.spec.volumes.iter().any(needs_api_objects) && !has_downward_api(pod)

@@ -226,7 +226,8 @@ impl Runtime {
         self.answer_traffic(cx, id, (serve.client, serve.request), status);
     }
 
-    /// Responds to a scenario's client. A status of 400 or more counts as a lost request.
+    /// Responds to a request from a scenario's traffic client. A status of 400 or higher is recorded as a
+    /// lost request.
     pub(crate) fn answer_traffic(
         &mut self,
         cx: &mut Cx<'_>,

@@ -111,7 +111,8 @@ impl<'r> EndpointSelection<'r> {
         in_scope && if self.terminating_only { serving && terminating } else { ready }
     }
 
-    /// Written as a loop, because every request calls it several times and nested adapters are costly to set up.
+    /// Iterates over the selected endpoints and their ports. This uses a loop instead of nested iterator
+    /// adapters, which are slow to construct, because it is called several times per request.
     fn iter(&self) -> impl Iterator<Item = (&'r Endpoint, &'r EndpointPort)> + use<'r> {
         let (selection, mut slices) = (*self, self.rules.slices.iter());
         let (mut endpoints, mut port) = (std::slice::Iter::<Endpoint>::default(), None);

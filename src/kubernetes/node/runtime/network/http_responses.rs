@@ -24,7 +24,7 @@ const MAX_PROXY_HOPS: u8 = 8;
 pub(crate) enum Served {
     Response(HttpResponse),
     Proxy(Upstream),
-    /// The server does not speak the request's protocol.
+    /// The server does not support the request's protocol.
     WrongProtocol,
     Unknown,
 }
@@ -32,7 +32,7 @@ pub(crate) enum Served {
 /// The client that waits for a proxy's response.
 #[derive(Clone, Debug)]
 pub(crate) enum ProxyClient {
-    /// A command, and the port that it has reached.
+    /// A shell command's request, and the port on which the proxy received it.
     Command(Box<Exchange>, i32),
     Probe(ProbeKind),
     /// A scenario's client, and the number of its request.
@@ -103,7 +103,7 @@ impl Runtime {
         }
     }
 
-    /// Writes a server's line about a command's request to its access log.
+    /// Writes an access log entry for a request from a shell command.
     pub(crate) fn log_request(
         &mut self,
         cx: &mut Cx<'_>,
@@ -122,7 +122,7 @@ impl Runtime {
         self.change_files(cx, id, |files, now| files.append(&path, line.as_bytes(), now).ok())
     }
 
-    /// Passes a request on to the first of a proxy's upstream servers that accepts it.
+    /// Forwards a request to the first of a proxy's upstream servers that accepts it.
     pub(crate) fn call_upstream(
         &mut self,
         cx: &mut Cx<'_>,

@@ -24,12 +24,13 @@ use super::ingress_forwarding::IngressRouting;
 use crate::runtime::steady_probes::MAX_STEADY_LATENCY;
 use crate::runtime::{MachineSpec, Runtime};
 
-/// The time that a client such as `wget` takes to start, which bounds the rate of a loop of failing requests.
+/// The startup time of a client such as `wget`. It limits how fast a loop can repeat a failing request.
 const CLIENT_START: Span = Span::millis(5);
-/// Source: RFC 6298, section 2.1. Simplified: a SYN is sent again only once.
+/// The delay before a dropped SYN is retransmitted.
+/// Source: RFC 6298, section 2.1. Simplified: a SYN is retransmitted only once.
 const SYN_RETRANSMISSION_TIMEOUT: Span = Span::millis(1000);
 
-/// Whether the container's scripts are all in its spec, and none of them can look at a response's body.
+/// Whether all of the container's scripts are inline in its spec, and none of them can read a response body.
 fn ignores_bodies(container: &Container) -> bool {
     let probes = [&container.startup_probe, &container.readiness_probe, &container.liveness_probe];
     let has_handler = probes.into_iter().flatten().any(|probe| probe.exec.is_some())
@@ -52,7 +53,7 @@ pub(crate) fn http_request(exchange: &Exchange) -> Option<(HttpRequest<'_>, bool
     let NetworkRequest::Http { method, path, headers, tls, .. } = &exchange.request else {
         return None;
     };
-    // An ingress controller terminates TLS.
+    // A request forwarded by an ingress controller is plain HTTP, because the controller terminates TLS.
     Some((
         HttpRequest { client: &exchange.source, address: "", method, target: path, headers },
         *tls && !exchange.is_forwarded,
@@ -91,7 +92,7 @@ impl Runtime {
         http_request(exchange).and(self.find_target_container(target)).map(|(_, id, _)| id)
     }
 
-    /// The pod that a port of the node leads to.
+    /// Returns the pod endpoint that is exposed on this host port of the node.
     pub fn find_host_port(&self, port: i32) -> Option<TargetEndpoint> {
         self.sandboxes.values().filter(|sandbox| sandbox.ready).find_map(|sandbox| {
             let spec = &sandbox.pod.spec;
@@ -284,7 +285,8 @@ impl Runtime {
         }
     }
 
-    /// Lets a container work on a request, log it and reply. Returns `None` if its response is unknown.
+    /// Processes a request in a container, logs it and sends the reply. Returns `None` if the response is
+    /// unknown.
     fn respond(
         &mut self,
         cx: &mut Cx<'_>,

@@ -28,7 +28,8 @@ use super::storage::is_storage;
 pub(super) const SERVICE_ACCOUNT_PATH: &str = "/var/run/secrets/kubernetes.io/serviceaccount";
 /// Source: kubernetes/kubernetes:cmd/kubeadm/app/apis/kubeadm/v1beta4/defaults.go `DefaultClusterDNSIP`.
 const DEFAULT_NAMESERVER: &str = "10.96.0.10";
-/// Simplified: beyond this many Services, only those that the container mentions have variables.
+/// Simplified: if there are more Services than this, a container gets environment variables only for the
+/// Services that it refers to.
 const MAX_LINKED_SERVICES: usize = 100;
 /// Commands that can end an apparently endless loop, or have an effect outside the pod.
 const EFFECT_WORDS: &str = "break curl eval exec exit kill kubectl nc nslookup ping return set source test timeout until wget";
@@ -64,7 +65,7 @@ fn hosts_file(sandbox: &Sandbox, hostname: &str) -> String {
     text
 }
 
-/// Returns `None` if the pod inherits the node's file, which is unknown.
+/// Builds a pod's `/etc/resolv.conf`. Returns `None` if the pod inherits the node's file, which is unknown.
 ///
 /// Source: kubernetes/kubernetes:pkg/kubelet/network/dns/dns.go `GetPodDNS`.
 fn resolv_conf(pod: &Pod, nameserver: &str) -> Option<String> {
@@ -124,7 +125,7 @@ fn is_self_contained(pod: &Pod, argv: &[String]) -> bool {
 }
 
 impl Runtime {
-    /// Returns `None` unless the container is running.
+    /// Creates a container's shell and file system. Returns `None` if the container is not running.
     pub(super) fn create_shell(&mut self, cx: &mut Cx<'_>, id: ContainerId) -> Option<()> {
         let process = self.containers.get(&id)?.clone();
         let (since, sandbox) =
@@ -147,7 +148,8 @@ impl Runtime {
         }
         schedule.wake_by(cx.now());
         let model = self.model_without_command(&sandbox.pod, index);
-        // A script that is not executed, as in a container from a cluster dump, may have installed programs.
+        // If the container's script is not executed, as in a container from a cluster dump, assume that it
+        // may have installed programs.
         let mut history = ProgramHistory::default();
         history.has_prepared =
             program == MainProgram::Unknown && image.main_program() == MainProgram::Script;
@@ -184,7 +186,8 @@ impl Runtime {
         Some(())
     }
 
-    /// Resolves the variables that depend on the node, and drops the optional ones whose key is missing.
+    /// Resolves the downward API environment variables that depend on the node, and drops optional variables
+    /// whose ConfigMap or Secret key is missing.
     fn with_downward_api(&self, sandbox: &Sandbox, original: &Container) -> Container {
         let (mut container, spec) = (original.clone(), &sandbox.pod.spec);
         container.env.retain_mut(|variable| {
@@ -206,7 +209,7 @@ impl Runtime {
         container
     }
 
-    /// The Services in the environment of a container that started at `since`.
+    /// The Services for which a container that started at `since` has environment variables.
     ///
     /// Source: kubernetes/kubernetes:pkg/kubelet/kubelet_pods.go `getServiceEnvVarMap`.
     /// Simplified: a Service is omitted if it was deleted before the container's shell was first used.
@@ -345,7 +348,7 @@ impl Runtime {
 /// The container that is being set up.
 type Target<'a> = (&'a Sandbox, ContainerIndex, ContainerImage<'a>);
 
-/// A missing `subPath` becomes a directory with the permissions of the volume.
+/// Creates a missing `subPath` as a directory with the permissions of the volume's root.
 fn create_sub_path(volume: &mut Volume, path: &str) {
     if volume.get(path) == Err(FileError::NotFound)
         && let Ok(root) = volume.get("").cloned()

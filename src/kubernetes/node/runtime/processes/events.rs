@@ -62,7 +62,8 @@ impl Runtime {
         }
     }
 
-    /// Gives a process the response to its request. Never called while the request is being sent.
+    /// Delivers a network reply to the process that sent the request. This is never called while the request
+    /// is still being sent.
     #[doc(hidden)]
     pub fn on_network_reply(
         &mut self,
@@ -89,7 +90,8 @@ impl Runtime {
         }
     }
 
-    /// Brings a running container's shell up to date, and creates it at the first use.
+    /// Runs a container's overdue processes up to the current time. Creates the container's shell on first
+    /// use.
     pub(in crate::runtime) fn enter(&mut self, cx: &mut Cx<'_>, id: ContainerId) {
         self.catch_up(cx, id);
         if self.shell(id).is_none() && self.create_shell(cx, id).is_some() {
@@ -168,8 +170,8 @@ impl Runtime {
             Event::Exited { session: MAIN, code: 1.. }
                 if self.shell_decides(container) && self.has_reached_file_limit(container) =>
             {
-                // The script may have failed only because of the simulator's file size limit, so its exit
-                // must not end the container.
+                // Do not let this exit end the container, because the script may have failed only because of
+                // the simulator's file size limit.
                 if let Some(shell) = self.shell_mut(container) {
                     shell.log.notice(
                         cx.now(),
@@ -190,7 +192,8 @@ impl Runtime {
                 );
             }
             Event::Exited { session: MAIN, .. } => {
-                // The scenario keeps the container running after its script exits, so `exec` must still work.
+                // Keep the shell usable for `exec`, because the scenario keeps the container running after
+                // its script exits.
                 if let Some(shell) = self.shell_mut(container) {
                     shell.make_opaque();
                 }

@@ -1,4 +1,5 @@
-//! Collects what a run has assumed about programs, and what it could not simulate, for the verdict.
+//! Collects the assumptions made about programs, and the features that could not be simulated, for the
+//! verdict.
 
 use prova_shell::{Event, Guess, GuessKind};
 
@@ -13,15 +14,15 @@ use super::pod_processes::MAIN;
 /// An assumption or an unsimulated feature in a container, which the verdict reports.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ProgramFinding {
-    /// The run went on with a guess.
+    /// The simulation continued based on an assumption.
     Assumed(Guess),
-    /// A script's control flow depended on a guess, so its failure is inconclusive.
+    /// A script's control flow depended on an assumption, so a failure of the script is inconclusive.
     ReliedOn(Str, Guess),
     /// The container with this name needed something that is not simulated.
     NotSimulated(Str, String),
 }
 
-/// A pod's controller, or the pod itself.
+/// Identifies a pod's controller, or the pod itself if it has no controller.
 pub type WorkloadId = (Kind, ObjectKey);
 
 impl Runtime {
@@ -57,7 +58,8 @@ impl Runtime {
         self.record_finding(id, |_| ProgramFinding::Assumed(Guess::new(kind, subject)));
     }
 
-    /// Records the guesses of a container's command, probes and hooks.
+    /// Records a finding if the event reports an assumption or an unsimulated feature in a container's
+    /// command, probes or hooks.
     pub(super) fn record_event(&mut self, id: ContainerId, event: &Event) {
         let is_described =
             self.containers.get(&id).is_some_and(|process| process.mode == CommandMode::Overridden);

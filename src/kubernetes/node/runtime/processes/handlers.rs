@@ -31,9 +31,9 @@ pub(super) struct Handler {
     started: SimTime,
     pub(super) deadline: SimTime,
     output: Vec<u8>,
-    /// Whether the result can differ while the files stay the same.
+    /// Whether the result can change even if no file changes.
     is_volatile: bool,
-    /// Whether its result rests on a guess.
+    /// Whether the result depends on an assumption.
     is_assumed: bool,
 }
 
@@ -69,7 +69,8 @@ impl Runtime {
             .is_some_and(|argv| !is_plain_sleep(argv))
     }
 
-    /// Starts a probe or hook in the shell. Returns `None` if the container's model answers it.
+    /// Starts a probe or hook in the simulated shell. Returns `None` if the container's `AppModel` determines
+    /// the result instead.
     pub(in crate::runtime) fn start_handler(
         &mut self,
         cx: &mut Cx<'_>,

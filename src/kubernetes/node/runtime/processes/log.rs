@@ -1,6 +1,6 @@
 //! Container logs.
 //!
-//! Invariant: a line that no container printed begins with `[prova]`.
+//! Invariant: every line that the simulator adds, as opposed to container output, begins with `[prova]`.
 
 use prova_shell::{Event, GuessKind, NotSimulated};
 
@@ -47,7 +47,7 @@ pub struct LogCursor {
     pod: Option<Shared<PodProcesses>>,
 }
 
-/// Says what is not simulated, in one line.
+/// Returns a one-line message that names the program, file, host, output or feature that is not simulated.
 pub(super) fn describe(what: &NotSimulated) -> String {
     let subject = match what {
         NotSimulated::Program(_) => "the program ",
@@ -122,7 +122,7 @@ impl Log {
         }
     }
 
-    /// Adds the lines of a server, whose other output is unknown.
+    /// Appends a server's log lines. Marks the log as inexact, because the server's other output is unknown.
     pub(super) fn write_lines(&mut self, at: SimTime, lines: &str) {
         self.is_exact = false;
         self.complete_line(at);
@@ -166,7 +166,7 @@ impl Log {
         }
     }
 
-    /// The container's own output among the last `count` lines.
+    /// Returns the last `count` lines, with `[prova]` notices removed.
     pub(super) fn tail(&self, count: usize) -> Vec<u8> {
         let bytes = &self.bytes[self.start_of(self.lines.len().saturating_sub(count))..];
         let lines = bytes.split_inclusive(|byte| *byte == b'\n');
@@ -187,7 +187,7 @@ impl Log {
         omitted.into_iter().chain(lines).collect()
     }
 
-    /// Adds the lines that say how a container ended.
+    /// Appends the lines that describe how the container terminated.
     fn close(&mut self, process: &ContainerProcess, image: ContainerImage<'_>) {
         let RunState::Exited { at, code, oom, .. } = process.state else { return };
         let failure = process.behavior.as_deref().filter(|behavior| {
@@ -249,7 +249,7 @@ impl Runtime {
         Some(log.read(&mut cursor.next_line))
     }
 
-    /// Adds a server's line about a request to its log.
+    /// Appends a server's access log entry to the container's log.
     #[doc(hidden)]
     pub fn append_log(&mut self, cx: &mut Cx<'_>, id: ContainerId, line: &str) {
         self.enter(cx, id);

@@ -57,10 +57,11 @@ pub(super) struct NodeProcesses {
     changes: Option<Box<SharedChanges>>,
 }
 
-/// Changes that concern more than one machine. The cluster collects them after each event.
+/// Changes that affect more than one machine. The cluster collects them after each event.
 #[derive(Clone, Debug, Default)]
 pub struct SharedChanges {
-    /// The network storage that was attached (`None`) or written.
+    /// The network volumes that were attached or written, each with its new contents, or `None` if it was
+    /// only attached.
     pub storage: Vec<(Str, Option<Volume>)>,
     pub has_external_programs: bool,
     pub findings: Vec<(WorkloadId, ProgramFinding)>,

@@ -23,15 +23,16 @@ use super::running_servers::RunningServers;
 
 /// The first process of a container.
 pub(super) const MAIN: Pid = 1;
-/// The maximum number of overdue rounds of an unobserved loop that are run in one batch. After that, most of
-/// the remaining time is skipped.
+/// The maximum number of overdue iterations of an unobserved loop that are run in one batch. After that, most
+/// of the remaining time is skipped.
 pub const MAX_CATCH_UP_ROUNDS: u64 = 20_000;
-/// The number of rounds charged for one round of a busy loop.
+/// The cost of one busy-loop iteration, counted against `MAX_CATCH_UP_ROUNDS`. Other iterations cost 1.
 const BUSY_ROUND_COST: u64 = 200;
-/// An endless loop needs no timer after this many rounds without input or effect.
+/// After this many iterations without input or side effects, an endless loop no longer gets a timer and runs
+/// only on demand.
 const QUIET_ROUNDS: u32 = 8;
 const MAX_FAILED_HOSTS: usize = 16;
-/// How soon a waiting process sees another container's write.
+/// The delay before a waiting process is notified of another container's file write.
 pub(super) const FILE_EVENT_DELAY: Span = Span::millis(1);
 
 #[derive(Clone, Debug, Default)]
@@ -40,13 +41,13 @@ pub(super) struct PodProcesses {
     pub(super) volumes: Vec<Volume>,
     /// The index in `volumes` of each pod volume, storage and root file system, by name.
     pub(super) volume_indexes: OrderedMap<Str, usize>,
-    /// The API objects that the volumes are made from.
+    /// The API objects from which the volumes are built.
     pub(super) objects: Vec<Object>,
     /// The pod with its current labels and annotations.
     pub(super) current_pod: Option<Arc<Pod>>,
     pub(super) timer: Timer,
     pub(super) timer_at: Option<SimTime>,
-    /// Grows with every change, so that a reader knows when its copy is out of date.
+    /// Incremented on every change, so that a reader can detect that its copy is out of date.
     pub(super) revision: u64,
 }
 
@@ -59,7 +60,7 @@ pub(super) struct ContainerShell {
     pub(super) schedule: Schedule,
     pub(super) history: ProgramHistory,
     pub(super) servers: RunningServers,
-    /// Whether PID 1 has got the kubelet's SIGTERM.
+    /// Whether PID 1 has received the kubelet's SIGTERM.
     pub(super) is_signalled: bool,
     /// The ID, host and port of the script's latest request.
     pub(super) last_request: Option<(u64, String, u16)>,
@@ -83,7 +84,7 @@ pub(super) struct ContainerSetup {
     pub(super) is_sleep: bool,
 }
 
-/// When a container's processes must run.
+/// The state that determines when a container's processes next run.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Schedule {
     pub(super) wake_at: Option<SimTime>,
@@ -91,7 +92,7 @@ pub(super) struct Schedule {
     pub(super) is_busy: bool,
     /// Whether the command affects only its log and the pod's files.
     pub(super) is_self_contained: bool,
-    /// Whether it is in a loop that only a signal ends.
+    /// Whether the command is in an endless loop that only a signal can end.
     pub(super) is_looping: bool,
     pub(super) quiet_rounds: u32,
     watches_files: bool,
@@ -187,7 +188,7 @@ impl ContainerShell {
 }
 
 impl PodProcesses {
-    /// A number that changes with every write.
+    /// A version number that changes with every file write.
     pub(super) fn files_version(&self) -> u64 {
         self.volumes.iter().map(Volume::version).sum()
     }
@@ -261,7 +262,7 @@ impl PodProcesses {
         events
     }
 
-    /// Skips ahead in the overdue loops, so that they run only during the last `span` before `now`.
+    /// Fast-forwards overdue loops, so that only their iterations in the last `span` before `now` are run.
     fn skip_rounds(&mut self, now: SimTime, span: Span) {
         for shell in self.containers.values_mut() {
             let resume_at = shell.schedule.ended_at.unwrap_or(now).saturating_sub(span);

@@ -1,6 +1,6 @@
-//! The volumes that the kubelet fills: ConfigMaps, Secrets, the downward API and tokens.
+//! The volumes that the kubelet populates: ConfigMaps, Secrets, the downward API and tokens.
 //!
-//! Simplified: they hold regular files, where Kubernetes has links into a hidden `..data` directory.
+//! Simplified: they contain regular files, whereas Kubernetes uses symlinks into a hidden `..data` directory.
 //! Source: kubernetes/kubernetes:pkg/volume/projected/projected.go `collectData`.
 
 use prova_shell::Volume;
@@ -17,7 +17,7 @@ use crate::wire::process_messages::{VolumeSources, referenced_objects};
 use super::pod_processes::{PodProcesses, unix_seconds};
 use super::storage::fs_group;
 
-/// Whether the kubelet fills the volume at this position.
+/// Whether the kubelet populates the volume at this index in `spec.volumes`.
 pub(super) fn is_projected(spec: &PodSpec, position: usize) -> bool {
     let volume = &spec.volumes[position];
     volume.config_map.is_some()
@@ -26,7 +26,7 @@ pub(super) fn is_projected(spec: &PodSpec, position: usize) -> bool {
         || spec.rest.at(&format!("/volumes/{position}/downwardAPI")).is_some()
 }
 
-/// Resolves a `resourceFieldRef`. A missing limit is the node's capacity.
+/// Resolves a `resourceFieldRef`. A missing limit defaults to the node's capacity.
 ///
 /// Source: kubernetes/kubernetes:pkg/api/v1/resource/helpers.go `ExtractContainerResourceValue`.
 pub(super) fn resource_value(
@@ -71,7 +71,7 @@ impl Projection<'_> {
         Inode { mtime: self.mtime, ..Inode::new(content, mode) }
     }
 
-    /// A file whose bytes may be unknown.
+    /// Creates a file's inode. The content is marked as unknown if `bytes` is `None` or redacted.
     fn file(&self, bytes: Option<Vec<u8>>, mode: Option<u64>) -> Inode {
         let bytes = bytes.filter(|bytes| bytes != REDACTED_VALUE.as_bytes());
         let content = bytes.map_or(Content::ImageFile, |bytes| Content::File(bytes.into()));
@@ -82,7 +82,7 @@ impl Projection<'_> {
         self.file(Some(placeholder_token(self.pod).into_bytes()), None)
     }
 
-    /// The volume that admission adds to every pod.
+    /// The service account token volume, which admission adds to every pod.
     pub(super) fn service_account(&self) -> Volume {
         let mut volume = Volume::new(self.inode(Content::Directory, 0o1777));
         volume.insert("ca.crt", self.file(None, None));
@@ -119,7 +119,7 @@ impl Projection<'_> {
         volume
     }
 
-    /// Returns `None` if the source's files are unknown.
+    /// Adds the files of one volume source to `volume`. Returns `None` if they are unknown.
     fn add_source(
         &self,
         volume: &mut Volume,
@@ -233,7 +233,8 @@ impl Runtime {
         }
     }
 
-    /// Takes the sources of a pod's volumes from the kubelet, and rewrites the files made from them.
+    /// Stores the API objects that the kubelet sent for a pod's volumes, and rewrites the files built from
+    /// them.
     pub(super) fn set_up_volumes(&mut self, cx: &mut Cx<'_>, sources: &VolumeSources) {
         let uid = sources.pod.metadata.uid;
         let found =
@@ -278,8 +279,9 @@ impl Runtime {
         self.attach_storage(&sources.objects);
     }
 
-    /// The objects that a container's files need but the kubelet has not read: the ServiceAccount, which
-    /// admission reads in Kubernetes, and the objects that a pod from a dump mounted before the run.
+    /// The API objects that are needed to build a container's files but that the kubelet has not fetched.
+    /// These are the ServiceAccount, which in Kubernetes is read by admission, and the objects that a pod
+    /// from a cluster dump mounted before the simulation started.
     pub fn unread_objects(&self, id: ContainerId) -> Vec<(Kind, ObjectKey)> {
         let Some((_, sandbox)) = self.process_and_sandbox(id).filter(|_| self.shell(id).is_none())
         else {

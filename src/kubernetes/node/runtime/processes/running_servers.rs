@@ -1,4 +1,4 @@
-//! Follows the programs that a script starts: their ports, their resources and their lines in the log.
+//! Tracks the programs that a script starts: their ports, their resource usage and their log output.
 
 use std::sync::Arc;
 
@@ -17,7 +17,7 @@ use crate::wire::node_machine_messages::AppModel;
 
 use super::pod_processes::{ContainerShell, MAIN};
 
-/// The programs of a container that listen or take resources.
+/// The programs in a container that listen on a port or consume resources.
 #[derive(Clone, Debug, Default)]
 pub(super) struct RunningServers {
     /// The programs that have a model but have not started yet, because they may be waiting for a server that

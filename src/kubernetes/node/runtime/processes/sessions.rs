@@ -28,7 +28,7 @@ const CHUNK_OVERHEAD_BYTES: usize = 128;
 pub enum SessionOutput {
     Stdout(Vec<u8>),
     Stderr(Vec<u8>),
-    /// A shell on a terminal waits for a line.
+    /// The prompt that an interactive shell prints when it waits for a line of input.
     Prompt(String),
 }
 
@@ -40,12 +40,13 @@ pub struct Session {
     pub start_error: Option<String>,
     /// The most recent feature that was not simulated. A notice about it was written to standard error.
     pub not_simulated: Option<String>,
-    /// Whether a file was written, a signal sent or a process left behind.
+    /// Whether the session has written a file, sent a signal or left a process running.
     pub has_changed: bool,
     pub is_reading_stdin: bool,
     /// How many times the client has sent input.
     pub input_count: u64,
-    /// Whether it waits for the network or an external program, and not for time or input.
+    /// Whether the session is waiting for a network reply or an external program, rather than sleeping or
+    /// reading input.
     pub awaits_reply: bool,
     sandbox: SandboxId,
     container: ContainerId,
@@ -60,7 +61,7 @@ pub struct Session {
     dropped_chunks: usize,
 }
 
-/// A running `kubectl`, which a higher layer executes.
+/// A running `kubectl` process, which is executed outside the simulation engine.
 #[derive(Clone, Debug)]
 pub struct ExternalProgram {
     pub id: ProcessId,
@@ -69,7 +70,7 @@ pub struct ExternalProgram {
     pub cwd: String,
     /// Whether the service account's token is mounted.
     pub has_token: bool,
-    /// Its input so far.
+    /// The standard input received so far.
     pub stdin: Vec<u8>,
     pub is_stdin_closed: bool,
 }
@@ -177,7 +178,8 @@ impl Runtime {
                     (stdin == Stdin::Terminal).then(|| ("TERM".to_owned(), "xterm".to_owned())),
                 );
                 session.pid = shell.table.spawn(spawn);
-                // No verdict depends on a session, so a variable that the manifest does not set is empty.
+                // In an `exec` session, treat variables that the manifest does not set as empty instead of
+                // unknown. This is safe because no verdict depends on a session.
                 shell.table.set_unknown_variables(
                     session.pid,
                     &shell.setup.launch.unknown_variables,
@@ -317,7 +319,8 @@ impl Runtime {
         }
     }
 
-    /// Records what a pod's open sessions wait for. Returns whether there are any.
+    /// Updates whether each open session of a pod is waiting for input or for a reply. Returns whether the
+    /// pod has any open sessions.
     pub(super) fn update_sessions(&mut self, sandbox: SandboxId) -> bool {
         let (pod, mut has_sessions) = (self.processes.pods.get(&sandbox), false);
         let open = self.processes.sessions.values_mut();

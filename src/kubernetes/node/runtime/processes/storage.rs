@@ -1,7 +1,8 @@
-//! Writable volumes: `emptyDir`, `hostPath` and claims, and what unknown programs may have done to them.
+//! Writable volumes (`emptyDir`, `hostPath` and PVCs), including possible writes by programs that are not
+//! simulated.
 //!
 //! A volume that outlives its pod has a storage name: `host:PATH` on this machine, or `pv:UID` anywhere.
-//! Simplified: two host paths share files only if they are equal.
+//! Simplified: two `hostPath` volumes share files only if their paths are identical.
 
 use prova_shell::files::{Content, FileError, Inode, absolute_path};
 use prova_shell::limits::{MAX_FILE_BYTES, MAX_VOLUME_BYTES, MAX_VOLUME_FILES};
@@ -24,17 +25,17 @@ use super::NodeProcesses;
 use super::pod_processes::{FILE_EVENT_DELAY, PodProcesses, unix_seconds};
 use super::projected_volumes::{Projection, is_projected};
 
-/// The top-level directories in which a node has files of its own.
+/// The top-level directories that contain the node's operating system files.
 const SYSTEM_DIRECTORIES: &str =
     "bin boot dev etc home lib lib64 opt proc root run sbin sys usr var";
 
-/// What a path in a container holds.
+/// The content of a path in a container.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum FileContent {
     Bytes(Vec<u8>),
     Directory,
     Missing,
-    /// It depends on the image or on a program that is not simulated.
+    /// The content depends on the image or on a program that is not simulated.
     Unknown,
 }
 
@@ -79,7 +80,7 @@ fn host_path(path: &str, kind: &str, is_unused: bool) -> (Str, Inode) {
     (arcstr::format!("host:{path}"), root)
 }
 
-/// The storage name and the initial root of a claim or host path.
+/// The storage name and the initial root directory of a PVC or `hostPath` volume.
 fn find_storage(pod: &Pod, position: usize, objects: &[Object]) -> Option<(Str, Inode)> {
     let Some(name) = pod.spec.volumes[position].claim_of(&pod.metadata.name) else {
         let source = pod.spec.rest.at(&format!("/volumes/{position}/hostPath"))?;
@@ -114,7 +115,7 @@ fn find_storage(pod: &Pod, position: usize, objects: &[Object]) -> Option<(Str, 
 }
 
 impl PodProcesses {
-    /// Returns the index of the volume.
+    /// Adds or replaces the volume with this name, and returns its index.
     pub(super) fn replace_volume(&mut self, name: &str, volume: Volume) -> usize {
         let index = *self.volume_indexes.entry(name.into()).or_insert(self.volumes.len());
         match self.volumes.get_mut(index) {
@@ -248,7 +249,7 @@ impl Runtime {
         })
     }
 
-    /// A command's words, followed by the text of the files that it names.
+    /// Returns a command's arguments, followed by the contents of the files that they refer to.
     pub(super) fn with_script_files(&self, id: ContainerId, argv: &[String]) -> Vec<String> {
         let paths = argv
             .iter()
@@ -348,7 +349,7 @@ impl Runtime {
         }
     }
 
-    /// Makes what a pod wrote to storage visible to other pods.
+    /// Publishes a pod's writes to persistent storage, so that other pods can read them.
     pub(super) fn store_volumes(&mut self, cx: &mut Cx<'_>, sandbox: SandboxId) {
         let Some(pod) = self.processes.pods.get(&sandbox) else { return };
         let mounted = pod.volume_indexes.iter().filter(|(name, _)| is_storage(name));
@@ -400,7 +401,8 @@ impl Runtime {
         }
     }
 
-    /// Loses all processes in a power failure. Storage and the `emptyDir` volumes on disk remain.
+    /// Discards all processes after a power failure. Persistent storage and disk-backed `emptyDir` volumes
+    /// are kept.
     pub(in crate::runtime) fn crash_processes(&mut self) {
         let NodeProcesses { pods, mut storage, logged_requests, .. } =
             std::mem::take(&mut self.processes);
