@@ -1,4 +1,4 @@
-//! Signs the certificates that the simulated signers have issued as placeholders.
+//! Replaces the placeholder certificates that the simulated signers issue with real, signed certificates.
 //!
 //! The DER is written with yasna, because rcgen's names cannot repeat an attribute such as `O`.
 //!
@@ -28,7 +28,7 @@ use crate::tls_certificates::crypto_provider;
 /// the cache is full, one entry is evicted.
 const MAX_REMEMBERED: usize = 1024;
 const SUBJECT_KEY_IDENTIFIER: &[u8] = &[0x55, 29, 14];
-/// The DER of the extended key usages that consist of `clientAuth` and of `serverAuth`.
+/// The DER encodings of the extended key usage extension for `clientAuth` only and for `serverAuth` only.
 pub(crate) const CLIENT_AUTH: &[u8] = &[0x30, 10, 6, 8, 0x2b, 6, 1, 5, 5, 7, 3, 2];
 const SERVER_AUTH: &[u8] = &[0x30, 10, 6, 8, 0x2b, 6, 1, 5, 5, 7, 3, 1];
 
@@ -50,7 +50,8 @@ impl fmt::Debug for CertificateSigner {
     }
 }
 
-/// Whether a request is about CertificateSigningRequests. No other response is searched for placeholders.
+/// Whether a request is for CertificateSigningRequests. Only responses to these requests are searched for
+/// placeholder certificates.
 pub(crate) fn is_about_signing_requests(request: &Request) -> bool {
     let path = decoded_path(&request.target);
     let resource = path.strip_prefix("/apis/certificates.k8s.io/v1/").unwrap_or_default();
@@ -62,7 +63,7 @@ impl CertificateSigner {
         CertificateSigner { key, root, time_offset: 0, by_serial: BTreeMap::new() }
     }
 
-    /// Replaces the placeholders in an object, a list, a Table or watch events.
+    /// Replaces the placeholder certificates in an object, a list, a Table or watch events with signed ones.
     pub(crate) fn sign_body(&mut self, body: &mut Vec<u8>) {
         let documents = serde_json::Deserializer::from_slice(body).into_iter();
         let Ok(documents) = documents.collect::<Result<Vec<Value>, _>>() else { return };
@@ -192,7 +193,7 @@ fn encode_extensions(request: &CertificateRequest<'_>, usages: &[&str], key_id: 
     sequence(&[&list])
 }
 
-/// Checks that a written certificate request was signed by its own key, which the simulation cannot do.
+/// Verifies the self-signature of the CSR in a request body. The simulation cannot verify signatures itself.
 ///
 /// Simplified: this precedes authorization. YAML bodies and algorithms that ring lacks are not checked.
 /// Errors: 422.
@@ -227,7 +228,7 @@ fn signature_error(spec: &Value) -> Option<&'static str> {
         .verify_signature(key.content.get(1..)?, body.encoded, signature.content.get(1..)?)
         .err()?;
     if *key_type.content == *alg_id::RSA_ENCRYPTION {
-        // ring verifies keys of 2,048 to 8,192 bits.
+        // Report the failure only for keys of 2,048 to 8,192 bits, because ring supports no other sizes.
         (256..=1040).contains(&key.content.len()).then_some("crypto/rsa: verification error")
     } else if *key_type.content == *alg_id::ED25519 {
         Some("x509: Ed25519 verification failure")

@@ -81,8 +81,8 @@ impl ServerState {
         (answer, departure)
     }
 
-    /// Passes on a request for an upgraded connection. Its client cannot retry, so the request waits for
-    /// quota instead of failing with 429.
+    /// Forwards an API request on behalf of an upgraded connection. The client cannot retry it, so the
+    /// request waits for quota instead of failing with 429.
     pub(crate) async fn ask_for_upgraded_client(
         &self,
         request: Request,

@@ -87,7 +87,7 @@ pub(crate) struct KubectlArgs {
     /// The number of operands before `--`.
     pub(crate) dash: Option<usize>,
     flags: Vec<(Flag, String)>,
-    /// The kubeconfig, which has the defaults of some flags. Null until `kubectl config` has saved one.
+    /// The kubeconfig, which provides the defaults of some flags. It is null until `kubectl config` saves it.
     pub(crate) kubeconfig: Value,
 }
 

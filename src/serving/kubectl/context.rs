@@ -28,7 +28,7 @@ pub(crate) struct ReplayState {
     pub(crate) environment: Environment,
     /// Whether `explain` translates its descriptions.
     pub(crate) is_turkish: bool,
-    /// The users of the initial kubeconfig; the current one is first.
+    /// The users of the initial kubeconfig, starting with the current user.
     pub(crate) users: Vec<String>,
     warnings: BTreeSet<String>,
 }

@@ -18,12 +18,12 @@ pub struct Invocation {
     exit_code: Option<i32>,
 }
 
-/// What a command inherits from the shell that runs it.
+/// The environment that a command inherits from the shell that runs it.
 #[derive(Clone, Debug, Default)]
 pub struct Environment {
     /// The text of the last [`IoRequest::SaveConfig`].
     pub kubeconfig: Option<String>,
-    /// Whether standard input is the user's, and not a pipe or a file.
+    /// Whether standard input is a terminal, rather than a pipe or a file.
     pub is_terminal: bool,
 }
 
@@ -126,7 +126,7 @@ impl Invocation {
         Ok(Invocation { arguments, replay: ReplayState::default(), exit_code: None })
     }
 
-    /// Sets what the command inherits from its shell.
+    /// Sets the environment that the command inherits from its shell.
     #[must_use]
     pub fn with_environment(mut self, environment: Environment) -> Invocation {
         let kubeconfig = environment.kubeconfig.as_deref().and_then(|text| text.parse().ok());
@@ -135,7 +135,7 @@ impl Invocation {
         self
     }
 
-    /// Names the users of the initial kubeconfig, with the current one first.
+    /// Sets the users of the initial kubeconfig. The first is the current user.
     pub fn set_users(&mut self, users: Vec<String>) {
         self.replay.users = users;
     }

@@ -13,7 +13,8 @@ use crate::json_field_access::JsonFieldAccess;
 pub(crate) const SERVER: &str = "https://127.0.0.1:6443";
 const CLUSTER: &str = "prova";
 
-/// A kubeconfig with one context for each user, like that of `prova serve`. The first is current.
+/// Builds a kubeconfig with one context per user, as `prova serve` does. The first context is the current
+/// context.
 pub(crate) fn for_users(users: &[String]) -> Value {
     let mut config =
         json!({"apiVersion": "v1", "kind": "Config", "current-context": users.first()});
@@ -36,7 +37,7 @@ pub fn in_cluster_kubeconfig(namespace: &str, token: Option<&str>) -> String {
     config.to_string()
 }
 
-/// The settings of a `cluster`, `context` or `user`; null if there is none of that name.
+/// The settings of the named `cluster`, `context` or `user`, or null if it does not exist.
 pub(crate) fn entry<'a>(config: &'a Value, noun: &str, name: &str) -> &'a Value {
     let found = config.array_at(&format!("{noun}s")).iter().find(|entry| entry["name"] == name);
     found.map_or(&Value::Null, |entry| &entry[noun])

@@ -341,7 +341,7 @@ fn every_verb_has_help_and_no_duplicate_flags() {
                 .stdout
                 .starts_with(verb.summary)
         );
-        // As in kubectl, some verbs have flags that shadow these global ones.
+        // Exclude some global flags from the check, because verbs may shadow them, as in kubectl.
         let mut flags = Flag::for_verb(Some(verb));
         flags.retain(|flag| !["user", "cluster", "profile"].contains(&flag.name));
         for flag in &flags {

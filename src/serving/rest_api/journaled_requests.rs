@@ -49,7 +49,7 @@ impl PreparedWrite {
         if let Call::Api(write) = &self.0 { write.object() } else { None }
     }
 
-    /// Sends the request, as a consequence of `cause`.
+    /// Sends the request into the simulation, and records `cause` as the event that caused it.
     #[must_use]
     pub fn submit(self, sim: &mut Sim<Cluster>, cause: EventId) -> InFlight {
         InFlight(match self.0 {
@@ -61,7 +61,8 @@ impl PreparedWrite {
 }
 
 impl InFlight {
-    /// Returns the result once there is one. Call this after every event, so that a replay is the same.
+    /// Returns the result if the request has completed. Call this after every event, so that replays are
+    /// deterministic.
     pub fn poll(&mut self, sim: &mut Sim<Cluster>) -> Option<CompletedWrite> {
         match &mut self.0 {
             Call::Api(write) => write.poll(sim),

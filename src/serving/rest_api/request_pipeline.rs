@@ -16,7 +16,8 @@ use crate::{
 
 /// Handles a request without modifying the cluster.
 pub fn handle(env: RestContext<'_>, request: &Request) -> RequestOutcome {
-    // Node ports and load balancers work while the control plane is down.
+    // Handle workstation requests before checking the API server's availability, because node ports and load
+    // balancers work while the control plane is down.
     if request.target == network::WORKSTATION_PATH {
         return network::handle(env, &RequestInfo::parse(request), request)
             .unwrap_or_else(RequestOutcome::Response);

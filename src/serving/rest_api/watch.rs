@@ -39,7 +39,7 @@ pub(crate) struct WatchStream {
     format: ResponseFormat,
     /// Every change up to this revision has been sent.
     revision: Revision,
-    /// The requested revision, until etcd reaches it.
+    /// The requested start revision, if etcd has not reached it yet.
     pub(crate) awaited_revision: Option<Revision>,
     /// The key, relative to `prefix`, at which the initial events resume.
     initial_from: Option<String>,

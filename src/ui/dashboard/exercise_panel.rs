@@ -245,7 +245,8 @@ fn short_id(id: &str) -> String {
     id.split('-').take(2).collect::<Vec<_>>().join("-")
 }
 
-/// The exercise to offer after `id`: a new incident in practice, or else the course's next one.
+/// The exercise to offer after `id`: a new incident in practice mode, or else the next exercise of the
+/// course.
 pub(crate) fn next_exercise(id: &str, progress: &crate::course::LearnerProgress) -> Option<String> {
     crate::course::practice::next_id(progress, id)
         .or_else(|| next_unfinished_exercise(id, |id| progress.state(id)).map(str::to_owned))

@@ -8,9 +8,9 @@ use crate::course::lesson_steps::FILE_NAME_LEVEL;
 use super::lesson_card::Paragraph;
 use super::page_model::{Role, Text};
 
-/// The maximum width of a table. The cells of a wider one wrap.
+/// The maximum width of a table. In a wider table, the cell text is wrapped.
 const MAX_TABLE_WIDTH: usize = 88;
-/// How a listing of shell commands begins.
+/// The prefixes that identify a code listing as shell commands.
 const COMMANDS: [&str; 7] =
     ["prova ", "kubectl ", "helm ", "kind ", "minikube ", "cargo ", "curl "];
 

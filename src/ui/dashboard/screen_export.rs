@@ -93,14 +93,14 @@ pub fn export_svg(screen: &Screen, theme: &Theme) -> String {
     render_svg(&buffer, &opening, &head)
 }
 
-/// Exports screens as an SVG animation that repeats, each for its number of milliseconds. A reader who has
-/// turned animations off sees the last screen.
+/// Exports screens as a looping SVG animation. Each screen is paired with its duration in milliseconds. If
+/// the viewer has disabled animations, only the last screen is shown.
 #[doc(hidden)]
 pub fn export_animation(screens: &[(Screen, usize)], theme: &Theme) -> String {
     let Some((last, _)) = screens.last() else { return String::new() };
     let is_shape =
         |line: &&str| ["<rect x=", "<path ", "<text "].iter().any(|tag| line.starts_with(tag));
-    // Most shapes are in several screens, so each is written once, with the screens that show it.
+    // Most shapes appear in several screens, so write each shape once and record which screens show it.
     let mut screens_by_shape = OrderedMap::<String, Vec<usize>>::new();
     for (index, (screen, _)) in screens.iter().enumerate() {
         for shape in export_svg(screen, theme).lines().filter(is_shape) {
@@ -109,7 +109,7 @@ pub fn export_animation(screens: &[(Screen, usize)], theme: &Theme) -> String {
     }
     let mut layers = OrderedMap::<(bool, &[usize]), String>::new();
     for (shape, shown) in &screens_by_shape {
-        // Backgrounds come first.
+        // Sort background rectangles first, so that they are drawn behind the other shapes.
         layers.entry((!shape.starts_with("<rect"), shown)).or_default().extend([shape, "\n"]);
     }
     let start = |index: usize| screens[..index].iter().map(|(_, millis)| millis).sum::<usize>();

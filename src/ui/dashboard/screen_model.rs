@@ -90,7 +90,8 @@ pub struct Console {
     pub latest: Vec<String>,
     /// The text before the input line.
     pub label: String,
-    /// Whether the input line continues a command or goes to a program, so that its spaces matter.
+    /// Whether the input line is a continuation line or standard input for a program. Its whitespace is then
+    /// significant.
     pub is_reading: bool,
     /// The input line before and after the cursor.
     pub input: (String, String),

@@ -32,7 +32,7 @@ use upgraded_socket::Handshake;
 
 const CONNECTION_LOST: &str = "lost connection to the API server";
 
-/// A request for an upgrade that waits for the API's answer.
+/// A connection upgrade request that is waiting for the API's response.
 pub(crate) struct PendingUpgrade {
     handshake: Result<Handshake, Response>,
     is_port_forward: bool,
@@ -41,7 +41,8 @@ pub(crate) struct PendingUpgrade {
 }
 
 impl PendingUpgrade {
-    /// Recognizes a request for a streaming subresource, and adapts it for the API.
+    /// Starts the upgrade of an `exec`, `attach` or `portforward` request, and rewrites it as an ordinary API
+    /// request. Returns `None` for any other request.
     pub(crate) fn begin(
         head: &mut http::request::Parts,
         request: &mut Request,
@@ -91,7 +92,7 @@ impl PendingUpgrade {
     }
 }
 
-/// Sends requests for one subresource of one pod, as the connection's caller.
+/// Sends requests to one subresource of one pod, with the credentials of the connection's client.
 #[derive(Clone)]
 struct Subresource {
     shared: Arc<ServerState>,

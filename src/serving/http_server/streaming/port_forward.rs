@@ -29,7 +29,7 @@ struct ForwardedConnection {
 
 struct Tunnel {
     subresource: Subresource,
-    /// The connections by their header `requestID`.
+    /// The forwarded connections, keyed by their `requestID` header.
     connections: BTreeMap<String, ForwardedConnection>,
     /// The channel that receives the final response or error of each connection.
     answers: UnboundedSender<(String, Result<Vec<u8>, String>)>,
@@ -104,7 +104,7 @@ impl Tunnel {
     }
 }
 
-/// Returns `None` while the head is incomplete.
+/// Parses an HTTP request. Returns `None` until all headers have arrived.
 fn parse_request(bytes: &[u8]) -> Result<Option<Value>, &'static str> {
     let mut headers = [httparse::EMPTY_HEADER; 100];
     let mut request = httparse::Request::new(&mut headers);
@@ -119,7 +119,8 @@ fn parse_request(bytes: &[u8]) -> Result<Option<Value>, &'static str> {
             Err("[prova] the request's headers are too large")
         };
     }
-    // A browser sends the cookies of every program on localhost, and they must not reach a saved session.
+    // Drop cookies and credentials, so that they are not written to a saved session. A browser sends the
+    // cookies of every application on localhost.
     let is_secret = |name: &str| {
         ["cookie", "authorization", "proxy-authorization"]
             .contains(&name.to_ascii_lowercase().as_str())

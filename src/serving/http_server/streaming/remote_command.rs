@@ -23,15 +23,16 @@ const CLOSE: u8 = 255;
 struct RemoteCommand {
     socket: Socket,
     subresource: Subresource,
-    /// The query of the client's request.
+    /// The query string of the client's request.
     options: String,
-    /// The query that names the session.
+    /// The query string that identifies the session.
     session: String,
     terminal: Option<Terminal>,
     input_bytes: usize,
 }
 
-/// Serves a command for which the API has returned `result`: all of its output, or a session.
+/// Serves an `exec` or `attach` connection. `result` is the API's response, which contains either the
+/// command's complete output or the ID of a running session.
 pub(super) async fn serve(
     socket: PendingSocket,
     subresource: Subresource,
@@ -55,7 +56,8 @@ pub(super) async fn serve(
     if has_session && outcome.is_err() {
         let _ = command.subresource.post(&command.session, &hang_up).await;
     }
-    // kubectl prints an error if the socket closes before it has sent the terminal's size.
+    // Wait for the terminal size message, because kubectl prints an error if the socket closes before it has
+    // sent that message.
     if outcome.is_ok() && command.terminal.as_ref().is_some_and(|terminal| terminal.width == 0) {
         command.socket.skip_message().await;
     }
@@ -86,7 +88,7 @@ fn is_enabled(query: &str, name: &str) -> bool {
 }
 
 impl RemoteCommand {
-    /// Passes input and output on until the session ends, and returns its exit code.
+    /// Relays input and output until the session ends, and returns its exit code.
     async fn relay(&mut self) -> Result<i64, String> {
         let follow = Request::new("GET", format!("{}?{}", self.subresource.path, self.session));
         let (OwnerResponse::Stream(_, mut chunks), _departure) =
@@ -165,7 +167,8 @@ impl RemoteCommand {
         self.subresource.post(&self.session, &input).await.map(drop)
     }
 
-    /// Sends the output in a result or in a line of the session's stream. Returns the exit code, if it has one.
+    /// Sends the client the output from a complete result or from one line of the session's stream. Returns
+    /// the exit code if the command has exited.
     async fn show(&mut self, output: &Value) -> Result<Option<i64>, String> {
         for (channel, name) in [(STDOUT, "stdout"), (STDERR, "stderr"), (STDOUT, "prompt")] {
             let bytes = bytes_field(output, name);

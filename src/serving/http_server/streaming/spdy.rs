@@ -53,7 +53,7 @@ pub(super) enum Frame {
     Ping(Vec<u8>),
 }
 
-/// The state of one connection. All header blocks of a direction form one zlib stream.
+/// The state of one connection. All header blocks sent in the same direction form one zlib stream.
 #[derive(Default)]
 pub(super) struct Codec {
     unread: Vec<u8>,
@@ -122,7 +122,7 @@ impl Codec {
         (0..number(&plain, 0)?).map(|_| text().zip(text())).collect()
     }
 
-    /// Accepts a stream, without headers.
+    /// Encodes a `SYN_REPLY` frame without headers, which accepts a stream.
     pub(super) fn encode_reply(&mut self, stream: u32) -> Vec<u8> {
         let zlib_header: &[u8] =
             if std::mem::replace(&mut self.has_replied, true) { &[] } else { &[0x78, 1] };

@@ -46,7 +46,7 @@ impl Terminal {
         self.typed.extend(keys);
     }
 
-    /// Closes the input. A program reads the buffered keys, and then the end of the file.
+    /// Closes the input. The program reads the remaining buffered keys and then gets EOF.
     pub(super) const fn close(&mut self) {
         self.is_closed = true;
     }
@@ -62,7 +62,8 @@ impl Terminal {
         lines.join(&b"\r\n"[..])
     }
 
-    /// Processes keys up to the next input for the program. Returns what to echo, and that input.
+    /// Processes buffered keys until there is input to send to the program. Returns the text to echo and that
+    /// input.
     pub(super) fn edit(&mut self) -> (String, Option<TerminalInput>) {
         let (shown, shown_cursor) = self.line_and_cursor();
         let (mut input, mut is_cleared) =
@@ -91,7 +92,7 @@ impl Terminal {
         (echo, input)
     }
 
-    /// Takes a character or an escape sequence, once all of it has arrived.
+    /// Removes the next character or escape sequence from the buffer. Returns `None` if it is incomplete.
     fn next_key(&mut self) -> Option<String> {
         let start: Vec<u8> = self.typed.iter().copied().take(MAX_KEY_BYTES).collect();
         let length = match start.as_slice() {
@@ -140,7 +141,7 @@ impl Terminal {
         columns.checked_div(self.width).map_or((0, columns), |row| (row, columns % self.width))
     }
 
-    /// What turns the line that is shown, with its cursor, into the current one.
+    /// Returns the text and escape sequences that update the displayed line and cursor to the current state.
     fn redraw(&self, (shown, shown_cursor): (&[char], usize), is_cleared: bool) -> String {
         let (line, cursor) = self.line_and_cursor();
         let is_appended =
@@ -158,7 +159,8 @@ impl Terminal {
         );
         let ((last_row, last_column), (row, column)) =
             (self.position(&line), self.position(&line[..cursor]));
-        // A terminal wraps only when the next character comes.
+        // If the line ends exactly at the right edge, print a space to move the cursor to the next row. A
+        // terminal wraps only when the next character is printed.
         if last_row > 0 && last_column == 0 {
             echo += " \r";
         }
@@ -169,7 +171,7 @@ impl Terminal {
     }
 }
 
-/// The meaning of a character or an escape sequence.
+/// Maps a character or an escape sequence to an editing key.
 fn decode_key(key: &str) -> EditKey {
     match key {
         "\x7f" => EditKey::Backspace,

@@ -17,7 +17,8 @@ const POD: &str = "/api/v1/namespaces/default/pods/p";
 const WEBSOCKET: &str = "Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Key: a2V5\r\n\
     Sec-WebSocket-Protocol: v5.channel.k8s.io\r\n";
 const SPDY: &str = "Connection: Upgrade\r\nUpgrade: SPDY/3.1\r\n";
-/// The error and data streams 1 and 3, and 5 and 7, for port 80, compressed by zlib with the dictionary.
+/// SPDY frames that open two pairs of error and data streams for port 80 (IDs 1 and 3, 5 and 7). Their
+/// headers are compressed with zlib and the SPDY dictionary.
 const OPEN_STREAMS: &str = "\
     gAMAAQAAADwAAAABAAAAAAAAePnjxqfCAiU6cDorKUpNzIUWJaypoICGFMtFoCTMZGEAJDmLIJGYCUrcjAYAAAAA//+AAwABAAAA\
     GAAAAAMAAAAAAADCqhVUCiUS0gkAAAD//4ADAAEAAAAUAAAABQAAAAAAACLfUkMAAAAA//+AAwABAAAAFAAAAAcAAAAAAAAi21JD\

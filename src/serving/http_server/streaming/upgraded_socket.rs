@@ -1,4 +1,4 @@
-//! Upgrades a connection to a WebSocket or to plain SPDY, and moves bytes over it.
+//! Upgrades a connection to a WebSocket or to plain SPDY, and sends and receives data on it.
 
 use std::future::poll_fn;
 use std::pin::Pin;
@@ -45,7 +45,8 @@ pub(super) enum Socket {
     Plain(TokioIo<Upgraded>),
 }
 
-/// A message from the client or the cluster, whichever arrived first. `None` means that this side has closed.
+/// A message from the client or the cluster, whichever arrived first. `None` indicates that the sender has
+/// closed its connection.
 pub(super) enum Received<T> {
     Client(Option<Vec<u8>>),
     Cluster(Option<T>),
@@ -132,7 +133,7 @@ impl Socket {
         }
     }
 
-    /// Waits for the client or the cluster, and prefers the client.
+    /// Waits for a message from the client or the cluster. If both are ready, returns the client's.
     pub(super) async fn receive_or<T>(
         &mut self,
         cluster: &mut UnboundedReceiver<T>,
@@ -144,7 +145,7 @@ impl Socket {
         .await
     }
 
-    /// Returns `None` if the client has gone.
+    /// Sends data to the client. Returns `None` if the client has disconnected.
     pub(super) async fn send(&mut self, bytes: Vec<u8>) -> Option<()> {
         let Socket::Plain(stream) = self else {
             return self.send_message(Message::binary(bytes)).await;

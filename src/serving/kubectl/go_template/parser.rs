@@ -32,7 +32,7 @@ pub(super) struct Pipeline<'a> {
 pub(super) enum Operand<'a> {
     Literal(Value),
     Function(&'a str),
-    /// A variable, or the empty string for the dot, and a dotted path.
+    /// A field access: the variable name (empty for `.`) and the dotted field path.
     Field(&'a str, &'a str),
     /// A pipeline in parentheses, and a dotted path.
     Group(Pipeline<'a>, &'a str),

@@ -96,7 +96,8 @@ impl RemotePath<'_> {
             check_exit_code(code)?;
             unpack_archive(&archive).map_or(fail("tar contents corrupted"), Ok)
         })?;
-        // tar drops everything up to the last `..` from the names.
+        // Compute the source path as it appears in the archive. tar strips everything up to the last `..`
+        // from member names.
         let source = components(self.path);
         let prefix = source.rsplit(|part| *part == "..").next().unwrap_or_default();
         aggregate_errors(cx.for_each(&members, |cx, (name, inode)| {

@@ -30,7 +30,7 @@ pub(super) const PROXY: Verb = Verb {
     run: run_proxy,
 };
 
-/// Where the search for a free local port begins.
+/// The first port to try when searching for a free local port.
 const FIRST_FREE_PORT: u16 = 40_000;
 
 fn run(cx: &mut Context<'_>) -> Result {
@@ -81,7 +81,7 @@ fn parse_local_port(text: &str) -> Result<u16> {
     format!("0{text}").parse().or_else(|_| fail(format!("error parsing local port '{text}'")))
 }
 
-/// Listens on `port`, or on a free one if it is 0.
+/// Listens on `port`, or on any free port if `port` is 0.
 fn listen(cx: &mut Context<'_>, port: u16, forward: Option<&Request>) -> Result<u16> {
     let mut try_port = |port| {
         let reply = cx.request_io(|| IoRequest::Listen { port, forward: forward.cloned() });
@@ -103,7 +103,7 @@ fn accept(cx: &mut Context<'_>) -> Result<u16> {
     if let IoReply::Connection(port) = *reply { Ok(port) } else { Err(unexpected_reply_error()) }
 }
 
-/// Returns the number of a Service's or pod's port, and the container port that it leads to.
+/// Resolves a port name or number of a Service or pod. Returns the port number and its target container port.
 fn resolve_port(object: &Value, pod: &Value, port: &str) -> Result<(u16, u16)> {
     if object["kind"] != "Service" {
         return container_port(pod, port).map(|number| (number, number));

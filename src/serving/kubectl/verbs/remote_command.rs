@@ -15,18 +15,18 @@ use crate::verbs::target_pod::pod_path;
 
 const NO_TERMINAL: &str = "Unable to use a TTY - input is not a terminal or the right kind of file";
 
-/// The exit code of a process that Ctrl-C has ended.
+/// The exit code of a process that was interrupted with Ctrl-C.
 const INTERRUPTED: i32 = 130;
 
 pub(super) struct RemoteCommand<'a> {
     pub(super) pod: &'a Value,
     pub(super) container: &'a str,
-    /// Empty to attach to the container's own process.
+    /// The command to execute. If it is empty, the client attaches to the container's main process.
     pub(super) command: &'a [String],
     pub(super) streams: Streams<'a>,
 }
 
-/// What the process's standard input and output are connected to.
+/// How the process's standard input and output are connected.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Streams<'a> {
     OutputOnly,
@@ -46,7 +46,8 @@ struct Relay {
 }
 
 impl Streams<'_> {
-    /// Falls back to a pipe if a terminal is wanted and there is none.
+    /// Selects the streams for `--stdin` and `--tty`. Falls back to a pipe if a TTY is requested but standard
+    /// input is not a terminal.
     pub(super) fn choose(cx: &mut Context<'_>, has_stdin: bool, wants_tty: bool) -> Self {
         if !has_stdin {
             return Streams::OutputOnly;

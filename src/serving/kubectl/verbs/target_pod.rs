@@ -50,7 +50,7 @@ pub(super) fn pod_path(pod: &Value) -> String {
     resource_discovery::resource_path("v1", "pods", pod.namespace(), pod.name())
 }
 
-/// The object that `POD` or `TYPE/NAME` names.
+/// Fetches the object specified as `POD` or `TYPE/NAME`.
 pub(super) fn find_object(cx: &mut Context<'_>, target: &str) -> Result<Value> {
     let selection = cx.select_all(SelectOptions::by_name(&pod_operand(target)))?;
     Ok(selection.items.first().map(|item| item.object.clone()).unwrap_or_default())
@@ -64,7 +64,7 @@ pub(super) fn first_pod(cx: &mut Context<'_>, object: &Value) -> Result<Value> {
     Ok(find_pods(cx, object, "attach to", 60)?.swap_remove(0))
 }
 
-/// The pod for `POD` or `TYPE/NAME`, and the name of the container to enter.
+/// Returns the pod for `POD` or `TYPE/NAME`, and the name of the target container.
 pub(super) fn find_container(
     cx: &mut Context<'_>,
     target: &str,

@@ -5,7 +5,8 @@ use prova_api::{Kind, Object};
 use prova_apimachinery::normal_form;
 use serde_json::{Value, json};
 
-/// A Job has this default, but the same type in a CronJob does not, so `defaults.txt` cannot list it.
+/// A field that is defaulted in a Job but not in a CronJob's job template. Both use the same type, so
+/// `defaults.txt` cannot list this default.
 /// Source: kubernetes/kubernetes:pkg/apis/batch/v1/defaults.go `SetDefaults_Job`.
 const MANUAL_SELECTOR: &str = "manualSelector";
 

@@ -59,8 +59,8 @@ pub(super) fn convert_derived_fields(kind: Kind, direction: ConversionDirection,
     rules(direction, json);
 }
 
-/// Returns the object's JSON without the values that represent absent fields in the stored types. A value
-/// that a client has stated is among the unmodeled fields, and stays.
+/// Returns the object's JSON without the placeholder values that the stored types use for absent fields. A
+/// value that a client set explicitly is recorded in the unmodeled fields and is kept.
 pub(super) fn to_json_without_placeholders(object: &Object) -> Value {
     let mut json = object.to_json();
     let mut omit = |pointer: &str, name: &str, value: Value| {
@@ -70,7 +70,8 @@ pub(super) fn to_json_without_placeholders(object: &Object) -> Value {
     };
     if let Object::Lease(lease) = object {
         omit("/spec", "leaseDurationSeconds", 0.into());
-        // Leader election sets both `acquireTime` and `leaseTransitions`. A kubelet's Lease has neither.
+        // Omit `leaseTransitions` unless `acquireTime` is set. Leader election sets both fields, and a
+        // kubelet's Lease has neither.
         if lease.spec.acquire_time.is_none() {
             omit("/spec", "leaseTransitions", 0.into());
         }

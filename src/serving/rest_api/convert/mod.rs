@@ -102,7 +102,8 @@ pub(crate) fn from_served(resource: &ServedResource, mut json: Value) -> Result<
         .map_err(|error| error.to_string())?;
     let served = derived_fields::to_json_without_placeholders(&object);
     normal_form::keep_lost_pointers(&mut object, &json, &served);
-    // A Node's default is in its status, and the registry does not default status updates.
+    // Apply a Node's defaults here, because they are in its status and the registry does not apply defaults
+    // to status updates.
     if resource.kind == Kind::Node {
         object.complete();
     }

@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 
 use crate::served_resources::ServedResource;
 
-/// The component that writes the status, and a field that shows that it has done so.
+/// Returns the component that writes the status, and a field whose presence shows that it has been written.
 fn status_writer(resource: &ServedResource) -> Option<(&'static str, &'static str)> {
     let field = match resource.kind_name.as_str() {
         _ if resource.schema.is_custom() => return None,

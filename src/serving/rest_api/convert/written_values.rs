@@ -1,12 +1,12 @@
 //! Converts simulated timestamps to the client's clock, and returns the timestamps that clients wrote
 //! unchanged.
 //!
-//! Components compare stored times with the virtual clock, so a client's time is stored as a virtual time too.
-//! What the client wrote is recorded in the object's unmodelled metadata, and is served for as long as the field
-//! keeps its value. The same record holds what `Time` and `Uid` cannot: times before the run, and UIDs that are
-//! not UUIDs.
+//! Components compare stored times with the virtual clock, so a client's timestamp is stored as a virtual
+//! time too. The original value is recorded in the object's unmodelled metadata, and is served until the
+//! field changes. The same record stores values that `Time` and `Uid` cannot represent: times before the
+//! start of the run, and UIDs that are not UUIDs.
 //!
-//! Simplified: to components and table columns, a time before the run is the start of the run.
+//! Simplified: components and table columns treat a time before the run as the start of the run.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -18,18 +18,19 @@ use serde_json::{Map, Value, json};
 
 use crate::served_resources::ServedResource;
 
-/// The metadata field of the record. It maps the path of a timestamp to its `virtual` and `written` forms, and
-/// a stored UID to its text.
+/// The metadata field that records the values that clients wrote. It maps the path of a timestamp to its
+/// `virtual` and `written` forms, and a stored UID to its original text.
 const RECORD: &str = "prova/written";
 
-/// The timestamps to shift, in Unix seconds (about the years 100 to 9000). Other values, and zero, mean "never"
-/// or "always".
+/// The range of timestamps that are shifted, in Unix seconds (about the years 100 to 9000). Zero and values
+/// outside this range are sentinels for "never" or "always", and are left unchanged.
 const SHIFTABLE_TIMES: Range<i64> = -59_000_000_000..221_845_392_000;
 
 /// Stored in place of a time that is too late for `Time`.
 const LATEST_TIME: &str = "2500-01-01T00:00:00Z";
 
-/// Visits the timestamps that components may read or write. In a custom resource, those are in the metadata.
+/// Visits the timestamps that components may read or write. For a custom resource, only the metadata is
+/// visited.
 fn visit_times(
     resource: &ServedResource,
     json: &mut Value,
@@ -37,7 +38,7 @@ fn visit_times(
 ) {
     let is_custom = custom_resources::is_defined_by_crd(resource.kind);
     resource.schema.visit_times_with_paths(json, &mut |path, text, is_micro_time| {
-        // An Event has the same paths in both API groups.
+        // Normalize the path, so that an Event's timestamps have the same paths in both API groups.
         let path = match path {
             "/deprecatedFirstTimestamp" => "/firstTimestamp",
             "/deprecatedLastTimestamp" => "/lastTimestamp",
@@ -70,7 +71,7 @@ fn shift(text: &mut String, is_micro_time: bool, seconds: i64) {
     }
 }
 
-/// The nearest time that `Time` can hold, in canonical form.
+/// The nearest time that `Time` can represent, in canonical form.
 fn nearest_storable(text: &str, is_micro_time: bool) -> String {
     let is_late = || time::parse(text).is_some_and(|(at, _)| at > EPOCH_UNIX_SECS.cast_signed());
     let stored = Time::parse(text).or_else(|| Time::parse(LATEST_TIME).filter(|_| is_late()));
@@ -191,8 +192,9 @@ impl KnownTimes {
         has_collision
     }
 
-    /// Converts the timestamps of a request body to virtual times. One that a client wrote earlier gets the
-    /// same virtual time again, even after a jump of the clock. Returns whether the body has a new timestamp.
+    /// Converts the timestamps of a request body to virtual times. A timestamp that a client wrote earlier
+    /// maps to the same virtual time as before, even if the clock has jumped since. Returns whether the body
+    /// has a new timestamp.
     pub(crate) fn shift_to_virtual(
         &self,
         resource: &ServedResource,
@@ -216,8 +218,9 @@ impl KnownTimes {
         has_new_time
     }
 
-    /// Builds the record for the desired object, and replaces the times that `Time` cannot parse.
-    /// `time_offset` is that of the client's clock; zero if it wrote virtual times.
+    /// Builds the record of client-written values for the desired object, and replaces the times that `Time`
+    /// cannot parse. `time_offset` is the offset of the client's clock, or zero if the client wrote virtual
+    /// times.
     pub(crate) fn build_record(
         &self,
         resource: &ServedResource,

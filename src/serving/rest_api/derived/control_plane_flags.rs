@@ -1,6 +1,7 @@
 //! Adds kubeadm's main flags and the scenario's settings to the commands of the control plane's pods.
 //!
-//! They are not stored, because a static pod's UID is the hash of its manifest and would change with them.
+//! The flags are not stored, because a static pod's UID is the hash of its manifest, so adding them would
+//! change the UID.
 //!
 //! Simplified: the files that the flags name do not exist.
 //! Source: kubernetes/kubernetes:cmd/kubeadm/app/phases/{controlplane/manifests.go,etcd/local.go}.
@@ -14,7 +15,7 @@ use serde_json::Value;
 
 use crate::RestContext;
 
-/// The flags that are not settings, by component.
+/// The flags of each component that do not correspond to a simulator setting.
 const FIXED_FLAGS: [(&str, &str); 4] = [
     (
         "kube-apiserver",
@@ -44,7 +45,7 @@ const FIXED_FLAGS: [(&str, &str); 4] = [
     ),
 ];
 
-/// The settings that the manifests state even if they have their default value.
+/// The settings that appear as flags in the manifests even if they have their default value.
 const ALWAYS_STATED: [&str; 7] = [
     "authorization-mode",
     "enable-admission-plugins",
@@ -118,7 +119,7 @@ pub(super) fn setting_flags(env: RestContext<'_>, component: &str) -> Vec<String
     flags
 }
 
-/// A setting's value as the real flag takes it.
+/// Converts a setting's value to the format of the real flag.
 fn flag_value(flag: &str, value: String) -> Option<String> {
     match flag {
         "client-ca-file" => None,
@@ -126,7 +127,8 @@ fn flag_value(flag: &str, value: String) -> Option<String> {
         "heartbeat-interval" | "election-timeout" => {
             Some(value.parse::<Span>().ok()?.as_millis().to_string())
         }
-        // The setting holds the file's content, which may be secret.
+        // For a `-file` flag, show a path instead of the setting's value, which is the file's content and may
+        // be secret.
         _ => {
             Some(flag.strip_suffix("-file").map_or(value, |name| format!("/etc/kubernetes/{name}")))
         }

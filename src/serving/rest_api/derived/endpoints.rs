@@ -42,8 +42,8 @@ pub(super) fn affected_key(storage: EtcdReader<'_>, change: &KeyValue) -> Option
     Some(etcd_keys::key(Kind::Endpoints, &ObjectKey { namespace: meta.namespace.clone(), name }))
 }
 
-/// The Endpoints of a Service with these slices, or `None` unless the control plane manages them. A stored
-/// object keeps its metadata.
+/// Builds a Service's Endpoints from its EndpointSlices, keeping the metadata of `stored` if it exists.
+/// Returns `None` if the control plane does not manage Endpoints for this Service.
 pub fn derive_endpoints(
     service: &Service,
     slices: &[&EndpointSlice],
@@ -135,7 +135,8 @@ fn labels(service: &Service) -> Labels {
 fn subsets(slices: &[&EndpointSlice], has_ports: bool) -> Vec<Value> {
     let mut by_port: BTreeMap<Option<&EndpointPort>, Vec<&Endpoint>> = BTreeMap::new();
     for slice in slices {
-        // A terminating pod is ready only with `publishNotReadyAddresses`, and is otherwise left out.
+        // Omit terminating pods unless they are reported as ready, which happens only with
+        // `publishNotReadyAddresses`.
         let listed = slice
             .endpoints
             .iter()
@@ -146,7 +147,8 @@ fn subsets(slices: &[&EndpointSlice], has_ports: bool) -> Vec<Value> {
     }
     let mut groups: Vec<(Vec<&Endpoint>, Vec<&EndpointPort>)> = Vec::new();
     for (port, mut endpoints) in by_port {
-        // A pod that lacks every named port is in a slice, but not in the Endpoints.
+        // Omit pods that have none of the Service's named ports. They appear in an EndpointSlice, but not in
+        // the Endpoints.
         if endpoints.is_empty() || port.is_none() && has_ports {
             continue;
         }

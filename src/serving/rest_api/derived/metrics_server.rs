@@ -1,7 +1,7 @@
 //! Derives the metrics server's Deployment and APIService if the add-on is installed.
 //!
-//! Simplified: the process runs on a machine of its own, so the Deployment has no ReplicaSet and no pod. No
-//! fault reaches that machine, so both objects are always available.
+//! Simplified: the process runs on a dedicated machine, so the Deployment has no ReplicaSet and no pod.
+//! Faults never affect that machine, so both objects are always available.
 //! Source: kubernetes-sigs/metrics-server:manifests/base/{deployment,apiservice}.yaml.
 
 use prova_api::{Kind, Object, ObjectKey, Time};

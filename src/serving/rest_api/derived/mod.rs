@@ -27,7 +27,7 @@ use crate::resource_routing::ResourceRoute;
 use crate::{RestContext, status_responses};
 pub use endpoints::derive_endpoints;
 
-/// The stored and the derived objects of one kind, as etcd would hold them.
+/// A view of the stored and derived objects of one kind, as if all of them were stored in etcd.
 #[derive(Clone, Copy)]
 pub(crate) struct Collection<'a> {
     env: RestContext<'a>,
@@ -117,7 +117,7 @@ pub(crate) fn managed_endpoints(env: RestContext<'_>, key: &ObjectKey) -> Option
     )?)
 }
 
-/// Whether a route names an object that is derived and not stored.
+/// Whether a route refers to an object that is derived and not stored.
 pub(crate) fn is_only_derived(env: RestContext<'_>, route: &ResourceRoute) -> bool {
     let (kind, storage) = (route.resource.kind, EtcdReader::new(env));
     let key = etcd_keys::key(kind, &route.key());

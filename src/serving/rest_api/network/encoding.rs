@@ -11,7 +11,7 @@ pub fn encode_request(request: &NetworkRequest) -> Request {
     Request::new("POST", super::WORKSTATION_PATH).with_body(JSON, &request_to_json(request))
 }
 
-/// Reads the response to a network request. An error of the API server counts as a refused connection.
+/// Decodes the response to a network request. An API server error is treated as a refused connection.
 pub fn decode_reply(response: &Response) -> NetworkReply {
     let json: Value = serde_json::from_slice(&response.body).unwrap_or_default();
     let address = text(&json["address"]);
@@ -52,8 +52,8 @@ pub(super) fn request_to_json(request: &NetworkRequest) -> Value {
         NetworkRequest::Ping { host } => json!({"ping": host}),
         NetworkRequest::Connect { host, port } => json!({"host": host, "port": port}),
         NetworkRequest::Http { host, port, tls, method, path, headers } => {
-            // A browser sends its cookies and credentials for `localhost`, which must not be written to a
-            // saved session.
+            // Drop the cookies and credentials that a browser sends for `localhost`, so that they are not
+            // written to a saved session.
             let is_secret = |name: &str| {
                 ["authorization", "cookie", "proxy-authorization"]
                     .contains(&name.to_ascii_lowercase().as_str())

@@ -101,7 +101,8 @@ fn unavailable(message: &str) -> Response {
     Response::failure(503, "ServiceUnavailable", message)
 }
 
-/// Finds a running pod. Without a port, it is the first declared one, or 80.
+/// Finds a running pod and the target port. `port` defaults to the pod's first declared port, or to 80 if it
+/// declares no ports.
 ///
 /// Source: kubernetes/kubernetes:pkg/registry/core/pod/strategy.go `ResourceLocation`.
 fn find_pod(

@@ -22,7 +22,7 @@ fn split_name(text: &str) -> Option<(&str, &str)> {
     }
 }
 
-/// The path to journal, and the request that the pod gets.
+/// Returns the path to record in the journal, and the request to forward to the pod.
 pub(super) fn translate(info: &RequestInfo, request: &Request) -> (String, NetworkRequest) {
     let RequestInfo { namespace, plural, name, .. } = info;
     let (path, query) =

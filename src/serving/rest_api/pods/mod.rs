@@ -37,7 +37,7 @@ pub(crate) fn handle_log(
     log::handle_log_request(env, &find_pod(env, route)?, &route.query)
 }
 
-/// The pod of a route, with its ephemeral containers among the others.
+/// Returns the pod that a route refers to, with its ephemeral containers added to its container list.
 fn find_pod(env: RestContext<'_>, route: &ResourceRoute) -> Result<Arc<Pod>, Response> {
     let object = EtcdReader::new(env).get(Kind::Pod, &route.key());
     let pod = object.as_ref().and_then(|object| object.as_kind::<Pod>());

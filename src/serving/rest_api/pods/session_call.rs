@@ -19,7 +19,7 @@ const MAX_REPLY_WAIT: Span = Span::secs(1);
 const MAX_TRIAL_TIME: Span = Span::mins(5);
 const MAX_TRIAL_EVENTS: usize = 100_000;
 
-/// The messages of one request.
+/// One request of an `exec` or `attach` session, as messages to the container runtime.
 #[derive(Clone, Debug)]
 pub(crate) struct SessionCall {
     pub(super) node: Str,
@@ -61,8 +61,8 @@ impl SessionCall {
         is_idle.then(|| respond(session, &json!({"session": self.number})))
     }
 
-    /// Runs a new `exec` on a clone. Returns its result if it ends without changing anything, sleeping or
-    /// waiting for input.
+    /// Runs a new `exec` on a clone of the simulation. Returns its result if it ends without changing
+    /// anything, sleeping or waiting for input.
     pub(super) fn try_without_changes(&self, original: &Sim<Cluster>) -> Option<Response> {
         let ProcessMessage::Start { container, command, .. } = self.messages.first()? else {
             return None;
@@ -79,8 +79,8 @@ impl SessionCall {
             let next = sim.next_at().filter(|next| *next <= self.sent_at + MAX_TRIAL_TIME)?;
             sim.run_until(next, &mut NoopObserver);
             let (cluster, session) = (sim.world(), self.session(&sim)?);
-            // kubectl and API requests from pods are handled by a higher layer, which has no access to the
-            // clone.
+            // Abandon the trial run if the command runs kubectl or calls the API. A higher layer handles
+            // those requests, and it has no access to the clone.
             let runs_kubectl =
                 std::mem::replace(&mut revision, cluster.external_programs_revision()) != revision
                     && cluster

@@ -13,10 +13,10 @@ use super::container::{KubeletUnreachableReason, connect_to_kubelet};
 use crate::{RestContext, StreamChunk};
 
 pub(super) const CONNECTION_LOST: &str = "lost connection to pod";
-/// A chunk of the stream ends once it has this size.
+/// The size at which a chunk of the output stream is ended.
 const CHUNK_BYTES: usize = 512 << 10;
 
-/// Follows a session from its start.
+/// Streams a session's output from the beginning.
 #[derive(Clone, Debug)]
 pub(crate) struct SessionFollower {
     pod: Arc<Pod>,

@@ -1,4 +1,4 @@
-//! What a client may write in a CertificateSigningRequest and its subresources `approval` and `status`.
+//! Validates writes to a CertificateSigningRequest and its `approval` and `status` subresources.
 //!
 //! Source: kubernetes/kubernetes:pkg/registry/certificates/certificates/strategy.go,
 //! pkg/apis/certificates/validation/validation.go.
@@ -121,7 +121,8 @@ fn updated_conditions(
             (_, Some(_)) | (None, None) => {}
         }
     }
-    // Simplified: upstream fills both times from its clock.
+    // Simplified: `lastTransitionTime` defaults to `lastUpdateTime`. Upstream, both default to the current
+    // time.
     for condition in new.iter_mut().filter(|condition| condition.is_object()) {
         if condition["lastTransitionTime"].is_null() {
             condition["lastTransitionTime"] = condition["lastUpdateTime"].clone();
@@ -160,6 +161,7 @@ fn updated_certificate(new: &Value, old: &Value, errors: &mut Vec<FieldError>) -
     let [new_text, old_text] = [new, old].map(|field| field.as_str().unwrap_or_default());
     let certificate = decode_pem_field(new, "CERTIFICATE");
     // A client may write back the signed certificate that it received instead of the stored placeholder.
+    // Treat that as unchanged.
     let expiry = certificate.as_deref().and_then(virtual_expiry);
     let is_served = CertificatePlaceholder::decode(old)
         .is_some_and(|stored| expiry == Some(stored.not_after.0));

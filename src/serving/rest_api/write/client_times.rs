@@ -1,4 +1,4 @@
-//! Converts the timestamps of a write to virtual times, and records what the client wrote.
+//! Converts the timestamps in a write request to virtual times, and records their original values.
 
 use prova_api::Object;
 use prova_wire::api::Status;
@@ -10,7 +10,7 @@ use crate::RestContext;
 use crate::convert::written_values::{self, KnownTimes};
 use crate::resource_routing::ResourceRoute;
 
-/// The query parameter of a journaled request that holds how far the client's clock was ahead, in seconds.
+/// The query parameter in which a journaled request stores the client's clock offset, in seconds.
 const TIME_OFFSET: &str = "provaTimeOffset";
 
 /// Converts the timestamps in the body to virtual times. The clock offset is added to `target` only if the

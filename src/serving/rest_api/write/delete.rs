@@ -27,7 +27,7 @@ pub(super) struct ParsedDeleteOptions {
     pub(super) options: DeleteOptions,
     pub(super) precondition: Option<Arc<dyn UpdatedObject>>,
     pub(super) dry_run: bool,
-    /// Whether the request names a propagation policy.
+    /// Whether the request specifies a propagation policy.
     pub(super) has_policy: bool,
 }
 
@@ -58,7 +58,7 @@ impl UpdatedObject for Preconditions {
     }
 }
 
-/// The policy that an object's finalizers request. It applies if the request names none.
+/// The propagation policy implied by an object's finalizers. It applies if the request specifies no policy.
 ///
 /// Source: kubernetes/apiserver:pkg/registry/generic/registry/store.go `shouldOrphanDependents`.
 fn finalizer_policy(object: &Object) -> Option<DeletionPropagation> {
@@ -69,7 +69,7 @@ fn finalizer_policy(object: &Object) -> Option<DeletionPropagation> {
     })
 }
 
-/// Whether a CRD must wait for one of its objects.
+/// Whether any custom resource of this CRD has a finalizer, in which case the CRD's deletion must wait.
 ///
 /// Simplified: any other CRD is removed at once, so that a client can delete and recreate it while the clock is
 /// paused. Saved sessions depend on this.

@@ -43,13 +43,15 @@ fn nesting_depth(value: &Value) -> usize {
     items.chain(fields).map(|inner| 1 + nesting_depth(inner)).max().unwrap_or(0)
 }
 
-/// Whether the path names a missing field of an existing object. Such a field equals null in a test.
+/// Whether the path refers to a missing field of an existing object. A `test` operation treats such a field
+/// as null.
 fn is_absent_field(object: &Value, path: &str) -> bool {
     let parent = path.rsplit_once('/').and_then(|(parent, _)| object.pointer(parent));
     parent.is_some_and(Value::is_object) && object.pointer(path).is_none()
 }
 
-/// Rewrites what the API server allows beyond the RFC: negative indexes, and replacing a missing field.
+/// Rewrites an operation to conform to RFC 6902. Unlike the RFC, the API server accepts negative indexes and
+/// a `replace` of a missing field.
 ///
 /// Source: evanphx/json-patch:patch.go, version 4.
 fn to_strict_operation(object: &Value, operation: &Operation) -> Option<Operation> {

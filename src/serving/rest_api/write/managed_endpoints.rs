@@ -19,8 +19,8 @@ const SUBSETS_WARNING: &str = "the change of subsets has no effect: Prova derive
     selector; remove the selector to manage them yourself";
 const RESTORED_WARNING: &str = "the Endpoints of a Service with a selector are restored at once";
 
-/// Applies a change to the derived object that clients see instead of the stored one, whose addresses are
-/// outdated.
+/// Applies an update to the derived Endpoints that clients see. The stored copy is not used, because its
+/// addresses are stale.
 #[derive(Debug)]
 struct UpdateOfServed {
     served: Object,
@@ -45,7 +45,8 @@ pub(super) fn check_create(env: RestContext<'_>, write: &WriteRequest) -> Result
         .map_or(Ok(()), |served| Err(already_exists_status(Kind::Endpoints, &served)))
 }
 
-/// Rewrites the call of an update, patch or deletion. Returns the object if it is not stored.
+/// Adapts the API call of an update, patch or deletion to derived Endpoints. Returns the derived object if
+/// there is no stored copy.
 ///
 /// Errors: the change does not apply to the object, or a precondition fails.
 pub(super) fn adapt(

@@ -1,6 +1,6 @@
 //! The API server's warnings about a pod, a pod template or a claim.
 //!
-//! Simplified: there are none for annotations, volume plugins, host ports and pod affinity.
+//! Simplified: there are no warnings about annotations, volume plugins, host ports or pod affinity.
 //! Source: kubernetes/kubernetes:pkg/api/pod/warnings.go, pkg/api/persistentvolumeclaim/util.go.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -11,7 +11,8 @@ use serde_json::Value;
 /// The maximum number of warnings. Each is sent as a header, and clients limit the number of headers.
 const MAX_WARNINGS: usize = 50;
 
-/// The warnings for a written object. An update gets them only if it changes a workload's spec.
+/// Returns the warnings for a created or updated object. An update produces warnings only if it changes a
+/// workload's spec.
 pub(super) fn find(object: &Object, previous_generation: Option<i64>) -> Vec<String> {
     if object.kind() == Kind::PersistentVolumeClaim {
         return fractional_byte_warnings(&object.to_json()["spec"], "spec", "storage");
@@ -52,7 +53,7 @@ fn items<'a>(parent: &'a Value, path: &str, list: &str) -> Vec<(String, &'a Valu
     indexed.map(|(index, item)| (format!("{path}.{list}[{index}]"), item)).collect()
 }
 
-/// The items that have the same key as an earlier one.
+/// Returns the items whose key duplicates that of an earlier item.
 fn repeated_items<'a>(
     parent: &'a Value,
     path: &str,
@@ -130,7 +131,8 @@ fn check_container(container: &Value, path: &str, warnings: &mut Vec<String>) {
     for (path, variable) in repeated_items(container, path, ("env", "name")) {
         let [name, value] =
             ["name", "value"].map(|field| variable[field].as_str().unwrap_or_default());
-        // Extending the earlier value, as in `$(PATH):/opt`, is intended.
+        // Do not warn if the value extends the earlier definition, as in `$(PATH):/opt`, because that is
+        // intentional.
         let reference = format!("$({name})");
         if value == reference || !value.contains(&reference) {
             warnings.push(format!(

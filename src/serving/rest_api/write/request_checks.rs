@@ -62,7 +62,8 @@ fn check_options(route: &ResourceRoute, method: &str) -> Result<(), Response> {
     ))
 }
 
-/// Unlike a built-in object, a custom resource does not get its type from the URL.
+/// Checks `kind` and `apiVersion` in the body of a custom resource. Unlike for built-in objects, they are not
+/// inferred from the URL.
 fn check_type_fields(route: &ResourceRoute, body: &Value) -> Result<(), Response> {
     let is_missing = |field: &str| body[field].as_str().is_none_or(str::is_empty);
     let (kind, version) = (&route.resource.kind_name, route.resource.api_version());

@@ -1,4 +1,5 @@
-//! Writes to the `status` subresource: the metadata that they change, and the validation of workload statuses.
+//! Rules for writes to the `status` subresource: which metadata is writable, and how workload statuses are
+//! validated.
 //!
 //! Simplified: a Job's indexes and uncounted pods are not validated.
 //! Source: kubernetes/kubernetes:pkg/apis/{apps,batch}/validation/validation.go, pkg/registry/*/*/strategy.go.
@@ -7,7 +8,7 @@ use prova_api::Kind;
 use prova_api::validation::FieldError;
 use serde_json::Value;
 
-/// The metadata fields that a status update changes. Newer API groups reset all of them.
+/// The metadata fields that a status update may change. In newer API groups, it cannot change any metadata.
 pub(super) fn writable_metadata(kind: Kind) -> &'static [&'static str] {
     match (kind.group(), kind.name()) {
         ("", "Pod") => &["labels", "annotations", "finalizers"],
@@ -27,7 +28,7 @@ pub(super) fn validate(kind: Kind, new: &Value, old: &Value) -> Vec<FieldError> 
     let mut errors = status_errors(kind, new);
     errors.retain(|error| !tolerated.contains(error));
     if kind == Kind::Job {
-        // An Indexed Job can be scaled down.
+        // `status.succeeded` may decrease for an Indexed Job, because such a Job can be scaled down.
         let is_indexed = new["spec"]["completionMode"] == "Indexed";
         for field in ["failed", "succeeded"] {
             if count(new, field) < count(old, field) && (field == "failed" || !is_indexed) {

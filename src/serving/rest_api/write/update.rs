@@ -255,7 +255,8 @@ impl UpdatedObject for ObjectUpdateRequest {
 }
 
 impl ObjectUpdateRequest {
-    /// Under `legacy-templates`, a change applies to the template as it is stored, not to its normal form.
+    /// If the `legacy-templates` setting is on, applies the update to the stored pod template instead of its
+    /// normalized form.
     fn legacy_desired_object(
         &self,
         current: &Object,

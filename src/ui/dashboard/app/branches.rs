@@ -52,7 +52,8 @@ fn apply_change_to_source(text: Option<&str>, change: &ForkChange) -> Option<Str
 }
 
 impl App {
-    /// In the causes panel, offers another value for the setting behind the longest wait. Elsewhere, opens the menu.
+    /// If the causes panel is focused, prompts for a new value of the setting that determines the longest
+    /// wait. Otherwise opens the fork menu.
     pub(super) fn open_fork(&mut self) {
         let session = self.ui.session.as_deref().filter(|session| session.focus == Focus::Why);
         let explanation = session.and_then(|session| {

@@ -76,8 +76,8 @@ impl OpenScenario {
         }))
     }
 
-    /// Whether the notes ask for predictions. Those that only stand beside a replay do not, since the
-    /// countdowns of the map would answer them.
+    /// Whether the notes prompt for predictions. They do not when they are only shown beside a replay,
+    /// because the countdowns on the map would reveal the answers.
     pub(super) fn notes_ask(&self) -> bool {
         self.is_reading || self.focus == Focus::Lesson
     }
@@ -124,7 +124,8 @@ impl OpenScenario {
     fn lesson_start_time(&self) -> SimTime {
         let is_bootstrap =
             self.lesson.as_ref().is_some_and(|lesson| lesson.head.id == BOOTSTRAP_CHAPTER);
-        // A bookmark becomes a marker only when the run reaches it.
+        // Read the bookmarks from the plan too, because a bookmark becomes a timeline marker only when the
+        // run reaches it.
         let bookmarks = self.timeline().run().plan().bookmarks.iter();
         let bookmark = bookmarks
             .filter_map(|bookmark| Some(SimTime::ZERO + bookmark.at.as_ref()?.value.0))
@@ -290,7 +291,7 @@ impl App {
         }
     }
 
-    /// Skips the start of the cluster, if the notes begin later.
+    /// Seeks past the cluster's startup if the notes begin after it.
     #[doc(hidden)]
     pub fn go_to_start_of_notes(&mut self) {
         if let Some(session) = &mut self.ui.session

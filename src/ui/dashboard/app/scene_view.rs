@@ -1,4 +1,4 @@
-//! The view that a scene of a lesson names: `raft`, `raft:list` or `map:services`.
+//! Resolves the view names used in lesson scenes, such as `raft`, `raft:list` or `map:services`.
 
 use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::LayerKind;
@@ -7,7 +7,7 @@ use crate::scenario::plan::Plan;
 
 use super::open_scenario_state::OpenScenario;
 
-/// Each name, with the index of its view and the page to open in it.
+/// Lists each view name that a scene may use, with the index of the view and the page to open in it.
 pub fn scene_views() -> Vec<(String, usize, Option<Target>)> {
     let mut all = Vec::new();
     for (index, view) in VIEWS.iter().enumerate() {

@@ -53,7 +53,7 @@ impl ScreenRenderer<'_> {
     /// Returns the area of the output. It has no side borders, so that it can be copied.
     fn draw_console(&mut self, console: &Console, area: Rect) -> Rect {
         let one_row = Constraint::Length(1);
-        // A suggested command is shown whole, since Enter runs it.
+        // Wrap a suggested command instead of truncating it, because Enter runs it.
         let suggestion = Text::new(Role::Key, console.label.as_str())
             .and(Role::Key, "▏")
             .and(Role::Faint, console.placeholder.as_str());

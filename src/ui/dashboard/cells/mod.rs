@@ -349,7 +349,7 @@ impl ScreenRenderer<'_> {
             }
             inner
         };
-        // The margin of a task shows which paragraph is selected.
+        // Reserve a one-column margin in a task panel for the marker of the selected paragraph.
         let margin = u16::from(is_task).min(inner.width);
         let inner = Rect { x: inner.x + margin, width: inner.width - margin, ..inner };
         let tier = if self.screen.panels.len() == 1 {

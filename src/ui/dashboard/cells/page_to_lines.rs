@@ -217,7 +217,7 @@ fn chain_link_lines(
         None => String::new(),
     };
     let indent = display_width(&at) + display_width(&lead);
-    // In a verdict, the rows after the first begin under the text, not under its icon.
+    // In a verdict, indent wrapped rows so that they align with the text instead of the icon.
     let hang = if layout.is_spaced && depth == 0 { 2 } else { 0 };
     let parts = wrap_styled_text(&link.text, layout.width.saturating_sub(indent + hang));
     let rows = parts.iter().enumerate().map(|(index, part)| {

@@ -36,8 +36,8 @@ pub(crate) fn task_pane_rows(page: &Page, (columns, rows): (u16, u16)) -> Option
         is_spaced: true,
     };
     let height = layout_page(page, layout).iter().take_while(|line| line.block == 0).count();
-    // The last counted row is the blank line before the verdict, which is not shown, and the border adds two
-    // rows.
+    // Add one row in total: two for the border, minus the blank line before the verdict, which was counted
+    // but is not shown.
     let height = u16::try_from(height + 1).ok()?;
     (rows >= MIN_SCREEN_ROWS && height <= rows * 2 / 5).then_some(height)
 }

@@ -122,7 +122,7 @@ impl TaskPanel<'_> {
             }
             Some(_) | None => line.demand.clone(),
         };
-        // Only failures should stand out.
+        // Show passed checks in faint text, so that failures stand out.
         let passed = Text::state(role, "", self.ascii).and(Role::Faint, expectation.as_str());
         let mut links = vec![link(
             0,
@@ -185,7 +185,7 @@ impl TaskPanel<'_> {
             let failed = lines.iter().enumerate().filter(|(_, line)| !line.held);
             let links = failed
                 .flat_map(|(number, line)| self.check_result_links(TaskItem::Seed(number), line));
-            // Grading has ended here, so there is no count of passing seeds.
+            // Omit the count of passing seeds, because grading stops at the first failing seed.
             return blocks.push(Block::Chain(links.collect()));
         }
         let (role, message) = match (seeds.is_done(), passed) {

@@ -334,7 +334,7 @@ impl ClusterPicture {
         self.room() > MAX_NODE_CARDS
     }
 
-    /// Whether the headline names a Service at which orders fail, and this is a pod of another workload.
+    /// Whether `target` is a pod that does not belong to the failing Service mentioned in the headline.
     fn is_bystander(&self, target: &Target) -> bool {
         let mut routes = self.routes.iter();
         let lost = routes.find(|route| route.hops.len() > 1 && route.state == ElementState::Lost);

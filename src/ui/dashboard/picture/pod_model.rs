@@ -46,7 +46,7 @@ pub struct PodView {
 }
 
 impl PodView {
-    /// Whether the pod has done its work, and only its object remains.
+    /// Whether the pod has completed, so that only its API object remains.
     #[doc(hidden)]
     pub fn is_completed(&self) -> bool {
         self.look == PodDisplayState::Ends && self.word == "Completed"
@@ -143,8 +143,9 @@ pub struct AutoscalerView {
 }
 
 impl super::ClusterPicture {
-    /// Drops leading words from a pod's name if it does not fit and its start would also be that of another
-    /// pod: `…operator` and `…ana-0` instead of `prometheu…` twice. Other names are left to be truncated.
+    /// Drops leading words from a pod name that is too long, if truncating it would make it identical to
+    /// another pod's name: `…operator` and `…ana-0` instead of `prometheu…` twice. Other names are returned
+    /// unchanged.
     #[doc(hidden)]
     pub fn distinct_pod_name(&self, name: &str, fits: impl Fn(&str) -> bool) -> String {
         if fits(name) {

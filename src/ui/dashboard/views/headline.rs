@@ -101,7 +101,7 @@ pub(crate) fn headline_for_page(page: &Page) -> Headline {
     }
 }
 
-/// The links from the effect to its root cause, without waits and without facts that merely came earlier.
+/// The links from the effect to its root cause, excluding waits and earlier facts that are not causes.
 fn main_path(links: &[ChainLink]) -> Vec<&ChainLink> {
     let is_aside = |link: &ChainLink| {
         let is_faint = link.text.0.first().is_some_and(|segment| segment.role == Role::Faint);
@@ -113,8 +113,8 @@ fn main_path(links: &[ChainLink]) -> Vec<&ChainLink> {
     let mut path: Vec<&ChainLink> = Vec::new();
     for link in links.iter().filter(|link| !is_aside(link)) {
         match path.last() {
-            // The links of a diagnosis have no time. Stop at the end of its first branch, which is the main
-            // one.
+            // Links without a time belong to a diagnosis. Follow only its first branch, which is the main
+            // cause.
             Some(last) if link.at.is_empty() && link.depth <= last.depth => break,
             Some(_) | None => path.push(link),
         }

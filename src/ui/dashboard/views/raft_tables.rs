@@ -32,7 +32,8 @@ fn detail_page(cx: &ViewContext<'_>, target: &Target) -> Option<Page> {
     is_named("members").then(|| build_page(cx)).or_else(|| is_named("logs").then(|| logs_page(cx)))
 }
 
-/// A page with only the members and the ends of their logs, which fits above the text of a lesson.
+/// A compact page that shows only the members and their latest log entries, so that it fits above a lesson's
+/// text.
 fn logs_page(cx: &ViewContext<'_>) -> Page {
     const ENTRIES: usize = 3;
     let (mut page, members) = (build_page(cx), member_snapshots(cx));

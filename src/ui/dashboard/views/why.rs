@@ -36,7 +36,8 @@ pub fn causes_page(cx: &ViewContext<'_>, target: &Target) -> Page {
     causes_page_with_fork(cx, target, "")
 }
 
-/// Like [`causes_page`], and names the key that forks the run with another length of its longest wait.
+/// Like [`causes_page`], but also shows the key that forks the run with a different duration for the longest
+/// wait.
 pub fn causes_page_with_fork(cx: &ViewContext<'_>, target: &Target, fork_key: &str) -> Page {
     if let Some(page) = view_specific_page(cx, target) {
         return page;

@@ -67,7 +67,8 @@ fn run(cx: &mut Context<'_>) -> Result {
     }
 }
 
-/// Splits `deploy.spec.replicas` into the type and the path. A group may follow only the plural name.
+/// Splits `deploy.spec.replicas` into the resource type and the field path. An API group is recognized only
+/// after a plural resource name, as in `deployments.apps`.
 fn split_operand<'a>(
     cx: &mut Context<'_>,
     operand: &'a str,

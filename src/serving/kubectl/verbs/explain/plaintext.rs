@@ -120,7 +120,7 @@ fn enum_values(schema: &Value) -> Vec<String> {
     schema.array_at("enum").iter().map(format).collect()
 }
 
-/// Wraps and indents text. Its own line breaks and spacing stay.
+/// Wraps and indents text, preserving its existing line breaks and spacing.
 fn format_paragraphs(text: &str) -> String {
     let mut output = String::new();
     for mut rest in text.split('\n') {
@@ -131,7 +131,7 @@ fn format_paragraphs(text: &str) -> String {
             wrapper.push(gap, word);
             rest = &tail[word.len()..];
         }
-        // Trailing spaces that do not fit leave an empty line.
+        // Drop the empty lines that result from wrapping trailing spaces.
         let lines = wrapper.into_lines().into_iter().filter(|line| !line.is_empty());
         output += &format!("    {}\n", join(lines, "\n    "));
     }

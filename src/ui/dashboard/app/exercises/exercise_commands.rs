@@ -131,7 +131,8 @@ impl Exercises {
         ui.show_text(PromptKind::Text, ExercisePanelText::SolutionTitle.text(lang), &text);
     }
 
-    /// Marks an incident as skipped, and shows its solution over the task panel, where the review follows.
+    /// Marks an incident as skipped, and shows its solution in an overlay. The review then appears in the
+    /// task panel.
     pub(super) fn give_up(&mut self, ui: &mut UiState, kubectl: &mut KubectlPrompt) {
         let Some(session) = &self.exercise_session else { return };
         let record = self.progress.of(&session.exercise.id);

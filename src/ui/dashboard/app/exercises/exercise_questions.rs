@@ -149,7 +149,7 @@ fn parse_answer(question: &ExerciseQuestion, input: &str) -> Result<String, Exer
         | ExpectedAnswer::Measure(_)
         | ExpectedAnswer::Count(_)
         | ExpectedAnswer::Near(_) => {
-            // A teacher's question about a time need not name its unit.
+            // Default to seconds, because a teacher may omit the unit in a question about a duration.
             let unit = if question.unit.is_empty() { "s" } else { &question.unit };
             let number = parse_quantity(input, unit).filter(|number| *number >= 0.0);
             number.map(|number| number.to_string()).ok_or(ExercisePanelText::WantsNumber)

@@ -26,7 +26,8 @@ impl App {
         let (session, lang) = (self.exercises.exercise_session.as_ref()?, self.ui.display.lang);
         let (exercise, progress) = (&session.exercise, &self.exercises.progress);
         let untouched = ExerciseRecord::default();
-        // Choosing a generated incident takes too long to repeat at every key press.
+        // Do not look up the next exercise during an unfinished practice incident, because generating an
+        // incident is too slow to repeat at every key press.
         let is_open_practice = Request::from_id(&exercise.id).is_some()
             && matches!(progress.state(&exercise.id), ExerciseState::New | ExerciseState::Tried);
         let next = if is_open_practice { None } else { next_exercise(&exercise.id, progress) };
@@ -68,7 +69,7 @@ impl App {
         Some(view)
     }
 
-    /// The part of `exercise_view` that needs no run and reveals no answer.
+    /// The part of `exercise_view` that does not depend on a run or reveal an answer.
     pub fn task_view(exercise: &Exercise, attempt: Option<&ExerciseAttempt>) -> Value {
         let form = match (&exercise.incident, exercise.kind.answers()) {
             (Some(_), _) => "incident",
@@ -84,7 +85,8 @@ impl App {
         })
     }
 
-    /// Answers all questions, or none if an answer is missing or malformed. Returns the errors by question.
+    /// Submits all answers together. If any answer is missing or malformed, nothing is submitted. Returns the
+    /// error messages by question name.
     pub fn submit_answers(
         &mut self,
         answers: &BTreeMap<String, String>,
@@ -104,7 +106,7 @@ impl App {
         errors
     }
 
-    /// The latest report, and the text that it is about.
+    /// The latest grade report, and the text that was graded.
     pub fn graded_work(&self) -> Option<(&GradeReport, &str)> {
         let session = self.exercises.exercise_session.as_ref()?;
         let GradingStatus::Judged(attempt) = &session.status else { return None };
@@ -200,7 +202,7 @@ fn verdict_view(panel: &TaskPanel<'_>, attempt: &ExerciseAttempt) -> Value {
     let check = |line: &CheckResult| {
         let links = panel.check_result_links(TaskItem::Line(0), line);
         let details: Value = links.iter().skip(1).map(|link| link.text.letters()).collect();
-        // Only the first seed's main run is shown on the screen.
+        // Include a time only for checks of the first seed's main run, because no other run is displayed.
         let is_shown =
             line.case.is_none() && seeds.broken.is_none() && panel.exercise.incident.is_none();
         let at = line.at.filter(|_| is_shown && (line.held || line.sides.is_none()));

@@ -15,7 +15,7 @@ use crate::ui_texts::dashboard::exercise_panel::ExercisePanelText;
 use super::Exercises;
 
 impl SeedResults {
-    /// Whether the attempt has passed every seed so far, and more are to come.
+    /// Whether the attempt has passed with every seed so far, but some seeds have not been run yet.
     pub(crate) fn is_provisional(&self, attempt: &ExerciseAttempt) -> bool {
         attempt.verdict.passed()
             && attempt.wants_seeds()

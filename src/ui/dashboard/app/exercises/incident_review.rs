@@ -1,4 +1,4 @@
-//! The review of a solved or skipped incident, and going back to one of its commands.
+//! Reviews a solved or skipped incident, and lets the learner retry from any of their commands.
 
 use crate::course::review::{self, Effect, Review, ReviewText};
 use crate::course::{Exercise, ExerciseState};
@@ -11,7 +11,7 @@ use crate::ui_texts::Key as _;
 
 use super::Exercises;
 
-/// The journal whose review was asked for, and the review once it has arrived.
+/// The journal for which a review was requested, and the review once the host has returned it.
 #[derive(Debug, Default)]
 pub(super) struct ReviewState {
     journal: Option<String>,
@@ -21,7 +21,8 @@ pub(super) struct ReviewState {
 }
 
 impl App {
-    /// The exercise and the journal that the host should review, which takes seconds. Each is returned once.
+    /// Returns the exercise and journal for the host to review. Each request is returned only once, because a
+    /// review takes seconds.
     pub fn take_review_request(&mut self) -> Option<(Exercise, String)> {
         let is_exam = self.exercises.is_in_exam();
         let session = self
@@ -47,7 +48,7 @@ impl App {
         Some((session.exercise.clone(), journal.clone()))
     }
 
-    /// Shows the review of a journal, unless that is out of date.
+    /// Shows the review of `journal`, unless a review of a different journal has been requested since.
     pub fn set_review(&mut self, journal: &str, review: Option<Review>) {
         let session = self.exercises.exercise_session.as_mut();
         if let Some(session) =
@@ -109,7 +110,7 @@ impl Exercises {
         ]
     }
 
-    /// Takes the incident back to just before a command. The host then grades the shorter journal.
+    /// Rewinds the incident to just before a command. The host then grades the truncated journal.
     pub(super) fn retry_from(&mut self, ui: &mut UiState, number: usize) {
         let is_exam = self.is_in_exam();
         let Some(session) = &mut self.exercise_session else { return };

@@ -77,11 +77,11 @@ pub(super) struct ExerciseSession {
     /// The selection in the task panel while no run is open.
     pub(super) pane: PaneNavigation,
     round: answer_round::AnswerRound,
-    /// What was typed before an incident's prompt opened.
+    /// The text that was typed before an incident's prompt opened.
     type_ahead: String,
     /// Whether the files of a repair exercise are still unmodified.
     pub(super) is_untried: bool,
-    /// Whether the learner has answered the questions, but not yet seen their run.
+    /// Whether the learner has answered the questions, but has not yet watched the run that they predicted.
     pub(super) has_unplayed_run: bool,
     /// The exercise revision detected from the learner's folder.
     folder: RevisionStatus,
@@ -208,7 +208,8 @@ impl Exercises {
         }
     }
 
-    /// Whether the open run stems from an earlier save, because the latest one could not be graded.
+    /// Whether the open run comes from an earlier version of the file, because the latest version could not
+    /// be graded.
     pub(crate) fn is_run_outdated(&self, ui: &UiState) -> bool {
         let status = self.exercise_session.as_ref().map(|session| &session.status);
         matches!(status, Some(GradingStatus::Wrong(_)))
@@ -237,8 +238,8 @@ impl Exercises {
         };
         let skipped: Vec<&str> =
             embedded_assets::exercise_ids().into_iter().filter(before).collect();
-        // Generating the next incident is too slow to repeat at every key press, and only a passed exercise
-        // links to it.
+        // Look up the next exercise only after a pass, which is when its link is shown. Generating an
+        // incident is too slow to repeat at every key press.
         let has_passed = matches!(&exercise_session.status, GradingStatus::Judged(attempt) if attempt.verdict.passed());
         let next = has_passed.then(|| next_exercise(id, &self.progress)).flatten();
         let task = TaskPanel {

@@ -15,7 +15,7 @@ use crate::ui_texts::{Key as _, LocalizedText};
 
 use super::Exercises;
 
-/// The real time in which the run of a prediction is played.
+/// The wall-clock duration of the playback that follows a prediction.
 const PLAYBACK_SECONDS: u64 = 12;
 
 impl Exercises {
@@ -97,7 +97,8 @@ impl Exercises {
         self.exercise_session.as_ref().is_some_and(|session| session.has_unplayed_run)
     }
 
-    /// Plays the run of a prediction that has just been answered. Returns false if there is none.
+    /// Plays back the run after the learner has answered a prediction. Returns false if there is no run to
+    /// play.
     pub(crate) fn play_predicted_run(&mut self, ui: &mut UiState) -> bool {
         let (Some(exercise_session), Some(session)) = (&mut self.exercise_session, &mut ui.session)
         else {

@@ -85,7 +85,7 @@ impl App {
             .is_some_and(|exercise| exercise.incident.is_none() && !exercise.kind.answers())
     }
 
-    /// Whether the prompt's command needs more ticks, but no virtual time.
+    /// Whether the running command needs more ticks to make progress, without advancing virtual time.
     pub fn is_prompt_busy(&self) -> bool {
         self.kubectl.is_busy() && self.ui.session.is_some()
     }

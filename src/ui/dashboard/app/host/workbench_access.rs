@@ -1,4 +1,5 @@
-//! The open run for a host that draws its own pictures and moves the clock itself.
+//! `App` methods that give the web workbench access to the current run. The workbench renders the cluster and
+//! advances the simulated clock itself.
 
 use std::sync::Arc;
 
@@ -15,12 +16,13 @@ use crate::dashboard::app::App;
 use crate::dashboard::app::menus::action_menu::{action_command_line, menu_entries};
 use crate::dashboard::app::open_scenario_state::{LoadedScenario, load_builtin_scenario};
 
-/// How long a scratch run goes on after the end of its scenario.
+/// How long a scratch run continues after the end of its scenario.
 const RUN_EXTENSION: Span = Span::mins(30);
 
 #[doc(hidden)]
 impl App {
-    /// Opens a built-in scenario to experiment with, and returns the scenario's own end.
+    /// Opens a built-in scenario to experiment with, and extends it by `RUN_EXTENSION`. Returns the original
+    /// end time.
     ///
     /// Errors: there is no such scenario.
     pub fn open_scratch_run(&mut self, scenario: &str) -> Result<SimTime, String> {
@@ -29,7 +31,8 @@ impl App {
         Arc::make_mut(&mut opened.plan).until = until;
         let field = format!("\"{}\"", until.since(SimTime::ZERO));
         opened.text = opened.text.and_then(|text| with_field(&text, &["until"], &field));
-        // The scenes of a chapter often share a scenario, which need not be simulated again.
+        // Reuse the previous run if it is an unmodified run of this scenario. The scenes of a chapter often
+        // share a scenario, and this avoids simulating it again.
         let previous = self.ui.session.take_if(|session| {
             session.is_scratch && session.name == opened.name && !session.is_changed()
         });
@@ -47,7 +50,7 @@ impl App {
         Ok(end)
     }
 
-    /// Changes whenever another run opens.
+    /// A counter that changes whenever another run is opened.
     pub fn run_number(&self) -> usize {
         self.ui.open_count
     }
@@ -81,7 +84,8 @@ impl App {
         is_extended
     }
 
-    /// Replaces the user's actions with steps that take effect at these nanoseconds.
+    /// Replaces the user's actions with `steps`. Each is a virtual time in nanoseconds and the text of a
+    /// step.
     ///
     /// Errors: a step is malformed. The run is then unchanged.
     pub fn replace_actions(&mut self, steps: &[(u64, String)], end: SimTime) -> Result<(), String> {
@@ -151,14 +155,14 @@ impl App {
         Ok(())
     }
 
-    /// The state at the cursor, unless an incident hides it.
+    /// The simulation state at the timeline cursor, or `None` if an incident has locked the views.
     pub fn visible_state(&self) -> Option<ViewContext<'_>> {
         let session = self.ui.session.as_ref().filter(|_| !self.exercises.are_views_locked())?;
         let cx = self.ui.view_context(session, Focus::Main);
         Some(ViewContext { chosen: None, inside: None, known: cx.seen, ..cx })
     }
 
-    /// Replays the run up to the current time in a new branch that has another value of a setting.
+    /// Replays the run up to the current time in a new branch in which the setting `name` is `value`.
     ///
     /// Errors: the value is not valid for the setting.
     pub fn fork_with_setting(&mut self, name: &str, value: &str) -> Result<(), String> {
@@ -170,7 +174,7 @@ impl App {
         self.ui.switch_to_branch(0);
     }
 
-    /// Whether the picture's headline would give away the cause that the learner is to find.
+    /// Whether the headline must be hidden, because it would reveal the cause that the learner has to find.
     pub fn hides_headline(&self) -> bool {
         self.exercises.hidden_cause_headline(&self.ui).is_some()
     }

@@ -106,8 +106,8 @@ impl App {
         pane.selected = rows.get(index).cloned();
     }
 
-    /// Gives the paging keys to the focused causes panel if it is longer than its pane. Returns false if the
-    /// key keeps its usual meaning.
+    /// Scrolls the causes panel with a paging key if the panel is focused and its content overflows. Returns
+    /// whether the key was handled.
     pub(super) fn try_scroll_causes(&mut self, key: Key) -> bool {
         let Some(session) = self.ui.session.as_deref() else { return false };
         let is_paging = matches!(key, Key::Home | Key::End | Key::PageUp | Key::PageDown);
@@ -115,7 +115,7 @@ impl App {
             return false;
         }
         let (columns, rows) = self.ui.display.size;
-        // On the largest screens the panel shares its column with the notes.
+        // On the largest screens the panel shares its column with the notes, so it has only half the rows.
         let is_shared =
             tier_for_screen_size(self.ui.display.size) == SizeTier::Huge && session.has_notes();
         let page = self.cached_page(Focus::Why);
@@ -297,7 +297,8 @@ impl App {
         }
     }
 
-    /// The member that the headline of an election names, unless the user has selected something.
+    /// The etcd member mentioned in the Raft election's headline, or `None` if the user has selected
+    /// something.
     fn unselected_election_subject(&mut self) -> Option<Target> {
         let session = self.ui.session.as_deref()?;
         if session.focus == Focus::Why || session.pane_for_focus(Focus::Main).selected.is_some() {

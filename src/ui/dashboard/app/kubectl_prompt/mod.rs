@@ -1,4 +1,4 @@
-//! The prompt of the student's shell: keys, output and the clock.
+//! The prompt of the student's shell: handles key presses, shows output and advances the clock for commands.
 
 use std::collections::VecDeque;
 
@@ -25,8 +25,8 @@ mod terminal_access;
 
 /// The length of the command prefix used as a branch name.
 const BRANCH_NAME_CHARS: usize = 40;
-/// The dashboard commands that stay available on an empty line while a kubectl command is waiting, unless
-/// their key could begin a command, as `.` does. Other key presses type the next command.
+/// The dashboard commands whose keys still work on an empty input line while a kubectl command is waiting.
+/// Keys that could begin a shell command, such as `.`, and all other keys are typed into the input line.
 const COMMANDS_WHILE_WAITING: [Command; 8] = [
     Command::Play,
     Command::Faster,
@@ -46,7 +46,7 @@ pub(super) struct KubectlPrompt {
     greeted: Option<usize>,
     editor: LineEditor,
     output: Scrollback,
-    /// Started when the prompt first opens.
+    /// The shell, which is started when the prompt first opens.
     shell: Option<Workstation>,
     /// The exercise that the shell belongs to.
     exercise_id: Option<String>,
@@ -84,7 +84,7 @@ impl KubectlPrompt {
         !matches!(self.status(), Status::Ready | Status::Reading)
     }
 
-    /// Whether the next line continues a command or goes to a program.
+    /// Whether the next line is a continuation line or standard input for a running program.
     pub(super) fn is_reading(&self) -> bool {
         self.status() == Status::Reading
     }
@@ -117,7 +117,7 @@ impl KubectlPrompt {
         self.editor.take_line();
     }
 
-    /// Echoes a command that does not go to the shell.
+    /// Echoes a command that is handled outside the shell.
     pub(super) fn echo_command(&mut self, line: &str) {
         self.output.begin_command();
         self.print(Role::Strong, &format!("$ {line}"));
@@ -189,7 +189,7 @@ impl KubectlPrompt {
         }
     }
 
-    /// Gives the open prompt a shell that belongs to this exercise.
+    /// Discards the shell if it belongs to another exercise, and starts a shell if the open prompt needs one.
     pub(super) fn prepare_shell(&mut self, ui: &UiState, exercise: Option<&Exercise>) {
         let id = exercise.map(|exercise| &exercise.id);
         if self.exercise_id.as_ref() != id {
@@ -280,8 +280,8 @@ impl KubectlPrompt {
         }
     }
 
-    /// Handles a key press, or returns the dashboard command that it stands for. `height` is the number of
-    /// visible output rows.
+    /// Handles a key press, or returns the dashboard command that is bound to the key. `height` is the number
+    /// of visible output rows.
     pub(super) fn handle_key(
         &mut self,
         ui: &mut UiState,

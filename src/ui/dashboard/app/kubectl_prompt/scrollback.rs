@@ -45,7 +45,7 @@ impl Scrollback {
         self.is_unfinished = false;
     }
 
-    /// Prints a sentence, broken between words.
+    /// Prints text with word wrapping.
     pub(super) fn print_wrapped(&mut self, role: Role, text: &str, columns: usize) {
         for row in WordWrapper::new(columns, |text| text.chars().count()).join(text.split(' '), " ")
         {
@@ -121,14 +121,14 @@ impl Scrollback {
     }
 }
 
-/// The rows of a line, of which there is at least one. As in a terminal, spaces stay and a long word is split.
+/// Wraps a line into one or more rows. As in a terminal, spaces are preserved and long words are split.
 fn split_into_rows(line: &str, columns: usize) -> Vec<String> {
     if line.is_empty() {
         return vec![String::new()];
     }
     let mut wrapper = WordWrapper::new(columns, cell_count);
     for word in line.split_inclusive(' ') {
-        // Every frame counts the rows of all lines, so the common case is quick.
+        // Fast path for a word that fits in the row. This function runs for every line in every frame.
         if wrapper.used_width() + cell_count(word) <= columns {
             wrapper.push("", word);
             continue;

@@ -1,4 +1,5 @@
-//! The prompt for a host that has its own terminal emulator, where no key is a dashboard shortcut.
+//! Access to the prompt for a host that has its own terminal emulator. Dashboard shortcuts do not apply
+//! there.
 
 use crate::dashboard::app::App;
 use crate::dashboard::key_press::KeyPress;

@@ -195,7 +195,8 @@ impl LessonNavigator {
         if paginate(&combined, index, ui.display.size).len() == 1 { combined } else { paragraphs }
     }
 
-    /// Reminds the learner of an open prediction, or else of what they have just read.
+    /// Builds the text shown during playback: the pending prediction, or else the text that the learner has
+    /// just read.
     fn build_paragraphs_while_watching(
         &self,
         ui: &UiState,
@@ -329,7 +330,7 @@ impl LessonNavigator {
     }
 }
 
-/// A prediction's question, without the words that ask for a prediction.
+/// The paragraphs of a prediction's question, without the `PredictLead` prefix.
 fn question_paragraphs(
     guide: &GuidedPath,
     prediction: &Prediction,

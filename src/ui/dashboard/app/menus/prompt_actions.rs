@@ -312,7 +312,8 @@ impl App {
         match kind {
             PromptKind::Settings => self.ui.open_settings_menu(),
             PromptKind::Setting(name) => {
-                // A duration is typed with its unit, but a flag that is named in seconds takes a bare number.
+                // Use a different label for flags whose name ends in "seconds", because they take a plain
+                // number. Other durations are entered with a unit.
                 let is_seconds = name.ends_with("-seconds") || name.ends_with("Seconds");
                 let label = if is_seconds {
                     DashboardText::SecondsLabel

@@ -178,7 +178,8 @@ impl App {
         }
     }
 
-    /// The keys that act on the causes panel come first, so that they fit on a narrow bar.
+    /// The key hints for the causes panel. The panel's own keys are listed first, so that they fit on a
+    /// narrow key bar.
     fn causes_key_hints(&self) -> Vec<KeyHint> {
         let first = [Command::Out, Command::Fork, Command::Panel];
         let rest = BINDINGS.iter().map(|row| row.command).filter(|key| !first.contains(key));

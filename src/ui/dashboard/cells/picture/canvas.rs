@@ -118,7 +118,8 @@ impl PictureCanvas<'_> {
             return Style::new().remove_modifier(reset).add_modifier(bold | reversed | dim);
         };
         let reset = Modifier::BOLD | Modifier::REVERSED | Modifier::UNDERLINED;
-        // Red is dark in a light theme and light in a dark one, so text on it takes a background colour.
+        // Draw text on a red background in the theme's background colour, for contrast. The red is dark in a
+        // light theme and light in a dark theme.
         let tint =
             if (tint, background) == (Tint::OnHeld, Some(Tint::Lost)) { Tint::Band } else { tint };
         let style = Style::new().fg(palette.colour(tint)).remove_modifier(reset).add_modifier(bold);

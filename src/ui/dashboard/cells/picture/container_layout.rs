@@ -43,7 +43,7 @@ pub(super) fn draw_containers(
     }
 }
 
-/// The cards in one row, the height of a card, and the height of all rows.
+/// Returns the number of cards per row, the height of a card, and the total height of all rows.
 fn card_grid(width: usize, pod: &ConnectionChain) -> (usize, usize, usize) {
     let count = pod.containers.len();
     let per_row = (width.saturating_sub(7) / (MIN_CARD_WIDTH + 1)).clamp(1, count.max(1));
@@ -51,7 +51,8 @@ fn card_grid(width: usize, pod: &ConnectionChain) -> (usize, usize, usize) {
     (per_row, card_height, count.div_ceil(per_row) * card_height)
 }
 
-/// Returns the height of the pod's box. Unless the cards of all pods fit, each container gets one line.
+/// Draws a pod's box and returns its height. If the cards of all pods do not fit, each container is drawn as
+/// a single line instead of a card.
 fn draw_pod(
     canvas: &mut PictureCanvas<'_>,
     pod: &ConnectionChain,

@@ -50,7 +50,7 @@ pub(super) struct PictureBounds {
 const GUIDED_SCREEN_ROWS: u16 = 24;
 /// The column where the headline starts, after the clock.
 const INDENT: usize = 15;
-/// Below this width, as on a phone, a long summary takes the place of the detail.
+/// Below this width, as on a phone, a long headline summary also uses the row of the detail text.
 const NARROW_COLUMNS: usize = 56;
 
 /// Draws the clock, the summary, and either the last step's effect or further detail.
@@ -193,7 +193,8 @@ pub(super) fn draw_log_and_get_bounds(
     for (row, entry) in (bottom - 4..bottom - 1).zip(log) {
         canvas.draw_right_aligned(12, row, &entry.at, Tint::Quiet);
         let width = canvas.width().saturating_sub(17);
-        // Beside the notes there may be no room for the wait and its setting in parentheses.
+        // If the entry is too wide, as it may be beside the notes, drop the parenthesized wait and its
+        // setting.
         let short = entry.text.rsplit_once(" (").filter(|_| display_width(&entry.text) > width);
         let text = truncate(short.map_or(&entry.text, |(short, _)| short), width);
         canvas.draw_text(15, row, &text, Tint::Quiet);
@@ -202,14 +203,15 @@ pub(super) fn draw_log_and_get_bounds(
     PictureBounds { top: 3, bottom: bottom - 5 }
 }
 
-/// The start of the notes, if the picture is the only panel.
+/// The first sentences of the notes, which are shown if the picture is the only panel.
 pub(crate) fn guiding_sentences(screen: &Screen) -> Option<&[Text]> {
     let [panel] = &screen.panels[..] else { return None };
     let Block::Prose(sentences) = panel.spare.first()?.blocks.first()? else { return None };
     (panel.page.picture().is_some() && screen.size.1 >= GUIDED_SCREEN_ROWS).then_some(sentences)
 }
 
-/// Draws as many whole sentences as fit the last two rows, and returns the rows above them.
+/// Draws as many whole sentences as fit in the last two rows, and returns the remaining bounds for the
+/// picture.
 pub(super) fn draw_guiding_sentence(
     canvas: &mut PictureCanvas<'_>,
     screen: &Screen,

@@ -1,4 +1,4 @@
-//! The wording of a finding in the map's headline, which has room for one short sentence and its reason.
+//! The headline text for each finding. The map's headline has room for one short sentence and a reason.
 
 use crate::api::Kind;
 use crate::dashboard::page_model::Target;

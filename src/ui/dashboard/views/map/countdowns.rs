@@ -1,4 +1,5 @@
-//! Places the running timeouts on the map: tolerations, grace periods, back-offs and detach timeouts.
+//! Adds countdowns to the map for running timeouts: tolerations, grace periods, back-offs and detach
+//! timeouts.
 
 use crate::api::{Kind, Object, ObjectKey};
 use crate::dashboard::page_model::Target;

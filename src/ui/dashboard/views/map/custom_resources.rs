@@ -12,7 +12,8 @@ use super::pod_states::display_name;
 
 const CARDS_MAX: usize = 4;
 
-/// Builds cards for the first custom resources. Those of the Gateway API have no place among the machines.
+/// Builds cards for up to `CARDS_MAX` custom resources. Gateway API resources are excluded, because they do
+/// not belong in the view of the machines.
 pub(in crate::dashboard::views) fn build_cards(cx: &ViewContext<'_>) -> Vec<ObjectCard> {
     let model = &cx.seen.model;
     let kinds = model.all(Kind::CustomResourceDefinition).filter_map(|object| {
@@ -44,7 +45,7 @@ fn build_card(cx: &ViewContext<'_>, object: &Object) -> ObjectCard {
     card
 }
 
-/// Names a custom resource that lacks pods while its operator does not run.
+/// Describes a custom resource that has too few ready pods while its operator is not running.
 pub(super) fn describe_missing_operator(cx: &ViewContext<'_>) -> Option<String> {
     let lacks_pods = |object: &&Object| {
         let [ready, wanted] = pod_counts(cx, object);
@@ -60,7 +61,7 @@ fn title(object: &Object) -> String {
     format!("{} {}", object.kind().name(), display_key(&object.key()))
 }
 
-/// The number of ready pods of a Prometheus or an Alertmanager, and the number that it asks for.
+/// The ready and desired pod counts of a Prometheus or Alertmanager resource.
 fn pod_counts(cx: &ViewContext<'_>, object: &Object) -> [usize; 2] {
     let pods = cx.seen.model.pods_of(Kind::StatefulSet, &set_of(object));
     let replicas = object.meta().rest.at("/spec/replicas").and_then(serde_json::Value::as_u64);

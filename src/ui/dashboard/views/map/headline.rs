@@ -1,6 +1,6 @@
-//! The headline of the map: the most severe finding of the diagnosis, and what it means for the clients.
+//! The headline of the map: the most severe finding of the diagnosis, and its impact on clients.
 //!
-//! Invariant: the headline says that all is well only if the diagnosis is empty.
+//! Invariant: the headline reports a healthy cluster only if the diagnosis has no findings.
 
 use crate::dashboard::picture::{
     ClusterPicture, ElementState, Headline, Layer, LayerKind, NodeView, PodDisplayState,
@@ -25,7 +25,7 @@ pub(super) fn build_headline(
     let (pods, orders) = (describe_pods(cluster, lang), describe_failing_orders(cluster, lang));
     let is_changing = pods.0 != PictureHeadline::Calm.text(lang);
     let shows_configuration = matches!(&cluster.layer, Layer::Chains(chains) if chains.subject == LayerKind::Configuration);
-    // The map does not draw control plane machines, but shows their components.
+    // Skip findings about control plane machines, because the map shows only their components.
     let is_drawn = |finding: &&Finding| {
         let is_node = |node: &NodeView| finding.object.iter().any(|(_, key)| key.name == node.name);
         !matches!(finding.condition, Condition::Machine(_)) || cluster.nodes().any(is_node)
@@ -89,7 +89,7 @@ fn is_second_problem(first: &Finding, other: &Finding) -> bool {
     ) && other.condition != first.condition;
     // If the quorum is lost, the stopped members are the cause of the first problem and not a second problem.
     let has_quorum = first.condition > Condition::EtcdUnreachable;
-    // A user waits for a drain, so a blocked one is always reported.
+    // Always report a blocked drain, because a user is waiting for it to finish.
     matches!(other.condition, Condition::DrainBlocked(_))
         || is_outage && is_independent
         || is_outage && has_quorum && matches!(other.condition, Condition::MemberDown { .. })
@@ -97,14 +97,15 @@ fn is_second_problem(first: &Finding, other: &Finding) -> bool {
             && matches!(other.condition, Condition::ComponentUnauthorized(_))
 }
 
-/// The current step of the pod whose startup the components layer follows.
+/// The current startup step of the pod that the components layer tracks.
 fn pod_startup(cluster: &ClusterPicture) -> Option<String> {
     let Layer::Components(components) = &cluster.layer else { return None };
     let startup = components.startup.as_ref()?;
     (startup.current_step().is_some() && !startup.is_stuck).then(|| startup.summary.clone())
 }
 
-/// Describes the route on which all orders are lost, and whether the route of the pages still works.
+/// Describes the client route on which all order requests fail, and whether page views through the same entry
+/// point still succeed.
 fn describe_failing_orders(cluster: &ClusterPicture, lang: Lang) -> Option<String> {
     let mut routes = cluster.routes.iter();
     let route = routes.find(|route| route.hops.len() > 1 && route.state == ElementState::Lost)?;
@@ -122,7 +123,7 @@ fn describe_failing_orders(cluster: &ClusterPicture, lang: Lang) -> Option<Strin
     Some(key.fill(lang, &[("name", name)]))
 }
 
-/// Counts the pods that run, start and stop.
+/// Builds a headline from the numbers of running, starting and terminating pods.
 fn describe_pods(cluster: &ClusterPicture, lang: Lang) -> HeadlineText {
     let all_pods = || cluster.nodes().flat_map(|node| &node.pods).filter(|pod| !pod.is_completed());
     let terminating = all_pods().filter(|pod| pod.look == PodDisplayState::Ends).count();
@@ -132,7 +133,8 @@ fn describe_pods(cluster: &ClusterPicture, lang: Lang) -> HeadlineText {
     let desired = pods.saturating_add(cluster.missing);
     let count = [("pods", desired.to_string()), ("ready", ready.to_string())];
     if ready < desired {
-        // kubectl shows Running before the program in the container responds.
+        // Also count starting pods whose status is Running, to match kubectl, which shows Running before the
+        // application responds.
         let running = ready
             + all_pods()
                 .filter(|pod| {

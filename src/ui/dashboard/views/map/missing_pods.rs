@@ -63,7 +63,7 @@ pub(super) fn replica_shortage(cx: &ViewContext<'_>, finding: &Finding) -> Optio
         finding.object.as_ref().filter(|_| finding.condition == Condition::CreationRejected)?;
     let workload = cx.seen.model.get(*kind, key)?;
     let [all, wanted] = replica_counts(cx, workload)?;
-    // In a rollout, only pods with the new template are missing.
+    // During a rollout the total may already be reached, so count only the pods with the new template.
     let updated = workload.progress().and_then(|progress| u64::try_from(progress.updated).ok());
     let have = updated.filter(|_| all >= wanted).unwrap_or(all);
     let mut causes = finding.reasons.iter().filter_map(|reason| reason.object.as_ref());

@@ -80,7 +80,7 @@ pub fn pod_interior(key: &ObjectKey) -> Target {
     Target::Named(format!("containers/{}/{}", key.namespace, key.name))
 }
 
-/// The pod of a page that `pod_interior` names.
+/// The inverse of `pod_interior`: returns the pod whose containers the page shows.
 fn opened_pod(target: &Target) -> Option<Target> {
     let Target::Named(name) = target else { return None };
     let (namespace, name) = name.strip_prefix("containers/")?.split_once('/')?;

@@ -32,7 +32,8 @@ const WAITING_MAX: usize = 200;
 const NODES_WITH_COMPLETED_MAX: usize = 6;
 /// The maximum number of completed pods on a node, so that a CronJob does not fill it.
 const COMPLETED_MAX: usize = 2;
-/// Completed pods fill a node only up to this many pods, so that they displace no running pod.
+/// Completed pods are drawn on a node only until it shows this many pods in total, so that they never
+/// displace a running pod.
 const PODS_WITH_COMPLETED_MAX: usize = 6;
 
 /// The actual state of a node's pods, regardless of what has been reported.
@@ -102,7 +103,7 @@ fn is_completed(pod: &Pod) -> bool {
         && PodState::of(pod).word == "Completed"
 }
 
-/// Whether a probe keeps a working program from being ready.
+/// Whether the pod is not ready because of a failing probe, even though its application works.
 fn has_failing_probe(cx: &ViewContext<'_>, pod: &Pod) -> bool {
     let finding = diagnose_object(cx.run, (Kind::Pod, &pod.metadata.key()), cx.lang);
     let reason = finding.as_ref().and_then(|finding| finding.reasons.first());
@@ -138,7 +139,7 @@ fn display_state(object: &Pod, activity: PodActivity) -> Option<PodDisplayState>
         {
             PodDisplayState::Broken
         }
-        // A running init container does not mean that the application has started.
+        // Show the pod as starting while an init container runs, because the application has not started yet.
         PodActivity::Works(_) if state.word == "PodInitializing" => PodDisplayState::Starts(500),
         PodActivity::Works(wait) if wait > OVERLOAD_LATENCY => PodDisplayState::Full,
         PodActivity::Works(_) => PodDisplayState::Works,

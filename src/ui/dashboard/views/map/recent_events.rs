@@ -64,7 +64,8 @@ pub(in crate::dashboard::views) fn latest_event_entries(
     found.into_iter().map(|(id, entry)| with_wait(cx, id, entry)).collect()
 }
 
-/// Adds the timeout that ended in an event: a node's grace period, a toleration or an election timeout.
+/// Appends the timeout that triggered an event to its text: a node's grace period, a toleration or an
+/// election timeout.
 fn with_wait(cx: &ViewContext<'_>, id: FactId, mut entry: RecentEvent) -> RecentEvent {
     let fact = cx.seen.facts.get(id).filter(|_| !cx.hides_answers);
     let fields = fact.map(|fact| describe_fact(fact, &cx.seen.directory)).unwrap_or_default();

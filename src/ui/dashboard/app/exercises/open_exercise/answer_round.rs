@@ -13,7 +13,7 @@ use super::super::Exercises;
 
 #[derive(Debug, Default)]
 pub(super) struct AnswerRound {
-    /// The questions after the one in the box.
+    /// The questions that remain after the current question.
     remaining: Vec<String>,
     /// Whether the box has closed automatically, in which case the learner may still be typing answers.
     is_over: bool,
@@ -22,8 +22,8 @@ pub(super) struct AnswerRound {
 }
 
 impl Exercises {
-    /// Asks `first`, and then each question that is unanswered or not known to be right. Returns false if
-    /// there is none.
+    /// Starts a round of questions with `first`, followed by each question that is unanswered or not yet
+    /// graded as correct. Returns false if there is no question to ask.
     pub(super) fn begin_answer_round(&mut self, ui: &mut UiState, first: Option<&str>) -> bool {
         let Some(session) = &mut self.exercise_session else { return false };
         let is_due = |name: &String| match &session.status {
@@ -31,7 +31,7 @@ impl Exercises {
                 [] => !attempt.verdict.lines.iter().any(|line| line.held && line.name == *name),
                 open => open.contains(name),
             },
-            // The learner may begin before the file has been read.
+            // Allow a round to start before grading has finished, unless a round has just ended.
             GradingStatus::Judging => !session.round.is_over,
             GradingStatus::Wrong(_) => false,
         };
@@ -67,7 +67,8 @@ impl Exercises {
         }
     }
 
-    /// Whether a round has just ended, or the task in focus still waits for the right answers.
+    /// Whether letter keys are answer input rather than hot keys. This is the case just after a round of
+    /// questions, and while the focused task still needs correct answers.
     pub(crate) fn are_letters_answers(&self, ui: &UiState) -> bool {
         let Some(session) = &self.exercise_session else { return false };
         let is_waiting = self.has_questions()

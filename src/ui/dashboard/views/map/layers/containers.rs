@@ -1,4 +1,4 @@
-//! Builds the containers layer: the inside of each pod, as its kubelet reports it.
+//! Builds the containers layer, which shows each pod's containers with the status that the kubelet reports.
 
 use crate::api::pod::{ContainerStatus, Probe, RestartPolicy};
 use crate::api::{Container, Pod};
@@ -11,7 +11,7 @@ use crate::ui_texts::{Key as _, Lang};
 use super::super::opened_pod;
 use super::{OBJECTS_MAX, pod_tile, target_pod};
 
-/// The pod that the user has opened, or else the pods of all applications.
+/// Builds the diagram of the pod that the user has opened, or of all application pods if no pod is open.
 pub(super) fn build_pod_diagrams(
     cx: &ViewContext<'_>,
     cluster: &ClusterPicture,
@@ -39,7 +39,7 @@ fn pod_diagram(cluster: &ClusterPicture, pod: &Pod, lang: Lang) -> ConnectionCha
         let status = statuses().find(|status| status.name == container.name);
         let mut card = container_card((role, container), status, lang);
         if tile.state == ElementState::Lost {
-            // The node is lost, so the kubelet's last report is out of date.
+            // The node is lost, so hide the container state and probe results that its kubelet last reported.
             (card.state, card.lines[1]) =
                 (ElementState::Lost, LayerLabel::ContainerLost.text(lang).to_owned());
             card.lines.iter_mut().for_each(|line| *line = line.replace(" ✔", "").replace(" ✖", ""));
@@ -58,7 +58,7 @@ fn pod_diagram(cluster: &ClusterPicture, pod: &Pod, lang: Lang) -> ConnectionCha
     ConnectionChain { card, containers, ..ConnectionChain::default() }
 }
 
-/// The lines are the name, the state, the restarts, the last exit and the probes.
+/// Builds a container's card, with lines for its name, state, restart count, last exit and probes.
 fn container_card(
     (role, container): (LayerLabel, &Container),
     status: Option<&ContainerStatus>,
@@ -82,7 +82,8 @@ fn container_card(
     let running = status.filter(|status| status.state.running.is_some());
     let has_started = running.map(|status| status.started == Some(true));
     let is_ready = running.filter(|_| has_started == Some(true)).map(|status| status.ready);
-    // The status does not report liveness: a failure shows as a restart.
+    // The liveness probe has no result, because the container status does not report it. A liveness failure
+    // is visible only as a restart.
     let probes = [
         (LayerLabel::StartupProbe, container.startup_probe.as_ref(), has_started),
         (LayerLabel::ReadinessProbe, container.readiness_probe.as_ref(), is_ready),
@@ -98,7 +99,7 @@ fn container_card(
     ObjectCard { kind: role.text(lang).to_owned(), lines, state, ..ObjectCard::default() }
 }
 
-/// `None` while the container waits for those before it.
+/// Returns a container's display state and label, or `None` while it is waiting for earlier init containers.
 fn describe_state(
     role: LayerLabel,
     status: &ContainerStatus,

@@ -67,7 +67,8 @@ fn build_ingress_diagram(
     }
 }
 
-/// The pods of the controller of an Ingress, or `None` if no workload of the cluster is that controller.
+/// The pods of the Ingress's controller, or `None` if the controller does not run as a workload in the
+/// cluster.
 fn controller_pods<'s>(cx: &ViewContext<'s>, rules: &IngressRules) -> Option<Vec<&'s Pod>> {
     let model = &cx.seen.model;
     let mut table = IngressTable::default();
