@@ -95,8 +95,8 @@ impl OpenClientRequests {
                 RequestOutcome::Hangs => self.queued.push((id, request)),
                 RequestOutcome::Stream(head, stream) => {
                     outputs.push((id, ClientOutput::Head(head)));
-                    // The awaited revision dates from before a rewind. Waiting for it would skip the changes
-                    // up to that revision, so the watch expires instead.
+                    // The watch waits for a revision from before a rewind. Expire the watch, because waiting
+                    // would skip the changes up to that revision.
                     if stream
                         .awaited_revision()
                         .is_some_and(|awaited| awaited <= self.highest_revision)

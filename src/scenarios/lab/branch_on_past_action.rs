@@ -1,5 +1,5 @@
 //! Starts a new timeline branch when the user performs an action after rewinding. A write from an API client
-//! has the same effect. Also looks ahead for the answer to the action.
+//! has the same effect. Also simulates ahead to find out whether the cluster will reject the action.
 
 use crate::api::Str;
 use crate::cluster::Cluster;
@@ -11,7 +11,7 @@ use super::action_journal::UserAction;
 use super::run::Run;
 use super::timeline::Timeline;
 
-/// How far a copy of the simulation runs to learn the answer to a command.
+/// How far a copy of the simulation runs ahead to get the result of a command.
 const LOOKAHEAD: Span = Span::secs(1);
 
 /// An observer that collects the commands that finish, each with its error if it failed.
@@ -47,15 +47,15 @@ fn command_error(run: &Run, before: Sim<Cluster>) -> Option<Str> {
     answers.into_iter().find_map(|(_, error)| error)
 }
 
-/// The error of the request that is the last user action.
+/// Runs ahead and returns the error response, if any, to the last user action, which must be an API request.
 fn request_error(mut run: Run) -> Option<Str> {
     run.play_on(LOOKAHEAD);
     run.response_for(run.actions().len().checked_sub(1)?)?.error().map(Into::into)
 }
 
 impl Timeline {
-    /// Like `act_on_new_branch`, but also returns the error with which the cluster is about to answer the
-    /// action. The clock does not wait for that answer.
+    /// Like `act_on_new_branch`, but also returns the error if the cluster will reject the action. The error
+    /// is found in a copy of the simulation, so the clock does not advance.
     #[doc(hidden)]
     pub fn act_and_foresee_rejection(
         &mut self,

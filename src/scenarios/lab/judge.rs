@@ -270,7 +270,7 @@ impl ExpectationEvaluator {
         self.cases.get(number)?.counters.unmeasured_client()
     }
 
-    /// Whether the expectation at index `number` has counted a request.
+    /// Whether the expectation at index `number` has recorded at least one request.
     pub(super) fn has_requests(&self, number: usize) -> bool {
         self.cases.get(number).is_some_and(|case| !case.counters.is_empty())
     }

@@ -85,7 +85,7 @@ impl KubectlSession {
         KubectlSession { invocation, has_shell: true, ..self }
     }
 
-    /// What a waiting command needs from its shell: input, files or a port.
+    /// Returns the I/O request that the command is waiting for its shell to handle: input, files or a port.
     pub fn shell_request(&self) -> Option<&IoRequest> {
         if let SessionState::AskingShell(request) = &self.state { Some(request) } else { None }
     }
@@ -95,7 +95,8 @@ impl KubectlSession {
         self.state = SessionState::Ready(reply);
     }
 
-    /// Answers [`KubectlSession::shell_request`] for a caller without input, files and ports.
+    /// Replies to [`KubectlSession::shell_request`] with end of input or an error, for callers that cannot
+    /// provide input, files or ports.
     pub fn decline(&mut self) {
         self.state = match self.shell_request() {
             None => return,
@@ -190,7 +191,8 @@ impl KubectlSession {
         (String::from_utf8_lossy(&stdout).into_owned(), stderr)
     }
 
-    /// Like [`KubectlSession::take_output`], for a pipe or a file.
+    /// Like [`KubectlSession::take_output`], but returns stdout as raw bytes, for writing to a pipe or a
+    /// file.
     pub fn take_raw_output(&mut self) -> (Vec<u8>, String) {
         (std::mem::take(&mut self.stdout), std::mem::take(&mut self.stderr))
     }

@@ -1,4 +1,4 @@
-//! Finds the steps of a plan that reached no target or could have no effect.
+//! Finds the steps of a plan whose target did not exist or that could have no effect.
 //!
 //! | File | Contents |
 //! |---|---|
@@ -37,7 +37,7 @@ pub(super) use preconditions::Preconditions;
 #[doc(hidden)]
 pub const MAY_MISS: &str = "[may miss]";
 
-/// The titles of the scenarios that storms saved before [`MAY_MISS`] existed.
+/// The title prefixes of the scenarios that storms (random fault runs) saved before [`MAY_MISS`] existed.
 const STORM_TITLES: [&str; 2] = ["A storm's violation of ", "Fırtınanın bulduğu ihlal: "];
 
 /// Why a step had no effect.
@@ -49,7 +49,7 @@ pub(super) struct Miss {
     suggestion: Option<String>,
 }
 
-/// What a run records when it executes a step of its plan.
+/// The record of one executed step of the plan.
 #[derive(Clone, Debug)]
 pub(super) struct ExecutedStep {
     /// The step's index in the plan.
@@ -139,7 +139,8 @@ impl StepFindings {
     fn add(&mut self, miss: &Miss, step: &PlannedStep, plan: &Plan) {
         if !all_steps_may_miss(plan) && !may_miss(step) {
             let mut miss = miss.clone();
-            // Applying twice is the usual test of idempotence.
+            // Applying a manifest twice is a common test of idempotence, so use the message that explains how
+            // to allow it.
             if miss.reason == MissReason::Unchanged && !step.objects.is_empty() {
                 miss.reason = MissReason::UnchangedManifest;
             }
@@ -192,7 +193,8 @@ fn is_unobserved_fault(step: &PlannedStep, plan: &Plan) -> bool {
     is_fault && !is_exempt && plan.expect.iter().all(|expectation| has_closed(&expectation.value))
 }
 
-/// Whether a later step can still affect an outcome. Once `eventually` or `before` has held, it cannot.
+/// Whether a late step can still affect an outcome. This is false if the plan has only `eventually` and
+/// `before` expectations, because their outcomes are final once they pass.
 fn depends_on_later_steps(plan: &Plan) -> bool {
     let mut all = plan.expect.iter().map(|expectation| &expectation.value);
     plan.is_bare
@@ -204,8 +206,9 @@ fn all_steps_may_miss(plan: &Plan) -> bool {
 }
 
 /// Whether the step is allowed to have no effect: it is tagged, was generated, or was recorded in a live
-/// session. A session stamps each action with the next nanosecond, so the time also identifies the sessions
-/// and links of earlier releases.
+/// session. A recorded step is recognized by its time, which is not a whole microsecond because a session
+/// schedules each action at the next nanosecond. This also works for sessions and links from earlier
+/// releases.
 fn may_miss(step: &PlannedStep) -> bool {
     step.note.contains(MAY_MISS)
         || step.action.span == Span::default()

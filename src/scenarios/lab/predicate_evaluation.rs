@@ -144,7 +144,8 @@ fn check_all_matches(
     check: impl Fn(&Object) -> Evaluation,
 ) -> Evaluation {
     let derived = derived_endpoints(target, model);
-    // The addresses in the stored version of derived Endpoints are outdated.
+    // If an Endpoints object is computed from EndpointSlices, skip its stored copy, whose addresses are
+    // stale.
     let stored = matching_objects(target, model)
         .filter(|object| derived.iter().all(|other| other.meta().name != object.meta().name));
     let mut results = stored.chain(&derived).map(|object| (object, check(object)));
@@ -251,7 +252,8 @@ fn check_replicas(spec: &Replicas, model: &CommittedState, available: bool) -> E
 
 fn is_ready(object: &Object) -> bool {
     if let Object::Pod(pod) = object {
-        // On a lost node the container statuses stay ready, and only the pod's condition changes.
+        // Do not rely on the container statuses alone. On an unreachable node they stay ready, and only the
+        // pod's `Ready` condition changes.
         let has_exited =
             pod.status.container_statuses.iter().any(|status| status.state.terminated.is_some());
         return pod.is_ready() || pod.is_well() && (has_exited || pod.is_terminal());

@@ -35,7 +35,8 @@ pub fn describe_expectation(expectation: &Expectation, lang: Lang) -> String {
     let window = |from: Span, until: Option<Span>| describe_window(from, until, lang);
     let describe = |key: ExpectationText, predicate: &Predicate, window: String| {
         let is_negated = key == ExpectationText::Never;
-        // "At any time" can follow only a single negative clause.
+        // The `Never` template says "at any time", which reads correctly only after a single negative clause.
+        // For a compound predicate, use the `Always` template with the negated predicate.
         let is_simple =
             !matches!(predicate, Predicate::All(_) | Predicate::Any(_) | Predicate::Not(_));
         let key = if is_negated && !is_simple { ExpectationText::Always } else { key };

@@ -93,7 +93,8 @@ pub fn rows(object: &Object, model: &CommittedState, lang: Lang) -> Vec<(&'stati
     rows.into_iter().map(|(label, value)| (label.text(lang), value)).collect()
 }
 
-/// The volume of a claim, or of each claim of a pod. The diagnosis explains a claim that has none.
+/// Describes the volume that is bound to a claim, or to each claim of a pod. Unbound claims are skipped,
+/// because the diagnosis reports them.
 fn bound_claims(object: &Object, model: &CommittedState, lang: Lang) -> Vec<String> {
     let meta = object.meta();
     let mut names: Vec<Str> =
@@ -274,7 +275,8 @@ fn pull_error<'m>(pod: &Pod, model: &'m CommittedState) -> Option<&'m str> {
     failed.max_by_key(|event| event.last_timestamp).map(|event| event.message.as_str())
 }
 
-/// The message about the probe that ended a container's last run. The status shows only an exit code, often 0.
+/// Returns the Event message about the failed probe that made the kubelet kill a container. The container
+/// status shows only an exit code, often 0.
 pub(super) fn failed_probe<'m>(pod: &Pod, model: &'m CommittedState) -> Option<&'m str> {
     let mut statuses =
         pod.status.init_container_statuses.iter().chain(&pod.status.container_statuses);

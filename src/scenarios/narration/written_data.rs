@@ -242,7 +242,8 @@ pub fn database_pods<'s>(run: &Run, observation: &'s Observation) -> Vec<&'s Pod
     pods.filter(|pod| !pod.metadata.is_terminating() && !pod.is_terminal()).collect()
 }
 
-/// The database Service whose orders were lost, because more storage locations hold orders than it has pods.
+/// Returns the database Service if it has lost orders. A loss is detected when orders are stored in more
+/// locations than the database has pods.
 pub fn database_with_lost_orders<'s>(
     run: &'s Run,
     observation: &Observation,

@@ -37,12 +37,12 @@ pub struct FinishedRequest {
     pub client: Str,
     pub sent: SimTime,
     pub ended: SimTime,
-    /// The name of the pod that the rules selected.
+    /// The name of the pod that the Service's proxy rules selected.
     pub pod: Option<Str>,
     pub is_lost: bool,
     /// Whether the client gave up waiting, for a pod or for DNS.
     pub timed_out: bool,
-    /// Whether a pod on the client's node served it.
+    /// Whether the request was served by a pod on the client's own node.
     pub is_node_local: bool,
 }
 

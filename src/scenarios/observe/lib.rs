@@ -216,7 +216,7 @@ impl Observation {
         &self.journal
     }
 
-    /// The commands that have no answer yet, each with the time at which it began.
+    /// The commands that have not finished yet, each with its start time.
     #[doc(hidden)]
     pub fn pending_commands(&self) -> &[(SimTime, Str)] {
         &self.pending_commands

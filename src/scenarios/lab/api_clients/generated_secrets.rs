@@ -1,5 +1,5 @@
-//! Supplies the Secrets that programs installed by API clients would generate, as `prova run` does for
-//! manifests.
+//! Creates the Secrets that a program would generate in a real cluster after an API client installs it.
+//! `prova run` does the same for manifests.
 
 use prova_apimachinery::message::Request;
 
@@ -39,13 +39,13 @@ impl GeneratedSecrets {
                 || is_to(&["/apps/", "/pods"]) && mentions_secret());
     }
 
-    /// Forgets the objects of an abandoned branch.
+    /// Clears the stored Helm hook objects, because they belong to the timeline branch that the rewind left.
     pub(super) fn on_rewind(&mut self) {
         self.hooks.clear();
         self.is_stale = false;
     }
 
-    /// The requests that create the Secrets that are now needed.
+    /// Returns the API requests that create the missing Secrets.
     pub(super) fn take_requests(&mut self, run: &Run) -> Vec<Request> {
         if !std::mem::take(&mut self.is_stale) {
             return Vec::new();

@@ -62,8 +62,9 @@ impl CachedPredicate {
         }
     }
 
-    /// Returns an object that satisfies a leaf on its own, if the predicate would differ from `wanted` when
-    /// one matching object were enough to satisfy each pattern.
+    /// Returns an object that satisfies a leaf predicate on its own. The object is returned only if the whole
+    /// predicate would differ from `wanted` with each name pattern read as "any object" instead of "all
+    /// objects".
     pub(super) fn find_partial_match(
         &mut self,
         wanted: bool,

@@ -44,8 +44,8 @@ pub(super) struct ExpectationState {
     /// Set while a command in flight can still revoke the outcome of `eventually`.
     provisional: Option<ProvisionalResult>,
     pub(super) pending_updates: PendingUpdates,
-    /// The first object that satisfied the predicate on its own. It would have violated the expectation if a
-    /// pattern required only one of its objects to do so.
+    /// The first object that satisfied the predicate on its own, with the time. The expectation would have
+    /// failed if its name pattern were read as "any object" instead of "all objects".
     pub(super) partial_match: Option<(SimTime, Str)>,
 }
 
@@ -134,7 +134,7 @@ impl ExpectationState {
         }
     }
 
-    /// Recovers from missed journal entries.
+    /// Invalidates the cached predicates and restores the request totals after journal entries were missed.
     pub(super) fn resynchronize(&mut self, now: SimTime, observation: &Observation) {
         self.predicates.iter_mut().for_each(CachedPredicate::invalidate);
         if let Expectation::Requests(spec) = self.expectation.as_ref()
@@ -149,7 +149,7 @@ impl ExpectationState {
         matches!(self.decided, Some(ExpectationOutcome::Held(_)))
     }
 
-    /// Whether the expectation fails whatever happens after `now`.
+    /// Whether the expectation is certain to fail, regardless of what happens after `now`.
     pub(super) fn has_failed(&self, now: SimTime, observation: &Observation) -> bool {
         if let Some(outcome) = &self.decided {
             return outcome.is_broken();
@@ -158,7 +158,8 @@ impl ExpectationState {
             _ if !self.is_open => false,
             Expectation::Settles(_) => now > self.end && self.outcome(now, observation).is_broken(),
             Expectation::Requests(spec) => self.counters.has_lost_too_many(spec),
-            // A failure names an object only if there are too many Events, which no later Event can undo.
+            // A failure names an object only if there are too many Events. That failure is final, because the
+            // count cannot decrease.
             Expectation::Count(_) => matches!(
                 self.outcome(now, observation),
                 ExpectationOutcome::Broken(ExpectationFailure { about: Some(_), .. })
@@ -187,7 +188,7 @@ impl ExpectationState {
                 }
                 self.evaluate(self.start, observation);
             }
-            // Do not decide yet, because the requests that are in flight still count.
+            // Do not decide the outcome yet, because the requests that are still in flight can affect it.
             WindowEdge::Closes if self.counts_requests() => {}
             // All changes within the time window have already been evaluated, including the last one. A
             // provisional result remains provisional, because the pending write can arrive after the window.
@@ -228,8 +229,8 @@ impl ExpectationState {
             }
             Expectation::Settles(_) if holds => {
                 self.since[0] = self.since[0].or(Some(now));
-                // An object may satisfy the predicate temporarily, as long as it stops doing so by the
-                // deadline.
+                // Until the deadline, overwrite the partial match at each evaluation, because a temporary
+                // partial match does not matter for `settles`.
                 if now <= self.end || self.partial_match.is_none() {
                     self.partial_match =
                         watch.find_partial_match(true, observation).map(|name| (now, name));

@@ -1,7 +1,8 @@
-//! Tracks which objects satisfy a predicate that is true only if all objects that match its name pattern do.
+//! Tracks which individual objects satisfy a predicate that has a name pattern. The predicate itself is true
+//! only if all matching objects satisfy it.
 //!
-//! `never(condition("pod/web-*", "Ready", False))` holds while one of two pods is ready, which is rarely what
-//! its author means.
+//! For example, `never(condition("pod/web-*", "Ready", False))` passes as long as one of two pods is ready,
+//! which is rarely what its author intends.
 
 use crate::api::{Kind, Str};
 use crate::kernel::OrderedSet;
@@ -52,7 +53,7 @@ fn universal_target(predicate: &mut Predicate) -> Option<&mut ObjectRef> {
 }
 
 impl FittingMatches {
-    /// Returns `None` unless the predicate requires something of each of several objects.
+    /// Returns `None` unless the predicate can match several objects and requires all of them to satisfy it.
     pub(super) fn new(predicate: &Predicate) -> Option<Box<FittingMatches>> {
         let mut single = predicate.clone();
         let pattern = universal_target(&mut single)?.clone();
@@ -75,7 +76,8 @@ impl FittingMatches {
 
     /// Returns the name of an object that satisfies the predicate.
     pub(super) fn first(&mut self, observation: &Observation) -> Option<Str> {
-        // `data` is about the pods of its target, and also depends on their volumes.
+        // A `data` predicate reads the pods of its target and their volumes. Changes to those are not tracked
+        // here, so all pods are evaluated again.
         let reads_pods = matches!(self.single, Predicate::Data(_));
         let is_tracked = !reads_pods && self.pattern.kind != Kind::Endpoints;
         let changed = self.changed.replace(OrderedSet::new()).filter(|_| is_tracked);

@@ -1,8 +1,8 @@
-//! Prevents `eventually` from holding for a workload's old spec while a command that changes the spec is in
+//! Prevents `eventually` from passing on a workload's old spec while a command that changes the spec is in
 //! flight.
 //!
-//! A step at 40 s reaches etcd some milliseconds later, so a window that opens at 40 s still sees the old
-//! template.
+//! The write of a step at 40 s reaches etcd some milliseconds later, so a window that opens at 40 s still
+//! sees the old pod template.
 
 use crate::api::Str;
 use crate::kernel::SimTime;
@@ -19,7 +19,7 @@ const WAITING_COMMANDS: [&str; 6] = ["delete", "drain", "etcdctl", "get", "statu
 const UPDATING_COMMANDS: [&str; 7] =
     ["apply", "patch", "replace", "restart", "scale", "set", "undo"];
 
-/// The moment at which a predicate became true, and the generations of its workloads then.
+/// The time at which a predicate became true, and the `metadata.generation` of its workloads at that time.
 #[derive(Clone, Debug)]
 pub(super) struct ProvisionalResult {
     at: SimTime,
@@ -77,7 +77,7 @@ impl ProvisionalResult {
 #[derive(Clone, Debug, Default)]
 pub(super) struct PendingUpdates {
     commands: Vec<Str>,
-    /// The number of commands that had finished by then.
+    /// The number of commands that had finished when the predicate became true.
     answered: usize,
 }
 
@@ -93,7 +93,7 @@ fn may_update(command: &str, leaf: &Predicate, observation: &Observation) -> boo
         return false;
     };
     let has_word = |word: &str| command.split([' ', '/', ',']).any(|other| other == word);
-    // With these flags, the command line need not name all its objects.
+    // With these flags, a command can update objects whose names are not on the command line.
     let is_unnamed = ["-f", "-k", "-l", "--all"].into_iter().any(has_word);
     UPDATING_COMMANDS.into_iter().any(has_word)
         && matching_objects(target, &observation.model).any(|object| {
@@ -113,7 +113,7 @@ impl PendingUpdates {
         PendingUpdates { commands: updates.cloned().collect(), answered: observation.answers.len() }
     }
 
-    /// The first command that has failed or is still unanswered.
+    /// Returns the first of these commands that has failed or has not finished yet.
     pub(super) fn first_unconfirmed(&self, observation: &Observation) -> Option<&Str> {
         self.commands.iter().find(|command| {
             let mut answers = observation.answers.iter().skip(self.answered);

@@ -6,7 +6,7 @@ use crate::observe::invalidation_journal::FinishedRequest;
 use crate::observe::{LatencyHistogram, Observation};
 use crate::scenario::expect::requests::Requests;
 
-/// The requests of one window.
+/// The request statistics for the time window of one expectation.
 #[derive(Clone, Debug, Default)]
 pub(super) struct RequestCounters {
     served: u64,
@@ -23,7 +23,8 @@ pub(super) struct RequestCounters {
     unmeasured: OrderedMap<Str, u64>,
 }
 
-/// The latencies of one client. The histogram is only for display. The exact counts decide the outcome.
+/// The latencies of one client. The histogram is approximate and only for display, so the outcome is computed
+/// from the exact counters.
 #[derive(Clone, Debug, Default)]
 struct ClientLatency {
     histogram: LatencyHistogram,
@@ -71,7 +72,7 @@ impl RequestCounters {
         if !request.is_lost && spec.pods_at_most.or(spec.pods_at_least).is_some() {
             self.pods.extend(request.pod.clone());
         }
-        // A refused request has no latency: counting it as fast would improve the percentile.
+        // Do not record a latency for a refused request, because it would make the percentile look better.
         if !request.is_lost || request.timed_out && spec.p99_at_most.is_some() {
             let latency = self.latencies.entry(request.client.clone()).or_default();
             let took = request.ended.since(request.sent);

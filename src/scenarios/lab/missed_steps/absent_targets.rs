@@ -30,7 +30,8 @@ impl Arguments {
         })
     }
 
-    /// The resource types and names that follow a verb of `verb_words` words. A type alone has no name.
+    /// Returns the resource types and names that follow the verb, which is `verb_words` words long. The name
+    /// is `None` if the command gives only a resource type.
     fn targets(&self, verb_words: usize) -> Vec<(&str, Option<&str>)> {
         let plain = self.0.windows(2).filter(|pair| {
             !pair[1].starts_with('-') && !FLAGS_WITH_VALUE.contains(&pair[0].as_str())

@@ -1,8 +1,8 @@
-//! Checks from their results whether the commands of a run had an effect.
+//! Checks the results of a run's commands to find those that had no effect.
 //!
-//! A command that found nothing or changed nothing, and a wait that did not succeed, have tested nothing,
-//! unless an `answer` predicate expects that result. A scenario may be meant to show a refusal, so a refusal
-//! is only a remark.
+//! A command that found nothing or changed nothing, or a wait that did not succeed, makes the run
+//! inconclusive, unless an `answer` predicate expects that result. A rejected command produces only a remark,
+//! because the scenario may be meant to demonstrate the rejection.
 
 use std::collections::VecDeque;
 
@@ -37,7 +37,8 @@ const NOT_FOUND: [&str; 11] = [
     "is not valid for pod",
 ];
 
-/// Refusals that may quote one of the errors above, such as a missing ServiceAccount.
+/// Substrings that identify a rejected request. Such an error is not treated as a missing target even if it
+/// contains a `NOT_FOUND` text, for example about a missing ServiceAccount.
 const REFUSALS: [&str; 3] = ["is forbidden", "webhook \"", "is invalid"];
 
 /// Substrings of the errors in which kubectl rewords a response, or refuses because of the cluster's state.
@@ -46,7 +47,7 @@ const CLUSTER_ERRORS: [&str; 6] =
 
 const PRUNED_OR_UNKNOWN: &str = "unable to find specified revision";
 
-/// What kubectl prints for an object that it leaves as it is.
+/// Substrings of kubectl's output for an object that it did not change.
 const UNCHANGED: [&str; 7] = [
     "(no change)",
     " unchanged",
@@ -206,7 +207,8 @@ impl<'r> CommandLog<'r> {
     ) -> Option<Miss> {
         let (action, is_bare) = (&step.action.value, self.run.plan().is_bare);
         let is_request = matches!(action, Action::Request(_));
-        // Errors and conflicts are normal for the clients of a recorded session.
+        // Do not check API requests from a recorded session, because errors and conflicts are normal for API
+        // clients.
         if executed.events.is_empty() || executed.miss.is_some() || is_request && may_miss(step) {
             return None;
         }
@@ -228,7 +230,8 @@ impl<'r> CommandLog<'r> {
                 .next()
                 .filter(|_| commands().all(is_empty))
                 .map(|first| first.miss(MissReason::Unchanged));
-            // kubectl skips a rollback to the current template, and that counts as a refusal.
+            // Report only a remark for `--ignore-not-found` and for `rollout undo`. kubectl skips a rollback
+            // to the current template, which is treated like a rejected command.
             let is_tolerated = |command: &Command<'_>| {
                 command.verb() == ["rollout", "undo"] || command.has_flag(&["--ignore-not-found"])
             };
@@ -236,7 +239,7 @@ impl<'r> CommandLog<'r> {
             remarks.extend(tolerated.map(|miss| miss.to_finding(Some(step))));
             return miss;
         };
-        // In a run without expectations, the error has already failed the run.
+        // In a run without expectations, the error has already failed the run, so do not report it again.
         if is_bare && command.error().is_some() && !is_request {
             return None;
         }
@@ -248,7 +251,7 @@ impl<'r> CommandLog<'r> {
                 .and_then(|error| spelling::suggest_for_error(error, &self.observation.model));
             return Some(command.miss(reason).suggest(similar));
         }
-        // An unfinished drain is reported in a separate remark, which names the PodDisruptionBudget.
+        // Skip drains, because an unfinished drain gets a separate remark that names the PodDisruptionBudget.
         if !command.line.starts_with("kubectl drain ") {
             remarks.push(command.miss(reason).to_finding(Some(step)));
         }
@@ -323,7 +326,7 @@ impl<'r> CommandLog<'r> {
     fn has_changed_nothing(&self, command: &Command<'_>, step: &PlannedStep) -> bool {
         let Some((end, Ok(output))) = command.answer else { return false };
         let [verb, _] = command.verb();
-        // An output template may print nothing even though the object changed.
+        // Skip commands with JSONPath output, because they may print nothing even though the object changed.
         if !WRITING_VERBS.contains(&verb)
             || command.has_flag(&["--dry-run", "jsonpath", "-ojsonpath"])
         {
@@ -335,8 +338,8 @@ impl<'r> CommandLog<'r> {
         }) {
             return true;
         }
-        // These commands report success even if nothing changed, so the recorded facts decide. Changes to
-        // pods and Leases are not all recorded as facts.
+        // These commands report success even if nothing changed, so look for a change in the recorded facts.
+        // That does not work for pods and Leases, because not all of their changes are recorded.
         let is_silent = verb == "scale"
             || matches!(
                 step.action.value,

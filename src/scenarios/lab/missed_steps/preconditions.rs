@@ -1,7 +1,7 @@
-//! What each kind of step needs in order to have an effect, checked just before it runs.
+//! Checks, just before a step runs, the preconditions that it needs in order to have an effect.
 //!
-//! Invariant: [`Preconditions::check`] matches every action by name, so a new step does not compile until it
-//! states its precondition here.
+//! Invariant: [`Preconditions::check`] matches every action by name, so a new kind of step does not compile
+//! until its precondition is added here.
 
 use std::sync::Arc;
 
@@ -55,7 +55,8 @@ fn one_of<'a>(name: &str, known: impl Iterator<Item = &'a str>, reason: MissReas
 
 impl Preconditions<'_> {
     pub(crate) fn find_miss(&self, action: &Action) -> Option<Miss> {
-        // A crash without downtime still restarts the process.
+        // A fault with a duration of zero has no effect. A crash is the exception, because it still restarts
+        // the process.
         if let StepEffect::Begins { what, lasting: Some(duration), .. } = action.effect()
             && what != "crash"
             && duration.0.is_zero()
@@ -174,7 +175,7 @@ impl Preconditions<'_> {
         let has_member = slots
             .any(|slot| matches!(self.cx.world().directory().role(slot), Some(ActorRole::Etcd(_))));
         require(has_member, MissReason::NoEtcdDisk, &step.target)?;
-        // A sync time of zero ends an earlier delay.
+        // An `fsync` time of zero is valid after an earlier `slow_disk` step, because it removes that delay.
         let ends_delay =
             self.earlier.iter().any(|step| matches!(step.action.value, Action::SlowDisk(_)));
         nonzero("fsync", !step.fsync.0.is_zero() || ends_delay)
@@ -191,7 +192,8 @@ impl Preconditions<'_> {
         state: ActorState,
     ) -> Checked {
         self.exist([target])?;
-        // A removed etcd member counts as running, yet `recover` makes it try to join again.
+        // Accept `recover` for a removed etcd member. Its process is still running, but the step makes it try
+        // to rejoin the cluster.
         let slots = self.cx.processes(&target.value);
         if state == ActorState::Crashed
             && slots.iter().any(|slot| self.cx.world().is_shut_out(*slot))
@@ -200,7 +202,8 @@ impl Preconditions<'_> {
         }
         let checked = self.in_state(&target.value, &[state]);
         if target.value.is_late() {
-            // The target may now resolve to a different process than the one that the fault affected.
+            // Check only the current state, because the target may now resolve to a different process than
+            // the one that the fault affected.
             return require(checked.is_ok(), MissReason::NothingToEnd, target);
         }
         checked.or_else(|_| self.follows_its_fault(action))
@@ -260,7 +263,7 @@ impl Preconditions<'_> {
         require(!pods.is_empty(), MissReason::NotRunning, reference).map(|()| pods)
     }
 
-    /// The true state of a pod, which its status may not show. `None` if it has no sandbox.
+    /// The actual state of a pod on its node, which may differ from its status. `None` if it has no sandbox.
     fn activity(&self, pod: &Pod) -> Option<PodActivity> {
         let node = &pod.spec.node_name;
         self.cx.runtime_of(node).filter(|slot| self.cx.state(*slot) != ActorState::Crashed)?;
@@ -326,7 +329,7 @@ impl Preconditions<'_> {
     }
 
     fn slow_app(&self, reference: &Spanned<ObjectRef>, max: Option<u32>, nanos: u64) -> Checked {
-        // A delay of zero ends an earlier one.
+        // A delay of zero is valid after an earlier `slow_app` step, because it removes that step's delay.
         let ends_delay =
             self.earlier.iter().any(|step| matches!(step.action.value, Action::SlowApp(_)));
         nonzero("by", nanos > 0 || ends_delay).and(self.started_pods(reference, max).map(drop))

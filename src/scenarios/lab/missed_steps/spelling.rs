@@ -1,4 +1,4 @@
-//! Likely spellings of an object's name that matched nothing.
+//! Suggests corrections for an object name that matched nothing.
 
 use crate::api::{Kind, ObjectKey};
 use crate::observe::CommittedState;
@@ -7,8 +7,8 @@ use crate::scenario::scalar_types::ObjectRef;
 
 const WORKLOADS: [Kind; 4] = [Kind::Deployment, Kind::StatefulSet, Kind::DaemonSet, Kind::Job];
 
-/// Suggests the workload whose name was used for its pods, or else a similar name or pattern in any
-/// namespace.
+/// Suggests a corrected reference. If a pod reference uses the name of a workload, suggests that workload.
+/// Otherwise suggests a similar name or pattern from any namespace.
 pub(super) fn suggest_reference(reference: &ObjectRef, model: &CommittedState) -> Option<String> {
     let key = ObjectKey::new(reference.namespace.as_str(), reference.name.as_str());
     let workload = WORKLOADS.into_iter().find(|kind| model.get(*kind, &key).is_some());

@@ -16,11 +16,11 @@ use crate::wire::Note;
 
 use super::{Miss, MissReason};
 
-/// The entries of `cluster.images` and `cluster.webhooks` that apply to nothing.
+/// Reports the entries of `cluster.images` and `cluster.webhooks` that match no image or webhook of the run.
 pub(super) fn find_unused_models(plan: &Plan, observation: &Observation) -> Vec<Untested> {
     let mut misses = Vec::new();
     let declared = image_names(plan.objects.iter().flat_map(images_of));
-    // The whole history is searched only for names that the manifests do not account for.
+    // Search the run's whole history only if a configured image is not in the manifests.
     if plan.cluster.images.keys().any(|name| !declared.contains(name.as_str())) {
         let used = used_images(plan, observation);
         let unused = plan.cluster.images.keys().filter(|name| !used.contains(name.as_str()));
@@ -135,7 +135,8 @@ fn images_of(object: &Object) -> impl Iterator<Item = &str> {
         .map(|container| container.image.as_str())
 }
 
-/// The strings at the JSON pointers `names` in the entries of each object's `list`.
+/// Collects the strings at the JSON pointers `names` from each entry of the array at the JSON pointer `list`,
+/// for all objects.
 fn names_in<'r>(
     objects: impl Iterator<Item = &'r Object>,
     list: &str,

@@ -21,7 +21,7 @@ fn resolve<'a>(resource: &'a str, model: &'a CommittedState) -> ResolvedTarget<'
     ResolvedTarget::new(resource, &objects)
 }
 
-/// The namespace and name of the service account that a user name stands for.
+/// Parses a service account's user name into its namespace and name.
 pub(crate) fn service_account_of(user: &str) -> Option<(&str, &str)> {
     user.strip_prefix("system:serviceaccount:")?.split_once(':')
 }
@@ -70,7 +70,8 @@ pub(super) fn check_permitted_subjects(spec: &WhoCan, model: &CommittedState) ->
     (found == expected, found.into_iter().collect::<Vec<_>>().join(", "))
 }
 
-/// A binding can name a service account as a `User`, which is the same identity.
+/// Normalizes a subject. A binding can name a service account as a `User`, so that form is converted to
+/// `serviceaccount/<namespace>/<name>`.
 fn identity_of(subject: &str) -> String {
     match subject.strip_prefix("user/").and_then(service_account_of) {
         Some((namespace, name)) => format!("serviceaccount/{namespace}/{name}"),

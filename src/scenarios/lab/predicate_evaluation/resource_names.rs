@@ -92,7 +92,7 @@ pub(crate) fn resource_types<'a>(objects: &[&'a Object]) -> Vec<ResourceType<'a>
         singulars: vec![kind.name()],
         short_names: kind.facts().short.to_vec(),
         versions: kind.api_version().rsplit('/').take(1).chain(["v1"]).collect(),
-        // A RoleBinding applies to its own Namespace.
+        // Treat Namespace as namespaced, because a RoleBinding can grant access to its own Namespace object.
         is_namespaced: kind.is_namespaced() || kind == Kind::Namespace,
     });
     let unstored = VIRTUAL_RESOURCES.map(|(plural, group, is_namespaced)| ResourceType {

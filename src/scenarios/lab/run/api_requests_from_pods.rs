@@ -42,7 +42,8 @@ impl Run {
             Some(token) if token == placeholder_token(pod) => {
                 Credential::Token(self.rest_context(0).pod_token(pod).unwrap_or_default())
             }
-            // This token is a JWT, and only the HTTP server of `prova serve` can verify its signature.
+            // This token is a JWT. Only the HTTP server of `prova serve` can verify its signature, so the
+            // response is unknown here.
             Some(token) if token.starts_with("ey") => return unknown,
             Some(_) => Credential::Token(String::new()),
             None => Credential::Anonymous,

@@ -14,8 +14,8 @@ const GRACE_PERIOD: Span = Span::secs(10);
 const FAILURE_POLL_STEPS: usize = 2_048;
 
 impl Run {
-    /// Runs until an expectation is certain to fail, and returns its index. `None` does not mean a pass: that is
-    /// known only from the report of [`Run::finish`].
+    /// Runs until an expectation is certain to fail, and returns its index. `None` does not imply that the
+    /// run passes. Only the report of [`Run::finish`] shows that.
     #[doc(hidden)]
     pub fn play_until_failure(&mut self) -> Option<usize> {
         loop {

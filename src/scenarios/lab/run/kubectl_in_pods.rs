@@ -21,7 +21,7 @@ const NOT_SIMULATED: [&str; 3] = [" is not built in;", " is not simulated", "[pr
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct KubectlProcesses {
-    /// The revision of the cluster's list that `processes` reflects.
+    /// The value of `external_programs_revision` when `processes` was last updated.
     revision: u64,
     processes: Vec<KubectlProcess>,
 }
@@ -106,7 +106,7 @@ impl KubectlProcess {
         process
     }
 
-    /// Takes one step. Returns `None` if the process has to wait or has ended.
+    /// Advances the process by one step. Returns `None` if the process has to wait or has ended.
     fn advance(&mut self, run: &mut Run) -> Option<()> {
         if let Some(request) = self.blocked.take() {
             return self.answer(run, request);
@@ -121,7 +121,7 @@ impl KubectlProcess {
         self.answer(run, step.need)
     }
 
-    /// Answers the requests that concern the container's files and streams.
+    /// Handles an I/O request from kubectl for the container's files or streams.
     fn answer(&mut self, run: &mut Run, request: IoRequest) -> Option<()> {
         let reads_stdin =
             matches!(&request, IoRequest::Manifests(path) | IoRequest::File(path) if path == "-");
@@ -161,7 +161,8 @@ impl KubectlProcess {
         Some(())
     }
 
-    /// Returns `None`, and ends the process, if the contents are unknown.
+    /// Reads a file in the container, or standard input for `-`. If the file's contents are not simulated,
+    /// ends the process and returns `None`.
     fn read(&mut self, run: &mut Run, path: &str) -> Option<Result<Vec<u8>, String>> {
         if path == "-" {
             return Some(Ok(self.program.stdin.clone()));

@@ -125,7 +125,7 @@ impl KubectlStep {
         }
     }
 
-    /// Replaces the answer to the last request.
+    /// Sets the reply to kubectl's last I/O request, replacing any pending reply.
     pub(super) fn reply(&mut self, reply: IoReply) {
         self.waits_for = StepWaitState::Ready(reply);
     }

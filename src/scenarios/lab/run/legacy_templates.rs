@@ -23,7 +23,8 @@ const MAX_TRIAL_STEPS: u64 = 1_000_000;
 const SAMPLE_INTERVAL: Span = Span::secs(2);
 
 impl Run {
-    /// Marks a write in the journal, if replaying it would otherwise turn on `legacy-templates`.
+    /// Adds the `CURRENT_RULES` query parameter to a write that changes resources, so that replaying it from
+    /// the action journal does not turn on `legacy-templates`.
     pub(crate) fn mark_template_rules(&self, mut request: SendRequest) -> SendRequest {
         if changes_resources(&request) && !self.plan.has_legacy_templates() {
             let path = &mut request.path.value;
@@ -61,8 +62,8 @@ fn with_legacy_templates(plan: &Plan) -> Arc<Plan> {
     Arc::new(plan)
 }
 
-/// Whether 0.2.0 recorded the plan. Returns `None` if no recorded step changes resources. A step is a
-/// recorded one if its time is not a whole microsecond.
+/// Whether the plan was recorded by release 0.2.0. Returns `None` if no recorded step changes resources. A
+/// recorded step is recognized by its time, which is not a whole microsecond.
 fn is_legacy_recording(plan: &Plan) -> Option<bool> {
     let mut recorded = plan.steps.iter().filter(|step| !step.at.as_nanos().is_multiple_of(1_000));
     recorded.find_map(|step| {
@@ -71,7 +72,8 @@ fn is_legacy_recording(plan: &Plan) -> Option<bool> {
     })
 }
 
-/// Whether more of the generated names that the plan refers to exist under the rules of 0.2.0.
+/// Whether the plan refers to generated names that exist only with `legacy-templates`. Compares the numbers
+/// of missing names in trial runs with and without that setting.
 fn has_legacy_names(plan: &Arc<Plan>, seed: Option<u64>) -> bool {
     if !plan.steps.iter().any(|step| may_change_template(&step.action.value, &step.objects)) {
         return false;

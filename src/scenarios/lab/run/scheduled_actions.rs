@@ -100,7 +100,7 @@ impl Run {
         &self.executed.applies
     }
 
-    /// Whether a step has postponed itself and has still not acted.
+    /// Whether the action was deferred and is still waiting to be retried.
     pub(crate) fn is_retrying(&self, action: &Action) -> bool {
         self.agenda.values().any(|entry| {
             matches!(entry, AgendaEntry::Later(DeferredAction::Act(retry)) if **retry == *action)

@@ -59,7 +59,8 @@ pub(super) fn collect_assumptions(run: &Run) -> Vec<Assumption> {
         .collect()
 }
 
-/// Names the injection requests of the applied objects, except those whose effect a cluster dump shows.
+/// Returns the assumption that no sidecar is injected, with the labels and annotations that request
+/// injection. A request is left out if the cluster dump already shows its effect.
 fn sidecar_assumption(run: &Run) -> Option<Assumption> {
     let plan = run.plan();
     let observed = plan.cluster.snapshot.as_ref().and_then(|snapshot| snapshot.mutations.as_ref());

@@ -1,8 +1,8 @@
-//! Finds the expectations that held only because they had nothing to evaluate, and those that waited for an
+//! Finds the expectations that passed only because they had nothing to evaluate, and those that waited for an
 //! Event that is not simulated.
 //!
-//! Invariant: expectations and predicates are matched exhaustively here and in `predicates`, so a new one
-//! does not compile until it states what it needs to see.
+//! Invariant: expectations and predicates are matched exhaustively here and in `predicates`, so a new variant
+//! does not compile until a check is added for it.
 
 mod known_names;
 mod messages;
@@ -30,7 +30,8 @@ use predicates::{Period, PredicateInputs, check_reason};
 
 /// Returns the first finding for each expectation.
 pub(super) fn find(run: &Run, outcomes: &[ExpectationOutcome]) -> Vec<Untested> {
-    // The implicit expectations of plain manifests are derived from their objects.
+    // Skip runs of plain manifests. Their expectations are derived from their objects, so they cannot contain
+    // a wrong name.
     let Some(history) = ObjectHistory::new(run).filter(|_| !run.plan().is_bare) else {
         return Vec::new();
     };
@@ -50,7 +51,7 @@ pub(super) fn find(run: &Run, outcomes: &[ExpectationOutcome]) -> Vec<Untested> 
     .collect()
 }
 
-/// Reports an expectation that cannot hold because it needs an Event that no simulated component writes.
+/// Reports an expectation that cannot pass because it needs an Event that no simulated component emits.
 fn check_awaited_events(
     expectation: &Expectation,
     history: &ObjectHistory<'_>,
@@ -78,11 +79,11 @@ fn check_awaited_events(
     })
 }
 
-/// The explicit end of the expectation's window, if the run must reach that end for the result to count.
+/// The explicit end of the expectation's window, if the result is valid only when the run reaches that end.
 fn required_end(expectation: &Expectation) -> Option<&Spanned<Duration>> {
     match expectation {
         Expectation::Always(spec) | Expectation::Never(spec) => spec.until.as_ref(),
-        // More Events cannot violate a lower bound.
+        // With only a lower bound, the run may end early, because later Events cannot violate that bound.
         Expectation::Count(spec) => spec.at_most.or(spec.exactly).and(spec.until.as_ref()),
         Expectation::Guarantee(spec) => spec.until.as_ref(),
         Expectation::Requests(spec) => spec.until.as_ref(),
@@ -175,7 +176,7 @@ fn check_latencies(number: usize, spec: &Requests, run: &Run) -> Option<Untested
     Some(messages::REQUESTS_LOST.with(&[("name", name), ("lost", &lost), ("total", &total)]))
 }
 
-/// The kind that a guarantee is about, if the run had no such object.
+/// Returns the kind of object that a guarantee applies to, if the run had no object of that kind.
 fn missing_subject(property: Property, history: &ObjectHistory<'_>) -> Option<Kind> {
     let kind = match property {
         Property::OnePodPerOrdinal => Kind::StatefulSet,

@@ -1,5 +1,5 @@
-//! Turns what the run did not know about programs into the verdict's assumptions and its reasons for being
-//! inconclusive.
+//! Converts the program behavior that Prova could not simulate into the verdict's assumptions and its reasons
+//! for being inconclusive.
 
 use crate::api::ingress::IngressRules;
 use crate::api::pod::{PodPhase, RestartPolicy};
@@ -31,7 +31,8 @@ fn declared(run: &Run) -> impl Iterator<Item = &Object> {
     run.plan().objects.iter().chain(run.plan().steps.iter().flat_map(|step| &step.objects))
 }
 
-/// The Deployment of a ReplicaSet or the CronJob of a Job, which may have been deleted since.
+/// Returns the top-level workload: the Deployment of a ReplicaSet, or the CronJob of a Job. If the ReplicaSet
+/// or Job has been deleted, the owner is inferred from its name.
 fn top_owner(run: &Run, (kind, key): &WorkloadId) -> WorkloadId {
     let find = |kind: Kind, key: &ObjectKey| run.seen()?.model.get(kind, key);
     let named = |name: &str| ObjectKey::new(key.namespace.clone(), name);
@@ -72,7 +73,7 @@ pub(super) fn assumptions(run: &Run) -> impl Iterator<Item = Assumption> {
     })
 }
 
-/// Makes the verdict inconclusive where its result depends on something that the run did not know.
+/// Makes the verdict inconclusive if its result depends on program behavior that is not simulated.
 pub(super) fn add_caveats(verdict: &mut Verdict, run: &Run) {
     let declared: OrderedSet<WorkloadId> =
         declared(run).map(|object| (object.kind(), object.key())).collect();
@@ -134,8 +135,8 @@ impl Verdict {
             expectation_of(run, cause).is_some_and(|expected| caveat.turns(&expected, false))
         };
         let has_own = self.reasons.iter().any(|reason| is_own(&reason.cause));
-        // The failure of another workload is independent of this workload, but a Service or a client may
-        // depend on it.
+        // A failure about a Service or a client may result from this workload's caveat. A failure about
+        // another workload is treated as independent.
         let is_dependent = |cause: &VerdictCause| {
             expectation_of(run, cause).is_some_and(|expected| {
                 caveat.turns(&expected, true)
@@ -166,7 +167,7 @@ fn routing_caveats(run: &Run) -> Vec<Caveat> {
     let urls: Vec<&str> = urls.map(|url| url.value.as_str()).collect();
     let ingresses =
         run.seen().into_iter().flat_map(|observation| observation.model.all(Kind::Ingress));
-    // A client without a URL gets one from an Ingress that leads to its Service.
+    // A client without a URL takes its URL from an Ingress that routes to the client's target Service.
     let leads_to_client = |ingress: &Object| {
         let Object::Stored(stored) = ingress else { return false };
         let mut outside = run.plan().traffic.iter().filter(|client| {

@@ -9,12 +9,13 @@ use crate::scenario::caveats::{Caveat, CaveatKind};
 
 use super::{Verdict, VerdictCause, VerdictStatus};
 
-/// Adds the caveats. A failed expectation becomes inconclusive too, since it might have held if the webhook
-/// had been called.
+/// Adds a caveat for each such webhook. A failed expectation becomes inconclusive too, since it might have
+/// passed if the webhook had been called.
 pub(super) fn add_caveats(verdict: &mut Verdict, run: &Run) {
     let caveats: Vec<Caveat> =
         admission_caveats(run).into_iter().chain(conversion_caveats(run)).collect();
-    // Standalone manifests already have a caveat for each object that a webhook matches.
+    // Avoid duplicates: a run of standalone manifests already has a caveat for each object that a webhook
+    // matches.
     if caveats.is_empty() || verdict.caveats().any(|caveat| caveat.turn == CaveatKind::Answers) {
         return;
     }
@@ -47,7 +48,10 @@ fn admission_caveats(run: &Run) -> Vec<Caveat> {
         .collect()
 }
 
-/// Simplified: reads are not recorded, so any object of a kind with several versions may have been converted.
+/// Returns the caveats for conversion webhooks.
+///
+/// Simplified: reads are not recorded, so any object of a kind with several versions is assumed to have
+/// needed conversion.
 fn conversion_caveats(run: &Run) -> Vec<Caveat> {
     let Some(observation) = run.seen() else { return Vec::new() };
     let caveat = |definition: &Object| {

@@ -1,4 +1,5 @@
-//! The parts of a scenario that tested nothing. Each makes a run that would pass inconclusive.
+//! Findings about the parts of a scenario that tested nothing. Any such finding turns a passing verdict into
+//! an inconclusive one.
 
 use crate::judge::ExpectationOutcome;
 use crate::run::Run;
@@ -72,7 +73,7 @@ impl Untested {
         self.span.map(|span| span.start).or_else(key)
     }
 
-    /// Keeps the first of the likely spellings.
+    /// Sets the suggested spelling to the first of `names`.
     #[doc(hidden)]
     #[must_use]
     pub fn suggest(self, names: impl IntoIterator<Item = String>) -> Untested {

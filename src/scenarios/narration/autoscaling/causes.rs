@@ -14,7 +14,8 @@ use super::formula::ValueUnit;
 use super::load::ClientLoad;
 use super::scale_target;
 
-/// Finds the decision that a fact records: an autoscaler's status update, or the rescale of its workload.
+/// Finds the scaling decision for a fact, which is either an autoscaler's status update or the rescale of its
+/// workload.
 pub fn decision_behind(
     run: &Run,
     id: FactId,

@@ -224,8 +224,8 @@ impl ScalingDecision {
             let share = if is_lowered { tolerances.up } else { tolerances.down };
             ScalingLimit::Tolerance(format!("{:.0}", share * 100_000.0).parse().unwrap_or(0))
         } else if !is_lowered && self.desired == non_negative_count(scaler.spec.min_replicas) {
-            // The stabilization window may also prevent the scale-down, but the minimum would still apply
-            // after it.
+            // Report `minReplicas` as the limit even if the stabilization window also prevents the
+            // scale-down, because the minimum still applies after the window ends.
             ScalingLimit::MinReplicas
         } else {
             let down = config.downscale_stabilization;

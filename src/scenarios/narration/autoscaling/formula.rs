@@ -1,4 +1,4 @@
-//! An autoscaler's formula as terms, and the units of its values.
+//! Represents an autoscaler's replica formula as a list of terms for display, and formats their values.
 
 use crate::number_format;
 use crate::simulation_texts::autoscaling::FormulaText;

@@ -6,7 +6,7 @@ use crate::kernel::{EventId, Slot};
 use super::diagnosis::MachineFault;
 use super::finding::{Finding, FindingLevel};
 
-/// What a finding states. The variants are ordered by severity, with causes before their symptoms.
+/// The class of a finding. The variants are ordered by severity, with causes before their symptoms.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Condition {
     ClusterStarting,
@@ -39,7 +39,8 @@ pub enum Condition {
     NodeDeleted,
     /// The machine runs again, but its heartbeats have not arrived yet.
     NodeReturned,
-    /// The number of further members whose failure would cost the quorum.
+    /// An etcd member is down. `spare` is the number of additional member failures that would lose the
+    /// quorum.
     MemberDown {
         spare: usize,
     },

@@ -183,7 +183,7 @@ impl<'r> Explainer<'r> {
         self.latest_change(before, object, |change| change.old.is_none())
     }
 
-    /// The latest change after which an object satisfied `holds`, having not satisfied it before.
+    /// Finds the latest change in which the predicate `holds` went from false to true for an object.
     pub(super) fn transition<R: Resource>(
         &self,
         before: FactId,
@@ -270,7 +270,7 @@ pub(super) fn list(items: impl IntoIterator<Item = impl Display>) -> String {
     texts.join(", ")
 }
 
-/// Formats labels as `kubectl get --selector` takes them.
+/// Formats labels in the syntax of `kubectl get --selector`.
 pub(super) fn format_labels(labels: &Labels) -> String {
     labels.iter().map(|(key, value)| format!("{key}={value}")).collect::<Vec<_>>().join(",")
 }

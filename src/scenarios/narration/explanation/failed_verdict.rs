@@ -52,7 +52,8 @@ fn failed_subject(
             let expectation = crate::lab::narrow_to_deciding_part(expectation, &failure.seen);
             let named = expectations::object_of(&expectation).map(|target| {
                 let key = ObjectKey::new(target.namespace.as_str(), target.name.as_str());
-                // The state of Endpoints is explained by their Service.
+                // For an Endpoints object, diagnose the Service of the same name, which determines its
+                // contents.
                 let is_of_service = target.kind == Kind::Endpoints
                     && run.seen().is_some_and(|seen| seen.model.get(Kind::Service, &key).is_some());
                 (if is_of_service { Kind::Service } else { target.kind }, key)
@@ -81,7 +82,7 @@ fn failed_subject(
     Some((run.now(), subject))
 }
 
-/// The first lost request that an expectation about requests counts.
+/// The first lost request that is included in a `requests` expectation.
 fn first_loss(run: &Run, expectation: &Expectation) -> Option<(SimTime, Subject)> {
     let Expectation::Requests(spec) = expectation else { return None };
     let from = SimTime::ZERO + spec.from.value.0;

@@ -10,7 +10,7 @@ use super::waits::Wait;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum FindingLevel {
-    /// The state is as configured.
+    /// The state matches the configuration. The finding is only informational.
     Remark,
     /// The desired state has not been reached yet, and nothing is known to block it.
     InProgress,
@@ -104,8 +104,8 @@ impl Finding {
         self.reasons.iter_mut().for_each(|reason| reason.drop_missed_deadlines(now));
     }
 
-    /// The reason to show if only one fits: the first reason that names a field, followed by the value that
-    /// the field was compared with.
+    /// Returns the reason to show when there is room for only one. This is the first reason that names a
+    /// field, followed by the value that the field was compared with.
     pub fn main_reason(&self) -> Option<String> {
         let first = self.reasons.first()?;
         match first.reasons.first() {

@@ -74,7 +74,7 @@ impl Subject {
         Subject::client(run, name).map(Subject::Client).or(component).or_else(process)
     }
 
-    /// The name in the scenario file of the client that is shown under `name`.
+    /// Converts a client's display name to its name in the scenario file.
     pub fn client(run: &Run, name: &str) -> Option<Str> {
         let wanted = fold_case_and_diacritics(name.trim().trim_start_matches("client:"));
         let clients = || run.sim().world().clients().iter().map(|traffic| &traffic.client().name);
@@ -92,7 +92,8 @@ pub struct Explanation {
     pub at: SimTime,
     /// The differences from the desired state. Empty if the subject is healthy.
     pub diagnosis: Vec<Finding>,
-    /// What is as configured but may surprise, such as a Deployment without an autoscaler.
+    /// Findings that match the configuration but may be unexpected, such as a Deployment without an
+    /// autoscaler.
     pub remarks: Vec<Finding>,
     /// The causes, from the effect back to the root.
     pub chain: Vec<Link>,
@@ -161,9 +162,10 @@ pub fn explain_without_answers(run: &Run, subject: &Subject, lang: Lang) -> Expl
     Explanation { at: run.now(), chain: chain.unwrap_or_default(), ..Explanation::default() }
 }
 
-/// The diagnosis of the cluster for a headline: classified findings, the most severe first.
+/// Diagnoses the cluster for a headline. Returns classified findings, the most severe first.
 ///
-/// It is cheaper than [`explain`], because it leaves out most findings of a kind that has many.
+/// It is cheaper than [`explain`], because it examines only a limited number of findings about nodes and
+/// about other objects.
 pub fn leading_findings(run: &Run, lang: Lang) -> Vec<Finding> {
     Explainer::new(run, lang).map(|explainer| explainer.leading_findings()).unwrap_or_default()
 }

@@ -205,15 +205,16 @@ impl Explainer<'_> {
     pub(super) fn node_grace_wait(&self, last_heartbeat: SimTime, before: FactId) -> Wait {
         let name = "kube-controller-manager.node-monitor-grace-period";
         let length = self.duration_setting(name);
-        // The controller checks once per period, so it can take one period to notice a heartbeat and another
-        // to notice the timeout.
+        // The controller checks nodes once per period, so it can take one period to notice a heartbeat and
+        // another to notice the timeout. The message therefore includes the period.
         let period = self.duration_setting("kube-controller-manager.node-monitor-period");
         let args: Args<'_> = &[
             ("value", &self.span(length)),
             ("period", &self.span(period)),
             ("last", &self.time(last_heartbeat)),
         ];
-        // A new leader has seen no heartbeat yet, so it gives every node a full grace period.
+        // A newly elected controller manager has seen no heartbeat yet, so the grace period restarts at its
+        // election.
         let since = self.controller_takeover(before).map(|id| self.time_of(id));
         let since = since.map_or(last_heartbeat, |takeover| takeover.max(last_heartbeat));
         let key =
@@ -290,7 +291,8 @@ impl Explainer<'_> {
         let args: Args<'_> =
             &[("taint", &taint.key), ("value", &self.span(length)), ("flag", &flag)];
         let wait = |key| self.wait(WaitKind::Toleration, since, key, args).due(since + length);
-        // The admission plugin adds its toleration only to a pod whose manifest has none.
+        // Check whether the manifest has its own toleration, because the DefaultTolerationSeconds admission
+        // plugin adds the default only if it does not.
         let manifest = || {
             self.run
                 .plan()
@@ -359,7 +361,8 @@ impl Explainer<'_> {
         self.wait(WaitKind::JobBackOff, since, WaitText::JobBackOff, args)
     }
 
-    /// The consecutive failures after which the result of a probe changes.
+    /// The wait for `failureThreshold` consecutive probe failures, after which the probe is considered
+    /// failed.
     pub(super) fn probe_wait(&self, (field, probe): (&str, &Probe), since: SimTime) -> Wait {
         let period = self.span(seconds(probe.period_seconds));
         let args: Args<'_> =
@@ -450,7 +453,7 @@ pub fn node_timeouts(run: &Run, node: &Node, with_volumes: bool) -> Vec<Wait> {
         .collect()
 }
 
-/// The termination grace period of a pod, or its next restart.
+/// The wait for the end of a pod's termination grace period, or for its next container restart.
 pub fn pod_timeout(run: &Run, pod: &Pod) -> Option<Wait> {
     let explainer = Explainer::new(run, Lang::En)?;
     if pod.metadata.is_terminating() {

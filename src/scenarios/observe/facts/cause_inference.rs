@@ -273,7 +273,8 @@ impl FactStore {
             let is_progress = change.kind == Kind::Pod && !is_container_restart(change);
             return self.previous.get(pod).copied().filter(|_| is_progress);
         }
-        // The node controller visits all nodes in one pass, so only the pod's own node is a cause.
+        // The node controller processes all nodes in one pass. Ignore changes to other nodes, because only
+        // the pod's own node can be the cause.
         let is_other_node = |fact: &Fact| match (&fact.what, change.either()) {
             (FactKind::Changed(other), Some(Object::Pod(pod))) => {
                 other.kind == Kind::Node

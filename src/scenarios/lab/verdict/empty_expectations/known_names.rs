@@ -24,7 +24,8 @@ pub(super) const PHASES: [(Kind, &str); 4] = [
 pub(super) const POD_EVENT_REASONS: &str = "BackOff Created Evicted Failed FailedAttachVolume FailedMount \
     FailedScheduling Killing Preempted Pulled Pulling Scheduled Started TaintManagerEviction Unhealthy";
 
-/// Kinds, and the Event reasons that are about them. A reason that is listed at all has all its kinds listed.
+/// Pairs of object kinds and the Event reasons that are emitted for them. If a reason appears in this table,
+/// every kind that it can be emitted for is listed.
 const EVENT_SUBJECTS: [(&str, &str); 16] = [
     ("Pod", POD_EVENT_REASONS),
     (
@@ -83,10 +84,10 @@ const EVENT_SUBJECTS: [(&str, &str); 16] = [
     ("Lease", "LeaderElection"),
 ];
 
-/// The reasons that a real cluster also writes when it starts. The engine writes them only later.
+/// The Event reasons that a real cluster also emits at startup. The simulator emits them only after startup.
 pub(super) const STARTUP_EVENT_REASONS: [&str; 2] = ["LeaderElection", "NodeAllocatableEnforced"];
 
-/// The kinds that get Events with this reason. Empty if they are not known.
+/// The kinds of object for which Events with this reason are emitted. Empty if they are not known.
 pub(super) fn event_subjects(reason: &str) -> Vec<&'static str> {
     let rows = EVENT_SUBJECTS
         .iter()
@@ -104,7 +105,7 @@ pub(super) const EVENTS_OF_STATUSES: [(&str, &str); 6] = [
     ("Terminating", "Killing"),
 ];
 
-/// The prefixes of the properties of etcd that are checked only on the requests of a load.
+/// The name prefixes of the etcd properties that are checked only on the requests of an `etcd_load` step.
 pub(super) const LOAD_PROPERTIES: [&str; 4] =
     ["linearizability", "serializable-reads", "watch-", "lease-expiry"];
 

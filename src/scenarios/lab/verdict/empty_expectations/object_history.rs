@@ -1,6 +1,6 @@
-//! Looks up which objects and commands a run has had.
+//! Looks up the objects that existed and the commands that ran at any time in a run.
 //!
-//! The current state answers most queries, so the facts are rarely scanned.
+//! Most queries are answered from the current state, so the recorded facts are rarely scanned.
 
 use crate::api::service::SERVICE_NAME_LABEL;
 use crate::api::{EndpointSlice, Kind, Object, Service};
@@ -62,8 +62,8 @@ impl<'r> ObjectHistory<'r> {
         self.derived_versions(target).into_iter().chain(stored)
     }
 
-    /// Derived Endpoints have no recorded versions, so each version of an EndpointSlice counts as a version
-    /// of the Endpoints.
+    /// Endpoints that are computed from EndpointSlices have no recorded versions, so this returns one
+    /// Endpoints version for each recorded version of an EndpointSlice.
     fn derived_versions(&self, target: &ObjectRef) -> Vec<(Object, SimTime)> {
         if target.kind != Kind::Endpoints {
             return Vec::new();

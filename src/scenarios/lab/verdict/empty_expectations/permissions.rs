@@ -1,4 +1,5 @@
-//! Checks the verb and the resource of a permission query. RBAC denies unknown ones without an error.
+//! Checks that the verb and the resource of a permission query exist. RBAC denies an unknown verb or resource
+//! without an error, so a typo would go unnoticed.
 
 use crate::api::Object;
 use crate::api::rbac::RequestTarget;
@@ -13,7 +14,7 @@ use super::messages::{UNKNOWN_RESOURCE, UNKNOWN_SUBRESOURCE, UNKNOWN_VERB};
 use super::object_history::ObjectHistory;
 use super::predicates::suggests_typo;
 
-/// Reports a verb or a resource that neither Kubernetes nor any CRD or role of the run knows.
+/// Reports a verb or a resource that is not built into Kubernetes and appears in no CRD or role of the run.
 pub fn find_unknown_permission(verb: &str, resource: &str, run: &Run) -> Option<Untested> {
     let history = ObjectHistory::new(run)?;
     let objects: Vec<&Object> =
@@ -51,7 +52,7 @@ pub fn find_unknown_permission(verb: &str, resource: &str, run: &Run) -> Option<
     if let Some(kind) = resolved.served.and_then(|found| found.kind).filter(|_| !name.is_empty()) {
         let in_roles = rules.iter().flat_map(|rule| strings(&rule["resourceNames"]));
         let names = history.of_kind(kind).map(|object| object.meta().name.as_str());
-        // RBAC also decides on objects that do not exist, so only a probable typo is reported.
+        // RBAC also authorizes requests for objects that do not exist, so report only a probable typo.
         let found = UNKNOWN_SUBRESOURCE.unless_known(name, names.chain(in_roles));
         return found.filter(|found| suggests_typo(name, found));
     }

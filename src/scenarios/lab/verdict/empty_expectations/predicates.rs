@@ -1,7 +1,8 @@
-//! Checks that each predicate observed enough for its result to be meaningful.
+//! Checks that each predicate was evaluated against real objects, so that its result is meaningful.
 //!
-//! Most predicates are false for a name that matches nothing. A predicate that had to be true has therefore
-//! observed an object. For a predicate that had to be false, the names are checked.
+//! Most predicates are false for a name that matches nothing. If an expectation required such a predicate to
+//! be true and passed, the object must have existed. If it required the predicate to be false, a typo would
+//! also pass, so the names are checked.
 
 use serde_json::Value;
 
@@ -62,7 +63,8 @@ pub(super) fn suggests_typo(name: &str, found: &Untested) -> bool {
     found.suggestion.as_ref().is_some_and(|similar| is_typo(name, similar))
 }
 
-/// Reports a reason that the run did not write, if the engine leaves it out always or at the start.
+/// Reports an Event reason that did not occur in the run, if the simulator never emits it or omits it during
+/// cluster startup.
 pub(super) fn check_reason(filter: &EventFilter, history: &ObjectHistory<'_>) -> Option<Untested> {
     let Spanned { value: reason, span } = filter.reason.as_ref()?;
     let mut written = history.observation.metrics.events.keys().map(|reason| reason.as_str());
@@ -133,7 +135,8 @@ impl PredicateInputs<'_> {
                 .or_else(|| self.check_object(filter.about.as_ref()?, Need::Name)),
             (Predicate::Audited(spec), false) => self.check_audit_filter(spec),
             (Predicate::Answer(spec), false) => self.check_command(&spec.to),
-            // These predicates can have this value only if they observed an object.
+            // These predicates can have this value only if their object existed, so there is nothing to
+            // check.
             (
                 Predicate::RolledOut(_)
                 | Predicate::Encrypted(_)
@@ -179,8 +182,8 @@ impl PredicateInputs<'_> {
     }
 
     fn report_missing(&self, target: &ObjectRef, need: Need) -> Option<Untested> {
-        // If the loader accepted a node name that never existed, the cluster autoscaler could have added that
-        // node.
+        // Do not report the name of a node that never existed. The loader accepts such a name only if the
+        // cluster autoscaler could have added the node.
         let is_spare_node = target.kind == Kind::Node && !target.is_pattern();
         if need != Need::Content && (is_spare_node || self.history.was_requested(target)) {
             return None;
@@ -258,7 +261,7 @@ impl PredicateInputs<'_> {
         })
     }
 
-    /// Reports the first list item on the path that no version of the object had.
+    /// Reports the first list index in the field path that was out of range in every version of the object.
     fn check_indices(&self, spec: &FieldPredicate) -> Option<Untested> {
         let text = spec.path.value.to_string();
         let mut prefixes =
@@ -307,7 +310,7 @@ impl PredicateInputs<'_> {
             Some(write.path.as_str())
         });
         let paths: Vec<&str> = writes.collect();
-        // Another pod may mount the same volume at another path.
+        // Also compare by file name alone, because another pod may mount the same volume at another path.
         let has_file_name =
             paths.iter().any(|path| path.rsplit('/').next() == spec.path.rsplit('/').next());
         let unknown = messages::UNKNOWN_FILE.unless_known(&spec.path, paths);
@@ -354,7 +357,7 @@ impl PredicateInputs<'_> {
         if kinds.is_empty() || kinds.contains(&kind.name()) {
             return None;
         }
-        // A scenario can write Events of its own.
+        // Check the Events that actually occurred, because a scenario can create Events for any kind.
         let metrics = &self.history.observation.metrics;
         let written = metrics.events_between(SimTime::ZERO, SimTime::MAX, |event| {
             event.reason == *reason && event.involved_object.kind == kind
@@ -396,7 +399,7 @@ impl PredicateInputs<'_> {
         messages::NO_COMMAND.unless_known(prefix, beginnings)
     }
 
-    /// A history without a completed read is trivially linearizable.
+    /// Reports a linearizability check on a key without a completed read, because it passes trivially.
     fn check_reads(&self, leaf: &Predicate, key: &str) -> Option<Untested> {
         let commands = self.history.commands().filter(|command| command.starts_with("etcdctl "));
         let others =

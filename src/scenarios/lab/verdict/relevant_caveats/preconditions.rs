@@ -27,7 +27,7 @@ pub(super) fn is_met(caveat: &Caveat, run: &Run) -> bool {
             .any(|pod| is_affected(pod));
     }
     let pods = model.pods_of(subject.kind, &key);
-    // A finished Job may be gone, together with its pods.
+    // Keep the caveat for a Job without pods, because a finished Job may have been deleted with its pods.
     pods.is_empty() && subject.kind == Kind::Job || pods.into_iter().any(is_affected)
 }
 
@@ -38,7 +38,8 @@ fn needs_node(pod: &Pod) -> bool {
     })
 }
 
-/// Whether a new pod has an unavailable image that it always pulls, or that no dumped pod on its node has.
+/// Whether a pod that is not in the cluster dump must pull an unavailable image. It must pull if
+/// `imagePullPolicy` is `Always`, or if no pod from the dump uses that image on the same node.
 fn needs_unavailable_image(pod: &Pod, run: &Run) -> bool {
     let dumped =
         run.plan().cluster.snapshot.iter().flat_map(|dump| &dump.objects).filter_map(Pod::of);

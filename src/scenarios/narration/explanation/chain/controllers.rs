@@ -12,8 +12,8 @@ use super::super::explainer::name;
 use super::{Explainer, MAX_UNEXPLAINED_DELAY, Step, WaitKind, seconds, versions};
 
 impl<'r> Explainer<'r> {
-    /// Explains a rescale by the autoscaler's calculation, its metric and the load. An autoscaler syncs on a
-    /// timer, so the causal graph alone leads only to its creation.
+    /// Explains a rescale with the autoscaler's calculation, its metric and the load. An autoscaler syncs on
+    /// a timer, so the causal graph alone would give the autoscaler's creation as the cause.
     pub(super) fn rescale(&self, id: FactId) -> Option<Step> {
         self.model.of::<HorizontalPodAutoscaler>().next()?;
         let (scaler, decision) = decision_behind(self.run, id)?;

@@ -11,7 +11,8 @@ use super::diagnosis::group_of_lease;
 use super::{Args, Explainer, Step};
 
 impl Explainer<'_> {
-    /// A member campaigns when its election timer runs out, and leads when a majority has voted for it.
+    /// Explains a change of an etcd member's Raft role. A member becomes a candidate when its election
+    /// timeout expires, and the leader when a majority has voted for it.
     pub(super) fn raft_election(&self, id: FactId) -> Option<Step> {
         let fact = self.fact(id)?;
         let FactKind::Noted(Note::Raft(RaftNote::Role { role, .. })) = fact.what else {
@@ -27,7 +28,8 @@ impl Explainer<'_> {
         let fault =
             self.process_fault(&[self.fact(previous)?.actor], id).filter(|fault| *fault > previous);
         let fault = fault.or_else(|| self.process_fault(&[fact.actor], id));
-        // After a lost quorum, the election waited for members to return.
+        // Find the latest recovery of a member, because after a loss of quorum the election had to wait for
+        // it.
         let members = self.members(ElectionGroup::Etcd);
         let recovery = self.latest_note(id, |note| {
             matches!(note, Note::Fault { effect, actors, .. }
@@ -55,7 +57,8 @@ impl Explainer<'_> {
         Some(Step::to(cause).reason(fact.at, self.text(ChainText::Votes, args), Some(wait)))
     }
 
-    /// A standby takes over when the Lease of the previous leader has expired.
+    /// Explains a leader election in which a standby takes over after the previous leader's Lease has
+    /// expired.
     pub(super) fn lease_election(&self, id: FactId) -> Option<Step> {
         let lease = match &self.fact(id)?.what {
             FactKind::Noted(Note::Leading { lease, leads: true, .. }) => lease,
@@ -77,7 +80,8 @@ impl Explainer<'_> {
             .into_iter()
             .flatten()
             .find(|cause| *cause > previous)?;
-        // The Lease update of the takeover contains the previous holder's last renewal time.
+        // Find the Lease update of the takeover, because its old version has the previous holder's
+        // `renewTime`.
         let mut takeovers =
             self.changes(FactId(id.0 + 1)).take_while(|(other, _)| *other > previous);
         let takeover = takeovers
@@ -89,7 +93,8 @@ impl Explainer<'_> {
         Some(Step::to(cause).after([self.lease_wait(lease, since).ended(self.time_of(id))]))
     }
 
-    /// A leader steps down when it cannot reach etcd through an API server until its renew deadline.
+    /// Explains a leader that stepped down because it could not renew its Lease through an API server before
+    /// the renew deadline.
     fn lost_lease(&self, id: FactId, lease: &str) -> Option<Step> {
         let fact = self.fact(id)?;
         let path =

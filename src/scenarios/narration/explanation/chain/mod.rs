@@ -63,9 +63,9 @@ impl Relation {
 
 #[derive(Clone, Debug)]
 pub struct Link {
-    /// The fact, or the fact that this link gives a reason for.
+    /// The fact that this link describes. If `is_fact` is false, the link gives a reason for this fact.
     pub fact: FactId,
-    /// Whether the link is the fact itself.
+    /// Whether the link describes the fact itself, as opposed to a reason for it.
     pub is_fact: bool,
     pub depth: u32,
     pub relation: Relation,
@@ -108,7 +108,9 @@ fn is_long(wait: &Wait) -> bool {
 }
 
 impl Explainer<'_> {
-    /// With `hides_answers`, the chain follows only the causal graph, the node controller and the autoscaler.
+    /// Builds the causal chain that begins at `start`. With `hides_answers`, only the causal graph and the
+    /// rules for the node controller and the autoscaler are used, so that a learner still has to find the
+    /// cause.
     pub(super) fn chain(&self, start: FactId, hides_answers: bool) -> Vec<Link> {
         let mut links: Vec<Link> = Vec::new();
         let mut next = Some((start, Relation::Effect));
@@ -211,8 +213,9 @@ impl Explainer<'_> {
     }
 
     fn is_direct_cause(&self, cause: FactId, effect: FactId) -> bool {
-        // A note of these kinds, such as a lost request, reports the state of the cluster. Its recorded cause is
-        // the change that led to that state, which may have happened long before.
+        // A note of these kinds, such as a lost request, reports the state of the cluster. Accept its
+        // recorded cause regardless of the delay, because the change that produced that state may have
+        // happened long before.
         let reports_state = matches!(
             self.note(effect),
             Some(
@@ -232,8 +235,8 @@ impl Explainer<'_> {
         describe_fact(self.fact(id)?, &self.observation.directory).into_iter().next()
     }
 
-    /// Whether a fact belongs in the chain. Uninformative changes, the initial leader elections and repeated
-    /// status changes of one object do not.
+    /// Whether a fact should be shown in the chain. Uninformative changes, the initial leader elections and
+    /// repeated status changes of one object are left out.
     fn is_informative(&self, id: FactId, links: &[Link]) -> bool {
         let Some(fields) = self.fields(id) else { return false };
         match fields.what {

@@ -19,7 +19,8 @@ fn is_unknown(node: &Node) -> bool {
 }
 
 impl Explainer<'_> {
-    /// A node becomes `Unknown` when its heartbeats have been missing for the grace period.
+    /// Explains a node whose `Ready` condition became `Unknown` after no heartbeat arrived for the grace
+    /// period.
     pub(crate) fn node_detection(&self, id: FactId) -> Option<Step> {
         let (_, node) =
             self.updated::<Node>(id).filter(|(old, new)| is_unknown(new) && !is_unknown(old))?;
@@ -58,7 +59,7 @@ impl Explainer<'_> {
         )
     }
 
-    /// The node controller taints a node because of its condition, at a limited rate.
+    /// Explains a taint that the node controller added because of a node condition. Tainting is rate-limited.
     pub(super) fn node_taint(&self, id: FactId) -> Option<Step> {
         let (old, node) = self.updated::<Node>(id)?;
         let mut added = node.spec.taints.iter().filter(|taint| !old.spec.taints.contains(taint));
@@ -83,7 +84,7 @@ impl Explainer<'_> {
         Some(Step::to(cause).after(is_limited.then(|| self.set_by_setting(wait.ended(at), name))))
     }
 
-    /// The taint eviction controller deletes a pod when its toleration runs out.
+    /// Explains a pod that the taint eviction controller deleted when its toleration expired.
     pub(super) fn taint_eviction(&self, id: FactId) -> Option<Step> {
         let change = self.change(id)?;
         let pod = match (versions::<Pod>(change), &change.new) {
@@ -107,7 +108,7 @@ impl Explainer<'_> {
             _ => return None,
         };
         let key = ObjectKey::new("", pod.spec.node_name.clone());
-        // A taint that the pod does not tolerate evicts it without a wait.
+        // A pod is evicted immediately if it does not tolerate a `NoExecute` taint, so check for that first.
         let is_intolerable = |node: &Node| {
             let mut taints = no_execute_taints(&node.spec.taints).into_iter();
             taints.any(|taint| {
@@ -124,7 +125,7 @@ impl Explainer<'_> {
         Some(Step::to(tainted).after(wait.map(|wait| wait.ended(self.time_of(id)))))
     }
 
-    /// The device taint eviction controller deletes a pod when the toleration of its claim runs out.
+    /// Explains a pod that the device taint eviction controller deleted when its claim's toleration expired.
     pub(super) fn device_eviction(&self, id: FactId) -> Option<Step> {
         let (_, pod) = self
             .updated::<Pod>(id)
@@ -150,7 +151,7 @@ impl Explainer<'_> {
         Some(Step::to(tainted).after(Some(wait.ended(self.time_of(id))).filter(super::is_long)))
     }
 
-    /// A cloud machine joins the cluster when it has booted.
+    /// Explains a cloud machine that joined the cluster after it finished booting.
     pub(super) fn machine_boot(&self, id: FactId) -> Option<Step> {
         if let Some(change) = self.change(id).filter(|change| change.kind == Kind::Node) {
             let (old, new) = versions::<Node>(change);
@@ -172,7 +173,7 @@ impl Explainer<'_> {
         (note.what == MachineEventKind::Booted).then(|| Step::to(ordered).after([wait]))
     }
 
-    /// A machine that was down from the start registers its node when it is switched on.
+    /// Explains the late registration of a node whose machine was down at the start and was powered on later.
     pub(super) fn node_registration(&self, id: FactId) -> Option<Step> {
         let change =
             self.change(id).filter(|change| change.kind == Kind::Node && change.old.is_none())?;
@@ -182,7 +183,8 @@ impl Explainer<'_> {
         start.map(Step::to)
     }
 
-    /// The API server rejects a component whose binding was deleted, or whose certificate was not renewed.
+    /// Explains why the API server rejected a component: its role binding was deleted, or its certificate was
+    /// not renewed.
     pub(super) fn rejection(&self, id: FactId) -> Option<Step> {
         let Note::Denied(denial) = self.note(id)? else { return None };
         let (user, at) = (denial.user.strip_prefix("system:")?, self.time_of(id));

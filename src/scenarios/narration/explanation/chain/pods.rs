@@ -19,7 +19,8 @@ fn restart_count(pod: &Pod, name: &Str) -> i32 {
 }
 
 impl Explainer<'_> {
-    /// The time that the container that started last waited for its first successful probe.
+    /// Returns the wait of the most recently started container for its first successful startup or readiness
+    /// probe.
     fn first_success(&self, pod: &Pod, at: SimTime) -> Option<Wait> {
         let waits = containers_of(pod).filter_map(|(container, status)| {
             let probe = probes_of(container).find(|(field, _)| *field != "livenessProbe")?;
@@ -30,7 +31,7 @@ impl Explainer<'_> {
         waits.max_by_key(|wait| wait.since).filter(|wait| pod.is_ready() && is_long(wait))
     }
 
-    /// A bound pod starts when its volumes and images are available and its init containers have finished.
+    /// Explains the startup time of a scheduled pod, which waits for its volumes, images and init containers.
     pub(super) fn pod_startup(&self, id: FactId) -> Option<Step> {
         let (_, pod) = self.updated::<Pod>(id).filter(|(old, new)| {
             old.status.phase == PodPhase::Pending && new.status.phase == PodPhase::Running
@@ -97,7 +98,7 @@ impl Explainer<'_> {
         Some(step)
     }
 
-    /// A pod becomes ready when a new container passes its probe, or when a fault ends.
+    /// Explains a pod that became ready because a new container passed its probe or a fault ended.
     pub(super) fn pod_readiness(&self, id: FactId) -> Option<Step> {
         let (_, pod) =
             self.updated::<Pod>(id).filter(|(old, new)| !old.is_ready() && new.is_ready())?;
@@ -117,7 +118,7 @@ impl Explainer<'_> {
         recovery.filter(|recovery| *recovery > previous).map(Step::to)
     }
 
-    /// The end of a container's run, as the cause of a change to its pod.
+    /// Builds the chain step that gives a container's exit as the cause of a change to its pod.
     fn exit_step(&self, id: (&Pod, &Container), exit: &ContainerStateTerminated) -> Step {
         let mut finding = self.exit_finding(id, exit);
         let at = finding.wait.as_ref().and_then(|wait| wait.until).unwrap_or(exit.finished_at.0);
@@ -127,12 +128,13 @@ impl Explainer<'_> {
         step
     }
 
-    /// The kubelet restarts a container because it ended, after a back-off.
+    /// Explains a container restart with the container's exit and the kubelet's back-off.
     pub(super) fn container_restart(&self, id: FactId) -> Option<Step> {
         let (old, pod) = self.updated::<Pod>(id)?;
         let (container, status) = containers_of(pod)
             .find(|(_, status)| status.restart_count > restart_count(old, &status.name))?;
-        // A container that fails at once has ended again by the time that its restart is reported.
+        // A container that fails immediately may have exited again before its restart is reported. In that
+        // case, the restart time is taken from its terminated state below.
         let Some(exit) = status.last_state.terminated.as_deref() else {
             return Some(Step::default());
         };
@@ -148,8 +150,8 @@ impl Explainer<'_> {
         )
     }
 
-    /// A pod becomes unready or terminates because its node fails, a container exits or its readiness probe
-    /// fails.
+    /// Explains a pod that became unready or terminated because its node failed, a container exited or its
+    /// readiness probe failed.
     pub(super) fn pod_unready(&self, id: FactId) -> Option<Step> {
         let (old, pod) = self.updated::<Pod>(id).filter(|(_, new)| new.status.reason.is_empty())?;
         let (became_unready, has_ended) =
@@ -200,7 +202,7 @@ impl Explainer<'_> {
         )
     }
 
-    /// A kubelet that is short of a resource evicts the pod that ranks first.
+    /// Explains a node-pressure eviction, in which the kubelet evicts the pod that is first in its ranking.
     pub(super) fn pressure_eviction(&self, id: FactId) -> Option<Step> {
         let (_, pod) = self.updated::<Pod>(id).filter(|(old, new)| {
             old.status.reason.is_empty()
@@ -216,7 +218,7 @@ impl Explainer<'_> {
         Some(step.reason(self.time_of(id), text, None))
     }
 
-    /// A terminating pod is removed when its containers have stopped.
+    /// Explains the removal of a terminating pod, which happens after its containers have stopped.
     pub(super) fn pod_removal(&self, id: FactId) -> Option<Step> {
         let (Some(pod), None) = versions::<Pod>(self.change(id)?) else { return None };
         let marked =

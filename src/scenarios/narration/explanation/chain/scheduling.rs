@@ -13,7 +13,8 @@ use super::super::explainer::name;
 use super::{Args, Explainer, MIN_REPORTED_WAIT, Step, Wait, WaitKind, list, versions};
 
 impl Explainer<'_> {
-    /// The scheduler decides at once, unless it has no leader or no node fits.
+    /// Explains a scheduling decision. The decision is immediate unless the scheduler has no leader or no
+    /// node fits the pod.
     pub(super) fn scheduling_decision(&self, id: FactId) -> Option<Step> {
         let Note::Decision(decision) = self.note(id)? else { return None };
         let created = self.creation(id, (Kind::Pod, &decision.pod))?;
@@ -60,7 +61,7 @@ impl Explainer<'_> {
         }]))
     }
 
-    /// The scheduler deletes a pod to make room for a pending pod of higher priority.
+    /// Explains a pod that the scheduler preempted for a pending pod of higher priority.
     pub(super) fn preemption(&self, id: FactId) -> Option<Step> {
         let (_, victim) = self
             .updated::<Pod>(id)

@@ -41,7 +41,8 @@ impl Explainer<'_> {
         }
     }
 
-    /// The creation of a pod that is younger than its controller, and so replaces a pod or adds one.
+    /// Returns the fact that records a pod's creation, if the pod was created well after its controller. Such
+    /// a pod is a replacement or the result of a scale-up.
     fn replacement(&self, (kind, key): &(Kind, ObjectKey)) -> Option<FactId> {
         let meta = self.model.get(*kind, key).filter(|_| *kind == Kind::Pod)?.meta();
         let owner = self.controller_of(meta)?.meta().creation_timestamp?;
@@ -90,7 +91,8 @@ impl Explainer<'_> {
                 let newest = explain_with_blocker(self.observation, (*kind, key), self.now)
                     .first()
                     .map(|entry| entry.fact);
-                // Kubernetes may not have noticed a fault on the machine yet.
+                // For a node, also consider faults on its machine, which Kubernetes may not have detected
+                // yet.
                 newest.max(
                     (*kind == Kind::Node)
                         .then(|| self.observation.facts.fault_on(&key.name))
@@ -105,7 +107,7 @@ impl Explainer<'_> {
         }
     }
 
-    /// The latest crash, start or Raft role of a process, or else its latest action.
+    /// Returns the latest crash, start or Raft role change of a process. Falls back to its latest action.
     fn latest_process_fact(&self, slot: Slot) -> Option<FactId> {
         let state = self.facts(self.end()).find(|(_, fact)| match &fact.what {
             FactKind::Noted(Note::Kernel(

@@ -72,7 +72,8 @@ impl Explainer<'_> {
         Some(inactive.because([reason]))
     }
 
-    /// Reports that the autoscaler's last action was to override a number of replicas outside its range.
+    /// Reports that the autoscaler's last action was to reset a replica count that was outside the range from
+    /// `minReplicas` to `maxReplicas`.
     fn override_remark(&self, scaler: &HorizontalPodAutoscaler) -> Option<Finding> {
         let event = self.event(&scaler.metadata, |event| event.reason == "SuccessfulRescale")?;
         let args: Args<'_> = &[

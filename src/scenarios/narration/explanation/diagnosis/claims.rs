@@ -72,8 +72,8 @@ impl<'r> Explainer<'r> {
                     .problem(ClaimDiagnosis::UnknownClass, args)
                     .because([self.missing(Kind::StorageClass, &ObjectKey::new("", class))]),
             };
-            // A class name that only matches claims to statically provisioned volumes needs no StorageClass
-            // object.
+            // Static provisioning needs no StorageClass object. If a volume has the claim's class name,
+            // report why that volume does not match instead of the missing StorageClass.
             match nearest.and_then(|volume| Some((volume, self.unsuitable_volume(claim, volume)?)))
             {
                 Some((volume, mismatch)) if volume.class() == claim.class() => Some(mismatch),

@@ -41,7 +41,7 @@ fn must_complete((pod, container): PodContainer<'_>) -> bool {
         && pod.spec.init_containers.iter().any(|init| init.name == container.name)
 }
 
-/// Puts a user's text on one line of limited length.
+/// Collapses user-supplied text to one line and truncates it.
 pub(super) fn quote(text: &str) -> String {
     let line = text.trim().replace('\n', "; ").replace(char::is_control, " ");
     let start: String = line.chars().take(MAX_QUOTED_CHARS).collect();
@@ -49,7 +49,7 @@ pub(super) fn quote(text: &str) -> String {
 }
 
 impl<'r> Explainer<'r> {
-    /// The runs of a container that its node still has, oldest first.
+    /// The instances of a container that the container runtime on its node still keeps, oldest first.
     pub(super) fn runs(&self, (pod, container): PodContainer<'_>) -> Vec<ContainerRun<'r>> {
         let runtime = self.run.sim().world().runtime(&pod.spec.node_name);
         let mut runs = runtime.map(|runtime| runtime.container_runs(pod)).unwrap_or_default();
@@ -59,12 +59,12 @@ impl<'r> Explainer<'r> {
         runs
     }
 
-    /// The last line that a run of the container printed, if that run began in the given second.
+    /// The last log line of the container instance that started at `started`, compared to the second.
     pub(super) fn last_log_line(&self, id: PodContainer<'_>, started: SimTime) -> Option<String> {
         self.last_log_lines(id, started)?.into_iter().next()
     }
 
-    /// The last few lines of a run, latest first.
+    /// The last few log lines of the container instance that started at `started`, latest first.
     fn last_log_lines(&self, id: PodContainer<'_>, started: SimTime) -> Option<Vec<String>> {
         let run = self.runs(id).into_iter().rfind(|run| match run.state {
             RunState::Running { since } | RunState::Exited { since, .. } => {
@@ -137,7 +137,7 @@ impl<'r> Explainer<'r> {
         }
         let started = status.state.running.as_ref()?.started_at.0;
         let age = self.now.since(started);
-        // A container that keeps failing is not healthy while it briefly runs.
+        // Keep reporting the last exit of a crash-looping container while it briefly runs between crashes.
         let recent_exit = last_exit.filter(|exit| {
             let lifetime = exit.finished_at.0.since(exit.started_at.0);
             status.restart_count > 1 && age <= lifetime + lifetime / 8 + Span::secs(1)
@@ -178,7 +178,7 @@ impl<'r> Explainer<'r> {
             .because(is_endless.then(|| self.remark(ContainerDiagnosis::NotSidecar, &[])))
     }
 
-    /// Reports a dependency that a pod fails to reach although the pod counts as healthy.
+    /// Reports a dependency that an otherwise healthy pod cannot reach.
     pub(super) fn connection_remark(&self, pod: &Pod) -> Option<Finding> {
         let lookup = || {
             containers_of(pod).find_map(|(container, status)| {
@@ -210,7 +210,7 @@ impl<'r> Explainer<'r> {
     fn image_problem(&self, (pod, container): PodContainer<'_>, message: &str) -> Finding {
         let prefix = format!("Failed to pull image \"{}\"", container.image);
         let failure = self.event(&pod.metadata, |event| event.message.starts_with(&prefix));
-        // The registry's answer is the last part of a long chain of wrapped errors.
+        // Extract the registry's response, which is the last part of a long chain of wrapped errors.
         let answer = failure.and_then(|event| event.message.split(" [prova]").next());
         let error = answer.and_then(|answer| answer.rsplit(": ").next()).unwrap_or(message);
         let error = if answer.is_some_and(|answer| answer.contains("repository does not exist")) {
@@ -299,7 +299,8 @@ impl<'r> Explainer<'r> {
             .restarts((pod, container), status, exit)
             .at_level(FindingLevel::Remark)
             .caused_by(restart);
-        // If the run recorded the restart, its causal chain is printed too, and the reasons would appear twice.
+        // If the run recorded the restart, its causal chain is printed too. Drop the reasons in that case, so
+        // that they do not appear twice.
         remark.reasons.retain(|_| restart.is_none());
         Some(remark.about(crate::api::Kind::Pod, &pod.metadata.key()))
     }

@@ -16,7 +16,7 @@ use super::{Args, Condition, Explainer, Finding, STARTUP_TIME};
 
 const SCHEDULER: &str = "kube-scheduler";
 const CONTROLLER_MANAGER: &str = "kube-controller-manager";
-/// An API server counts as overloaded for this long after it has throttled a request.
+/// An API server is reported as overloaded for this long after it has throttled a request.
 const THROTTLE_WINDOW: Span = Span::secs(5);
 
 /// The component that elects its leader with this Lease.
@@ -145,7 +145,7 @@ impl Explainer<'_> {
         if !voters.is_empty() && alive < quorum {
             let args: Args<'_> = &[("alive", &alive), ("all", &voters.len()), ("quorum", &quorum)];
             let problems = self.member_problems();
-            // The latest fault caused the loss of quorum.
+            // Attribute the loss of quorum to the most recent member fault.
             let cause = problems.iter().filter_map(|problem| problem.cause).max();
             let finding = self
                 .problem(ControlPlaneDiagnosis::NoQuorum, args)
@@ -191,7 +191,7 @@ impl Explainer<'_> {
         } else {
             (CONTROLLER_MANAGER, ControlPlaneDiagnosis::NoControllers, Condition::NoControllers)
         };
-        // The first election is a part of the cluster's start.
+        // The first leader election is part of cluster startup, so do not classify it as an outage.
         let condition = if self.now < STARTUP_TIME { Condition::Settling } else { condition };
         let stopped = self.stopped_processes(&members);
         let blocker = self.write_outage().or_else(|| self.denial(|user| user.ends_with(component)));
@@ -228,7 +228,8 @@ impl Explainer<'_> {
         self.write_outage().or_else(|| self.group_outage(ElectionGroup::Controllers))
     }
 
-    /// Finds the rejection of a user's request, unless a role or certificate has been issued since then.
+    /// Finds the latest request of a user that the API server denied. Returns `None` if an RBAC object was
+    /// written or a certificate was issued since then, because that may have fixed the problem.
     pub(super) fn denial(&self, is_user: impl Fn(&str) -> bool) -> Option<Finding> {
         let id = self.latest_note(
             self.end(),
@@ -308,7 +309,7 @@ impl Explainer<'_> {
         let mut recent = calls.take_while(|call| self.now.since(call.at) <= THROTTLE_WINDOW);
         let rejected = recent.find(|call| {
             let status = call.note.refused.as_ref().map(|rejection| rejection.0);
-            // An eviction that a disruption budget blocks gets the same status code.
+            // Skip evictions, because an eviction that a PodDisruptionBudget blocks also returns 429.
             status == Some(StatusReason::TooManyRequests) && call.note.part != "eviction"
         })?;
         let condition = Condition::Throttled(rejected.note.request);

@@ -1,4 +1,5 @@
-//! Diagnoses a pod that the scheduler rejects for lack of a device, of storage capacity or of a free claim.
+//! Diagnoses a pod that is unschedulable because no device is available, storage capacity is insufficient or
+//! its claim is in use.
 
 use serde_json::Value;
 
@@ -101,7 +102,7 @@ impl Explainer<'_> {
         )
     }
 
-    /// Names the pod that holds a claim with the access mode `ReadWriteOncePod`.
+    /// Names the pod that is already using a claim with the access mode `ReadWriteOncePod`.
     pub(super) fn exclusive_claim(&self, pod: &Pod) -> Option<Finding> {
         let others = self.all::<Pod>(&pod.metadata.namespace);
         let mut others =

@@ -35,7 +35,8 @@ impl Explainer<'_> {
         Some(self.remark(NodeDiagnosis::Drained, args))
     }
 
-    /// The unfinished drains of one node, or the running drains of all.
+    /// Reports the unfinished drains of the node `only`. Without a node, reports those of all nodes, but only
+    /// while a `kubectl drain` is running.
     pub(super) fn drain_problems(&self, only: Option<&Str>) -> Vec<Finding> {
         let mut commands = self.observation.pending_commands().iter();
         if only.is_none() && !commands.any(|(_, command)| command.starts_with("kubectl drain")) {
@@ -106,7 +107,7 @@ impl Explainer<'_> {
         finding.field(field).because(self.worst_pod(unready.collect()))
     }
 
-    /// Remarks on a budget that protects nothing, or that allows no eviction.
+    /// Reports a PodDisruptionBudget that protects no pods, or that allows no evictions.
     pub(super) fn budget_finding(&self, budget: &PodDisruptionBudget) -> Option<Finding> {
         if budget.status.expected_pods == 0 && budget.status.observed_generation > 0 {
             let selector = budget.spec.selector.as_ref().map(format_selector).unwrap_or_default();

@@ -1,4 +1,4 @@
-//! Diagnoses why a run of a container ended.
+//! Diagnoses why a container terminated.
 
 use crate::api::pod::ContainerStateTerminated;
 use crate::api::{Kind, Pod, well_known_constants as names};
@@ -14,7 +14,7 @@ use super::waits::seconds;
 use super::{Args, Explainer, Finding};
 
 impl Explainer<'_> {
-    /// Why a run of a container ended. The finding's cause is the injected fault, if there is one.
+    /// Explains why a container terminated. The finding's cause is the injected fault, if there is one.
     pub(crate) fn exit_finding(
         &self,
         id: PodContainer<'_>,
@@ -24,7 +24,8 @@ impl Explainer<'_> {
         let (key, started) = (pod.metadata.key(), exit.started_at.0);
         let period = (started, exit.finished_at.0 + Span::secs(1));
         let line = self.last_log_line(id, started).unwrap_or_else(|| quote(&exit.message));
-        // The timestamps in a container status have a resolution of one second.
+        // Container status timestamps have a resolution of one second, so show a lifetime of zero as less
+        // than one second.
         let lifetime = match exit.finished_at.0.since(started) {
             Span::ZERO => format!("<{}", self.span(Span::secs(1))),
             lifetime => self.span(lifetime),
@@ -91,7 +92,7 @@ impl Explainer<'_> {
         }
     }
 
-    /// The container's script, if its lines end with CRLF.
+    /// Reports that the container's script has Windows (CRLF) line endings.
     fn windows_line_ends(&self, (pod, container): PodContainer<'_>) -> Option<Finding> {
         let (runtime, run) = self
             .run
@@ -111,7 +112,7 @@ impl Explainer<'_> {
         Some(self.problem(ContainerDiagnosis::WindowsLineEnds, &[("script", &script)]))
     }
 
-    /// A run that the kubelet ended because of a failed postStart hook or a resize.
+    /// Reports a container that the kubelet killed because of a failed postStart hook or a resize.
     fn kill_by_kubelet(
         &self,
         (pod, container): PodContainer<'_>,
@@ -146,7 +147,8 @@ impl Explainer<'_> {
         )
     }
 
-    /// The fact in which the scheduler or controller manager in a container lost its Lease during a run.
+    /// Finds the fact that records the loss of the leader Lease by the scheduler or controller manager in
+    /// this container, between `from` and `to`.
     fn lease_loss(
         &self,
         (pod, container): PodContainer<'_>,

@@ -108,7 +108,7 @@ impl Explainer<'_> {
         ))
     }
 
-    /// The last pod that a workload lost to an eviction, to preemption or with its node.
+    /// Reports the workload's last pod that was evicted, preempted or lost in a node failure.
     pub(super) fn last_disruption(&self, workload: &Object) -> Option<Finding> {
         let meta = workload.meta();
         let is_own = |pod: &Pod| {

@@ -61,7 +61,7 @@ impl Explainer<'_> {
                 } else {
                     self.worst_pod(active)
                 };
-                // Running pods are normal for a Job, so they are not a problem.
+                // Running pods are normal for a Job, so do not report them as a problem.
                 let level =
                     if reason.is_some() { FindingLevel::InProgress } else { FindingLevel::Remark };
                 let failures = pods

@@ -8,7 +8,7 @@ use crate::wire::Note;
 use super::{Args, Explainer, Finding, list, name, worst};
 
 impl Explainer<'_> {
-    /// States that an object does not exist, and names a similar one.
+    /// Reports that an object does not exist, and suggests an object with a similar name.
     pub(super) fn missing(&self, kind: Kind, key: &ObjectKey) -> Finding {
         let neighbours =
             || self.model.in_namespace(kind, &key.namespace).map(|other| &other.meta().name);
@@ -91,7 +91,8 @@ impl Explainer<'_> {
         if meta.is_terminating() || self.controller_of(meta).is_some() {
             return None;
         }
-        // If the owner is missing but was never deleted, the cluster dump omitted its kind.
+        // Report the owner only if its deletion was recorded. Otherwise it is missing because the cluster
+        // dump omitted its kind.
         let key = ObjectKey::new(meta.namespace.clone(), owner.name.clone());
         let deleted =
             self.latest_change(self.end(), (owner.kind, &key), |change| change.new.is_none())?;

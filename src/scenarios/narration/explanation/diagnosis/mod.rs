@@ -128,7 +128,8 @@ impl Explainer<'_> {
         self.model.count(Kind::Pod) > MAX_EXAMINED_PODS
     }
 
-    /// The findings of the whole cluster, lazily, because a large cluster can have thousands.
+    /// Returns the findings for the whole cluster. The iterator is lazy, because a large cluster can have
+    /// thousands of findings.
     pub(super) fn cluster_findings(&self) -> impl Iterator<Item = Finding> {
         let machines = self.observation.directory.machines().iter();
         let nodes = machines.filter_map(|machine| self.node_problem(&machine.name));
@@ -164,7 +165,7 @@ impl Explainer<'_> {
         findings
     }
 
-    /// The first pod that waits for a node, and the first that fails.
+    /// Diagnoses the first unscheduled pod and the first failing pod.
     fn unsettled_pods(&self) -> impl Iterator<Item = Finding> {
         let backlog = self.model.backlog();
         let keys = backlog.waiting().take(1).chain(backlog.failing().map(|(_, key)| key));
@@ -181,7 +182,8 @@ impl Explainer<'_> {
                 && !(self.is_crowded() && matches!(*kind, Kind::Pod | Kind::ReplicaSet))
         });
         let objects = kinds.flat_map(|kind| self.model.all(kind)).filter(|object| {
-            // A controlled object is examined with its controller, and a mirror pod with its component.
+            // Skip controlled objects and mirror pods, because they are examined together with their
+            // controller or control plane component.
             let owner = object.meta().controller().map(|owner| owner.kind);
             matches!(owner, Some(Kind::Custom(_)))
                 || owner != Some(Kind::Node) && self.controller_of(object.meta()).is_none()
@@ -245,7 +247,7 @@ impl Explainer<'_> {
         finding.filter(|finding| finding.level != FindingLevel::Remark)
     }
 
-    /// Everything that is known about an object that the user asked about.
+    /// Returns all findings and remarks for an object that the user asked about.
     #[expect(clippy::wildcard_enum_match_arm, reason = "other kinds have no remarks")]
     fn object_findings(&self, kind: Kind, key: &ObjectKey) -> Vec<Finding> {
         let Some(object) = self.model.get(kind, key) else {
@@ -259,7 +261,8 @@ impl Explainer<'_> {
             };
         };
         let mut findings: Vec<Finding> = self.object_finding(object).into_iter().collect();
-        // While writes fail, no status is current and no controller can act.
+        // Include a write outage for every object, because it leaves the status stale and blocks all
+        // controllers.
         findings.extend(self.write_outage());
         let is_well = findings.is_empty();
         findings.extend(

@@ -9,7 +9,7 @@ use crate::simulation_texts::diagnosis::ReferenceDiagnosis;
 use super::containers::PodContainer;
 use super::{Explainer, Finding, list, name};
 
-/// What wget, nc, curl, nslookup, nginx and Go programs print before a name that does not resolve.
+/// The text that wget, nc, curl, nslookup, nginx and Go programs print before a name that does not resolve.
 const LOOKUP_ERRORS: [&str; 6] = [
     "bad address '",
     "Could not resolve host: ",
@@ -26,7 +26,7 @@ fn unresolved_host(line: &str) -> Option<&str> {
 }
 
 impl Explainer<'_> {
-    /// Why the name or address in a line of a container's log does not lead to a Service.
+    /// Explains why the host name or address in a container's log line does not resolve to a Service.
     pub(super) fn lookup_problem(&self, id: PodContainer<'_>, line: &str) -> Option<Finding> {
         let (pod, _) = id;
         let spec = &self.model.get(Kind::Pod, &pod.metadata.key())?.to_json()["spec"];
@@ -41,7 +41,8 @@ impl Explainer<'_> {
             return Some(finding.field("spec.hostAliases"));
         }
         let host = unresolved_host(line)?;
-        // BusyBox's nslookup asks for a short name in every search domain, and this is the last one.
+        // Strip `.cluster.local` to get the original short name. BusyBox's nslookup tries a short name in
+        // every search domain, and this domain is the last.
         let short_name = host.strip_suffix(".cluster.local").filter(|name| !name.contains('.'));
         let host = short_name.unwrap_or(host);
         let mut labels = host.split('.');

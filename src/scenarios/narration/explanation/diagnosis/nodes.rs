@@ -132,7 +132,7 @@ impl<'r> Explainer<'r> {
             .then(|| finding.waiting(self.boot_wait(&note.group, self.time_of(id))))
     }
 
-    /// A machine that runs although its Node object was deleted.
+    /// Reports a machine that is still running although its Node object was deleted.
     fn deleted_node(&self, key: &ObjectKey, fault: Option<MachineFault>) -> Option<Finding> {
         let (deletion, world) =
             (self.observation.facts.newest(Kind::Node, key)?, self.run.sim().world());

@@ -35,8 +35,8 @@ impl Explainer<'_> {
         let sets =
             sets.filter(|set| set.meta().controller().is_some_and(|owner| owner.uid == meta.uid));
         let message = sets.chain([object]).find_map(|creator| {
-            // A ReplicaSet reports the failure in its status. Otherwise the Event applies until the next pod
-            // is created.
+            // A ReplicaSet reports the failure in its status. For other controllers, treat the failure Event
+            // as current until the next pod is created.
             let condition =
                 creator.conditions().and_then(|conditions| conditions.get(&REPLICA_FAILURE));
             let event = self.event(creator.meta(), |event| {

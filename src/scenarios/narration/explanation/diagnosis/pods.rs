@@ -1,4 +1,4 @@
-//! Diagnoses a pod, in the order of its life: scheduling, volumes, init containers, containers, termination.
+//! Diagnoses a pod in lifecycle order: scheduling, volumes, init containers, containers, termination.
 
 use crate::api::pod::RestartPolicy;
 use crate::api::service_account::pod_user_name;
@@ -165,7 +165,8 @@ impl Explainer<'_> {
         };
         let warning = || {
             let event = self.event(&pod.metadata, |event| {
-                // These Events come from the scheduler and the node controller, and not from the kubelet.
+                // Skip these Events, because they come from the scheduler and the node controller, not the
+                // kubelet.
                 let is_foreign =
                     ["FailedScheduling", "NodeNotReady"].contains(&event.reason.as_str());
                 event.kind == EventType::Warning && !is_foreign
@@ -173,7 +174,8 @@ impl Explainer<'_> {
             let at = self.time(event.last_timestamp?.0);
             let args: Args<'_> =
                 &[("reason", &event.reason), ("message", &event.message), ("at", &at)];
-            // If the volume's source were still missing, the volume check would already have reported it.
+            // A missing volume source would have been reported by the earlier volume check. The source
+            // therefore exists now, and the pod is only waiting for the kubelet to retry the mount.
             let is_resolved = event.reason == "FailedMount" && event.message.ends_with("not found");
             let finding = if is_resolved {
                 self.in_progress(PodDiagnosis::AwaitsMount, args).classified(Condition::PodFails)
@@ -216,7 +218,7 @@ impl Explainer<'_> {
         Some(self.problem(PodDiagnosis::ResizePending, &args).field("resources").caused_by(cause))
     }
 
-    /// A pod that does not end, because only some of its containers have finished.
+    /// Reports a pod that cannot complete, because only some of its containers have finished.
     fn partly_finished(&self, pod: &Pod) -> Option<Finding> {
         let statuses = || pod.status.container_statuses.iter();
         let finished = statuses().filter(|status| {
@@ -283,7 +285,8 @@ impl Explainer<'_> {
         }
     }
 
-    /// What a container has failed to reach since it started: a Service, or the API server for lack of a role.
+    /// Reports a dependency that a container has failed to use since it started: an unreachable Service, or
+    /// the API server if RBAC denies its requests.
     pub(super) fn failed_dependency(&self, pod: &Pod, since: SimTime) -> Option<Finding> {
         let key = pod.metadata.key();
         let mut notes = self.notes(self.end()).take_while(|(id, _)| self.time_of(*id) >= since);

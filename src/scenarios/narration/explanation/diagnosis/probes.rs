@@ -51,7 +51,7 @@ impl Explainer<'_> {
     pub(super) fn closed_port(&self, pod: &Pod, port: i32) -> Option<Finding> {
         let catalog = &self.run.plan().cluster.catalog;
         let sidecars = pod.spec.init_containers.iter().filter(|init| init.restart_policy.is_some());
-        // An unknown program in a pod that declares no port is modeled as listening on all of them.
+        // If a pod declares no ports, an unknown program in it is assumed to listen on every port.
         let declares_no_port =
             pod.spec.containers.iter().all(|container| container.ports.is_empty());
         let mut ports = Vec::new();
@@ -87,7 +87,7 @@ impl Explainer<'_> {
         self.closed_port(pod, number)
     }
 
-    /// Why a probe fails in a run of the container that covers `period`.
+    /// Explains why a probe fails in the container instance that was running during `period`.
     fn probe_failure(
         &self,
         id: PodContainer<'_>,
@@ -131,7 +131,7 @@ impl Explainer<'_> {
             event.reason == "Unhealthy" && event.message.to_lowercase().starts_with(&prefix)
         })?;
         let message = event.message.split_once(": ").map_or("", |(_, message)| message).trim();
-        // The kubelet's message repeats the address, which the handler already gives.
+        // Strip the URL from the kubelet's message, because the description of the probe already shows it.
         let message =
             if message.starts_with("Get \"") { message.split_once("\": ")?.1 } else { message };
         let message = message.trim_start_matches("rpc error: code = Unknown desc = ");
@@ -200,7 +200,8 @@ impl Explainer<'_> {
         )
     }
 
-    /// The probe for which the kubelet killed a container. The status shows only an exit code, often 0.
+    /// Finds the failed probe that made the kubelet kill a container. It is read from the Events, because the
+    /// container status shows only an exit code, often 0.
     pub(super) fn fatal_probe(
         &self,
         id: PodContainer<'_>,

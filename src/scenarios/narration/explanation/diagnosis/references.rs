@@ -86,14 +86,15 @@ fn volume_references(volume: &Volume) -> Vec<Reference<'_>> {
     references.collect()
 }
 
-/// The sources of the files that a container mounts one by one, each with its `subPath`.
+/// Returns the ConfigMaps and Secrets from which a container mounts single files with `subPath`.
 fn sub_path_references<'p>(
     (pod, container): PodContainer<'p>,
 ) -> impl Iterator<Item = Reference<'p>> {
     container.volume_mounts.iter().filter(|mount| !mount.sub_path.is_empty()).filter_map(|mount| {
         let volume = pod.spec.volumes.iter().find(|volume| volume.name == mount.name)?;
         let source = volume_references(volume).pop()?;
-        // With `items`, the paths in the volume are not the keys of its source.
+        // Treat the `subPath` as a key only if the volume has no `items`, because `items` can map keys to
+        // other paths.
         let keys = if source.keys.is_empty() { vec![&mount.sub_path] } else { Vec::new() };
         Some(Reference { field: "volumeMounts.subPath", keys, ..source })
     })
@@ -148,7 +149,8 @@ impl Explainer<'_> {
             .or_else(|| self.claim_problem(pod))
     }
 
-    /// Relates the last line of a failed container's log to its mounts.
+    /// Checks whether a volume mount or a read-only root file system explains the last log line of a failed
+    /// container.
     pub(super) fn mount_problem(&self, id: PodContainer<'_>, line: &str) -> Option<Finding> {
         if line.contains("Read-only file system") {
             let mut mounts = id.1.volume_mounts.iter();
@@ -161,7 +163,8 @@ impl Explainer<'_> {
                     .field("securityContext.readOnlyRootFilesystem"),
             });
         }
-        // The kubelet mounts an empty directory for a `subPath` that the volume lacks.
+        // "Is a directory" suggests a missing key, because the kubelet mounts an empty directory for a
+        // `subPath` that does not exist in the volume.
         let mut references = sub_path_references(id).filter(|_| line.contains("Is a directory"));
         references.find_map(|reference| self.unresolved(id.0, &reference))
     }

@@ -21,10 +21,10 @@ use super::explainer::format_selector;
 use super::services::{ingress_rules, own_labels};
 use super::{Args, Condition, Explainer, Finding, FindingLevel, list, name};
 
-/// A client counts as losing requests for this long after its last loss.
+/// A client is reported as losing requests for this long after its last lost request.
 const RECENT_LOSS: Span = Span::secs(5);
-/// A client with a low request rate counts as losing requests for this long, if one of its last ten requests
-/// was lost.
+/// A client with a low request rate is reported as losing requests for this long, if one of its last ten
+/// requests was lost.
 const RECENT_LOSS_OF_SLOW_CLIENT: Span = Span::secs(30);
 
 fn parse_selector(json: &Value) -> Option<LabelSelector> {
@@ -191,7 +191,7 @@ impl<'r> Explainer<'r> {
         }
     }
 
-    /// A request that the rules of a node sent to a pod that no longer exists.
+    /// Reports a request that a node's stale proxy rules sent to a pod that no longer exists.
     fn stale_rules(&self, request: &RequestNote) -> Option<Finding> {
         let key = request.pod.as_ref().filter(|key| self.model.get(Kind::Pod, key).is_none())?;
         let proxy = ObjectKey::new("kube-system", "kube-proxy");
@@ -331,7 +331,8 @@ impl<'r> Explainer<'r> {
             self.last_loss(client).and_then(|(id, request)| self.stopping_pod(id, request));
         let mut remarks =
             vec![self.loss_count(client, RequestDiagnosis::LostEarlier).because(stopping)];
-        // Requests to a failed node are lost until the node controller marks the node as not ready.
+        // Look for the delay in detecting a node failure, because requests to a failed node are lost until
+        // the node controller marks it as not ready.
         let detection = self.last_loss(client).and_then(|(loss, _)| {
             let (fault, end) =
                 (self.observation.facts.causes(loss).next()?, self.time_of(loss) + RECENT_LOSS);

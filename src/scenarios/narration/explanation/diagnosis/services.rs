@@ -14,7 +14,8 @@ use super::{
     Args, Condition, Explainer, Finding, FindingLevel, MAX_EXAMINED_PODS, list, name, worst,
 };
 
-/// How well labels match a selector. A nearly equal value scores too, because it suggests a typo.
+/// Scores how well labels match a selector. A nearly equal value adds to the score, because it suggests a
+/// typo.
 fn resemblance(selector: &Labels, labels: &Labels) -> usize {
     let score = |(key, wanted): (&Str, &Str)| match labels.get(key) {
         Some(value) if value == wanted => 4,
@@ -44,7 +45,8 @@ pub(super) fn ingress_rules(ingress: &Object) -> Option<IngressRules> {
 }
 
 impl Explainer<'_> {
-    /// The problem of a Service that has a caller. For the caller, having no endpoints is always a problem.
+    /// Diagnoses a Service that a client depends on. Having no ready endpoints is then always a problem, even
+    /// where it would otherwise be only a remark.
     pub(super) fn service_problem(&self, key: &ObjectKey) -> Option<Finding> {
         let Some(object) = self.model.get(Kind::Service, key) else {
             return Some(self.missing(Kind::Service, key));
@@ -113,7 +115,8 @@ impl Explainer<'_> {
             owners.insert(pod.metadata.controller().map_or(&pod.metadata.uid, |owner| &owner.uid))
         });
         let (failing, working): (Vec<_>, Vec<_>) = pods
-            // A pod that does not declare a named port is no endpoint for it, so it loses no request.
+            // Skip a pod that does not declare the named port. It is not an endpoint, so it receives no
+            // requests.
             .filter(|pod| is_endpoint(pod) || !has_endpoint)
             .map(|pod| (*pod, self.pod_port_problem(service, pod)))
             .partition(|(_, problem)| problem.is_some());
@@ -164,7 +167,7 @@ impl Explainer<'_> {
         })
     }
 
-    /// Why none of a Service's pods is ready, or why it has none.
+    /// Explains why a Service selects no pods, or why none of its pods is ready.
     fn no_backend(&self, service: &Service, pods: Vec<&Pod>) -> Option<Finding> {
         let (selector, namespace) = (&service.spec.selector, &service.metadata.namespace);
         let kinds = [Kind::Deployment, Kind::StatefulSet, Kind::DaemonSet];
@@ -286,7 +289,8 @@ impl Explainer<'_> {
             let reason = match service.filter(|service| {
                 service.spec.kind != ServiceType::ExternalName && backend.port_of(service).is_none()
             }) {
-                // This port name refers to an annotation of the AWS Load Balancer Controller.
+                // Skip `use-annotation`, which is not a real port. It tells the AWS Load Balancer Controller
+                // to read the backend from an annotation.
                 _ if backend.port.to_string() == "use-annotation" => return None,
                 Some(service) => self.problem(
                     ServiceDiagnosis::OtherServicePort,

@@ -43,7 +43,7 @@ impl Explainer<'_> {
                 let status = &deployment.status;
                 (status.updated_replicas, status.replicas - status.updated_replicas)
             }
-            // The status does not count a terminating pod as updated.
+            // Count the old pods directly, because the status does not count a terminating pod as updated.
             (Object::StatefulSet(set), _) => {
                 let pods = self.model.pods_of(Kind::StatefulSet, &object.key());
                 let old = pods.iter().filter(|pod| is_outdated(pod, set)).count();
@@ -92,7 +92,7 @@ impl Explainer<'_> {
             return None;
         }
         let mut pods = self.model.pods_of(kind, &key);
-        // The system DaemonSet pods on a failed node are already covered by the finding about that node.
+        // Exclude system DaemonSet pods on a failed node, because the finding about that node covers them.
         let is_down_with_node = |pod: &Pod| {
             kind == Kind::DaemonSet
                 && is_system_pod(pod)
@@ -154,7 +154,7 @@ impl Explainer<'_> {
         Some(finding.classified_at(FindingLevel::InProgress, condition))
     }
 
-    /// Ready pods that do not count as available yet.
+    /// Reports ready pods that are not available yet because of `minReadySeconds`.
     fn availability_delay(&self, object: &Object) -> Option<Finding> {
         let Object::Deployment(deployment) = object else { return None };
         let (status, delay) = (&deployment.status, deployment.spec.min_ready_seconds);
@@ -184,7 +184,7 @@ impl Explainer<'_> {
             .then(|| self.remark(WorkloadDiagnosis::TemplateChange, &[("changes", &changes)]))
     }
 
-    /// The rule of the update strategy that holds a rollout back.
+    /// Reports the rule of the update strategy that blocks a rollout.
     #[expect(clippy::wildcard_enum_match_arm, reason = "other kinds have no rollouts")]
     fn rollout_limit(&self, object: &Object) -> Option<Finding> {
         let finding = match object {
@@ -245,7 +245,7 @@ impl Explainer<'_> {
         Some(self.remark(key, args).field("spec.strategy"))
     }
 
-    /// Names the nodes that a DaemonSet leaves out.
+    /// Names the nodes on which a DaemonSet runs no pod.
     fn daemon_set_remark(&self, object: &Object) -> Option<Finding> {
         let spec =
             object.pod_spec().filter(|_| object.kind() == Kind::DaemonSet && !self.is_crowded())?;
