@@ -42,7 +42,7 @@ pub(super) fn list_catalog_files(
             let args = [("file", folder.clone()), ("reason", describe_io_error(&error, lang))];
             InputArgError(CliMessage::FileUnreadable.fill(lang, &args))
         })?;
-        // macOS leaves `._NAME` files on other file systems, and editors leave `.#NAME`.
+        // Skip hidden files, such as the `._NAME` files that macOS creates and the `.#NAME` files of editors.
         let is_hidden =
             |name: &str| name.rsplit('/').next().is_some_and(|file| file.starts_with('.'));
         names

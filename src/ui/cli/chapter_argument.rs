@@ -69,8 +69,8 @@ const RELATED_CHAPTERS: [(&str, &[&str]); 16] = [
     ("21", &["gateway", "ingress", "network-policy"]),
 ];
 
-/// The chapter with the most passages about a scenario, or else with the most mentions of it, and the number
-/// of those passages.
+/// Returns the chapter with the most passages about a scenario, and the number of those passages. If no
+/// chapter has any, returns the chapter that mentions the scenario most often.
 pub(crate) fn chapter_of_scenario(scenario: &str) -> Option<(String, usize)> {
     let passage = format!("{{{{#an {scenario} ");
     let mentions = [

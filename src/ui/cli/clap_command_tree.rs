@@ -19,7 +19,7 @@ pub(super) fn root_command(
     lang: Lang,
     groups: impl IntoIterator<Item = (HelpText, Vec<clap::Command>)>,
 ) -> clap::Command {
-    // Clap can list subcommands under one heading only.
+    // Build the grouped list of subcommands manually, because clap can list them under only one heading.
     let (mut listing, mut subcommands) = (String::new(), Vec::new());
     let width = terminal_size::terminal_size()
         .map_or(100, |(columns, _)| usize::from(columns.0).clamp(40, 100));

@@ -9,11 +9,12 @@ use crate::scenario::normalize_windows_paths::normalize_path;
 
 use super::read_text_file::read_decoded;
 
-/// Where support bundles and must-gather keep the Nodes.
+/// The paths at which support bundles and must-gather store the Nodes.
 const NODE_PATHS: [&str; 2] =
     ["cluster-resources/nodes.json", "cluster-scoped-resources/core/nodes"];
-/// Files that are large and do not affect the result, or that the tools collect only partially. With only
-/// some of the roles or flow schemas, the simulation would deny requests that the cluster allows.
+/// The files to skip. They are either large and irrelevant to the result, or only partially collected by the
+/// dump tools. With only some of the roles or flow schemas, the simulation would deny requests that the
+/// cluster allows.
 const SKIPPED: [&str; 9] = [
     "/events.json",
     "/events.yaml",
@@ -26,7 +27,7 @@ const SKIPPED: [&str; 9] = [
     "/rbac.authorization.k8s.io",
 ];
 
-/// Whether one of the tools wrote the folder, or the only folder in it.
+/// Whether the folder, or its only subfolder, was written by a dump tool such as must-gather.
 pub(super) fn is_tool_output(folder: &Path) -> bool {
     let has_marker = |folder: &Path| {
         NODE_PATHS.iter().any(|marker| folder.join(marker).exists())
@@ -41,15 +42,15 @@ pub(super) fn is_tool_output(folder: &Path) -> bool {
     has_marker(folder) || matches!(entries.as_slice(), [only] if has_marker(only))
 }
 
-/// The files with exported objects in a folder and below it. Manifests directly in the folder count too, unless
-/// a tool wrote it.
+/// Recursively lists the files that contain exported objects. Manifests at the top level of the folder are
+/// also included, unless a dump tool wrote the folder.
 ///
 /// Errors: a folder cannot be listed.
 pub(super) fn list_dump_files(folder: &Path) -> std::io::Result<Vec<String>> {
     let (mut files, mut pending) = (Vec::new(), vec![folder.to_owned()]);
     let (mut visited, is_handmade) = (crate::kernel::OrderedSet::new(), !is_tool_output(folder));
     while let Some(current) = pending.pop() {
-        // Symbolic links can form a cycle.
+        // Skip folders that were already visited, because symbolic links can form a cycle.
         if !visited.insert(current.canonicalize()?) {
             continue;
         }
@@ -65,17 +66,19 @@ pub(super) fn list_dump_files(folder: &Path) -> std::io::Result<Vec<String>> {
             }
         }
     }
-    // Of two copies of an object, the loader keeps the first.
+    // Sort the least nested files first, because the loader keeps the first copy of a duplicated object.
     files.stable_sort_by_key(|name| (name.matches('/').count(), name.clone()));
     Ok(files)
 }
 
 fn is_skipped(path: &Path) -> bool {
     let name = normalize_path(&path.to_string_lossy());
-    // A support bundle names its files after namespaces, and one may be called `events`.
+    // Do not apply `SKIPPED` to a support bundle's per-namespace files, because a namespace may be called
+    // `events`.
     let is_namespace =
         path.ancestors().nth(2).is_some_and(|folder| folder.ends_with("cluster-resources"));
-    // must-gather repeats the items of a list in a folder beside it, and the pods beside their logs.
+    // Skip the folders in which must-gather stores duplicates: the individual items of a list file, and the
+    // pod manifests next to the pod logs.
     let is_repeated = path.is_dir()
         && (Path::new(&format!("{name}.yaml")).is_file()
             || path.ends_with("pods") && path.with_file_name("core/pods.yaml").is_file());

@@ -11,9 +11,10 @@ use crate::ui_texts::waits::ChainText;
 
 use crate::cli::output::console::{CliScreen, CliTextStyle};
 
-/// Without `-v`, the findings after this many lines are only counted.
+/// The maximum number of lines of findings without `-v`. For the remaining findings, only their number is
+/// printed.
 const MAX_FINDING_LINES: usize = 12;
-/// Deeper reasons are not indented further.
+/// The maximum indentation level of nested reasons.
 const MAX_INDENT_LEVEL: usize = 4;
 
 fn print_wait(wait: &Wait, indent: usize, screen: &mut CliScreen) {

@@ -54,7 +54,7 @@ pub(super) fn read(path: impl AsRef<Path>) -> Result<String> {
 /// Errors: any I/O error, or an exceeded size limit.
 pub(super) fn read_decoded(path: impl AsRef<Path>) -> Result<DecodedFile> {
     let path = path.as_ref();
-    // Windows says only that access is denied.
+    // Check for a directory explicitly, because Windows reports opening a directory as "access denied".
     let file = File::open(path).map_err(|error| {
         if path.is_dir() { Error::from(ErrorKind::IsADirectory) } else { error }
     })?;
@@ -77,8 +77,8 @@ pub(super) fn read_stdin() -> Result<DecodedFile> {
     read_stream(std::io::stdin().lock())
 }
 
-/// The next line of the standard input with its line end, in any supported encoding. A line is cut at a length
-/// that the shell refuses.
+/// Reads the next line of standard input, including its line ending, in any supported encoding. An overlong
+/// line is cut off at `MAX_LINE_BYTES`, which is long enough for the shell to reject it.
 pub(crate) fn read_line() -> Option<String> {
     static DECODED_LINES: Mutex<VecDeque<String>> = Mutex::new(VecDeque::new());
     let mut lines = DECODED_LINES.lock().ok()?;

@@ -81,7 +81,7 @@ pub(super) fn load_inputs(
     if let Some(note) =
         super::skipped_folders::skipped_folders_note(inputs, &prepared.names, screen.lang)
     {
-        // `--quiet` hides remarks, but this remark is still shown because it limits what a pass means.
+        // Print this remark even with `--quiet`, because it limits what a passing verdict proves.
         if screen.options.quiet {
             screen.error(&note);
         }

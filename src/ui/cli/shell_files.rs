@@ -14,7 +14,8 @@ use crate::cli::kubectl_files::edit_with;
 use crate::cli::output::atomic_write;
 use crate::cli::output::io_error_messages::describe_io_error;
 
-/// Lists files and folders. Reading anything else, such as a named pipe, could block.
+/// Lists regular files and folders. Other entries, such as named pipes, are omitted, because reading them
+/// could block.
 pub(crate) fn list_folder(name: &str, lang: Lang) -> HostFiles {
     let entries = std::fs::read_dir(name).map_err(|error| describe_io_error(&error, lang))?;
     let names = entries.flatten().filter_map(|entry| {
@@ -46,7 +47,8 @@ pub(crate) fn write_file(name: &str, bytes: &[u8], replace: bool, lang: Lang) ->
     }
 }
 
-/// Edits a copy of a file in the user's editor, or else in `program` or another installed one.
+/// Opens a copy of a file in the user's configured editor. If no editor is configured, uses `program` or
+/// another installed editor.
 pub(crate) fn edit_file(program: &str, name: &str, text: &str, lang: Lang) -> HostFiles {
     let editor = configured_editor()
         .or_else(|| find_installed_program(&[&[program], DEFAULT_EDITORS].concat()));

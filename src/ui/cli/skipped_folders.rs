@@ -1,4 +1,4 @@
-//! Finds the subfolders whose manifests a folder argument leaves out.
+//! Finds subfolders whose manifests were not loaded when their parent folder was given as an argument.
 
 use std::path::Path;
 
@@ -8,11 +8,11 @@ use crate::ui_texts::{Key as _, Lang};
 
 use super::input_sources::list_dir;
 
-/// Bounds the search, which symbolic links could make endless.
+/// The maximum number of folders to search. Symbolic link cycles could otherwise make the search endless.
 const MAX_SEARCHED_FOLDERS: usize = 1_000;
 const MAX_LISTED_FOLDERS: usize = 8;
 
-/// A sentence that names the folders below `inputs` that have manifests of which none is in `loaded`.
+/// Returns a note that lists the subfolders of `inputs` that contain manifests but no file from `loaded`.
 pub(super) fn skipped_folders_note(
     inputs: &[String],
     loaded: &[String],

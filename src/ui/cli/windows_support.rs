@@ -72,7 +72,8 @@ pub(super) fn split_command(command: &str) -> Vec<String> {
         .collect()
 }
 
-/// The program to start for a command. The standard library tries only `.exe`, but `code` is `code.cmd`.
+/// Resolves a command name to a program path using `PATHEXT`. The standard library tries only `.exe`, so it
+/// would not find a program such as `code.cmd`.
 pub(super) fn resolve_program(name: &str) -> PathBuf {
     if !cfg!(windows) {
         return name.into();

@@ -15,8 +15,8 @@ use super::{Status, Workstation};
 
 const MAX_COMPLETIONS: usize = 60;
 
-/// Whether a line starts with kubectl's arguments but omits `kubectl`. If the shell has a command of the same
-/// name, the arguments decide.
+/// Whether a line is a kubectl command without the leading `kubectl`. For names that are also shell commands,
+/// such as `cp` and `diff`, the arguments determine which is meant.
 fn omits_kubectl(line: &str) -> bool {
     let command = line.split(['|', ';', '&', '<', '>', '#']).next().unwrap_or_default();
     let words: Vec<&str> = command.split_whitespace().collect();
@@ -32,7 +32,7 @@ fn omits_kubectl(line: &str) -> bool {
     }
 }
 
-/// Adds the `kubectl` that a line leaves out.
+/// Prepends `kubectl` to a kubectl command that omits it.
 pub fn with_kubectl(line: &str) -> String {
     if omits_kubectl(line) { format!("kubectl {}", line.trim_start()) } else { line.to_owned() }
 }
@@ -58,8 +58,8 @@ pub fn join_words(words: &[String]) -> String {
 }
 
 impl Workstation {
-    /// Completes the last word of `line` as far as the candidates agree. If that adds nothing, returns a list of
-    /// them.
+    /// Extends the last word of `line` to the longest common prefix of its completions. If that adds nothing,
+    /// returns the list of completions.
     pub fn complete(&self, line: &mut String, run: &Run) -> Option<String> {
         let start = strip_last_word(line).len();
         let (head, typed) = line.split_at(start);

@@ -1,7 +1,7 @@
 //! The session's files, as an overlay on the working folder.
 //!
-//! The working folder is loaded on demand, and again for each command line. The shell treats a path that has
-//! not been loaded like a file of an image whose content is unknown.
+//! The working folder is loaded on demand, and reloaded for each command line. Until a path is loaded, the
+//! shell treats it like a container image file with unknown content.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,7 +20,7 @@ use crate::ui_texts::{Key as _, Lang};
 
 use super::{HostFiles, Workstation};
 
-/// Where the working folder appears.
+/// The path at which the working folder is mounted in the shell.
 pub(super) const HOME: &str = "/home/student";
 /// The path of the simulated kubeconfig. It is outside the working folder, which may contain a real
 /// kubeconfig.
@@ -29,7 +29,7 @@ const USER_ID: u32 = 1000;
 /// The number of earlier states that a rewind can return to.
 const MAX_HISTORY: usize = 64;
 
-/// What the session wrote, by absolute path. `None` is a deletion.
+/// The files that the session wrote, by absolute path. `None` marks a deleted file.
 type Changes = BTreeMap<String, Option<Inode>>;
 
 #[derive(Debug)]
@@ -52,7 +52,8 @@ pub(super) fn host_name(path: &str) -> Option<&str> {
     if path == HOME { Some(".") } else { path.strip_prefix(HOME)?.strip_prefix('/') }
 }
 
-/// Decodes a script as a manifest is decoded, because the same editor wrote both.
+/// Decodes a script with the same encoding detection as a manifest, because users write both in the same
+/// editor.
 pub(super) fn script_text(bytes: &[u8]) -> String {
     decode(bytes.to_vec()).text.replace("\r\n", "\n")
 }
@@ -124,7 +125,7 @@ impl SessionFiles {
 
     pub(super) fn forget_working_folder(&mut self) {
         let mut base = Volume::image(true, EPOCH_UNIX_SECS.cast_signed());
-        // Exercises of other courses write their answers to such directories.
+        // Make these directories writable, because exercises from other courses store their answers there.
         for path in ["/", "/opt", "/root", "/run"] {
             base.insert(path, user_inode(Content::Directory, 0o755));
         }
@@ -144,7 +145,7 @@ impl SessionFiles {
         (self.history, self.current) = (vec![(SimTime::ZERO, self.changes().clone())], 0);
     }
 
-    /// Shows the files as they were at `now`.
+    /// Restores the files to their state at `now`.
     pub(super) fn seek(&mut self, now: SimTime) {
         let index = self.history.partition_point(|(at, _)| *at <= now).saturating_sub(1);
         if std::mem::replace(&mut self.current, index) != index {
@@ -267,7 +268,8 @@ impl SessionFiles {
         self.with_copy(|files| files.read(path)).0.map(|bytes| bytes.to_vec())
     }
 
-    /// The first part of `path` that has not been loaded, and the effect that requests it from the host.
+    /// Returns the shortest prefix of `path` that is not loaded, and the effect that requests it from the
+    /// host.
     pub(super) fn next_load(&self, path: &str) -> Option<(String, HostEffect)> {
         let mut ends = path.match_indices('/').map(|(end, _)| end).chain([path.len()]);
         ends.find_map(|end| {
@@ -293,7 +295,7 @@ impl SessionFiles {
         }
         let is_too_large = match &answer {
             Ok(files) => files.iter().any(|(_, bytes)| bytes.len() > MAX_FILE_BYTES),
-            // The host does not read a file beyond its own, higher limit.
+            // If the file also exceeds the host's higher size limit, the host returns an error instead.
             Err(error) => error.ends_with("file too large"),
         };
         if is_too_large {
@@ -311,7 +313,7 @@ impl SessionFiles {
             (Content::Directory, 0o755)
         } else {
             let bytes = entries.pop().unwrap_or_default().1;
-            // Six bytes hold a byte order mark and two characters.
+            // Decode only six bytes, which is enough for a UTF-16 byte order mark followed by `#!`.
             let is_script = script_text(&bytes[..bytes.len().min(6)]).starts_with("#!");
             let mode = if is_script { 0o755 } else { 0o644 };
             (Content::File(bytes.into()), mode)

@@ -1,4 +1,5 @@
-//! The side effects that the shell and the dashboard leave to their host, a terminal or a browser.
+//! The side effects that the shell and the dashboard delegate to their host, which is a terminal or a
+//! browser.
 
 /// A side effect for the host to execute.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -58,8 +59,8 @@ pub enum HostEffect {
     StopServing,
     /// Call `App::provide` with the names in this folder. A folder's name ends with a slash.
     ListFolder(String),
-    /// Write a file of the shell inside the working folder, and call `App::provide` with the outcome.
+    /// Write a file to the working folder on behalf of the shell, and call `App::provide` with the result.
     WriteFile { name: String, bytes: Vec<u8>, replace: bool },
-    /// Like `EditText`, for a file of the shell. `program` is the editor that the user named.
+    /// Like `EditText`, but for a file in the shell. `program` is the editor command that the user typed.
     EditFile { program: String, name: String, text: String },
 }

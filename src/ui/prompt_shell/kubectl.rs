@@ -25,7 +25,7 @@ pub(super) struct KubectlProcess {
     pid: Pid,
     cwd: String,
     session: KubectlSession,
-    /// Standard input so far, if it is read as a file.
+    /// The standard input received so far, if kubectl reads it as a file.
     input: Vec<u8>,
     is_reading: bool,
     /// Whether the pod has not read input since the last Ctrl-C, so that the next Ctrl-C ends kubectl.
@@ -182,7 +182,7 @@ impl Workstation {
         })
     }
 
-    /// Reads a file, or those in a directory whose relative paths are wanted.
+    /// Reads a file. If `path` is a directory, reads the files in it whose relative paths match `is_wanted`.
     fn read_tree(
         &mut self,
         path: &str,

@@ -58,10 +58,11 @@ pub use prova_shell::line_editor::LineEditor;
 
 /// The virtual time between two polls of a command that waits for the cluster.
 const POLL_INTERVAL: Span = Span::millis(50);
-/// The number of sleeps per command line that skip time. Later sleeps wait for the clock, so that an endless
-/// loop can be watched.
+/// The maximum number of `sleep` calls per command line that fast-forward the clock. Later calls wait for the
+/// clock, so that the user can watch an endless loop.
 const MAX_SKIPPED_SLEEPS: u32 = 30;
-/// A longer sleep, such as `sleep infinity`, also waits for the clock instead of skipping time.
+/// The longest sleep that fast-forwards the clock. A longer sleep, such as `sleep infinity`, waits for the
+/// clock.
 const MAX_SKIPPED_SPAN: Span = Span::hours(31 * 24);
 /// The maximum number of rounds in one poll, so that a front end can read Ctrl-C during an endless loop.
 const MAX_ROUNDS: u32 = 200;
@@ -73,7 +74,7 @@ pub type HostFiles = Result<Vec<(String, Vec<u8>)>, String>;
 pub enum Output {
     Stdout(Vec<u8>),
     Stderr(Vec<u8>),
-    /// A line from Prova itself, which no redirection hides.
+    /// A message from Prova itself. It is not affected by shell redirections.
     Note(String),
     /// Erase the screen.
     Clear,
@@ -81,19 +82,20 @@ pub enum Output {
     Redraw,
 }
 
-/// Output as text, without the carriage returns of HTTP headers and what `clear` prints in a pod.
+/// Converts output to text. Removes the carriage returns of CRLF line endings, as in HTTP headers, and the
+/// escape sequence that `clear` prints in a pod.
 pub fn screen_text(bytes: &[u8]) -> String {
     String::from_utf8_lossy(bytes).replace("\r\n", "\n").replace("\x1b[H\x1b[J", "")
 }
 
-/// What the workstation needs next.
+/// The state of the workstation, which tells the front end what to do next.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Status {
-    /// A new command.
+    /// The shell is waiting for a new command.
     Ready,
-    /// The rest of a command, or a line for a program.
+    /// The shell is waiting for the rest of a command, or a program is waiting for a line of input.
     Reading,
-    /// Another poll.
+    /// There is more work to do. Poll again.
     Busy,
     /// Move the clock to this time.
     Sleeping(SimTime),
@@ -138,7 +140,7 @@ pub struct Workstation {
     rewound_seconds: u64,
     wake_at: Option<SimTime>,
     exit_code: Option<i32>,
-    /// The sleeps since the last line of input.
+    /// The number of `sleep` calls since the last line of input.
     sleep_count: u32,
     /// The number of kubectl commands since the last line of input, and when the last one started.
     kubectl_starts: (u32, SimTime),
@@ -198,7 +200,7 @@ impl Workstation {
         self.status
     }
 
-    /// Whether nothing runs, not even in the background.
+    /// Whether no command is running, including background jobs.
     pub fn is_idle(&self) -> bool {
         self.status == Status::Ready && self.table.process_count() == 1
     }
@@ -224,7 +226,7 @@ impl Workstation {
         line
     }
 
-    /// Ctrl-D, or the end of a script.
+    /// Signals the end of input, on Ctrl-D or at the end of a script.
     pub fn end_input(&mut self) {
         // An empty write makes the shell run even if background jobs have used up its budget.
         self.table.write_stdin(self.shell, &[]);
@@ -232,7 +234,7 @@ impl Workstation {
         self.on_input();
     }
 
-    /// Ctrl-C. It goes to the pod if a terminal is attached to one.
+    /// Handles Ctrl-C. If the terminal is attached to a pod, forwards it to that pod.
     pub fn interrupt(&mut self) {
         if !self.interrupt_pod() {
             self.table.interrupt(self.shell);
@@ -283,7 +285,8 @@ impl Workstation {
         std::mem::take(&mut self.output)
     }
 
-    /// The timelines that were abandoned by a write in the past, or by `rewind`.
+    /// Returns the timelines that were abandoned by `rewind`, or by a write made while the clock was set
+    /// back.
     pub fn take_branches(&mut self) -> Vec<Timeline> {
         std::mem::take(&mut self.branches)
     }
@@ -319,7 +322,7 @@ impl Workstation {
         (self.recipient, self.effect) = (Some(recipient), Some(effect));
     }
 
-    /// Whether `path` is known. If not, asks the host for the next missing part of it.
+    /// Whether `path` is loaded. If not, requests its next missing component from the host.
     fn ensure_loaded(&mut self, path: &str) -> bool {
         let Some((path, effect)) = self.files.next_load(path) else { return true };
         self.ask_host(Recipient::Load(path), effect);
@@ -330,7 +333,7 @@ impl Workstation {
         self.output.push(Output::Note(format!("[prova] {text}")));
     }
 
-    /// Runs until everything blocks. Only writes and `rewind` move the clock.
+    /// Runs until all processes are blocked. Only API writes and `rewind` change the virtual time.
     pub fn poll(&mut self, timeline: &mut Timeline) -> Status {
         let is_blocked =
             (0..MAX_ROUNDS).any(|_| self.recipient.is_some() || !self.run_round(timeline));
@@ -359,7 +362,7 @@ impl Workstation {
         for pid in self.jobs.keys().copied().collect::<Vec<_>>() {
             is_active |= self.recipient.is_none() && self.run_job(pid, timeline);
         }
-        // Requests go last, so that kubectl reports a forwarded connection before its client ends.
+        // Poll network requests last, so that kubectl reports a forwarded connection before the client exits.
         is_active || self.poll_network(timeline) || timeline.run().now() != now
     }
 

@@ -1,6 +1,6 @@
 //! `minikube ip` and `minikube service --url`, which other courses use to reach a NodePort.
 //!
-//! Simplified: the cluster's first Ready node stands for minikube's only one.
+//! Simplified: the cluster's first Ready node is used in place of minikube's single node.
 
 use prova_shell::Stream;
 

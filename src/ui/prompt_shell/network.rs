@@ -25,7 +25,8 @@ pub(super) struct Network {
 #[derive(Debug)]
 struct Listener {
     pid: Pid,
-    /// `None` for `kubectl proxy`.
+    /// The template for the requests that `kubectl port-forward` sends to the pod. `None` for `kubectl
+    /// proxy`.
     forward: Option<Request>,
     /// The replies that kubectl has not received yet.
     backlog: Vec<IoReply>,

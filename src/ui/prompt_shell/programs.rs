@@ -1,4 +1,4 @@
-//! The programs that only the workstation has.
+//! The programs that exist on the workstation but not in containers.
 
 use std::task::Poll;
 
@@ -24,7 +24,7 @@ pub(super) const PROGRAMS: [&str; 14] = [
     "yardim", "yardım", "minikube",
 ];
 
-/// What `sleep infinity` waits for.
+/// The maximum duration of a `sleep`. It is also used for `sleep infinity`.
 const MAX_SLEEP: Span = Span::hours(1_000);
 
 #[derive(Debug)]
@@ -51,7 +51,7 @@ pub(super) struct Watch {
     interval: Span,
     has_title: bool,
     next: SimTime,
-    /// The session that runs the line now.
+    /// The shell session that is currently running the watched command.
     pub(super) session: Option<Pid>,
     screen: Vec<u8>,
     pub(super) is_refused: bool,
@@ -277,7 +277,7 @@ impl Workstation {
         }
     }
 
-    /// Saves the first file of the arguments, and then removes it from them.
+    /// Saves the first file in the job's arguments to the host, and then removes it from the arguments.
     fn save(&mut self, job: &mut Job) -> Turn {
         let replace = job.args().first().is_some_and(|word| word == "-f");
         let index = 1 + usize::from(replace);

@@ -4,8 +4,8 @@ use super::Workstation;
 use super::files::KUBECONFIG;
 
 impl Workstation {
-    /// The kubeconfig if kubectl has written one, and the commands that restore the shell. `None` while a
-    /// command runs.
+    /// Returns the kubeconfig, if kubectl has written one, and the commands that restore the shell's
+    /// settings. Returns `None` while a command is running.
     pub fn settings(&self) -> Option<(Option<String>, Vec<String>)> {
         let kubeconfig =
             self.files.read(KUBECONFIG).ok().and_then(|bytes| String::from_utf8(bytes).ok());

@@ -31,11 +31,12 @@ impl Workstation {
         self.windows_paths.truncate(MAX_PATHS);
     }
 
-    /// Gives the hint if `text` names a path of the current command.
+    /// Suggests forward slashes if `text` mentions a Windows path from the current command.
     pub(super) fn hint_at_windows_path(&mut self, text: &str) {
         let is_named = |path: &String| {
             let damaged = path.replace('\\', "");
-            // In quotes the backslashes stay, and kubectl's message doubles them.
+            // Also match a relative path that still has backslashes. The shell keeps them inside quotes, and
+            // kubectl doubles them in its error message.
             let is_relative = path.starts_with(r".\") || path.starts_with(r"..\");
             path_words(text)
                 .any(|word| word == damaged || is_relative && word.replace('\\', "") == damaged)

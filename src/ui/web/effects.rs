@@ -18,7 +18,7 @@ use crate::store::{BrowserSources, file_name};
 use crate::texts::WebMessage;
 
 pub(crate) const KUBECTL_EDIT_FILE: &str = "kubectl-edit.yaml";
-/// Marks a file of the shell in the editor.
+/// The name prefix that identifies an editor document as a file from the shell.
 pub(crate) const SHELL_FILE_PREFIX: &str = "./";
 /// The maximum size of a stored session. Browsers allow about 5 MiB per site, and that space is needed for
 /// the learner's files.
@@ -139,7 +139,8 @@ impl BrowserHost {
         names.map(|name| (name.to_owned(), Vec::new())).collect()
     }
 
-    /// Stores a file of the open exercise, and downloads any other.
+    /// Saves a file to browser storage if it belongs to the open exercise. Otherwise, offers it as a
+    /// download.
     fn write_shell_file(&mut self, name: String, bytes: Vec<u8>) {
         let Ok(text) = String::from_utf8(bytes) else {
             return self.app.provide(Err(ShellText::NotText.text(self.lang()).to_owned()));

@@ -28,7 +28,7 @@ pub(crate) struct IncrementalGrader {
 #[derive(Debug)]
 enum GradingPhase {
     FirstSeed,
-    /// An incident's journal is reviewed, after its verdict has been shown.
+    /// The review of an incident's journal, which runs after the verdict has been shown.
     Review(Box<Exercise>, String),
     /// The remaining seeds are being graded. The learner has to wait for them only if the first seed passed,
     /// and then only until one fails.

@@ -134,7 +134,8 @@ impl RunLink {
 /// Percent-decodes and validates a short value.
 fn percent_decode(value: &str) -> Option<String> {
     let decoded = percent_encoding::percent_decode_str(value).decode_utf8().ok()?;
-    // The library keeps a `%` that begins no escape. Each escape makes the value two bytes shorter.
+    // Reject a `%` that does not start a valid escape, which the library leaves unchanged. If all escapes are
+    // valid, decoding shortens the value by two bytes per `%`.
     if decoded.len() + 2 * value.matches('%').count() != value.len() {
         return None;
     }

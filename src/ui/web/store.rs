@@ -73,7 +73,7 @@ impl BrowserStore {
         self.starter_files.retain(|other| !is_sibling(other));
     }
 
-    /// Replaces a file, and cancels its pending write.
+    /// Replaces a file in the cache only, and cancels its pending write to browser storage.
     pub(crate) fn keep_in_memory(&mut self, name: &str, text: &str) {
         self.update_cache(name, Some(text.to_owned()));
         self.changed.remove(name);

@@ -1,4 +1,4 @@
-//! `prova exam`: issues the codes of a class, or opens a student's exam.
+//! `prova exam`: generates the exam codes for a class, or opens a student's exam.
 
 pub(super) mod class_list;
 mod class_list_checks;
@@ -63,7 +63,7 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
 }
 
 fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
-    // A code may be typed with spaces between its groups.
+    // Join the arguments, because an exam code may be typed with spaces between its groups.
     let (lang, input) = (screen.lang, string_values(matches, "input").join(" "));
     if TEACHER_OPTIONS.iter().any(|name| matches.contains_id(name)) {
         return issue_codes(&input, matches, screen).unwrap_or_else(|exit| exit);
@@ -75,7 +75,8 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     }
 }
 
-/// The name of the exam file also serves as the code, because a shell can complete it.
+/// Parses the exam code and the part number. The name of the exam file is accepted in place of the code,
+/// because a shell can tab-complete it.
 fn parse_code_and_part(
     input: &str,
     matches: &ArgMatches,
@@ -111,7 +112,7 @@ fn issue_codes(
     let secret = string_value(matches, "secret").filter(|word| !word.trim().is_empty());
     let secret = secret
         .ok_or_else(|| report_failure(screen, ExamText::NeedsSecret.text(lang), CliExit::Usage))?;
-    // Loading the topics fails if one of the teacher's own causes is invalid.
+    // Load the topics only to validate them. This fails if a custom incident cause of the teacher is invalid.
     practice::topics(practice::current_edition(), lang)
         .map_err(|error| report_failure(screen, &error, CliExit::Invalid))?;
     let topics: BTreeSet<String> = string_values(matches, "topics")

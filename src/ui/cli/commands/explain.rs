@@ -91,7 +91,7 @@ fn explain(args: &ExplainArgs, screen: &mut CliScreen) -> CliExit {
         screen,
     ) {
         Ok(prepared) => prepared,
-        // A single word that names no file is probably meant for `kubectl explain`.
+        // If the only argument is not a file, the user probably meant `kubectl explain`, so print a hint.
         Err(_) if args.object.is_none() && !std::path::Path::new(&args.subject).exists() => {
             screen.error(MinorCommandText::ExplainHint.text(screen.lang));
             return CliExit::Usage;
@@ -181,7 +181,7 @@ fn parse_query(args: &ExplainArgs, lang: Lang) -> Result<ObjectQuery, String> {
     // An etcd key is not an object reference; it is looked up directly.
     let name = if arg.starts_with('/') { "*" } else { arg.trim_end_matches(['*', '…', '.']) };
     let name = if name.contains('/') { name.to_owned() } else { format!("pod/{name}") };
-    // A bare word that is not a valid pod name may still be the name of a client.
+    // Ignore a parse error for an argument without a `/`, because it may be the name of a client, not a pod.
     let object = name.parse().ok();
     if object.is_none() && arg.contains('/') {
         return Err(CliMessage::BadObject.fill(lang, &[("word", arg.as_str())]));
@@ -197,8 +197,8 @@ fn parse_query(args: &ExplainArgs, lang: Lang) -> Result<ObjectQuery, String> {
     Ok(ObjectQuery { object, arg, at })
 }
 
-/// The subjects that an argument may mean, most likely first. A bare word is a pod's name or its prefix, or
-/// else the name of a component, a client or an object of another kind.
+/// Returns the subjects that match an argument, most likely first. An argument without a kind is matched
+/// against pod names and their prefixes first, then against components, clients and objects of other kinds.
 fn find_subjects(run: &Run, query: &ObjectQuery, observation: &Observation) -> Vec<Subject> {
     let objects = |target: &ObjectRef| {
         let keys = find_matching_objects(run, target, observation).into_iter();
@@ -206,7 +206,7 @@ fn find_subjects(run: &Run, query: &ObjectQuery, observation: &Observation) -> V
     };
     let mut matches = query.object.as_ref().map(objects).unwrap_or_default();
     if let Some(target) = query.object.as_ref().filter(|_| matches.is_empty()) {
-        // An object that was never created is explained if the API server refused it.
+        // Include an object that does not exist if the API server rejected its creation.
         let subject = Subject::Object(
             target.kind,
             ObjectKey::new(target.namespace.as_str(), target.name.as_str()),

@@ -39,7 +39,8 @@ fn findings_to_json(findings: &[Finding]) -> Value {
     flatten(findings).into_iter().map(entry).collect()
 }
 
-/// Adds the fields of an English explanation to a document.
+/// Adds the causal chain, diagnosis, remarks and waits to a JSON document. The explanation must be in
+/// English.
 pub(super) fn with_explanation(mut document: Value, explanation: &Explanation) -> Value {
     let chain = explanation.chain.iter().map(|link| {
         json!({

@@ -28,7 +28,7 @@ use crate::cli::tui::event_loop::{DashboardArgs, create_app};
 pub(super) const VERB: SubcommandSpec =
     SubcommandSpec { name: "frame", alias: "kare", define, run };
 
-/// How long an animation shows a screen that has a dialog, followed by the time for any other screen.
+/// How long an animation shows a frame that contains a dialog. `SCREEN_MILLIS` applies to all other frames.
 const DIALOG_MILLIS: usize = 800;
 const SCREEN_MILLIS: usize = 3_000;
 
@@ -46,7 +46,7 @@ enum FrameFormat {
     /// Text with colours.
     Ansi,
     Svg,
-    /// An SVG that shows the screen after each word of the keys.
+    /// An animated SVG with one frame for each word of the key sequence.
     Animation,
     /// Output as plain sentences that are suitable for a screen reader.
     Plain,
@@ -126,8 +126,8 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
 }
 
 fn print_frame(args: &FrameArgs, screen: &mut CliScreen) -> CliExit {
-    // An SVG is always colored, whatever the terminal supports. Text never is, so it needs the theme that
-    // draws borders instead of backgrounds.
+    // Enable color for SVG output regardless of the terminal. Disable it for text output, which selects the
+    // theme that uses borders instead of background colors.
     let is_image = [FrameFormat::Svg, FrameFormat::Animation].contains(&args.format);
     if is_image && screen.options.colour == ColourMode::Auto {
         screen.options.colour = ColourMode::Always;

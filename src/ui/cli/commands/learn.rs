@@ -52,9 +52,10 @@ struct LearnArgs {
     reset: bool,
     /// Skip the exercise.
     skip: bool,
-    /// Go back to before this command of an incident.
+    /// The number of an incident's command. The incident is rewound to just before that command.
     retry: Option<u64>,
-    /// Whether JSON has the review of an incident. Default: if it is solved or skipped.
+    /// Whether the JSON output includes the incident's review. By default, it is included if the incident is
+    /// solved or skipped.
     review: Option<bool>,
     /// Check once and exit.
     once: bool,
@@ -140,7 +141,8 @@ pub(super) fn run_with_id(
         repair: shared_options::is_set(matches, "repair"),
         kubectl_args: shared_options::string_values(matches, "words"),
         serve: matches.get_flag("serve"),
-        // The `--seed` of `practice` chooses the incident, and is not the seed of its run.
+        // Clear the overrides, because `practice --seed` selects the incident and must not set the run's
+        // seed.
         dashboard: DashboardArgs {
             overrides: Overrides::default(),
             ..dashboard::parse_dashboard_args(matches)
@@ -191,7 +193,7 @@ fn dispatch(args: &LearnArgs, screen: &mut CliScreen) -> Result<CliExit, CliExit
     run_action(args, id, (progress, warning), screen)
 }
 
-/// Does what the arguments ask for with one exercise.
+/// Performs the action that the arguments request on one exercise.
 fn run_action(
     args: &LearnArgs,
     id: &str,

@@ -77,13 +77,13 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     dispatch(matches, screen).unwrap_or_else(|exit| exit)
 }
 
-/// Prints an error of the generator, which is a complete message.
+/// Prints an error from the incident generator as it is, because it is already a complete message.
 fn report(error: &str, exit: CliExit, screen: &mut CliScreen) -> CliExit {
     screen.error(error);
     exit
 }
 
-/// The incidents that the command line allows.
+/// The command-line options that select an incident.
 pub(super) struct Choice {
     /// The incident whose id was given.
     pub(super) exact: Option<Request>,
@@ -116,7 +116,8 @@ fn parse_choice(matches: &ArgMatches, screen: &mut CliScreen) -> Result<Choice, 
     Ok(Choice { exact, topic, level, seed })
 }
 
-/// The incident to open. `None` if an action needs a current one and there is none.
+/// Selects the incident to open. Returns `None` if an action such as `--hint` needs a current incident and
+/// there is no current incident.
 fn choose(choice: Choice, matches: &ArgMatches, progress: &LearnerProgress) -> Option<Request> {
     let Choice { exact, topic, level, seed } = choice;
     let topic = topic.as_deref();
@@ -166,7 +167,7 @@ fn dispatch(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExit, Cli
     }
     learner_workspace::create_files(&exercise).map_err(|error| error.report(screen))?;
     if is_set(matches, "serve") {
-        // Standard output is for the line that sets `KUBECONFIG`.
+        // Print the task to stderr, because stdout is reserved for the line that sets `KUBECONFIG`.
         screen.print_info(&format!(
             "{} · {}\n\n{}",
             exercise.id,

@@ -31,7 +31,7 @@ use crate::cli::{number_format, shared_options};
 pub(super) const VERB: SubcommandSpec =
     SubcommandSpec { name: "run", alias: "calistir", define, run };
 
-/// Longer lines are hard to read, however wide the terminal is.
+/// The maximum line width, even in a wider terminal, because longer lines are hard to read.
 const MAX_COLUMNS: usize = 100;
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
@@ -109,7 +109,8 @@ fn run_and_report(
     run.skip_inspection();
     let mut writers =
         output_files::open_recording_writers(args, prepared, run.sim().seed(), screen)?;
-    // In a pipe, `--plain` and `--verbose` keep each sentence on one line, for logs and `grep`.
+    // Do not limit the width with `--plain` or `--verbose`, so that piped output keeps each sentence on one
+    // line for logs and `grep`.
     if !screen.options.plain && !screen.options.verbose {
         screen.limit_width(MAX_COLUMNS);
     }

@@ -40,8 +40,8 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
         .arg(option(lang, ("save", "kaydet"), "DOSYA", ServeCommandText::Save))
         .arg(
             flag(lang, "resume", Some("surdur"), ServeCommandText::Resume)
-                // These options would change the start of the run, and so the pod names that the session's
-                // steps use.
+                // Reject the scenario options with `--resume`. They would change the initial state, and with
+                // it the pod names that the saved steps refer to.
                 .conflicts_with_all(
                     boot_served_cluster::scenario_args(lang).map(|arg| arg.get_id().clone()),
                 ),

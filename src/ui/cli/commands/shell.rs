@@ -1,4 +1,4 @@
-//! `prova shell`: the student's shell beside a cluster, in a terminal or for a script.
+//! `prova shell`: runs the student's shell against a simulated cluster, interactively or from a script.
 
 use std::io::{IsTerminal as _, stdin, stdout};
 use std::sync::atomic::AtomicBool;
@@ -90,7 +90,7 @@ fn run_shell(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExit, Cl
         let shutdown = catch_signals();
         shell.run_script(&mut interruptible_reader(read_line, &shutdown), limit, &shutdown, screen)
     } else {
-        // With nothing to save, a signal may end the process at once.
+        // There is no session to save, so install no signal handler and let a signal end the process.
         shell.run_script(&mut read_line, limit, &AtomicBool::new(false), screen)
     };
     if let Some(Err(error)) = save.map(|file| shell.save(&file, screen)) {

@@ -18,7 +18,8 @@ use crate::cli::output::file_error::write_error_mapper;
 use crate::cli::serving::boot_served_cluster::report_failure;
 use crate::cli::shared_options::string_value;
 
-/// The headings and results of the tables in Turkish. A list of codes with these headings can be read again.
+/// The Turkish translations of the tables' headings and result values. The class list parser accepts these
+/// headings, so an exported list of exam codes can be read back.
 const TURKISH: [(&str, &str); 16] = [
     ("student", "Ad Soyad"),
     ("idnumber", "Öğrenci No"),

@@ -1,4 +1,4 @@
-//! Prints the review of an incident, and takes the incident back to one of its commands.
+//! Prints the review of an incident, and rewinds the incident to an earlier command.
 
 use crate::course::Exercise;
 use crate::course::learner_progress::{ExerciseState, LearnerProgress};

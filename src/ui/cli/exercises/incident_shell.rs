@@ -42,7 +42,7 @@ pub(crate) const COMMAND_TIMEOUT: Span = Span::mins(5);
 pub(crate) struct ExerciseCluster {
     exercise: Exercise,
     shell: ShellDriver,
-    /// The line that the shell is running, for the journal's comment.
+    /// The command line that the shell is running. It is written to the journal as a comment.
     command: String,
     journal: String,
     /// The simulated time that is recorded in the journal.
@@ -96,8 +96,8 @@ impl ExerciseCluster {
         self.shell.workstation.status() == Status::Reading
     }
 
-    /// Runs a line of the line mode; `None` is the end of the input. Returns whether the shell has exited.
-    /// If `shutdown` stops the line, its writes so far are recorded.
+    /// Runs one input line in line mode. `None` signals the end of the input. Returns whether the shell has
+    /// exited. If `shutdown` interrupts the command, the writes that it has already made are recorded.
     ///
     /// Errors: the same as for [`run_command`].
     pub(crate) fn run_line(
@@ -106,7 +106,7 @@ impl ExerciseCluster {
         shutdown: &AtomicBool,
         screen: &mut CliScreen,
     ) -> Result<bool, CliExit> {
-        // Another window may have added to the journal.
+        // Reopen the cluster if the journal has changed, for example from another terminal.
         if !self.is_reading()
             && self.exercise.learner_text(&InputSources::new(screen.lang)) != self.journal
         {
@@ -228,7 +228,7 @@ pub(crate) fn run_command(
         return Ok(exit);
     }
     cluster.command = join_words(args);
-    // Input that the command leaves unread must not run as commands.
+    // Append `exit`, so that the shell does not execute any standard input that the command leaves unread.
     cluster.shell.workstation.enter_line(&format!("{}; exit", cluster.command));
     let read_input: fn() -> Option<String> = || {
         if stdin().is_terminal() {

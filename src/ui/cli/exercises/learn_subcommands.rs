@@ -186,7 +186,8 @@ pub(crate) struct GradingOptions {
     pub(crate) line_mode: bool,
 }
 
-/// Returns whether the further seeds pass too. If not, explains the lowest one that fails.
+/// Returns whether the solution also passes on the additional seeds. If not, explains the failure on the
+/// lowest failing seed.
 fn confirm_on_more_seeds(
     exercise: &Exercise,
     submission: &Submission,

@@ -115,7 +115,7 @@ pub(crate) struct LineModeSession<'p> {
     is_interactive: bool,
     /// Whether the previous input line requested a reset. Repeating the request confirms it.
     confirm_reset: bool,
-    /// An incident's cluster and shell, from the first command on.
+    /// An incident's cluster and shell. `None` until the first command is entered.
     cluster: Option<ExerciseCluster>,
 }
 

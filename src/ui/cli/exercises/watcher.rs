@@ -40,7 +40,7 @@ pub(crate) struct ExerciseWatcher {
     /// The number of the latest job. Results of older jobs are discarded.
     latest_job: Arc<AtomicU64>,
     workers: Vec<JoinHandle<()>>,
-    /// Reviews an incident, and returns the review with its journal.
+    /// The background thread that reviews an incident. It returns the review and the reviewed journal.
     review: Option<std::thread::JoinHandle<(Option<review::Review>, String)>>,
 }
 

@@ -16,7 +16,7 @@ use std::time::Duration;
 const LOCK_FILE: &str = ".prova/lock";
 /// The maximum number of symbolic links to follow, which is the same limit as on Linux.
 const MAX_SYMLINKS: usize = 40;
-/// The pauses before the further attempts at a refused rename.
+/// The delays between the retries of a failed rename.
 const RETRY_DELAYS_MS: [u64; 6] = [10, 20, 40, 80, 160, 320];
 /// Windows' `ERROR_SHARING_VIOLATION` and `ERROR_LOCK_VIOLATION`, which have no `ErrorKind`.
 const WINDOWS_FILE_IN_USE: [i32; 2] = [32, 33];
@@ -80,8 +80,8 @@ pub(crate) fn replace_with(
     rename(&temporary.path, path)
 }
 
-/// Like `fs::rename`, but tries again briefly. Windows refuses a rename while a virus scanner or a
-/// synchroniser has either file open.
+/// Like `fs::rename`, but retries for a short time. On Windows, a rename fails while a virus scanner or a
+/// file synchronization client has either file open.
 ///
 /// Errors: any I/O error.
 pub(crate) fn rename(from: &Path, to: &Path) -> io::Result<()> {

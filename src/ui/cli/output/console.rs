@@ -90,7 +90,8 @@ pub(crate) struct CliScreen {
     pub(crate) course: Option<String>,
     /// Whether the result is printed as JSON.
     pub(crate) is_json: bool,
-    /// Whether the input belongs to an unsolved exercise, whose answer a diagnosis would give away.
+    /// Whether to hide diagnoses, because the input belongs to an unsolved exercise and they would reveal its
+    /// answer.
     pub(crate) hides_answers: bool,
     /// The progress line, which is cleared before each write.
     pub(super) progress: ProgressLine,

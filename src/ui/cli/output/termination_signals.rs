@@ -1,4 +1,4 @@
-//! The signals after which a command finishes its files before it exits.
+//! The termination signals that a command catches, so that it can finish writing its files before it exits.
 
 use signal_hook::consts;
 

@@ -32,7 +32,7 @@ pub(super) fn print_final_state(
     let Some(observation) = run.seen() else { return };
     print_requests(observation, screen);
     print_names(screen, StoryEnding::StillDown, &stopped_processes(run, observation));
-    // In a run without expectations, a failed verdict has already listed these problems as its reasons.
+    // Skip the unready pods if a run without expectations has failed, because its verdict already lists them.
     if !has_diagnosis || !report.outcomes.is_empty() {
         print_unready_pods(run, observation, has_diagnosis, screen);
     }
@@ -65,7 +65,7 @@ fn print_names(screen: &mut CliScreen, label: StoryEnding, names: &[String]) {
     }
 }
 
-/// The machines and processes that a fault has stopped and that still do not run.
+/// Returns the machines and processes that a fault stopped and that have not been restarted.
 fn stopped_processes(run: &Run, observation: &Observation) -> Vec<String> {
     let is_down = |slot: &Slot| run.sim().state(*slot) != ActorState::Running;
     let struck = observation.facts.iter().filter_map(|(_, fact)| {

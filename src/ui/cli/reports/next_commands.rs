@@ -31,7 +31,7 @@ pub(super) fn print_next_commands(
             + &catalog_option::format_options(&prepared.sources.catalog)
     };
     let seed = format!("--seed {}", report.seed);
-    // Without an object, `explain` says what is wrong at the end.
+    // For a failed run, suggest `explain` without an object, which diagnoses the cluster's final state.
     let question = match highlight {
         _ if report.verdict.status == VerdictStatus::Failed => Some(seed.clone()),
         Some((at, (kind, key))) => {
@@ -41,7 +41,8 @@ pub(super) fn print_next_commands(
         }
         None => None,
     };
-    // `explain` takes a single file, and cannot read a pipe again.
+    // Suggest `explain` only for a built-in scenario or a single regular file. It accepts only one input and
+    // cannot reread a pipe.
     let can_explain =
         built_in.is_some() || matches!(&names[..], [name] if std::path::Path::new(name).is_file());
     if let Some(options) = question.filter(|_| can_explain) {

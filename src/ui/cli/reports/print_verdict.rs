@@ -60,7 +60,8 @@ pub(crate) fn print_header(prepared: &PreparedPlan, seed: u64, screen: &mut CliS
         let (mark, text) = item.unwrap_or(("", &paragraph));
         screen.write_wrapped(&format!("  {mark}"), text, CliTextStyle::Plain, 2 + mark.len());
     }
-    // The verdict lists the clients that start inside the cluster among its assumptions.
+    // Omit the remark about clients that start inside the cluster, because the verdict lists it as an
+    // assumption.
     let from_inside = CliMessage::FromInside.fill(lang, &[("clients", "")]);
     for remark in prepared.remarks.iter().filter(|remark| !remark.starts_with(&from_inside)) {
         screen.write_wrapped("  · ", remark, CliTextStyle::Dim, 4);
@@ -145,7 +146,7 @@ fn print_headline(run: &Run, report: &RunReport, screen: &mut CliScreen) {
     screen.write_wrapped("", &text, paint, 0);
 }
 
-/// Prints what was wrong when the run failed, and the step that led to it.
+/// Prints the diagnosis of a failed run, and the scenario step that caused the failure.
 fn print_diagnosis(run: &Run, explanation: &Explanation, screen: &mut CliScreen) {
     let lang = screen.lang;
     let at = |at| ("at", number_format::compact_timestamp(lang, at));
@@ -215,7 +216,8 @@ fn print_status_line(status: VerdictStatus, text: &str, screen: &mut CliScreen) 
     screen.write_wrapped(&head, text, paint, 4);
 }
 
-/// Prints the expectations that did not pass, but only the first few implicit ones. `--verbose` prints all.
+/// Prints the expectations that did not pass. Of the implicit expectations, only the first few are printed.
+/// With `--verbose`, all are printed.
 fn print_expectations(run: &Run, report: &RunReport, screen: &mut CliScreen) {
     let lang = screen.lang;
     let mut limiter = LineLimiter::new(run.plan().is_bare && !screen.options.verbose);
@@ -274,12 +276,14 @@ fn print_other_reasons(
     }
 }
 
-/// Prints the assumptions that nearly every run has on one line, and every other assumption in full.
+/// Prints the assumptions. Those that apply to nearly every run share one line, and the others are printed in
+/// full.
 fn print_assumptions(run: &Run, report: &RunReport, screen: &mut CliScreen) {
     let lang = screen.lang;
     let is_brief = !screen.options.verbose && !screen.options.quiet;
     let mut common = Vec::new();
-    // A scenario defines the behavior of its own programs, so the assumptions about them are only counted.
+    // A scenario defines how its programs behave, so print only the number of these assumptions instead of
+    // listing them.
     let is_counted = |assumption: &&Assumption| {
         is_brief && !run.plan().is_bare && matches!(assumption, Assumption::ProgramsBehave { .. })
     };

@@ -18,7 +18,7 @@ use super::clock_endpoints::bad_request;
 use super::real_time_pacing::{advance_one_slice, time_after};
 use crate::cli::input_sources::InputSources;
 
-/// The virtual time that a command may wait, as for `prova kubectl`.
+/// The maximum virtual time that a command may wait. `prova kubectl` has the same limit.
 const COMMAND_LIMIT: Span = Span::mins(15);
 /// How far a paused clock advances between two polls of a waiting command.
 const POLL_INTERVAL: Span = Span::millis(50);
@@ -33,7 +33,7 @@ pub(super) struct RunningCommand {
 }
 
 impl RunningCommand {
-    /// Returns what the command printed once it has ended, as an error if it failed.
+    /// Polls the command. Once it has exited, returns its output, as an `Err` if it failed.
     fn poll(&mut self, timeline: &mut Timeline) -> Option<Result<String, String>> {
         let failure = loop {
             match self.session.poll(timeline) {
@@ -99,7 +99,7 @@ impl TimelineServer {
         rejection.map_or(Ok(Some(Response::json(200, &status))), |error| Err(step_failed(&error)))
     }
 
-    /// Parses a step, validates it against the current cluster, and puts its manifest's text into it.
+    /// Parses a step, validates it against the current cluster, and inlines the manifest that it refers to.
     fn parse_step(
         &self,
         step: &str,

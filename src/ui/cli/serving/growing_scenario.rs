@@ -3,7 +3,7 @@
 //! The file has blank space at the end of `steps`. A step is first written there as a `//` comment, and is
 //! then committed by overwriting those two bytes.
 //!
-//! Invariant: wherever the process is killed or a write fails, the file is a complete scenario.
+//! Invariant: the file is always a complete scenario, even if the process is killed or a write fails.
 
 use std::fs::{File, Metadata, OpenOptions};
 use std::io::{self, ErrorKind, Seek as _, SeekFrom, Write as _};
@@ -44,7 +44,8 @@ impl GrowingScenario {
         let write_with = |size: usize| {
             write(path, [before, &" ".repeat(size), after].concat().as_bytes()).map(|()| size)
         };
-        // A nearly full disk may still have room for the text alone.
+        // If the write fails, retry without the blank space, because a nearly full disk may still fit the
+        // text.
         let size = write_with(text.len().max(MIN_BLANK_BYTES)).or_else(|_| write_with(0))?;
         Ok(GrowingScenario {
             file: OpenOptions::new().write(true).open(path)?,

@@ -59,9 +59,10 @@ pub(super) struct TimelineServer {
     pub(super) clock: PacingClock,
     /// Invariant: a change is recorded before any client is notified of it.
     pub(super) recorder: Option<SessionRecorder>,
-    /// Whether only API requests may change the cluster, because an incident's journal holds nothing else.
+    /// Whether this is an incident. If so, only API requests may change the cluster, because the journal
+    /// cannot record other actions.
     pub(super) is_incident: bool,
-    /// The kubectl commands of `clock do`, by request.
+    /// The running kubectl commands of `prova clock do`, by request ID.
     commands: BTreeMap<u64, RunningCommand>,
     session: ServedSession,
     server: HttpServer,

@@ -168,7 +168,8 @@ impl ServedSession {
         std::iter::once(file.to_owned()).chain(branches)
     }
 
-    /// Invariant: `run` is the furthest state of its branch, so it has performed all its actions.
+    /// Invariant: `run` is at the latest time that its branch has reached, so all its actions have been
+    /// performed.
     pub(super) fn end_time(&self, run: &Run) -> SimTime {
         run.now().max(self.until)
     }

@@ -22,7 +22,7 @@ pub(crate) struct SessionRecorder {
     lang: Lang,
     /// The session's file. Without `--save`, it is chosen at the first change.
     name: Option<String>,
-    /// Whether the file holds this session, so that it may be replaced.
+    /// Whether the file contains this session, and may therefore be overwritten.
     owns_file: bool,
     /// The open file, if it is up to date.
     file: Option<GrowingScenario>,
@@ -30,7 +30,7 @@ pub(crate) struct SessionRecorder {
     written: (usize, SimTime),
     branch_files: Vec<String>,
     failed_at: Option<Instant>,
-    /// Set when writing begins to fail.
+    /// The warning to show to the user. It is set when a write fails, but not again for repeated failures.
     pub(crate) warning: Option<String>,
 }
 
@@ -49,7 +49,8 @@ impl SessionRecorder {
         }
     }
 
-    /// Writes what has changed since the last call. `run` is the furthest state of the current branch.
+    /// Writes the changes since the last call. `run` must be at the latest time that the current branch has
+    /// reached.
     pub(super) fn record(&mut self, session: &ServedSession, run: &Run) {
         if run.actions().is_empty() || self.failed_at.is_some_and(|at| at.elapsed() < RETRY_DELAY) {
             return;

@@ -23,7 +23,7 @@ use crate::cli::{kubectl_files, shell_files};
 pub(crate) struct ShellDriver {
     pub(crate) workstation: Workstation,
     pub(crate) timeline: Timeline,
-    /// `None` in an exercise.
+    /// The session that can be saved as a scenario. `None` in an exercise.
     pub(crate) session: Option<ServedSession>,
     /// Whether another thread reads standard input, and so would consume the key presses meant for an editor.
     pub(crate) is_input_shared: bool,
@@ -82,8 +82,8 @@ impl ShellDriver {
         Ok(Vec::new())
     }
 
-    /// Runs at full speed until the shell wants input or has exited. A line that still waits after `limit` is
-    /// reported and stopped, and gives `None`. The shell counts as exited once `shutdown` is set.
+    /// Runs at full speed until the shell needs input or exits. If a command is still waiting after `limit`,
+    /// reports it, stops it and returns `None`. Once `shutdown` is set, the shell is treated as exited.
     pub(crate) fn run_until_input(
         &mut self,
         limit: Span,

@@ -20,8 +20,9 @@ pub(crate) fn catch_signals() -> Arc<AtomicBool> {
     flag
 }
 
-/// Returns a function that calls `read`, and gives up once `shutdown` is set. It needs a thread, because a
-/// caught signal does not end a read. Nothing is read between its calls, so an editor gets all of its keys.
+/// Returns a function that calls `read` and stops waiting once `shutdown` is set. `read` runs on a separate
+/// thread, because a caught signal does not interrupt it. No input is read between calls, so an editor
+/// receives all key presses.
 pub(crate) fn interruptible_reader(
     read: fn() -> Option<String>,
     shutdown: &AtomicBool,

@@ -103,7 +103,7 @@ impl ShardFileError {
     }
 }
 
-/// Refuses a job file of another format, which must be neither misread nor replaced.
+/// Rejects a job file with a different format version, so that it is neither misread nor overwritten.
 fn check_job_version(file: &Path, text: &str, lang: Lang) -> Result<(), String> {
     let stored: Value =
         serde_json::from_str(text.trim_start_matches('\u{feff}')).unwrap_or_default();

@@ -35,7 +35,7 @@ pub(crate) enum HostAction {
     Edit(String),
     /// Open this text in an editor and pass the result to kubectl.
     EditText(String),
-    /// Edits a file of the shell in the user's editor.
+    /// Opens a file from the student's shell in the user's editor.
     EditFile {
         program: String,
         name: String,

@@ -38,7 +38,8 @@ pub(crate) fn run_plain_mode(app: &mut App, screen: &mut CliScreen) -> CliExit {
     screen.flush();
     let mut host = TerminalHost::new();
     while let Some(line) = next_line(app, &mut host) {
-        // A here-document keeps its indentation and its empty lines.
+        // While the shell is reading input, pass the line untrimmed, so that a here-document keeps its
+        // indentation and empty lines.
         if app.is_at_prompt()
             && line != "esc"
             && app.screen().console.is_some_and(|console| console.is_reading)
@@ -178,7 +179,8 @@ fn handle_line(app: &mut App, line: &str, screen: &mut CliScreen) {
         select_item(app, number, screen);
         return;
     }
-    // The whole line is known here, so a single letter is not the start of an answer.
+    // Input arrives as whole lines, so a single letter is a keyboard shortcut, not the start of an answer.
+    // Press Esc first to leave answer input.
     if app.are_letters_answers() && line.parse().is_ok_and(char::is_alphabetic) {
         app.press(KeyPress::of(Key::Esc));
     }

@@ -65,7 +65,7 @@ struct LineTerminal {
 }
 
 fn set_raw_mode(is_raw: bool) -> io::Result<()> {
-    // The legacy Windows console has no bracketed paste.
+    // Ignore errors from bracketed paste, which the legacy Windows console does not support.
     if is_raw {
         let _ = execute!(stdout(), EnableBracketedPaste);
         terminal::enable_raw_mode()
@@ -145,7 +145,7 @@ pub(crate) fn run_in_terminal(
                 ) => {
                     set_raw_mode(false)?;
                     shell.execute(effect, screen);
-                    // Ctrl-C was meant for the editor.
+                    // Clear the shutdown flag, because a Ctrl-C during editing was meant for the editor.
                     shutdown.store(false, Ordering::SeqCst);
                     set_raw_mode(true)?;
                 }
@@ -225,7 +225,7 @@ impl LineTerminal {
         }
     }
 
-    /// Prints in place of the input line, which is drawn again later.
+    /// Erases the input line and prints the text. The input line is redrawn later.
     fn print(&mut self, text: &str) -> io::Result<()> {
         if let Some((_, _, row)) = self.drawn.take() {
             move_cursor(row, 0)?;

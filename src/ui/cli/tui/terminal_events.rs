@@ -1,4 +1,4 @@
-//! Reads terminal events, and makes those of the Windows console look like those of Unix.
+//! Reads terminal events, and normalizes Windows console events to match Unix events.
 //!
 //! On Windows, crossterm reports pasted text as keys, and the character of an Alt code only as a release.
 //!
@@ -22,7 +22,7 @@ const MIN_PASTE_CHARS: usize = 8;
 
 #[derive(Debug, Default)]
 pub(super) struct EventReader {
-    /// The rest of the last burst.
+    /// The events of the last burst that have not been returned yet.
     pending: VecDeque<Event>,
     /// The characters that were pressed and not yet released.
     held: Vec<char>,
@@ -83,7 +83,7 @@ fn drop_release(event: Event, held: &mut Vec<char>) -> Option<Event> {
     (!had_press && !is_shortcut).then(|| Event::Key(KeyEvent::new(key.code, KeyModifiers::NONE)))
 }
 
-/// The character of a pasted text that this event can stand for.
+/// Returns the character that this event represents if it is part of pasted text.
 fn pasted_char(event: &Event) -> Option<char> {
     let Event::Key(key) = event else { return None };
     let press = convert_key(*key)?;

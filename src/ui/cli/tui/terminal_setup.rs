@@ -41,7 +41,8 @@ impl TerminalGuard {
         IS_ACTIVE.store(true, Ordering::SeqCst);
         let mut out: Stdout = stdout();
         execute!(out, EnterAlternateScreen, cursor::Hide)?;
-        // This fails in the legacy Windows console. `terminal_events` recognizes a paste there.
+        // Ignore the error from the legacy Windows console. There, `terminal_events` detects pasted text
+        // instead.
         let _ = execute!(out, EnableBracketedPaste);
         if self.mouse {
             execute!(out, EnableMouseCapture)?;

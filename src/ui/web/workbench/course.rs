@@ -1,4 +1,4 @@
-//! Verdicts, predictions and quizzes, recorded in the program's own progress files.
+//! Verdicts, predictions and quizzes. Their results are recorded in Prova's regular progress files.
 
 use prova_course::lesson_progress::{AnswerOutcome, ChapterRecord};
 use prova_course::lesson_steps::{LessonStep, load_lesson};
@@ -64,7 +64,8 @@ impl Workbench {
         let Some(mut view) = self.host.app.exercise_view() else { return Value::Null };
         self.hide_exam_details(&mut view);
         let verdict = &view["verdict"];
-        // An invalid incident has no run, so its verdict is shown without a request, to explain why.
+        // Show an invalid incident's verdict even if it was not requested, because it explains why there is
+        // no run.
         let is_due = verdict["status"] == "passed"
             || verdict["status"] == "invalid" && self.host.app.is_in_incident();
         if !self.host.grader.is_requested && !is_due {

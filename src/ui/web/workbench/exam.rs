@@ -1,6 +1,7 @@
-//! Exams: each part is an incident whose journal is kept in the file to hand in.
+//! Exams in the workbench. Each part is an incident whose journal is stored in the file that the student
+//! submits.
 //!
-//! Invariant: the cluster on the screen is that of the stored file, also after the time is up.
+//! Invariant: the displayed cluster always matches the stored exam file, even after the time is up.
 
 use prova_course::exam::{ExamCode, ExamError, ExamFile};
 use prova_ui_texts::Key as _;
@@ -15,7 +16,7 @@ use crate::texts::WebMessage;
 pub(super) struct OpenExam {
     file: ExamFile,
     part: usize,
-    /// Where the incident expects its journal.
+    /// The path from which the incident reads its journal.
     journal_path: String,
 }
 
@@ -87,7 +88,7 @@ impl Workbench {
         Ok(())
     }
 
-    /// The real time until the open exam ends, if that is still ahead.
+    /// The real time until the open exam ends, or `None` if there is no future deadline.
     pub(super) fn exam_millis_left(&self) -> Option<u64> {
         let seconds = self.open.exam.as_ref()?.file.seconds_left(self.unix_seconds)?;
         (seconds > 0).then(|| seconds.saturating_mul(1_000))
@@ -113,7 +114,8 @@ impl Workbench {
         (exercise["debrief"], exercise["next"]) = (Value::Null, Value::Null);
         let verdict = &mut exercise["verdict"];
         let Some((report, journal)) = self.host.app.graded_work() else { return };
-        // A later command may have undone the repair.
+        // Hide the verdict if the journal has changed since grading, because a later command may have undone
+        // the fix.
         if journal != exam.file.journal(exam.part) {
             *verdict = Value::Null;
             return;

@@ -1,4 +1,5 @@
-//! The explanation at the top of the selection's card, and the fork that changes the length of its wait.
+//! The explanation shown for the selected object, and the fork that reruns the scenario with a different
+//! setting for the delay in that explanation.
 
 use prova_dashboard::page_model::{Block, ChainLink, Role};
 use prova_dashboard::views::{explain_target, explanation_blocks};
@@ -45,7 +46,8 @@ impl Workbench {
             if let Block::Heading(text) = &block {
                 heading = text.letters();
             } else if let Block::Chain(links) = &block {
-                // A causal chain has times, and is too deep to indent.
+                // Indent only a diagnosis tree. A causal chain, recognized by its timestamps, is too deep to
+                // indent.
                 let is_tree = links.iter().all(|link| link.at.is_empty());
                 let lines: Value = links.iter().map(|link| line_view(link, is_tree)).collect();
                 parts.push(json!({ "heading": heading, "lines": lines }));

@@ -1,4 +1,5 @@
-//! The files of the editor: an exercise's, or a chapter's manifests and what the student wrote beside them.
+//! The files shown in the editor: either an exercise's files, or a chapter's manifests and the student's own
+//! files.
 
 use std::collections::BTreeMap;
 
@@ -17,13 +18,14 @@ use crate::store::file_name;
 #[derive(Debug, Deserialize, Serialize)]
 struct EditedFile {
     name: String,
-    /// The manifest that it replaces. A chapter may show several versions under one name.
+    /// The original manifest that this file replaces. A chapter may show several versions under one name.
     original: Option<String>,
     text: String,
 }
 
 impl Workbench {
-    /// The name of the stored edits, the edits, and the manifests. `None` in an exercise.
+    /// Returns the storage key of the edits, the edits, and the original manifests. Returns `None` in an
+    /// exercise.
     fn edits(&self) -> Option<(String, Vec<EditedFile>, Texts)> {
         let (group, given) = match &self.open.source {
             Source::Scene(shown) => (shown.id.split('/').next()?, shown.files.clone()),
@@ -35,7 +37,7 @@ impl Workbench {
         Some((name, edits.unwrap_or_default(), given))
     }
 
-    /// Gives the shell the manifests, with the student's changes.
+    /// Loads the manifests, including the student's changes, into the shell's file system.
     pub(super) fn load_files(&mut self) {
         let (Some((_, mut edits, mut files)), Some(shell)) =
             (self.edits(), self.host.app.shell_mut())
@@ -114,7 +116,8 @@ impl Workbench {
                 .collect();
         };
         let (documents, folder) = (self.host.exercise_documents(), workspace_path(exercise, ""));
-        // The form writes the answers, and the prompt writes the journal.
+        // Offer no editable starter files for incidents and question exercises. Their journal is written by
+        // the shell, and their answers by the form.
         let has_editor = exercise.incident.is_none() && !exercise.kind.answers();
         let given = documents.iter().filter(|document| has_editor || document.readonly);
         let given =

@@ -50,7 +50,7 @@ pub(crate) struct Workbench {
     /// The page's wall clock, in seconds since 1970.
     unix_seconds: u64,
     events: Vec<Value>,
-    /// The parts of the response as the page has them.
+    /// The last value sent to the page for each part of the response.
     sent: BTreeMap<&'static str, Value>,
 }
 
@@ -71,10 +71,10 @@ struct Activity {
     id: String,
     /// The value of `App::run_number` for which the player was set up.
     run_number: Option<usize>,
-    /// The picture, the slider's ends and the pace.
+    /// The figure type, the range of the time slider and the playback speed.
     spec: FigureSpec,
     is_playing: bool,
-    /// The scene's own steps.
+    /// The steps that the scene defines, as opposed to those that the student added.
     given_steps: Vec<Step>,
     /// Whether the scenario's own steps were removed.
     is_unscripted: bool,
@@ -90,7 +90,7 @@ struct Activity {
     is_too_large: bool,
     /// The shell's files after the last response.
     files: Texts,
-    /// The run, step and time in the picture.
+    /// The run number, step and time for which the figure was last rendered.
     drawn: Option<(usize, u64, u64)>,
     reserved_height: i32,
     toggles: Vec<FaultToggle>,

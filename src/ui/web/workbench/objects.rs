@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 use super::Workbench;
 use crate::texts::WebMessage;
 
-/// The kinds that get a table, in order. kubectl lists the others.
+/// The kinds that are shown as tables, in display order. Other kinds are available only through kubectl.
 const KINDS: &str = "Pod Deployment ReplicaSet StatefulSet DaemonSet Job CronJob HorizontalPodAutoscaler \
     Service EndpointSlice Ingress NetworkPolicy ConfigMap Secret PersistentVolumeClaim PersistentVolume \
     PodDisruptionBudget ResourceQuota LimitRange Role RoleBinding Node";
@@ -75,7 +75,8 @@ pub(super) fn find_target(cx: &ViewContext<'_>, key: &str) -> Option<Target> {
         .or_else(|| cx.seen.directory.find(name).map(Target::Process))
 }
 
-/// An object's row in its table, or else the summary on the target's own page.
+/// Returns the name-value pairs to show for a target: an object's table row, or else the summary from the
+/// target's detail page.
 fn facts(cx: &ViewContext<'_>, target: &Target) -> Option<Vec<(String, String)>> {
     if let Target::Object(kind, _) = target
         && let Some(Block::Table(table)) =

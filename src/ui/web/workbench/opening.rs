@@ -15,7 +15,7 @@ use crate::moments::unknown_name_message;
 use crate::texts::WebMessage;
 
 const LEAD_IN_MILLIS: u64 = 10_000;
-/// The real time that a scene takes, unless it names its pace.
+/// The default playback duration of a scene in real time. It applies if the scene sets no playback speed.
 const PLAYBACK_SECS: u64 = 8;
 /// The time by which the first pods are running.
 const STARTUP_MILLIS: u64 = 15_000;

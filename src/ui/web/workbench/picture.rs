@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 use super::{Source, Workbench};
 use crate::texts::WebMessage;
 
-/// The number of faults that get a button if the scene names none.
+/// The number of fault buttons to show if the scene does not specify any.
 const DEFAULT_BUTTONS: usize = 3;
 
 impl Workbench {
@@ -28,7 +28,7 @@ impl Workbench {
         (self.open.reserved_height, self.open.opened_pod) = (0, None);
     }
 
-    /// The keys and labels of the figures that have something to show.
+    /// Returns the keys and labels of the figures that are not empty for this run.
     fn views(&self, cx: &ViewContext<'_>) -> Vec<(String, &'static str)> {
         let (plan, mut views) = (cx.run.plan(), Vec::new());
         let has = |kind| {

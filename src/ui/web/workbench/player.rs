@@ -13,12 +13,13 @@ use super::request::Script;
 use super::{Source, Step, Workbench};
 use crate::texts::WebMessage;
 
-/// The real time between two ticks: of an animation, of a waiting command, and of an incident's clock.
+/// The tick intervals in real time: during an animation, while a command waits, and for an incident's clock.
 const FRAME_MILLIS: u64 = 80;
 const POLL_MILLIS: u64 = 200;
 const CLOCK_MILLIS: u64 = 2_000;
 /// The playback speeds, in virtual milliseconds per second: while a command waits, after a write, and after a
-/// fault on the map. A failed node's pods are replaced only after six minutes.
+/// fault is injected on the map. The last is the fastest, because a failed node's pods are replaced only
+/// after six minutes.
 const WAITING_PACE: u64 = 10_000;
 const WRITE_PACE: u64 = 2_000;
 const FAULT_PACE: u64 = 28_000;
@@ -143,7 +144,7 @@ impl Workbench {
         self.open.is_playing = true;
     }
 
-    /// Changes the pace, unless the scene's author chose it.
+    /// Changes the playback speed, unless the scene sets it explicitly.
     fn adapt_pace(&mut self, pace: u64) {
         if !matches!(&self.open.source, Source::Scene(shown) if shown.pace.is_some()) {
             self.open.spec.pace = pace;
@@ -161,7 +162,7 @@ impl Workbench {
         }
     }
 
-    /// Prepares for a command or a fault, which `undo` takes back as a whole.
+    /// Records an undo point before a command or a fault, so that `undo` reverts all of its steps together.
     pub(super) fn begin_change(&mut self) {
         (self.open.is_touched, self.host.expected_digest) = (true, None);
         self.host.app.extend_run();
@@ -176,8 +177,9 @@ impl Workbench {
         self.open.is_unscripted = true;
     }
 
-    /// Whether this fault replaces the scenario's own steps. Once those steps have begun, only a node fault
-    /// does: a repair, or a fault on a pod that they created, depends on their effects.
+    /// Whether injecting this fault removes the scenario's own steps. Once those steps have begun, only a
+    /// node fault removes them, because a recovery, or a fault on a pod that they created, depends on their
+    /// effects.
     fn replaces_script(&self, fault: &[String]) -> bool {
         let (Source::Scene(shown), Some((_, timeline))) =
             (&self.open.source, self.host.app.timeline())
@@ -192,7 +194,8 @@ impl Workbench {
             && (!has_begun || fault.iter().all(breaks_node))
     }
 
-    /// Injects or clears a fault. As after a write in the past, later steps are dropped.
+    /// Injects or clears a fault. Any steps after the current time are discarded, as they are for an API
+    /// write.
     pub(super) fn perform(&mut self, fault: &[String]) -> Result<(), String> {
         let (now, mut steps) = (self.now(), self.steps());
         let replaces_script = self.replaces_script(fault);

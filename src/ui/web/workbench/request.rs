@@ -7,7 +7,7 @@ use serde::Deserialize;
 
 use crate::protocol::Upload;
 
-/// Texts by name.
+/// A map from names to text values.
 pub(super) type Texts = BTreeMap<String, String>;
 
 #[derive(Debug, Deserialize)]
@@ -72,7 +72,7 @@ pub(super) struct Scene {
     pub(super) layer: Option<String>,
     pub(super) from: Option<Moment>,
     pub(super) until: Option<Moment>,
-    /// How many milliseconds the scene plays on after `until`.
+    /// How many milliseconds playback continues after `until`.
     pub(super) after: u64,
     pub(super) at: Option<Moment>,
     pub(super) pace: Option<u64>,

@@ -1,6 +1,7 @@
 //! Stores the student's steps, transcript and shell settings in each scene, so that it opens again as it was left.
 //!
-//! An exercise stores only its shell here: its cluster comes from its files or its journal.
+//! For an exercise, only the shell's state is stored here. The cluster is rebuilt from the exercise's files
+//! or journal.
 
 use prova_kernel::{SimTime, StableSort as _};
 use prova_ui_texts::Key as _;
@@ -15,7 +16,7 @@ use crate::texts::WebMessage;
 const TRANSCRIPT_BYTES_MAX: usize = 16 << 10;
 /// The limit on the total size of stored work. Above it, the least recently used work is dropped.
 const TOTAL_BYTES_MAX: usize = 1 << 20;
-/// A stored run that is longer than this was not written by the workbench.
+/// The end time of a restored run is capped at this value, because the workbench never stores a longer run.
 const END_MAX: SimTime = SimTime::from_secs(31 * 24 * 3_600);
 
 #[derive(Clone, Debug, Default, PartialEq, Deserialize, Serialize)]
@@ -46,7 +47,7 @@ impl Workbench {
         serde_json::from_str(self.host.store.text(name)?).ok()
     }
 
-    /// Returns whether there was any work.
+    /// Restores the student's saved work. Returns whether there was any.
     pub(super) fn restore_work(&mut self) -> bool {
         let Some(work) = self.read_work(&storage_name("run", &self.open.id)) else { return false };
         if !matches!(self.open.source, Source::Exercise) {
@@ -97,7 +98,8 @@ impl Workbench {
         if !matches!(self.open.source, Source::Exercise) {
             (work.steps, work.undo_counts) = (self.steps(), self.open.undo_counts.clone());
             (work.pace, work.is_playing) = (self.open.spec.pace, self.open.is_playing);
-            // A running clock alone does not cause a write.
+            // While the clock runs, update the stored time only if something else changed, to avoid a write
+            // on every tick.
             if self.wake_millis().is_none() || self.open.saved.as_ref() != Some(&work) {
                 (work.at_nanos, work.end_nanos) = (self.now().as_nanos(), self.end().as_nanos());
                 work.until_millis = self.open.spec.until;

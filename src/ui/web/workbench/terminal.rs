@@ -33,7 +33,7 @@ pub(super) fn role_of(number: u8) -> Role {
     STYLES.iter().find(|style| style.1 == number).map_or(Role::Plain, |style| style.0)
 }
 
-/// What the emulator shows.
+/// The current contents of the terminal emulator's screen.
 #[derive(Debug, Default)]
 pub(super) struct TerminalScreen {
     lines: Vec<(Role, String)>,
@@ -63,7 +63,7 @@ impl TerminalScreen {
         }
         let stale: usize =
             self.lines[kept..].iter().map(|(_, line)| width(line).div_ceil(columns).max(1)).sum();
-        // The cursor cannot move up into the scrollback.
+        // Redraw everything if the outdated lines extend into the scrollback, which the cursor cannot reach.
         let reachable =
             self.input.take().filter(|old| stale + width(&old.concat()) / columns < rows);
         let mut out = match reachable.filter(|_| kept > 0) {
@@ -84,7 +84,8 @@ impl TerminalScreen {
         );
         let (cursor, end) = (width(&input[0]), width(&input.concat()));
         out += &input.concat();
-        // A full row wraps only when one more character arrives.
+        // If the input fills its last row exactly, write a space, because a terminal wraps only at the next
+        // character.
         out += if end % columns == 0 { " \r" } else { "\r" };
         out += &move_cursor(end / columns - cursor / columns, 'A');
         out += &move_cursor(cursor % columns, 'C');
@@ -127,7 +128,7 @@ impl Workbench {
         if data == "\r" {
             self.host.app.press_at_prompt(KeyPress::of(Key::End));
         }
-        // A tab in pasted text is not a request for completion.
+        // Treat a tab as the completion key only if it arrives alone, not as part of pasted text.
         let is_key = |ch: char| ch.is_ascii_control() && (data == "\t" || !"\t\r\n".contains(ch));
         let mut rest = data;
         while !rest.is_empty() {
@@ -143,7 +144,7 @@ impl Workbench {
         }
     }
 
-    /// Runs the lines of a button, after stopping a command that might never end.
+    /// Runs the command lines of a button. First stops any waiting command, because it might never exit.
     pub(super) fn run_lines(&mut self, text: &str) -> Result<(), String> {
         self.begin_command();
         let (lang, app) = (self.host.lang(), &mut self.host.app);

@@ -228,7 +228,8 @@ fn find_question(
     Ok(spec)
 }
 
-/// The names of `--ignore`, and those in the file of `--ignore-file`, where `#` starts a comment.
+/// Returns the names given with `--ignore` and the names in the `--ignore-file` file. In that file, `#`
+/// starts a comment.
 fn read_ignored_names(matches: &ArgMatches) -> Result<Vec<String>, String> {
     let mut names = string_values(matches, "ignore");
     if let Some(file) = string_value(matches, "ignore-file") {

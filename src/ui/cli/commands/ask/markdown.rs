@@ -29,7 +29,7 @@ fn escape_markdown(text: &str) -> String {
     out.replace("://", ":<!-- -->//").replace("www.", "www<!-- -->.")
 }
 
-/// A table whose first column holds the icons, or nothing if there are no rows.
+/// Renders a Markdown table with a status icon in the first column. Returns `None` if there are no rows.
 fn render_table<'t>(
     head: &[&str],
     rows: impl Iterator<Item = (&'t str, Vec<&'t str>)>,
@@ -69,7 +69,7 @@ fn render_answer(report: &AskReport, entry: &AnswerEntry, is_verbose: bool) -> V
         verdict,
         parts.map(item).collect::<Vec<_>>().join("\n"),
     ];
-    // Every line starts with `kubectl`, so none can close the fence.
+    // The commands need no escaping: every line starts with `kubectl`, so no line can close the code fence.
     let lines: Vec<String> = commands.iter().map(|line| flatten_to_one_line(line)).collect();
     blocks.extend((!lines.is_empty()).then(|| format!("```sh\n{}\n```", lines.join("\n"))));
     let (rows, max) = (entry.rows(lang), MAX_ROWS + answer.outcome.blockers.len());

@@ -106,7 +106,8 @@ impl AskReport {
         unique
     }
 
-    /// The assumptions that could change an answer, and a line that counts the others.
+    /// Returns the assumptions that could change an answer, followed by a line with the number of omitted
+    /// assumptions. With `is_verbose`, no assumption is omitted.
     pub(super) fn visible_assumptions(&self, is_verbose: bool) -> Vec<AnswerAssumption> {
         let (mut visible, hidden): (Vec<_>, Vec<_>) =
             self.assumptions().into_iter().partition(|entry| is_verbose || entry.is_relevant);
@@ -167,7 +168,7 @@ impl AskReport {
 }
 
 pub(super) struct ReportRow<'a> {
-    /// How the damage counts towards the verdict, or `None` if there is no damage.
+    /// The verdict status that the impact on this object results in, or `None` if the object is unaffected.
     pub(super) status: Option<VerdictStatus>,
     pub(super) object: &'a str,
     pub(super) text: String,
@@ -214,7 +215,7 @@ impl AnswerEntry {
         parts
     }
 
-    /// The kubectl commands of the remedy. Each is also a line of [`Self::failure_details`].
+    /// Returns the kubectl commands of the suggested fix. They also appear in [`Self::failure_details`].
     pub(super) fn commands(&self) -> Vec<&String> {
         self.changes().iter().filter_map(|change| change.command.as_ref()).collect()
     }
@@ -262,7 +263,7 @@ impl AnswerEntry {
         lines
     }
 
-    /// The blockers, then the affected objects.
+    /// Returns the report's rows: first the objects that block a drain, then the affected objects.
     pub(super) fn rows(&self, lang: Lang) -> Vec<ReportRow<'_>> {
         let outcome = &self.answer.outcome;
         let blockers = outcome.blockers.iter().map(|blocker| {

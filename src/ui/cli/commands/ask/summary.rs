@@ -1,4 +1,4 @@
-//! The summary by workload with which a report of several answers starts.
+//! The per-workload summary at the top of a report that answers several questions.
 
 use std::cmp::Reverse;
 

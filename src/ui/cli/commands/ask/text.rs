@@ -31,7 +31,7 @@ pub(super) fn truncate_rows<'t, T>(
     )
 }
 
-/// An answer that does not affect the exit code is at most a warning.
+/// Returns the icon for an answer. A failed answer that does not affect the exit code gets a warning icon.
 pub(super) fn answer_icon(entry: &AnswerEntry) -> (&'static str, CliTextStyle) {
     let status = entry.answer.outcome.status;
     let is_warning = status == VerdictStatus::Failed && !entry.affects_exit_code;
@@ -49,7 +49,7 @@ fn status_icon(status: VerdictStatus) -> (&'static str, CliTextStyle) {
         .map_or(("✖", CliTextStyle::Bad), |entry| entry.1)
 }
 
-/// The icon of an object whose damage counts as `status`, or that has none.
+/// Returns the icon for an object's row. `status` is `None` if the object is unaffected.
 pub(super) fn row_icon(status: Option<VerdictStatus>) -> (&'static str, CliTextStyle) {
     match status {
         None => ("●", CliTextStyle::Good),
@@ -136,7 +136,7 @@ fn print_answers(report: &AskReport, screen: &mut CliScreen) {
         );
         if is_brief {
             screen.write_wrapped(&prefix, &format!("{title} {verdict}"), CliTextStyle::Plain, 2);
-            // Print what was not evaluated even for a passing answer.
+            // Print the list of unevaluated items even if the answer passed.
             let outcome = &entry.answer.outcome;
             if let Some(note) = outcome.not_judged.as_ref().filter(|_| !screen.options.quiet) {
                 print_item("  ", note, screen);

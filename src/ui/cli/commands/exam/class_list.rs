@@ -1,4 +1,4 @@
-//! Reads a class list as spreadsheets and Moodle write it, with or without a column of exam codes.
+//! Parses a class list exported from a spreadsheet or Moodle, with or without a column of exam codes.
 
 use csv_core::{ReadFieldResult, ReaderBuilder};
 
@@ -17,7 +17,8 @@ use crate::cli::serving::boot_served_cluster::report_failure;
 /// The headings of [`ListedStudent::cells`]. Moodle can match users by each of the last three.
 pub(crate) const STUDENT_COLUMNS: [&str; 4] = ["student", "idnumber", "email", "username"];
 
-/// The recognized headings of each column, as [`folded_words`] without spaces, best first.
+/// The accepted headings for each column, in order of preference. Each heading is normalized by
+/// [`folded_words`] and has its spaces removed.
 const HEADINGS: [&str; 7] = [
     "fullname adsoyad adisoyadi advesoyad adivesoyadi ogrenciadisoyadi ogrenciadsoyad ogradisoyadi isimsoyisim tamad tamadi \
      namesurname firstnamelastname firstnamesurname studentname student ogrenci",
@@ -80,7 +81,7 @@ impl ListedStudent {
             .join(" · ")
     }
 
-    /// Whether the row is empty, a ruled line, the title of a section, or the count below the table.
+    /// Whether the row is not a student: an empty row, a separator line, a section title or a totals row.
     fn is_decoration(&self, row: &[String]) -> bool {
         let is_count = |cell: &str| {
             let words = folded_words(cell).join(" ") + " ";
@@ -103,9 +104,9 @@ impl ListedStudent {
     }
 }
 
-/// The words of a text, without case and diacritics.
+/// Splits a text into words, normalizing case and removing diacritics.
 pub(crate) fn folded_words(text: &str) -> Vec<String> {
-    // File names from macOS have their diacritics as separate characters.
+    // Remove combining marks, because macOS stores the diacritics in file names as separate characters.
     let text =
         fold_case_and_diacritics(text).replace(|ch| ('\u{300}'..='\u{36f}').contains(&ch), "");
     let words = text.split(|ch: char| !ch.is_alphanumeric());
@@ -161,7 +162,7 @@ fn parse_class_list(text: &str, lang: Lang) -> Result<Vec<ListedStudent>, (usize
         if is_recipient_line(&student) {
             return error(row.0, ExamText::RecipientLine);
         }
-        // In a numbered list, `1.` or `1)` precedes the name.
+        // Remove list numbering, such as `1.` or `1)`, from the start of the name.
         let is_ordinal = |word: &&str| {
             word.strip_suffix(['.', ')', '-']).is_some_and(|number| number.parse::<u16>().is_ok())
         };
@@ -174,8 +175,8 @@ fn parse_class_list(text: &str, lang: Lang) -> Result<Vec<ListedStudent>, (usize
         match students.iter().find(|other| other.key() == key) {
             _ if student.is_decoration(&row.1) => {}
             None => students.push(student),
-            // A student in two groups is listed twice. If the rows have only a name, they could be two
-            // different students.
+            // Skip an identical row, because a student in two groups is listed twice. If the rows have only a
+            // name, report an error instead, because they could be two different students.
             Some(other)
                 if (other.cells(), &other.code) == (student.cells(), &student.code)
                     && !student.cells()[1..].concat().is_empty() => {}
@@ -228,8 +229,9 @@ fn find_columns(cells: &[String]) -> Columns {
         .map(|names| names.split(' ').find_map(|name| cells.iter().position(|cell| cell == name)))
 }
 
-/// Finds the first row with the most recognized headings. A later row with a single heading counts only if it
-/// precedes all other rows of its width, because `Adi` is also a name and `Student` is also a role.
+/// Finds the header: the first row with the most recognized headings. A row with only one recognized heading
+/// is accepted only if all earlier rows have fewer cells, because `Adi` is also a first name and `Student` is
+/// also a role.
 fn find_header(rows: &[Row]) -> Option<(usize, Columns)> {
     let width = |row: &Row| row.1.iter().filter(|cell| !cell.is_empty()).count();
     let candidates = rows.iter().take(MAX_HEADER_ROW).map(|row| find_columns(&row.1)).enumerate();
@@ -248,7 +250,8 @@ fn find_header(rows: &[Row]) -> Option<(usize, Columns)> {
 fn read_student((line, cells): &Row, columns: Columns) -> ListedStudent {
     let [full, first, last, id, email, username, code] = columns
         .map(|column| column.and_then(|index| cells.get(index)).cloned().unwrap_or_default());
-    // The heading `Öğrenci` (student) may also label the ID column.
+    // Treat an all-digit name as the ID, because the heading `Öğrenci` (student) may also label the ID
+    // column.
     let is_number = !full.is_empty() && full.bytes().all(|byte| byte.is_ascii_digit());
     let (full, id) =
         if is_number && id.len() < full.len() { (String::new(), full) } else { (full, id) };
@@ -256,7 +259,8 @@ fn read_student((line, cells): &Row, columns: Columns) -> ListedStudent {
     ListedStudent { line: *line, name, id, email, username, code }
 }
 
-/// Without headings, the cell with an `@` is the address, the longest number is the ID, and the rest is the name.
+/// Parses a row of a list that has no header. The cell with an `@` is the email address, the longest number
+/// is the ID, and the remaining cells are the name.
 fn guess_student((line, cells): &Row) -> ListedStudent {
     let mut student = ListedStudent { line: *line, ..ListedStudent::default() };
     for cell in cells {

@@ -1,4 +1,4 @@
-//! Recognizes a class list that would be read wrongly, so that it is refused with its cause.
+//! Detects class lists that would be parsed incorrectly, so that they are rejected with a specific error.
 
 use crate::ui_texts::exam_command::ExamText;
 
@@ -7,11 +7,11 @@ use super::class_list::{ListedStudent, Row};
 /// The lowercase prefixes of HTML, XML, RTF and JSON files.
 const MARKUP: [&str; 10] =
     ["<!", "<?xml", "<body", "<div", "<head", "<html", "<meta", "<table", "{", "["];
-/// What the Turkish letters become if UTF-8 is read as Windows-1254.
+/// The garbled forms of Turkish letters when UTF-8 is decoded as Windows-1254.
 const MISREAD_UTF8: [&str; 9] = ["Ã§", "Ã‡", "Ã¶", "Ã–", "Ã¼", "Ãœ", "Ä±", "Ä°", "ÅŸ"];
-/// What the Turkish letters become if code page 857 is read as Windows-1254.
+/// The garbled forms of Turkish letters when code page 857 is decoded as Windows-1254.
 const MISREAD_DOS: &str = "€‡§¦˜™šŸ”\u{fffd}";
-/// A shorter number is not taken for an ID.
+/// The minimum number of digits in a number that is treated as a student ID.
 const MIN_ID_DIGITS: usize = 5;
 
 /// Returns the line number and the error if the text is not a table or has a wrong encoding.
@@ -21,7 +21,7 @@ pub(super) fn find_unreadable(text: &str, is_encoding_guessed: bool) -> Option<(
         return Some((1, ExamText::NotText));
     }
     let is_garbled = |ch: char| {
-        // PowerShell's `>` turns UTF-8 text into box drawing characters.
+        // Treat box drawing characters as an encoding error. PowerShell's `>` turns UTF-8 text into them.
         ('\u{2500}'..='\u{259f}').contains(&ch)
             || ('\u{80}'..='\u{9f}').contains(&ch)
             || is_encoding_guessed && MISREAD_DOS.contains(ch)
@@ -40,7 +40,7 @@ pub(super) fn is_recipient_line(student: &ListedStudent) -> bool {
         || name.contains('@') && email.contains('@') && name != email
 }
 
-/// The heading of a column that was not recognized, although it seems to hold the names or the IDs.
+/// Returns the heading of an unrecognized column that appears to contain the students' names or IDs.
 pub(super) fn find_missed_column<'r>(
     table: &'r [Row],
     used: &[Option<usize>],

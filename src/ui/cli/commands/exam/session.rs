@@ -1,4 +1,4 @@
-//! A student's shell beside the cluster of one part of an exam. Each write is saved as it happens.
+//! The student's shell and the cluster for one part of an exam. Each API write is saved immediately.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -24,7 +24,7 @@ const IDLE_SECS: u64 = 60;
 const WAITING_SECS: u64 = 900;
 /// The remaining times at which the student is reminded.
 const REMINDER_SECS: [u64; 2] = [300, 60];
-/// The time between two attempts at a failed save, if no line is entered.
+/// The interval at which a failed save is retried while the student enters no commands.
 const RETRY_SECS: u64 = 10;
 
 /// A journal that could not be stored.
@@ -40,7 +40,7 @@ pub(super) struct ExamSession {
     pub(super) exercise: Exercise,
     /// The simulated time that is recorded in the journal.
     pub(super) clock: SimTime,
-    /// The line that the shell is running, for the journal's comment.
+    /// The command line that the shell is running. It is written to the journal as a comment.
     pub(super) command: String,
     lang: Lang,
     part: usize,
@@ -54,7 +54,7 @@ pub(super) struct ExamSession {
 }
 
 impl ExamSession {
-    /// Replays the journal of a part, counted from zero.
+    /// Opens an exam part by replaying its journal. `part` is a zero-based index.
     pub(super) fn open(file: ExamFile, part: usize, lang: Lang) -> Result<ExamSession, String> {
         let (exercise, submission) = file.load(part, lang).map_err(|error| error.text(lang))?;
         let Submission::Scenario(scenario) = submission else {
@@ -65,7 +65,7 @@ impl ExamSession {
             .map_err(|error| error.to_string())?;
         timeline.seek(scenario.0.until);
         let task = (workspace_path(&exercise, "task.md"), exercise.text().to_owned());
-        // The first starter file is the journal, which an exam keeps in its own file.
+        // Skip the first starter file. It is the journal, which an exam stores in the exam file instead.
         for (name, text) in exercise.starter_files().into_iter().skip(1).chain([task]) {
             // The error is ignored: an existing file is kept, and an unwritable folder is reported when
             // saving.
@@ -149,7 +149,7 @@ impl ExamSession {
         Ok(self.fill(ExamText::WasReset))
     }
 
-    /// Fills in the numbers of the part and of all parts.
+    /// Formats a message, substituting the current part number and the total number of parts.
     pub(super) fn fill(&self, key: ExamText) -> String {
         let args = [("part", self.part + 1), ("count", self.file.code().part_count())];
         key.fill(self.lang, &args.map(|(name, number)| (name, number.to_string())))
@@ -164,7 +164,7 @@ impl ExamSession {
         )
     }
 
-    /// Whether the part is repaired, and the text that says so.
+    /// Grades the current part. Returns whether it passed, and the message to show to the student.
     pub(super) fn check(&self) -> Result<(bool, String), String> {
         let report =
             self.file.grade(self.part, self.lang).map_err(|error| error.text(self.lang))?;
@@ -182,7 +182,8 @@ impl ExamSession {
             |word: &str| word.parse::<usize>().ok().and_then(|number| number.checked_sub(1));
         Ok(Some(match line.split_whitespace().collect::<Vec<_>>()[..] {
             ["task" | "gorev"] => self.task(),
-            // These commands read the stored journals, which do not contain unsaved work.
+            // After a failed save, show a warning instead of running these commands. They read the stored
+            // journals, which do not contain the unsaved work.
             ["check" | "denetle" | "next" | "sonraki"] | ["part" | "soru", _]
                 if self.failed_save.is_some() =>
             {
@@ -216,7 +217,7 @@ fn describe_time_left(seconds: u64, lang: Lang) -> String {
     ExamText::TimeLeft.fill(lang, &[("minutes", seconds.div_ceil(60).to_string())])
 }
 
-/// The parts that have changes, the remaining time, and the file to hand in.
+/// Describes the exam's status: the parts that have changes, the remaining time, and the file to submit.
 pub(super) fn describe_status(file: &ExamFile, lang: Lang) -> String {
     let untouched = (0..file.code().part_count()).filter(|part| !file.is_attempted(*part));
     let parts = untouched.map(|part| (part + 1).to_string()).collect::<Vec<_>>().join(", ");

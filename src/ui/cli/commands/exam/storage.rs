@@ -41,8 +41,8 @@ pub(super) fn load(code: ExamCode, lang: Lang) -> Result<Option<ExamFile>, Strin
     Ok(copy.into_iter().chain(local).max_by_key(|file| (file.saved(), file.to_text().len())))
 }
 
-/// Whether a student can still work on this exam here. A file without a time limit in the current directory does
-/// not count, since a teacher may have collected it there.
+/// Whether a student can still work on this exam on this computer. For an exam without a time limit, the file
+/// in the current directory is ignored, because it may be a submission that a teacher collected.
 pub(crate) fn is_open(code: ExamCode) -> bool {
     let has_time = |path: &Path| {
         let file = read_text_file::read(path).ok().and_then(|text| ExamFile::parse(&text).ok());
@@ -52,7 +52,8 @@ pub(crate) fn is_open(code: ExamCode) -> bool {
         || code.minutes().is_some() && has_time(Path::new(&code.file_name()))
 }
 
-/// Keeps a file under another name if it has commands that `newest` lacks, as after work on two computers.
+/// Backs up the exam file at `path` under another name if it contains commands that are missing from
+/// `newest`. This happens when a student has worked on two computers.
 fn keep_diverged(path: &Path, newest: &ExamFile) -> std::io::Result<()> {
     let Some(file) = read_text_file::read(path).ok().and_then(|text| ExamFile::parse(&text).ok())
     else {
@@ -70,8 +71,8 @@ fn keep_diverged(path: &Path, newest: &ExamFile) -> std::io::Result<()> {
     )
 }
 
-/// Applies `change` to the stored file under a lock, so that other windows keep their work. `file` is used if
-/// nothing is stored, and receives the result unless there is an error.
+/// Applies `change` to the stored exam file under a lock, so that changes from other terminals are not lost.
+/// If no file is stored yet, `change` is applied to `file`. On success, `file` is set to the result.
 pub(super) fn update<T>(
     file: &mut ExamFile,
     lang: Lang,
@@ -85,7 +86,7 @@ pub(super) fn update<T>(
     let _ = copy_path(file.code()).map(|path| keep_diverged(&path, &newest));
     let (result, text) = (change(&mut newest), newest.to_text());
     if let Some(path) = copy_path(file.code()) {
-        // The exam must also work without a writable home directory.
+        // Ignore the error, because the exam must also work without a writable home directory.
         let _ = atomic_write::replace_file(&path, text.as_bytes());
     }
     atomic_write::replace_file(Path::new(&name), text.as_bytes()).map_err(describe)?;

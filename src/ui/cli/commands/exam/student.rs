@@ -1,4 +1,5 @@
-//! Takes an exam: in a terminal, from a script, one command at a time, or with a real kubectl.
+//! The student's side of an exam. It can be taken in a terminal, from a script, one command at a time, or
+//! with a real kubectl.
 
 use std::io::{IsTerminal as _, stdin, stdout};
 use std::sync::atomic::Ordering;
@@ -105,7 +106,7 @@ fn run_one_command(
     }
     session.command = join_words(words);
     session.shell.workstation = Workstation::new(screen.lang, Some(&session.exercise), false);
-    // Input that the command leaves unread must not run as commands.
+    // Append `exit`, so that the shell does not execute any standard input that the command leaves unread.
     session.shell.workstation.enter_line(&format!("{}; exit", session.command));
     run_lines(session, screen)
 }

@@ -15,12 +15,12 @@ use crate::cli::windows_support::display_path;
 
 /// The extension of a marker file.
 pub(super) const NOT_UNPACKED: &str = "not-unpacked";
-/// The limits of each folder at the top of the archive.
+/// The size limit for each top-level folder of the archive.
 const MAX_FOLDER_BYTES: u64 = 64 << 20;
 const MAX_FOLDER_FILES: u64 = 5_000;
 const MAX_TOTAL_BYTES: u64 = 2 << 30;
 
-/// The handed-in work: a folder, one file, or the contents of an archive.
+/// The submitted work: a folder, one file, or the contents of an archive.
 pub(super) struct Submissions {
     name: String,
     unpacked: Option<tempfile::TempDir>,
@@ -63,7 +63,8 @@ fn unpack(file: File, root: &Path) -> io::Result<Vec<String>> {
     let (mut skipped, mut usage, mut total) =
         (Vec::new(), OrderedMap::<String, (u64, u64)>::new(), 0);
     for index in 0..archive.len() {
-        // Many programs write UTF-8 names without the flag that says so.
+        // Try to decode the name as UTF-8 first, because many programs write UTF-8 without setting the zip
+        // flag.
         let raw = archive
             .by_index_raw(index)
             .ok()
@@ -100,8 +101,8 @@ fn unpack(file: File, root: &Path) -> io::Result<Vec<String>> {
     Ok(skipped)
 }
 
-/// The zip library reads a name that is not UTF-8 in code page 437, whereas Turkish Windows writes code page
-/// 857. Of the Turkish letters, these six differ.
+/// Corrects a file name that was encoded in code page 857, as on Turkish Windows. The zip library decodes
+/// non-UTF-8 names as code page 437, which gets six Turkish letters wrong.
 fn from_turkish_code_page(name: &str) -> String {
     let pairs = [('ì', 'ı'), ('ÿ', 'İ'), ('₧', 'Ş'), ('ƒ', 'ş'), ('ª', 'Ğ'), ('º', 'ğ')];
     name.chars()
@@ -119,7 +120,7 @@ fn read_entry(
         .ok()
         .filter(|entry| !entry.is_symlink() && entry.size() <= max_bytes)?;
     let mut content = Vec::new();
-    // The declared size may be false.
+    // Limit the number of bytes read, because the size declared in the archive may be false.
     entry.take(max_bytes + 1).read_to_end(&mut content).ok()?;
     (content.len() as u64 <= max_bytes).then_some(content)
 }
@@ -133,7 +134,8 @@ mod tests {
         let mut writer = zip::ZipWriter::new(io::Cursor::new(Vec::new()));
         writer.start_file("1234/a.json", zip::write::SimpleFileOptions::default())?;
         let mut bytes = writer.finish()?.into_inner();
-        // The writer takes only UTF-8, so the name is replaced in both of its headers.
+        // The zip writer accepts only UTF-8 names, so patch a code page 857 name into both headers of the
+        // entry.
         while let Some(start) = bytes.windows(5).position(|window| window == b"1234/") {
             bytes[start..start + 4].copy_from_slice(b"I\x9f\x8dk");
         }

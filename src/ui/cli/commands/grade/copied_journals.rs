@@ -1,4 +1,5 @@
-//! Finds the students whose journals of an incident hold the same writes at the same times.
+//! Detects copied work: incident journals of different students that contain the same writes at the same
+//! times.
 
 use serde_json::{Value, json};
 

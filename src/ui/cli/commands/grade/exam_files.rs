@@ -14,13 +14,13 @@ use crate::cli::output::io_error_messages::describe_io_error;
 use crate::cli::read_text_file;
 use crate::cli::windows_support::display_path;
 
-/// A larger file is not read, because parsing takes many times its size in memory.
+/// The size limit for an exam file. Parsing a file takes many times its size in memory.
 pub(super) const MAX_FILE_BYTES: u64 = 8 << 20;
 const MAX_DEPTH: usize = 5;
-/// A shorter number in a path is more likely a counter than a student's ID.
+/// The minimum number of digits in a student ID. A shorter number in a path is more likely a counter.
 const MIN_ID_DIGITS: usize = 4;
 
-/// What one student of the list has handed in.
+/// The submission of one student on the class list.
 pub(super) struct HandIn {
     pub(super) student: ListedStudent,
     pub(super) code: ExamCode,
@@ -35,7 +35,7 @@ impl HandIn {
         HandIn { student, code, file: None, problem: "missing", remarks: Vec::new() }
     }
 
-    /// Of several files, keeps the one that was saved last.
+    /// Records a submitted file. If the student submitted several, keeps the most recently saved file.
     fn accept(&mut self, mut new: (PathBuf, ExamFile), lang: Lang) {
         let Some(kept) = &mut self.file else { return self.file = Some(new) };
         let age = |file: &ExamFile| (file.saved(), file.to_text().len());
@@ -130,7 +130,7 @@ pub(super) fn assign_files(
     Ok(unassigned)
 }
 
-/// Errors: the student's result, and the reason for it.
+/// Errors: the result to record for the student, such as `not-graded`, and the reason for it.
 pub(super) fn read_exam_file(path: &Path, lang: Lang) -> Result<ExamFile, (&'static str, String)> {
     if path.extension().is_some_and(|extension| {
         ["zip", "rar", "7z", "gz"].iter().any(|known| extension.eq_ignore_ascii_case(known))
@@ -185,7 +185,7 @@ fn students_in_path(path: &Path, class: &[HandIn]) -> Vec<usize> {
         {
             words.drain(index..index + 6);
         }
-        // Each word counts once, although a name and a username may both have it.
+        // Count each matching word only once, even if it occurs in both the name and the username.
         let score = |row: &HandIn| {
             let is_counter =
                 |cell: &&str| cell.len() < MIN_ID_DIGITS && cell.parse::<u32>().is_ok();

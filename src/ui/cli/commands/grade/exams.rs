@@ -1,4 +1,4 @@
-//! Replays handed-in exam files, and prints the points as text, CSV or JSON.
+//! Replays submitted exam files, and prints the points as text, CSV or JSON.
 
 use std::path::Path;
 
@@ -44,7 +44,8 @@ pub(super) fn grade_exams(
 ) -> Result<CliExit, CliExit> {
     let (lang, list) = (screen.lang, shared_options::string_value(matches, "exam"));
     let input = &shared_options::string_value(matches, "folder").unwrap_or_default();
-    // A student can grade their own file, and must not see its review during the exam.
+    // Reject `--html` without the list of codes. Otherwise students could grade their own file and read its
+    // review during the exam.
     if list.is_none() && matches.contains_id("html") {
         return Err(report_error(ExamText::NeedsCodes.text(lang), CliExit::Usage, screen));
     }
@@ -130,7 +131,8 @@ fn write_grades(
     Ok(CliExit::Success)
 }
 
-/// Moodle cancels a whole import if the column that identifies users has one blank cell.
+/// Returns a warning if an identifier column is blank for some students. Moodle cancels the whole import if
+/// the column that identifies users has a blank cell.
 fn blank_identifier_notice(grades: &[ExamGrade], lang: Lang) -> Option<String> {
     let students = || grades.iter().map(|grade| &grade.hand_in.student);
     let (mut complete, mut gaps) = (Vec::new(), Vec::new());
@@ -183,7 +185,8 @@ fn to_html(grades: &[ExamGrade], points: &[usize], lang: Lang) -> String {
     html_report::to_html(&headings, &grades.iter().map(student).collect::<Vec<_>>(), lang)
 }
 
-/// A review would tell a student which commands to take back. Adds a remark if it must wait.
+/// Whether the review may be shown. It is withheld, with a remark, while the exam is still open, because it
+/// would tell the student which commands to undo.
 fn may_review(hand_in: &mut HandIn, lang: Lang) -> bool {
     let is_open = storage::is_open(hand_in.code);
     hand_in.remarks.extend(is_open.then(|| ExamText::ReviewWithheld.text(lang).to_owned()));
@@ -243,7 +246,8 @@ fn points_per_part(matches: &ArgMatches, count: usize) -> Option<Vec<usize>> {
     }
 }
 
-/// Leaves out what the checks observed, because a student can run `prova grade` too.
+/// Grades one part by replaying its journal. The result omits the values that the checks observed, because a
+/// student can also run `prova grade`.
 fn replay(file: &ExamFile, part: usize, lang: Lang) -> Value {
     match file.is_attempted(part).then(|| file.grade(part, lang)) {
         None => json!({"result": "missing"}),

@@ -27,7 +27,7 @@ pub(super) struct TaskReport {
     pub(super) title: String,
     /// The causes of a generated incident, or else the exercise's id.
     pub(super) causes: Vec<String>,
-    /// `result`, and optionally `unmet` and `review`.
+    /// A JSON object with the field `result`, and optionally `unmet` and `review`.
     pub(super) grade: Value,
 }
 
@@ -69,8 +69,8 @@ fn kind_of_command(command: &str) -> String {
     kept.collect::<Vec<_>>().join(" ")
 }
 
-/// Renders a ranking, most frequent first. Each key has the number of students for whom the flag is set, and
-/// the number of students who have that key.
+/// Renders a ranking, most frequent first. Each entry is a key, a student index and a flag. For each key, the
+/// ranking shows how many students have the flag set, out of all students who have that key.
 fn ranking(
     title: GradeCommandText,
     heading: GradeCommandText,

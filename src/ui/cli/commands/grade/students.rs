@@ -38,7 +38,7 @@ pub(super) struct Student {
 }
 
 impl Student {
-    /// Says which workspace is graded, if there are several.
+    /// Returns a notice that names the graded workspace, if the student submitted several.
     pub(super) fn workspace_notice(&self, lang: Lang) -> Option<String> {
         let graded = self.workspace.as_ref().filter(|_| !self.other_workspaces.is_empty())?;
         let others: Vec<_> = self.other_workspaces.iter().map(|path| display_path(path)).collect();
@@ -47,7 +47,8 @@ impl Student {
         Some(format!("{}: {text}", self.name).replace(char::is_control, " "))
     }
 
-    /// Whether a link in or above the folder of an exercise leads out of the student's own folder.
+    /// Whether the exercise's folder contains, or is reached through, a symbolic link that points outside the
+    /// student's own folder.
     pub(super) fn has_outside_link(&self, id: &str) -> bool {
         let (Some(workspace), Ok(root)) = (&self.workspace, self.folder.canonicalize()) else {
             return false;

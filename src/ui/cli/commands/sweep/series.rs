@@ -56,7 +56,8 @@ pub(super) struct SeedResult {
     /// this shard.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     assumptions: Vec<LocalizedNote>,
-    /// The commands that did not succeed and the parts that tested nothing, also without repeats.
+    /// Deduplicated remarks about commands that did not succeed and about steps or expectations that tested
+    /// nothing.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     remarks: Vec<LocalizedNote>,
 }

@@ -15,7 +15,7 @@ use super::timeline::Timeline;
 /// Rounds without a winner are reported after this long, even if they continue.
 const MAX_SILENCE: Span = Span::mins(5);
 
-/// The roles that members have taken since the last line.
+/// The etcd candidacies and election wins that have not been reported yet.
 #[derive(Debug, Default)]
 pub(super) struct Elections(Vec<Candidacy>);
 

@@ -40,7 +40,7 @@ impl Story {
         let pod = self.pods.get(key).filter(|_| *kind == Kind::Pod).cloned().or_else(stored);
         let is_warning =
             fact.field("type") == "Warning" || message.ends_with("probe, will be restarted");
-        // The Event of a canceled eviction has the same reason.
+        // Also check the message, because the Event for a canceled eviction has the same reason.
         let is_eviction = reason == "TaintManagerEviction" && message.starts_with("Marking");
         let is_told = is_eviction
             || NOTABLE_EVENTS.contains(&(*kind, reason))
@@ -74,7 +74,8 @@ impl Story {
         let folding = if is_warning { Folding::Lasting } else { Folding::Similar };
         let mut line = StoryLine::sentence(fact.at, (tone, format!("{subject}: {text}")))
             .about(&subject, folding);
-        // A repeat may differ in names, numbers and addresses.
+        // Leave names, numbers and addresses out of the pattern, so that Events that differ only in those are
+        // merged as repeats.
         let message = shorten_message(message);
         let words = message
             .split(' ')
@@ -86,7 +87,8 @@ impl Story {
         line.withdrawal = match &pod {
             Some(pod) if reason == "Unhealthy" && !pod.was_ready => Withdrawal::IfReady,
             Some(_) if reason == "FailedMount" => self.start_up_withdrawal(),
-            // An autoscaler has no metrics until the first pods have been measured.
+            // Drop this warning if a scaling decision follows soon, because an autoscaler has no metrics
+            // until its first pods have been measured.
             None if reason == "FailedGetResourceMetric" => Withdrawal::IfReady,
             Some(_) | None => Withdrawal::Never,
         };
@@ -128,7 +130,7 @@ fn is_routine(pod: &NarratedPod, reason: &str, message: &str) -> bool {
     let is_known_unready = pod.was_ready && !pod.is_ready && message.starts_with("Readiness");
     pod.is_system
         || reason == "Unhealthy" && (pod.is_ending || is_known_unready)
-        // A failed pull causes three Events, and the first one has the error.
+        // A failed image pull causes three Events. Report only the first, which contains the error.
         || message.ends_with("Error: ErrImagePull")
         || message.ends_with("Error: ImagePullBackOff")
 }
@@ -152,7 +154,7 @@ pub(super) fn translate_message(message: &str, lang: Lang) -> String {
     }
 }
 
-/// Translates the component's message with which a status ends, if it is a known one.
+/// Translates the component message at the end of a status, if the message is recognized.
 pub(in crate::cli::reports) fn translate_status(status: &str, lang: Lang) -> String {
     let mut starts = status.match_indices(": ").map(|(at, _)| status.split_at(at + ": ".len()));
     let translated = starts
@@ -176,7 +178,7 @@ fn shorten_message(message: &str) -> String {
     {
         return (*error).to_owned();
     }
-    // PodSecurity follows each violated rule with advice for every container.
+    // Remove the parenthesized advice that PodSecurity appends to each violated rule.
     if let Some((head, rules)) = message.split_once("PodSecurity \"") {
         let parts =
             rules.split(" (").map(|part| part.rsplit_once(')').map_or(part, |(_, rest)| rest));

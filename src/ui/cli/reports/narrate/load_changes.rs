@@ -38,7 +38,7 @@ pub(super) fn load_lines(plan: &Plan, lang: Lang) -> Vec<StoryLine> {
         }
         let segments: Vec<_> = points.windows(2).filter(|pair| pair[0] != pair[1]).collect();
         let direction = |pair: &[(SimTime, u64)]| pair[1].1.cmp(&pair[0].1);
-        // A sudden start is not part of a rise that follows it.
+        // Treat a jump from zero within one second as a separate trend from any rise that follows it.
         let is_start =
             |pair: &[(SimTime, u64)]| pair[0].1 == 0 && pair[1].0.since(pair[0].0) <= Span::secs(1);
         for trend in

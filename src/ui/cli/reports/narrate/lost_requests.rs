@@ -16,13 +16,14 @@ const MIN_RECOVERY_TIME: Span = Span::secs(5);
 /// At low request rates, an outage ends only after no request is lost for this multiple of the average
 /// interval between losses.
 const RECOVERY_GAPS: u64 = 12;
-/// Losses that recur within this time, with no step between them, count as one period.
+/// Request losses that recur within this time are merged into one period, unless a scenario step occurs
+/// between them.
 const RECURRENCE_WINDOW: Span = Span::secs(60);
 /// An outage longer than this gets separate lines for its start and its end, so that it does not delay the
 /// printing of later lines.
 const MAX_SILENCE: Span = Span::mins(20);
 
-/// The open period of each Service.
+/// The ongoing period of request loss for each Service.
 #[derive(Debug, Default)]
 pub(super) struct RequestLosses(OrderedMap<String, LossPeriod>);
 
@@ -32,7 +33,7 @@ struct LossPeriod {
     last: SimTime,
     count: u64,
     reasons: Vec<String>,
-    /// Whether the start has a line of its own.
+    /// Whether the start of the period has already been reported on a separate line.
     is_announced: bool,
 }
 
@@ -111,7 +112,8 @@ impl RequestLosses {
 }
 
 impl LossPeriod {
-    /// A pause indicates recovery only if it is much longer than the interval between losses.
+    /// Returns how long no request must be lost before the Service is considered recovered. This is a
+    /// multiple of the average interval between losses, and at least `MIN_RECOVERY_TIME`.
     fn recovery_time(&self) -> Span {
         let gap = self.last.since(self.from).scaled(1, self.count.saturating_sub(1).max(1));
         gap.saturating_mul(RECOVERY_GAPS).max(MIN_RECOVERY_TIME)

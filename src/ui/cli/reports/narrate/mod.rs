@@ -65,7 +65,7 @@ fn tone_style(tone: LineSeverity) -> CliTextStyle {
     }
 }
 
-/// An object and a moment of the story about which `prova explain` can say more.
+/// A time and an object to pass to the `prova explain` command that is suggested at the end of the report.
 pub(crate) type Highlight = (SimTime, (Kind, ObjectKey));
 
 /// Prints the timeline of a run.
@@ -124,7 +124,8 @@ impl<'s> Narrator<'s> {
     /// The waits that preceded the line's outcome, except those that an earlier line has shown.
     fn new_waits(&mut self, run: &Run, line: &StoryLine) -> Vec<String> {
         let lang = self.screen.lang;
-        // A long run has dropped the causes of its facts.
+        // Show no waits if facts were discarded, as in a long run, because the causal chain is then
+        // incomplete.
         let has_causes = run.seen().is_some_and(|seen| !seen.facts.is_incomplete());
         let outcome = line.outcome.filter(|_| has_causes && !self.screen.hides_answers);
         let mut waits = outcome.map(|fact| waits_before(run, fact, lang)).unwrap_or_default();

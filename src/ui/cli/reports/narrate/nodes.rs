@@ -14,13 +14,13 @@ use super::story_line::{Folding, StoryLine};
 const NEVER_REPORTED: &str = "NodeStatusNeverUpdated";
 /// The prefix of the taints that Kubernetes derives from a node's state.
 const CONDITION_TAINT: &str = "node.kubernetes.io/";
-/// The nodes that are ready by this time are part of the boot.
+/// A node that becomes ready by this time is treated as part of the cluster's startup.
 const JOIN_END: SimTime = SimTime::from_secs(30);
 /// The time that a recovered node takes to restart its pods and have its taints removed.
 const RECOVERY_WINDOW: Span = Span::secs(15);
 
 impl Story {
-    /// The recent line that reported the node's recovery (if `is_well`) or its failure.
+    /// Finds the recent line that reported the node's recovery (if `is_well`) or its failure.
     pub(super) fn node_line(
         &mut self,
         node: &str,
@@ -76,8 +76,8 @@ impl Story {
         }
     }
 
-    /// Endpoint changes that only follow from pod changes get no line. A lost endpoint is added to the line
-    /// that reports its cause.
+    /// Handles an endpoint change. A change that merely results from a pod change gets no separate line. A
+    /// removed endpoint is mentioned on the line that reports its cause.
     pub(super) fn on_endpoints(&mut self, fact: StoryFact<'_>) {
         let (service, from, to) = (fact.field("service"), fact.field("from"), fact.field("to"));
 
@@ -104,8 +104,8 @@ impl Story {
     }
 }
 
-/// Whether a kubelet has reported for the node. The `not-ready` taint is also removed from a Node that has
-/// no conditions.
+/// Whether the node's kubelet has ever posted a status. The removal of the `not-ready` taint does not prove
+/// this, because the taint is also removed from a Node that has no conditions.
 fn has_reported(fact: StoryFact<'_>) -> bool {
     let stored = fact.observation.model.get(Kind::Node, &ObjectKey::new("", fact.name()));
     stored.and_then(Node::of).is_none_or(|node| {

@@ -24,10 +24,10 @@ pub(super) struct NarratedPod {
     pub(super) is_ready: bool,
     /// Whether the pod has ended or is being deleted. The changes that follow from this are not reported.
     pub(super) is_ending: bool,
-    /// Whether this is a control plane component or one that kubeadm runs on every node. Only the changes of
-    /// its node are reported.
+    /// Whether this is a control plane pod or a system pod that runs on every node, such as kube-proxy.
+    /// Changes to such a pod are not reported, only changes to its node.
     pub(super) is_system: bool,
-    /// A deleted pod is remembered for a while, because Events about it are written later.
+    /// When the pod was deleted. Its entry is kept for a while, because Events about it can arrive later.
     pub(super) deleted_at: Option<SimTime>,
     is_of_job: bool,
     is_of_cron_job: bool,
@@ -37,7 +37,7 @@ pub(super) struct NarratedPod {
 }
 
 impl Story {
-    /// Returns a pod's state before a change, and updates it.
+    /// Updates the tracked state of a pod, and returns its previous state.
     pub(super) fn track_pod(
         &mut self,
         at: SimTime,
@@ -169,7 +169,8 @@ impl NarratedPod {
         let owner = meta.controller();
         let (kind, name) = owner
             .map_or((Kind::Pod, meta.name.as_str()), |owner| (owner.kind, owner.name.as_str()));
-        // The ReplicaSet may be gone already, but its name is the Deployment's and the template's hash.
+        // Derive the Deployment's name by removing the template hash from the ReplicaSet's name, because the
+        // ReplicaSet may already have been deleted.
         let hash = meta.labels.get("pod-template-hash");
         let name = hash
             .and_then(|hash| name.strip_suffix(hash.as_str())?.strip_suffix('-'))
@@ -197,7 +198,7 @@ impl NarratedPod {
         self.is_ending = pod.is_terminal() || pod.metadata.is_terminating();
     }
 
-    /// A line that counts the pods of one workload that had the same change.
+    /// Builds a line that reports how many pods of one workload had the same change.
     fn line(
         &self,
         fact: StoryFact<'_>,
@@ -217,7 +218,8 @@ impl NarratedPod {
     }
 }
 
-/// Whether the scheduler tried the pod just before a controller created its claim, which is normal.
+/// Whether the scheduler tried to schedule the pod just before a controller created its claim. This is
+/// normal.
 fn is_waiting_for_claim(message: &str) -> bool {
     ["ResourceClaim not created yet", "waiting for ephemeral volume controller"]
         .iter()

@@ -21,11 +21,12 @@ use super::timeline::Timeline;
 use super::times::format_range;
 use super::workloads::workload_name;
 
-/// A longer pause between two decisions ends a series.
+/// The maximum time between two scaling decisions of the same series.
 const MAX_PAUSE: Span = Span::mins(5);
 /// A series is reported after this long, even if it continues.
 const MAX_LENGTH: Span = Span::hours(2);
-/// A series with more sizes shows only the first and last ones.
+/// The maximum number of replica counts that are listed. A longer series shows only its first and last
+/// counts.
 const MAX_SHOWN_SIZES: usize = 10;
 
 /// The series that have not been reported yet, oldest first.
@@ -150,7 +151,7 @@ impl Series {
     }
 }
 
-/// The formula, and the limit that changed its result.
+/// Describes the autoscaler's replica calculation, and any limit that changed the result.
 fn describe_decision(decision: &ScalingDecision, lang: Lang) -> String {
     let formula = decision.build_formula(lang);
     let terms: String = formula.terms.iter().map(|(_, term)| term.as_str()).collect();

@@ -17,14 +17,15 @@ const MAX_LENGTH: Span = Span::mins(5);
 
 #[derive(Debug, Default)]
 pub(super) struct StartUp {
-    /// From the first `kubectl apply` to the latest progress of the start. `None` while no start is being summarized.
+    /// The time of the first `kubectl apply` and the time of the latest startup progress. `None` if no
+    /// startup is in progress.
     period: Option<(SimTime, SimTime)>,
     objects: usize,
     /// The plan's initial `kubectl apply` commands that have not begun yet.
     applies_left: usize,
-    /// The times of the steps that apply objects too.
+    /// The times of the scenario steps that also apply objects. These steps are not part of the startup.
     later_applies: Vec<SimTime>,
-    /// The command that is running, and its sentence.
+    /// The running `kubectl apply` command, and the text that describes it in the report.
     running: Option<(String, String)>,
     /// The text that is shown instead of the number of applied objects if some were refused.
     failed_command: Option<String>,
@@ -55,7 +56,7 @@ impl StartUp {
         self.period.map(|(from, _)| from)
     }
 
-    /// Returns whether the command applies the plan's own objects.
+    /// Records the start of a command. Returns whether it applies the plan's initial manifests.
     pub(super) fn on_command(&mut self, fact: StoryFact<'_>, lang: Lang) -> bool {
         let command = fact.field("command");
         let is_initial = self.applies_left > 0

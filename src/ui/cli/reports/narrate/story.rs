@@ -28,10 +28,11 @@ use super::workloads::Workloads;
 const TICK: Span = Span::secs(1);
 /// The end of the boot phase, whose elections and endpoints are not reported.
 pub(super) const BOOT_END: SimTime = SimTime::from_secs(5);
-/// An expected consequence follows its cause within this time.
+/// The maximum delay after which a change is still treated as an expected consequence of an earlier change.
 pub(super) const CONSEQUENCE_WINDOW: Span = Span::secs(5);
 
-/// One aspect of a fact.
+/// One aspect of a recorded fact. For example, one pod status update can contain both a restart and a
+/// readiness change, and each is handled separately.
 #[derive(Clone, Copy)]
 pub(super) struct StoryFact<'f> {
     pub(super) id: FactId,
@@ -50,7 +51,7 @@ impl StoryFact<'_> {
         self.fields.object.as_ref().map_or("", |(_, key)| key.name.as_str())
     }
 
-    /// The fact as a line of its own.
+    /// Formats the fact as a separate line of the story.
     pub(super) fn line(&self, lang: Lang) -> StoryLine {
         self.as_outcome(StoryLine::sentence(self.at, translate_fact(self.fields, lang)))
     }
@@ -78,10 +79,10 @@ pub(super) struct Story {
     losses: RequestLosses,
     /// The notes of the steps that have not been reported yet.
     notes: Vec<(SimTime, String)>,
-    /// Each bookmark's note, and whether a condition decides its time.
+    /// Each bookmark's note, and whether the bookmark is triggered by a condition instead of at a fixed time.
     bookmarks: OrderedMap<String, (String, bool)>,
     reached_bookmarks: Vec<(SimTime, String)>,
-    /// The changes of the load that are still to come, latest first.
+    /// The lines for load changes that have not happened yet, latest first.
     load: Vec<StoryLine>,
     last_tick: SimTime,
 }
@@ -207,14 +208,15 @@ impl Story {
         self.timeline.add_step(line);
     }
 
-    /// Whether a command has just named this object, so that its change needs no line.
+    /// Whether a recent command named this object. If it did, the object's change is not reported separately.
     pub(super) fn follows_command(&self, fact: StoryFact<'_>) -> bool {
         let (at, command) = &self.last_command;
         fact.at.since(*at) <= CONSEQUENCE_WINDOW
             && command.split([' ', '/']).any(|word| word == fact.name())
     }
 
-    /// Ends the parts of the story that are over at `now`, or all of them.
+    /// Reports the load changes, workload episodes, startup and request losses that are complete at `now`.
+    /// With `is_end`, also reports those that are unfinished.
     fn tick(&mut self, now: SimTime, is_end: bool) {
         self.last_tick = now;
         while let Some(line) = self.load.pop_if(|line| line.from <= now) {

@@ -12,21 +12,22 @@ use super::story::CONSEQUENCE_WINDOW;
 
 const MAX_LISTED_NAMES: usize = 6;
 
-/// Which later lines with the same pattern are folded into a line.
+/// Controls which later lines with the same pattern are merged into a line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Folding {
     Never,
-    /// Repeats of the line until the next step, and the same change to other subjects.
+    /// Merges repeats until the next scenario step, and merges the same change to other subjects.
     Alike,
-    /// Like `Alike`, but the first few subjects get a line each, because their numbers differ.
+    /// Like `Alike`, but the first few subjects get separate lines, because the numbers in their messages
+    /// differ.
     Similar,
-    /// Like `Similar`, but also across steps, because the reported state has not ended.
+    /// Like `Similar`, but also merges repeats across scenario steps, because the reported state persists.
     Lasting,
     /// Like `Similar`, but repeats are not merged, because each has its own numbers.
     Outcome,
 }
 
-/// When a warning turns out to be a normal part of starting, and is dropped.
+/// The condition under which a warning is treated as a normal part of startup and is dropped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Withdrawal {
     Never,
@@ -41,25 +42,27 @@ pub(super) struct StoryLine {
     pub(super) from: SimTime,
     pub(super) to: SimTime,
     pub(super) tone: LineSeverity,
-    /// Besides `args`, it may use `{count}`, `{names}` and `{nodes}`, which describe `members`.
+    /// The message template. Besides the placeholders in `args`, it may use `{count}`, `{names}` and
+    /// `{nodes}`, which are filled in from `members`.
     message: LocalizedText,
     args: Vec<(&'static str, String)>,
     pub(super) subject: String,
-    /// What the line says, apart from its subject.
+    /// The line's text without its subject. Only lines with the same pattern can be merged.
     pub(super) pattern: String,
     pub(super) folding: Folding,
     pub(super) withdrawal: Withdrawal,
-    /// The objects that the line counts, each with its node and the number of times that it was added.
+    /// The objects that the line reports on, each with its node and the number of times that it was added.
     pub(super) members: OrderedMap<String, (String, u64)>,
     /// The other subjects that had the same change.
     pub(super) others: Vec<String>,
-    /// Expected consequences, as a label and a name.
+    /// The expected consequences of the change, such as an added taint. Each is a message template and the
+    /// name to insert into it.
     pub(super) effects: OrderedSet<(StoryText, String)>,
     /// The change in the number of ready endpoints, by Service.
     pub(super) endpoints: OrderedMap<String, (String, String)>,
-    /// Sentences that continue the line.
+    /// Additional sentences that are appended to the line.
     pub(super) clauses: Vec<String>,
-    /// Lines below it, such as the author's note.
+    /// Text that is printed below the line, such as the scenario author's note.
     pub(super) details: Vec<String>,
     /// The note of a bookmark at this moment, shown if nothing else is below the line.
     pub(super) bookmark: String,
@@ -67,7 +70,7 @@ pub(super) struct StoryLine {
     pub(super) outcome: Option<FactId>,
     /// The line shows only the waits that ended at or after this time; earlier lines show the others.
     pub(super) waits_from: SimTime,
-    /// The object about which `prova explain` can say more.
+    /// The object to suggest as the argument of `prova explain`.
     pub(super) object: Option<(Kind, ObjectKey)>,
 }
 
@@ -101,7 +104,7 @@ impl StoryLine {
         }
     }
 
-    /// A line whose sentence is complete.
+    /// Creates a line from already formatted text instead of a message template.
     pub(super) fn sentence(at: SimTime, (tone, text): (LineSeverity, String)) -> Self {
         StoryLine::new(at, tone, NarrationMessage::Command, &[("command", text)])
     }

@@ -15,18 +15,21 @@ const MIN_HOLD: Span = Span::secs(65);
 /// A line is printed after this long even if it still repeats, so that a long run shows progress.
 const MAX_HOLD: Span = Span::hours(2);
 const MAX_HELD_LINES: usize = 40;
-/// The longest pause between two repeats that are folded. It exceeds every back-off of Kubernetes.
+/// The maximum time between two repeats that are merged into one line. It is longer than any Kubernetes
+/// back-off.
 const REPEAT_WINDOW: Span = Span::mins(20);
-/// The longest pause between two subjects of one line. The node controller taints a node every 10 s.
+/// The maximum time between changes to two subjects that are merged into one line. It must exceed the 10 s
+/// interval at which the node controller taints nodes.
 const SUBJECT_WINDOW: Span = Span::secs(15);
-/// The number of subjects that get a line each if their numbers differ.
+/// The maximum number of subjects that get separate lines when their messages differ only in numbers.
 const MAX_SIMILAR_LINES: usize = 3;
 
 /// The lines that have not been printed yet.
 #[derive(Debug, Default)]
 pub(super) struct Timeline {
     lines: VecDeque<StoryLine>,
-    /// The time of the latest command or fault. A repeat after it may have another cause.
+    /// The time of the latest command or fault. A line that repeats after this time may have a different
+    /// cause, so it is usually not merged with the earlier line.
     pub(super) last_step: SimTime,
 }
 
@@ -39,7 +42,7 @@ impl Timeline {
         }
     }
 
-    /// Returns `false` if the line was folded into an earlier one.
+    /// Adds a line. Returns `false` if it was merged into an earlier line.
     pub(super) fn add(&mut self, line: StoryLine) -> bool {
         let Some(earlier) = self.find_fold_target(&line).map(|index| &mut self.lines[index]) else {
             let index = self.lines.partition_point(|other| other.from <= line.from);
@@ -80,7 +83,7 @@ impl Timeline {
         repeated.or(shared).map(|(index, _)| index)
     }
 
-    /// Whether a repeat at `now` would be folded into the line.
+    /// Whether a repeat at `now` would be merged into the line.
     fn is_open(&self, line: &StoryLine, now: SimTime) -> bool {
         let pause = now.since(line.to);
         match line.folding {

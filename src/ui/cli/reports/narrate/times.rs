@@ -1,4 +1,4 @@
-//! The rounded times of the story. `--verbose` and `prova explain` have the exact ones.
+//! Formats the rounded times in the story. `--verbose` and `prova explain` print exact times.
 
 use crate::kernel::{SimTime, Span};
 use crate::ui_texts::{Lang, localize_decimal};

@@ -15,7 +15,8 @@ use super::story::{Story, StoryFact};
 use super::story_line::{Folding, StoryLine, list_nodes};
 use super::timeline::START_UP_LIMIT;
 
-/// The controllers act within this time, so a longer pause ends an episode.
+/// A complete episode is reported after this long without further changes. Controllers react within this
+/// time.
 pub(super) const QUIET_TIME: Span = Span::millis(2_500);
 
 #[derive(Debug, Default)]
@@ -47,7 +48,7 @@ pub(super) struct Episode {
     ready: Vec<(String, Span)>,
     /// The node of each pod that was removed.
     removed: Vec<String>,
-    /// The fact that the last new pod is ready.
+    /// The fact that records the most recent new pod becoming ready.
     outcome: Option<FactId>,
 }
 
@@ -141,7 +142,7 @@ impl Story {
         self.episode(workload, at).starting.insert(pod.clone(), at);
     }
 
-    /// Records that a new pod is ready, or has ended before that.
+    /// Records that a new pod became ready, or that it terminated without becoming ready.
     pub(super) fn on_pod_started(
         &mut self,
         workload: &str,

@@ -77,7 +77,7 @@ fn an_exam_follows_another_tab_and_records_nothing_after_its_deadline() {
     bench.run("kubectl create configmap too-late");
     assert_has(&bench.take_event("message"), "Time is up");
     bench.send(json!({"do": "reset"}));
-    // The new page's clock is back at the start.
+    // Reloading resets the page's clock to the start time, but the exam must remain over.
     let mut bench = bench.reload(open);
     assert_eq!(bench.state["exam"]["over"], true);
     let file = hand_in(&mut bench);

@@ -100,7 +100,7 @@ impl Bench {
         self.send(json!({"do": "input", "data": data}));
     }
 
-    /// Returns what the lines add to the terminal.
+    /// Runs the command lines, and returns the new terminal output.
     fn run(&mut self, text: &str) -> String {
         let start = self.terminal.row;
         self.send(json!({"do": "run", "text": text}));
@@ -125,7 +125,7 @@ impl Bench {
 
 const COLUMNS: usize = 100;
 
-/// Knows only the escape sequences that the workbench may write.
+/// A terminal emulator that supports only the escape sequences that the workbench may write.
 #[derive(Default)]
 struct Terminal {
     rows: Vec<Vec<char>>,

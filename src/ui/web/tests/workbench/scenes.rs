@@ -27,7 +27,8 @@ fn requests_are_drawn_only_to_pods_that_receive_them() {
     bench.send(json!({"do": "view", "key": "map:services"}));
     bench.send(json!({"do": "seek", "at": 60_000}));
     let svg = bench.state["picture"]["svg"].to_string();
-    // Three clients; then the pods of the cluster, of the clients' zone and of their node.
+    // Expect one flow for each of the 3 clients, plus flows to the 4 pods in the cluster, the 2 pods in the
+    // clients' zone and the 1 pod on their node.
     assert_eq!(svg.matches("flow").count(), 3 + 4 + 2 + 1, "{svg}");
 }
 

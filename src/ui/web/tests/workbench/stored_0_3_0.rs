@@ -1,4 +1,4 @@
-//! The browser storage and a link that the workbench of release 0.3.0 wrote still have their effect.
+//! Tests that the browser storage and a link written by the workbench of release 0.3.0 still load correctly.
 
 use serde_json::{Value, json};
 
