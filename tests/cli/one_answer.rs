@@ -1,4 +1,4 @@
-//! A pod is Ready exactly when its readiness probe succeeds through `exec` or `curl`.
+//! Tests that a pod is Ready exactly when its readiness probe also succeeds when run with `exec` or `curl`.
 
 use proptest::prelude::*;
 use proptest::sample::select;

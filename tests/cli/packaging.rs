@@ -180,7 +180,8 @@ fn enabled_features(arguments: &[&str]) -> BTreeSet<String> {
     tree.lines().map(|line| line.trim_end_matches(" (*)").to_owned()).collect()
 }
 
-/// Cargo reuses a compiled package only if it and all its dependencies have the same features.
+/// The builds must enable the same features, because Cargo reuses a compiled package only if the features of
+/// the package and of all its dependencies are unchanged.
 #[test]
 #[cfg_attr(not(target_os = "linux"), ignore = "the list of packages is that of Linux")]
 fn cargo_run_and_cargo_test_share_all_packages_that_lack_the_book_feature() {

@@ -1,4 +1,4 @@
-//! Programs that a script starts, and what a verdict says about those that are unknown.
+//! Tests the programs that a container's script starts, and how the verdict reports unknown programs.
 
 use serde_json::{Value, json};
 

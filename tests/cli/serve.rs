@@ -122,8 +122,8 @@ impl ServerProcess {
         stderr
     }
 
-    /// Stops the server, which must name each file with the digest of its replay. A killed server names
-    /// nothing, so on Windows the files only have to replay.
+    /// Stops the server, and asserts that it printed each file's name with the digest that replaying the file
+    /// gives. On Windows the server is killed and prints nothing, so this only checks that the files replay.
     fn stop_and_replay(self, files: &[&str]) {
         let dir = self.dir.clone();
         let stderr = self.stop();

@@ -35,7 +35,7 @@ pub(crate) fn run(args: &str, script: &str, dir: &Path) -> (i32, String, String)
     (process_exit_code(&output), stdout_text(&output), stderr_text(&output))
 }
 
-/// Returns stderr.
+/// Asserts that the script succeeds and prints `expected`. Returns its stderr.
 #[track_caller]
 fn assert_prints(args: &str, script: &str, dir: &Path, expected: &str) -> String {
     let (code, stdout, stderr) = run(args, script, dir);
@@ -239,7 +239,8 @@ fn signal_saves_a_script_that_waits_for_input_or_runs() {
     }
 }
 
-/// `scenarios/sessions/shell.ron` is this session up to `rewind`, and `.ci/web-digests` plays it in WebAssembly.
+/// `scenarios/sessions/shell.ron` is a recording of this session up to the `rewind` command.
+/// `.ci/web-digests` replays that recording in WebAssembly.
 #[test]
 fn volume_file_survives_a_killed_container_but_not_a_rewind() {
     let script = r#"kubectl create -f - > /dev/null <<EOF

@@ -4,7 +4,7 @@ use unicode_width::UnicodeWidthStr as _;
 
 use super::{dir_with_file, folder, process_exit_code, prova, stdout_text};
 
-/// Two replicas behind a Service. `PROBE` stands for further fields of the container.
+/// Two replicas behind a Service. `PROBE` is a placeholder for additional container fields.
 const WEB: &str = r#"
 {apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {replicas: 2,
  selector: {matchLabels: {app: web}}, template: {metadata: {labels: {app: web}},

@@ -1,4 +1,4 @@
-//! Every output reports a step that had no effect and a command that was refused.
+//! Tests that every output format reports steps that had no effect and commands that were rejected.
 
 use serde_json::{Value, json};
 

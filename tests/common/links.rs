@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-/// Creates a link. Windows asks for a privilege, and Wine 8.0 creates nothing.
+/// Creates a symbolic link. On Windows this requires a privilege, and under Wine 8.0 no link is created.
 pub(crate) fn symlink(target: &Path, link: &Path) {
     #[cfg(unix)]
     let created = std::os::unix::fs::symlink(target, link);

@@ -35,7 +35,7 @@ pub(crate) fn scenario_names() -> Vec<String> {
     names
 }
 
-/// All scenarios, or at the small test size one for each part of the simulator.
+/// The names of all scenarios. At the small test size, returns only one scenario per part of the simulator.
 pub(crate) fn sampled_scenario_names() -> Vec<String> {
     const SAMPLE: [&str; 8] = [
         "admission-webhook",

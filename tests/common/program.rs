@@ -12,13 +12,14 @@ pub(crate) fn command() -> Command {
 /// A command with an empty data directory, for programs that start `prova`.
 pub(crate) fn isolated_command(program: &str) -> Command {
     let mut command = Command::new(program);
-    // Without `APPDATA`, a test that sets an unusable path cannot reach the user's data on Windows.
+    // Remove `APPDATA`, so that a test that sets an unusable path cannot fall back to the user's data on
+    // Windows.
     command.env("XDG_DATA_HOME", unique_unused_path()).env_remove("APPDATA");
     command
 }
 
-/// Cargo's folder for the files of tests. Built on Linux for Windows, its path lacks a drive, and the program
-/// ignores a data directory that is not absolute.
+/// Cargo's temporary directory for tests, as an absolute path. In a Windows build that was cross-compiled on
+/// Linux, Cargo's path has no drive letter, and Prova ignores a data directory that is not absolute.
 pub(crate) fn temporary_root() -> PathBuf {
     std::path::absolute(env!("CARGO_TARGET_TMPDIR")).expect("the current directory exists")
 }

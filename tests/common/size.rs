@@ -11,7 +11,7 @@ use proptest::test_runner::{Config, RngSeed};
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TestSize {
     Small,
-    /// Every input of an exhaustive test, and this multiple of the cases of a random test.
+    /// Exhaustive tests use every input. Random tests multiply their number of cases by this factor.
     Full(NonZeroU16),
 }
 
@@ -72,7 +72,8 @@ pub fn seed() -> u64 {
     })
 }
 
-/// The small size always tries the same cases. The full size draws new ones unless `PROVA_SEED` is set.
+/// The proptest configuration. The small size always runs the same cases. The full size generates new cases
+/// unless `PROVA_SEED` is set.
 pub fn proptest_config(small: u32, full: u32) -> Config {
     let is_random = is_full() && variable("PROVA_SEED").is_none();
     Config {
@@ -101,7 +102,7 @@ pub fn sample_by_kind<T, K: Ord>(
     groups.into_values().flat_map(|group| sample(group, count)).collect()
 }
 
-/// All exercises, or at the small size one for each way of submitting and grading.
+/// The ids of all exercises. At the small size, returns only one exercise per submission and grading method.
 pub fn sampled_exercise_ids() -> Vec<&'static str> {
     sample_by_kind(prova::course::embedded_assets::exercise_ids(), 1, |id| {
         let loaded = prova::course::load_embedded_exercise(id);

@@ -1,6 +1,6 @@
 //! The benchmarks of each release, without their global allocator. They use hidden items, and must compile.
 //!
-//! A file that a release left as it was is kept only under the earlier release.
+//! A file that did not change in a release is stored only in the folder of the earlier release.
 
 #![expect(dead_code, reason = "compiling is the test")]
 

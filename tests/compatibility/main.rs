@@ -12,7 +12,7 @@ macro_rules! paths {
 }
 
 mod api;
-// The lints of today do not apply to released code.
+// Exclude this code from Clippy, because released code cannot be changed to satisfy newer lints.
 #[cfg(not(clippy))]
 mod benchmarks;
 mod commands;

@@ -1,4 +1,4 @@
-//! The pod names in what users stored with 0.2.0 stay valid.
+//! Tests that the pod names in files saved with release 0.2.0 stay valid.
 //!
 //! In `0.2.0/stored/names`, `serve` of that release saved each session while kubectl drove it; `written.ron` is
 //! an ordinary scenario. `NAME.txt` is what that release prints for [`LIST`] at the end of `NAME.ron`.
@@ -13,7 +13,7 @@ const LIST: &str = "get pods,rs,controllerrevisions -o name";
 const REQUEST: &str =
     "get pods -l app=web -o jsonpath={.items[*].spec.containers[0].resources.requests.cpu}";
 
-/// Asserts that the file gives the names of 0.2.0, and other names with `setting`.
+/// Asserts that running the file produces the same pod names as 0.2.0, and different names with `setting`.
 #[track_caller]
 fn assert_keeps_names(name: &str, setting: &str) -> TestDir {
     let folder = TestDir::from_0_2_0(&format!("names-{name}"));

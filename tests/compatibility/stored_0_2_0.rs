@@ -1,4 +1,4 @@
-//! A sample of every format that 0.2.0 stored opens with its content intact.
+//! Tests that a sample of every file format of release 0.2.0 still loads with its content intact.
 //!
 //! No test compares a stored digest, because digests change with the engine. Links and browser
 //! storage are tested in `src/ui/web/tests/compatibility.rs`.

@@ -1,4 +1,4 @@
-//! A sample of every format that 0.3.0 added still has its effect.
+//! Tests that a sample of every file format that release 0.3.0 added still loads and behaves the same.
 //!
 //! The exam, the journal and the session each name a pod. Browser storage is tested in
 //! `src/ui/web/tests/workbench/stored_0_3_0.rs`.

@@ -1,4 +1,4 @@
-//! Stray files, files of other releases and interrupted commands.
+//! Tests how the course handles stray files, files from other releases and interrupted commands.
 
 use crate::teachers::{run_prova, test_dir, write_file};
 

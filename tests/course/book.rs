@@ -32,7 +32,8 @@ fn book_check_reports_no_errors_or_uncovered_topics() {
     }
 }
 
-/// At the full size, the test above verifies the claims of all pages.
+/// Checks only three chapters. The test above verifies the claims of all pages, but only at the full test
+/// size.
 #[test]
 fn claims_of_selected_chapters_hold() {
     let mut sources = BookSources::read(root());

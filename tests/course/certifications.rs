@@ -1,4 +1,4 @@
-//! The appendix that maps the topics of the CNCF's exams to exercises.
+//! Tests the appendix that maps the topics of the CNCF's exams to exercises.
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 

@@ -76,7 +76,7 @@ fn a_stored_file_keeps_its_points_when_causes_are_added() {
     let cause =
         std::fs::read_to_string(root.join("scenarios/practice/causes/service-target-port.ron"))
             .unwrap();
-    // A new topic that sorts first would shift the topics' numbers.
+    // Add a topic that sorts first, and so shifts the indexes of the existing topics in the new edition.
     for (number, topic) in ["aaa"].into_iter().chain(["services"; 12]).enumerate() {
         let text = cause.replacen("topic: \"services\"", &format!("since: 2, topic: {topic:?}"), 1);
         write_file(&dir, &format!("more/scenarios/practice/causes/added-{number}.ron"), &text);

@@ -1,4 +1,5 @@
-//! The book's live figures: every chapter has one, faults are visible, and invalid ones are refused.
+//! Tests the book's live figures: every chapter has a figure, injected faults are visible, and invalid
+//! figures are rejected.
 
 use std::path::Path;
 
@@ -54,7 +55,8 @@ impl FigurePage {
         let steps = &toggles.iter().find(|toggle| toggle.key == key).expect(key).steps;
         for step in steps {
             self.player.apply_step(&(self.at, step.clone()), Lang::En).expect(step);
-            // Each of several steps takes effect before the next.
+            // If there are several steps, advance the time so that each step takes effect before the next
+            // begins.
             self.at += if steps.len() > 1 { 300 } else { 0 };
         }
         self.at += millis;

@@ -1,4 +1,4 @@
-//! What graders reject beyond an exercise's own checks, and how they explain a failure.
+//! Tests the rules that graders apply in addition to an exercise's own checks, and their failure messages.
 
 use std::io::{BufRead as _, BufReader};
 use std::process::Stdio;

@@ -1,6 +1,7 @@
-//! Fifty commands that people type by habit, at the prompt of an incident.
+//! Tests 50 commonly used commands in the shell of an incident exercise.
 //!
-//! A line of `habits.txt` has what is typed, with `⏎` between lines, and a part of the output.
+//! Each line of `habits.txt` has the form `input => expected substring of the output`. `⏎` marks a newline in
+//! the input.
 
 use std::fs::File;
 

@@ -1,4 +1,4 @@
-//! A teacher's own chapter keeps its number when the built-in course has grown to use it.
+//! Tests that a teacher's chapter keeps its number when a newer built-in chapter has the same number.
 
 use crate::teachers::{run_prova, test_dir, write_file};
 

@@ -166,7 +166,8 @@ fn commands_continue_the_open_incident_until_it_is_solved() {
 fn a_signal_keeps_the_writes_of_a_running_line() {
     use std::io::{BufRead as _, BufReader, Write as _};
     use std::process::{Command, Stdio};
-    // The loop fills the pipe, so the line still runs when the signal arrives.
+    // The loop fills the output pipe and blocks, so the command line is still running when the signal
+    // arrives.
     const LINE: &str = "kubectl create configmap kept; while :; do seq 1000; done";
     for (signal, mode) in [
         ("TERM", &["--line"][..]),

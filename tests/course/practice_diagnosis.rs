@@ -1,4 +1,4 @@
-//! The diagnosis of the broken cluster of a practice incident names the faulty object and field.
+//! Tests that diagnosing the cluster of a practice incident identifies the faulty object and field.
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
@@ -15,7 +15,8 @@ use prova::texts::Lang;
 
 use crate::side_by_side::parallel_map;
 
-/// Each finding about the whole cluster with its reasons, a minute after the incident opens.
+/// Diagnoses the whole cluster one minute after the incident starts. Returns one string per finding,
+/// including its causes.
 fn diagnose(request: &Request) -> Vec<String> {
     let exercise = practice::generate(request, Lang::En).unwrap();
     let disk = InMemorySources::new().with(exercise.desk_file(), "sleep 60\n");
@@ -29,12 +30,12 @@ fn diagnose(request: &Request) -> Vec<String> {
     explanation.diagnosis.iter().chain(&explanation.remarks).map(text).collect()
 }
 
-/// What the symptom asks for is known only to the task: a permission, or the directory that must last. The
-/// size of a quorum is known only to its program.
+/// The causes that cannot be diagnosed from the cluster's state. Only the task text says which permission is
+/// needed or which directory must persist, and only the application defines the size of its quorum.
 const NOT_DIAGNOSED: [&str; 4] =
     ["mount-path", "quorum-scaled-down", "role-api-group", "role-subresource"];
 
-/// For each cause, the faulty object (or its kind) and field, as the diagnosis words them.
+/// For each cause, the faulty object (or its kind) and field that the diagnosis must mention.
 const EXPECTED: &str = "
 autoscaler-maximum horizontalpodautoscaler/ maxReplicas
 autoscaler-no-request deployment/ resources.requests.cpu

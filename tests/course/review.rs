@@ -1,4 +1,4 @@
-//! The review of a repair, and the rule that a repair weakens nothing.
+//! Tests the review of a repair, and the rule that a repair must not weaken the cluster.
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
@@ -13,7 +13,7 @@ use crate::practice::{failed_checks, of_cause};
 use crate::side_by_side::parallel_map;
 use crate::teachers::{run_prova, test_dir};
 
-/// An incident with its repair, and the beginning of a command in the namespace of its cause.
+/// Returns an incident's request, its repair script, and the prefix `kubectl -n NAMESPACE` for its cause.
 fn incident(cause: &str, seed: u64) -> (Request, String, String) {
     let request = of_cause(cause, seed);
     let repair = practice::repair_script(&request).unwrap();
@@ -70,7 +70,7 @@ fn only_a_weakening_fails_a_working_repair() {
     });
 }
 
-/// A request whose names are known, since its edition is frozen.
+/// A request for the first edition. That edition is frozen, so tests can rely on its object names.
 fn released(topic: &str, level: u8, seed: u64) -> Request {
     Request { edition: 1, ..Request::new(Some(topic), level, seed) }
 }

@@ -1,4 +1,4 @@
-//! Provisional results, the lowest failing seed, and the shortcuts that make grading fast.
+//! Tests grading on several seeds: provisional results, the lowest failing seed, and the optimizations.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;

@@ -1,4 +1,4 @@
-//! The syllabus covers every chapter and exercise, and names nothing that does not exist.
+//! Tests that the syllabus lists every chapter and exercise, and that everything it lists exists.
 
 use std::collections::BTreeSet;
 

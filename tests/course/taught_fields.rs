@@ -1,4 +1,4 @@
-//! An exercise asks only for what its chapter, or an earlier one, has shown.
+//! Tests that each exercise requires only fields and commands that its chapter or an earlier chapter teaches.
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
@@ -20,7 +20,7 @@ type Fields = BTreeSet<String>;
 const OPEN_MAPS: &str = ".labels .annotations .matchLabels .nodeSelector .data .stringData \
     .properties service.spec.selector";
 
-/// Prefixes that lead to the same schema as another one.
+/// Path prefixes that share a schema, each with the canonical prefix that replaces it.
 const SAME_SCHEMA: [(&str, &str); 9] = [
     ("cronjob.spec.jobTemplate", "job"),
     ("deployment.spec.template", "pod"),
@@ -64,7 +64,7 @@ fn manifest_fields(yaml: &str) -> Fields {
     let mut fields = Fields::new();
     for object in parse(yaml) {
         let version = object["apiVersion"].as_str().unwrap_or_default();
-        // The fields of a custom resource come from the exercise's own definition.
+        // Skip custom resources, because their fields are defined by the exercise's own CRD.
         if !version.contains('.') || version.contains(".k8s.io/") {
             let kind = object["kind"].as_str().unwrap_or_default().to_lowercase();
             collect(&kind, &object, &mut fields);
@@ -171,7 +171,7 @@ fn exercises_follow_the_chapters_and_need_no_scenario_file_before_chapter_11() {
     for exercise in all.iter().filter(|exercise| exercise.chapter.as_str() < "11") {
         let edits_scenario =
             exercise.learner_paths().iter().any(|path| path.ends_with("scenario.ron"));
-        // The learner of a Rust exercise edits only the program.
+        // Rust exercises are exempt, because the learner edits only the program and not the scenario.
         assert!(!edits_scenario || exercise.program.is_some(), "{}", exercise.id);
     }
 }

@@ -13,7 +13,8 @@ fn open(id: &str) -> App {
     app
 }
 
-/// Types faster than the grader answers. Returns the effects, with answers as `name=value`.
+/// Types the keys without waiting for the grader. Returns the resulting effects, with answers formatted as
+/// `name=value`.
 fn type_keys(app: &mut App, line: &str) -> Vec<String> {
     app.effects();
     keys(app, line);

@@ -1,4 +1,4 @@
-//! What a lesson shows: views, figures, tables, the order of options, and stored positions.
+//! Tests the content of lessons: views, figures, tables, the order of options, and stored positions.
 
 use prova::course::LearnerProgress;
 use prova::course::lesson_progress::LessonProgress;
@@ -15,7 +15,8 @@ fn steps(id: &str, lang: Lang) -> Vec<LessonStep> {
     load_lesson(id, lang).expect("a chapter").expect("a lesson").steps
 }
 
-/// The screens of the first English step that has `part`, and of what follows, at 80×24.
+/// Opens the English lesson at the first step that contains `part`. Returns `count` consecutive 80×24
+/// screens.
 fn screens(id: &str, part: &str, count: usize) -> Vec<String> {
     let mut progress = LessonProgress::default();
     progress.of(id).step =

@@ -9,7 +9,7 @@ fn options(size: (u16, u16)) -> DisplayOptions {
     DisplayOptions { size, ..English::options() }
 }
 
-/// The lines that the bar of the current passage marks, as one text.
+/// The text of the current passage: the screen lines that are marked with a bar, joined with spaces.
 fn current_passage(app: &mut App) -> String {
     let screen = screen_text(app);
     let marked = screen.lines().filter_map(|line| line.rsplit_once('▌'));

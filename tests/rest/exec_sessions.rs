@@ -32,7 +32,7 @@ fn run(session: &mut RestSession, script: &str) -> Value {
         .1
 }
 
-/// Starts a session on a terminal and follows it. Returns the target for its input.
+/// Starts a session with a TTY and streams its output. Returns the URL to which its input is sent.
 fn open(session: &mut RestSession, subresource: &str) -> String {
     let started = session.get(&format!("{PODS}/p/{subresource}?command=sh&stdin=true&tty=true")).1;
     let target = format!("{PODS}/p/{subresource}?session={}", started["session"]);
@@ -41,7 +41,7 @@ fn open(session: &mut RestSession, subresource: &str) -> String {
     target
 }
 
-/// The new lines of the followed session. `<reading>` and `<CODE>` represent the lines that are not output.
+/// Reads the session's new output. A wait for input appears as `<reading>`, and an exit code as `<CODE>`.
 fn output(session: &mut RestSession) -> String {
     let polled = session.clients.poll(&mut session.timeline, true);
     let mut text = String::new();

@@ -46,7 +46,7 @@ fn kubectl(session: &mut RestSession, line: &str) -> String {
     output
 }
 
-/// What a container printed, without Prova's lines.
+/// A container's log, without the lines that Prova itself adds.
 #[track_caller]
 fn output(session: &mut RestSession, target: &str) -> String {
     let log = kubectl(session, &format!("logs {target}"));

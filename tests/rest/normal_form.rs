@@ -10,7 +10,7 @@ const PODS: &str = "/api/v1/namespaces/default/pods";
 const REPLICA_SETS: &str = "/apis/apps/v1/namespaces/default/replicasets";
 const REVISIONS: &str = "/apis/apps/v1/namespaces/default/controllerrevisions";
 
-/// A Deployment and a StatefulSet whose template has only limits, and states zero values.
+/// A Deployment and a StatefulSet whose pod template has limits but no requests, and explicit zero values.
 fn workloads() -> String {
     let mut web = make_deployment("web", 1);
     web["spec"]["template"]["spec"] = json!({"hostNetwork": true, "hostPID": false, "imagePullSecrets": [],
@@ -84,7 +84,7 @@ fn applying_another_spelling_creates_no_revision() {
 
 #[test]
 fn apply_step_takes_merge_keys_from_the_table_of_types() {
-    // Unlike the ports of a Service, these are replaced as a whole.
+    // Unlike a Service's ports, an EndpointSlice's ports have no merge key, so the whole list is replaced.
     let slice = |ports: Value| {
         json!({"apiVersion": "discovery.k8s.io/v1", "kind": "EndpointSlice", "metadata": {"name": "dns"},
             "addressType": "IPv4", "endpoints": [], "ports": ports}).to_string()

@@ -342,7 +342,7 @@ fn exec_requests_use_current_dns_proxy_rules_and_partitions() {
     let address = kubectl_output(&mut session, "get service web -o jsonpath={.spec.clusterIP}");
     let record = format!("Name:\tweb.default.svc.cluster.local\nAddress: {address}\n");
     assert_kubectl(&mut session, "exec p -- nslookup web.default.svc.cluster.local", 0, &record);
-    // BusyBox finds a short name, but fails because the other search domains lack it.
+    // BusyBox's `nslookup` resolves the short name, but exits with 1 because the other search domains fail.
     assert_kubectl(&mut session, "exec p -- nslookup web", 1, &record);
     assert_kubectl(&mut session, "exec p -- nslookup nobody", 1, "NXDOMAIN");
     assert_kubectl(

@@ -1,4 +1,4 @@
-//! Tests which single RBAC verb opens each subresource.
+//! Tests which RBAC verb grants access to each subresource.
 
 use prova_apimachinery::message::{Caller, JSON, Request};
 use serde_json::{Value, json};

@@ -1,4 +1,4 @@
-//! Tests that Events and objects that release 0.3.0 did not create do not change any pod name.
+//! Tests that creating Events and objects that were added after release 0.3.0 does not change any pod name.
 
 use prova::api::{Kind, Object, ObjectReference, Str};
 use prova::client::{ApiClient, ClientConfig, EventDetails, EventRecorder, EventsConfig, Incoming};
@@ -17,8 +17,8 @@ enum Write {
     Object(Object),
 }
 
-/// A cluster with a component of a later release, which takes the place of the metrics server and writes
-/// whenever it gets a message from outside.
+/// A cluster with a mock of a component that a future release might add. The mock replaces the metrics
+/// server, and writes to the API server whenever it receives an external message.
 #[derive(Clone, Debug)]
 struct LaterCluster {
     cluster: Cluster,
@@ -91,7 +91,8 @@ fn write(sim: &mut Sim<LaterCluster>, write: Write) {
     sim.inject(sim.world().slot, SchedulerIn::Flush(prova::kernel::TimerToken(0)));
 }
 
-/// Creates a Deployment, makes the write 20 times while its pods are created, and returns their names.
+/// Creates a Deployment, and performs the write `meanwhile` 20 times while its pods are being created.
+/// Returns the pod names.
 fn deploy(sim: &mut Sim<LaterCluster>, replicas: usize, meanwhile: &Write) -> Vec<Str> {
     let template = json!({"metadata": {"labels": {"app": "web"}}, "spec": {"containers": [{"name": "c", "image": "web:1"}]}});
     let spec = json!({"replicas": replicas, "selector": {"matchLabels": {"app": "web"}}, "template": template});

@@ -46,8 +46,8 @@ subjects: [{kind: User, name: ada}, {kind: User, name: "system:serviceaccount:ci
 const CLIENT: &str =
     r#"name: "users", service: "shop", rate: constant(10), start: "15s", even: true"#;
 
-/// Runs the rows `EXPECTATION => RESULT` for 40 s of 60 s. A result is a status, or the code of a finding and
-/// its likely spelling.
+/// Checks rows of the form `EXPECTATION => RESULT` in a 60 s scenario that is stopped after 40 s. `RESULT` is
+/// either a status, or a finding's code followed by its suggested spelling.
 fn assert_results(fields: &str, rows: &str) -> RunReport {
     let rows: Vec<_> =
         rows.trim().lines().map(|row| row.trim().split_once(" => ").expect("a row")).collect();

@@ -47,7 +47,7 @@ const EXCEPTIONS: [&str; 11] = [
     "can groups",
     "can name",
     "who_can are",
-    // Free text.
+    // These arguments are free text rather than names.
     "answer says",
     "data is",
     "event contains",
@@ -129,7 +129,7 @@ fn mutants(signature: &[&str], expectation: &str, start: usize, seed: usize) -> 
         let changed = format!("{call}({})", changed.join(","));
         if !EXCEPTIONS.contains(&format!("{call} {parameter}").as_str()) {
             found.push(format!("never(that: {changed})"));
-            // Another alternative of `any` may hold in its place.
+            // Skip expectations with `any`, which may still hold through another alternative.
             found.extend(
                 (!expectation.contains("any(")).then(|| expectation.replace(&original, &changed)),
             );

@@ -42,7 +42,7 @@ mod page_html;
 mod scenario_runs;
 mod site;
 
-// These modules keep their public paths, whichever folder holds them.
+// Re-export these modules so that their public paths do not depend on the folder layout.
 pub use checks::{
     chapter_structure_check, claim_verification, hardcoded_number_check, topic_coverage,
 };

@@ -40,7 +40,7 @@ pub mod review;
 mod saved_progress;
 mod solution_rules;
 
-// These modules keep their public paths, whichever folder holds them.
+// Re-export these modules so that their public paths do not depend on the folder layout.
 #[doc(hidden)]
 pub use assets::glossary;
 pub use assets::{

@@ -173,7 +173,7 @@ impl SvgCanvas {
         toggle.into_iter().for_each(|toggle| self.add_toggle(toggle));
     }
 
-    /// Opens a group that can be selected, but has no fault of its own.
+    /// Opens an SVG group that the reader can select, but that has no fault to inject.
     pub(super) fn open_selectable_group(&mut self, tone: StatusColor, key: &str) {
         // Writing to a String cannot fail.
         let _ = write!(self.out, "<g class=\"{}\" data-b=\"{}\">", tone.css_class(), escape(key));

@@ -96,7 +96,7 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
     }
     let times = [spec.from, sim_time_to_millis(chart.now), spec.until];
     let mut axes = Axes { rect: Rect::new(44, 44, page.right() - 46, 0), times, top: 1 };
-    // The total height is fixed, so a fourth plot makes the others shorter.
+    // The total height is fixed, so adding a fourth plot reduces the height of each plot.
     let (head, total) = if canvas.narrow { (39, 132) } else { (28, 204) };
     let height = total / to_i32(chart.plots.len().clamp(3, PLOTS_MAX));
     for plot in chart.plots.iter().take(PLOTS_MAX) {

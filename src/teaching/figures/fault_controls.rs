@@ -131,7 +131,8 @@ fn delete_pod_toggle(
     Some(FaultToggle::new(&format!("pod:{}", key.name), label, step, false))
 }
 
-/// Opens the group of a pod. One that cannot be deleted, such as a terminating pod, can still be selected.
+/// Opens the SVG group of a pod. A pod that cannot be deleted, such as a terminating pod, is still
+/// selectable.
 pub(super) fn open_pod_group(
     canvas: &mut SvgCanvas,
     cx: &ViewContext<'_>,

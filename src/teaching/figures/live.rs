@@ -1,4 +1,4 @@
-//! Draws a run that the caller owns, such as that of the browser's workbench.
+//! Renders figures of a run that the caller owns, such as the run in the browser's workbench.
 
 use crate::dashboard::picture::{LayerKind, Picture};
 use crate::dashboard::view_context::ViewContext;
@@ -21,7 +21,8 @@ pub fn suitable_kind(name: &str, plan: &Plan) -> Option<&'static str> {
     (is_map || (kind.fits)(plan)).then_some(kind.name)
 }
 
-/// Draws the state at the cursor. A cluster that is too large gets only its headline and description.
+/// Renders the state at the timeline cursor. If the cluster is too large, only the headline and the
+/// description are returned.
 pub fn draw_live(cx: &ViewContext<'_>, spec: &FigureSpec, view: RenderOptions) -> FigureFrame {
     let kind = spec.resolve_kind(cx.lang).unwrap_or(&map::KIND);
     if (kind.fits)(cx.run.plan()) {
@@ -43,7 +44,7 @@ pub fn draw_live(cx: &ViewContext<'_>, spec: &FigureSpec, view: RenderOptions) -
     FigureFrame { svg: String::new(), ..draw_frame(&text_only, cx, spec, view) }
 }
 
-/// Draws a frame without its link.
+/// Renders a frame without its link.
 pub(super) fn draw_frame(
     kind: &FigureKind,
     cx: &ViewContext<'_>,

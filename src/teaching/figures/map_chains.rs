@@ -16,7 +16,8 @@ use super::text_fit::{LINE_HEIGHT, text_width, wrap_text};
 use super::{fault_controls, machines, parts, service_traffic};
 
 const CHAINS_MAX: usize = 3;
-/// More Services fit, since their cards can do without the selector and the address.
+/// The maximum number of Services in the compact layout. It is higher than usual, because compact cards omit
+/// the selector and the address.
 const COMPACT_CHAINS_MAX: usize = 6;
 const TILES_MAX: usize = 7;
 
@@ -64,7 +65,8 @@ pub(super) fn draw(
     let (max, gap) = if is_compact { (COMPACT_CHAINS_MAX, 8) } else { (CHAINS_MAX, 12) };
     for chain in chains.all.iter().take(max) {
         let mut chain = service_traffic::with_history(cx, chain);
-        // The selector may be the reason why a Service has no endpoints.
+        // Shorten only the card of a healthy Service. Otherwise keep the selector visible, because it may be
+        // the reason why the Service has no endpoints.
         if is_compact && chain.card.state == ElementState::Well && chain.absent.is_none() {
             keep_only_name(&mut chain.card, canvas.narrow);
         }
@@ -279,8 +281,8 @@ fn layout_vertical(
     })
 }
 
-/// Lays out the items from left to right for wide screens, with the columns vertically centred. With
-/// `is_aligned` an empty side keeps its column, so that the cards of all chains stand below each other.
+/// Lays out the items from left to right for wide screens, with the columns vertically centred. If
+/// `is_aligned` is true, an empty column still takes up space, so that the cards of all chains line up.
 fn layout_horizontal(
     canvas: &SvgCanvas,
     sides: &[Vec<ChainItem<'_>>; 3],

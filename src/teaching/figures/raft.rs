@@ -305,7 +305,7 @@ fn draw_logs(canvas: &mut SvgCanvas, election: &ElectionPicture, area: Rect) -> 
         canvas.draw_text("q", (x + 18, y + 17), 100, label.text(lang));
         x += 25 + text_width(label.text(lang), false);
     }
-    // One group for each colour keeps the page light.
+    // Use one SVG group per colour rather than per entry, to reduce the size of the page.
     for (tone, _) in legend {
         canvas.open_group(tone, None);
         for (_, rect, term) in entries.iter().filter(|entry| entry.0 == tone) {

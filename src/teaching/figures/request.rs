@@ -86,7 +86,8 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, _: &FigureSpec) -> DrawRes
     }
 }
 
-/// The box and the icon's centre of each stage on a phone, where a box is only as high as its text.
+/// Lays out the stages for a phone, where each box is only as tall as its text. Returns each stage's box and
+/// the centre of its icon.
 fn stack_stages(stages: &[FlowStage], page: Rect) -> Vec<(Rect, Point)> {
     let (mut y, w) = (page.y, page.w - 36);
     let next_row = |stage: &FlowStage| {

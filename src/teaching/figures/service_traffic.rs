@@ -18,7 +18,7 @@ pub(super) fn with_history(cx: &ViewContext<'_>, chain: &ConnectionChain) -> Con
     let clients = clients.filter(|client| client.service == *service);
     for (tile, client) in annotated.sources.iter_mut().zip(clients) {
         let (_, lost) = cx.seen.metrics.requests_of(Some(&client.name));
-        // The tile of a failing client already shows the count.
+        // Skip a failing client, because its tile already shows the number of lost requests.
         if lost > 0 && tile.state < ElementState::Degraded {
             let lost = PictureLabel::Lost.fill(cx.lang, &[("count", format_count(cx.lang, lost))]);
             tile.note = format!("{} · {lost}", tile.note);
@@ -41,7 +41,8 @@ fn not_ready_since(cx: &ViewContext<'_>, tile: &PodOrClientTile) -> Option<u64> 
     (is_removed && tile.state == ElementState::Lost).then(|| since.0.as_secs())
 }
 
-/// Whether only other pods have answered for the Service, as happens with topology-aware routing.
+/// Whether this pod has served no requests for the Service while other pods have, as happens with
+/// topology-aware routing.
 pub(super) fn is_unused(
     cx: &ViewContext<'_>,
     chain: &ConnectionChain,

@@ -113,7 +113,7 @@ fn draw_key_table(canvas: &mut SvgCanvas, keys: &[StoredKey], top: i32) -> i32 {
     let newest = keys.iter().map(|entry| entry.revision).max();
     for entry in keys {
         let is_newest = Some(entry.revision) == newest;
-        // A phone has room only for the value that was written last.
+        // On a phone, show the value only for the most recently written key, to save space.
         let has_second_line = canvas.narrow && is_newest;
         let rect = page.with_y_and_height(y, if has_second_line { 36 } else { 20 });
         canvas.open_group(if is_newest { StatusColor::Healthy } else { StatusColor::Plain }, None);

@@ -14,7 +14,8 @@ pub(super) fn text_width(text: &str, is_bold: bool) -> i32 {
     sum * FONT_SIZE / if is_bold { 875 } else { 1_000 } + 1
 }
 
-/// The width of regular text in thousandths of the font size. Unlike rounded pixels, these add up.
+/// The width of regular text in thousandths of the font size. Unlike widths that are rounded to pixels, these
+/// widths can be summed without error.
 fn font_size_thousandths(text: &str) -> usize {
     let thousandths = |ch: char| match ch {
         'i' | 'l' | 'j' | 'ı' | 'I' | 'İ' | '\'' => 290,
@@ -36,8 +37,8 @@ pub(super) fn pixel_wrapper(max_width: i32) -> WordWrapper {
     WordWrapper::new(usize::try_from(thousandths).unwrap_or(0), font_size_thousandths)
 }
 
-/// The widest text that is condensed to `max_width`. Slightly condensed letters read better than a shortened
-/// word.
+/// The maximum width of text that is scaled horizontally to fit `max_width` instead of being truncated.
+/// Slightly narrower letters are easier to read than a truncated word.
 pub(super) const fn condensable_width(max_width: i32) -> i32 {
     max_width * 6 / 5
 }

@@ -1,4 +1,4 @@
-//! Answers about Helm hooks, custom resources, withdrawn images and folders.
+//! Tests `prova ask` with Helm hooks, custom resources, withdrawn images and folders.
 
 use serde_json::json;
 

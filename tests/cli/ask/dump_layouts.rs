@@ -1,4 +1,4 @@
-//! Tests that a dump loads in the layouts that tools write.
+//! Tests that cluster dumps load in each of the file layouts that common tools produce.
 
 use serde_json::{Value, json};
 

@@ -1,4 +1,5 @@
-//! Tests that new pods are admitted, placed and started as the dump shows it.
+//! Tests that new pods are admitted, scheduled and started in the same way as the existing pods in the
+//! cluster dump.
 
 use serde_json::{Value, json};
 
@@ -8,7 +9,8 @@ use super::{ask_and_verify, assert_contains, dir_with_dump};
 const DRAIN: &str = "drain-all -l pool=old";
 const PODS: [&str; 2] = ["web-h-0", "web-h-1"];
 
-/// A pod of 1500m on each of two nodes. `admitted` is merged into the pods' specs, but not into the template.
+/// A dump with two nodes, each running one pod that requests 1500m of CPU. `admitted` is merged into the
+/// pods' specs but not into the template, as an admission webhook would do.
 fn cluster(template: &Value, admitted: &Value) -> Dump {
     let mut dump = Dump::with_nodes(&[("old-1", "a"), ("new-1", "a")]);
     dump.add_deployment(("web", "1500m"), &["old-1", "new-1"], template);

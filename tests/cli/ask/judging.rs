@@ -1,4 +1,4 @@
-//! Tests what `prova ask` judges, its remedies and its summary.
+//! Tests the pass and fail criteria of `prova ask`, the fixes that it suggests, and its summary.
 
 use serde_json::{Value, json};
 
@@ -25,7 +25,7 @@ fn operator_reference(kind: &str, name: &str) -> Value {
         "uid": "b0000000-0000-4000-8000-000000000001"}])
 }
 
-/// Adds an operator's pod to each node, under a budget that needs two of them.
+/// Adds an operator-managed pod to each node, and a PodDisruptionBudget that requires two of these pods.
 fn add_brokers(dump: &mut Dump) {
     for node in ["n-1", "n-2", "n-3"] {
         let metadata =
@@ -39,7 +39,8 @@ fn add_job(dump: &mut Dump, (name, node): (&str, &str), cpu: &str, retries: u32)
     let (labels, mut spec) = (json!({"job": name}), pod_spec(name, cpu));
     spec["restartPolicy"] = "Never".into();
     if retries > 0 {
-        // Prova treats a program with a port as a server, which exits with 0 on SIGTERM.
+        // Remove the ports and the probe. Otherwise Prova would treat the program as a server, which exits
+        // with 0 on SIGTERM.
         let container = spec["containers"][0].as_object_mut().unwrap();
         container.retain(|name, _| name != "ports" && name != "readinessProbe");
     }

@@ -1,4 +1,5 @@
-//! Verdicts about rendered charts: Helm hooks, custom resources, and causes that the output must name.
+//! Tests the verdicts for rendered Helm charts: hooks, custom resources, and the causes that the output
+//! reports.
 
 use crate::{MANIFEST, dir_with_file, process_exit_code, prova, stderr_text, stdout_text};
 

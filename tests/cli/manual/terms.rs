@@ -26,7 +26,7 @@ const REJECTED: [(&str, &str); 15] = [
 /// The pages that are exempt, because they quote the English terms and the original notes.
 const QUOTING_PAGES: [&str; 2] = ["sozluk.md", "ek-notlar.md"];
 
-/// Code, placeholders, glosses and quotations may use any word.
+/// The delimiters of text that is exempt from the check: code, placeholders, glosses and quotations.
 const VERBATIM: [(&str, &str); 9] = [
     ("```", "```"),
     ("{{#manifest", "{{/manifest}}"),
@@ -96,7 +96,7 @@ fn turkish_texts(path: &Path) -> Vec<String> {
 
 #[test]
 fn messages_and_chapters_use_the_terms_of_the_glossary() {
-    // These messages show the syntax of a block and of a command.
+    // Skip the messages that show the syntax of a block or a command.
     let is_syntax =
         |text: &str| text.contains("manifest AD.yaml") || text.contains("storm cluster");
     let folders = ["src", "book/src", "scenarios/exercises"];

@@ -154,7 +154,8 @@ fn killed_run_keeps_the_previous_recording_and_leaves_no_files() {
     wait_until(|| file_contains(&dir, "said", "web"));
     run.kill().unwrap();
     run.wait().unwrap();
-    // Windows deletes a file when its last handle is closed, which may follow the end of the process.
+    // Wait on Windows, which deletes a file only when its last handle closes, possibly after the process
+    // exits.
     wait_until(|| !cfg!(windows) || file_names(&dir) == before.0);
     assert!((file_names(&dir), read(&dir, "t")) == before);
 }

@@ -48,7 +48,7 @@ fn prepare(mut command: Command, dir: &Path) -> Command {
     command
 }
 
-/// The command for a line `prova ARGUMENTS`, which may have quotes. No shell runs it.
+/// Builds the command for a line `prova ARGUMENTS` without using a shell. Arguments may be quoted.
 fn command(line: &str, dir: &Path) -> Command {
     let mut command = crate::program::command();
     command.args(shlex::split(line.strip_prefix("prova ").unwrap()).unwrap());

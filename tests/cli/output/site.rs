@@ -87,7 +87,8 @@ fn site_build_reports_missing_or_mismatched_web_engine() {
             (read(&site, &format!("en/{page}.html")), format!("theme/{script}.js"));
         assert!(page.contains(&script), "{script}");
         assert_eq!(page.contains("<aside id=bench"), script != "theme/site.js");
-        // Modules do not load from file://, and each edition has one language.
+        // The script must have no module syntax, because modules do not load from `file://`. The English
+        // edition must also have no Turkish text.
         let text = read(&site, &format!("en/{script}"));
         assert!(["\nimport ", "\nexport ", "{{", "ı"].iter().all(|part| !text.contains(part)));
     }

@@ -24,13 +24,13 @@ fn assert_escaped(text: &str, context: &str) {
     assert_eq!(found, None, "{context}");
 }
 
-/// A file name with as many of `CONTROL_CHARS` as the file system takes.
+/// A file name that contains all the characters of `CONTROL_CHARS` that the file system allows.
 fn name_with_control_chars() -> String {
     let is_legal = |ch: &char| cfg!(target_os = "linux") || (' '..'\u{ffff}').contains(ch);
     format!("file{}.ron", CONTROL_CHARS.chars().filter(is_legal).collect::<String>())
 }
 
-/// Proposed commands have double quotes on Windows.
+/// On Windows, replaces single quotes with the double quotes that Prova uses there in suggested commands.
 fn with_native_quotes(text: &str) -> String {
     text.replace('\'', if cfg!(windows) { "\"" } else { "'" })
 }

@@ -1,4 +1,4 @@
-//! A served cluster supplies the Secrets that installed programs would generate.
+//! Tests that `prova serve` creates the Secrets that installed programs would generate in a real cluster.
 
 use serde_json::{Value, json};
 

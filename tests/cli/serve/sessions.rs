@@ -17,7 +17,7 @@ fn file_identity(metadata: &std::fs::Metadata) -> u64 {
     std::os::unix::fs::MetadataExt::ino(metadata)
 }
 
-/// Steps are written into blank space, so only a rewrite changes the size.
+/// Uses the file size. New steps overwrite padding in the file, so the size changes only on a rewrite.
 #[cfg(not(unix))]
 fn file_identity(metadata: &std::fs::Metadata) -> u64 {
     metadata.len()

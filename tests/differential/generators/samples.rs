@@ -1,4 +1,4 @@
-//! One object of each common kind, from `samples.json`, and the ways to write it again.
+//! One sample object of each common kind, from `samples.json`, and the edits that tests apply to it.
 //!
 //! An edit is a JSON pointer and a value. `changes` alter the meaning of the object, and `spellings` do not.
 
@@ -55,7 +55,8 @@ impl Sample {
             let shared = &all["podSpec"];
             spec.extend(shared["object"].as_object().cloned().unwrap_or_default());
             spellings.extend(read_edits(pointer, &shared["spellings"]));
-            // The refusal to change a Job's template prints an internal Go value.
+            // Do not change a Job's template, because the real API server's error contains an internal Go
+            // value.
             if kind != JOB {
                 changes.extend(read_edits(pointer, &shared["changes"]));
             }

@@ -22,7 +22,8 @@ fn built_in_objects_match_their_schemas_and_tables() {
         let target = format!("/{root}/{version}/{}", kind.plural());
         let schema = Schema::built_in(version, kind.name()).expect("a schema");
         let (list, table) = (cluster.get(&target), cluster.get_as(&target, TABLE));
-        // Each Service here has Endpoints, and the metrics server has two objects.
+        // Include derived objects: one Endpoints per Service, and the metrics server's Deployment and
+        // APIService.
         let source = if kind == Kind::Endpoints { Kind::Service } else { kind };
         let derived = usize::from(matches!(kind, Kind::Deployment | Kind::APIService));
         let count = cluster.run.sim().world().stored(source).len() + derived;

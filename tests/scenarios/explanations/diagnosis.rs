@@ -1,4 +1,4 @@
-//! The diagnosis of broken manifests names the values that were compared, in both languages.
+//! Tests that the diagnosis of a broken manifest shows the values that were compared, in both languages.
 
 use prova::api::{Kind, ObjectKey};
 use prova::narration::explanation::{

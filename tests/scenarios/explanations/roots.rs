@@ -14,7 +14,7 @@ use prova::texts::Lang;
 use crate::common::{load_builtin_plan, sampled_scenario_names};
 use crate::side_by_side::parallel_map;
 
-/// A fact that is merely delayed by up to this long still counts as happening.
+/// A fact that is delayed by at most this long is treated as still happening.
 const TOLERANCE: Span = Span::secs(10);
 
 /// The facts that a user asks about, each with the field that shows the direction of the change.
@@ -74,7 +74,8 @@ fn count(run: &Run, wanted: &str, (from, to): (SimTime, SimTime)) -> usize {
     facts.filter(|(_, fact)| signature(observation, fact).as_deref() == Some(wanted)).count()
 }
 
-/// For the time of each step, the first fact of each signature whose chain names that step as its root.
+/// Groups facts by the time of the step that is their root cause. Each group maps a fact's signature to the
+/// time of its first occurrence.
 fn facts_by_root(run: &Run) -> BTreeMap<SimTime, BTreeMap<String, SimTime>> {
     let observation = run.seen().expect("an observed run");
     let mut roots: BTreeMap<SimTime, BTreeMap<String, SimTime>> = BTreeMap::new();
@@ -91,7 +92,8 @@ fn facts_by_root(run: &Run) -> BTreeMap<SimTime, BTreeMap<String, SimTime>> {
     roots
 }
 
-/// The number of facts that were checked, and those that happen without their root.
+/// Replays a scenario without each root cause step in turn. Returns the number of facts that were checked,
+/// and the facts that still happened.
 fn replay_without_roots(name: &str) -> (usize, Vec<(u64, String)>) {
     let start = |plan| Run::new(plan, RunOptions::default()).expect("a checked plan is built");
     let plan = load_builtin_plan(name);

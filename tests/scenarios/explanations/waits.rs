@@ -1,4 +1,5 @@
-//! Changes the setting or field that a wait names, and checks that the wait changes with it.
+//! Tests that each delay in an explanation is attributed to the right setting or field: changing that value
+//! must change the delay.
 
 use prova::kernel::Span;
 use prova::narration::explanation::{Wait, WaitKind, waits_before};
@@ -10,14 +11,15 @@ use crate::side_by_side::parallel_map;
 const PREFERS_N1: &str = "affinity: {nodeAffinity: {preferredDuringSchedulingIgnoredDuringExecution: \
     [{weight: 100, preference: {matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [n1]}]}}]}}";
 
-/// A question whose answer has a finished wait of one kind.
+/// A test case: a scenario and a subject whose explanation contains a finished wait of the given kind.
 struct Case {
     kind: WaitKind,
     scenario: String,
     /// The subject to explain. If empty, the first wait of this kind in the run is used.
     subject: &'static str,
     secs: u64,
-    /// For a field: the text in the scenario that sets it, and a text that sets a larger value.
+    /// If a field controls the wait: the scenario text that sets the field, and a replacement with a larger
+    /// value.
     edit: Option<(&'static str, &'static str)>,
 }
 
@@ -30,7 +32,8 @@ impl Case {
         Case { edit: Some((old, new)), ..self }
     }
 
-    /// The wait as the chain reports it, which is the time between two facts of the run.
+    /// Runs the scenario. Returns the wait from the explanation and its duration, which is the time between
+    /// two facts of the run.
     fn measure(&self, scenario: &str, settings: &[String]) -> (Wait, Span) {
         let run = run_until(scenario, settings, self.secs);
         let waits: Vec<Wait> = if self.subject.is_empty() {
@@ -135,7 +138,8 @@ fn a_wait_changes_with_the_field_that_it_names() {
     parallel_map(&field_cases(), Case::check);
 }
 
-/// A pull fails for as long as the image is missing, so this wait shows in the number of attempts.
+/// The pull keeps failing while the image is missing, so a shorter back-off results in more frequent attempts
+/// rather than in an earlier start.
 #[test]
 fn failed_pulls_are_more_frequent_with_the_suggested_back_off() {
     let scenario = scenario_of(
@@ -151,7 +155,7 @@ fn failed_pulls_are_more_frequent_with_the_suggested_back_off() {
     assert_ne!(attempt(&[first.assignment().expect("a setting")]).since, first.since);
 }
 
-/// The deadline of an open wait is a prediction, which the rest of the run must confirm.
+/// An unfinished wait predicts its deadline. The rest of the run must confirm that prediction.
 #[test]
 fn an_open_wait_ends_at_its_deadline() {
     let cases = [
@@ -183,7 +187,8 @@ fn an_open_wait_ends_at_its_deadline() {
     });
 }
 
-/// These lengths are constants of Kubernetes, so no replay can change them.
+/// These durations are hard-coded in Kubernetes, so the test compares them directly instead of changing a
+/// setting.
 #[test]
 fn fixed_waits_have_the_length_that_they_state() {
     let job = "{apiVersion: batch/v1, kind: Job, metadata: {name: web}, spec: {template: {spec: {restartPolicy: \

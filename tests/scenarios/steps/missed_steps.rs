@@ -1,4 +1,4 @@
-//! A step that reached no target or could have no effect makes a run inconclusive.
+//! Tests that a run is inconclusive if one of its steps matched no target or could have no effect.
 
 use std::sync::Arc;
 

@@ -1,4 +1,5 @@
-//! Misspells one name in a step of a built-in scenario, for every kind of step. No such run passes.
+//! Misspells one name in a step of a built-in scenario, for every kind of step, and checks that the run does
+//! not pass.
 //!
 //! `PROVA_SEED` selects other steps and names.
 
@@ -13,7 +14,7 @@ use prova::scenario::{Overrides, load};
 
 use crate::common::{RepositoryFiles, load_builtin_plan, scenario_names};
 
-/// The steps that have no name that must refer to something. Any user, group or etcd key is valid, and the
+/// The steps in which a misspelling cannot be detected. Any user, group or etcd key is valid, and the
 /// built-in message faults apply to all members.
 const WITHOUT_NAMES: [&str; 7] = [
     "use_context",
@@ -80,7 +81,7 @@ fn name_offsets(word: &str, source: &str) -> Vec<usize> {
     offsets
 }
 
-/// The faults of etcd members occur only in the scenarios of these folders.
+/// The scenarios of the only folders in which faults are injected into etcd members.
 fn etcd_scenario_names() -> Vec<String> {
     let mut names = Vec::new();
     for folder in ["raft", "bugs"] {

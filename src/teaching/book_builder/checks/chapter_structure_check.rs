@@ -40,7 +40,7 @@ pub fn find_structure_problems(text: &str) -> Vec<String> {
     let number = chapter::parse("", text)
         .value
         .and_then(|chapter| chapter.head.id.split('-').next()?.parse::<u32>().ok());
-    // The course notes do not cover the later chapters, so those have nothing to correct.
+    // Later chapters need no section with corrections, because the course notes do not cover them.
     let is_later = number > Some(ORIGINAL_CHAPTERS);
     for (marker, name) in REQUIRED_SECTIONS {
         match rest.split_once(marker) {

@@ -165,7 +165,7 @@ pub(crate) fn render_figure(
     let mut chart = build_chart(spec, values);
     let labels = chart.curves.iter_mut().map(|curve| &mut curve.label);
     for label in labels.chain(chart.references.iter_mut().map(|curve| &mut curve.label)) {
-        // A range of a setting, such as `150ms..155ms`, reads as `150–155 ms`.
+        // Format a setting's range, such as `150ms..155ms`, as `150–155 ms`.
         if let Some((low, high)) = label.split_once("ms..") {
             *label = format!("{low}–{}", high.replacen("ms", " ms", 1));
         }

@@ -1,4 +1,4 @@
-//! Renders a live figure as HTML that is complete without scripts; the workbench plays it.
+//! Renders a live figure as HTML that is readable without JavaScript. The workbench animates the figure.
 
 use std::fmt::Write as _;
 

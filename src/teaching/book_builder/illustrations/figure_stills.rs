@@ -158,8 +158,8 @@ fn push_still(
     Ok(())
 }
 
-/// The preview that one figure of each chapter renders from the start of the first scene, because the
-/// figure's own still may reveal the outcome.
+/// The specification of a chapter's preview image, if this figure provides the preview. The preview shows the
+/// start of the first scene, because the figure's own still image may reveal the outcome.
 fn preview_spec(chapter: &ChapterSpec, figure: &LiveFigureSpec) -> Option<FigureSpec> {
     let stage =
         chapter.stages.first().filter(|_| !chapter.figures.iter().any(|other| other.preview))?;

@@ -44,7 +44,7 @@ impl BookSources {
     }
 }
 
-/// Keeps the tables of a figure, or else its list items.
+/// Converts the tables in a figure's HTML to Markdown. If there is no table, converts the list items.
 fn to_markdown(html: &str) -> String {
     if !html.contains("<table") {
         let items = html.split("<li").skip(1).map(|item| strip_tags(&format!("<{item}")));

@@ -141,7 +141,7 @@ fn render_track(segments: &[LaneSegment], samples: usize) -> String {
     for segment in segments {
         let LaneState { say: label, tone, size } = &segment.sight;
         let max_chars = segment.looks * LANE_WIDTH_CHARS / samples.max(1);
-        // A curve that only shows a count has no waiting state, so its steps keep the lane's own colour.
+        // A segment that only shows a count is not really waiting, so it keeps the lane's default colour.
         let tone = Some(tone_class(*tone)).filter(|_| *tone != LaneTone::Waiting || size.is_none());
         let wide = Some("genis").filter(|_| label.chars().count() < max_chars);
         let classes = tone.into_iter().chain(wide).collect::<Vec<_>>().join(" ");

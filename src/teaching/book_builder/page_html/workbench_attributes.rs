@@ -1,4 +1,4 @@
-//! The attributes by which the workbench finds the scenes, exercises and questions of a page.
+//! The HTML attributes that the workbench uses to find the scenes, exercises and questions on a page.
 
 use crate::course::quiz::QuizKind;
 
@@ -6,7 +6,7 @@ use super::directive_expansion::escape;
 use crate::loading::directive_parser::{Directive, split_args};
 use crate::loading::source_loader::BookSources;
 
-/// Adds to the HTML of a directive what the workbench needs in order to open or grade it.
+/// Adds the attributes that the workbench needs to open or grade a directive to that directive's HTML.
 pub(super) fn annotate(mut html: String, directive: &Directive<'_>, book: &BookSources) -> String {
     let args = split_args(directive.args);
     let arg = |index: usize| args.get(index).map_or("", String::as_str);

@@ -25,7 +25,7 @@ use crate::loading::source_loader::{BookSources, ProjectDirectory, page_name, sc
 const COMMAND_TIMEOUT: Span = Span::mins(15);
 /// The simulated time between two polls of a waiting command.
 const POLL_INTERVAL: Span = Span::millis(50);
-/// The limit that ends a loop in which no simulated time passes.
+/// The maximum number of polls. It prevents an endless loop if simulated time does not advance.
 const MAX_POLLS: u32 = 100_000;
 /// How far past the end of its scenario a block may run.
 const OVERTIME: Span = Span::mins(24 * 60);
@@ -146,7 +146,8 @@ fn resolve_time(timeline: &mut Timeline, at: &str, end: SimTime) -> Option<SimTi
     }
 }
 
-/// Runs a command as the lesson's prompt does. Returns its exit code, if it ends, and its output.
+/// Runs a command in the same shell that lessons use. Returns the exit code (`None` if the command is still
+/// running) and the output.
 fn run_command(
     text: &str,
     shell: &mut Workstation,
@@ -157,7 +158,8 @@ fn run_command(
     if shell.status() != Status::Ready {
         return (None, output);
     }
-    // The subshell restores `$?` for the block's next line.
+    // Print the exit code in a subshell that exits with the same code, so the next command sees the same
+    // `$?`.
     let code = run_line("(code=$?; echo $code; exit $code)", shell, timeline);
     (code.lines().find_map(|line| line.parse().ok()), output)
 }
@@ -198,8 +200,8 @@ fn run_line(line: &str, shell: &mut Workstation, timeline: &mut Timeline) -> Str
     shell.take_output().into_iter().map(text).collect()
 }
 
-/// Runs kubectl alone. Returns its exit code (`None` if it is still waiting after [`COMMAND_TIMEOUT`]) and its
-/// output.
+/// Runs kubectl without a shell. Returns its exit code (`None` if it is still waiting after
+/// [`COMMAND_TIMEOUT`]) and its output.
 pub(crate) fn run_kubectl(
     args: &[String],
     timeline: &mut Timeline,

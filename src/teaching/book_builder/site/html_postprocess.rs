@@ -112,7 +112,7 @@ pub fn add_headings_to_toc(page: &str) -> String {
     format!("{}<ul class=\"ic\">{list}</ul>{}", &page[..end], &page[end..])
 }
 
-/// Extends each glossary link to include the suffix of its word.
+/// Extends each glossary link to the end of the word, so that a suffix is part of the link.
 #[cfg(feature = "book")]
 pub(super) fn link_whole_words(page: &str) -> String {
     const TERM_LINK: &str = "<a class=\"terim\"";

@@ -8,7 +8,7 @@ const TEACHER_PAGES: [&str; 2] = ["ek-cozumler.md", "ek-ogretmen.md"];
 
 #[doc(hidden)]
 impl BookSources {
-    /// This edition as `--students` builds it.
+    /// Returns the student version of this edition, which `--students` builds.
     pub fn for_students(&self) -> BookSources {
         let mut book = self.clone();
         book.appendices.retain(|page| !TEACHER_PAGES.contains(&page_name(&page.file)));

@@ -17,12 +17,12 @@ const ENTRY_POINTS: [&str; 6] =
 /// Writes one script for each entry point of the theme in `from`.
 pub(super) fn write_scripts(from: &Path, to: &Path, lang: Lang) -> io::Result<()> {
     let folder = from.join("workbench");
-    // A book may bring a theme of its own, without the workbench.
+    // A book with a custom theme may have no workbench folder. There is nothing to bundle in that case.
     if !folder.is_dir() {
         return Ok(());
     }
     for entry in ENTRY_POINTS {
-        // The block keeps the short name of the module table out of the global scope.
+        // Wrap the script in a block, so that `$`, the module table, does not become a global variable.
         let mut script =
             String::from("\"use strict\";{const $=(globalThis.Prova??={}).modules??={};\n");
         append_module(&folder, entry, &mut BTreeSet::new(), &mut script)?;
@@ -32,7 +32,8 @@ pub(super) fn write_scripts(from: &Path, to: &Path, lang: Lang) -> io::Result<()
     Ok(())
 }
 
-/// Appends a module after those that it imports. A module that two scripts contain runs once.
+/// Appends a module to the script, after the modules that it imports. A module that is bundled into two
+/// scripts still runs only once.
 fn append_module(
     folder: &Path,
     name: &str,

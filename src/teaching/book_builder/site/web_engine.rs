@@ -1,5 +1,5 @@
-//! The engine folder of the site: the WebAssembly module, the editor and the terminal, as `.ci/web-engine`
-//! writes them. Also the service worker that keeps the site for use offline.
+//! Writes the site's engine folder: the WebAssembly module, the editor and the terminal, which
+//! `.ci/web-engine` builds. Also writes the service worker that caches the site for offline use.
 
 use std::borrow::Cow;
 use std::hash::{DefaultHasher, Hasher as _};
@@ -99,8 +99,8 @@ fn bind_edition(edition: &Path, top: &str, engine_id: &str) -> io::Result<()> {
         }
         hasher.write(&std::fs::read(path)?);
     }
-    // Some hosts serve `404.html` only with the status 404, and one failed request would discard the whole
-    // offline cache.
+    // Do not cache `404.html`. Some hosts serve it only with status 404, and one failed request would discard
+    // the whole offline cache.
     files.remove("404.html");
     files.extend(
         ["editor", "terminal"].map(|name| format!("{top}{FOLDER}/{name}.js?v={engine_id}")),

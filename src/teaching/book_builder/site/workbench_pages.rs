@@ -39,8 +39,8 @@ pub(super) fn task_pages(book: &BookSources) -> Vec<Chapter> {
     TASK_PAGES.into_iter().filter_map(page).collect()
 }
 
-/// Writes each chapter's exercises as `tasks-NN.js`, so that a task can be read before the engine arrives.
-/// They are the built-in ones, as in the engine.
+/// Writes each chapter's exercises to `tasks-NN.js`, so that a learner can read a task while the engine is
+/// still loading. Like the engine, these files contain only the built-in exercises.
 pub(super) fn write_tasks(theme: &Path, lang: Lang) -> std::io::Result<()> {
     let mut chapters: BTreeMap<&str, Vec<Value>> = BTreeMap::new();
     for id in exercise_ids() {
@@ -70,7 +70,7 @@ pub(super) fn equip(page: String, name: &str, book: &BookSources, has_engine: bo
     let is_inline = has_engine && has_figure("sekil");
     let has_recordings = has_figure("sahne") || has_figure("ayar");
     let head = if is_beside {
-        // The class is set before the first paint, and only where scripts run.
+        // An inline script sets the class before the first paint. Without JavaScript, it is not set.
         style("workbench")
             + "<script>document.documentElement.classList.add('bench')</script>\n"
             + &script(if has_scenes { "chapter" } else { "task" })

@@ -58,7 +58,7 @@ fn embedded_text(path: &str) -> Option<&'static str> {
 #[doc(hidden)]
 pub const ORIGINAL_CHAPTERS: u32 = 18;
 
-/// Whether the custom course is a checkout of Prova, and so the built-in course itself.
+/// Whether the custom course directory is a checkout of Prova. If so, it is treated as the built-in course.
 fn is_checkout() -> bool {
     is_custom("scenarios/lib.rs")
 }
@@ -77,9 +77,9 @@ fn chapter_number(path: &str) -> Option<u32> {
     name.split(|ch: char| !ch.is_ascii_digit()).next()?.parse().ok()
 }
 
-/// Whether a built-in file is hidden because it belongs to a later chapter whose number a teacher's own
-/// chapter or exercise uses. An exercise that names the built-in chapter extends that chapter and does not
-/// hide it.
+/// Whether a built-in file is hidden by a teacher's course. A chapter that was added after the first releases
+/// is hidden if the teacher's own chapter or exercise uses the same number. An exercise that refers to the
+/// built-in chapter by its ID extends that chapter and does not hide it.
 pub(crate) fn is_displaced(path: &str) -> bool {
     let number = chapter_number(path).filter(|number| *number > ORIGINAL_CHAPTERS);
     let is_addition = |custom: &str| {
@@ -159,7 +159,7 @@ pub(crate) fn scenario_folder_paths(folder: &str) -> Vec<String> {
     paths
 }
 
-/// Whether a teacher's course adds this file to Prova's.
+/// Whether this file exists only in a teacher's course, and not in the built-in course.
 pub(crate) fn is_added_scenario_file(path: &str) -> bool {
     !is_checkout() && embedded_text(path).is_none()
 }

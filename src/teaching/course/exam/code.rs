@@ -1,4 +1,4 @@
-//! Exam codes. A code holds the exam's settings and a number for the student, so it needs no server.
+//! Exam codes. A code encodes the exam's settings and a per-student number, so exams need no server.
 //!
 //! Its text is 100 bits of fields and a 20-bit checksum in Crockford's Base32.
 
@@ -17,7 +17,7 @@ pub const MAX_MINUTES: u64 = 1000;
 const ALPHABET: &str = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
 const LENGTH: usize = 24;
 const CHECKSUM_BITS: u32 = 20;
-/// The maximum number of times that a part is drawn again to avoid repeating the cause of an earlier part.
+/// The maximum number of times that a part is regenerated to avoid repeating the cause of an earlier part.
 const MAX_REDRAWS: u32 = 16;
 
 /// The offset and width of a field, in bits.
@@ -32,10 +32,10 @@ const LEVEL: Field = (96, 2);
 /// The format version, which is zero for this layout.
 const FORMAT: Field = (98, 2);
 
-/// What the teacher chooses for the whole class.
+/// The exam settings that the teacher chooses for the whole class.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ExamSettings {
-    /// Empty means any topic.
+    /// The allowed topics. An empty list allows any topic.
     pub topics: Vec<String>,
     pub level: u8,
     pub parts: u64,
@@ -46,7 +46,7 @@ pub struct ExamSettings {
 pub struct ExamCode(u128);
 
 impl ExamSettings {
-    /// Derives the code of a student, who is identified by any text.
+    /// Derives a student's exam code. `student` is any text that identifies the student.
     pub fn issue(&self, secret: &str, student: &str) -> Result<ExamCode, ExamError> {
         let edition = practice::edition_of_level(self.level);
         let (known, mut topics) = (topic_names(edition)?, 0_u128);
@@ -78,13 +78,14 @@ fn topic_names(edition: u16) -> Result<Vec<String>, ExamError> {
     Ok(topics.into_iter().map(|topic| topic.name).collect())
 }
 
-/// A mask that is mixed into the fields, because their long runs of zeros would be hard to type.
+/// A mask that scrambles the fields. Without it, a code would have long runs of zeros, which are hard to
+/// type.
 fn field_mask(checksum: u128) -> u128 {
     hash_fields(&["mask", &checksum.to_string()]) >> (128 - FORMAT.0 - FORMAT.1)
 }
 
 impl ExamCode {
-    /// Ignores case, spaces and dashes, and reads O as 0, and I and L as 1.
+    /// Parses a code, ignoring case, spaces and dashes. Reads `O` as `0`, and `I` and `L` as `1`.
     pub fn parse(text: &str) -> Result<ExamCode, ExamError> {
         let text = fold_case_and_diacritics(text).replace('o', "0").replace(['i', 'l'], "1");
         let chars = text.chars().filter(|ch| ch.is_alphanumeric());
@@ -122,8 +123,8 @@ impl ExamCode {
         format!("exam-{self}.json")
     }
 
-    /// The generator's request for each part. Every field affects the seeds, so a code with a longer time
-    /// limit gives a different exam.
+    /// Builds the incident generator's request for each part. The seeds depend on every field of the code, so
+    /// a student who edits the time limit gets a different exam.
     pub fn requests(self) -> Result<Vec<Request>, ExamError> {
         let (edition, chosen): (u16, u32) = (self.field(EDITION), self.field(TOPICS));
         let names = topic_names(edition)?.into_iter().zip(0..TOPICS.1);
@@ -152,7 +153,7 @@ impl ExamCode {
         Ok((0..self.part_count()).map(request).collect())
     }
 
-    /// The incident of a part, counted from zero.
+    /// Generates the incident for the part with this zero-based index.
     pub fn exercise(self, part: usize, lang: Lang) -> Result<Exercise, ExamError> {
         let requests = self.requests()?;
         let request = requests.get(part).ok_or(ExamError::NoSuchPart { count: requests.len() })?;

@@ -8,7 +8,7 @@ pub enum ExamError {
     MistypedCode,
     /// The code or file has a format that this release does not know.
     NewerRelease,
-    /// The available causes are not those that the code or file was made with.
+    /// The installed incident causes differ from those that the code or file was created with.
     OtherCauses,
     NotAnExamFile,
     /// The file does not match its checksum.

@@ -24,8 +24,8 @@ pub struct ExamFile {
     saved: u64,
     /// Set once the time is up, so that setting the clock back does not reopen the exam.
     is_closed: bool,
-    /// A hash of the drawn causes. It detects changed causes, with which the student's correct journals would
-    /// fail.
+    /// A hash of the selected causes. It detects that a cause has changed since the exam began, which could
+    /// make a correct journal fail.
     incidents: String,
     journals: Vec<String>,
 }
@@ -94,8 +94,8 @@ impl ExamFile {
         serde_json::to_string_pretty(&stored).unwrap_or_default() + "\n"
     }
 
-    /// Detects damage and edits. It is not a signature, because a program on the student's machine cannot
-    /// keep a key secret from the student.
+    /// A checksum that detects corruption and manual edits. It is not a signature, because a program on the
+    /// student's machine cannot keep a key secret from the student.
     fn checksum(&self) -> String {
         let ExamFile { code, started, saved, is_closed, incidents, journals } = self;
         let header = format!("file {code} {started} {saved} {is_closed} {incidents}");
@@ -116,7 +116,7 @@ impl ExamFile {
         self.saved
     }
 
-    /// `None` if there is no time limit.
+    /// The remaining time in seconds, or `None` if there is no time limit.
     pub fn seconds_left(&self, now: u64) -> Option<u64> {
         let deadline = self.started.saturating_add(self.code.minutes()? * 60);
         Some(if self.is_closed { 0 } else { deadline.saturating_sub(now.max(self.saved)) })
@@ -132,7 +132,8 @@ impl ExamFile {
         lines.any(|line| !line.is_empty() && !line.starts_with('#') && !line.starts_with("at "))
     }
 
-    /// Replaces the journal of a part, unless the time is up. Store the file in either case.
+    /// Replaces the journal of a part, unless the time is up. The caller must save the file even after an
+    /// error, because this call may close the exam.
     pub fn record(&mut self, part: usize, journal: &str, now: u64) -> Result<(), ExamError> {
         self.is_closed = self.seconds_left(now) == Some(0);
         if self.is_closed {
@@ -146,7 +147,7 @@ impl ExamFile {
         Ok(())
     }
 
-    /// The incident of a part, with its journal applied.
+    /// Loads a part's incident, and the student's journal as the submission.
     pub fn load(&self, part: usize, lang: Lang) -> Result<(Exercise, Submission), ExamError> {
         if hash_incidents(self.code)? != self.incidents {
             return Err(ExamError::OtherCauses);
@@ -158,8 +159,8 @@ impl ExamFile {
         Ok((exercise, loaded.value.ok_or(ExamError::Incident(errors))?))
     }
 
-    /// The requirements that an attempted repair does not meet. Without them a student could not know, for
-    /// example, that a rollback is not an accepted repair.
+    /// The requirements that an attempted repair does not meet. They are shown to the student, who otherwise
+    /// could not know that, for example, a rollback is not an accepted repair.
     pub fn unmet_requirements(&self, part: usize, report: &GradeReport) -> Vec<String> {
         let mut unmet = Vec::new();
         for line in report.lines.iter().filter(|line| !line.held && self.is_attempted(part)) {
@@ -170,7 +171,8 @@ impl ExamFile {
         unmet
     }
 
-    /// Replays a part. Observed values and causes would be hints, so students must not see the report itself.
+    /// Grades a part by replaying its journal. Do not show the report to students, because its observed
+    /// values and causes would give away the answer.
     pub fn grade(&self, part: usize, lang: Lang) -> Result<GradeReport, ExamError> {
         let (exercise, submission) = self.load(part, lang)?;
         grade_submission(&exercise, &submission, first_seed(&exercise), lang)

@@ -183,7 +183,7 @@ pub fn is_current_task(exercise: &Exercise, text: &str) -> bool {
     tasks.is_empty() || tasks.iter().any(|task| text.contains(&words(task)))
 }
 
-/// Whether a text holds an earlier wording of the current task.
+/// Whether `text` contains an earlier wording of the exercise's task.
 fn is_reworded_task(exercise: &Exercise, text: &str) -> bool {
     let words: Vec<&str> = text.split_whitespace().collect();
     let rows = REWORDED_TASKS.lines().filter_map(|line| line.strip_prefix(exercise.id.as_str()));

@@ -1,4 +1,4 @@
-//! Answers as people type them: durations in words, numbers with their unit, and one of several choices.
+//! Parses typed answers: durations in words, numbers with units, and multiple-choice answers.
 
 use crate::simulation_texts::{Key as _, fold_case_and_diacritics};
 
@@ -48,9 +48,10 @@ pub fn parse_seconds(input: &str) -> Option<f64> {
     total.filter(|total: &f64| total.is_finite())
 }
 
-/// Reads a number of `unit`, which may be written or left out. A time may have any unit of time.
+/// Parses a quantity and returns its value in `unit`. The input may omit the unit. A duration may be given in
+/// any unit of time.
 pub fn parse_quantity(input: &str, unit: &str) -> Option<f64> {
-    // An answer file has quotation marks around a duration, and learners copy them.
+    // Strip quotation marks. Durations are quoted in answer files, and learners copy that style.
     let input = input.trim().trim_matches(['"', '“', '”']);
     let (text, unit) = (fold_case_and_diacritics(input), fold_case_and_diacritics(unit));
     let bare = text.strip_suffix(&unit).or_else(|| text.strip_prefix(&unit)).unwrap_or(&text);
@@ -70,8 +71,9 @@ pub(crate) fn remove_thousands_separator(input: &str) -> String {
 
 #[doc(hidden)]
 impl Exercise {
-    /// The choices that a question offers: yes and no, or the inline code spans of the task's last sentence
-    /// that lists the right answer among others. Empty if the answer is free text.
+    /// The possible answers to a question: either yes and no, or a list taken from the task text. That list
+    /// consists of the inline code spans of the last sentence that has several spans, including the correct
+    /// answer. Empty if the answer is free text.
     pub fn choices(&self, question: &ExerciseQuestion) -> Vec<String> {
         let ExpectedAnswer::Text(expected) = &question.is else { return Vec::new() };
         let (right, task) = (expected.is.as_str(), self.text().replace('\n', " "));

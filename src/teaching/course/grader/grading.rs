@@ -403,7 +403,7 @@ pub(super) fn to_check_result(
     }
 }
 
-/// Explains a failed check of a command that the grader ran, which the learner has never seen.
+/// Explains a failed check on a command's result. The grader ran the command, so the learner has not seen it.
 fn describe_command_result(expectation: &Expectation, run: &Run, lang: Lang) -> Option<String> {
     let Expectation::Eventually(window) = expectation else { return None };
     let Predicate::Answer(spec) = &window.that else { return None };

@@ -25,12 +25,12 @@ use crate::solution_rules::stored_objects::stored_objects;
 /// The name of the check that fails when a provided object is redefined.
 const PROVIDED_OBJECTS_CHECK: &str = "given";
 
-/// How much a caller needs to know about a failure.
+/// The level of detail at which a failure is reported.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Detail {
-    /// Every failed check, with its time and cause.
+    /// Report every failed check, with its time and cause.
     Explained,
-    /// Only that a check fails.
+    /// Report only whether any check fails.
     Outcome,
 }
 
@@ -43,13 +43,13 @@ impl Detail {
     }
 }
 
-/// What the runs of one seed have shown so far.
+/// The results collected so far from the runs of one seed.
 #[derive(Default)]
 struct Findings {
     lines: OrderedMap<usize, CheckResult>,
     /// The reason why a run does not pass although its checks do, and the name of its case.
     objection: Option<(String, Option<String>)>,
-    /// The cluster when the incident opened.
+    /// A snapshot of the cluster at the start of the incident.
     opening: Option<(Vec<ObjectFields>, Option<ProtectedStateBaseline>)>,
     /// The finished base run, if the rules need it.
     base_run: Option<Run>,
@@ -199,8 +199,8 @@ fn check_rules(exercise: &Exercise, evidence: &RuleInputs, lang: Lang) -> Vec<Ch
     results.collect()
 }
 
-/// Returns a failure for a problem in the learner's objects, or else for `objection`, which is a reason from
-/// the verdict with the name of its case.
+/// Returns a failed check if the learner's objects have a problem, or if `objection` is set. `objection` is
+/// the reason why a run's verdict did not pass, with the name of the run's case.
 fn check_whole_run(
     exercise: &Exercise,
     evidence: Option<&RuleInputs>,

@@ -28,8 +28,9 @@ use crate::exercises::typed_answers::AnswerText;
 #[doc(hidden)]
 pub use crate::aliases::prediction_checks::*;
 
-/// Grades the learner's answers. The simulation is not run if any answer is missing. Also returns whether an
-/// answer was probably meant differently, and so shows no misconception.
+/// Grades the learner's answers. The simulation is not run if any answer is missing. The returned flag is
+/// true if an answer looks like an input mistake, such as minutes instead of seconds, rather than a
+/// misconception.
 pub(super) fn grade_answers(
     exercise: &Exercise,
     answers: &LearnerAnswers,

@@ -10,7 +10,7 @@ use super::grading_texts::GradingMessage;
 use crate::exercises::exercise_schema::{Exercise, ObjectRule};
 use crate::exercises::typed_answers::AnswerText;
 
-/// The words that students hear in English at work, with their Turkish forms in verdicts.
+/// English terms that students will meet at work, each with the Turkish word forms that verdicts use.
 const TERMS: [(&str, &str); 6] = [
     ("endpoint", "uç uçlar uçları"),
     ("taint", "leke lekesi"),
@@ -30,7 +30,8 @@ fn consequence(predicate: &Predicate) -> Option<GradingMessage> {
             Some(GradingMessage::PodsNotReady)
         }
         Predicate::Data(_) => Some(GradingMessage::RecordLost),
-        // The output of `logs` or `describe` would show the cause, and that of `exec` only a symptom.
+        // Hide the output of commands such as `logs` and `describe`, because it would reveal the cause. The
+        // output of `exec` shows only a symptom, so it is kept.
         Predicate::Answer(answer) => {
             (!answer.to.starts_with("kubectl exec")).then_some(GradingMessage::HiddenOutput)
         }
@@ -119,7 +120,8 @@ impl GradeReport {
         let rules = exercise.rules.iter().map(|rule| {
             (rule.name.clone(), names_a_field(&rule.that).then_some(GradingMessage::OtherState))
         });
-        // The cases of generated incidents have names only in English, and each check's sentence covers its case.
+        // Omit the case names of a generated incident. They exist only in English, and each check's
+        // description already says which case it tests.
         if crate::practice::Request::from_id(&exercise.id).is_some() {
             self.lines.iter_mut().for_each(|line| line.case = None);
         }

@@ -1,6 +1,7 @@
 //! Puts the book's tables and charts, and the label of optional steps, into the text of a lesson.
 //!
-//! The figures take thousands of runs, so they are recorded as Markdown, each below its directive.
+//! Computing the figures takes thousands of runs, so they are precomputed and stored as Markdown, each below
+//! its directive.
 
 use prova_book::STAGES;
 

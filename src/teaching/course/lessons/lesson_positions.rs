@@ -17,8 +17,8 @@ const RELEASED_ANCHORS: &str = include_str!("lesson-steps-0.2.0.txt");
 const OPENING_WORDS: usize = 30;
 const ANCHOR_WORDS: usize = 10;
 const STEM_BYTES: usize = 6;
-/// A step matches if it has the same name or contains this many parts of an anchor. Fewer parts can match by
-/// chance.
+/// A step matches an anchor if it has the same name or contains at least this many of the anchor's parts.
+/// With a lower threshold, unrelated steps could match by chance.
 const MIN_SCORE: usize = 8;
 
 struct StepWords {

@@ -1,4 +1,4 @@
-//! The part of a run that a scene of the book shows, and its view.
+//! Looks up the time range and the dashboard view of each animated scene in the book.
 
 use prova_book::STAGES;
 

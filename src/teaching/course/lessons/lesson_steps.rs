@@ -76,7 +76,7 @@ pub struct WatchStep {
     pub passage: Vec<TextBlock>,
     /// The prediction whose outcome is revealed by this segment of the run.
     pub answers: Option<Prediction>,
-    /// The view to open, such as `raft:list`. `None` leaves the choice to the scenario.
+    /// The view to open, such as `raft:list`. With `None`, the scenario's default view is used.
     pub view: Option<String>,
 }
 

@@ -10,7 +10,7 @@ const SALT: u64 = 235;
 
 /// The stored indices of `count` options, in display order. `key` is a question's id or a prediction's name.
 ///
-/// A teacher's own options keep their order, since they may say "all of the above".
+/// Options that a teacher wrote are not shuffled, because one of them may say "all of the above".
 pub fn display_order(key: &str, count: usize) -> Vec<usize> {
     let mut order: Vec<usize> = (0..count).collect();
     if !embedded_assets::is_own_question(key) {

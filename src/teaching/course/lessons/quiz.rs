@@ -96,7 +96,8 @@ impl QuizKind {
                 steps.map(|part| fold_case_and_diacritics(part.trim())).collect::<Vec<_>>() == parts
             }
             QuizKind::Number(number) => {
-                // `1,000` is one in Turkish and a thousand in English, and learners use both.
+                // Try both readings of a number such as `1,000`, which is 1 in Turkish notation and 1000 in
+                // English notation. Learners use both notations.
                 [answer, &remove_thousands_separator(answer)]
                     .iter()
                     .filter_map(|reading| parse_quantity(reading, &number.unit))

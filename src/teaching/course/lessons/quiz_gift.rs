@@ -8,7 +8,7 @@ use super::quiz::{Quiz, QuizKind, QuizOption};
 
 /// Formats the questions of one chapter, in the category `Prova/TITLE`.
 pub fn to_gift(title: &str, questions: &[Quiz]) -> String {
-    // A single slash would start a subcategory.
+    // Double each slash, because a single slash would start a subcategory.
     let category = title.replace('/', "//").replace(char::is_control, " ");
     let questions: String = questions.iter().map(format_question).collect();
     format!("$CATEGORY: Prova/{category}\n\n{questions}")
@@ -44,7 +44,7 @@ fn format_options(options: &[QuizOption]) -> Vec<String> {
             (true, 1) => "=".to_owned(),
             (false, 1) => "~".to_owned(),
             (true, _) => format!("~%{:.5}%", 100.0 / right_count as f64),
-            // Without a penalty, ticking every option would earn full marks.
+            // Penalize wrong options. Otherwise, ticking every option would earn full marks.
             (false, _) => "~%-100%".to_owned(),
         };
         let separator = if option.note.is_empty() { "" } else { "#" };
@@ -53,10 +53,12 @@ fn format_options(options: &[QuizOption]) -> Vec<String> {
     options.iter().map(format_option).collect()
 }
 
-/// Moodle ignores case but not diacritics, so the spelling without them is a second answer.
+/// Formats the accepted spellings of a short answer. Moodle ignores case but not diacritics, so the spelling
+/// without diacritics is added as a second answer.
 fn format_short(word: &str) -> Vec<String> {
     let folded = Some(fold_case_and_diacritics(word)).filter(|text| *text != word.to_lowercase());
-    // `*` is a wildcard. An arrow has no escape and would make this a matching question.
+    // Escape `*`, which is a wildcard. `->` cannot be escaped and would turn this into a matching question,
+    // so insert a wildcard between its two characters.
     let format_word =
         |text: String| format!("=%100%{}", escape(&text.replace('*', "\\*").replace("->", "-*>")));
     [word.to_owned()].into_iter().chain(folded).map(format_word).collect()
@@ -64,12 +66,12 @@ fn format_short(word: &str) -> Vec<String> {
 
 fn to_html(text: &str) -> String {
     let text = text.trim().replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;");
-    // At the start of an answer, these would begin a weight or the name of a format.
+    // Escape `%` and `[`. At the start of an answer, Moodle would read them as a weight or a format name.
     let mut html = text.replace('%', "&#37;").replace('[', "&#91;").replace('\n', "<br>");
     while let Some((before, (code, after))) =
         html.split_once('`').and_then(|(before, rest)| Some((before, rest.split_once('`')?)))
     {
-        // As entities, the stars of code are not taken for emphasis below.
+        // Escape `**` inside code, so that the code below does not convert it to bold text.
         html = format!("{before}<code>{}</code>{after}", code.replace("**", "&#42;&#42;"));
     }
     while html.matches("**").count() > 1 {

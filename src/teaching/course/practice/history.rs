@@ -11,11 +11,12 @@ use super::selection::select;
 use super::templates::Template;
 
 const ORDER_FIELD: &str = "order";
-/// The first hint that reveals the cause. A learner who needs it has not found the cause alone.
+/// The number of the first hint that reveals the cause. An incident that needs this hint is recorded as
+/// failed.
 const REVEALING_HINT: u64 = 3;
 /// How many seeds are searched for a suitable incident.
 const SEARCHED_SEEDS: usize = 300;
-/// The causes of this many past incidents are avoided.
+/// The next incident avoids the causes of this many recent incidents.
 const RECENT_INCIDENTS: usize = 8;
 
 fn order(record: &ExerciseRecord) -> u64 {
@@ -91,7 +92,8 @@ pub fn topic_results(progress: &LearnerProgress) -> OrderedMap<String, TopicResu
 /// Chooses a new incident, by default at the current level. A failed topic is repeated after one other
 /// incident.
 ///
-/// The seeds are searched for that topic, because requesting the topic would reveal it in the id.
+/// To repeat a topic, this function searches for a seed that produces it. Requesting the topic directly would
+/// reveal it in the incident's id.
 pub fn next_request(progress: &LearnerProgress, topic: Option<&str>, level: Option<u8>) -> Request {
     let past = history(progress);
     let (last_level, last_seed) =
@@ -128,7 +130,7 @@ pub fn next_request(progress: &LearnerProgress, topic: Option<&str>, level: Opti
     best.unwrap_or(base)
 }
 
-/// The id of the incident after `id`, in the same topic and level. `None` if `id` is no practice incident.
+/// The id of the incident after `id`, in the same topic and level. `None` if `id` is not a practice incident.
 pub fn next_id(progress: &LearnerProgress, id: &str) -> Option<String> {
     let request = Request::from_practice_id(id)?;
     Some(next_request(progress, request.topic.as_deref(), Some(request.level)).id())

@@ -1,4 +1,4 @@
-//! The objects that an incident applies first: those of all parts, changed by their `before` scripts.
+//! Builds an incident's initial objects: the manifests of all its parts, patched by their `before` scripts.
 
 use prova_apimachinery::schema::Schema;
 use prova_apimachinery::{merge_patch, strategic_merge};

@@ -98,7 +98,7 @@ impl Problem {
         Problem::with_args(key, &[("word", word)])
     }
 
-    /// Reports an unknown name, and suggests the similar names or else all names.
+    /// Reports an unknown name. Suggests similar names, or lists all valid names if none is similar.
     pub(super) fn unknown<'n>(word: &str, names: impl IntoIterator<Item = &'n str>) -> Problem {
         let mut names: Vec<&str> = names.into_iter().collect();
         names.sort_unstable();
@@ -108,7 +108,7 @@ impl Problem {
         Problem::with_args(PracticeText::Unknown, &[("word", word), ("names", &names)])
     }
 
-    /// Adds the file's name and the line with this number.
+    /// Appends the source location and an excerpt of that line to the message.
     pub(super) fn at(self, file: &SourceFile, line: usize) -> Problem {
         let excerpt: String = file.line(line).trim().chars().take(120).collect();
         Problem::in_both_languages(|lang| {

@@ -83,13 +83,13 @@ pub fn generate(request: &Request, lang: Lang) -> Result<Exercise, String> {
     loaded.value.ok_or(errors)
 }
 
-/// The names of an incident's causes, without generating it. Empty if it cannot be drawn.
+/// The names of an incident's causes, without generating its files. Empty if no causes fit the request.
 pub fn cause_names(request: &Request) -> Vec<String> {
     let causes = selection::select(request).into_iter().flat_map(|selection| selection.causes);
     causes.map(|cause| cause.template.name.clone()).collect()
 }
 
-/// A journal that repairs the incident, also for an exam.
+/// Returns a journal that repairs the incident. This also works for exam incidents.
 ///
 /// Errors: the same as for [`generate`].
 pub fn repair_script(request: &Request) -> Result<String, String> {

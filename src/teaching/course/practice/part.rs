@@ -22,9 +22,9 @@ use super::values::Scope;
 
 pub(super) const BODY_FIELDS: &str = "title story objects before later stage program opens settle watch restart \
     symptom hints repair may_change may_add checks rules cases waives almost also_right why real";
-/// How long replaced pods may take, unless a cause says otherwise.
+/// The default time that replacement pods get to start. A cause can override it.
 const RESTART_TIME: Span = Span::secs(25);
-/// How long the replaced pods are observed.
+/// How long the replacement pods are observed.
 const RESTART_WATCH: Span = Span::secs(10);
 
 /// The fields that may hold placeholders. The fields whose names start with an underscore are copied as text,
@@ -109,7 +109,7 @@ pub(super) struct Part {
     pub(super) repair: Script,
     pub(super) almost: Vec<Script>,
     pub(super) also_right: Vec<Script>,
-    /// Whether it comes from a teacher's course.
+    /// Whether the template comes from a teacher's course.
     is_custom: bool,
     /// A suffix for the names of this part's checks, rules and cases, because the other cause may use the
     /// same names.
@@ -148,7 +148,7 @@ impl Part {
         Some(Ron::from_node(self.tree.get(name)?, &self.file))
     }
 
-    /// The names of its checks and rules.
+    /// The names of this part's checks and rules.
     pub(super) fn check_names(&self) -> impl Iterator<Item = &str> {
         let checks = self.body.checks.iter().map(|check| check.name.as_str());
         checks.chain(self.body.rules.iter().map(|rule| rule.name.as_str()))
@@ -210,7 +210,7 @@ impl Parts {
         })
     }
 
-    /// The parts in the order in which they override each other.
+    /// Iterates over the parts in order of precedence: a later part overrides an earlier part.
     pub(super) fn iter(&self) -> impl Iterator<Item = &Part> {
         let healthy = std::iter::once(&self.cluster).chain(&self.roles).chain([&self.application]);
         healthy.chain(&self.oddities).chain(&self.causes)
@@ -228,7 +228,7 @@ fn name_suffix(request: &Request) -> String {
     }
 }
 
-/// Adds the values of the case `restart` in `cluster.ron`.
+/// Adds the placeholder values that the `restart` case in `cluster.ron` uses.
 fn with_restart_values(
     scope: Scope<'_>,
     causes: &[Part],

@@ -6,9 +6,9 @@ use crate::kernel::fnv;
 
 use super::templates::{current_edition, is_valid_name};
 
-/// The levels of difficulty. The last has two causes.
+/// The difficulty levels. An incident of the highest level has two causes.
 pub const LEVELS: RangeInclusive<u8> = 1..=3;
-/// Stands for the topic in an incident's id if the learner chose no topic.
+/// The placeholder for the topic in an incident's id if the learner did not choose a topic.
 pub(super) const ANY_TOPIC: &str = "any";
 /// The prefix of a topic that consists of a single cause.
 const CAUSE_PREFIX: &str = "cause.";
@@ -16,9 +16,9 @@ const CAUSE_PREFIX: &str = "cause.";
 /// What an incident is generated for. The same seed gives unrelated incidents for each purpose.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Purpose {
-    /// With hints, a solution and a debrief.
+    /// A practice incident, which has hints, a solution and a debrief.
     Practice,
-    /// Without hints, a solution or a debrief.
+    /// An exam incident, which has no hints, solution or debrief.
     Exam,
 }
 
@@ -36,7 +36,7 @@ impl Purpose {
 pub struct Request {
     /// Practice or exam.
     pub purpose: Purpose,
-    /// The topic of the first cause. `None` allows all.
+    /// The topic of the first cause. `None` allows any topic.
     pub topic: Option<String>,
     /// One of [`LEVELS`].
     pub level: u8,
@@ -47,8 +47,9 @@ pub struct Request {
 }
 
 impl Request {
-    /// A practice request that can draw any cause. It uses the earliest edition that gives the same incident,
-    /// so that a seed keeps its id and its journal.
+    /// Creates a practice request that can select any available cause. It uses the earliest edition that
+    /// generates the same incident, so that a new edition does not change the incident's id and orphan its
+    /// saved journal.
     pub fn new(topic: Option<&str>, level: u8, seed: u64) -> Request {
         let topic = topic.filter(|topic| *topic != ANY_TOPIC).map(str::to_owned);
         let current =
@@ -80,7 +81,8 @@ impl Request {
         format!("{}-{topic}-{}-{}", self.purpose.word(), self.level, self.seed)
     }
 
-    /// The inverse of [`id`](Request::id). It accepts no other spelling, because ids name folders.
+    /// The inverse of [`id`](Request::id). Only the canonical spelling is accepted, because ids are used as
+    /// folder names.
     pub fn from_id(id: &str) -> Option<Request> {
         let (stem, edition) = id.split_once('_').unwrap_or((id, "1"));
         let (word, rest) = stem.split_once('-')?;
@@ -111,11 +113,12 @@ impl Request {
         folders.any(|folder| Request::from_id(folder).is_some())
     }
 
-    /// The random number with this name. No draw depends on another, or on the edition.
+    /// Returns the deterministic random number for `name`. It does not depend on earlier calls or on the
+    /// edition.
     ///
     /// Invariant: stored journals depend on these numbers, so the algorithm must never change.
     pub(super) fn random(&self, name: &str) -> u64 {
-        // The finalizer of SplitMix64, because FNV alone mixes the last bytes poorly.
+        // Apply the SplitMix64 finalizer to the hash, because FNV alone mixes the last bytes poorly.
         let mut bits = fnv::hash_64(&format!("{}/{name}", self.stem()));
         bits = (bits ^ (bits >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
         bits = (bits ^ (bits >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);

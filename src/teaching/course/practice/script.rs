@@ -86,7 +86,8 @@ impl ScriptParser<'_> {
         repair: Option<&Script>,
     ) -> Result<Script, Problem> {
         let [first, last] = [text.span.start, text.span.end].map(|byte| self.file.line_of(byte));
-        // An escaped line break does not start a new line in the file.
+        // Clamp line numbers to the string's last line, because an escaped `\n` adds a line to the script but
+        // not to the source file.
         let mut lines = text.value.lines().zip((first..).map(|number| number.min(last)));
         let mut commands = Vec::new();
         while let Some((line, number)) = lines.next() {

@@ -95,7 +95,8 @@ fn can_combine(first: &Template, second: &Template) -> bool {
 }
 
 impl Selection {
-    /// Draws a role at which the template interferes with no cause.
+    /// Randomly picks a role for the template that no cause uses. Returns `None` if there is no such role, or
+    /// if the template does not fit the application or conflicts with a cause.
     fn find_role(&self, request: &Request, template: &'static Template) -> Option<Placement> {
         let mut touched = self.causes.iter().flat_map(|cause| &cause.template.header.touches);
         if !template.fits(self.application)
@@ -111,7 +112,7 @@ impl Selection {
         })
     }
 
-    /// Draws as many oddities as the level's number.
+    /// Randomly picks the oddities (harmless distractions): one at level 1, two at level 2, and so on.
     pub(super) fn oddities(
         &self,
         request: &Request,

@@ -65,7 +65,7 @@ pub(super) fn build(request: &Request, parts: &Parts) -> Result<Files, Problem> 
     Ok(files.into_iter().map(|(name, text)| (name.to_owned(), text)).collect())
 }
 
-/// The journal that repairs all causes but the named one.
+/// A journal that repairs every cause except the cause called `name`.
 pub(super) fn repairs_except(parts: &Parts, name: Option<&str>) -> String {
     let others = parts.causes.iter().filter(|cause| Some(cause.name) != name);
     others.map(|cause| cause.repair.to_journal()).collect()
@@ -157,7 +157,7 @@ fn list_items<'p>(part: &'p Part, field: &str) -> &'p [SyntaxNode] {
     part.tree.get(field).map(SyntaxNode::items).unwrap_or_default()
 }
 
-/// Adds a part's checks, rules, cases and waivers to the exercise, and their English to `notes`.
+/// Adds a part's checks, rules, cases and waivers to the exercise, and their English translations to `notes`.
 fn add_requirements(part: &Part, exercise: &mut Ron, notes: &mut OrderedMap<String, Ron>) {
     let Part { file, body, .. } = part;
     let name = |name: &str| Ron::text(part.unique_name(name));
@@ -199,7 +199,7 @@ fn add_requirements(part: &Part, exercise: &mut Ron, notes: &mut OrderedMap<Stri
     }
 }
 
-/// The rule that nothing is weakened, apart from what a part allows.
+/// Builds the rule that a repair must not weaken the cluster, with the exceptions that the parts allow.
 fn changes_rule(parts: &Parts) -> Ron {
     let (mut added, mut changed) = (Vec::new(), OrderedMap::<String, Vec<&str>>::new());
     for Part { body, namespace, .. } in parts.iter() {

@@ -1,4 +1,4 @@
-//! The data files of the generator, and the fields that decide when each may be drawn.
+//! Loads the incident generator's templates, and the header fields that decide when each can be selected.
 
 use std::sync::OnceLock;
 
@@ -45,7 +45,7 @@ impl Role {
     }
 }
 
-/// The fields that are read before any value is drawn.
+/// The template fields that are read before any placeholder is filled in.
 #[derive(Debug, Deserialize)]
 #[serde(default)]
 pub(super) struct Header {
@@ -81,11 +81,11 @@ pub(super) struct Template {
     pub(super) file: SourceFile,
     pub(super) tree: SyntaxNode,
     pub(super) header: Header,
-    /// Whether a custom course adds it.
+    /// Whether the template comes from a custom course rather than from Prova.
     pub(super) is_added: bool,
 }
 
-/// Parses a file, and deserializes those of its fields that are among the words of `fields`.
+/// Parses a file, and deserializes only the fields in the space-separated list `fields`.
 pub(super) fn read_fields<T: DeserializeOwned>(
     file: &SourceFile,
     fields: &str,
@@ -226,7 +226,7 @@ impl Templates {
         TEMPLATES.get_or_init(Templates::load).as_ref().map_err(Problem::clone)
     }
 
-    /// Like `get`, but returns an error for an edition that may have templates that are not available.
+    /// Like `get`, but returns an error if `edition` is newer than the available templates.
     pub(super) fn covering(edition: u16) -> Result<&'static Templates, Problem> {
         let templates = Templates::get()?;
         let mut pairs = edition.to_le_bytes().into_iter().zip(current_edition().to_le_bytes());
@@ -265,8 +265,8 @@ pub fn current_edition() -> u16 {
     *EDITION.get_or_init(|| edition_of_level(*super::LEVELS.end()))
 }
 
-/// The earliest edition that has all templates that a level can draw. The level's exam codes therefore change
-/// only when its templates do.
+/// The earliest edition that contains every template that this level can use. As a result, the exam codes of
+/// a level change only when its own templates change.
 pub(crate) fn edition_of_level(level: u8) -> u16 {
     let Ok(Templates { applications, causes, oddities, .. }) = Templates::get() else { return 1 };
     let is_drawn = |cause: &&Template| {
@@ -291,7 +291,7 @@ pub struct Topic {
     pub name: String,
     /// The title in the requested language.
     pub title: String,
-    /// The number of its causes.
+    /// The number of causes in this topic.
     pub causes: usize,
 }
 

@@ -1,4 +1,4 @@
-//! Draws the values of an incident and fills them into placeholders.
+//! Picks the random values of an incident and substitutes them for the placeholders in its templates.
 
 use crate::kernel::OrderedMap;
 use crate::scenario::source::SourceFile;
@@ -10,7 +10,7 @@ use super::templates::{Role, Template, Templates};
 const MAX_DEPTH: u8 = 12;
 const MAX_VALUE_BYTES: usize = 4096;
 
-/// The values that one template sees.
+/// The scope in which a template's placeholders are resolved.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Scope<'s> {
     pub(super) request: &'s Request,
@@ -21,7 +21,7 @@ pub(super) struct Scope<'s> {
     /// The cause or oddity. Its values are private to it, and override other values of the same name.
     pub(super) local: Option<&'static Template>,
     pub(super) role: Role,
-    /// How many values are being evaluated, to detect cycles.
+    /// The nesting depth of the current evaluation, which is used to detect cycles.
     pub(super) depth: u8,
 }
 
@@ -48,7 +48,8 @@ impl Scope<'_> {
         }
         let of_role = format!("{}.{name}", self.role.word());
         let Templates { cluster, role, .. } = self.templates;
-        // Each source with the key that it uses, and the name of the random stream.
+        // The lookup order. Each entry has a template, the key to look up in it, and the name of the random
+        // stream.
         let sources: [(&Template, &str, &str); 5] = [
             (self.application, &of_role, &of_role),
             (cluster, &of_role, &of_role),

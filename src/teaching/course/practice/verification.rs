@@ -35,7 +35,7 @@ struct Trial {
     name: String,
     journal: String,
     expected: Expected,
-    /// Whether a refused command is a mistake of the template.
+    /// Whether every command must succeed. If so, a rejected command is reported as a bug in the template.
     needs_every_command: bool,
 }
 
@@ -80,7 +80,7 @@ impl Trial {
             if meant.contains(&true) {
                 let mut run =
                     start_run(grading_run.build_plan(exercise, plan)?.into(), Some(FIRST_SEED))?;
-                // The journal's commands are checked before those of a case begin.
+                // Check that the journal's commands succeeded now, before the case runs its own commands.
                 run.play_until(plan.until + COMMAND_DURATION);
                 self.check_commands(&run, exercise.lang)?;
                 let mut outcomes = run.finish().outcomes.into_iter().zip(meant);
@@ -187,7 +187,7 @@ fn list_trials(request: &Request, lang: Lang) -> Result<Vec<Trial>, Problem> {
     Ok(trials)
 }
 
-/// Recreates the roles' workloads and Services with only what they need to run.
+/// Builds a journal that deletes the roles' workloads and Services and recreates them from minimal manifests.
 fn generic_journal(parts: &Parts) -> Result<String, Problem> {
     let (mut deletions, mut documents) = (Vec::new(), Vec::new());
     for (name, mut object) in Manifests::build(parts.roles.iter())?.0 {
@@ -214,8 +214,8 @@ pub fn verify(request: &Request, lang: Lang) -> Result<Vec<String>, String> {
     for trial in list_trials(request, lang).map_err(|problem| problem.text(lang))? {
         match trial.find_problem(&exercise) {
             Ok(problem) => problems.extend(problem),
-            // The incident's scenario fails even without commands, so every trial would report the same
-            // error.
+            // Stop early. The incident's scenario fails even without commands, so every trial would report
+            // the same error.
             Err(why) if trial.journal.is_empty() => return Err(why),
             Err(why) => problems
                 .push(PracticeText::CannotRun.fill(lang, &[("what", trial.name), ("why", why)])),

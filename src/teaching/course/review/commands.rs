@@ -12,7 +12,7 @@ const MAX_LABEL_CHARS: usize = 160;
 
 #[derive(Clone, Debug)]
 pub(super) struct JournalCommand {
-    /// What the learner typed, or else the request.
+    /// The command line that the learner typed, or the API request if no command line was recorded.
     pub(super) label: String,
     lines: Range<usize>,
     /// Whether the command is a line of a script, which takes simulated time, rather than a group of recorded
@@ -39,8 +39,8 @@ impl<'j> Journal<'j> {
             [Lang::Tr, Lang::En].iter().any(|lang| GradingMessage::JournalHead.text(*lang) == line)
         };
         let mut commands: Vec<JournalCommand> = Vec::new();
-        // The state is the comment that names the next request's command, and whether later requests belong
-        // to the previous command.
+        // `comment` is the pending comment that labels the next request. `is_continued` is true while further
+        // requests belong to the previous command.
         let (mut comment, mut is_continued, mut next) = (None, false, 0);
         while let Some(line) = lines.get(next).map(|line| line.trim()) {
             let index = next;
@@ -96,7 +96,7 @@ impl<'j> Journal<'j> {
         lines.join("\n") + "\n"
     }
 
-    /// The journal up to the moment of a command.
+    /// The journal truncated just before the command at `index`.
     pub(super) fn before(&self, index: usize) -> Option<String> {
         let command = self.commands.get(index)?;
         let time = self.lines[command.lines.clone()]

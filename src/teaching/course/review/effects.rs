@@ -19,7 +19,8 @@ const MAX_PASSES: usize = 3;
 pub(super) struct Replay {
     pub(super) failed_checks: OrderedSet<String>,
     pub(super) lost_requests: u64,
-    /// The commands about pods that the API server refused. Pods get other names if an earlier command is left out.
+    /// The commands on pods that the API server rejected. This can happen in a replay because omitting an
+    /// earlier command changes the generated pod names.
     pub(super) missed_pods: OrderedSet<String>,
 }
 

@@ -29,7 +29,7 @@ pub use report::{Effect, ReviewText};
 pub const SOLVED_FILE: &str = "journal.solved.txt";
 /// A longer journal is reviewed in this many groups of consecutive commands.
 const MAX_PARTS: u64 = 16;
-/// The limit on the number of parts multiplied by the length of the run.
+/// The maximum simulated time for a review, measured as the number of parts times the length of the run.
 const TIME_BUDGET: Span = Span::hours(8);
 const CHART_COLUMNS: u64 = 30;
 
@@ -38,13 +38,14 @@ const CHART_COLUMNS: u64 = 30;
 pub struct Review {
     is_solved: bool,
     pub commands: Vec<ReviewedCommand>,
-    /// The served and lost requests with no repair, with the learner's, and with the reference repair.
+    /// The served and lost requests in three runs: without a repair, with the learner's repair, and with the
+    /// reference repair.
     futures: Vec<Future>,
     /// The period that the three compared runs cover.
     period: (SimTime, SimTime),
 }
 
-/// A command, or in a long journal several consecutive ones.
+/// The review of one command, or of a group of consecutive commands if the journal is long.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct ReviewedCommand {
@@ -70,14 +71,16 @@ pub fn command_count(journal: &str) -> usize {
     Journal::parse(journal).commands.len()
 }
 
-/// The number in a line such as `retry 3`, or 0 if it has none. `None` for any other line.
+/// Parses a line such as `retry 3` and returns the number, or 0 if the number is missing. Returns `None` if
+/// the line is not a `retry` command.
 pub fn parse_retry(line: &str) -> Option<usize> {
     let mut words = line.split_whitespace();
     let is_retry = ["retry", "yeniden"].contains(&words.next()?);
     is_retry.then(|| words.next().and_then(|word| word.parse().ok()).unwrap_or(0))
 }
 
-/// Returns the files in which to keep a journal, and the journal as it was before the command with this number.
+/// Prepares a retry from the command with this number. Returns the paths at which to back up the current
+/// journal, and the journal truncated just before that command.
 ///
 /// Errors: there is no such command, or the incident is still open.
 pub fn retry(
@@ -96,7 +99,7 @@ pub fn retry(
             .fill(exercise.lang, &[("count", journal.commands.len().to_string())])
     })?;
     let is_solved = replay(exercise, text.to_owned())?.failed_checks.is_empty();
-    // The name depends on the text, so that no attempt replaces another.
+    // Name the backup after a hash of the journal, so that it does not overwrite a different attempt.
     let name: String = fingerprint(text).chars().take(8).collect();
     let names = [Some(format!("journal.{name}.txt")), is_solved.then(|| SOLVED_FILE.to_owned())];
     Ok((names.iter().flatten().map(|name| workspace_path(exercise, name)).collect(), shortened))
@@ -146,7 +149,8 @@ fn count_requests(
     Ok(totals.windows(2).map(|pair| (pair[1].0 - pair[0].0, pair[1].1 - pair[0].1)).collect())
 }
 
-/// Reviews the journal of an incident. `None` if the exercise is no incident, or no command changed the cluster.
+/// Reviews the journal of an incident. Returns `None` if the exercise is not an incident, or if no command
+/// changed the cluster.
 ///
 /// Errors: the journal cannot be replayed.
 pub fn review(exercise: &Exercise, text: &str) -> Result<Option<Review>, String> {

@@ -1,4 +1,4 @@
-//! A review as text and as JSON. Every front end shows these words.
+//! Formats a review as text and as JSON. All front ends use this wording.
 
 use serde_json::{Value, json};
 
@@ -44,7 +44,7 @@ crate::texts! {
 }
 
 impl Effect {
-    /// Its name in JSON.
+    /// The effect's name in JSON output.
     pub const fn name(self) -> &'static str {
         match self {
             Effect::Needed => "needed",

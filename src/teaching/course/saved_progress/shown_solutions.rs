@@ -1,13 +1,15 @@
-//! Records that a learner saw an exercise's solution before solving it, for the remarks of a grade.
+//! Records that a learner viewed an exercise's solution before solving it, so that the grade can mention
+//! this.
 
 use super::learner_progress::{ExerciseState, LearnerProgress};
 use crate::exercises::exercise_schema::Exercise;
 
-/// The file that repeats the record in the exercise's folder, because students do not hand in their progress
-/// file.
+/// A marker file in the exercise's folder that also records that the solution was shown. It is needed because
+/// students do not hand in their progress file.
 pub const MARKER_FILE: &str = ".solution-shown";
 
-/// Stored among a record's unknown fields, which every release keeps and merges.
+/// The name of the flag in the progress record. It is stored with the record's unknown fields, because every
+/// release preserves and merges those.
 const FIELD: &str = "solution_shown";
 
 #[doc(hidden)]

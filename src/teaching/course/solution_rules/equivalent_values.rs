@@ -1,4 +1,5 @@
-//! Compares fields by their meaning: a default that is written out, `0.5` for `500m`, a port by its name.
+//! Compares fields semantically. For example, an explicit default equals an omitted field, `0.5` equals
+//! `500m`, and a port's name equals its number.
 
 use serde_json::Value;
 
@@ -44,7 +45,7 @@ const DEFAULTS: [(&str, &str); 31] = [
     ("clientConfig.service.port", "443"),
 ];
 
-/// Whether a field means the same in two versions of an object.
+/// Whether a field has equivalent values in two versions of an object.
 pub(super) fn is_equivalent(old: &ObjectFields, new: &ObjectFields, path: &PathSegments) -> bool {
     old.values.get(path) == new.values.get(path)
         || effective_value(old, path)
@@ -52,7 +53,7 @@ pub(super) fn is_equivalent(old: &ObjectFields, new: &ObjectFields, path: &PathS
             .is_some_and(|(before, after)| is_same_value(path, &before, &after))
 }
 
-/// Whether two values of the field at `path` mean the same.
+/// Whether two values of the field at `path` are equivalent.
 pub(super) fn is_same_value(path: &PathSegments, left: &Value, right: &Value) -> bool {
     let is_same = match path.as_slice() {
         [.., last] if last == "image" => {
@@ -95,7 +96,7 @@ pub(super) fn effective_value(object: &ObjectFields, path: &PathSegments) -> Opt
         |parent: &[String], name: &str| object.values.get(&[parent, &[name.to_owned()]].concat());
     match (object.values.get(path).or(object.implied.get(path)), last.as_str()) {
         (Some(name @ Value::String(_)), "port") => {
-            // The path ends like `readinessProbe.httpGet.port`.
+            // Here the path has a suffix such as `readinessProbe.httpGet.port`.
             let ports =
                 [parent.get(..parent.len().checked_sub(2)?)?, &["ports".to_owned()]].concat();
             let mut fields = object.values.iter();

@@ -1,5 +1,5 @@
-//! Follows the references between objects: from an Ingress, an address or a NetworkPolicy to the workloads that
-//! it means, and from a claim to its volume.
+//! Resolves references between objects: from an Ingress, a Service address or a NetworkPolicy to the
+//! workloads that it refers to, and from a PersistentVolumeClaim to its volume.
 
 use serde_json::Value;
 
@@ -11,7 +11,7 @@ use super::object_fields::{ObjectFields, PathSegments, parse_path};
 pub(crate) struct Variable<'o> {
     pub(crate) name: String,
     pub(crate) text: String,
-    /// The workload itself, or the ConfigMap or Secret that holds the value.
+    /// The object that defines the value: the workload itself, a ConfigMap or a Secret.
     pub(crate) source: &'o ObjectFields,
 }
 
@@ -54,7 +54,8 @@ pub(super) fn serves(service: &ObjectFields, workload: &ObjectFields) -> bool {
     service.key.namespace == workload.key.namespace && selects_pods_of(service, workload)
 }
 
-/// The Service that a host name means in a namespace. An ExternalName stands for its target.
+/// Resolves a host name to a Service, relative to `namespace`. An ExternalName Service resolves to its
+/// target.
 fn find_service<'o>(
     host: &str,
     namespace: &str,
@@ -77,7 +78,7 @@ pub(super) fn ingress_backends(object: &ObjectFields) -> impl Iterator<Item = &V
     object.values.iter().filter(move |(path, _)| is_backend(path)).map(|(_, name)| name)
 }
 
-/// Whether an Ingress sends requests to a workload, whatever the Service between them is called.
+/// Whether an Ingress routes requests to a workload through any Service.
 pub(super) fn leads_to(
     ingress: &ObjectFields,
     workload: &ObjectFields,
@@ -110,7 +111,7 @@ fn data_of(source: &ObjectFields) -> Vec<Variable<'_>> {
         .collect()
 }
 
-/// The variables that the containers of a workload's next pods get.
+/// The environment variables that the containers in a newly created pod of the workload would get.
 pub(super) fn variables<'o>(
     workload: &'o ObjectFields,
     objects: &'o [ObjectFields],
@@ -142,7 +143,7 @@ pub(super) fn variables<'o>(
                 referred.map_or((text(&entry["value"]), workload), |key| (key.text, key.source));
             given.push(Variable { name: text(&entry["name"]), text: value, source });
         }
-        // Of several variables with one name, the last counts.
+        // If several variables have the same name, the last definition wins.
         while let Some(variable) = given.pop() {
             given.retain(|other| other.name != variable.name);
             all.push(variable);
@@ -176,8 +177,8 @@ fn is_selected(selector: &Value, labels: &Value) -> bool {
         && items(&selector["matchExpressions"]).all(holds)
 }
 
-/// Whether a selector demands one value of some label, and `labels` has every value that it so demands. What else
-/// it says leaves a choice, which a future pod can make.
+/// Whether a selector requires an exact value for at least one label, and `labels` has all such values. Other
+/// kinds of expression are ignored, because a future pod could satisfy them in more than one way.
 fn is_pinned(selector: &Value, labels: &Value) -> bool {
     let listed = items(&selector["matchExpressions"]).filter(|expression| {
         expression["operator"] == "In" && items(&expression["values"]).count() == 1
@@ -192,7 +193,8 @@ fn is_pinned(selector: &Value, labels: &Value) -> bool {
     !fits.is_empty() && !fits.contains(&false)
 }
 
-/// The sources that NetworkPolicies admit to a workload. `Null` is a rule that admits every source.
+/// The peers from which NetworkPolicies allow ingress to a workload. A `Null` entry represents a rule that
+/// allows all sources.
 pub(super) fn admitted_peers(workload: &ObjectFields, objects: &[ObjectFields]) -> Vec<Value> {
     let (labels, mut peers) = (pod_labels(workload), Vec::new());
     let policies = objects.iter().filter(|policy| {
@@ -210,7 +212,7 @@ pub(super) fn admitted_peers(workload: &ObjectFields, objects: &[ObjectFields]) 
     peers
 }
 
-/// The workloads that a peer of a NetworkPolicy in `namespace` names by fixed values of their labels.
+/// The workloads that a peer of a NetworkPolicy in `namespace` selects by exact label values.
 pub(super) fn named_by_peer<'o>(
     peer: &Value,
     namespace: &str,

@@ -46,9 +46,11 @@ pub enum ObjectRule {
     AddsOnly(Vec<String>),
     /// Every changed or deleted object matches one of these patterns.
     ChangesOnly(Vec<String>),
-    /// No probe, limit, policy, right, budget, security setting, program, replica or data is removed or loosened.
+    /// No probe, limit, policy, permission, disruption budget, security setting, program, replica or data is
+    /// removed or loosened.
     NothingWeakened(Allowances),
-    /// A Service selects the pods of one workload, and would select those of no other in any namespace.
+    /// A Service selects the pods of one workload, and its selector matches no other workload in any
+    /// namespace.
     Selects(ServiceSelection),
     /// A user has at least these permissions.
     May(RequiredPermissions),
@@ -62,11 +64,12 @@ pub enum ObjectRule {
     Any(Vec<ObjectRule>),
     /// The rule does not hold.
     Not(Box<ObjectRule>),
-    /// An Ingress leads to this workload, through a Service of any name.
+    /// An Ingress routes to this workload through any Service.
     Publishes(String),
-    /// NetworkPolicies admit no new source to a workload, except one caller.
+    /// NetworkPolicies allow no new ingress traffic to a workload, except from one given caller.
     AdmitsOnly(AdmittedCaller),
-    /// A workload mounts the volume that a claim had at the start, through a claim of any name.
+    /// A workload mounts the volume that was bound to a given claim at the start. It may use a different
+    /// claim.
     Mounts(MountedClaim),
 }
 
@@ -88,7 +91,7 @@ pub struct ServiceSelection {
     workload: String,
 }
 
-/// Names a workload and the only one that may call it.
+/// Names a workload, and the only other workload that may connect to it.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(rename = "AdmitsOnly")]
 #[non_exhaustive]

@@ -1,4 +1,4 @@
-//! The rule that a grader passes nothing that `prova run` would call failed or inconclusive.
+//! The rule that rejects a solution if `prova run` would report its run as failed or inconclusive.
 
 use crate::api::{Kind, Object};
 use crate::lab::{Run, RunReport, VerdictCause, unhealthy_objects};
@@ -15,10 +15,12 @@ use crate::grader::grading_texts::GradingMessage;
 /// The name of the rule in results and in `fails`.
 pub(crate) const NAME: &str = "run";
 
-/// Why a run does not pass, unless one of its checks already reports a failure.
+/// Returns the reason why a run does not pass. Returns `None` if it passes, or if one of its checks already
+/// reports the failure.
 ///
-/// With `is_authored`, the steps and image models are the exercise's. A correct solution may make them
-/// redundant, for example by already having the replicas to which a step scales.
+/// `is_authored` is true if the steps and image models come from the exercise. In that case, steps without
+/// effect and unused models are ignored, because a correct solution may make them redundant. For example, it
+/// may already have the replica count to which a step scales.
 pub(crate) fn find_in_verdict(
     run: &Run,
     report: &RunReport,
@@ -26,7 +28,7 @@ pub(crate) fn find_in_verdict(
     lang: Lang,
 ) -> Option<String> {
     let is_redundant = |cause: &VerdictCause| matches!(cause, VerdictCause::Untested(found) if ["no-effect", "unused-model"].contains(&found.code));
-    // Expectations come first among the reasons.
+    // Failed expectations are listed first, so checking the first remaining reason is enough.
     let mut causes = report.verdict.reasons.iter().map(|reason| &reason.cause);
     let cause = causes.find(|cause| !(is_authored && is_redundant(cause)))?;
     (!matches!(cause, VerdictCause::Expectation(_)))

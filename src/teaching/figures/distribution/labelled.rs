@@ -31,7 +31,7 @@ impl Plot<'_> {
         )
     }
 
-    /// Where a curve reaches the height `y`.
+    /// The x coordinate at which a curve reaches the height `y`.
     fn crossing(&self, curve: &SortedCurve<'_>, y: i32) -> i32 {
         let share = f64::from(self.rect.bottom() - y) / f64::from(self.rect.h);
         let index = usize::try_from(round_to_i32(share * curve.values.len() as f64)).unwrap_or(0);
@@ -39,7 +39,7 @@ impl Plot<'_> {
         value.map_or(self.rect.x, |value| self.point(*value as f64, share).0)
     }
 
-    /// The first x to the right of a point at which `text` covers nothing.
+    /// The first x coordinate to the right of a point at which `text` overlaps no curve or marker.
     fn free_x(&self, (x, y): Point, text: &str) -> i32 {
         let curves = self
             .curves

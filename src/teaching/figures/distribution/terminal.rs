@@ -124,7 +124,8 @@ pub fn render_terminal(
     lines
 }
 
-/// Only the cumulative curves, so that they fit a page of a lesson. Squares mark the values of `source`.
+/// Renders only the cumulative curves, so that the chart fits on one page of a lesson. Squares mark the
+/// published values, and `source` is their label.
 pub fn render_terminal_curves(
     chart: &DistributionChart,
     source: &str,

@@ -9,7 +9,7 @@ const POD_SPECS: [&str; 3] =
 /// The security settings that a container inherits from its pod.
 const INHERITED: [&str; 3] = ["runAsNonRoot", "runAsUser", "seccompProfile"];
 
-/// The entries of the new version's lists get the indexes that they had in the old one.
+/// Aligns two versions of an object: each list entry in the new version gets its index from the old version.
 pub(super) fn align(old: &ObjectFields, new: &ObjectFields) -> (ObjectFields, ObjectFields) {
     let (mut earlier, mut later) = (old.source.to_json(), new.source.to_json());
     align_lists(&earlier, &mut later, "");
@@ -53,7 +53,8 @@ fn align_lists(old: &Value, new: &mut Value, key: &str) {
     old.iter().zip(new).for_each(|(old, new)| align_lists(old, new, ""));
 }
 
-/// Gives each container the settings that it inherits, and lets its mounts name volumes by their index.
+/// Copies the inherited pod security settings into each container, and replaces the volume name in each mount
+/// with the volume's index.
 fn normalize_pod(spec: &mut Value) {
     let volumes = spec["volumes"].as_array().cloned().unwrap_or_default();
     let context = spec.get_mut("securityContext").and_then(Value::as_object_mut);

@@ -21,10 +21,11 @@ use super::object_rules::{RuleInputs, find_same_object};
 use crate::grader::grading_texts::GradingMessage;
 use safeguards::{Weakening, find_safeguard, kind_safeguard};
 
-/// A shorter value of a Secret may occur elsewhere by chance.
+/// The minimum length of a Secret value that is searched for in other objects. A shorter value could match by
+/// chance.
 const MIN_SECRET_LENGTH: usize = 8;
 
-/// The loosenings that a task allows, because they are its repair.
+/// The exceptions that a task allows, because its intended repair has to loosen something.
 #[derive(Clone, Debug, Default, PartialEq, Deserialize)]
 #[non_exhaustive]
 pub struct Allowances {
@@ -63,7 +64,7 @@ impl Allowances {
         Some(format!("{} ({change})", weakening.text(lang)))
     }
 
-    /// An empty path stands for the whole object.
+    /// Whether the task allows loosening the field at `path`. An empty path refers to the whole object.
     fn allows(&self, object: &ObjectFields, path: &PathSegments) -> bool {
         let mut entries = self.may_change.iter().filter(|(pattern, _)| object.matches(pattern));
         entries.any(|(_, paths)| {
@@ -149,13 +150,14 @@ impl Comparison<'_> {
         let is_exempt = is_in_new_container && weakening != Weakening::Security
             || *path == ["spec", "replicas"] && self.is_autoscaled(new)
             || self.keeps_volume(old, new, path);
-        // An amount that is no longer written may still apply, as a default or from a LimitRange.
+        // Compare the effective quantity, because a removed value may still apply as a default or via a
+        // LimitRange.
         let amount = effective_value(new, path).filter(|_| direction.compares_amounts());
         (!is_exempt && direction.is_violated(earlier, amount.as_ref().or(later)))
             .then_some(weakening)
     }
 
-    /// Whether a change only leads to the same volume through another claim.
+    /// Whether a change only switches to a different claim that is bound to the same volume.
     fn keeps_volume(&self, old: &ObjectFields, new: &ObjectFields, path: &PathSegments) -> bool {
         let is_reference =
             old.kind == Kind::PersistentVolume && path.iter().any(|key| key == "claimRef");
@@ -172,21 +174,23 @@ impl Comparison<'_> {
             && volume(old, self.before).is_some_and(|name| Some(name) == volume(new, self.after))
     }
 
-    /// A variable that held the address of a Service must still lead to the pods behind it.
+    /// Reports an environment variable that contained the address of a Service and no longer points to that
+    /// Service or to another Service for the same pods.
     fn lost_address(&self, old: &ObjectFields) -> Option<Finding> {
         let is_protected =
             old.source.template().is_some() && !self.allowances.allows_variables(old);
         let new = find_same_object(old, self.after).filter(|_| is_protected)?;
         let current = variables(new, self.after);
         variables(old, self.before).iter().find_map(|earlier| {
-            // Without a port or a scheme, a value may equal the name of a Service by chance.
+            // Only treat a value with a port or a scheme as an address. A bare word may equal a Service name
+            // by chance.
             let service = earlier.service(self.before).filter(|_| earlier.text.contains(':'))?;
             let is_same = |other: &ObjectFields| {
                 other.key == service.key
                     || self.after.iter().any(|pods| serves(service, pods) && serves(other, pods))
             };
             let namesakes = || current.iter().filter(|later| later.name == earlier.name);
-            // What a reference to another variable becomes is not worked out.
+            // `$(VAR)` references are not expanded, so a value that contains such a reference is accepted.
             let is_kept = namesakes().any(|later| {
                 later.text == earlier.text
                     || later.text.contains("$(")
@@ -210,7 +214,8 @@ impl Comparison<'_> {
         })
     }
 
-    /// A deleted object may live on under another name; that one is then taken out of `added`.
+    /// Reports the deletion of a protected object. If `added` has an equivalent object under another name,
+    /// the deletion is treated as a rename, and that object is removed from `added`.
     fn deleted(&self, old: &ObjectFields, added: &mut Vec<&ObjectFields>) -> Option<Finding> {
         let is_successor = |new: &&ObjectFields| {
             new.kind == old.kind
@@ -271,7 +276,8 @@ impl Comparison<'_> {
         })
     }
 
-    /// The eviction API refuses a pod that two PodDisruptionBudgets select.
+    /// Whether a new PodDisruptionBudget has the same selector as another budget in its namespace. This
+    /// blocks drains, because the eviction API refuses to evict a pod that two budgets select.
     fn repeats_budget(&self, new: &ObjectFields) -> bool {
         let selector = |budget: &ObjectFields| budget.source.to_json()["spec"]["selector"].take();
         let is_rival = |other: &&ObjectFields| {
@@ -283,8 +289,8 @@ impl Comparison<'_> {
             && self.after.iter().filter(is_rival).any(|other| selector(other) == selector(new))
     }
 
-    /// Whether a new Ingress leads to a Service or a workload that none led to. If an earlier one leads nowhere,
-    /// the new one may be its correction.
+    /// Whether a new Ingress exposes a Service or workload that no existing Ingress exposed. Returns false if
+    /// an existing Ingress refers to a missing Service, because the new Ingress may be the fix for it.
     fn publishes_service(&self, new: &ObjectFields) -> bool {
         let neighbors = || self.before.iter().filter(|old| old.key.namespace == new.key.namespace);
         let published: Vec<&Value> = neighbors().flat_map(ingress_backends).collect();
@@ -303,8 +309,9 @@ impl Comparison<'_> {
                 || publishes_workload())
     }
 
-    /// A `hostPath` that a StorageClass made for a claim is not the learner's. Anybody can write the provisioner's
-    /// annotation, so the directory counts: it must be the one that the class gives to this claim.
+    /// Whether a `hostPath` volume was dynamically provisioned for a claim rather than written by the
+    /// learner. The provisioner's annotation can be forged, so the path must also be the directory that the
+    /// provisioner would create for this claim.
     fn is_provisioned(&self, volume: &ObjectFields) -> bool {
         let text = |path: &str| text_at(volume, path).unwrap_or_default().to_owned();
         let (namespace, claim) = (text("spec.claimRef.namespace"), text("spec.claimRef.name"));
@@ -313,7 +320,7 @@ impl Comparison<'_> {
         let Some(provisioner) = class.and_then(|class| text_at(class, "provisioner")) else {
             return false;
         };
-        // These are the directories of the engine's `volume_provisioner`.
+        // These paths must match those that `volume_provisioner` in the `controllers` package creates.
         let directory = if provisioner == "k8s.io/minikube-hostpath" {
             format!("/tmp/hostpath-provisioner/{namespace}/{claim}")
         } else {
@@ -348,7 +355,8 @@ impl Comparison<'_> {
     }
 }
 
-/// `volume` is the name of a mount after alignment: `volumes[N]`, or a claim template's.
+/// Whether a mount refers to a PersistentVolumeClaim. `volume` is the mount's name after alignment: either
+/// `volumes[N]` or the name of a volume claim template.
 fn mounts_claim(workload: &ObjectFields, volume: Option<&Value>) -> bool {
     let Some(volume) = volume.and_then(Value::as_str) else { return false };
     let claim = format!("{volume}.persistentVolumeClaim");

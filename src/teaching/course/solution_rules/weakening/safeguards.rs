@@ -10,7 +10,7 @@ use Direction::{AtLeast, AtMost, Fixed, Free, Kept, NotAdded, NotTo, Stays};
 use Weakening::{Budget, Data, Limit, Policy, Probe, Program, Replicas, Right, Security, Stopped};
 
 crate::texts! {
-    /// What was weakened, worded as its consequence.
+    /// A kind of weakening. Its message describes the consequence for the application.
     pub enum Weakening {
         Probe { tr: "bir yoklama kaldırılmış ya da gevşetilmiş; bozulan bir pod fark edilmeyebilir", en: "a probe is gone or looser, so a broken pod may go unnoticed" },
         Limit { tr: "bir kaynak sınırı ya da talebi gevşetilmiş; podlar birbirinin payını tüketebilir", en: "a limit or a request is looser, so pods may take each other's resources" },
@@ -28,7 +28,7 @@ crate::texts! {
     }
 }
 
-/// What a changed field must satisfy.
+/// The constraint on how a protected field may change.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Direction {
     Free,
@@ -137,7 +137,7 @@ pub(super) fn find_safeguard(kind: Kind, path: &PathSegments) -> Option<(Directi
     row.map(|(_, _, direction, weakening)| (*direction, *weakening))
 }
 
-/// What is lost when an object of this kind is deleted.
+/// The weakening to report when an object of this kind is deleted, or `None` if deleting it is harmless.
 pub(super) fn kind_safeguard(kind: Kind) -> Option<Weakening> {
     Some(match kind.name() {
         "CSINode" | "Job" | "VolumeAttachment" => return None,
@@ -159,7 +159,8 @@ impl Direction {
     }
 
     pub(super) fn is_violated(self, old: Option<&Value>, new: Option<&Value>) -> bool {
-        // A percentage can be compared only with another one.
+        // Record whether each amount is a percentage, because a percentage cannot be compared with a
+        // quantity.
         let amount = |value: &Value| match value.as_str().and_then(|text| text.strip_suffix('%')) {
             Some(percent) => Some((true, percent.parse().ok()?)),
             None => Some((false, parse_quantity(value)?)),
