@@ -71,7 +71,7 @@ program! {
     pub(crate) users: Vec<UserRule>,
     /// The behavior when no command is given.
     pub(crate) runs: Option<DefaultBehavior>,
-    /// Whether its prompt is a language's interpreter rather than a shell.
+    /// Whether the image's interactive prompt is a language interpreter rather than a shell.
     pub(crate) interpreter: bool,
     /// If the image tag contains one of these substrings, the image runs a server instead of its default
     /// behavior.
@@ -85,7 +85,7 @@ program! {
     pub(crate) startup_seconds: Option<u16>,
     /// The memory in use right after startup.
     pub(crate) memory: Option<MemoryRule>,
-    /// The memory of the idle program \[MiB\], whatever the container requests.
+    /// The memory usage of the idle program in MiB, regardless of the container's request.
     pub(crate) idle_mebibytes: Option<u16>,
     /// The minimum memory use when no heap size is configured.
     pub(crate) default_heap: Option<MemoryRule>,
@@ -109,7 +109,7 @@ program! {
     /// Whether the program does not serve HTTP.
     pub(crate) no_http: bool,
     pub(crate) pages: Option<Pages>,
-    /// Whether no argument, variable or mount changes `ports`.
+    /// Whether `ports` is fixed, that is, no argument, environment variable or mount can change it.
     pub(crate) fixed_ports: bool,
     /// The complete list of HTTP paths that the program serves on `ports`. Empty if unknown.
     pub(crate) http_paths: Vec<String>,
@@ -166,7 +166,7 @@ pub enum ProgramModel {
     AnyOwner,
     /// Issues the Secrets for Certificates.
     CertManager,
-    /// The entrypoint runs its arguments as a command, or else passes them to `curl`.
+    /// The entrypoint runs its arguments if they are a command. Otherwise it passes them to `curl`.
     Curl,
     /// Models distroless images: only `debug` tags include a shell, base images contain no program, and
     /// `nonroot` tags set a non-root user.

@@ -100,7 +100,7 @@ fn parse_built_in(text: &str) -> Program {
     parse_catalog_entry::parse_program(text).expect("a test parses every built-in file")
 }
 
-/// The program of one of an entry's repositories, with the overrides of its variants applied.
+/// Builds the `Program` for one of an entry's repositories by applying the overrides of its variants.
 fn resolve_variants(base: &Program, variants: &[Program], repository: &str) -> Box<Program> {
     let mut program = Box::new(base.clone());
     let matching = variants.iter().filter(|variant| variant.repositories.has(repository));
@@ -171,7 +171,8 @@ impl Catalog {
         added.map(Box::as_ref).or_else(built_in).unwrap_or_else(|| &UNKNOWN)
     }
 
-    /// The last rule that matches a custom kind, so that entries added by the user override built-in ones.
+    /// Returns the rule for a custom kind. The last matching rule wins, so that entries added by the user
+    /// override built-in entries.
     pub(crate) fn custom_resource_rule(&self, kind: Kind) -> Option<&CustomResourceRule> {
         let added = self.added.iter().flat_map(|added| &added.custom_resources);
         BUILT_IN_CUSTOM_RESOURCES.iter().chain(added).rfind(|rule| rule.matches(kind))

@@ -322,10 +322,10 @@ pub(crate) struct ImageContents {
     /// Executables in addition to those of the base image.
     #[serde(default)]
     pub(crate) executables: WordList,
-    /// Executables that other images of this base may have, and that this one lacks.
+    /// Executables that this image lacks, although other images with the same base image may have them.
     #[serde(default)]
     pub(crate) absent: WordList,
-    /// The versions whose dash has no `set -o pipefail`.
+    /// The image versions whose dash does not support `set -o pipefail`.
     #[serde(default)]
     pub(crate) without_pipefail: Option<ImageVersionRange>,
     /// The image versions whose dash supports `set -o pipefail`.

@@ -1,5 +1,5 @@
-//! Guesses what the controller of a custom resource would do, from the catalogue or else from the resource's
-//! kind and fields. No such controller is simulated.
+//! Guesses what the controller of a custom resource would do, because these controllers are not simulated.
+//! The guess is based on the catalogue, or else on the resource's kind and fields.
 
 use serde::Deserialize;
 use serde_json::Value;
@@ -27,20 +27,20 @@ const POD_FIELDS: [&str; 6] =
     ["containers", "image", "imageName", "nodeSets", "podSpec", "podTemplate"];
 const SECRET_FIELDS: [&str; 2] = ["secretName", "writeConnectionSecretToRef"];
 
-/// What the controller of a custom resource probably does.
+/// The probable effect of a custom resource's controller.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum CustomResourceEffect {
-    /// It creates pods or workloads.
+    /// The controller creates pods or workloads.
     CreatesPods,
-    /// It sets the replicas of a workload.
+    /// The controller scales a workload.
     ScalesPods,
-    /// It adds nodes.
+    /// The controller adds nodes.
     CreatesNodes,
-    /// It creates a Secret.
+    /// The controller creates a Secret.
     CreatesSecret,
-    /// It does none of these.
+    /// The controller has none of the other effects.
     Nothing,
 }
 
@@ -49,7 +49,7 @@ pub enum CustomResourceEffect {
 #[serde(deny_unknown_fields)]
 pub(crate) struct CustomResourceRule {
     group: String,
-    /// Empty for all kinds of the group.
+    /// The kinds that the rule applies to. If empty, it applies to all kinds in the API group.
     #[serde(default)]
     kinds: Vec<String>,
     effect: CustomResourceEffect,
@@ -70,21 +70,22 @@ impl CustomResourceRule {
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct ActiveCustomResource<'o> {
-    /// The resource.
+    /// The custom resource.
     pub object: &'o Object,
-    /// Its `spec`.
+    /// The resource's `spec`.
     pub spec: &'o Value,
-    /// What its controller does.
+    /// The effect of the resource's controller.
     pub effect: CustomResourceEffect,
-    /// The possible names of the Secret that it creates or of the workload that it scales.
+    /// The possible names of the Secret that the controller creates, or of the workload that it scales.
     pub names: Vec<&'o str>,
-    /// The fewest replicas that it scales to, if known.
+    /// The minimum replica count that the controller scales to, if known.
     pub minimum: Option<u64>,
 }
 
 impl Catalog {
-    /// Whether `object` is a custom resource that is not simulated, that the catalogue has no rule for, and
-    /// that is not guessed to create pods. Any other guess leaves open that it creates pods too.
+    /// Whether `object` is an unsimulated custom resource that has no catalogue rule and is not already
+    /// guessed to create pods. A resource with any other guessed effect is included, because it might also
+    /// create pods.
     #[doc(hidden)]
     pub fn has_unknown_effect(&self, object: &Object) -> bool {
         let kind = object.kind();
@@ -156,7 +157,7 @@ fn describes_pods(value: &Value) -> bool {
         || ["limits", "requests"].iter().any(|field| value["resources"].get(field).is_some())
 }
 
-/// A value and everything nested in it.
+/// Iterates over a JSON value and all its nested values.
 fn descendants(root: &Value) -> impl Iterator<Item = &Value> {
     let mut stack = vec![root];
     std::iter::from_fn(move || {

@@ -8,7 +8,7 @@ use crate::commands::is_private_lookalike;
 use crate::kernel::{SimTime, Span};
 use crate::reference;
 
-/// One server of an image. Its texts may have placeholders; see `ServerProcess::placeholder`.
+/// A server program in an image. Its strings may contain placeholders; see `ServerProcess::placeholder`.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub(crate) struct Server {
@@ -19,11 +19,12 @@ pub(crate) struct Server {
     /// The `Server` header.
     name: String,
     responses: Vec<Response>,
-    /// The directory that it serves where no response matches.
+    /// The document root, from which files are served if no entry in `responses` matches.
     root: Option<String>,
-    /// The image's `index.html` in that directory.
+    /// The contents of the image's default `index.html` in the document root.
     index: Option<String>,
-    /// Whether it lists a directory that has no index, and serves files for a POST too, as Apache does.
+    /// Whether the server behaves like Apache: it lists directories that have no index file, and also serves
+    /// files for POST requests.
     lists_directories: bool,
     startup_log: Vec<String>,
     request_log: Option<String>,
@@ -53,7 +54,7 @@ pub enum Page {
     Unknown,
 }
 
-/// A request as its server sees it.
+/// An HTTP request as the server receives it.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct HttpRequest<'a> {
     /// The client's address.
@@ -71,7 +72,7 @@ pub struct HttpRequest<'a> {
 /// A status, headers and a body.
 pub type HttpResponse = (u16, Vec<(String, String)>, Vec<u8>);
 
-/// The program of a running container at one moment.
+/// The server process of a running container at a given time.
 #[derive(Clone, Copy, Debug)]
 pub struct ServerProcess<'a> {
     /// The catalogue of the run.
@@ -97,7 +98,7 @@ impl<'a> HttpRequest<'a> {
     }
 }
 
-/// An image's document root, and the `index.html` that it comes with.
+/// Returns an image's document root and its default `index.html`.
 pub(crate) fn document_root<'a>(
     catalog: &'a Catalog,
     image: &str,
@@ -110,7 +111,7 @@ pub(crate) fn lists_directories(program: &crate::Program) -> bool {
     program.servers.iter().any(|server| server.lists_directories)
 }
 
-/// The page with which a web server or a proxy reports a status.
+/// Builds the default page that a web server or proxy returns for a status code.
 pub fn status_page(status: u16) -> HttpResponse {
     let reason = match status {
         301 => "Moved Permanently",
@@ -138,7 +139,7 @@ pub(crate) fn version_suffix(image: &str) -> String {
     version.map(|version| format!("/{version}")).unwrap_or_default()
 }
 
-/// Redirects the request for a directory to its path with a final slash.
+/// Redirects a request for a directory to the same path with a trailing slash.
 pub(crate) fn redirect(request: &HttpRequest<'_>, path: &str) -> HttpResponse {
     let mut response = status_page(301);
     let host = request.header("Host").unwrap_or_default();
@@ -192,7 +193,7 @@ impl<'a> ServerProcess<'a> {
                 .any(|server| server.root.is_some() || server.responses.iter().any(has_status))
     }
 
-    /// The value of its `Server` header, if it sends one.
+    /// The value of the server's `Server` header, if it sends that header.
     pub fn name(&self) -> Option<String> {
         Some(self.expand(&self.server()?.name, &HttpRequest::default()))
             .filter(|name| !name.is_empty())
@@ -224,13 +225,14 @@ impl<'a> ServerProcess<'a> {
         Some(Span::millis(self.server()?.request_cpu_millis?.into()))
     }
 
-    /// Whether the program is known not to speak the request's protocol.
+    /// Whether the server is known not to support the request's protocol (HTTP or HTTPS).
     pub fn rejects_protocol(&self, tls: bool) -> bool {
         let program = self.catalog.mirrored(&self.container.image);
         program.no_http || tls && program.no_tls && !self.is_reconfigured()
     }
 
-    /// Whether the manifest replaces the server's configuration, which is not interpreted.
+    /// Whether the manifest overrides the server's configuration. The simulation does not parse that
+    /// configuration.
     fn is_reconfigured(&self) -> bool {
         let configuration = self.catalog.mirrored(&self.container.image).configuration.as_ref();
         configuration.is_some_and(|configuration| {

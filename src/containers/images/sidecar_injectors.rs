@@ -1,9 +1,9 @@
 //! The conventions of common sidecar injectors.
 
-/// The service meshes, as their labels and annotations name them.
+/// The names of service meshes, as they appear in labels and annotations.
 pub const MESHES: [&str; 4] = ["consul", "istio", "kuma", "linkerd"];
-/// The annotation prefixes of injectors that act only if a pod opts in. Setting one to `false` therefore does
-/// not opt out of any other sidecar.
+/// The annotation prefixes of injectors that act only if a pod opts in. Setting such an annotation to `false`
+/// does not disable any other sidecar.
 pub const OPT_IN_INJECTORS: [&str; 2] = ["dapr.io/", "vault.hashicorp.com/"];
 /// Each sidecar's name, and the pod annotations that set its CPU and memory requests.
 ///

@@ -58,7 +58,8 @@ impl PodSpec {
             || self.containers.iter().chain(self.init_containers.iter()).any(lacks_defaults)
     }
 
-    /// Applies the defaults that a pod gets and its template does not, such as requests from limits.
+    /// Applies the defaults that apply to pods but not to pod templates, such as copying limits to unset
+    /// requests.
     ///
     /// Source: kubernetes/kubernetes:pkg/apis/core/v1/defaults.go `SetDefaults_Pod`; conversion.go
     /// `Convert_v1_Pod_To_core_Pod`.

@@ -96,7 +96,7 @@ impl Unstructured {
         self.metadata.rest.at(pointer)
     }
 
-    /// Defaults the types of a NetworkPolicy and the scope of an IngressClass's parameters.
+    /// Applies the defaults for a NetworkPolicy's `policyTypes` and an IngressClass's `parameters.scope`.
     ///
     /// Source: kubernetes/kubernetes:pkg/apis/networking/v1/defaults.go.
     pub(super) fn apply_defaults(this: &mut Arc<Self>) {

@@ -17,10 +17,10 @@ pub const ANY_KIND: &str = "meta.v1.*";
 
 /// The label of the line that lists an enumeration, in English and Turkish.
 const VALUES_LABEL: (&str, &str) = ("Possible values: ", "Olası değerler: ");
-/// How many values kubectl shows in a list of fields.
+/// The maximum number of enum values that `kubectl explain` shows in a list of fields.
 pub const SHOWN_VALUES_MAX: usize = 4;
 
-/// Entries by the name of the type, such as `core.v1.Pod`, and of the field.
+/// A map keyed by type name, such as `core.v1.Pod`, and field name.
 type FieldMap<T> = BTreeMap<(String, &'static str), T>;
 
 /// The English and the Turkish description of each field.
@@ -75,7 +75,8 @@ pub(crate) fn annotate(mut schema: Value, type_name: &str, field: &'static str) 
             Some(key) => schema[key]["enum"] = values.clone().into(),
             None => schema["enum"] = values.clone().into(),
         }
-        // kubectl shows no values for the elements of a list or map, and cuts long enumerations.
+        // List the values in the description too, because kubectl omits them for the elements of a list or
+        // map, and truncates long enumerations.
         if element.is_some() || values.len() > SHOWN_VALUES_MAX {
             values.retain(|value| !value.is_empty());
             lines.push(format!("{}{}", VALUES_LABEL.0, values.join(", ")));
@@ -87,7 +88,8 @@ pub(crate) fn annotate(mut schema: Value, type_name: &str, field: &'static str) 
     schema
 }
 
-/// Translates a description from the OpenAPI documents. The text of a custom resource stays as written.
+/// Translates a description from the OpenAPI documents into Turkish. Descriptions of custom resources are
+/// returned unchanged.
 pub fn to_turkish(english: &str) -> String {
     let translate = |line: &str| {
         let values = line.strip_prefix(VALUES_LABEL.0);

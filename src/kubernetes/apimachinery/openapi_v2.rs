@@ -1,4 +1,5 @@
-//! The definitions of the OpenAPI v2 document, converted from v3. Terraform's provider reads its types there.
+//! The definitions of the OpenAPI v2 document, converted from v3. Terraform's Kubernetes provider reads its
+//! type information from this document.
 //!
 //! Source: kubernetes/apiextensions-apiserver:pkg/controller/openapi/v2/conversion.go.
 

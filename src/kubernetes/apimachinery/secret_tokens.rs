@@ -26,7 +26,7 @@ fn account_name(secret: &Value) -> Option<&str> {
     name.filter(|_| secret["type"] == "kubernetes.io/service-account-token")
 }
 
-/// What the tokens controller stores in `data.token`.
+/// Builds the placeholder that the tokens controller stores in `data.token`.
 fn placeholder(account: &str) -> String {
     STANDARD.encode(format!("token-of-{account}"))
 }
@@ -56,7 +56,7 @@ pub fn decode(token: &str) -> Option<SecretTokenClaims> {
     (claims["iss"] == ISSUER).then_some(SecretTokenClaims { namespace, secret, subject })
 }
 
-/// Puts the placeholder back into a Secret that holds a signed token, so that no signature is saved.
+/// Replaces a signed token in a Secret with the placeholder, so that no signature is stored.
 pub fn restore_placeholder(secret: &mut Value) {
     if let Some(stored) = account_name(secret).map(placeholder)
         && let Some(Value::String(token)) = secret.pointer_mut("/data/token")

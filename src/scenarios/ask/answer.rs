@@ -71,7 +71,7 @@ pub struct QuestionAnswer {
     /// The minimum and maximum of the outcome's measure across seeds.
     pub range: Option<(u64, u64)>,
     pub remedy: RemedyResult,
-    /// Advice for the cases in which no command is safe. It is not simulated.
+    /// Advice for problems that no command can fix safely. The advice is not verified by simulation.
     pub advice: Vec<String>,
     /// Whether Prova chose this question itself, rather than the user asking for it.
     pub is_guess: bool,

@@ -1,4 +1,4 @@
-//! The assumptions of an answer, and which of them could change it.
+//! Lists the assumptions behind an answer, and determines which of them could change the answer.
 
 use crate::lab::VerdictStatus;
 use crate::ui_texts::Lang;

@@ -1,4 +1,4 @@
-//! What an experiment must preserve to pass.
+//! The pass criteria of an experiment.
 
 pub(super) mod jobs;
 pub(super) mod pod_groups;
@@ -12,17 +12,17 @@ use super::study::{AskError, ClusterDumpStudy};
 use super::survey::SurveyedWorkload;
 use super::trial::AskTrial;
 
-/// The least severe damage that makes a node loss or a drain fail.
+/// The least severe impact that makes a node loss or drain experiment fail.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FailOn {
-    /// Any time without a ready pod. The default for losses.
+    /// Fail if a workload has no ready pod at any time. This is the default for node losses.
     Outage,
-    /// Only damage that the cluster does not repair by itself. The default for drains.
+    /// Fail only if the cluster does not recover by itself. This is the default for drains.
     Lasting,
 }
 
 impl ClusterDumpStudy {
-    /// Rejects an `--ignore` name that matches nothing that could be judged.
+    /// Returns an error if an `--ignore` name matches no object that an experiment could evaluate.
     pub fn check_ignored_names(&self) -> Result<(), AskError> {
         let workloads = self.settled_trial(1)?.survey.workloads.keys().map(|(_, key)| key.clone());
         let objects = self.snapshot().objects.iter().filter(|object| {
@@ -39,7 +39,7 @@ impl ClusterDumpStudy {
         Err(self.unknown_name_error(text, name, known.into_iter().collect()))
     }
 
-    /// Whether a loss passes although this workload is down until its pods are replaced.
+    /// Whether a node loss experiment may pass even if this workload is down until its pods are replaced.
     pub(super) fn tolerates_outage(&self, workload: &SurveyedWorkload, trial: &AskTrial) -> bool {
         match self.options.fail_on {
             Some(level) => level == FailOn::Lasting,

@@ -24,7 +24,7 @@ pub enum WorkloadImpact {
     Down,
     /// A Job failed, and does not run again.
     Failed,
-    /// A budget had fewer healthy pods than it requires.
+    /// A PodDisruptionBudget had fewer healthy pods than it requires.
     BelowMinimum,
     /// The workload temporarily had no ready pod.
     Interrupted,
@@ -119,10 +119,11 @@ pub struct ExperimentOutcome {
     pub blockers: Vec<DrainBlocker>,
     /// The affected workloads that look like operators or add-ons with a single replica.
     pub add_ons: OrderedSet<String>,
-    /// Whether no node is left, so that the outcome says nothing about any one workload.
+    /// Whether all nodes were lost, in which case the outcome gives no information about individual
+    /// workloads.
     pub is_total_loss: bool,
     pub notes: Vec<String>,
-    /// The note about pods that were left to their operators.
+    /// A note that lists the pods that were not evaluated because an operator manages them.
     pub not_judged: Option<String>,
     /// The reasons for the verdict that are unrelated to expectations, such as the use of features that are
     /// not simulated.
@@ -134,7 +135,7 @@ pub struct ExperimentOutcome {
     pub(super) remedies: Vec<ProposedRemedy>,
     /// Identifies what each failed expectation was checking.
     violated: Vec<ExpectationSubject>,
-    /// The worst status of each object's broken expectations.
+    /// For each object, the worst status among its violated expectations.
     statuses: OrderedMap<String, VerdictStatus>,
     /// Whether the experiment left pods unschedulable.
     pub(super) lacks_nodes: bool,
@@ -253,9 +254,10 @@ impl ExperimentOutcome {
         self.rows.insert(self.rows.partition_point(|other| other.state <= row.state), row);
     }
 
-    /// How the damage to an object, or the drain that it blocks, counts towards the verdict.
+    /// Returns the verdict status for one object, based on its disruption or on the drain that it blocks.
     pub fn status_of(&self, object: &str) -> VerdictStatus {
-        // Without a control plane, no status is updated, so no expectation about a workload fails.
+        // If the control plane is down, statuses are not updated, so no workload expectation fails. In that
+        // case, give a workload that is down the status of the whole experiment.
         let is_stranded = self.stops_control_plane()
             && self.objects_in_states(&[WorkloadImpact::Down]).contains(&object);
         let default = if is_stranded { self.status } else { VerdictStatus::Passed };
@@ -275,7 +277,7 @@ impl ExperimentOutcome {
             .collect()
     }
 
-    /// A sentence that names the objects in a state, if there are any.
+    /// Formats a sentence that lists the objects in `state`. Returns `None` if there are no such objects.
     pub(super) fn describe_state(
         &self,
         state: WorkloadImpact,
@@ -310,7 +312,7 @@ impl ExperimentOutcome {
     }
 }
 
-/// A sentence that names the objects, if there are any.
+/// Formats a sentence that lists `names`. Returns `None` if `names` is empty.
 pub(super) fn describe_objects(
     names: &[&str],
     text: AnswerSummaryText,
@@ -364,7 +366,8 @@ fn assess_impact(
     let shortage = (is_short || ready == 0)
         .then(|| shortage::diagnose_shortage(trial, workload, lang))
         .flatten();
-    // Without a control plane every workload has the same reason, which the answer states once.
+    // If the control plane is down, omit the per-workload reason. It is the same for all workloads, and the
+    // answer states it once.
     let is_halted =
         until_back.is_some() && ready == 0 && control_plane_outage(&trial.run).is_some();
     let shortage = shortage.filter(|_| !is_halted);

@@ -46,7 +46,7 @@ pub(super) enum ProposedRemedy {
         hpa: ObjectKey,
         count: usize,
     },
-    /// Lets the budget allow one eviction at a time.
+    /// Changes a PodDisruptionBudget to allow one eviction at a time.
     Budget {
         key: ObjectKey,
     },
@@ -78,16 +78,16 @@ pub(super) enum ProposedRemedy {
     MaxUnavailable {
         owner: WorkloadId,
     },
-    /// Creates a budget that allows the pods of `selector` to be evicted one at a time.
+    /// Creates a PodDisruptionBudget that allows the pods of `selector` to be evicted one at a time.
     AddBudget {
         key: ObjectKey,
         selector: String,
     },
-    /// Deletes a budget whose pods another budget already protects.
+    /// Deletes a PodDisruptionBudget whose pods are already protected by another budget.
     DeleteBudget {
         key: ObjectKey,
     },
-    /// Advice instead of a change that would be unsafe, or that only the user can determine.
+    /// Advice that is given instead of a change, if the change would be unsafe or needs the user's decision.
     Advice {
         text: AdviceText,
         object: String,
@@ -140,7 +140,8 @@ impl ProposedRemedy {
         })
     }
 
-    /// Whether both remedies change the same thing, so that the later one replaces the earlier.
+    /// Whether both remedies change the same setting, in which case the later remedy replaces the earlier
+    /// one.
     fn has_same_target(&self, other: &ProposedRemedy) -> bool {
         use ProposedRemedy::{Advice, Nodes, Quota};
         if let (Nodes { templates: left, .. }, Nodes { templates: right, .. }) = (self, other) {
@@ -242,10 +243,12 @@ pub(super) fn propose_quota_increases(
     requested.split(',').zip(used.split(',')).filter_map(raise).collect()
 }
 
-/// Whether a rolling update waits for an extra pod that cannot share a node with the old ones.
+/// Whether a rolling update is deadlocked because its surge pod cannot be scheduled on the same node as an
+/// old pod.
 fn is_surge_deadlocked(trial: &AskTrial, owner: &WorkloadId, shortage: &PodShortage) -> bool {
     let desired = survey::desired_replicas(owner, trial.committed_state()).unwrap_or(0);
-    // An applied manifest would overwrite the patched strategy.
+    // Return false if the experiment applies a manifest, because that would overwrite the remedy's patch of
+    // the update strategy.
     let applies =
         trial.script.steps.iter().any(|step| matches!(step.action, ScriptAction::Apply(_)));
     owner.0 == Kind::Deployment

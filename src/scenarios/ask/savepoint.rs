@@ -1,7 +1,8 @@
 //! Rolls a trial back without cloning it before every drain.
 //!
-//! A clone shares its state, but a drain writes to every node and to most caches, which are then copied. So
-//! only some savepoints are clones. The others are reached by replaying the steps since the last clone.
+//! Cloning is copy-on-write, but a drain modifies every node and most caches, so each clone is expensive.
+//! Therefore only some savepoints are clones (checkpoints). The others are restored by replaying the steps
+//! since the last checkpoint.
 
 use crate::kernel::{Digest, SimTime};
 

@@ -174,7 +174,7 @@ pub(super) fn build_patch_step(
     format!("kubectl({})", quote_ron_string(&command))
 }
 
-/// The node's GPUs, huge pages and other resources for which a node group has no field.
+/// Returns the node's GPUs, huge pages and other resources that have no dedicated field in a node group.
 pub(super) fn extended_resources(node: &Node) -> Vec<(&Str, i64)> {
     let all = node.status.capacity.iter().map(|(name, amount)| (name, amount.value()));
     all.filter(|(name, amount)| {
@@ -205,7 +205,8 @@ pub(super) fn format_node_group(
     let labels = template.metadata.labels.iter();
     let labels =
         labels.filter(|(key, _)| **key != LABEL_ZONE && !PER_NODE_LABELS.contains(&key.as_str()));
-    // Drivers of local volumes record the node's name in their own labels.
+    // Drop labels whose value is the node's name. Local volume drivers set such labels, and they must not be
+    // copied to new nodes.
     let labels = labels.filter(|(_, value)| **value != template.metadata.name);
     let labels = labels.map(|(key, value)| {
         let value =

@@ -55,8 +55,8 @@ pub(super) fn unschedulable_message(pod: &Pod) -> Option<&Str> {
     (is_pending && condition.reason == "Unschedulable").then_some(&condition.message)
 }
 
-/// Whether the pod is unschedulable, and its node selector or a volume names the node that it needs. No new node
-/// can take such a pod.
+/// Whether the pod is unschedulable and is pinned to a specific node by its node selector or a volume. Such a
+/// pod cannot be scheduled on a new node.
 pub(super) fn is_pinned_to_existing_node(pod: &Pod, model: &CommittedState) -> bool {
     let meta = &pod.metadata;
     let claims = pod.spec.volumes.iter().filter_map(|volume| volume.claim_of(&meta.name));
@@ -68,7 +68,8 @@ pub(super) fn is_pinned_to_existing_node(pod: &Pod, model: &CommittedState) -> b
     let is_local = |volume: &Arc<PersistentVolume>| {
         let nodes = super::survey::nodes(model).map(|node| &node.metadata);
         let mut near = nodes.filter(|node| volume.is_near(&node.name, &node.labels)).peekable();
-        // A copy of the node has all its labels, except those that contain its name.
+        // The volume is pinned if it would not match a copy of any of its nodes. A copy has all the node's
+        // labels, except those whose value is the node's name.
         near.peek().is_some()
             && near.all(|node| {
                 let named = node.labels.iter().filter(|(_, value)| **value == node.name);

@@ -90,7 +90,7 @@ pub struct AskInputs {
     pub texts: OrderedMap<String, String>,
     /// The manifest file names for the `fits` question.
     pub manifests: Vec<String>,
-    /// The sentence about subfolders whose manifests were not read.
+    /// A note that lists the subdirectories whose manifests were not read.
     pub skipped_folders: Option<String>,
     /// The names of the program catalog files.
     pub catalog: Vec<String>,

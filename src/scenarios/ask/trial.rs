@@ -26,7 +26,7 @@ pub(super) const MAX_WAIT: Span = Span::hours(2);
 /// Identifies what an expectation checks.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum ExpectationSubject {
-    /// A workload, a Service or a budget.
+    /// The expectation checks a workload, a Service or a PodDisruptionBudget.
     Workload(WorkloadId),
     /// The expectation checks a drain that the named object blocks.
     Blocker(String),

@@ -113,7 +113,8 @@ pub(super) fn find_caveats(catalog: &Catalog, manifests: &[&Manifest]) -> Vec<Ca
     collect_caveats(catalog, &entries.map(|entry| &entry.object).collect::<Vec<_>>(), manifests)
 }
 
-/// The caveats that these objects have as standalone manifests, except those that need their source text.
+/// Returns the caveats for these objects as if they were standalone manifests. Caveats that require the
+/// source text are omitted.
 #[doc(hidden)]
 pub fn find_object_caveats(catalog: &Catalog, objects: &[&Object]) -> Vec<Caveat> {
     collect_caveats(catalog, objects, &[])

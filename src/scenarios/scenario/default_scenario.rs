@@ -214,7 +214,8 @@ fn default_expectation(
     let meta = object.meta();
     let (namespace, name) = (meta.namespace.to_string(), meta.name.to_string());
     let predicate = if let Object::Service(service) = object {
-        // `kubectl create service externalname` writes a selector, which such a Service ignores.
+        // Skip ExternalName Services. They ignore their selector, although
+        // `kubectl create service externalname` sets a selector.
         let selects = !service.spec.selector.is_empty()
             && service.spec.kind != crate::api::service::ServiceType::ExternalName;
         let service = Spanned::bare(format!("{namespace}/{name}"));
@@ -337,7 +338,7 @@ fn job_can_finish(catalog: &Catalog, job: &Job, all: Option<&ObjectIndex<'_>>) -
     })
 }
 
-/// The Job, if `predicate` is the default expectation of one.
+/// If `predicate` is the default expectation for a Job, returns that Job.
 #[doc(hidden)]
 pub fn job_of_default_predicate(predicate: &Predicate) -> Option<&ObjectRef> {
     let Predicate::Any(parts) = predicate else { return None };

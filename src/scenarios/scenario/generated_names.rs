@@ -1,7 +1,8 @@
 //! Finds the generated names of pods and ReplicaSets that a scenario refers to.
 //!
-//! Such a name depends on the template's hash and on every object that was created earlier, so a stored file
-//! that has one must run under the rules that it was written with.
+//! A generated name depends on the template hash and on every object that was created earlier. A saved
+//! scenario that contains such a name must therefore run with the same naming behavior as when it was
+//! written.
 
 use std::fmt::Debug;
 
@@ -10,7 +11,7 @@ use crate::plan::Plan;
 
 /// The setting under which pod templates are defaulted and compared as in 0.2.0.
 pub const LEGACY_TEMPLATES: &str = "kube-apiserver.legacy-templates";
-/// The setting under which Helm's test hooks are left out and `generateName` gets a number.
+/// The setting that skips Helm test hooks and gives `generateName` objects a numeric suffix.
 pub(super) const ADAPT_CHARTS: &str = "kubeadm.adapt-charts";
 
 /// Source: kubernetes/apimachinery:pkg/util/rand/rand.go `alphanums`.
@@ -29,7 +30,8 @@ impl Plan {
 
 /// The words in a step or an expectation that end in a random suffix or a template hash.
 ///
-/// The debug form is searched, because any string may hold a name: a path, a command, a selector or a body.
+/// The value's `Debug` output is searched, because a name may appear in any string, such as a path, a
+/// command, a selector or a request body.
 pub fn find_generated_names(value: &dyn Debug) -> OrderedSet<String> {
     let text = format!("{value:?}").replace("%3D", "=");
     let words = text.split(|ch: char| !ch.is_ascii_alphanumeric() && ch != '-');

@@ -1,4 +1,5 @@
-//! Replaces references to manifests with their text, so that a session does not depend on files that change.
+//! Replaces manifest file references with the file contents, so that a saved session is not affected by later
+//! changes to those files.
 
 use crate::kernel::StableSort as _;
 
@@ -10,12 +11,13 @@ use super::source_from_arguments::{ScenarioSource, format_inline, reproduces_pla
 use super::steps::Action;
 use super::syntax_tree::spanned::Spanned;
 
-/// A part of the source and its new text.
+/// A span of the source and its replacement text.
 type Replacement = (Span, String);
 /// Returns the `inline(…)` value for a path.
 type Inliner<'i> = &'i dyn Fn(&str) -> Option<String>;
 
-/// Inlines the manifests and catalogue entries of a scenario. A cluster dump can be huge and stays a file.
+/// Inlines the manifests and catalogue entries of a scenario. A cluster dump is not inlined, because it can
+/// be very large.
 pub fn inline_scenario(
     source: ScenarioSource,
     plan: &Plan,

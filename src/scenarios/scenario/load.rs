@@ -178,7 +178,7 @@ struct ScenarioLoader<'s> {
     diagnostics: Diagnostics,
     /// Whether `--until` overrides the end time.
     shortened: bool,
-    /// Whether a hook was left out or a name was generated.
+    /// Whether a Helm hook was skipped or a name was generated from `generateName`.
     has_adapted_charts: bool,
     extras: ScenarioExtras<'s>,
     /// The imported cluster dump and its file names.

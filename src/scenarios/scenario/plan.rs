@@ -193,7 +193,7 @@ impl Plan {
         self.objects.iter().chain(later).chain(dump)
     }
 
-    /// The custom resources that `request` steps create, as those of a saved session do.
+    /// Returns the custom resources that `request` steps create. Saved sessions contain such steps.
     #[doc(hidden)]
     pub fn requested_custom_resources(&self) -> Vec<Object> {
         let created = |step: &PlannedStep| {
@@ -209,7 +209,8 @@ impl Plan {
             }
             let json: serde_json::Value = serde_json::from_str(&body.value).ok()?;
             let (api_version, name) = (json["apiVersion"].as_str()?, json["kind"].as_str()?);
-            // The table of types also has the request bodies that are not stored, such as access reviews.
+            // Skip built-in types. The schema table also lists types that are never stored, such as access
+            // reviews, which would otherwise be mistaken for custom resources.
             if Schema::built_in(api_version, name).is_some() {
                 return None;
             }

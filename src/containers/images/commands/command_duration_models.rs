@@ -113,7 +113,7 @@ const INFINITE_LOOP_MARKERS: &[&str] = &[
 /// The assumed run time of an inline script. Simplified: the real run time depends on the script.
 const INLINE_SCRIPT_TIME: Span = Span::secs(5);
 
-/// Whether a command may create files by itself, rather than through a shell redirection.
+/// Whether a command may create files directly, without a shell redirection.
 pub(super) fn may_create_files(argv: &[String]) -> bool {
     let name = argv.first().and_then(|path| path.rsplit('/').next()).unwrap_or_default();
     let has_output = || {
@@ -132,12 +132,12 @@ pub(super) fn may_create_files(argv: &[String]) -> bool {
         || INTERPRETERS.iter().any(|(program, ..)| *program == name)
 }
 
-/// Whether a command reports the result of a check in its exit code.
+/// Whether a command tests a condition and reports the result in its exit code.
 pub(super) fn is_check(name: &str) -> bool {
     contains_word(CHECK_COMMANDS, name)
 }
 
-/// Finds the command that a program such as `tini` runs, after its options and operands.
+/// Finds the command that a wrapper such as `tini` runs, by skipping the wrapper's options and operands.
 pub(super) fn wrapper(path: &str, arguments: &[Argument]) -> Option<Wrapper> {
     let name = path.rsplit('/').next().unwrap_or(path);
     let (_, operands) = WRAPPERS.iter().find(|(wrapper, _)| *wrapper == name)?;

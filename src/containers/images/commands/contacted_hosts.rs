@@ -1,4 +1,4 @@
-//! The servers that well-known clients need, and the Services that host names refer to.
+//! Determines which server a well-known client connects to, and which Service a host name refers to.
 
 use prova_shell::{NetworkRequest, RequiredRequest};
 
@@ -12,7 +12,8 @@ const DNS_TOOLS: &[(&str, &str)] = &[
     ("getent", "-s --service"),
     ("host", "-c -m -N -p -R -t -W"),
 ];
-/// Database clients: their names, host options, port options, default port, and exit code without a server.
+/// The known database clients. Each entry has the executable names, the host options, the port options, the
+/// default port, and the exit code if the server is unreachable.
 ///
 /// Source: the manuals of mongosh(1), mysql(1), pg_isready(1), psql(1) and redis-cli(1).
 const DATABASE_CLIENTS: [(&str, &str, &str, u16, i32); 5] = [
@@ -80,19 +81,19 @@ fn option_value<'a>(arguments: &'a [Argument], options: &str) -> Option<Option<&
     None
 }
 
-/// Whether a program needs a server.
+/// Whether a program is a known DNS or database client.
 pub(super) fn is_client(name: &str) -> bool {
     DNS_TOOLS.iter().any(|(tool, _)| *tool == name)
         || DATABASE_CLIENTS.iter().any(|(names, ..)| contains_word(names, name))
 }
 
-/// Where a client connects if its arguments name no host.
+/// The server that a client connects to if its arguments specify no host.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum DefaultServer {
     /// The server is unknown, because the image may configure a default.
     Unknown,
     Localhost,
-    /// The client connects to the default local socket, because no configuration file can name another one.
+    /// The client connects to the default local socket, because no configuration file overrides the path.
     LocalSocket,
 }
 
@@ -110,7 +111,8 @@ pub(super) fn ping_output(process: &Process<'_>, server: &crate::api::Container)
     (is_ping && process.name().ends_with("-cli")).then(|| output.to_owned())
 }
 
-/// Returns `None` unless the process is a known client, and `Some(None)` if its server is unknown.
+/// Returns the request that a known client must complete to succeed. Returns `None` if the process is not a
+/// known client, and `Some(None)` if its server is unknown.
 pub(super) fn required_request(
     process: &Process<'_>,
     default: DefaultServer,
@@ -128,7 +130,7 @@ pub(super) fn required_request(
         let host = positional_args(arguments, value_options).into_iter().find(is_host).flatten();
         let is_lookup =
             name != "getent" || arguments.iter().flatten().any(|word| word.contains("hosts"));
-        // `dig` succeeds whenever a server answers.
+        // `dig` succeeds whenever a DNS server responds, even if the name does not exist.
         let (needs_name, exit_code) = match name {
             "dig" => (false, 9),
             "getent" => (true, 2),
@@ -159,7 +161,10 @@ pub(super) fn required_request(
     }))
 }
 
-/// Source: postgresql.org/docs/current/libpq-envars.html. Simplified: a Unix socket counts as `localhost`.
+/// Returns the host and port that a database client connects to.
+///
+/// Simplified: a Unix socket is treated as `localhost`.
+/// Source: postgresql.org/docs/current/libpq-envars.html.
 fn database_address(
     process: &Process<'_>,
     (hosts, ports, default_port): (&str, &str, u16),
@@ -185,12 +190,12 @@ fn database_address(
         word.as_ref()
             .is_none_or(|word| word.contains("host=") || word.contains("port=") || word == "-s")
     });
-    // MySQL's clients find their socket in a configuration file.
+    // MySQL clients read the socket path from a configuration file, so the path may be unknown.
     let has_unknown_socket = default_port == 3306
         && (default != DefaultServer::LocalSocket
             || option_value(arguments, "-S --socket --defaults-file --defaults-extra-file")
                 .is_some());
-    // A connection string of libpq, such as `host=db port=5433`.
+    // Looks up a key in a libpq connection string, such as `host=db port=5433`.
     let keyword = |key: &str| {
         let mut pairs = arguments.iter().flatten().flat_map(|word| word.split_whitespace());
         pairs

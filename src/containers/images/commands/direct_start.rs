@@ -1,4 +1,5 @@
-//! The behavior of a container whose command needs no shell, and the catalogue's rules for any program's start.
+//! Predicts the behavior of a container whose command runs without a shell, and applies the catalogue's
+//! startup failure rules to any program.
 
 use crate::kernel::Span;
 
@@ -21,11 +22,11 @@ use super::{
     has_shared_pid_namespace,
 };
 
-/// The shell's exit code for a command that it does not find.
+/// The shell's exit code for "command not found".
 const NOT_FOUND: i32 = 127;
 
-/// The startup failure that the catalogue predicts for a program, if any. `is_prepared` means that an earlier
-/// program may have initialized its data.
+/// Returns the startup failure that the catalogue predicts for a program, if any. `is_prepared` is true if an
+/// earlier program may have initialized this program's data.
 pub(super) fn catalog_failure(
     fs: ContainerFs<'_>,
     environment: &Environment,
@@ -66,7 +67,8 @@ pub(super) fn direct_behavior(
     let words: Vec<Argument> = environment.expand_command(&words);
     let path = words.first().cloned().flatten().unwrap_or_else(|| "…".to_owned());
     if fs.lacks_executable(&path) {
-        // An entrypoint script starts, and then fails to find the executable.
+        // If the image has an entrypoint script, the container starts and the script exits with "command not
+        // found". Otherwise the container fails to start.
         let starts = container.command.is_empty() && has_entrypoint_script(catalog, container);
         let end = ProcessEnd::Exits(Span::ZERO, if starts { NOT_FOUND } else { NOT_STARTED });
         return Some(CommandBehavior { starts, ..behavior_with_end(end, true) });

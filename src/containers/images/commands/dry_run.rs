@@ -1,6 +1,6 @@
-//! Runs a command in the simulated shell without a cluster, to predict how it ends.
+//! Runs a command in the simulated shell without a cluster, to predict its duration and exit code.
 //!
-//! Simplified: the files of ConfigMaps, Secrets and shared volumes are unknown, and no server's response is known.
+//! Simplified: the files of ConfigMaps, Secrets and shared volumes are unknown, as are all server responses.
 
 use std::cell::Cell;
 
@@ -22,9 +22,9 @@ use super::image_defaults::is_always_restarted;
 use super::script_programs::{MAIN, ProgramHistory, ProgramRole, ScriptPrograms, StartedProgram};
 use super::{CommandBehavior, FileChanges, ProcessEnd, ServiceLookup, SigtermResponse};
 
-/// A command that has not ended after this many rounds is assumed to run forever.
+/// A command that has not exited after this many rounds (calls of `run_round`) is assumed to run forever.
 const MAX_ROUNDS: u32 = 1500;
-/// The number of rounds charged for one round of a busy loop.
+/// The number of rounds that one round of a busy loop uses up from the round limit.
 const BUSY_ROUND_COST: u32 = 800;
 /// The number of rounds after which the dry run stops in an endless loop, or after SIGTERM.
 const FEW_ROUNDS: u32 = 20;
@@ -54,7 +54,7 @@ struct DryRun<'a> {
     log: Vec<u8>,
 }
 
-/// The behavior of a container's script.
+/// Predicts the behavior of a container's script with a dry run.
 pub(super) fn run_command(
     image: ContainerImage<'_>,
     launch: &Launch,
@@ -86,7 +86,7 @@ pub(super) fn run_command(
     CommandBehavior { end, term, last_words, hangs_on, ..run.behavior }
 }
 
-/// Whether a script ends up waiting for a server of the catalogue, which never exits.
+/// Whether a script blocks forever, waiting for a server that is listed in the catalogue.
 pub(super) fn waits_for_server(image: ContainerImage<'_>, launch: &Launch) -> bool {
     let mut run = DryRun::new(image, launch, &|_| Some(true), ProcessTable::new());
     run.finish(MAX_ROUNDS);
@@ -95,7 +95,7 @@ pub(super) fn waits_for_server(image: ContainerImage<'_>, launch: &Launch) -> bo
         && run.servers.iter().any(|pid| run.table.is_program_running(*pid))
 }
 
-/// The duration and the exit code of a probe or hook.
+/// Predicts the duration and the exit code of an exec probe or lifecycle hook.
 pub(super) fn run_exec(
     image: ContainerImage<'_>,
     launch: &Launch,
@@ -202,8 +202,8 @@ impl<'a> DryRun<'a> {
             history: Cell::new(self.history),
             started: Cell::default(),
         };
-        // The date on which the real container runs is unknown, but elapsed time, as measured with
-        // `date +%s`, is known.
+        // The date on which the real container runs is unknown, but elapsed time is known. So detect whether
+        // the script measures elapsed time with `date +%s`.
         let measures_time = self.spawn.argv.iter().any(|word| word.contains("%s"));
         let progress = self.table.run(&mut Host {
             now: self.now.as_nanos(),
@@ -285,8 +285,7 @@ impl<'a> DryRun<'a> {
 
     fn depend_on(&mut self, subject: String) {
         self.behavior.is_sure = false;
-        // An empty subject means the body of a response, which is the only unknown value that has no named
-        // source.
+        // An empty subject refers to a response body, which is the only unknown value without a named source.
         self.behavior.hangs_on.get_or_insert(if subject.is_empty() {
             "response".to_owned()
         } else {
@@ -357,7 +356,7 @@ impl<'a> DryRun<'a> {
     }
 }
 
-/// The root file system, and a volume for each mount.
+/// Creates a volume for the root file system and for each volume mount.
 fn create_files(image: ContainerImage<'_>) -> (Vec<Volume>, Vec<Mount>) {
     let (fs, namespace) = (image.fs, image.pod.metadata.namespace.as_str());
     let namespace = if namespace.is_empty() { "default" } else { namespace };

@@ -13,7 +13,8 @@ use super::command_duration_models::Argument;
 use super::failures::service_env_conflicts;
 use super::service_env_vars::{self, ServiceLinks};
 
-/// A longer value is treated as unknown, so that references cannot multiply its size without bound.
+/// The maximum size of an environment variable's value. A longer value is treated as unknown, so that the
+/// expansion of variable references cannot use unbounded memory.
 const MAX_VALUE_BYTES: usize = 64 << 10;
 /// Longer hostnames are truncated.
 const MAX_HOSTNAME_LEN: usize = 63;

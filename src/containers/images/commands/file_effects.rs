@@ -1,4 +1,4 @@
-//! The file changes that a program that is not simulated may have made.
+//! Models the file changes that an unsimulated program may have made.
 
 use prova_shell::files::{Content, Inode, absolute_path};
 use prova_shell::{Files, ProgramCall, Volume};
@@ -6,8 +6,8 @@ use prova_shell::{Files, ProgramCall, Volume};
 /// Marks `path` and the directories below it as possibly having unknown entries, and adds the permissions in
 /// `mode` to them.
 ///
-/// If `fills_empty_files`, the bytes of an empty file become unknown: it is usually a log that was created for
-/// the program.
+/// If `fills_empty_files` is set, the contents of empty files are marked as unknown, because such a file is
+/// usually a log file that was created for the program.
 pub fn allow_unknown_files(volume: &mut Volume, path: &str, mode: u32, fills_empty_files: bool) {
     let before = volume.clone();
     for (rest, inode) in
@@ -54,7 +54,7 @@ pub(super) fn forget_edited_files(call: &ProgramCall<'_>, files: &mut Files<'_>,
             call.argv.iter().skip(1).map(|word| absolute_path(call.cwd, word)).collect();
         for path in paths {
             if files.read(&path).is_ok() {
-                // A file that is not writable stays as it is.
+                // Ignore write errors, because the program could not have changed a read-only file either.
                 files.write(&path, prova_shell::UNKNOWN_WORD.as_bytes(), now).unwrap_or_default();
             }
         }

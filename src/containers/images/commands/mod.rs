@@ -150,7 +150,7 @@ pub struct CommandBehavior {
 /// A timestamped log of the files that a command creates and removes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct FileChanges {
-    /// Each change as its path, its time and the new file, which is `None` if the file was removed.
+    /// The changes. Each is a path, a time and the new inode, which is `None` if the file was removed.
     changes: Vec<(String, Span, Option<prova_shell::files::Inode>)>,
     /// Whether a program may have created files that are not in `changes`.
     has_untracked: bool,
@@ -186,7 +186,8 @@ impl FileChanges {
     }
 }
 
-/// Predicts how a container's command ends; a script gets a dry run. `lookup` says whether a Service is reachable.
+/// Predicts the behavior of a container's command, using a dry run if the command is a script. `lookup`
+/// reports whether a Service is reachable.
 pub fn predict_behavior(
     catalog: &Catalog,
     container: (&PodSpec, ContainerIndex),
@@ -214,7 +215,7 @@ pub fn predict_behavior_with_links(
     Some(dry_run::run_command(image, &image.launch_with_links(fs.container, links), lookup))
 }
 
-/// Whether a container's script ends up waiting for a server of the catalogue.
+/// Whether a container's script blocks forever, waiting for a server that is listed in the catalogue.
 #[doc(hidden)]
 pub fn waits_for_server(catalog: &Catalog, spec: &PodSpec, index: ContainerIndex) -> bool {
     let pod = Pod { spec: spec.clone().into(), ..Pod::default() };
@@ -225,14 +226,15 @@ pub fn waits_for_server(catalog: &Catalog, spec: &PodSpec, index: ContainerIndex
     })
 }
 
-/// Whether the shell runs a container's command.
+/// Whether a container's command runs in the simulated shell.
 #[doc(hidden)]
 pub fn is_script(catalog: &Catalog, spec: &PodSpec, index: ContainerIndex) -> bool {
     ContainerFs::new(catalog, spec, index)
         .is_some_and(|fs| fs.main_program() == MainProgram::Script)
 }
 
-/// Whether a container gives the official nginx a configuration of its own, which the run reads.
+/// Whether a container runs the official nginx image with a custom configuration, which the simulation
+/// parses.
 #[doc(hidden)]
 pub fn has_nginx_configuration(catalog: &Catalog, container: &crate::api::Container) -> bool {
     crate::models::nginx::image_files::is_customized(container)
@@ -248,7 +250,7 @@ impl CommandBehavior {
     }
 }
 
-/// How many lines of the log a termination message may have.
+/// The maximum number of log lines in a termination message.
 /// Source: kubernetes/kubernetes:pkg/kubelet/container/runtime.go `MaxContainerTerminationMessageLogLines`.
 #[doc(hidden)]
 pub const MAX_MESSAGE_LINES: usize = 80;

@@ -1,4 +1,4 @@
-//! The `nginx` command as a process of the shell.
+//! Simulates the `nginx` command as a process in the simulated shell.
 
 use std::sync::Arc;
 
@@ -14,7 +14,7 @@ use super::failures::required_privileges::lacks_capability;
 use super::filesystem::container_filesystem::ContainerFs;
 use super::script_programs::{MAIN, ScriptPrograms, StartedProgram};
 
-/// How long a container's nginx takes to fail.
+/// The time until nginx exits if it fails to start.
 const TIME_TO_EXIT: Span = Span::millis(500);
 
 fn exit(exit_code: i32, error: String) -> ProgramBehavior {

@@ -22,23 +22,24 @@ pub(super) struct Process<'a> {
     /// Whether variables that are not in `variables` may be set.
     pub(super) has_more: bool,
     pub(super) has_stdin: bool,
-    /// Whether a file exists, if that is known.
+    /// Returns whether a file exists, or `None` if that is unknown.
     pub(super) has_file: &'a dyn Fn(&str) -> Option<bool>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Lifetime {
-    /// It exits after this duration. The exit code is `None` if it reports the result of a check.
+    /// The process exits after this duration. The exit code is `None` if it depends on a condition that the
+    /// command tests.
     Exits(Span, Option<i32>),
-    /// It exits at once with this code and this message.
+    /// The process exits immediately with this exit code and error message.
     Fails(i32, String),
-    /// It runs forever, and has no handler for SIGTERM.
+    /// The process runs forever, and has no SIGTERM handler.
     Forever(StressLoad),
-    /// It exits immediately and leaves a server running in the background.
+    /// The process exits immediately and leaves a server running in the background.
     Daemonizes,
-    /// Its lifetime is inferred from its position in the script and the container's role.
+    /// The lifetime is unknown. It is inferred from the position in the script and from `ProgramRole`.
     Unknown,
-    /// As `Unknown`, unless its configuration makes it a daemon.
+    /// Like `Unknown`, but the process may daemonize, depending on its configuration.
     MayDaemonize,
 }
 
@@ -47,7 +48,8 @@ impl Process<'_> {
         self.path.rsplit('/').next().unwrap_or(self.path)
     }
 
-    /// `None` if it does not listen, and `Some(None)` if its port is unknown.
+    /// Returns the port that the process listens on: `None` if it does not listen, and `Some(None)` if the
+    /// port is unknown.
     pub(super) fn port(&self, lifetime: &Lifetime) -> Option<Option<i32>> {
         let may_listen =
             matches!(lifetime, Lifetime::Daemonizes | Lifetime::Unknown | Lifetime::MayDaemonize);

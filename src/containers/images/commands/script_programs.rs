@@ -34,23 +34,23 @@ use super::image_defaults::{has_entrypoint_script, is_always_restarted, is_serve
 use super::process_model::{Lifetime, Process};
 use super::{ProcessEnd, StressLoad, has_shared_pid_namespace, service_env_vars};
 
-/// The session of a container's command.
+/// The ID of the shell session that runs the container's command.
 pub(super) const MAIN: Pid = 1;
-/// The assumed duration of an unknown program that is not the main one.
+/// The assumed duration of an unknown program that is not the container's main program.
 const SETUP_TIME: Span = Span::secs(1);
-/// The commands that look at other processes or signal them.
+/// The commands that inspect or signal other processes.
 const PROCESS_COMMANDS: &str = "fuser killall pgrep pidof pkill ps top";
 
 /// How a container's main program behaves if nothing else is known about it.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct ProgramRole {
-    /// `None` if it keeps running.
+    /// The time until the program exits, or `None` if it runs forever.
     pub runs_for: Option<Span>,
     pub stops_after: Span,
     pub stop_code: i32,
 }
 
-/// What the earlier programs of a container may have done.
+/// The possible side effects of the programs that ran earlier in a container.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct ProgramHistory {
     /// Whether an earlier program may have installed software or initialized data.
@@ -62,19 +62,20 @@ pub struct ProgramHistory {
 #[derive(Clone, Debug, Default)]
 pub struct StartedProgram {
     pub pid: Pid,
-    /// The lines for the container's log, if the program's own are known.
+    /// The lines that the program writes to the container's log, if they are known.
     pub log: Option<String>,
-    /// For an unknown program, the log notice that states what is assumed about it.
+    /// For an unknown program, a log notice that describes its assumed behavior.
     pub notice: Option<String>,
-    /// `None` if it does not listen, and `Some(None)` if its ports are unknown.
+    /// The ports that the program listens on: `None` if it does not listen, and `Some(None)` if they are
+    /// unknown.
     pub ports: Option<Option<Vec<i32>>>,
     pub load: StressLoad,
-    /// The container as it would be if the program were its command.
+    /// A copy of the container spec with this program as its command.
     pub container: Option<Arc<Container>>,
     pub nginx: Option<Arc<NginxConfig>>,
-    /// Whether it only gives the running nginx a new configuration.
+    /// Whether the program only reloads the configuration of the running nginx.
     pub is_reload: bool,
-    /// Whether the container's role decides how long it runs.
+    /// Whether this is the container's main program, whose duration is determined by `ProgramRole`.
     pub is_main: bool,
 }
 
@@ -84,7 +85,7 @@ pub struct ScriptPrograms<'a> {
     pub launch: &'a Spawn,
     pub role: ProgramRole,
     pub now: SimTime,
-    /// Whether a session is that of a probe, which is assumed to change nothing.
+    /// Returns whether a shell session belongs to a probe. Probes are assumed to have no side effects.
     pub is_probe: &'a dyn Fn(Pid) -> bool,
     pub history: Cell<ProgramHistory>,
     /// The programs whose start the shell will report with `Event::ProgramStarted`.
@@ -96,7 +97,8 @@ fn base_name(path: &str) -> &str {
 }
 
 impl ScriptPrograms<'_> {
-    /// Returns the behavior of a program, or `None` if it is unknown and the session may not assume it.
+    /// Returns the behavior of a program, or `None` if the program is unknown and the shell session does not
+    /// allow assumptions.
     pub fn model(&self, call: &ProgramCall<'_>, files: &mut Files<'_>) -> Option<ProgramBehavior> {
         let fs = self.image.fs;
         let is_program = matches!(call.reason, NotSimulated::Program(_));
@@ -158,7 +160,7 @@ impl ScriptPrograms<'_> {
         Some(self.announce(call, behavior, started))
     }
 
-    /// The pod's spec as it would be if the process were the container's command.
+    /// Returns a copy of the pod spec in which this process is the container's command.
     fn spec_for(&self, call: &ProgramCall<'_>, argv: &[String], uses_entrypoint: bool) -> PodSpec {
         let fs = self.image.fs;
         // Escape `$(`, so that the kubelet's variable expansion is not applied to the arguments a second
@@ -193,7 +195,8 @@ impl ScriptPrograms<'_> {
         fs: ContainerFs<'_>,
         environment: &Environment,
     ) -> Option<ProgramBehavior> {
-        // The files of a new disk, such as `lost+found`, are not simulated, and a script may have removed them.
+        // Skip failures caused by the initial files of a new volume, such as `lost+found`, if the script may
+        // have removed them. These files are not simulated, so their removal cannot be observed.
         let may_remove =
             self.launch.argv.iter().any(|word| word.contains("rm ") || word.ends_with(".sh"));
         let is_prepared =
@@ -304,8 +307,8 @@ impl ScriptPrograms<'_> {
 
     fn default_server(&self, call: &ProgramCall<'_>) -> DefaultServer {
         let fs = self.image.fs;
-        // If a server's image has no mounts and no earlier setup, its client can only use the default local
-        // socket.
+        // A client in a server's image uses the default local socket, unless a mount or an earlier program
+        // may have changed its configuration.
         let is_alone = fs.container.volume_mounts.is_empty()
             && !self.history.get().has_prepared
             && fs.program().runs.is_some();
@@ -389,7 +392,7 @@ impl ScriptPrograms<'_> {
             {
                 Some(Certainty::UnknownInput)
             }
-            // Listing a directory that exists succeeds, even if some of its entries are unknown.
+            // `ls` succeeds for an existing directory, even if some of the entries are unknown.
             NotSimulated::File(path) if name == "ls" && files.stat(path).is_ok() => {
                 Some(Certainty::Known)
             }
@@ -470,7 +473,7 @@ impl ScriptPrograms<'_> {
     }
 }
 
-/// The name and the signal of `killall -QUIT nginx`.
+/// Parses the process name and the signal from a command such as `killall -QUIT nginx`.
 fn signal_by_name(process: &Process<'_>) -> Option<(String, u8)> {
     contains_word("killall pkill", process.name()).then_some(())?;
     match process.arguments {

@@ -74,7 +74,7 @@ fn simple_commands_have_expected_duration_and_exit_code() {
         (vec!["tail", "-f", "/dev/null"], ProcessEnd::Never),
         (vec!["ping", "-c", "4", "10.0.0.1"], exits_after(3, 0)),
         (vec!["bash", "-ec", "false; sleep 9"], exits_after(0, 1)),
-        // BusyBox's `timeout` reports the signal.
+        // With BusyBox's `timeout`, the exit code is 143 (SIGTERM) rather than 124.
         (vec!["timeout", "3", "sleep", "9"], exits_after(3, 143)),
         (vec!["/app/server", "--port=80"], ProcessEnd::Unknown(Span::ZERO)),
         (vec!["tini", "--", "sleep", "2"], exits_after(2, 0)),

@@ -89,7 +89,7 @@ const SCHEMA1_IMAGES: &[(&str, &str, (u32, u32))] = &[
 const SCHEMA1_TAGS: &str = "pause:2.0 pause:3.0 redis:e2e redis:v1 stress:v1 ubuntu-slim:0.1";
 
 const DOCKER_HUB_HOSTS: [&str; 4] = ["", "docker.io", "index.docker.io", "registry-1.docker.io"];
-/// Docker Hub does not distinguish a missing repository from a private one.
+/// Docker Hub's error for a missing repository. It returns the same error for a private repository.
 const ACCESS_DENIED: &str = "pull access denied, repository does not exist or may require authorization: \
     server message: insufficient_scope: authorization failed";
 
@@ -118,7 +118,7 @@ fn split_reference(image: &str) -> (&str, &str, &str) {
     (host, repository.strip_prefix("library/").unwrap_or(repository), tag)
 }
 
-/// An image of Docker Hub without the parts that are implied: `nginx:1.27` for `docker.io/library/nginx:1.27`.
+/// Returns the short name of a Docker Hub image, such as `nginx:1.27` for `docker.io/library/nginx:1.27`.
 pub fn familiar_name(image: &str) -> &str {
     let name = ["docker.io/", "index.docker.io/"].iter().find_map(|host| image.strip_prefix(host));
     let name = name.unwrap_or(image);

@@ -1,14 +1,14 @@
-//! Recognizes references to popular images that cannot exist: misspelled names and invented tags.
+//! Detects invalid references to popular images: misspelled names and nonexistent tags.
 //!
-//! Simplified: any plausible version is assumed to exist, such as `nginx:1.91`, and so is any combination of
-//! known variants.
+//! Simplified: any plausible version, such as `nginx:1.91`, and any combination of known variants is assumed
+//! to exist.
 
 use super::{
     ACCESS_DENIED, DOCKER_HUB_HOSTS, MIN_TYPO_LENGTH, OFFICIAL_IMAGES, contains_word, is_typo_of,
     split_reference,
 };
 
-/// The name, the newest known major version, and the variants that only this image has.
+/// Each popular image's name, its newest known major version, and the tag variants that are specific to it.
 /// Source: github.com/docker-library/official-images:library.
 const POPULAR_IMAGES: [(&str, u32, &str); 20] = [
     ("alpine", 3, "edge"),
@@ -38,7 +38,7 @@ const POPULAR_IMAGES: [(&str, u32, &str); 20] = [
     ("ubuntu", 26, "devel rolling"),
 ];
 
-/// Release channels and base images, without their numbers.
+/// Tag variants that any image may have: release channels and base image names, without version numbers.
 /// Source: github.com/docker-library/official-images:library; the code names of Debian and Ubuntu.
 const COMMON_VARIANTS: &str = "a alpha alpine b beta debian latest lts ltsc nanoserver onbuild rc slim \
     stable ubuntu windowsservercore \
@@ -46,13 +46,14 @@ const COMMON_VARIANTS: &str = "a alpha alpine b beta debian latest lts ltsc nano
     precise trusty utopic vivid wily xenial yakkety zesty artful bionic cosmic disco eoan focal groovy \
     hirsute impish jammy kinetic lunar mantic noble oracular plucky questing resolute stonking";
 
-/// A tag that a tutorial uses because it does not exist.
+/// A nonexistent image tag that a Kubernetes tutorial uses to demonstrate a failed update.
 /// Source: kubernetes.io/docs/tutorials/kubernetes-basics/update/update-intro.
 const MISSING_TUTORIAL_IMAGE: &str = "gcr.io/google-samples/kubernetes-bootcamp:v10";
 
 /// How many major versions may have been released after the newest known one.
 const FUTURE_MAJOR_VERSIONS: u32 = 10;
-/// A project may switch to calendar versions, with two digits of the year or four: `mysql:26.7` followed 9.7.
+/// The years that are accepted as major versions, with two or four digits, because a project may switch to
+/// calendar versioning. For example, `mysql:26.7` followed 9.7.
 /// Source: github.com/docker-library/official-images:library/mysql.
 const CALENDAR_YEARS: std::ops::RangeInclusive<u32> = 2025..=2036;
 /// Snapshots are tagged with their date, such as `alpine:20250108`.

@@ -15,8 +15,8 @@ const DEFAULT_MEMORY: u64 = 48 << 20;
 /// Source: moby/moby:daemon/daemon_unix.go `linuxMinMemory`.
 const MIN_MEMORY: u64 = 6 << 20;
 
-/// Estimates a container's memory usage in bytes. Without a figure in the catalogue, it is half of the request, or else
-/// half of the limit.
+/// Estimates a container's memory usage in bytes. If the catalogue has no value, the estimate is half of the
+/// request, or half of the limit if there is no request.
 pub fn estimate_memory_bytes(catalog: &Catalog, container: &Container) -> u64 {
     let amount = |list: &ResourceList| {
         let bytes = list.get(&well_known_constants::MEMORY)?.value();

@@ -1,4 +1,4 @@
-//! The rules of the built-in signers, and the placeholder that they issue.
+//! The rules of the built-in signers, and the placeholder that they issue instead of a certificate.
 //!
 //! The simulation has no secret key. Its signer decides whether to issue a certificate and for how long, and
 //! the HTTP server replaces the placeholder with a signed certificate in responses.
@@ -26,7 +26,8 @@ pub fn usages(spec: &Value) -> Vec<&str> {
     spec["usages"].as_array().into_iter().flatten().filter_map(Value::as_str).collect()
 }
 
-/// Whether the signer in `spec` accepts the request, or why not. Returns `None` if the signer is not built in.
+/// Checks a request against the rules of the signer in `spec`. The error is the reason for the rejection.
+/// Returns `None` if the signer is not built in.
 pub fn check_request(spec: &Value) -> Option<Result<(), String>> {
     let bytes = decode_request(spec)?;
     let (request, usages) = (CertificateRequest::parse(&bytes)?, usages(spec));
@@ -80,7 +81,7 @@ fn check_kubelet_request(
     rules.iter().find(|(is_broken, _)| *is_broken).map_or(Ok(()), |(_, why)| Err((*why).to_owned()))
 }
 
-/// What a simulated signer stores in `status.certificate`.
+/// The placeholder that a simulated signer stores in `status.certificate`.
 ///
 /// Invariant: the placeholder is not valid PEM, so the REST layer rejects it if a client writes one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -105,8 +106,9 @@ impl CertificatePlaceholder {
     }
 }
 
-/// The expiry of a certificate that `prova serve` signed. Its `notAfter` is for clients, which use the wall
-/// clock, so the last eight bytes of its serial number hold the virtual time in nanoseconds.
+/// Returns the expiry, in virtual time, of a certificate that `prova serve` signed. It is stored in
+/// nanoseconds in the last eight bytes of the serial number, because `notAfter` must be in wall-clock time
+/// for clients.
 pub fn virtual_expiry(certificate: &[u8]) -> Option<SimTime> {
     let [body, _, _] = Der::first(certificate)?.fields()?;
     let serial = body.items()?.get(1)?.content;

@@ -23,7 +23,7 @@ pub struct Der<'a> {
 }
 
 impl<'a> Der<'a> {
-    /// The value at the start of `bytes`.
+    /// Parses the DER value at the start of `bytes`.
     pub fn first(bytes: &'a [u8]) -> Option<Der<'a>> {
         let (start, length) = match *bytes {
             [_, length @ 0..=0x7f, ..] => (2, usize::from(length)),
@@ -35,7 +35,7 @@ impl<'a> Der<'a> {
         Some(Der { tag: bytes[0], content: &encoded[start..], encoded })
     }
 
-    /// The values inside this one.
+    /// Parses the DER values that are nested in this value.
     pub fn items(self) -> Option<Vec<Der<'a>>> {
         let (mut rest, mut items) = (self.content, Vec::new());
         while !rest.is_empty() {
@@ -51,7 +51,7 @@ impl<'a> Der<'a> {
         self.items().filter(|_| self.tag == SEQUENCE)?.try_into().ok()
     }
 
-    /// In a list of attributes or extensions, the value for an object identifier.
+    /// Looks up the value for an object identifier in a list of attributes or extensions.
     pub fn find(self, identifier: &[u8]) -> Option<Der<'a>> {
         let mut entries = self.items()?.into_iter().filter_map(Der::items);
         entries.find(|entry| entry.first().is_some_and(|key| key.content == identifier))?.pop()
@@ -130,7 +130,7 @@ pub fn decode_pem_field(field: &Value, label: &str) -> Option<Vec<u8>> {
     decode(block.split_once(&format!("-----END {label}-----"))?.0)
 }
 
-/// The DER of the request in the `spec` of a CertificateSigningRequest.
+/// Decodes `spec.request` of a CertificateSigningRequest to DER bytes.
 pub fn decode_request(spec: &Value) -> Option<Vec<u8>> {
     decode_pem_field(&spec["request"], "CERTIFICATE REQUEST")
 }

@@ -49,7 +49,8 @@ impl ScalePaths {
         Some(LabelSelector { match_expressions, ..LabelSelector::default() })
     }
 
-    /// The object with another desired replica count, or `None` if the field is missing.
+    /// Returns a copy of the object with the desired replica count set to `replicas`, or `None` if the field
+    /// is missing.
     pub fn with_replicas(&self, object: &Object, replicas: i32) -> Option<Object> {
         let mut json = object.to_json();
         *json.pointer_mut(&self.pointer("specReplicasPath")?)? = replicas.into();

@@ -121,7 +121,8 @@ pub fn label_errors(labels: &Labels, before: Option<&Labels>) -> Vec<FieldError>
     if unchanged { Vec::new() } else { errors }
 }
 
-/// Whether an update changes an image or adds an ephemeral container. Only then is a pod checked again.
+/// Whether an update changes an image or adds an ephemeral container. Pod Security admission evaluates a pod
+/// again only for such updates.
 ///
 /// Source: `isSignificantPodUpdate`.
 pub fn has_image_changes(pod: &Pod, before: &Pod) -> bool {

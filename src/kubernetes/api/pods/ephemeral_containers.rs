@@ -1,7 +1,8 @@
 //! Ephemeral containers and their statuses, which are stored among a pod's unmodeled fields.
 //!
-//! A node works with an expanded pod, in which they follow the regular containers. They then have a container
-//! index, and start like any other container. An expanded pod is never stored.
+//! The kubelet works with an "expanded" pod, in which the ephemeral containers are appended to the regular
+//! containers. This gives them a container index, so they start like any other container. An expanded pod is
+//! never stored.
 
 use std::sync::Arc;
 
@@ -33,7 +34,7 @@ impl PodSpec {
         self.rest.set("ephemeralContainers", (!containers.is_empty()).then(|| containers.into()));
     }
 
-    /// `containers`, without the ephemeral containers of an expanded pod.
+    /// Returns `containers` without the ephemeral containers that are appended in an expanded pod.
     #[doc(hidden)]
     #[inline]
     pub fn regular_containers(&self) -> &[Container] {
@@ -64,7 +65,8 @@ impl PodSpec {
 }
 
 impl Pod {
-    /// Appends the ephemeral containers and their statuses to the regular ones, unless that is already done.
+    /// Appends the ephemeral containers and their statuses to the regular containers and statuses. Does
+    /// nothing if the pod is already expanded.
     #[doc(hidden)]
     pub fn expand_ephemeral_containers(mut self: Arc<Self>) -> Arc<Pod> {
         let is_expanded = self.spec.regular_containers().len() < self.spec.containers.len();

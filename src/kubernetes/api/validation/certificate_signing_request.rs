@@ -7,7 +7,7 @@ use crate::api::name_syntax::{dns1123_label_errors, dns1123_subdomain_errors};
 
 use super::{FieldError, indexed_items};
 
-/// Simplified: `spec.request` is parsed only in the requests of clients, by the REST layer.
+/// Simplified: `spec.request` is not parsed here. The REST layer parses it, and only for client requests.
 /// Source: kubernetes/kubernetes:pkg/apis/certificates/validation/validation.go.
 pub(super) fn check_certificate_request(object: &Unstructured, errors: &mut Vec<FieldError>) {
     if indexed_items(object.at("/spec/usages")).next().is_none() {

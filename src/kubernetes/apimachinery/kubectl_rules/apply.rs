@@ -25,7 +25,7 @@ pub fn create_patch(
     }
 }
 
-/// Returns the object that the API server makes of `live` and the patch from [`create_patch`].
+/// Returns the object that results when the API server applies the patch from [`create_patch`] to `live`.
 ///
 /// # Errors
 /// A list item lacks its merge key, or the API server would refuse the patch.

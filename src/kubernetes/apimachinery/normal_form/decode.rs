@@ -1,4 +1,4 @@
-//! Decodes the zero values that the stored types reject, such as `type: ""`, or cannot hold, such as
+//! Decodes the zero values that the stored types reject, such as `type: ""`, or cannot represent, such as
 //! `controller: false`.
 
 use prova_api::{Kind, Object, PodTemplateSpec, json_deserializer};
@@ -11,7 +11,7 @@ use crate::schema::builtin_type_table::BuiltinType;
 /// decoding.
 static ANY_OBJECT: BuiltinType = BuiltinType::Struct("core.v1.Namespace");
 
-/// Like [`Object::read`], but an optional field that is `""` or 0 counts as absent and so gets its default.
+/// Like [`Object::read`], but an optional field that is `""` or 0 is treated as absent and is defaulted.
 ///
 /// # Errors
 /// The JSON does not match `kind`.
@@ -50,8 +50,8 @@ fn remove_zero_scalars(shape: &BuiltinType, value: &mut Value) {
 /// Preserves the fields that are pointers in Go and were lost in decoding: those in `written` but not in
 /// `served`. They are added to the object's unmodeled fields.
 ///
-/// Simplified: the status, pod specs and lists are left out, because components rewrite them without regard
-/// to unmodeled fields. Owner references are included.
+/// Simplified: fields in the status, in pod specs and in lists other than `ownerReferences` are not
+/// preserved, because components rewrite those parts without updating the unmodeled fields.
 pub fn keep_lost_pointers(object: &mut Object, written: &Value, served: &Value) {
     let shape = shape_of(object.kind()).unwrap_or(&ANY_OBJECT);
     let fields = object.meta().rest.fields().map(|(name, value)| (name.clone(), value.clone()));

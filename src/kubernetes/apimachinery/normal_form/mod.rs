@@ -27,11 +27,12 @@ use crate::schema::{built_in_type, omitempty};
 static POD_TEMPLATE: BuiltinType = BuiltinType::Struct("core.v1.PodTemplateSpec");
 static RBAC_GROUP: LazyLock<Value> = LazyLock::new(|| "rbac.authorization.k8s.io".into());
 
-/// The pod template in a ControllerRevision, whose data has no type. `rollout undo` compares it with the
-/// served template of the workload.
+/// The path of the pod template in a ControllerRevision's untyped `data`. This template is normalized too,
+/// because `rollout undo` compares it with the workload's normalized template.
 const REVISION_TEMPLATE: &str = "/data/spec/template";
 
-/// Top-level fields that hold no desired state, and that the REST layer converts itself.
+/// The top-level fields that are not normalized here, because they contain no desired state and the REST
+/// layer converts them.
 const METADATA_AND_STATUS: &[&str] = &["metadata", "status"];
 
 /// Rewrites an object of the storage version into the normal form, except for its metadata and status.
@@ -45,7 +46,7 @@ pub fn normalize_object(kind: Kind, json: &mut Value) {
     }
 }
 
-/// Whether two ControllerRevisions hold the same pod template after both are converted to the normal form.
+/// Whether two ControllerRevisions contain the same pod template after both are converted to the normal form.
 pub fn is_same_revision_data(left: &Value, right: &Value) -> bool {
     is_equal(&POD_TEMPLATE, &left["spec"]["template"], &right["spec"]["template"])
 }
@@ -115,7 +116,7 @@ fn is_field_equal(owner: &BuiltinType, field: &StructField, sides: [(&Value, &Va
         && is_equal(&field.shape, left, right)
 }
 
-/// The value that the server puts in place of `value`, if any.
+/// Returns the default with which the API server replaces `value`, if any.
 ///
 /// Source: kubernetes/kubernetes:pkg/apis/core/v1/conversion.go `Convert_v1_PodSpec_To_core_PodSpec`;
 /// pkg/apis/rbac/v1/defaults.go `SetDefaults_Subject`.
@@ -135,7 +136,7 @@ fn applicable_default<'a>(
     is_unset(field, value).then_some(default)
 }
 
-/// Whether Go reads `value` like an absent field.
+/// Whether `value` is indistinguishable from an absent field after decoding into the Go type.
 fn is_unset(field: &StructField, value: &Value) -> bool {
     value.is_null()
         || omitempty::is_empty(value)

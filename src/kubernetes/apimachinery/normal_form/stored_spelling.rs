@@ -80,7 +80,8 @@ fn respell(
     }
 }
 
-/// Items are matched by name, or by position if they have none.
+/// Rewrites each list item against its stored counterpart, which is matched by name, or by index if the item
+/// has no name.
 fn respell_items(shape: &BuiltinType, items: &mut [Value], stored: &Value, scope: Scope) {
     let stored_items = stored.as_array().into_iter().flatten();
     let by_name: BTreeMap<_, _> =

@@ -146,7 +146,7 @@ impl StructField {
     }
 
     /// Whether the field is a pointer in Go, so that its zero value differs from an absent value. A field
-    /// without a protobuf number is assumed to be one, because its Go declaration is unknown.
+    /// without a protobuf number is assumed to be a pointer, because its Go declaration is unknown.
     pub(crate) fn is_pointer(&self) -> bool {
         self.numbers.is_empty() || self.has_marker("pointer")
     }

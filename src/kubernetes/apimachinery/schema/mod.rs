@@ -79,8 +79,9 @@ impl Schema {
         });
     }
 
-    /// Like [`Schema::visit_times`], but also passes the path. A list item appears in it by its `type`, `name`
-    /// or `key` if it has one, so that the path survives reordering: `/status/conditions/Ready/lastProbeTime`.
+    /// Like [`Schema::visit_times`], but also passes the field path. List items are identified by their
+    /// `type`, `name` or `key` if present, so that reordering does not change the path. An example is
+    /// `/status/conditions/Ready/lastProbeTime`.
     pub fn visit_times_with_paths(
         &self,
         object: &mut Value,

@@ -20,11 +20,11 @@ use super::FailOn;
 const FAILURE_REASONS: [&str; 2] = ["BackoffLimitExceeded", "PodFailurePolicy"];
 
 struct DamagedJob {
-    /// The Job, or its CronJob.
+    /// The Job, or the CronJob that owns it.
     workload: SurveyedWorkload,
     state: WorkloadImpact,
     cause: String,
-    /// A predicate that would hold without the damage.
+    /// A predicate that would be true if the Job had not been disrupted.
     condition: String,
 }
 
@@ -32,7 +32,8 @@ fn affected_workloads<'t>(
     trial: &'t AskTrial,
     nodes: &'t [Str],
 ) -> impl Iterator<Item = &'t SurveyedWorkload> {
-    // A PodDisruptionBudget may have prevented a pod's eviction from its node.
+    // A pod is affected only if its node was lost or it was actually evicted, because a PodDisruptionBudget
+    // may have blocked the eviction.
     let is_hit = move |pod: &Pod| {
         let (node, current) =
             (&pod.spec.node_name, trial.committed_state().get(Kind::Pod, &pod.metadata.key()));
@@ -45,7 +46,7 @@ fn affected_workloads<'t>(
     })
 }
 
-/// Finds the damage to the dump's Jobs that had a pod on `nodes`.
+/// Finds the Jobs in the dump that failed or cannot be rescheduled after losing a pod on `nodes`.
 fn find_damaged_jobs(study: &ClusterDumpStudy, trial: &AskTrial, nodes: &[Str]) -> Vec<DamagedJob> {
     let find_job = |key: ObjectKey| {
         study.snapshot().objects.iter().find(|job| job.kind() == Kind::Job && job.key() == key)
@@ -66,8 +67,8 @@ fn find_damaged_jobs(study: &ClusterDumpStudy, trial: &AskTrial, nodes: &[Str]) 
     damaged.collect()
 }
 
-/// Assesses a Job whose pod was stopped. The pod has not finished its work, even if the simulated program
-/// exits with 0 on SIGTERM.
+/// Determines the impact on a Job whose pod was terminated. The pod's work is treated as unfinished, even if
+/// the simulated program exits with 0 on SIGTERM.
 fn assess_last_attempt(
     trial: &AskTrial,
     workload: &SurveyedWorkload,
@@ -101,8 +102,8 @@ fn assess_job(
 ) -> Option<DamagedJob> {
     let (job, workload) = (format_object_ref(Kind::Job, key), workload.clone());
     for reason in FAILURE_REASONS {
-        // Check both: the Event remains after a Job with a TTL is deleted, and the condition is set while a
-        // pod is still terminating.
+        // Check both the Event and the Job condition. The Event remains after a Job with a TTL is deleted,
+        // and the condition is already set while a pod is still terminating.
         let condition = format!(
             "not(any([event(reason: \"{reason}\", about: {job}), \
              condition(of: {job}, kind: \"FailureTarget\", is: True, reason: \"{reason}\")]))"
@@ -124,8 +125,8 @@ fn assess_job(
     Some(DamagedJob { workload, state: WorkloadImpact::Degraded, cause, condition })
 }
 
-/// Builds a failing expectation for each damaged Job that makes the answer fail. By default a CronJob's
-/// failed Job does not, because the next run repeats its work.
+/// Builds a failing expectation for each disrupted Job. By default, a failed Job of a CronJob is skipped,
+/// because the next scheduled run repeats its work.
 pub(crate) fn build_expectations(
     study: &ClusterDumpStudy,
     trial: &AskTrial,
@@ -144,7 +145,7 @@ pub(crate) fn build_expectations(
     find_damaged_jobs(study, trial, nodes).into_iter().filter(decides).map(expectation).collect()
 }
 
-/// Adds a row for each damaged Job, and a note about the other pods on `nodes` that run to completion.
+/// Adds a result row for each disrupted Job, and a note about the other run-to-completion pods on `nodes`.
 pub(crate) fn record_jobs(
     study: &ClusterDumpStudy,
     trial: &AskTrial,

@@ -1,4 +1,5 @@
-//! Services and PodDisruptionBudgets that need more than one ready pod of each workload.
+//! Checks Services and PodDisruptionBudgets whose minimum number of ready pods is not already guaranteed by
+//! one ready pod per workload.
 
 use std::sync::Arc;
 
@@ -17,15 +18,15 @@ use super::{FailOn, roles};
 
 pub(crate) const KINDS: [Kind; 2] = [Kind::Service, Kind::PodDisruptionBudget];
 
-/// The pods that a Service or a budget selects, and how many of them must be ready.
+/// The pods that a Service or PodDisruptionBudget selects, and how many of them must be ready.
 pub(crate) struct PodGroup {
     pub(crate) id: WorkloadId,
     /// The serving pods before the experiment.
     pub(crate) pods: Vec<Arc<Pod>>,
     pub(crate) minimum: usize,
-    /// The workload, if the group consists of exactly its pods.
+    /// The owning workload, if the group consists of exactly that workload's pods.
     pub(crate) workload: Option<WorkloadId>,
-    /// Whether simulated controllers replace all the pods.
+    /// Whether every pod in the group has a simulated controller that would replace it.
     is_replaced: bool,
     /// Whether the minimum is only derived from `maxUnavailable`, which limits the rate of evictions.
     is_derived: bool,
@@ -40,8 +41,8 @@ fn selected_pods<'t>((kind, key): &WorkloadId, trial: &'t AskTrial) -> Vec<&'t P
     pods.map(|pod| &**pod).filter(|pod| budget.selects(pod)).collect()
 }
 
-/// Computes the number of healthy pods that a budget requires. Its status is not enough, because the status
-/// is stale if the disruption controller cannot read the scale of an operator's resource.
+/// Computes the number of healthy pods that a PodDisruptionBudget requires. Its status alone is unreliable,
+/// because it is stale if the disruption controller cannot read the scale of an operator's custom resource.
 ///
 /// Source: kubernetes/kubernetes:pkg/controller/disruption/disruption.go `getExpectedPodCount`.
 fn desired_healthy(budget: &PodDisruptionBudget, serving: usize) -> Option<usize> {
@@ -77,8 +78,8 @@ pub(crate) fn find_pod_groups(study: &ClusterDumpStudy, trial: &AskTrial) -> Vec
         });
         judged.clone().next()?;
         let whole = judged.find(|(workload, count)| *count == workload.serving.len());
-        // A background add-on is allowed to be down, so checking the workload does not cover its budget or a
-        // Service that it shares.
+        // The workload's own check normally guarantees one ready pod. A background add-on is allowed to be
+        // down, so its PodDisruptionBudget or a shared Service needs a separate check.
         let is_implied = whole.is_some_and(|entry| {
             Service::of(object).is_some_and(|service| roles::is_for_metrics(service))
                 || !roles::is_background_add_on(entry.0, trial.committed_state())
@@ -129,7 +130,7 @@ impl PodGroup {
         } else if let Some((kind, key)) = &self.workload {
             count(&format_object_ref(*kind, key))
         } else {
-            // `field` only tests for equality.
+            // List every acceptable value, because the `field` predicate only tests for equality.
             let values = (minimum..=2 * self.pods.len()).map(|value| {
                 format!("field(of: {object}, path: \"status.currentHealthy\", is: \"{value}\")")
             });
@@ -142,7 +143,8 @@ impl PodGroup {
         (subject, trial.format_expectation(operator, &condition, &note))
     }
 
-    /// Adds a row if the group fell below its minimum. Returns whether that breaks its expectation.
+    /// Adds a result row if the group fell below its minimum. Returns whether this violates the group's
+    /// expectation.
     pub(crate) fn record_impact(
         &self,
         trial: &AskTrial,

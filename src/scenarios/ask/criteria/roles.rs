@@ -13,7 +13,7 @@ const DATABASE_WORDS: &str = "cassandra clickhouse cockroach couchdb database el
 const DATABASE_PORTS: [u64; 10] = [1433, 1521, 2379, 3306, 5432, 5672, 6379, 9042, 9092, 27017];
 const CONTROLLER_WORDS: &str = "autoscaler cainjector controller controllers manager operator provisioner \
     scheduler velero";
-/// Words that identify a workload that is on the request path, whatever else its name contains.
+/// Words that identify a workload as being on the request path, regardless of the rest of its name.
 const DATA_PLANE_WORDS: &str = "coredns dns gateway ingress ingressgateway router traefik tunnel";
 
 /// Whether the name of the workload, or of its first image, contains one of `words`.
@@ -42,7 +42,8 @@ pub(crate) fn has_volume_claim(workload: &SurveyedWorkload) -> bool {
 
 /// Whether a container may write to a volume such as `hostPath` or `nfs`, which outlives the pod.
 ///
-/// Simplified: every source that Prova does not model counts, because the model cannot tell them apart.
+/// Simplified: every volume source that Prova does not model is included, because such sources cannot be
+/// distinguished from each other.
 pub(crate) fn has_writable_inline_volume(workload: &SurveyedWorkload) -> bool {
     workload.pods.iter().any(|pod| {
         let containers = pod.spec.containers.iter();
@@ -61,7 +62,7 @@ pub(crate) fn has_writable_inline_volume(workload: &SurveyedWorkload) -> bool {
     })
 }
 
-/// Whether one more replica would probably be a separate copy of the data.
+/// Whether the workload looks like a database, for which an added replica would have its own separate data.
 pub(crate) fn is_database(workload: &SurveyedWorkload) -> bool {
     let is_database_port = |port: &Value| {
         port["containerPort"].as_u64().is_some_and(|number| DATABASE_PORTS.contains(&number))
@@ -76,7 +77,7 @@ fn is_platform_namespace(workload: &SurveyedWorkload) -> bool {
     *namespace == NS_KUBE_SYSTEM || namespace.starts_with("openshift-")
 }
 
-/// Whether the workload looks like an operator or an add-on that runs once by design.
+/// Whether the workload looks like an operator or add-on that is designed to run with a single replica.
 pub(crate) fn is_single_add_on(workload: &SurveyedWorkload) -> bool {
     let is_system =
         is_platform_namespace(workload) || workload.owner.1.namespace.ends_with("-system");
@@ -87,8 +88,8 @@ pub(crate) fn is_single_add_on(workload: &SurveyedWorkload) -> bool {
             || has_word(workload, "autoscaler external operator"))
 }
 
-/// Whether the workload is a single add-on on which no Service depends, except for metrics. This decides
-/// verdicts, so it needs more evidence than [`is_single_add_on`].
+/// Whether the workload is a single-replica add-on that backs no Service except for metrics. The result
+/// affects verdicts, so the criteria are stricter than those of [`is_single_add_on`].
 pub(crate) fn is_background_add_on(workload: &SurveyedWorkload, model: &CommittedState) -> bool {
     is_single_add_on(workload)
         && (is_platform_namespace(workload) || has_word(workload, "operator"))

@@ -130,7 +130,7 @@ fn plan_upgrade(
 }
 
 impl Upgrade {
-    /// Drains every node, also after one that is stuck, so that one answer lists all blockers.
+    /// Drains every node, continuing after a stuck drain, so that a single answer lists all blockers.
     fn drain_nodes(
         &self,
         study: &ClusterDumpStudy,

@@ -31,7 +31,7 @@ use blockers::{BlockerDiagnosis, diagnose_drain};
 pub(super) struct StuckDrain {
     pub(super) node: Str,
     pub(super) started_at: SimTime,
-    /// Whether kubectl was still waiting, rather than giving up.
+    /// Whether kubectl was still retrying, rather than having exited with an error.
     pub(super) is_retrying: bool,
     diagnoses: Vec<BlockerDiagnosis>,
 }
@@ -107,7 +107,7 @@ fn drain_command(node: &str) -> String {
     format!("kubectl drain {node} ")
 }
 
-/// Runs `kubectl drain` until it ends or stops making progress, and returns its result if it has one.
+/// Runs `kubectl drain` until it exits or stops making progress. Returns its result if it exited.
 pub(super) fn run_drain(
     study: &ClusterDumpStudy,
     trial: &mut AskTrial,
@@ -137,8 +137,8 @@ pub(super) fn drain_node(
     let error = match run_drain(study, trial, node, None)? {
         Some(Ok(_)) => return Ok(None),
         Some(Err(error)) => {
-            // Wait until the cluster settles, because a budget that only waits for the pods of the previous
-            // node is not a blocker.
+            // Let the cluster settle before diagnosing. A PodDisruptionBudget that is only waiting for the
+            // previous node's replacement pods must not be reported as a blocker.
             trial.run_until_settled();
             Some(error)
         }
@@ -153,7 +153,7 @@ pub(super) fn evictable_pods<'m>(node: &Str, model: &'m CommittedState) -> Vec<&
     model.pods_on(node).filter(|pod| !is_daemon_or_static_pod(pod) && !pod.is_terminal()).collect()
 }
 
-/// The budgets that only select pods of operators whose workloads the user ignores.
+/// Returns the PodDisruptionBudgets that select only pods of custom resources that are listed in `--ignore`.
 fn waived_budgets(study: &ClusterDumpStudy) -> Vec<ObjectKey> {
     let Ok(model) = study.settled_trial(1).map(AskTrial::committed_state) else {
         return Vec::new();
@@ -174,7 +174,8 @@ fn waived_budgets(study: &ClusterDumpStudy) -> Vec<ObjectKey> {
         .collect()
 }
 
-/// Deletes the waived budgets. This models the ignored operators, which would keep their budgets satisfied.
+/// Deletes the PodDisruptionBudgets from `waived_budgets`, so that they do not block drains. On a real
+/// cluster, the ignored operators would keep them satisfied.
 pub(super) fn delete_waived_budgets(
     study: &ClusterDumpStudy,
     trial: &mut AskTrial,
@@ -197,7 +198,8 @@ fn keeps_serving_expectation(
 ) -> TrialExpectation {
     let mut condition = workload.any_ready_predicate();
     if workload.has_workload_object() {
-        // A terminating pod may still be Ready, but it gets no requests and its ReplicaSet does not count it.
+        // Exclude terminating pods. They may still be Ready, but they receive no traffic and their ReplicaSet
+        // does not count them.
         let owner = format_object_ref(workload.owner.0, &workload.owner.1);
         condition = format!("all([{condition}, ready(of: {owner}, replicas: 1)])");
     }
@@ -307,7 +309,7 @@ pub(super) fn explain_failure(
     merge_changes(&mut outcome.remedies, nodes);
 }
 
-/// Lists the Jobs that failed or are stranded, and the workloads that were temporarily down.
+/// Lists the Jobs that failed or cannot be rescheduled, and the workloads that were temporarily down.
 pub(super) fn describe_side_effects(outcome: &ExperimentOutcome, lang: Lang) -> Vec<String> {
     let mut stranded = outcome.objects_in_states(&[WorkloadImpact::Degraded]);
     stranded.retain(|name| {

@@ -53,7 +53,7 @@ struct FitExperiment {
     name: String,
     /// The files that have objects to apply.
     files: Vec<String>,
-    /// What the loader left out of the files or added to them.
+    /// Notes about the objects that the loader skipped or added.
     remarks: Vec<String>,
     objects: Vec<Object>,
     /// Placeholder objects, each with a name, for dependencies of the manifests that are missing from the
@@ -284,7 +284,8 @@ impl FitExperiment {
     }
 }
 
-/// The problem and its cause, if the workload is a single pod that found a node and then failed.
+/// Describes the problem and its cause if the workload is a standalone pod that was scheduled and then
+/// failed.
 fn describe_failed_pod(
     trial: &AskTrial,
     workload: &SurveyedWorkload,

@@ -54,7 +54,7 @@ struct WorkloadFootprint {
 struct NodeLossRisk {
     /// The number of workloads whose serving pods are all on this node.
     sole_host_count: usize,
-    /// The number of Services and budgets that fall below their minimum without this node.
+    /// The number of Services and PodDisruptionBudgets that fall below their minimum if this node is lost.
     broken_groups: usize,
     is_control_plane: bool,
     /// Whether the replacement for one of the node's pods could preempt another pod.
@@ -89,7 +89,8 @@ fn ask_for_all_nodes(study: &ClusterDumpStudy) -> Result<Vec<QuestionAnswer>, As
     let mut skipped = classes.split_off(limit.min(total));
     let mut losses: Vec<NodeLoss> = classes.into_iter().map(|(_, loss)| loss).collect();
     let mut answers = run_experiments(study, &losses, study.seed_count(1))?;
-    // Before reporting that any node can be lost safely, simulate every node class whose loss could fail.
+    // Before reporting that any node can be lost safely, simulate every class of nodes whose loss could make
+    // the experiment fail.
     if answers.iter().all(|answer| answer.outcome.status != VerdictStatus::Failed) {
         let risky: Vec<_>;
         (risky, skipped) = skipped.into_iter().partition(|(risk, _)| {

@@ -219,8 +219,8 @@ impl NodeLoss {
             trial.run_until_done_or_idle((QUIET_PERIOD, limit), &mut |_| false);
         }
         if let Some(initial) = initial {
-            // Only after the run is it known which Jobs fail and which pods a node autoscaler could save, so
-            // set the expectations again.
+            // Rebuild the expectations, because only the finished run shows which Jobs fail and which pods
+            // could be scheduled if a node autoscaler added nodes.
             let jobs = jobs::build_expectations(study, &trial, &names);
             trial.set_expectations(study, [build(&trial), jobs].concat())?;
             if study.options.fail_on == Some(FailOn::Outage) {

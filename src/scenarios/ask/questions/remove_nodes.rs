@@ -150,7 +150,7 @@ fn has_recovered(trial: &AskTrial, study: &ClusterDumpStudy) -> bool {
     }) && model.pods_on(&Str::new()).all(is_old)
 }
 
-/// Drains a node. The returned flag is true if all its pods were rescheduled, no Job was damaged, and there
+/// Drains a node. The returned flag is true if all its pods were rescheduled, no Job was disrupted, and there
 /// was no outage that `--fail-on` forbids.
 fn try_drain(
     study: &ClusterDumpStudy,
@@ -175,7 +175,7 @@ fn try_drain(
         return Ok((stuck, false));
     }
     if has_job_pods {
-        // A Job replaces its pod only after a back-off.
+        // Keep running for a while, because a Job replaces its pod only after a back-off delay.
         trial.run_for(QUIET_PERIOD);
     }
     let is_harmful = !jobs::build_expectations(study, trial, std::slice::from_ref(node)).is_empty()
@@ -184,7 +184,8 @@ fn try_drain(
     Ok((None, !is_harmful))
 }
 
-/// Drains a node, and undoes the drain unless the node can be removed. Returns whether it can.
+/// Drains a node, and rolls the drain back if the node cannot be removed. Returns whether the node can be
+/// removed.
 fn drain_or_roll_back(
     study: &ClusterDumpStudy,
     trial: &mut AskTrial,
@@ -208,7 +209,8 @@ fn has_had_outage(trial: &AskTrial) -> bool {
         .any(|record| record.first_down.is_some())
 }
 
-/// Finds a pod that is not judged but has no other node, and a predicate that would hold if it had one.
+/// Finds a pod that the verdict ignores but that was not rescheduled to another node after the drain. Also
+/// returns a predicate that would be true if the pod had been rescheduled.
 fn find_unmoved_pod(
     before: &AskTrial,
     after: &AskTrial,

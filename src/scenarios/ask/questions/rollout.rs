@@ -248,7 +248,8 @@ impl RolloutExperiment {
         outcome: &mut ExperimentOutcome,
         lang: Lang,
     ) -> ProposedRemedy {
-        // A patch of the template cannot reach the containers that admission injects.
+        // Use the workload's own template, because patching it cannot change containers that admission
+        // injects.
         let object = trial.committed_state().get(workload.owner.0, &workload.owner.1);
         let containers =
             object.and_then(Object::pod_spec).map(|spec| &*spec.containers).unwrap_or_default();

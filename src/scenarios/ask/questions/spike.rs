@@ -179,7 +179,8 @@ fn find_autoscaler(
     })
 }
 
-/// Names what scales the workload through a third-party controller, such as the autoscaler of its Rollout.
+/// Describes the object that scales the workload through a third-party controller, such as the
+/// HorizontalPodAutoscaler of its Rollout.
 fn describe_unsimulated_scaler(
     study: &ClusterDumpStudy,
     workload: &SurveyedWorkload,

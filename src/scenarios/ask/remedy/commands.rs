@@ -1,6 +1,7 @@
-//! The sentence and the kubectl command of each remedy.
+//! Builds the description and the kubectl command of each remedy.
 //!
-//! Invariant: the command that is shown is the one that the confirming run executed.
+//! Invariant: the displayed command is the same command that was executed in the run that verified the
+//! remedy.
 
 use serde_json::{Value, json};
 
@@ -16,18 +17,18 @@ use super::{NodeBlueprint, ProposedRemedy};
 /// How long a proposed preStop hook sleeps, in seconds.
 const PRE_STOP_SECONDS: u32 = 5;
 
-/// A change as a report shows it.
+/// A change, formatted for a report.
 #[derive(Clone, Debug)]
 pub struct SuggestedChange {
     /// The identifier in machine-readable output.
     pub kind: &'static str,
     pub text: String,
-    /// The changed object. Adding nodes has neither an object nor a command.
+    /// The object that is changed. A change that adds nodes has no object and no command.
     pub object: Option<String>,
     pub command: Option<String>,
 }
 
-/// Quotes a word for a POSIX shell, as a `kubectl` step does on every platform.
+/// Quotes a word for a POSIX shell. `kubectl` steps use POSIX quoting on every platform.
 fn quote(word: &str) -> String {
     if word.chars().all(|ch| ch.is_ascii_alphanumeric() || "-./=,".contains(ch)) {
         return word.to_owned();

@@ -28,8 +28,8 @@ fn workload_json(workload: &SurveyedWorkload, trial: &AskTrial) -> Value {
     object.map(Object::to_json).unwrap_or_default()
 }
 
-/// Proposes the change that prevents a workload from losing all its pods at once, either to the loss of one
-/// domain of `topology_key` or, without a key, to a drain.
+/// Proposes a change that prevents a workload from losing all its pods at once. With a `topology_key`, the
+/// change protects against the loss of one topology domain. Otherwise it protects against a drain.
 pub(crate) fn propose_redundancy(
     workload: &SurveyedWorkload,
     topology_key: Option<&'static str>,
@@ -71,7 +71,7 @@ fn oldest_minor_version(trial: &AskTrial) -> Option<u32> {
     trial.run.plan().cluster.snapshot.as_ref()?.objects.iter().filter_map(minor).min()
 }
 
-/// Why a change to a workload is unsafe, as the advice to give instead.
+/// If a change is unsafe for its workload, returns the advice to give instead.
 fn find_objection(change: &ProposedRemedy, trial: &AskTrial) -> Option<ProposedRemedy> {
     use ProposedRemedy::{AddSpread, PreStop, Replicas, Spread};
     let (Replicas { owner, .. }
@@ -135,7 +135,7 @@ pub(super) fn replace_if_unsafe(change: ProposedRemedy, trial: &AskTrial) -> Pro
     }
 }
 
-/// One line for each kind of advice, however many objects it concerns.
+/// Formats one line for each kind of advice, regardless of how many objects it applies to.
 pub(super) fn describe_advice(advice: &[ProposedRemedy], lang: Lang) -> Vec<String> {
     let mut objects: OrderedMap<AdviceText, Vec<&String>> = OrderedMap::new();
     let mut lines = Vec::new();

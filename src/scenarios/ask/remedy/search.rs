@@ -1,4 +1,4 @@
-//! Searches for a small set of changes with which a failed experiment passes.
+//! Searches for a small set of changes that makes a failed experiment pass.
 
 use crate::ask::answer::{Experiment, QuestionAnswer, RemedyResult, run_experiment, worst_outcome};
 use crate::ask::localize;
@@ -75,7 +75,8 @@ impl RemedySearch<'_> {
         Ok(RemedyResult::Partial { changes, trials, cured })
     }
 
-    /// Whether the changes take a workload down, either directly or by removing what protected it.
+    /// Whether the changes cause a workload outage, either directly or by removing a drain blocker that
+    /// protected the workload.
     fn is_harmful(&self, outcome: &ExperimentOutcome) -> bool {
         let states = [WorkloadImpact::Down, WorkloadImpact::Interrupted];
         let (before, after) =
@@ -90,7 +91,7 @@ impl RemedySearch<'_> {
         outcome.status == VerdictStatus::Passed && !self.is_harmful(outcome)
     }
 
-    /// The objects that no longer fail, provided that nothing got worse.
+    /// Returns the objects that no longer fail. The list is empty if the changes made anything worse.
     fn cured_objects(&self, outcome: &ExperimentOutcome) -> Vec<String> {
         let (before, after) = (self.original.failing_objects(), outcome.failing_objects());
         let is_safe = !self.is_harmful(outcome) && after.is_subset(&before);

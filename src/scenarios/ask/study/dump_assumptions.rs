@@ -1,4 +1,4 @@
-//! The assumptions that follow from what this dump contains and lacks.
+//! Derives assumptions from the objects that the cluster dump contains or lacks.
 
 use crate::api::{Kind, Object, PodSpec};
 use crate::ask::{format_names, localize, survey};
@@ -7,7 +7,7 @@ use crate::kernel::OrderedSet;
 use crate::ui_texts::Lang;
 use crate::ui_texts::ask::DumpText;
 
-/// The kinds that can change an answer about any cluster.
+/// The kinds that can affect an answer on any cluster, regardless of which features its pods use.
 const DECIDING_KINDS: [Kind; 9] = [
     Kind::Service,
     Kind::PodDisruptionBudget,
@@ -52,7 +52,7 @@ pub(super) fn describe_dump(snapshot: &InitialSnapshot, lang: Lang) -> Vec<Strin
     lines
 }
 
-/// The kinds that could matter to the dump's pods, and of which it has no object.
+/// Returns the kinds that could affect the dump's pods but are missing from the dump.
 fn missing_kinds(snapshot: &InitialSnapshot) -> Vec<&'static str> {
     let uses = |test: &dyn Fn(&PodSpec) -> bool| {
         snapshot.objects.iter().filter_map(Object::pod_spec).any(test)

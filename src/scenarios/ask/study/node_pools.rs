@@ -10,8 +10,9 @@ use crate::ask::shortage::required_label_keys;
 use crate::ask::survey::{is_control_plane, zone_of};
 use crate::kernel::{OrderedMap, OrderedSet};
 
-/// One worker of each pool in each zone. Nodes form a pool if they are equivalent for every pod of the dump:
-/// they have the same size, extended resources, taints and required labels.
+/// Returns one worker node from each pool in each zone, as a template for new nodes. Nodes belong to the same
+/// pool if they have the same size, extended resources and taints, and agree on the labels that the dump's
+/// pods require.
 pub(super) fn pool_templates(objects: &[Object]) -> Vec<&Arc<Node>> {
     let mut keys: OrderedSet<Str> =
         objects.iter().filter_map(Object::pod_spec).flat_map(required_label_keys).collect();
@@ -23,7 +24,8 @@ pub(super) fn pool_templates(objects: &[Object]) -> Vec<&Arc<Node>> {
             taints.map(|taint| (&taint.key, &taint.value, taint.effect.name())).collect();
         let labels: Vec<_> = keys.iter().map(|key| node.metadata.labels.get(key)).collect();
         let amount = |name: &Str| node.status.capacity.get(name).map_or(0, Quantity::value);
-        // Machines of one type report slightly different amounts of memory.
+        // Round memory down to whole GiB, because machines of the same type report slightly different
+        // amounts.
         let size = (amount(&CPU), amount(&MEMORY) >> 30, extended_resources(node));
         pools.entry((zone_of(node), taints, size, labels)).or_insert(node);
     }

@@ -11,7 +11,8 @@ use crate::kernel::StableSort as _;
 use crate::manifest::rules_match_create;
 
 impl Caveat {
-    /// The caveat for an object that was written without calling `webhook`, which has a URL.
+    /// Builds the caveat for an object that was admitted without calling `webhook`, because the webhook is
+    /// configured with `clientConfig.url`.
     #[doc(hidden)]
     pub fn uncalled_webhook(webhook: &str, kind: Kind, key: &ObjectKey) -> Caveat {
         Caveat::about(

@@ -1,8 +1,8 @@
 //! Caveats for custom resources whose controllers would create or scale pods, nodes or Secrets, and for
 //! the nodes with devices that a real cluster autoscaler would add.
 //!
-//! The catalogue predicts what a resource's controller does. This module finds the objects that this would
-//! affect.
+//! The catalogue predicts the effect of a resource's controller. This module finds the objects that would be
+//! affected.
 
 use serde_json::Value;
 
@@ -31,7 +31,7 @@ const NODES: &str = "custom node pool";
 const DEVICES: &str = "autoscaled devices";
 const SECRET: &str = "custom Secret source";
 
-/// The objects of a plan. In `all`, an applied object hides a dumped one of the same name.
+/// The objects of a plan. In `all`, an applied object replaces a dumped object with the same name.
 struct PlanObjects<'p> {
     applied: ObjectIndex<'p>,
     all: ObjectIndex<'p>,
@@ -96,7 +96,8 @@ impl<'p> PlanObjects<'p> {
         self.applied.find_by_name(object.kind(), (&meta.namespace, &meta.name)).is_some()
     }
 
-    /// The caveat about a resource's own pods, and one for each object that needs them.
+    /// Returns a caveat for the pods that the resource would create, and a caveat for each object that
+    /// depends on those pods.
     fn workload_caveats(&self, resource: &ActiveCustomResource<'_>) -> Vec<Caveat> {
         let source = resource.object;
         let is_dependent = |object: &&&Object| {
@@ -113,9 +114,10 @@ impl<'p> PlanObjects<'p> {
         [Caveat::new(source, WORKLOAD, CaveatKind::Waits)].into_iter().chain(dependents).collect()
     }
 
-    /// Whether a Service has no simulated pods and could select those of the resource.
+    /// Whether a Service selects no simulated pods but could select the pods that the resource would create.
     fn may_select(&self, service: &Service, resource: &ActiveCustomResource<'_>) -> bool {
-        // A controller may add labels to the template's, but it does not change them.
+        // Accept a selector key that the pod template lacks, because a controller may add labels. Reject a
+        // different value, because a controller does not change existing labels.
         let labels = &resource.spec["template"]["metadata"]["labels"];
         let mut selector = service.spec.selector.iter();
         selector.all(|(key, value)| {
@@ -156,8 +158,9 @@ impl<'p> PlanObjects<'p> {
             .collect()
     }
 
-    /// The custom resources that would create the Secrets and ConfigMaps that a workload lacks. Empty if any
-    /// of those would still be missing, because the workload would then fail on a real cluster too.
+    /// Returns the custom resources that would create a workload's missing Secrets and ConfigMaps. The result
+    /// is empty if any Secret or ConfigMap would still be missing, because the workload would then fail on a
+    /// real cluster too.
     fn config_sources(
         &self,
         workload: &Object,
@@ -270,7 +273,8 @@ pub fn find_unsimulated_scaler<'o>(
     Some((scaler, spec.get("maxReplicas").or(spec.get("maxReplicaCount")).and_then(Value::as_u64)))
 }
 
-/// Caveats for expectations that need more replicas than a workload has, where its scaler could add them.
+/// Returns caveats for expectations that require more replicas than a workload has, if an unsimulated
+/// autoscaler could add those replicas.
 fn scale_up_caveats(plan: &Plan, objects: &[&Object]) -> Vec<Caveat> {
     let is_custom = |object: &&Object| {
         matches!(object.kind(), Kind::Custom(_)) || custom_owner(object).is_some()
@@ -295,7 +299,8 @@ fn scale_up_caveats(plan: &Plan, objects: &[&Object]) -> Vec<Caveat> {
     predicates.filter_map(required_replicas).filter_map(caveat).collect()
 }
 
-/// Caveats for the workloads that claim devices, if the cluster autoscaler could add a node that has some.
+/// Returns caveats for workloads that request devices, if the cluster autoscaler could add a node with
+/// devices.
 fn device_caveats(plan: &Plan, objects: &[&Object]) -> Vec<Caveat> {
     let mut spares = plan.cluster.groups.iter().flat_map(|group| &group.spares);
     if spares.all(|node| node.devices.is_empty()) {
@@ -312,7 +317,8 @@ fn device_caveats(plan: &Plan, objects: &[&Object]) -> Vec<Caveat> {
     for workload in objects.iter().copied() {
         let Some(spec) = workload.pod_spec() else { continue };
         let containers = spec.init_containers.iter().chain(spec.containers.iter());
-        // An extended resource always has a limit.
+        // Checking the limits is enough, because a container that requests an extended resource must set a
+        // limit.
         let mut limits = containers.flat_map(|container| container.resources.limits.iter());
         if spec.rest.at("/resourceClaims/0").is_some()
             || limits.any(|(name, _)| is_device(name.as_str()))
@@ -333,7 +339,7 @@ fn required_replicas(predicate: &Predicate) -> Option<(&ObjectRef, u64)> {
     Some((&pods.of.as_ref()?.value, pods.at_least.or(pods.exactly)?))
 }
 
-/// The predicates of an expectation, without `all`, `any` and `not`.
+/// Returns the leaf predicates of an expectation, flattening `all`, `any` and `not`.
 fn leaf_predicates(expectation: &Expectation) -> Vec<&Predicate> {
     let mut stack = match expectation {
         Expectation::Always(check) | Expectation::Never(check) => vec![&check.that],
@@ -373,7 +379,8 @@ impl Caveat {
         if matches!(expectation, Expectation::Requests(_)) {
             return Some(failed && subject.kind == Kind::Service);
         }
-        // More pods write more Events, but cannot undo an Event that was awaited and has come.
+        // Additional pods would emit more Events, but that cannot affect an `eventually` expectation whose
+        // Event has already occurred.
         let has_come = !failed && matches!(expectation, Expectation::Eventually(_));
         let is_event_affected = |filter: &EventFilter| match &filter.about {
             Some(about) => self.field == DEVICES && about.value.kind == Kind::Node,
@@ -393,7 +400,8 @@ impl Caveat {
             let is_about_storage =
                 matches!(predicate, Predicate::Exists(args) if args.of.value == *subject);
             let counts_all_pods = matches!(predicate, Predicate::Pods(pods) if pods.of.is_none());
-            // The pods of a cluster-scoped resource may be in any namespace.
+            // The pods of a cluster-scoped resource may be in any namespace, so match them by name prefix
+            // only.
             let names_its_pods = subject.namespace.is_empty()
                 && matches!(predicate, Predicate::Pods(pods) if pods.of.as_ref().is_some_and(|of| of.value.name.starts_with(&subject.name)));
             let awaits_node = self.field == DEVICES

@@ -54,8 +54,8 @@ pub(crate) fn find_dump_caveats(plan: &Plan) -> Vec<Caveat> {
         {
             caveats.push(Caveat { client: Some((*client).to_owned()), ..caveat.clone() });
         }
-        // A preStop hook affects only the requests that its pod receives, so it needs only the caveats for
-        // clients.
+        // Omit the caveat for the workload itself if it is about a preStop hook. The hook affects only the
+        // requests that its pod receives, so the caveats for the clients are enough.
         caveats.extend((field != PRE_STOP).then_some(caveat));
     };
     for object in dumped().chain(applied()) {

@@ -6,7 +6,8 @@ use crate::images::container_index::ContainerIndex;
 use crate::images::rules::probe_port;
 use crate::images::{Catalog, shell};
 
-/// The field of each probe that asks for a closed port, an unknown path or the wrong protocol.
+/// Returns the field path of each probe that targets a closed port or an unknown path, or uses the wrong
+/// protocol.
 pub fn find_failing_probes(catalog: &Catalog, spec: &PodSpec) -> Vec<String> {
     let containers = || spec.init_containers.iter().chain(&*spec.containers);
     let is_closed = |port: i32| {

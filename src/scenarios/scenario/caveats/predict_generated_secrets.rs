@@ -97,7 +97,8 @@ pub(crate) fn generated_secrets(
     generated
 }
 
-/// The placeholders for the Secrets that programs among a running cluster's `objects` would generate.
+/// Returns placeholders for the Secrets that the programs in `objects` would generate. `objects` are the
+/// objects of a running cluster.
 #[doc(hidden)]
 pub fn missing_generated_secrets(
     catalog: &Catalog,

@@ -1,4 +1,4 @@
-//! Tests of the caveats about storage, and a helper for the tests of other caveats.
+//! Tests of the storage caveats, and a function that is shared with the tests of other caveats.
 
 use super::*;
 use crate::load::load_manifests;

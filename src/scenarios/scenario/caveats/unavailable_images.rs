@@ -1,7 +1,7 @@
 //! Caveats for images that public registries are known not to serve, in a run from a cluster dump.
 //!
-//! Such a pull fails on a new cluster. A dumped cluster may have a registry mirror, so there the result is
-//! inconclusive.
+//! Pulling such an image fails on a new cluster. The dumped cluster may have a registry mirror, so the result
+//! for a dump is inconclusive.
 
 use super::{Caveat, CaveatKind};
 use crate::api::{Kind, Object, Str};

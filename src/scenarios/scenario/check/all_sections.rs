@@ -308,7 +308,7 @@ fn check_capacity(scenario: &Scenario, manifests: &[&Manifest], check: &mut Scen
         used_pods += replicas;
         for container in spec.containers.iter() {
             let request = |name: &str| {
-                // A pod's request defaults to its limit.
+                // Fall back to the limit, because an unset request defaults to the limit.
                 container.resources.requests.get(name).or(container.resources.limits.get(name))
             };
             used_cpu +=

@@ -82,9 +82,9 @@ impl ScenarioChecker<'_> {
     }
 }
 
-/// Whether the command is invalid only because of how a key or value is written. Release 0.1.0 split the line
-/// at white space and took every word that did not start with `--` literally, and its scenarios must still
-/// load.
+/// Whether the command is invalid only because of the syntax of a key or value. Such commands are accepted so
+/// that scenarios from release 0.1.0 still load. That release split the line at whitespace and treated every
+/// word that did not start with `--` as a literal.
 fn has_legacy_operand(command: &str) -> bool {
     let words = command.trim().trim_start_matches("etcdctl ").split_whitespace();
     let (flags, words): (Vec<&str>, Vec<&str>) = words.partition(|word| word.starts_with("--"));

@@ -1,13 +1,13 @@
-//! Leaves out the admission checks that depend on something outside the dump. In the simulation they would
-//! fail for every pod, although the dumped cluster admits pods.
+//! Removes the admission checks that depend on something outside the dump. In the simulation they would
+//! reject every pod, although the real cluster admits pods.
 
 use serde_json::Value as Json;
 
 use crate::api::{Kind, Object, ObjectKey, Resource as _, Service};
 use crate::kernel::OrderedSet;
 
-/// Removes the webhooks that no pod of the cluster serves, such as those of a managed control plane, and the
-/// policies whose parameters were not dumped. Returns their names.
+/// Removes the webhooks that are not backed by a pod in the cluster, such as those of a managed control
+/// plane, and the admission policies whose parameters were not dumped. Returns their names.
 pub(super) fn remove_external_checks(
     objects: &mut Vec<Object>,
     kinds: &OrderedSet<Kind>,

@@ -41,8 +41,8 @@ impl FieldFiller {
         }
     }
 
-    /// Gives a pod a unique IP address if an anonymizer has masked it. With the same mask for all addresses,
-    /// all pods would be one endpoint.
+    /// Assigns a pod a unique IP address if an anonymizer has masked it. Otherwise all pods would have the
+    /// same address and be merged into one endpoint.
     fn replace_masked_address(&mut self, pod: &mut Json) {
         let is_masked =
             |ip: &str| !ip.chars().all(|ch| ch.is_ascii_hexdigit() || ".:".contains(ch));
@@ -71,7 +71,7 @@ impl FieldFiller {
     }
 }
 
-/// Old kubelets do not name the Node as the owner of a mirror pod.
+/// Sets the Node as the owner of a mirror pod, because old kubelets do not set this owner reference.
 fn add_mirror_pod_owner(pod: &mut Json) {
     let node = &pod["spec"]["nodeName"];
     if node.is_string() && pod["metadata"]["annotations"]["kubernetes.io/config.mirror"].is_string()

@@ -1,5 +1,5 @@
-//! Infers what admission does to new pods from the workloads of a dump. The newest pod of a workload shows the
-//! current behavior.
+//! Infers from the workloads in a dump how admission mutates or rejects new pods. The newest pod of each
+//! workload is used, because it reflects the current admission configuration.
 
 use std::sync::Arc;
 
@@ -9,12 +9,13 @@ use crate::kernel::{OrderedMap, OrderedSet, StableSort as _};
 
 use super::pod_template_diff::diff_pod_and_template;
 
-/// The fields whose changes depend on the workload, even if all workloads of a namespace have the same ones.
+/// The fields whose mutations are treated as specific to a workload, even if all workloads in a namespace
+/// have the same mutations.
 const WORKLOAD_FIELDS: [&str; 5] =
     ["labels", "readinessGates", "resources", "topologySpreadConstraints", "hostNetwork"];
 
-/// Substrings of the messages with which pods are rejected. If the dump contains the kind next to one, that
-/// rejection is simulated instead of copied.
+/// Substrings of admission rejection messages, each with the kind that causes the rejection. If the dump
+/// contains that kind, the rejection is simulated instead of being copied from the dump.
 const REJECTIONS: [(&str, Option<Kind>); 6] = [
     ("denied the request", None),
     ("security context constraint", None),
@@ -32,7 +33,7 @@ struct Sample {
     workload: (Kind, ObjectKey),
     created: Option<Time>,
     edits: Vec<PodEdit>,
-    /// The injection requests of the template and the namespace.
+    /// The sidecar injections that the pod template and the namespace request.
     requests: OrderedSet<String>,
     /// Whether the template neither requests injection nor opts out of it.
     is_typical: bool,
@@ -44,7 +45,7 @@ impl Sample {
     }
 }
 
-/// `kinds` are the kinds that the dump itself contains.
+/// Infers the mutations that admission applies to new pods. `kinds` are the kinds that the dump contains.
 pub(super) fn infer_mutations(objects: &[Object], kinds: &OrderedSet<Kind>) -> ObservedMutations {
     let templated = objects.iter().filter(|object| object.template().is_some());
     let controllers: OrderedMap<Uid, &Object> =
@@ -101,7 +102,8 @@ fn take_sample(
         let PodEdit::Set { path, to, .. } = edit else { return true };
         let value = Str::from(to.as_str().unwrap_or_default());
         match (edit.field(), path.last()) {
-            // A label that only some pods have, such as a leader's, was set later.
+            // Keep a label only if all pods have it. A label on only some pods, such as a leader label, was
+            // set after admission.
             ("labels", Some(key)) => {
                 pods.iter().all(|(pod, _)| pod.metadata.labels.get(key) == Some(&value))
             }
@@ -158,8 +160,8 @@ fn generalize(mut samples: Vec<Sample>, mutations: &mut ObservedMutations) {
         });
     }
     for sample in samples {
-        // A pod without a sidecar counts as exempt from injection only if it is newer than the pods that have
-        // one. An older pod may have been created before injection was enabled.
+        // A pod without a sidecar is treated as exempt from injection only if it is newer than the pods with
+        // a sidecar. An older pod may have been created before injection was enabled.
         let has_sidecar = sample.added_containers().next().is_some();
         let is_reflected = |request: &String| {
             has_sidecar || injected_since.get(request).is_none_or(|at| *at < sample.created)

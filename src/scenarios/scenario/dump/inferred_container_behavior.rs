@@ -103,7 +103,7 @@ impl BehaviorCollector {
     }
 }
 
-/// Whether the pod has been unready for longer than a start takes.
+/// Whether the pod has been unready for longer than a normal startup takes.
 fn is_long_unready(pod: &Json, dumped_at: u64) -> bool {
     let mut conditions = pod["status"]["conditions"].as_array().into_iter().flatten();
     let ready = conditions.find(|condition| condition["type"] == "Ready");
@@ -142,7 +142,8 @@ fn infer_behavior(pod: &Json, status: &Json, dumped_at: u64) -> Option<AppModelO
     if value_at(status, &["state", "running"]).is_some_and(Json::is_object) {
         let since = timestamp_at(status, &["state", "running", "startedAt"]).unwrap_or_default();
         let ready = status.get("ready").and_then(Json::as_bool) == Some(true);
-        // A crash-looping container may be dumped during one of its short runs.
+        // Treat a container as failing if it has restarted and its pod has long been unready, because a
+        // crash-looping container may have been running when the dump was taken.
         let keeps_failing =
             status["restartCount"].as_u64() > Some(0) && is_long_unready(pod, dumped_at);
         let stuck =

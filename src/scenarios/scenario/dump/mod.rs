@@ -203,8 +203,8 @@ pub(crate) fn read_dump(
     DumpImport { dump, redacted_files, files_to_apply }
 }
 
-/// Whether an object is the metrics server's Deployment that `prova serve` derives. It has no pod, and none
-/// must be created for it.
+/// Whether an object is the metrics-server Deployment that `prova serve` synthesizes. That Deployment has no
+/// pods, and the simulation must not create pods for it.
 fn is_simulated_metrics_server(object: &Object) -> bool {
     let uid = Uid::new(fnv::hash_64("/registry/deployments/kube-system/metrics-server"));
     object.meta().uid == uid && object.key() == ObjectKey::new("kube-system", "metrics-server")

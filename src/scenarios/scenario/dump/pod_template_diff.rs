@@ -1,7 +1,7 @@
-//! The difference between a pod and its controller's template, in the fields that decide where it runs, whether
-//! it is admitted, and when it is ready.
+//! Compares a pod with its controller's template, in the fields that affect scheduling, admission and
+//! readiness.
 //!
-//! Simplified: injected volumes and environment variables, and rewritten images and probes, are left out.
+//! Simplified: injected volumes and environment variables, and rewritten images and probes, are ignored.
 
 use std::sync::Arc;
 
@@ -36,7 +36,8 @@ pub(super) fn diff_pod_and_template(pod: &Arc<Pod>, controller: &Object) -> Vec<
     let to_json = |spec, labels| {
         let mut object = Object::from(Pod { spec, ..Pod::default() });
         object.meta_mut().labels = labels;
-        // Pods have defaults that templates lack, such as requests that equal the limits.
+        // Apply the pod defaults before comparing, because templates lack them. For example, a pod's requests
+        // default to its limits.
         object.complete();
         object.to_json()
     };
@@ -59,7 +60,8 @@ pub(super) fn diff_pod_and_template(pod: &Arc<Pod>, controller: &Object) -> Vec<
             .map(|key| vec!["metadata", "labels", key]),
     );
     for key in keys(&after["spec"]["affinity"]) {
-        // The DaemonSet controller pins each pod to its node, and the API server expands `matchLabelKeys`.
+        // Ignore differences that do not come from admission: the DaemonSet controller pins each pod to its
+        // node, and the API server expands `matchLabelKeys`.
         let is_rewritten = is_daemon && key == "nodeAffinity"
             || before["spec"]["affinity"][key].to_string().contains("matchLabelKeys");
         paths.extend((!is_rewritten).then(|| vec!["spec", "affinity", key]));

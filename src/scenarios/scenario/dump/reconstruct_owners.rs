@@ -1,5 +1,5 @@
-//! Reconstructs the controllers that a dump omits from their pods. A support bundle may have no DaemonSets, and
-//! `kubectl cluster-info dump` has no StatefulSets or Jobs.
+//! Reconstructs controllers that are missing from a dump, based on their pods. For example, a support bundle
+//! may have no DaemonSets, and `kubectl cluster-info dump` has no StatefulSets or Jobs.
 
 use std::sync::Arc;
 
@@ -76,7 +76,8 @@ fn build_controller(
         .retain(|field, _| field != "nodeName" && field != "ephemeralContainers");
     let active =
         pods.iter().filter(|pod| !pod.is_terminal() && !pod.metadata.is_terminating()).count();
-    // With pods of several revisions, the controller would start an update that the dump does not show.
+    // Use the `OnDelete` strategy if the pods have different revisions. Otherwise the controller would start
+    // a rolling update that the dump does not show.
     let is_rolled_out = newest
         .metadata
         .labels

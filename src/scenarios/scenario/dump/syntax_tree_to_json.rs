@@ -50,8 +50,8 @@ fn field_mut<'n>(node: &'n mut SyntaxNode, name: &str) -> Option<&'n mut Value> 
     entries.iter_mut().find(|entry| entry.key == name).map(|entry| &mut entry.value.value)
 }
 
-/// The kind that a support bundle stores under this path, such as `nodes.json` or `pods/shop.json`. Secrets are
-/// left out, because they are redacted only if they state their kind.
+/// Infers the kind from a file path in a support bundle, such as `nodes.json` or `pods/shop.json`. Never
+/// returns Secret, because a Secret is redacted only if it has an explicit `kind` field.
 pub(super) fn kind_from_path(path: &str) -> Option<Kind> {
     let (stem, _) = path.rsplit_once('.')?;
     let kinds = stem.rsplit('/').take(2).filter_map(|part| {
@@ -67,7 +67,8 @@ pub(super) fn kind_from_path(path: &str) -> Option<Kind> {
     kinds.last().filter(|kind| *kind != Kind::Secret)
 }
 
-/// Collects the objects in a document. The items of a plain array are of `kind` unless they state another.
+/// Collects the objects in a document. In a plain array, `kind` is the default for items that have no `kind`
+/// field.
 pub(super) fn collect_document(
     root: &mut SyntaxNode,
     kind: Option<Kind>,
@@ -80,7 +81,7 @@ pub(super) fn collect_document(
         .for_each(|item| collect_list_item((version, &format!("{name}List")), item, out));
 }
 
-/// Collects a single object, or those of a list.
+/// Collects a single object, or the items of a list.
 fn collect_objects(root: &mut SyntaxNode, out: &mut Vec<RawObject>) {
     let [version, kind] =
         ["apiVersion", "kind"].map(|field| str_at(root, &[field]).unwrap_or_default().to_owned());

@@ -4,11 +4,12 @@
 const LOG_START: &str = "==== START logs for ";
 const LOG_END: &str = "==== END logs for ";
 const CLOSING_LINE: &str = "Cluster info dumped to ";
-/// What a support bundle has in place of an address or a password. Unquoted, YAML would read it as an alias.
+/// The mask that replaces addresses and passwords in a support bundle. If it is unquoted, YAML parses it as
+/// an alias.
 const MASK: &str = "***HIDDEN***";
 
 /// Removes the container logs of `kubectl cluster-info dump`, separates YAML lists that were appended to one
-/// file, and makes masked values parsable. Returns `None` if the text needs none of this.
+/// file, and makes masked values parsable. Returns `None` if the text needs no changes.
 pub(super) fn extract_documents(text: &str) -> Option<String> {
     let signs = [LOG_START, CLOSING_LINE, MASK, "\"\"\napiVersion:", "\"\"\r\napiVersion:"];
     if !signs.iter().any(|part| text.contains(part)) {

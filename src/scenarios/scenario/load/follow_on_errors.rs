@@ -1,7 +1,7 @@
 //! Removes the errors that are only consequences of another error.
 //!
-//! Loading goes on after a value that cannot be read, so that one run reports every mistake. The value is then
-//! missing, and later checks must not report that as a second mistake.
+//! Loading continues after an invalid value, so that all errors are reported at once. The invalid value is
+//! dropped, and later checks must not report its absence as a second error.
 
 use super::common_mistake_hints::text_argument;
 use crate::diagnostic::{Diagnostic, Severity};
@@ -94,7 +94,7 @@ fn is_garbled_by_quote(error: &Diagnostic, text: &str, quote: usize) -> bool {
     error.code == &ron_syntax::RON_UNCLOSED || (start..=end).contains(&error.place.span.start)
 }
 
-/// Whether `error` is about the `99` of `99,9`.
+/// Whether `error` refers to the integer part of a number with a decimal comma, such as the `99` in `99,9`.
 fn is_part_of_decimal_comma(error: &Diagnostic, cause: &Diagnostic, text: &str) -> bool {
     let between = text.get(error.place.span.end..cause.place.span.start);
     cause.code == &ron_syntax::RON_MIXED && between == Some(",")

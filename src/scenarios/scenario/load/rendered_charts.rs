@@ -1,5 +1,5 @@
-//! Prepares manifests that were written for Helm or for a cluster with add-ons: leaves out hooks, generates
-//! names and assumes CustomResourceDefinitions.
+//! Prepares manifests that were written for Helm or for a cluster with add-ons: skips Helm hooks, generates
+//! names and adds missing CustomResourceDefinitions.
 
 use serde_json::{Value, json};
 
@@ -17,7 +17,7 @@ use crate::settings;
 use crate::simulation_texts::diagnostics::charts;
 
 const HOOK_ANNOTATION: &str = "helm.sh/hook";
-/// The hooks that neither an installation nor an upgrade runs. `test-failure` is from Helm 2.
+/// The Helm hooks that run neither on install nor on upgrade. `test-failure` is from Helm 2.
 ///
 /// Source: helm/helm:pkg/releaseutil/manifest_sorter.go `events`.
 const OTHER_HOOKS: [&str; 7] = [
@@ -35,7 +35,7 @@ const MAX_PREFIX_LENGTH: usize = 58;
 type StepManifests = OrderedMap<usize, Vec<Manifest>>;
 
 impl ScenarioLoader<'_> {
-    /// Turns the loaded manifests into those that are applied.
+    /// Adapts the loaded manifests before they are applied.
     pub(super) fn prepare_manifests(
         &mut self,
         (first, later): (&mut Vec<Manifest>, &mut StepManifests),
@@ -43,8 +43,8 @@ impl ScenarioLoader<'_> {
         overrides: &Overrides,
     ) {
         let cluster = scenario.map(|scenario| &scenario.cluster);
-        // Do not adapt the manifests of a recorded step, which must apply the same objects as in its live
-        // session. Its time is not a whole number of microseconds, which identifies it.
+        // Do not adapt the manifests of a recorded step, which must apply the same objects as in the live
+        // session. A recorded step is recognized by its time, which is not a whole number of microseconds.
         let is_planned = |index: usize| {
             let step = scenario.and_then(|scenario| scenario.steps.get(index));
             step.is_some_and(|step| step.at.value.0.as_nanos().is_multiple_of(1_000))
@@ -68,7 +68,8 @@ impl ScenarioLoader<'_> {
         }
     }
 
-    /// Whether adapting the manifests would rename a pod that the scenario refers to. Reports it if so.
+    /// Whether adapting the manifests would rename a pod that the scenario refers to. If so, also adds a
+    /// diagnostic.
     fn must_keep_names(
         &mut self,
         scenario: Option<&Scenario>,
@@ -80,8 +81,8 @@ impl ScenarioLoader<'_> {
         let (Some(scenario), Some(adapted)) = (scenario, adapted) else { return false };
         let actions: Vec<_> = scenario.steps.iter().map(|step| &step.action).collect();
         let names = find_generated_names(&(actions, &scenario.expect, &scenario.bookmarks));
-        // A name that appears in the manifests, such as `web-https`, is not generated even if it looks like
-        // it.
+        // Ignore names that appear in the manifests, such as `web-https`, even if they look like generated
+        // names.
         let declared: OrderedSet<String> =
             items().flat_map(|item| find_generated_names(&item.object.to_json())).collect();
         let Some(name) = names.into_iter().find(|name| !declared.contains(name)) else {
@@ -92,7 +93,8 @@ impl ScenarioLoader<'_> {
         true
     }
 
-    /// Makes `adapt-charts` explicit, so that it stays on in a saved session whose steps name pods.
+    /// Sets `adapt-charts` explicitly, so that it stays enabled in a saved session whose steps refer to pods
+    /// by name.
     pub(super) fn record_adapted_charts(&self, cluster: &mut Cluster) {
         if self.has_adapted_charts {
             for assignment in settings::resolve(ADAPT_CHARTS, "true").into_iter().flatten() {
@@ -101,7 +103,7 @@ impl ScenarioLoader<'_> {
         }
     }
 
-    /// Removes the hooks that `helm install` does not create, unless the scenario refers to one.
+    /// Removes the Helm hooks that `helm install` does not create, unless the scenario refers to such a hook.
     fn leave_out_hooks(&mut self, manifests: &mut [&mut Manifest]) {
         let items = manifests.iter().flat_map(|manifest| &manifest.objects);
         let hooks: Vec<&ManifestObject> = items.filter(|item| is_other_hook(item)).collect();
@@ -146,8 +148,8 @@ impl ScenarioLoader<'_> {
         }
     }
 
-    /// Moves the CustomResourceDefinitions in the manifests, and assumed ones for the other custom kinds,
-    /// into a manifest that is applied earlier.
+    /// Moves the CustomResourceDefinitions into a manifest that is applied earlier. Also generates a CRD for
+    /// each custom kind that has no CRD.
     fn install_definitions_first(&mut self, first: &mut Vec<Manifest>, later: &StepManifests) {
         let items =
             first.iter().chain(later.values().flatten()).flat_map(|manifest| &manifest.objects);
@@ -176,7 +178,7 @@ impl ScenarioLoader<'_> {
         first.insert(index, Manifest { objects, argument: usize::MAX, ..Manifest::default() });
     }
 
-    /// Warns about the images whose pull will fail because of what Prova knows about their names.
+    /// Warns about images that are known not to be available from public registries.
     pub(super) fn report_unavailable_images(&mut self, manifests: &[Manifest], cluster: &Cluster) {
         if !is_enabled(PUBLIC_REGISTRY_SETTING, Some(cluster), &Overrides::default()) {
             return;
@@ -185,7 +187,7 @@ impl ScenarioLoader<'_> {
         for item in manifests.iter().flat_map(|manifest| &manifest.objects) {
             let Some(spec) = item.object.pod_spec() else { continue };
             let containers = spec.init_containers.iter().chain(&*spec.containers);
-            // A name with other characters is invalid, and has its own warning.
+            // Skip non-ASCII image names, which are invalid and are reported by a separate warning.
             for container in containers.filter(|container| {
                 container.image.is_ascii() && public_pull_error(&container.image).is_some()
             }) {
@@ -225,8 +227,8 @@ fn setting_value(flag: &str, cluster: Option<&Cluster>, overrides: &Overrides) -
     values.iter().find(|(name, _)| name.ends_with(flag)).map(|(_, value)| value == "true")
 }
 
-/// Builds a schemaless CustomResourceDefinition for each custom kind in `applied` that has none in `applied`
-/// or `existing`. The result is keyed by CRD name.
+/// Builds a schemaless CustomResourceDefinition for each custom kind in `applied` that has no CRD in
+/// `applied` or `existing`. The result is keyed by CRD name.
 #[doc(hidden)]
 pub fn assumed_definitions(applied: &[Object], existing: &[Object]) -> OrderedMap<String, Value> {
     let definitions = applied.iter().chain(existing).filter_map(|object| {
@@ -236,7 +238,8 @@ pub fn assumed_definitions(applied: &[Object], existing: &[Object]) -> OrderedMa
     let definitions: Vec<_> = definitions.collect();
     let mut versions: OrderedMap<Kind, OrderedSet<&str>> = OrderedMap::new();
     for kind in applied.iter().map(Object::kind) {
-        // A group without a dot cannot be defined; it is a misspelled built-in group.
+        // Skip an API group without a dot. It is invalid for a CRD, so it must be a misspelled built-in
+        // group.
         let is_definable = matches!(kind, Kind::Custom(_)) && kind.group().contains('.');
         if is_definable && !definitions.iter().any(|definition| definition.is_of(kind)) {
             versions.entry(kind).or_default().extend(kind.api_version().rsplit('/').next());

@@ -19,7 +19,7 @@ pub(super) fn add_suggestion(error: Diagnostic, files: &SourceFiles) -> Diagnost
             &ron_syntax::RON_DECIMAL_COMMA,
             SourceLocation { span, ..error.place },
         );
-        // A comma before exactly three digits may be a thousands separator.
+        // A comma before exactly three digits may be a thousands separator rather than a decimal comma.
         let whole =
             number.split_once(',').filter(|(whole, digits)| digits.len() == 3 && *whole != "0");
         let whole = whole.map(|(whole, digits)| format!("{whole}{digits}"));
@@ -27,7 +27,8 @@ pub(super) fn add_suggestion(error: Diagnostic, files: &SourceFiles) -> Diagnost
             .arg("found", number)
             .suggest(whole.into_iter().chain([number.replace(',', ".")]));
     }
-    // The span of a value with fields or arguments covers only its beginning.
+    // Read the text after the span too, because the span of a value with fields or arguments covers only its
+    // beginning.
     let rest = file.slice(file.whole()).get(error.place.span.end..).unwrap_or_default();
     let source = file.slice(error.place.span);
     let is_whole = !rest.starts_with('(') && !source.ends_with(['(', '[', '{']);

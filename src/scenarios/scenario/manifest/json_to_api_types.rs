@@ -27,8 +27,8 @@ const SERVER_METADATA: &[&str] = &[
     "selfLink",
 ];
 
-/// Fields that the API types have no typed field for, but that are simulated or have no effect in a real
-/// cluster either.
+/// Fields that the API types store untyped, but that need no warning because they are simulated or have no
+/// effect in a real cluster.
 const SIMULATED_UNTYPED_FIELDS: &[&str] = &[
     "volumes[].hostPath",
     "volumes[].nfs",
@@ -82,7 +82,8 @@ impl IgnoredFields {
             return;
         }
         let keys: Vec<&str> = path.split('.').collect();
-        // Charts often spell out the default DNS policy, which is the one that is simulated.
+        // Do not warn about `dnsPolicy: ClusterFirst`. Charts often set this default explicitly, and it is
+        // the policy that is simulated.
         if root.at(&keys).and_then(SyntaxNode::text) == Some("ClusterFirst") {
             return;
         }

@@ -23,7 +23,7 @@ fn check_node(node: &SyntaxNode, object: SourceLocation, diagnostics: &mut Diagn
             check_node(&entry.value, object, diagnostics);
             continue;
         }
-        // The limits of a LimitRange are a list.
+        // Also check list items, because `limits` is a list in a LimitRange.
         entry.value.items().iter().for_each(|item| check_node(item, object, diagnostics));
         for resource in ["memory", "ephemeral-storage", "storage"] {
             if let Some(value) = entry.value.get(resource)

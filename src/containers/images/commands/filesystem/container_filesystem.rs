@@ -180,7 +180,7 @@ impl<'s> ContainerFs<'s> {
         run_as_user.map_or(is_non_root_image, |user| user != 0)
     }
 
-    /// Whether a mount is read-only, as the files of API objects always are.
+    /// Whether a mount is read-only. ConfigMap, Secret and projected volumes are always read-only.
     pub(crate) fn is_read_only(&self, mount: &VolumeMount) -> bool {
         let volume = self.spec.volumes.iter().find(|volume| volume.name == mount.name);
         let has_objects = |volume: &Volume| {
@@ -362,8 +362,8 @@ impl<'s> ContainerFs<'s> {
         if has_custom_path && !by_path || PATH.iter().any(|folder| self.is_mounted(folder)) {
             return None;
         }
-        // The base image of a distribution contains no application that could have installed curl as a
-        // dependency.
+        // Treat curl as absent from a plain distribution image, which contains no application that could have
+        // installed it as a dependency.
         let is_absent = program == "curl" && self.has_no_variables();
         let tag = tag(&self.container.image);
         let is_absent = is_absent || image.absent.contains_name(program) && !tag.contains("alpine");

@@ -1,4 +1,4 @@
-//! What the simulated shell needs to know of a container: its command, environment, user and image files.
+//! Describes a container to the simulated shell: its command, environment, user and image files.
 
 use std::sync::Arc;
 
@@ -33,7 +33,7 @@ const BUSYBOX_USERS: &str = "root:x:0:0:root:/root:/bin/sh\ndaemon:x:1:1:daemon:
     bin:x:2:2:bin:/bin:/bin/false\nsys:x:3:3:sys:/dev:/bin/false\nsync:x:4:100:sync:/bin:/bin/sync\n\
     mail:x:8:8:mail:/var/spool/mail:/bin/false\nwww-data:x:33:33:www-data:/var/www:/bin/false\n\
     operator:x:37:37:Operator:/var:/bin/false\nnobody:x:65534:65534:nobody:/home:/bin/false\n";
-/// Simplified: the ID of every user that an image gives by name.
+/// Simplified: every user that an image specifies by name has this UID.
 const NAMED_USER_ID: u32 = 1000;
 
 /// The type of a container's first process.
@@ -43,7 +43,7 @@ pub enum MainProgram {
     Script,
     /// A single `sleep`, whose behavior can be predicted exactly without the shell.
     Sleep,
-    /// The server of an image whose files are known.
+    /// The image's server, for which the catalogue lists the files.
     KnownServer,
     Unknown,
 }
@@ -53,13 +53,13 @@ pub enum MainProgram {
 pub struct Launch {
     pub spawn: Spawn,
     pub unknown_variables: Vec<String>,
-    /// Whether there may be further variables, such as the image's.
+    /// Whether further environment variables may be set, for example by the image.
     pub has_image_variables: bool,
 }
 
 impl Launch {
-    /// Starts the container's command, a probe or a hook, in a session that assumes unknown results instead
-    /// of stopping.
+    /// Starts the container's command, a probe or a hook in a new shell session. If the result of a program
+    /// is unknown, the session assumes a result instead of stopping.
     pub fn start(&self, table: &mut ProcessTable, spawn: Spawn) -> Pid {
         let pid = table.spawn(spawn);
         table.set_unknown_variables(pid, &self.unknown_variables, self.has_image_variables);
@@ -111,7 +111,7 @@ impl ContainerFs<'_> {
     }
 }
 
-/// A container together with the catalogue's knowledge of its image.
+/// A container together with the catalogue's information about its image.
 #[derive(Clone, Copy, Debug)]
 pub struct ContainerImage<'p> {
     pub(crate) fs: ContainerFs<'p>,
@@ -128,14 +128,15 @@ impl<'p> ContainerImage<'p> {
         self.fs.container
     }
 
-    /// The container's list in the pod spec, and its position there.
+    /// Returns the pod spec field that lists this container (`initContainers` or `containers`), and the
+    /// container's index in that list.
     fn position(&self) -> (&'static str, usize) {
         let index = usize::from(self.index.0);
         let regular = index.checked_sub(self.pod.spec.init_containers.len());
         regular.map_or(("initContainers", index), |index| ("containers", index))
     }
 
-    /// A field that `Container` does not model, by its path; `null` if it is absent.
+    /// Looks up a field that `Container` does not model by its path. Returns `null` if the field is absent.
     pub fn field(&self, path: &str) -> &'p Value {
         let (list, index) = self.position();
         self.pod.spec.rest.at(&format!("/{list}/{index}/{path}")).unwrap_or(&Value::Null)
@@ -163,14 +164,14 @@ impl<'p> ContainerImage<'p> {
         }
     }
 
-    /// Which shell `sh` is.
+    /// Returns the shell dialect that the image's `sh` implements.
     pub fn dialect(&self, history: ProgramHistory) -> Dialect {
         let (image, Some(contents)) = (&self.container().image, self.fs.image_contents()) else {
             return Dialect::Unknown;
         };
         if self.flavour() != Flavour::Gnu {
-            // An installed package may replace BusyBox's commands, and older Alpine versions have a different
-            // `nslookup`.
+            // Report the dialect as unknown if an installed package may have replaced BusyBox's commands, or
+            // if the image is an old Alpine version, which has a different `nslookup`.
             let is_old =
                 contents.base == BaseImage::Alpine && parse_tag_version(tag(image)) < (3, 11);
             return if history.has_prepared || is_old { Dialect::Unknown } else { Dialect::Ash };
@@ -208,7 +209,8 @@ impl<'p> ContainerImage<'p> {
             .unwrap_or("/dev/termination-log")
     }
 
-    /// Adds the termination message file and `/dev/shm` to the root file system, and returns the mounts of all three.
+    /// Adds the termination message file and `/dev/shm` to the root file system. Returns the mounts for the
+    /// root file system and for these two paths.
     pub fn mount_root(&self, root: &mut Volume, volume: usize, mtime: i64) -> Vec<Mount> {
         root.insert("dev/termination-log", Inode { mtime, mode: 0o666, ..Inode::file(&[]) });
         root.insert("dev/shm", Inode { mtime, ..Inode::new(Content::Directory, 0o1777) });
@@ -279,8 +281,8 @@ impl<'p> ContainerImage<'p> {
         launch
     }
 
-    /// Like `launch`, but sets only the Service variables that the container mentions. `links` is `None` if
-    /// the Services are unknown.
+    /// Like `launch`, but sets only the Service environment variables that the container refers to. `links`
+    /// is `None` if the Services are unknown.
     pub(crate) fn launch_with_links(
         &self,
         resolved: &Container,
@@ -324,7 +326,8 @@ impl<'p> ContainerImage<'p> {
         };
         let cwd = self.fs.working_dir().unwrap_or_default();
         if links.is_none() {
-            // Without a cluster, Services and `envFrom` may set a variable that the command mentions.
+            // Without a cluster, the variables that Services and `envFrom` provide are unavailable. Mark
+            // those that the command refers to as unknown.
             let mentioned = words
                 .iter()
                 .flat_map(|word| word.split(|ch: char| ch != '_' && !ch.is_ascii_alphanumeric()));
@@ -343,8 +346,8 @@ impl<'p> ContainerImage<'p> {
         Launch { spawn: Spawn { argv, env, cwd, stdin }, unknown_variables, has_image_variables }
     }
 
-    /// The root file system at the container's start. Where the image is unknown, so are its permissions,
-    /// and every user may write.
+    /// Builds the root file system as it is when the container starts. If the image is unknown, its file
+    /// permissions are unknown too, so every user is given write access.
     pub fn root_volume(&self, mtime: i64) -> Volume {
         let image = self.fs.image_contents();
         let inode = |content, mode| Inode { mtime, ..Inode::new(content, mode) };
@@ -405,7 +408,8 @@ impl<'p> ContainerImage<'p> {
         root
     }
 
-    /// Fills a document root. If the catalogue lists the image's pages, it has no other files.
+    /// Populates a web server's document root. If the catalogue lists the image's pages, the directory
+    /// contains only those files.
     fn add_pages(&self, root: &mut Volume, path: &str, index: Option<&str>, mtime: i64) {
         let mut insert =
             |name: &str, inode| root.insert(&format!("{path}{name}"), Inode { mtime, ..inode });

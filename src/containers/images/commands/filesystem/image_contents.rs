@@ -115,7 +115,8 @@ const ETC_ENTRIES: &str = "\
 
 /// The directories in which base images install the standard utilities.
 const UTILITY_DIRECTORIES: &str = "/bin /busybox /sbin /usr/bin /usr/sbin";
-/// Utilities that are often copied or built elsewhere, and whose names no application takes.
+/// Utilities that are often installed outside the standard directories, and whose names are not used by
+/// applications.
 const RELOCATED_UTILITIES: &str = "ash bash dash false perl sh sleep true wget";
 
 /// Whether a path such as `/app/sync` is an image's own program that only shares its name with a standard

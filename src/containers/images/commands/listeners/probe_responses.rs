@@ -26,7 +26,8 @@ pub fn known_probe_failure(
     }
     let program = catalog.mirrored(&container.image);
     let port = probe_port(container, probe);
-    // Another port may belong to another container of the pod.
+    // Predict the result only for the program's own ports, because another container of the pod may listen on
+    // any other port.
     let is_own_port = program.ports.iter().any(|open| Some(i32::from(*open)) == port);
     if !program.http_paths.is_empty() && is_own_port && container.command.is_empty() {
         if program.no_tls && (probe.grpc.is_some() || get.is_some_and(|get| get.scheme == "HTTPS"))

@@ -1,4 +1,4 @@
-//! The servers and locations of a configuration.
+//! The `server` and `location` blocks of an nginx configuration.
 
 use prova_shell::NotSimulated;
 use prova_shell::files::absolute_path;
@@ -9,7 +9,7 @@ use super::syntax::Directive;
 use crate::kernel::OrderedMap;
 use crate::reference::contains_word;
 
-/// The prefix of relative paths.
+/// The directory against which relative paths are resolved.
 pub(crate) const CONFIG_DIRECTORY: &str = "/etc/nginx";
 /// The parameters of `listen` that take no value and do not affect the simulation.
 const LISTEN_FLAGS: &str = "bind default default_server deferred http2 quic reuseport ssl";
@@ -28,7 +28,7 @@ pub struct NginxConfig {
     /// The directive and the path of each file or directory that nginx opens when it starts.
     pub(super) paths: Vec<(String, String)>,
     log_formats: Vec<String>,
-    /// The error for a log format that no known file defines.
+    /// The error to report if a log format is used but not defined in any known file.
     pub(super) undefined_format: Option<String>,
     pub(super) is_daemon: Option<bool>,
     /// The blocks of the main context.
@@ -73,7 +73,7 @@ impl Block {
     }
 }
 
-/// Splits `http://api:8080/v1` into whether it is HTTPS, the address and the path.
+/// Splits a URL such as `http://api:8080/v1` into an HTTPS flag, the address and the path.
 pub(super) fn split_url(url: &str) -> Option<(bool, &str, &str)> {
     let rest = url.strip_prefix("http://").or_else(|| url.strip_prefix("https://"))?;
     let (address, path) = rest.split_at(rest.find('/').unwrap_or(rest.len()));
@@ -87,12 +87,12 @@ impl NginxConfig {
         self.unknown.is_none().then(|| external.map(|listen| listen.port).collect())
     }
 
-    /// Whether it listens on a port of any address, the loopback address included.
+    /// Whether nginx listens on `port` at any address, including the loopback address.
     pub fn has_port(&self, port: i32) -> bool {
         self.listens().any(|listen| listen.port == port)
     }
 
-    /// Whether a response may depend on another server.
+    /// Whether nginx may proxy requests to an upstream server.
     pub const fn is_proxy(&self) -> bool {
         !self.resolved.is_empty()
     }
@@ -319,7 +319,8 @@ impl NginxConfig {
         {
             return Err(directive.error(&format!("invalid parameter \"{flag}\"")));
         }
-        // Simplified: pods have only IPv4 addresses.
+        // Simplified: pods have only IPv4 addresses, so an IPv6-only listener is treated like a loopback
+        // listener.
         let is_loopback = is_loopback || host == "[::]" && !has("ipv6only=off");
         Ok(Listen {
             port: port.into(),

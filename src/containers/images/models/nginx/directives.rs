@@ -1,4 +1,4 @@
-//! The directives that Prova simulates or ignores, and the checks of their form.
+//! The nginx directives that Prova simulates or ignores, and their syntax checks.
 
 use super::syntax::Directive;
 use crate::reference::contains_word;
@@ -11,7 +11,7 @@ const BLOCKS: [(&str, &str); 5] = [
     ("server", "http"),
     ("upstream", "http"),
 ];
-/// The other simulated directives, with their contexts and their least and greatest number of arguments.
+/// The other simulated directives, with their contexts and their minimum and maximum number of arguments.
 const STATEMENTS: [(&str, &str, usize, usize); 19] = [
     ("access_log", "http server location", 1, usize::MAX),
     ("client_body_temp_path", "http server location", 1, 4),
@@ -135,7 +135,8 @@ fn invalid_value(Directive { name, args, .. }: &Directive) -> Option<String> {
     }
 }
 
-/// What a directive needs: its contexts, whether it has a block, and the range of its number of arguments.
+/// Returns a directive's syntax: its allowed contexts, whether it has a block, and its minimum and maximum
+/// number of arguments.
 fn expected_form(name: &str, context: &'static str) -> Option<(&'static str, bool, usize, usize)> {
     const IN_HTTP: &str = "http server location";
     let harmless = |wanted: &str| {
@@ -169,7 +170,8 @@ fn expected_form(name: &str, context: &'static str) -> Option<(&'static str, boo
     }
 }
 
-/// Returns whether the directive is simulated or harmless, or the error with which nginx rejects it.
+/// Returns whether the directive is simulated or can safely be ignored. Fails with nginx's error message if
+/// nginx would reject the directive.
 pub(super) fn check(directive: &Directive, context: &'static str) -> Result<bool, String> {
     let Directive { name, args, block, .. } = directive;
     let Some((contexts, has_block, min, max)) = expected_form(name, context) else {
@@ -186,7 +188,7 @@ pub(super) fn check(directive: &Directive, context: &'static str) -> Result<bool
     } else if let Some(message) = invalid_value(directive) {
         message
     } else {
-        // With `=` or a URL, an error page changes the status.
+        // `error_page` changes the status code if it has an `=` argument or redirects to a URL.
         let changes_status = |word: &String| word.starts_with('=') || word.contains("://");
         let lists_directories = name == "autoindex" && args[0] != "off";
         return Ok(!lists_directories && (name != "error_page" || !args.iter().any(changes_status)));

@@ -1,11 +1,11 @@
-//! The configuration that the image comes with, and the templates that its entrypoint fills in.
+//! The nginx image's default configuration, and the templates that its entrypoint renders.
 
 use prova_shell::files::{Content, FileError, Inode};
 use prova_shell::{Files, ProgramCall, Volume};
 
 use crate::api::Container;
 
-/// The directories in which a volume changes what nginx reads or writes.
+/// The directories in which a volume mount affects the files that nginx reads or writes.
 const DIRECTORIES: [&str; 3] = ["/etc/nginx/", "/var/log/nginx/", "/docker-entrypoint.d/"];
 const TEMPLATE_DIRECTORY: &str = "/etc/nginx/templates";
 /// The files that a configuration may include, and whose directives do not affect the simulation.
@@ -19,7 +19,7 @@ pub(super) const TEMPORARY_PATHS: [(&str, &str); 5] = [
     ("scgi_temp_path", "scgi_temp"),
 ];
 
-/// Whether the manifest may replace a part of the configuration, or moves the logs to a volume.
+/// Whether the manifest may override part of the nginx configuration, or mounts a volume for the logs.
 pub(crate) fn is_customized(container: &Container) -> bool {
     let mut mounts = container
         .volume_mounts
@@ -110,13 +110,13 @@ pub(super) fn run_entrypoint(
         else {
             return Some(path);
         };
-        // The entrypoint goes on without its templates if the directory is not writable.
+        // The real entrypoint skips the templates and continues if the output directory is not writable.
         files.write(&format!("{output}/{target}"), text.as_bytes(), now).ok()?;
     }
     None
 }
 
-/// Replaces `$NAME` and `${NAME}` where `variable` knows the name. `None` if a value is unknown.
+/// Expands `$NAME` and `${NAME}` for each name that `variable` defines. Returns `None` if a value is unknown.
 pub(super) fn substitute<'v>(
     text: &str,
     variable: &dyn Fn(&str) -> Option<Option<&'v str>>,

@@ -13,14 +13,14 @@ use crate::servers::{
 /// nginx answers 500 after this many internal redirects.
 const MAX_INTERNAL_REDIRECTS: usize = 10;
 
-/// What nginx does with a request.
+/// The action that nginx takes for a request.
 #[derive(Clone, Debug)]
 pub enum NginxAction {
     Respond(HttpResponse),
     Proxy(Upstream),
 }
 
-/// The requests with which nginx tries its upstream servers, one after the other.
+/// One request for each upstream server, in the order in which nginx tries them.
 pub type Upstream = Vec<NetworkRequest>;
 
 enum Step {
@@ -46,7 +46,7 @@ fn host<'a>(request: &HttpRequest<'a>) -> &'a str {
     request.header("Host").and_then(|host| host.split(':').next()).unwrap_or_default()
 }
 
-/// The locations for a path, from the outermost to the innermost.
+/// Finds the `location` blocks that match a path, from the outermost to the innermost.
 fn find_locations<'a>(block: &'a Block, path: &str) -> Vec<&'a (Matcher, Block)> {
     let (mut longest, mut pattern) = (None::<(usize, bool, _)>, None);
     for location in &block.locations {
@@ -135,7 +135,7 @@ impl NginxConfig {
         ("Server".to_owned(), name.unwrap_or_else(|| "nginx".to_owned()))
     }
 
-    /// What nginx does with a request to a port, or `None` if that is unknown.
+    /// Returns the action that nginx takes for a request to a port, or `None` if the action is unknown.
     pub fn route(
         &self,
         (request, port): (&HttpRequest<'_>, i32),
@@ -255,7 +255,8 @@ impl<'a> Routing<'a> {
         }))
     }
 
-    /// The first argument of `try_files` that exists.
+    /// Returns the first path in `try_files` that exists. Returns `Some(None)` if no path exists, and `None`
+    /// if the result is unknown.
     fn find_file(&self, candidates: &[String]) -> Option<Option<String>> {
         for candidate in candidates {
             let path = self.expand(candidate.strip_suffix('/').unwrap_or(candidate))?;

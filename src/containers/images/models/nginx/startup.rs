@@ -1,4 +1,4 @@
-//! What nginx does when it starts: it reads its configuration, and opens its certificates, logs and directories.
+//! Simulates nginx's startup: reading the configuration, and opening certificates, logs and directories.
 
 use prova_shell::files::{Access, FileError, absolute_path};
 use prova_shell::{Files, NetworkRequest, NotSimulated, ProgramCall, RequiredRequest};
@@ -7,12 +7,12 @@ use super::config::{CONFIG_DIRECTORY, Listen, NginxConfig, VirtualServer};
 use super::image_files::{self, HARMLESS_FILES, TEMPORARY_PATHS};
 use super::syntax::{self, Directive};
 
-/// The maximum number of included files, which stops a configuration that includes itself.
+/// The maximum number of included files. The limit prevents endless recursion if a file includes itself.
 const MAX_FILES: usize = 200;
 /// The image links these files to standard output and standard error.
 const LINKED_LOGS: [&str; 2] = ["/var/log/nginx/access.log", "/var/log/nginx/error.log"];
 
-/// A configuration that nginx accepts if its upstream hosts exist.
+/// A configuration with which nginx starts, provided that its upstream host names resolve.
 pub(crate) struct Startup {
     pub(crate) config: NginxConfig,
     pub(crate) requests: Vec<RequiredRequest>,
@@ -38,7 +38,7 @@ fn errno(error: FileError) -> String {
     format!("({number}: {error})")
 }
 
-/// Whether writes to a log's path reach the container's log.
+/// Whether a log file path refers to standard output or standard error, and therefore to the container's log.
 pub(super) fn is_standard_stream(path: &str, is_in_image: bool) -> bool {
     path.starts_with("/dev/")
         || path.starts_with("/proc/")
@@ -102,7 +102,8 @@ impl Reader<'_, '_> {
     }
 }
 
-/// Reads the configuration as this process would. The error is that of nginx.
+/// Loads the configuration that this nginx process would read. Fails with the error message that nginx would
+/// print.
 pub(crate) fn load(
     call: &ProgramCall<'_>,
     files: &mut Files<'_>,
@@ -133,7 +134,8 @@ pub(crate) fn load(
             .extend(config.resolved.iter().filter_map(|upstream| resolution(&config, upstream)));
         requests.dedup_by(|later, earlier| later.request == earlier.request);
     }
-    // An unknown included file could contain `daemon off`.
+    // Assume nginx's default, `daemon on`, only if all included files are known, because an unknown file
+    // could contain `daemon off`.
     let is_daemon = config.is_daemon.unwrap_or(is_complete);
     Ok(Startup { unknown: config.unknown.clone(), config, requests, is_daemon })
 }
@@ -191,7 +193,7 @@ fn open_paths(config: &NginxConfig, files: &mut Files<'_>, now: i64) -> Result<(
         defaults.filter(|(name, _)| config.paths.iter().all(|(directive, _)| directive != name));
     let given = config.paths.iter().map(|(directive, path)| (directive.as_str(), path.clone()));
     let mut paths: Vec<(&str, String)> = given.chain(defaults).collect();
-    // nginx writes its PID file after opening all other files.
+    // Check the PID file last, because nginx writes it after opening all other files.
     let last: Vec<_> = paths.extract_if(.., |(directive, _)| *directive == "pid").collect();
     paths.extend(last);
     for (directive, path) in paths {
@@ -200,7 +202,7 @@ fn open_paths(config: &NginxConfig, files: &mut Files<'_>, now: i64) -> Result<(
         } else if directive.ends_with("_temp_path") {
             ("mkdir()", files.stat(&path).map(drop).or_else(|_| check_parent(files, &path)))
         } else if directive == "pid" {
-            // `/var/run` is a link to `/run`.
+            // `/var/run` is a symlink to `/run`, so treat the two paths as equivalent.
             let other =
                 path.strip_prefix("/var").map_or_else(|| format!("/var{path}"), str::to_owned);
             let is_linked = path.contains("/run/") && files.mount_point(&other) != Some("/");

@@ -1,4 +1,4 @@
-//! Parses a file of nginx's configuration.
+//! Parses an nginx configuration file.
 
 use std::iter::Peekable;
 use std::str::Chars;
@@ -12,7 +12,7 @@ pub(super) struct Directive {
     pub(super) name: String,
     pub(super) args: Vec<String>,
     pub(super) block: Option<Vec<Directive>>,
-    /// The file and the line at which it ends.
+    /// The file and the line number at which the directive ends.
     location: (Arc<str>, usize),
 }
 

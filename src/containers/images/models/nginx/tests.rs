@@ -1,4 +1,4 @@
-//! Tests of the start and the responses of nginx. The expected results are those of nginx 1.22.1.
+//! Tests of nginx's startup and responses. The expected results come from nginx 1.22.1.
 
 use prova_shell::files::{Content, FileError, Inode};
 use prova_shell::{
@@ -48,7 +48,8 @@ fn start(text: &str, uid: u32) -> (Result<Startup, String>, Volume) {
     (startup, root)
 }
 
-/// The status and the body of a success, or the URL of the upstream server.
+/// Sends a GET request to nginx with the configuration `text`. Returns the status code, followed by the body
+/// if the status is 200. For a proxied request, returns the upstream URL.
 fn get(text: &str, host: &str, target: &str) -> String {
     let (startup, root) = start(text, 0);
     let read = |path: &str| match root.get(path) {

@@ -54,7 +54,7 @@ pub fn validate_ephemeral_containers(object: &Object, stored: &Object) -> Vec<Fi
     errors
 }
 
-/// Applies the rules of regular containers.
+/// Validates the ephemeral containers against the rules for regular containers.
 fn common_container_errors(spec: &PodSpec) -> Vec<FieldError> {
     let (expanded, mut errors) = (spec.expand_ephemeral_containers(), Vec::new());
     check_spec(&expanded, "spec", &mut errors);

@@ -1,4 +1,4 @@
-//! Finds everything that keeps the drain of a node from finishing.
+//! Finds all objects that block the drain of a node.
 
 use std::sync::Arc;
 
@@ -18,13 +18,13 @@ use crate::ui_texts::Lang;
 use crate::ui_texts::ask::ProblemText;
 use crate::ui_texts::ask::findings::{AdviceText, FindingText};
 
-/// A blocker, as it was when the drain got stuck.
+/// A drain blocker, diagnosed at the time when the drain got stuck.
 #[derive(Clone, Debug)]
 pub(crate) struct BlockerDiagnosis {
     pub(crate) id: WorkloadId,
     pub(crate) blocker: DrainBlocker,
-    /// A predicate on the replacement pods that a budget waits for. It lets the verdict take their
-    /// dependencies into account.
+    /// A predicate on the replacement pods that a PodDisruptionBudget is waiting for. It lets the verdict
+    /// take the dependencies of those pods into account.
     pub(super) awaits: Option<String>,
     pub(super) remedies: Vec<ProposedRemedy>,
 }
@@ -42,7 +42,8 @@ impl BlockerDiagnosis {
     }
 }
 
-/// Returns at least one blocker. `error` is kubectl's, if it gave up.
+/// Diagnoses an unfinished drain, and returns at least one blocker. `error` is kubectl's error message, if
+/// kubectl exited with an error.
 pub(super) fn diagnose_drain(
     study: &ClusterDumpStudy,
     trial: &AskTrial,
@@ -115,8 +116,8 @@ fn refuses_eviction(budget: &PodDisruptionBudget, pod: &Pod) -> bool {
     status.disruptions_allowed == 0 && (pod.is_ready() || !evicts_unready)
 }
 
-/// Diagnoses a pod that several budgets select, which the API server refuses to evict. A budget can be
-/// deleted if another selects at least the same pods and is at least as strict.
+/// Diagnoses a pod that the API server refuses to evict because several PodDisruptionBudgets select it. A
+/// budget can be deleted if another budget selects at least the same pods and is at least as strict.
 fn diagnose_overlap(
     trial: &AskTrial,
     budgets: &[&Arc<PodDisruptionBudget>],

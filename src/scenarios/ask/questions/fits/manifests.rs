@@ -1,4 +1,5 @@
-//! Loads the manifests of `fits`, and builds placeholders for what they need and the dump omits.
+//! Loads the manifests for the `fits` question, and builds placeholders for referenced objects that the dump
+//! omits.
 
 use serde_json::{Value, json};
 
@@ -58,7 +59,7 @@ impl FitExperiment {
     }
 }
 
-/// The sentences about hooks that were left out and names that were generated.
+/// Returns notes about the Helm hooks that were skipped and the names that were generated.
 fn loader_remarks(study: &ClusterDumpStudy) -> Vec<String> {
     let names: Vec<&str> = study.inputs.manifests.iter().map(String::as_str).collect();
     let read = |name: &str| study.inputs.texts.get(name).cloned().ok_or(ReadError::NotFound);

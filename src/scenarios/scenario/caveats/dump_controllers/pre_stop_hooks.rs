@@ -1,5 +1,5 @@
-//! The preStop hooks of a dump whose duration is unknown. The simulation ends them at once, so a rollout may
-//! lose requests that the real one does not.
+//! Detects preStop hooks of unknown duration in a cluster dump. These hooks finish immediately in the
+//! simulation, so a simulated rollout may drop requests that a real rollout would not.
 
 use crate::api::{Container, PodSpec};
 use crate::images::commands::{self, FileChanges};
