@@ -47,8 +47,8 @@ pub use prova_storm as storm;
 
 #[doc(inline)]
 pub use {
-    prova_api as api, prova_kernel as kernel, prova_lab as lab, prova_observe as observe,
-    prova_raft as raft, prova_scenario as scenario,
+    prova_api as api, prova_kernel as kernel, prova_observe as observe, prova_raft as raft,
+    prova_runner as lab, prova_scenario as scenario,
 };
 #[doc(hidden)]
 pub use {

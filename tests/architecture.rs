@@ -16,7 +16,7 @@ const LAYERS: &[&[&str]] = &[
     COMPONENTS,
     &["cluster"],
     &["scenario", "observe", "rest_api"],
-    &["lab", "narration", "course"],
+    &["runner", "narration", "course"],
     &[
         "ask",
         "book_builder",
@@ -54,8 +54,8 @@ const SAME_LAYER_IMPORTS: &[(&str, &[&str])] = &[
     // Like upstream, the autoscaler calls the scheduler's code to find where pods would fit.
     ("autoscaler", &["scheduler"]),
     ("rest_api", &["scenario"]),
-    ("narration", &["lab"]),
-    ("course", &["lab", "narration"]),
+    ("narration", &["runner"]),
+    ("course", &["runner", "narration"]),
     ("dashboard", &["prompt_shell"]),
     ("figures", &["dashboard"]),
     ("book_builder", &["dashboard", "figures", "http_server", "prompt_shell"]),

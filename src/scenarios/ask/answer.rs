@@ -1,6 +1,6 @@
 //! Runs an experiment with all its seeds, and searches for a small change that makes it pass.
 
-use crate::lab::{VerdictStatus, each};
+use crate::runner::{VerdictStatus, each};
 use crate::ui_texts::Lang;
 use crate::ui_texts::ask::{AnswerNoteText, RemedyText};
 

@@ -1,6 +1,6 @@
 //! Lists the assumptions behind an answer, and determines which of them could change the answer.
 
-use crate::lab::VerdictStatus;
+use crate::runner::VerdictStatus;
 use crate::ui_texts::Lang;
 use crate::ui_texts::ask::AssumptionText;
 use crate::ui_texts::ask::findings::FindingText;

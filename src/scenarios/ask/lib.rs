@@ -2,7 +2,7 @@
 //! result includes an explanation.
 //!
 //! The cluster dump is loaded once and simulated until it reaches a steady state. Each experiment runs on a
-//! clone of that simulation and records its steps as a scenario. The `lab` package determines the verdict.
+//! clone of that simulation and records its steps as a scenario. The `runner` package determines the verdict.
 //!
 //! Invariant: this package never decides whether an experiment passes. Its observations are used only to
 //! explain the verdict.
@@ -25,9 +25,9 @@ extern crate self as ask;
 use prova_api as api;
 use prova_cluster as cluster;
 use prova_kernel as kernel;
-use prova_lab as lab;
 use prova_narration as narration;
 use prova_observe as observe;
+use prova_runner as runner;
 use prova_scenario as scenario;
 use prova_ui_texts as ui_texts;
 

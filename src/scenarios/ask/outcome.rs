@@ -2,8 +2,8 @@
 
 use crate::api::{Pod, PodPhase};
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span, StableSort as _};
-use crate::lab::{Assumption, RunReport, VerdictStatus, control_plane_outage, holds};
 use crate::narration::verdict as words;
+use crate::runner::{Assumption, RunReport, VerdictStatus, control_plane_outage, holds};
 use crate::scenario::expect::predicate::Predicate;
 use crate::scenario::load::parse_predicate;
 use crate::ui_texts::Lang;
@@ -109,7 +109,7 @@ impl OutcomeMetric {
 
 #[derive(Clone, Debug)]
 pub struct ExperimentOutcome {
-    /// The status of the verdict that the `lab` package returned for this run.
+    /// The status of the verdict that the `runner` package returned for this run.
     pub status: VerdictStatus,
     pub found_a_bug: bool,
     /// The text that follows "Yes" or "No".

@@ -73,7 +73,7 @@ impl ScenarioScript {
         let until = self.until.map_or_else(|| quote_ron_string(DEFAULT_UNTIL), time_literal);
         // Allow the steps to have no effect, because the dump may already be in the state that a generated
         // step requests.
-        let notes = format!("{} {}", self.notes, crate::lab::MAY_MISS);
+        let notes = format!("{} {}", self.notes, crate::runner::MAY_MISS);
         let mut lines = vec![
             format!("{SIGNATURE}("),
             format!("    title: {},", quote_ron_string(&self.title)),

@@ -13,7 +13,7 @@ use crate::api::{
 };
 use crate::cluster::InitialSnapshot;
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span, StableSort as _};
-use crate::lab::{self, Run, UserAction};
+use crate::runner::{self, Run, UserAction};
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::did_you_mean::find_similar_words;
 use crate::scenario::load::{LoadOutcome, LoadedDump, parse_action_with_objects};
@@ -246,7 +246,7 @@ impl ClusterDumpStudy {
         script: ScenarioScript,
         baseline: Option<&AskTrial>,
     ) -> Result<AskTrial, AskError> {
-        let run = Run::new(plan, lab::RunOptions { seed: Some(script.seed), observe: true });
+        let run = Run::new(plan, runner::RunOptions { seed: Some(script.seed), observe: true });
         let mut run = run.map_err(|error| {
             AskError::CannotSimulate(localize!(self.lang, CliMessage::CannotBuild, reason = error))
         })?;

@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use crate::api::Str;
 use crate::kernel::{SimTime, Span};
-use crate::lab::{Run, UserAction};
 use crate::observe::{CommittedState, Observation};
+use crate::runner::{Run, UserAction};
 
 use super::script::{ScenarioScript, ScriptAction, ScriptStep, quote_ron_string, time_literal};
 use super::study::{AskError, ClusterDumpStudy};

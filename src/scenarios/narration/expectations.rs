@@ -19,7 +19,7 @@ use crate::simulation_texts::{Key, Lang, LocalizedText};
 
 use super::client_names::client_name;
 use super::number_format;
-pub use crate::lab::{object_of, service_of};
+pub use crate::runner::{object_of, service_of};
 
 #[doc(hidden)]
 pub use crate::aliases::narration_expectations::*;

@@ -8,11 +8,11 @@ mod unhealthy_objects;
 
 use prova_shell::{Guess, GuessKind};
 
-use crate::lab::{
+use crate::observe::PropertyViolation;
+use crate::runner::{
     Assumption, CommandFailure, ControlPlaneOutage, ExpectationOutcome, Run, RunReport, Untested,
     Verdict, VerdictCause, VerdictReason, VerdictStatus,
 };
-use crate::observe::PropertyViolation;
 use crate::scenario::caveats::{Caveat, CaveatKind};
 use crate::scenario::expect::Expectation;
 use crate::simulation_texts::diagnosis::ProgramAssumption;
@@ -240,7 +240,7 @@ pub fn describe_broken_property(broken: &PropertyViolation, lang: Lang) -> Strin
     let args = [
         ("property", broken.property.name().to_owned()),
         ("at", number_format::format_timestamp(lang, broken.at)),
-        ("seen", crate::lab::etcd_evidence(broken, lang)),
+        ("seen", crate::runner::etcd_evidence(broken, lang)),
     ];
     let text = EtcdRunMessage::Violated.fill(lang, &args);
     let Some(exemption) = broken.excuse else { return text };

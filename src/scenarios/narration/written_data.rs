@@ -3,8 +3,8 @@
 use crate::api::volume_source::StorageMedium;
 use crate::api::{Kind, Object, ObjectKey, Pod, PodPhase, Str};
 use crate::kernel::{OrderedMap, OrderedSet};
-use crate::lab::Run;
 use crate::observe::{FactId, FactKind, Observation, is_system_pod};
+use crate::runner::Run;
 use crate::scenario::steps::Action;
 use crate::wire::Note;
 

@@ -1,7 +1,7 @@
 //! Loads and checks scenarios and manifests, which describe what a run should do.
 //!
 //! Manifests (YAML) and scenarios (RON) are parsed into syntax trees with source spans ([`syntax_tree`]),
-//! deserialized, and cross-checked. The result is a plan for `lab` to execute, or all errors with their
+//! deserialized, and cross-checked. The result is a plan for `runner` to execute, or all errors with their
 //! locations.
 //!
 //! This package does no file I/O; it reads through [`source::Sources`].

@@ -1,6 +1,6 @@
 //! The plan of a run: a validated scenario with its manifests loaded.
 //!
-//! `lab` builds the cluster from the plan, executes the steps and evaluates the expectations. All names in a
+//! `runner` builds the cluster from the plan, executes the steps and evaluates the expectations. All names in a
 //! plan have been checked.
 
 mod external_entry_point;

@@ -19,8 +19,8 @@
 extern crate self as storm;
 use prova_api as api;
 use prova_kernel as kernel;
-use prova_lab as lab;
 use prova_observe as observe;
+use prova_runner as runner;
 use prova_scenario as scenario;
 use prova_ui_texts as ui_texts;
 use prova_wire as wire;
@@ -34,7 +34,7 @@ mod scenario_text;
 mod shrink;
 
 use crate::kernel::{Purpose, Slot, Span, StableSort as _, Stream};
-use crate::lab::Run;
+use crate::runner::Run;
 use crate::ui_texts::LocalizedText;
 
 pub use plan::StormPlan;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use crate::kernel::{SimTime, Span, StableSort as _};
-use crate::lab::{ExpectationOutcome, Run, RunOptions};
+use crate::runner::{ExpectationOutcome, Run, RunOptions};
 use crate::scenario::diagnostic::Severity;
 use crate::scenario::render_diagnostics::render_single_line;
 use crate::scenario::source::InMemorySources;

@@ -1,7 +1,7 @@
 //! Writes a plan as a commented scenario.
 
 use crate::kernel::Span;
-use crate::lab::MAY_MISS;
+use crate::runner::MAY_MISS;
 use crate::ui_texts::storm::StormScenarioText;
 use crate::ui_texts::{Key as _, Lang};
 

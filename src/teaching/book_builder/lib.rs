@@ -20,11 +20,11 @@
 use prova_api as api;
 use prova_cluster as cluster;
 use prova_kernel as kernel;
-use prova_lab as lab;
 use prova_narration as narration;
 use prova_observe as observe;
 use prova_prompt_shell as prompt_shell;
 use prova_raft as raft;
+use prova_runner as runner;
 use prova_scenario as scenario;
 use prova_wire as wire;
 

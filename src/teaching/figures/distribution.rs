@@ -14,7 +14,7 @@ pub use terminal::render_terminal;
 #[doc(hidden)]
 pub use terminal::render_terminal_curves;
 
-use crate::lab::{DistributionSummary, summarize_distribution};
+use crate::runner::{DistributionSummary, summarize_distribution};
 use crate::ui_texts::sweep_plots::SweepPlotText;
 use crate::ui_texts::verdict::SweepText;
 use crate::ui_texts::{Key as _, Lang, localize_decimal};

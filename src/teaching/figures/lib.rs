@@ -24,9 +24,9 @@ use prova_api as api;
 use prova_cluster as cluster;
 use prova_dashboard as dashboard;
 use prova_kernel as kernel;
-use prova_lab as lab;
 use prova_narration as narration;
 use prova_observe as observe;
+use prova_runner as runner;
 use prova_scenario as scenario;
 use prova_ui_texts as ui_texts;
 

@@ -4,7 +4,7 @@
 use std::sync::RwLock;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use crate::lab::running_seed;
+use crate::runner::running_seed;
 use crate::scenario::Overrides;
 use crate::ui_texts::cli::CliMessage;
 use crate::ui_texts::sweep_panics::SweepPanicText;
@@ -98,7 +98,7 @@ mod tests {
         let plan = load(&["my test.ron"], &overrides, &sources).value.unwrap();
         set_sweep_input(&["my test.ron".to_owned()], &overrides);
         let result =
-            crate::lab::sweep(&Arc::new(plan), 1..=9, &[], &|sample| assert_ne!(sample.seed, 7));
+            crate::runner::sweep(&Arc::new(plan), 1..=9, &[], &|sample| assert_ne!(sample.seed, 7));
         std::process::exit(i32::from(result.is_err()))
     }
 

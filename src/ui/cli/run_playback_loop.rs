@@ -1,8 +1,8 @@
 //! Advances a run from checkpoint to checkpoint and passes every new fact to its readers.
 
 use crate::kernel::SimTime;
-use crate::lab::{CHECKPOINT_EVERY, Checkpoint, Run, checkpoint};
 use crate::observe::{FactId, Observation};
+use crate::runner::{CHECKPOINT_EVERY, Checkpoint, Run, checkpoint};
 
 use super::output::progress::ProgressIndicator;
 

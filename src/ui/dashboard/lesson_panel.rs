@@ -4,8 +4,8 @@
 use crate::course::Chapter;
 use crate::course::chapter::{ChapterPassage, FrontMatter, ProseBlock, chapter_source};
 use crate::kernel::{OrderedMap, SimTime, Span};
-use crate::lab::TimeMarker;
 use crate::narration::number_format;
+use crate::runner::TimeMarker;
 use crate::scenario::schema::Bookmark;
 use crate::ui_texts::dashboard::general::DashboardText;
 use crate::ui_texts::dashboard::guided_path::GuidedPathText;

@@ -7,9 +7,9 @@ use std::sync::Arc;
 
 use crate::api::Str;
 use crate::kernel::SimTime;
-use crate::lab::MarkKind;
 use crate::narration::number_format;
 use crate::observe::ResponseCounts;
+use crate::runner::MarkKind;
 use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
 use crate::ui_texts::{Key as _, Lang};
 

@@ -1,8 +1,8 @@
 //! The input of a view: the simulation state at the cursor and the user's selection.
 
-use crate::lab::Run;
 use crate::narration::explanation::{Explanation, Subject, explain, explain_without_answers};
 use crate::observe::{Fact, FactKind, Observation};
+use crate::runner::Run;
 use crate::ui_texts::{Lang, fold_case_and_diacritics};
 use crate::wire::Note;
 

@@ -6,7 +6,7 @@ use prova_shell::line_editor::strip_last_word;
 
 use crate::api::Kind;
 use crate::kernel::StableSort as _;
-use crate::lab::Run;
+use crate::runner::Run;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::kubectl::KubectlPromptText;
 

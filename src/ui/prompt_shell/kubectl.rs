@@ -8,7 +8,7 @@ use prova_shell::{Pid, Stream};
 
 use crate::HostEffect;
 use crate::kernel::Span;
-use crate::lab::{KubectlProgress, KubectlSession, Timeline};
+use crate::runner::{KubectlProgress, KubectlSession, Timeline};
 use crate::scenario::load::classify_manifest_name;
 use crate::scenario::text_encoding::decode;
 

@@ -21,8 +21,8 @@
 use prova_api as api;
 use prova_course as course;
 use prova_kernel as kernel;
-use prova_lab as lab;
 use prova_narration as narration;
+use prova_runner as runner;
 use prova_scenario as scenario;
 use prova_ui_texts as ui_texts;
 
@@ -45,7 +45,7 @@ use crate::api::meta::EPOCH_UNIX_SECS;
 use crate::course::Exercise;
 use crate::course::exercise_revision::workspace_path;
 use crate::kernel::{SimTime, Span};
-use crate::lab::Timeline;
+use crate::runner::Timeline;
 use crate::ui_texts::shell::ShellText;
 use crate::ui_texts::{Key as _, Lang};
 

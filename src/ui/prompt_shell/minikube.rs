@@ -5,7 +5,7 @@
 use prova_shell::Stream;
 
 use crate::api::{Kind, ObjectKey, Service};
-use crate::lab::Timeline;
+use crate::runner::Timeline;
 
 use super::Workstation;
 use super::programs::{Job, Turn};

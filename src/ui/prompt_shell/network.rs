@@ -8,7 +8,7 @@ use prova_kubectl::IoReply;
 use prova_rest_api::network::{decode_reply, encode_request};
 use prova_shell::{NetworkReply, NetworkRequest, Pid};
 
-use crate::lab::{ClientOutput, OpenClientRequests, Timeline};
+use crate::runner::{ClientOutput, OpenClientRequests, Timeline};
 
 use super::Workstation;
 

@@ -10,8 +10,8 @@ use crate::HostEffect;
 use crate::course::grading_texts::GradingMessage;
 use crate::course::incident_journal::{MAX_TIME, parse_sleep_duration, time_limit_message};
 use crate::kernel::{SimTime, Span};
-use crate::lab::Timeline;
 use crate::narration::number_format::format_timestamp;
+use crate::runner::Timeline;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::shell::ShellText;
 

@@ -30,7 +30,7 @@ mod texts;
 mod workbench;
 
 use prova_course::embedded_assets::EmbeddedSources;
-use prova_lab::{Run, RunOptions};
+use prova_runner::{Run, RunOptions};
 use prova_scenario::{Overrides, load};
 use serde::Deserialize as _;
 use serde_json::{Value, json};

@@ -8,7 +8,7 @@ use crate::ask::survey::{SurveyedWorkload, WorkloadClass};
 use crate::ask::trial::{AskTrial, ExpectationSubject, TrialExpectation};
 use crate::ask::{format_names, localize, shortage};
 use crate::kernel::OrderedSet;
-use crate::lab::holds;
+use crate::runner::holds;
 use crate::scenario::load::parse_predicate;
 use crate::ui_texts::Lang;
 use crate::ui_texts::ask::findings::FindingText;

@@ -18,8 +18,8 @@ use crate::ask::trial::{
 };
 use crate::ask::{format_names, localize, shortage};
 use crate::kernel::{OrderedSet, SimTime, Span};
-use crate::lab::VerdictStatus;
 use crate::observe::CommittedState;
+use crate::runner::VerdictStatus;
 use crate::ui_texts::Lang;
 use crate::ui_texts::ask::findings::{AdviceText, FindingText};
 use crate::ui_texts::ask::{AnswerNoteText, AnswerSummaryText, AssumptionText, ProblemText};

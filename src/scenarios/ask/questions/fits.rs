@@ -20,9 +20,9 @@ use crate::ask::survey::{SCALABLE, SurveyedWorkload, WorkloadClass};
 use crate::ask::trial::{AskTrial, ExpectationSubject, MAX_WAIT, QUIET_PERIOD, TrialExpectation};
 use crate::ask::{format_names, localize, shortage, survey};
 use crate::kernel::{OrderedSet, Span, StableSort as _};
-use crate::lab::{VerdictStatus, each};
 use crate::narration::object_state::explain_pod_not_ready;
 use crate::narration::shorten_messages::truncate_lines;
+use crate::runner::{VerdictStatus, each};
 use crate::ui_texts::Lang;
 use crate::ui_texts::ask::{
     AnswerNoteText, AnswerSummaryText, AskQuestionText, AssumptionText, ProblemText,

@@ -17,7 +17,7 @@ use crate::ask::survey::{
 use crate::ask::trial::AskTrial;
 use crate::ask::{format_names, localize};
 use crate::kernel::{OrderedMap, StableSort as _};
-use crate::lab::VerdictStatus;
+use crate::runner::VerdictStatus;
 use crate::ui_texts::ask::{AnswerNoteText, AskCommandText, AskQuestionText, AssumptionText};
 
 use super::QuestionSpec;

@@ -19,7 +19,7 @@ use crate::ask::survey::{
 use crate::ask::trial::{AskTrial, ExpectationSubject, QUIET_PERIOD, TICK, TrialExpectation};
 use crate::ask::{format_duration, format_names, localize, shortage};
 use crate::kernel::{OrderedSet, Span, StableSort as _};
-use crate::lab::{VerdictStatus, control_plane_outage};
+use crate::runner::{VerdictStatus, control_plane_outage};
 use crate::ui_texts::Lang;
 use crate::ui_texts::ask::findings::{AdviceText, FindingText};
 use crate::ui_texts::ask::{

@@ -340,7 +340,7 @@ impl NodeRemovalExperiment {
         let mut results = DrainResults::default();
         results.add(&node, stuck);
         let mut outcome = drains::evaluate_drains(study, (initial, &mut trial), &results)?;
-        if outcome.status == crate::lab::VerdictStatus::Passed {
+        if outcome.status == crate::runner::VerdictStatus::Passed {
             let Some((pod, condition)) = find_unmoved_pod(initial, &trial, &node) else {
                 let text = localize!(lang, AskCommandText::NothingRemovable, node = node);
                 return Err(AskError::NotApplicable(text));

@@ -12,8 +12,8 @@ use crate::ask::trial::{
 };
 use crate::ask::{format_duration, localize, shortage};
 use crate::kernel::{SimTime, Span, StableSort as _};
-use crate::lab::holds;
 use crate::narration::shorten_messages::truncate_lines;
+use crate::runner::holds;
 use crate::scenario::load::parse_predicate;
 use crate::ui_texts::Lang;
 use crate::ui_texts::ask::{

@@ -438,7 +438,7 @@ impl Experiment for LoadSpikeExperiment {
                 load = load_per_pod(before)
             )
         };
-        if outcome.status != crate::lab::VerdictStatus::Passed
+        if outcome.status != crate::runner::VerdictStatus::Passed
             && !outcome.has_failed_workload(workload)
         {
             outcome.summary = format!(

@@ -4,7 +4,7 @@ use crate::ask::answer::{Experiment, QuestionAnswer, RemedyResult, run_experimen
 use crate::ask::localize;
 use crate::ask::outcome::{ExperimentOutcome, WorkloadImpact};
 use crate::ask::study::{AskError, AskProgress, ClusterDumpStudy};
-use crate::lab::{VerdictStatus, each};
+use crate::runner::{VerdictStatus, each};
 use crate::ui_texts::ask::RemedyText;
 
 use super::safety::describe_advice;

@@ -3,8 +3,8 @@
 use crate::api::{HorizontalPodAutoscaler, Kind, Resource as _};
 use crate::client_names::client_name;
 use crate::kernel::SimTime;
-use crate::lab::Run;
 use crate::observe::{Fact, FactId, FactKind};
+use crate::runner::Run;
 use crate::simulation_texts::autoscaling::ScalingCauseText;
 use crate::simulation_texts::{Key as _, Lang};
 use crate::{fact_sentence, number_format};

@@ -12,8 +12,8 @@ use crate::controllers::hpa::stabilization::{
     SCALE_DOWN_STABILIZED, SCALE_UP_STABILIZED, StabilizationWindows,
 };
 use crate::kernel::{SimTime, Span};
-use crate::lab::Run;
 use crate::observe::{FactId, FactKind};
+use crate::runner::Run;
 
 use super::metric::{self, MetricReading};
 use super::scale_target;

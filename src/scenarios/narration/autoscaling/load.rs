@@ -2,8 +2,8 @@
 
 use crate::api::{Kind, ObjectKey};
 use crate::kernel::{SimTime, Span};
-use crate::lab::Run;
 use crate::observe::{FactId, FactKind, Observation};
+use crate::runner::Run;
 use crate::scenario::schema::Traffic;
 use crate::scenario::steps::Action;
 use crate::wire::Note;

@@ -6,9 +6,9 @@ use std::fmt::Display;
 use crate::api::{Event, Kind, LabelRequirement, LabelSelector, Labels, Object, ObjectKey};
 use crate::api::{ObjectMeta, Resource, Str};
 use crate::kernel::{SimTime, Slot, Span};
-use crate::lab::Run;
 use crate::number_format;
 use crate::observe::{CommittedState, Fact, FactId, FactKind, ObjectChange, Observation};
+use crate::runner::Run;
 use crate::simulation_texts::{Key, Lang};
 use crate::wire::{FaultEffect, Note};
 

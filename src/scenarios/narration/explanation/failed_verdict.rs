@@ -3,8 +3,8 @@
 use crate::api::{Kind, ObjectKey};
 use crate::expectations;
 use crate::kernel::SimTime;
-use crate::lab::{ExpectationOutcome, Run, RunReport, VerdictCause, VerdictStatus};
 use crate::observe::FactKind;
+use crate::runner::{ExpectationOutcome, Run, RunReport, VerdictCause, VerdictStatus};
 use crate::scenario::expect::Expectation;
 use crate::simulation_texts::Lang;
 use crate::wire::Note;
@@ -49,7 +49,7 @@ fn failed_subject(
                 return None;
             };
             let expectation = &run.plan().expect.get(*number)?.value;
-            let expectation = crate::lab::narrow_to_deciding_part(expectation, &failure.seen);
+            let expectation = crate::runner::narrow_to_deciding_part(expectation, &failure.seen);
             let named = expectations::object_of(&expectation).map(|target| {
                 let key = ObjectKey::new(target.namespace.as_str(), target.name.as_str());
                 // For an Endpoints object, diagnose the Service of the same name, which determines its

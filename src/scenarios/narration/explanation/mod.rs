@@ -25,8 +25,8 @@ mod waits;
 use crate::api::{Kind, ObjectKey, Str};
 use crate::cluster::ElectionGroup;
 use crate::kernel::{SimTime, Slot, Span};
-use crate::lab::Run;
 use crate::observe::FactId;
+use crate::runner::Run;
 use crate::simulation_texts::{Lang, fold_case_and_diacritics};
 
 use super::client_names::client_name;

@@ -2,7 +2,7 @@
 //! lines.
 
 use crate::kernel::OrderedMap;
-use crate::lab::Verdict;
+use crate::runner::Verdict;
 use crate::scenario::caveats::Caveat;
 use crate::simulation_texts::verdict::VerdictStatusText;
 use crate::simulation_texts::{Key as _, Lang};

@@ -2,8 +2,8 @@
 
 use crate::api::{Kind, ObjectKey, Pod, Resource as _};
 use crate::client_names::client_name;
-use crate::lab::{HostFailure, MissingReference, UnhealthyReason};
 use crate::observe::CommittedState;
+use crate::runner::{HostFailure, MissingReference, UnhealthyReason};
 use crate::simulation_texts::verdict::VerdictText;
 use crate::simulation_texts::{Key as _, Lang};
 use crate::{object_state, observed_values};

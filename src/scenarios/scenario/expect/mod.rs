@@ -1,6 +1,6 @@
 //! Expectations assert properties of a run over time. Each type of expectation is defined in its own file.
 //!
-//! Expectations are plain data: `observe` evaluates them and `lab` produces the verdict. To add one, write
+//! Expectations are plain data: `observe` evaluates them and `runner` produces the verdict. To add one, write
 //! its file and add it to the list below.
 
 pub mod before;

@@ -4,8 +4,8 @@
 use crate::api::well_known_constants::{DISRUPTION_TARGET, READY};
 use crate::api::{ConditionStatus, Kind, Node, Pod, PodPhase};
 use crate::kernel::OrderedSet;
-use crate::lab::Run;
 use crate::observe::{FactKind, ObjectChange};
+use crate::runner::Run;
 use crate::storm::RareSituation;
 use crate::ui_texts::LocalizedText;
 use crate::wire::Note;

@@ -22,8 +22,8 @@ mod topology;
 use std::sync::Arc;
 
 use crate::kernel::{Span, Stream};
-use crate::lab::{Run, etcd_evidence};
 use crate::observe::PropertyViolation;
+use crate::runner::{Run, etcd_evidence};
 use crate::ui_texts::Lang;
 use crate::wire::etcd_properties::Property;
 

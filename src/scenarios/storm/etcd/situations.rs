@@ -1,7 +1,7 @@
 //! The rare situations of an `etcd` storm. Most are detected by the etcd invariant checks.
 
-use crate::lab::Run;
 use crate::observe::{FactKind, Situation};
+use crate::runner::Run;
 use crate::storm::RareSituation;
 use crate::ui_texts::LocalizedText;
 use crate::wire::Note;

@@ -1,7 +1,7 @@
 //! Parses RON into a syntax tree with source locations and reports all syntax errors at once.
 //!
 //! The grammar is RON's (ron-rs/ron:docs/grammar.md). A custom parser replaces the `ron` crate in order to
-//! recover from errors, keep every token's span and localize messages. `tests/intake/fuzz.rs` compares it
+//! recover from errors, keep every token's span and localize messages. `tests/input_files/fuzz.rs` compares it
 //! with the crate.
 
 mod lexer;

@@ -4,7 +4,7 @@
 //! full parser.
 //!
 //! Invariant: the scanner produces the same events and spans as the full parser (see
-//! `tests/intake/dump_reader.rs`).
+//! `tests/input_files/dump_reader.rs`).
 
 use std::borrow::Cow;
 

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use crate::lab::{ExpectationOutcome, Run, RunOptions};
 use crate::narration::{number_format, observed_values, verdict};
+use crate::runner::{ExpectationOutcome, Run, RunOptions};
 use crate::scenario::insert_source_entry::append_list_entries;
 use crate::scenario::source::{ReadError, Sources};
 use crate::scenario::{Overrides, load, render_diagnostics};

@@ -7,7 +7,7 @@ use serde_json::{Value as Json, json};
 
 use crate::api::Object;
 use crate::kernel::{SimTime, Span};
-use crate::lab::Timeline;
+use crate::runner::Timeline;
 use crate::scenario::diagnostic::Diagnostics;
 use crate::scenario::source::{InMemorySources, SourceFiles};
 use crate::scenario::syntax_tree::{SyntaxNode, Value};

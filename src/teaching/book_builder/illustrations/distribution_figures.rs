@@ -8,7 +8,7 @@ use serde::Deserialize;
 use crate::figures::distribution::{
     DistributionChart, ReferenceCurve, SampleCurve, render_labelled_svg, render_quantile_table,
 };
-use crate::lab::{find_measure_by_name, sweep};
+use crate::runner::{find_measure_by_name, sweep};
 use crate::ui_texts::book_pages::BookThemeText;
 use crate::ui_texts::{Key as _, Lang};
 

@@ -6,8 +6,8 @@ use std::fmt::Write as _;
 use serde::Deserialize;
 
 use crate::kernel::{SimTime, Span};
-use crate::lab::Run;
 use crate::observe::Delivery;
+use crate::runner::Run;
 use crate::scenario::scalar_types::Duration;
 use crate::ui_texts::Lang;
 

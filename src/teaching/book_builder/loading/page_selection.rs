@@ -25,7 +25,7 @@ impl RunCounter {
     ) -> Vec<R> {
         let [finished, planned] = &*self.0;
         planned.fetch_add(jobs.len(), Ordering::Relaxed);
-        crate::lab::each(jobs, |job| {
+        crate::runner::each(jobs, |job| {
             let result = work(job);
             finished.fetch_add(1, Ordering::Relaxed);
             result

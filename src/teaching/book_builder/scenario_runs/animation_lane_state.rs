@@ -3,9 +3,9 @@
 use crate::api::{EndpointSlice, Kind, Object, ObjectKey};
 use crate::cluster::ActorRole;
 use crate::kernel::{ActorState, SimTime, Span};
-use crate::lab::{Run, holds};
 use crate::observe::Delivery;
 use crate::raft::Role as RaftRole;
+use crate::runner::{Run, holds};
 use crate::scenario::expect::predicate::{PodsPredicate, Predicate};
 
 use super::animation_model::LaneState;

@@ -1,7 +1,7 @@
 //! A recorded animation: the state of each lane at each sample.
 
 use crate::kernel::{SimTime, Span};
-use crate::lab::Run;
+use crate::runner::Run;
 use crate::scenario::plan::Plan;
 use crate::scenario::scalar_types::Duration;
 

@@ -8,8 +8,8 @@ use std::sync::Arc;
 
 use crate::dashboard::app::HostEffect;
 use crate::kernel::{SimTime, Span};
-use crate::lab::{KubectlProgress, KubectlSession, RunOptions, Timeline};
 use crate::prompt_shell::{Output, Status, Workstation, screen_text};
+use crate::runner::{KubectlProgress, KubectlSession, RunOptions, Timeline};
 use crate::scenario::plan::Plan;
 use crate::ui_texts::book_listings::ListingText;
 use crate::ui_texts::{Key as _, Lang};

@@ -6,8 +6,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use crate::kernel::{SimTime, Span};
-use crate::lab::{ExpectationOutcome, Run, RunOptions, event_matches};
 use crate::observe::{Fact, FactKind, Observation};
+use crate::runner::{ExpectationOutcome, Run, RunOptions, event_matches};
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::predicate::Predicate;
 use crate::scenario::expect::sometime::Sometime;

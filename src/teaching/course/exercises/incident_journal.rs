@@ -8,8 +8,8 @@ use std::fmt::Write as _;
 use serde::Deserialize;
 
 use crate::kernel::{OrderedMap, SimTime, Span, StableSort as _};
-use crate::lab::{Run, UserAction};
 use crate::observe::FactKind;
+use crate::runner::{Run, UserAction};
 use crate::scenario::LoadOutcome;
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::load::{parse_action, parse_action_with_objects};

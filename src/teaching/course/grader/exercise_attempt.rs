@@ -134,8 +134,8 @@ mod tests {
     use super::*;
     use crate::course::grader::grading::load_embedded;
     use crate::course::load_embedded_exercise;
-    use crate::lab::{RunOptions, Timeline};
     use crate::narration::failure_cause;
+    use crate::runner::{RunOptions, Timeline};
 
     fn grade_file(id: &str, file: &str) -> ExerciseAttempt {
         let exercise =

@@ -4,13 +4,13 @@ use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use crate::kernel::SimTime;
-use crate::lab::{
-    ExpectationFailure, ExpectationOutcome, Run, RunOptions, each, narrow_to_deciding_part,
-};
 use crate::narration::{
     expectations, fact_sentence, failure_cause, number_format, observed_values,
 };
 use crate::observe::FactId;
+use crate::runner::{
+    ExpectationFailure, ExpectationOutcome, Run, RunOptions, each, narrow_to_deciding_part,
+};
 use crate::scenario::expect::predicate::Predicate;
 use crate::scenario::expect::{Expectation, ExpectationSpec as _};
 use crate::scenario::plan::Plan;

@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use crate::api::Object;
 use crate::kernel::{OrderedMap, SimTime};
-use crate::lab::{Run, SharedPrefix};
 use crate::narration::verdict;
+use crate::runner::{Run, SharedPrefix};
 use crate::scenario::plan::Plan;
 use crate::simulation_texts::{Key as _, Lang};
 

@@ -3,7 +3,7 @@
 use std::ops::RangeInclusive;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use crate::lab::each;
+use crate::runner::each;
 use crate::simulation_texts::Lang;
 
 use super::grading::{CheckResult, Submission};

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::kernel::{SimTime, StableSort as _};
-use crate::lab::{ExpectationOutcome, Run, event_matches, find_measure_by_name};
+use crate::runner::{ExpectationOutcome, Run, event_matches, find_measure_by_name};
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::count::Events;
 use crate::scenario::expect::requests::Requests;

@@ -11,7 +11,7 @@ use crate::grader::grading::{CheckResult, Submission, start_run};
 use crate::grader::grading_cases::list_grading_runs;
 use crate::grader::grading_runs::{Detail, run_checks_and_rules};
 use crate::kernel::SimTime;
-use crate::lab::{ExpectationOutcome, Run};
+use crate::runner::{ExpectationOutcome, Run};
 use crate::scenario::plan::Plan;
 use crate::simulation_texts::{Key as _, Lang};
 

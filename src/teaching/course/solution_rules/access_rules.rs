@@ -9,8 +9,8 @@ use serde_json::{Value, json};
 use crate::api::rbac::{PolicyRule, RbacPolicy, RbacUser, RequestTarget, uncovered_rules};
 use crate::api::{Kind, Object, Str};
 use crate::kernel::OrderedSet;
-use crate::lab::{build_rbac_policy, parse_rbac_target};
 use crate::observe::CommittedState;
+use crate::runner::{build_rbac_policy, parse_rbac_target};
 use crate::simulation_texts::{Key as _, Lang};
 
 use crate::grader::grading_texts::GradingMessage;

@@ -5,7 +5,7 @@ use serde::Deserialize;
 
 use crate::api::rbac::RbacPolicy;
 use crate::api::{Kind, Object};
-use crate::lab::{Run, build_rbac_policy};
+use crate::runner::{Run, build_rbac_policy};
 use crate::scenario::plan::Plan;
 use crate::simulation_texts::Lang;
 

@@ -3,7 +3,7 @@
 use serde::Deserialize;
 use serde_json::Value;
 
-use crate::lab::{Run, holds};
+use crate::runner::{Run, holds};
 use crate::scenario::expect::predicate::Predicate;
 use crate::simulation_texts::{Key as _, Lang};
 

@@ -1,8 +1,8 @@
 //! The rule that rejects a solution if `prova run` would report its run as failed or inconclusive.
 
 use crate::api::{Kind, Object};
-use crate::lab::{Run, RunReport, VerdictCause, unhealthy_objects};
 use crate::narration::verdict::{describe_cause, describe_caveat};
+use crate::runner::{Run, RunReport, VerdictCause, unhealthy_objects};
 use crate::scenario::caveats::failing_probes::find_failing_probes;
 use crate::scenario::caveats::{Caveat, CaveatKind, find_object_caveats};
 use crate::simulation_texts::{Key as _, Lang};

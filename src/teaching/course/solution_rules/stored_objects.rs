@@ -4,7 +4,7 @@
 use serde_json::Value;
 
 use crate::api::Kind;
-use crate::lab::Run;
+use crate::runner::Run;
 
 use super::object_fields::{ObjectFields, flatten_user_objects, parse_path};
 use super::object_rules::find_same_object;

@@ -6,8 +6,8 @@ use clap::ArgMatches;
 use serde_json::{Value, json};
 
 use crate::kernel::{OrderedSet, Span};
-use crate::lab::{OperatingCost, Run, Verdict};
 use crate::narration::verdict as words;
+use crate::runner::{OperatingCost, Run, Verdict};
 use crate::scenario::plan::PlannedStep;
 use crate::scenario::{Overrides, Plan};
 use crate::ui_texts::cli::{CliMessage, HelpText};

@@ -6,9 +6,9 @@ use serde_json::{Value, json};
 
 use crate::api::{Object, ObjectKey};
 use crate::kernel::{SimTime, StableSort as _};
-use crate::lab::Run;
 use crate::narration::explanation::{self, Explanation, Subject, Wait, diagnose_object};
 use crate::observe::Observation;
+use crate::runner::Run;
 use crate::scenario::did_you_mean::find_similar_words;
 use crate::scenario::scalar_types::{Duration, ObjectRef};
 use crate::scenario::{Overrides, settings};

@@ -4,8 +4,8 @@
 
 use crate::api::Kind;
 use crate::kernel::SimTime;
-use crate::lab::Run;
 use crate::observe::audit_event_to_json;
+use crate::runner::Run;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::cli::AuditLogText;
 use crate::wire::audit_event::AuditEvent;

@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use serde_json::json;
 
-use crate::lab::Run;
 use crate::narration::etcd_key_tree::{self, KeyTreeNode};
+use crate::runner::Run;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::cli::EtcdKeysText;
 use crate::wire::etcd::{KeyValue, NO_LEASE, format_stored_value};

@@ -4,11 +4,11 @@
 use serde_json::json;
 
 use crate::api::ObjectKey;
-use crate::lab::Run;
 use crate::narration::client_names::client_name;
 use crate::narration::explanation::{Subject, explain};
 use crate::narration::request_network_path::{self, PathSection};
 use crate::observe::Observation;
+use crate::runner::Run;
 use crate::ui_texts::network::RequestPathText;
 use crate::ui_texts::{Key as _, Lang};
 use crate::wire::dns;

@@ -4,7 +4,7 @@
 use serde_json::json;
 
 use crate::kernel::{SimTime, StableSort as _};
-use crate::lab::{Run, check_access, find_grants, find_unknown_permission};
+use crate::runner::{Run, check_access, find_grants, find_unknown_permission};
 use crate::scenario::expect::predicate::{AccessCheck, WhoCan};
 use crate::ui_texts::Key as _;
 use crate::ui_texts::verdict::ExplainText;

@@ -8,7 +8,7 @@ use clap::{Arg, ArgMatches};
 use prova_kubectl::Environment;
 
 use crate::kernel::{SimTime, Span};
-use crate::lab::KubectlSession;
+use crate::runner::KubectlSession;
 use crate::ui_texts::cli::HelpText;
 use crate::ui_texts::serve::ServeCommandText;
 use crate::ui_texts::{Key as _, Lang};

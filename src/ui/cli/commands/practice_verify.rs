@@ -5,7 +5,7 @@ use serde_json::json;
 
 use crate::course::practice::{self, PracticeText, Request};
 use crate::kernel::OrderedSet;
-use crate::lab::each;
+use crate::runner::each;
 use crate::ui_texts::cli::CliMessage;
 use crate::ui_texts::{Key as _, Lang};
 

@@ -7,8 +7,8 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 
 use crate::kernel::{SimTime, Span};
-use crate::lab::{Checkpoint, DigestDivergence, Run, first_difference};
 use crate::observe::{FactId, Observation, TRACE_SCHEMA, format_trace_lines};
+use crate::runner::{Checkpoint, DigestDivergence, Run, first_difference};
 use crate::ui_texts::cli::{CliMessage, HelpText};
 use crate::ui_texts::verdict::ReplayText;
 use crate::ui_texts::version_compatibility::VersionCompatibilityMessage;

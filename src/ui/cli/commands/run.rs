@@ -8,7 +8,7 @@ use std::time::Instant;
 use clap::{Arg, ArgMatches};
 
 use crate::kernel::{SimTime, Span};
-use crate::lab::Run;
+use crate::runner::Run;
 use crate::ui_texts::cli::{CliMessage, HelpText};
 use crate::ui_texts::minor_commands::MinorCommandText;
 use crate::ui_texts::{Key as _, Lang};

@@ -7,7 +7,7 @@ use clap::{Arg, ArgMatches, value_parser};
 use prova_http_server::Kubeconfig;
 use serde_json::json;
 
-use crate::lab::Timeline;
+use crate::runner::Timeline;
 use crate::scenario::load::classify_manifest_name;
 use crate::ui_texts::serve::ServeCommandText;
 use crate::ui_texts::{Key as _, Lang};

@@ -14,7 +14,7 @@ use clap::ArgMatches;
 use clap::parser::ValueSource;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 
-use crate::lab::{MEASURES, Sample, SweepMeasure, SweepResult, find_measure_by_name, shrink};
+use crate::runner::{MEASURES, Sample, SweepMeasure, SweepResult, find_measure_by_name, shrink};
 use crate::scenario::Overrides;
 use crate::scenario::did_you_mean::find_similar_words;
 use crate::ui_texts::cli::{CliMessage, HelpText};
@@ -281,7 +281,7 @@ fn shrink_first_failure(series: &SweepSeries) -> Result<Option<Vec<usize>>, Stri
     };
     panic_hook::set_sweep_input(&prepared.names, &prepared.overrides);
     panic_hook::set_shrinking();
-    crate::lab::sweep(&prepared.plan, first.seed..=first.seed, &[], &|_| {})
+    crate::runner::sweep(&prepared.plan, first.seed..=first.seed, &[], &|_| {})
         .and_then(|rerun| {
             rerun.samples.first().map(|sample| shrink(&prepared.plan, sample)).transpose()
         })
@@ -415,7 +415,7 @@ fn run_seeds(
     let pool = rayon::ThreadPoolBuilder::new().num_threads(pool_size(threads, count)).build();
     let pool = pool.map_err(|error| error.to_string())?;
     let plan = &prepared.plan;
-    let result = pool.install(|| crate::lab::sweep(plan, seeds, measures, &progress));
+    let result = pool.install(|| crate::runner::sweep(plan, seeds, measures, &progress));
     bar.finish_and_clear();
     result.map_err(|error| error.to_string())
 }

@@ -13,8 +13,8 @@ use crate::course::incident_journal::{
 };
 use crate::course::{Exercise, Submission, load_submission, ron_loader};
 use crate::kernel::{SimTime, Span};
-use crate::lab::{RunOptions, Timeline};
 use crate::prompt_shell::{Status, Workstation, join_words};
+use crate::runner::{RunOptions, Timeline};
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::kubectl::KubectlPromptText;
 use crate::ui_texts::incidents::IncidentText;

@@ -3,11 +3,11 @@
 use crate::api::well_known_constants::READY;
 use crate::api::{ConditionStatus, Kind, Node, ObjectKey, OwnerReference, Pod, Resource as _, Str};
 use crate::kernel::{ActorState, OrderedMap, OrderedSet, SimTime, Slot, Span};
-use crate::lab::{Run, RunReport};
 use crate::narration::client_names::client_name;
 use crate::narration::explanation::diagnose_object;
 use crate::narration::fact_sentence::workload_of;
 use crate::observe::{FactKind, Observation, is_system_pod};
+use crate::runner::{Run, RunReport};
 use crate::scenario::Plan;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::etcd_properties::EtcdRunMessage;

@@ -3,8 +3,8 @@
 //! Invariant: a test case has no child element only if it passed. The report has no wall-clock time, so the
 //! same run produces the same bytes.
 
-use crate::lab::{Run, RunReport, VerdictCause, VerdictStatus};
 use crate::narration::{expectations, verdict as words};
+use crate::runner::{Run, RunReport, VerdictCause, VerdictStatus};
 use crate::ui_texts::Lang;
 
 use crate::cli::exit_codes::CliExit;

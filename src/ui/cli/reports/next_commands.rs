@@ -3,8 +3,8 @@
 use unicode_width::UnicodeWidthStr as _;
 
 use crate::course::chapter::localized_chapter;
-use crate::lab::{RunReport, VerdictStatus};
 use crate::narration::fact_sentence::object_name;
+use crate::runner::{RunReport, VerdictStatus};
 use crate::ui_texts::escaping::shell_quote;
 use crate::ui_texts::story::StoryEnding;
 use crate::ui_texts::verdict::VerdictText;

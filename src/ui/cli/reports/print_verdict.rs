@@ -2,13 +2,13 @@
 
 use crate::api::Pod;
 use crate::kernel::OrderedMap;
-use crate::lab::{
-    Assumption, ExpectationFailure, ExpectationOutcome, Run, RunReport, VerdictCause, VerdictStatus,
-};
 use crate::narration::client_names::client_name;
 use crate::narration::explanation::{Explanation, Link, explain_failure};
 use crate::narration::verdict as words;
 use crate::observe::{FactKind, is_system_pod};
+use crate::runner::{
+    Assumption, ExpectationFailure, ExpectationOutcome, Run, RunReport, VerdictCause, VerdictStatus,
+};
 use crate::scenario::expect::{Expectation, ExpectationSpec as _};
 use crate::ui_texts::Key as _;
 use crate::ui_texts::cli::CliMessage;

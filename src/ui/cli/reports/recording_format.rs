@@ -15,8 +15,8 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use crate::kernel::OrderedMap;
-use crate::lab::{Checkpoint, Run};
 use crate::observe::{FactId, Observation, format_trace_lines};
+use crate::runner::{Checkpoint, Run};
 use crate::scenario::Overrides;
 use crate::ui_texts::cli::CliMessage;
 use crate::ui_texts::escaping::{escape_unprintable, unescape_printable_json};

@@ -4,10 +4,10 @@ use serde_json::{Value, json};
 
 use crate::api::{Kind, Pod};
 use crate::kernel::{SimTime, Span};
-use crate::lab::{
+use crate::observe::{Observation, is_system_pod};
+use crate::runner::{
     Assumption, ExpectationOutcome, Run, RunReport, VerdictCause, VerdictReason, VerdictStatus,
 };
-use crate::observe::{Observation, is_system_pod};
 use crate::scenario::expect::{Expectation, ExpectationSpec as _};
 use crate::ui_texts::verdict::VerdictText;
 use crate::ui_texts::{Key as _, Lang};
@@ -23,7 +23,7 @@ use crate::cli::reports::untested::FindingLocator;
 /// The schema identifier of the JSON report.
 const SCHEMA: &str = "prova.report/1";
 
-pub(crate) fn exit_code(verdict: &crate::lab::Verdict) -> CliExit {
+pub(crate) fn exit_code(verdict: &crate::runner::Verdict) -> CliExit {
     if verdict.found_a_bug() {
         CliExit::Bug
     } else if verdict.status == VerdictStatus::Passed {
@@ -36,7 +36,7 @@ pub(crate) fn exit_code(verdict: &crate::lab::Verdict) -> CliExit {
 }
 
 /// The assumptions of a verdict as localized strings.
-pub(crate) fn localize_assumptions(verdict: &crate::lab::Verdict, lang: Lang) -> Vec<String> {
+pub(crate) fn localize_assumptions(verdict: &crate::runner::Verdict, lang: Lang) -> Vec<String> {
     verdict
         .assumptions
         .iter()
@@ -185,7 +185,7 @@ fn expectations_json(run: &Run, report: &RunReport, lang: Lang) -> Value {
                     value["seen"] = json!(violation.seen);
                     let cause = run.seen().and_then(|observation| {
                         let id = nearest_cause(
-                            &crate::lab::narrow_to_deciding_part(expectation, &violation.seen),
+                            &crate::runner::narrow_to_deciding_part(expectation, &violation.seen),
                             (violation.at, violation.about.as_ref()),
                             observation,
                         )?;

@@ -4,8 +4,8 @@ use std::cell::OnceCell;
 
 use serde_json::{Value, json};
 
-use crate::lab::{Run, RunReport, Untested, VerdictCause};
 use crate::narration::verdict as words;
+use crate::runner::{Run, RunReport, Untested, VerdictCause};
 use crate::scenario::load::classify_manifest_name;
 use crate::scenario::source::{Position, SourceFile, Sources as _};
 use crate::ui_texts::Lang;

@@ -6,7 +6,7 @@ use clap::{Arg, ArgMatches};
 
 use crate::api::Kind;
 use crate::kernel::{OrderedMap, SimTime, Span};
-use crate::lab::{Run, RunOptions, Timeline};
+use crate::runner::{Run, RunOptions, Timeline};
 use crate::scenario::Plan;
 use crate::ui_texts::cli::CliMessage;
 use crate::ui_texts::{Key as _, Lang};

@@ -4,7 +4,7 @@ use prova_apimachinery::message::{Credential, Request, Response};
 use serde_json::{Value, json};
 
 use crate::kernel::{SimTime, Span};
-use crate::lab::Timeline;
+use crate::runner::Timeline;
 use crate::ui_texts::cli::CliMessage;
 use crate::ui_texts::serve::ServeCommandText;
 use crate::ui_texts::{Key as _, Lang};

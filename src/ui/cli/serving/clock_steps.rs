@@ -3,7 +3,7 @@
 use prova_apimachinery::message::Response;
 
 use crate::kernel::{SimTime, Span};
-use crate::lab::{KubectlProgress, KubectlSession, Timeline, UserAction};
+use crate::runner::{KubectlProgress, KubectlSession, Timeline, UserAction};
 use crate::scenario::check::LiveClusterState;
 use crate::scenario::inline_manifests::inline_step;
 use crate::scenario::insert_source_entry::has_comment;

@@ -6,7 +6,7 @@ use std::io::{Read as _, Write as _};
 use prova_kubectl::{IoReply, IoRequest};
 
 use crate::kernel::Span;
-use crate::lab::{KubectlProgress, KubectlSession, Timeline};
+use crate::runner::{KubectlProgress, KubectlSession, Timeline};
 use crate::ui_texts::Key as _;
 use crate::ui_texts::escaping::escape_unprintable;
 use crate::ui_texts::serve::ServeCommandText;

@@ -36,7 +36,7 @@ use prova_http_server::{CONTROL_PREFIX, HttpServer, Kubeconfig, ServerEvent};
 
 use crate::api::meta::EPOCH_UNIX_SECS;
 use crate::kernel::SimTime;
-use crate::lab::{ClientOutput, OpenClientRequests, Timeline};
+use crate::runner::{ClientOutput, OpenClientRequests, Timeline};
 
 use clock_steps::RunningCommand;
 use real_time_pacing::PacingClock;

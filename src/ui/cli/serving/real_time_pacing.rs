@@ -5,7 +5,7 @@ use std::str::FromStr;
 use std::time::{Duration, Instant};
 
 use crate::kernel::{SimTime, Span};
-use crate::lab::{SeekTarget, Timeline};
+use crate::runner::{SeekTarget, Timeline};
 
 /// The longest time that the simulation runs before requests are polled again.
 const TIME_SLICE: Duration = Duration::from_millis(2);

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use crate::kernel::{OrderedMap, SimTime};
-use crate::lab::{Run, Timeline};
+use crate::runner::{Run, Timeline};
 use crate::scenario::Overrides;
 use crate::scenario::inline_manifests::inline_scenario;
 use crate::scenario::insert_source_entry::{rebase_paths, with_field};

@@ -5,8 +5,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use crate::dashboard::app::HostEffect;
 use crate::kernel::Span;
-use crate::lab::Timeline;
 use crate::prompt_shell::{HostFiles, Output, Status, Workstation, screen_text};
+use crate::runner::Timeline;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::escaping::escape_unprintable;
 use crate::ui_texts::shell::ShellText;

@@ -11,7 +11,7 @@ use crate::dashboard::page_model::{Block, Page, Role, SizeTier, Text};
 use crate::dashboard::picture::{ClusterPicture, Headline, Picture};
 use crate::dashboard::screen_model::{Focus, Panel, tier_for_screen_size};
 use crate::kernel::{SimTime, Span};
-use crate::lab::{MarkKind, TimeMarker};
+use crate::runner::{MarkKind, TimeMarker};
 use crate::scenario::scalar_types::Duration;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::general::DashboardText;

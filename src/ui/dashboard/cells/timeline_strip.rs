@@ -7,8 +7,8 @@
 use crate::dashboard::page_model::Role;
 use crate::dashboard::screen_model::{TimelineMark, TimelineStrip};
 use crate::kernel::{SimTime, StableSort as _};
-use crate::lab::MarkKind;
 use crate::narration::number_format;
+use crate::runner::MarkKind;
 use crate::ui_texts::Lang;
 
 use super::styled_line::{StyledLine, display_width};

@@ -3,7 +3,7 @@
 use super::*;
 use crate::course::chapter;
 use crate::dashboard::effective_keymap::Keymap;
-use crate::lab::MarkKind;
+use crate::runner::MarkKind;
 
 fn make_marker(secs: u64, name: &str) -> TimeMarker {
     let (at, name) = (SimTime::from_secs(secs), name.to_owned());

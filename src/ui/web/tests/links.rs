@@ -4,7 +4,7 @@ use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use prova_course::embedded_assets::EmbeddedSources;
 use prova_figures::{FigureSpec, Player, RenderOptions};
-use prova_lab::{Run, RunOptions};
+use prova_runner::{Run, RunOptions};
 use prova_scenario::source::Sources as _;
 use prova_scenario::{Overrides, load};
 use prova_ui_texts::Lang;

@@ -4,7 +4,7 @@ use crate::api::well_known_constants::NS_KUBE_SYSTEM;
 use crate::api::{Kind, ObjectKey};
 use crate::cluster::{ActorRole, ElectionGroup};
 use crate::kernel::{ActorState, Slot, Span};
-use crate::lab::{ControlPlaneOutage, control_plane_outage};
+use crate::runner::{ControlPlaneOutage, control_plane_outage};
 use crate::simulation_texts::diagnosis::ControlPlaneDiagnosis;
 use crate::simulation_texts::waits::WaitText;
 use crate::wire::FaultEffect;

@@ -224,7 +224,7 @@ impl Explainer<'_> {
             _ if object.kind() == Kind::Ingress => self.ingress_finding(object),
             _ if object.kind() == Kind::RoleBinding => self.binding_finding(object),
             _ if object.kind() == gateway::HTTP_ROUTE => {
-                let reason = crate::lab::check_http_route(object, self.model)?;
+                let reason = crate::runner::check_http_route(object, self.model)?;
                 let text = describe_unhealthy(
                     (object.kind(), &object.key()),
                     &reason,

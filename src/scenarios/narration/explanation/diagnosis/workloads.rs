@@ -7,8 +7,8 @@ use crate::autoscaling::scale_target;
 use crate::controllers::controller_revisions::LABEL_REVISION;
 use crate::controllers::deployment::replica_counts::resolve_surge_and_unavailable;
 use crate::kernel::StableSort as _;
-use crate::lab::differing_fields;
 use crate::observe::is_system_pod;
+use crate::runner::differing_fields;
 use crate::simulation_texts::diagnosis::WorkloadDiagnosis;
 
 use super::containers::quote;

@@ -7,7 +7,7 @@ use crate::ask::{
 };
 use crate::cli::exit_codes::CliExit;
 use crate::kernel::{Span, StableSort as _};
-use crate::lab::VerdictStatus;
+use crate::runner::VerdictStatus;
 use crate::ui_texts::Lang;
 use crate::ui_texts::ask::findings::{FindingText, WorkloadSummaryText};
 use crate::ui_texts::ask::{AskReportLabel, RemedyText};

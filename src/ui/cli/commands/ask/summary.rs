@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use crate::ask::{ExperimentOutcome, WorkloadImpact, WorkloadResult, format_duration, localize};
 use crate::kernel::{OrderedMap, Span, StableSort as _};
-use crate::lab::VerdictStatus;
+use crate::runner::VerdictStatus;
 use crate::ui_texts::Lang;
 use crate::ui_texts::ask::ProblemText;
 use crate::ui_texts::ask::findings::WorkloadSummaryText as Text;

@@ -4,7 +4,7 @@ use unicode_width::UnicodeWidthStr as _;
 
 use crate::ask::{AnswerAssumption, localize};
 use crate::cli::output::console::{CliScreen, CliTextStyle};
-use crate::lab::VerdictStatus;
+use crate::runner::VerdictStatus;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::ask::AskReportLabel;
 use crate::ui_texts::ask::findings::WorkloadSummaryText;

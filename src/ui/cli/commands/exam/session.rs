@@ -8,8 +8,8 @@ use crate::course::exercise_revision::workspace_path;
 use crate::course::incident_journal::{self, MAX_TIME, strip_trailing_clock_line};
 use crate::course::{Exercise, Submission};
 use crate::kernel::SimTime;
-use crate::lab::{RunOptions, Timeline};
 use crate::prompt_shell::{Status, Workstation};
+use crate::runner::{RunOptions, Timeline};
 use crate::ui_texts::exam_command::ExamText;
 use crate::ui_texts::{Key as _, Lang, fold_case_and_diacritics};
 

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::lab::{DistributionSummary, SweepMeasure, summarize_distribution};
+use crate::runner::{DistributionSummary, SweepMeasure, summarize_distribution};
 use crate::ui_texts::verdict::VerdictText;
 use crate::ui_texts::{Key as _, Lang};
 

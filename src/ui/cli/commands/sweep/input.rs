@@ -5,7 +5,7 @@ use std::ops::RangeInclusive;
 use serde::{Deserialize, Serialize};
 
 use crate::kernel::OrderedMap;
-use crate::lab::SweepMeasure;
+use crate::runner::SweepMeasure;
 use crate::scenario::Overrides;
 use crate::ui_texts::escaping::shell_quote;
 

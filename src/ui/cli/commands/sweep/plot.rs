@@ -1,7 +1,7 @@
 //! `prova sweep --plot`: one chart per measure, with one curve per series.
 
 use crate::figures::distribution::{DistributionChart, SampleCurve, render_svg, render_terminal};
-use crate::lab::SweepMeasure;
+use crate::runner::SweepMeasure;
 use crate::ui_texts::Lang;
 
 use super::series::SweepSeries;

@@ -6,10 +6,10 @@
 use serde::{Deserialize, Serialize};
 
 use crate::kernel::OrderedSet;
-use crate::lab::{
+use crate::narration::verdict::describe_assumption;
+use crate::runner::{
     Assumption, Run, RunOptions, RunReport, Sample, SweepResult, VerdictCause, VerdictStatus,
 };
-use crate::narration::verdict::describe_assumption;
 use crate::ui_texts::Lang;
 
 use crate::cli::exit_codes::CliExit;

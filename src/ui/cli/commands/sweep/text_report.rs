@@ -1,7 +1,7 @@
 //! The results of `prova sweep` as text.
 
 use crate::kernel::SimTime;
-use crate::lab::{DistributionSummary, SweepMeasure, summarize_distribution};
+use crate::runner::{DistributionSummary, SweepMeasure, summarize_distribution};
 use crate::ui_texts::verdict::{SweepText, VerdictStatusText, VerdictText};
 use crate::ui_texts::{Key as _, Lang};
 

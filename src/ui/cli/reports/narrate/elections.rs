@@ -1,9 +1,9 @@
 //! Reports etcd's elections: one line for the rounds without a winner, and one for the winner with its votes.
 
 use crate::kernel::{OrderedSet, SimTime, Span};
-use crate::lab::Run;
 use crate::narration::LineSeverity;
 use crate::narration::number_format::rounded_duration;
+use crate::runner::Run;
 use crate::ui_texts::narration::NarrationMessage;
 use crate::ui_texts::story::StoryText;
 use crate::ui_texts::{Key as _, Lang};

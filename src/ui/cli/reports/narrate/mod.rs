@@ -31,13 +31,13 @@ mod workloads;
 
 use crate::api::{Kind, ObjectKey};
 use crate::kernel::{OrderedSet, SimTime, Span};
-use crate::lab::{Checkpoint, Run};
 use crate::narration::LineSeverity;
 use crate::narration::client_names::process_name;
 use crate::narration::explanation::{WaitKind, waits_before};
 use crate::narration::fact_sentence::format_fact;
 use crate::narration::shorten_messages::truncate_lines;
 use crate::observe::{Fact, FactId, FactKind, Observation, describe_fact};
+use crate::runner::{Checkpoint, Run};
 use crate::scenario::Plan;
 use crate::wire::Note;
 

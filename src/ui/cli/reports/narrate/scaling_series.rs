@@ -5,13 +5,13 @@ use std::sync::Arc;
 
 use crate::api::{HorizontalPodAutoscaler, Kind, Object};
 use crate::kernel::{SimTime, Span};
-use crate::lab::Run;
 use crate::narration::LineSeverity;
 use crate::narration::autoscaling::{
     ScalingDecision, ScalingLimit, decision_history, scale_target,
 };
 use crate::narration::fact_sentence::object_name;
 use crate::observe::{FactId, ObjectChange};
+use crate::runner::Run;
 use crate::ui_texts::story::StoryText;
 use crate::ui_texts::{Key as _, Lang};
 

@@ -2,10 +2,10 @@
 
 use crate::api::{Kind, Node, Object, ObjectKey, Resource as _};
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span, StableSort as _};
-use crate::lab::Run;
 use crate::narration::LineSeverity;
 use crate::narration::fact_sentence::{describe_target, field, format_fact};
 use crate::observe::{Fact, FactFields, FactId, FactKind, Observation, describe_fact};
+use crate::runner::Run;
 use crate::scenario::Plan;
 use crate::scenario::steps::Action;
 use crate::ui_texts::narration::NarrationMessage;

@@ -28,7 +28,7 @@ use crate::dashboard::exercise_panel::{
 };
 use crate::dashboard::page_model::{Block, Page, Role, Text};
 use crate::kernel::SimTime;
-use crate::lab::UserAction;
+use crate::runner::UserAction;
 use crate::scenario::insert_source_entry::{append_list_entries, is_valid_ron, with_field};
 use crate::scenario::steps::Action;
 use crate::ui_texts::course::CourseMessage;

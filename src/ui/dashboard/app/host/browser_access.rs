@@ -2,7 +2,7 @@
 
 use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::views::VIEWS;
-use crate::lab::{SeekTarget, Timeline, TimelinePosition};
+use crate::runner::{SeekTarget, Timeline, TimelinePosition};
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::general::DashboardText;
 

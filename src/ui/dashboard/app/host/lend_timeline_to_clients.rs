@@ -1,7 +1,7 @@
 //! Gives API clients access to the current timeline, and preserves as a branch any history that their writes
 //! would overwrite.
 
-use crate::lab::{Timeline, TimelinePosition};
+use crate::runner::{Timeline, TimelinePosition};
 
 use crate::dashboard::app::open_scenario_state::{Branch, OpenScenario};
 use crate::dashboard::app::ui_state::UiState;

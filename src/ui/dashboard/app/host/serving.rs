@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::dashboard::page_model::Role;
 use crate::kernel::{SimTime, Span};
-use crate::lab::{RunOptions, SeekTarget, Timeline};
+use crate::runner::{RunOptions, SeekTarget, Timeline};
 use crate::scenario::Plan;
 use crate::scenario::insert_source_entry::with_field;
 use crate::scenario::steps::action_label;

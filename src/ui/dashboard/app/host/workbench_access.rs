@@ -8,7 +8,7 @@ use crate::dashboard::screen_model::Focus;
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::capitalize_sentence;
 use crate::kernel::{SimTime, Span};
-use crate::lab::{RunOptions, SeekTarget, Timeline, UserAction};
+use crate::runner::{RunOptions, SeekTarget, Timeline, UserAction};
 use crate::scenario::insert_source_entry::with_field;
 use crate::scenario::{Plan, parse_action, parse_live_action};
 

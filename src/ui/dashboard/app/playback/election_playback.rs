@@ -3,8 +3,8 @@
 
 use crate::cluster::ActorRole;
 use crate::kernel::{ActorState, SimTime, Slot, Span};
-use crate::lab::SeekTarget;
 use crate::observe::{FactId, FactKind};
+use crate::runner::SeekTarget;
 use crate::wire::Note;
 use crate::wire::observer_notes::{RaftNote, RaftRole as Role};
 

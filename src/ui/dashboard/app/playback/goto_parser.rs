@@ -3,8 +3,8 @@
 
 use crate::dashboard::page_model::Target;
 use crate::kernel::{SimTime, Span};
-use crate::lab::{MarkKind, TimeMarker};
 use crate::narration::fact_sentence;
+use crate::runner::{MarkKind, TimeMarker};
 use crate::scenario::expect::predicate::Predicate;
 use crate::scenario::load::parse_predicate as read_predicate;
 use crate::scenario::steps::action_label;

@@ -5,11 +5,11 @@
 
 use crate::dashboard::page_model::{Role, Target};
 use crate::kernel::{SimTime, Span};
-use crate::lab::{
+use crate::observe::Observation;
+use crate::runner::{
     MultiSeedEvaluation, PredicateSearch, SearchStatus, SeedPredicateIntervals, SeekTarget,
     TimeMarker, TimelinePosition, TimelinePreview,
 };
-use crate::observe::Observation;
 use crate::ui_texts::dashboard::general::DashboardText;
 use crate::ui_texts::{Lang, fold_case_and_diacritics};
 

@@ -6,8 +6,8 @@
 use crate::dashboard::notable_facts::notable_facts;
 use crate::dashboard::page_model::Role;
 use crate::kernel::{SimTime, Span};
-use crate::lab::{MarkKind, SeekTarget, TimeMarker};
 use crate::observe::FactId;
+use crate::runner::{MarkKind, SeekTarget, TimeMarker};
 use crate::ui_texts::dashboard::general::DashboardText;
 
 use super::incremental_seek::{PendingSeek, PlaybackUpdate, SeekMessage};

@@ -4,9 +4,9 @@ use crate::dashboard::notable_facts::{is_notable, notable_facts};
 use crate::dashboard::page_model::{Role, Target};
 use crate::dashboard::selectable_lines::LineSelection;
 use crate::dashboard::view_context::TextFilter;
-use crate::lab::{SeekTarget, TimelinePosition};
 use crate::narration::fact_sentence::format_fact;
 use crate::observe::{FactId, Observation, describe_fact};
+use crate::runner::{SeekTarget, TimelinePosition};
 use crate::ui_texts::Lang;
 use crate::ui_texts::dashboard::general::DashboardText;
 

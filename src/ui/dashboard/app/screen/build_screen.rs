@@ -16,8 +16,8 @@ use crate::dashboard::views::{
     side_panel_blocks,
 };
 use crate::kernel::{SimTime, StableSort as _};
-use crate::lab::compare;
 use crate::narration::number_format;
+use crate::runner::compare;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::exercise_panel::ExercisePanelText as Exercise;
 use crate::ui_texts::dashboard::general::DashboardText;

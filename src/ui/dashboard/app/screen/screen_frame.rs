@@ -116,7 +116,7 @@ pub(super) fn build_timeline_strip(session: &OpenScenario, lang: Lang) -> Timeli
     let marks = session.visible_marks().into_iter().map(|mark| TimelineMark {
         at: mark.at,
         kind: mark.kind,
-        name: if mark.note.is_empty() || mark.kind != crate::lab::MarkKind::Step {
+        name: if mark.note.is_empty() || mark.kind != crate::runner::MarkKind::Step {
             mark_name(&mark, lang).to_owned()
         } else {
             mark.note

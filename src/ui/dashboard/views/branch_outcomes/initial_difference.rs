@@ -1,8 +1,8 @@
 //! The initial difference between two branches: a flag, a step, a user action or the random seed.
 
 use crate::kernel::OrderedSet;
-use crate::lab::Run;
 use crate::narration::number_format;
+use crate::runner::Run;
 use crate::scenario::plan::PlannedStep;
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::settings;

@@ -16,8 +16,8 @@ use crate::dashboard::picture::{
     AvailabilityGap, BranchComparison, BranchOutcome, Headline, Picture, WorkloadAvailability,
 };
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span, StableSort as _};
-use crate::lab::{MarkKind, Timeline};
 use crate::observe::{Observation, ResponseCounts};
+use crate::runner::{MarkKind, Timeline};
 use crate::ui_texts::dashboard::views::compare::BranchOutcomeText;
 use crate::ui_texts::{Key as _, Lang};
 

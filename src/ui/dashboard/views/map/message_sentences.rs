@@ -219,7 +219,7 @@ mod tests {
 
     use super::*;
     use crate::course::embedded_assets::EmbeddedSources;
-    use crate::lab::{Run, RunOptions};
+    use crate::runner::{Run, RunOptions};
     use crate::scenario::{Overrides, load};
 
     #[test]

@@ -8,9 +8,9 @@ use crate::dashboard::page_model::{
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::shared_helpers::{fact_summary, status_line, text_column};
 use crate::hosts::{AddressTableRow, ManualDeployment};
-use crate::lab::{HostContainers, host_containers};
 use crate::narration::number_format;
 use crate::observe::{Fact, FactId, FactKind};
+use crate::runner::{HostContainers, host_containers};
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::cluster_map::ManualHostsText;
 use crate::ui_texts::dashboard::views::cluster_picture::ManualOperationText;

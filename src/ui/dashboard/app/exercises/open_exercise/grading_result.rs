@@ -12,7 +12,7 @@ use crate::dashboard::exercise_panel::{GradingStatus, SeedResults, TaskItem, nex
 use crate::dashboard::page_model::Role;
 use crate::dashboard::screen_model::Focus;
 use crate::dashboard::selectable_lines::LineSelection;
-use crate::lab::{RunOptions, Timeline};
+use crate::runner::{RunOptions, Timeline};
 use crate::ui_texts::dashboard::exercise_panel::ExercisePanelText;
 
 use super::super::Exercises;

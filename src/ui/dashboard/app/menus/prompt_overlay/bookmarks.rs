@@ -1,9 +1,9 @@
 //! The prompts that create and list bookmarks.
 
 use crate::dashboard::page_model::{Role, Text};
-use crate::lab::MarkKind;
 use crate::narration::fact_sentence::describe_target;
 use crate::narration::number_format;
+use crate::runner::MarkKind;
 use crate::ui_texts::dashboard::general::DashboardText;
 
 use super::super::prompt_actions::MenuAction;
@@ -40,7 +40,7 @@ impl UiState {
         let (lang, ascii) = (self.display.lang, self.display.ascii);
         let Some(session) = &self.session else { return Vec::new() };
         let marks = session.visible_marks();
-        let item = |mark: &crate::lab::TimeMarker| {
+        let item = |mark: &crate::runner::TimeMarker| {
             let role = match mark.kind {
                 MarkKind::Step => Role::Warning,
                 MarkKind::Bookmark | MarkKind::Own => Role::Mark,

@@ -2,7 +2,7 @@
 //!
 //! Each parent re-exports its list, hidden from the documentation, so that old paths keep compiling.
 
-pub(crate) mod lab {
+pub(crate) mod runner {
     pub use crate::HostContainers as Aboard;
     pub use crate::HostFailure as Fallen;
     pub use crate::OperatingCost as Kept;

@@ -132,4 +132,4 @@ pub use verdict::{
 };
 
 #[doc(hidden)]
-pub use crate::aliases::lab::*;
+pub use crate::aliases::runner::*;
