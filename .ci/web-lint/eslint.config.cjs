@@ -15,7 +15,7 @@ module.exports = [
   // tsc knows the browser's globals.
   { rules: { "no-undef": "off", eqeqeq: "error", "prefer-const": "error", "no-var": "error", "no-eval": "error" } },
   {
-    files: ["book/theme/workbench/*.js"],
+    files: ["book/theme/workbench/**/*.js"],
     rules: {
       "max-lines": ["error", 200],
       "object-curly-newline": ["error", { ImportDeclaration: "never" }],

@@ -1,16 +1,16 @@
 // The script of a chapter: follows the reader's scrolling, and returns to the same place after a reload.
 import {} from "./site.js";
-import {} from "./notices.js";
-import {} from "./listings.js";
-import {} from "./stages.js";
-import {} from "./quiz.js";
+import {} from "./panel/notices.js";
+import {} from "./lesson/listings.js";
+import {} from "./lesson/stages.js";
+import {} from "./lesson/quiz.js";
 import { all, debounced, fill, find, make, say } from "./dom.js";
 import { load, on, send, state } from "./engine.js";
 import { keepInHistory } from "./memory.js";
-import { boxOf, reachedScene, updateNext } from "./next.js";
-import { isSheetOpen, isVisible, selectTab, setSheet } from "./panel.js";
+import { boxOf, reachedScene, updateNext } from "./lesson/next.js";
+import { isSheetOpen, isVisible, selectTab, setSheet } from "./panel/panel.js";
 import { chapter, onProgress, progress } from "./progress.js";
-import { choose, currentScene, idOf, isBusy, openCurrent, scenes, watch } from "./scenes.js";
+import { choose, currentScene, idOf, isBusy, openCurrent, scenes, watch } from "./lesson/scenes.js";
 
 /** A card shows only the first paragraph of its task, so a last sentence that leads into a list is left out. @param {HTMLElement} box */
 function endWithSentence(box) {

@@ -1,10 +1,10 @@
 // The script of a page with figures but no lesson, such as the front page. The workbench opens inside the figure that is touched.
 import {} from "./site.js";
-import {} from "./notices.js";
+import {} from "./panel/notices.js";
 import { all, find, make, reducedMotion, reveal, say } from "./dom.js";
 import { emit, load, on, send, state } from "./engine.js";
 import { keepInHistory } from "./memory.js";
-import { bench, selectTab } from "./panel.js";
+import { bench, selectTab } from "./panel/panel.js";
 
 /** A quarter of the animation `sekil-loop`. */
 const STILL_MILLIS = 3500;

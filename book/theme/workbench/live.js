@@ -1,11 +1,11 @@
 // The parts of the workbench that load with the engine. Tells the engine which of them are visible.
-import {} from "./picture.js";
-import {} from "./player.js";
-import {} from "./objects.js";
-import {} from "./editor.js";
-import {} from "./menu.js";
+import {} from "./panel/picture.js";
+import {} from "./panel/player.js";
+import {} from "./panel/objects.js";
+import {} from "./panel/editor.js";
+import {} from "./panel/menu.js";
 import { emit, on, send } from "./engine.js";
-import { bench, isVisible } from "./panel.js";
+import { bench, isVisible } from "./panel/panel.js";
 
 /** Below this width the text of the wide drawing would be under 12 px. */
 const WIDE = 650;

@@ -1,8 +1,8 @@
 // Sliders over what the book's build recorded: the table of a setting, and the stages of a page without a workbench.
 import {} from "./site.js";
 import { all, find, make, say } from "./dom.js";
-import { drawLanes } from "./lanes.js";
-import { askPredictions } from "./predictions.js";
+import { drawLanes } from "./lesson/lanes.js";
+import { askPredictions } from "./lesson/predictions.js";
 
 /** @param {HTMLElement} figure @param {Partial<HTMLInputElement>} range @param {(value: number) => string} show Returns the value in words. */
 function addSlider(figure, range, show) {

@@ -1,13 +1,13 @@
 // The script of the pages for exercises, practice and exams: opens what the address names, and decides what comes next.
 import {} from "./site.js";
 import { all, button, find, make, redraw, say } from "./dom.js";
-import { editedFiles } from "./drafts.js";
+import { editedFiles } from "./panel/drafts.js";
 import { load, on, send, state } from "./engine.js";
-import { examRequest, goToPart, handIn, startExam } from "./exam.js";
-import { check, isCheckPending, previewTask } from "./exercise.js";
-import { dismiss } from "./notices.js";
-import { bench, isSheetOpen, phone, present, selectTab, setPrimary, setSheet } from "./panel.js";
-import { drawIncident } from "./practice.js";
+import { examRequest, goToPart, handIn, startExam } from "./tasks/exam.js";
+import { check, isCheckPending, previewTask } from "./tasks/exercise.js";
+import { dismiss } from "./panel/notices.js";
+import { bench, isSheetOpen, phone, present, selectTab, setPrimary, setSheet } from "./panel/panel.js";
+import { drawIncident } from "./tasks/practice.js";
 
 const start = find("#start");
 const { page } = start.dataset;

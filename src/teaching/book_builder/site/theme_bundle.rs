@@ -1,6 +1,7 @@
 //! Links the ES modules of `book/theme/workbench` into plain scripts, because modules do not load from `file://`.
 //!
 //! Only one-line named imports, `export function` and `export const` are understood. ESLint forbids the rest.
+//! File names must be unique across the sub-folders.
 
 use std::collections::BTreeSet;
 use std::io;
@@ -25,7 +26,7 @@ pub(super) fn write_scripts(from: &Path, to: &Path, lang: Lang) -> io::Result<()
         // Wrap the script in a block, so that `$`, the module table, does not become a global variable.
         let mut script =
             String::from("\"use strict\";{const $=(globalThis.Prova??={}).modules??={};\n");
-        append_module(&folder, entry, &mut BTreeSet::new(), &mut script)?;
+        append_module(&folder.join(entry), &mut BTreeSet::new(), &mut script)?;
         script.push_str("}\n");
         std::fs::write(to.join(entry), select_language(&script, lang))?;
     }
@@ -33,24 +34,23 @@ pub(super) fn write_scripts(from: &Path, to: &Path, lang: Lang) -> io::Result<()
 }
 
 /// Appends a module to the script, after the modules that it imports. A module that is bundled into two
-/// scripts still runs only once.
+/// scripts still runs only once. Returns the module's key, which is its file name without the folder.
 fn append_module(
-    folder: &Path,
-    name: &str,
+    file: &Path,
     seen: &mut BTreeSet<String>,
     script: &mut String,
-) -> io::Result<()> {
-    if !seen.insert(name.to_owned()) {
-        return Ok(());
-    }
-    let file = folder.join(name);
-    let source = std::fs::read_to_string(&file)
+) -> io::Result<String> {
+    let name = file.file_name().unwrap_or_default().to_string_lossy().into_owned();
+    let source = std::fs::read_to_string(file)
         .map_err(|error| io::Error::other(format!("{}: {error}", file.display())))?;
+    if !seen.insert(name.clone()) {
+        return Ok(name);
+    }
     let (mut body, mut exports) = (String::new(), Vec::new());
     for line in source.lines().map(str::trim).filter(|line| is_code(line)) {
         if let Some((names, module)) = parse_import(line) {
-            append_module(folder, module, seen, script)?;
-            body.extend(["const ", names, "=$[\"", module, "\"];\n"]);
+            let key = append_module(&file.with_file_name(module), seen, script)?;
+            body.extend(["const ", names, "=$[\"", &key, "\"];\n"]);
         } else if let Some(item) = line.strip_prefix("export ") {
             exports.extend(item.trim_start_matches("async ").split([' ', '(']).nth(1));
             body.extend([item, "\n"]);
@@ -59,9 +59,9 @@ fn append_module(
         }
     }
     let exports = exports.join(",");
-    script.extend(["$[\"", name, "\"]??=(()=>{\n", &body]);
+    script.extend(["$[\"", &name, "\"]??=(()=>{\n", &body]);
     script.extend(["return{", &exports, "};})();\n"]);
-    Ok(())
+    Ok(name)
 }
 
 /// Removes a style sheet's comments, and the spaces around its punctuation. Strings stay as they are.
@@ -93,7 +93,7 @@ fn is_code(line: &str) -> bool {
     !(line.is_empty() || line.starts_with("//") || is_doc_comment)
 }
 
-/// Splits `import { a } from "./b.js";` into `{ a }` and `b.js`.
+/// Splits `import { a } from "./b.js";` into `{ a }` and `./b.js`.
 fn parse_import(line: &str) -> Option<(&str, &str)> {
-    line.strip_prefix("import ")?.strip_suffix("\";")?.split_once(" from \"./")
+    line.strip_prefix("import ")?.strip_suffix("\";")?.split_once(" from \"")
 }

@@ -1,5 +1,5 @@
 // Form controls for the answer to a question of a quiz or an exercise.
-import { all, button, make, prose } from "./dom.js";
+import { all, button, make, prose } from "../dom.js";
 
 /** @param {string} label @param {boolean} isNumber @param {string} unit @param {string} answer @returns {Page.Field} */
 export function textField(label, isNumber, unit, answer) {

@@ -1,7 +1,7 @@
 // The editor tab: the files of the scene or the exercise, and what `kubectl edit` or `vi` opens.
-import { button, debounced, fill, find, make, prose, redraw } from "./dom.js";
+import { button, debounced, fill, find, make, prose, redraw } from "../dom.js";
 import { draftKey, keepDraft, saveDrafts, textOf } from "./drafts.js";
-import { emit, on, send, state } from "./engine.js";
+import { emit, on, send, state } from "../engine.js";
 import { bench, isVisible, present, selectTab } from "./panel.js";
 import { inlineManifests, settingValues, withPart } from "./scenario-parts.js";
 import { focusShell } from "./shell.js";

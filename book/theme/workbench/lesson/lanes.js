@@ -1,5 +1,5 @@
 // Draws the recorded lanes and captions of a stage up to a sample.
-import { all, find, say } from "./dom.js";
+import { all, find, say } from "../dom.js";
 
 /** Returns the latest caption, or at the end the outcome. @param {HTMLElement} stage @param {number} [wanted] By default, the end. */
 export function drawLanes(stage, wanted = stage.matches(".kilitli") ? 0 : Infinity) {

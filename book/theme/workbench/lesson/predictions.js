@@ -1,8 +1,8 @@
 // A chapter's predictions. The stage and the answer stay covered until the reader has chosen or skipped.
-import { all, button, fill, find, make, reveal, say } from "./dom.js";
-import { deliver, on } from "./engine.js";
-import { recall, remember, stored } from "./memory.js";
-import { chapter, onProgress, progress } from "./progress.js";
+import { all, button, fill, find, make, reveal, say } from "../dom.js";
+import { deliver, on } from "../engine.js";
+import { recall, remember, stored } from "../memory.js";
+import { chapter, onProgress, progress } from "../progress.js";
 
 const SKIPPED = -1;
 

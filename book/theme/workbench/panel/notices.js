@@ -1,6 +1,6 @@
 // Shows the engine's download, its messages and its failures.
-import { all, button, fill, find, make, prose, say } from "./dom.js";
-import { on, send } from "./engine.js";
+import { all, button, fill, find, make, prose, say } from "../dom.js";
+import { on, send } from "../engine.js";
 
 /** @param {boolean} bad @param {Page.Child[]} content */
 export function notify(bad, ...content) {

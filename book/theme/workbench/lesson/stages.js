@@ -1,8 +1,8 @@
 // Ties a chapter's figures to the workbench's player. The lanes and captions of a stage follow its clock.
-import { all, button, fill, find, make, reveal, say } from "./dom.js";
-import { on, state } from "./engine.js";
+import { all, button, fill, find, make, reveal, say } from "../dom.js";
+import { on, state } from "../engine.js";
 import { drawLanes } from "./lanes.js";
-import { isVisible, phone } from "./panel.js";
+import { isVisible, phone } from "../panel/panel.js";
 import { askPredictions } from "./predictions.js";
 import { idOf, scenes, watch } from "./scenes.js";
 

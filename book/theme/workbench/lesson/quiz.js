@@ -1,9 +1,9 @@
 // Turns a chapter's questions into forms, which the engine grades and records.
-import { all, button, fill, find, make, prose, reveal, say } from "./dom.js";
-import { deliver, emit, on, state } from "./engine.js";
-import { orderField, textField } from "./fields.js";
-import { recall, remember } from "./memory.js";
-import { chapter, onProgress } from "./progress.js";
+import { all, button, fill, find, make, prose, reveal, say } from "../dom.js";
+import { deliver, emit, on, state } from "../engine.js";
+import { orderField, textField } from "../tasks/fields.js";
+import { recall, remember } from "../memory.js";
+import { chapter, onProgress } from "../progress.js";
 
 /** @param {HTMLElement} box @param {string} answer @returns {Page.Field} */
 function fieldOf(box, answer) {

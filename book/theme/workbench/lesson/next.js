@@ -1,9 +1,9 @@
 // The primary button of a chapter: does the first thing on the screen that is due, or else turns the page.
-import { all, find, make, reducedMotion, reveal } from "./dom.js";
-import { deliver, send, state } from "./engine.js";
-import { recall, remember } from "./memory.js";
-import { isSheetOpen, setPrimary, setSheet } from "./panel.js";
-import { chapter } from "./progress.js";
+import { all, find, make, reducedMotion, reveal } from "../dom.js";
+import { deliver, send, state } from "../engine.js";
+import { recall, remember } from "../memory.js";
+import { isSheetOpen, setPrimary, setSheet } from "../panel/panel.js";
+import { chapter } from "../progress.js";
 import { currentScene, scenes } from "./scenes.js";
 
 const MARGIN = 16;

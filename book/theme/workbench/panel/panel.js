@@ -1,7 +1,7 @@
 // The frame of the workbench: its tabs, the sheet of a phone, the primary button, and the list of chapters as a drawer.
-import { all, find, say } from "./dom.js";
-import { emit } from "./engine.js";
-import { keepInHistory } from "./memory.js";
+import { all, find, say } from "../dom.js";
+import { emit } from "../engine.js";
+import { keepInHistory } from "../memory.js";
 
 export const bench = find("#bench");
 /** Inside a figure, the workbench is never a sheet. */

@@ -1,5 +1,5 @@
 // Updates a drawing in place, so that focus, clicks and animations survive a new frame.
-import { say } from "./dom.js";
+import { say } from "../dom.js";
 
 /** @param {Element} node */
 const keyOf = (node) => node.getAttribute("data-k") ?? node.getAttribute("data-b");

@@ -1,7 +1,7 @@
 // Draws the engine's picture with its headline, its views and its buttons. A click on a part selects it.
 import { crop } from "./crop.js";
-import { button, fill, find, make, redraw, say } from "./dom.js";
-import { on, send, state } from "./engine.js";
+import { button, fill, find, make, redraw, say } from "../dom.js";
+import { on, send, state } from "../engine.js";
 import { morph } from "./morph.js";
 import { bench, phone } from "./panel.js";
 

@@ -1,6 +1,6 @@
 // The tables of objects, and the card of the selected node or pod: its explanation, and what can be done to it.
-import { button, find, make, redraw } from "./dom.js";
-import { on, send } from "./engine.js";
+import { button, find, make, redraw } from "../dom.js";
+import { on, send } from "../engine.js";
 import { isVisible, selectTab } from "./panel.js";
 
 const card = find("#selection");

@@ -1,11 +1,11 @@
 // Draws the open exercise or incident: its task, questions, hints and solution.
-import { button, fill, find, make, prose, redraw, reveal, say } from "./dom.js";
-import { answerKey, dropSavedAnswers, saveDrafts } from "./drafts.js";
-import { emit, load, on, send, state } from "./engine.js";
+import { button, fill, find, make, prose, redraw, reveal, say } from "../dom.js";
+import { answerKey, dropSavedAnswers, saveDrafts } from "../panel/drafts.js";
+import { emit, load, on, send, state } from "../engine.js";
 import { choiceField, orderField, textField } from "./fields.js";
-import { recall, remember } from "./memory.js";
-import { dismiss, notify } from "./notices.js";
-import { present, selectTab, setSheet } from "./panel.js";
+import { recall, remember } from "../memory.js";
+import { dismiss, notify } from "../panel/notices.js";
+import { present, selectTab, setSheet } from "../panel/panel.js";
 import { drawReview, drawVerdict } from "./verdict.js";
 
 const [text, form, verdict] = [make("div", {}), make("form", "questions"), make("div", { id: "verdict", role: "status" })];

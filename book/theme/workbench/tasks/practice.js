@@ -1,7 +1,7 @@
 // The form that draws a practice incident.
-import { find, make } from "./dom.js";
-import { on, send, state } from "./engine.js";
-import { keepInHistory } from "./memory.js";
+import { find, make } from "../dom.js";
+import { on, send, state } from "../engine.js";
+import { keepInHistory } from "../memory.js";
 
 /** Draws an incident with the choices of the form, or with those of the incident before. */
 export async function drawIncident() {

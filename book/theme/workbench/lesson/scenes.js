@@ -1,9 +1,9 @@
 // The scenes of a chapter: reads them from the page, and opens in the workbench the one that the reader has reached.
-import { all, fill, find, make, reducedMotion, say } from "./dom.js";
-import { emit, on, send, state } from "./engine.js";
-import { keepInHistory } from "./memory.js";
-import { bench, isVisible, phone, present, selectTab } from "./panel.js";
-import { chapter } from "./progress.js";
+import { all, fill, find, make, reducedMotion, say } from "../dom.js";
+import { emit, on, send, state } from "../engine.js";
+import { keepInHistory } from "../memory.js";
+import { bench, isVisible, phone, present, selectTab } from "../panel/panel.js";
+import { chapter } from "../progress.js";
 
 export const scenes = all("main [data-run], main figure.sekil");
 const figures = all("main figure.sekil");

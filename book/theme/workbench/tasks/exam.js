@@ -1,8 +1,8 @@
 // An exam: its code, its parts, the time left, and the file to hand in.
-import { button, fill, find, make, redraw, reveal, say } from "./dom.js";
-import { on, send, state } from "./engine.js";
-import { recall, remember } from "./memory.js";
-import { setSheet } from "./panel.js";
+import { button, fill, find, make, redraw, reveal, say } from "../dom.js";
+import { on, send, state } from "../engine.js";
+import { recall, remember } from "../memory.js";
+import { setSheet } from "../panel/panel.js";
 
 const codeField = () => /** @type {HTMLInputElement} */ (find("[name=code]"));
 const clock = make("span", { className: "badge", role: "timer" });

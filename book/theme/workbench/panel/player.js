@@ -1,6 +1,6 @@
 // The one player of the workbench: play, seek and undo.
-import { find, say } from "./dom.js";
-import { on, send, state } from "./engine.js";
+import { find, say } from "../dom.js";
+import { on, send, state } from "../engine.js";
 import { isVisible } from "./panel.js";
 
 const slider = /** @type {HTMLInputElement} */ (find("#time"));

@@ -1,7 +1,7 @@
 // The workbench's menu: share a link, open the dashboard, fill the screen, start over.
-import { button, find, make, say } from "./dom.js";
+import { button, find, make, say } from "../dom.js";
 import { dropDrafts } from "./drafts.js";
-import { emit, send, state, warn } from "./engine.js";
+import { emit, send, state, warn } from "../engine.js";
 import { dismiss, notify } from "./notices.js";
 
 const share = async () => (await send({ do: "share" }))?.events.find((event) => event.do === "share");

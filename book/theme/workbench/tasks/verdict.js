@@ -1,7 +1,7 @@
 // Draws the verdict of an exercise, the debrief after a success, and the review of an incident.
-import { button, make, prose } from "./dom.js";
-import { send } from "./engine.js";
-import { present } from "./panel.js";
+import { button, make, prose } from "../dom.js";
+import { send } from "../engine.js";
+import { present } from "../panel/panel.js";
 
 /** @param {Workbench.Verdict["checks"][number]} check @param {boolean} canShow */
 function drawCheck({ held, demand, details, at }, canShow) {

@@ -1,6 +1,6 @@
 // Text in the editor and answers in a form that were not yet given to the engine. They survive a reload.
-import { send, state } from "./engine.js";
-import { recall, remember } from "./memory.js";
+import { send, state } from "../engine.js";
+import { recall, remember } from "../memory.js";
 
 /** @param {Workbench.File} file */
 export const draftKey = (file) => `draft:${state.exercise?.id ?? state.player?.scene}:${file.name}`;

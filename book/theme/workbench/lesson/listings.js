@@ -1,7 +1,7 @@
 // Gives each manifest and each command of a chapter a button that runs it in the workbench.
-import { all, button, fill, find, make } from "./dom.js";
-import { emit, state } from "./engine.js";
-import { recall, remember } from "./memory.js";
+import { all, button, fill, find, make } from "../dom.js";
+import { emit, state } from "../engine.js";
+import { recall, remember } from "../memory.js";
 import { currentScene, idOf, run, show } from "./scenes.js";
 
 const blocks = all(".komutlar");
