@@ -285,7 +285,7 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// Localized forms of the short English observations that the lab reports for failed expectations.
+    /// Localized forms of the short English observations that `runner` reports for failed expectations.
     pub enum ObservationText {
         Seen { tr: "görüldü", en: "seen" },
         NotSeen { tr: "görülmedi", en: "not seen" },

@@ -1,4 +1,6 @@
 //! Splits a command line into words, as a shell does.
+//!
+//! Unlike the parser of `prova-shell`, this expands nothing, because a `kubectl` step has no variables or files.
 
 /// Splits a command line into arguments, processing quotes and backslashes and removing a leading `kubectl`
 /// or `k`.

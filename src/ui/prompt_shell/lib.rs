@@ -140,7 +140,7 @@ pub struct Workstation {
     rewound_seconds: u64,
     wake_at: Option<SimTime>,
     exit_code: Option<i32>,
-    /// The number of `sleep` calls since the last line of input.
+    /// The number of foreground `sleep` calls since the last line of input.
     sleep_count: u32,
     /// The number of kubectl commands since the last line of input, and when the last one started.
     kubectl_starts: (u32, SimTime),

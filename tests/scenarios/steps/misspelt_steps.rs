@@ -14,8 +14,9 @@ use prova::scenario::{Overrides, load};
 
 use crate::common::{RepositoryFiles, load_builtin_plan, scenario_names};
 
-/// The steps in which a misspelling cannot be detected. Any user, group or etcd key is valid, and the
-/// built-in message faults apply to all members.
+/// The steps in which a misspelling cannot be detected. Some accept any user, group or etcd key. The built-
+/// in scenarios use `duplicate_messages` and `reorder_messages` without naming an etcd member, so there is
+/// no name to misspell.
 const WITHOUT_NAMES: [&str; 7] = [
     "use_context",
     "renew_certificates",

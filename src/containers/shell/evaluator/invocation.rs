@@ -36,8 +36,9 @@ pub(super) struct LineReader {
     /// The incomplete command without the lines that did not change the parser's state. Only this text is
     /// parsed again after each line, so that reading a long command takes linear time.
     outline: String,
-    /// For each line of `outline` that ends inside a repeated construct such as a list, that construct and
-    /// the offset of the line's end.
+    /// The repeating constructs, such as command lists, in which lines of `outline` end, each with the
+    /// offset of that line's end. If a later line ends in the same construct, `outline` is truncated to
+    /// that offset.
     repetitions: Vec<(Repetition, usize)>,
     /// The delimiter of an open here-document. The command is not parsed again until this line arrives.
     delimiter: Option<String>,

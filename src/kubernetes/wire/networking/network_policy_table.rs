@@ -137,7 +137,7 @@ impl NetworkPolicyTable {
         self.blocking_policy(PolicyDirection::Egress, pod, (&to, &port))
     }
 
-    /// Whether the policies drop a pod's TCP connections to this port of every address outside the cluster.
+    /// Whether NetworkPolicies deny all TCP egress from `pod` to addresses outside the cluster on `port`.
     pub fn denies_all_external_egress(&self, pod: &Pod, port: i32) -> bool {
         let pod = self.latest_pod(pod);
         let port = DestinationPort { number: port, protocol: "TCP", of: None };

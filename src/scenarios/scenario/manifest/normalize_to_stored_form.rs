@@ -1,6 +1,9 @@
 //! Normalizes a manifest to the form in which the API server stores it.
 //!
 //! Most fields of built-in types do not distinguish empty from unset.
+//!
+//! The normal form of `prova-apimachinery` is for serving and comparing JSON. It cannot replace this module:
+//! the stored form determines template hashes, and with them the pod names in saved sessions.
 
 use super::schema_check::BuiltinType;
 use crate::syntax_tree::{MapEntry, SyntaxNode, Value};

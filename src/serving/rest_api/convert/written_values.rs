@@ -178,8 +178,8 @@ impl KnownTimes {
         let mut has_collision = false;
         visit_times(resource, body, &mut |path, text, is_micro_time| {
             let mut time = canonical(text, is_micro_time);
-            // A timestamp that the simulation set is allowed to equal a recorded one, so it is not a
-            // collision.
+            // Skip timestamps that were set by the simulation. Only timestamps written by a client can
+            // collide.
             let is_simulated = self.times.contains_key(path) && !self.record.contains_key(path);
             if !is_simulated && !is_set_by_server(path) && time_offset != 0 {
                 let written = time.clone();

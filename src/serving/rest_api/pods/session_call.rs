@@ -12,8 +12,9 @@ use serde_json::{Value, json};
 use super::container::backend_error;
 use super::session_output::{CONNECTION_LOST, whole_result};
 
-/// How long a journaled request waits for the network, so that a command ends even on a paused clock. It is
-/// short, because the client's next input, such as Ctrl-C, waits for the response.
+/// The maximum simulated time that an `exec` or `attach` request waits for a network reply. Waiting lets a
+/// command such as `curl` finish even if the clock is paused. The limit is short, because the client cannot
+/// send more input, such as Ctrl-C, until it gets the response.
 const MAX_REPLY_WAIT: Span = Span::secs(1);
 /// The time limit for a trial run on a clone. It exceeds the TCP connection timeout of about two minutes.
 const MAX_TRIAL_TIME: Span = Span::mins(5);

@@ -1,6 +1,9 @@
 //! Draws a static picture of a run at a given time, using the page's fonts and colors.
 //!
 //! The picture is HTML, so it adapts to narrow screens and needs no alternative text.
+//!
+//! `figures` draws the cluster too, but as SVG of a fixed width. It would not wrap on a phone, and it would
+//! make the pages that show several pictures larger than their size limit.
 
 use std::fmt::Write as _;
 

@@ -74,7 +74,7 @@ fn summarize_output(output: &str) -> String {
     line
 }
 
-/// The words of a message between the last `start` before `placeholder` and that placeholder.
+/// Returns the text that precedes `placeholder` in `message`, beginning at the nearest `start` character.
 fn words_before<'t>(message: &'t str, start: char, placeholder: &str) -> &'t str {
     let head = message.split_once(placeholder).map_or(message, |(head, _)| head);
     &head[head.rfind(start).unwrap_or(0)..]

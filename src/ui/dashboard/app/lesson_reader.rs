@@ -1,5 +1,8 @@
 //! Shows a chapter next to the run, asks for a prediction before an event, and hides the answer until the
 //! event occurs.
+//!
+//! This reader follows the clock of a freely playing run, as `--lesson` does. The reader in `lessons` instead
+//! drives the run from step to step, so the two share the chapter's text but no control flow.
 
 use std::sync::Arc;
 

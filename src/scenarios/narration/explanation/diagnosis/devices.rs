@@ -22,7 +22,8 @@ impl Explainer<'_> {
         objects.map(Object::to_json).collect()
     }
 
-    /// Compares the devices of the cluster with those that are allocated or tainted.
+    /// Explains why a pod's DRA devices cannot be allocated. Reports how many devices exist, which are
+    /// already allocated, and any DeviceTaintRules.
     pub(super) fn device_shortage(&self, pod: &Pod, names: &str) -> Finding {
         let (claims, slices) = (self.documents("ResourceClaim"), self.documents("ResourceSlice"));
         let is_own = |claim: &&Value| {

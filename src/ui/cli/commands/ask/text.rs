@@ -136,7 +136,8 @@ fn print_answers(report: &AskReport, screen: &mut CliScreen) {
         );
         if is_brief {
             screen.write_wrapped(&prefix, &format!("{title} {verdict}"), CliTextStyle::Plain, 2);
-            // Print the list of unevaluated items even if the answer passed.
+            // Even in a brief answer, list the operator-managed pods that were not evaluated, unless
+            // `--quiet` is set.
             let outcome = &entry.answer.outcome;
             if let Some(note) = outcome.not_judged.as_ref().filter(|_| !screen.options.quiet) {
                 print_item("  ", note, screen);

@@ -110,7 +110,8 @@ impl Story {
         self.timeline.add(line);
     }
 
-    /// A warning at the start of the run is dropped if the startup succeeds anyway.
+    /// Returns the condition under which a new warning is dropped. During startup, it is dropped if its
+    /// object soon becomes ready without an intervening scenario step. Otherwise it is kept.
     pub(super) fn start_up_withdrawal(&self) -> Withdrawal {
         let is_starting =
             self.start_up.since().is_some_and(|since| self.timeline.last_step <= since);
