@@ -199,12 +199,17 @@ fn packages_import_lower_layers_only() {
     for (package, folder) in package_folders() {
         let layer = layer_of(&package).unwrap_or_else(|| panic!("{package} is not in LAYERS"));
         let manifest = read_manifest(&folder);
-        let names = manifest["dependencies"].as_table().unwrap().keys();
+        let targets = manifest.get("target").and_then(toml::Value::as_table).into_iter().flatten();
+        let tables = targets.filter_map(|(_, target)| target.get("dependencies"));
+        let names = tables
+            .chain([&manifest["dependencies"]])
+            .flat_map(|table| table.as_table().unwrap().keys());
         for import in names.filter_map(|name| Some(name.strip_prefix("prova-")?.replace('-', "_")))
         {
             let mut neighbours =
                 SAME_LAYER_IMPORTS.iter().filter(|(importer, _)| *importer == package);
-            let is_allowed = layer_of(&import).is_none_or(|imported| imported < layer)
+            // The packages outside `src` embed the book and the scenarios, for the course and above.
+            let is_allowed = layer_of(&import).map_or(layer >= 6, |imported| imported < layer)
                 || neighbours.any(|(_, allowed)| allowed.contains(&import.as_str()));
             // Raft is in the lowest layer, but of the components only etcd runs it.
             let is_foreign_raft =
@@ -298,6 +303,7 @@ fn src_has_at_most_eight_folders_and_packages_are_named_after_their_folders() {
 fn cargo_test_runs_the_unit_tests_of_every_package_once() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let (workspace, unit) = (read_manifest(root), read_manifest(&root.join("tests/unit")));
+    let sources = read_source_files();
     let members = workspace["workspace"]["default-members"].as_array().unwrap();
     for (package, folder) in package_folders() {
         let path = folder.strip_prefix(root).unwrap().to_string_lossy().replace('\\', "/");
@@ -308,6 +314,19 @@ fn cargo_test_runs_the_unit_tests_of_every_package_once() {
         assert!(
             is_member != is_in_unit,
             "list {package} either in `default-members` or in tests/unit"
+        );
+        // Cargo runs documentation examples only for default members. An example opens with a bare fence.
+        let mut own = sources.iter().filter(|source| source.package == package);
+        let has_example = own.any(|source| {
+            let fences = source
+                .text
+                .lines()
+                .filter_map(|line| line.trim().strip_prefix("//")?.split_once("```"));
+            fences.step_by(2).any(|(_, language)| language.is_empty() || language == "rust")
+        });
+        assert!(
+            is_member || !has_example,
+            "{package} has an example, so it must be a default member"
         );
     }
 }
