@@ -3,7 +3,7 @@
 //! The picture is HTML, so it adapts to narrow screens and needs no alternative text.
 //!
 //! `figures` draws the cluster too, but as SVG of a fixed width. It would not wrap on a phone, and it would
-//! make the pages that show several pictures larger than their size limit.
+//! add to the size of pages that are close to their limit.
 
 use std::fmt::Write as _;
 
