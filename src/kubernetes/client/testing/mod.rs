@@ -3,6 +3,10 @@
 //! The servers implement the protocol (connections, watch sequence numbers, message counts, 410 Gone) but
 //! have no admission, etcd or processing time. Other modules can test a single component with
 //! `ClientHarness::start_simulation(servers, components, reply)`.
+//!
+//! It is not behind `cfg(test)`, because that would hide it from the tests of other packages.
+
+#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
 use crate::kernel::{
     Event, LinkSpec, Links, NoteRecord, Observer, OrderedMap, Sim, SiteId, Slot, Span, StartReason,
