@@ -1,6 +1,6 @@
 //! Builds the cluster and dispatches messages. This is the only package that depends on every component.
 //!
-//! [`Cluster`] owns all actors and implements [`kernel::World`](crate::kernel::World) by passing each message
+//! [`Cluster`] owns all actors and implements [`kernel::World`] by passing each message
 //! to the actor in its slot. It contains no Kubernetes logic. If a process is down but its machine is up, it
 //! replies "connection refused". If the machine is down, there is no reply.
 //!

@@ -118,31 +118,18 @@ pub fn located_reason_lines(
 ) -> Vec<(VerdictStatus, String)> {
     let mut lines = Vec::new();
     for reason in &report.verdict.reasons {
-        match &reason.cause {
-            VerdictCause::Command(CommandFailure::Answer(errors)) if !in_full => {
-                let refused = |detail: String| {
-                    (reason.status, VerdictText::Refused.fill(lang, &[("why", detail)]))
-                };
-                lines.extend(fold_repeats::fold_errors(errors, lang).into_iter().map(refused));
-            }
-            VerdictCause::Untested(untested) => lines.push((reason.status, locate(untested))),
-            VerdictCause::Expectation(_) => {}
-            VerdictCause::Caveat(_) if !in_full => {}
-            other @ (VerdictCause::Invariant(_)
-            | VerdictCause::Property(_)
-            | VerdictCause::Command(_)
-            | VerdictCause::Drain(_)
-            | VerdictCause::Object(..)
-            | VerdictCause::DownInDump(_)
-            | VerdictCause::RequestsWaiting(..)
-            | VerdictCause::NeverExisted(..)
-            | VerdictCause::Host(_)
-            | VerdictCause::ControlPlane(_)
-            | VerdictCause::Caveat(_)
-            | VerdictCause::NotObserved) => {
-                lines.push((reason.status, describe_cause(other, run, report, lang)))
-            }
-            other => lines.push((reason.status, describe_cause(other, run, report, lang))),
+        let cause = &reason.cause;
+        let is_listed_elsewhere = matches!(cause, VerdictCause::Expectation(_))
+            || !in_full && matches!(cause, VerdictCause::Caveat(_));
+        if !in_full && let VerdictCause::Command(CommandFailure::Answer(errors)) = cause {
+            let refused = |detail: String| {
+                (reason.status, VerdictText::Refused.fill(lang, &[("why", detail)]))
+            };
+            lines.extend(fold_repeats::fold_errors(errors, lang).into_iter().map(refused));
+        } else if let VerdictCause::Untested(untested) = cause {
+            lines.push((reason.status, locate(untested)));
+        } else if !is_listed_elsewhere {
+            lines.push((reason.status, describe_cause(cause, run, report, lang)));
         }
     }
     if !in_full {

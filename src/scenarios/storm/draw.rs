@@ -50,7 +50,7 @@ impl FaultMix {
         setup: Arc<dyn StormSetup>,
         weight: impl Fn(&str) -> usize,
     ) -> FaultMix {
-        let baseline = super::runner::load_scenario_plan(&StormPlan::new(setup, Vec::new()));
+        let baseline = super::run_plan::load_scenario_plan(&StormPlan::new(setup, Vec::new()));
         let targets =
             FaultTargets::of(&baseline.unwrap_or_else(|error| panic!("an invalid setup: {error}")));
         let words = Action::WORDS.iter().take(Action::FAULTS.len()).enumerate();

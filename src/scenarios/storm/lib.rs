@@ -11,7 +11,7 @@
 //! | `plan` | the generated setup, steps and final checks |
 //! | `draw` | random sampling and the fault mix |
 //! | `scenario_text` | renders a plan as a commented scenario |
-//! | `runner` | runs a plan and collects violations and rare situations |
+//! | `run_plan` | runs a plan and collects violations and rare situations |
 //! | `shrink` | minimizes a failing plan |
 //! | `cluster` | the storm that checks Kubernetes guarantees |
 //! | `etcd` | the storm that checks Raft and etcd |
@@ -29,7 +29,7 @@ mod cluster;
 mod draw;
 mod etcd;
 mod plan;
-mod runner;
+mod run_plan;
 mod scenario_text;
 mod shrink;
 
@@ -38,7 +38,7 @@ use crate::runner::Run;
 use crate::ui_texts::LocalizedText;
 
 pub use plan::StormPlan;
-pub use runner::{StormSeedResult, StormViolation};
+pub use run_plan::{StormSeedResult, StormViolation};
 pub use shrink::{Counterexample, shrink};
 
 /// All storm kinds, in the order shown in the help.
@@ -90,6 +90,6 @@ impl Storm {
 
     /// Generates and runs the plan for a seed.
     pub fn run_seed(&self, seed: u64) -> StormSeedResult {
-        runner::run_generated_plan(self.generate(seed), self.kind.situations).1
+        run_plan::run_generated_plan(self.generate(seed), self.kind.situations).1
     }
 }

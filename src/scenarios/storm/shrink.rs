@@ -10,7 +10,7 @@ use crate::ui_texts::{Key as _, Lang};
 
 use super::Storm;
 use super::plan::{ConvergenceTimeout, StormPlan, StormStep};
-use super::runner::{self, StormViolation};
+use super::run_plan::{self, StormViolation};
 use super::scenario_text::{self, ScenarioAnnotations};
 
 /// The maximum number of plans to try. A count rather than a time limit keeps results machine-independent.
@@ -38,7 +38,7 @@ struct Shrinker<'p> {
 
 /// Shrinks a seed's first violation. Returns `None` if there is no violation.
 pub fn shrink(storm: &Storm, seed: u64, progress: &dyn Fn(usize)) -> Option<Counterexample> {
-    let (trial, result) = runner::run_generated_plan(storm.generate(seed), &[]);
+    let (trial, result) = run_plan::run_generated_plan(storm.generate(seed), &[]);
     let (plan, violation) = (trial.plan, result.violation?);
     let best = Counterexample { original: plan.clone(), plan, violation, trials: 0 };
     let mut shrinker = Shrinker { best, skips_retry: false, progress };
@@ -80,8 +80,11 @@ impl Shrinker<'_> {
     fn try_plan(&mut self, plan: StormPlan) -> bool {
         self.best.trials += 1;
         (self.progress)(self.best.plan.steps.len());
-        let trial =
-            if self.skips_retry { runner::run_once(plan) } else { runner::run_with_retry(plan) };
+        let trial = if self.skips_retry {
+            run_plan::run_once(plan)
+        } else {
+            run_plan::run_with_retry(plan)
+        };
         let Ok(trial) = trial else { return false };
         let same = trial
             .violations
