@@ -32,6 +32,7 @@ pub(super) fn check_ingress(ingress: &Object, model: &CommittedState) -> Option<
 
 /// Finds why an HTTPRoute returns errors. Services and Gateways in other namespaces may be deployed
 /// separately.
+#[doc(hidden)]
 pub fn check_http_route(route: &Object, model: &CommittedState) -> Option<UnhealthyReason> {
     let Object::Stored(stored) = route else { return None };
     let (rules, namespace) = (RouteRules::of(stored)?, &route.meta().namespace);
