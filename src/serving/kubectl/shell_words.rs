@@ -1,6 +1,6 @@
 //! Splits a command line into words, as a shell does.
 //!
-//! Unlike the parser of `prova-shell`, this expands nothing, because a `kubectl` step has no variables or files.
+//! Unlike the parser of `prova-shell`, this expands no variables or globs: a `kubectl` step runs without a shell.
 
 /// Splits a command line into arguments, processing quotes and backslashes and removing a leading `kubectl`
 /// or `k`.
