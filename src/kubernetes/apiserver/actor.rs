@@ -33,7 +33,8 @@ use super::storage::write_txn::read_request;
 
 /// The random stream for UIDs and name suffixes.
 pub(super) const UID: Purpose = Purpose::named("uid");
-/// The random stream for the UIDs and name suffixes of [additions](crate::wire::additions).
+/// The random stream for the UIDs and name suffixes of objects that release 0.3.0 did not create (see
+/// [additions](crate::wire::additions)). It is separate, so that creating them does not change pod names.
 pub(super) const ADDITION_UID: Purpose = Purpose::named("addition-uid");
 /// The random stream for watch timeouts.
 pub(super) const WATCH_TIMEOUT: Purpose = Purpose::named("watch-life");
@@ -96,8 +97,8 @@ pub struct ApiServer {
     pub(super) next_etcd_watch: i64,
     /// Responses waiting to be collected by external clients, by request number.
     pub(super) external_results: OrderedMap<u64, ExternalResult>,
-    /// The webhooks that matched a write but were not called. The verdict needs them, so they are kept when
-    /// the server crashes.
+    /// The webhooks that matched a write but were not called. The run's verdict reports them, so this list
+    /// survives a crash of the server.
     pub(super) uncalled_webhooks: OrderedMap<crate::api::Str, (Kind, crate::api::ObjectKey)>,
     /// Whether the request reports sent to observers include processing stages and changes made by admission.
     /// This setting survives a crash.

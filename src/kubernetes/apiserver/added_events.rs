@@ -80,7 +80,7 @@ impl ApiServer {
         }
     }
 
-    /// The etcd member to which an added Event would be written.
+    /// The etcd member to which this server writes the Events that were added after release 0.3.0.
     pub fn preferred_etcd_member(&self) -> Slot {
         self.etcd.current_watch_member()
     }

@@ -442,8 +442,9 @@ impl ApiServer {
         let PendingTxn { write, response } = pending;
         let mut write = self.with_encryption(write);
         if call.request.call.kind() == Kind::Event && write.object.is_some() {
-            // An Event that is an addition (see `wire::additions`) reuses the etcd lease of ordinary Events
-            // if possible, because the expiry of a second lease would cause an extra etcd write.
+            // An Event that was added after release 0.3.0 (see `wire::additions`) reuses the etcd lease of
+            // ordinary Events if possible, because the expiry of a second lease would cause an extra etcd
+            // write.
             let is_added = call.is_added_event();
             let (pool, shared) = (usize::from(is_added), self.leases[0].fresh(cx.now()));
             match shared.filter(|_| is_added).or_else(|| self.leases[pool].try_reuse(cx.now())) {

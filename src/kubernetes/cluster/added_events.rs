@@ -1,5 +1,5 @@
-//! Detects when etcd is idle, so that an Event that is an [addition](crate::wire::additions) can be written
-//! without delaying another write.
+//! Detects when etcd is idle, so that an Event that was [added after release 0.3.0](crate::wire::additions)
+//! can be written without delaying another write.
 
 use crate::kernel::Slot;
 use crate::wire::Cx;

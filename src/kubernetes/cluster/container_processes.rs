@@ -26,8 +26,8 @@ pub(super) struct SharedProcessState {
     findings: Shared<OrderedMap<WorkloadId, OrderedSet<ProgramFinding>>>,
 }
 
-/// The maximum number of findings per workload. Further assumptions are dropped, but the first finding of
-/// each type is always kept.
+/// The maximum number of findings (assumptions and unsimulated features) that are recorded per workload.
+/// Further assumptions are dropped, but the first finding of each type is always kept.
 const MAX_FINDINGS: usize = 24;
 
 /// The contents of a PersistentVolume.

@@ -300,8 +300,8 @@ pub struct PendingEvent {
     pub reason: Str,
     /// The human-readable message.
     pub message: Str,
-    /// Whether the Event is an [addition](crate::wire::additions) even though release 0.3.0 already used its
-    /// reason.
+    /// Whether the Event is treated as [added after release 0.3.0](crate::wire::additions), even though that
+    /// release already used its reason. Recording such an Event does not change generated pod names.
     pub is_addition: bool,
 }
 
@@ -317,8 +317,8 @@ impl PendingEvent {
         PendingEvent { kind: EventType::Warning, ..PendingEvent::normal(involved, reason, message) }
     }
 
-    /// Marks the Event as an addition (see `wire::additions`). Use this if release 0.3.0 did not record it in
-    /// this situation.
+    /// Marks the Event as added after release 0.3.0, so that recording it does not change generated pod names
+    /// (see `wire::additions`). Use this if 0.3.0 did not record the Event in this situation.
     #[must_use]
     pub fn added(self) -> Self {
         PendingEvent { is_addition: true, ..self }

@@ -61,7 +61,8 @@ pub enum GcTask {
     Delete(ObjectIdentity),
     /// Orphan the object's dependents.
     Orphan(ObjectIdentity),
-    /// Delete the object because its CRD is gone. For a terminating CRD, delete its objects first.
+    /// Delete a custom resource whose CRD is gone. If the object is itself a terminating CRD, delete its
+    /// custom resources first.
     Remove(ObjectIdentity),
 }
 

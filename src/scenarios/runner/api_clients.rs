@@ -39,7 +39,7 @@ pub struct OpenClientRequests {
     queued: Vec<(u64, Request)>,
     /// In-flight writes, each with the index of its user action and the client's request.
     writes: OrderedMap<u64, (usize, Request)>,
-    /// The highest etcd revision that a client may have seen, on any branch.
+    /// The highest etcd revision that a client may have seen, including before the simulation was rewound.
     highest_revision: i64,
     streams: OrderedMap<u64, ResponseStream>,
     /// The step number that the timeline had reached after the last poll.
@@ -95,8 +95,8 @@ impl OpenClientRequests {
                 RequestOutcome::Hangs => self.queued.push((id, request)),
                 RequestOutcome::Stream(head, stream) => {
                     outputs.push((id, ClientOutput::Head(head)));
-                    // The watch waits for a revision from before a rewind. Expire the watch, because waiting
-                    // would skip the changes up to that revision.
+                    // If the watch waits for a revision that the client saw before the simulation was
+                    // rewound, expire the watch. Waiting would skip the changes up to that revision.
                     if stream
                         .awaited_revision()
                         .is_some_and(|awaited| awaited <= self.highest_revision)

@@ -60,8 +60,8 @@ struct DependencyIndex {
     readers: OrderedMap<StateTopic, Vec<LeafId>>,
     /// The kinds that some predicate reads. Most writes are to Leases, which are rarely read.
     kinds: OrderedSet<Kind>,
-    /// Whether any topic refers to a specific object. If not, the owners of a changed object are not looked
-    /// up.
+    /// Whether any predicate depends on a specific object. If not, the owners of a changed object are not
+    /// looked up.
     names_objects: bool,
     /// All window boundaries with their expectation indices, sorted by time.
     edges: Vec<(SimTime, WindowEdge, usize)>,

@@ -56,7 +56,7 @@ enum SessionState {
     Reading(Option<SimTime>),
     Sleeping(SimTime),
     Blocked(KubectlProgress),
-    /// Waiting for [`KubectlSession::reply`].
+    /// The command is waiting for the shell to answer this I/O request through [`KubectlSession::reply`].
     AskingShell(IoRequest),
 }
 

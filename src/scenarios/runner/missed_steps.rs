@@ -44,7 +44,7 @@ const STORM_TITLES: [&str; 2] = ["A storm's violation of ", "Fırtınanın buldu
 #[derive(Clone, Debug)]
 pub(super) struct Miss {
     reason: MissReason,
-    /// The value of the message's `{name}`.
+    /// The text that replaces the placeholder `{name}` in the message.
     name: String,
     suggestion: Option<String>,
 }
@@ -59,7 +59,7 @@ pub(super) struct ExecutedStep {
     pub(super) miss: Option<Miss>,
 }
 
-/// The findings about a run's steps.
+/// The problems found in a run's steps, such as a step that had no effect.
 #[derive(Default)]
 pub(super) struct StepFindings {
     /// The findings that make the run inconclusive.
@@ -159,7 +159,8 @@ fn remaining_miss(
     observation: &Observation,
 ) -> Option<Miss> {
     let action = &step.action.value;
-    // These steps wait for their containers, so they had no effect only if they are still waiting.
+    // A container crash or a file write is retried until its container runs, so report it as having no effect
+    // only if it is still being retried at the end of the run.
     let waits = matches!(action, Action::ContainerCrash(_) | Action::Write(_));
     let miss = executed.miss.clone().filter(|_| !waits || run.is_over() && run.is_retrying(action));
     if miss.is_some() || !run.is_over() {
@@ -173,7 +174,7 @@ fn remaining_miss(
     unused_names::find_unused_in_step(step, run, observation)
 }
 
-/// Whether the step is a fault that begins after the window of every expectation has closed.
+/// Whether the step injects a fault after the time window of every expectation has ended.
 fn is_unobserved_fault(step: &PlannedStep, plan: &Plan) -> bool {
     let has_closed = |expectation: &Expectation| {
         let (base, length) = match expectation {

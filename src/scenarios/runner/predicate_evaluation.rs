@@ -120,8 +120,8 @@ pub(super) fn evaluate_composite(
     }
 }
 
-/// The leaf predicates from left to right, each with the value that it needs for `predicate` to equal
-/// `wanted`.
+/// Returns the leaf predicates (the innermost operands of `all`, `any` and `not`) from left to right, each
+/// with the value that it needs for `predicate` to equal `wanted`.
 pub(super) fn signed_leaves(predicate: &Predicate, wanted: bool) -> Vec<(&Predicate, bool)> {
     if let Predicate::Not(part) = predicate {
         return signed_leaves(part, !wanted);

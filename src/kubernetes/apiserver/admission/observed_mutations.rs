@@ -46,7 +46,8 @@ pub struct ObservedMutations {
     pub working_containers: OrderedSet<(Str, Str)>,
 }
 
-/// The labels and annotations that request sidecar injection, as `key=value`, or `None` if they only opt out.
+/// Returns the labels and annotations that request sidecar injection, as `key=value`. Returns `None` if
+/// injection is disabled by one of them and requested by none.
 ///
 /// Simplified: they are recognized by the naming convention of Istio, Linkerd, Consul, Kuma, Vault and Dapr.
 pub fn injection_requests(labels: &Labels, annotations: &Labels) -> Option<OrderedSet<String>> {
@@ -189,7 +190,7 @@ impl PodEdit {
         item["name"].as_str().filter(|_| CONTAINER_LISTS.contains(list))
     }
 
-    /// The changed field of the spec, the metadata or the container.
+    /// The name of the field that this edit changes in the pod's spec, its metadata or a container.
     pub fn field(&self) -> &str {
         match self {
             PodEdit::Add { list, .. } => list,

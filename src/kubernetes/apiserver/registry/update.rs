@@ -106,7 +106,7 @@ pub(crate) fn update_external(
     Ok(if should_delete(&base) { WriteOutcome::Delete(base) } else { WriteOutcome::Put(base) })
 }
 
-/// The name of the subresource.
+/// The name of the pod subresource through which ephemeral containers are added.
 pub(crate) const EPHEMERAL_CONTAINERS: &str = "ephemeralcontainers";
 
 /// Updates a pod's ephemeral containers and `managedFields`, and ignores every other change.

@@ -134,8 +134,8 @@ impl EtcdClient {
         let id = self.next_id;
         self.next_id += 1;
         let sent_at = cx.now();
-        // The write of an added Event must not advance the round-robin choice of etcd members, which would
-        // affect later requests.
+        // Writing an Event that was added after release 0.3.0 must not advance the round-robin choice of etcd
+        // members, because that would change which member serves later requests.
         let member = if cx.is_latency_suspended() {
             self.current_watch_member()
         } else {

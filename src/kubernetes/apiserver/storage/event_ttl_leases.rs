@@ -30,7 +30,8 @@ impl EventLeases {
         (self.current != NO_LEASE && fresh).then_some(self.current)
     }
 
-    /// Returns the lease from [`Self::fresh`], and counts one more Event as attached to it.
+    /// Returns the current etcd lease if another Event can be attached to it (see [`Self::fresh`]), and
+    /// increments its count of attached Events.
     pub(crate) fn try_reuse(&mut self, now: SimTime) -> Option<LeaseId> {
         self.fresh(now).inspect(|_| self.attached += 1)
     }

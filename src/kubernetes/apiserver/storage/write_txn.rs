@@ -30,7 +30,7 @@ pub(crate) struct GuardedWrite {
     pub(crate) lease: LeaseId,
     /// The allocation keys (IPs, ports) to create. They must not exist yet.
     pub(crate) claims: Vec<Key>,
-    /// The other keys to delete: allocations, and the Endpoints of a deleted Service.
+    /// The other etcd keys to delete: a Service's IP and port allocations, and a deleted Service's Endpoints.
     pub(crate) releases: Vec<Key>,
 }
 

@@ -184,8 +184,8 @@ impl<'a> Router<'a, '_> {
             if let Some((service, port)) = node_port {
                 return self.route_service(machine, (&service, Some(port)), true);
             }
-            // A port outside the node port range may be open, because a program on the node itself may listen
-            // on it.
+            // For a request from a pod, report an unknown port outside the NodePort range as not simulated
+            // instead of refused, because a program on the node itself may listen on it.
             let is_closed = self.local.is_none() || (30_000..=32_767).contains(&port);
             let target = machine.find_host_port(port).ok_or_else(|| {
                 if is_closed { self.exchange.refused() } else { self.not_simulated() }
@@ -236,8 +236,8 @@ impl<'a> Router<'a, '_> {
         self.route_service(entry, (service, port), true)
     }
 
-    /// Applies the Service rules of the node `entry`. A cluster IP is virtual, so packets that match no rule
-    /// are dropped.
+    /// Routes a request by the kube-proxy rules of the node `entry`. A cluster IP is virtual, so packets that
+    /// match no rule are dropped.
     fn route_service(
         &mut self,
         entry: &Runtime,

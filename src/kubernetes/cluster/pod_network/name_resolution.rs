@@ -280,7 +280,7 @@ impl<'a> Router<'a, '_> {
         is_assumed.then_some(rules)
     }
 
-    /// Whether a name can only refer to a Service or a pod.
+    /// Whether a DNS name is internal to the cluster, so that it can refer only to a Service or a pod.
     fn is_internal(&self, name: &str) -> bool {
         let name = name.trim_end_matches('.');
         let Some((_, last)) = name.rsplit_once('.') else { return !name.contains(':') };

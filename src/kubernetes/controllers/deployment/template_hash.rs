@@ -77,7 +77,7 @@ pub fn find_new_replica_set<'a>(
     find(is_equal_ignoring_hash).or_else(|| find(is_equal_in_normal_form))
 }
 
-/// Like [`is_equal_ignoring_hash`], but compares the normal forms, which is slower. This recognizes an
+/// Like [`is_equal_ignoring_hash`], but normalizes both templates first, which is slower. This recognizes an
 /// earlier template that is applied again with, for example, explicit defaults.
 fn is_equal_in_normal_form(a: &PodTemplateSpec, b: &PodTemplateSpec) -> bool {
     let data = |template: &PodTemplateSpec| {

@@ -325,7 +325,8 @@ fn on_get_scale_failed(
     update_status(view, scaler, decision)
 }
 
-/// Reports that the target's scale has no selector. A custom resource has none until its operator writes one.
+/// Reports that the target's `scale` subresource has no selector. A custom resource has no selector until its
+/// operator writes it.
 ///
 /// Source: as above, `validateAndParseSelector`.
 fn on_selector_missing(

@@ -110,7 +110,7 @@ impl ZoneTracker {
         }
     }
 
-    /// Whether any queue has a waiting or processed node.
+    /// Whether any zone's taint queue tracks a node, either still waiting or already processed.
     pub(super) fn tracks_nodes(&self) -> bool {
         self.queues.values().any(|queue| !queue.is_queued.is_empty())
     }

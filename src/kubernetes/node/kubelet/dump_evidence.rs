@@ -1,4 +1,5 @@
-//! Facts inferred from the pods of a cluster dump that override the kubelet's simulated behavior.
+//! Evidence from the pods of a cluster dump that overrides the kubelet's simulated behavior: which pods
+//! cannot start, and which errors do not occur on the real nodes.
 
 use crate::api::{Object, Pod, Resource as _, Uid};
 use crate::kernel::{OrderedSet, SimTime, Span};
@@ -40,9 +41,9 @@ impl DumpEvidence {
 }
 
 impl WorkerContext {
-    /// Whether the pod was stuck in the dump, so that its containers never start. A pod that was
-    /// unschedulable in the dump does start if it is scheduled to a new node or after the cluster has
-    /// changed.
+    /// Whether the pod had long been failing to start in the cluster dump, in which case its containers never
+    /// start. A pod that was unschedulable in the dump does start if it is scheduled to a new node or after
+    /// the cluster has changed.
     pub(super) fn is_stuck_since_dump(&self, worker: &PodWorker) -> bool {
         let started = worker.pod.status.start_time.map_or(worker.seen_at, |at| at.0);
         self.facts.dump.stuck_pods.contains(&worker.uid())

@@ -120,9 +120,10 @@ pub(super) enum StatusWriteState {
 pub(super) struct ContainerRecord {
     /// The ID of the most recent run.
     pub(super) container: Option<ContainerId>,
-    /// The image of the most recent run.
+    /// The image of the most recent instance of the container.
     pub(super) image: Option<Str>,
-    /// The image that the backoffs and the start in progress refer to.
+    /// The image that the kubelet is trying to run. The backoffs and any start in progress apply to this
+    /// image.
     pub(super) desired_image: Option<Str>,
     pub(super) observed: ObservedContainer,
     /// The ID of the previous run, retained until the next restart.

@@ -180,7 +180,7 @@ impl ContainerProcess {
         }
     }
 
-    /// Whether runc's own init process exceeds the memory limit, as with `400m` in place of `400Mi`.
+    /// Whether the memory limit is too low even for runc's init process, such as `400m` written for `400Mi`.
     ///
     /// Simplified: the container fails below 1 MiB. The real threshold depends on runc and the kernel, and if
     /// the limit applies to the whole pod, the real failure occurs earlier, at sandbox creation.
@@ -312,8 +312,8 @@ impl ContainerProcess {
         Some(done_at)
     }
 
-    /// Queues the CPU work for a request from a shell command, and returns the response time. `known_cpu`
-    /// from the catalogue is used unless the scenario overrides the CPU time per request.
+    /// Queues the CPU work for a request from a shell command, and returns the response time. The CPU time is
+    /// `known_cpu`, from the catalogue of known programs, unless the scenario overrides it.
     pub(super) fn work_on_request(&mut self, now: SimTime, known_cpu: Option<Span>) -> Span {
         let modeled = self.model.cpu_per_request;
         let cpu =

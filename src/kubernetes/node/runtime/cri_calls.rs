@@ -200,7 +200,8 @@ impl Runtime {
         self.reply(cx, self.config.start_container, reply);
     }
 
-    /// containerd's error if the container's process cannot be started, otherwise empty.
+    /// Returns containerd's error message if the container's process cannot be started, or else an empty
+    /// string.
     ///
     /// Source: opencontainers/runc:libcontainer/{process_linux,standard_init_linux}.go.
     fn container_start_error(&self, id: ContainerId) -> Str {

@@ -1,5 +1,5 @@
-//! Derives the behavior of a container's program from its command, its image and its role in the
-//! pod.
+//! Derives the behavior of a container's program from its command, its image and its role in the pod, such as
+//! init container.
 //!
 //! An `AppModel` represents a program. The container's role gives the default (long-running or terminating),
 //! the command refines it (`images::commands`), and the scenario's image overrides take precedence
@@ -25,7 +25,7 @@ use super::sandbox::Sandbox;
 use crate::images::commands::{self, CommandBehavior, ServiceDependency, SigtermResponse};
 use crate::images::rules::extra_startup_time;
 
-/// Applies a command's behavior to a model.
+/// Returns a copy of `base` that is updated with the command's predicted behavior, such as when it exits.
 fn apply_behavior(behavior: &CommandBehavior, base: &AppModel) -> AppModel {
     let mut model = base.clone();
     match behavior.end {
@@ -265,7 +265,8 @@ impl Runtime {
         };
         let links: Option<commands::ServiceLinks<'_>> =
             if has_service_rules(rules) { Some(&links) } else { None };
-        // A dry run cannot wait for a Service, so assume that every Service that a script needs is reachable.
+        // This prediction cannot wait for a Service, so assume that every Service that a script needs is
+        // reachable.
         let check = |need: &ServiceDependency| {
             lookups.record_result();
             if is_script { Some(true) } else { self.can_reach(need, pod) }

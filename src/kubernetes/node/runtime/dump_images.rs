@@ -1,4 +1,4 @@
-//! Facts about images that follow from the running pods of a cluster dump: the registry exists, and the image
+//! Infers from the running pods of a cluster dump that an image's registry exists, and that the image
 //! supports the operating system of the pod's node.
 
 use crate::api::{Labels, Node, Object, Pod, PodPhase, Resource as _, Str};
@@ -10,7 +10,7 @@ const WRONG_PLATFORM: &str = "no match for platform in manifest: not found";
 #[derive(Debug, Default)]
 pub struct DumpedImages {
     registries: OrderedSet<String>,
-    /// Each image, and whether it ran on Windows.
+    /// Each image in the dump, paired with whether it ran on Windows.
     platforms: OrderedSet<(Str, bool)>,
     /// Whether the scenario declares a private mirror, from which nodes can pull images that no public
     /// registry has.

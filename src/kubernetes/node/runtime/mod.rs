@@ -138,7 +138,7 @@ pub struct Runtime {
     rules: Arc<ProxyRules>,
     balancer_state: service_routing::LoadBalancingState,
     dns_cache: dns_resolver::DnsCache,
-    /// The last two replies to a scrape, newest first.
+    /// The last two replies to `ListPodSandboxStats`, newest first. They are kept to reuse their allocations.
     stats_replies: [sandbox_stats::StatsReply; 2],
     daemon_up: bool,
     /// Whether the kubelet was notified of low resources and has not checked since.

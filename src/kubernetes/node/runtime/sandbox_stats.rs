@@ -12,7 +12,7 @@ use crate::wire::metrics_server_messages::{ContainerSample, PodSample};
 
 use super::Runtime;
 
-/// A reply, with the containers that it lists.
+/// A reply to `ListPodSandboxStats`, with the IDs of the containers that it lists.
 #[derive(Clone, Debug, Default)]
 pub(super) struct StatsReply {
     containers: Vec<ContainerId>,
@@ -70,7 +70,7 @@ impl Runtime {
         measured
     }
 
-    /// The names of a pod and of its measured containers, without usage.
+    /// Creates a sample that has the names of a pod and its measured containers, but no usage figures yet.
     fn empty_sample(&self, measured: &[Measurement]) -> PodSample {
         let sandbox = measured.first().and_then(|usage| self.sandboxes.get(&usage.sandbox));
         let pod = &sandbox.expect("the sandbox was just measured").pod;

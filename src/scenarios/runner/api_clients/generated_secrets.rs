@@ -39,7 +39,8 @@ impl GeneratedSecrets {
                 || is_to(&["/apps/", "/pods"]) && mentions_secret());
     }
 
-    /// Clears the stored Helm hook objects, because they belong to the timeline branch that the rewind left.
+    /// Clears the stored Helm hook objects when the simulation is rewound, because they belong to the
+    /// abandoned part of the timeline.
     pub(super) fn on_rewind(&mut self) {
         self.hooks.clear();
         self.is_stale = false;

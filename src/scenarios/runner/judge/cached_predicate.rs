@@ -52,8 +52,8 @@ impl CachedPredicate {
         })
     }
 
-    /// Starts tracking individual objects for each leaf that has a name pattern and must be false for the
-    /// predicate to equal `wanted`.
+    /// Starts tracking which individual objects satisfy each leaf predicate (one without `all`, `any` or
+    /// `not`) that has a name pattern and must be false for the whole predicate to equal `wanted`.
     pub(super) fn track_partial_matches(&mut self, wanted: bool) {
         for (leaf, (predicate, wanted)) in
             self.leaves.iter_mut().zip(signed_leaves(&self.predicate, wanted))

@@ -41,7 +41,7 @@ pub(super) struct ExpectationState {
     /// When the predicate last started failing, and the last value observed while failing.
     failing: (SimTime, String),
     pub(super) counters: RequestCounters,
-    /// Set while a command in flight can still revoke the outcome of `eventually`.
+    /// The result of an `eventually` expectation while a command in flight can still invalidate it.
     provisional: Option<ProvisionalResult>,
     pub(super) pending_updates: PendingUpdates,
     /// The first object that satisfied the predicate on its own, with the time. The expectation would have
@@ -134,7 +134,8 @@ impl ExpectationState {
         }
     }
 
-    /// Invalidates the cached predicates and restores the request totals after journal entries were missed.
+    /// Invalidates the cached predicates and recomputes the request totals, after the evaluator has missed
+    /// some of the run's recorded changes.
     pub(super) fn resynchronize(&mut self, now: SimTime, observation: &Observation) {
         self.predicates.iter_mut().for_each(CachedPredicate::invalidate);
         if let Expectation::Requests(spec) = self.expectation.as_ref()
@@ -158,8 +159,8 @@ impl ExpectationState {
             _ if !self.is_open => false,
             Expectation::Settles(_) => now > self.end && self.outcome(now, observation).is_broken(),
             Expectation::Requests(spec) => self.counters.has_lost_too_many(spec),
-            // A failure names an object only if there are too many Events. That failure is final, because the
-            // count cannot decrease.
+            // A `count` failure has `about` set only if there are too many Events, as opposed to too few.
+            // That failure is final, because the count cannot decrease.
             Expectation::Count(_) => matches!(
                 self.outcome(now, observation),
                 ExpectationOutcome::Broken(ExpectationFailure { about: Some(_), .. })

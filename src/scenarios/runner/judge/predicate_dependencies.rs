@@ -189,7 +189,8 @@ fn object_topic(reference: &ObjectRef) -> StateTopic {
     }
 }
 
-/// The state topics of an object and of the objects from which it is derived.
+/// The parts of the cluster state that an object's content depends on: the object itself and, for Endpoints,
+/// all Services and EndpointSlices.
 fn content_topics(reference: &ObjectRef) -> Vec<StateTopic> {
     let mut topics = vec![object_topic(reference)];
     if reference.kind == Kind::Endpoints {

@@ -1,4 +1,4 @@
-//! Evaluates the `requests` expectation over the requests that began or ended in its window.
+//! Evaluates the `requests` expectation over the client requests that began or ended in its time window.
 
 use crate::api::Str;
 use crate::kernel::{OrderedMap, OrderedSet, Span};
@@ -48,7 +48,8 @@ impl RequestCounters {
         self.baseline = observation.metrics.requests_of(client_name(spec));
     }
 
-    /// Restores the totals of an open window after journal entries were missed.
+    /// Recomputes the served and lost totals of the current time window from the run's metrics, after the
+    /// evaluator has missed some requests.
     pub(super) fn catch_up(&mut self, spec: &Requests, observation: &Observation) {
         let (served, lost) = observation.metrics.requests_of(client_name(spec));
         self.served = self.served.max(served - self.baseline.0);
@@ -95,7 +96,8 @@ impl RequestCounters {
         })
     }
 
-    /// Formats the highest 99th percentile of all clients. It is rounded up, but not beyond `met_bound`.
+    /// Formats the highest 99th percentile latency of all clients. The histogram rounds it up, so it is
+    /// capped at `met_bound`, a latency limit that the requests are known to have met.
     fn format_p99(&self, met_bound: Option<Span>) -> String {
         let clients = || self.latencies.values();
         let p99 = clients().filter_map(|client| client.histogram.percentile(99)).max();

@@ -1,8 +1,8 @@
 //! Checks the results of a run's commands to find those that had no effect.
 //!
 //! A command that found nothing or changed nothing, or a wait that did not succeed, makes the run
-//! inconclusive, unless an `answer` predicate expects that result. A rejected command produces only a remark,
-//! because the scenario may be meant to demonstrate the rejection.
+//! inconclusive, unless an `answer` predicate expects that result. A rejected command is reported without
+//! affecting the verdict, because the scenario may be meant to demonstrate the rejection.
 
 use std::collections::VecDeque;
 
@@ -101,7 +101,7 @@ pub(super) struct CommandLog<'r> {
 }
 
 impl Command<'_> {
-    /// The verb and the word after it.
+    /// Returns the command's verb and the word after it, such as `rollout` and `undo`.
     fn verb(&self) -> [&str; 2] {
         let words = self.line.split_whitespace();
         let mut plain = words.clone().zip(words.skip(1)).filter_map(|(before, word)| {
@@ -182,7 +182,7 @@ impl<'r> CommandLog<'r> {
         CommandLog { run, observation, commands, failures, expected }
     }
 
-    /// Reports the commands that apply the plan's manifests.
+    /// Reports each initial `kubectl apply` of the plan's manifests that was rejected or got no response.
     pub(super) fn report_initial_commands(&self, findings: &mut StepFindings) {
         let is_bare = self.run.plan().is_bare;
         for command in
@@ -197,8 +197,8 @@ impl<'r> CommandLog<'r> {
         }
     }
 
-    /// Returns why a step's commands tested nothing. Adds a remark for the first command that failed for
-    /// another reason.
+    /// Returns the reason why a step's commands tested nothing, if any. The first command that failed for
+    /// another reason gets a remark, which does not affect the verdict.
     pub(super) fn judge_step(
         &self,
         step: &PlannedStep,
@@ -230,8 +230,8 @@ impl<'r> CommandLog<'r> {
                 .next()
                 .filter(|_| commands().all(is_empty))
                 .map(|first| first.miss(MissReason::Unchanged));
-            // Report only a remark for `--ignore-not-found` and for `rollout undo`. kubectl skips a rollback
-            // to the current template, which is treated like a rejected command.
+            // For `--ignore-not-found` and `rollout undo`, report the problem without affecting the verdict.
+            // If kubectl skips a rollback to the current template, that is treated like a rejected command.
             let is_tolerated = |command: &Command<'_>| {
                 command.verb() == ["rollout", "undo"] || command.has_flag(&["--ignore-not-found"])
             };
@@ -251,7 +251,7 @@ impl<'r> CommandLog<'r> {
                 .and_then(|error| spelling::suggest_for_error(error, &self.observation.model));
             return Some(command.miss(reason).suggest(similar));
         }
-        // Skip drains, because an unfinished drain gets a separate remark that names the PodDisruptionBudget.
+        // Skip drains, because an unfinished drain is reported separately, with its PodDisruptionBudget.
         if !command.line.starts_with("kubectl drain ") {
             remarks.push(command.miss(reason).to_finding(Some(step)));
         }
@@ -338,8 +338,8 @@ impl<'r> CommandLog<'r> {
         }) {
             return true;
         }
-        // These commands report success even if nothing changed, so look for a change in the recorded facts.
-        // That does not work for pods and Leases, because not all of their changes are recorded.
+        // These commands report success even if nothing changed, so look for a change in the run's recorded
+        // history. That does not work for pods and Leases, because not all of their changes are recorded.
         let is_silent = verb == "scale"
             || matches!(
                 step.action.value,

@@ -210,7 +210,8 @@ impl Preconditions<'_> {
     }
 
     /// Checks that an earlier step started the fault that this step ends. After a fault on `leader(…)` or
-    /// `host_of(…)`, any target is accepted, because the scenario has to recover every candidate.
+    /// `host_of(…)`, any target is accepted, because the scenario's author cannot know which process was
+    /// affected and has to recover all that might have been.
     fn follows_its_fault(&self, action: &Action) -> Checked {
         let StepEffect::Ends { what: ended, whom: target } = action.effect() else { return Ok(()) };
         let begins = |step: &PlannedStep| {
@@ -292,8 +293,8 @@ impl Preconditions<'_> {
         let mut pods = self.pods(reference, max)?;
         pods.retain(|pod| {
             let Some(activity) = self.activity(pod) else { return false };
-            // The activity does not show whether a regular container runs, so pods with init containers or an
-            // image pull are checked by their container statuses.
+            // If the pod has init containers or is pulling an image, `PodActivity` does not show whether a
+            // regular container is running, so check the container statuses instead.
             let is_clear =
                 pod.spec.init_containers.is_empty() && !matches!(activity, PodActivity::Fetches(_));
             let mut statuses = pod.status.container_statuses.iter();

@@ -105,7 +105,7 @@ fn unused_image(reason: MissReason, name: &str, used: &OrderedSet<&str>) -> Miss
     Miss::new(reason, name).suggest(with_registry.map(|image| (*image).to_owned()).chain(similar))
 }
 
-/// The names of every image of the run.
+/// The names of all images that the run uses.
 fn used_images<'r>(plan: &'r Plan, observation: &'r Observation) -> OrderedSet<&'r str> {
     let manual = plan.by_hand.iter().flat_map(|deployment| &deployment.containers);
     let in_steps = plan.steps.iter().filter_map(|step| {

@@ -8,7 +8,7 @@ use crate::api::rbac::RequestTarget;
 use crate::api::{Kind, Object, gateway};
 use crate::scenario::did_you_mean::find_similar_words;
 
-/// The kinds whose objects introduce resource names and verbs.
+/// The kinds whose objects can define additional resource names and verbs for permission checks.
 pub(crate) const DEFINING_KINDS: [Kind; 3] =
     [Kind::CustomResourceDefinition, Kind::Role, Kind::ClusterRole];
 
@@ -164,8 +164,9 @@ impl<'a> ResolvedTarget<'a> {
         }
     }
 
-    /// Resolves `text` with the given objects of the [`DEFINING_KINDS`]. As in kubectl, the text after a
-    /// built-in kind and a slash is an object's name, unless it looks like a subresource.
+    /// Resolves the resource in `text`, using the CRDs and roles in `objects` (see [`DEFINING_KINDS`]). As in
+    /// kubectl, the text after a built-in kind and a slash is an object's name, unless it looks like a
+    /// subresource.
     pub(crate) fn new(text: &'a str, objects: &[&'a Object]) -> Self {
         let mut resolved = ResolvedTarget::parse(text, objects);
         if let RequestTarget::Resource { resource, subresource, name, .. } = &mut resolved.target

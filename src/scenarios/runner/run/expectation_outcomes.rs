@@ -9,8 +9,8 @@ use super::Run;
 /// How long a copy of a finished run waits for the requests in flight.
 const GRACE_PERIOD: Span = Span::secs(10);
 
-/// The number of simulation steps between two checks for a failure that is already certain. Counting Events
-/// costs more than one step.
+/// The number of simulation steps between two checks for an expectation that is certain to fail. The check is
+/// not made after every step, because counting Events is slower than a step.
 const FAILURE_POLL_STEPS: usize = 2_048;
 
 impl Run {
@@ -43,8 +43,8 @@ impl Run {
         });
         for (expectation, outcome) in self.plan.expect.iter().zip(&mut outcomes) {
             if self.ends_before_window(&expectation.value) {
-                // The run ended before the window opened, so nothing violated the expectation. The verdict
-                // reports it as untested.
+                // The run ended before the expectation's time window began, so nothing violated it. The
+                // verdict reports it as untested.
                 *outcome = ExpectationOutcome::Held(None);
             }
         }
@@ -82,8 +82,9 @@ impl Run {
         later.map_or(0, |later| later.requests_in_flight(expectation, self.now()))
     }
 
-    /// Continues a copy of a finished run until the counted requests have ended. Using a copy leaves the run
-    /// and its digest unchanged. Returns `None` if there are no such requests.
+    /// Continues a copy of a finished run until the in-flight requests that its expectations cover have
+    /// ended. Using a copy leaves the run and its digest unchanged. Returns `None` if there are no such
+    /// requests.
     fn finish_client_requests(&self) -> Option<Run> {
         let end = self.now();
         let is_waiting = |run: &Run| {

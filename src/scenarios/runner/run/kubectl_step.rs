@@ -35,7 +35,7 @@ pub(super) struct KubectlStep {
     text: Str,
     cause: EventId,
     invocation: Invocation,
-    /// The pod in which kubectl runs, if this is not a step of the scenario.
+    /// The pod in which kubectl runs, or `None` if the command is a step of the scenario.
     pod: Option<Arc<Pod>>,
     /// The documents in the step's manifest.
     documents: Vec<Value>,

@@ -17,7 +17,8 @@ use super::{Run, RunOptions};
 /// The query parameter that distinguishes a newly recorded change of resources from a change that 0.2.0
 /// recorded.
 const CURRENT_RULES: &str = "provaLegacyTemplates=false";
-/// Limits the trial runs before a run starts, also when the plan comes from an untrusted link.
+/// The maximum number of simulation steps in a trial run, which detects whether `legacy-templates` is needed.
+/// It limits the delay before the real run starts, even for a plan from an untrusted link.
 const MAX_TRIAL_STEPS: u64 = 1_000_000;
 /// How often a trial run checks whether the names in the expectations exist.
 const SAMPLE_INTERVAL: Span = Span::secs(2);

@@ -43,7 +43,8 @@ impl PendingBookmarks {
         self.evaluator.needs_details()
     }
 
-    /// Advances to `next`. Returns whether a bookmark may have been reached.
+    /// Advances the evaluation to the time `next`. Returns whether a bookmark's predicate may have become
+    /// true.
     #[inline]
     pub(super) fn advance(&mut self, next: SimTime, observation: &Observation) -> bool {
         let before = self.evaluator.evaluation_count();
@@ -51,7 +52,7 @@ impl PendingBookmarks {
         self.evaluator.evaluation_count() != before
     }
 
-    /// Processes the latest changes. Returns whether a bookmark may have been reached.
+    /// Evaluates the latest state changes. Returns whether a bookmark's predicate may have become true.
     #[inline]
     pub(super) fn evaluate(&mut self, now: SimTime, observation: &Observation) -> bool {
         let before = self.evaluator.evaluation_count();

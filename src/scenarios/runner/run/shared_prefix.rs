@@ -1,6 +1,7 @@
 //! Simulates the common beginning of several plans only once.
 //!
-//! Invariant: a branch has the same digest, facts and verdict as a run of its plan from the start.
+//! Invariant: a run that continues from the shared prefix has the same digest, recorded history and verdict
+//! as a run of its plan from the start.
 
 use std::sync::Arc;
 
@@ -58,14 +59,15 @@ impl SharedPrefix {
         is_shareable.then(|| SharedPrefix { run, plans: plans.to_vec(), end })
     }
 
-    /// The run of `plan` at the end of the prefix, or `None` if it is not one of the plans.
+    /// Returns a run of `plan` that has reached the end of the shared prefix, or `None` if `plan` is not one
+    /// of the plans that share it.
     pub fn branch(&mut self, plan: &Arc<Plan>) -> Option<Run> {
         let index = self.plans.iter().position(|other| Arc::ptr_eq(other, plan))?;
         while self.run.step_until(self.end) {}
         let (mut run, trunk) = (self.run.clone(), &self.run.plan);
         let first: usize = self.plans[..index].iter().map(|plan| plan.expect.len()).sum();
         run.evaluator.retain_range(first..first + plan.expect.len());
-        // Starting the run may have turned on `legacy-templates`.
+        // Keep the shared run's cluster settings, because starting it may have turned on `legacy-templates`.
         run.plan = Arc::new(Plan { cluster: trunk.cluster.clone(), ..Plan::clone(plan) });
         for (number, step) in plan.steps.iter().enumerate().skip(trunk.steps.len()) {
             run.schedule(step.at, AgendaEntry::Step(number));

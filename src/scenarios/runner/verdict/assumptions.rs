@@ -36,7 +36,8 @@ pub enum Assumption {
         /// The labels and annotations that request injection, as `key=value`.
         requests: Vec<String>,
     },
-    /// The setting `legacy-templates`, which keeps the pod names of 0.2.0, does not change the result.
+    /// The `legacy-templates` setting, which keeps the pod names of release 0.2.0, is assumed not to change
+    /// the result.
     LegacyTemplates,
     /// The assumptions made about the files, responses and results of a workload's programs.
     #[doc(hidden)]

@@ -28,7 +28,7 @@ use object_history::ObjectHistory;
 pub use permissions::find_unknown_permission;
 use predicates::{Period, PredicateInputs, check_reason};
 
-/// Returns the first finding for each expectation.
+/// Returns the first problem found in each expectation, such as a name that matched no object.
 pub(super) fn find(run: &Run, outcomes: &[ExpectationOutcome]) -> Vec<Untested> {
     // Skip runs of plain manifests. Their expectations are derived from their objects, so they cannot contain
     // a wrong name.
@@ -154,8 +154,8 @@ fn check_inputs(
             .then(|| messages::NO_REQUEST.with(&[])),
         Expectation::Guarantee(spec) => {
             let kind = missing_subject(spec.property()?, history)?;
-            // A storm (a generated scenario) lists all guarantees whatever its workloads are, so one
-            // applicable guarantee is enough.
+            // Report this only if none of the plan's guarantees applied to any object, because a generated
+            // random-fault scenario lists all guarantees regardless of its workloads.
             let applies = |other: &Spanned<Expectation>| {
                 matches!(&other.value, Expectation::Guarantee(other)
                     if other.property().and_then(|property| missing_subject(property, history)).is_none())

@@ -46,7 +46,8 @@ fn top_owner(run: &Run, (kind, key): &WorkloadId) -> WorkloadId {
     owner.filter(|(kind, _)| WORKLOAD_KINDS.contains(kind)).unwrap_or_else(|| (*kind, key.clone()))
 }
 
-/// The findings of each workload, without those of the cluster's own components.
+/// The assumptions and unsimulated features recorded for each workload, excluding the cluster's own
+/// components.
 fn findings(run: &Run) -> OrderedMap<WorkloadId, OrderedSet<&ProgramFinding>> {
     let mut all: OrderedMap<WorkloadId, OrderedSet<&ProgramFinding>> = OrderedMap::new();
     for (workload, findings) in run.sim().world().program_findings() {
@@ -128,15 +129,15 @@ fn is_about_requests(run: &Run, cause: &VerdictCause) -> bool {
 }
 
 impl Verdict {
-    /// Makes the failures that may result from a workload's caveat inconclusive. Returns whether there are
-    /// any.
+    /// Marks as inconclusive each failure that may result from the unsimulated behavior in `caveat`. Returns
+    /// whether there was such a failure.
     fn doubt_failures(&mut self, run: &Run, caveat: &Caveat) -> bool {
         let is_own = |cause: &VerdictCause| {
             expectation_of(run, cause).is_some_and(|expected| caveat.turns(&expected, false))
         };
         let has_own = self.reasons.iter().any(|reason| is_own(&reason.cause));
-        // A failure about a Service or a client may result from this workload's caveat. A failure about
-        // another workload is treated as independent.
+        // A failure about a Service or a client may result from this workload's unsimulated behavior. A
+        // failure about another workload is treated as independent.
         let is_dependent = |cause: &VerdictCause| {
             expectation_of(run, cause).is_some_and(|expected| {
                 caveat.turns(&expected, true)

@@ -34,7 +34,7 @@ impl<'p> CaveatSelector<'p> {
         CaveatSelector { plan, deciding, relevant: OrderedSet::new(), failed: OrderedMap::new() }
     }
 
-    /// Drops the caveats about situations that did not arise in `run`.
+    /// Drops each caveat (a warning about unsimulated behavior) whose situation did not arise in `run`.
     pub(super) fn restricted_to(mut self, run: &Run) -> Self {
         self.deciding.retain(|number| preconditions::is_met(&self.plan.doubts[*number], run));
         self

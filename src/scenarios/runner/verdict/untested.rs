@@ -8,7 +8,7 @@ use crate::simulation_texts::{Lang, LocalizedText};
 
 type Finder = fn(&Run, &[ExpectationOutcome]) -> Vec<Untested>;
 
-/// Every source of findings, in the order in which they are reported.
+/// The functions that look for parts of a scenario that tested nothing, in reporting order.
 const FINDERS: &[Finder] = &[super::empty_expectations::find];
 
 const WITH_SUGGESTION: LocalizedText = LocalizedText {

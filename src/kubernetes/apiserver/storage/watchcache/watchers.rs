@@ -286,8 +286,8 @@ impl WatcherRegistry {
         closed
     }
 
-    /// Whether this maintenance round has any watcher to check. Most kinds have few watchers, so most rounds
-    /// can be skipped.
+    /// Whether any watcher is due for a bookmark or an expiry check in this round of periodic maintenance.
+    /// Most kinds have few watchers, so most rounds can be skipped.
     pub(crate) fn is_visited_in(&self, round: usize) -> bool {
         round % MAINTENANCE_ROUNDS < self.slots.len()
     }

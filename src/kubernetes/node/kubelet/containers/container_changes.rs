@@ -123,7 +123,8 @@ impl PodWorker {
         let has_init = !spec.init_containers.is_empty();
         let context = PodStatusContext { deleting: self.is_deleting(), has_init };
         let status = container_status(index.of(spec)?, previous, observed, context);
-        // The status is stored as JSON. Round its times in the same way, or it would always look changed.
+        // Round-trip the status through JSON, which rounds its timestamps like those of the stored status.
+        // Otherwise the two would always differ.
         json_deserializer::read(&serde_json::to_value(status).ok()?).ok()
     }
 }

@@ -43,7 +43,7 @@ pub(crate) enum ProxyClient {
 struct UpstreamCall {
     container: ContainerId,
     client: ProxyClient,
-    /// The servers that have not been tried.
+    /// The upstream servers that the proxy has not tried yet.
     remaining: Upstream,
     deadline: SimTime,
 }

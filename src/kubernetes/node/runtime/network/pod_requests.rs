@@ -222,8 +222,8 @@ impl Runtime {
             });
         let Some((_, id, process)) = on_loopback.or_else(|| self.find_target_container(target))
         else {
-            // An unknown program may listen on a port that it does not declare, so a script must not rely on
-            // the connection being refused.
+            // A program that is not simulated may listen on a port that it does not declare. In that case,
+            // report the response as unknown, so that a script does not rely on a refused connection.
             let mut processes = sandbox.containers.iter().filter_map(|id| self.containers.get(id));
             let may_listen =
                 processes.any(|process| process.is_running() && process.model.ports.is_none());

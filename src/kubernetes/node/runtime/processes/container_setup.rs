@@ -31,7 +31,8 @@ const DEFAULT_NAMESERVER: &str = "10.96.0.10";
 /// Simplified: if there are more Services than this, a container gets environment variables only for the
 /// Services that it refers to.
 const MAX_LINKED_SERVICES: usize = 100;
-/// Commands that can end an apparently endless loop, or have an effect outside the pod.
+/// The commands that can end an apparently endless loop or have an effect outside the pod. A script that
+/// mentions one of them is not treated as self-contained.
 const EFFECT_WORDS: &str = "break curl eval exec exit kill kubectl nc nslookup ping return set source test timeout until wget";
 
 fn items(value: Option<&Value>) -> impl Iterator<Item = &Value> {

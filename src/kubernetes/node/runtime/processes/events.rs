@@ -81,8 +81,8 @@ impl Runtime {
         }
     }
 
-    /// Runs the overdue processes of a container's pod up to the current time. Loops that nothing observes
-    /// have no timer, so they run only on demand.
+    /// Runs the overdue processes of a container's pod up to the current time. A script loop whose effects
+    /// nothing observes has no timer, so it runs only on demand.
     pub(in crate::runtime) fn catch_up(&mut self, cx: &mut Cx<'_>, id: ContainerId) {
         let is_due = self.pod_of(id).is_some_and(|pod| pod.next_due(cx.now()).is_some());
         if let Some(process) = self.containers.get(&id).filter(|_| is_due) {

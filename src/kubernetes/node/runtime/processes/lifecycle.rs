@@ -144,8 +144,8 @@ impl Runtime {
         }
     }
 
-    /// Sends SIGTERM to PID 1, and SIGKILL after `timeout`. If the simulated shell does not determine the
-    /// exit, the container exits as `modeled` specifies.
+    /// Sends SIGTERM to PID 1, and SIGKILL after `timeout`. If the simulated shell does not determine how the
+    /// container exits, the planned exit `modeled` is used instead.
     pub(in crate::runtime) fn terminate(
         &mut self,
         cx: &mut Cx<'_>,

@@ -27,12 +27,12 @@ pub type LogLine = (SimTime, Vec<u8>);
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Log {
-    /// The complete lines, followed by an incomplete one.
+    /// The log's content: the complete lines, followed by any unfinished last line.
     bytes: Vec<u8>,
     /// The time and the end offset of each complete line.
     lines: Vec<(SimTime, usize)>,
     dropped_lines: u64,
-    /// Whether everything that the container printed is simulated.
+    /// Whether the log is complete, meaning that all of the container's output is simulated.
     is_exact: bool,
     /// The notices that have been written, so that each appears only once.
     notices: OrderedSet<String>,

@@ -137,7 +137,8 @@ impl ContainerShell {
         is_new.then_some((host, port))
     }
 
-    /// Runs the processes, with the catalogue's models for the programs that are not simulated.
+    /// Runs the container's processes. A program that the shell does not simulate behaves as described in the
+    /// catalogue of known programs.
     fn run(
         &mut self,
         image: ContainerImage<'_>,
@@ -156,8 +157,8 @@ impl ContainerShell {
             history: Cell::new(self.history),
             started: Cell::default(),
         };
-        // A probe cannot rely on the process list, because it omits the processes that an unknown program
-        // would start.
+        // Treat `ps` as not simulated during a probe or hook if the container runs an unknown program,
+        // because the process list would omit the processes that this program starts.
         let hides_processes = !handlers.is_empty()
             && (self.servers.container().is_some()
                 || self.table.is_opaque(MAIN) && !setup.is_sleep);

@@ -94,7 +94,7 @@ impl Projection<'_> {
         volume
     }
 
-    /// The files of the pod's volume at this position.
+    /// Builds the files of the volume at this index in the pod's `spec.volumes`.
     pub(super) fn volume(&self, position: usize) -> Volume {
         let json = Object::from(self.pod.clone()).to_json();
         let spec = &json["spec"]["volumes"][position];

@@ -20,12 +20,12 @@ use super::pod_processes::{ContainerShell, MAIN};
 /// The programs in a container that listen on a port or consume resources.
 #[derive(Clone, Debug, Default)]
 pub(super) struct RunningServers {
-    /// The programs that have a model but have not started yet, because they may be waiting for a server that
-    /// they depend on.
+    /// The programs that the script has launched but that are not running yet, because they may be waiting
+    /// for a server that they depend on.
     pub(super) announced: Vec<StartedProgram>,
     /// The running programs, each with its start time.
     running: Vec<(SimTime, StartedProgram)>,
-    /// Whether the container's model is out of date.
+    /// Whether the programs have changed since the container's `AppModel` was last updated.
     pub(super) has_changed: bool,
 }
 

@@ -91,7 +91,7 @@ impl Session {
         self.output.iter().skip(offset.saturating_sub(self.dropped_chunks))
     }
 
-    /// The number of chunks so far.
+    /// The total number of output chunks that the session has produced so far.
     pub fn output_end(&self) -> usize {
         self.dropped_chunks + self.output.len()
     }

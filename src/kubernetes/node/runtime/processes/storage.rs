@@ -318,7 +318,7 @@ impl Runtime {
         is_read_only
     }
 
-    /// Changes a container's files as root. `change` also gets the Unix time.
+    /// Calls `change` to modify a container's files as root. Its second argument is the current Unix time.
     pub(in crate::runtime) fn change_files(
         &mut self,
         cx: &mut Cx<'_>,

@@ -20,7 +20,7 @@ pub(super) const PHASES: [(Kind, &str); 4] = [
     (Kind::PersistentVolumeClaim, "Pending Bound Lost"),
 ];
 
-/// The Event reasons that are never about a workload.
+/// The reasons of Events that are emitted for pods and never for their workloads.
 pub(super) const POD_EVENT_REASONS: &str = "BackOff Created Evicted Failed FailedAttachVolume FailedMount \
     FailedScheduling Killing Preempted Pulled Pulling Scheduled Started TaintManagerEviction Unhealthy";
 

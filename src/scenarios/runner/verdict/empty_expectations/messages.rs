@@ -1,4 +1,4 @@
-//! The codes and texts of findings about expectations.
+//! The codes and messages that report an expectation that tested nothing.
 
 use std::fmt::Display;
 

@@ -1,6 +1,6 @@
 //! Looks up the objects that existed and the commands that ran at any time in a run.
 //!
-//! Most queries are answered from the current state, so the recorded facts are rarely scanned.
+//! Most queries are answered from the current state, so the run's recorded history is rarely scanned.
 
 use crate::api::service::SERVICE_NAME_LABEL;
 use crate::api::{EndpointSlice, Kind, Object, Service};

@@ -51,7 +51,8 @@ enum Need {
 pub(super) struct PredicateInputs<'a> {
     pub(super) history: &'a ObjectHistory<'a>,
     pub(super) period: Period,
-    /// Each leaf predicate, with the value that makes the expectation hold.
+    /// Each innermost operand of `all`, `any` and `not`, with the value that it needs for the expectation to
+    /// pass.
     pub(super) leaves: Vec<(&'a Predicate, bool)>,
 }
 
@@ -153,7 +154,7 @@ impl PredicateInputs<'_> {
             | (Predicate::Linearizable(_) | Predicate::Holds(_), false) => None,
             // The arguments of these predicates were all validated when the scenario was loaded.
             (Predicate::Leader(_) | Predicate::Cordoned(_) | Predicate::Etcd(_), _) => None,
-            // These are not leaves.
+            // These only combine other predicates, which are checked individually.
             (Predicate::All(_) | Predicate::Any(_) | Predicate::Not(_), _) => None,
         }
     }
@@ -214,7 +215,8 @@ impl PredicateInputs<'_> {
     }
 
     fn check_absence(&self, target: &Spanned<ObjectRef>) -> Option<Untested> {
-        // In `all([exists(x), not(ready(x))])`, `exists` is only a precondition of the other predicate.
+        // In `all([exists(x), not(ready(x))])`, `exists` is only a precondition of the other predicate, not a
+        // test for absence, so the name must match a real object.
         let is_guard = self.leaves.iter().any(|(leaf, _)| {
             !matches!(leaf, Predicate::Exists(_)) && referenced_object(leaf) == Some(&target.value)
         });
@@ -357,7 +359,8 @@ impl PredicateInputs<'_> {
         if kinds.is_empty() || kinds.contains(&kind.name()) {
             return None;
         }
-        // Check the Events that actually occurred, because a scenario can create Events for any kind.
+        // Do not report a wrong kind if such an Event did occur, because a scenario can create Events for any
+        // kind.
         let metrics = &self.history.observation.metrics;
         let written = metrics.events_between(SimTime::ZERO, SimTime::MAX, |event| {
             event.reason == *reason && event.involved_object.kind == kind

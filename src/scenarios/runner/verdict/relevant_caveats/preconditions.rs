@@ -1,4 +1,4 @@
-//! Checks whether the situation that a caveat is about arose in the run.
+//! Checks whether a caveat, which warns about unsimulated behavior, applies to what happened in the run.
 
 use crate::api::well_known_constants::POD_SCHEDULED;
 use crate::api::{Kind, ObjectKey, Pod, Resource as _};
