@@ -48,8 +48,8 @@ pub(super) fn report_unknown_id(
     CliExit::Usage
 }
 
-/// The related chapter of each scenario that no chapter mentions. Scenarios are matched by the prefix of
-/// their name.
+/// The book chapter to suggest for each scenario that no chapter mentions. Scenarios are matched by the
+/// prefix of their name.
 const RELATED_CHAPTERS: [(&str, &[&str]); 16] = [
     ("01", &["before-kubernetes", "with-kubernetes"]),
     ("04", &["api-flood", "asked-again", "stolen-node", "who-deleted"]),

@@ -1,4 +1,4 @@
-//! Prints an explanation: the diagnosis, and the causal chain with its waits.
+//! Prints an explanation: the diagnosis, and the chain of causes with the delays between them.
 
 use unicode_width::UnicodeWidthStr as _;
 

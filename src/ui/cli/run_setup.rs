@@ -30,7 +30,8 @@ use super::output::progress::ProgressIndicator;
 use crate::cli::prepared_run::PreparedPlan;
 use crate::cli::reports::output_files::is_recording;
 
-/// Whether a file lies in the folder of an exercise that its workspace records as neither solved nor skipped.
+/// Whether a file is in the folder of an exercise that the learner has neither solved nor skipped, according
+/// to the workspace's progress file.
 fn is_in_unsolved_exercise(name: &str) -> bool {
     let path = std::fs::canonicalize(name).unwrap_or_default();
     path.ancestors().any(|folder| {

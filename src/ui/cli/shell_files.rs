@@ -25,8 +25,8 @@ pub(crate) fn list_folder(name: &str, lang: Lang) -> HostFiles {
     Ok(names.map(|name| (name, Vec::new())).collect())
 }
 
-/// Refuses a name outside the working folder. Symbolic links are not followed, because they may point outside
-/// it.
+/// Rejects a path outside the working directory. Also rejects a path through a symbolic link, because the
+/// link may point outside that directory.
 pub(crate) fn check_writable(name: &str, lang: Lang) -> Result<(), String> {
     if !atomic_write::is_contained_path(name) || Path::new(name).ancestors().any(Path::is_symlink) {
         return Err(ShellText::LeavesFolder.text(lang).to_owned());
@@ -34,7 +34,7 @@ pub(crate) fn check_writable(name: &str, lang: Lang) -> Result<(), String> {
     Ok(())
 }
 
-/// Writes inside the working folder.
+/// Writes a file for the student's shell. The file must be inside the working directory.
 pub(crate) fn write_file(name: &str, bytes: &[u8], replace: bool, lang: Lang) -> HostFiles {
     check_writable(name, lang)?;
     let write = if replace { atomic_write::replace_file } else { atomic_write::create_new_file };

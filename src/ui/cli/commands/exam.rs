@@ -96,8 +96,8 @@ fn parse_code_and_part(
         .map(|number| (0..count).find(|part| *part as u64 + 1 == number))
     {
         Some(None) => Err(no_part()),
-        // Require the part, because the default changes as parts are attempted, and successive commands would
-        // go to different clusters.
+        // Require `--part` for single commands. The default part changes as parts are attempted, so
+        // successive commands would otherwise go to different clusters.
         None if count > 1 && matches.contains_id("action") => Err(no_part()),
         part => Ok((code, part.flatten())),
     }

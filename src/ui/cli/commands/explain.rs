@@ -302,7 +302,8 @@ fn explain_subject(
     CliExit::Success
 }
 
-/// The same `prova explain` command, with another value for the setting that determines a wait.
+/// Builds the same `prova explain` command line with a different value for the setting that determines the
+/// length of `wait`, such as a timeout.
 fn command_with_other_value(wait: &Wait, args: &ExplainArgs) -> Option<String> {
     let mut overrides = args.overrides.clone();
     overrides.settings.retain(|assignment| {

@@ -7,7 +7,7 @@ use crate::narration::explanation::{Explanation, Finding, Wait, flatten};
 use crate::narration::fact_sentence::object_name;
 use crate::ui_texts::Lang;
 
-/// `NodeGracePeriod` becomes `node-grace-period`.
+/// Converts the name of an enum variant to kebab case: `NodeGracePeriod` becomes `node-grace-period`.
 fn kebab_case(variant: impl std::fmt::Debug) -> String {
     let name = format!("{variant:?}");
     let words = name

@@ -54,7 +54,7 @@ impl PermissionQuery {
     pub(crate) fn print(&self, run: &Run, as_json: bool, screen: &mut CliScreen) -> CliExit {
         let Some(observation) = run.seen() else { return CliExit::Success };
         let PermissionQuery { verb, resource, namespace, user } = self.clone();
-        // Like kubectl, warn and answer anyway.
+        // If the verb or resource is unknown, print a warning but still answer the query, as kubectl does.
         if let Some(unknown) = find_unknown_permission(&verb, &resource, run) {
             screen.print_info(&unknown.text(screen.lang));
         }

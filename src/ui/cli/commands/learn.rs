@@ -52,7 +52,7 @@ struct LearnArgs {
     reset: bool,
     /// Skip the exercise.
     skip: bool,
-    /// The number of an incident's command. The incident is rewound to just before that command.
+    /// Rewind the incident exercise to just before the learner's command with this number.
     retry: Option<u64>,
     /// Whether the JSON output includes the incident's review. By default, it is included if the incident is
     /// solved or skipped.

@@ -20,7 +20,7 @@ use crate::cli::output::console::{CliScreen, CliTextStyle};
 pub(super) const VERB: SubcommandSpec =
     SubcommandSpec { name: "list", alias: "liste", define, run };
 
-/// The scenarios that the course notes are about.
+/// The scenarios that the course notes focus on. They are listed first.
 const MAIN_SCENARIOS: [&str; 3] = ["node-failure", "leader-election", "scale-up"];
 
 #[derive(PartialEq, Eq, PartialOrd, Ord)]

@@ -85,7 +85,7 @@ fn report(error: &str, exit: CliExit, screen: &mut CliScreen) -> CliExit {
 
 /// The command-line options that select an incident.
 pub(super) struct Choice {
-    /// The incident whose id was given.
+    /// The specific incident to open, if the user gave an incident ID.
     pub(super) exact: Option<Request>,
     pub(super) topic: Option<String>,
     pub(super) level: Option<u8>,
@@ -137,7 +137,8 @@ fn choose(choice: Choice, matches: &ArgMatches, progress: &LearnerProgress) -> O
     let is_open = |current: &Request| {
         let is_unfinished =
             matches!(progress.state(&current.id()), ExerciseState::New | ExerciseState::Tried);
-        // An incident of a custom course cannot be resumed without that course.
+        // Do not resume an incident whose causes are unknown. It comes from a custom course that is not
+        // loaded.
         matches.contains_id("words") || is_unfinished && !practice::cause_names(current).is_empty()
     };
     Some(current.filter(is_open).unwrap_or_else(|| practice::next_request(progress, topic, level)))

@@ -109,7 +109,8 @@ fn read_progress(lang: Lang) -> Option<LearnerProgress> {
     learner_progress::parse(PROGRESS_FILE, &InputSources::new(lang).read(PROGRESS_FILE).ok()?).value
 }
 
-/// If `journal` is set, that file is graded instead of the incident's journal.
+/// Grades the learner's file for an exercise. If `journal` is set, that file is graded instead of the
+/// incident's current journal (its log of API writes).
 fn grade_file(
     exercise: &Exercise,
     journal: Option<String>,
@@ -136,7 +137,7 @@ fn grade_file(
     Ok(grade)
 }
 
-/// Returns the evidence that the learner had the solution, if there is any.
+/// Returns a remark for the teacher if the learner viewed or pasted the reference solution.
 fn solution_remark(exercise: &Exercise) -> Option<GradeCommandText> {
     let disk = InputSources::new(exercise.lang);
     let progress = read_progress(exercise.lang);

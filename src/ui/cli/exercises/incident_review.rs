@@ -1,4 +1,5 @@
-//! Prints the review of an incident, and rewinds the incident to an earlier command.
+//! Prints the review of the learner's commands in an incident exercise, and rewinds the incident to an
+//! earlier command.
 
 use crate::course::Exercise;
 use crate::course::learner_progress::{ExerciseState, LearnerProgress};
@@ -46,7 +47,8 @@ pub(crate) fn print_review(exercise: &Exercise, is_at_prompt: bool, screen: &mut
     screen.write_wrapped("    ", &key.fill(lang, &[("id", &exercise.id)]), CliTextStyle::Plain, 4);
 }
 
-/// Truncates the journal to just before a command, and saves the complete journal next to it.
+/// Rewinds an incident by truncating its journal (the log of API writes) to just before a command. The
+/// complete journal is saved in a separate file next to it.
 pub(crate) fn retry(
     exercise: &Exercise,
     progress: &LearnerProgress,

@@ -1,6 +1,7 @@
 //! Runs the student's shell or a server for an exercise, outside the dashboard.
 //!
-//! The incident's journal is replayed and then appended to, so no other state needs to be stored.
+//! The cluster is restored by replaying the incident's journal, the log of the learner's API writes. New
+//! writes are appended to the journal, so no other state needs to be stored.
 
 use std::io::{ErrorKind, IsTerminal as _, stdin};
 use std::path::Path;
@@ -91,7 +92,7 @@ impl ExerciseCluster {
         })
     }
 
-    /// Whether the next line continues a command or goes to a program.
+    /// Whether the shell is waiting for the rest of a multi-line command, or for a running program's input.
     pub(crate) fn is_reading(&self) -> bool {
         self.shell.workstation.status() == Status::Reading
     }
@@ -134,7 +135,9 @@ impl ExerciseCluster {
         Ok(matches!(status, Some(Status::Exited(_))))
     }
 
-    /// Errors: the exit code, after reporting that the cluster's time is used up.
+    /// Checks that the cluster has not reached its limit of simulated time.
+    ///
+    /// Errors: the exit code, after reporting that the limit was reached.
     fn check_time_limit(&self, screen: &mut CliScreen) -> Result<(), CliExit> {
         if self.clock < MAX_TIME {
             return Ok(());

@@ -77,7 +77,8 @@ pub(super) fn print_exercise_verdict(
         screen.write_wrapped("  ", &text, CliTextStyle::Warning, 4);
     }
     for line in &verdict.lines {
-        // The case names of an incident are internal to the exercise, so they are not shown to the learner.
+        // Hide the names of an incident's test cases from the learner, because they are internal to the
+        // exercise.
         let case = line.case.clone().filter(|_| exercise.incident.is_none());
         print_check(&CheckResult { case, ..line.clone() }, screen);
     }

@@ -203,7 +203,7 @@ impl CliScreen {
     ) {
         let max_width = self.width.map_or(usize::MAX, |width| width.saturating_sub(indent).max(20));
         let mut first = true;
-        // Without a width, the line breaks of the text are left as they are.
+        // If no maximum width is set, keep the text's own line breaks and do not wrap it.
         let lines = text
             .split(|ch| ch == '\n' && self.width.is_some())
             .flat_map(|line| crate::ui_texts::wrap_words(line, max_width));

@@ -1,4 +1,4 @@
-//! Removes temporary directories when a signal ends the process, which runs no destructors.
+//! Removes temporary directories when a signal terminates the process, because destructors do not run then.
 
 #![expect(
     clippy::disallowed_methods,

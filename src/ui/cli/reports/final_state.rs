@@ -208,7 +208,8 @@ fn print_etcd_counts(observation: &Observation, now: SimTime, screen: &mut CliSc
     }
 }
 
-/// Prints the bookmarks that were not reached, or with `--verbose` the time of each.
+/// Lists the scenario's bookmarks (named moments of a run) that were not reached. With `--verbose`, also
+/// prints the time of each bookmark that was reached.
 fn print_bookmarks(plan: &Plan, report: &RunReport, screen: &mut CliScreen) {
     let mut missed = Vec::new();
     for (number, mark) in plan.bookmarks.iter().enumerate() {

@@ -68,7 +68,8 @@ pub(super) fn print_next_commands(
     }
 }
 
-/// Prints a command last on its line, so that it is easy to copy.
+/// Prints a labelled command with nothing after it on the line except a shell comment, so that it is easy to
+/// copy.
 fn print_command(screen: &mut CliScreen, label: &str, command: &str, remark: &str) {
     let dim = |text: String| screen.styled(&text, CliTextStyle::Dim);
     let fits =

@@ -1,4 +1,4 @@
-//! Adds the location in the scenario file to findings about steps and expectations.
+//! Adds the location in the scenario file to warnings about steps and expectations that tested nothing.
 
 use std::cell::OnceCell;
 
@@ -12,7 +12,7 @@ use crate::ui_texts::Lang;
 
 use crate::cli::prepared_run::PreparedPlan;
 
-/// Locates findings in the scenario file, which is read only if there are any.
+/// Finds the position of each warning in the scenario file. The file is read only if there is a warning.
 pub(crate) struct FindingLocator<'p> {
     prepared: &'p PreparedPlan,
     file: OnceCell<Option<SourceFile>>,
@@ -33,7 +33,7 @@ impl<'p> FindingLocator<'p> {
         Some((&file.name, file.position(finding.offset_in(&file.text)?)))
     }
 
-    /// The finding's message, prefixed with `file:line:column`.
+    /// The warning's message, prefixed with `file:line:column`.
     pub(crate) fn text(&self, finding: &Untested, lang: Lang) -> String {
         let Some((name, Position { line, column })) = self.locate(finding) else {
             return finding.text(lang);

@@ -1,4 +1,5 @@
-//! Performs the steps of `prova clock do`, and reports whether the cluster accepted them.
+//! Performs the scenario steps that `prova clock do` sends to a running server, and reports whether the
+//! cluster accepted them.
 
 use prova_apimachinery::message::Response;
 
@@ -23,7 +24,8 @@ const COMMAND_LIMIT: Span = Span::mins(15);
 /// How far a paused clock advances between two polls of a waiting command.
 const POLL_INTERVAL: Span = Span::millis(50);
 
-/// A `kubectl` step. It runs as a client, so its writes are journaled as requests and its reads are not.
+/// A running `kubectl` step. It acts as an API client, so its writes are recorded in the session as requests
+/// and its reads are not recorded.
 #[derive(Debug)]
 pub(super) struct RunningCommand {
     session: KubectlSession,
@@ -66,7 +68,8 @@ fn step_failed(message: &str) -> Response {
 }
 
 impl TimelineServer {
-    /// Returns `None` if the response is deferred until a command ends.
+    /// Performs a scenario step and returns the HTTP response. For a kubectl step, returns `None`, because
+    /// the response is sent when the command exits.
     pub(super) fn do_step(
         &mut self,
         id: u64,
@@ -128,8 +131,8 @@ impl TimelineServer {
         Ok(UserAction { objects, ..UserAction::new(parse_action(&step, lang)?, step) })
     }
 
-    /// Responds to the commands that have ended. A paused clock is advanced while others are still running,
-    /// as it is for a write.
+    /// Sends the responses for the kubectl commands that have exited. If other commands are still running and
+    /// the clock is paused, advances the clock so that they can finish, as is done for a write request.
     pub(super) fn continue_commands(&mut self, timeline: &mut Timeline) {
         for (id, mut command) in std::mem::take(&mut self.commands) {
             let outcome = command.poll(timeline);

@@ -27,7 +27,7 @@ pub(super) struct GrowingScenario {
     blank: Range<usize>,
 }
 
-/// The value of a scenario's `until`.
+/// Formats an end time as the value of a scenario's `until` field.
 pub(super) fn format_until(end: SimTime) -> String {
     format!("\"{}\"", end.since(SimTime::ZERO))
 }
@@ -54,7 +54,8 @@ impl GrowingScenario {
         })
     }
 
-    /// Whether `path` still names the open file. Size and modification time identify it on every platform.
+    /// Whether `path` still refers to the open file. This compares the size and the modification time,
+    /// because they are available on every platform.
     pub(super) fn is_at(&self, path: &Path) -> bool {
         let identity = |metadata: Metadata| (metadata.len(), metadata.modified().ok());
         self.file.metadata().map(identity).ok() == path.metadata().map(identity).ok()
@@ -64,6 +65,8 @@ impl GrowingScenario {
         self.write_at(self.until_offset, &format!("{:UNTIL_BYTES$}", format_until(end)))
     }
 
+    /// Appends a step to the file.
+    ///
     /// Errors: the step does not fit into the blank space or on one line, or an I/O error.
     pub(super) fn push_step(&mut self, step: &str) -> io::Result<()> {
         let line = format!("\n//      {step},");

@@ -1,4 +1,5 @@
-//! Exposes a simulated cluster to Kubernetes clients. Any front end that owns a timeline can use this module.
+//! Exposes a simulated cluster to Kubernetes clients. Any front end that owns a timeline (a simulation run
+//! that can be rewound) can use this module.
 //!
 //! In a loop, the front end calls [`TimelineServer::wait`], advances the clock (for example with
 //! [`PacingClock::tick`]) and calls [`TimelineServer::poll`].
@@ -8,11 +9,11 @@
 //! | `mod` | requests between the HTTP server and the timeline; timeouts; the time offset |
 //! | `real_time_pacing` | pacing virtual time against the wall clock |
 //! | `clock_endpoints` `clock_steps` | the endpoints under `/prova/v1/`; the steps of `clock do` |
-//! | `session_recorder` `growing_scenario` | writing the session as it goes |
+//! | `session_recorder` `growing_scenario` | recording the session to a scenario file while it runs |
 //! | `kubeconfig_location` | writing and finding the kubeconfig |
 //! | `kubectl_driver` `shutdown_signals` | running the built-in kubectl; signals that stop the server |
 //! | `shell_driver` | running the student's shell |
-//! | `save_as_scenario` `boot_served_cluster` | saving a session and its branches; a timeline without an end |
+//! | `save_as_scenario` `boot_served_cluster` | saving a session as scenario files; starting the cluster |
 
 #![expect(clippy::disallowed_types, reason = "clients use the wall clock")]
 
@@ -59,8 +60,8 @@ pub(super) struct TimelineServer {
     pub(super) clock: PacingClock,
     /// Invariant: a change is recorded before any client is notified of it.
     pub(super) recorder: Option<SessionRecorder>,
-    /// Whether this is an incident. If so, only API requests may change the cluster, because the journal
-    /// cannot record other actions.
+    /// Whether the cluster belongs to an incident exercise. If so, only API requests may change the cluster,
+    /// because the exercise's journal cannot record other actions.
     pub(super) is_incident: bool,
     /// The running kubectl commands of `prova clock do`, by request ID.
     commands: BTreeMap<u64, RunningCommand>,

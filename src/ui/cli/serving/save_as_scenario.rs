@@ -138,7 +138,8 @@ impl ServedSession {
         })
     }
 
-    /// Describes the files of `run` and of the branches. This runs each to its end, which can be slow.
+    /// Returns the digest and validity of the files saved for `run` and for each branch (a history abandoned
+    /// by rewinding the clock). This simulates each run to its end, which can be slow.
     pub(super) fn describe_files(
         &self,
         run: &Run,
@@ -168,6 +169,8 @@ impl ServedSession {
         std::iter::once(file.to_owned()).chain(branches)
     }
 
+    /// The end time to write to the saved scenario.
+    ///
     /// Invariant: `run` is at the latest time that its branch has reached, so all its actions have been
     /// performed.
     pub(super) fn end_time(&self, run: &Run) -> SimTime {

@@ -1,4 +1,4 @@
-//! Keeps the files of a served session up to date while the server runs.
+//! Keeps the scenario files that record a `prova serve` session up to date while the server runs.
 
 use std::io::ErrorKind;
 use std::path::Path;
@@ -122,7 +122,8 @@ impl SessionRecorder {
         self.file = None;
         let lang = self.lang;
         let name = self.name.clone().unwrap_or_else(|| session.unused_name());
-        // Write a branch's file before its steps are removed from the session's file.
+        // Save each branch (a history abandoned by rewinding the clock) to its own file first, because the
+        // rewrite removes its steps from the session's file.
         for branch in session.branches.iter().skip(self.branch_files.len()) {
             let mut names =
                 (self.branch_files.len() + 1..).map(|number| branch_name(&name, number));
@@ -135,7 +136,8 @@ impl SessionRecorder {
         let text = session.scenario_text(run, &name, lang)?;
         match GrowingScenario::write(Path::new(&name), &text, self.writer()) {
             Ok(file) => (self.name, self.owns_file, self.file) = (Some(name), true, Some(file)),
-            // Another process has created a file with this name since the server started.
+            // Another process has created a file with this name since the server started, so warn and retry
+            // with an unused name.
             Err(error)
                 if error.kind() == ErrorKind::AlreadyExists && name != session.unused_name() =>
             {

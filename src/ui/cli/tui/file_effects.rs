@@ -89,7 +89,8 @@ impl TerminalHost {
         self.save_course_state(app);
         let (lang, mut effects) = (app.look().lang, VecDeque::from(app.effects()));
         while let Some(effect) = effects.pop_front() {
-            // `ls -l` loads files one after another, and each load should not have to wait for a frame.
+            // Handle several file reads in one frame, because `ls -l` reads files one after another and would
+            // otherwise wait a frame for each.
             let is_load = matches!(effect, HostEffect::ListFolder(_) | HostEffect::ReadFile(_))
                 && loads.next().is_some();
             match effect {

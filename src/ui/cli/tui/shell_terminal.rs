@@ -26,7 +26,8 @@ use crate::cli::serving::real_time_pacing::{PacingClock, advance_one_slice};
 use crate::cli::serving::shell_driver::ShellDriver;
 use crate::cli::serving::shutdown_signals::catch_signals;
 
-/// The owner of a shell that runs in the terminal.
+/// The session that owns a shell in the terminal, such as an exam. It can intercept input and pause the
+/// clock.
 pub(crate) trait ShellHost {
     fn shell(&mut self) -> &mut ShellDriver;
 
@@ -107,7 +108,7 @@ fn event_reader() -> io::Result<impl Fn(Duration) -> io::Result<Option<Event>>> 
 
 /// Runs the shell until it exits, and returns its exit code.
 ///
-/// Errors: terminal I/O failed, or the host ended the shell.
+/// Errors: terminal I/O failed, or [`ShellHost::after_poll`] returned an error.
 pub(crate) fn run_in_terminal(
     host: &mut dyn ShellHost,
     mut clock: PacingClock,

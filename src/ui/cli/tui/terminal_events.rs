@@ -47,7 +47,8 @@ impl EventReader {
     }
 }
 
-/// Converts events that arrived together: releases are dropped, and a run of text becomes one paste.
+/// Converts events that arrived together: key releases are dropped, and consecutive characters become one
+/// paste event.
 fn convert_burst(burst: Vec<Event>, held: &mut Vec<char>) -> Vec<Event> {
     let events: Vec<Event> =
         burst.into_iter().filter_map(|event| drop_release(event, held)).collect();
@@ -75,9 +76,11 @@ fn drop_release(event: Event, held: &mut Vec<char>) -> Option<Event> {
         held.push(ch);
         return Some(Event::Key(key));
     }
-    // If Shift is released first, the key's release reports a different character than its press.
+    // Match the release with any held key, because if Shift is released first, a key's release reports a
+    // different character than its press.
     let had_press = was_held || held.pop().is_some();
-    // A terminal may consume the press of its own shortcut, such as Ctrl-V, and forward only the release.
+    // Do not treat a shortcut as an Alt code. A terminal may consume the press of its own shortcut, such as
+    // Ctrl-V, and forward only the release.
     let is_shortcut = ch.is_ascii_alphanumeric()
         || key.modifiers.intersects(KeyModifiers::CONTROL | KeyModifiers::ALT);
     (!had_press && !is_shortcut).then(|| Event::Key(KeyEvent::new(key.code, KeyModifiers::NONE)))

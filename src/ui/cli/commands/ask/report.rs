@@ -168,7 +168,7 @@ impl AskReport {
 }
 
 pub(super) struct ReportRow<'a> {
-    /// The verdict status that the impact on this object results in, or `None` if the object is unaffected.
+    /// How the impact on this object is rated, such as passed or failed. `None` if the object is unaffected.
     pub(super) status: Option<VerdictStatus>,
     pub(super) object: &'a str,
     pub(super) text: String,

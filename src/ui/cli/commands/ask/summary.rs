@@ -35,7 +35,7 @@ enum RowRank {
 pub(super) struct SummaryRow {
     pub(super) object: String,
     rank: RowRank,
-    /// The worst finding of each question.
+    /// The worst outcome for this object in the answers to each question, keyed by question.
     pub(super) findings: OrderedMap<String, Finding>,
 }
 
@@ -88,7 +88,8 @@ impl WorkloadSummary {
     /// The object's name, and a cell for each question.
     pub(super) fn cells<'s>(&'s self, row: &'s SummaryRow) -> Vec<&'s str> {
         let cell = |question: &String| {
-            // The loss of the whole cluster is stored as one row, but it applies to every object.
+            // If this object has no entry, fall back to the loss of the whole cluster. That loss is stored as
+            // one row, but it applies to every object.
             row.findings
                 .get(question)
                 .or_else(|| self.total_losses.get(question))

@@ -71,7 +71,8 @@ impl ListedStudent {
         self.cells().into_iter().find(|cell| !cell.is_empty()).unwrap_or_default()
     }
 
-    /// The label followed by the next identifier, which distinguishes students with the same name.
+    /// The first two non-empty values of name, ID, email and username. The second distinguishes students with
+    /// the same name.
     pub(crate) fn full_label(&self) -> String {
         self.cells()
             .into_iter()
@@ -113,6 +114,8 @@ pub(crate) fn folded_words(text: &str) -> Vec<String> {
     words.filter(|word| !word.is_empty()).map(str::to_owned).collect()
 }
 
+/// Reads the students from a class list file.
+///
 /// Errors: the exit code, after reporting why the list cannot be used.
 pub(crate) fn read_class_list(
     file: &str,

@@ -1,4 +1,5 @@
-//! The student's shell and the cluster for one part of an exam. Each API write is saved immediately.
+//! The student's shell and the cluster for one part of an exam. Each API write is saved immediately to the
+//! part's journal, the log of write requests that is replayed to restore the cluster.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -18,11 +19,11 @@ use crate::cli::output::atomic_write;
 use crate::cli::serving::shell_driver::ShellDriver;
 use crate::cli::tui::shell_terminal::ShellHost;
 
-/// How long the simulation continues after each input line, at the prompt and while a command waits. The
-/// limit keeps an idle terminal from using up the incident's virtual time.
+/// How long the simulation keeps running at the prompt after each input line. `WAITING_SECS` applies instead
+/// while a command waits. The limits keep an idle terminal from using up the incident's virtual time.
 const IDLE_SECS: u64 = 60;
 const WAITING_SECS: u64 = 900;
-/// The remaining times at which the student is reminded.
+/// The student is reminded of the time limit when this many seconds remain.
 const REMINDER_SECS: [u64; 2] = [300, 60];
 /// The interval at which a failed save is retried while the student enters no commands.
 const RETRY_SECS: u64 = 10;
@@ -47,7 +48,7 @@ pub(super) struct ExamSession {
     /// The number of the timeline's actions that are in the journal, whether or not it has been saved.
     recorded: usize,
     failed_save: Option<FailedSave>,
-    /// Whether the student was last told that saving fails.
+    /// Whether the student has been warned that saving fails, and has not yet been told that it works again.
     is_warned: bool,
     last_line_at: u64,
     last_seconds_left: u64,
@@ -101,8 +102,8 @@ impl ExamSession {
         (self.clock, self.recorded) = (self.clock.max(now), timeline.actions().len());
         let expected = strip_trailing_clock_line(&expected);
         let outcome = storage::update(&mut self.file, lang, |file| {
-            // A failed save may still have updated the backup copy, which then contains some of this window's
-            // new writes.
+            // Accept a stored journal that already contains some of this terminal's new writes, because a
+            // failed save may still have updated the backup copy.
             let stored = strip_trailing_clock_line(file.journal(part));
             let is_from_this_window = stored.starts_with(expected) && text.starts_with(stored);
             is_from_this_window.then(|| file.record(part, &text, unix_now()))

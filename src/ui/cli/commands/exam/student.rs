@@ -25,7 +25,8 @@ use crate::cli::serving::shutdown_signals;
 use crate::cli::shared_options;
 use crate::cli::tui::shell_terminal::{ShellHost as _, run_in_terminal};
 
-/// Opens `part`, or else the first part that has no changes, and does what the options ask for.
+/// Opens `part`, or by default the first part that the student has not attempted, and runs it in the mode
+/// that the command-line options select.
 pub(super) fn take_exam(
     code: ExamCode,
     part: Option<usize>,

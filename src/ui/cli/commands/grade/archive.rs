@@ -13,7 +13,7 @@ use super::exam_files::MAX_FILE_BYTES;
 use crate::cli::output::atomic_write::is_contained_path;
 use crate::cli::windows_support::display_path;
 
-/// The extension of a marker file.
+/// The extension of the empty marker file that replaces an entry that could not be unpacked.
 pub(super) const NOT_UNPACKED: &str = "not-unpacked";
 /// The size limit for each top-level folder of the archive.
 const MAX_FOLDER_BYTES: u64 = 64 << 20;

@@ -1,5 +1,5 @@
-//! Detects copied work: incident journals of different students that contain the same writes at the same
-//! times.
+//! Detects copied work by comparing the students' journals, the logs of the API writes made during an
+//! incident exercise. Journals match if they contain the same writes at the same times.
 
 use serde_json::{Value, json};
 
@@ -10,8 +10,8 @@ use crate::ui_texts::{Key as _, Lang};
 use super::StudentGrades;
 use crate::cli::read_text_file;
 
-/// Adds `same_journal_as` to the grades in one column, and a remark to each grade that matches another
-/// student's.
+/// Adds the field `same_journal_as` to every student's grade for one exercise. If a student's journal matches
+/// another student's, also adds a remark to the grade.
 pub(super) fn mark_copies(
     rows: &mut [StudentGrades],
     column: usize,
@@ -25,7 +25,8 @@ pub(super) fn mark_copies(
     let texts: Vec<String> = rows.iter().map(|row| read(row).unwrap_or_default()).collect();
     let journals: Vec<Vec<&str>> = texts.iter().map(|text| significant_lines(text)).collect();
     for index in 0..rows.len() {
-        // A copied repair is detected even if further writes were appended to it.
+        // Compare by prefix if the original passed, so that a copy is detected even if further writes were
+        // appended to it.
         let contains = |copy: usize, original: usize| {
             !journals[original].is_empty()
                 && journals[copy].starts_with(&journals[original])

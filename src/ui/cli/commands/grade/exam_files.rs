@@ -87,8 +87,8 @@ pub(super) fn assign_files(
                 class[sender].problem = "other-code";
                 class[sender].remarks.push(remarks.0);
                 class[owner].remarks.push(remarks.1);
-                // The path may be wrong, so if the code's owner has no other file, leave the grade to the
-                // teacher.
+                // The file is in one student's folder but has another student's exam code. It may have been
+                // misfiled, so if the code's owner has no other file, leave the grade to the teacher.
                 if class[owner].problem == "missing" {
                     class[owner].problem = "not-graded";
                 }
@@ -99,7 +99,8 @@ pub(super) fn assign_files(
                 let ambiguity =
                     remark(&ExamText::AmbiguousName.fill(lang, &[("students", names.join(", "))]));
                 class[owner].remarks.push(ambiguity);
-                // The exam code distinguishes students who have the same name.
+                // The path matches several students with the same name. Accept the file if its exam code
+                // belongs to one of them.
                 if named.contains(&owner) {
                     class[owner].accept((path, file), lang);
                 } else if class[owner].problem == "missing" {
@@ -130,6 +131,8 @@ pub(super) fn assign_files(
     Ok(unassigned)
 }
 
+/// Reads and parses a submitted exam file.
+///
 /// Errors: the result to record for the student, such as `not-graded`, and the reason for it.
 pub(super) fn read_exam_file(path: &Path, lang: Lang) -> Result<ExamFile, (&'static str, String)> {
     if path.extension().is_some_and(|extension| {
@@ -150,7 +153,8 @@ pub(super) fn read_exam_file(path: &Path, lang: Lang) -> Result<ExamFile, (&'sta
     })
 }
 
-/// Skips hidden files, pipes and links to folders. An unreadable subfolder is listed, so that it gets reported.
+/// Lists files recursively, skipping hidden files, pipes and links to folders. An unreadable subfolder is
+/// included in the list, so that it gets reported.
 fn list_files(folder: &Path, depth: usize) -> io::Result<Vec<PathBuf>> {
     let mut files = Vec::new();
     for entry in std::fs::read_dir(folder)? {
@@ -170,8 +174,8 @@ fn list_files(folder: &Path, depth: usize) -> io::Result<Vec<PathBuf>> {
     Ok(files)
 }
 
-/// The students that best match the outermost path component that names a student. Several are returned if
-/// they have the same name.
+/// Returns the indexes of the students whose name or ID appears in `path`. The outermost path component with
+/// a match is used. Several students are returned if they have the same name.
 fn students_in_path(path: &Path, class: &[HandIn]) -> Vec<usize> {
     let best_matches = |component: &std::ffi::OsStr| {
         let mut words = folded_words(&component.to_string_lossy());

@@ -32,11 +32,13 @@ const DEFAULT_TOTAL: usize = 100;
 
 struct ExamGrade {
     hand_in: HandIn,
-    /// For each part: `result`, `points`, `of`, and `why` if it was not graded.
+    /// A JSON object for each exam part, with the fields `result`, `points` and `of` (the maximum points). A
+    /// part that was not graded also has the reason in `why`.
     parts: Vec<Value>,
 }
 
-/// Grades the files under `input` against the codes of `--exam`, or one file by its own code.
+/// Grades the files under `input` for the students and exam codes listed in the `--exam` file. Without that
+/// option, grades a single file using the exam code stored in it.
 pub(super) fn grade_exams(
     submissions: &Submissions,
     matches: &ArgMatches,
@@ -185,8 +187,8 @@ fn to_html(grades: &[ExamGrade], points: &[usize], lang: Lang) -> String {
     html_report::to_html(&headings, &grades.iter().map(student).collect::<Vec<_>>(), lang)
 }
 
-/// Whether the review may be shown. It is withheld, with a remark, while the exam is still open, because it
-/// would tell the student which commands to undo.
+/// Whether the review of the student's commands may be shown. While the exam is still open, the review is
+/// replaced by a remark, because it would tell the student which commands to undo.
 fn may_review(hand_in: &mut HandIn, lang: Lang) -> bool {
     let is_open = storage::is_open(hand_in.code);
     hand_in.remarks.extend(is_open.then(|| ExamText::ReviewWithheld.text(lang).to_owned()));
@@ -246,8 +248,8 @@ fn points_per_part(matches: &ArgMatches, count: usize) -> Option<Vec<usize>> {
     }
 }
 
-/// Grades one part by replaying its journal. The result omits the values that the checks observed, because a
-/// student can also run `prova grade`.
+/// Grades one part by replaying its recorded API writes. The result omits the values that the checks
+/// observed, because a student could run `prova grade` to get hints from them.
 fn replay(file: &ExamFile, part: usize, lang: Lang) -> Value {
     match file.is_attempted(part).then(|| file.grade(part, lang)) {
         None => json!({"result": "missing"}),

@@ -33,7 +33,7 @@ pub(super) struct Student {
     /// The student's workspace, which is the directory that contains the `alistirmalar` (exercises)
     /// directory.
     pub(super) workspace: Option<PathBuf>,
-    /// Further workspaces, which are not graded.
+    /// Any other workspaces found in the student's folder. They are not graded.
     pub(super) other_workspaces: Vec<PathBuf>,
 }
 
@@ -111,8 +111,8 @@ pub(super) struct SubprocessGrader {
     pub(super) class: Option<String>,
     pub(super) course: Option<String>,
     pub(super) runs_programs: bool,
-    /// Whether to compute reviews. Each runs in a separate process, so that its failure cannot affect a
-    /// grade.
+    /// Whether to generate a review of the student's commands in each incident. Each review runs in a
+    /// separate process, so that its failure cannot affect a grade.
     pub(super) wants_reviews: bool,
     pub(super) lang: Lang,
 }
@@ -153,7 +153,7 @@ impl SubprocessGrader {
         })
     }
 
-    /// Returns the result of each part.
+    /// Grades an exam file, and returns the result of each part.
     pub(super) fn grade_exam_file(&self, file: &Path) -> io::Result<Vec<Value>> {
         let run = |is_review: bool| {
             let mut command = self.build_command(&["grade", &format!("--review={is_review}")])?;
@@ -171,6 +171,8 @@ impl SubprocessGrader {
         Ok(parts)
     }
 
+    /// Runs `command`, parses the last line of its output as JSON, and extracts a value with `select`.
+    ///
     /// Errors: the process's output, if `select` finds nothing in its last line.
     fn run_for_report<T>(
         &self,

@@ -17,7 +17,8 @@ fn grade_result(grade: &Value) -> &str {
     grade["result"].as_str().unwrap_or_default()
 }
 
-/// Whether the solution was shown, or the journal is the same as another student's.
+/// Whether the teacher should check this grade, because the student viewed the solution or submitted the same
+/// recorded API writes as another student.
 fn needs_review(grade: &Value) -> bool {
     grade["solution_shown"] == true || grade["same_journal_as"].get(0).is_some()
 }

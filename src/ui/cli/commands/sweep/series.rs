@@ -97,8 +97,8 @@ impl SeedResult {
     }
 }
 
-/// Localizes a remark. Remarks about the same source location get the same kind, because the pod names in
-/// their texts vary with the seed.
+/// Renders a remark in both languages. Remarks about the same source location get the same `kind`, which is
+/// the key for deduplication. Their texts cannot be the key, because pod names vary with the seed.
 fn localize_remark(cause: &VerdictCause, locator: &FindingLocator<'_>) -> Option<LocalizedNote> {
     if let VerdictCause::Drain(drain) = cause {
         let kind = format!("drain {}", drain.node);

@@ -12,7 +12,7 @@ use super::story::StoryFact;
 use super::story_line::{StoryLine, list_names};
 use super::timeline::Timeline;
 
-/// Rounds without a winner are reported after this long, even if they continue.
+/// Election rounds without a winner are reported after this long, even if the election is still going on.
 const MAX_SILENCE: Span = Span::mins(5);
 
 /// The etcd candidacies and election wins that have not been reported yet.
@@ -24,7 +24,7 @@ struct Candidacy {
     at: SimTime,
     member: String,
     term: u64,
-    /// The fact that records the member's election as leader.
+    /// The ID of the recorded event in which the member was elected leader.
     victory: Option<crate::observe::FactId>,
 }
 

@@ -95,8 +95,8 @@ impl Story {
         self.timeline.add(fact.as_outcome(line));
     }
 
-    /// Reports that a CronJob has created a Job. The corresponding Event is rate-limited, so it cannot be
-    /// used to count Jobs.
+    /// Reports that a CronJob has created a Job. This uses the creation of the Job object, because the
+    /// corresponding Event is rate-limited and would give too low a count.
     pub(super) fn on_job_created(&mut self, fact: StoryFact<'_>) {
         let Some((Kind::Job, key)) = &fact.fields.object else { return };
         let Some(cron_job) = fact.field("owner").strip_prefix("CronJob/") else { return };
@@ -135,7 +135,8 @@ fn is_routine(pod: &NarratedPod, reason: &str, message: &str) -> bool {
         || message.ends_with("Error: ImagePullBackOff")
 }
 
-/// Describes a fact, with its component's message translated.
+/// Returns the severity and the sentence for a recorded simulation event. Any message from a Kubernetes
+/// component in it is translated.
 pub(super) fn translate_fact(fields: &FactFields, lang: Lang) -> (LineSeverity, String) {
     let mut fields = fields.clone();
     for (_, message) in fields.fields.iter_mut().filter(|(name, _)| *name == "message") {

@@ -71,7 +71,7 @@ pub(super) fn load_lines(plan: &Plan, lang: Lang) -> Vec<StoryLine> {
     changes.iter().map(line).collect()
 }
 
-/// A client's curves, each with the time from which it applies.
+/// Returns a client's request rate curves, each with the time from which it applies.
 fn client_curves(plan: &Plan, client: &Traffic) -> Vec<(SimTime, RateCurve)> {
     let (start, curve) = (client.start.value.0, client.rate.value.curve(false));
     let until = client.until.as_ref().map(|until| until.value.0);

@@ -48,7 +48,7 @@ impl RequestLosses {
         }
     }
 
-    /// The earliest time at which a line may still be added.
+    /// The earliest timestamp that a future line about the ongoing request losses can have.
     pub(super) fn since(&self) -> Option<SimTime> {
         self.0
             .values()
@@ -97,8 +97,8 @@ impl RequestLosses {
                         &args,
                     );
                     line.to = period.last;
-                    // Infrequent losses have a long recovery time, so they count as ongoing only if the last
-                    // loss is recent.
+                    // Treat the outage as ongoing only if the last loss is recent. When losses are
+                    // infrequent, `recovery_time` is too long to decide this alone.
                     let goes_on = !has_recovered && idle <= RECURRENCE_WINDOW;
                     line.clauses
                         .extend(goes_on.then(|| StoryText::StillLost.text(lang).to_owned()));

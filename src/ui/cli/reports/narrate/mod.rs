@@ -1,18 +1,18 @@
 //! Prints a run as a chronological summary, called the story.
 //!
 //! Each outcome is one line, into which its expected consequences and its repeats are merged. With
-//! `--verbose`, every fact gets a line instead.
+//! `--verbose`, every fact (recorded simulation event) gets a line instead.
 //!
 //! | File | Contents |
 //! |---|---|
-//! | `story` | passes each fact on, and tells commands and faults |
-//! | `timeline` `story_line` `times` | the order and folding of lines; one line; rounded times |
+//! | `story` | dispatches each recorded event to its handler; reports commands and faults |
+//! | `timeline` `story_line` `times` | ordering and merging of lines; one summary line; rounded times |
 //! | `start_up` | the start of a run |
-//! | `workloads` `pods` | the outcome of a workload's change; the troubles of pods |
+//! | `workloads` `pods` | the outcome of a workload's change; pod failures and warnings |
 //! | `nodes` | nodes and endpoints |
 //! | `events` | Events, and the translation of their messages |
-//! | `load_changes` `scaling_series` | the load; an autoscaler's decisions |
-//! | `elections` | the elections of etcd |
+//! | `load_changes` `scaling_series` | changes in request rates; an autoscaler's decisions |
+//! | `elections` | etcd leader elections |
 //! | `lost_requests` | periods of lost requests |
 
 mod elections;
@@ -50,7 +50,8 @@ use story::Story;
 use story_line::StoryLine;
 pub(super) use story_line::list_names;
 
-/// The shortest wait that is reported. Every pod waits a few seconds for its image and its probes.
+/// The shortest delay that is reported. Shorter delays are normal, because every pod waits a few seconds for
+/// its image and its probes.
 const MIN_WAIT: Span = Span::secs(5);
 const MAX_WAITS: usize = 2;
 
@@ -75,7 +76,7 @@ pub(crate) struct Narrator<'s> {
 
     time_columns: usize,
     highlight: Option<Highlight>,
-    /// The waits that were shown, each with the second in which it began.
+    /// The delays that have already been printed, each with the second in which it began.
     shown_waits: OrderedSet<(WaitKind, u64)>,
 }
 
@@ -90,7 +91,8 @@ impl<'s> Narrator<'s> {
         }
     }
 
-    /// Prints the remaining lines. Returns the last outcome that involved a wait, or else the last outcome.
+    /// Prints the remaining lines. Returns the time and object to suggest for `prova explain`: those of the
+    /// last line that showed a delay, or else of the last line about an object.
     pub(crate) fn finish(mut self, run: &Run) -> Option<Highlight> {
         self.print_story(run, true);
         self.highlight
@@ -121,11 +123,12 @@ impl<'s> Narrator<'s> {
         }
     }
 
-    /// The waits that preceded the line's outcome, except those that an earlier line has shown.
+    /// Describes the delays, such as timeouts and back-offs, that led up to the line's outcome. Delays that
+    /// an earlier line has shown are omitted.
     fn new_waits(&mut self, run: &Run, line: &StoryLine) -> Vec<String> {
         let lang = self.screen.lang;
-        // Show no waits if facts were discarded, as in a long run, because the causal chain is then
-        // incomplete.
+        // Show no delays if recorded events were discarded, as in a long run, because the causal chain is
+        // then incomplete.
         let has_causes = run.seen().is_some_and(|seen| !seen.facts.is_incomplete());
         let outcome = line.outcome.filter(|_| has_causes && !self.screen.hides_answers);
         let mut waits = outcome.map(|fact| waits_before(run, fact, lang)).unwrap_or_default();
@@ -146,7 +149,8 @@ impl<'s> Narrator<'s> {
             }
             let (tone, text) = format_fact(&fields, lang);
             let text = match &fact.what {
-                // Omit the actor: it is the first process to apply the change, not the one that requested it.
+                // Do not name the process that recorded the change. It is only the first process to apply the
+                // change, not the one that requested it.
                 FactKind::Changed(_) => text,
                 FactKind::Noted(_) => {
                     let name = observation.directory.name(fact.actor);

@@ -62,7 +62,8 @@ impl Story {
     fn on_taints(&mut self, fact: StoryFact<'_>) {
         let (taints, is_added) = (fact.field("taints"), fact.fields.what == "node.tainted");
         let key = (fact.name().to_owned(), taints.to_owned());
-        // The taints that a node had while it joined were not reported, so neither is their removal.
+        // Report the removal of a taint only if its addition was reported. This omits the taints that a node
+        // had while it joined the cluster.
         let is_news = if is_added { self.taints.insert(key) } else { self.taints.remove(&key) };
         let condition = taints.strip_prefix(CONDITION_TAINT);
         if !is_news || condition == Some("unschedulable:NoSchedule") || self.follows_command(fact) {

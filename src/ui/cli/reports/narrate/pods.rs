@@ -14,7 +14,8 @@ use super::story::{Story, StoryFact};
 use super::story_line::{Folding, StoryLine, Withdrawal};
 use super::workloads::workload_name;
 
-/// A pod's state before the fact that is being reported. The cluster model may already contain a newer state.
+/// A pod's state before the change that is being reported. The cluster model may already contain a newer
+/// state.
 #[derive(Clone, Debug, Default)]
 pub(super) struct NarratedPod {
     pub(super) owner: String,
@@ -31,8 +32,8 @@ pub(super) struct NarratedPod {
     pub(super) deleted_at: Option<SimTime>,
     is_of_job: bool,
     is_of_cron_job: bool,
-    /// The scheduler's latest reasons, without the node counts, which change whenever another pod is
-    /// scheduled.
+    /// The scheduler's latest reasons why the pod is unschedulable. The node counts are removed, because they
+    /// change whenever another pod is scheduled.
     unschedulable: String,
 }
 
@@ -219,8 +220,8 @@ impl NarratedPod {
     }
 }
 
-/// Whether the scheduler tried to schedule the pod just before a controller created its claim. This is
-/// normal.
+/// Whether the scheduler's message says that the pod's ResourceClaim or ephemeral volume claim does not exist
+/// yet. This is normal, because a controller creates the claim shortly after the pod.
 fn is_waiting_for_claim(message: &str) -> bool {
     ["ResourceClaim not created yet", "waiting for ephemeral volume controller"]
         .iter()

@@ -1,5 +1,5 @@
-//! Reports an autoscaler's consecutive decisions in one direction as a series, with the first and last
-//! calculation.
+//! Reports an autoscaler's consecutive scale-ups or scale-downs as one series, with the replica calculations
+//! of the first and the last decision.
 
 use std::sync::Arc;
 
@@ -87,7 +87,8 @@ impl ScalingSeries {
         self.0.first().map(|series| series.ends[0].1)
     }
 
-    /// Returns `false` if the workload's series has already been reported.
+    /// Adds the startup times of new pods to the workload's series of scaling decisions. Returns `false` if
+    /// that series has already been reported.
     pub(super) fn on_pods_ready(
         &mut self,
         workload: &str,

@@ -12,7 +12,7 @@ use super::story::{Story, StoryFact};
 use super::story_line::{StoryLine, list_names};
 use super::workloads::QUIET_TIME;
 
-/// The line is printed after this long even if workloads are still making progress.
+/// The startup summary is printed after this long, even if workloads are still making progress.
 const MAX_LENGTH: Span = Span::mins(5);
 
 #[derive(Debug, Default)]
@@ -21,7 +21,7 @@ pub(super) struct StartUp {
     /// startup is in progress.
     period: Option<(SimTime, SimTime)>,
     objects: usize,
-    /// The plan's initial `kubectl apply` commands that have not begun yet.
+    /// The number of initial `kubectl apply` commands that have not begun yet.
     applies_left: usize,
     /// The times of the scenario steps that also apply objects. These steps are not part of the startup.
     later_applies: Vec<SimTime>,

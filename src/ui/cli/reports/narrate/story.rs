@@ -1,4 +1,5 @@
-//! Dispatches each fact to the part of the story that handles it, and reports the steps of the scenario.
+//! Builds the story, the chronological summary of a run. Dispatches each fact (recorded simulation event) to
+//! its handler, and reports the steps of the scenario.
 
 use crate::api::{Kind, Node, Object, ObjectKey, Resource as _};
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span, StableSort as _};
@@ -24,15 +25,15 @@ use super::story_line::{Folding, StoryLine};
 use super::timeline::{START_UP_LIMIT, Timeline};
 use super::workloads::Workloads;
 
-/// How often the unfinished parts of the story are checked for completion.
+/// How often ongoing changes, such as rollouts and outages, are checked for completion.
 const TICK: Span = Span::secs(1);
 /// The end of the boot phase, whose elections and endpoints are not reported.
 pub(super) const BOOT_END: SimTime = SimTime::from_secs(5);
 /// The maximum delay after which a change is still treated as an expected consequence of an earlier change.
 pub(super) const CONSEQUENCE_WINDOW: Span = Span::secs(5);
 
-/// One aspect of a recorded fact. For example, one pod status update can contain both a restart and a
-/// readiness change, and each is handled separately.
+/// One aspect of a fact (recorded simulation event). For example, one pod status update can contain both a
+/// restart and a readiness change, and each is handled separately.
 #[derive(Clone, Copy)]
 pub(super) struct StoryFact<'f> {
     pub(super) id: FactId,
@@ -46,12 +47,12 @@ impl StoryFact<'_> {
         field(self.fields, name)
     }
 
-    /// The name of the fact's object.
+    /// The name of the Kubernetes object that the recorded event is about.
     pub(super) fn name(&self) -> &str {
         self.fields.object.as_ref().map_or("", |(_, key)| key.name.as_str())
     }
 
-    /// Formats the fact as a separate line of the story.
+    /// Formats the recorded event as a separate line of the run's summary.
     pub(super) fn line(&self, lang: Lang) -> StoryLine {
         self.as_outcome(StoryLine::sentence(self.at, translate_fact(self.fields, lang)))
     }
@@ -77,9 +78,10 @@ pub(super) struct Story {
     last_command: (SimTime, String),
     elections: Elections,
     losses: RequestLosses,
-    /// The notes of the steps that have not been reported yet.
+    /// The scenario author's notes on the steps that have not been reported yet.
     notes: Vec<(SimTime, String)>,
-    /// Each bookmark's note, and whether the bookmark is triggered by a condition instead of at a fixed time.
+    /// The note of each bookmark (a named moment in the scenario), and whether the bookmark is triggered by a
+    /// condition instead of at a fixed time.
     bookmarks: OrderedMap<String, (String, bool)>,
     reached_bookmarks: Vec<(SimTime, String)>,
     /// The lines for load changes that have not happened yet, latest first.
@@ -215,7 +217,7 @@ impl Story {
             && command.split([' ', '/']).any(|word| word == fact.name())
     }
 
-    /// Reports the load changes, workload episodes, startup and request losses that are complete at `now`.
+    /// Reports the load changes, workload changes, startup and request losses that are complete at `now`.
     /// With `is_end`, also reports those that are unfinished.
     fn tick(&mut self, now: SimTime, is_end: bool) {
         self.last_tick = now;
@@ -241,8 +243,8 @@ impl Story {
             self.losses.since(),
         ];
         let horizon = open.into_iter().flatten().min().unwrap_or(SimTime::MAX);
-        // Delay each bookmark, because the line that it belongs to may be added as late as the report of a
-        // stalled change.
+        // Wait for `START_UP_LIMIT` before attaching a bookmark to a line. The line may describe a stalled
+        // change, which is added only after that long.
         let now = if is_end { SimTime::MAX } else { now };
         let is_due = |(at, _): &mut (SimTime, String)| {
             *at + TICK <= horizon && now.since(*at) > START_UP_LIMIT

@@ -1,4 +1,4 @@
-//! One line of the story, with everything that was merged into it.
+//! One line of a run's chronological summary, with the repeats and consequences that were merged into it.
 
 use crate::api::{Kind, ObjectKey};
 use crate::kernel::{OrderedMap, OrderedSet, SimTime};
@@ -16,7 +16,8 @@ const MAX_LISTED_NAMES: usize = 6;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Folding {
     Never,
-    /// Merges repeats until the next scenario step, and merges the same change to other subjects.
+    /// Merges repeats until the next scenario step. Also merges lines that report the same change to other
+    /// subjects, such as other workloads or nodes.
     Alike,
     /// Like `Alike`, but the first few subjects get separate lines, because the numbers in their messages
     /// differ.
@@ -33,7 +34,7 @@ pub(super) enum Withdrawal {
     Never,
     /// The warning is dropped if its object becomes ready soon.
     IfReady,
-    /// The warning is dropped if its object becomes ready soon without an intervening step.
+    /// The warning is dropped if its object becomes ready soon, with no scenario step in between.
     IfReadyUnaided,
 }
 
@@ -58,17 +59,18 @@ pub(super) struct StoryLine {
     /// The expected consequences of the change, such as an added taint. Each is a message template and the
     /// name to insert into it.
     pub(super) effects: OrderedSet<(StoryText, String)>,
-    /// The change in the number of ready endpoints, by Service.
+    /// The number of ready endpoints before and after the change, by Service.
     pub(super) endpoints: OrderedMap<String, (String, String)>,
     /// Additional sentences that are appended to the line.
     pub(super) clauses: Vec<String>,
     /// Text that is printed below the line, such as the scenario author's note.
     pub(super) details: Vec<String>,
-    /// The note of a bookmark at this moment, shown if nothing else is below the line.
+    /// The note of a scenario bookmark that has the same time as this line. It is shown only if nothing else
+    /// is printed below the line.
     pub(super) bookmark: String,
-    /// The fact whose waits are shown below the line.
+    /// The recorded event that this line reports. The delays that led up to it are shown below the line.
     pub(super) outcome: Option<FactId>,
-    /// The line shows only the waits that ended at or after this time; earlier lines show the others.
+    /// The line shows only the delays that ended at or after this time. Earlier lines show the other delays.
     pub(super) waits_from: SimTime,
     /// The object to suggest as the argument of `prova explain`.
     pub(super) object: Option<(Kind, ObjectKey)>,
@@ -177,7 +179,7 @@ pub(in crate::cli::reports) fn list_names(
     }
 }
 
-/// Lists each node once.
+/// Formats a list of node names without duplicates.
 pub(super) fn list_nodes<'n>(lang: Lang, nodes: impl IntoIterator<Item = &'n String>) -> String {
     let nodes: OrderedSet<&String> = nodes.into_iter().filter(|node| !node.is_empty()).collect();
     if nodes.is_empty() {

@@ -1,4 +1,4 @@
-//! Keeps the lines of the story in time order, and merges repeats into them until they are printed.
+//! Keeps the lines of a run's summary in time order, and merges repeats into them until they are printed.
 
 use std::collections::VecDeque;
 
@@ -9,8 +9,8 @@ use super::story_line::{Folding, StoryLine, Withdrawal};
 
 /// The time allowed for a startup. A startup that makes no progress for this long is reported.
 pub(super) const START_UP_LIMIT: Span = Span::secs(60);
-/// Every line is buffered for this long, because a stalled change is inserted at the time of its last
-/// progress.
+/// Every line is buffered for at least this long to keep the output in time order. A stalled change is
+/// detected late, and its line is inserted at the time of its last progress.
 const MIN_HOLD: Span = Span::secs(65);
 /// A line is printed after this long even if it still repeats, so that a long run shows progress.
 const MAX_HOLD: Span = Span::hours(2);
@@ -96,7 +96,7 @@ impl Timeline {
         }
     }
 
-    /// The latest line since `since` that `matches` accepts.
+    /// Returns the latest line that ends at or after `since` and satisfies `matches`.
     pub(super) fn latest(
         &mut self,
         since: SimTime,
@@ -108,7 +108,7 @@ impl Timeline {
             .max_by_key(|line| line.to)
     }
 
-    /// Drops the warnings about an object that has become ready in time.
+    /// Drops the startup warnings about an object that became ready within `START_UP_LIMIT` of the warning.
     pub(super) fn withdraw(&mut self, subject: &str, member: &str, now: SimTime) {
         self.lines.retain_mut(|line| {
             let is_routine = match line.withdrawal {
@@ -144,7 +144,8 @@ impl Timeline {
         }
     }
 
-    /// Removes the next line if it can no longer change. No line will be added before `horizon`.
+    /// Removes and returns the oldest line if it can no longer change. The caller guarantees that it will add
+    /// no line with a time before `horizon`.
     pub(super) fn pop_finished(&mut self, now: SimTime, horizon: SimTime) -> Option<StoryLine> {
         let line = self.lines.front()?;
         let age = now.since(line.from);

@@ -1,4 +1,4 @@
-//! Formats the rounded times in the story. `--verbose` and `prova explain` print exact times.
+//! Formats the rounded times in a run's summary. `--verbose` and `prova explain` print exact times.
 
 use crate::kernel::{SimTime, Span};
 use crate::ui_texts::{Lang, localize_decimal};
@@ -17,7 +17,7 @@ pub(super) fn format_range(lang: Lang, from: Span, to: Span) -> String {
     format!("{from}–{to} s")
 }
 
-/// The width of the widest range in a run that ends at `end`.
+/// The width of the time column, which must fit the widest time range in a run that ends at `end`.
 pub(super) fn column_width(end: SimTime) -> usize {
     (2 * end.as_secs().to_string().len() + "- s".len()).max("60.0 s".len())
 }

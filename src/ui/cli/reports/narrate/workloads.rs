@@ -15,8 +15,8 @@ use super::story::{Story, StoryFact};
 use super::story_line::{Folding, StoryLine, list_nodes};
 use super::timeline::START_UP_LIMIT;
 
-/// A complete episode is reported after this long without further changes. Controllers react within this
-/// time.
+/// A completed workload change is reported after this long without further changes. Controllers react within
+/// this time.
 pub(super) const QUIET_TIME: Span = Span::millis(2_500);
 
 #[derive(Debug, Default)]
@@ -35,12 +35,12 @@ pub(super) struct Episode {
     is_new: bool,
     is_start_up: bool,
     pub(super) is_autoscaled: bool,
-    /// Whether its pods are expected to end, as those of a Job are.
+    /// Whether the workload's pods are expected to terminate, as those of a Job are.
     pub(super) is_batch: bool,
-    /// Whether it was reported as stalled.
+    /// Whether the change to the workload was reported as stalled.
     is_stalled: bool,
     replicas_before: Option<i32>,
-    /// The images of a new template.
+    /// The container images of the new pod template, if the template changed.
     images: Option<String>,
     /// The new pods that are not ready yet, with the times of their creation.
     starting: OrderedMap<ObjectKey, SimTime>,
@@ -48,7 +48,7 @@ pub(super) struct Episode {
     ready: Vec<(String, Span)>,
     /// The node of each pod that was removed.
     removed: Vec<String>,
-    /// The fact that records the most recent new pod becoming ready.
+    /// The ID of the most recent recorded event in which a new pod became ready.
     outcome: Option<FactId>,
 }
 
@@ -84,7 +84,7 @@ pub(super) fn workload_name(key: &ObjectKey) -> String {
 }
 
 impl Story {
-    /// Returns the workload's episode, and records that it made progress at `at`.
+    /// Returns the workload's ongoing change (its episode), and records that it made progress at `at`.
     pub(super) fn episode(&mut self, workload: &str, at: SimTime) -> &mut Episode {
         let is_start_up =
             self.start_up.since().is_some_and(|since| self.timeline.last_step <= since);
@@ -128,8 +128,8 @@ impl Story {
         }
     }
 
-    /// Restarts an unfinished episode if the workload gets a new template, or is rescaled after the episode
-    /// has stalled.
+    /// Starts tracking a new change in place of the unfinished one if the workload gets a new pod template,
+    /// or is rescaled after the earlier change has stalled.
     fn begin_change(&mut self, name: &str, at: SimTime, has_new_template: bool) {
         let Some(episode) = self.workloads.episodes.get_mut(name) else { return };
         if !episode.is_start_up && (episode.is_stalled || has_new_template) {
@@ -156,7 +156,8 @@ impl Story {
         if let Some(node) = node {
             episode.ready.push((node.to_owned(), fact.at.since(created)));
             episode.outcome = Some(fact.id);
-            // Clear the flag, so that the pods that are still missing are reported again.
+            // Clear `is_stalled` (except for a batch workload), so that the pods that are still missing are
+            // reported again.
             episode.is_stalled &= episode.is_batch;
         }
     }
@@ -166,7 +167,7 @@ impl Story {
         self.episode(workload, fact.at).removed.push(node.to_owned());
     }
 
-    /// Reports the episodes that are complete or have stalled.
+    /// Reports the workload changes that are complete or have stalled.
     pub(super) fn close_episodes(&mut self, now: SimTime, is_end: bool) {
         let Workloads { known, episodes } = &mut self.workloads;
         episodes.retain(|name, episode| {
@@ -281,8 +282,8 @@ impl Episode {
         })
     }
 
-    /// The message for a stalled episode. It may be `None` if a warning about the workload already explains
-    /// the stall.
+    /// The message for a stalled workload change. It may be `None` if a warning about the workload already
+    /// explains the stall.
     fn stall_message(&self, exists: bool, has_warning: bool) -> Option<(LineSeverity, StoryText)> {
         let message = match (self.starting.is_empty(), self.ready.is_empty()) {
             _ if self.images.is_some() && exists => StoryText::RolloutStands,
