@@ -51,7 +51,7 @@ impl Rect {
         self.y + self.h
     }
 
-    /// Whether there is room for only one word, for example with more than three nodes on a phone.
+    /// Whether the rectangle is only wide enough for one word, as when a phone shows more than three nodes.
     pub(super) const fn is_slim(self) -> bool {
         self.w < 82
     }
@@ -173,7 +173,7 @@ impl SvgCanvas {
         toggle.into_iter().for_each(|toggle| self.add_toggle(toggle));
     }
 
-    /// Opens an SVG group that the reader can select, but that has no fault to inject.
+    /// Opens an SVG group for an element that the reader can select, but cannot inject a fault into.
     pub(super) fn open_selectable_group(&mut self, tone: StatusColor, key: &str) {
         // Writing to a String cannot fail.
         let _ = write!(self.out, "<g class=\"{}\" data-b=\"{}\">", tone.css_class(), escape(key));

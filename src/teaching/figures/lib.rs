@@ -8,7 +8,7 @@
 //! | File | Contents |
 //! |---|---|
 //! | `spec` | the figure specification embedded in a page |
-//! | `player` | runs a figure's scenario and renders its stills |
+//! | `player` | runs a figure's scenario and renders its still images |
 //! | `live` | draws one frame of any run |
 //! | `fault_controls` | fault toggles, as scenario steps |
 //! | `canvas` `text_fit` | SVG elements; fitting text into boxes |
@@ -16,7 +16,7 @@
 //! | `map` `map_chains` | the cluster map; its layers for Services, configuration and volumes |
 //! | `service_traffic` | past requests and removed endpoints in the Services layer |
 //! | `architecture` `runtime` `store` | the components; a node's runtime stack; etcd's keys |
-//! | `raft` `chart` `request` | an election and the logs; an autoscaler; a request's three checks |
+//! | `raft` `chart` `request` | an election and the logs; an autoscaler; an API request's three checks |
 //! | `distribution` | cumulative curves and histograms, for `prova sweep --plot` |
 
 extern crate self as figures;

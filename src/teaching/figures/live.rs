@@ -13,8 +13,8 @@ use super::{FigureKind, FigureSpec, KINDS, fault_controls, map, parts};
 /// The maximum number of nodes on the map. With more nodes, their names do not fit on a phone.
 const MAP_NODES_MAX: usize = 6;
 
-/// The figure kind that has this name or corresponds to the dashboard view of this name, if that kind can
-/// show the plan.
+/// Looks up a figure kind by its own name or by the name of the matching dashboard view. Returns `None` if
+/// there is no such kind, or if it cannot show the scenario in `plan`.
 pub fn suitable_kind(name: &str, plan: &Plan) -> Option<&'static str> {
     let kind = KINDS.iter().find(|kind| kind.name == name || kind.view == name)?;
     let is_map = kind.name == map::KIND.name && !plan.is_etcd_alone();
@@ -44,7 +44,7 @@ pub fn draw_live(cx: &ViewContext<'_>, spec: &FigureSpec, view: RenderOptions) -
     FigureFrame { svg: String::new(), ..draw_frame(&text_only, cx, spec, view) }
 }
 
-/// Renders a frame without its link.
+/// Renders one frame of a figure. The frame's `link` field is left empty.
 pub(super) fn draw_frame(
     kind: &FigureKind,
     cx: &ViewContext<'_>,

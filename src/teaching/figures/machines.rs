@@ -132,7 +132,7 @@ pub(super) fn problem_label(canvas: &SvgCanvas, node: &NodeView) -> String {
     word.unwrap_or_default().to_owned()
 }
 
-/// The room that `note` may need at the bottom of a machine.
+/// The height to reserve for `note` at the bottom of a machine's box.
 pub(super) fn footer_height(note: &str, machine: Rect) -> i32 {
     let lines = if machine.is_slim() { to_i32(wrap_text(note, machine.w - 4).len()) } else { 1 };
     if note.is_empty() { 2 } else { 6 + LINE_HEIGHT * lines }

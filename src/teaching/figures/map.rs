@@ -20,7 +20,7 @@ use super::{DrawResult, FigureKind, FigureSpec, map_chains, parts};
 pub(super) const KIND: FigureKind =
     FigureKind { name: "map", view: "map", fits: machines::fits_narrow_layout, draw };
 
-/// The greatest height of the cross below the pods of a dead machine.
+/// The maximum height of the cross that is drawn below the pods of a machine that is down.
 const CROSS_HEIGHT: i32 = 42;
 
 fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> DrawResult {
@@ -113,7 +113,8 @@ fn draw_control_plane(
         |role| matches!(role, ActorRole::Controllers(_)),
     ];
     let (lang, page) = (canvas.lang, canvas.page);
-    // Several etcd members get a row of their own, since their majority decides whether anything can be written.
+    // If there are several etcd members, draw them in their own row, because every write needs a quorum of
+    // them.
     let members: Vec<&ProcessView> = all.iter().filter(|process| roles[0](process.role)).collect();
     let members_height = if members.len() > 1 { parts::PROCESS_HEIGHT + 4 } else { 0 };
     let status_y = page.y + 36 + members_height;

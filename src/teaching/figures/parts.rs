@@ -125,7 +125,7 @@ pub(super) fn tile_height(note: &str, w: i32) -> i32 {
     26 + LINE_HEIGHT * to_i32(wrap_text(note, w - 10).len())
 }
 
-/// The room for the name in a tile.
+/// The width available for the name in a tile.
 const fn name_width(tile: Rect) -> i32 {
     tile.w - if tile.is_slim() { 2 } else { 23 }
 }

@@ -1,4 +1,4 @@
-//! Runs a figure's scenario with its given steps and renders its stills.
+//! Runs a figure's scenario with the steps that the figure specifies, and renders its still images.
 
 use std::sync::Arc;
 

@@ -86,8 +86,8 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, _: &FigureSpec) -> DrawRes
     }
 }
 
-/// Lays out the stages for a phone, where each box is only as tall as its text. Returns each stage's box and
-/// the centre of its icon.
+/// Stacks a request's processing stages vertically for a phone, with each box only as tall as its text.
+/// Returns each stage's box and the centre of its icon.
 fn stack_stages(stages: &[FlowStage], page: Rect) -> Vec<(Rect, Point)> {
     let (mut y, w) = (page.y, page.w - 36);
     let next_row = |stage: &FlowStage| {

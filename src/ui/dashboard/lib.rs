@@ -16,7 +16,7 @@
 //! | `page_model` `selectable_lines` | page content and selectable lines |
 //! | `picture` | models of the cluster map, elections and charts |
 //! | `flow_diagram_model` | flow diagrams: an API call, a request, a work queue |
-//! | `notable_facts` | selection of important facts |
+//! | `notable_facts` | selection of the important recorded events (facts) |
 //! | `view_context` | the input of a view |
 //! | `views` | the views and their registry |
 //! | `lesson_panel` | the lesson text for the current time |
@@ -27,7 +27,7 @@
 //! | `app` | application state and event handling |
 //! | `hosting` | effect handling shared by the terminal and the browser |
 //! | `screen_model` | the semantic model of a whole screen |
-//! | `theme` `color_palette` | the styles of text roles; the colours of the picture |
+//! | `theme` `color_palette` | the style of each kind of text; the colours of diagrams |
 //! | `cells` | renders a screen into terminal cells |
 //! | `screen_reader` `plain_text_renderer` | plain-text descriptions of pages and screens |
 //! | `screen_export` | export to text, ANSI and SVG |
@@ -79,7 +79,7 @@ pub mod theme;
 pub mod view_context;
 pub mod views;
 
-/// The former path of `prova-prompt-shell`.
+/// Re-exports `prova-prompt-shell` under its former module path, for compatibility.
 #[doc(hidden)]
 pub use prova_prompt_shell as workstation;
 

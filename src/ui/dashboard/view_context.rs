@@ -42,7 +42,7 @@ pub struct ViewContext<'a> {
 }
 
 impl ViewContext<'_> {
-    /// Explains a subject without revealing an answer that is hidden.
+    /// Explains a subject. While `hides_answers` is set, omits anything that would reveal the answer.
     pub fn explain(&self, subject: &Subject) -> Explanation {
         let explain = if self.hides_answers { explain_without_answers } else { explain };
         explain(self.run, subject, self.lang)

@@ -39,7 +39,8 @@ pub(super) struct SessionFiles {
     /// The files without the session's changes.
     base: Volume,
     pub(super) volume: Volume,
-    /// The changes as of each time, oldest first. The first entry is at time zero.
+    /// Snapshots of the session's file changes, each with its virtual time, oldest first. The first is at
+    /// time zero.
     history: Vec<(SimTime, Changes)>,
     current: usize,
     /// The changed files that are yet to be written to the exercise's folder.
@@ -171,7 +172,7 @@ impl SessionFiles {
         self.volume = volume;
     }
 
-    /// Lets `access` change a copy of the files.
+    /// Calls `access` on a copy of the file system. Returns its result and the modified copy.
     pub(super) fn with_copy<T>(&self, access: impl FnOnce(Files<'_>) -> T) -> (T, Volume) {
         let mut volume = self.volume.clone();
         let result = access(Files {
@@ -268,8 +269,8 @@ impl SessionFiles {
         self.with_copy(|files| files.read(path)).0.map(|bytes| bytes.to_vec())
     }
 
-    /// Returns the shortest prefix of `path` that is not loaded, and the effect that requests it from the
-    /// host.
+    /// Returns the shortest prefix of `path` that is not loaded, and the effect that asks the front end to
+    /// load it.
     pub(super) fn next_load(&self, path: &str) -> Option<(String, HostEffect)> {
         let mut ends = path.match_indices('/').map(|(end, _)| end).chain([path.len()]);
         ends.find_map(|end| {
@@ -295,7 +296,8 @@ impl SessionFiles {
         }
         let is_too_large = match &answer {
             Ok(files) => files.iter().any(|(_, bytes)| bytes.len() > MAX_FILE_BYTES),
-            // If the file also exceeds the host's higher size limit, the host returns an error instead.
+            // The front end has its own, higher size limit. Above that limit, it returns an error instead of
+            // the file.
             Err(error) => error.ends_with("file too large"),
         };
         if is_too_large {

@@ -1,5 +1,5 @@
-//! The side effects that the shell and the dashboard delegate to their host, which is a terminal or a
-//! browser.
+//! The side effects, such as file access, that the shell and the dashboard delegate to their front end (the
+//! "host"), which is a terminal or a browser.
 
 /// A side effect for the host to execute.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -37,7 +37,7 @@ pub enum HostEffect {
         /// The new file contents.
         text: String,
     },
-    /// Asks the host to call `App::apply` with this input and with access to files, because the input
+    /// Asks the front end to call `App::apply` with this input and with access to files, because the input
     /// refers to a manifest.
     Apply(String),
     /// Write text to a new file and report the result.

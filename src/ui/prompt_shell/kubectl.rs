@@ -1,4 +1,4 @@
-//! The built-in kubectl as a process of the workstation.
+//! Runs the built-in kubectl as a process in the student's shell.
 
 use std::task::{Poll, ready};
 
@@ -16,8 +16,8 @@ use super::files::{HOME, KUBECONFIG, host_name};
 use super::programs::{Job, Program, Turn};
 use super::{HostFiles, Recipient, Workstation, refusals};
 
-/// After this many commands, a command line starts only one kubectl per second, so that an endless loop
-/// advances virtual time.
+/// The number of kubectl commands that one command line can start without delay. After that it starts only
+/// one per second, so that an endless loop advances virtual time.
 const BURST_COMMANDS: u32 = 200;
 
 #[derive(Debug)]
@@ -207,8 +207,8 @@ impl Workstation {
         Poll::Ready(Ok(files))
     }
 
-    /// Reads the file of a flag such as `-f`. A file that the session does not have is requested from the
-    /// host, which can also read files outside the working folder.
+    /// Reads the file named by a flag such as `-f`. A file that the session does not have is requested from
+    /// the front end, which can also read files outside the working folder.
     fn read_argument(
         &mut self,
         process: &mut KubectlProcess,

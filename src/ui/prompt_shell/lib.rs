@@ -14,8 +14,8 @@
 //! | `network` | requests to the cluster and to forwarded ports |
 //! | `refusals` | messages about what is not simulated |
 //! | `windows_paths` | the hint for a path with backslashes |
-//! | `settings` | saving and restoring what a user has set in the shell |
-//! | `host_effect` | what the terminal or the browser is asked to do |
+//! | `settings` | saving and restoring the user's shell settings |
+//! | `host_effect` | the side effects that the front end (terminal or browser) executes |
 //! | `command_line` | the optional `kubectl`, and completion |
 
 use prova_api as api;
@@ -64,10 +64,11 @@ const MAX_SKIPPED_SLEEPS: u32 = 30;
 /// The longest sleep that fast-forwards the clock. A longer sleep, such as `sleep infinity`, waits for the
 /// clock.
 const MAX_SKIPPED_SPAN: Span = Span::hours(31 * 24);
-/// The maximum number of rounds in one poll, so that a front end can read Ctrl-C during an endless loop.
+/// The maximum number of `run_round` calls in one poll. The limit lets a front end read Ctrl-C during an
+/// endless loop.
 const MAX_ROUNDS: u32 = 200;
 
-/// The host's answer to an effect: names with contents, or an error message.
+/// The front end's result for a [`HostEffect`]: file names with their contents, or an error message.
 pub type HostFiles = Result<Vec<(String, Vec<u8>)>, String>;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -106,7 +107,7 @@ pub enum Status {
     Exited(i32),
 }
 
-/// The recipient of the host's answer.
+/// The operation or job that is waiting for the front end to execute an effect.
 #[derive(Debug)]
 enum Recipient {
     /// This path of the working folder is being loaded.
@@ -228,7 +229,8 @@ impl Workstation {
 
     /// Signals the end of input, on Ctrl-D or at the end of a script.
     pub fn end_input(&mut self) {
-        // An empty write makes the shell run even if background jobs have used up its budget.
+        // Writing to stdin grants the shell extra execution steps. An empty write therefore lets it run even
+        // if background jobs have used up its step budget.
         self.table.write_stdin(self.shell, &[]);
         self.table.close_stdin(self.shell);
         self.on_input();
@@ -295,7 +297,7 @@ impl Workstation {
         self.effect.take()
     }
 
-    /// Passes on the host's answer to the last effect.
+    /// Delivers the front end's result for the last effect to the operation or job that requested it.
     pub fn provide(&mut self, answer: HostFiles) {
         let (text, path, error) = match self.recipient.take() {
             None => return,
@@ -322,7 +324,7 @@ impl Workstation {
         (self.recipient, self.effect) = (Some(recipient), Some(effect));
     }
 
-    /// Whether `path` is loaded. If not, requests its next missing component from the host.
+    /// Whether `path` is loaded. If not, asks the front end to load its next missing component.
     fn ensure_loaded(&mut self, path: &str) -> bool {
         let Some((path, effect)) = self.files.next_load(path) else { return true };
         self.ask_host(Recipient::Load(path), effect);

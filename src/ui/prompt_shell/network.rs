@@ -118,7 +118,7 @@ impl Workstation {
         self.network.clients.enqueue_request(id, encoded);
     }
 
-    /// Returns whether a request was answered.
+    /// Polls the requests in flight. Returns whether any of them was answered.
     pub(super) fn poll_network(&mut self, timeline: &mut Timeline) -> bool {
         let Network { clients, pending, listeners } = &mut self.network;
         let count = pending.len();

@@ -32,7 +32,7 @@ pub(super) struct Job {
     pub(super) pid: Pid,
     pub(super) command: Spawn,
     pub(super) program: Program,
-    /// The host's answer to the job's last effect.
+    /// The front end's result for the last effect that this job requested.
     pub(super) answer: Option<HostFiles>,
 }
 
@@ -277,7 +277,8 @@ impl Workstation {
         }
     }
 
-    /// Saves the first file in the job's arguments to the host, and then removes it from the arguments.
+    /// Asks the front end to save the first file in the job's arguments, and then removes that file from the
+    /// arguments.
     fn save(&mut self, job: &mut Job) -> Turn {
         let replace = job.args().first().is_some_and(|word| word == "-f");
         let index = 1 + usize::from(replace);

@@ -30,8 +30,8 @@ pub(super) fn describe(what: &NotSimulated, lang: Lang) -> String {
     ShellText::NotSimulated.fill(lang, &[("what", subject.as_str()), ("advice", advice.text(lang))])
 }
 
-/// Rewords the refusals in kubectl's error output. They suggest `prova serve`, which would start a different
-/// cluster.
+/// Rewords kubectl's errors about unsupported commands. The original errors suggest `prova serve`, which
+/// would start a different cluster.
 pub(super) fn translate_kubectl(stderr: &str, is_incident: bool, lang: Lang) -> String {
     let text = if is_incident { ShellText::NotBuiltInIncident } else { ShellText::NotBuiltIn };
     let translate = |line: &str| match line.split_once(KUBECTL_REFUSAL) {

@@ -1,4 +1,4 @@
-//! Saves and restores what a user has set in the shell, for a host that closes and reopens it.
+//! Saves and restores the user's shell settings, for a front end that closes and reopens the shell.
 
 use super::Workstation;
 use super::files::KUBECONFIG;

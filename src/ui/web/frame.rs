@@ -81,7 +81,8 @@ fn accessible_text(screen: &Screen, is_playing: bool) -> Option<Vec<String>> {
     Some(all.into_iter().take(SENTENCES_MAX).collect())
 }
 
-/// Whether a picture is the main content. Phones then get a grid that is wider than the screen.
+/// Whether a diagram is the screen's main content. If so, phones get a character grid that is wider than
+/// their display.
 fn is_picture_main_content(screen: &Screen) -> bool {
     let has_picture = screen.panels.iter().any(|panel| panel.page.picture().is_some());
     has_picture && screen.strip.is_some() && screen.overlay.is_none() && screen.console.is_none()

@@ -59,7 +59,7 @@ impl BrowserHost {
         host
     }
 
-    /// Creates a host with nothing open.
+    /// Creates the browser front end of the dashboard, with no scenario or exercise open.
     pub(crate) fn new(start: StartRequest) -> BrowserHost {
         let options = DisplayOptions {
             lang: Lang::from_code(&start.lang).unwrap_or_default(),

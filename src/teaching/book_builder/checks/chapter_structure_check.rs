@@ -40,7 +40,8 @@ pub fn find_structure_problems(text: &str) -> Vec<String> {
     let number = chapter::parse("", text)
         .value
         .and_then(|chapter| chapter.head.id.split('-').next()?.parse::<u32>().ok());
-    // Later chapters need no section with corrections, because the course notes do not cover them.
+    // Chapters after `ORIGINAL_CHAPTERS` may omit the section that corrects the course notes, because the
+    // notes do not cover their topics.
     let is_later = number > Some(ORIGINAL_CHAPTERS);
     for (marker, name) in REQUIRED_SECTIONS {
         match rest.split_once(marker) {

@@ -64,7 +64,8 @@ pub struct CurveSpec {
     /// The published value at each of `percents`.
     #[serde(default)]
     pub published: Vec<f64>,
-    /// Whether the widest step of this curve is marked as a wasted Raft term.
+    /// Whether to label the widest flat section of this curve as a wasted Raft term, which is a term whose
+    /// election produced no leader.
     #[serde(default)]
     pub marks_wasted_term: bool,
 }

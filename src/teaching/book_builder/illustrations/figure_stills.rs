@@ -33,7 +33,7 @@ pub struct LiveFigureSpec {
     pub until: Duration,
     /// The time of the still image, where playback starts.
     pub still: Duration,
-    /// Whether the still reveals no outcome, so that it can also serve as the chapter's preview.
+    /// Whether the still image does not reveal the outcome, so that it can also be the chapter's preview.
     #[serde(default)]
     pub preview: bool,
     /// The simulated time per second of playback.
@@ -165,8 +165,8 @@ fn preview_spec(chapter: &ChapterSpec, figure: &LiveFigureSpec) -> Option<Figure
         chapter.stages.first().filter(|_| !chapter.figures.iter().any(|other| other.preview))?;
     let chosen =
         chapter.figures.iter().find(|other| other.run == stage.run).or(chapter.figures.first())?;
-    // Other kinds of figure are not used, because their labels would reveal what the chapter is about to
-    // teach.
+    // Only a map, a Raft diagram or a chart is reused as the preview. The labels of other figures would
+    // reveal what the chapter is about to teach.
     let is_neutral =
         figure.run == stage.run && ["map", "raft", "chart"].contains(&figure.kind.as_str());
     let map = FigureSpec {

@@ -1,8 +1,8 @@
-//! Computes and draws the book's pictures, diagrams, tables and charts.
+//! Computes and renders the book's cluster diagrams, sequence diagrams, tables and charts.
 //!
 //! | File | Contents |
 //! |---|---|
-//! | `static_cluster_picture` `sequence_diagram` `dashboard_view_tables` | static pictures; sequence diagrams; dashboard tables |
+//! | `static_cluster_picture` `sequence_diagram` `dashboard_view_tables` | cluster and sequence diagrams; dashboard tables |
 //! | `figure_stills` `figure_html` | still images and HTML of interactive figures |
 //! | `distribution_figures` | distributions over many seeds, beside published quantiles |
 //! | `lesson_figures` | tables and charts as text, for the lessons in the terminal |

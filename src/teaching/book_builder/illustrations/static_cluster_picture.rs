@@ -1,9 +1,9 @@
-//! Draws a static picture of a run at a given time, using the page's fonts and colors.
+//! Renders a static diagram of the cluster at a given time in a run, using the page's fonts and colors.
 //!
 //! The picture is HTML, so it adapts to narrow screens and needs no alternative text.
 //!
-//! `figures` draws the cluster too, but as SVG of a fixed width. It would not wrap on a phone, and it would
-//! add to the size of pages that are close to their limit.
+//! The `figures` package also renders the cluster, but is not used here. Its fixed-width SVG would not wrap
+//! on a phone, and would enlarge pages that are already close to their size limit.
 
 use std::fmt::Write as _;
 

@@ -141,7 +141,8 @@ fn render_track(segments: &[LaneSegment], samples: usize) -> String {
     for segment in segments {
         let LaneState { say: label, tone, size } = &segment.sight;
         let max_chars = segment.looks * LANE_WIDTH_CHARS / samples.max(1);
-        // A segment that only shows a count is not really waiting, so it keeps the lane's default colour.
+        // A segment that shows a count has the `Waiting` tone even though nothing is waiting, so use the
+        // lane's default colour for it.
         let tone = Some(tone_class(*tone)).filter(|_| *tone != LaneTone::Waiting || size.is_none());
         let wide = Some("genis").filter(|_| label.chars().count() < max_chars);
         let classes = tone.into_iter().chain(wide).collect::<Vec<_>>().join(" ");

@@ -8,7 +8,7 @@
 //! | `quiz_html` | interactive quiz questions |
 //! | `worksheet` | printable worksheets |
 //! | `glossary` | terms, and the English term at first use |
-//! | `workbench_attributes` | what the workbench reads in a chapter |
+//! | `workbench_attributes` | the HTML attributes that the workbench reads from a chapter |
 
 pub mod directive_expansion;
 pub(super) mod glossary;

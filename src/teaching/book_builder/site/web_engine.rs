@@ -99,8 +99,8 @@ fn bind_edition(edition: &Path, top: &str, engine_id: &str) -> io::Result<()> {
         }
         hasher.write(&std::fs::read(path)?);
     }
-    // Do not cache `404.html`. Some hosts serve it only with status 404, and one failed request would discard
-    // the whole offline cache.
+    // Do not cache `404.html`. Some web servers serve it only with status 404, and one failed request would
+    // discard the whole offline cache.
     files.remove("404.html");
     files.extend(
         ["editor", "terminal"].map(|name| format!("{top}{FOLDER}/{name}.js?v={engine_id}")),

@@ -16,7 +16,7 @@ use crate::ui_texts::Lang;
 use super::dashboard_page::select_language;
 use crate::loading::source_loader::BookSources;
 
-/// The pages that open a task.
+/// The pages in which the workbench opens an exercise, a practice incident or an exam.
 const TASK_PAGES: [&str; 3] = ["practice.html", "exam.html", "workbench.html"];
 
 pub(super) fn is_task_page(name: &str) -> bool {
@@ -54,7 +54,7 @@ pub(super) fn write_tasks(theme: &Path, lang: Lang) -> std::io::Result<()> {
     })
 }
 
-/// Adds the script to a page, and also the workbench if the page has something to run.
+/// Adds the scripts that a page needs, and also the workbench panel if the page has something to run.
 pub(super) fn equip(page: String, name: &str, book: &BookSources, has_engine: bool) -> String {
     let page = book.chapters.iter().fold(page, |page, chapter| {
         let link = format!("<a data-chapter href=\"{}.html\"", chapter.front.id);
@@ -70,7 +70,8 @@ pub(super) fn equip(page: String, name: &str, book: &BookSources, has_engine: bo
     let is_inline = has_engine && has_figure("sekil");
     let has_recordings = has_figure("sahne") || has_figure("ayar");
     let head = if is_beside {
-        // An inline script sets the class before the first paint. Without JavaScript, it is not set.
+        // An inline script adds the CSS class `bench` before the first paint, so the workbench layout applies
+        // only when JavaScript is enabled.
         style("workbench")
             + "<script>document.documentElement.classList.add('bench')</script>\n"
             + &script(if has_scenes { "chapter" } else { "task" })

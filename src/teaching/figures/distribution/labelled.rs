@@ -17,7 +17,7 @@ struct Plot<'a> {
     rect: Rect,
     axis: &'a Axis,
     curves: &'a [SortedCurve<'a>],
-    /// The published points, which a label must not cover.
+    /// The positions of the markers for published reference values. A label must not cover them.
     squares: Vec<Point>,
     /// The y coordinates that already have a label.
     taken: Vec<i32>,
@@ -84,7 +84,8 @@ impl Plot<'_> {
     }
 }
 
-/// Draws one chart. `source` names the published points; `step` is a curve's index and a note for its widest step.
+/// Renders one chart as SVG. `source` is the label of the published reference values. `step` is the index of
+/// a curve and a note to show at its widest flat section.
 pub fn render_labelled_svg(
     chart: &DistributionChart,
     source: &str,
@@ -137,7 +138,7 @@ pub fn render_labelled_svg(
     )
 }
 
-/// An HTML table of each curve's quantiles, followed by the published ones.
+/// Renders an HTML table of each curve's simulated quantiles, followed by the published quantiles.
 pub fn render_quantile_table(chart: &DistributionChart, lang: Lang) -> String {
     let mut table = format!(
         "<table><tr><td></td><th>{}</th><th>p90</th><th>p99</th></tr>",

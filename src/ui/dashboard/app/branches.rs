@@ -52,8 +52,8 @@ fn apply_change_to_source(text: Option<&str>, change: &ForkChange) -> Option<Str
 }
 
 impl App {
-    /// If the causes panel is focused, prompts for a new value of the setting that determines the longest
-    /// wait. Otherwise opens the fork menu.
+    /// If the causes panel is focused, prompts for a new value of the setting behind the longest delay in the
+    /// causal chain. Otherwise opens the fork menu.
     pub(super) fn open_fork(&mut self) {
         let session = self.ui.session.as_deref().filter(|session| session.focus == Focus::Why);
         let explanation = session.and_then(|session| {

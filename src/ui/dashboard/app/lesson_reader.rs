@@ -79,8 +79,8 @@ impl OpenScenario {
         }))
     }
 
-    /// Whether the notes prompt for predictions. They do not when they are only shown beside a replay,
-    /// because the countdowns on the map would reveal the answers.
+    /// Whether the lesson panel asks the learner for predictions. It does not when it is only shown beside a
+    /// replay, because the countdowns on the cluster map would reveal the answers.
     pub(super) fn notes_ask(&self) -> bool {
         self.is_reading || self.focus == Focus::Lesson
     }
@@ -188,7 +188,8 @@ impl UiState {
         }
     }
 
-    /// Adds the start of the current passage to a picture that has no room for the notes.
+    /// Adds the start of the current lesson passage to a cluster diagram that leaves no room for the lesson
+    /// panel.
     pub(super) fn add_guiding_sentence(&self, panels: &mut [Panel]) {
         let Some(session) = self.session.as_deref().filter(|session| session.shows_notes) else {
             return;
@@ -294,7 +295,7 @@ impl App {
         }
     }
 
-    /// Seeks past the cluster's startup if the notes begin after it.
+    /// Seeks past the cluster's startup if the lesson text begins at a later time.
     #[doc(hidden)]
     pub fn go_to_start_of_notes(&mut self) {
         if let Some(session) = &mut self.ui.session
@@ -304,7 +305,7 @@ impl App {
         }
     }
 
-    /// Asks for a pending prediction. Returns true if it did.
+    /// Prompts the learner for a prediction if one is pending. Returns whether a prompt was opened.
     pub(super) fn on_playback_paused(&mut self) -> bool {
         let in_exercise = self.exercises.is_open();
         let Some(session) = &mut self.ui.session else { return false };

@@ -108,7 +108,8 @@ pub(super) struct OpenScenario {
     pub(super) leaving: bool,
     /// Whether the scenario was opened from a chapter, to illustrate it.
     pub(super) is_reading: bool,
-    /// Whether the notes are shown with a picture: beside it, or as one sentence below it.
+    /// Whether the lesson text is shown with the cluster diagram, either beside it or as one sentence below
+    /// it.
     pub(super) shows_notes: bool,
     /// Whether future events are hidden so that the user can predict them.
     pub(super) hides_future: bool,

@@ -147,7 +147,7 @@ impl ScreenRenderer<'_> {
         if let Some(overlay) = &screen.overlay {
             self.draw_overlay(overlay, middle);
         }
-        // The notice is drawn over the tabs and the timeline, so that it does not cover the picture.
+        // The notice is drawn over the tabs and the timeline, so that it does not cover the cluster diagram.
         self.draw_notice(area);
     }
 

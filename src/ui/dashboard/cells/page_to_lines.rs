@@ -72,7 +72,8 @@ pub(super) fn layout_page(page: &Page, layout: LayoutOptions) -> Vec<StyledLine>
 }
 
 fn prose_lines(number: usize, texts: &[Text], layout: LayoutOptions) -> Vec<StyledLine> {
-    // List items, code and remarks each have their own role, and no blank line is inserted between them.
+    // Insert a blank line only next to a plain paragraph. List items, code and remarks, which are recognized
+    // by their text style (`Role`), are not separated from each other.
     let role = |text: &Text| text.0.first().map_or(Role::Plain, |span| span.role);
     let mut out = Vec::new();
     for (line, text) in texts.iter().enumerate() {

@@ -101,7 +101,8 @@ pub(crate) fn headline_for_page(page: &Page) -> Headline {
     }
 }
 
-/// The links from the effect to its root cause, excluding waits and earlier facts that are not causes.
+/// The links of a causal chain from the effect to its root cause. Excludes delays, and events that only
+/// happened earlier without being causes.
 fn main_path(links: &[ChainLink]) -> Vec<&ChainLink> {
     let is_aside = |link: &ChainLink| {
         let is_faint = link.text.0.first().is_some_and(|segment| segment.role == Role::Faint);

@@ -31,7 +31,7 @@
 //! | `headline` | page headlines |
 //! | `figure_models` | the views' models for the book's figures |
 //! | `shared_helpers` | helpers shared by views |
-//! | `format_fact_fields` | formats the named fields of a fact |
+//! | `format_fact_fields` | formats the named fields of a recorded event (fact) |
 
 mod api_requests;
 mod branch_outcomes;

@@ -112,7 +112,8 @@ pub(super) fn add_verdict_to_headline(head: &mut Headline, cx: &ViewContext<'_>)
         .fill(lang, &[("status", verdict::status_label(report.verdict.status, lang))]);
     if let Some(reason) = verdict::main_reason(run, &report, lang) {
         head.says = if is_healthy { short } else { format!("{short} {}", head.says) };
-        // If the headline names a problem, its detail already contains the diagnosis and is kept.
+        // Keep the headline's detail line if the run failed and the headline names a problem, because that
+        // line already contains the diagnosis.
         if is_healthy || head.more.is_empty() || report.verdict.status != VerdictStatus::Failed {
             head.more = reason;
         }

@@ -1,4 +1,5 @@
-//! The causes view (Neden?): draws the explanation of an object, a fact, a process or a message.
+//! The causes view (Neden?): renders the causal explanation of an object, a recorded event, a process or a
+//! message.
 
 use crate::api::{Kind, ObjectKey};
 use crate::dashboard::page_model::{Block, ChainLink, Page, Role, Target, Text};
@@ -37,7 +38,7 @@ pub fn causes_page(cx: &ViewContext<'_>, target: &Target) -> Page {
 }
 
 /// Like [`causes_page`], but also shows the key that forks the run with a different duration for the longest
-/// wait.
+/// delay in the causal chain.
 pub fn causes_page_with_fork(cx: &ViewContext<'_>, target: &Target, fork_key: &str) -> Page {
     if let Some(page) = view_specific_page(cx, target) {
         return page;
@@ -85,7 +86,8 @@ fn severity_text(cx: &ViewContext<'_>, severity: LineSeverity, sentence: &str) -
     }
 }
 
-/// A wait is drawn faintly and without a time, below the fact that it delayed.
+/// Builds the line for a delay, such as a timeout. It is shown in faint text and without a timestamp, below
+/// the event that it delayed.
 fn wait_link(cx: &ViewContext<'_>, wait: &Wait, depth: u32) -> ChainLink {
     ChainLink {
         target: None,

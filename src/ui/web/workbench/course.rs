@@ -50,7 +50,8 @@ impl Workbench {
         let host = &mut self.host;
         let Some(exercise) = &host.grader.exercise else { return };
         if exercise.incident.is_some() {
-            // This fails only if the journal is invalid, and the verdict already reports that.
+            // Ignore the error. `check` fails only if the incident's journal is invalid, and the verdict
+            // already reports that.
             let _ = self.run_lines("check");
         } else if exercise.kind.answers() {
             self.open.answer_errors = host.app.submit_answers(&answers);

@@ -50,7 +50,8 @@ impl Workbench {
         Ok(())
     }
 
-    /// Records the journal. The part is reopened if the time is up, or if another tab has changed it.
+    /// Writes the open exam part's journal of commands to the exam file. If the time is up, or another tab
+    /// has changed the part, reopens the part from the stored file instead.
     pub(super) fn record_exam(&mut self) -> Result<(), ExamError> {
         let Some(OpenExam { file: known, part, journal_path }) = self.open.exam.clone() else {
             return Ok(());

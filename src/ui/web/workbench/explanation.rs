@@ -27,14 +27,15 @@ fn line_view(link: &ChainLink, is_tree: bool) -> Value {
 impl Workbench {
     fn explain_selection(&self) -> Option<Explanation> {
         let cx = self.host.app.visible_state()?;
-        // While the answer is hidden, the card shows only the object's own state.
+        // Give no explanation while the learner has to find the cause. The selected object's card then shows
+        // only its own state.
         let target =
             find_target(&cx, self.open.selected.as_ref()?).filter(|_| !cx.hides_answers)?;
         Some(explain_target(&cx, &target))
     }
 
-    /// The wait that a fork can change. Only scenes and links can be forked, because an exercise must be
-    /// graded as the student left it.
+    /// The delay in the explanation whose setting can be changed by forking the run. Exercises cannot be
+    /// forked, because they must be graded as the student left them.
     fn forkable_wait<'e>(&self, explanation: &'e Explanation) -> Option<&'e Wait> {
         explanation.adjustable_wait().filter(|_| !matches!(self.open.source, Source::Exercise))
     }

@@ -2,13 +2,13 @@
 //!
 //! | File | Contents |
 //! |---|---|
-//! | `request` `response` | the messages |
+//! | `request` `response` | the JSON messages exchanged with the page |
 //! | `opening` | opens scenes, exercises and links |
 //! | `player` | the clock, faults and undo |
 //! | `picture` `objects` | the figure; the object tables and the selection |
-//! | `explanation` | the explanation on the selection's card, and its fork |
+//! | `explanation` | the causal explanation of the selected object; rerunning with a different setting |
 //! | `terminal` | keys from a terminal emulator, and escape sequences for it |
-//! | `files` `saved_work` | the editor's files; the student's commands in the storage |
+//! | `files` `saved_work` | the editor's files; saving the student's work in browser storage |
 //! | `course` `exam` | verdicts, practice, predictions, quizzes and progress; exams |
 
 mod course;
@@ -78,11 +78,11 @@ struct Activity {
     given_steps: Vec<Step>,
     /// Whether the scenario's own steps were removed.
     is_unscripted: bool,
-    /// The pod whose containers the picture shows.
+    /// The pod whose containers are shown in the cluster diagram.
     opened_pod: Option<prova_dashboard::page_model::Target>,
     /// The newest step that the player has reacted to.
     last_step: Option<Step>,
-    /// The number of steps before each of the student's changes.
+    /// The undo stack: for each of the student's changes, the number of scenario steps that preceded it.
     undo_counts: Vec<usize>,
     /// Whether the student has made a change that must be stored. The next field holds what was last stored.
     is_touched: bool,

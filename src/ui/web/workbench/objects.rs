@@ -17,7 +17,7 @@ use crate::texts::WebMessage;
 const KINDS: &str = "Pod Deployment ReplicaSet StatefulSet DaemonSet Job CronJob HorizontalPodAutoscaler \
     Service EndpointSlice Ingress NetworkPolicy ConfigMap Secret PersistentVolumeClaim PersistentVolume \
     PodDisruptionBudget ResourceQuota LimitRange Role RoleBinding Node";
-/// The key of the action that opens a pod in the picture.
+/// The key of the action that shows a pod's containers in the cluster diagram.
 const OPEN_POD: &str = "containers";
 const ROWS_MAX: usize = 100;
 
@@ -147,8 +147,8 @@ impl Workbench {
                 command: Some(format!("kubectl {verb} {name}")),
             }));
         }
-        // Omit the faults that end automatically, which duplicate other entries, and `heal()`, which the
-        // picture already offers.
+        // Omit the faults that end automatically, which duplicate other entries, and `heal()`, which already
+        // has a button in the cluster diagram.
         menu.retain(|(_, step, _)| !step.contains("(target: ") && step != "heal()");
         menu.stable_sort_by_key(|(.., command)| command.is_none());
         offers.extend(menu.into_iter().map(|(label, step, command)| Offer {
@@ -181,7 +181,7 @@ impl Workbench {
         }))
     }
 
-    /// Shows the containers of the selected pod in the picture.
+    /// Shows the containers of the selected pod in the cluster diagram.
     fn open_pod(&mut self) {
         let selected = self.open.selected.take().zip(self.host.app.visible_state());
         if let Some(Target::Object(_, key)) = selected.and_then(|(key, cx)| find_target(&cx, &key))

@@ -15,7 +15,8 @@ use crate::texts::WebMessage;
 const DEFAULT_BUTTONS: usize = 3;
 
 impl Workbench {
-    /// Shows `KIND` or `KIND:LAYER`, or else the dashboard's choice for the run.
+    /// Switches to the figure that `key` names, as `KIND` or `KIND:LAYER`. If that kind is unknown or cannot
+    /// show this run, falls back to the dashboard's view of the run.
     pub(super) fn set_view(&mut self, key: &str) {
         let Some(branch) = self.host.app.current_branch() else { return };
         let mut parts = key.split(':');

@@ -1,6 +1,7 @@
 //! The clock of the open run, the faults that the student injects, and undo.
 //!
-//! An incident keeps the dashboard's own clock, because its journal records the time.
+//! In an incident, the dashboard advances the clock instead of this module, because the time must be recorded
+//! in the incident's journal.
 
 use prova_dashboard::page_model::Role;
 use prova_figures::format_clock;
@@ -32,7 +33,7 @@ pub(super) fn time_of(millis: u64) -> SimTime {
     SimTime::from_nanos(millis.saturating_mul(1_000_000))
 }
 
-/// Rounds up, so that a seek to the result includes what happened at `at`.
+/// Converts a time to milliseconds. Rounds up, so that seeking to the result includes the events at `at`.
 pub(super) fn millis_of(at: SimTime) -> u64 {
     at.as_nanos().div_ceil(1_000_000)
 }
@@ -177,9 +178,9 @@ impl Workbench {
         self.open.is_unscripted = true;
     }
 
-    /// Whether injecting this fault removes the scenario's own steps. Once those steps have begun, only a
-    /// node fault removes them, because a recovery, or a fault on a pod that they created, depends on their
-    /// effects.
+    /// Whether injecting this fault removes the scenario's scripted steps. Once the script has begun, only a
+    /// node fault removes it. A recovery, or a fault on a pod that the script created, would make no sense
+    /// without the script's effects.
     fn replaces_script(&self, fault: &[String]) -> bool {
         let (Source::Scene(shown), Some((_, timeline))) =
             (&self.open.source, self.host.app.timeline())

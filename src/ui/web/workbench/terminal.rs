@@ -14,7 +14,7 @@ use crate::texts::WebMessage;
 
 /// Erases the screen and the scrollback.
 const CLEAR: &str = "\x1b[H\x1b[2J\x1b[3J";
-/// The SGR parameter of each role. Stored transcripts use these numbers too.
+/// The ANSI SGR parameter for each text style (`Role`). Stored transcripts use these numbers too.
 const STYLES: [(Role, u8); 7] = [
     (Role::Strong, 1),
     (Role::Title, 4),
@@ -164,7 +164,8 @@ impl Workbench {
         self.finish_seek();
         self.adopt_run();
         self.host.app.ensure_prompt();
-        // Pause an untouched scene, because it may play much faster than the user can type.
+        // Pause playback if the student has not changed the scene yet, because it may play much faster than
+        // they can type.
         self.open.is_playing &= self.open.is_touched;
         self.begin_change();
     }

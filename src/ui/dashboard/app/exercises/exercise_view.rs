@@ -21,7 +21,7 @@ use crate::ui_texts::dashboard::exercise_panel::ExercisePanelText;
 
 #[doc(hidden)]
 impl App {
-    /// The task, the hints so far and the latest verdict.
+    /// Returns the open exercise's task, the hints revealed so far and the latest verdict, as JSON.
     pub fn exercise_view(&self) -> Option<Value> {
         let (session, lang) = (self.exercises.exercise_session.as_ref()?, self.ui.display.lang);
         let (exercise, progress) = (&session.exercise, &self.exercises.progress);
@@ -178,7 +178,8 @@ fn empty_verdict(status: &str, summary: &str, error: Option<&String>) -> Value {
     json!({ "status": status, "summary": summary, "error": error, "note": null, "checks": [], "seeds": null })
 }
 
-/// Invariant: the status comes from this attempt and all its seeds, never from an earlier success.
+/// Invariant: the status reflects only this attempt, with all of its seeds. An earlier attempt that passed
+/// never affects it.
 fn verdict_view(panel: &TaskPanel<'_>, attempt: &ExerciseAttempt) -> Value {
     let (lang, seeds, verdict) = (panel.words.lang, panel.seeds, &attempt.verdict);
     let has_seeds = verdict.passed() && panel.exercise.needs_more_seeds();

@@ -11,7 +11,8 @@ use crate::ui_texts::Key as _;
 
 use super::Exercises;
 
-/// The journal for which a review was requested, and the review once the host has returned it.
+/// The journal (the learner's recorded commands) for which a review was requested, and the review once the
+/// front end has computed it.
 #[derive(Debug, Default)]
 pub(super) struct ReviewState {
     journal: Option<String>,
@@ -21,8 +22,8 @@ pub(super) struct ReviewState {
 }
 
 impl App {
-    /// Returns the exercise and journal for the host to review. Each request is returned only once, because a
-    /// review takes seconds.
+    /// Returns the exercise and journal that the front end should review. Each request is returned only once,
+    /// because a review takes seconds.
     pub fn take_review_request(&mut self) -> Option<(Exercise, String)> {
         let is_exam = self.exercises.is_in_exam();
         let session = self
@@ -101,7 +102,8 @@ impl Exercises {
         let rows = chart.first().map(Text::plain).into_iter().chain(rows);
         let rows = rows.map(|text| ChainLink { target: None, depth: 0, at: String::new(), text });
         let hints = [review.method(lang), ReviewText::RetryInPanel.text(lang).to_owned()];
-        // The commands come last, next to the link that is initially selected.
+        // List the learner's commands last, so that they are next to the initially selected link, which
+        // follows the review.
         vec![
             Block::Heading(Text::new(Role::Title, ReviewText::Title.text(lang))),
             Block::Chain(rows.collect()),
@@ -110,7 +112,8 @@ impl Exercises {
         ]
     }
 
-    /// Rewinds the incident to just before a command. The host then grades the truncated journal.
+    /// Rewinds the incident to just before the learner's command with this number. The front end then grades
+    /// the journal of the commands that precede it.
     pub(super) fn retry_from(&mut self, ui: &mut UiState, number: usize) {
         let is_exam = self.is_in_exam();
         let Some(session) = &mut self.exercise_session else { return };

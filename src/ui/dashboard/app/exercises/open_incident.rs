@@ -78,8 +78,8 @@ pub(super) struct IncidentJournal {
 }
 
 impl IncidentJournal {
-    /// Whether `text` differs from the journal only by advancing the clock, as happens after a read-only
-    /// command in another terminal.
+    /// Whether `text` differs from the incident's journal of commands only by advancing the clock, as happens
+    /// after a read-only command in another terminal.
     pub(super) fn only_clock_differs(&self, text: &str) -> bool {
         let is_request = |line: &&str| !line.is_empty() && !line.starts_with("at ");
         self.checked.is_none()

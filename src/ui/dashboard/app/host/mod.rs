@@ -1,9 +1,9 @@
-//! The methods that a host calls: the terminal, the browser or the server of `:serve`.
+//! The `App` methods that a front end (a "host") calls: the terminal, the browser or the `:serve` server.
 //!
 //! | File | Contents |
 //! |---|---|
-//! | `host_api` | routing of the host's calls to the parts of the dashboard |
-//! | `browser_access` `workbench_access` | buttons and links of the browser; the run in its workbench |
+//! | `host_api` | routing of the front end's calls to the parts of the dashboard |
+//! | `browser_access` `workbench_access` | browser buttons and links; the workbench's access to the run |
 //! | `lend_timeline_to_clients` `serving` | timeline access for API clients; the state of `:serve` |
 
 pub(super) mod browser_access;

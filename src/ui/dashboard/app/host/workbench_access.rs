@@ -16,7 +16,7 @@ use crate::dashboard::app::App;
 use crate::dashboard::app::menus::action_menu::{action_command_line, menu_entries};
 use crate::dashboard::app::open_scenario_state::{LoadedScenario, load_builtin_scenario};
 
-/// How long a scratch run continues after the end of its scenario.
+/// How long a run opened for experimenting (a scratch run) continues after the end of its scenario.
 const RUN_EXTENSION: Span = Span::mins(30);
 
 #[doc(hidden)]
@@ -135,7 +135,7 @@ impl App {
         session.max_lookahead_step = Some(0);
     }
 
-    /// Whether the cluster can be changed only through kubectl.
+    /// Whether the open exercise is an incident, in which the cluster can be changed only through kubectl.
     pub fn is_in_incident(&self) -> bool {
         self.exercises.exercise().is_some_and(|exercise| exercise.incident.is_some())
     }
@@ -179,7 +179,8 @@ impl App {
         self.exercises.hidden_cause_headline(&self.ui).is_some()
     }
 
-    /// The entries of the action menu that need no further input: label, step and kubectl line.
+    /// Returns the entries of the action menu that need no further input. Each has a label, a scenario step
+    /// and the equivalent kubectl command, if there is one.
     pub fn offered_actions(&self, target: &Target) -> Vec<(String, String, Option<String>)> {
         let Some(session) = &self.ui.session else { return Vec::new() };
         let offers = menu_entries(session, target).into_iter().filter(|offer| !offer.open);

@@ -171,8 +171,8 @@ impl App {
             has_changed |= kubectl.poll_command(ui);
             let end = ui.session.as_ref().map(|session| session.timeline().end());
             exercises.update_incident(ui, kubectl);
-            // If the run was extended, poll again, so that a `sleep` that had reached the end of the incident
-            // continues.
+            // If the run was extended, poll the shell again. A `sleep` that was blocked at the run's previous
+            // end time can now continue.
             if end != ui.session.as_ref().map(|session| session.timeline().end()) {
                 continue;
             }

@@ -1,4 +1,4 @@
-//! Routes key presses and command lines, and executes the commands that they stand for.
+//! Routes key presses and command lines, and executes the corresponding dashboard commands.
 //!
 //! | File | Contents |
 //! |---|---|

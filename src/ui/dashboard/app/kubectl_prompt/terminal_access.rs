@@ -1,5 +1,5 @@
-//! Access to the prompt for a host that has its own terminal emulator. Dashboard shortcuts do not apply
-//! there.
+//! Lets a front end with its own terminal emulator, such as the web workbench, use the kubectl prompt. Keys
+//! sent this way do not trigger dashboard shortcuts.
 
 use crate::dashboard::app::App;
 use crate::dashboard::key_press::KeyPress;
@@ -48,7 +48,7 @@ impl App {
         self.ensure_prompt();
     }
 
-    /// The output, which has no control characters.
+    /// The prompt's output lines. They contain no control characters.
     pub fn prompt_lines(&self) -> impl DoubleEndedIterator<Item = &(Role, String)> {
         self.kubectl.output.lines()
     }
@@ -71,7 +71,7 @@ impl App {
         self.kubectl.output = Scrollback::default();
     }
 
-    /// Prints a message from the host.
+    /// Prints a message from the front end in the prompt's output.
     pub fn print_at_prompt(&mut self, role: Role, text: &str) {
         self.kubectl.output.print_wrapped(role, text, self.ui.display.size.0.into());
     }

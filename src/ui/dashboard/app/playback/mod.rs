@@ -3,10 +3,10 @@
 //! | File | Contents |
 //! |---|---|
 //! | `playback_controls` | playing, stepping and jumping in time |
-//! | `incremental_seek` `seek_to_fact` | incremental seeking; seeking to facts |
+//! | `incremental_seek` `seek_to_fact` | incremental seeking; jumping to a notable or matching event |
 //! | `goto_parser` | parsing of a typed position in time |
 //! | `election_playback` | playback of a Raft election |
-//! | `traffic_animation` | animation of the picture during playback |
+//! | `traffic_animation` | animation of requests and heartbeats in the cluster diagram |
 
 pub(super) mod election_playback;
 pub(super) mod goto_parser;

@@ -22,7 +22,7 @@ pub(in crate::dashboard::cells) struct PictureCanvas<'a> {
     pub(in crate::dashboard::cells) lang: Lang,
     /// Whether to draw enlarged elements for projector mode.
     pub(in crate::dashboard::cells) large: bool,
-    /// Whether the arrow keys act on the picture, and not on a panel beside it.
+    /// Whether the arrow keys act on the diagram, and not on a panel beside it.
     pub(in crate::dashboard::cells) has_arrows: bool,
     /// `None` until the user moves the selection.
     pub(in crate::dashboard::cells) selected: Option<&'a LineSelection>,

@@ -1,4 +1,4 @@
-//! Renders the picture into terminal cells, with one module per layer.
+//! Renders diagrams (the cluster map, elections and charts) into terminal cells, with one module per layer.
 //!
 //! | File | Contents |
 //! |---|---|
@@ -81,7 +81,7 @@ pub(super) fn draw_picture(canvas: &mut PictureCanvas<'_>, screen: &Screen, pict
                     && !canvas.large
                     && small_cluster_layout::layout_fits(frame, cluster);
             let fits = canvas.width() >= MIN_PICTURE_SIZE.0 && is_tall;
-            // These layouts also draw in the row above the picture, so that row must not contain the
+            // These layouts also draw in the row above the cluster diagram, so that row must not contain the
             // headline.
             let uses_row_above = cluster.shut.is_some() || !fits || count > MAX_DETAILED_MACHINES;
             let top = if uses_row_above { frame.top.max(3) } else { frame.top };

@@ -46,7 +46,7 @@ pub(super) struct PictureBounds {
     pub(super) bottom: usize,
 }
 
-/// The minimum screen height for a sentence below the picture.
+/// The minimum screen height at which a sentence of the lesson text is shown below the diagram.
 const GUIDED_SCREEN_ROWS: u16 = 24;
 /// The column where the headline starts, after the clock.
 const INDENT: usize = 15;
@@ -184,7 +184,8 @@ pub(super) fn draw_log_and_get_bounds(
     let height = canvas.height();
     let bottom = height.saturating_sub(usize::from(FooterLayout::Full.row_count()));
     if guiding_sentences(screen).is_some() {
-        // The sentence uses the row of answered requests and the blank row above the picture.
+        // To make room for the lesson sentence, also use the row that normally shows answered requests and
+        // the blank row above the diagram.
         return draw_guiding_sentence(canvas, screen, PictureBounds { top: 2, bottom: bottom + 1 });
     }
     if height < 33 || screen.projector {
@@ -193,8 +194,8 @@ pub(super) fn draw_log_and_get_bounds(
     for (row, entry) in (bottom - 4..bottom - 1).zip(log) {
         canvas.draw_right_aligned(12, row, &entry.at, Tint::Quiet);
         let width = canvas.width().saturating_sub(17);
-        // If the entry is too wide, as it may be beside the notes, drop the parenthesized wait and its
-        // setting.
+        // If the event is too wide, as it may be beside the lesson panel, drop the final parentheses, which
+        // name the timeout and its setting.
         let short = entry.text.rsplit_once(" (").filter(|_| display_width(&entry.text) > width);
         let text = truncate(short.map_or(&entry.text, |(short, _)| short), width);
         canvas.draw_text(15, row, &text, Tint::Quiet);
@@ -203,15 +204,15 @@ pub(super) fn draw_log_and_get_bounds(
     PictureBounds { top: 3, bottom: bottom - 5 }
 }
 
-/// The first sentences of the notes, which are shown if the picture is the only panel.
+/// The first sentences of the lesson text, which are shown if the diagram is the only panel.
 pub(crate) fn guiding_sentences(screen: &Screen) -> Option<&[Text]> {
     let [panel] = &screen.panels[..] else { return None };
     let Block::Prose(sentences) = panel.spare.first()?.blocks.first()? else { return None };
     (panel.page.picture().is_some() && screen.size.1 >= GUIDED_SCREEN_ROWS).then_some(sentences)
 }
 
-/// Draws as many whole sentences as fit in the last two rows, and returns the remaining bounds for the
-/// picture.
+/// Draws as many whole sentences of the lesson text as fit in the last two rows, and returns the bounds that
+/// remain for the diagram.
 pub(super) fn draw_guiding_sentence(
     canvas: &mut PictureCanvas<'_>,
     screen: &Screen,

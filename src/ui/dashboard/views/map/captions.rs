@@ -125,8 +125,8 @@ fn control_plane_caption(
     })
 }
 
-/// The caption of a finding about nodes. The diagnosis lists only some of the affected nodes, so they are
-/// counted on the map.
+/// The caption of a finding about nodes. The affected nodes are counted in `cluster`, because the diagnosis
+/// lists only some of them.
 #[expect(clippy::wildcard_enum_match_arm, reason = "other conditions have other captions")]
 fn node_caption(cluster: &ClusterPicture, finding: &Finding, lang: Lang) -> Option<HeadlineText> {
     let alike = |is_alike: fn(&NodeView) -> bool| {

@@ -1,4 +1,5 @@
-//! Shows the diagnosis of the control plane on the map: the write barrier and the labels of the status band.
+//! Shows control plane problems on the cluster map: outages that block all API writes, and status labels for
+//! components that are degraded or not running.
 
 use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{

@@ -75,8 +75,8 @@ pub(super) fn build_headline(
     Headline { says: summary, more: parts.join(" "), step: String::new() }
 }
 
-/// Whether a second finding should replace the detail text of the first, whose consequences the map already
-/// shows.
+/// Whether the headline's detail line should report `other` as a separate problem. It then replaces the
+/// consequences of `first`, which the map already shows.
 fn is_second_problem(first: &Finding, other: &Finding) -> bool {
     let is_outage = first.condition <= Condition::Machine(MachineFault::ProxyDead)
         || first.condition == Condition::PodUnscheduled;

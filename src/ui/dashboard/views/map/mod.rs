@@ -1,4 +1,4 @@
-//! The cluster map view: builds the picture of the cluster from the run.
+//! The cluster map view: builds the model of the cluster diagram from the run.
 //!
 //! The top half shows the state reported to Kubernetes and the bottom half the actual state. Both are read
 //! from the run.
@@ -75,7 +75,7 @@ fn detail_page(cx: &ViewContext<'_>, target: &Target) -> Option<Page> {
     cluster_map_list::list_page_by_name(cx, name)
 }
 
-/// The page that shows the containers of a pod in the picture.
+/// The page that shows a pod's containers on the cluster map.
 pub fn pod_interior(key: &ObjectKey) -> Target {
     Target::Named(format!("containers/{}/{}", key.namespace, key.name))
 }

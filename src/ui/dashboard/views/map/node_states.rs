@@ -255,8 +255,8 @@ fn requested_cpu(cx: &ViewContext<'_>, name: &str) -> i64 {
     PodStateGroup::asked(cx.seen.model.tally().on(name)).cpu
 }
 
-/// Converts the machine's fault to the picture's own type, which is kept because its path and methods are
-/// public API.
+/// Converts the machine's fault from `explanation::MachineFault` to the dashboard's own `MachineFault`. That
+/// duplicate type is kept because its path and methods are public API.
 fn worst_fault(cx: &ViewContext<'_>, name: &str) -> Option<MachineFault> {
     Some(match machine_fault(cx.run, name)? {
         explanation::MachineFault::Dead => MachineFault::Dead,

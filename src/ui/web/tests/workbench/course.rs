@@ -1,4 +1,4 @@
-//! Exercises of each form, predictions, quizzes and progress.
+//! Tests each kind of exercise, predictions, quizzes and progress in the workbench.
 
 use prova_course::lesson_progress::{AnswerOutcome, LessonProgress};
 use prova_course::quiz::localized_quiz;

@@ -1,4 +1,4 @@
-//! Practice and exams.
+//! Tests practice incidents and exams in the workbench.
 
 use prova_course::exam::{ExamCode, ExamFile, ExamSettings};
 use prova_course::practice::{Request, generate, repair_script};

@@ -1,4 +1,5 @@
-//! The workbench, driven by a fake page that keeps the parts of the responses and emulates a terminal.
+//! Tests the workbench through a fake web page, which stores the latest value of each response field and
+//! emulates a terminal.
 
 mod course;
 mod generated;

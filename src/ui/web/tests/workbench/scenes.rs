@@ -1,4 +1,4 @@
-//! Playback, the picture's actions, stored work and links.
+//! Tests playback, the actions offered in the cluster diagram, saved work and links.
 
 use serde_json::json;
 

@@ -1,4 +1,4 @@
-//! Typing, pasting and editing files.
+//! Tests typing, pasting and editing files in the workbench's shell.
 
 use serde_json::json;
 

@@ -15,7 +15,8 @@ use super::super::Exercises;
 pub(super) struct AnswerRound {
     /// The questions that remain after the current question.
     remaining: Vec<String>,
-    /// Whether the box has closed automatically, in which case the learner may still be typing answers.
+    /// Whether the answer box has closed after the last question. The learner may still be typing, so letters
+    /// are not treated as hot keys.
     is_over: bool,
     /// Whether the last key was Esc, so that the next key is a hot key.
     is_escaped: bool,
@@ -119,7 +120,7 @@ impl Exercises {
             ui.notify(Role::Unknown, ExercisePanelText::AllAnswered.text(ui.display.lang));
             return true;
         }
-        // Scrolling through the verdict does not change the state of the round.
+        // Any key except a scrolling key clears `is_over`, because the learner is no longer typing answers.
         session.round.is_over &=
             matches!(press.key, Key::Up | Key::Down | Key::PageUp | Key::PageDown);
         press.key == Key::Esc
