@@ -97,7 +97,7 @@ const MAX_FILE_LINES: usize = 500;
 struct SourceFile {
     /// The name of the package's folder, or `prova` for the two files directly in `src`.
     package: String,
-    /// The path from the package's folder on, such as `cli/lib.rs`.
+    /// The file's path, starting with the package's folder, such as `cli/lib.rs`.
     path: String,
     text: String,
 }
@@ -159,7 +159,7 @@ fn layer_of(package: &str) -> Option<usize> {
     LAYERS.iter().position(|packages| packages.contains(&package))
 }
 
-/// Whether a package is one of the components or of the layers below them, and not in `except`.
+/// Whether a package is a Kubernetes component or in a layer below them, and is not listed in `except`.
 fn is_engine(package: &str, except: &[&str]) -> bool {
     let is_excluded = ["api", "images", "simulation_texts", "ui_texts"].contains(&package)
         || PURE_API_PACKAGES.contains(&package)
@@ -208,10 +208,10 @@ fn packages_import_lower_layers_only() {
         {
             let mut neighbours =
                 SAME_LAYER_IMPORTS.iter().filter(|(importer, _)| *importer == package);
-            // The packages outside `src` embed the book and the scenarios, for the course and above.
+            // Packages outside `src` embed the book and scenarios. Only layers 6 and up may import them.
             let is_allowed = layer_of(&import).map_or(layer >= 6, |imported| imported < layer)
                 || neighbours.any(|(_, allowed)| allowed.contains(&import.as_str()));
-            // Raft is in the lowest layer, but of the components only etcd runs it.
+            // Raft is in the lowest layer, but etcd is the only component that may import it.
             let is_foreign_raft =
                 import == "raft" && package != "etcd" && COMPONENTS.contains(&package.as_str());
             if !is_allowed || is_foreign_raft {
@@ -315,7 +315,7 @@ fn cargo_test_runs_the_unit_tests_of_every_package_once() {
             is_member != is_in_unit,
             "list {package} either in `default-members` or in tests/unit"
         );
-        // Cargo runs documentation examples only for default members. An example opens with a bare fence.
+        // Find doc examples (fences with no language or `rust`). Cargo runs them only for default members.
         let mut own = sources.iter().filter(|source| source.package == package);
         let has_example = own.any(|source| {
             let fences = source

@@ -123,7 +123,7 @@ fn observe(case: &Case, dir: &std::path::Path) -> (bool, i32) {
 fn pod_is_ready_exactly_when_its_probe_succeeds_or_the_verdict_names_the_assumption() {
     let dir = folder("one-answer");
     let path = dir.join("pod.json");
-    // How many pods were unready, ready, and ready by assumption.
+    // Counts the pods that were not Ready, that were Ready, and that Prova only assumed to be Ready.
     let counts = [const { std::cell::Cell::new(0) }; 3];
     let mut runner = proptest::test_runner::TestRunner::new(crate::size::proptest_config(60, 1500));
     let result = runner.run(&cases(), |case| {

@@ -1,4 +1,5 @@
-//! `prova shell`, and the same shell in an incident's line mode.
+//! Tests `prova shell`, and the same shell in an incident exercise that runs without the full-screen
+//! dashboard.
 
 use std::fs;
 use std::io::Write as _;

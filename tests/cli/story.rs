@@ -1,4 +1,4 @@
-//! Tests the summary that `prova run` prints: its size, and the rules that merge facts into lines.
+//! Tests the summary that `prova run` prints: its length, and how related events are merged into one line.
 
 use unicode_width::UnicodeWidthStr as _;
 
@@ -12,7 +12,7 @@ const WEB: &str = r#"
 ---
 {apiVersion: v1, kind: Service, metadata: {name: web}, spec: {selector: {app: web}, ports: [{port: 80}]}}"#;
 
-/// Runs `WEB` with more fields of the container and of the scenario.
+/// Runs `WEB` with additional container fields and scenario fields.
 fn run_web(name: &str, (container, fields): (&str, &str), options: &[&str]) -> String {
     let manifest = WEB.replace("PROBE", container);
     let scenario = format!(r##"(title: "t", apply: [inline(r#"{manifest}"#)], {fields})"##);
@@ -54,7 +54,8 @@ fn assert_has(text: &str, parts: &[&str]) {
     }
 }
 
-/// Runs a built-in scenario in both languages, checks the size of both stories, and returns the English one.
+/// Runs a built-in scenario in both languages, checks the length of both summaries, and returns the English
+/// summary.
 fn one_screen_story(scenario: &str) -> String {
     let [_, english] = ["tr", "en"].map(|lang| {
         let output = prova(&["run", scenario, "--lang", lang], &folder("story"));

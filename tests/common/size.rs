@@ -102,7 +102,8 @@ pub fn sample_by_kind<T, K: Ord>(
     groups.into_values().flat_map(|group| sample(group, count)).collect()
 }
 
-/// The ids of all exercises. At the small size, returns only one exercise per submission and grading method.
+/// The ids of all exercises. At the small test size, returns only one exercise for each combination of
+/// submission type and grading method.
 pub fn sampled_exercise_ids() -> Vec<&'static str> {
     sample_by_kind(prova::course::embedded_assets::exercise_ids(), 1, |id| {
         let loaded = prova::course::load_embedded_exercise(id);

@@ -13,7 +13,8 @@ use prova::texts::Lang;
 
 use crate::teachers::{run_prova, test_dir, write_file};
 
-/// A code for one topic at the lowest level, so that many students share a cause.
+/// An exam code with one topic at the lowest level, so that many students get an incident with the same
+/// cause.
 fn code_of(student: &str, parts: u64) -> ExamCode {
     let settings =
         ExamSettings { topics: vec!["services".into()], level: 1, parts, minutes: Some(30) };
@@ -60,8 +61,9 @@ fn an_open_exam_gets_no_review() {
     assert!(printed.contains("\"review\":{"), "{printed}");
 }
 
-/// If this fails, a change has invalidated issued codes: put it into a new edition with `since`. The sample is
-/// written only if it is missing, and must not be replaced once its edition is released.
+/// If this test fails, a change to the incident templates has invalidated issued exam codes. Move the change
+/// to a new edition (version of the templates) with the `since` field. The sample file is written only if it
+/// is missing, and must not be replaced once its edition is released.
 #[test]
 fn a_stored_file_keeps_its_points_when_causes_are_added() {
     let (dir, root) = (test_dir("exam-stored"), Path::new(env!("CARGO_MANIFEST_DIR")));
@@ -195,7 +197,7 @@ fn a_failed_save_keeps_the_prompt_open_and_loses_no_work() {
     let mut stdin = child.stdin.take().unwrap();
     let mut stdout = BufReader::new(child.stdout.take().unwrap()).lines();
     let mut stderr = BufReader::new(child.stderr.take().unwrap()).lines();
-    // The task is printed after the first save.
+    // Wait for the task text, which is printed only after the exam file has first been saved.
     assert!(stdout.any(|line| line.unwrap().contains("Part 1 of 2")));
     std::fs::remove_file(&path).unwrap();
     std::fs::create_dir(&path).unwrap();

@@ -226,7 +226,7 @@ fn services_figure_keeps_lost_requests_and_the_time_of_an_endpoint_removal() {
     assert_eq!(recovered.matches("n3 · not ready since second 11").count(), 1, "{recovered}");
 }
 
-/// Draws a figure of the book at any time of its scenario.
+/// Renders one of the book's figures at the given time of its scenario.
 fn frame_at(mut figure: LiveFigureSpec, seconds: u64, narrow: bool) -> FigureFrame {
     [figure.from, figure.still, figure.until] = [seconds - 2, seconds, seconds + 2]
         .map(|seconds| format!("{seconds}s").parse().expect("a time"));

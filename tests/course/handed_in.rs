@@ -1,5 +1,5 @@
-//! Tests that no grade is lost or given to the wrong student, and that the teacher's files open in the
-//! programs that teachers use.
+//! Tests that no grade is lost or given to the wrong student, and that the files generated for teachers open
+//! in the applications that teachers use.
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 

@@ -45,7 +45,8 @@ pub(crate) fn failed_checks(request: &Request, journal: &str) -> Vec<String> {
     verdict.lines.into_iter().filter(|line| !line.held).map(|line| line.name).collect()
 }
 
-/// For seed 1, the verification also tries a slow learner, and generic manifests in place of the application.
+/// For seed 1, the verification also tests a delayed repair, and an attempt that replaces the application
+/// with minimal manifests.
 #[test]
 fn incidents_of_each_level_are_proven() {
     let exam = Request { purpose: Purpose::Exam, ..Request::new(None, 2, 2) };
@@ -245,7 +246,8 @@ fn an_added_cause_changes_no_incident_of_an_earlier_edition() {
     assert!(code != 0 && printed.contains("--course"), "{printed}");
 }
 
-/// Stored journals and exam codes depend on these clusters. Once released, the snapshot must never change.
+/// Stored journals and exam codes depend on the clusters that these incidents generate, so the snapshot must
+/// never change once it is released.
 #[test]
 fn incidents_of_the_first_edition_stay_the_same() {
     let describe = |(seed, level): (u64, u8)| {

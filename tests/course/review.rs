@@ -70,7 +70,8 @@ fn only_a_weakening_fails_a_working_repair() {
     });
 }
 
-/// A request for the first edition. That edition is frozen, so tests can rely on its object names.
+/// A request for an incident from the first edition of the templates. That edition never changes, so tests
+/// can rely on its object names.
 fn released(topic: &str, level: u8, seed: u64) -> Request {
     Request { edition: 1, ..Request::new(Some(topic), level, seed) }
 }

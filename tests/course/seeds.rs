@@ -1,4 +1,5 @@
-//! Tests grading on several seeds: provisional results, the lowest failing seed, and the optimizations.
+//! Tests grading with several random seeds: provisional results, the search for the lowest failing seed, and
+//! the optimizations that share the start of runs or stop them early.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -16,7 +17,8 @@ const WEB: &str = r#"
     inline("{apiVersion: v1, kind: Pod, metadata: {name: web, labels: {app: web}}, spec: {containers: [{name: a, image: nginx}]}}"),
     inline("{apiVersion: v1, kind: Service, metadata: {name: web}, spec: {selector: {app: web}, ports: [{port: 80}]}}")"#;
 
-/// An exercise whose starter passes only if the scheduler happens to avoid n1.
+/// Creates a course with one exercise, whose starting file passes only if the scheduler happens to avoid node
+/// `n1`.
 fn lucky_course() -> PathBuf {
     let dir = test_dir("lucky-seed");
     let exercise = r#"(id: "30-a", chapter: "30", title: "t", kind: O, minutes: 1, hints: ["a", "b", "c", "d"],

@@ -8,13 +8,13 @@ const EDITIONS: [&str; 2] =
     [include_str!("../../book/src/ek-izlence.md"), include_str!("../../book/src/en/ek-izlence.md")];
 const PRACTICE_TOPICS: &str = include_str!("../../scenarios/practice/topics.ron");
 
-/// The sections whose heading has a number.
+/// The syllabus sections for each week, which are recognized by a number in the heading.
 fn weeks(page: &str) -> Vec<&str> {
     let is_week = |text: &&str| text.lines().take(1).any(|line| line.contains(char::is_numeric));
     page.split("\n## ").skip(1).filter(is_week).collect()
 }
 
-/// The words of the form `19-a`.
+/// The exercise ids in `text`, such as `19-a`.
 fn exercises(text: &str) -> BTreeSet<&str> {
     text.split(|character: char| !character.is_alphanumeric() && character != '-')
         .filter(|word| matches!(word.as_bytes(), [b'0'..=b'9', b'0'..=b'9', b'-', b'a'..=b'z']))

@@ -16,7 +16,7 @@ use serde_json::Value;
 /// Paths such as `pod.spec.containers.image`, and commands such as `kubectl set image`.
 type Fields = BTreeSet<String>;
 
-/// Maps whose keys the author chooses.
+/// Map fields with arbitrary keys, such as labels. Their keys are not schema fields.
 const OPEN_MAPS: &str = ".labels .annotations .matchLabels .nodeSelector .data .stringData \
     .properties service.spec.selector";
 
@@ -91,7 +91,8 @@ fn patch_fields(line: &str) -> Fields {
     fields
 }
 
-/// The commands in a text. A command such as `kubectl scale` sets its field without any YAML.
+/// The kubectl commands in a text. They are collected because a command such as `kubectl scale` sets a field
+/// without any YAML.
 fn commands(text: &str) -> Fields {
     let command = Regex::new("kubectl ((set|create|rollout) )?[a-z]+").unwrap();
     command.find_iter(text).map(|found| found.as_str().to_owned()).collect()

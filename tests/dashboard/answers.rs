@@ -1,4 +1,5 @@
-//! The answer box of exercises: rounds, hot keys, units and choices.
+//! Tests the input box for answers to exercises: sequences of questions, keyboard shortcuts, units and
+//! multiple-choice answers.
 
 use prova::course::typed_answers::parse_quantity;
 use prova::dashboard::app::{App, DisplayOptions, GradingUpdate, HostEffect};

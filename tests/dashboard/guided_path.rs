@@ -67,8 +67,8 @@ fn pressing_enter_repeatedly_advances_to_the_second_chapter() {
     assert!(all.contains("│ kind: Deployment") && all.contains("deployment.apps/web created"));
 }
 
-/// At the small test size, only the last two chapters are tested, because each kubectl prompt needs a cluster
-/// even though runs are skipped.
+/// At the small test size, only the last two chapters are tested to save time. The test skips the lessons'
+/// runs, but each kubectl prompt still has to start a cluster.
 #[test]
 fn each_chapter_advances_to_the_next_and_the_course_ends_at_the_overview() {
     let paths = embedded_assets::chapter_paths();

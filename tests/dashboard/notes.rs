@@ -1,4 +1,4 @@
-//! The notes beside a replay, an opened pod, and the task pane.
+//! Tests the explanatory notes shown beside a replay, the detail view of a pod, and the task pane.
 
 use prova::course::LearnerProgress;
 use prova::dashboard::app::{App, DisplayOptions};

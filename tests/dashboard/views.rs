@@ -329,7 +329,7 @@ fn lost_request_and_scheduling_decision_show_their_causes() {
     let lost = causes(&last("request.lost", "frontend"));
     assert!(lost.contains("arıza: n2"), "{lost}");
     let decided = causes(&last("scheduler.decision", "frontend"));
-    // Skip the more deeply indented lines with the scheduler's scores, to find the fact that caused the
+    // Skip the more deeply indented lines with the scheduler's scores, to find the event that caused the
     // decision.
     let cause = decided.lines().find(|line| line.starts_with("    ") && !line.starts_with("     "));
     assert!(cause.is_some_and(|cause| cause.contains("pod/frontend")), "{decided}");

@@ -30,7 +30,7 @@ metadata: {name: web}
 spec: {type: LoadBalancer, selector: {app: web}, ports: [{port: 80}]}
 ";
 
-/// The correct text, the mistake, and what the error must contain.
+/// Each row has the correct text, the mistaken text that replaces it, and a substring of the expected error.
 const MISTAKES: [(&str, &str, &str); 27] = [
     ("matchLabels", "matchlabels", "did you mean: `matchLabels`"),
     ("{labels:", "{label:", "did you mean: `labels`"),

@@ -1,4 +1,4 @@
-//! Changed images and ephemeral containers in a running pod.
+//! Tests changing a container's image and adding ephemeral containers in a running pod.
 
 use serde_json::{Value, json};
 

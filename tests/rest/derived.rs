@@ -1,4 +1,5 @@
-//! Endpoints, the metrics server's objects and the control plane's flags.
+//! Tests API data that is computed from other state: Endpoints, the metrics server's objects and the flags of
+//! the control plane pods.
 
 use prova::lab::ClientOutput;
 use prova::scenario::source::InMemorySources;

@@ -1,4 +1,4 @@
-//! The sessions of `exec` and `attach`: what is journaled, input, authorization, replay and rewind.
+//! Tests `exec` and `attach` sessions: recording for replay, input, authorization, replay and rewind.
 
 use prova::lab::ClientOutput;
 use prova_apimachinery::message::{Caller, JSON, Request};

@@ -1,4 +1,5 @@
-//! Tests of the built-in kubectl's verbs that enter containers, and of kubectl inside a container.
+//! Tests the built-in kubectl's commands that access containers, such as `exec`, and kubectl running inside a
+//! container.
 
 use crate::kubectl_verbs::Client;
 use crate::session::{EMPTY, RestSession};

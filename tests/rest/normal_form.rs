@@ -1,4 +1,5 @@
-//! Tests that defaults apply where Kubernetes applies them, and that spellings of one value are equal.
+//! Tests that defaults are applied where Kubernetes applies them, and that different ways of writing the same
+//! value are treated as equal.
 
 use serde_json::{Value, json};
 
@@ -23,7 +24,7 @@ fn workloads() -> String {
     )
 }
 
-/// Starts with `first`, and applies the others with scenario steps.
+/// Starts a cluster with the manifest `first`, and applies the manifests in `others` as scenario steps.
 fn session_applying(first: &str, others: &[&str]) -> RestSession {
     let step = |(second, text)| format!(r##"(at: "{second}s", do: apply(inline(r#"{text}"#))),"##);
     let steps: String = (15..).step_by(4).zip(others).map(step).collect();

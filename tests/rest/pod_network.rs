@@ -1,4 +1,5 @@
-//! Requests from pods and from outside: DNS, proxy rules, policies, and what servers answer and log.
+//! Tests requests from pods and from outside the cluster: DNS, kube-proxy rules, NetworkPolicies, and the
+//! servers' responses and logs.
 
 use prova_apimachinery::message::Request;
 use serde_json::{Value, json};

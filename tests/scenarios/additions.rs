@@ -114,7 +114,7 @@ fn deploy(sim: &mut Sim<LaterCluster>, replicas: usize, meanwhile: &Write) -> Ve
     names
 }
 
-/// The counts of the Events that the later component has stored.
+/// The `count` field of each stored Event from the mock component.
 fn event_counts(sim: &Sim<LaterCluster>) -> Vec<i32> {
     let stored = sim.world().cluster.stored(Kind::Event);
     let events = stored.iter().filter_map(Object::as_kind::<prova::api::Event>);

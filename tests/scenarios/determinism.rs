@@ -54,7 +54,8 @@ const UNLISTED: [&str; 5] = [
     "sessions/shell",
 ];
 
-/// Repeats a run in every mode and asserts that the digests agree.
+/// Repeats a run (again, from a clone, and in another thread without observers) and asserts that the trace
+/// digests are equal.
 fn assert_repeatable(FinishedRun { name, plan, report, .. }: &FinishedRun) {
     let (shared, unobserved) =
         (plan.clone(), RunOptions { observe: false, ..RunOptions::default() });
@@ -83,8 +84,8 @@ fn every_scenario_is_deterministic() {
     );
 }
 
-/// Each line of the file has a scenario, and a hash of the pods outside `kube-system` that release 0.3.0
-/// listed at its end. Remove a line only if you change that scenario's own files.
+/// Each line of the file has a scenario, and a hash of the pods outside `kube-system` that existed at the end
+/// of that scenario in release 0.3.0. Remove a line only if you change that scenario's own files.
 #[test]
 fn every_scenario_ends_with_the_pod_names_of_release_0_3_0() {
     let pinned = include_str!("../compatibility/0.3.0/pod-names.txt");

@@ -40,8 +40,9 @@ roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: view}
 subjects: [{apiGroup: rbac.authorization.k8s.io, kind: User, name: ada}]
 "#;
 
-/// Each step changes the value of some of the [`LEAVES`]. The steps that change the Deployment lie between
-/// whole seconds, because the naive checker does not wait for a command in flight when a window opens.
+/// Each step changes the value of some of the predicates in [`LEAVES`]. The steps that change the Deployment
+/// are scheduled between whole seconds, so that they are not in progress when an expectation's time window
+/// opens. The naive checker would not wait for them to finish.
 const STEPS: &str = r#"
     (at: "12s", do: write(of: "deployment/web", path: "/tmp/a", text: "x")),
     (at: "14s", do: snapshot_save("a")),

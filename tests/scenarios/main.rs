@@ -50,7 +50,7 @@ impl FinishedRun {
     }
 }
 
-/// One run of every scenario at every test size, shared by the tests.
+/// One finished run of every scenario, shared by the tests. All scenarios run even at the small test size.
 static FINISHED_RUNS: LazyLock<Vec<FinishedRun>> = LazyLock::new(|| {
     side_by_side::parallel_map(&common::scenario_names(), |name| FinishedRun::of(name))
 });

@@ -39,7 +39,7 @@ const CALLS: [&str; 23] = [
     "who_can verb resource namespace are",
 ];
 
-/// The arguments that may be misspelt in an expectation that passes.
+/// The predicate arguments in which a misspelling may go undetected, so that the expectation still passes.
 const EXCEPTIONS: [&str; 11] = [
     // Users and groups are not objects, and a permission can name an object that does not exist.
     "audited user",
@@ -57,7 +57,8 @@ const EXCEPTIONS: [&str; 11] = [
     "exists of",
 ];
 
-/// Expectations for `stale-read`, with the calls that no built-in scenario has.
+/// Extra expectations for the `stale-read` scenario. They cover the predicates that no built-in scenario
+/// uses.
 const EXTRA: [&str; 3] = [
     r#"always(that: linearizable("/registry/configmaps/default/fiyat"))"#,
     r#"always(that: holds("election-safety"))"#,

@@ -24,7 +24,7 @@ fn job_with_an_unknown_outcome_is_inconclusive() {
             Inconclusive("command (date)"),
             job_manifest(r#"[sh, -c, "[ $(date +%u) = 4 ] || exit 1"]"#),
         ),
-        // Virtual time begins on a Thursday.
+        // Simulated time begins on a Thursday, so this Job's test for Sunday fails.
         (
             Failed("job/j…BackoffLimitExceeded"),
             job_manifest(r#"[sh, -c, "[ $(date +%u) = 7 ] || exit 1"]"#),

@@ -160,7 +160,8 @@ fn killed_run_keeps_the_previous_recording_and_leaves_no_files() {
     assert!((file_names(&dir), read(&dir, "t")) == before);
 }
 
-/// A file to which every write fails, and the reason that Prova gives. Windows has no `/dev/full`.
+/// Returns a file to which every write fails, and the error text that Prova prints for it. Windows has no
+/// `/dev/full`, so a read-only handle is used there.
 fn unwritable_file(dir: &std::path::Path) -> (File, &'static str) {
     if cfg!(windows) {
         (File::open(dir.join("web.yaml")).unwrap(), "permission is denied")

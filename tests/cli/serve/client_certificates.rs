@@ -1,4 +1,4 @@
-//! Users with certificates: from a CertificateSigningRequest to an authenticated request.
+//! Tests client certificate authentication, from the CertificateSigningRequest to an authenticated request.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;

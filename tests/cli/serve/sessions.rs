@@ -1,4 +1,4 @@
-//! Sessions that are written while the server runs, `--resume`, and the results of `prova clock do`.
+//! Tests the recording of sessions while `prova serve` runs, `--resume`, and the results of `prova clock do`.
 
 use super::{CONFIG_MAPS, ServerProcess, assert_owner_only, empty_dir, replayed_digest};
 use crate::{process_exit_code, prova, stderr_text};
@@ -17,7 +17,8 @@ fn file_identity(metadata: &std::fs::Metadata) -> u64 {
     std::os::unix::fs::MetadataExt::ino(metadata)
 }
 
-/// Uses the file size. New steps overwrite padding in the file, so the size changes only on a rewrite.
+/// The file size, which replaces the inode number outside Unix. New steps overwrite padding in the file, so
+/// the size changes only on a rewrite.
 #[cfg(not(unix))]
 fn file_identity(metadata: &std::fs::Metadata) -> u64 {
     metadata.len()

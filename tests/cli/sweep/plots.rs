@@ -120,7 +120,8 @@ fn labelled_plot_marks_the_widest_step_and_not_the_tail() {
         false,
         Lang::En,
     );
-    // The step spans the first quarter of 624 pixels, at half the height.
+    // The widest horizontal segment of the curve spans the first quarter of the 624-pixel axis, at half the
+    // plot's height.
     assert!(plot.contains(r#"class="step c0" d="M44 164L200 164""#), "{plot}");
     assert!(plot.contains(">retry<") && plot.contains(">&lt;ours&gt;<") && !plot.contains("p90"));
 }

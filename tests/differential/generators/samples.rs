@@ -8,8 +8,8 @@ use crate::{array_or_empty, str_or_empty};
 
 pub(super) const NAME: &str = "sample";
 
-/// Each kind, and whether its manifest can replace the stored object. The others need a resource version, or
-/// have fields that the server has set and that may not change.
+/// Each kind, and whether its manifest can replace the stored object in an update. Kinds marked `false`
+/// require a resource version, or have immutable fields that the server has set.
 const KINDS: [(ResourceKind, bool); 15] = [
     (POD, false),
     (DEPLOYMENT, true),

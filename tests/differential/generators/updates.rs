@@ -1,4 +1,4 @@
-//! Updates after a create: how the defaults of one write affect the next write.
+//! Generates updates that follow a create, to test how the defaults set by one write affect the next write.
 
 use super::samples::{NAME, Sample};
 use super::*;

@@ -1,4 +1,4 @@
-//! What the API server keeps, refuses and warns about when a client writes.
+//! Tests which client writes the API server stores, rejects or accepts with a warning.
 
 mod custom_resources;
 mod metadata;

@@ -1,4 +1,5 @@
-//! Timestamps that a client wrote, while the offset to the wall clock changes.
+//! Tests that timestamps written by a client are preserved when the offset between simulated time and the
+//! wall clock changes.
 
 use super::*;
 use crate::session::{APPLY, EMPTY};
@@ -24,7 +25,8 @@ fn a_lease_keeps_any_time_and_reapplying_it_after_a_jump_writes_nothing() {
         assert_ne!(first["creationTimestamp"], second["creationTimestamp"]);
         assert!(!second.to_string().contains("prova"), "{second}");
     }
-    // With their offsets, both timestamps map to the same virtual time.
+    // After subtracting their clock offsets, both timestamps are the same simulated time. Each must still be
+    // returned as written.
     for (offset, time) in
         [(YEAR, "2028-01-01T00:10:00.000000Z"), (YEAR - 600, "2028-01-01T00:00:00.000000Z")]
     {

@@ -1,4 +1,5 @@
-//! Removes the step at the root of a causal chain, and checks that the explained fact no longer happens.
+//! Tests root cause explanations: removes the scenario step that is reported as the root cause of a fact (a
+//! recorded event), and checks that the fact no longer occurs.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -14,10 +15,11 @@ use prova::texts::Lang;
 use crate::common::{load_builtin_plan, sampled_scenario_names};
 use crate::side_by_side::parallel_map;
 
-/// A fact that is delayed by at most this long is treated as still happening.
+/// If a recorded event occurs at most this much later in the replay, it is treated as still occurring.
 const TOLERANCE: Span = Span::secs(10);
 
-/// The facts that a user asks about, each with the field that shows the direction of the change.
+/// The kinds of recorded event whose explanations are tested, each with the field that shows the direction of
+/// the change.
 const EXPLAINED_FACTS: [(&str, &str); 12] = [
     ("node.ready", "ready"),
     ("node.tainted", "taint"),
@@ -33,8 +35,8 @@ const EXPLAINED_FACTS: [(&str, &str); 12] = [
     ("lease.leader", ""),
 ];
 
-/// The facts that also happen without their root cause, only earlier. Their root cause is a control plane
-/// outage that delays another step. Each is listed with its scenario and the time of the root cause in
+/// The recorded events that also occur without their root cause, only earlier. Their root cause is a control
+/// plane outage that delays another step. Each is listed with its scenario and the time of the root cause in
 /// seconds.
 const EXCEPTIONS: [(&str, u64, &str); 7] = [
     ("api-flood", 60, "object.scaled Deployment web"),
@@ -46,8 +48,8 @@ const EXCEPTIONS: [(&str, u64, &str); 7] = [
     ("watch-gap", 30, "object.created Pod web"),
 ];
 
-/// Describes a fact without the details that vary between replays: a pod's generated name, and the winner of
-/// an election.
+/// Describes a recorded event without the details that vary between replays: a pod's generated name, and the
+/// winner of an election.
 fn signature(observation: &Observation, fact: &Fact) -> Option<String> {
     let fields = describe_fact(fact, &observation.directory).into_iter().next()?;
     let (_, direction) = EXPLAINED_FACTS.iter().find(|(what, _)| *what == fields.what)?;
@@ -74,8 +76,8 @@ fn count(run: &Run, wanted: &str, (from, to): (SimTime, SimTime)) -> usize {
     facts.filter(|(_, fact)| signature(observation, fact).as_deref() == Some(wanted)).count()
 }
 
-/// Groups facts by the time of the step that is their root cause. Each group maps a fact's signature to the
-/// time of its first occurrence.
+/// Groups recorded events by the time of the step that is their root cause. Each group maps an event's
+/// signature to the time of its first occurrence.
 fn facts_by_root(run: &Run) -> BTreeMap<SimTime, BTreeMap<String, SimTime>> {
     let observation = run.seen().expect("an observed run");
     let mut roots: BTreeMap<SimTime, BTreeMap<String, SimTime>> = BTreeMap::new();
@@ -92,8 +94,8 @@ fn facts_by_root(run: &Run) -> BTreeMap<SimTime, BTreeMap<String, SimTime>> {
     roots
 }
 
-/// Replays a scenario without each root cause step in turn. Returns the number of facts that were checked,
-/// and the facts that still happened.
+/// Replays a scenario without each root cause step in turn. Returns the number of recorded events that were
+/// checked, and the events that still occurred.
 fn replay_without_roots(name: &str) -> (usize, Vec<(u64, String)>) {
     let start = |plan| Run::new(plan, RunOptions::default()).expect("a checked plan is built");
     let plan = load_builtin_plan(name);

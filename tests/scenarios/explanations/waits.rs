@@ -33,7 +33,7 @@ impl Case {
     }
 
     /// Runs the scenario. Returns the wait from the explanation and its duration, which is the time between
-    /// two facts of the run.
+    /// two recorded events of the run.
     fn measure(&self, scenario: &str, settings: &[String]) -> (Wait, Span) {
         let run = run_until(scenario, settings, self.secs);
         let waits: Vec<Wait> = if self.subject.is_empty() {
@@ -64,7 +64,8 @@ impl Case {
         assert!(wait.reason.contains(flag.unwrap_or_default()), "{wait:?}");
         assert_ne!(wait.value, changed.value, "{:?}", self.kind);
         let (shorter, longer) = (before.min(after), before.max(after));
-        // A Lease must outlast its renew deadline, so the suggested value is only a fifth shorter.
+        // Require a smaller change for a Lease. Its duration must exceed the renew deadline, so the suggested
+        // value is only a fifth shorter.
         let min_change = if self.kind == WaitKind::Lease { shorter / 8 } else { shorter / 4 };
         assert!(longer > shorter + min_change, "{:?}: {before} and {after}", self.kind);
     }

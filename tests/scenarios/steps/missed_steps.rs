@@ -188,7 +188,8 @@ fn expected_absence_passes_and_a_failure_stays_a_failure() {
 #[test]
 fn tolerated_misses_are_remarks() {
     let undo = r#"rollback("deployment/cart", 1)"#;
-    // The first undo is skipped, and the second renumbers the revision that the third requests.
+    // The first rollback is skipped because revision 1 is already current. The second gives revision 1 a new
+    // number, so the third is refused.
     let actions = steps([
         undo,
         r#"set_image("deployment/cart", "store/cart:2")"#,

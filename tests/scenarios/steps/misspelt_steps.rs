@@ -14,9 +14,9 @@ use prova::scenario::{Overrides, load};
 
 use crate::common::{RepositoryFiles, load_builtin_plan, scenario_names};
 
-/// The steps in which a misspelling cannot be detected. Some accept any user, group or etcd key. The built-
-/// in scenarios use `duplicate_messages` and `reorder_messages` without naming an etcd member, so there is
-/// no name to misspell.
+/// The steps in which a misspelling cannot be detected. Some accept any user, group or etcd key. The built-in
+/// scenarios use `duplicate_messages` and `reorder_messages` without naming an etcd member, so there is no
+/// name to misspell.
 const WITHOUT_NAMES: [&str; 7] = [
     "use_context",
     "renew_certificates",
@@ -31,8 +31,8 @@ const WITHOUT_NAMES: [&str; 7] = [
 /// tested.
 const MIN_JUDGED: usize = 8;
 
-/// The label under which commands with a label selector are counted. The next constant is the scenario that
-/// has such commands.
+/// kubectl commands with a label selector are tested as a separate kind of step, under this name.
+/// `WITH_SELECTORS` is a scenario that has such commands.
 const SELECTOR: &str = "kubectl -l";
 const WITH_SELECTORS: &str = "exercises/05-x-geri-gelen-pod/stage";
 
@@ -82,7 +82,8 @@ fn name_offsets(word: &str, source: &str) -> Vec<usize> {
     offsets
 }
 
-/// The scenarios of the only folders in which faults are injected into etcd members.
+/// The names of the scenarios in `raft/` and `bugs/`, the only folders whose scenarios inject faults into
+/// etcd members.
 fn etcd_scenario_names() -> Vec<String> {
     let mut names = Vec::new();
     for folder in ["raft", "bugs"] {

@@ -54,7 +54,8 @@ fn embedded_text(path: &str) -> Option<&'static str> {
     find_file(dir, rest)?.contents_utf8()
 }
 
-/// The number of chapters in the first releases. Teachers numbered their own chapters after these.
+/// The number of built-in chapters in the first releases. Teachers' own chapters use the numbers after this,
+/// so they can collide with built-in chapters that were added later.
 #[doc(hidden)]
 pub const ORIGINAL_CHAPTERS: u32 = 18;
 
@@ -68,7 +69,7 @@ pub(crate) fn is_by_teacher(path: &str) -> bool {
     is_custom(path) && !is_checkout()
 }
 
-/// The number of the chapter that a page, quiz, stage file or exercise belongs to.
+/// The number of the chapter that a page, quiz, scene definition (`book/stages`) or exercise belongs to.
 fn chapter_number(path: &str) -> Option<u32> {
     let name = match path.strip_prefix("scenarios/exercises/") {
         Some(name) => name,

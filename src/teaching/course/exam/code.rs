@@ -23,7 +23,8 @@ const MAX_REDRAWS: u32 = 16;
 /// The offset and width of a field, in bits.
 type Field = (u32, u32);
 const STUDENT: Field = (0, 34);
-/// One bit for each topic of the edition, in the order of their names.
+/// A bit mask of the allowed topics, in alphabetical order of the topics in the code's edition (the version
+/// of the incident templates).
 const TOPICS: Field = (34, 32);
 const EDITION: Field = (66, 16);
 const MINUTES: Field = (82, 10);

@@ -21,7 +21,7 @@ pub enum ExamError {
         topic: String,
         known: Vec<String>,
     },
-    /// The settings do not fit into a code.
+    /// The exam settings are outside the range that an exam code can encode.
     OutOfRange,
     /// A localized message from the generator or the grader.
     Incident(String),

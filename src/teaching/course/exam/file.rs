@@ -1,6 +1,7 @@
-//! The file that a student hands in: the code, the times, and one journal for each part.
+//! The exam file that a student hands in: the exam code, timestamps, and one journal (the student's recorded
+//! commands) for each part of the exam.
 //!
-//! Invariant: the file holds no result. Points come only from replaying its journals.
+//! Invariant: the file contains no grade. Points are computed only by replaying its journals.
 
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -126,7 +127,7 @@ impl ExamFile {
         self.journals.get(part).map_or("", String::as_str)
     }
 
-    /// Whether the student has written to the part's cluster.
+    /// Whether the student has made any change to the cluster of this exam part.
     pub fn is_attempted(&self, part: usize) -> bool {
         let mut lines = self.journal(part).lines();
         lines.any(|line| !line.is_empty() && !line.starts_with('#') && !line.starts_with("at "))

@@ -1,9 +1,9 @@
-//! Homework and exams: generated incidents without hints, which a student's code determines.
+//! Homework and exams: incidents without hints, generated from each student's exam code.
 //!
 //! | File | Contents |
 //! |---|---|
-//! | `code` | an exam's settings, a student's code, and the incidents that it draws |
-//! | `file` | the student's work and time, as the file that is handed in |
+//! | `code` | an exam's settings, a student's exam code, and the incidents generated from it |
+//! | `file` | the file that a student hands in, with their commands and timestamps |
 //! | `error` | errors and their messages |
 //!
 //! The caller passes in the time and stores the file.

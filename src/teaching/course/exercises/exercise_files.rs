@@ -206,7 +206,8 @@ impl Sources for ExerciseSources<'_> {
     }
 }
 
-/// Adds the catalogue entries that declare the ports and paths of an exercise's images.
+/// Wraps a file source to add the image catalogue entries (`programs.ron`) that declare the ports and paths
+/// of an exercise's images.
 pub(crate) struct WithCoursePrograms<'s> {
     sources: &'s dyn Sources,
     entries: Vec<String>,
@@ -215,7 +216,8 @@ pub(crate) struct WithCoursePrograms<'s> {
 impl<'s> WithCoursePrograms<'s> {
     pub(crate) fn new(exercise: &Exercise, sources: &'s dyn Sources) -> Self {
         const SHARED: &str = "scenarios/exercises/programs.ron";
-        // A teacher's exercise may use the same image names for other programs.
+        // Only built-in exercises get the shared entries, because a teacher's exercise may use the same image
+        // names for other programs.
         let is_shared = embedded_assets::is_built_in(&exercise.id);
         let mut entries = Vec::from_iter(is_shared.then(|| SHARED.to_owned()));
         entries.push(embedded_assets::exercise_file_path(&exercise.id, "programs.ron"));

@@ -4,10 +4,10 @@
 //! |---|---|
 //! | `exercise_schema` | the schema of `exercise.ron` |
 //! | `exercise_translation` | the English translation of an exercise |
-//! | `exercise_files` `incident_journal` | the learner's manifests on a hidden scenario; the journal of an incident |
-//! | `learner_answers` `typed_answers` | the learner's answers; units and choices in them |
+//! | `exercise_files` `incident_journal` | the learner's manifests; the commands recorded in an incident |
+//! | `learner_answers` `typed_answers` | the learner's answers; parsing of units and choices |
 //! | `exercise_revision` | whether an exercise has changed since a learner began it |
-//! | `exercise_author_checks` `solution_variants` | exercise validation; near misses |
+//! | `exercise_author_checks` `solution_variants` | exercise validation; almost correct solutions |
 
 pub mod exercise_author_checks;
 pub(super) mod exercise_files;

@@ -47,11 +47,11 @@ impl Detail {
 #[derive(Default)]
 struct Findings {
     lines: OrderedMap<usize, CheckResult>,
-    /// The reason why a run does not pass although its checks do, and the name of its case.
+    /// The reason why a run failed although all its checks passed, and the name of its grading case.
     objection: Option<(String, Option<String>)>,
     /// A snapshot of the cluster at the start of the incident.
     opening: Option<(Vec<ObjectFields>, Option<ProtectedStateBaseline>)>,
-    /// The finished base run, if the rules need it.
+    /// The finished base run (the run without any extra grading case), kept only if the rules need it.
     base_run: Option<Run>,
 }
 
@@ -91,7 +91,8 @@ impl Findings {
     }
 }
 
-/// Simulates the base run and the cases of one seed.
+/// Simulates the submission with one seed: first as written (the base run), and then once for each extra
+/// grading case.
 fn run_cases(
     exercise: &Exercise,
     plan: &Plan,

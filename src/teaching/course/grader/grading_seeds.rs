@@ -1,4 +1,5 @@
-//! Grades a submission on further seeds, on all cores. The result is the same for any number of threads.
+//! Grades a submission with additional random seeds, in parallel. The result does not depend on the number of
+//! threads.
 
 use std::ops::RangeInclusive;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -37,14 +38,15 @@ pub fn find_failing_seed(
     found.transpose()
 }
 
-/// Returns the result of `probe` for the lowest seed that has one. Seeds start in order, and no higher seed
-/// starts once a result is found.
+/// Returns the first `Some` that `probe` produces, in seed order. Seeds are started in ascending order, and
+/// no higher seed is started once a result is found.
 pub fn find_lowest<T: Send>(
     seeds: RangeInclusive<u64>,
     probe: impl Fn(u64) -> Option<T> + Sync,
 ) -> Option<T> {
     let (next, last) = (AtomicU64::new(*seeds.start()), AtomicU64::new(*seeds.end()));
-    // Take seeds from a shared counter. Otherwise a thread would start in the middle of the range.
+    // Take seeds from a shared counter so that low seeds are tried first. If the range were split among the
+    // threads, some would start in the middle.
     let finds = each(vec![(); seeds.count()], |()| {
         let seed = next.fetch_add(1, Ordering::SeqCst);
         let found = (seed <= last.load(Ordering::SeqCst)).then(|| probe(seed))??;

@@ -1,14 +1,14 @@
-//! Grades a learner's solution by running it, and words the verdict.
+//! Grades a learner's solution by running it, and formats the verdict.
 //!
 //! | File | Contents |
 //! |---|---|
 //! | `grading` | grades the learner's file |
-//! | `grading_runs` `grading_cases` `grading_seeds` | grading runs, extra cases and further seeds |
+//! | `grading_runs` `grading_cases` `grading_seeds` | grading runs, extra test cases and additional seeds |
 //! | `exercise_attempt` | the verdict and runs of one attempt |
 //! | `learner_program` | runs an exercise with the learner's program |
 //! | `prediction_checks` | compares predictions with outcomes |
 //! | `common_mistakes` | detection of common mistakes |
-//! | `grading_texts` `verdict_wording` | grader messages; a verdict as the learner reads it |
+//! | `grading_texts` `verdict_wording` | grader messages; rewording of verdicts for the learner |
 
 mod common_mistakes;
 pub mod exercise_attempt;

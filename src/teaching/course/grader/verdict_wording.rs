@@ -81,7 +81,8 @@ fn words_before<'t>(message: &'t str, start: char, placeholder: &str) -> &'t str
 }
 
 impl GradeReport {
-    /// Shortens commands' outputs and drops latencies that were not measured. A grade in JSON keeps both.
+    /// Shortens command output and omits latencies that were not measured. JSON grade reports are not
+    /// shortened in this way.
     pub(super) fn shorten_observations(&mut self) {
         for lang in [Lang::Tr, Lang::En] {
             let latency = words_before(ObservationText::Requests.text(lang), ';', "{latency}");
@@ -97,8 +98,8 @@ impl GradeReport {
         }
     }
 
-    /// Rewords the failures of an incident as consequences, because the learner's task is to find their
-    /// causes.
+    /// Replaces the failure messages of an incident with their consequences for the application. The original
+    /// messages could reveal the cause, which the learner has to find.
     pub(super) fn hide_diagnoses(&mut self, exercise: &Exercise) {
         let checks = exercise.checks.iter().enumerate().map(|(number, check)| {
             let message = match &check.that {
@@ -139,8 +140,8 @@ impl GradeReport {
         }
     }
 
-    /// Merges the results of all questions with two choices if any of them is wrong, because naming the wrong
-    /// one would reveal its answer.
+    /// If any two-choice question was answered wrongly, merges the results of all such questions into one.
+    /// Saying which question was wrong would reveal its answer.
     pub(super) fn join_two_way_answers(&mut self, exercise: &Exercise) {
         let answer = |line: &CheckResult| {
             let question = exercise.questions.iter().find(|question| question.name == line.name)?;

@@ -1,7 +1,7 @@
-//! Puts the book's tables and charts, and the label of optional steps, into the text of a lesson.
+//! Inserts the book's tables and charts, and the label that marks optional steps, into a lesson's text.
 //!
-//! Computing the figures takes thousands of runs, so they are precomputed and stored as Markdown, each below
-//! its directive.
+//! Computing the figures takes thousands of runs, so they are precomputed in `lesson-figures.md`. In that
+//! file, each figure's Markdown follows the directive that it replaces.
 
 use prova_book::STAGES;
 

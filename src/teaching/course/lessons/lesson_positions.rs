@@ -1,7 +1,8 @@
-//! Finds a stored position in a lesson again after the chapter has changed.
+//! Restores a learner's saved position in a lesson after the chapter has been edited.
 //!
-//! A step's number is stored with an anchor: the step's kind and name, and the longest words of its opening in
-//! English. Release 0.2.0 stored only the number, so its anchors are in a table. Release 0.1.0 stored none.
+//! A step's number is saved with an anchor that identifies the step by content: its kind and name, and the
+//! longest words at the start of its English text. Release 0.2.0 saved only the number, so the anchors for
+//! its steps are looked up in a table. Release 0.1.0 saved no step numbers.
 
 use std::cmp::Reverse;
 use std::sync::OnceLock;
@@ -17,7 +18,7 @@ const RELEASED_ANCHORS: &str = include_str!("lesson-steps-0.2.0.txt");
 const OPENING_WORDS: usize = 30;
 const ANCHOR_WORDS: usize = 10;
 const STEM_BYTES: usize = 6;
-/// A step matches an anchor if it has the same name or contains at least this many of the anchor's parts.
+/// A step matches an anchor if it has the same name or contains at least this many of the anchor's words.
 /// With a lower threshold, unrelated steps could match by chance.
 const MIN_SCORE: usize = 8;
 

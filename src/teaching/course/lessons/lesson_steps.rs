@@ -165,7 +165,7 @@ struct LessonBuilder {
     /// The text of the next `Read` step.
     text: Vec<TextBlock>,
     exercises: Vec<String>,
-    /// The views of the stages, by scenario.
+    /// The dashboard view that each of the chapter's scenes uses, keyed by scenario name.
     views: OrderedMap<String, String>,
     /// The first step of the current section.
     section: usize,

@@ -33,7 +33,8 @@ pub(crate) fn parse_blocks_keeping_backticks(text: &str) -> Vec<TextBlock> {
     convert_to_blocks(text, "`")
 }
 
-/// Wraps the blocks below the title. Code is indented, and keeps its lines.
+/// Renders the blocks after the title as word-wrapped plain text. Code blocks are indented and keep their
+/// line breaks.
 pub(crate) fn to_plain_text(blocks: &[TextBlock], columns: usize) -> String {
     let wrap = |lead: &str, text: &str| {
         let lines =

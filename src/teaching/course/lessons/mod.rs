@@ -5,7 +5,7 @@
 //! | `chapter` `markdown_to_blocks` | a chapter: front matter, timed passages, plain text |
 //! | `chapter_pieces` `lesson_steps` | splits a chapter at its directives and into lesson steps |
 //! | `lesson_scenes` `lesson_figures` | the runs, views, tables and charts of a lesson |
-//! | `lesson_positions` | finds a stored position again after the text has changed |
+//! | `lesson_positions` | restores the learner's saved position after a chapter is edited |
 //! | `quiz` `quiz_gift` | questions with known answers; quizzes in Moodle's GIFT format |
 //! | `option_order` | the order in which options are shown |
 

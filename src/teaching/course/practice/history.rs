@@ -1,7 +1,7 @@
-//! The learner's results by topic, and the choice of the next incident.
+//! Summarizes the learner's results by topic, and chooses the next practice incident.
 //!
-//! Generated incidents have ordinary progress records. Their only addition is the field `order`, which
-//! earlier releases preserve like any unknown field.
+//! Generated incidents use the same progress records as other exercises, with one extra field, `order`.
+//! Earlier releases preserve that field like any other unknown field.
 
 use crate::kernel::{OrderedMap, StableSort as _};
 use crate::saved_progress::learner_progress::{ExerciseRecord, ExerciseState, LearnerProgress};
@@ -69,7 +69,8 @@ pub struct TopicResult {
     pub is_due: bool,
 }
 
-/// The results by topic. The unfinished current incident is left out, since its topic is a clue.
+/// The learner's results by topic. The current incident is omitted while it is unfinished, because showing
+/// its topic would hint at the cause.
 pub fn topic_results(progress: &LearnerProgress) -> OrderedMap<String, TopicResult> {
     let (mut results, mut past) = (OrderedMap::<String, TopicResult>::new(), history(progress));
     past.pop_if(|(_, record)| matches!(record.state, ExerciseState::New | ExerciseState::Tried));

@@ -1,4 +1,5 @@
-//! Builds an incident's initial objects: the manifests of all its parts, patched by their `before` scripts.
+//! Builds an incident's initial objects from the manifests of its templates, and applies the templates'
+//! `before` scripts to them as patches.
 
 use prova_apimachinery::schema::Schema;
 use prova_apimachinery::{merge_patch, strategic_merge};

@@ -1,4 +1,4 @@
-//! The texts of `prova practice`, and errors that point into a template.
+//! The messages of `prova practice`, and errors that refer to a line of a template file.
 
 use crate::assets::ron_loader::{RonLoader, render_load_errors};
 use crate::exercises::exercise_schema::BilingualText;
@@ -79,7 +79,8 @@ crate::texts! {
     }
 }
 
-/// An error message in both languages, because templates are read once for all requests.
+/// An error message. It is stored in both languages, because templates are loaded only once and the error may
+/// later be shown in either language.
 #[derive(Clone, Debug)]
 pub(super) struct Problem(BilingualText);
 

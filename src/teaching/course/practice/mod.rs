@@ -1,21 +1,22 @@
-//! Generates incidents from an application, one or two causes and harmless oddities.
+//! Generates troubleshooting exercises (incidents) from templates: an application, one or two causes of
+//! failure, and harmless distractions ("oddities").
 //!
 //! The result is the files of an ordinary exercise. `embedded_assets` serves them under an id from which they
 //! can be generated again.
 //!
 //! | File | Contents |
 //! |---|---|
-//! | `request` | what to generate, its id and its random numbers |
-//! | `templates` | the data files, and the fields that decide when each may be drawn |
-//! | `selection` | the choice of application, causes, oddities and roles |
-//! | `values` | drawn values and their placeholders |
+//! | `request` | an incident's parameters, id and random numbers |
+//! | `templates` | the template files, and the fields that decide when each can be selected |
+//! | `selection` | chooses the application, causes and distractions, and the components that they affect |
+//! | `values` | random values, and their substitution for placeholders |
 //! | `part` | a template with its values filled in |
 //! | `script` `manifests` | scripts, and the objects that they patch |
 //! | `ron_value` | merging and printing of RON |
 //! | `stage_files` `task_files` | the generated scenario; the task, checks and repairs |
 //! | `history` | the learner's results by topic, and the next incident |
-//! | `verification` | the proof that an incident can be solved |
-//! | `messages` | texts and located errors |
+//! | `verification` | verifies that an incident can be solved |
+//! | `messages` | messages, and errors with source locations |
 
 mod history;
 mod manifests;

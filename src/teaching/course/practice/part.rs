@@ -1,4 +1,4 @@
-//! The parts of an incident: its templates, with their values filled in.
+//! The parts of an incident. A part is a template whose placeholders have been filled in.
 
 use serde::Deserialize;
 use serde::de::IgnoredAny;
@@ -27,8 +27,8 @@ const RESTART_TIME: Span = Span::secs(25);
 /// How long the replacement pods are observed.
 const RESTART_WATCH: Span = Span::secs(10);
 
-/// The fields that may hold placeholders. The fields whose names start with an underscore are copied as text,
-/// and are deserialized only to report mistakes in the author's file.
+/// The template fields that may contain placeholders. Fields whose names start with an underscore are copied
+/// to the generated files as text, and are deserialized only to report mistakes in the template.
 #[derive(Debug, Default, Deserialize)]
 #[serde(default)]
 pub(super) struct Body {
@@ -217,8 +217,8 @@ impl Parts {
     }
 }
 
-/// Makes the object names of an exam differ between students, so that the commands of a copied journal find
-/// no objects.
+/// A suffix that makes the object names in an exam differ between students, so that commands copied from
+/// another student refer to objects that do not exist.
 fn name_suffix(request: &Request) -> String {
     let letters =
         (0..4).filter_map(|index| request.pick(&format!("suffix/{index}"), b"bcdfghjkmnpqrstvwxz"));
@@ -243,9 +243,9 @@ fn with_restart_values(
             scope.at(cause.role).value("name")?
         });
     }
-    // A change to another stateless role, such as to its ConfigMap, takes effect only in new pods, so those
-    // roles are restarted too. A teacher's cause is exempt, because it may rely on the pods not being
-    // replaced.
+    // Restart the front end and the back end even if no cause affects them, because a change to their
+    // configuration, such as a ConfigMap, takes effect only in new pods. Skip this for a teacher's cause,
+    // which may rely on the pods not being replaced.
     let is_restartable = |cause: &Part| {
         !cause.is_custom && cause.body.restart.is_none_or(|time| time.0 >= RESTART_TIME)
     };

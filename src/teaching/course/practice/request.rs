@@ -1,4 +1,4 @@
-//! The request for a generated incident, its id and its random numbers.
+//! The parameters from which an incident is generated, and the id and random numbers derived from them.
 
 use std::ops::RangeInclusive;
 
@@ -42,7 +42,8 @@ pub struct Request {
     pub level: u8,
     /// The random seed.
     pub seed: u64,
-    /// Prova's edition in the low byte, and that of a custom course in the high byte.
+    /// The edition, which is the version of the set of templates to choose from. The low byte is the edition
+    /// of the built-in templates, and the high byte is that of a custom course.
     pub edition: u16,
 }
 
@@ -62,7 +63,7 @@ impl Request {
         earlier.find(|earlier| super::selection::is_same(earlier, &current)).unwrap_or(current)
     }
 
-    /// The topic that consists of only this cause.
+    /// The name of a pseudo-topic that selects only this cause.
     pub fn topic_of_cause(name: &str) -> String {
         format!("{CAUSE_PREFIX}{name}")
     }
@@ -101,7 +102,7 @@ impl Request {
         (is_valid_name(request.cause().unwrap_or(topic)) && request.id() == id).then_some(request)
     }
 
-    /// Like [`from_id`](Request::from_id), but refuses the incidents of exams.
+    /// Like [`from_id`](Request::from_id), but returns `None` for the id of an exam incident.
     pub fn from_practice_id(id: &str) -> Option<Request> {
         Request::from_id(id).filter(|request| request.purpose == Purpose::Practice)
     }

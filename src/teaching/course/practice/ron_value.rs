@@ -8,7 +8,7 @@ use crate::scenario::syntax_tree::{SyntaxNode, Value};
 
 #[derive(Clone, Debug)]
 pub(super) enum Ron {
-    /// A scalar or a call, as it is written.
+    /// A scalar or a call such as `kubectl(…)`, stored as RON source text.
     Source(String),
     List(Vec<Ron>),
     Record(OrderedMap<String, Ron>),

@@ -13,7 +13,7 @@ use super::ron_value::Ron;
 use super::templates::Role;
 use super::values::Scope;
 
-/// When a `later` script begins.
+/// The simulated time at which a template's `later` script starts to run.
 const LATER: Span = Span::secs(30);
 
 #[derive(Clone, Debug)]
@@ -22,12 +22,13 @@ pub(super) enum Command {
     Sleep(Span),
 }
 
-/// The effect of a command that can also be applied to manifests.
+/// The change that a kubectl command makes to one object, in a form that can be applied directly to a
+/// manifest.
 #[derive(Clone, Debug)]
 pub(super) struct Edit {
-    /// The object, as `qualify` names it.
+    /// The object's qualified name, such as `deployment/NAMESPACE/web`.
     pub(super) object: String,
-    /// `None` removes the object.
+    /// The patch to apply, or `None` to delete the object.
     pub(super) patch: Option<Value>,
 }
 

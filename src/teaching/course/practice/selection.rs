@@ -1,4 +1,5 @@
-//! Chooses the application, causes and oddities of an incident, and the roles that they apply to.
+//! Chooses an incident's application, causes and harmless distractions ("oddities"), and the component (front
+//! end, back end or database) that each cause or distraction affects.
 
 use crate::kernel::StableSort as _;
 
@@ -6,7 +7,7 @@ use super::messages::{PracticeText, Problem};
 use super::request::{LEVELS, Request};
 use super::templates::{Role, Template, Templates};
 
-/// A template with the role that it applies to.
+/// A template, and the application component (front end, back end or database) that it applies to.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Placement {
     pub(super) template: &'static Template,
@@ -19,7 +20,8 @@ pub(super) struct Selection {
     pub(super) causes: Vec<Placement>,
 }
 
-/// The templates of the request's edition in random order. Adding a template does not reorder the others.
+/// The templates that are available in the request's edition (version of the template set), in random order.
+/// Adding a template does not reorder the others.
 fn shuffle(
     request: &Request,
     stream: &str,
@@ -73,7 +75,7 @@ pub(super) fn select(request: &Request) -> Result<Selection, Problem> {
     selection.ok_or_else(|| Problem::new(PracticeText::NoApplication, ""))
 }
 
-/// Whether two editions of a request choose the same templates.
+/// Whether two requests that differ only in their edition select the same templates.
 pub(super) fn is_same(first: &Request, second: &Request) -> bool {
     let names = |request: &Request| {
         let selection = select(request).ok()?;
@@ -95,8 +97,9 @@ fn can_combine(first: &Template, second: &Template) -> bool {
 }
 
 impl Selection {
-    /// Randomly picks a role for the template that no cause uses. Returns `None` if there is no such role, or
-    /// if the template does not fit the application or conflicts with a cause.
+    /// Randomly picks an application component for the template, among those that no cause affects. Returns
+    /// `None` if there is no such component, or if the template does not fit the application or conflicts
+    /// with a cause.
     fn find_role(&self, request: &Request, template: &'static Template) -> Option<Placement> {
         let mut touched = self.causes.iter().flat_map(|cause| &cause.template.header.touches);
         if !template.fits(self.application)

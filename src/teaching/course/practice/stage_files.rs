@@ -1,4 +1,5 @@
-//! Generates an incident's hidden scenario, with its manifests and catalogue entries.
+//! Generates the scenario that sets up an incident's cluster, with its manifests and image catalogue entries.
+//! The learner does not see this scenario.
 
 use crate::exercises::exercise_files::HIDDEN_SCENARIO_FILE;
 use crate::exercises::incident_journal::MAX_TIME;

@@ -13,7 +13,7 @@ use super::request::{Purpose, Request};
 use super::ron_value::Ron;
 
 const CHANGES_RULE: &str = "changes";
-/// The rules that no template defines.
+/// The names of the rules that every incident has without any template defining them.
 const IMPLICIT_RULES: [&str; 4] = [CHANGES_RULE, "system", "rights", "run"];
 const TASK_COLUMNS: usize = 76;
 
@@ -86,7 +86,8 @@ fn timing(parts: &Parts) -> Ron {
     ])
 }
 
-/// The consequence of a failure for each of a part's checks and rules that defines one.
+/// The text that describes the consequence of a failure, for each check or rule of `part` that has such a
+/// text.
 fn consequences(part: &Part) -> impl Iterator<Item = (String, Ron)> {
     let checks = part.body.checks.iter().map(|check| (&check.name, &check.otherwise));
     let rules = part.body.rules.iter().map(|rule| (&rule.name, &rule.otherwise));
@@ -117,7 +118,7 @@ fn task(parts: &Parts, lang: Lang) -> String {
     format!("# {}\n\n{}\n", title.text(lang), paragraphs.join("\n\n"))
 }
 
-/// Rejects a check that would never run, and a name that is ambiguous or refers to nothing.
+/// Rejects a cause that has a check that would never run, or a name that is ambiguous or undefined.
 fn validate_names(cause: &Part, parts: &Parts) -> Result<(), Problem> {
     let Part { file, body, .. } = cause;
     let visible = [&parts.cluster, &parts.application, cause];
@@ -206,7 +207,7 @@ fn changes_rule(parts: &Parts) -> Ron {
         added.extend(body.may_add.iter().map(|object| qualify(object, namespace)));
         for (object, paths) in &body.may_change {
             let allowed = changed.entry(qualify(object, namespace)).or_default();
-            // The empty path covers the whole object.
+            // If no paths are listed, add the empty path, which allows changes anywhere in the object.
             allowed.extend(paths.iter().map(String::as_str).chain(paths.is_empty().then_some("")));
         }
     }

@@ -20,7 +20,7 @@ use super::request::ANY_TOPIC;
 
 const HEADER_FIELDS: &str = "topic level since at needs has touches values";
 
-/// A component that every application has.
+/// One of the three components that every generated application has: front end, back end or database.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(super) enum Role {
@@ -74,7 +74,8 @@ impl Default for Header {
     }
 }
 
-/// The file of an application, a cause or an oddity, with its placeholders.
+/// A template file, with its placeholders not yet filled in. It defines an application, a cause of failure or
+/// a harmless distraction ("oddity").
 #[derive(Debug)]
 pub(super) struct Template {
     pub(super) name: String,
@@ -258,7 +259,8 @@ impl Templates {
     }
 }
 
-/// The edition that has all templates, including those of the custom course.
+/// The latest edition (version of the template set). It includes all built-in templates and those of the
+/// custom course.
 pub fn current_edition() -> u16 {
     // The result is cached, because every selection of an incident needs it.
     static EDITION: OnceLock<u16> = OnceLock::new();
@@ -284,7 +286,7 @@ pub(crate) fn edition_of_level(level: u8) -> u16 {
     }))
 }
 
-/// A group of causes.
+/// A practice topic, which groups related causes of failure.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Topic {
     /// The name on the command line and in ids.

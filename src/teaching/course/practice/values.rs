@@ -18,7 +18,8 @@ pub(super) struct Scope<'s> {
     pub(super) application: &'static Template,
     /// The values that the generator computes.
     pub(super) computed: &'s OrderedMap<&'static str, String>,
-    /// The cause or oddity. Its values are private to it, and override other values of the same name.
+    /// The template of the cause or harmless distraction that is being filled in. Its values are visible only
+    /// within that template, and override other values of the same name.
     pub(super) local: Option<&'static Template>,
     pub(super) role: Role,
     /// The nesting depth of the current evaluation, which is used to detect cycles.
@@ -26,7 +27,7 @@ pub(super) struct Scope<'s> {
 }
 
 impl Scope<'_> {
-    /// The scope of a role, without private values.
+    /// The scope of one application component, without the values that are local to a cause or distraction.
     pub(super) fn at(self, role: Role) -> Self {
         Scope { role, local: None, ..self }
     }
@@ -144,7 +145,7 @@ impl Scope<'_> {
     pub(super) fn fill_file(self, template: &Template) -> Result<SourceFile, Problem> {
         let (file, mut text) = (&template.file, template.file.text.clone());
         // Remove the `values` section but keep its line breaks. A value is evaluated only where it is used,
-        // since it may not exist for every role.
+        // because it may not be defined for every application component.
         if let Some(values) = template.tree.get("values") {
             let breaks = "\n".repeat(file.slice(values.span).matches('\n').count());
             text.replace_range(values.span.start..values.span.end, &format!("{{{breaks}}}"));

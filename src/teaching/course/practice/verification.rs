@@ -21,7 +21,7 @@ use super::part::Parts;
 use super::request::Request;
 use super::task_files::repairs_except;
 
-/// One in this many seeds also gets the expensive trials, beginning with seed 1.
+/// The expensive verification trials run for only one in this many seeds, beginning with seed 1.
 const THOROUGH_EVERY: u64 = 20;
 
 enum Expected {
@@ -30,7 +30,7 @@ enum Expected {
     FailsCheck(String),
 }
 
-/// A journal and the verdict that it must get.
+/// A test of the generated incident: a list of commands (`journal`) and the expected grading result.
 struct Trial {
     name: String,
     journal: String,
@@ -80,7 +80,8 @@ impl Trial {
             if meant.contains(&true) {
                 let mut run =
                     start_run(grading_run.build_plan(exercise, plan)?.into(), Some(FIRST_SEED))?;
-                // Check that the journal's commands succeeded now, before the case runs its own commands.
+                // Check now that the journal's commands succeeded, before the grading case runs its own
+                // commands.
                 run.play_until(plan.until + COMMAND_DURATION);
                 self.check_commands(&run, exercise.lang)?;
                 let mut outcomes = run.finish().outcomes.into_iter().zip(meant);
@@ -89,7 +90,7 @@ impl Trial {
                 }));
             }
         }
-        // Rules need only the base run, so drop the cases.
+        // Rules are evaluated without the extra grading cases, so drop those cases to save time.
         let plain = Exercise { cases: Vec::new(), ..exercise.clone() };
         Ok(self.grade(&plain, plan)?.iter().any(|line| is_meant(&line.name)))
     }
@@ -187,7 +188,8 @@ fn list_trials(request: &Request, lang: Lang) -> Result<Vec<Trial>, Problem> {
     Ok(trials)
 }
 
-/// Builds a journal that deletes the roles' workloads and Services and recreates them from minimal manifests.
+/// Builds a journal that deletes the application's workloads and Services and recreates them from minimal
+/// manifests.
 fn generic_journal(parts: &Parts) -> Result<String, Problem> {
     let (mut deletions, mut documents) = (Vec::new(), Vec::new());
     for (name, mut object) in Manifests::build(parts.roles.iter())?.0 {
@@ -205,9 +207,8 @@ fn generic_journal(parts: &Parts) -> Result<String, Problem> {
     Ok(format!("{}kubectl apply -f - <<EOF\n{}EOF\n", deletions.concat(), documents.concat()))
 }
 
-/// Grades the unrepaired cluster, the repairs and the near-misses, and describes each wrong verdict.
-///
-/// Errors: the incident cannot be generated.
+/// Grades the unrepaired cluster, the correct repairs and the almost correct repairs. Returns a description
+/// of each unexpected verdict.
 pub fn verify(request: &Request, lang: Lang) -> Result<Vec<String>, String> {
     let exercise = super::generate(request, lang)?;
     let mut problems = Vec::new();

@@ -1,4 +1,4 @@
-//! Splits a journal into the commands that changed the cluster.
+//! Splits a journal (the record of a learner's repair) into the commands that changed the cluster.
 
 use std::ops::Range;
 

@@ -1,4 +1,5 @@
-//! Finds the effect of each part of a journal, by replaying the journal with and without that part.
+//! Finds the effect of each part of a learner's journal by replaying the journal with and without that part.
+//! A part is one command, or a group of consecutive commands if the journal is long.
 //!
 //! Leaving out one part is not enough: if two parts make the same repair or cause the same outage, removing
 //! either changes nothing. So each part is also added alone to the smallest journal that achieves the same
@@ -8,7 +9,7 @@ use crate::kernel::{OrderedMap, OrderedSet};
 
 use super::Effect;
 
-/// One bit for each part that is kept.
+/// A bit mask that selects which of the journal's commands (or groups of commands) are replayed.
 pub(super) type Selection = u32;
 
 /// The maximum number of passes in the search for a smallest journal.

@@ -1,7 +1,7 @@
-//! The review of a repair: the effect of each of the learner's commands, and the course of the incident with
-//! no repair, the learner's repair and the reference repair.
+//! Reviews a repair: reports the effect of each of the learner's commands, and compares how the incident
+//! develops with no repair, with the learner's repair and with the reference repair.
 //!
-//! Invariant: a review is computed apart from the verdict, and never changes it.
+//! Invariant: a review is computed separately from the verdict, and never changes it.
 
 mod commands;
 mod effects;
@@ -25,11 +25,13 @@ use commands::Journal;
 use effects::{Replay, Replays, Selection};
 pub use report::{Effect, ReviewText};
 
-/// The file in which "try again" keeps the last journal that solved the incident.
+/// The file to which `retry` backs up the last journal that solved the incident.
 pub const SOLVED_FILE: &str = "journal.solved.txt";
-/// A longer journal is reviewed in this many groups of consecutive commands.
+/// The maximum number of commands that are reviewed individually. A longer journal is split into this many
+/// groups of consecutive commands.
 const MAX_PARTS: u64 = 16;
-/// The maximum simulated time for a review, measured as the number of parts times the length of the run.
+/// The maximum simulated time for a review, measured as the number of reviewed commands (or groups of
+/// commands) times the length of the run.
 const TIME_BUDGET: Span = Span::hours(8);
 const CHART_COLUMNS: u64 = 30;
 

@@ -1,12 +1,12 @@
-//! The rules that a solution must keep: which objects must stay, what may change, and who may do what.
+//! The rules that a solution must satisfy: required objects, allowed changes and RBAC permissions.
 //!
 //! | File | Contents |
 //! |---|---|
 //! | `object_rules` `access_rules` | rules on the learner's objects and on permissions |
 //! | `built_in_rules` `run_verdict_rule` | default rules for incidents and manifest exercises |
-//! | `weakening` | the rule that a repair weakens nothing |
+//! | `weakening` | the rule that a repair must not remove or loosen probes, limits, policies and the like |
 //! | `stored_objects` `object_fields` | a cluster's objects in a normalized form; their fields |
-//! | `object_links` `equivalent_values` | references between objects; values that mean the same |
+//! | `object_links` `equivalent_values` | references between objects; equivalent field values |
 
 mod access_rules;
 pub(super) mod built_in_rules;

@@ -100,7 +100,8 @@ pub struct AdmittedCaller {
     caller: String,
 }
 
-/// Names a workload and the claim, in its namespace, that held its data at the start.
+/// Names a workload, and the PersistentVolumeClaim in the same namespace that stored its data when the
+/// incident started.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(rename = "Mounts")]
 #[non_exhaustive]

@@ -12,7 +12,7 @@ use super::object_rules::{RuleInputs, find_same_object};
 use crate::exercises::exercise_schema::Exercise;
 use crate::grader::grading_texts::GradingMessage;
 
-/// The name of the rule in results and in `fails`.
+/// The name of this rule in grading results and in an exercise's `fails` field.
 pub(crate) const NAME: &str = "run";
 
 /// Returns the reason why a run does not pass. Returns `None` if it passes, or if one of its checks already

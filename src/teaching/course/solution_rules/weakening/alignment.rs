@@ -41,8 +41,8 @@ fn align_lists(old: &Value, new: &mut Value, key: &str) {
         Some(rest.remove(rest.iter().position(|other| identity(other) == identity(entry))?))
     };
     let matched: Vec<Option<Value>> = old.iter().map(&mut take).collect();
-    // An unmatched entry is treated as renamed or edited, except in lists whose entries are identified only
-    // by name.
+    // Pair each unmatched old entry with the next unmatched new entry, as a rename or an edit. In `env` and
+    // `volumeMounts`, treat it as removed instead.
     let (mut rest, is_named) = (rest.into_iter(), ["env", "volumeMounts"].contains(&key));
     new.extend(
         matched

@@ -1,5 +1,5 @@
-//! The rule that decides whether a repair has weakened the cluster. The learner is free to make any other
-//! change.
+//! The rule that rejects a repair if it weakens the cluster, for example by removing a probe or loosening a
+//! policy. The learner is free to make any other change.
 
 mod alignment;
 mod safeguards;
@@ -135,8 +135,8 @@ impl Comparison<'_> {
         if later.is_some_and(|value| replaces_secret || self.reveals_a_secret(value)) {
             return Some(Weakening::Secret);
         }
-        // Mounting another directory of a claim hides its data, whereas a ConfigMap's `subPath` only selects
-        // a key.
+        // Changing the `subPath` of a PersistentVolumeClaim mount hides the existing data, so it is reported.
+        // For a ConfigMap, `subPath` only selects a key.
         if path.last()?.starts_with("subPath") && mounts_claim(old, sibling(&["name"])) {
             return Some(Weakening::Data);
         }

@@ -1,4 +1,4 @@
-//! The fields that protect an application, and the direction in which a change loosens each.
+//! The fields that protect an application, and which changes to each field weaken that protection.
 
 use serde_json::Value;
 
