@@ -43,6 +43,9 @@ pub(crate) fn pod_selector(object: &Value) -> String {
 }
 
 /// Parses the syntax of `-l` into a `LabelSelector`.
+///
+/// The API's `Selector` reads the same syntax, but it sorts the requirements and accepts `<` and `>`. Here the
+/// result is also written into objects, which keep the user's order and cannot express those operators.
 pub(crate) fn parse_selector(text: &str) -> Result<Value, String> {
     let (mut selector, mut expressions, mut depth) = (json!({}), Vec::new(), 0_i32);
     let terms = text.split(|c| {

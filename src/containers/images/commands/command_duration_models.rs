@@ -322,6 +322,9 @@ fn model_sleep(arguments: &[Argument]) -> CommandModel {
 }
 
 /// Parses `5`, `0.5` or `2m`. Returns `Some(None)` for `infinity` and `None` for invalid input.
+///
+/// The shell's own `sleep` also accepts `1e3` and counts nanoseconds. This parser keeps whole milliseconds,
+/// so replacing it would change when some containers exit.
 fn parse_sleep_duration(word: &str) -> Option<Option<Span>> {
     if ["infinity", "inf"].contains(&word) {
         return Some(None);

@@ -120,7 +120,7 @@ impl Exercises {
             ui.notify(Role::Unknown, ExercisePanelText::AllAnswered.text(ui.display.lang));
             return true;
         }
-        // Any key except a scrolling key clears `is_over`, because the learner is no longer typing answers.
+        // Any other key clears `is_over` unless it scrolls, because the learner is no longer typing answers.
         session.round.is_over &=
             matches!(press.key, Key::Up | Key::Down | Key::PageUp | Key::PageDown);
         press.key == Key::Esc
