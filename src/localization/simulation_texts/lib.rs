@@ -24,6 +24,8 @@ pub mod etcd_properties;
 pub mod learner_program;
 pub mod narration;
 pub mod network;
+#[doc(hidden)]
+pub mod story;
 pub mod verdict;
 #[doc(hidden)]
 pub mod version_compatibility;

@@ -25,8 +25,6 @@ pub mod shards;
 #[doc(hidden)]
 pub mod shell;
 pub mod storm;
-#[doc(hidden)]
-pub mod story;
 pub mod sweep_panics;
 pub mod sweep_plots;
 

@@ -16,6 +16,7 @@
 //! | `verdict` | a verdict, its reasons and assumptions |
 //! | `unfinished_drains` | pending and failed drains |
 //! | `written_data` | whether the files and orders that pods wrote are still available |
+//! | `story` | a run as a chronological summary |
 //! | `explanation` | the diagnosis, the waits and the causal chain |
 //! | `failure_cause` | the most likely cause of a failed expectation |
 //! | `observed_values` | the observed values of a failed expectation |
@@ -56,6 +57,8 @@ pub mod request_network_path;
 mod severity_levels;
 #[doc(hidden)]
 pub mod shorten_messages;
+#[doc(hidden)]
+pub mod story;
 pub mod unfinished_drains;
 #[doc(hidden)]
 pub mod verdict;

@@ -8,6 +8,7 @@ use std::time::Instant;
 use clap::{Arg, ArgMatches};
 
 use crate::kernel::{SimTime, Span};
+use crate::narration::story::Highlight;
 use crate::runner::Run;
 use crate::ui_texts::cli::{CliMessage, HelpText};
 use crate::ui_texts::minor_commands::MinorCommandText;
@@ -20,7 +21,7 @@ use crate::cli::output::console::CliScreen;
 use crate::cli::output::io_error_messages::describe_io_error;
 use crate::cli::output::progress::ProgressIndicator;
 use crate::cli::prepared_run::PreparedPlan;
-use crate::cli::reports::narrate::{Highlight, Narrator};
+use crate::cli::reports::narrate::Narrator;
 use crate::cli::reports::output_files::RunArgs;
 use crate::cli::reports::recording_format::RecordingWriter;
 use crate::cli::reports::{junit, output_files, print_verdict, run_summary};

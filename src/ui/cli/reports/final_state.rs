@@ -6,6 +6,7 @@ use crate::kernel::{ActorState, OrderedMap, OrderedSet, SimTime, Slot, Span};
 use crate::narration::client_names::client_name;
 use crate::narration::explanation::diagnose_object;
 use crate::narration::fact_sentence::workload_of;
+use crate::narration::story::{list_names, translate_status};
 use crate::observe::{FactKind, Observation, is_system_pod};
 use crate::runner::{Run, RunReport};
 use crate::scenario::Plan;
@@ -16,7 +17,6 @@ use crate::ui_texts::verdict::{ComparisonText, VerdictText};
 use crate::wire::{FaultEffect, Note};
 
 use crate::cli::output::console::{CliScreen, CliTextStyle};
-use crate::cli::reports::narrate::{list_names, translate_status};
 use crate::cli::reports::run_summary;
 use crate::cli::{number_format, object_state};
 

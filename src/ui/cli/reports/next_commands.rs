@@ -4,6 +4,7 @@ use unicode_width::UnicodeWidthStr as _;
 
 use crate::course::chapter::localized_chapter;
 use crate::narration::fact_sentence::object_name;
+use crate::narration::story::Highlight;
 use crate::runner::{RunReport, VerdictStatus};
 use crate::ui_texts::escaping::shell_quote;
 use crate::ui_texts::story::StoryEnding;
@@ -15,7 +16,6 @@ use crate::cli::chapter_argument::chapter_of_scenario;
 use crate::cli::input_sources::built_in_path;
 use crate::cli::output::console::{CliScreen, CliTextStyle};
 use crate::cli::prepared_run::{PreparedPlan, format_command_line};
-use crate::cli::reports::narrate::Highlight;
 
 pub(super) fn print_next_commands(
     prepared: &PreparedPlan,

@@ -4,6 +4,7 @@ use crate::api::Pod;
 use crate::kernel::OrderedMap;
 use crate::narration::client_names::client_name;
 use crate::narration::explanation::{Explanation, Link, explain_failure};
+use crate::narration::story::{Highlight, list_names, translate_status};
 use crate::narration::verdict as words;
 use crate::observe::{FactKind, is_system_pod};
 use crate::runner::{
@@ -22,7 +23,6 @@ use crate::cli::explanation_text::print_findings;
 use crate::cli::output::console::{CliScreen, CliTextStyle};
 use crate::cli::prepared_run::PreparedPlan;
 use crate::cli::reports::final_state::{self, print_row};
-use crate::cli::reports::narrate::{Highlight, list_names, translate_status};
 use crate::cli::reports::next_commands::print_next_commands;
 use crate::cli::reports::untested::FindingLocator;
 use crate::cli::{expectations, number_format, observed_values};

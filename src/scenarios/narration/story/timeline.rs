@@ -2,8 +2,8 @@
 
 use std::collections::VecDeque;
 
+use crate::LineSeverity;
 use crate::kernel::{SimTime, Span};
-use crate::narration::LineSeverity;
 
 use super::story_line::{Folding, StoryLine, Withdrawal};
 
@@ -160,7 +160,7 @@ impl Timeline {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::ui_texts::Lang;
+    use crate::simulation_texts::Lang;
 
     fn line(secs: u64, subject: &str, folding: Folding) -> StoryLine {
         let sentence = (LineSeverity::Warning, format!("{subject} fails"));

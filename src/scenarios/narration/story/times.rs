@@ -1,7 +1,7 @@
 //! Formats the rounded times in a run's summary. `--verbose` and `prova explain` print exact times.
 
 use crate::kernel::{SimTime, Span};
-use crate::ui_texts::{Lang, localize_decimal};
+use crate::simulation_texts::{Lang, localize_decimal};
 
 fn format_seconds(lang: Lang, span: Span) -> String {
     let tenths = (span.as_millis() + 50) / 100;
@@ -18,6 +18,6 @@ pub(super) fn format_range(lang: Lang, from: Span, to: Span) -> String {
 }
 
 /// The width of the time column, which must fit the widest time range in a run that ends at `end`.
-pub(super) fn column_width(end: SimTime) -> usize {
+pub fn column_width(end: SimTime) -> usize {
     (2 * end.as_secs().to_string().len() + "- s".len()).max("60.0 s".len())
 }

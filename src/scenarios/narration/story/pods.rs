@@ -1,18 +1,18 @@
 //! Tracks pods, and reports their problems.
 
+use crate::LineSeverity;
 use crate::api::well_known_constants::NS_KUBE_SYSTEM;
 use crate::api::{Kind, ObjectKey, Pod, Resource as _};
 use crate::kernel::SimTime;
-use crate::narration::LineSeverity;
 use crate::observe::{ObjectChange, Observation};
-use crate::ui_texts::Key;
-use crate::ui_texts::narration::NarrationMessage;
-use crate::ui_texts::story::StoryText;
+use crate::simulation_texts::Key;
+use crate::simulation_texts::narration::NarrationMessage;
+use crate::simulation_texts::story::StoryText;
 
 use super::events::translate_message;
-use super::story::{Story, StoryFact};
 use super::story_line::{Folding, StoryLine, Withdrawal};
 use super::workloads::workload_name;
+use super::{Story, StoryFact};
 
 /// A pod's state before the change that is being reported. The cluster model may already contain a newer
 /// state.

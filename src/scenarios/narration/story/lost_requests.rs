@@ -1,13 +1,13 @@
 //! Reports each period in which a Service loses requests.
 
+use crate::fact_sentence::describe_lost_request;
 use crate::kernel::{OrderedMap, SimTime, Span};
-use crate::narration::fact_sentence::describe_lost_request;
-use crate::narration::{LineSeverity, number_format};
-use crate::ui_texts::narration::NarrationMessage;
-use crate::ui_texts::story::StoryText;
-use crate::ui_texts::{Key as _, Lang};
+use crate::simulation_texts::narration::NarrationMessage;
+use crate::simulation_texts::story::StoryText;
+use crate::simulation_texts::{Key as _, Lang};
+use crate::{LineSeverity, number_format};
 
-use super::story::StoryFact;
+use super::StoryFact;
 use super::story_line::{StoryLine, list_names};
 use super::timeline::Timeline;
 

@@ -3,17 +3,17 @@
 //! An episode begins when a workload is created, scaled or given a new template, or when its pods are created
 //! or removed. It is reported when the workload reaches its desired state again, or when it has stalled.
 
+use crate::LineSeverity;
 use crate::api::{Kind, Object, ObjectKey, WorkloadProgress};
 use crate::kernel::{OrderedMap, SimTime, Span};
-use crate::narration::LineSeverity;
-use crate::narration::number_format::rounded_duration;
+use crate::number_format::rounded_duration;
 use crate::observe::{FactId, ObjectChange};
-use crate::ui_texts::Lang;
-use crate::ui_texts::story::StoryText;
+use crate::simulation_texts::Lang;
+use crate::simulation_texts::story::StoryText;
 
-use super::story::{Story, StoryFact};
 use super::story_line::{Folding, StoryLine, list_nodes};
 use super::timeline::START_UP_LIMIT;
+use super::{Story, StoryFact};
 
 /// A completed workload change is reported after this long without further changes. Controllers react within
 /// this time.

@@ -1,14 +1,14 @@
 //! Reports etcd's elections: one line for the rounds without a winner, and one for the winner with its votes.
 
+use crate::LineSeverity;
 use crate::kernel::{OrderedSet, SimTime, Span};
-use crate::narration::LineSeverity;
-use crate::narration::number_format::rounded_duration;
+use crate::number_format::rounded_duration;
 use crate::runner::Run;
-use crate::ui_texts::narration::NarrationMessage;
-use crate::ui_texts::story::StoryText;
-use crate::ui_texts::{Key as _, Lang};
+use crate::simulation_texts::narration::NarrationMessage;
+use crate::simulation_texts::story::StoryText;
+use crate::simulation_texts::{Key as _, Lang};
 
-use super::story::StoryFact;
+use super::StoryFact;
 use super::story_line::{StoryLine, list_names};
 use super::timeline::Timeline;
 

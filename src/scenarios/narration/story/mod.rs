@@ -1,80 +1,116 @@
-//! Builds the story, the chronological summary of a run. Dispatches each fact (recorded simulation event) to
-//! its handler, and reports the steps of the scenario.
+//! Builds the story, the chronological summary of a run.
+//!
+//! Each outcome is one line, into which its expected consequences and its repeats are merged. This file
+//! dispatches each fact (recorded simulation event) to its handler, and reports the steps of the scenario.
+//!
+//! | File | Contents |
+//! |---|---|
+//! | `entries` | finished lines with their waits, for a front end |
+//! | `timeline` `story_line` `times` | ordering and merging of lines; one summary line; rounded times |
+//! | `start_up` | the start of a run |
+//! | `workloads` `pods` | the outcome of a workload's change; pod failures and warnings |
+//! | `nodes` | nodes and endpoints |
+//! | `events` | Events, and the translation of their messages |
+//! | `load_changes` `scaling_series` | changes in request rates; an autoscaler's decisions |
+//! | `elections` | etcd leader elections |
+//! | `lost_requests` | periods of lost requests |
 
+mod elections;
+mod entries;
+mod events;
+mod load_changes;
+mod lost_requests;
+mod nodes;
+mod pods;
+mod scaling_series;
+mod start_up;
+mod story_line;
+mod timeline;
+mod times;
+mod workloads;
+
+use crate::LineSeverity;
 use crate::api::{Kind, Node, Object, ObjectKey, Resource as _};
+use crate::fact_sentence::{describe_target, field, format_fact};
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span, StableSort as _};
-use crate::narration::LineSeverity;
-use crate::narration::fact_sentence::{describe_target, field, format_fact};
 use crate::observe::{Fact, FactFields, FactId, FactKind, Observation, describe_fact};
 use crate::runner::Run;
 use crate::scenario::Plan;
 use crate::scenario::steps::Action;
-use crate::ui_texts::narration::NarrationMessage;
-use crate::ui_texts::story::ComponentMessage;
-use crate::ui_texts::verdict::VerdictText;
-use crate::ui_texts::{Key as _, Lang};
+use crate::simulation_texts::narration::NarrationMessage;
+use crate::simulation_texts::story::ComponentMessage;
+use crate::simulation_texts::verdict::VerdictText;
+use crate::simulation_texts::{Key as _, Lang};
+use crate::wire::Note;
 
-use super::elections::Elections;
-use super::events::translate_fact;
-use super::load_changes::load_lines;
-use super::lost_requests::RequestLosses;
-use super::pods::NarratedPod;
-use super::scaling_series::ScalingSeries;
-use super::start_up::StartUp;
-use super::story_line::{Folding, StoryLine};
-use super::timeline::{START_UP_LIMIT, Timeline};
-use super::workloads::Workloads;
+use elections::Elections;
+use entries::ShownLines;
+use events::translate_fact;
+use load_changes::load_lines;
+use lost_requests::RequestLosses;
+use pods::NarratedPod;
+use scaling_series::ScalingSeries;
+use start_up::StartUp;
+use story_line::{Folding, StoryLine};
+use timeline::{START_UP_LIMIT, Timeline};
+use workloads::Workloads;
+
+pub use entries::{Highlight, StoryEntry};
+pub use events::translate_status;
+pub use story_line::list_names;
+pub use times::column_width;
 
 /// How often ongoing changes, such as rollouts and outages, are checked for completion.
 const TICK: Span = Span::secs(1);
 /// The end of the boot phase, whose elections and endpoints are not reported.
-pub(super) const BOOT_END: SimTime = SimTime::from_secs(5);
+const BOOT_END: SimTime = SimTime::from_secs(5);
 /// The maximum delay after which a change is still treated as an expected consequence of an earlier change.
-pub(super) const CONSEQUENCE_WINDOW: Span = Span::secs(5);
+const CONSEQUENCE_WINDOW: Span = Span::secs(5);
 
 /// One aspect of a fact (recorded simulation event). For example, one pod status update can contain both a
 /// restart and a readiness change, and each is handled separately.
 #[derive(Clone, Copy)]
-pub(super) struct StoryFact<'f> {
-    pub(super) id: FactId,
-    pub(super) at: SimTime,
-    pub(super) fields: &'f FactFields,
-    pub(super) observation: &'f Observation,
+struct StoryFact<'f> {
+    id: FactId,
+    at: SimTime,
+    fields: &'f FactFields,
+    observation: &'f Observation,
 }
 
 impl StoryFact<'_> {
-    pub(super) fn field(&self, name: &str) -> &str {
+    fn field(&self, name: &str) -> &str {
         field(self.fields, name)
     }
 
     /// The name of the Kubernetes object that the recorded event is about.
-    pub(super) fn name(&self) -> &str {
+    fn name(&self) -> &str {
         self.fields.object.as_ref().map_or("", |(_, key)| key.name.as_str())
     }
 
     /// Formats the recorded event as a separate line of the run's summary.
-    pub(super) fn line(&self, lang: Lang) -> StoryLine {
+    fn line(&self, lang: Lang) -> StoryLine {
         self.as_outcome(StoryLine::sentence(self.at, translate_fact(self.fields, lang)))
     }
 
-    pub(super) fn as_outcome(&self, mut line: StoryLine) -> StoryLine {
+    fn as_outcome(&self, mut line: StoryLine) -> StoryLine {
         (line.outcome, line.object) = (Some(self.id), self.fields.object.clone());
         line
     }
 }
 
-pub(super) struct Story {
-    pub(super) lang: Lang,
-    pub(super) timeline: Timeline,
-    pub(super) start_up: StartUp,
-    pub(super) pods: OrderedMap<ObjectKey, NarratedPod>,
-    pub(super) workloads: Workloads,
-    pub(super) series: ScalingSeries,
+/// Collects the facts of a run, and returns the lines that summarize them.
+pub struct Story {
+    lang: Lang,
+    timeline: Timeline,
+    start_up: StartUp,
+    pods: OrderedMap<ObjectKey, NarratedPod>,
+    workloads: Workloads,
+    series: ScalingSeries,
     /// The nodes that have been ready at least once.
-    pub(super) ready_nodes: OrderedSet<String>,
+    ready_nodes: OrderedSet<String>,
     /// The taints that were reported, with their nodes.
-    pub(super) taints: OrderedSet<(String, String)>,
-    pub(super) last_pod_change: SimTime,
+    taints: OrderedSet<(String, String)>,
+    last_pod_change: SimTime,
     last_command: (SimTime, String),
     elections: Elections,
     losses: RequestLosses,
@@ -87,10 +123,12 @@ pub(super) struct Story {
     /// The lines for load changes that have not happened yet, latest first.
     load: Vec<StoryLine>,
     last_tick: SimTime,
+    shown: ShownLines,
+    hides_causes: bool,
 }
 
 impl Story {
-    pub(super) fn new(lang: Lang, plan: &Plan) -> Self {
+    pub fn new(lang: Lang, plan: &Plan) -> Self {
         let objects = plan.cluster.snapshot.as_ref().map_or(&[][..], |dump| &dump.objects);
         let nodes = objects.iter().filter_map(Node::of);
         let noted = plan.steps.iter().filter(|step| {
@@ -118,10 +156,15 @@ impl Story {
             reached_bookmarks: Vec::new(),
             load: load_lines(plan, lang).into_iter().rev().collect(),
             last_tick: SimTime::ZERO,
+            shown: ShownLines::default(),
+            hides_causes: false,
         }
     }
 
-    pub(super) fn add_fact(&mut self, id: FactId, fact: &Fact, observation: &Observation) {
+    pub fn add_fact(&mut self, id: FactId, fact: &Fact, observation: &Observation) {
+        if matches!(&fact.what, FactKind::Noted(Note::Rules { .. } | Note::Decision(_))) {
+            return;
+        }
         if fact.at.since(self.last_tick) >= TICK {
             self.tick(fact.at, false);
         }
@@ -166,7 +209,7 @@ impl Story {
         }
     }
 
-    pub(super) fn add_own_line(&mut self, fact: StoryFact<'_>, subject: &str) {
+    fn add_own_line(&mut self, fact: StoryFact<'_>, subject: &str) {
         self.timeline.add(fact.line(self.lang).about(subject, Folding::Alike));
     }
 
@@ -184,7 +227,7 @@ impl Story {
         let mut line = fact.line(self.lang);
         if let Some(error) = fact.fields.field("error").filter(|_| self.last_command.1 == command) {
             // The command is not repeated here, because the previous line names it.
-            let error = crate::narration::shorten_messages::fold_similar_lines(error, self.lang);
+            let error = crate::shorten_messages::fold_similar_lines(error, self.lang);
             // kubectl's errors are not translated, except for the error that Prova itself generates.
             let unreachable = ComponentMessage::NoServer.pair();
             let error = error.replace(unreachable.en, ComponentMessage::NoServer.text(self.lang));
@@ -211,7 +254,7 @@ impl Story {
     }
 
     /// Whether a recent command named this object. If it did, the object's change is not reported separately.
-    pub(super) fn follows_command(&self, fact: StoryFact<'_>) -> bool {
+    fn follows_command(&self, fact: StoryFact<'_>) -> bool {
         let (at, command) = &self.last_command;
         fact.at.since(*at) <= CONSEQUENCE_WINDOW
             && command.split([' ', '/']).any(|word| word == fact.name())
@@ -230,7 +273,7 @@ impl Story {
     }
 
     /// Returns the lines that can no longer change.
-    pub(super) fn take_finished(&mut self, run: &Run, is_end: bool) -> Vec<StoryLine> {
+    fn take_finished(&mut self, run: &Run, is_end: bool) -> Vec<StoryLine> {
         let (now, lang) = (run.now(), self.lang);
         self.tick(now, is_end);
         self.pods.retain(|_, pod| pod.deleted_at.is_none_or(|at| now.since(at) < START_UP_LIMIT));

@@ -1,16 +1,16 @@
 //! Selects the Events to report, and translates the messages of Kubernetes' components.
 
+use crate::LineSeverity;
 use crate::api::{Kind, ObjectKey, Pod, Resource as _};
-use crate::narration::LineSeverity;
-use crate::narration::fact_sentence::{format_fact, object_name, workload_of};
+use crate::fact_sentence::{format_fact, object_name, workload_of};
 use crate::observe::FactFields;
 
-use crate::ui_texts::story::{ComponentMessage, StoryText};
-use crate::ui_texts::{Key as _, Lang};
+use crate::simulation_texts::story::{ComponentMessage, StoryText};
+use crate::simulation_texts::{Key as _, Lang};
 
 use super::pods::{NarratedPod, cron_job_of};
-use super::story::{CONSEQUENCE_WINDOW, Story, StoryFact};
 use super::story_line::{Folding, StoryLine, Withdrawal};
+use super::{CONSEQUENCE_WINDOW, Story, StoryFact};
 
 /// The reasons of warnings that duplicate a reported object change or another Event.
 const REDUNDANT_REASONS: [&str; 4] =
@@ -156,7 +156,7 @@ pub(super) fn translate_message(message: &str, lang: Lang) -> String {
 }
 
 /// Translates the component message at the end of a status, if the message is recognized.
-pub(in crate::cli::reports) fn translate_status(status: &str, lang: Lang) -> String {
+pub fn translate_status(status: &str, lang: Lang) -> String {
     let mut starts = status.match_indices(": ").map(|(at, _)| status.split_at(at + ": ".len()));
     let translated = starts
         .find_map(|(head, message)| Some(head.to_owned() + &translate(&shorten_message(message))?));

@@ -2,13 +2,13 @@
 
 use crate::api::{Kind, ObjectKey};
 use crate::kernel::{OrderedMap, OrderedSet, SimTime};
-use crate::narration::{LineSeverity, number_format};
 use crate::observe::FactId;
-use crate::ui_texts::narration::NarrationMessage;
-use crate::ui_texts::story::StoryText;
-use crate::ui_texts::{Key, Lang, LocalizedText};
+use crate::simulation_texts::narration::NarrationMessage;
+use crate::simulation_texts::story::StoryText;
+use crate::simulation_texts::{Key, Lang, LocalizedText};
+use crate::{LineSeverity, number_format};
 
-use super::story::CONSEQUENCE_WINDOW;
+use super::CONSEQUENCE_WINDOW;
 
 const MAX_LISTED_NAMES: usize = 6;
 
@@ -163,10 +163,7 @@ impl StoryLine {
 }
 
 /// Lists the first few names and counts the rest.
-pub(in crate::cli::reports) fn list_names(
-    lang: Lang,
-    names: impl IntoIterator<Item = impl AsRef<str>>,
-) -> String {
+pub fn list_names(lang: Lang, names: impl IntoIterator<Item = impl AsRef<str>>) -> String {
     let mut names = names.into_iter();
     let listed = names.by_ref().take(MAX_LISTED_NAMES).map(|name| name.as_ref().to_owned());
     let listed = listed.collect::<Vec<_>>().join(", ");

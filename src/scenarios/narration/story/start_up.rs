@@ -1,16 +1,16 @@
 //! Summarizes the start of a run in one line: what was applied, and what became ready.
 
+use crate::LineSeverity;
+use crate::fact_sentence::format_fact;
 use crate::kernel::{SimTime, Span};
-use crate::narration::LineSeverity;
-use crate::narration::fact_sentence::format_fact;
 use crate::scenario::Plan;
-use crate::ui_texts::narration::NarrationMessage;
-use crate::ui_texts::story::StoryText;
-use crate::ui_texts::{Key as _, Lang};
+use crate::simulation_texts::narration::NarrationMessage;
+use crate::simulation_texts::story::StoryText;
+use crate::simulation_texts::{Key as _, Lang};
 
-use super::story::{Story, StoryFact};
 use super::story_line::{StoryLine, list_names};
 use super::workloads::QUIET_TIME;
+use super::{Story, StoryFact};
 
 /// The startup summary is printed after this long, even if workloads are still making progress.
 const MAX_LENGTH: Span = Span::mins(5);

@@ -3,19 +3,17 @@
 
 use std::sync::Arc;
 
+use crate::LineSeverity;
 use crate::api::{HorizontalPodAutoscaler, Kind, Object};
+use crate::autoscaling::{ScalingDecision, ScalingLimit, decision_history, scale_target};
+use crate::fact_sentence::object_name;
 use crate::kernel::{SimTime, Span};
-use crate::narration::LineSeverity;
-use crate::narration::autoscaling::{
-    ScalingDecision, ScalingLimit, decision_history, scale_target,
-};
-use crate::narration::fact_sentence::object_name;
 use crate::observe::{FactId, ObjectChange};
 use crate::runner::Run;
-use crate::ui_texts::story::StoryText;
-use crate::ui_texts::{Key as _, Lang};
+use crate::simulation_texts::story::StoryText;
+use crate::simulation_texts::{Key as _, Lang};
 
-use super::story::Story;
+use super::Story;
 use super::story_line::{Folding, StoryLine};
 use super::timeline::Timeline;
 use super::times::format_range;

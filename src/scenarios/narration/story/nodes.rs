@@ -1,14 +1,14 @@
 //! Reports changes of nodes and Services, and merges their expected consequences into the same lines.
 
+use crate::LineSeverity;
 use crate::api::{Kind, Node, ObjectKey, Resource as _, well_known_constants};
 use crate::kernel::{SimTime, Span};
-use crate::narration::LineSeverity;
-use crate::ui_texts::narration::NarrationMessage;
-use crate::ui_texts::story::StoryText;
-use crate::ui_texts::{Key as _, Lang};
+use crate::simulation_texts::narration::NarrationMessage;
+use crate::simulation_texts::story::StoryText;
+use crate::simulation_texts::{Key as _, Lang};
 
-use super::story::{BOOT_END, CONSEQUENCE_WINDOW, Story, StoryFact};
 use super::story_line::{Folding, StoryLine};
+use super::{BOOT_END, CONSEQUENCE_WINDOW, Story, StoryFact};
 
 /// The reason of the Ready condition of a Node for which no kubelet has ever reported.
 const NEVER_REPORTED: &str = "NodeStatusNeverUpdated";

@@ -1,14 +1,14 @@
 //! Reports when the clients' request rates rise and fall. The rates are read from the plan.
 
+use crate::client_names::client_name;
 use crate::kernel::{OrderedMap, SimTime, Span};
-use crate::narration::client_names::client_name;
-use crate::narration::{LineSeverity, number_format};
 use crate::scenario::Plan;
 use crate::scenario::schema::Traffic;
 use crate::scenario::steps::Action;
-use crate::ui_texts::Lang;
-use crate::ui_texts::story::StoryText;
+use crate::simulation_texts::Lang;
+use crate::simulation_texts::story::StoryText;
 use crate::wire::traffic_client_messages::RateCurve;
+use crate::{LineSeverity, number_format};
 
 use super::story_line::{StoryLine, list_names};
 
