@@ -6,6 +6,7 @@ mod generated;
 mod scenes;
 mod shell;
 mod stored_0_3_0;
+mod stored_0_4_0;
 
 use prova_web::Engine;
 use serde_json::{Value, json};
