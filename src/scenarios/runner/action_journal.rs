@@ -81,10 +81,10 @@ impl UserActions {
         earlier
     }
 
-    /// A copy without the action at index `number`.
-    pub(super) fn without_action(&self, number: usize) -> UserActions {
+    /// A copy with the actions whose index satisfies `is_kept`.
+    pub(super) fn filtered(&self, is_kept: impl Fn(usize) -> bool) -> UserActions {
         let mut rest = UserActions::default();
-        let all = self.list.iter().enumerate().filter(|(index, _)| *index != number);
+        let all = self.list.iter().enumerate().filter(|(index, _)| is_kept(*index));
         all.for_each(|(_, entry)| rest.list.push(entry.clone()));
         rest
     }

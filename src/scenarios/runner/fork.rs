@@ -3,13 +3,12 @@
 use std::sync::Arc;
 
 use crate::cluster::BuildError;
-use crate::kernel::SimTime;
-use crate::scenario::plan::Plan;
 
 use super::action_journal::UserAction;
 use super::incremental_seek::SeekTarget;
-use super::run::{Run, RunOptions};
+use super::run::Run;
 use super::timeline::Timeline;
+use super::variation::Variation;
 
 /// The change that a fork applies.
 #[derive(Clone, Debug, PartialEq)]
@@ -38,18 +37,6 @@ impl ForkChange {
             | ForkChange::WithoutAction(_) => true,
             ForkChange::Nothing | ForkChange::Act(_) => false,
         }
-    }
-}
-
-impl Run {
-    /// Runs the same plan, seed and user actions again, up to an earlier time.
-    #[doc(hidden)]
-    pub fn replay_until(&self, at: SimTime) -> Option<Run> {
-        let options = RunOptions { seed: Some(self.sim().seed()), observe: true };
-        let mut replay = Run::new(self.plan().clone(), options).ok()?;
-        replay.sync_actions(self.actions());
-        replay.play_until(at);
-        Some(replay)
     }
 }
 
@@ -93,29 +80,17 @@ impl Timeline {
     ///
     /// Errors: the changed cluster cannot be built.
     pub fn fork_off(&self, change: ForkChange) -> Result<Timeline, BuildError> {
-        let (plan, seed) = (self.run().plan(), self.run().sim().seed());
-        let actions = self.run().actions();
+        let run = self.run();
+        let planned = run.plan().steps.len();
         match change {
             ForkChange::Nothing => Ok(self.clone()),
-            ForkChange::Setting(name, value) => {
-                let mut changed = Plan::clone(plan);
-                crate::scenario::settings::assign_setting(
-                    &mut changed.cluster.settings,
-                    &name,
-                    &value,
-                );
-                self.restart_with(Arc::new(changed), actions, seed)
-            }
-            ForkChange::Seed(seed) => self.restart_with(plan.clone(), actions, seed),
+            ForkChange::Setting(name, value) => self.vary(&Variation::with_setting(name, value)),
+            ForkChange::Seed(seed) => self.restart_with(run.plan().clone(), run.actions(), seed),
             ForkChange::WithoutStep(number) => {
-                let mut changed = Plan::clone(plan);
-                if number < changed.steps.len() {
-                    changed.steps.remove(number);
-                }
-                self.restart_with(Arc::new(changed), actions, seed)
+                self.vary(&Variation::without((number < planned).then_some(number)))
             }
             ForkChange::WithoutAction(number) => {
-                self.restart_with(plan.clone(), &actions.without_action(number), seed)
+                self.vary(&Variation::without([planned.saturating_add(number)]))
             }
             ForkChange::Act(action) => {
                 let mut forked = self.clone();
@@ -123,5 +98,15 @@ impl Timeline {
                 Ok(forked)
             }
         }
+    }
+
+    /// Creates an independent timeline of a variation, at time zero.
+    ///
+    /// Errors: the changed cluster cannot be built.
+    #[doc(hidden)]
+    pub fn vary(&self, variation: &Variation) -> Result<Timeline, BuildError> {
+        let run = self.run();
+        let plan = Arc::new(variation.apply(run.plan()));
+        self.restart_with(plan, &variation.kept_actions(run), run.sim().seed())
     }
 }

@@ -17,6 +17,7 @@
 //! | `timeline` `checkpoints` | seekable runs and their checkpoints |
 //! | `incremental_seek` | incremental seeking, searching, and inspection of another point in time |
 //! | `fork` `branch_on_past_action` `action_journal` | forks; user actions outside the plan |
+//! | `variation` `replays` | a run with one change; a search that replays such runs within a limit |
 //! | `state_diff` `predicate_across_seeds` | comparison of two states; one predicate over many seeds |
 //! | `sweep` `parallel_map` | many seeds on all cores, same result for any number of threads |
 //! | `legacy_wrappers` | names from before 0.1.0 |
@@ -61,6 +62,7 @@ mod operating_cost;
 mod parallel_map;
 mod predicate_across_seeds;
 mod predicate_evaluation;
+mod replays;
 mod run;
 #[cfg(test)]
 mod saturation_livelock_tests;
@@ -70,6 +72,7 @@ mod sweep;
 mod sweep_measurements;
 mod timeline;
 mod unfinished_drains;
+mod variation;
 mod verdict;
 
 pub use action_journal::{UserAction, UserActions};
@@ -112,6 +115,8 @@ pub use predicate_evaluation::{
     build_rbac_policy, check_access, event_matches, holds, parse_rbac_target,
 };
 #[doc(hidden)]
+pub use replays::{Interruption, MAX_REPLAYED_EVENTS, Replays};
+#[doc(hidden)]
 pub use run::shared_prefix::SharedPrefix;
 pub use run::{Run, RunOptions, RunReport};
 pub use shrink::shrink;
@@ -123,6 +128,8 @@ pub use sweep_measurements::{MEASURES, SweepMeasure, find_measure_by_name};
 pub use timeline::{MarkKind, TimeMarker, Timeline, TimelinePosition};
 #[doc(hidden)]
 pub use unfinished_drains::{DrainStatus, UnfinishedDrain, unfinished_drains};
+#[doc(hidden)]
+pub use variation::{NumberedStep, Variation};
 #[doc(hidden)]
 pub use verdict::empty_expectations::find_unknown_permission;
 #[doc(hidden)]

@@ -11,6 +11,7 @@ use crate::cluster::BuildError;
 use crate::scenario::plan::Plan;
 
 use super::sweep::{Sample, sweep};
+use super::variation::Variation;
 
 /// The indices of a minimal set of steps that reproduces the failure of `sample` (its first failed
 /// expectation, if any).
@@ -23,8 +24,8 @@ pub fn shrink(plan: &Plan, sample: &Sample) -> Result<Vec<usize>, BuildError> {
         None => other.down > 0,
     };
     minimize(plan.steps.len(), |indices| {
-        let steps = indices.iter().map(|number| plan.steps[*number].clone()).collect();
-        let plan = Arc::new(Plan { steps, ..plan.clone() });
+        let omitted = (0..plan.steps.len()).filter(|number| !indices.contains(number));
+        let plan = Arc::new(Variation::without(omitted).apply(plan));
         Ok(sweep(&plan, sample.seed..=sample.seed, &[], &|_| {})?
             .samples
             .iter()
